@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from dataclasses import replace
+from datetime import timedelta
 
 import pytest
 from django.test import Client
@@ -42,34 +43,40 @@ def get_tasks_by_kind(village):
 
 @verified
 def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
+    # It is signed only on a resolution in force, and not with earlier dates.
     contract = village.create_lease("Z01", ago=160)
     with pytest.raises(Refusal, match="该合同尚无生效决议"):
         sign_village_contract(contract)
 
     resolution = village.pass_resolution(contract)
-    for early_dates in ({"signed_on": day(121)}, {"starts_on": day(101)}):
+    for early_dates in ({"signed_on": day(ago=121)}, {"starts_on": day(ago=101)}):
         with pytest.raises(Refusal, match=r"倒签|早于草案"):
             sign_village_contract(contract, **early_dates)
 
     assert "signing" in get_tasks_by_kind(village)
 
+    # The keeper records the signing and the second quarter's rent; the first quarter stays owed.
     contract_url = f"/contracts/{contract.thread.number}/"
     desk_url = f"/desk/collective/{village.books.thread.number}/"
     signing_data = {
         "do": "sign",
         "key": "s",
-        "signed_on": day(110),
-        "starts_on": day(100),
+        "signed_on": day(ago=110),
+        "starts_on": day(ago=100),
         "paper": build_named_file(PAPER, "a.pdf"),
     }
-    assert keeper.post(contract_url, signing_data).status_code == 302
+    signing_response = keeper.post(contract_url, signing_data)
+    assert signing_response.status_code == 302
 
-    rent_data = {"do": "rent", "key": "r", "due": add_months(day(100), 3), "on": day(5), "payer": "他的表弟"}
-    assert keeper.post(contract_url, rent_data).status_code == 302
-    assert "本期租金已交清" in keeper.post(contract_url, rent_data | {"key": "again"}).text
+    rent_data = {"do": "rent", "key": "r", "due": add_months(day(ago=100), 3), "on": day(ago=5), "payer": "他的表弟"}
+    rent_response = keeper.post(contract_url, rent_data)
+    assert rent_response.status_code == 302
+    repeated_response = keeper.post(contract_url, rent_data | {"key": "again"})
+    assert "本期租金已交清" in repeated_response.text
 
-    period = rent.get_accounting_period(day(), 3)[0]
-    statement_url = keeper.post(desk_url, {"do": "account", "period": period}).url
+    # The quarter's statement is drawn up and posted.
+    quarter_start, _quarter_end = rent.get_accounting_period(day(), months=3)
+    statement_url = keeper.post(desk_url, {"do": "account", "period": quarter_start}).url
     posting_data = {
         "do": "post",
         "key": "p",
@@ -77,16 +84,18 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
         "where": "公开栏",
         "photo": build_named_file(build_jpeg(), "a.jpg"),
     }
-    assert keeper.post(statement_url, posting_data).status_code == 302
+    posting_response = keeper.post(statement_url, posting_data)
+    assert posting_response.status_code == 302
 
     statement = Statement.objects.get()
     assert json.loads(statement.thread.entries.last().payload)["sha256"] == statement.sha256
 
+    # The statement's page, the board and the paper for the wall say the same.
     contract.refresh_from_db()
     for published_text in (
         Client().get(statement_url).text,
         read_public_page(village.books, at="collective"),
-        repr(paper.build_account_notice(statement, day(), "")),
+        repr(paper.build_account_notice(statement, day(), link="")),
     ):
         for expected_text in (
             "插秧机",
@@ -95,7 +104,7 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
             "欠租 3,000.00",
             resolution,
             contract.meeting,
-            "103,000.00",
+            "103,000.00",  # the opening 100,000 and one quarter's rent
             "1.8 亩",
         ):
             assert expected_text in published_text
@@ -104,17 +113,17 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
     assert Client().get(f"/photo/{contract.paper.uuid}/").status_code == 404
     assert contract.thread.number in Client().get(f"/say/?about={contract.thread.number}").text
     assert Client().get(f"{statement_url}wall.pdf").content.startswith(b"%PDF")
-    assert Client().post(contract_url, rent_data).status_code == 404
+
+    anonymous_response = Client().post(contract_url, rent_data)
+    assert anonymous_response.status_code == 404
 
 
 @verified
 def test_late_rent_is_shown_to_the_keeper_at_once_and_publicly_after_a_month(village, keeper):
     cutoff = rent.get_public_arrears_cutoff(day())
-    start_days = [add_months(cutoff, -12), add_months(day(5), -12)]
-    overdue_lease, recently_due_lease = (
-        village.record_earlier_lease(f"Z0{2 + position}", starts_on=starts_on, months=12, counts_from=day(60))
-        for position, starts_on in enumerate(start_days)
-    )
+    yearly_terms = {"months": 12, "counts_from": day(ago=60)}  # the second rent is due twelve months on
+    overdue_lease = village.record_earlier_lease("Z02", starts_on=add_months(cutoff, -12), **yearly_terms)
+    recently_due_lease = village.record_earlier_lease("Z03", starts_on=add_months(day(ago=5), -12), **yearly_terms)
 
     assert "欠租 12,000.00" in read_public_page(overdue_lease)
     assert "欠" not in read_public_page(recently_due_lease)
@@ -125,14 +134,12 @@ def test_late_rent_is_shown_to_the_keeper_at_once_and_publicly_after_a_month(vil
     with pytest.raises(Refusal, match=r"未收租金仅 7,000\.00"):
         rent_payments.record_rent_payment(fen=7000_01, **payment)
 
+    tenant = replace(make_viewer("secretary", village.place), name="荷香商店")
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
-        rent_payments.record_rent_payment(
-            fen=1, **payment | {"by": replace(make_viewer("secretary", village.place), name="荷香商店")}
-        )
+        rent_payments.record_rent_payment(fen=1, **payment | {"by": tenant})
 
-    rent_payments.reverse_rent_payment(
-        contract=overdue_lease, line=str(overdue_lease.thread.money.get().uuid), why="记错了", **as_system()
-    )
+    paid_line = str(overdue_lease.thread.money.get().uuid)
+    rent_payments.reverse_rent_payment(contract=overdue_lease, line=paid_line, why="记错了", **as_system())
     assert "欠租 12,000.00" in read_public_page(overdue_lease)
     assert "rent" in get_tasks_by_kind(village)
 
@@ -146,7 +153,7 @@ def test_term_over_twenty_years_and_overlapping_leases_are_refused(village):
         village.create_lease("Z02")
 
     with pytest.raises(Refusal, match="第 705 条"):
-        village.create_lease("Z03", ends_on=add_months(day(100), 240))
+        village.create_lease("Z03", ends_on=add_months(day(ago=100), 240))  # twenty years and a day
 
     village.create_lease("Z03", years=20)
     village.create_lease("Z06", years=30, ground="households")
@@ -154,12 +161,14 @@ def test_term_over_twenty_years_and_overlapping_leases_are_refused(village):
         village.create_lease("Z04", years=30, ground="households")
 
     with pytest.raises(Refusal, match="不能补录"):
-        village.record_earlier_lease("Z04", starts_on=day(199))
+        village.record_earlier_lease("Z04", starts_on=day(ago=199))  # the books began 200 days ago
 
 
 def test_long_and_cheap_lease_is_flagged_beside_comparable_ones(village):
-    usual_lease, _other = (village.record_earlier_lease(code, yearly=20_000_00) for code in ("Z02", "Z03"))
-    cheap_page = read_public_page(village.record_earlier_lease("Z04", yearly=10_000_00, years=15))
+    usual_lease = village.record_earlier_lease("Z02", yearly=20_000_00)
+    village.record_earlier_lease("Z03", yearly=20_000_00)
+    cheap_lease = village.record_earlier_lease("Z04", yearly=10_000_00, years=15)
+    cheap_page = read_public_page(cheap_lease)
 
     assert "租期较长，租金偏低：单价仅为附近同类的 50%" in cheap_page
     assert usual_lease.thread.number in cheap_page
@@ -186,8 +195,9 @@ def test_a_board_member_rents_only_after_standing_aside(village):
 
 def test_another_bodys_resolution_allows_nothing(village):
     contract = village.create_lease("Z02", ago=160)
+    start = as_system(ago=140)["now"]
     sitting = Sitting(
-        village.place, "village_assembly", "resident", 3, as_system(140)["now"], about=contract.thread.number
+        village.place, "village_assembly", "resident", listed=3, start=start, about=contract.thread.number
     )
     meetings.classify_agenda_item(order=1, subject="everyday", **sitting.how)
     village.vote_on_resolution(sitting.how, sitting.open().seats, motions.format_draft_motion(contract))
@@ -197,16 +207,15 @@ def test_another_bodys_resolution_allows_nothing(village):
 
 @verified
 def test_minutes_suffice_below_the_local_threshold(village):
-    small_contract, large_contract, long_contract = (
-        village.create_lease(code, yearly=fen, years=years)
-        for code, fen, years in (("Z02", 5000_00, 1), ("Z03", 5000_01, 1), ("Z04", 1_00, 2))
-    )
-    minutes = {"minutes": "第 7 页", "minutes_on": day(115)}
+    small_contract = village.create_lease("Z02", yearly=5000_00, years=1)
+    large_contract = village.create_lease("Z03", yearly=5000_01, years=1)
+    long_contract = village.create_lease("Z04", yearly=1_00, years=2)
+    minutes = {"minutes": "第 7 页", "minutes_on": day(ago=115)}
     books.create_local_finance_thresholds(starts_on=day(), small_fen=5000_00, source="县里的办法", **as_system())
     for contract, arguments in (
         (large_contract, minutes),
         (long_contract, minutes),
-        (small_contract, minutes | as_system(1)),
+        (small_contract, minutes | as_system(ago=1)),  # the day before the threshold applies
         (small_contract, {}),
     ):
         with pytest.raises(Refusal):
@@ -219,18 +228,17 @@ def test_minutes_suffice_below_the_local_threshold(village):
 
 @verified
 def test_ninety_days_before_its_end_a_contract_goes_on_the_agenda_once(village):
-    ending_lease, _later = (
-        village.record_earlier_lease(code, ends_on=day(-days)) for code, days in (("Z02", 90), ("Z03", 91))
-    )
+    ending_lease = village.record_earlier_lease("Z02", ends_on=day() + timedelta(days=90))
+    village.record_earlier_lease("Z03", ends_on=day() + timedelta(days=91))
     for _tick in range(2):
         resolutions.put_expiring_contracts_on_agenda(now=timezone.now())
 
-    assert [(item.about, item.meeting.convenor) for item in AgendaItem.objects.all()] == [
-        (ending_lease.thread.number, village.books.group)
-    ]
+    agenda_item = AgendaItem.objects.get()
+    assert agenda_item.about == ending_lease.thread.number
+    assert agenda_item.meeting.convenor == village.books.group
     assert get_tasks_by_kind(village)["ending"].key == ending_lease.thread.number
 
-    village.create_lease("Z02", ago=0, starts_on=day(-91))
+    village.create_lease("Z02", ago=0, starts_on=day() + timedelta(days=91))  # the draft that follows it
     assert "ending" not in get_tasks_by_kind(village)
 
 
@@ -249,10 +257,10 @@ def test_the_assembly_lists_adult_members_and_takes_proxies_of_one_household(vil
     motion = floor.propose_motion(item=1, text="租", mover=seat, **sitting_arguments).uuid
     floor.second_motion(motion=motion, seat=proxy_seat, **sitting_arguments)
     floor.close_debate(motion=motion, **sitting_arguments)
-    assert (
-        floor.record_vote_count(motion=motion, counts=[ChannelCount("hand", 2, 0, 0)], **sitting_arguments).state
-        == "passed"
-    )
+    counts = [ChannelCount("hand", yes=2, no=0, abstain=0)]
+    counted_motion = floor.record_vote_count(motion=motion, counts=counts, **sitting_arguments)
+
+    assert counted_motion.state == "passed"
 
 
 @verified
@@ -260,7 +268,7 @@ def test_an_estate_lets_its_parking_by_the_owners_meeting_and_has_no_stakes(vill
     estate = add_place(parent=world.gh, kind="compound", code="A", name="桂花新村", **as_system())
     village.place = world.gh
     village.doer = world.committee
-    village.books = books.open_account_books(place=estate, kind="owners", name="桂花新村业委会", **as_system(200))
+    village.books = books.open_account_books(place=estate, kind="owners", name="桂花新村业委会", **as_system(ago=200))
     village.import_list("assets", "编号,名称,类别\nP1,一号车位,车位\n")
     contract = village.create_lease("P1", ago=160)
     village.pass_resolution(contract, "owners_major")
@@ -271,28 +279,29 @@ def test_an_estate_lets_its_parking_by_the_owners_meeting_and_has_no_stakes(vill
 
 @verified
 def test_a_posted_account_stays_and_its_correction_stands_beside_it(village):
-    large_line = money.MoneyLineInput("repairs", 60_000_00, day(2), incoming=False, what="修路")
+    large_line = money.MoneyLineInput("repairs", 60_000_00, day(ago=2), incoming=False, what="修路")
     books.record_income_and_spending(books=village.books, sums=[large_line], **as_system())
 
-    assert get_tasks_by_kind(village)["large"].due == day(-3)
+    assert get_tasks_by_kind(village)["large"].due == day() + timedelta(days=3)
     assert "account" in get_tasks_by_kind(village)
 
-    period = {"books": village.books, "first": rent.get_accounting_period(day(200), 3)[0], "last": day(), **as_system()}
+    first_day, _last_day = rent.get_accounting_period(day(ago=200), months=3)
+    period = {"books": village.books, "first": first_day, "last": day(), **as_system()}
     statement = statements.create_account_statement(**period)
-    assert statements.create_account_statement(**period) == statement
+    repeated_statement = statements.create_account_statement(**period)
+    assert repeated_statement == statement
 
     statements.record_statement_posting(statement=statement, on=day(), where="公开栏", photo=PAPER, **as_system())
     assert not get_tasks_by_kind(village)
 
-    books.reverse_money_line(
-        books=village.books, line=str(village.books.thread.money.last().uuid), why="多写了零", **as_system()
-    )
+    last_line = str(village.books.thread.money.last().uuid)
+    books.reverse_money_line(books=village.books, line=last_line, why="多写了零", **as_system())
     for published_text in (
         read_public_page(statement, at="statements"),
-        repr(paper.build_account_notice(statement, day(), "")),
+        repr(paper.build_account_notice(statement, day(), link="")),
     ):
         assert "多写了零" in published_text
-        assert "40,000.00" in published_text
+        assert "40,000.00" in published_text  # the balance as it was posted
 
 
 def test_verify_finds_what_was_changed_behind_the_register(village):
@@ -321,15 +330,18 @@ def test_keeper_cannot_sign_end_or_void_their_own_lease(village):
 
 
 def test_a_lease_dropped_long_after_it_was_listed_stays_on_the_board_for_a_quarter(village):
+    # All three were listed 150 days ago.
     for code, ago, why in (("Z02", 143, "刚录错的"), ("Z03", 101, "很久以前的"), ("Z04", 100, "说是录错了")):
         contracts.void_contract(contract=village.record_earlier_lease(code), why=why, **as_system(ago))
     board_page = read_public_page(village.books, at="collective")
 
-    assert [why in board_page for why in ("刚录错的", "很久以前的", "已作废 · 说是录错了")] == [False, False, True]
+    assert "刚录错的" not in board_page
+    assert "很久以前的" not in board_page
+    assert "已作废 · 说是录错了" in board_page
 
 
 def test_no_meeting_is_called_for_a_dissolved_collective(village):
-    village.record_earlier_lease("Z02", ends_on=day(-30))
+    village.record_earlier_lease("Z02", ends_on=day() + timedelta(days=30))
     dissolve_group(group=village.books.group, **as_system())
     resolutions.put_expiring_contracts_on_agenda(now=timezone.now())
 

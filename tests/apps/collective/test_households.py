@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
 from uuid import uuid4
 
 import pytest
@@ -33,24 +34,28 @@ ROLL = f"""序号,户号,姓名,与户主关系,出生日期,住址,股数,银�
 """
 
 
+class Imported(NamedTuple):
+    new: int
+    same: int
+    problems: list[str]
+
+
 def import_stakes(village, text, **answers):
-    """Answer each question with the first of the given values that it offers."""
+    """Import a list of members, and answer each question with the given value that it offers."""
     kind = IMPORT_TYPES["stakes"]
     sheet = read_spreadsheet(text.encode())
-    acting_arguments = as_system(170)
-    draft_arguments = {"by": acting_arguments["by"], "community": village.place}
-    questions = prepare_import_draft(
-        kind, sheet, guess_column_mapping(kind.fields, sheet.head), **draft_arguments
-    ).asked_questions
-    given_answers = {
-        key: answer
-        for key, asked in questions.items()
-        for answer in answers.values()
-        if asked.question.find_choice(answer)
-    }
-    draft = prepare_import_draft(
-        kind, sheet, guess_column_mapping(kind.fields, sheet.head), given=given_answers, **draft_arguments
-    )
+    acting_arguments = as_system(ago=170)
+
+    def prepare_draft(**options):
+        mapping = guess_column_mapping(kind.fields, sheet.head)
+        return prepare_import_draft(kind, sheet, mapping, by=acting_arguments["by"], community=village.place, **options)
+
+    given_answers = {}
+    for key, asked in prepare_draft().asked_questions.items():
+        for answer in answers.values():
+            if asked.question.find_choice(answer):
+                given_answers[key] = answer
+    draft = prepare_draft(given=given_answers)
 
     assert [key for key, asked in draft.asked_questions.items() if not asked.answer] == []
 
@@ -59,16 +64,18 @@ def import_stakes(village, text, **answers):
         kind, draft.sheet, draft.mapped, community=village.place, leave_out=True, source=source, **acting_arguments
     )
     history.mark_import_done(source)
-    return plan.new, plan.same, [problem.what for problem in plan.problems]
+    return Imported(plan.new, plan.same, [problem.what for problem in plan.problems])
 
 
 def list_added_stakes(*names):
+    """Return these columns of the stakes that follow the village's own four."""
     return list(Stake.objects.order_by("pk").values_list(*names))[4:]
 
 
 @pytest.fixture
 def roll(village):
-    assert import_stakes(village, ROLL, dead="kept") == (6, 0, [])
+    imported = import_stakes(village, ROLL, dead="kept")
+    assert imported == Imported(new=6, same=0, problems=[])
     return village
 
 
@@ -81,7 +88,9 @@ def test_a_villages_list_comes_in_as_it_is_kept_and_only_living_adults_vote(roll
         ("桥大娘", "8", "", 450, True, ""),
         ("集体股", "", "collective", 3000, False, ""),
     ]
-    assert import_stakes(roll, ROLL, dead="kept") == (0, 6, [])
+
+    imported_again = import_stakes(roll, ROLL, dead="kept")
+    assert imported_again == Imported(new=0, same=6, problems=[])
 
     voters = [member.name for member in resolutions.list_voting_members(str(roll.books.group.uuid), day())]
     assert voters == ["荷大", "荷二", "塘三", "柳大山", "柳远芳", "桥大娘"]
@@ -104,49 +113,59 @@ def test_a_villages_list_comes_in_as_it_is_kept_and_only_living_adults_vote(roll
     ],
 )
 def test_households_are_read_in_the_usual_ways(village, text, expected):
-    assert import_stakes(village, text, blank="above")[2] == []
+    imported = import_stakes(village, text, blank="above")
+
+    assert imported.problems == []
     assert list_added_stakes("household", "payee") == expected
 
 
 def test_two_accounts_of_one_household_go_back(village):
-    new_count, _same, problems = import_stakes(
-        village, f"户号,姓名,股数,账号\n1,甲一,1,{ACCOUNT}\n1,甲二,1,6200000000009999"
-    )
-    assert (new_count, ["每户只能保留一个" in problem for problem in problems]) == (0, [True, True])
+    imported = import_stakes(village, f"户号,姓名,股数,账号\n1,甲一,1,{ACCOUNT}\n1,甲二,1,6200000000009999")
+
+    assert imported.new == 0
+    assert len(imported.problems) == 2
+    assert all("每户只能保留一个" in problem for problem in imported.problems)
 
 
 def create_payout(village):
-    return payouts.create_payout_plan(books=village.books, title="分红", fen=10_000_00, pay_on=day(), **as_system(160))
+    return payouts.create_payout_plan(
+        books=village.books, title="分红", fen=10_000_00, pay_on=day(), **as_system(ago=160)
+    )
 
 
 def test_a_plan_names_whom_it_leaves_out_to_the_keeper_and_counts_them_in_public(roll, keeper):
-    members.end_membership(stake=roll.stakes["塘三"], on=day(165), reason="left", why="申请书", **as_system(165))
+    members.end_membership(
+        stake=roll.stakes["塘三"], on=day(ago=165), reason="left", why="申请书", **as_system(ago=165)
+    )
     add_person(name="新媳妇", place=roll.doors[0], **as_system())
     payout_url = f"/payouts/{create_payout(roll).thread.number}/"
 
     for address in (payout_url, f"{payout_url}?do=propose"):
-        assert all(word in keeper.get(address).text for word in ("柳小芽", "股数为零", "塘三", "新媳妇"))
+        keepers_page = keeper.get(address).text
+        assert all(word in keepers_page for word in ("柳小芽", "股数为零", "塘三", "新媳妇"))
 
     public_page = Client().get(payout_url).text
     assert "集体股 30 股参加分配" in public_page
-    assert ("名册内 2 人，未列入名册的本村居民 1 人" in public_page, "柳小芽" in public_page) == (True, False)
+    assert "名册内 2 人，未列入名册的本村居民 1 人" in public_page
+    assert "柳小芽" not in public_page
 
 
 def test_absent_member_is_represented_only_by_their_own_household(roll):
     sitting_arguments = roll.open_meeting(create_payout(roll))
     lines = dict(roll.books.group.meetings.get().roll.values_list("name", "uuid"))
-    father, neighbour = (
-        meetings.sign_in_attendee(listed=lines[name], **sitting_arguments).uuid for name in ("柳大山", "桥大娘")
-    )
+    father = meetings.sign_in_attendee(listed=lines["柳大山"], **sitting_arguments).uuid
+    neighbour = meetings.sign_in_attendee(listed=lines["桥大娘"], **sitting_arguments).uuid
     with pytest.raises(Refusal, match="同一户"):
         meetings.sign_in_attendee(listed=lines["柳远芳"], proxy=neighbour, **sitting_arguments)
-    assert (
-        meetings.sign_in_attendee(listed=lines["柳远芳"], proxy=father, **sitting_arguments).capacity == "stakeholder"
-    )
+
+    daughters_seat = meetings.sign_in_attendee(listed=lines["柳远芳"], proxy=father, **sitting_arguments)
+    assert daughters_seat.capacity == "stakeholder"
 
 
 def read_bank_transfers(payout):
-    lines = list(paper.list_bank_transfer_rows(payout, list(payout.portions.order_by("stake"))))[1:]
+    """Map each payee in the bank's file to her account and her sum in yuan."""
+    portions = list(payout.portions.order_by("stake"))
+    _heading, *lines = paper.list_bank_transfer_rows(payout, portions)
     return {name: (account, int(yuan)) for _order, name, account, yuan, _title in lines}
 
 
@@ -156,34 +175,48 @@ def test_households_are_paid_in_parts_and_what_comes_back_is_owed_again(roll, ke
     payout_url = f"/payouts/{payout.thread.number}/"
     keys = {payment.payee.name: payment.key for payment in households.list_household_payments(payout)}
 
-    def send(do, **typed):
+    def submit(do, **typed):
         assert keeper.get(f"{payout_url}?do={do}").status_code == 200
-        assert keeper.post(payout_url, {"do": do, "key": uuid4().hex, "on": day(), **typed}).status_code == 302
-
+        response = keeper.post(payout_url, {"do": do, "key": uuid4().hex, "on": day(), **typed})
+        assert response.status_code == 302
         payout.refresh_from_db()
-        return payout.state, (100_000_00 - board.compute_account_summary(roll.books, day(), day())["closing"]) // 100
+
+    def read_yuan_paid_out():
+        closing_fen = board.compute_account_summary(roll.books, day(), day())["closing"]
+        return (100_000_00 - closing_fen) // 100  # the books opened with 100,000 yuan
 
     payout.refresh_from_db()  # 100 shares of 100 yuan each, 30 of them the collective's
-    assert (payout.retained, read_bank_transfers(payout)["柳大山"], read_bank_transfers(payout)["桥大娘"]) == (
-        3000_00,
-        (ACCOUNT, 2000),
-        ("", 1450),
-    )
-    assert send("pay_part", without=[keys["桥大娘"]]) == ("decided", 5550)
+    assert payout.retained == 3000_00
+    assert read_bank_transfers(payout)["柳大山"] == (ACCOUNT, 2000)
+    assert read_bank_transfers(payout)["桥大娘"] == ("", 1450)
+
+    # All households but one are paid.
+    submit("pay_part", without=[keys["桥大娘"]])
+    assert payout.state == "decided"
+    assert read_yuan_paid_out() == 5550
     assert list(read_bank_transfers(payout)) == ["桥大娘"]
     assert "尚有 1,450.00 元 待发放" in Client().get(f"/collective/{roll.books.thread.number}/").text
 
-    assert send("pay") == ("paid", 7000)
-    assert send("returned", payments=[keys["柳大山"]], why="银行退回") == ("decided", 5000)
+    submit("pay")
+    assert payout.state == "paid"
+    assert read_yuan_paid_out() == 7000
+
+    # The bank returns one household's 2,000 yuan, which are then owed to its new account.
+    submit("returned", payments=[keys["柳大山"]], why="银行退回")
+    assert payout.state == "decided"
+    assert read_yuan_paid_out() == 5000
 
     members.set_bank_account(stake=Stake.objects.get(name="柳远芳"), account="6200000000005678", **as_system())
     assert read_bank_transfers(payout) == {"柳远芳": ("6200000000005678", 2000)}
 
+    # Without its resolution nothing more is paid, and the plan can be withdrawn.
     floor.revoke_resolution(number=resolution, reason="重议", **as_system())
     with pytest.raises(Refusal):
         payouts.record_payout_payment(payout=payout, on=day(), **as_system())
 
-    assert send("withdraw", why="都记错了") == ("draft", 0)
+    submit("withdraw", why="都记错了")
+    assert payout.state == "draft"
+    assert read_yuan_paid_out() == 0
     assert Payout.objects.get().unpaid == 0
 
 
@@ -191,13 +224,15 @@ def test_pages_admit_an_outside_member_and_leave_a_dead_payees_share_to_the_hous
     members_url = f"/desk/collective/{roll.books.thread.number}/members/"
     admission = {"who": "柳远明", "outside": "on", "household": "7", "shares": "0", "starts_on": day(), "why": "出生"}
 
-    assert [keeper.post(members_url, {"do": "admit", "key": key, **admission}).status_code for key in "ab"] == [
-        302,
-        422,
-    ]
+    admission_response = keeper.post(members_url, {"do": "admit", "key": "a", **admission})
+    repeated_response = keeper.post(members_url, {"do": "admit", "key": "b", **admission})
+
+    assert admission_response.status_code == 302
+    assert repeated_response.status_code == 422
 
     stake_url = f"{members_url}?stake={Stake.objects.get(name='柳大山').uuid}"
-    assert keeper.post(stake_url, {"do": "kept", "key": "c", "on": day(1), "why": "章程"}).status_code == 302
+    death_response = keeper.post(stake_url, {"do": "kept", "key": "c", "on": day(ago=1), "why": "章程"})
+    assert death_response.status_code == 302
     assert households.get_household_payees(roll.books)["7"].name == "柳远芳"
     assert "柳远芳" in keeper.get(stake_url).text
     assert keeper.get(members_url).context["listing"].subtitle == "成员 8 人，共 100 股。"

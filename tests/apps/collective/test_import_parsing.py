@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 from datetime import date
+from typing import NamedTuple
 
 import pytest
 
@@ -24,8 +25,24 @@ LEASES = "资产名称,承租方,起始日期,终止日期,年租金"
 TERM = "2020-03-05,2049-03-04"
 
 
+class Counts(NamedTuple):
+    new: int = 0
+    changed: int = 0
+    same: int = 0
+
+
+def import_with_problems(kind, data, answers=None):
+    """Return the counts of the valid rows, and the problems of the others."""
+    village = Place.objects.get(code="HT")
+    new, changed, same, *problems = import_runner.import_rows(kind, data, answers, community=village)
+    return Counts(new, changed, same), problems
+
+
 def import_sheet(kind, data, answers=None):
-    return import_runner.import_rows(kind, data, answers, community=Place.objects.get(code="HT"))
+    """Import a sheet whose rows are all valid, and return the counts."""
+    counts, problems = import_with_problems(kind, data, answers)
+    assert problems == []
+    return counts
 
 
 def list_added_assets(*fields):
@@ -46,10 +63,9 @@ def test_the_kind_of_an_asset_is_its_last_word():
         "pond": "坑塘水面 鱼塘",
     }
 
-    parsed_kinds = {
-        kind: {collective_terms.parse_asset_kind(word, "") for word in words.split()} for kind, words in kinds.items()
-    }
-    assert parsed_kinds == {kind: {kind} for kind in kinds}
+    for kind, words in kinds.items():
+        for word in words.split():
+            assert collective_terms.parse_asset_kind(word, "") == kind, word
 
     for word in ("地毯", "园艺", "说不上来"):
         with pytest.raises(Refusal):
@@ -61,18 +77,26 @@ def test_a_second_form_does_not_overwrite_the_first(village):
     first_form = f"{FORM}1,房屋,旧砖瓦厂,850\n2,水面,村后鱼塘,200\n"
     second_form = f"{FORM}1,房屋,办公楼,600\n"
 
-    assert (import_sheet("assets", first_form), import_sheet("assets", second_form)) == ((2, 0, 0), (1, 0, 0))
-    assert (import_sheet("assets", first_form), import_sheet("assets", second_form.replace("600", "700"))) == (
-        (0, 0, 2),
-        (0, 1, 0),
-    )
+    counts = import_sheet("assets", first_form)
+    assert counts == Counts(new=2)
+    counts = import_sheet("assets", second_form)
+    assert counts == Counts(new=1)
+
+    # Each form finds its own assets again, although both have a number 1.
+    counts = import_sheet("assets", first_form)
+    assert counts == Counts(same=2)
+    counts = import_sheet("assets", second_form.replace("600", "700"))
+    assert counts == Counts(changed=1)
     assert list_added_assets("name", "fen") == [("旧砖瓦厂", 850_00), ("村后鱼塘", 200_00), ("办公楼", 700_00)]
     assert not Asset.objects.filter(missing_on__isnull=False).exists()
 
-    *counts, problem = import_sheet("assets", f"{FORM}1,房屋,礼堂,5\n2,水面,村后鱼塘,9\n")
-    assert (counts, "与此同名" in problem) == ([1, 0, 0], True)
+    counts, [problem] = import_with_problems("assets", f"{FORM}1,房屋,礼堂,5\n2,水面,村后鱼塘,9\n")
+    assert counts == Counts(new=1)
+    assert "与此同名" in problem
 
-    *_counts, problem = import_sheet("contracts", f"{LEASES.replace('名称', '编号')}\n1,禹记,{TERM},900\n")
+    # A contract cannot name its asset by that number alone.
+    head_with_number_only = LEASES.replace("名称", "编号")
+    _counts, [problem] = import_with_problems("contracts", f"{head_with_number_only}\n1,禹记,{TERM},900\n")
     assert "有多项（旧砖瓦厂、办公楼、礼堂）" in problem
 
     import_sheet("contracts", f"资产编号,{LEASES}\n1,办公楼,禹记,{TERM},900\n")
@@ -84,17 +108,22 @@ def test_one_form_may_rename_and_renumber_its_assets(village):
     partial_list = {"extent": "part"}
     import_sheet("assets", f"{FORM}1,房屋,甲楼,1\n2,房屋,乙楼,2\n3,房屋,丙楼,3\n")
 
-    assert import_sheet("assets", f"{FORM}1,房屋,甲楼,1\n2,房屋,乙楼,2\n3,房屋,丁楼,3\n", partial_list) == (0, 1, 2)
-    assert import_sheet(
-        "assets", f"{FORM}1,房屋,新楼,9\n2,房屋,甲楼,1\n3,房屋,乙楼,2\n4,房屋,丁楼,3\n", partial_list
-    ) == (1, 3, 0)
+    renamed_form = f"{FORM}1,房屋,甲楼,1\n2,房屋,乙楼,2\n3,房屋,丁楼,3\n"
+    counts = import_sheet("assets", renamed_form, partial_list)
+    assert counts == Counts(changed=1, same=2)
+
+    renumbered_form = f"{FORM}1,房屋,新楼,9\n2,房屋,甲楼,1\n3,房屋,乙楼,2\n4,房屋,丁楼,3\n"
+    counts = import_sheet("assets", renumbered_form, partial_list)
+    assert counts == Counts(new=1, changed=3)
     assert list_added_assets("code", "name", "fen") == [
         ("2", "甲楼", 100),
         ("3", "乙楼", 200),
         ("4", "丁楼", 300),
         ("1", "新楼", 900),
     ]
-    assert import_sheet("assets", f"{FORM}1,房屋,戊楼,9\n", {"numbers": "same", **partial_list}) == (0, 1, 0)
+
+    counts = import_sheet("assets", f"{FORM}1,房屋,戊楼,9\n", {"numbers": "same", **partial_list})
+    assert counts == Counts(changed=1)
 
 
 def test_the_states_inventory_form_is_read(village):
@@ -108,10 +137,11 @@ def test_the_states_inventory_form_is_read(village):
         [2, "机器设备", "水泵", "河边", "√", None, 3, 4300, 3],
         ["合计", None, None, None, None, None, 1253, 904300, 1253],
     )
+    workbook = build_xlsx(*rows, change=merge_cells("A3:A4", "B3:B4", "C3:C4", "D3:D4", "E3:F3", "G3:H3"))
 
-    assert import_sheet(
-        "assets", build_xlsx(*rows, change=merge_cells("A3:A4", "B3:B4", "C3:C4", "D3:D4", "E3:F3", "G3:H3"))
-    ) == (2, 0, 0)
+    counts = import_sheet("assets", workbook)
+
+    assert counts == Counts(new=2)
     assert list_added_assets("where", "state", "area", "fen") == [
         ("南街1号", "idle", 1250_00, 900_000_00),
         ("河边", "used", 0, 4300_00),
@@ -120,15 +150,19 @@ def test_the_states_inventory_form_is_read(village):
 
 def test_shares_may_be_counted_in_ten_thousands(village):
     add_person(name="甲一", place=village.doors[0], **as_system())
-    assert import_sheet("stakes", "姓名,股数（万股）\n甲一,1.5\n") == (1, 0, 0)
+    counts = import_sheet("stakes", "姓名,股数（万股）\n甲一,1.5\n")
+
+    assert counts == Counts(new=1)
     assert Stake.objects.get(name="甲一").shares == 15_000_00
 
 
 def test_each_row_may_have_its_own_unit(village):
-    *counts, problem = import_sheet(
-        "assets", "名称,类别,原值,单位\n甲楼,房屋,90,万元\n乙楼,房屋,4300,元\n丙楼,房屋,7,\n"
-    )
-    assert (counts, "是元还是万元" in problem) == ([2, 0, 0], True)
+    text = "名称,类别,原值,单位\n甲楼,房屋,90,万元\n乙楼,房屋,4300,元\n丙楼,房屋,7,\n"
+
+    counts, [problem] = import_with_problems("assets", text)
+
+    assert counts == Counts(new=2)
+    assert "是元还是万元" in problem
     assert list_added_assets("fen") == [(900_000_00,), (4300_00,)]
 
 
@@ -143,15 +177,13 @@ def test_a_merged_rent_is_one_contract_over_several_assets(village):
         ["机动地", "别家", *term],
         ["合计", None, None, None, 33000],
     )
-    *counts, first_problem, second_problem = import_sheet(
-        "contracts", build_xlsx(*rows, change=merge_cells("B2:B3", "E2:E3", "E4:E5"))
-    )
+    workbook = build_xlsx(*rows, change=merge_cells("B2:B3", "E2:E3", "E4:E5"))
 
-    assert (counts, first_problem, "第 4 至 5 行共用合并单元格“9000”" in first_problem) == (
-        [1, 0, 0],
-        second_problem,
-        True,
-    )
+    counts, [first_problem, second_problem] = import_with_problems("contracts", workbook)
+
+    assert counts == Counts(new=1)
+    assert "第 4 至 5 行共用合并单元格“9000”" in first_problem
+    assert second_problem == first_problem
     assert list(Contract.objects.values_list("what", "yearly")) == [("一号店面、二号店面", 24_000_00)]
 
 
@@ -164,24 +196,27 @@ def test_a_term_in_one_cell_and_a_cell_that_shows_a_percentage(village):
         ["东鱼塘", "禹记", "2020.3.5-2049.3.4", 12000, 0.05],
         ["机动地", "别家", "五年", 900],
     )
-    *counts, problem = import_sheet("contracts", build_xlsx(*rows, change=percent))
-    assert (counts, "无法识别期限“五年”" in problem) == ([1, 0, 0], True)
-    assert Contract.objects.values_list("starts_on", "ends_on", "rise").get() == (
-        date(2020, 3, 5),
-        date(2049, 3, 4),
-        500,
-    )
+    counts, [problem] = import_with_problems("contracts", build_xlsx(*rows, change=percent))
+    assert counts == Counts(new=1)
+    assert "无法识别期限“五年”" in problem
 
-    assert import_sheet("contracts", f"{LEASES},租期\n机动地,别家,{TERM},900,29年\n") == (1, 0, 0)
-    terms = {
-        "老厂房": "2020-03-05,十年",
-        "老小学": ",2020.3.5至2030.3.4（10年）",
-        "插秧机": ",10年（2020.3.5-2030.3.4）",
-    }
-    text = "资产名称,承租方,年租金,起始日期,租期\n" + "".join(
-        f"{asset_name},丙,9,{term}\n" for asset_name, term in terms.items()
+    contract = Contract.objects.get()
+    assert (contract.starts_on, contract.ends_on) == (date(2020, 3, 5), date(2049, 3, 4))
+    assert contract.rise == 500  # hundredths of a percent
+
+    # A length beside both dates.
+    counts = import_sheet("contracts", f"{LEASES},租期\n机动地,别家,{TERM},900,29年\n")
+    assert counts == Counts(new=1)
+
+    # Three ways to write the same ten years.
+    text = (
+        "资产名称,承租方,年租金,起始日期,租期\n"
+        "老厂房,丙,9,2020-03-05,十年\n"
+        "老小学,丙,9,,2020.3.5至2030.3.4（10年）\n"
+        "插秧机,丙,9,,10年（2020.3.5-2030.3.4）\n"
     )
-    assert import_sheet("contracts", text) == (3, 0, 0)
+    counts = import_sheet("contracts", text)
+    assert counts == Counts(new=3)
     days = Contract.objects.filter(tenant="丙").values_list("starts_on", "ends_on")
     assert set(days) == {(date(2020, 3, 5), date(2030, 3, 4))}
 
@@ -193,59 +228,68 @@ def test_an_ended_contract_owes_no_rent_and_leaves_its_asset_free(village):
     text = f"{head}东鱼塘,禹记,{TERM},900,已解除,\n东鱼塘,别家,{TERM},950,履行中,\n"
     text += f"机动地,禹记,{TERM},800,已解除,2022-06-30\n"
 
-    assert [question.key for question in import_runner.prepare_draft("contracts", text).open_questions] == list(
-        ended_answer
-    )
-    assert (import_sheet("contracts", text, ended_answer), import_sheet("contracts", text, ended_answer)) == (
-        (3, 0, 0),
-        (0, 0, 3),
-    )
-    assert [
-        (contract.state, str(contract.ends_on), bool(contract.next_due)) for contract in Contract.objects.order_by("pk")
-    ] == [
-        ("dropped", "2049-03-04", False),
-        ("signed", "2049-03-04", True),
-        ("signed", "2022-06-30", False),
-    ]
+    draft = import_runner.prepare_draft("contracts", text)
+    assert [question.key for question in draft.open_questions] == list(ended_answer)
 
-    *counts, problem = import_sheet("contracts", f"{head}东鱼塘,别家,{TERM},950,已解除,\n", ended_answer)
-    assert (counts, "仍在履行" in problem) == ([0, 0, 0], True)
+    counts = import_sheet("contracts", text, ended_answer)
+    assert counts == Counts(new=3)
+    counts = import_sheet("contracts", text, ended_answer)
+    assert counts == Counts(same=3)
+
+    ended_without_day, running, ended_on_a_day = Contract.objects.order_by("pk")
+    assert (ended_without_day.state, ended_without_day.ends_on) == ("dropped", date(2049, 3, 4))
+    assert ended_without_day.next_due is None
+    assert (running.state, running.ends_on) == ("signed", date(2049, 3, 4))
+    assert running.next_due is not None
+    assert (ended_on_a_day.state, ended_on_a_day.ends_on) == ("signed", date(2022, 6, 30))
+    assert ended_on_a_day.next_due is None
+
+    # A later sheet cannot end the contract that is running.
+    counts, [problem] = import_with_problems("contracts", f"{head}东鱼塘,别家,{TERM},950,已解除,\n", ended_answer)
+    assert counts == Counts(new=0, changed=0, same=0)
+    assert "仍在履行" in problem
 
 
 def test_an_account_that_a_spreadsheet_rounded_goes_back(village):
     for name in ("甲一", "乙二"):
         add_person(name=name, place=village.doors[0], **as_system())
     text = "姓名,股数,银行卡号\n甲一,10,6222020200112230000\n乙二,10,6222020200112240\n荷大,10,\n"
-    *counts, problem, _other = import_sheet("stakes", text)
+    counts, [problem, _other] = import_with_problems("stakes", text)
 
-    assert (counts, "只保留 15 位" in problem) == ([0, 0, 1], True)
-    assert import_sheet("stakes", text, {"rounded:account": "keep"}) == (2, 0, 1)
+    assert counts == Counts(same=1)
+    assert "只保留 15 位" in problem
+
+    counts = import_sheet("stakes", text, {"rounded:account": "keep"})
+    assert counts == Counts(new=2, same=1)
     assert Stake.objects.get(name="甲一").account == "6222020200112230000"
 
 
 def test_the_page_shows_the_values_above_its_button_and_returned_rows_keep_their_unit(village, keeper):
     def upload(data):
-        staged = keeper.post("/desk/import/assets/", {"file": build_named_file(data, "表.csv")}).url
-        return staged, keeper.get(staged)
+        staged_url = keeper.post("/desk/import/assets/", {"file": build_named_file(data, "表.csv")}).url
+        return staged_url, keeper.get(staged_url)
 
-    staged, page = upload(
+    staged_url, page = upload(
         "5万元以上资产\n名称,类别,原值\n南街厂房,厂房,90\n屋顶光伏,说不上来,35\n水泵,设备,6\n".encode()
     )
-    assert ("5万元以上资产" in page.text, 'value="store"' in page.text) == (True, False)
+    assert "5万元以上资产" in page.text
+    assert 'value="store"' not in page.text  # no button to store until the unit is chosen
 
     columns = {name: value or "" for name, value in page.context["form"].data.items()}
-    unit = page.context["draft"].asked_questions["unit:原值"].question.field_name
-    checked_page = keeper.post(staged, {**columns, unit: "万元", "do": "check"}, follow=True)
-    text_above_button = checked_page.text.partition('value="store"')[0]
+    unit_field = page.context["draft"].asked_questions["unit:原值"].question.field_name
+    checked_page = keeper.post(staged_url, {**columns, unit_field: "万元", "do": "check"}, follow=True)
+    text_above_button, _button, _below = checked_page.text.partition('value="store"')
     for words in ("→ 900,000 元（90 万元）", "→ ?", "<b>960,000 元（96 万元）</b>", "60,000 元 <small>· 第 5 行"):
         assert words in text_above_button
 
-    keeper.post(staged, columns)
+    # The row that was left out is downloaded, corrected and uploaded again.
+    keeper.post(staged_url, columns)
     Import.objects.update(choices="")  # the file alone has to say it
-    staged, page = upload(keeper.get(f"{staged}left-out.csv").content.replace(",说不上来".encode(), ",设备".encode()))
+    returned_rows = keeper.get(f"{staged_url}left-out.csv").content
+    staged_url, page = upload(returned_rows.replace(",说不上来".encode(), ",设备".encode()))
     assert "已沿用这些行退回前的选择" in page.text
 
-    keeper.post(staged, columns)
+    keeper.post(staged_url, columns)
     assert list_added_assets("name", "fen") == [("南街厂房", 900_000_00), ("水泵", 60_000_00), ("屋顶光伏", 350_000_00)]
 
 
@@ -259,24 +303,35 @@ def test_the_command_prints_values_and_refuses_a_hint(village, tmp_path, capsys)
         args = parser.parse_args(["assets", str(path), "--community", "HT", *options])
         return args.run(args), capsys.readouterr().out
 
+    # The title only hints at the unit, so the command asks.
     head = "名称,类别,原值\n"
     hinted_sheet = f"1万元以上资产\n{head}甲楼,房屋,12000\n乙楼,房屋,500\n"
     status, output = run(hinted_sheet)
-    assert (status, "--answer 'unit:原值=万元'" in output, list_added_assets("fen")) == (2, True, [])
+    assert status == 2
+    assert "--answer 'unit:原值=万元'" in output
+    assert list_added_assets("fen") == []
 
     status, output = run(hinted_sheet, "--unit", "万元", "--dry-run")
-    assert (status, "账面价值 12000 → 120,000,000 元（1.2 亿元）" in output) == (0, True)
+    assert status == 0
+    assert "账面价值 12000 → 120,000,000 元（1.2 亿元）" in output
 
     status, output = run(hinted_sheet, "--unit", "元")
-    assert (status, "账面价值：合计 12,500 元，最小 500 元（第 4 行），最大 12,000 元（第 3 行）" in output) == (
-        0,
-        True,
-    )
-    assert (run(hinted_sheet)[0], run(head)[0]) == (0, 1)  # all there already; no rows
+    assert status == 0
+    assert "账面价值：合计 12,500 元，最小 500 元（第 4 行），最大 12,000 元（第 3 行）" in output
 
-    assert run(f"{head}丙楼,房屋,8\n合计,,9\n")[0] == 2
-    assert run(f"{head}丙楼,房屋,8\n合计,,9\n", "--unit", "万元", "--answer", "total:原值=rows")[0] == 0
+    status, _output = run(hinted_sheet)  # all there already
+    assert status == 0
+    status, _output = run(head)  # no rows
+    assert status == 1
 
+    sheet_with_wrong_total = f"{head}丙楼,房屋,8\n合计,,9\n"
+    status, _output = run(sheet_with_wrong_total)
+    assert status == 2
+    status, _output = run(sheet_with_wrong_total, "--unit", "万元", "--answer", "total:原值=rows")
+    assert status == 0
+
+    # The next sheet of that kind is asked about, with the last choice.
     status, output = run(f"{head}丁楼,房屋,8000\n")
-    assert (status, "上次导入同类表格时选的是“万元”" in output) == (2, True)
+    assert status == 2
+    assert "上次导入同类表格时选的是“万元”" in output
     assert list_added_assets("fen") == [(12_000_00,), (500_00,), (80_000_00,)]

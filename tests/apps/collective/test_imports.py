@@ -17,10 +17,12 @@ LEASE = "一号店面、Z03,荷香商店,2020.5.1,2045.4.30,1500,半年付,每�
 
 
 def test_a_sheet_read_twice_makes_no_doubles_and_what_vanished_is_asked_about(village):
-    assert village.import_list("assets", build_xlsx(line.split(",") for line in ASSETS.splitlines())).same == 10
+    plan = village.import_list("assets", build_xlsx(line.split(",") for line in ASSETS.splitlines()))
+    assert plan.same == 10
     assert Asset.objects.values_list("kind", "area", "fen").get(code="Z07") == ("building", 380_00, 120_000_00)
 
-    plan = village.import_list("assets", ASSETS.replace("9.25", "9.5").rpartition("Z10")[0])
+    without_last_row, _code, _rest = ASSETS.rpartition("Z10")
+    plan = village.import_list("assets", without_last_row.replace("9.25", "9.5"))
     assert (plan.new, plan.changed, plan.same) == (0, 1, 8)
     assert "老小学" in plan.notes[0]
 
@@ -30,34 +32,52 @@ def test_a_sheet_read_twice_makes_no_doubles_and_what_vanished_is_asked_about(vi
     assert Asset.objects.get(code="Z04").fen == 92_500_00
 
     assets.set_asset_state(books=village.books, assets=[missing_asset], state="gone", note="拆了", **as_system())
-    assert village.import_list("assets", ASSETS).same == 10
+    plan = village.import_list("assets", ASSETS)
+    assert plan.same == 10
 
 
 def test_returned_rows_are_no_whole_list(village, keeper):
     def upload(data):
-        staged = keeper.post("/desk/import/assets/", {"file": build_named_file(data, "表.csv")}).url
-        keeper.post(staged, {name: value or "" for name, value in keeper.get(staged).context["form"].data.items()})
-        return staged
+        staged_url = keeper.post("/desk/import/assets/", {"file": build_named_file(data, "表.csv")}).url
+        form = keeper.get(staged_url).context["form"]
+        keeper.post(staged_url, {name: value or "" for name, value in form.data.items()})
+        return staged_url
 
-    staged = upload(f"{ASSETS}Z11,西鱼塘,水面,一些,,,,\n".encode())
-    upload(keeper.get(f"{staged}left-out.csv").content.replace("一些".encode(), b"90"))
-    assert (Asset.objects.count(), Asset.objects.filter(missing_on=None).count()) == (11, 11)
+    staged_url = upload(f"{ASSETS}Z11,西鱼塘,水面,一些,,,,\n".encode())
+    returned_rows = keeper.get(f"{staged_url}left-out.csv").content
+    upload(returned_rows.replace("一些".encode(), b"90"))
+
+    assert Asset.objects.count() == 11
+    assert Asset.objects.filter(missing_on=None).count() == 11
 
 
 @pytest.mark.parametrize("head", ["面积", "面积（亩）"])
 def test_a_bare_area_beside_both_units_is_asked_about(village, head):
     plan = village.import_list("assets", f"名称,类别,{head}\n甲地,土地,3亩\n乙地,土地,500平方米\n丙地,土地,12\n")
-    assert [(problem.line, "亩还是平方米" in problem.what) for problem in plan.problems] == [(4, True)]
-    assert list(Asset.objects.filter(code="").order_by("pk").values_list("area", flat=True)) == [2000_00, 500_00]
+
+    (problem,) = plan.problems
+    assert problem.line == 4
+    assert "亩还是平方米" in problem.what
+    areas = Asset.objects.filter(code="").order_by("pk").values_list("area", flat=True)
+    assert list(areas) == [2000_00, 500_00]  # 3 mu are 2,000 square metres
 
 
-@pytest.mark.parametrize(
-    ("total", "difference"), [("117.05", ""), ("117.5", "差 4,500 元"), ('"1,170,500.01元"', "差 0.01")]
-)
+def test_a_total_that_is_the_sum_raises_no_question(village):
+    plan = village.import_list("assets", f"{ASSETS}合计,,,,117.05,,,\n")
+
+    assert not plan.questions
+    assert plan.problems == []
+    assert plan.same == 10
+
+
+@pytest.mark.parametrize(("total", "difference"), [("117.5", "差 4,500 元"), ('"1,170,500.01元"', "差 0.01")])
 def test_a_total_that_is_not_the_sum_is_asked_about_with_the_difference(village, total, difference):
     plan = village.import_list("assets", f"{ASSETS}合计,,,,{total},,,\n")
-    assert [difference in question.text for question in plan.questions] == ([True] if difference else [])
-    assert (plan.problems, plan.same) == ([], 0 if difference else 10)
+
+    (question,) = plan.questions
+    assert difference in question.text
+    assert plan.problems == []
+    assert plan.same == 0
 
 
 def test_a_unit_in_the_title_holds_for_sums_without_one(village):
@@ -66,24 +86,24 @@ def test_a_unit_in_the_title_holds_for_sums_without_one(village):
 
 
 def test_earlier_contracts_come_in_as_they_are_once(village):
-    assert village.import_list("contracts", HEAD + LEASE).new == 1
+    plan = village.import_list("contracts", HEAD + LEASE)
+    assert plan.new == 1
 
     first_import = village.source
     contract = Contract.objects.get()
-    assert (contract.ground, contract.yearly, contract.months, contract.rise, contract.area) == (
-        "before",
-        18_000_00,
-        6,
-        500,
-        100_00,
-    )
+    assert contract.ground == "before"
+    assert contract.yearly == 18_000_00  # 1,500 yuan a month
+    assert contract.months == 6
+    assert contract.rise == 500
+    assert contract.area == 100_00  # two shops of 50 square metres
     assert str(contract.next_due) == "2024-11-01"
 
-    plan = village.import_list(
-        "contracts", HEAD + LEASE + LEASE.replace("1500", "15") + LEASE.replace("荷香商店", "别家")
-    )
+    with_other_rent = LEASE.replace("1500", "15")
+    with_other_tenant = LEASE.replace("荷香商店", "别家")
+    plan = village.import_list("contracts", HEAD + LEASE + with_other_rent + with_other_tenant)
     assert plan.same == 1
-    assert [contract.thread.number in problem.what for problem in plan.problems] == [True, True]
+    assert len(plan.problems) == 2
+    assert all(contract.thread.number in problem.what for problem in plan.problems)
 
     undoing.undo_whole_import(first_import, **as_system())
     assert Contract.objects.get().state == "dropped"
@@ -96,7 +116,8 @@ def test_members_are_found_among_the_residents(village):
     text = "姓名,门牌,股数,银行账号\n荷大,,10,\n荷二,,8,\n荷四,,5,\n荷四,1-2,5,6200 0000 0000 1234\n无名,,1,\n"
     plan = village.import_list("stakes", text)
 
-    assert (plan.new, plan.same, [problem.line for problem in plan.problems]) == (2, 1, [3, 4])
+    assert (plan.new, plan.same) == (2, 1)
+    assert [problem.line for problem in plan.problems] == [3, 4]  # other shares than on record; two of that name
     assert Stake.objects.get(name="无名").person is None
     assert Stake.objects.get(name="荷四", person__place=village.doors[1]).account == "6200000000001234"
 

@@ -10,6 +10,7 @@ from collections import Counter
 from contextlib import suppress
 from datetime import date, timedelta
 from fractions import Fraction
+from functools import partial
 
 import pytest
 
@@ -25,9 +26,11 @@ ONE_DAY = timedelta(days=1)
 
 
 def add_calendar_months(first, months):
-    year = first.year + (first.month - 1 + months) // 12
-    month = (first.month - 1 + months) % 12 + 1
-    return date(year, month, min(first.day, calendar.monthrange(year, month)[1]))
+    years, month_index = divmod(first.month - 1 + months, 12)
+    year = first.year + years
+    month = month_index + 1
+    _weekday, days_in_month = calendar.monthrange(year, month)
+    return date(year, month, min(first.day, days_in_month))
 
 
 def round_half_up(value):
@@ -54,7 +57,9 @@ class Recount:
             if verb in {"contract_ended", "end_corrected", "amendment_applied", "amendment_revoked"}:
                 self.terms["ends_on"] = fact.get("ends_on", self.terms["ends_on"])
 
-            self.void |= verb == "contract_called_off"
+            if verb == "contract_called_off":
+                self.void = True
+
             for line in fact.get("lines", ()):
                 what, about = words[line["id"]]
                 digest = hashlib.sha256(canon.to_canonical_json([line["id"], what, about]).encode()).hexdigest()
@@ -62,17 +67,20 @@ class Recount:
                 self.paid[iso(about)] += line["fen"] if line["in"] else -line["fen"]
 
     def walk_periods(self):
+        """Yield the first day and the rent of each period."""
         terms = self.terms
         first = iso(self.terms["starts_on"])
         last = iso(self.terms["ends_on"])
         step = terms["months"]
-        rents = {0: terms["yearly"]}
+        rents = {0: terms["yearly"]}  # the yearly rent by the order of its amendment; 0 is the contract itself
         for months_passed in range(0, 1200, step):
             begins = add_calendar_months(first, months_passed)
             next_begins = add_calendar_months(first, months_passed + step)
-            if begins > last or (months_passed and begins == last):
+            is_first_period = months_passed == 0
+            if begins > last or (begins == last and not is_first_period):
                 return
-            if months_passed and months_passed % (12 * terms["rise_years"]) == 0:
+            is_day_of_rise = not is_first_period and months_passed % (12 * terms["rise_years"]) == 0
+            if is_day_of_rise:
                 rise = 1 + Fraction(terms["rise"], 10_000)
                 rents = {order: round_half_up(fen * rise) + terms["rise_fen"] for order, fen in rents.items()}
 
@@ -80,7 +88,7 @@ class Recount:
                 if change["kind"] == "terms" and change.get("first") == str(begins):
                     rents[order] = change["fen"]
 
-            yearly = rents[max(rents)]
+            yearly = rents[max(rents)]  # the latest amendment holds
             months_into_year = months_passed % 12
             period_rent = yearly * (months_into_year + step) // 12 - yearly * months_into_year // 12
             days_covered = (min(next_begins, last + ONE_DAY) - begins).days
@@ -92,11 +100,17 @@ class Recount:
             return {}
 
         since = iso(self.terms["counts_from"])
-        dues = {since - ONE_DAY: self.terms["arrears"]} | {day: fen for day, fen in self.walk_periods() if day >= since}
-        for change in self.changes.values():
-            remission_left = change["fen"] if change["kind"] == "remission" else 0
-            for day in (day for day in dues if remission_left and day >= iso(change["first"])):
-                dues[day], remission_left = max(0, dues[day] - remission_left), max(0, remission_left - dues[day])
+        dues = {since - ONE_DAY: self.terms["arrears"]}
+        dues |= {day: fen for day, fen in self.walk_periods() if day >= since}
+
+        remissions = [change for change in self.changes.values() if change["kind"] == "remission"]
+        for remission in remissions:
+            remission_left = remission["fen"]
+            for day in dues:
+                if remission_left and day >= iso(remission["first"]):
+                    remitted = min(dues[day], remission_left)
+                    dues[day] -= remitted
+                    remission_left -= remitted
 
         return dues
 
@@ -120,31 +134,35 @@ def take_step(contract, rng, today):
     due = rng.choice(days)
     fen = rng.randint(1, 9000_00)
     end_day = today + rng.randint(-25, 700) * ONE_DAY
-    lines = [
-        str(money_line.uuid)
-        for money_line in money.list_unreversed_money_lines(money.list_money_lines(contract.thread))
-    ]
+    standing_lines = money.list_unreversed_money_lines(money.list_money_lines(contract.thread))
+    lines = [str(money_line.uuid) for money_line in standing_lines]
     common_arguments = {"contract": contract, "why": "记", **acting_arguments}
-    steps = [
-        *[
-            lambda: rent_payments.record_rent_payment(
-                contract=contract, due=due, through=days[-1], fen=fen, on=today, **acting_arguments
-            )
-        ]
-        * 4,
-        *[lambda: contracts.terminate_contract(on=end_day, **common_arguments)] * 3,
-        *[lambda: settlements.refund_rent(fen=1 + fen // 20, on=today, **common_arguments)] * 3,
-        lambda: settlements.cancel_contract_before_start(on=today, **common_arguments),
-        lambda: settlements.set_carried_over_arrears(fen=fen, **common_arguments),
-        lambda: lines and rent_payments.reverse_rent_payment(line=rng.choice(lines), **common_arguments),
-        lambda: amend_contract(contract, acting_arguments, kind="remission", first=due, fen=fen),
-        lambda: amend_contract(
-            contract, acting_arguments, kind="terms", first=due, fen=fen, ends_on=rng.choice([None, end_day])
-        ),
-        lambda: revoke_random_amendment(contract, rng, acting_arguments),
+
+    def reverse_payment():
+        if lines:
+            rent_payments.reverse_rent_payment(line=rng.choice(lines), **common_arguments)
+
+    def change_terms():
+        ends_on = rng.choice([None, end_day])
+        amend_contract(contract, acting_arguments, kind="terms", first=due, fen=fen, ends_on=ends_on)
+
+    payment = {"contract": contract, "due": due, "through": days[-1], "fen": fen, "on": today, **acting_arguments}
+    pay = partial(rent_payments.record_rent_payment, **payment)
+    terminate = partial(contracts.terminate_contract, on=end_day, **common_arguments)
+    refund = partial(settlements.refund_rent, fen=1 + fen // 20, on=today, **common_arguments)
+    frequent_steps = [pay] * 4 + [terminate] * 3 + [refund] * 3
+    rare_steps = [
+        partial(settlements.cancel_contract_before_start, on=today, **common_arguments),
+        partial(settlements.set_carried_over_arrears, fen=fen, **common_arguments),
+        reverse_payment,
+        partial(amend_contract, contract, acting_arguments, kind="remission", first=due, fen=fen),
+        change_terms,
+        partial(revoke_random_amendment, contract, rng, acting_arguments),
     ]
+
+    step = rng.choice(frequent_steps + rare_steps)
     with suppress(Refusal):
-        rng.choice(steps)()
+        step()
 
     contract.refresh_from_db()
 
@@ -167,10 +185,8 @@ def test_the_board_agrees_with_a_recount(coop):
             take_step(contract, rng, today)
 
         entries = [(entry.verb, json.loads(entry.payload)) for entry in contract.thread.entries.order_by("seq")]
-        recount = Recount(
-            entries,
-            {str(money_line.uuid): (money_line.what, money_line.about) for money_line in contract.thread.money.all()},
-        )
+        words = {str(line.uuid): (line.what, line.about) for line in contract.thread.money.all()}
+        recount = Recount(entries, words)
         dues = recount.count_dues()
 
         instalments = queries.list_contract_instalments(contract)
@@ -178,13 +194,11 @@ def test_the_board_agrees_with_a_recount(coop):
         assert stored_dues == {day: fen for day, fen in dues.items() if fen}
 
         for day in (today, today + 400 * ONE_DAY):
-            owed = sum(
-                max(0, fen - recount.paid[due_day])
-                for due_day, fen in dues.items()
-                if due_day <= add_calendar_months(day, -1)
-            )
+            public_cutoff = add_calendar_months(day, -1)  # arrears are public after a month
+            owed = sum(max(0, fen - recount.paid[due_day]) for due_day, fen in dues.items() if due_day <= public_cutoff)
             summary = board.load_lease_summary(contract, day)
-            assert (summary["owed"], summary["paid"]) == (owed, recount.paid.total())
+            assert summary["owed"] == owed
+            assert summary["paid"] == recount.paid.total()
 
         seen_kinds.update(verb for verb, _fact in entries)
         seen_kinds.update(line["kind"] for _verb, fact in entries for line in fact.get("lines", ()))

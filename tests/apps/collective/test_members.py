@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import timedelta
+from types import SimpleNamespace
 
 import pytest
 from django.test import Client
@@ -31,7 +33,7 @@ EXPECTED_PORTIONS = {"荷大": 22_535_22, "荷二": 16_901_41, "塘三": 29_295_
 @pytest.fixture
 def plan(village: Village) -> Payout:
     sums = {"fen": 90_000_03, "reserve": 7000_00, "welfare": 3000_00}
-    return payouts.create_payout_plan(books=village.books, title="年度分配", pay_on=day(), **sums, **as_system(160))
+    return payouts.create_payout_plan(books=village.books, title="年度分配", pay_on=day(), **sums, **as_system(ago=160))
 
 
 def read_portions():
@@ -40,8 +42,11 @@ def read_portions():
 
 @verified
 def test_the_stakes_of_the_decided_day_hold(village, plan):
-    members.change_member_shares(stake=village.stakes["荷大"], shares=9000, why="继承", **as_system(135))
-    members.end_membership(stake=village.stakes["塘三"], on=day(130), reason="died", why="死亡证明", **as_system(130))
+    # The plan is from 160 days ago and is passed 140 days ago; these changes come after both.
+    members.change_member_shares(stake=village.stakes["荷大"], shares=9000, why="继承", **as_system(ago=135))
+    members.end_membership(
+        stake=village.stakes["塘三"], on=day(ago=130), reason="died", why="死亡证明", **as_system(ago=130)
+    )
     with pytest.raises(Refusal, match="决议生效后才能发放"):
         payouts.record_payout_payment(payout=plan, on=day(), **as_system())
 
@@ -54,11 +59,12 @@ def test_the_stakes_of_the_decided_day_hold(village, plan):
     assert Notification.objects.filter(about=plan.thread.number).count() == 4
 
     payouts.record_payout_payment(payout=plan, on=day(), **as_system())
-    assert "19,999.97" in Client().get(f"/collective/{village.books.thread.number}/").text
+    assert "19,999.97" in Client().get(f"/collective/{village.books.thread.number}/").text  # 100,000 less 80,000.03
 
     payouts.withdraw_payout(payout=plan, why="还没有发", **as_system())
     floor.revoke_resolution(number=resolution, reason="重议", **as_system())
-    assert (read_portions(), Payout.objects.get().state) == ({}, "draft")
+    assert read_portions() == {}
+    assert Payout.objects.get().state == "draft"
 
     pending_notifications = Notification.objects.filter(about=plan.thread.number, done_at=None)
     assert [notification.text for notification in pending_notifications] == ["“年度分配”的决议已撤销，暂不发放。"] * 4
@@ -67,8 +73,9 @@ def test_the_stakes_of_the_decided_day_hold(village, plan):
 def sign_in_by_card(person) -> Client:
     client = Client()
     issued_card = access.issue_neighbour_card(person, **as_system())
+    response = client.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin})
 
-    assert client.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin}).status_code == 302
+    assert response.status_code == 302
 
     return client
 
@@ -78,42 +85,42 @@ def test_no_address_shows_a_members_sum_to_another(village, plan, keeper, world,
     members.set_bank_account(stake=village.stakes["荷二"], account="6200000000001234", **as_system())
     payouts.record_payout_payment(payout=plan, on=day(), **as_system())
     statements.create_member_statement(books=village.books, **as_system())
-    statements.create_account_statement(books=village.books, first=day(9), last=day(), **as_system())
-    monkeypatch.setattr("mulin.engines.typeset.sheet", lambda _name, data, **_more: type("", (), {"pdf": repr(data)}))
+    statements.create_account_statement(books=village.books, first=day(ago=9), last=day(), **as_system())
+    # A sheet's data stand in for its PDF, so that they can be searched.
+    monkeypatch.setattr("mulin.engines.typeset.sheet", lambda _name, data, **_more: SimpleNamespace(pdf=repr(data)))
     books = village.books.thread.number
     number = plan.thread.number
     member = village.people["荷二"]
     paths = [
-        *(f"/{prefix}/{books}/" for prefix in ("collective", "desk/collective")),
+        f"/collective/{books}/",
+        f"/desk/collective/{books}/",
         f"/desk/collective/{books}/members/",
-        *(f"/payouts/{number}/{query}" for query in ("", "?save=csv")),
+        f"/payouts/{number}/",
+        f"/payouts/{number}/?save=csv",
         f"/desk/payouts/{number}/sheet.pdf",
-        *(
-            f"/statements/{thread.number}/{suffix}"
-            for thread in Thread.objects.filter(kind="statement")
-            for suffix in ("", "wall.pdf")
-        ),
-        f"/desk/people/{member.uuid}/",
-        "/register/",
     ]
+    for thread in Thread.objects.filter(kind="statement"):
+        paths += [f"/statements/{thread.number}/", f"/statements/{thread.number}/wall.pdf"]
+    paths += [f"/desk/people/{member.uuid}/", "/register/"]
 
-    def read(client):
+    def assert_sees(client, *, portions_of, account):
         text = "".join(client.get(path).text for path in paths).replace(",", "")
-        return {
-            name for name, fen in EXPECTED_PORTIONS.items() if f"{fen // 100}.{fen % 100}" in text
-        }, "6200000000001234" in text
+        seen_portions = {name for name, fen in EXPECTED_PORTIONS.items() if f"{fen // 100}.{fen % 100}" in text}
+        assert seen_portions == portions_of
+        assert ("6200000000001234" in text) is account
 
     outsiders = (
-        ("yx-worker", "secretary", world.yx),
-        ("callback", "callback", world.street),
-        ("unit-water", None, world.gh),
+        Client(),
+        signed_in("yx-worker", "secretary", world.yx),
+        signed_in("callback", "callback", world.street),
+        signed_in("unit-water", None, world.gh),
     )
-    for client in (Client(), *(signed_in(*login_details) for login_details in outsiders)):
-        assert read(client) == (set(), False)
-    assert read(sign_in_by_card(village.people["荷大"])) == ({"荷大"}, False)
+    for client in outsiders:
+        assert_sees(client, portions_of=set(), account=False)
+    assert_sees(sign_in_by_card(village.people["荷大"]), portions_of={"荷大"}, account=False)
     # The worker opens 荷二's record, as when she asks at the counter.
-    assert read(signed_in("gh-worker", "worker", village.place)) == ({"荷二"}, False)
-    assert read(keeper) == (set(EXPECTED_PORTIONS), True)
+    assert_sees(signed_in("gh-worker", "worker", village.place), portions_of={"荷二"}, account=False)
+    assert_sees(keeper, portions_of=set(EXPECTED_PORTIONS), account=True)
     assert Look.objects.filter(subject=member.uuid, field="portion").count() == 2
 
     assert keeper.get(f"/payouts/{number}/?save=xlsx").status_code == 200
@@ -131,15 +138,15 @@ def test_a_member_is_on_one_villages_list_only(village):
         members.admit_members(books=other_village.books, rows=[stake], **as_system())
 
     with pytest.raises(Refusal, match=r"荷塘村合作社.*菱角村合作社"):
-        admit(0)
+        admit(ago=0)
 
     members.end_membership(
-        stake=village.stakes["荷大"], on=day(1), reason="elsewhere", why="菱角村合作社", **as_system()
+        stake=village.stakes["荷大"], on=day(ago=1), reason="elsewhere", why="菱角村合作社", **as_system()
     )
     with pytest.raises(Refusal):
-        admit(1)
+        admit(ago=1)
 
-    admit(0)
+    admit(ago=0)
 
 
 @verified
@@ -151,13 +158,16 @@ def test_the_list_is_posted_and_nobody_on_it_is_struck_off_or_divorced_out(villa
         statement=statement, on=day(), where="公开栏", photo=b"%PDF-1 %%EOF", **as_system()
     )
 
-    assert statement.objections_on == day(-15)
+    assert statement.objections_on == day() + timedelta(days=15)
     assert "荷二" in repr(paper.build_member_list_notice(statement, day(), ""))
     assert "荷二" not in Client().get(f"/statements/{statement.thread.number}/").text
 
     stake_url = f"{members_url}?stake={village.stakes['荷二'].uuid}"
-    assert "该成员已公示" in keeper.post(stake_url, {"do": "strike"}).text
-    assert "第 8、18 条" in keeper.post(stake_url, {"do": "end", "key": "k", "reason": "divorce", "on": day()}).text
+    strike_response = keeper.post(stake_url, {"do": "strike"})
+    assert "该成员已公示" in strike_response.text
+
+    divorce_response = keeper.post(stake_url, {"do": "end", "key": "k", "reason": "divorce", "on": day()})
+    assert "第 8、18 条" in divorce_response.text
 
 
 @verified

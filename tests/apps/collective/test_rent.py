@@ -15,14 +15,15 @@ iso = date.fromisoformat
 
 
 def build_terms(first, last, yearly=12_000_00, **more):
+    """Build a lease's terms; a `rise` is in hundredths of a percent, and `months=0` is all the rent at once."""
     return RentTerms(iso(first), iso(last), yearly, **more)
 
 
 def list_schedule(lease, since=None):
-    return [
-        (str(instalment.day), str(instalment.until), instalment.fen)
-        for instalment in rent.list_instalments(lease, since and iso(since))
-    ]
+    """Return the due day, the last day covered and the sum of each instalment."""
+    since_day = iso(since) if since else None
+    instalments = rent.list_instalments(lease, since_day)
+    return [(str(instalment.day), str(instalment.until), instalment.fen) for instalment in instalments]
 
 
 @pytest.mark.parametrize(
@@ -102,9 +103,9 @@ def test_rent_rises_on_the_anniversary_and_compounds(rise, rise_years, day, expe
 
 
 def test_each_rise_is_rounded_to_the_fen_before_the_next():
-    lease = build_terms(
-        "2026-01-01", "2029-12-31", 1005, rise=1000
-    )  # 1105.5, 1216.6, 1338.7; unrounded it would be 1337.7
+    lease = build_terms("2026-01-01", "2029-12-31", yearly=1005, rise=1000)
+
+    # 10 % more each year: 1105.5, 1216.6, 1338.7; unrounded it would be 1337.7
     assert [due.fen for due in rent.list_instalments(lease)] == [1005, 1106, 1217, 1339]
 
 
@@ -211,6 +212,7 @@ QUARTERS = (
 )
 
 
+# A `RentBalance` is what is due, paid, owed and paid ahead.
 @pytest.mark.parametrize(
     ("paid", "day", "expected"),
     [
@@ -237,9 +239,10 @@ def test_each_due_day_is_settled_by_its_own_payments_only(paid, day, expected):
 
 def test_unpaid_gives_what_is_left_of_each_due_day():
     assert list(rent.list_unpaid_instalments(QUARTERS, {})) == list(QUARTERS)
-    assert list(rent.list_unpaid_instalments(QUARTERS, {JANUARY: 300, APRIL: 399, JULY: 501})) == [
-        replace(QUARTERS[1], fen=1)
-    ]
+
+    _january, april, _july = QUARTERS
+    unpaid = rent.list_unpaid_instalments(QUARTERS, {JANUARY: 300, APRIL: 399, JULY: 501})
+    assert list(unpaid) == [replace(april, fen=1)]
 
 
 @pytest.mark.parametrize(
@@ -259,10 +262,8 @@ def test_arrears_become_public_after_a_month(today, due_by):
     ],
 )
 def test_the_price_is_the_years_rent_for_one_square_metre(area, day, expected):
-    assert (
-        rent.compute_unit_price(build_terms("2026-01-01", "2028-12-31", 10_000_00, rise=1000), area, iso(day))
-        == expected
-    )
+    lease = build_terms("2026-01-01", "2028-12-31", yearly=10_000_00, rise=1000)
+    assert rent.compute_unit_price(lease, area, iso(day)) == expected
 
 
 @pytest.mark.parametrize(
@@ -290,4 +291,5 @@ def test_up_to_two_thirds_of_the_usual_price_is_cheap(own, usual, cheap):
 )
 def test_ten_years_are_long_and_more_than_twenty_too_long(last, long, too_long):
     lease = build_terms("2026-05-01", last)
-    assert (rent.is_long_lease(lease), rent.exceeds_legal_term(lease)) == (long, too_long)
+    assert rent.is_long_lease(lease) == long
+    assert rent.exceeds_legal_term(lease) == too_long

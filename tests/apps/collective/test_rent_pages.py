@@ -46,7 +46,8 @@ def test_keeper_sees_arrears_on_the_due_day_and_the_public_a_month_later(coop, r
         return status
 
     assert read_second_status("2026-03-31") == "待收"
-    assert [read_second_status(day, keeper=False) for day in ("2026-04-30", "2026-05-01")] == ["待收", "欠租 0.01 元"]
+    assert read_second_status("2026-04-30", keeper=False) == "待收"
+    assert read_second_status("2026-05-01", keeper=False) == "欠租 0.01 元"
 
 
 def test_old_arrears_stay_in_the_table_beside_the_last_six_periods(coop, read_context):
@@ -56,20 +57,26 @@ def test_old_arrears_stay_in_the_table_beside_the_last_six_periods(coop, read_co
     contracts.terminate_contract(contract=contract, on=iso("2026-08-10"), why="退租", **as_system_on("2026-08-10"))
     context = read_context(f"/contracts/{contract.thread.number}/", "2026-08-10")
 
-    assert [due_day for due_day, *_rest in context["dues"]] == [
-        f"2026年{month}月1日" for month in (1, 3, 4, 5, 6, 7, 8)
-    ]
-    assert (context["dues"][0][3], context["ahead"]) == ("欠租 1,000.00 元", 677_42)  # 21 of 31 days were paid in vain
+    due_days = [due_day for due_day, *_rest in context["dues"]]
+    assert due_days == [f"2026年{month}月1日" for month in (1, 3, 4, 5, 6, 7, 8)]
+
+    _due_day, _due, _paid, january_status = context["dues"][0]
+    assert january_status == "欠租 1,000.00 元"
+    assert context["ahead"] == 677_42  # 21 of 31 days were paid in vain
 
 
 def test_the_desk_lists_what_is_owed_today(coop, read_context):
     contract = coop.create_lease(counts_from=iso("2026-04-01"))
     coop.pay(contract, "2026-04-01", 500_00)
-    days = ("2026-03-31", "2026-04-01")
-    day_before, due_day = (read_context(f"/desk/collective/{coop.books.thread.number}/", day) for day in days)
+    desk_url = f"/desk/collective/{coop.books.thread.number}/"
 
-    assert (day_before["late"], day_before["account_owed"]) == ([], False)
-    assert (due_day["late"], due_day["account_owed"]) == ([(contract, 2500_00)], True)
+    day_before = read_context(desk_url, "2026-03-31")
+    assert day_before["late"] == []
+    assert day_before["account_owed"] is False
+
+    due_day = read_context(desk_url, "2026-04-01")
+    assert due_day["late"] == [(contract, 2500_00)]  # of 3,000 yuan a quarter
+    assert due_day["account_owed"] is True
 
 
 def test_the_members_page_adds_up_todays_stakes(coop, read_context):
@@ -83,9 +90,11 @@ def test_the_members_page_adds_up_todays_stakes(coop, read_context):
 def test_the_board_shows_one_calendar_year(coop, read_context):
     for fen, day in ((1_00, "2025-12-31"), (20_00, "2026-01-01"), (300_00, "2026-12-31"), (4000_00, "2027-01-01")):
         coop.record_money("subsidy", fen, day)
-    for query, expected in (("", (321_00, 4321_00)), ("?year=2026", (1_00, 321_00))):
+
+    for query, opening, closing in (("", 321_00, 4321_00), ("?year=2026", 1_00, 321_00)):
         account = read_context(f"/collective/{coop.books.thread.number}/{query}", "2027-01-01", keeper=False)["board"]
-        assert (account["opening"], account["closing"]) == expected
+        assert account["opening"] == opening
+        assert account["closing"] == closing
 
 
 def test_the_page_of_a_statement_adds_its_corrections_to_what_was_left(coop, read_context):
@@ -103,7 +112,9 @@ def test_a_following_draft_begins_the_next_day_at_the_risen_rent(coop, read_cont
     )
     initial = context["form"].initial
 
-    assert (initial["starts_on"], initial["yearly"], initial["rise"]) == (iso("2029-01-01"), 12_300_00, "每2年2.5%")
+    assert initial["starts_on"] == iso("2029-01-01")
+    assert initial["yearly"] == 12_300_00  # 12,000 yuan and one rise
+    assert initial["rise"] == "每2年2.5%"
 
 
 def test_rent_without_a_sum_is_what_is_left_of_its_period(coop):
@@ -114,14 +125,15 @@ def test_rent_without_a_sum_is_what_is_left_of_its_period(coop):
     )
 
     assert form.is_valid()
-    assert form.cleaned_data["fen"] == 1999_99
+    assert form.cleaned_data["fen"] == 1999_99  # of 3,000 yuan a quarter
 
 
 def test_the_periods_on_offer_end_today_and_the_owed_one_is_chosen(coop, time_machine):
     time_machine.move_to(moment("2026-08-20"))
     form = forms.PeriodForm(books=coop.books)
 
-    assert [(str(first), str(last)) for first, last in form.periods.values()][:3] == [
+    periods = [(str(first), str(last)) for first, last in form.periods.values()]
+    assert periods[:3] == [
         ("2026-07-01", "2026-08-20"),
         ("2026-04-01", "2026-06-30"),
         ("2026-01-01", "2026-03-31"),
