@@ -40,8 +40,9 @@ def sources() -> dict[str, str]:
 
 
 def find_calls(name: str, text: str) -> list[ast.Call]:
-    nodes = list_nodes(text) if f"{name}(" in text else ()
-    return [node for node in nodes if isinstance(node, ast.Call) and getattr(node.func, "id", "") == name]
+    if f"{name}(" not in text:
+        return []
+    return [node for node in list_nodes(text) if isinstance(node, ast.Call) and getattr(node.func, "id", "") == name]
 
 
 def list_logged_accesses() -> list[tuple[object, str, str]]:
@@ -56,11 +57,11 @@ def test_downloads_are_made_only_by_the_function_that_takes_a_declaration(source
 
 
 def test_pages_to_print_are_rendered_only_with_a_declaration(sources: dict[str, str]) -> None:
-    printouts = [
-        path.as_posix().rpartition("/templates/")[2]
-        for path in SOURCE.rglob("*.html")
-        if 'extends "plain.html"' in path.read_text(encoding="utf-8")
-    ]
+    printouts = []
+    for path in SOURCE.rglob("*.html"):
+        if 'extends "plain.html"' in path.read_text(encoding="utf-8"):
+            _app_folder, _templates, template_name = path.as_posix().rpartition("/templates/")
+            printouts.append(template_name)
 
     assert "voice/slips.html" in printouts
 
@@ -68,11 +69,15 @@ def test_pages_to_print_are_rendered_only_with_a_declaration(sources: dict[str, 
         ast.unparse(call) for text in sources.values() for call in find_calls("render_printout", text)
     )
     all_source = " ".join(sources.values())
-    assert [name for name in printouts if all_source.count(f'"{name}"') != declaring_calls.count(f"'{name}'")] == []
+
+    # Every mention of a template is in such a call. `ast.unparse` writes strings in single quotes.
+    for name in printouts:
+        assert all_source.count(f'"{name}"') == declaring_calls.count(f"'{name}'"), name
 
 
 def test_every_declared_field_has_a_name_that_residents_understand(sources: dict[str, str]) -> None:
-    field_arguments = [call.args[1] for text in sources.values() for call in find_calls("Disclosure", text)]
+    disclosures = [call for text in sources.values() for call in find_calls("Disclosure", text)]
+    field_arguments = [call.args[1] for call in disclosures]  # Disclosure(people, field, purpose)
     used_fields = {node.value for node in field_arguments if isinstance(node, ast.Constant)}
 
     assert "resident" in used_fields
@@ -95,13 +100,16 @@ def test_a_download_that_declares_nothing_is_not_delivered(headers: dict[str, st
 
 
 def test_a_resident_reads_who_exported_the_list_with_her_name(world: World) -> None:
+    # The list on screen, a HEAD request and another community's export do not name her.
     worker = signed_in("gh-worker", "worker", world.gh)
     worker.get("/desk/people/")
     worker.head("/desk/people/?save=csv")
     signed_in("yx-worker", "worker", world.yx).get("/desk/people/?save=csv")
     assert list_logged_accesses() == []
 
-    assert "李志强" not in worker.get("/desk/people/?q=王桂芳&save=csv").text
+    export = worker.get("/desk/people/?q=王桂芳&save=csv")
+
+    assert "李志强" not in export.text
     assert list_logged_accesses() == [(world.wang.uuid, "resident", "导出居民名单")]
     assert Look.objects.get().viewer == world.worker.ref
 
@@ -127,20 +135,22 @@ def test_logging_an_export_takes_the_same_queries_for_any_number_of_rows(world: 
     with CaptureQueriesContext(connection) as long_export:
         worker.get("/desk/people/?save=xlsx")
     assert len(long_export) == query_count
-    assert Look.objects.count() == 2 + 452
+    assert Look.objects.count() == 2 + 452  # the residents in the first export, and in the second
     assert Look.objects.filter(subject=world.li.uuid).count() == 2
 
 
 @pytest.mark.usefixtures("_unset_paper")
 def test_exports_of_voices_name_their_speakers_once(world: World) -> None:
     by_and_now = {"by": world.worker, "now": timezone.now()}
-    speakers_and_words = [(world.wang, "灯不亮"), (world.wang, "门坏了"), (world.li, "水管漏")]
-    first_number, second_number, judged_number = (
-        intake.record_voice(
-            words=words, channel="counter", place=world.door, speaker=intake.Speaker(person=person), **by_and_now
-        ).voice.thread.number
-        for person, words in speakers_and_words
-    )
+
+    def record_voice(person: Person, words: str) -> str:
+        speaker = intake.Speaker(person=person)
+        slip = intake.record_voice(words=words, channel="counter", place=world.door, speaker=speaker, **by_and_now)
+        return slip.voice.thread.number
+
+    first_number = record_voice(world.wang, "灯不亮")
+    second_number = record_voice(world.wang, "门坏了")
+    judged_number = record_voice(world.li, "水管漏")
 
     wording = {"title": "维修", "description": "维修", "category": "shared", "klass": "ordinary"}
     matters.open_matter(number=judged_number, ask=world.property, **wording, **by_and_now)
@@ -175,7 +185,10 @@ def test_staff_read_who_exported_the_list_of_logins(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     Login.objects.filter(username="gh-worker").update(place=world.gh)
 
-    assert "gh-worker" in signed_in("office-1", "steward", world.street).get("/desk/logins/?save=csv").text
+    steward = signed_in("office-1", "steward", world.street)
+    export = steward.get("/desk/logins/?save=csv")
+
+    assert "gh-worker" in export.text
     assert "查看了登录名和角色，用途：导出登录名单" in worker.get("/in/looks/").text
 
 
@@ -185,7 +198,8 @@ def test_saving_the_waiting_voices_takes_the_same_queries_for_any_number_of_rows
     for words in ("灯不亮", "门坏了", "水管漏"):
         intake.record_voice(by=world.worker, now=timezone.now(), words=words, channel="counter", place=world.door)
         with CaptureQueriesContext(connection) as queries:
-            assert words in worker.get("/desk/voices/?save=csv").text
+            export = worker.get("/desk/voices/?save=csv")
+        assert words in export.text
         query_counts.append(len(queries))
 
     assert query_counts[1] == query_counts[2]  # the first request also fills caches

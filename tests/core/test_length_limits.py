@@ -23,23 +23,19 @@ from tests.source_code import list_nodes
 LONGEST_TEXT = 100_000  # an article, a pasted list or the outline of a place may be long
 NO_TEXT = (forms.BooleanField, forms.ChoiceField, forms.FileField, forms.MultiValueField)
 READERS: tuple[Callable[[str], object], ...] = (
-    *(
-        parsing.parse_typed_date,
-        parsing.parse_typed_datetime,
-        parsing.parse_time_of_day,
-        parsing.parse_birth_year,
-        parsing.parse_int,
-        parsing.parse_date_range,
-        phone.clean_phone_number,
-    ),
-    *(
-        parsing.parse_money,
-        parsing.parse_area,
-        parsing.parse_percent,
-        parsing.parse_counted_quantity,
-        amounts.parse_amount,
-        measures.parse_percent_increase,
-    ),
+    parsing.parse_typed_date,
+    parsing.parse_typed_datetime,
+    parsing.parse_time_of_day,
+    parsing.parse_birth_year,
+    parsing.parse_int,
+    parsing.parse_date_range,
+    phone.clean_phone_number,
+    parsing.parse_money,
+    parsing.parse_area,
+    parsing.parse_percent,
+    parsing.parse_counted_quantity,
+    amounts.parse_amount,
+    measures.parse_percent_increase,
 )
 
 
@@ -68,12 +64,12 @@ def has_limit(field: forms.Field) -> bool:
 def test_every_field_of_every_form_has_a_limit() -> None:
     assert get_resolver().url_patterns  # imports every view, and so every form
 
-    fields = {
-        f"{form.__module__}.{form.__name__}.{name}": field
-        for form in list_form_subclasses(forms.BaseForm)
-        for name, field in getattr(form, "base_fields", {}).items()
-        if not isinstance(field, NO_TEXT)
-    }
+    fields = {}
+    for form in list_form_subclasses(forms.BaseForm):
+        for name, field in getattr(form, "base_fields", {}).items():
+            if not isinstance(field, NO_TEXT):
+                fields[f"{form.__module__}.{form.__name__}.{name}"] = field
+
     assert len(fields) > 500
     assert [name for name, field in fields.items() if not has_limit(field)] == []
 
@@ -103,14 +99,14 @@ def test_parser_refuses_overlong_text(read: Callable[[str], object]) -> None:
 def test_blanks_are_collapsed_before_parsing() -> None:
     blanks = " " * 100_000
 
+    # Amounts are in fen.
     assert amounts.parse_amount(f"1.2{blanks}万") == 1_200_000
-    assert amounts.parse_costed_options(f"长凳{blanks}900\n坡道 300{blanks}元", 200_000) == [
-        ("长凳", 90_000),
-        ("坡道", 30_000),
-    ]
+
+    options = amounts.parse_costed_options(f"长凳{blanks}900\n坡道 300{blanks}元", money=200_000)
+    assert options == [("长凳", 90_000), ("坡道", 30_000)]
 
     with pytest.raises(Refusal, match="不能超过 60 个字"):
-        amounts.parse_costed_options("长凳" + " 9" * 100_000, 200_000)
+        amounts.parse_costed_options("长凳" + " 9" * 100_000, money=200_000)
 
 
 def test_overlong_addresses_and_opening_hours_are_not_parsed() -> None:

@@ -24,7 +24,7 @@ from mulin.core.jobs.models import Job
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people import actions as people
 from mulin.core.people.models import Consent, DataRequest, Delegation, Person
-from mulin.core.records import checks, retention
+from mulin.core.records import appendonly, checks, retention
 from mulin.core.records.days import record_daily_checksum
 from mulin.core.records.models import Chain, Entry, Once, RetentionRule
 from mulin.core.records.retention import RetentionCategory
@@ -47,6 +47,7 @@ def get_category(name: str) -> RetentionCategory:
 
 
 def delete_expired(now) -> dict[str, int]:
+    """Delete all that is due, and return the count for each category of which something went."""
     return {name: deleted_count for name, deleted_count in retention.delete_all_expired(now=now) if deleted_count}
 
 
@@ -75,9 +76,14 @@ def test_form_tokens_go_exactly_when_they_are_due(ages):
     due_count = sum(age > 30 for age in ages)
     category = get_category("records.once")
 
-    assert retention.count_expired_rows(retention.list_expired_rows(category, now=NOW)) == due_count
-    assert retention.delete_expired_batch(category, now=NOW) == due_count
-    assert sorted((NOW - row.at).days for row in Once.objects.all()) == sorted(age for age in ages if age <= 30)
+    expired_rows = retention.list_expired_rows(category, now=NOW)
+    assert retention.count_expired_rows(expired_rows) == due_count
+
+    deleted_count = retention.delete_expired_batch(category, now=NOW)
+
+    assert deleted_count == due_count
+    remaining_ages = sorted((NOW - row.at).days for row in Once.objects.all())
+    assert remaining_ages == sorted(age for age in ages if age <= 30)
 
 
 @settings(max_examples=10, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
@@ -97,7 +103,7 @@ def test_consents_and_delegations_go_exactly_when_they_are_due(town, ages):
     for name in ("people.consents", "people.delegations"):
         retention.delete_expired_batch(get_category(name), now=NOW)
 
-    remaining_ages = sorted(age for age in ages if age <= 1096)
+    remaining_ages = sorted(age for age in ages if age <= 1096)  # three years
 
     assert sorted((NOW - row.withdrawn_at).days for row in Consent.objects.filter(purpose="news")) == remaining_ages
     assert sorted((TODAY - row.ends_on).days for row in Delegation.objects.all()) == remaining_ages
@@ -106,9 +112,11 @@ def test_consents_and_delegations_go_exactly_when_they_are_due(town, ages):
 
 def test_many_expired_rows_are_deleted_in_batches(town):
     Once.objects.bulk_create(Once(key=f"k{index}", at=NOW - timedelta(days=40)) for index in range(retention.BATCH + 7))
-    assert retention.delete_expired_batch(get_category("records.once"), now=NOW) == retention.BATCH
-    assert retention.delete_expired_batch(get_category("records.once"), now=NOW) == 7
-    assert retention.delete_expired_batch(get_category("records.once"), now=NOW) == 0
+    category = get_category("records.once")
+
+    batch_sizes = [retention.delete_expired_batch(category, now=NOW) for _batch in range(3)]
+
+    assert batch_sizes == [retention.BATCH, 7, 0]
 
 
 def test_expired_sessions_links_counters_and_cards_are_deleted(town):
@@ -121,7 +129,9 @@ def test_expired_sessions_links_counters_and_cards_are_deleted(town):
         card = access.issue_neighbour_card(wang, by=SYSTEM, now=moment).card
         access.revoke_card(card, by=SYSTEM, now=moment)
 
-    assert delete_expired(NOW) == {"access.sessions": 2, "access.attempts": 2, "access.links": 1, "access.cards": 1}
+    deleted = delete_expired(NOW)
+
+    assert deleted == {"access.sessions": 2, "access.attempts": 2, "access.links": 1, "access.cards": 1}
     assert Session.objects.get().session_key == "s0"
     assert wang.cards.count() == 2
     assert not list_findings()
@@ -138,8 +148,11 @@ def test_requests_are_kept_three_years_whatever_a_rule_says(town):
         kind="people.requests", days=1, starts_on=TODAY, source="x", set_by="login:x", set_at=NOW
     )
 
-    assert "people.requests" not in delete_expired(later(days=1096))
-    assert delete_expired(later(days=1097))["people.requests"] == 1
+    deleted_on_last_day = delete_expired(later(days=1096))
+    deleted_a_day_later = delete_expired(later(days=1097))
+
+    assert "people.requests" not in deleted_on_last_day
+    assert deleted_a_day_later["people.requests"] == 1
     assert DataRequest.objects.get() == open_request
     assert not list_findings()
 
@@ -153,8 +166,11 @@ def test_departed_person_is_erased_after_two_years_unless_a_request_is_open(town
 
     people.create_data_request(person=person_with_request, kind="copy", proof="known", by=town.worker, now=NOW)
 
-    assert "people.left" not in delete_expired(later(days=731))
-    assert delete_expired(later(days=732))["people.left"] == 1
+    deleted_on_last_day = delete_expired(later(days=731))
+    deleted_a_day_later = delete_expired(later(days=732))
+
+    assert "people.left" not in deleted_on_last_day
+    assert deleted_a_day_later["people.left"] == 1
     assert set(Person.objects.values_list("name", flat=True)) == {"李志强", "周敏"}
     assert resident.left_on is None
 
@@ -167,12 +183,16 @@ def test_looks_are_kept_six_months_whatever_a_rule_says(town):
     access.seal_pending_access_log(now=later(hours=2))
     RetentionRule.objects.create(kind="access.looks", days=1, starts_on=TODAY, source="x", set_by="x", set_at=NOW)
 
-    assert "access.looks" not in delete_expired(later(days=184))
-    assert delete_expired(later(days=185))["access.looks"] == 1
+    deleted_on_last_day = delete_expired(later(days=184))
+    deleted_a_day_later = delete_expired(later(days=185))
+
+    assert "access.looks" not in deleted_on_last_day
+    assert deleted_a_day_later["access.looks"] == 1
     assert not Look.objects.exists()
 
 
 def test_the_chain_of_looks_verifies_after_they_went(town):
+    # Two looks in each of four hours, and one more 300 days later.
     for hour in range(4):
         log_phone_access(later(hours=hour))
         log_phone_access(later(hours=hour))
@@ -182,10 +202,11 @@ def test_the_chain_of_looks_verifies_after_they_went(town):
     log_phone_access(later(days=300))
     access.seal_pending_access_log(now=later(days=301))
 
-    assert delete_expired(later(days=366, hours=2))["access.looks"] == 2, (
-        "the first hour only: the second is a day short"
-    )
-    assert delete_expired(later(days=400))["access.looks"] == 6
+    deleted = delete_expired(later(days=366, hours=2))
+    assert deleted["access.looks"] == 2, "the first hour only: the second is a day short"
+
+    deleted = delete_expired(later(days=400))
+    assert deleted["access.looks"] == 6
     assert Look.objects.count() == 1, "only the young look is left"
     assert LookTombstone.objects.count() == 4
     assert not list_findings()
@@ -238,13 +259,13 @@ def test_what_was_tampered_with_is_evidence_and_stays(town):
     assert first_seal is not None
 
     Chain.objects.filter(name="access").update(head="0" * 64)
-    from mulin.core.records import appendonly
-
     appendonly.remove_append_only_triggers()
     Look.objects.filter(pk=first_seal.last_id).update(purpose="别的")
     appendonly.install_append_only_triggers()
 
-    assert "access.looks" not in delete_expired(later(days=400))
+    deleted = delete_expired(later(days=400))
+
+    assert "access.looks" not in deleted
     assert Look.objects.count() == 2
 
 
@@ -257,12 +278,13 @@ def test_a_rule_holds_from_its_day_on_and_never_below_the_floor(town):
     with pytest.raises(Refusal, match="184"):
         retention.create_retention_rule(days=183, starts_on=TODAY, **rule)
 
+    valid_fields = {**rule, "days": 200, "starts_on": TODAY}
     for invalid_fields in ({"days": 0}, {"days": 40_000}, {"source": " "}, {"starts_on": TODAY - timedelta(days=1)}):
         with pytest.raises(Refusal):
-            retention.create_retention_rule(**{"days": 200, "starts_on": TODAY, **rule, **invalid_fields})
+            retention.create_retention_rule(**valid_fields | invalid_fields)
 
     with pytest.raises(Http404):
-        retention.create_retention_rule(days=200, starts_on=TODAY, **{**rule, "by": town.secretary})
+        retention.create_retention_rule(**valid_fields | {"by": town.secretary})
 
     retention.create_retention_rule(days=200, starts_on=TODAY + timedelta(days=2), **rule)
     retention_days = [
@@ -277,18 +299,31 @@ def test_every_category_has_a_legal_basis_and_no_default_below_its_floor(town):
     names = {category.name for category in retention.list_data_categories()}
 
     assert len(names) >= 12
-    assert all(
-        str(category.title) and str(category.source) and category.days >= category.floor
-        for category in retention.list_data_categories()
-    )
-    assert all(str(category.floor_source) for category in retention.list_data_categories() if category.floor)
+    for category in retention.list_data_categories():
+        assert str(category.title), category.name
+        assert str(category.source), category.name
+        assert category.days >= category.floor, category.name
+        if category.floor:
+            assert str(category.floor_source), category.name
 
     with pytest.raises(ValueError, match="floor"):
-        retention.register(RetentionCategory("x", "x", 1, "x", lambda _now, _days: [], lambda _rows, _now: 0, floor=2))
+        retention.register(
+            RetentionCategory(
+                name="x",
+                title="x",
+                days=1,
+                floor=2,
+                source="x",
+                due=lambda _now, _days: [],
+                remove=lambda _rows, _now: 0,
+            )
+        )
 
 
 def test_nothing_is_due_in_a_fresh_town(town):
-    assert delete_expired(NOW) == {}
+    deleted = delete_expired(NOW)
+
+    assert deleted == {}
 
 
 def test_some_classes_can_only_be_kept_shorter(town):
@@ -318,8 +353,12 @@ def test_finished_jobs_go_too(town):
     run_next_job(lambda: NOW)
 
     assert Job.objects.exists()
-    assert "jobs.finished" not in delete_expired(later(days=90))
-    assert delete_expired(later(days=91))["jobs.finished"] == 1
+
+    deleted_on_last_day = delete_expired(later(days=90))
+    deleted_a_day_later = delete_expired(later(days=91))
+
+    assert "jobs.finished" not in deleted_on_last_day
+    assert deleted_a_day_later["jobs.finished"] == 1
 
 
 # the steward's pages
@@ -349,7 +388,9 @@ def test_previewing_a_rule_changes_nothing_until_it_is_saved(town):
     assert preview.status_code == 200
     assert "今晚将删除 1 项" in preview.content.decode()
     assert not RetentionRule.objects.exists()
-    assert steward.post(url, form_data).status_code == 302
+
+    saved = steward.post(url, form_data)
+    assert saved.status_code == 302
     assert "今晚将删除 1 项" in steward.get(url).content.decode()
     assert RetentionRule.objects.get().source == "街道办公会"
 

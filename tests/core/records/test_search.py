@@ -32,17 +32,15 @@ def index_texts(texts: list[str], *, kind: str = "t", marks: list[list[str]] | N
 
 
 def search_exactly(words: str, *, kind: str = "t", marks: tuple[str, ...] = ()) -> list[int]:
-    return list(
-        search.filter_by_search(Sealed.objects.all(), kind, words, marks=marks, exact=True).values_list("pk", flat=True)
-    )
+    rows = search.filter_by_search(Sealed.objects.all(), kind, words, marks=marks, exact=True)
+    return list(rows.values_list("pk", flat=True))
 
 
 def scan_texts(words: str, texts: dict[int, str]) -> list[int]:
     """What a plain look through every text finds, newest first."""
     search_words = normal(words).split()
-    return sorted(
-        (pk for pk, text in texts.items() if all(word in normal(text) for word in search_words)), reverse=True
-    )
+    matching_pks = [pk for pk, text in texts.items() if all(word in normal(text) for word in search_words)]
+    return sorted(matching_pks, reverse=True)
 
 
 def test_what_is_found_is_what_contains_the_words() -> None:
@@ -52,11 +50,15 @@ def test_what_is_found_is_what_contains_the_words() -> None:
     hits = 0
     for _ in range(400):
         words = []
-        for _word in range(rng.choice([1, 1, 2, 3])):
+        word_count = rng.choice([1, 1, 2, 3])
+        for _word in range(word_count):
             text = rng.choice(stored_texts)
             start = rng.randrange(len(text))
             length = rng.randint(1, 6)
-            words.append(text[start : start + length] if rng.random() < 0.8 else generate_text(rng, length))
+            if rng.random() < 0.8:
+                words.append(text[start : start + length])
+            else:
+                words.append(generate_text(rng, length))
 
         query = " ".join(words)
         expected_pks = scan_texts(query, texts) if normal(query) else sorted(texts, reverse=True)
@@ -133,12 +135,14 @@ def test_search_combines_with_other_filters_and_subqueries() -> None:
     assert [row.text for row in rows] == ["路灯二"]
     assert rows.count() == 1
 
-    subquery_rows = Sealed.objects.filter(pk__in=search.filter_by_search(Sealed.objects.all(), "t", "三").values("pk"))
+    found_pks = search.filter_by_search(Sealed.objects.all(), "t", "三").values("pk")
+    subquery_rows = Sealed.objects.filter(pk__in=found_pks)
     assert [row.text for row in subquery_rows] == ["路灯三"]
     assert len(texts) == 3
 
 
 def search_text_endings(words: str) -> set[str]:
+    """Return the last twelve characters of each text found, as one of the texts is very long."""
     return {row.text[-12:] for row in search.filter_by_search(Sealed.objects.all(), "t", words)}
 
 
@@ -165,9 +169,8 @@ def test_a_question_finds_each_spelling_in_the_index_as_it_is_stored() -> None:
 
 def test_reading_a_question_loses_nothing_that_contains_it() -> None:
     rng = seed_random("questions")
-    texts = index_texts(
-        [generate_text(rng, rng.randint(1, 30)) + rng.choice(["", "3楼", "怎么办", "十二幢"]) for _ in range(60)]
-    )
+    endings = ["", "3楼", "怎么办", "十二幢"]
+    texts = index_texts([generate_text(rng, rng.randint(1, 30)) + rng.choice(endings) for _ in range(60)])
     for text in texts.values():
         query = text[rng.randrange(len(text)) :]
         found_pks = search.filter_by_search(Sealed.objects.all(), "t", query).values_list("pk", flat=True)

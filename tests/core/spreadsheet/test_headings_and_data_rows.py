@@ -27,9 +27,8 @@ def test_columns_are_guessed_from_their_heads():
 
 
 def test_a_title_above_is_passed_over():
-    sheet = read_spreadsheet(
-        build_xlsx(["桂花新村居民名单"], [], ["姓名", "门牌", "电话"], *PEOPLE_ROWS, change=make_cell_merger("A1:C1"))
-    )
+    rows = [["桂花新村居民名单"], [], ["姓名", "门牌", "电话"], *PEOPLE_ROWS]
+    sheet = read_spreadsheet(build_xlsx(*rows, change=make_cell_merger("A1:C1")))
 
     assert sheet.head == ("姓名", "门牌", "电话")
     assert list_cell_texts(sheet) == PEOPLE_ROWS
@@ -62,14 +61,9 @@ def test_an_empty_column_competes_with_none():
 
 
 def test_group_headings_tell_equal_columns_apart():
-    sheet = read_spreadsheet(
-        build_xlsx(
-            ["户主", None, "紧急联系人", None],
-            ["姓名", "电话"] * 2,
-            list("王1李2"),
-            change=make_cell_merger("A1:B1", "C1:D1"),
-        )
-    )
+    rows = [["户主", None, "紧急联系人", None], ["姓名", "电话", "姓名", "电话"], ["王", "1", "李", "2"]]
+    sheet = read_spreadsheet(build_xlsx(*rows, change=make_cell_merger("A1:B1", "C1:D1")))
+
     assert sheet.head == ("姓名（户主）", "电话（户主）", "姓名（紧急联系人）", "电话（紧急联系人）")
 
 
@@ -101,9 +95,9 @@ def test_hidden_rows_are_left_out_and_told():
 OLD_AND_NEW = [["姓名", "电话", "手机"], ["王", "13800001234", "13900005678"]]
 
 
-def _render_rows(row, cell, second=""):
-    """The list as markup; `second` is the form of the cells in the second column."""
-    forms = (cell, second or cell, cell)
+def _render_rows(row, cell, second_cell=""):
+    """Render `OLD_AND_NEW` with format strings for a row, a cell and, if it differs, a cell of the second column."""
+    forms = (cell, second_cell or cell, cell)
     rendered_rows = []
     for values in OLD_AND_NEW:
         cells = "".join(form.format(value) for form, value in zip(forms, values, strict=True))
@@ -111,16 +105,21 @@ def _render_rows(row, cell, second=""):
     return "".join(rendered_rows)
 
 
+HTML_ROWS = _render_rows("<tr>{}</tr>", "<td>{}</td>")
+HTML_ROWS_WITH_HIDDEN_CELLS = _render_rows("<tr>{}</tr>", "<td>{}</td>", second_cell="<td style=display:none>{}</td>")
+XML_ROWS = _render_rows("<Row>{}</Row>", "<Cell><Data>{}</Data></Cell>")
+
+
 @pytest.mark.parametrize(
     "data",
     [
         build_xlsx(*OLD_AND_NEW, change=lambda book: book.active.column_dimensions.group("B", hidden=True)),
-        f"<table>{_render_rows('<tr>{}</tr>', '<td>{}</td>', '<td style=display:none>{}</td>')}</table>".encode(),
-        f"<table><col><col style='display:none'>{_render_rows('<tr>{}</tr>', '<td>{}</td>')}</table>".encode(),
+        f"<table>{HTML_ROWS_WITH_HIDDEN_CELLS}</table>".encode(),
+        f"<table><col><col style='display:none'>{HTML_ROWS}</table>".encode(),
         (
             '<?xml version="1.0"?><Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet" '
             'xmlns:ss="urn:schemas-microsoft-com:office:spreadsheet"><Worksheet><Table>'
-            f'<Column ss:Index="2" ss:Hidden="1"/>{_render_rows("<Row>{}</Row>", "<Cell><Data>{}</Data></Cell>")}'
+            f'<Column ss:Index="2" ss:Hidden="1"/>{XML_ROWS}'
             "</Table></Worksheet></Workbook>"
         ).encode(),
     ],
@@ -134,10 +133,10 @@ def test_a_hidden_column_is_told_and_gives_way_to_the_visible_one(data):
 
 
 def test_a_hidden_column_is_not_read_unasked_even_where_no_other_holds_the_same():
-    rows = [["姓名", "门牌", "电话"], *PEOPLE_ROWS]
-    sheet = read_spreadsheet(
-        build_xlsx(*rows, change=lambda book: book.active.column_dimensions.group("B", "XFD", hidden=True))
-    )
+    def hide_all_but_first_column(book):
+        book.active.column_dimensions.group("B", "XFD", hidden=True)
+
+    sheet = read_spreadsheet(build_xlsx(["姓名", "门牌", "电话"], *PEOPLE_ROWS, change=hide_all_but_first_column))
 
     assert guess_column_mapping(PEOPLE, sheet.head) == {"name": 0}
 
@@ -178,7 +177,8 @@ def test_a_sum_or_a_rule_below_the_list_is_left_out(last):
 
 
 def test_a_year_of_birth_is_no_total():
-    assert len(read_spreadsheet("姓名,出生年份\n王,1944\n合计,1951\n".encode()).lines) == 2
+    sheet = read_spreadsheet("姓名,出生年份\n王,1944\n合计,1951\n".encode())
+    assert len(sheet.lines) == 2
 
 
 def test_a_second_list_below_is_refused():
@@ -193,18 +193,21 @@ def test_a_second_list_below_is_refused():
 )  # fmt: skip
 def test_totals_of_any_kind_of_list_are_no_entries(total):
     sheet = read_spreadsheet(f"序号,书名,定价,册数\n1,甲,10,5\n2,乙,20,7\n{total}\n".encode())
-    assert ([line.number for line in sheet.lines], [line.number for line in sheet.totals]) == ([2, 3], [4])
+    assert [line.number for line in sheet.lines] == [2, 3]
+    assert [line.number for line in sheet.totals] == [4]
 
 
 @pytest.mark.parametrize("note", ["金额单位：万元", "2.本表金额以万元计。", "（单位：万元）", "注：原值按万元填写"])
 def test_a_note_on_the_unit_is_kept_as_a_note(note):
     sheet = read_spreadsheet(f"名称,类别,原值\n厂房,房屋,90\n{note},,\n".encode())
-    assert (len(sheet.lines), sheet.notes) == (1, (note,))
+    assert len(sheet.lines) == 1
+    assert sheet.notes == (note,)
 
 
 def test_a_row_of_units_belongs_to_the_heads():
     sheet = read_spreadsheet("名称,类别,面积,原值\n,,亩,（万元）\n厂房,房屋,2,90\n".encode())
-    assert (sheet.head, len(sheet.lines)) == (("名称", "类别", "面积（亩）", "原值（万元）"), 1)
+    assert sheet.head == ("名称", "类别", "面积（亩）", "原值（万元）")
+    assert len(sheet.lines) == 1
 
 
 def test_cells_keep_their_merging_and_what_their_format_shows():
@@ -217,4 +220,7 @@ def test_cells_keep_their_merging_and_what_their_format_shows():
         build_xlsx(["名称", "原值", "递增"], ["甲", 1.5, 0.07], ["乙", None, 0.025], ["丙", 9, 5], change=change)
     )
     assert list_cell_texts(sheet) == [["甲", "1.5", "7%"], ["乙", "1.5", "2.5%"], ["丙", "9", "5"]]
-    assert [(line.cells[1].group, line.cells[1].format) for line in sheet.lines] == [(2, '0.00"万元"')] * 2 + [(0, "")]
+
+    value_cells = [line.cells[1] for line in sheet.lines]
+    assert [cell.group for cell in value_cells] == [2, 2, 0]  # the first two are merged
+    assert [cell.format for cell in value_cells] == ['0.00"万元"', '0.00"万元"', ""]

@@ -24,39 +24,43 @@ def test_csv_is_read_in_common_encodings_and_line_endings(encoding, end):
 @pytest.mark.parametrize("line", ["王桂芳\0,3-201", "王桂芳,\x003-201", "王桂芳,\x003-201\0"])
 @pytest.mark.parametrize("before", ["", "1"])
 def test_a_nul_in_a_text_makes_no_utf_16_of_it(encoding, line, before):
-    assert list_cell_texts(read_spreadsheet(f"{before}姓名,门牌\r\n{line}\r\n".encode(encoding))) == [
-        ["王桂芳", "3-201"]
-    ]
+    sheet = read_spreadsheet(f"{before}姓名,门牌\r\n{line}\r\n".encode(encoding))
+    assert list_cell_texts(sheet) == [["王桂芳", "3-201"]]
 
 
 def test_reading_leaves_the_global_csv_field_size_limit_unchanged():
     original_limit = csv.field_size_limit()
-    assert len(list_cell_texts(read_spreadsheet(f"姓名,说明\n王桂芳,{'话' * 200_000}\n".encode()))[0][1]) == 200_000
+    sheet = read_spreadsheet(f"姓名,说明\n王桂芳,{'话' * 200_000}\n".encode())
+
+    [[_name, long_text]] = list_cell_texts(sheet)
+    assert len(long_text) == 200_000
 
     read_spreadsheet(LIST.encode())
     assert csv.field_size_limit() == original_limit
 
 
 def test_rare_characters_survive_gb18030():
-    assert list_cell_texts(read_spreadsheet("姓名\n𠮷田𣑊\n".encode("gb18030"))) == [["𠮷田𣑊"]]
+    sheet = read_spreadsheet("姓名\n𠮷田𣑊\n".encode("gb18030"))
+    assert list_cell_texts(sheet) == [["𠮷田𣑊"]]
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "gb18030", "utf-16"])
 def test_a_file_cut_off_in_a_character_says_which(encoding):
     data = ("姓名,门牌\n" + "王桂芳,3-201\n" * 60 + "李四,三幢").encode(encoding)[:-1]
     last_line = read_spreadsheet(data).lines[-1]
-    assert (last_line.number, last_line.cells[0].text, last_line.cells[1].text) == (
-        62,
-        "李四",
-        f"三{REPLACEMENT_CHARACTER}",
-    )
+
+    assert last_line.number == 62
+    assert last_line.cells[0].text == "李四"
+    assert last_line.cells[1].text == f"三{REPLACEMENT_CHARACTER}"
 
 
 @pytest.mark.parametrize("separator", [",", ";", "\t", "，", "|"])
 @pytest.mark.parametrize("above", ["", "桂花新村居民名单\n", "sep={}\n"])
 def test_separators_are_found_below_a_title_too(separator, above):
     data = above.format(separator) + "姓名,门牌,电话\n王,3-201,1\n李,3-202,\n".replace(",", separator)
-    assert list_cell_texts(read_spreadsheet(data.encode())) == [["王", "3-201", "1"], ["李", "3-202", ""]]
+    sheet = read_spreadsheet(data.encode())
+
+    assert list_cell_texts(sheet) == [["王", "3-201", "1"], ["李", "3-202", ""]]
 
 
 def test_rows_are_numbered_as_a_spreadsheet_shows_them_however_many_lines_a_cell_has():
@@ -100,7 +104,8 @@ def test_exported_csv_is_read_back_unchanged(rows):
 
     width = len(sheet.head)
     read_rows = [[text.strip(" '") for text in row] for row in list_cell_texts(sheet)]
-    assert read_rows == [[text.strip(" '") for text in row[:width]] for row in printable_rows]
+    written_rows = [[text.strip(" '") for text in row[:width]] for row in printable_rows]
+    assert read_rows == written_rows
 
 
 @pytest.mark.parametrize("text", ["=1+1", "+1", "-1", "@SUM(A1)", "\tx", "＝1"])

@@ -6,30 +6,46 @@ import pytest
 
 from mulin.core.spreadsheet import read_spreadsheet
 
+# Types of record in the BIFF8 format
+START = 0x0809
+END = 0x000A
+FONT = 0x0031
+STYLE = 0x00E0
+SHEET_LISTING = 0x0085
+TEXT_CELL = 0x0204
+NUMBER_CELL = 0x0203
+# What a start record begins
+WORKBOOK = 0x0005
+WORKSHEET = 0x0010
+
 
 def pack_record(code, data=b""):
     return struct.pack("<HH", code, len(data)) + data
 
 
 def pack_start_record(kind):
-    return pack_record(0x0809, struct.pack("<HHHHII", 0x0600, kind, 0, 1997, 0, 6))
+    return pack_record(START, struct.pack("<HHHHII", 0x0600, kind, 0, 1997, 0, 6))
 
 
 def build_xls(value, format_number):
     """A list of one resident with a number in a format that the file names by its number alone."""
-    font = pack_record(0x0031, struct.pack("<HHHHHBBBB", 200, 0, 0x7FFF, 400, 0, 0, 0, 0, 0) + b"\x01\x00A")
+    font = pack_record(FONT, struct.pack("<HHHHHBBBB", 200, 0, 0x7FFF, 400, 0, 0, 0, 0, 0) + b"\x01\x00A")
+    # Style 0 is the parent of the others, style 1 is for texts and style 2 for the number.
     styles = b"".join(
-        pack_record(0x00E0, struct.pack("<HHHBBBBIiH", 0, number, flags, 0x20, 0, 0, 0xFC, 0, 0, 0x20C0))
+        pack_record(STYLE, struct.pack("<HHHBBBBIiH", 0, number, flags, 0x20, 0, 0, 0xFC, 0, 0, 0x20C0))
         for number, flags in ((0, 0xFFF5), (0, 1), (format_number, 1))
     )
-    labels = b"".join(
-        pack_record(0x0204, struct.pack("<HHHHB", row, column, 1, len(text), 1) + text.encode("utf-16-le"))
+    book = pack_start_record(WORKBOOK) + font + styles
+    worksheet_offset = len(book) + 17  # behind the listing and the end record
+    listing = pack_record(SHEET_LISTING, struct.pack("<IBB", worksheet_offset, 0, 0) + b"\x01\x00S") + pack_record(END)
+
+    # A cell begins with its row, its column and its style.
+    text_cells = b"".join(
+        pack_record(TEXT_CELL, struct.pack("<HHHHB", row, column, 1, len(text), 1) + text.encode("utf-16-le"))
         for row, column, text in ((0, 0, "姓名"), (0, 1, "登记日期"), (1, 0, "王秀兰"))
     )
-    book = pack_start_record(0x0005) + font + styles
-    listing = pack_record(0x0085, struct.pack("<IBB", len(book) + 17, 0, 0) + b"\x01\x00S") + pack_record(0x000A)
-    number_cell = pack_record(0x0203, struct.pack("<HHHd", 1, 1, 2, value))
-    worksheet = pack_start_record(0x0010) + labels + number_cell + pack_record(0x000A)
+    number_cell = pack_record(NUMBER_CELL, struct.pack("<HHHd", 1, 1, 2, value))
+    worksheet = pack_start_record(WORKSHEET) + text_cells + number_cell + pack_record(END)
     return book + listing + worksheet
 
 
@@ -44,4 +60,5 @@ def build_xls(value, format_number):
     ],
 )
 def test_built_in_formats_are_read(value, format_number, text):
-    assert [cell.text for cell in read_spreadsheet(build_xls(value, format_number)).lines[0].cells] == ["王秀兰", text]
+    sheet = read_spreadsheet(build_xls(value, format_number))
+    assert [cell.text for cell in sheet.lines[0].cells] == ["王秀兰", text]

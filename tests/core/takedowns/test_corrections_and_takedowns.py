@@ -52,21 +52,31 @@ def test_a_corrected_note_and_photo_are_at_no_public_address(world: World) -> No
     number = finish_named_matter(world)
     wrong_photo = Attachment.objects.get()
     issue = print_newspaper(world)
-    assert NAME in read_printed_texts(issue)[0]
+    paper_text, _large_print_text = read_printed_texts(issue)
+    assert NAME in paper_text
 
     correct_note(world, number, "灯换好了", remove=[wrong_photo.sha256])
 
     addresses = [
-        *(f"/t/{number}/{end}" for end in ("", "large/")),
-        *(f"/newspaper/GH/1/{end}" for end in ("", "aloud.txt", "letter.txt")),
-        *("/newspaper/feed.atom", f"/post/{number}/", f"/api/v1/matters/{number}", "/open311/v2/requests.json"),
+        f"/t/{number}/",
+        f"/t/{number}/large/",
+        "/newspaper/GH/1/",
+        "/newspaper/GH/1/aloud.txt",
+        "/newspaper/GH/1/letter.txt",
+        "/newspaper/feed.atom",
+        f"/post/{number}/",
+        f"/api/v1/matters/{number}",
+        "/open311/v2/requests.json",
     ]
     texts = [
         *(Client().get(address).getvalue().decode() for address in addresses),
         *read_printed_texts(issue),
         *Notification.objects.values_list("text", flat=True),
     ]
-    assert [marker for marker in (NAME, PHONE, str(wrong_photo.uuid)) if marker in "".join(texts)] == []
+    public_text = "".join(texts)
+    assert NAME not in public_text
+    assert PHONE not in public_text
+    assert str(wrong_photo.uuid) not in public_text
     assert "〔已更正〕" in Client().get("/newspaper/GH/1/").text
     assert Client().get(f"/photo/{wrong_photo.uuid}/").status_code == 404
 
@@ -83,13 +93,16 @@ def test_words_that_only_the_newspaper_holds_are_taken_down_from_its_page(world:
     number = Thread.objects.get(kind="newspaper").number
     worker = signed_in("gh-worker", "worker", world.gh)
     link = f'href="/desk/takedown/{number}/"'
-    assert [link in worker.get(address).text for address in ("/newspaper/GH/1/", "/register/")] == [True, True]
+    assert link in worker.get("/newspaper/GH/1/").text
+    assert link in worker.get("/register/").text
     assert link not in Client().get("/register/").text
 
     takedown = take_down_words(world, number, "柳月娥")
 
     page = Client().get("/newspaper/GH/1/").text
-    assert "柳月娥" not in page + read_printed_texts(Issue.objects.get())[0]
+    paper_text, _large_print_text = read_printed_texts(Issue.objects.get())
+    assert "柳月娥" not in page
+    assert "柳月娥" not in paper_text
     assert "桂花新村社区隐去了部分文字：涉及个人信息。" in page
     assert list_findings() == []
 
@@ -104,7 +117,10 @@ def test_a_correction_from_an_older_form_leaves_the_words_hidden(world: World) -
     correct_note(world, number, f"{NOTE}，共两盏")
 
     page = read_matter_page(number)
-    assert [words in page for words in (NAME, PHONE, "共两盏")] == [False, False, True]
+    assert NAME not in page
+    assert PHONE not in page
+    assert "共两盏" in page
+
     restore_takedown(world, takedown)
     assert f"{NOTE}，共两盏" in read_matter_page(number)
     assert list_findings() == []
@@ -116,7 +132,8 @@ def test_words_that_a_correction_brought_in_can_be_taken_down(world: World) -> N
 
     take_down_words(world, number, "柳月娥")
 
-    assert "柳月娥" not in read_matter_page(number) + "".join(Notification.objects.values_list("text", flat=True))
+    assert "柳月娥" not in read_matter_page(number)
+    assert "柳月娥" not in "".join(Notification.objects.values_list("text", flat=True))
     assert list_findings() == []
 
 
@@ -156,7 +173,9 @@ def test_the_reply_for_a_group_follows_take_down_and_correction(world: World) ->
     form_data = {"part": "ending", "how": "replace", "text": f"水务所，找{NAME}", "reason": "转错了"}
     reply = worker.post(f"/desk/voice/{number}/?do=correct", form_data, follow=True)
     assert reply.redirect_chain == [(f"/post/{number}/", 302)]
-    assert [words in reply.text for words in (NAME, "供电所", "水务所")] == [False, False, True]
+    assert NAME not in reply.text
+    assert "供电所" not in reply.text
+    assert "水务所" in reply.text
 
 
 def test_the_page_of_a_report_that_joined_a_matter_has_its_notice(world: World) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from datetime import timedelta
-from urllib.parse import urljoin, urlsplit
+from urllib.parse import urldefrag, urljoin, urlsplit
 
 import lxml.html
 import pytest
@@ -38,6 +38,7 @@ from tests.core.takedowns.matter_setup import NAME, PHONE, open_named_matter
 from tests.world import World, _create_viewer, build_jpeg, build_world
 
 PAGES_PER_VIEW = 2
+SKIPPED_ADDRESS = re.compile(r"pdf|\.png|^/(photo|size|language|gallery|in|map)/")
 UNLINKED_ADDRESSES = (
     "/news.atom",
     "/news/feed.atom",
@@ -91,31 +92,34 @@ def crawl_public_texts(starts: list[str]) -> dict[str, str]:
     queue = list(starts)
     visits: Counter[str] = Counter()
     texts: dict[str, str] = {}
-    for address in queue:
+    for address in queue:  # it grows as links are found
         try:
             view = resolve(urlsplit(address).path).view_name
         except Resolver404:
             continue
-        if address in texts or (visits[view] >= PAGES_PER_VIEW and address not in starts):
-            continue
-        if re.search(r"pdf|\.png|^/(photo|size|language|gallery|in|map)/", address):
+
+        has_enough_of_view = visits[view] >= PAGES_PER_VIEW and address not in starts
+        if address in texts or has_enough_of_view or SKIPPED_ADDRESS.search(address):
             continue
 
         visits[view] += 1
         response = client.get(address)
+        # A calendar file folds long lines, which could split a name.
         texts[address] = response.getvalue().decode(errors="ignore").replace("\r\n ", "")
         if response["Content-Type"].startswith("text/html") and texts[address]:
             links = lxml.html.fromstring(texts[address]).xpath("//a/@href")
-            queue += [urljoin(address, link).partition("#")[0] for link in links if link.startswith("/")]
+            queue += [urldefrag(urljoin(address, link)).url for link in links if link.startswith("/")]
     return texts
 
 
 def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) -> None:
+    # A matter, an article, a council with its resolution, and an activity.
     now = timezone.now()
     matter = open_named_matter(world)
     edit_matter(world, matter, where=f"{NAME}家门口")
     finish_with_note(world, matter, f"已联系{NAME}，电话{PHONE}")
-    article = publish_article(world, ArticleContent(f"{NAME}家的灯", (Paragraph(f"{NAME}说灯亮了。"),))).thread.number
+    article_content = ArticleContent(f"{NAME}家的灯", (Paragraph(f"{NAME}说灯亮了。"),))
+    article = publish_article(world, article_content).thread.number
 
     story = parking.begin_story(
         place=world.gh, committee=world.committee, unit=world.property, start=now.replace(hour=11) - timedelta(days=20)
@@ -144,21 +148,28 @@ def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) ->
         f"/api/v1/matters/{matter}",
         f"/api/v1/meetings/{story.council}",
     ]
+
+    # At first the words are public.
     text_before = "".join(Client().get(address).getvalue().decode() for address in starts)
     assert [marker for marker in markers if marker not in text_before] == []
     entries_before = list(Entry.objects.order_by("seq").values_list("payload", "hash"))
 
+    # Taken down, they are nowhere, and the register's entries are as they were.
     takedowns = [take_down_words(world, number, *words) for number, words in words_by_number.items()]
 
     pages = crawl_public_texts(["/", *starts])
     assert len(pages) > 40
-    assert [(address, marker) for address, text in pages.items() for marker in markers if marker in text] == []
+    for address, text in pages.items():
+        for marker in markers:
+            assert marker not in text, address
     assert matter not in Client().get("/search/", {"q": NAME}).text
     assert article not in Client().get("/search/", {"q": NAME}).text
     assert not [text for text in Notification.objects.values_list("text", flat=True) if NAME in text]
-    assert list(Entry.objects.order_by("seq").values_list("payload", "hash"))[: len(entries_before)] == entries_before
+    entries_after = list(Entry.objects.order_by("seq").values_list("payload", "hash"))
+    assert entries_after[: len(entries_before)] == entries_before
     assert list_findings() == []
 
+    # Restored, they are back.
     for takedown in takedowns:
         restore_takedown(world, takedown)
 
@@ -176,6 +187,7 @@ def test_a_worker_hides_a_note_and_its_photo_from_the_record(world: World) -> No
     assert f'href="{address}"' in worker.get(f"/desk/matter/{number}/").text
     assert f'href="{address}"' in worker.get(f"/t/{number}/").text
     assert address not in read_matter_page(number)
+
     page = lxml.html.fromstring(worker.get(address).text)
     form_data = {
         "texts": page.xpath(f"//label[contains(., '{PHONE}')]/input/@value"),
@@ -184,16 +196,16 @@ def test_a_worker_hides_a_note_and_its_photo_from_the_record(world: World) -> No
         "key": "once",
     }
 
-    assert [worker.post(address, form_data).status_code for _press in range(2)] == [302, 302]
+    for _press in range(2):
+        response = worker.post(address, form_data)
+        assert response.status_code == 302
 
     takedown = Takedown.objects.get()
     public_page = read_matter_page(number)
-    assert [words in public_page for words in (PHONE, "已上门", str(picture.uuid), "已办好")] == [
-        False,
-        False,
-        False,
-        True,
-    ]
+    assert PHONE not in public_page
+    assert "已上门" not in public_page
+    assert str(picture.uuid) not in public_page
+    assert "已办好" in public_page
     assert "桂花新村社区隐去了部分文字和照片：涉及个人信息。" in public_page
     assert f"桂花新村社区隐去了 {number} 的部分文字和照片：涉及个人信息" in Client().get("/register/").text
     assert Client().get(f"/photo/{picture.uuid}/").status_code == 404
@@ -224,7 +236,8 @@ def test_later_actions_do_not_bring_the_words_back(world: World) -> None:
 
     restore_takedown(world, takedown)
 
-    assert (Matter.objects.get().title, Matter.objects.get().description) == (f"四楼的{NAME}反映麻将声", "夜里睡不着")
+    matter = Matter.objects.get()
+    assert (matter.title, matter.description) == (f"四楼的{NAME}反映麻将声", "夜里睡不着")
     assert list_findings() == []
 
 
@@ -241,7 +254,9 @@ def test_a_corrected_title_is_not_shown_in_the_history(world: World) -> None:
     messages = str(list(Notification.objects.values_list("text", "short")))
     assert "某某" not in messages
     assert "夜间麻将声扰民" in messages
-    assert "四楼的甲某某举报" in signed_in("gh-worker", "worker", world.gh).get(f"/desk/takedown/{number}/").text
+
+    worker = signed_in("gh-worker", "worker", world.gh)
+    assert "四楼的甲某某举报" in worker.get(f"/desk/takedown/{number}/").text
 
 
 def test_a_full_title_still_fits_its_column(world: World) -> None:
@@ -348,19 +363,21 @@ def test_an_article_is_shown_without_its_hidden_photo(world: World) -> None:
     now = timezone.now()
     content = ArticleContent("楼道灯亮了", (Picture(1, "笑得真开心"), Paragraph("昨天换好了。")))
     article = articles.create_article(said=content, place=world.gh, by=world.worker, now=now)
-    details = PhotoDetails("楼道", "李敏", ArticlePhoto.People.AGREED, [world.wang])
+    details = PhotoDetails(alt="楼道", credit="李敏", people=ArticlePhoto.People.AGREED, shown=[world.wang])
     photos.add_article_photo(
         uuid=article.uuid, data=build_jpeg("red", (900, 600)), taken=details, by=world.worker, now=now
     )
     article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=now)
     article_review.approve_article(uuid=article.uuid, by=world.clerk, now=now)
-    file = str(Attachment.objects.get().uuid)
+    photo_uuid = str(Attachment.objects.get().uuid)
     addresses = ("/news/", f"/news/{article.thread.number}/")
-    assert [file in Client().get(address).text for address in addresses] == [True, True]
+    for address in addresses:
+        assert photo_uuid in Client().get(address).text
 
-    take_down_words(world, article.thread.number, photos=[file])
+    take_down_words(world, article.thread.number, photos=[photo_uuid])
 
-    assert [file in Client().get(address).text for address in addresses] == [False, False]
+    for address in addresses:
+        assert photo_uuid not in Client().get(address).text
 
 
 @pytest.mark.parametrize("erased", ["words", "person"])
