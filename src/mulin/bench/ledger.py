@@ -30,6 +30,9 @@ FIRST = 1_000
 POOL = 3
 AT = 1_780_000_000
 BATCH = 1_000
+_OVERDRAFT_FLOOR = -1_000_000_000  # so low that no transfer is refused
+_TRANSFER_MINUTES = 5
+_CRASH_WRITERS = 8
 
 # The peers: a transfer, two legs, two balances, written the way a Django tutorial would, and the same in one function.
 PEER_TABLES = """
@@ -76,7 +79,7 @@ def run(options: Options) -> Iterator[Figure]:
         _create_tables_and_accounts(server.url)
         yield from _bench_ledger_transfer_throughput(server, rounds, seconds)
         yield from _bench_sqlite_writers(Path(folder), seconds * 2)
-        yield from _bench_crash_recovery(server, Path(folder), 2 if options.quick else 10)
+        yield from _bench_crash_recovery(server, Path(folder), crashes=2 if options.quick else 10)
 
 
 def _bench_ledger_transfer_throughput(server: TemporaryPostgres, rounds: int, seconds: float) -> Iterator[Figure]:
@@ -130,9 +133,9 @@ def _bench_sqlite_writers(folder: Path, seconds: float) -> Iterator[Figure]:
     store.create()
     _open_ledger_accounts(store)
 
-    one_writer = _run_ledger_writer_processes("sqlite", str(path), 1, seconds, "s1")
-    eight_writers = _run_ledger_writer_processes("sqlite", str(path), 8, seconds, "s8")
-    batch_writer = _run_ledger_writer_processes("sqlite_batch", str(path), 1, seconds, "sb")
+    one_writer = _run_ledger_writer_processes("sqlite", str(path), workers=1, seconds=seconds, name="s1")
+    eight_writers = _run_ledger_writer_processes("sqlite", str(path), workers=8, seconds=seconds, name="s8")
+    batch_writer = _run_ledger_writer_processes("sqlite_batch", str(path), workers=1, seconds=seconds, name="sb")
     findings = ledger.audit(store.rows(), store.accounts(), store.head())
 
     yield Figure("sqlite8.errors", float(eight_writers.errors + len(findings)), "", target=0)
@@ -153,10 +156,10 @@ def _bench_crash_recovery(server: TemporaryPostgres, folder: Path, crashes: int)
     lost = doubled = drift = unanswered = acknowledged = 0
     rng = random.Random(7)
     for crash in range(crashes):
-        log_files = [folder / f"ack-{crash}-{writer_number}" for writer_number in range(8)]
+        log_files = [folder / f"ack-{crash}-{writer_number}" for writer_number in range(_CRASH_WRITERS)]
         writers = [
-            _spawn_ledger_writer_process("crash", server.url, f"c{crash}-{writer_number}", 60, log_files[writer_number])
-            for writer_number in range(8)
+            _spawn_ledger_writer_process("crash", server.url, f"c{crash}-{number}", seconds=60, log_file=log_file)
+            for number, log_file in enumerate(log_files)
         ]
         _start_writer_processes_together(writers)
         time.sleep(0.2 + rng.random() * 0.6)
@@ -198,13 +201,22 @@ def _build_ledger_transfer_command(key: str, src: int | None = None) -> ledger.C
     kind = "gift" if src is None else "grant"
     source = FIRST + giver_index if src is None else src
     return ledger.Command(
-        key, kind, source, FIRST + receiver_index, 5, at=AT, made_by="w1", approved_by="w2", relation="parent"
+        key,
+        kind,
+        src=source,
+        dst=FIRST + receiver_index,
+        minutes=_TRANSFER_MINUTES,
+        at=AT,
+        made_by="w1",
+        approved_by="w2",
+        relation="parent",
     )
 
 
 def _open_ledger_accounts(store: ledger.Store) -> None:
-    accounts = [(1, "issue", None), (2, "debt", None), (POOL, "pool", -1_000_000_000)]
-    accounts += [(FIRST + index, "person", -1_000_000_000) for index in range(ACCOUNTS)]
+    # Each account's number, kind and lowest balance.
+    accounts = [(1, "issue", None), (2, "debt", None), (POOL, "pool", _OVERDRAFT_FLOOR)]
+    accounts += [(FIRST + index, "person", _OVERDRAFT_FLOOR) for index in range(ACCOUNTS)]
     template = ledger.Command("", "open", at=AT, made_by="w1", approved_by="w2")
     commands = [
         template._replace(key=f"open{account}", src=account, settings=ledger.Settings(kind, f"o{account}", floor))
@@ -305,7 +317,8 @@ def _connect_django_to_bench_postgres(url: str) -> Any:
     from django.conf import settings
     from django.db import connection
 
-    host = unquote(url.split("host=")[1])
+    _address, quoted_host = url.split("host=")
+    host = unquote(quoted_host)
     database = {"ENGINE": "django.db.backends.postgresql", "NAME": "postgres", "USER": "mulin", "HOST": host}
     settings.configure(DATABASES={"default": database}, INSTALLED_APPS=[], USE_TZ=True)
     apps.populate([])
@@ -395,10 +408,10 @@ def _make_transfer_function_for_mode(mode: str, database: str) -> Any:
         turnstile = None
 
     def post_transfer_batch(key: str) -> int:
-        commands = [
-            _build_ledger_transfer_command(f"{key}-{index}" if batch_size > 1 else key, src)
-            for index in range(batch_size)
-        ]
+        if batch_size == 1:
+            commands = [_build_ledger_transfer_command(key, src)]
+        else:
+            commands = [_build_ledger_transfer_command(f"{key}-{index}", src) for index in range(batch_size)]
         with turnstile.turn() if turnstile else nullcontext():
             results = ledger.post(store, commands)
         return sum(isinstance(result, ledger.Posted | ledger.Exists) for result in results)
@@ -413,9 +426,9 @@ def _get_writer_cpu_seconds(mode: str) -> float:
     from django.db import connection  # only in a writer's process
 
     stat = Path(f"/proc/{connection.connection.info.backend_pid}/stat").read_text()
-    # The fields after the command name in /proc/PID/stat; 11 and 12 are user and system clock ticks.
-    ticks = sum(int(part) for part in stat.rsplit(")", 1)[1].split()[11:13])
-    return time.process_time() + ticks / os.sysconf("SC_CLK_TCK")
+    _pid_and_command, _bracket, later_fields = stat.rpartition(")")
+    user_ticks, system_ticks = later_fields.split()[11:13]  # `utime` and `stime` in proc(5)
+    return time.process_time() + (int(user_ticks) + int(system_ticks)) / os.sysconf("SC_CLK_TCK")
 
 
 def main(mode: str, database_location: str, name: str, seconds: float, notes: str) -> None:

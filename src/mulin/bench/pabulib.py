@@ -32,17 +32,18 @@ def read_pabulib_file(path: Path) -> Poll | None:
     section_rows: list[list[str]] = []
     for row in csv.reader(path.read_text(encoding="utf-8-sig").splitlines(), delimiter=";"):
         if len(row) == 1 and row[0].strip() in {"META", "PROJECTS", "VOTES"}:
-            section_rows = sections[row[0].strip()] = []
+            section_rows = []
+            sections[row[0].strip()] = section_rows
         elif row:
             section_rows.append(row)
 
-    meta = {row[0]: row[1] for row in sections["META"]}
+    meta = {key: value for key, value, *_rest in sections["META"]}
     if meta["vote_type"] not in KINDS:
         return None
 
     def read_section(name: str) -> list[dict[str, str]]:
         rows = sections[name]
-        return [dict(zip(rows[0], row, strict=False)) for row in rows[1:]]
+        return [dict(zip(rows[0], row, strict=False)) for row in rows[1:]]  # the first row holds the headings
 
     projects = read_section("PROJECTS")
     voters = read_section("VOTES")
@@ -61,7 +62,9 @@ def generate_budget_poll(voters: int, options: int) -> Poll:
     """Generate a poll with options of varying cost and appeal, and money for about a third of them."""
     rng = np.random.default_rng(voters)
     costs = {str(option): int(rng.integers(5, 100)) * 100 for option in range(options)}
-    ticks = rng.random((voters, options)) < rng.uniform(0.05, 0.4, options)
+    draws = rng.random((voters, options))
+    appeal_by_option = rng.uniform(0.05, 0.4, options)
+    ticks = draws < appeal_by_option
     ballots = [[str(option) for option in np.flatnonzero(voter_ticks)] for voter_ticks in ticks]
     return Poll(f"made-up {voters}", sum(costs.values()) // 3, costs, ballots)
 
@@ -69,9 +72,10 @@ def generate_budget_poll(voters: int, options: int) -> Poll:
 def load_budget_polls(options: Options) -> list[Poll]:
     """Load the polls in the `budgets` folder under `--data`, or generate three if no data is given."""
     if options.data is None:
-        return [generate_budget_poll(voters, 8) for voters in (40, 200, 600)]
+        return [generate_budget_poll(voters, options=8) for voters in (40, 200, 600)]
 
-    polls = [poll for path in sorted((options.data / "budgets").glob("*.pb")) if (poll := read_pabulib_file(path))]
+    paths = sorted((options.data / "budgets").glob("*.pb"))
+    polls = [poll for poll in map(read_pabulib_file, paths) if poll]
     if not polls:
         raise Missing(f"{options.data / 'budgets'} 里没有 Pabulib 的 .pb 文件")
-    return polls[::8] if options.quick else polls
+    return polls[::8] if options.quick else polls  # a quick run takes every eighth poll

@@ -58,7 +58,17 @@ COLUMNS = (
 def _build_ticket_row(reply: HotlineReply) -> SourceRow:
     voice = reply.voice
     matter = reply.matter
-    category = matter.category if matter else voice.category
+    if matter:
+        category = matter.category
+        state = str(get_staff_status(matter.phase, matter.outcome).label)
+    else:
+        category = voice.category
+        state = voice.get_state_display()
+
+    where = voice.where
+    if voice.confidential:  # only the matter's location is public
+        where = matter.where if matter else ""
+
     values: dict[str, row_sources.Value] = {
         "ticket": voice.ticket,
         "heard": to_local_date(voice.heard_at),
@@ -68,11 +78,11 @@ def _build_ticket_row(reply: HotlineReply) -> SourceRow:
         "caller": voice.speaker_label,
         "confidential": voice.confidential,
         "community": get_community_title(voice.place_path),
-        "where": (matter.where if matter else "") if voice.confidential else voice.where,
+        "where": where,
         "category": categories.get_category_name(category) if category else None,
         "unit": matter.holder.name if matter else None,
         "handler": reply.handler,
-        "state": str(get_staff_status(matter.phase, matter.outcome).label) if matter else voice.get_state_display(),
+        "state": state,
         "is_finished": reply.finished_on is not None or voice.state == voice.State.ANSWERED,
         "finished": reply.finished_on,
         "reply": voice.mask_confidential_caller(reply.text),
@@ -83,9 +93,8 @@ def _build_ticket_row(reply: HotlineReply) -> SourceRow:
 
     url = reverse("voice:voice_desk", args=[voice.thread.number])
     person_uuid = (voice.speaker or voice).uuid
-    return SourceRow(
-        voice.ticket, url, {key: None if value == "" else value for key, value in values.items()}, (person_uuid,)
-    )
+    cell_values = {key: None if value == "" else value for key, value in values.items()}
+    return SourceRow(voice.ticket, url, cell_values, (person_uuid,))
 
 
 def list_ticket_rows(query: RowQuery) -> list[SourceRow]:
@@ -95,10 +104,11 @@ def list_ticket_rows(query: RowQuery) -> list[SourceRow]:
     if query.keys is None:
         voices = list(tickets.filter(came__gte=start_of_day(query.first_day), came__lt=end_of_day(query.last_day)))
     else:
-        matching = tickets.alias(upper=Upper("ticket")).filter(
-            upper__in={normalise_ticket_number(key).upper() for key in query.keys}
-        )
-        voices = list({voice.ticket.upper(): voice for voice in matching}.values())
+        wanted_numbers = {normalise_ticket_number(key).upper() for key in query.keys}
+        matching = tickets.alias(upper=Upper("ticket")).filter(upper__in=wanted_numbers)
+        latest_by_number = {voice.ticket.upper(): voice for voice in matching}
+        voices = list(latest_by_number.values())
+
     with translation.override("zh-hans"):
         return [_build_ticket_row(reply) for reply in build_ticket_replies(voices)]
 

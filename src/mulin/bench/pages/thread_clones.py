@@ -78,7 +78,9 @@ class CloneSource:
     @property
     def lasts(self) -> bool:
         """Whether the source matter or voice is still open."""
-        return self.matter.phase != Phase.CLOSED if self.matter else self.voices[0].state == Voice.State.WAITING
+        if self.matter:
+            return self.matter.phase != Phase.CLOSED
+        return self.voices[0].state == Voice.State.WAITING
 
 
 def list_cloneable_matters_and_voices() -> tuple[list[CloneSource], list[CloneSource]]:
@@ -145,10 +147,12 @@ class PayloadRewriter:
         if "sealed" in value:
             sealed_uuid = self.names[value["sealed"]]
             return {**value, "sealed": sealed_uuid, "mac": self.macs[sealed_uuid]}
-        return {
-            self.rewrite_value(key): member if key == "class_from" else self.rewrite_value(member)
-            for key, member in value.items()
-        }
+
+        rewritten = {}
+        for key, member in value.items():
+            # `class_from` names a version of the urgency class, so that date must not be shifted.
+            rewritten[self.rewrite_value(key)] = member if key == "class_from" else self.rewrite_value(member)
+        return rewritten
 
     @rewrite_value.register
     def _rewrite_list(self, value: list) -> list[Any]:  # type: ignore[type-arg]
@@ -174,6 +178,11 @@ class _Neighbour(NamedTuple):
     place_path: str
 
 
+def _get_community_code(place_path: str) -> str:
+    _subdistrict_code, community_code, *_lower_codes = place_path.split("/")
+    return community_code
+
+
 class CloneContext:
     """The residents who can be reporters of cloned reports, and the reference numbers issued so far."""
 
@@ -184,13 +193,13 @@ class CloneContext:
         self.neighbours: dict[str, list[_Neighbour]] = {}
         residents = Person.objects.order_by("pk").values_list("pk", "uuid", "place_id", "place_path")
         for person_id, person_uuid, place_id, place_path in residents:
-            community_code = place_path.split("/")[1]
+            community_code = _get_community_code(place_path)
             neighbour = _Neighbour(person_id, str(person_uuid), place_id, place_path)
             self.neighbours.setdefault(community_code, []).append(neighbour)
 
     def issue_next_number(self, like: str, day: date) -> str:
         """Return the next reference number for the same place as `like`, in the year of `day`."""
-        code = like.partition("-")[0]
+        code, _dash, _year_and_serial = like.partition("-")
         serial = self.series.get((code, day.year), 0) + 1
         self.series[(code, day.year)] = serial
         return format_register_number(code, day.year, serial)
@@ -227,7 +236,12 @@ class CloneBatch:
 
             search_index.refresh_search_index(search.VOICE, [voice.pk for voice in self.voices])
             search_index.refresh_search_index(search.MATTER, [matter.pk for matter in self.matters])
-            writer.pending += sorted(self.lines, key=lambda thread_and_entry: thread_and_entry[1].at)
+
+            def get_entry_time(line: tuple[Thread, EntryData]) -> datetime:
+                _thread, entry = line
+                return entry.at
+
+            writer.pending += sorted(self.lines, key=get_entry_time)
 
 
 class RelatedRows:
@@ -333,7 +347,7 @@ def _pick_random_reporter_for_clone(
     if voice.speaker is None:
         return {"place_id": voice.place_id}, voice.place_path
 
-    community_code = voice.place_path.split("/")[1]
+    community_code = _get_community_code(voice.place_path)
     reporter = town.chance.choice(town.neighbours[community_code])
     rewriter.names[str(voice.speaker.uuid)] = reporter.person_uuid
     rewriter.names[voice.place_path] = reporter.place_path
@@ -389,18 +403,19 @@ def clone_matters_to_target_count(matters: int, *, others: int, seed: int) -> It
     missing_count = max(0, matters - Matter.objects.count())
     open_sources = [source for source in matter_sources if source.lasts]
     closed_sources = [source for source in matter_sources if not source.lasts]
-    plan = [
-        (town.chance.choice(open_sources), town.chance.randint(0, OPEN_SPREAD_DAYS)) for _ in range(missing_count // 20)
-    ]
+    open_count = missing_count // 20
+
+    # Each planned clone is a source and the number of days by which it is moved back.
+    plan = [(town.chance.choice(open_sources), town.chance.randint(0, OPEN_SPREAD_DAYS)) for _ in range(open_count)]
     plan += [
         (town.chance.choice(closed_sources), town.chance.randint(0, CLOSED_SPREAD_DAYS))
-        for _ in range(missing_count - missing_count // 20)
+        for _ in range(missing_count - open_count)
     ]
     for _ in range(others):
         source = town.chance.choice(voice_sources)
-        plan.append((source, 0 if source.lasts else town.chance.randint(0, CLOSED_SPREAD_DAYS)))
+        days_back = 0 if source.lasts else town.chance.randint(0, CLOSED_SPREAD_DAYS)
+        plan.append((source, days_back))
 
-    # -
     def get_clone_opening_time(planned_clone: tuple[CloneSource, int]) -> datetime:
         original, age_days = planned_clone
         return original.first - timedelta(days=age_days)

@@ -35,6 +35,8 @@ GROUPS = dict(
     )
 )
 LinkParams = dict[str, str | int]
+_DEFAULT_SPAN = 3  # months
+_MAX_CATEGORY_CODE_LENGTH = 40
 
 
 class RateTableRow(NamedTuple):
@@ -47,7 +49,8 @@ class RateTableRow(NamedTuple):
 
 def format_month_name(month: int) -> str:
     """Format a month number such as 202611 as a localised name, such as 2026年11月."""
-    return dateformat.format(date(month // 100, month % 100, 1), _("Y年n月"))
+    year, month_of_year = divmod(month, 100)
+    return dateformat.format(date(year, month_of_year, 1), _("Y年n月"))
 
 
 def get_current_month(now: datetime) -> int:
@@ -55,7 +58,7 @@ def get_current_month(now: datetime) -> int:
     return int(f"{to_local_date(now):%Y%m}")
 
 
-def build_recent_months_scope(now: datetime, span: int = 3) -> RateScope:
+def build_recent_months_scope(now: datetime, span: int = _DEFAULT_SPAN) -> RateScope:
     """Return a rate scope of the last `span` months, including the current one, for all places."""
     return RateScope(tuple(list_months_backwards_from(get_current_month(now), span)))
 
@@ -63,7 +66,13 @@ def build_recent_months_scope(now: datetime, span: int = 3) -> RateScope:
 def parse_month_parameter(text: str) -> int:
     """Parse a month parameter such as 202611, or return 0 if it is invalid."""
     is_six_digits = text.isascii() and text.isdecimal() and len(text) == 6
-    return int(text) if is_six_digits and text[:4] >= "2000" and 1 <= int(text[4:]) <= 12 else 0
+    if not is_six_digits:
+        return 0
+
+    year, month_of_year = divmod(int(text), 100)
+    if year < 2000 or not 1 <= month_of_year <= 12:
+        return 0
+    return int(text)
 
 
 def _clean_uuid_parameter(text: str) -> str:
@@ -76,16 +85,20 @@ def _clean_uuid_parameter(text: str) -> str:
 def parse_rate_scope(request: Request, now: datetime) -> tuple[RateScope, LinkParams]:
     """Return the rate scope that a request's query asks for, and the same as link parameters."""
     query = request.GET
-    span = int(query["span"]) if query.get("span") in {str(span) for span in SPANS} else 3
+    offered_spans = {str(months): months for months in SPANS}
+    span = offered_spans.get(query.get("span", ""), _DEFAULT_SPAN)
     month = parse_month_parameter(query.get("month", ""))
     filters = {
         "place": clean_public_place_path(query.get("place", "")),
         "unit": _clean_uuid_parameter(query.get("unit", "")),
-        "category": query.get("category", "")[:40].replace("\x00", ""),
+        "category": query.get("category", "")[:_MAX_CATEGORY_CODE_LENGTH].replace("\x00", ""),
     }
 
     as_reported = bool(month and query.get("report"))  # the figures as that month's report gives them
-    until = Month(month).end if as_reported and Month(month).end <= now else None
+    until = None
+    if as_reported and Month(month).end <= now:
+        until = Month(month).end
+
     months: tuple[int, ...] = (month,) if month else build_recent_months_scope(now, span).months
     scope = RateScope(months, until=until, **filters)
 
@@ -124,9 +137,13 @@ def _build_rate_table_rows(by: str, rates_by_group: dict[Any, RateSet], link_par
     else:
         names = {month: (format_month_name(month), {"month": month}) for month in sorted(rates_by_group, reverse=True)}
 
+    def rank_by_size_then_name(key: Any) -> tuple[int, str]:
+        name, _params = names[key]
+        return -rates_by_group[key].answered.n, name
+
     order = [key for key in names if key in rates_by_group]
     if by in {"unit", "category"}:
-        order.sort(key=lambda key: (-rates_by_group[key].answered.n, names[key][0]))
+        order.sort(key=rank_by_size_then_name)
 
     rows = []
     for key in order:
@@ -148,12 +165,12 @@ def show_public_performance_rates(request: Request) -> HttpResponse:
     now = timezone.now()
     scope, link_params = parse_rate_scope(request, now)
     by = request.GET.get("by", "")
-    by = by if by in GROUPINGS else "community"
+    if by not in GROUPINGS:
+        by = "community"
 
     minimum_sample = rates.get_minimum_sample_size(to_local_date(now))
-    table_rows = _build_rate_table_rows(
-        by, rates.compute_rates_by_group(by, scope, now=now, least=minimum_sample), link_params
-    )
+    rates_by_group = rates.compute_rates_by_group(by, scope, now=now, least=minimum_sample)
+    table_rows = _build_rate_table_rows(by, rates_by_group, link_params)
     context = {
         "three": rates.compute_performance_rates(scope, now=now, least=minimum_sample).list_rates_with_kinds(),
         "link": urlencode(link_params),
@@ -174,19 +191,24 @@ def show_rounds_counted_in_rate(request: Request) -> HttpResponse:
     """List the handling rounds of matters that are counted in one figure of the performance rates page."""
     now = timezone.now()
     scope, link_params = parse_rate_scope(request, now)
-    rate_kind = RateKind(request.GET["rate"]) if request.GET.get("rate") in {*RateKind} else RateKind.ANSWERED
-    part = request.GET.get("part", "")
-    part = part if part in PARTS else "all"
+    rate_kind = RateKind.ANSWERED
+    if request.GET.get("rate") in set(RateKind):
+        rate_kind = RateKind(request.GET["rate"])
 
+    part = request.GET.get("part", "")
+    if part not in PARTS:
+        part = "all"
+
+    rounds = rates.list_rounds_counted_in_rate(rate_kind, part, scope, now=now)
+    earliest_month = scope.months[-1]
+    latest_month = scope.months[0]
     context = {
-        "page": DeepPaginator(rates.list_rounds_counted_in_rate(rate_kind, part, scope, now=now), ROWS).get_page(
-            request.GET.get("page")
-        ),
+        "page": DeepPaginator(rounds, ROWS).get_page(request.GET.get("page")),
         "which": str(rate_kind),
         "part": part,
         "parts": PARTS,
         "of_what": _describe_rate_filters(scope),
-        "months": [format_month_name(month) for month in (scope.months[-1], scope.months[0])],
+        "months": [format_month_name(earliest_month), format_month_name(latest_month)],
         "link": urlencode(link_params),
         "now": now,
     }

@@ -86,6 +86,11 @@ def show_new_receipt(request: Request, number: str) -> HttpResponse:
             most=3,
         )
 
+    if is_signed_in_for_work(request):
+        own_page_url = reverse("voice:slip", args=[number])
+    else:
+        own_page_url = reverse("voice:slip_door")
+
     context = {
         "voice": voice,
         "secret": secret,
@@ -93,9 +98,7 @@ def show_new_receipt(request: Request, number: str) -> HttpResponse:
         "alike": similar,
         "would_follow": is_speaker_unverified(voice),
         "answer_day": to_deadline_day(voice.due_at) if voice.due_at else None,
-        "own_page": reverse("voice:slip", args=[number])
-        if is_signed_in_for_work(request)
-        else reverse("voice:slip_door"),
+        "own_page": own_page_url,
     }
     return render(request, "voice/said.html", context)
 
@@ -112,7 +115,8 @@ def download_new_receipt(request: Request, number: str) -> HttpResponse:
 @declare_page_access(everybody=True, post=True)
 def enter_receipt_secret(request: Request) -> HttpResponse:
     """List own reports and ask for a receipt's secret; a QR code's number alone shows that report's progress."""
-    if request.method != "POST" and (scanned := _find_scanned_voice(request)):
+    scanned = _find_scanned_voice(request) if request.method != "POST" else None
+    if scanned:
         if gate.has_permission(request.viewer, "own", scanned):
             return redirect("voice:slip", number=scanned.thread.number)
         return render_report_progress(request, scanned, **_build_supplement_forms({}))
@@ -200,18 +204,23 @@ def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, *
         with pin_latest_register_hash(speaker_page.head):
             matter_html = get_cached_matter_body(speaker_page.matter)
 
-    fresh = find_fresh_evaluation(voice, now=now) if speaker_page.matter and speaker_page.live else None
+    fresh_evaluation = None
+    if speaker_page.matter and speaker_page.live:
+        fresh_evaluation = find_fresh_evaluation(voice, now=now)
+
+    card_sign_in_url = ""
+    if speaker_page.follows and not request.viewer.person:
+        card_sign_in_url = build_card_sign_in_url(voice.thread.number)
+
     context: dict[str, Any] = {
         "own": speaker_page,
         "to_judge": matter_page.to_judge if matter_page else (),
-        "by_card": ""
-        if request.viewer.person or not speaker_page.follows
-        else build_card_sign_in_url(voice.thread.number),
+        "by_card": card_sign_in_url,
         "body": matter_html,
         "announced": upcoming.list_announced_meetings(
             {voice.thread.number, (speaker_page.matter or voice).thread.number}, today=to_local_date(now)
         ),
-        "verdict": build_verdict_forms(voice.thread.number, fresh, forms.get("after_form")),
+        "verdict": build_verdict_forms(voice.thread.number, fresh_evaluation, forms.get("after_form")),
         "window_days": WINDOW_DAYS,
         **forms,
     }
@@ -281,7 +290,11 @@ def add_to_own_evaluation(request: Request, number: str) -> HttpResponse:
     viewer, voice = _get_viewer_and_own_voice(request, number)
     form = AfterEvaluationForm(request.POST or None, request.FILES or None)
     now = timezone.now()
-    if form.is_valid() and not (form.has_words() and reject_over_daily_limit(request, form, now=now)):
+    is_accepted = form.is_valid()
+    if is_accepted and form.has_words():  # only words count towards the daily limit
+        is_accepted = not reject_over_daily_limit(request, form, now=now)
+
+    if is_accepted:
         data = form.cleaned_data
         with refusal_as_form_error(form, "text", files="photos"):
             second_thoughts.complete_own_evaluation(
