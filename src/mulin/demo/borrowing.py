@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import calendar
 import random
 import tomllib
 from collections.abc import Iterator
 from datetime import date, datetime, time, timedelta
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from mulin.apps.nearby.actions import facilities
 from mulin.apps.sharing.actions import boxes, cataloguing, reservations, stations, waiting_list
@@ -40,6 +41,20 @@ OUT = 30  # open loans
 DAY = timedelta(days=1)
 
 
+class _Reservation(NamedTuple):
+    title: str  # of the item
+    community: str  # the code of the borrower's community
+    period: RequestedPeriod
+    words: str
+    is_approved: bool
+    group: Group | None = None
+
+
+def _get_community_code(path: str) -> str:
+    _street_code, community_code, *_rest = path.split("/")
+    return community_code
+
+
 def _build_open_loan(copy: Copy, person: Person, at: datetime, due: date) -> Loan:
     """Build an unsaved open loan for bulk insertion; five hundred single actions would be too slow."""
     loan = waiting_list.build_loan_request(copy.item, person, copy.station, at)
@@ -61,7 +76,7 @@ class LendingSeeder:
         self.adults: dict[str, list[Person]] = {}
         for person in stage.people.values():
             if person.birth_year and 25 < stage.today.year - person.birth_year < 85:
-                self.adults.setdefault(person.place_path.split("/")[1], []).append(person)
+                self.adults.setdefault(_get_community_code(person.place_path), []).append(person)
 
     def pick_adult(self, code: str) -> Person:
         """Pick a random adult of a community, or of another community if that one has none."""
@@ -69,22 +84,25 @@ class LendingSeeder:
 
     def get_station_worker(self, station: Station) -> Viewer:
         """Return a worker of the station's community."""
-        return self.stage.cast.get_worker(station.place_path.split("/")[1], 0)
+        return self.stage.cast.get_worker(_get_community_code(station.place_path), 0)
 
     def open_stations(self, now: datetime) -> None:
         """Open the lending stations, adding the villages' reading rooms to the map first."""
         for code, name, hours, _share in self.data["stations"]:
             by = self.stage.cast.get_worker(code, 0)
             place = self.stage.ground.communities[code]
-            if hours:
+            if hours:  # only a reading room that is not on the map yet has hours here
                 service_point = Facility.objects.filter(need="service", place_path=place.path).earliest("pk")
+                lat_e7 = service_point.lat_e7
+                if lat_e7:
+                    lat_e7 += 900  # ten metres north of the service point
                 details = facilities.FacilityDetails(
-                    "library",
-                    name,
-                    place.path,
-                    service_point.lat_e7 and service_point.lat_e7 + 900,
-                    service_point.lon_e7,
-                    "去看过",
+                    need="library",
+                    name=name,
+                    place_path=place.path,
+                    lat_e7=lat_e7,
+                    lon_e7=service_point.lon_e7,
+                    source="去看过",
                     hours=hours,
                 )
                 facilities.add_facility(said=details, by=by, now=now)
@@ -99,11 +117,11 @@ class LendingSeeder:
         male_given_names = MEN[1950].split()
         group = create_group(key=KEEPERS, kind="team", name="竹湾书屋管理小组", place=place, by=SYSTEM, now=now)
 
-        retirees = [
-            adult
-            for adult in self.adults.get("ZW", [])
-            if adult.name[1:] in male_given_names and (adult.birth_year or 0) < now.year - 62
-        ]
+        retirees = []
+        for adult in self.adults.get("ZW", []):
+            given_name = adult.name[1:]  # after a surname of one character
+            if given_name in male_given_names and (adult.birth_year or 0) < now.year - 62:
+                retirees.append(adult)
         person = retirees[0] if retirees else self.pick_adult("ZW")
         appoint_to_office(group=group, title="组长", person=person, starts_on=to_local_date(now), by=SYSTEM, now=now)
         issue_neighbour_card(person, by=SYSTEM, now=now, pin=KEEPER_PIN)
@@ -125,9 +143,8 @@ class LendingSeeder:
                 details = ItemDetails(
                     title, author=author, publisher="百果书社", year=year, call_number=f"{shelf_number}/{order}"
                 )
-                lines += [
-                    NewCopy(details, self.chance.choice(weighted_stations)) for _ in range(2 if order % 10 == 0 else 1)
-                ]
+                copy_count = 2 if order % 10 == 0 else 1
+                lines += [NewCopy(details, self.chance.choice(weighted_stations)) for _ in range(copy_count)]
 
         self.chance.shuffle(lines)
         return lines
@@ -138,7 +155,7 @@ class LendingSeeder:
             yield from [NewCopy(ItemDetails(title, kind, about=about), self.stations[code])] * count
         for room in Facility.objects.filter(name__in=self.data["rooms"]).order_by("pk"):
             about = f"能坐 {room.capacity} 人。用完请扫地、关灯。" if room.capacity else "露天的，下雨不能用。"
-            station = self.stations[room.place_path.split("/")[1]]
+            station = self.stations[_get_community_code(room.place_path)]
             yield NewCopy(ItemDetails(room.name, ItemKind.ROOM, about=about, facility=room), station)
 
     def seed_closed_loans(self, copies: list[Copy], now: datetime) -> None:
@@ -150,13 +167,15 @@ class LendingSeeder:
 
         for index in range(PAST):
             copy = self.chance.choice(copies_by_kind[weighted_kinds[index % len(weighted_kinds)]])
-            code = copy.place_path.split("/")[1]
+            code = _get_community_code(copy.place_path)
+            # Half of the loans cross between town and village.
             far_side = ("GH", "ZT", "XZ", "SL", "YX") if code in villages else villages
             borrower_code = code if self.chance.random() < 0.5 else self.chance.choice(far_side)
             person = self.pick_adult(borrower_code)
 
             out_at = now - self.chance.randint(25, 340) * DAY + timedelta(hours=7)
-            back_at = out_at + self.chance.randint(5, 22) * DAY if copy.item.is_book else out_at + timedelta(hours=5)
+            duration = self.chance.randint(5, 22) * DAY if copy.item.is_book else timedelta(hours=5)
+            back_at = out_at + duration
             loan = _build_open_loan(copy, person, out_at, to_local_date(back_at))
             loan.state = Loan.State.BACK
             loan.closed_at = back_at
@@ -164,7 +183,7 @@ class LendingSeeder:
             if not copy.item.is_book:
                 loan.starts_at = out_at
                 loan.ends_at = end_of_day(loan.due_on)
-                if index % 9 == 4:
+                if index % 9 == 4:  # one request in nine missed out, because the item was taken
                     loan.state = Loan.State.MISSED
                     loan.why = Loan.Why.TAKEN
                     loan.copy = None
@@ -184,8 +203,10 @@ class LendingSeeder:
         terms = select_lending_terms([], ItemKind.BOOK)
         open_days = OpenDays()
         for index, copy in enumerate(books[:OUT]):
-            person = card_holder if index in (3, 5) else self.pick_adult(copy.place_path.split("/")[1])
-            days_ago = 41 - index if index % 3 == 1 else 2 + index // 2
+            is_card_holders = index in (3, 5)
+            person = card_holder if is_card_holders else self.pick_adult(_get_community_code(copy.place_path))
+            is_old_loan = index % 3 == 1  # the oldest of these are overdue
+            days_ago = 41 - index if is_old_loan else 2 + index // 2
             out_at = now - days_ago * DAY + timedelta(hours=7)
             last_day = terms.compute_last_day(to_local_date(out_at))
             due_on = open_days.find_next_open_day(copy.station.facility, last_day) or last_day
@@ -202,34 +223,31 @@ class LendingSeeder:
 
     def seed_reservations(self, now: datetime) -> None:
         """Seed two approved reservations between town and village, and two competing for a tricycle."""
-        saturday = self.stage.today + (2 + (3 - self.stage.today.weekday()) % 7) * DAY
+        # The first Saturday that is at least two days away, and so follows a Thursday.
+        days_to_thursday = (calendar.THURSDAY - self.stage.today.weekday()) % 7
+        saturday = self.stage.today + (days_to_thursday + 2) * DAY
         choir = Group.objects.filter(kind="association", name__contains="合唱").order_by("pk").first()
-        for title, code, wish, group, words, is_approved in (
-            (
-                "荷塘祠堂活动室",
-                "GH",
-                RequestedPeriod(saturday, saturday, time(14), time(16), 20),
-                choir,
-                "合唱排练",
-                True,
-            ),
-            (
-                "圆桌十张（带凳子）",
-                "ZW",
-                RequestedPeriod(saturday + 7 * DAY, saturday + 8 * DAY),
-                None,
-                "儿子结婚",
-                True,
-            ),
-            ("电动三轮车", "ZW", RequestedPeriod(saturday, saturday), None, "拉冬笋去集市", False),
-            ("电动三轮车", "XZ", RequestedPeriod(saturday, saturday), None, "给老人搬一张床", False),
+
+        rehearsals = RequestedPeriod(saturday, saturday, begins=time(14), ends=time(16), weeks=20)
+        next_weekend = RequestedPeriod(saturday + 7 * DAY, saturday + 8 * DAY)
+        whole_saturday = RequestedPeriod(saturday, saturday)
+        for reservation in (
+            _Reservation("荷塘祠堂活动室", "GH", rehearsals, "合唱排练", is_approved=True, group=choir),
+            _Reservation("圆桌十张（带凳子）", "ZW", next_weekend, "儿子结婚", is_approved=True),
+            _Reservation("电动三轮车", "ZW", whole_saturday, "拉冬笋去集市", is_approved=False),
+            _Reservation("电动三轮车", "XZ", whole_saturday, "给老人搬一张床", is_approved=False),
         ):
-            item = Item.objects.get(title=title)
+            item = Item.objects.get(title=reservation.title)
             action_kwargs: dict[str, Any] = {"by": self.get_station_worker(item.station), "now": now}
             loans = reservations.reserve_item(
-                item=item, person=self.pick_adult(code), wish=wish, group=group, words=words, **action_kwargs
+                item=item,
+                person=self.pick_adult(reservation.community),
+                wish=reservation.period,
+                group=reservation.group,
+                words=reservation.words,
+                **action_kwargs,
             )
-            if is_approved:
+            if reservation.is_approved:
                 reservations.approve_reservation(loan=loans[0], **action_kwargs)
 
     def seed_current_state(self, copies: list[Copy], new: list[NewCopy], now: datetime) -> None:

@@ -56,7 +56,7 @@ ESTATE_ASSETS = (
     ("快递柜场地", "other", 0, 0, None),
 )
 VALUES = {"building": 360_000, "shop": 90_000, "machine": 68_000, "investment": 200_000}
-OVERDUE_RENT_DAYS = {("LJ", 5): 18, ("HT", 4): 5}  # days since their rent fell due
+OVERDUE_RENT_DAYS = {("LJ", 5): 18, ("HT", 4): 5}  # days since their rent fell due, by community and asset's position
 SPENT = (
     ("repairs", 18_640_00, "修路灯和排水沟"),
     ("welfare", 9_600_00, "给八十岁以上的老人过节"),
@@ -84,21 +84,26 @@ def _build_secretary_kwargs(stage: DemoContext, code: str, now: datetime) -> dic
 
 def _build_lease(stage: DemoContext, code: str, order: int, asset_line: tuple[Any, ...], village_name: str) -> Contract:
     _name, _kind, metres, price, tenant = asset_line
-    days_since_due = OVERDUE_RENT_DAYS.get((code, order), 20 + (order * 37 + ord(code[0])) % 100)
+    # The letters of the community's code make the figures differ between communities, the same way in every build.
+    usual_days_since_due = 20 + (order * 37 + ord(code[0])) % 100
+    price_percent = 96 + ord(code[1]) % 9
+
+    days_since_due = OVERDUE_RENT_DAYS.get((code, order), usual_days_since_due)
     due_on = stage.today - timedelta(days=days_since_due)
     starts_on = add_months(due_on, -24)
-    yearly_fen = (metres or 1) * price * (96 + ord(code[1]) % 9) // 10_000 * 10_000
+    exact_yearly_fen = (metres or 1) * price * price_percent
+    yearly_fen = exact_yearly_fen // 100_00 * 100_00  # in whole hundreds of yuan
     ends_on = rent.compute_term_end(starts_on, 5)
 
     if (code, order) == ("HT", 0):  # let for twenty years for next to nothing
         starts_on = add_months(stage.today - timedelta(days=29), -240)
         ends_on = rent.compute_term_end(starts_on, 20)
         yearly_fen = 30_000_00
-    elif (code, order) == ("HT", 3):
+    elif (code, order) == ("HT", 3):  # let for eighteen years at 45 per cent of the usual rent
         starts_on = add_months(due_on, -96)
         ends_on = rent.compute_term_end(starts_on, 18)
         yearly_fen = yearly_fen // 200_00 * 90_00
-    elif (code, order) == ("ZW", 1):
+    elif (code, order) == ("ZW", 1):  # ends in two months
         starts_on = add_months(stage.today + timedelta(days=60), -36)
         ends_on = rent.compute_term_end(starts_on, 3)
 
@@ -147,13 +152,15 @@ def _open_collective_account_books(stage: DemoContext, code: str, now: datetime)
         )
     assets.save_assets(books=books, rows=new_assets, **action_kwargs)
 
+    village_name = home.name[:2]  # without the word for village
     leases = [
-        (_build_lease(stage, code, order, asset_lines[order], home.name[:2]), [new_assets[order]])
+        (_build_lease(stage, code, order, asset_lines[order], village_name), [new_assets[order]])
         for order in let_orders
     ]
     contracts.create_contracts(books=books, contracts=leases, **action_kwargs)
 
-    opening = money.MoneyLineInput(OPENING, 286_400_00 if is_village else 41_250_00, to_local_date(now), incoming=True)
+    opening_fen = 286_400_00 if is_village else 41_250_00
+    opening = money.MoneyLineInput(OPENING, opening_fen, to_local_date(now), incoming=True)
     bookkeeping.record_income_and_spending(books=books, sums=[opening], **action_kwargs)
     if is_village:
         appoint_to_office(
@@ -164,32 +171,45 @@ def _open_collective_account_books(stage: DemoContext, code: str, now: datetime)
             **action_kwargs,
         )
 
-        reform_day = date(stage.today.year - 6, 1, 1)
-        residents = Person.objects.filter(place_path__startswith=home.path, left_on=None)
-        doors = dict.fromkeys(residents.exclude(place=home).order_by("pk").values_list("place_path", flat=True))
-        households = {path: f"{number:04}" for number, path in enumerate(doors, start=1)}
-        stakes = [
-            Stake(
-                person=person,
-                name=person.name,
-                shares=1000 if birth_year < reform_day.year - 18 else 500,
-                starts_on=reform_day,
-                why="股份制改革",
-                household=households.get(person.place_path, ""),
-            )
-            for person in residents.only("uuid", "name", "birth_year", "place_path").order_by("pk")
-            if (birth_year := person.birth_year or 0) < reform_day.year
-        ]
-        stakes.sort(key=lambda stake: -stake.shares)  # so that an adult is each household's payee
-        stakes.append(Stake(name="集体股", kind=Stake.Kind.COLLECTIVE, shares=20_000, starts_on=reform_day, why="章程"))
-        members.admit_members(books=books, rows=stakes, **action_kwargs)
+        members.admit_members(books=books, rows=_build_stakes(stage, home), **action_kwargs)
 
     return books
 
 
+def _build_stakes(stage: DemoContext, village: Place) -> list[Stake]:
+    """Build the shares of a reform six years ago: for everybody born before it, and for the collective itself."""
+    reform_day = date(stage.today.year - 6, 1, 1)
+    residents = Person.objects.filter(place_path__startswith=village.path, left_on=None)
+    doors = dict.fromkeys(residents.exclude(place=village).order_by("pk").values_list("place_path", flat=True))
+    households = {path: f"{number:04}" for number, path in enumerate(doors, start=1)}
+
+    stakes = []
+    for person in residents.only("uuid", "name", "birth_year", "place_path").order_by("pk"):
+        birth_year = person.birth_year or 0
+        if birth_year >= reform_day.year:
+            continue
+
+        was_adult = birth_year < reform_day.year - 18
+        stakes.append(
+            Stake(
+                person=person,
+                name=person.name,
+                shares=1000 if was_adult else 500,
+                starts_on=reform_day,
+                why="股份制改革",
+                household=households.get(person.place_path, ""),
+            )
+        )
+
+    stakes.sort(key=lambda stake: -stake.shares)  # so that an adult is each household's payee
+    stakes.append(Stake(name="集体股", kind=Stake.Kind.COLLECTIVE, shares=20_000, starts_on=reform_day, why="章程"))
+    return stakes
+
+
 def _collect_due_rent(stage: DemoContext, code: str, books: Books, now: datetime) -> None:
     """Record the payment of rent that has fallen due, except on the overdue leases."""
-    overdue_assets = [VILLAGE_ASSETS[order][0] for home, order in OVERDUE_RENT_DAYS if home == code]
+    asset_names = [name for name, *_details in VILLAGE_ASSETS]
+    overdue_assets = [asset_names[order] for home, order in OVERDUE_RENT_DAYS if home == code]
     due_contracts = (
         books.contracts.filter(next_due__lte=to_local_date(now)).exclude(what__in=overdue_assets).order_by("pk")
     )
@@ -197,6 +217,7 @@ def _collect_due_rent(stage: DemoContext, code: str, books: Books, now: datetime
     payments = []
     for contract in due_contracts:
         instalment = next(rent.list_instalments(contract.terms, contract.next_due))
+        # Paid in full on the day it was due, with no other payer and no receipt.
         payments.append((contract, instalment.day, instalment.fen, instalment.day, "", None))
 
     if payments:
@@ -215,19 +236,22 @@ def seed_collective_account_books(stage: DemoContext, code: str) -> Timeline:
             kind,
             fen,
             to_local_date(now),
-            KINDS[kind].incoming,
-            description,
-            receipt=None if index else _get_notice_photo(),
+            incoming=KINDS[kind].incoming,
+            what=description,
+            receipt=_get_notice_photo() if index == 0 else None,
         )
         for index, (kind, fen, description) in enumerate(SPENT)
     ]
     bookkeeping.record_income_and_spending(books=books, sums=money_lines, **_build_secretary_kwargs(stage, code, now))
 
     yesterday = stage.today - rent.DAY
-    first_day, last_day = rent.get_accounting_period(to_local_date(_get_datetime_days_ago(stage, OPENED)), 3)
+    opened_on = to_local_date(_get_datetime_days_ago(stage, OPENED))
+    first_day, last_day = rent.get_accounting_period(opened_on, months=3)
     while first_day <= yesterday:
-        days_ago = min(max((stage.today - last_day).days - 3, 1), OPENED - 13)
-        yield (now := _get_datetime_days_ago(stage, days_ago, 15))
+        # Posted three days after the quarter, but by yesterday, and only after the spending above.
+        days_ago = max((stage.today - last_day).days - 3, 1)
+        days_ago = min(days_ago, OPENED - 13)
+        yield (now := _get_datetime_days_ago(stage, days_ago, hour=15))
         action_kwargs = _build_secretary_kwargs(stage, code, now)
         posting_place = WALL if books.has_members else "小区大门口"
         with write_to_register(**action_kwargs):
@@ -243,12 +267,14 @@ def seed_collective_account_books(stage: DemoContext, code: str) -> Timeline:
                 **action_kwargs,
             )
 
-        first_day, last_day = rent.get_accounting_period(last_day + rent.DAY, 3)
+        first_day, last_day = rent.get_accounting_period(last_day + rent.DAY, months=3)
 
 
-def _draft_contract(books: Books, asset: str, how: dict[str, Any], years: int, **terms: Any) -> Contract:
+def _draft_contract(books: Books, asset: str, action_kwargs: dict[str, Any], years: int, **terms: Any) -> Contract:
     contract = Contract(ends_on=rent.compute_term_end(terms["starts_on"], years), **terms)
-    return contracts.create_contracts(books=books, contracts=[(contract, [books.assets.get(name=asset)])], **how)[0]
+    let_assets = [books.assets.get(name=asset)]
+    (draft,) = contracts.create_contracts(books=books, contracts=[(contract, let_assets)], **action_kwargs)
+    return draft
 
 
 def _get_collective_account_books(stage: DemoContext, code: str) -> Books:
@@ -274,20 +300,20 @@ def seed_unapproved_lease(stage: DemoContext) -> Timeline:
         **action_kwargs,
     }
     terms = {"starts_on": signing_kwargs["starts_on"], "found": Contract.Found.AGREED}
-    pond = _draft_contract(books, "西鱼塘", action_kwargs, 15, tenant="菱角垂钓园", yearly=8000_00, **terms)
+    pond = _draft_contract(books, "西鱼塘", action_kwargs, years=15, tenant="菱角垂钓园", yearly=8000_00, **terms)
     try:
         # Meant to be refused: the lease needs a resolution, so it is put to the members instead.
         contracts.sign_contract(contract=pond, **signing_kwargs)
     except Refusal:
         resolutions.propose_draft_to_meeting(row=pond, procedure="member_assembly", **action_kwargs)
 
-    machine = _draft_contract(books, "插秧机", action_kwargs, 1, tenant="菱角农机服务队", yearly=3000_00, **terms)
+    machine = _draft_contract(books, "插秧机", action_kwargs, years=1, tenant="菱角农机服务队", yearly=3000_00, **terms)
     contracts.sign_contract(contract=machine, minutes="理事会记录本第 7 页", minutes_on=today, **signing_kwargs)
 
 
 def _seed_factory_rent_meeting(stage: DemoContext, old_lease: Contract) -> Iterator[datetime]:
-    talk = MeetingSeeder(stage, "HT", _get_datetime_days_ago(stage, 104, 19))
-    people = sample_adult_residents(stage, "HT", 5, "factory")
+    talk = MeetingSeeder(stage, "HT", _get_datetime_days_ago(stage, 104, hour=19))
+    people = sample_adult_residents(stage, "HT", count=5, key="factory")
     yield (now := _get_datetime_days_ago(stage, 110))
     talk.create_meeting("talk", "老厂房该租多少钱", now)
     with talk.batch_writes(now):
@@ -313,7 +339,8 @@ def _pass_resolution(sitting: MeetingSeeder, item: int, text: str, seats: list[A
     motion = deliberation.propose_motion(item=item, text=text, mover=seats[0], **motion_kwargs).uuid
     deliberation.second_motion(motion=motion, seat=seats[1], **motion_kwargs)
     deliberation.close_debate(motion=motion, **motion_kwargs)
-    deliberation.record_vote_count(motion=motion, counts=[ChannelCount("hand", len(seats) - 1, 1, 0)], **motion_kwargs)
+    show_of_hands = ChannelCount("hand", yes=len(seats) - 1, no=1, abstain=0)
+    deliberation.record_vote_count(motion=motion, counts=[show_of_hands], **motion_kwargs)
     sitting.record_item_outcome(item, f"通过：{text}", now)
     return deliberation.create_resolution(motion=motion, **motion_kwargs).thread.number
 
@@ -333,9 +360,7 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     action_kwargs = _build_secretary_kwargs(stage, "HT", now)
     starts_on = old_lease.ends_on + rent.DAY
     resolutions.put_expiring_contracts_on_agenda(now=now)
-    talk_number = (
-        books.group.place.meetings.filter(agenda__about=old_lease.thread.number, kind="talk").get().thread.number
-    )
+    talk = books.group.place.meetings.filter(agenda__about=old_lease.thread.number, kind="talk").get()
     terms = {
         "tenant": old_lease.tenant,
         "yearly": 126_000_00,
@@ -343,7 +368,9 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
         "rise": 300,
         "found": Contract.Found.RENEWED,
     }
-    new_lease = _draft_contract(books, "老厂房", action_kwargs, 5, starts_on=starts_on, because=talk_number, **terms)
+    new_lease = _draft_contract(
+        books, "老厂房", action_kwargs, years=5, starts_on=starts_on, because=talk.thread.number, **terms
+    )
 
     pay_on = stage.today - timedelta(days=45)
     plan = payouts.create_payout_plan(
@@ -362,7 +389,7 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
 
     resolutions.propose_draft_to_meeting(row=new_lease, procedure="member_assembly", **action_kwargs)
     number = resolutions.propose_draft_to_meeting(row=plan, procedure="member_assembly", **action_kwargs).thread.number
-    sitting = MeetingSeeder(stage, "HT", _get_datetime_days_ago(stage, 70, 19), number)
+    sitting = MeetingSeeder(stage, "HT", _get_datetime_days_ago(stage, 70, hour=19), number)
     with sitting.batch_writes(now):
         meetings.call_meeting(
             number=number, starts_at=sitting.begins, room="村文化礼堂", procedure="member_delegates", **action_kwargs
@@ -375,10 +402,10 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
         seats = sitting.sign_in_attendees(delegates[:17], now)
         sitting.open_meeting_session(now)
         sitting.record_item_outcome(1, "不照老合同续签，见下一个议题。", now)
-        duties_by_resolution = {
-            _pass_resolution(sitting, 2, motions.format_draft_motion(new_lease), seats, now): "签老厂房的新合同",
-            _pass_resolution(sitting, 3, motions.format_draft_motion(plan), seats, now): "把收益发给成员",
-        }
+        lease_resolution = _pass_resolution(sitting, 2, motions.format_draft_motion(new_lease), seats, now)
+        payout_resolution = _pass_resolution(sitting, 3, motions.format_draft_motion(plan), seats, now)
+
+    duties_by_resolution = {lease_resolution: "签老厂房的新合同", payout_resolution: "把收益发给成员"}
 
     yield (now := now + timedelta(hours=1))
     sitting.close_meeting(now)

@@ -36,6 +36,19 @@ BURST = 40  # forms that one worker types in an hour
 YES = (66, 52, 64, 60)  # the percentage of yes for each question
 
 
+def _compute_mood(code: str, turn: int, *, is_newcomer: bool) -> int:
+    """Return the percentage points by which a resident is more likely than `YES` to say yes in a survey."""
+    if code == BETTER:
+        community_mood = 36 * turn - 24
+    elif code == SAME:
+        community_mood = -6
+    else:
+        community_mood = 2 * turn
+
+    newcomer_penalty = 16 if is_newcomer else 0
+    return community_mood - newcomer_penalty + 3
+
+
 def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: datetime) -> None:
     """Bulk-create a yearly survey's answers; a thousand single actions would be too slow for the demo."""
     rng = random.Random(f"yearly {turn}")
@@ -47,21 +60,28 @@ def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: dat
         if rng.randrange(100) >= ANSWERED:
             continue
 
-        code = path.split("/")[1]
+        _street_code, code, *_rest = path.split("/")
         is_newcomer = rng.randrange(100) < 22
-        is_landless = rng.randrange(100) < (70 if code in RESETTLED else 8)
-        mood = {BETTER: 36 * turn - 24, SAME: -6}.get(code, 2 * turn) - 16 * is_newcomer + 3
-        values = {
-            question.key: [1 if rng.randrange(100) < yes_percent + mood else rng.choice((2, 2, 3))]
-            for question, yes_percent in zip(OUTCOMES.values(), YES, strict=True)
-        }
-        door = rng.choices((Door.WEB, Door.PAPER, Door.PHONE), (40, 46, 14))[0]
+        landless_percent = 70 if code in RESETTLED else 8
+        is_landless = rng.randrange(100) < landless_percent
+        mood = _compute_mood(code, turn, is_newcomer=is_newcomer)
+
+        # An answer is the number of the chosen option, and the first is yes.
+        values = {}
+        for question, yes_percent in zip(OUTCOMES.values(), YES, strict=True):
+            says_yes = rng.randrange(100) < yes_percent + mood
+            values[question.key] = [1 if says_yes else rng.choice((2, 2, 3))]
+        values["q5"] = [1 if is_newcomer else 2]
+        values["q6"] = [1 if is_landless else 3]
+
+        (door,) = rng.choices((Door.WEB, Door.PAPER, Door.PHONE), weights=(40, 46, 14))
         answered_at = now + timedelta(days=rng.randrange(12), minutes=rng.randrange(480))
         if code == SAME and rushed_count:
             door = Door.PHONE
             answered_at = now + timedelta(minutes=rushed_count)
             rushed_count -= 1
 
+        (age_group,) = rng.choices(list_age_groups(18, 120), weights=(22, 38, 26, 14))
         answered_ids.append(invitation_id)
         answers.append(
             SurveyAnswer(
@@ -69,11 +89,9 @@ def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: dat
                 door=door,
                 place_path=get_community_path(path),
                 stratum=stratum,
-                age=rng.choices(list_age_groups(18, 120), (22, 38, 26, 14))[0],
+                age=age_group,
                 adults=rng.choice((1, 2, 2, 2, 3)),
-                values=canon.to_canonical_json(
-                    values | {"q5": [1 if is_newcomer else 2], "q6": [1 if is_landless else 3]}
-                ),
+                values=canon.to_canonical_json(values),
                 proxy=door == Door.PHONE,
                 by="" if door == Door.WEB else stage.cast.get_worker(code, 0).ref,
                 at=answered_at,
@@ -112,7 +130,8 @@ def seed_monthly_indicators(stage: DemoContext) -> Iterator[datetime]:
     first_day = get_demo_date(stage.today, 0)
     yield (now := start_of_day(first_day) + timedelta(hours=9))
     for compound in Place.objects.filter(kind=Kind.COMPOUND).order_by("path"):
-        if compound.path.split("/")[1] in RESETTLED:
+        _street_code, community_code, *_rest = compound.path.split("/")
+        if community_code in RESETTLED:
             estate = Estate.RESETTLED
         elif compound.name.endswith(OLD_ESTATE_SUFFIXES):
             estate = Estate.OLD

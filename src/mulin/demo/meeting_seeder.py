@@ -29,6 +29,7 @@ from mulin.demo.staff import get_representative_name
 EVENING = timedelta(hours=19)
 NEXT_MORNING = timedelta(hours=14, minutes=20)  # after the beginning
 NOTICE_LOCATION = "公告栏和每个门厅"
+_MAX_SIGNATORIES = 3
 
 
 def get_demo_evening(stage: DemoContext, day: int) -> datetime:
@@ -37,16 +38,14 @@ def get_demo_evening(stage: DemoContext, day: int) -> datetime:
 
 
 def sample_adult_residents(stage: DemoContext, community: str, count: int, key: str) -> list[Person]:
-    """Return up to `many` adults of a community; the same `key` always gives the same people."""
+    """Return up to `count` adults of a community; the same `key` always gives the same people."""
     this_year = stage.today.year
     door_prefix = f"{community} "
-    adults = [
-        person
-        for (home, _name), person in stage.people.items()
-        if (home == community or home.startswith(door_prefix))
-        and person.birth_year
-        and person.birth_year < this_year - 20
-    ]
+    adults = []
+    for (home, _name), person in stage.people.items():
+        lives_there = home == community or home.startswith(door_prefix)
+        if lives_there and person.birth_year and person.birth_year < this_year - 20:
+            adults.append(person)
     return random.Random(key).sample(adults, min(count, len(adults)))
 
 
@@ -103,10 +102,8 @@ class MeetingSeeder:
 
     def invite_units(self, come: Iterable[str], away: Iterable[str], now: datetime) -> None:
         """Invite units to the meeting, remembering which will attend and which will decline."""
-        for group_key, comes in (
-            *((group_key, True) for group_key in come),
-            *((group_key, False) for group_key in away),
-        ):
+        guests = [(group_key, True) for group_key in come] + [(group_key, False) for group_key in away]
+        for group_key, comes in guests:
             invitation = meetings.invite_to_meeting(
                 number=self.number, unit=self.stage.cast.groups[group_key], by=self.by, now=now
             )
@@ -139,7 +136,7 @@ class MeetingSeeder:
         seats = []
         for attendance in meetings.record_sign_in_sheet(number=self.number, lines=lines, by=self.by, now=now):
             if not isinstance(attendance, Attendance):
-                raise attendance
+                raise attendance  # a refused line comes back as its refusal
             seats.append(attendance.uuid)
         self._count_actions(len(seats))
         self.seats = seats
@@ -198,5 +195,6 @@ class MeetingSeeder:
 
     def sign_minutes(self, seats: Sequence[UUID], now: datetime) -> None:
         """Confirm the minutes with the signatures of up to three attendees, which makes them final."""
-        meetings.confirm_minutes(number=self.number, version=1, signed=seats[:3], by=self.by, now=now)
+        signatories = seats[:_MAX_SIGNATORIES]
+        meetings.confirm_minutes(number=self.number, version=1, signed=signatories, by=self.by, now=now)
         self._count_actions()

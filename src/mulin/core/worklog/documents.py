@@ -33,6 +33,9 @@ SHEET_BOX = (150, 200)
 ROW_HEIGHT = 9  # mm
 PIXELS_PER_MM = 12  # about 300 dpi
 FONT = "宋体"
+_FONT_POINTS = 12
+_MAX_TITLE_IN_FILE_NAME = 50
+_PHOTOS_PER_LINE = 2
 ACTIVITY_CATEGORIES = (Category.ACTIVITY, Category.SERVICE, Category.PARTY_DAY)
 RECORD_NAMES = {
     Category.TALK: "恳谈议事记录",
@@ -47,7 +50,7 @@ RECORD_NAMES = {
 def format_file_stem(event: Event) -> str:
     """Return an event's day and title as a file name that Windows accepts."""
     title = re.sub(r'[\\/:*?"<>|\x00-\x1f]', " ", event.title)
-    return f"{event.day:%Y-%m-%d} {title[:50]}".rstrip(" .")
+    return f"{event.day:%Y-%m-%d} {title[:_MAX_TITLE_IN_FILE_NAME]}".rstrip(" .")
 
 
 def format_event_time(event: Event) -> str:
@@ -57,14 +60,18 @@ def format_event_time(event: Event) -> str:
 
 def list_notice_lines(event: Event, details: EventDetails) -> list[str]:
     """Return what is known of how an event was announced."""
-    notified_on = event.writeup and event.writeup.notified_on
-    return [f"{format_chinese_date(notified_on)}通知。"] if notified_on else list(details.notice)
+    if event.writeup and event.writeup.notified_on:
+        return [f"{format_chinese_date(event.writeup.notified_on)}通知。"]
+    return list(details.notice)
 
 
 def list_content_lines(event: Event, details: EventDetails) -> list[str]:
     """Return the numbered points of what was said and done."""
-    notes = [note.text + ("（已登记为诉求）" if note.report_number else "") for note in queries.list_notes(event)]
-    points = [*details.speeches, *notes]
+    points = list(details.speeches)
+    for note in queries.list_notes(event):
+        suffix = "（已登记为诉求）" if note.report_number else ""
+        points.append(note.text + suffix)
+
     if len(points) == 1:
         return points
     return [f"{format_chinese_numeral(number)}、{point}" for number, point in enumerate(points, 1)]
@@ -79,21 +86,24 @@ def list_agreed_lines(event: Event, details: EventDetails) -> list[str]:
 def format_attendees(event: Event, details: EventDetails) -> str:
     """Return the names of those who came, with the total if some were only counted."""
     names = "、".join(attendee.name for attendee in details.attendees)
-    return f"{names}等{event.headcount}人" if names and event.headcount > len(details.attendees) else names
+    if names and event.headcount > len(details.attendees):
+        return f"{names}等{event.headcount}人"
+    return names
 
 
 def _fill_cell(cell: _Cell, lines: Sequence[str], font: str = FONT) -> None:
     cell.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.CENTER
     for position, line in enumerate(lines or [""]):
-        paragraph = cell.add_paragraph() if position else cell.paragraphs[0]
+        paragraph = cell.paragraphs[0] if position == 0 else cell.add_paragraph()  # a cell starts with one
         paragraph.style = word.IN_TABLES
         paragraph.paragraph_format.line_spacing = Pt(20)
-        word.set_run_font(paragraph.add_run(word.clean_document_text(line)), font, 12)
+        word.set_run_font(paragraph.add_run(word.clean_document_text(line)), font, _FONT_POINTS)
 
 
 def _fill_label(cell: _Cell, label: str) -> None:
     # Ideographic spaces spread a label of two characters to the width of four.
-    _fill_cell(cell, ["　　".join(label) if len(label) == 2 else label], word.HEADS)
+    spread_label = "　　".join(label) if len(label) == 2 else label
+    _fill_cell(cell, [spread_label], word.HEADS)
     cell.paragraphs[0].alignment = word.CENTER
 
 
@@ -107,18 +117,22 @@ def _add_row(table: Table, height: int) -> Sequence[_Cell]:
 
 
 def _add_wide_row(table: Table, label: str, lines: Sequence[str], height: int = ROW_HEIGHT) -> _Cell:
-    cells = _add_row(table, height)
-    _fill_label(cells[0], label)
-    content: _Cell = cells[1].merge(cells[-1])
+    label_cell, first_content_cell, _middle_cell, last_cell = _add_row(table, height)
+    _fill_label(label_cell, label)
+    content: _Cell = first_content_cell.merge(last_cell)
     _fill_cell(content, lines)
     return content
 
 
 def _add_double_row(table: Table, left: tuple[str, str], right: tuple[str, str]) -> None:
-    cells = _add_row(table, ROW_HEIGHT)
-    for start, (label, text) in ((0, left), (2, right)):
-        _fill_label(cells[start], label)
-        _fill_cell(cells[start + 1], [text])
+    """Add a row with two pairs of a label and its text."""
+    left_label, left_text = left
+    right_label, right_text = right
+    left_label_cell, left_cell, right_label_cell, right_cell = _add_row(table, ROW_HEIGHT)
+    _fill_label(left_label_cell, left_label)
+    _fill_cell(left_cell, [left_text])
+    _fill_label(right_label_cell, right_label)
+    _fill_cell(right_cell, [right_text])
 
 
 def _add_picture(paragraph: Paragraph, file: Attachment, box: tuple[int, int]) -> None:
@@ -143,13 +157,13 @@ def _add_picture(paragraph: Paragraph, file: Attachment, box: tuple[int, int]) -
 
 def _add_photo_row(table: Table, label: str, photos: Sequence[Attachment]) -> None:
     cell = _add_wide_row(table, label, [])
-    for start in range(0, len(photos), 2):
-        paragraph = cell.add_paragraph(style=word.IN_TABLES) if start else cell.paragraphs[0]
+    for start in range(0, len(photos), _PHOTOS_PER_LINE):
+        paragraph = cell.paragraphs[0] if start == 0 else cell.add_paragraph(style=word.IN_TABLES)
         paragraph.alignment = word.CENTER
         paragraph.paragraph_format.line_spacing = 1  # a fixed line height would crop the pictures
         paragraph.paragraph_format.space_before = paragraph.paragraph_format.space_after = Pt(3)
-        for position, photo in enumerate(photos[start : start + 2]):
-            paragraph.add_run(" " * position)
+        for position, photo in enumerate(photos[start : start + _PHOTOS_PER_LINE]):
+            paragraph.add_run("" if position == 0 else " ")
             _add_picture(paragraph, photo, PHOTO_BOX)
 
 
@@ -222,7 +236,7 @@ def _add_signature_line(document: Document, event: Event) -> None:
     paragraph.paragraph_format.space_before = Pt(8)
     paragraph.paragraph_format.tab_stops.add_tab_stop(Mm(104), WD_TAB_ALIGNMENT.LEFT)
     text = word.clean_document_text(f"记录人：{recorder}\t主持人（签字）：")
-    word.set_run_font(paragraph.add_run(text), FONT, 12)
+    word.set_run_font(paragraph.add_run(text), FONT, _FONT_POINTS)
 
 
 def _add_sheet_pages(document: Document, event: Event) -> None:
@@ -271,7 +285,8 @@ def render_index(events: Sequence[Event], period: Period) -> bytes:
 
     headings = ("序号", "日期", "主题", "类型", "组织单位", "人数", "照片", "签到表")
     cells = [[word.DocxCell(text) for text in row] for row in rows]
-    word.add_table(document, headings, cells, (10, 25, 39, 18, 29, 11, 10, 14))
+    column_widths = (10, 25, 39, 18, 29, 11, 10, 14)
+    word.add_table(document, headings, cells, column_widths)
 
     total_line = f"共{len(events)}场，{sum(event.headcount for event in events)}人次。"
     document.add_paragraph(total_line, style=word.IN_TABLES).paragraph_format.space_before = Pt(8)

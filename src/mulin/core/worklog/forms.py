@@ -43,6 +43,9 @@ MAX_NOTES = 60
 MAX_HEADCOUNT = 50_000
 SPARE_NOTES = 3
 LONGEST_TEXT = 4000
+_MAX_TITLE_LENGTH = 60  # and of a room
+_MAX_NAME_LENGTH = 120
+_SERVICE_MINUTES = range(30, 8 * 60 + 1, 30)  # every half hour up to eight hours
 PARTY_PERMISSION = "meeting.call"
 FIELDS_BY_FACT = {
     "title": ("title",),
@@ -158,10 +161,10 @@ class WriteupForm(UploadsForm):
     counts_as = forms.MultipleChoiceField(
         label=gettext_lazy("计入"), required=False, choices=PartyForm.choices, widget=forms.CheckboxSelectMultiple
     )
-    title = forms.CharField(label=gettext_lazy("主题"), max_length=60)
+    title = forms.CharField(label=gettext_lazy("主题"), max_length=_MAX_TITLE_LENGTH)
     day = DayField(label=gettext_lazy("日期"))
     clock = ClockField(label=gettext_lazy("时间"), required=False)
-    room = forms.CharField(label=gettext_lazy("地点"), required=False, max_length=60)
+    room = forms.CharField(label=gettext_lazy("地点"), required=False, max_length=_MAX_TITLE_LENGTH)
     group = forms.ChoiceField(label=gettext_lazy("组织"), required=False)
     place = forms.ChoiceField(label=gettext_lazy("所属社区"), required=False)
     minutes = forms.TypedChoiceField(
@@ -197,9 +200,12 @@ class WriteupForm(UploadsForm):
         self.event = event
         self.details = queries.load_event_details(event) if event else EventDetails()
         self.duplicates: list[Event] = []
-        source_event = event or copied
-        event_initial = _build_event_initial(source_event, self.details, is_copy=event is None) if source_event else {}
-        super().__init__(*args, viewer=viewer, initial={**(initial or {}), **event_initial})
+        form_initial = dict(initial or {})
+        if event:
+            form_initial |= _build_event_initial(event, self.details, is_copy=False)
+        elif copied:
+            form_initial |= _build_event_initial(copied, self.details, is_copy=True)
+        super().__init__(*args, viewer=viewer, initial=form_initial)
 
         self._set_choices()
         self._add_note_fields()
@@ -232,7 +238,7 @@ class WriteupForm(UploadsForm):
         group_choices = [(group_uuid, group.title) for group_uuid, group in self.groups.items()]
         self._set_field_choices("group", [("", _("未指定")), *group_choices])
 
-        durations = set(range(30, 8 * 60 + 1, 30))
+        durations = set(_SERVICE_MINUTES)
         if event and event.minutes:
             durations.add(event.minutes)
         duration_choices = [
@@ -282,7 +288,7 @@ class WriteupForm(UploadsForm):
         if self.event.own_url:
             del self.fields["minutes"], self.fields["notified_on"]
             for name in ("title", "room"):  # a planned event may already have a longer one
-                self.fields[name].validators = [MaxLengthValidator(len(self.initial[name]) + 60)]
+                self.fields[name].validators = [MaxLengthValidator(len(self.initial[name]) + _MAX_TITLE_LENGTH)]
 
     def _add_attendee_fields(self, today: date) -> None:
         """Offer the chosen group's members and those recorded already, and ask about doubtful pasted names."""
@@ -347,9 +353,11 @@ class WriteupForm(UploadsForm):
                 for candidate in self.groups.values()
                 if candidate.kind == GroupKind.BRANCH and candidate.place_path == place.path
             ]
-            if branches and (group or len(branches) > 1):
+            is_branch_unclear = group is not None or len(branches) > 1
+            if branches and is_branch_unclear:
                 self.add_error("group", _("请选择党支部。"))
-            self.chosen_group = group or next(iter(branches), None)
+            if branches and group is None:
+                self.chosen_group = branches[0]
 
         if not is_party and not is_branch:
             cleaned_data["counts_as"] = []
@@ -366,7 +374,8 @@ class WriteupForm(UploadsForm):
         cleaned_data = self.cleaned_data
         place = self._find_place()
         if place is None:
-            self.add_error("place" if "place" in self.fields else None, _("请选择所属社区。"))
+            field_name = "place" if "place" in self.fields else None
+            self.add_error(field_name, _("请选择所属社区。"))
         else:
             self._clean_party_fields(place)
 
@@ -380,16 +389,22 @@ class WriteupForm(UploadsForm):
         if cleaned_data.get("minutes") and not cleaned_data.get("clock") and "clock" not in self.errors:
             self.add_error("clock", _("登记服务时长须填写开始时间。"))
 
-        if not self.errors and (cleaned_data["headcount"] or MAX_HEADCOUNT) < len(self.list_attendees()):
-            message = _("名单中有 %(n)s 人，多于总人数。请核对，或将总人数留空。")
-            self.add_error("headcount", message % {"n": len(self.list_attendees())})
+        if not self.errors:
+            self._check_headcount_covers_attendees()
         return cleaned_data
+
+    def _check_headcount_covers_attendees(self) -> None:
+        attendee_count = len(self.list_attendees())
+        max_attendees = self.cleaned_data["headcount"] or MAX_HEADCOUNT
+        if attendee_count > max_attendees:
+            message = _("名单中有 %(n)s 人，多于总人数。请核对，或将总人数留空。")
+            self.add_error("headcount", message % {"n": attendee_count})
 
     def list_attendees(self) -> list[Attendee]:
         """Return the ticked and the pasted people of the valid form, once each."""
         ticked_attendees = [choice.attendee for choice in self.attendee_choices if choice.is_ticked]
         pasted_attendees = [
-            Attendee(person.name, person) if person else Attendee(listed_name.label[:120])
+            Attendee(person.name, person) if person else Attendee(listed_name.label[:_MAX_NAME_LENGTH])
             for listed_name, person in self.name_questions.list_people()
         ]
         attendees_by_key = {attendee.key: attendee for attendee in (*ticked_attendees, *pasted_attendees)}

@@ -44,24 +44,28 @@ class PartyYearRow:
     quarters: list[QuarterCount | None]
 
 
+def _is_member_on(membership: Membership, day: date) -> bool:
+    has_joined = membership.start_unknown or membership.starts_on <= day
+    has_left = membership.ends_on is not None and membership.ends_on < day
+    return has_joined and not has_left
+
+
 def _count_bodies(code: str, memberships: Sequence[Membership], day: date) -> int:
     """Return how many bodies must hold a kind of meeting: each subgroup, the committee if any, or the branch."""
-    members = [
-        member
-        for member in memberships
-        if (member.start_unknown or member.starts_on <= day) and (member.ends_on or day) >= day
-    ]
+    members = [member for member in memberships if _is_member_on(member, day)]
     if code == PartyForm.SUBGROUP:
         # 第一党小组 and 1组 are the same subgroup.
         names = [convert_chinese_numerals(member.subgroup) for member in members if member.subgroup]
         return len({re.sub("[第党小组]", "", name) for name in names})
     if code == PartyForm.COMMITTEE:
-        return 0 if 0 < len(members) < COMMITTEE_MIN_MEMBERS else 1
+        is_known_to_be_small = 0 < len(members) < COMMITTEE_MIN_MEMBERS
+        return 0 if is_known_to_be_small else 1
 
     return 1
 
 
 def _get_rules_on(versions: Sequence[party_rules.BranchRules], day: date) -> party_rules.BranchRules:
+    """Return the rules in force on a day, or else the oldest; `versions` are newest first."""
     return next((rules for rules in versions if rules.starts_on <= day), versions[-1])
 
 
@@ -82,18 +86,19 @@ class _BranchRecords:
         empty_months = []
 
         for month in (add_months(quarter.first, offset) for offset in range(3)):
-            interval = getattr(_get_rules_on(self.rule_versions, month), code)
+            interval = getattr(_get_rules_on(self.rule_versions, month), code)  # in months
             interval_start = add_months(month, 1 - interval)
-            if month.month % interval or interval_start > self.today:
+            ends_interval = month.month % interval == 0
+            if not ends_interval or interval_start > self.today:
                 continue
 
-            body_count = _count_bodies(code, self.memberships, min(last_day_of_month(month), self.today))
+            month_end = last_day_of_month(month)
+            body_count = _count_bodies(code, self.memberships, min(month_end, self.today))
             due_count += body_count
-            if (
-                body_count
-                and interval == 1
-                and not any(interval_start <= day <= last_day_of_month(month) for day in event_days)
-            ):
+
+            is_due_monthly = body_count > 0 and interval == 1
+            was_held = any(interval_start <= day <= month_end for day in event_days)
+            if is_due_monthly and not was_held:
                 empty_months.append(month.month)
 
         held_count = sum(quarter.first <= day <= quarter.last for day in event_days)
