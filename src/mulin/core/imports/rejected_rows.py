@@ -43,6 +43,7 @@ MAX_CELL_LENGTH = 30_000  # the most characters written into one cell
 EXAMPLE = re.compile(r"例[：:]|(?:例|示例|样例|例如|举例)$|.{1,10}[（(](?:例|示例|样例)[)）]$")
 EXCEL = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 REASONS_COLUMN_WIDTH = 60
+_SEPARATOR_SAMPLE_BYTES = 2000  # how much of an uploaded CSV file is searched for its separator
 # File signatures; old Excel files and web pages are returned as XLSX.
 WRITTEN_BY_EXCEL = (b"PK", b"\xd0\xcf\x11\xe0", b"\x09\x08", b"<")
 
@@ -106,7 +107,10 @@ def collect_choices_for_rejects_file(
     if draft.sheet.divided or any(draft.get_raw_text(line, "building") for line in draft.sheet.lines):
         choices[DIVIDED] = "yes"  # so that a door without its building is still refused
     columns = RememberedChoices().with_latest_choices(head, draft.mapped, draft).export_column_headings(head)
-    return choices | columns | ({COORDINATES: coordinates} if coordinates else {})
+    choices |= columns
+    if coordinates:
+        choices[COORDINATES] = coordinates
+    return choices
 
 
 def format_import_choices_line(choices: Mapping[str, str]) -> str:
@@ -125,6 +129,14 @@ def _is_example_row(line: SheetRow) -> bool:
     return EXAMPLE.match(first_text) is not None
 
 
+def _add_rows_sharing_merged_cells(reasons_by_line: dict[int, list[str]], sheet: Sheet, column: int) -> None:
+    """Give a reason to each row that shares a merged cell of a column with a rejected row."""
+    for group in find_merged_row_groups(sheet.lines, column):
+        if any(line.number in reasons_by_line for line in group):
+            for line in group:
+                reasons_by_line.setdefault(line.number, [_("与有错误的行共用合并单元格，一并退回。")])
+
+
 def build_rejected_rows_file(
     data: bytes,
     sheet: Sheet,
@@ -141,20 +153,16 @@ def build_rejected_rows_file(
     """
     reasons_by_line: dict[int, list[str]] = defaultdict(list)
     for problem in problems:
-        reasons_by_line[problem.line].append(f"{problem.column}：{problem.what}" if problem.column else problem.what)
+        reason = f"{problem.column}：{problem.what}" if problem.column else problem.what
+        reasons_by_line[problem.line].append(reason)
 
-    merged_groups = (
-        group
-        for column in quantities
-        if column < len(sheet.head)
-        for group in find_merged_row_groups(sheet.lines, column)
-    )
-    for group in merged_groups:
-        if any(line.number in reasons_by_line for line in group):
-            for line in group:
-                reasons_by_line.setdefault(line.number, [_("与有错误的行共用合并单元格，一并退回。")])
+    for column in quantities:
+        if column < len(sheet.head):
+            _add_rows_sharing_merged_cells(reasons_by_line, sheet, column)
 
-    if sheet.overflow_head in sheet.head and sheet.overflow and (choices or {}).get(commas.KEY) != commas.JOIN:
+    choices = choices or {}
+    has_overflow = sheet.overflow_head in sheet.head and sheet.overflow
+    if has_overflow and choices.get(commas.KEY) != commas.JOIN:
         sheet = commas.split_overflow_cells(sheet)
 
     more = [name for name in more if name not in sheet.head]
@@ -167,7 +175,8 @@ def build_rejected_rows_file(
     ]
 
     # Columns that were only left unread need no line: the same headings recall that (`remembered_choices.py`).
-    choices_line = format_import_choices_line(choices) if choices and (more or any(choices.values())) else ""
+    needs_choices_line = choices and (more or any(choices.values()))
+    choices_line = format_import_choices_line(choices) if needs_choices_line else ""
     title_lines = [text[:MAX_CELL_LENGTH] for text in (sheet.title, choices_line) if text]
     if not data.startswith(WRITTEN_BY_EXCEL):
         return _build_csv_file(data, title_lines, head, rows)
@@ -186,11 +195,13 @@ def _build_csv_file(
 ) -> RejectedRowsFile:
     """Build a CSV file with the separator and encoding of the uploaded file."""
     encoding, bom = _detect_encoding_and_bom(data)
-    separator = max(",\t;", key=data[:2000].decode(encoding, "replace").count)
+    sample = data[:_SEPARATOR_SAMPLE_BYTES].decode(encoding, "replace")
+    separator = max((",", "\t", ";"), key=sample.count)
 
     buffer = io.StringIO(newline="")
     writer = csv.writer(buffer, delimiter=separator)
-    writer.writerows([escape_formula(text), *[""] * (len(head) - 1)] for text in title_lines)
+    padding = [""] * (len(head) - 1)
+    writer.writerows([escape_formula(text), *padding] for text in title_lines)
     writer.writerow(map(escape_formula, head))
     writer.writerows([escape_formula(cell.text) for cell in row] for row in rows)
 
@@ -219,7 +230,7 @@ def _build_xlsx_file(
     from openpyxl.utils import get_column_letter
     from openpyxl.worksheet.cell_range import CellRange, MultiCellRange
 
-    struck_fault = cells.flag_struck_through(SheetCell("x")).fault
+    struck_fault = cells.flag_struck_through(SheetCell("x")).fault  # the fault that any struck-through cell carries
     wrapped_alignment = Alignment(wrap_text=True, vertical="top")
     struck_font = Font(strike=True)
 
@@ -247,9 +258,10 @@ def _build_xlsx_file(
     for row in rows:
         worksheet.append([build_cell(cell) for cell in row])
 
-    areas = _list_merged_areas(rows, len(title_lines) + 2)
+    heading_row = len(title_lines) + 1
+    areas = _list_merged_areas(rows, first_row=heading_row + 1)
     worksheet.merged_cells = MultiCellRange(
-        {CellRange(None, column, top, column, bottom) for column, top, bottom in areas}
+        {CellRange(min_col=column, min_row=top, max_col=column, max_row=bottom) for column, top, bottom in areas}
     )
 
     buffer = io.BytesIO()
@@ -258,7 +270,7 @@ def _build_xlsx_file(
 
 
 def _list_merged_areas(rows: Sequence[Sequence[SheetCell]], first_row: int) -> Iterator[tuple[int, int, int]]:
-    """Yield (column, first row, last row) of each merged area, counted from 1; the rows begin at `first`."""
+    """Yield (column, first row, last row) of each merged area, counted from 1; the rows begin at `first_row`."""
     for column, column_cells in enumerate(zip(*rows, strict=True), start=1):
         top = first_row
         for group, run in groupby(cell.group for cell in column_cells):

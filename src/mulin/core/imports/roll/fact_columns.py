@@ -24,11 +24,15 @@ READ = "read"
 # The limits for questions about one column's unknown words; beyond them, all words share one question.
 MOST_QUESTIONS = 6
 LONGEST_WORD = 20
+_COLUMNS_BESIDE = 2  # how many columns after a person's name may still belong to it
+_COLUMNS_AFTER_CONTACT = 3  # how many columns after an emergency contact may still be about them
 
 
 def get_viewer_for_resident_lookups(by: Viewer) -> Viewer:
     """Return the user as whom residents' details and identity numbers are read; the system may read all."""
-    return Viewer(ref=by.ref, grants=(Grant(SENSITIVE), Grant("people.read"))) if by.ref == SYSTEM.ref else by
+    if by.ref != SYSTEM.ref:
+        return by
+    return Viewer(ref=by.ref, grants=(Grant(SENSITIVE), Grant("people.read")))
 
 
 class FactColumnFinder:
@@ -76,7 +80,7 @@ class FactColumnFinder:
     def claim_column_beside(self, column: int, headings: Iterable[str]) -> list[int]:
         """Claim a column with one of these headings that follows the name of a relative or an owner, and so is hers."""
         keys = {normalize_heading(heading) for heading in headings}
-        next_columns = range(column + 1, min(column + 3, len(self._heads.keys)))
+        next_columns = range(column + 1, min(column + 1 + _COLUMNS_BESIDE, len(self._heads.keys)))
         return self._claim_free_columns(
             next_column for next_column in next_columns if self._heads.keys[next_column] in keys
         )
@@ -96,7 +100,8 @@ class FactColumnFinder:
         """Return whether a sex or relation column closely follows an emergency contact and may be about them."""
         if fact.key not in {"sex", "relation"} or "户主" in self._heads.keys[column]:
             return False
-        preceding_columns = range(max(self._draft.mapped["name"] + 1, column - 3), column)
+        column_after_name = self._draft.mapped["name"] + 1
+        preceding_columns = range(max(column_after_name, column - _COLUMNS_AFTER_CONTACT), column)
         return any(
             is_contact_role(role)
             for role_column, role in self._heads.people.roles.items()
@@ -125,12 +130,8 @@ def ask_about_unknown_values(
     offered_choices = (*choices, (SKIP, _("不导入此单元格")))
     # A question quotes its value, so long texts and texts with numbers to be masked share one question too.
     is_askable = all(len(word) <= LONGEST_WORD and mask_identity_numbers_in_text(word) == word for word in words)
-    if (
-        len(offered_choices) == 1
-        or len(words) > MOST_QUESTIONS
-        or not is_askable
-        or heading not in draft.unread_columns
-    ):
+    can_only_skip = len(offered_choices) == 1
+    if can_only_skip or len(words) > MOST_QUESTIONS or not is_askable or heading not in draft.unread_columns:
         ask_about_dropped_values(draft, column, words)
         return {}
 

@@ -11,6 +11,7 @@ import re
 from collections import Counter, defaultdict
 from contextlib import suppress
 from itertools import combinations
+from typing import Any
 
 from django.utils.translation import gettext as _
 
@@ -39,14 +40,15 @@ MAX_NAMES_SHOWN = 8
 MOST_COMPARED = 200
 BACK = "back"
 NONE = "none"
-_ESTATE = re.compile(r"\D{2,12}(?:小区|园|苑|公寓)(?:.期)?")
-_PART = re.compile("(?:.期|[^小]区)$")
+_ESTATE_NAME = re.compile(r"\D{2,12}(?:小区|园|苑|公寓)(?:.期)?")
+_PHASE_OR_ZONE_SUFFIX = re.compile("(?:.期|[^小]区)$")
 Homes = dict[int, ParsedHome]  # by line
 
 
 def plan_places_for_new_addresses(draft: ImportDraft) -> None:
     """Ask about unclear addresses, and give each row in a new building its position in the place tree."""
-    if draft.open_questions or not {"door", "building"} & draft.mapped.keys():
+    has_address_column = "door" in draft.mapped or "building" in draft.mapped
+    if draft.open_questions or not has_address_column:
         return
 
     place_index = PlaceIndex(doors=False, buildings=True)
@@ -86,7 +88,11 @@ def _infer_row_communities(draft: ImportDraft, place_index: PlaceIndex) -> None:
 def _ask_if_worksheet_names_estate(draft: ImportDraft, place_index: PlaceIndex) -> None:
     """Ask whether a sheet named after an estate applies to its rows that name no estate."""
     name = collapse_whitespace(draft.sheet.name)
-    if "compound" in draft.mapped or not _ESTATE.fullmatch(name) or place_index.find_place_by_name(name, COMMUNITIES):
+    if (
+        "compound" in draft.mapped
+        or not _ESTATE_NAME.fullmatch(name)
+        or place_index.find_place_by_name(name, COMMUNITIES)
+    ):
         return
 
     doors = {line.number: address.parse_address(draft.get_row_text(line, "door")) for line in draft.sheet.lines}
@@ -109,7 +115,7 @@ def _collect_unregistered_homes(draft: ImportDraft, place_index: PlaceIndex) -> 
     for line in draft.sheet.lines:
         cells = tuple(draft.get_row_text(line, code) for code in ADDRESS_FIELDS)
         if cells not in parsed_by_cells:
-            parsed_by_cells[cells] = None, None
+            parsed_by_cells[cells] = None, None  # stays if the address is wrong
             with suppress(Wrong):  # reported when the row is checked
                 row = ImportRow(dict(zip(ADDRESS_FIELDS, cells, strict=True)))
                 parsed_by_cells[cells] = _parse_unregistered_address(draft, place_index, row)
@@ -131,7 +137,7 @@ def _parse_unregistered_address(
 
     if row.text("building").isdecimal():
         heading = normalize_heading(draft.sheet.head[draft.mapped["building"]])
-        if GROUP in heading.replace("楼栋或组", ""):
+        if GROUP in heading.replace("楼栋或组", ""):  # a heading that offers both does not say which is meant
             row.texts["building"] += GROUP
         elif not row.text("door"):
             row.texts["building"] += "幢"
@@ -159,10 +165,9 @@ def _is_certain_building_match(place_index: PlaceIndex, house: Place, text: str)
     """Return whether a single matching building is certain: 3组 is not 3幢, and 桂花园 need not be 桂花园二期."""
     parsed_address = address.parse_address(text)
     parent = place_index.by_path[place_index.get_parent_path(house.path)]
-    phase = _PART.search(parent.name_key) if parent.kind not in COMMUNITIES else None
-    leaves_out_phase = bool(
-        phase and parsed_address and parsed_address.compound and phase[0] not in parsed_address.compound
-    )
+    phase = _PHASE_OR_ZONE_SUFFIX.search(parent.name_key) if parent.kind not in COMMUNITIES else None
+    named_estate = parsed_address.compound if parsed_address else ""
+    leaves_out_phase = bool(phase and named_estate and phase[0] not in named_estate)
     return address.matches_building_type(text, house.name) and not leaves_out_phase
 
 
@@ -174,7 +179,9 @@ class _CommunityPlanner:
         self._community = community
         self._homes = homes
         places_below = [
-            place for place in atlas.by_path.values() if get_community_path(place.path) == community.path != place.path
+            place
+            for place in atlas.by_path.values()
+            if get_community_path(place.path) == community.path and place.path != community.path
         ]
         self._estates = {place.path: place.name for place in places_below if place.kind != Kind.BUILDING}
         self._buildings: dict[tuple[str, str], str] = {}  # names, by estate and by number or name
@@ -191,7 +198,7 @@ class _CommunityPlanner:
         names = self._choose_building_names()
         new_buildings = {key: name for key, name in names.items() if key not in self._buildings}
         may_create = bool(new_buildings) and self._ask_to_create_buildings(new_buildings)
-        entrances = {(_get_building_key(home), home.door) for home in self._homes.values() if home.unit}
+        doors_with_unit = {(_get_building_key(home), home.door) for home in self._homes.values() if home.unit}
         homes_by_building: dict[tuple[str, str], list[ParsedHome]] = defaultdict(list)
 
         for line, home in self._homes.items():
@@ -203,7 +210,7 @@ class _CommunityPlanner:
             if home.word and not address.matches_building_type(f"1{home.word}", name):
                 message = _("此处的 %(n)s 已登记为“%(name)s”。如为另一地点，请在前面加上小区或自然村名称。")
                 self._draft.reject_row(line, "door", message % {"n": home.number, "name": name})
-            elif not home.unit and (key, home.door) in entrances and key in new_buildings:
+            elif not home.unit and (key, home.door) in doors_with_unit and key in new_buildings:
                 message = _("%(house)s的 %(n)s 在其他行填写了单元，本行未填写，请注明单元。")
                 self._draft.reject_row(line, "door", message % {"house": name, "n": home.door})
             else:
@@ -222,9 +229,8 @@ class _CommunityPlanner:
 
     def _unify_estate_names(self) -> None:
         """Give each estate one name: the registered one, or else the most frequent spelling."""
-        listed_names = [
-            name for name, _count in Counter(home.estate for home in self._homes.values()).most_common() if name
-        ]
+        counts_by_name = Counter(home.estate for home in self._homes.values())
+        listed_names = [name for name, _count in counts_by_name.most_common() if name]
         registered_names = list(self._estates.values())
         names: dict[str, str] = {}
         for name in (*registered_names, *listed_names):
@@ -232,47 +238,45 @@ class _CommunityPlanner:
 
         listed_keys = set(map(build_estate_key, listed_names))
         for first_key, second_key in combinations(list(names)[:MOST_COMPARED], 2):
-            if (
-                second_key in listed_keys
-                and names[second_key] not in registered_names
-                and names[first_key] != names[second_key]
-            ):
-                if not is_similar_estate_name(first_key, second_key):
-                    continue
-
-                text = _("“%(one)s”和“%(other)s”是否为同一地点？") % {
-                    "one": names[first_key],
-                    "other": names[second_key],
-                }
-                choices = [
-                    ("same", _("是，统一为“%(name)s”") % {"name": names[first_key]}),
-                    ("other", _("否，是两个地点")),
-                ]
-                pair = "|".join(sorted((first_key, second_key)))
-                default = "other" if self._buildings else ""
-                if self._ask_for_community(f"same:{pair}", text, choices, default=default) == "same":
-                    names[second_key] = names[first_key]
+            first_name = names[first_key]
+            second_name = names[second_key]
+            is_second_new = second_key in listed_keys and second_name not in registered_names
+            may_be_same = is_second_new and first_name != second_name and is_similar_estate_name(first_key, second_key)
+            if may_be_same and self._ask_if_same_estate(first_key, second_key, names):
+                names[second_key] = first_name
 
         for line, home in self._homes.items():
             if home.estate:
                 estate = home.estate if home.estate in registered_names else names[build_estate_key(home.estate)]
                 self._homes[line] = home._replace(estate=estate)
 
+    def _ask_if_same_estate(self, first_key: str, second_key: str, names: dict[str, str]) -> bool:
+        text = _("“%(one)s”和“%(other)s”是否为同一地点？") % {"one": names[first_key], "other": names[second_key]}
+        choices = [
+            ("same", _("是，统一为“%(name)s”") % {"name": names[first_key]}),
+            ("other", _("否，是两个地点")),
+        ]
+        pair = "|".join(sorted((first_key, second_key)))
+        default = "other" if self._buildings else ""
+        return self._ask_for_community(f"same:{pair}", text, choices, default=default) == "same"
+
     def _ask_about_missing_estates(self) -> None:
         """Ask which estate the rows without one belong to, if other rows do name an estate."""
-        # The empty number collects the estates of all buildings, or of all village groups.
+        # Buildings and village groups are kept apart, by `is_group`.
+        estates_by_kind: dict[bool, set[str]] = defaultdict(set)
         estates_by_number: dict[tuple[bool, str], set[str]] = defaultdict(set)
         for home in self._homes.values():
             if home.estate:
+                estates_by_kind[home.is_group].add(home.estate)
                 estates_by_number[home.is_group, home.number].add(home.estate)
-                estates_by_number[home.is_group, ""].add(home.estate)
 
         lines_by_candidates: dict[tuple[tuple[str, ...], bool], list[int]] = defaultdict(list)
         for line, home in self._homes.items():
-            if home.number and not home.estate and estates_by_number[home.is_group, ""]:
+            if home.number and not home.estate and estates_by_kind[home.is_group]:
                 estates_with_number = estates_by_number[home.is_group, home.number]
-                candidates = estates_with_number or estates_by_number[home.is_group, ""]
-                lines_by_candidates[tuple(sorted(candidates)), bool(estates_with_number)].append(line)
+                candidates = estates_with_number or estates_by_kind[home.is_group]
+                is_taken = bool(estates_with_number)
+                lines_by_candidates[tuple(sorted(candidates)), is_taken].append(line)
 
         for (estates, is_taken), lines in lines_by_candidates.items():
             text = _("%(n)s 行未填写小区或自然村（首次出现在第 %(line)s 行），请选择其所在位置。")
@@ -301,9 +305,12 @@ class _CommunityPlanner:
         words_by_building: dict[tuple[str, str], Counter[str]] = defaultdict(Counter)
         buildings_with_flats = set()
         for home in self._homes.values():
-            words_by_building[_get_building_key(home)].update([home.word] if home.word else [])
-            if len(home.door) > 2:
-                buildings_with_flats.add(_get_building_key(home))
+            key = _get_building_key(home)
+            word_counts = words_by_building[key]  # every building gets an entry, even without a word
+            if home.word:
+                word_counts[home.word] += 1
+            if len(home.door) > 2:  # such as 301
+                buildings_with_flats.add(key)
 
         names = {}
         for key, word_counts in words_by_building.items():
@@ -341,8 +348,9 @@ class _CommunityPlanner:
     def _add_new_buildings_to_preview(
         self, names: dict[tuple[str, str], str], homes_by_building: dict[tuple[str, str], list[ParsedHome]]
     ) -> None:
+        # Each row holds a building's name, its units, its number of doors and its number of lines.
         rows_by_estate: dict[str, list[tuple[str, str, int, int]]] = defaultdict(list)
-        for key in sorted(homes_by_building, key=lambda key: (key[0], build_natural_sort_key(key[1]))):
+        for key in sorted(homes_by_building, key=_build_building_sort_key):
             estate, _number = key
             homes = homes_by_building[key]
             units = _("、").join(sorted({home.unit for home in homes if home.unit}, key=build_natural_sort_key))
@@ -351,6 +359,11 @@ class _CommunityPlanner:
 
         for estate, rows in rows_by_estate.items():
             self._draft.tree.append((" · ".join(filter(None, [self._community.title, estate])), rows))
+
+
+def _build_building_sort_key(key: tuple[str, str]) -> tuple[str, Any]:
+    estate, number = key
+    return estate, build_natural_sort_key(number)
 
 
 def _get_building_key(home: ParsedHome) -> tuple[str, str]:

@@ -51,9 +51,11 @@ class HouseholdAssignments:
     @cached_property
     def _stored(self) -> dict[int, tuple[int | None, str | None]]:
         """The household's key and 户号 of each resident whom the list may name."""
-        columns = ("pk", "household", "household__number")
-        batches = (Person.objects.filter(pk__in=batch) for batch in split_into_batches(self._person_ids))
-        return {pk: (household, number) for batch in batches for pk, household, number in batch.values_list(*columns)}
+        stored: dict[int, tuple[int | None, str | None]] = {}
+        for batch in split_into_batches(self._person_ids):
+            rows = Person.objects.filter(pk__in=batch).values_list("pk", "household", "household__number")
+            stored |= {pk: (household_id, number) for pk, household_id, number in rows}
+        return stored
 
     def accept_row(self, row: ImportRow, subject: str, path: str, known: RegisteredPerson | None) -> bool:
         """Take a valid row's household, and return whether that is news about a registered resident."""
@@ -66,9 +68,8 @@ class HouseholdAssignments:
             if self._corrections.keeps_stored_value(known.pk, former_values.HOUSEHOLD, key, subject, _("所属户")):
                 return False
             _household_id, old_number = self._stored.get(known.pk, (None, ""))
-            row.note_change(
-                subject, _("户号") if key.number else _("户主"), old_number or "", key.number or row.text(HEAD)
-            )
+            label = _("户号") if key.number else _("户主")
+            row.note_change(subject, label, old_number or "", key.number or row.text(HEAD))
 
         self._lines[key].append(row.line)
         if known:
@@ -121,7 +122,7 @@ class _Door:
         if household is None:
             household = build_household(self.place, {other.label for other in self.households}, key.number)
             self.households.append(household)
-        elif key.number not in {"", household.number}:
+        elif key.number and key.number != household.number:
             household.number = key.number
             self.renumbered.append(household)
         self.household_of |= dict.fromkeys(members, household)
@@ -146,8 +147,11 @@ class _Door:
         has_another_head = (
             any(person.relation == Relation.HEAD for person in other_members) and head.relation == Relation.HEAD
         )
-        is_taken = current_household.number if key.number else current_household in self.assigned
-        return None if has_another_head or is_taken else current_household
+        has_other_number = key.number and current_household.number
+        was_given_to_other_head = not key.number and current_household in self.assigned
+        if has_another_head or has_other_number or was_given_to_other_head:
+            return None
+        return current_household
 
 
 def _load_doors(paths: Sequence[str]) -> dict[str, _Door]:

@@ -45,11 +45,15 @@ REMARK = f"mark.{mark_kinds.REMARK}"
 CONTACT_RELATIONS = ("关系", "与本人关系", "紧急联系人关系", "与紧急联系人关系")
 YES = "yes"
 NO = "no"
-_ITEM = re.compile(r"(?:[^;；,，、/|+\s(（]|\s*[(（][^)）]*[)）]?)+")  # separators inside brackets do not count
-_ASIDE = re.compile(r"(?P<name>[^(（]+?)\s*(?:[(（](?P<aside>[^)）]*)[)）]?)?")
-_GRADE = re.compile(r"(?:视力|听力|言语|肢体|智力|精神|多重)?(?:残疾?)?(?:[一二三四壹贰叁肆1-4]级)?(?:残疾?)?")
-_ENDED = re.compile(r"已?(?:取消|退出|退保|停发|停保|结束|终止|注销)|原|曾经?")
-_UNSURE = re.compile("申请|待|拟|疑|边缘|未|非|不|[?？]")
+_LIST_ITEM = re.compile(r"(?:[^;；,，、/|+\s(（]|\s*[(（][^)）]*[)）]?)+")  # separators inside brackets do not count
+_NAME_AND_ASIDE = re.compile(r"(?P<name>[^(（]+?)\s*(?:[(（](?P<aside>[^)）]*)[)）]?)?")
+_DISABILITY_GRADE = re.compile(
+    r"(?:视力|听力|言语|肢体|智力|精神|多重)?(?:残疾?)?(?:[一二三四壹贰叁肆1-4]级)?(?:残疾?)?"
+)
+_ENDED_WORD = re.compile(r"已?(?:取消|退出|退保|停发|停保|结束|终止|注销)|原|曾经?")
+_UNSURE_WORD = re.compile("申请|待|拟|疑|边缘|未|非|不|[?？]")
+_UNTIL_DAY = re.compile(r"(?:有效期)?(?:至|到|截至|截止到?)(.+)|(.+?)(?:为?止|到期|取消|退出|停发|结束)")
+_SINCE_DAY = re.compile(r"[自从]?(.+?)(?:起|开始|纳入)")
 
 
 class ImportedMark(NamedTuple):
@@ -79,10 +83,8 @@ def _parse_resident_mark_details(name: str, text: str) -> ImportedMark:
     details = []
     parts = [part.strip() for part in re.split("[;；,，]", text)]
     for part in filter(None, parts):
-        until_match = re.fullmatch(
-            r"(?:有效期)?(?:至|到|截至|截止到?)(.+)|(.+?)(?:为?止|到期|取消|退出|停发|结束)", part
-        )
-        since_match = re.fullmatch(r"[自从]?(.+?)(?:起|开始|纳入)", part)
+        until_match = _UNTIL_DAY.fullmatch(part)
+        since_match = _SINCE_DAY.fullmatch(part)
         ends_on = _parse_optional_day(until_match[1] or until_match[2]) if until_match else None
         if ends_on:
             mark = mark._replace(ends_on=ends_on.isoformat())
@@ -91,9 +93,9 @@ def _parse_resident_mark_details(name: str, text: str) -> ImportedMark:
         starts_on = _parse_optional_day(since_match[1]) if since_match else None
         if starts_on:
             mark = mark._replace(starts_on=starts_on.isoformat())
-        elif _ENDED.fullmatch(part):
+        elif _ENDED_WORD.fullmatch(part):
             mark = mark._replace(holds=False)
-        elif until_match or _UNSURE.search(part) or _ENDED.search(part):
+        elif until_match or _UNSURE_WORD.search(part) or _ENDED_WORD.search(part):
             raise Refusal(part)
         else:
             try:
@@ -120,12 +122,12 @@ def _get_resident_mark_name(fact: Fact) -> str:
 def _parse_resident_mark_yes_no(fact: Fact, text: str) -> ImportedMark | None:
     """Parse a cell of a resident status tag's yes/no column, such as 是, √, 否, 是（二级）, 二级 or 已取消."""
     name = _get_resident_mark_name(fact)
-    match = _ASIDE.fullmatch(text)
+    match = _NAME_AND_ASIDE.fullmatch(text)
     if match is None:
         raise Refusal(text)
-    if fact.key == "mark.disabled" and "级" in text and _GRADE.fullmatch(text):
+    if fact.key == "mark.disabled" and "级" in text and _DISABILITY_GRADE.fullmatch(text):
         return ImportedMark(name, holds=True, value=text)
-    if _ENDED.fullmatch(text):
+    if _ENDED_WORD.fullmatch(text):
         return ImportedMark(name, holds=False)
 
     holds = fact.parse(match["name"])
@@ -138,19 +140,31 @@ def _parse_resident_mark_yes_no(fact: Fact, text: str) -> ImportedMark | None:
 
 def _parse_one_resident_mark(flags: Sequence[Fact], text: str) -> ImportedMark:
     """Parse one of a cell's resident status tags: 独居, 残疾（二级）, 二级残疾 or 独居（至2026-03-31）, say."""
-    match = _ASIDE.fullmatch(text)
+    match = _NAME_AND_ASIDE.fullmatch(text)
     if match:
         fact = facts.find_fact_by_heading(match["name"], flags)
         if fact:
             return _parse_resident_mark_details(_get_resident_mark_name(fact), match["aside"] or "")
 
-    if "残" in text and _GRADE.fullmatch(text):
+    if "残" in text and _DISABILITY_GRADE.fullmatch(text):
         fact = facts.find_fact_by_heading("残疾", flags)
         if fact:
             grade = text.replace("残疾", "").replace("残", "")
             return ImportedMark(_get_resident_mark_name(fact), holds=True, value=grade)
 
     raise Refusal(text)
+
+
+def _parse_mark_text(fact: Fact, flags: Sequence[Fact], parent_flag: Fact | None, text: str) -> list[ImportedMark]:
+    """Parse a cell, or one item of a cell that lists tags, as its column's kind requires."""
+    if fact.key == "mark":
+        return [_parse_one_resident_mark(flags, text.strip())]
+    if fact.type is FactType.YES_NO:
+        mark = _parse_resident_mark_yes_no(fact, text)
+        return [mark] if mark else []
+    if parent_flag is not None:
+        return [_parse_resident_mark_detail_cell(parent_flag, text)]
+    return _parse_column_value(fact, text)
 
 
 def _parse_resident_mark_column(
@@ -160,22 +174,16 @@ def _parse_resident_mark_column(
     marks_by_text = defaultdict[str, list[ImportedMark]](list)
     unknown_texts = dict[str, None]()
     cells_with_unknown = []
-    parent_flag = next((flag for flag in flags if f"{flag.key}.detail" == fact.key), fact)
+    # The tag whose detail the column holds, such as 残疾 for its grade.
+    parent_flag = next((flag for flag in flags if f"{flag.key}.detail" == fact.key), None)
     for word in list_distinct_values(draft, column):
         if fact.type is FactType.TEXT and word.lower() in EMPTY_WORDS | {"否", "0"}:
             continue
 
-        mark_texts = _ITEM.findall(word) if fact.key == "mark" else [word]
+        mark_texts = _LIST_ITEM.findall(word) if fact.key == "mark" else [word]
         for mark_text in mark_texts:
             try:
-                if fact.key == "mark":
-                    marks_by_text[word].append(_parse_one_resident_mark(flags, mark_text.strip()))
-                elif fact.type is FactType.YES_NO:
-                    marks_by_text[word] += filter(None, [_parse_resident_mark_yes_no(fact, mark_text)])
-                elif parent_flag is not fact:
-                    marks_by_text[word].append(_parse_resident_mark_detail_cell(parent_flag, mark_text))
-                else:
-                    marks_by_text[word] += _parse_column_value(fact, mark_text)
+                marks_by_text[word] += _parse_mark_text(fact, flags, parent_flag, mark_text)
             except Refusal:
                 unknown_texts[mark_text.strip()] = None
                 cells_with_unknown.append(word)
@@ -186,10 +194,12 @@ def _parse_resident_mark_column(
 
     choices = ((YES, _("是“%(mark)s”") % {"mark": fact.label}), (NO, _("不是“%(mark)s”") % {"mark": fact.label}))
     for word, answer in ask_about_unknown_values(draft, column, list(unknown_texts), choices).items():
+        holds = answer == YES
         detail = ""
-        with suppress(Refusal):
-            detail = _clean_resident_mark_value(word) if answer == YES else ""
-        marks_by_text[word] = [ImportedMark(_get_resident_mark_name(fact), answer == YES, detail)]
+        if holds:
+            with suppress(Refusal):
+                detail = _clean_resident_mark_value(word)
+        marks_by_text[word] = [ImportedMark(_get_resident_mark_name(fact), holds=holds, value=detail)]
 
     return marks_by_text
 
@@ -213,22 +223,17 @@ def _claim_mark_columns(finder: FactColumnFinder, fact: Fact, contact_columns: S
     """Claim the columns of a tag or a roll column; one that is about somebody else by its very name is the row's."""
     if fact.key == CONTACT:
         columns = finder.claim_columns_named(fact.headings)
-        return [
-            *columns,
-            *(
-                next_column
-                for column in columns
-                for next_column in finder.claim_column_beside(column, CONTACT_RELATIONS)
-            ),
-        ]
+        relation_columns = []
+        for column in columns:
+            relation_columns += finder.claim_column_beside(column, CONTACT_RELATIONS)
+        return [*columns, *relation_columns]
+
     if fact.key == CONTACT_PHONE:
         columns = finder.claim_columns_named(fact.headings)
-        columns_beside = (
-            next_column
-            for column in contact_columns[:1]
-            for next_column in finder.claim_column_beside(column, vocabulary.PHONE)
-        )
-        return (columns or list(columns_beside))[:1]
+        if not columns and contact_columns:
+            columns = finder.claim_column_beside(contact_columns[0], vocabulary.PHONE)
+        return columns[:1]
+
     if fact.key == REMARK or re.search(RELATIVES, fact.headings[0]):
         return finder.claim_columns_named(fact.headings)
 
@@ -245,8 +250,12 @@ def _parse_resident_mark_detail_cell(flag: Fact, text: str) -> ImportedMark:
     return _parse_resident_mark_details(_get_resident_mark_name(flag), text)
 
 
-def _describe_resident_marks_in_cell(labels: dict[str, str], read: dict[str, list[ImportedMark]], text: str) -> str:
-    return _("、").join(describe_imported_resident_mark(mark, labels[mark.name]) for mark in read.get(text, ()))
+def _describe_resident_marks_in_cell(
+    labels: dict[str, str], marks_by_text: dict[str, list[ImportedMark]], text: str
+) -> str:
+    return _("、").join(
+        describe_imported_resident_mark(mark, labels[mark.name]) for mark in marks_by_text.get(text, ())
+    )
 
 
 def describe_imported_resident_mark(mark: ImportedMark, label: str) -> str:
@@ -265,7 +274,8 @@ def _merge_row_resident_marks(marks: Sequence[ImportedMark]) -> Iterator[Importe
         if len({mark.holds for mark in same_marks}) == 1:
             value = " ".join(dict.fromkeys(mark.value for mark in same_marks if mark.value))[:LONGEST_VALUE]
             dated_marks = (mark for mark in same_marks if mark.starts_on or mark.ends_on)
-            yield next(dated_marks, same_marks[0])._replace(value=value)
+            chosen_mark = next(dated_marks, same_marks[0])
+            yield chosen_mark._replace(value=value)
 
 
 def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]) -> list[int]:

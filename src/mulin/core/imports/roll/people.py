@@ -57,6 +57,8 @@ from mulin.core.spreadsheet.fields import Mapped
 
 WRITE_BATCH_SIZE = 2000  # rows written at a time: each needs much memory until it is stored
 NO_CHANGES = DetailChanges()
+_EARLIEST_DEPARTURE = date(1900, 1, 1)
+_MAX_QUOTED_LENGTH = 20  # characters of a wrong date that a message repeats
 
 
 def list_resident_warnings(sheet: Sheet, mapped: Mapped) -> list[str]:
@@ -69,7 +71,10 @@ def list_resident_warnings(sheet: Sheet, mapped: Mapped) -> list[str]:
 
 def _warn_of_decimal_door_numbers(sheet: Sheet, mapped: Mapped) -> list[str]:
     """Warn that door 3.10 may have become 3.1, unless a trailing zero shows that the column was kept as text."""
-    doors = {line.number: line.cells[mapped["door"]].text for line in sheet.lines} if "door" in mapped else {}
+    if "door" not in mapped:
+        return []
+
+    doors = {line.number: line.cells[mapped["door"]].text for line in sheet.lines}
     decimal_doors = {line: door for line, door in doors.items() if re.fullmatch(r"\d+\.\d{1,2}", door)}
     if not decimal_doors or any(re.fullmatch(r"\d+\.\d*0", door) for door in doors.values()):
         return []
@@ -190,18 +195,19 @@ class PeopleImport:
             return replace(imported_person, number="")
         return imported_person
 
-    def _plan_row(self, residents: ResidentIndex, further: StoredDetails, row: ImportRow) -> str:
+    def _plan_row(self, residents: ResidentIndex, stored_details: StoredDetails, row: ImportRow) -> str:
         if row.text(NO_RESIDENT):
             return self._plan_empty_flat(row)
 
         imported_person = self._read_row_person(row)
         if imported_person is None:
             return ""
-        outcome = self._plan_resident_row_import(residents, further, row, imported_person)
-        changes_dwelling = (
-            not row.faults and not row.text(ENDED) and self._dwellings.accept_row(row, imported_person.home)
-        )
-        return "changed" if changes_dwelling and outcome == "same" else outcome
+        outcome = self._plan_resident_row_import(residents, stored_details, row, imported_person)
+        is_living_here = not row.faults and not row.text(ENDED)
+        changes_dwelling = is_living_here and self._dwellings.accept_row(row, imported_person.home)
+        if changes_dwelling and outcome == "same":
+            return "changed"
+        return outcome
 
     def _plan_empty_flat(self, row: ImportRow) -> str:
         home = self._reader.parse_home(row)
@@ -253,8 +259,7 @@ class PeopleImport:
                 return "same"
 
         _require_unambiguous_entrance(imported_person.home, residents)
-        is_record_more_exact = resident is not None and resident.path.startswith(imported_person.home.path)
-        home_path = resident.path if resident and is_record_more_exact else imported_person.home.path
+        home_path = _choose_more_exact_path(imported_person.home, resident)
         self._grids.check(row, imported_person.name, home_path, gone=bool(departure))
 
         if resident is None:
@@ -294,13 +299,16 @@ class PeopleImport:
         branch = None if departure else self._branches.find_branch(row, home.path, None)
 
         self._taken.add(temporary_id)
-        residents.add_resident(RegisteredPerson(temporary_id, *imported_person.said[:5]))
+        listed = imported_person.said
+        residents.add_resident(
+            RegisteredPerson(temporary_id, listed.name, listed.path, listed.year, listed.phone, listed.number)
+        )
         self._rows.append(
             _PendingResident(
                 imported_person, home, leaving=departure, news=detail_changes, branch=branch, line=row.line
             )
         )
-        self._households.accept_row(row, imported_person.name, home.path, None)
+        self._households.accept_row(row, imported_person.name, home.path, known=None)
         return "new"
 
     def _keep_newer_values(
@@ -310,17 +318,16 @@ class PeopleImport:
         listed_person = imported_person.said
         keeps_stored = partial(self._corrections.keeps_stored_value, resident.pk, subject=imported_person.name)
 
-        if listed_person.name != resident.name and keeps_stored(
-            former_values.NAME, listed_person.name, label=_("姓名")
-        ):
+        is_other_name = listed_person.name != resident.name
+        if is_other_name and keeps_stored(former_values.NAME, listed_person.name, label=_("姓名")):
             imported_person = replace(imported_person, name=residents.get_display_name(resident))
-        if listed_person.phone not in {"", resident.phone} and keeps_stored(
-            "phone", listed_person.phone, label=_("电话")
-        ):
+
+        is_other_phone = listed_person.phone not in {"", resident.phone}
+        if is_other_phone and keeps_stored("phone", listed_person.phone, label=_("电话")):
             imported_person = replace(imported_person, phone="")
-        if listed_person.year not in {None, resident.year} and keeps_stored(
-            former_values.YEAR, listed_person.year, label=_("出生年份")
-        ):
+
+        is_other_year = listed_person.year not in {None, resident.year}
+        if is_other_year and keeps_stored(former_values.YEAR, listed_person.year, label=_("出生年份")):
             imported_person = replace(imported_person, birth_year=None)
 
         is_other_home = not resident.path.startswith(listed_person.path) and not resident.left
@@ -343,8 +350,9 @@ class PeopleImport:
             self._undated += 1
             return _Departure(today, day_unknown=True, died=died)
 
-        if not date(1900, 1, 1) <= day <= today:
-            raise Wrong("name", _("迁出或去世日期“%(text)s”有误，请核对。") % {"text": row.text(ENDED_ON)[:20]})
+        if not _EARLIEST_DEPARTURE <= day <= today:
+            quoted_text = row.text(ENDED_ON)[:_MAX_QUOTED_LENGTH]
+            raise Wrong("name", _("迁出或去世日期“%(text)s”有误，请核对。") % {"text": quoted_text})
 
         return _Departure(day, day_unknown=False, died=died)
 
@@ -392,7 +400,7 @@ class PeopleImport:
             # The row may have matched a merged duplicate, whose door and phone must not replace the survivor's.
             home = ResolvedHome(self._reader.atlas.by_path[record.path])
             self._rows.append(
-                _PendingResident(ImportedPerson("", home), home, record, news=detail_changes, branch=branch)
+                _PendingResident(ImportedPerson(name="", home=home), home, record, news=detail_changes, branch=branch)
             )
             return "changed"
 
@@ -408,14 +416,14 @@ class PeopleImport:
         labels = {field.code: field.label for field in PEOPLE}
         listed_name = imported_person.name
         old_place = self._reader.atlas.by_path[resident.path]
-        new_door = f"{home.place.title}{home.door.code if home.door else ''}"
+        door_code = home.door.code if home.door else ""
+        new_door = f"{home.place.title}{door_code}"
 
         if resident.name != imported_person.said.name:
             row.note_change(listed_name, labels["name"], name, listed_name)
         if resident.path != home.path or resident.left:
-            row.note_change(
-                listed_name, labels["door"], _("已迁出或去世") if resident.left else old_place.title, new_door
-            )
+            old_door = _("已迁出或去世") if resident.left else old_place.title
+            row.note_change(listed_name, labels["door"], old_door, new_door)
         if imported_person.phone and resident.phone != imported_person.said.phone:
             row.note_change(listed_name, labels["phone"], phones.mask_phone(resident.phone), imported_person.phone)
 
@@ -483,6 +491,13 @@ class PeopleImport:
         return doors
 
 
+def _choose_more_exact_path(home: ResolvedHome, resident: RegisteredPerson | None) -> str:
+    """Return the path of a row's home, or the registered resident's if that lies within it."""
+    if resident and resident.path.startswith(home.path):
+        return resident.path
+    return home.path
+
+
 def _require_unambiguous_entrance(home: ResolvedHome, residents: ResidentIndex) -> None:
     """Refuse to take address 3-2-201 for the registered flat 3-201 if it has residents, none in the list."""
     if home.entrance not in {"", "1"} and residents.has_only_unlisted_residents(home.path):
@@ -517,8 +532,8 @@ def _is_resident_unchanged(listed_person: PersonInRow, home: ResolvedHome, resid
     return (
         listed_person.name == resident.name
         and home.path == resident.path
-        and (listed_person.year or resident.year) == resident.year
-        and (listed_person.phone or resident.phone) == resident.phone
-        and (number or resident.number) == resident.number
+        and (not listed_person.year or listed_person.year == resident.year)
+        and (not listed_person.phone or listed_person.phone == resident.phone)
+        and (not number or number == resident.number)
         and not resident.left
     )
