@@ -5,8 +5,6 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 from datetime import date, datetime
-from functools import reduce
-from operator import or_
 
 from django.db.models import Case, IntegerField, Q, QuerySet, Value, When
 from django.http import Http404
@@ -36,6 +34,9 @@ from mulin.engines.text.initials import matches_pinyin_initials
 
 LONGEST = 200  # characters of a name and a door
 MANY = 200  # people whose names begin with the same letters
+_MAX_NAMESAKES_LISTED = 20
+_MAX_NAMESAKES_QUOTED = 6  # in an error message
+_MAX_QUOTED_LENGTH = 60  # of typed text in an error message
 _DICTATED_PUNCTUATION = " \u3000。，、；？！“”"  # what a dictation leaves around a name
 _NAME_SEPARATORS = re.compile(r"[()【】,，、;]")
 
@@ -53,8 +54,10 @@ class Namesake:
 
 def list_current_residents(on: date | None = None) -> QuerySet[Person]:
     """Return the residents who have not moved away or died (by the given day)."""
-    never_left = Q(left_on__isnull=True)
-    return Person.objects.filter(never_left | Q(left_on__gt=on) if on else never_left)
+    is_resident = Q(left_on__isnull=True)
+    if on:
+        is_resident |= Q(left_on__gt=on)
+    return Person.objects.filter(is_resident)
 
 
 def get_signed_in_resident(viewer: Viewer) -> Person:
@@ -73,23 +76,21 @@ def search_people(
     Results are ordered by name. With `newest`, the most recently registered come first, and no more rows
     are examined than are needed. With `include_departed`, people who moved away or died are found too.
     """
-    people = (
-        gate.filter_visible(Person.objects.all() if include_departed else list_current_residents(), viewer, "search")
-        .filter(place_path__startswith=within)
-        .select_related("place")
-    )
+    people = Person.objects.all() if include_departed else list_current_residents()
+    people = gate.filter_visible(people, viewer, "search").filter(place_path__startswith=within).select_related("place")
     key = build_name_key(text.strip(_DICTATED_PUNCTUATION))
     by_name = ("name_key", "place_path", "pk")
     if not key:
         return people.none() if text.strip() else people.order_by(*by_name)
 
-    by_number_or_initials = _build_card_or_phone_filter(people, text) or _build_initials_filter(
-        people, key, _get_single_community_path(viewer, within)
-    )
+    by_number_or_initials = _build_card_or_phone_filter(people, text)
+    if by_number_or_initials is None:
+        by_number_or_initials = _build_initials_filter(people, key, _get_single_community_path(viewer, within))
     if by_number_or_initials is not None:
         return people.filter(by_number_or_initials).order_by(*by_name)
 
-    if len(_NAME_SEPARATORS.sub(" ", text).split()) > 1:
+    has_several_words = len(_NAME_SEPARATORS.sub(" ", text).split()) > 1
+    if has_several_words:
         _name, named = find_people_by_typed_name(text, viewer)
         if named:
             return people.filter(pk__in=[person.pk for person in named]).order_by(*by_name)
@@ -97,12 +98,13 @@ def search_people(
     typed_address = address.parse_address(text)
     if typed_address is not None and typed_address.compound and not typed_address.door:
         typed_address = None
-    door_filter = Q(place__kind=Kind.DOOR, place__name_key__startswith=key)
     if typed_address is None and not has_door_with_prefix(key):
         matches = search_index.filter_by_search(people, people_search.PERSON, key, few=True, exact=True)
         return matches if newest else matches.order_by(*by_name)
 
-    home_filter = door_filter if typed_address is None else door_filter | _build_address_filter(typed_address, within)
+    home_filter = Q(place__kind=Kind.DOOR, place__name_key__startswith=key)
+    if typed_address is not None:
+        home_filter |= _build_address_filter(typed_address, within)
     return people.filter(Q(name_key__contains=key) | home_filter).order_by(*by_name)
 
 
@@ -132,18 +134,20 @@ def _build_phone_filter(people: QuerySet[Person], number: str) -> Q:
     on_record = (
         people.exclude(phone="").alias(bare=phone.build_phone_digits_expression("phone")).filter(bare__contains=number)
     )
-    return reduce(
-        or_,
-        (Q(pk__in=keys) for keys in people_search.list_phone_match_subqueries(number)),
-        Q(pk__in=on_record.values("pk")),
-    )
+    phone_filter = Q(pk__in=on_record.values("pk"))
+    for person_ids in people_search.list_phone_match_subqueries(number):
+        phone_filter |= Q(pk__in=person_ids)
+    return phone_filter
 
 
 def _get_single_community_path(viewer: Viewer, within: str) -> str:
     """Return the one community the search covers, small enough to scan; "" for the whole sub-district."""
     paths = {within} if within else {grant.path for grant in viewer.grants if grant.verb == "people.read"}
-    shortest = min(paths, key=len, default="")
-    return shortest if shortest.count("/") > 1 and all(path.startswith(shortest) for path in paths) else ""
+    widest_path = min(paths, key=len, default="")
+    is_below_subdistrict = widest_path.count("/") > 1
+    if is_below_subdistrict and all(path.startswith(widest_path) for path in paths):
+        return widest_path
+    return ""
 
 
 def _build_address_filter(typed_address: address.Address, within: str) -> Q:
@@ -178,10 +182,8 @@ def list_residents_by_name(name: str, within: str) -> QuerySet[Person]:
 
 def list_visible_namesakes(name: str, within: str, *, viewer: Viewer) -> list[Namesake]:
     """Return up to 20 visible residents of a place with this name, each with door and birth year."""
-    return [
-        build_namesake_details(person)
-        for person in gate.filter_visible(list_residents_by_name(name, within), viewer, "search")[:20]
-    ]
+    people = gate.filter_visible(list_residents_by_name(name, within), viewer, "search")
+    return [build_namesake_details(person) for person in people[:_MAX_NAMESAKES_LISTED]]
 
 
 def build_namesake_details(person: Person) -> Namesake:
@@ -198,9 +200,10 @@ def get_person_by_typed_name(text: str, viewer: Viewer) -> Person:
     if not people:
         if departed := list_former_residents_by_name(name, viewer):
             raise Refusal(_("%(name)s已迁出或去世。") % {"name": departed[0].name})
-        raise Refusal(_("未找到“%(text)s”。请核对姓名和门牌，或先新增居民。") % {"text": text.strip()[:60]})
+        quoted_text = text.strip()[:_MAX_QUOTED_LENGTH]
+        raise Refusal(_("未找到“%(text)s”。请核对姓名和门牌，或先新增居民。") % {"text": quoted_text})
 
-    namesakes = [build_namesake_details(person) for person in people[:6]]
+    namesakes = [build_namesake_details(person) for person in people[:_MAX_NAMESAKES_QUOTED]]
     doors = "、".join(namesake.door or str(namesake.birth_year or "") for namesake in namesakes)
     raise Refusal(
         _("有多位居民名叫%(name)s：%(doors)s。请在姓名后加上门牌，如 %(name)s 3-201。") % {"name": name, "doors": doors}
@@ -213,8 +216,9 @@ def find_people_by_typed_name(text: str, viewer: Viewer) -> tuple[str, list[Pers
     The name may contain blanks; the door may follow or precede it.
     """
     words = _NAME_SEPARATORS.sub(" ", normalize_input(text)[:LONGEST]).split()
-    readings = [(" ".join(words[:split]), " ".join(words[split:])) for split in range(len(words), 0, -1)]
-    readings += [(rest, door) for door, rest in readings[1:]]
+    # Each reading is a name and a door: first with the name in front, longest name first, then with the door in front.
+    splits = [(" ".join(words[:split]), " ".join(words[split:])) for split in range(len(words), 0, -1)]
+    readings = splits + [(back, front) for front, back in splits if back]
     typed_address = address.parse_address(text)
     if typed_address and typed_address.door and typed_address.compound and len(words) == 1:  # 王桂芳3幢201
         readings.append((typed_address.compound, build_name_key(text).removeprefix(typed_address.compound)))
@@ -226,8 +230,11 @@ def find_people_by_typed_name(text: str, viewer: Viewer) -> tuple[str, list[Pers
     for name, door in readings:
         named = [person for person in people if person.name_key == build_name_key(name)]
         if named:
-            return name, narrow_namesakes(named, door) if door else named
-    return words[0] if words else "", []
+            fitting = narrow_namesakes(named, door) if door else named
+            return name, fitting
+
+    first_word = words[0] if words else ""
+    return first_word, []
 
 
 def list_former_residents_by_name(name: str, viewer: Viewer) -> list[Person]:
@@ -243,21 +250,18 @@ def narrow_namesakes(people: list[Person], text: str) -> list[Person]:
     typed_address = address.parse_address(text)
     place_ids = {place.pk for place in find_places_matching_address("", typed_address)} if typed_address else set()
 
-    fitting = []
-    for person in people:
+    def fits(person: Person) -> bool:
         place = person.place
         codes = build_name_key(person.place_path).replace("-", "").strip("/").split("/")
-        short_forms = {codes[-1], "".join(codes[-2:]), str(person.birth_year)}  # 3201 is 3-201
-        if (
-            key in short_forms
-            or {place.pk, place.parent_id} & place_ids
-            or (
-                typed_address is None
-                and address.matches_ancestor_names(key, [place.name_key, *list_ancestor_name_keys(place)])
-            )
-        ):
-            fitting.append(person)
-    return fitting
+        own_code = codes[-1]
+        building_and_door = "".join(codes[-2:])  # 3201 is 3-201
+        if key in {own_code, building_and_door, str(person.birth_year)}:
+            return True
+        if typed_address is not None:
+            return place.pk in place_ids or place.parent_id in place_ids
+        return address.matches_ancestor_names(key, [place.name_key, *list_ancestor_name_keys(place)])
+
+    return [person for person in people if fits(person)]
 
 
 def list_household_members(person: Person, *, viewer: Viewer) -> list[Person]:
@@ -272,11 +276,11 @@ def load_person_consent_data(person: Person) -> ConsentFacts:
     """Load a person's consents, delegations and birth data for the consent rules."""
     consents = tuple(
         GivenConsent(
-            given.purpose,
-            given.given_at,
-            given.subject,
-            given.withdrawn_at,
-            str(given.given_by.uuid) if given.given_by else "",
+            purpose=given.purpose,
+            given_at=given.given_at,
+            subject=given.subject,
+            withdrawn_at=given.withdrawn_at,
+            given_by=str(given.given_by.uuid) if given.given_by else "",
         )
         for given in person.consents.select_related("given_by")
     )

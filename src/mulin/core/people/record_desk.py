@@ -120,28 +120,34 @@ def _build_timeline(request: Request, person: Person) -> dict[str, Any]:
     if topic not in Topic.values:
         topic = ""
 
-    events = history.list_person_history(person, request.viewer, page * ROWS + 1, topic)[(page - 1) * ROWS :]
+    start = (page - 1) * ROWS
+    end = start + ROWS
+    # One event more than the page needs shows whether there is an earlier page.
+    events = history.list_person_history(person, request.viewer, end + 1, topic)
+    page_events = events[start:end]
+    has_earlier_page = len(events) > end and page < MAX_TIMELINE_PAGES
+
     return {
-        "timeline": events[:ROWS],
+        "timeline": page_events,
         "topic": topic,
         "topics": [("", _("全部")), *Topic.choices],
-        "earlier": page + 1 if len(events) > ROWS and page < MAX_TIMELINE_PAGES else None,
+        "earlier": page + 1 if has_earlier_page else None,
         "later": page - 1,
-        "has_slips": any(event.slip for event in events[:ROWS]),
+        "has_slips": any(event.slip for event in page_events),
         "key": uuid4().hex,
     }
 
 
 def _list_delegations(person: Person, viewer: Viewer, today: date) -> list[tuple[Delegation, list[Any], bool]]:
     purpose_labels = dict(DELEGABLE_PURPOSES)
-    delegations = gate.filter_visible(Delegation.objects.filter(principal=person), viewer, "read").select_related(
-        "delegate"
-    )
+    delegations = gate.filter_visible(Delegation.objects.filter(principal=person), viewer, "read")
 
     entries: list[tuple[Delegation, list[Any], bool]] = []
-    for delegation in delegations.order_by("-pk"):
+    for delegation in delegations.select_related("delegate").order_by("-pk"):
         purposes = [purpose_labels[code] for code in delegation.purposes.split(",") if code in purpose_labels]
-        has_ended = (delegation.ends_on or today) < today or bool(delegation.ends_on and delegation.delegate.left_on)
+        has_ended = False
+        if delegation.ends_on:
+            has_ended = delegation.ends_on < today or delegation.delegate.left_on is not None
         entries.append((delegation, purposes, has_ended))
     return entries
 
@@ -166,6 +172,14 @@ def _list_owned_doors(person: Person, viewer: Viewer) -> list[Place]:
     return [dwelling.door for dwelling in dwellings.select_related("door").order_by("pk")]
 
 
+def _describe_resident_namesakes(guest: Person, viewer: Viewer) -> list[tuple[Person, object]]:
+    namesakes = gate.filter_visible(list_resident_namesakes(guest), viewer, "search").select_related("place")
+    return [
+        (namesake, disambiguation.describe_person_among_namesakes(queries.build_namesake_details(namesake)))
+        for namesake in namesakes
+    ]
+
+
 def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) -> HttpResponse:
     viewer = request.viewer
     log_person_access(
@@ -174,17 +188,10 @@ def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) 
 
     may_edit = gate.has_permission(viewer, "people.edit", guest)
     rights_url = reverse("access:rights", args=[guest.uuid])
-    namesakes = (
-        gate.filter_visible(list_resident_namesakes(guest), viewer, "search").select_related("place")
-        if may_edit
-        else ()
-    )
+    namesakes = _describe_resident_namesakes(guest, viewer) if may_edit else []
     context = {
         **_build_timeline(request, guest),
-        "namesakes": [
-            (namesake, disambiguation.describe_person_among_namesakes(queries.build_namesake_details(namesake)))
-            for namesake in namesakes
-        ],
+        "namesakes": namesakes,
         "merges": list_person_merges(guest),
         "may_edit": may_edit,
         "may_call": may_call_person(viewer, guest),
@@ -222,10 +229,12 @@ def render_person_record(request: Request, person: Person, identity_number: str 
     sections = profile.build_resident_profile(person, viewer, now)
     merges = list_person_merges(person)
     consents = gate.filter_visible(Consent.objects.filter(person=person), viewer, "read").select_related("given_by")
-    consents_shown = sorted(
-        consents, key=lambda given_consent: (given_consent.withdrawn_at is not None, -given_consent.pk)
-    )
+    newest_first = sorted(consents, key=lambda given: given.pk, reverse=True)
+    held_consents = [given for given in newest_first if given.withdrawn_at is None]
+    withdrawn_consents = [given for given in newest_first if given.withdrawn_at is not None]
+
     delegations = _list_delegations(person, viewer, today)
+    proxy_names = [delegation.delegate.name for delegation, _purposes, has_ended in delegations if not has_ended]
     housemates = [member for member in queries.list_household_members(person, viewer=viewer) if member.pk != person.pk]
     details_context = build_personal_details_context(person, viewer, now)
 
@@ -238,12 +247,10 @@ def render_person_record(request: Request, person: Person, identity_number: str 
         "age": describe_age(person, today),
         "home_url": get_home_url(person.place) if viewer.can("people.read", person.place_path) else "",
         "household": [(member, _describe_household_member(member, today)) for member in housemates],
-        "consents": consents_shown,
-        "consents_held": sum(given_consent.withdrawn_at is None for given_consent in consents_shown),
+        "consents": held_consents + withdrawn_consents,
+        "consents_held": len(held_consents),
         "delegations": delegations,
-        "proxies": list(
-            dict.fromkeys(delegation.delegate.name for delegation, _purposes, has_ended in delegations if not has_ended)
-        ),
+        "proxies": list(dict.fromkeys(proxy_names)),
         "merges": merges,
         "second_homes": [format_full_address(merge["row"].other.place) for merge in merges if merge["row"].two_homes],
         "child": consent.may_be_under_14(person.birth_year, today, person.birth_date),
@@ -257,9 +264,9 @@ def render_person_record(request: Request, person: Person, identity_number: str 
     record = Record(
         **vars(build_person_action_page_header(person, **context)), template="people/person.html", dated=person
     )
-    links = (
-        [*_list_record_action_links(person), *list_personal_details_links(person, details_context)] if may_edit else []
-    )
+    links = []
+    if may_edit:
+        links = [*_list_record_action_links(person), *list_personal_details_links(person, details_context)]
     return render_record(request, record, links=[*links, *sections.links])
 
 
@@ -283,14 +290,12 @@ def reveal_phone_number(request: Request, uuid: UUID) -> HttpResponse:
 
     url = reverse("people:person", args=[uuid])
     is_elsewhere = back.startswith("/") and url_has_allowed_host_and_scheme(back, None) and not back.startswith(url)
+    # Another resident's number was shown by a POST; the way back leads to that record.
+    back_url = back.removesuffix("call/").removesuffix("number/show/") if is_elsewhere else ""
+
+    kind = request.POST.get("kind", "")
+    key = "" if kind else uuid4().hex  # a relative's answer is not the resident's
     with refusal_as_message(request, messages.WARNING):
-        number = reveal_phone(person, request.viewer, timezone.now(), request.POST.get("kind", ""))
-        # Another resident's number was shown by a POST; the way back leads to that record.
-        return render_person_record(
-            request,
-            person,
-            number=number,
-            key="" if request.POST.get("kind") else uuid4().hex,  # a relative's answer is not the resident's
-            back=back.removesuffix("call/").removesuffix("number/show/") if is_elsewhere else "",
-        )
+        number = reveal_phone(person, request.viewer, timezone.now(), kind)
+        return render_person_record(request, person, number=number, key=key, back=back_url)
     return redirect(url)

@@ -43,23 +43,22 @@ def _get_local_year(moment: datetime) -> int:
 def build_registered_person(values: Sequence[Any]) -> RegisteredPerson:
     """Build a person for matching from the values of `COLUMNS`."""
     pk, _name, name_key, path, year, phone, number, list_path, left_on, added_at, birth_date = values
-    listed_number = f"{list_path or get_community_path(path)}#{number}" if number else ""
+    listed_number = ""
+    if number:
+        listed_number = f"{list_path or get_community_path(path)}#{number}"
+
+    phone_digits = phones.extract_phone_digits(phone)
+    has_left = left_on is not None
+    added_year = _get_local_year(added_at)
     return RegisteredPerson(
-        pk,
-        name_key,
-        intern(path),
-        year,
-        phones.extract_phone_digits(phone),
-        listed_number,
-        left_on is not None,
-        _get_local_year(added_at),
-        birth_date,
+        pk, name_key, intern(path), year, phone_digits, listed_number, has_left, added_year, birth_date
     )
 
 
 def load_registered_people(people: QuerySet[Person]) -> dict[int, RegisteredPerson]:
     """Return some residents for matching, by primary key."""
-    return {values[0]: build_registered_person(values) for values in people.order_by("pk").values_list(*COLUMNS)}
+    registered_people = map(build_registered_person, people.order_by("pk").values_list(*COLUMNS))
+    return {person.pk: person for person in registered_people}
 
 
 def list_merged_entries(merged_records: QuerySet[Person]) -> list[RegisteredPerson]:
@@ -122,15 +121,19 @@ def match_typed_people(typed_people: Sequence[PersonInRow]) -> list[tuple[Person
         result = match_row_to_person(typed, entries_by_name[typed.name], ImportedListIndex(single=True))
         matches = [result.person] if result.person else result.ask[:MOST_CANDIDATES]
         candidates = sorted((people[match.pk] for match in matches), key=lambda person: (person.place_path, person.pk))
-        is_certain = result.person is not None and _is_certain_at_counter(typed, result.person)
-        answers.append((candidates[0], []) if is_certain else (None, candidates))
+        if result.person is not None and _is_certain_at_counter(typed, result.person):
+            answers.append((candidates[0], []))
+        else:
+            answers.append((None, candidates))
     return answers
 
 
 def find_typed_doors(typed_address: str, within: str) -> list[Place]:
     """Return the doors of a place that an address beside a pasted name may mean."""
     parsed = address.parse_address(typed_address)
-    return list(find_places_matching_address(within, parsed)) if parsed and parsed.door else []
+    if not parsed or not parsed.door:
+        return []
+    return list(find_places_matching_address(within, parsed))
 
 
 def build_pasted_person(name: str, doors: Sequence[Place], phone: str, within: str) -> PersonInRow:
@@ -162,18 +165,20 @@ def find_former_namesakes(typed_people: Sequence[PersonInRow], viewer: Viewer, w
         absences = [person.departure_label for person in readable if person.left_on]
         if len(local) < len(people):
             absences.append(_("是其他社区的居民"))
-        answers.append(FormerNamesakes(renamed, next(iter(absences), "")))
+        absence = absences[0] if absences else ""
+        answers.append(FormerNamesakes(renamed, absence))
     return answers
 
 
 def _is_certain_at_counter(typed: PersonInRow, match: RegisteredPerson) -> bool:
     """Return whether a match needs no question: the resident's present door or telephone confirms the name."""
     is_same_door = typed.path == match.path and Place.objects.filter(path=typed.path, kind=Kind.DOOR).exists()
-    return not match.former and (is_same_door or bool(typed.phone and typed.phone == match.phone))
+    is_same_phone = bool(typed.phone) and typed.phone == match.phone
+    return not match.former and (is_same_door or is_same_phone)
 
 
 def build_candidate(person: Person, viewer: Viewer) -> Namesake:
     """Return a person to choose from; of one whom the viewer may not read, only that the record exists."""
     if gate.has_permission(viewer, "read", person):
         return build_namesake_details(person)
-    return Namesake(person, "", None, "", is_elsewhere=True)
+    return Namesake(person, door="", birth_year=None, phone="", is_elsewhere=True)

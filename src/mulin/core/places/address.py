@@ -13,21 +13,22 @@ from mulin.core.parsing import convert_chinese_numerals, normalize_input
 from mulin.core.places.normalization import build_name_key
 
 LONGEST = 120  # characters of a written door, the names of community and compound before it
+_MAX_LEADING_LENGTH = 30  # characters of a note's first phrase that may be an address
 _SPOKEN = "零〇幺一二三四五六七八九十百两"
 # Nothing between two numbers is dropped. A blank, dot or slash (3 201, 3/201) becomes ~, which the grammar takes only
 # where one door is meant; a comma or bracket there (1、2号) makes two doors.
-_LOOSE = re.compile(rf"(?<=\d)[ .·•‧∙⋅・᛫◦●~/]+(?=\d)|(?<=[{_SPOKEN}])[ .·•‧∙⋅・᛫◦●~/]+(?=[{_SPOKEN}])")
-_BESIDE = re.compile(r"[()\[\]【】,、;]")
+_GAP_BETWEEN_NUMBERS = re.compile(rf"(?<=\d)[ .·•‧∙⋅・᛫◦●~/]+(?=\d)|(?<=[{_SPOKEN}])[ .·•‧∙⋅・᛫◦●~/]+(?=[{_SPOKEN}])")
+_BRACKET_OR_COMMA = re.compile(r"[()\[\]【】,、;]")
 _TWO_NUMBERS = re.compile(rf"[\d{_SPOKEN}][ .·]*[()\[\]【】,、;][ .·()\[\]【】,、;]*[\d{_SPOKEN}]")
-_NO_COMPOUND = re.compile(  # what stands before the building is itself a door, or the first of several
+_DOOR_IN_COMPOUND = re.compile(  # what stands before the building is itself a door, or the first of several
     rf"[\d{_SPOKEN}](?:[幢栋棟室#]|号楼|单元|[组队社][\d{_SPOKEN}]+(?:号|$)|号?[和与及或至到附之、/+&]$)"
 )
-_ROUGHLY = re.compile("[一二两三四五六七八九]{2}")  # 一二号 are two doors
-_WORDS = (  # as the English pages say it, without blanks
+_TWO_SPOKEN_DIGITS = re.compile("[一二两三四五六七八九]{2}")  # 一二号 are two doors
+_ENGLISH_WORDS = (  # as the English pages say it, without blanks
     (re.compile(r"(?:building|bldg|block|group|team)-?(?=\d)"), "第"),
     (re.compile(r"-?(?:entrance|unit|room|flat)-?(?=\d)"), "-"),
 )
-_ANY_PLACE = re.compile("小区|社区|居委会|村委会|村|街道|community|village|estate")
+_PLACE_KIND_WORD = re.compile("小区|社区|居委会|村委会|村|街道|community|village|estate")
 _NUMBER = r"(?:\d{1,5}[a-z]?|[a-z]\d{0,4}|[零〇幺一二三四五六七八九十百两]+)"
 _BUILDING = r"(?:号楼|幢|栋|棟|座|村民小组|村民组|小组|组|队|社(?!区)|排|楼|#楼|#|号)"
 _COMPOUND = r"(?P<compound>(?:.*?[^0-9a-z~-])??)(?:(?<=[^0-9a-z~-])-)?"
@@ -36,14 +37,14 @@ _DOOR = re.compile(
     rf"(?:第?(?P<unit>{_NUMBER})(?P<mark>单元?-?|门|梯|[-~]))?"
     rf"第?(?P<door>{_NUMBER})(?:室|号|户|房间?)?"
 )
-_WHOLE = re.compile(rf"{_COMPOUND}第?(?P<building>{_NUMBER})(?P<what>{_BUILDING})?")
+_BUILDING_ALONE = re.compile(rf"{_COMPOUND}第?(?P<building>{_NUMBER})(?P<what>{_BUILDING})?")
 _FLOOR = re.compile(
     rf"(?:(?<=[幢栋棟座元])|(?<=号楼))(?P<dash>-)?第?(?P<floor>{_NUMBER})[楼层](?:-?(?P<door>{_NUMBER})|$)"
 )
 # An entrance without a door stands for the building.
 _ENTRANCE_ALONE = re.compile(rf"(?:(?<=[幢栋棟座])|(?<=号楼))第?{_NUMBER}(?:单元|门)$")
-_IN_VILLAGE = ("组", "队", "社")
-_REGISTERED = re.compile(
+_VILLAGE_GROUP_WORDS = ("组", "队", "社")
+_REGISTERED_NAME = re.compile(
     r"(?P<building>\d{1,5}[A-Za-z]?)(?P<what>幢|栋|号楼|组|队)(?:(?P<unit>\w{1,5})单元)?(?:(?P<door>[0-9A-Za-z-]+)[号室]?)?"
 )
 _ENGLISH = {"组": "Group", "队": "Team"}
@@ -99,8 +100,8 @@ def parse_address(text: str) -> Address | None:
 
     normalized_text = _strip_floor_from_address(_normalize_address_text(text))
     normalized_text = _ENTRANCE_ALONE.sub("", normalized_text)
-    match = _DOOR.fullmatch(normalized_text) or _WHOLE.fullmatch(normalized_text)
-    if match is None or _NO_COMPOUND.search(match["compound"]):
+    match = _DOOR.fullmatch(normalized_text) or _BUILDING_ALONE.fullmatch(normalized_text)
+    if match is None or _DOOR_IN_COMPOUND.search(match["compound"]):
         return None
 
     parts = {name: part or "" for name, part in match.groupdict().items()}
@@ -109,7 +110,7 @@ def parse_address(text: str) -> Address | None:
 
     building, unit, door = (parts.get(name, "") for name in ("building", "unit", "door"))
     for part in (building, unit, door):
-        if not normalize_address_number(part).isascii() or _ROUGHLY.fullmatch(part):
+        if not normalize_address_number(part).isascii() or _TWO_SPOKEN_DIGITS.fullmatch(part):
             return None
 
     parsed_address = Address(
@@ -132,8 +133,11 @@ def _is_door_mistaken_for_building(normalized_text: str, parts: dict[str, str]) 
         return False
     if not parts.get("door"):
         return re.search(rf"\d|[{_SPOKEN}][组队社]", parts["compound"]) is not None
+
+    if not parts["what"]:
+        return False
     names_two_doors = normalized_text.endswith("号") and not parts["unit"]
-    return bool(parts["what"]) and (names_two_doors or parts["compound"].endswith(_IN_VILLAGE))
+    return names_two_doors or parts["compound"].endswith(_VILLAGE_GROUP_WORDS)
 
 
 def _normalize_address_text(text: str) -> str:
@@ -142,8 +146,8 @@ def _normalize_address_text(text: str) -> str:
     if _TWO_NUMBERS.search(normalized_text):
         return ""
 
-    normalized_text = build_name_key(_BESIDE.sub("", _LOOSE.sub("~", normalized_text)))
-    for pattern, sign in _WORDS:
+    normalized_text = build_name_key(_BRACKET_OR_COMMA.sub("", _GAP_BETWEEN_NUMBERS.sub("~", normalized_text)))
+    for pattern, sign in _ENGLISH_WORDS:
         normalized_text = pattern.sub(sign, normalized_text)
     return normalized_text
 
@@ -153,23 +157,31 @@ def _strip_floor_from_address(normalized_text: str) -> str:
     match = _FLOOR.search(normalized_text)
     if match is None:
         return normalized_text
-    if match["door"] and normalize_address_number(match["door"])[:-2] != normalize_address_number(match["floor"]):
-        return ""  # 3幢2楼1号 is 201 in some houses, and 1 in others
-    if match["dash"] and normalize_address_number(match["floor"]) == "1":
+
+    floor = normalize_address_number(match["floor"])
+    door = match["door"] or ""
+    if door:
+        floor_of_door = normalize_address_number(door)[:-2]  # 2 in 201
+        if floor_of_door != floor:
+            return ""  # 3幢2楼1号 is 201 in some houses, and 1 in others
+    if match["dash"] and floor == "1":
         return ""  # -1层 is the basement
-    return normalized_text[: match.start()] + (match["door"] or "") + normalized_text[match.end() :]
+    return normalized_text[: match.start()] + door + normalized_text[match.end() :]
 
 
 def _interpret_middle_address_number(parsed_address: Address, mark: str, building_word: str) -> Address | None:
     """Interpret an unlabelled number between building and door; return None if it may mean two doors."""
     if mark not in {"-", "~"}:
         return parsed_address
-    if building_word.endswith(_IN_VILLAGE):  # a village has no entrances: 12-1号 is the house built beside number 12
+    if building_word.endswith(_VILLAGE_GROUP_WORDS):
+        # A village has no entrances: 12-1号 is the house built beside number 12.
         return replace(parsed_address, door=parsed_address.code, unit="") if mark == "-" else None
-    names_two_doors = len(parsed_address.unit) > 2 or (
-        mark == "~" and building_word and len(parsed_address.door) < 3
-    )  # 201-202, 3幢1/2号
-    return None if names_two_doors else parsed_address
+
+    is_door_range = len(parsed_address.unit) > 2  # 201-202
+    is_door_pair = mark == "~" and bool(building_word) and len(parsed_address.door) < 3  # 3幢1/2号
+    if is_door_range or is_door_pair:
+        return None
+    return parsed_address
 
 
 def has_numbered_entrances(building: str) -> bool:
@@ -204,9 +216,9 @@ def is_address_parsed_literally(text: str, *, dictated: bool = False) -> bool:
     False
     """
     parsed_address = parse_address(text)
-    if parsed_address is None or parsed_address.compound.endswith(
-        "楼"
-    ):  # 敬老楼202 is a door, but only the places know that
+    if parsed_address is None:
+        return True
+    if parsed_address.compound.endswith("楼"):  # 敬老楼202 is a door, but only the places know that
         return True
 
     normalized_text = _normalize_address_text(text).removeprefix(parsed_address.compound)
@@ -220,12 +232,9 @@ def is_address_parsed_literally(text: str, *, dictated: bool = False) -> bool:
 
 def describe_address(parsed_address: Address) -> str:
     """Describe the parts of a parsed address in words, for the user to confirm."""
-    parts = (
-        parsed_address.compound,
-        _("%(n)s 幢（组）") % {"n": parsed_address.building},
-        parsed_address.unit and _("%(n)s 单元") % {"n": parsed_address.unit},
-        _("%(n)s 号") % {"n": parsed_address.door} if parsed_address.door else _("（无门牌号）"),
-    )
+    unit_text = _("%(n)s 单元") % {"n": parsed_address.unit} if parsed_address.unit else ""
+    door_text = _("%(n)s 号") % {"n": parsed_address.door} if parsed_address.door else _("（无门牌号）")
+    parts = (parsed_address.compound, _("%(n)s 幢（组）") % {"n": parsed_address.building}, unit_text, door_text)
     return " ".join(part for part in parts if part)
 
 
@@ -236,15 +245,18 @@ def matches_ancestor_names(written: str, names: Iterable[str]) -> bool:
     >>> [matches_ancestor_names(written, above) for written in ("桂花新村", "桂花北院小区", "桂花新村社区桂花南院")]
     [True, True, False]
     """
-    variants = {variant for name in names if name for variant in (name, _ANY_PLACE.sub("", name)) if variant}
-    known_names = sorted(variants, key=len)
+    variants = set()
+    for name in names:
+        variants |= {name, _PLACE_KIND_WORD.sub("", name)}
+    known_names = sorted(variants - {""}, key=len)
 
     positions = [written.index(name) for name in known_names if name in written]
     leftover = written[min(positions) :] if positions else written  # a city or a district may stand in front
     for name in reversed(known_names):
         leftover = leftover.replace(name, "")
 
-    return not _ANY_PLACE.sub("", leftover) or any(leftover in name for name in known_names)
+    is_used_up = not _PLACE_KIND_WORD.sub("", leftover)
+    return is_used_up or any(leftover in name for name in known_names)
 
 
 def extract_leading_address(text: str) -> str:
@@ -260,9 +272,10 @@ def extract_leading_address(text: str) -> str:
     ('', '')
     """
     note = text.lstrip()[:LONGEST]
-    first_phrase = re.split(r"[\s,，、。;；:：]", note, maxsplit=1)[0][:30]
+    first_phrase, *_rest = re.split(r"[\s,，、。;；:：]", note, maxsplit=1)
+    first_phrase = first_phrase[:_MAX_LEADING_LENGTH]
 
-    for end in range(len(first_phrase), 2, -1):  # the longest opening first
+    for end in range(len(first_phrase), 2, -1):  # the longest opening first, down to three characters as in 3-1
         opening = first_phrase[:end]
         if re.match(r"\d|[-/、]\d+[号室]", note[end:]):  # the number goes on, as in 3组1、2号
             continue
@@ -288,7 +301,7 @@ def translate_address_name(name: str) -> str:
     >>> translate_address_name("门卫室")
     '门卫室'
     """
-    match = _REGISTERED.fullmatch(name)
+    match = _REGISTERED_NAME.fullmatch(name)
     if match is None:
         return name
 

@@ -41,15 +41,15 @@ _DAYS = (
     | {sign: min(number, 6) for number, sign in enumerate("一二三四五六日天")}
     | {str(number + 1): number for number in range(7)}
 )
-_SETS = dict.fromkeys(("每天", "每日", "天天", "全年无休", "全年", "every day", "daily"), range(7)) | {
+_DAY_SETS = dict.fromkeys(("每天", "每日", "天天", "全年无休", "全年", "every day", "daily"), range(7)) | {
     "工作日": range(5),
     "法定工作日": range(5),
     "周末": range(5, 7),
     "双休日": range(5, 7),
 }
-_WORDS = str.maketrans({"、": ",", "。": ";", "\n": ";"})
-_APART = re.compile(r"(?<=\d)\s+(?=[点时])")  # 20 点
-_COUNTED = re.compile(r"(?<![周期拜])[零一二两三四五六七八九十]{1,3}(?=点|时|分|刻|小时)")
+_PUNCTUATION = str.maketrans({"、": ",", "。": ";", "\n": ";"})
+_BLANK_BEFORE_HOUR_WORD = re.compile(r"(?<=\d)\s+(?=[点时])")  # 20 点
+_CHINESE_TIME_NUMERAL = re.compile(r"(?<![周期拜])[零一二两三四五六七八九十]{1,3}(?=点|时|分|刻|小时)")
 _IDIOM = re.compile(r"[早朝]([五六七八九十\d])晚([四五六七八九十\d]|10)(?![\d:点时.一二])")  # 朝九晚五
 _NUMBERED_DAYS = re.compile(r"((?:周|星期)[1-7][-–—~到至])(?=[1-7](?![\d:点时.]))")  # 周1-5
 _SHORT_FORM = re.compile(r"(?:mo|tu|we|th|fr|sa|su)\b[ -~]*", re.IGNORECASE)
@@ -74,8 +74,8 @@ _TOKEN = re.compile(
     r"(?:mon?|tue?|wed?|thu?|fri?|sat?|sun?|(?:mon|tues|wednes|thurs|fri|satur|sun)day)(?![a-z]))"
     r"|(?P<to>[-–—~～到至]|to)|(?P<end>[;)])|(?P<aside>\()|(?P<skip>[\s,:和及]+|每?逢(?=周|星期|礼拜)|开放|营业|开门|办公|上班|时间)"
 )
-_NEXT = {"次日", "第二天", "next day"}
-_WHOLE = {"24/7", "24小时", "全天", "全天候", "day and night", "24 hours"}
+_NEXT_DAY_WORDS = {"次日", "第二天", "next day"}
+_ALL_DAY_WORDS = {"24/7", "24小时", "全天", "全天候", "day and night", "24 hours"}
 
 
 class _UnparsableHours(Exception):  # noqa: N818 - named by what it is
@@ -128,32 +128,40 @@ class _HoursParser:
         A later rule wins, but opens no day that was closed. It only adds to earlier hours where it is for the
         same days, an afternoon or an evening. 每天 adds too, and skips the days whose hours it would overwrite.
         """
-        if len(self.times) % 2 or not self.times or self.holiday or self.but or self.pause:
+        has_whole_slots = bool(self.times) and len(self.times) % 2 == 0
+        if not has_whole_slots or self.holiday or self.but or self.pause:
             raise _UnparsableHours
         if not self.days and len(self.shut) > MOST_EXCEPTED and not self.before:  # 工作日 节假日除外 9-17
             raise _UnparsableHours
 
-        slots = set(zip(self.times[::2], self.times[1::2], strict=True))
-        days = [day for day in self.days or self.before or range(7) if day not in self.shut]
+        opening_minutes = self.times[::2]
+        closing_minutes = self.times[1::2]
+        slots = set(zip(opening_minutes, closing_minutes, strict=True))
+
+        meant_days = self.days or self.before or range(7)
+        days = [day for day in meant_days if day not in self.shut]
         known_slots = {slot for day in days for slot in self.week[day]}
         are_disjoint = all(
             end <= known_start or known_end <= start for known_start, known_end in known_slots for start, end in slots
         )
-        if not days or (not self.days and self.before and not are_disjoint):
+        continues_previous_rule = not self.days and bool(self.before)
+        if not days or (continues_previous_rule and not are_disjoint):
             raise _UnparsableHours
 
         is_for_same_days = not self.days or set(days) == set(self.before)
         adds = are_disjoint and (self.afternoon or self.daily or is_for_same_days)
         if not self.short_form:
             first_start, _first_end = min(slots)
-            adds = adds or (are_disjoint and first_start >= EVENING)
+            if are_disjoint and first_start >= EVENING:
+                adds = True
             # In 每天 8-12，周三 14-17 the second hours may be meant in addition or instead.
             is_ambiguous = known_slots and are_disjoint and not adds
             if _has_overlapping_slots(slots) or is_ambiguous:
                 raise _UnparsableHours
 
         if self.daily and not adds:
-            days = [day for day in days if day not in self.named] or days
+            unnamed_days = [day for day in days if day not in self.named]
+            days = unnamed_days or days
 
         names_no_days = not self.days and (self.bare or not self.before)
         self._set_time_slots_for_days(days, slots, adds=adds)
@@ -164,7 +172,7 @@ class _HoursParser:
             raise _UnparsableHours
 
         for day in days:
-            self.week[day] = self.week[day] | slots if adds else set(slots)
+            self.week[day] = (self.week[day] | slots) if adds else set(slots)
             self.named.add(day)
             if not slots:
                 self.shut.add(day)
@@ -178,11 +186,12 @@ class _HoursParser:
 
     def _end_opening_hours_clause(self, mark: str) -> None:
         """Handle the end of a clause or a bracket in the text of opening hours."""
+        has_only_days = bool(self.days) and not (self.times or self.half or self.holiday)
         if self.but:  # 除周一
             self._set_days_closed_or_open("", closed=True)
         elif self.times and mark == ";":
             self.assign_times_to_days()
-        elif self.days and self.bare and not (self.times or self.half or self.holiday):
+        elif has_only_days and self.bare:
             self._limit_hours_to_days_named_after()
         self.outside = 0
 
@@ -237,6 +246,7 @@ class _HoursParser:
         if "," in word and len(self.times) % 2:  # 8、10点 are two times
             raise _UnparsableHours
         if self.pause and self._is_last_time_slot_a_break():
+            # Opening, closing, break start and break end, once sorted, are the two slots around the break.
             self.times[-4:] = sorted(self.times[-4:])
             self.pause = False
 
@@ -249,30 +259,31 @@ class _HoursParser:
             self.outside = len(self.days)
 
     def _set_part_of_day(self, text: str) -> None:
-        if text in _NEXT:
+        if text in _NEXT_DAY_WORDS:
             self.next = True
             return
         self.half = _MEALS.get(text, text)
-        self.afternoon |= self.half[0] in "下傍晚夜"
+        self.afternoon |= self.half.startswith(("下", "傍", "晚", "夜"))
 
     def _set_days_closed_or_open(self, text: str, *, closed: bool) -> None:
         if self.times:
             self.assign_times_to_days()
 
         # In 周一至周五（周三除外）9-17 the days outside the bracket still await their hours.
-        outer_days = self.days[: self.outside]
+        inner_days = self.days[self.outside :]
+        outer_days = self.days[: self.outside] if inner_days or self.holiday else []
         was_daily = self.daily
-        if not (self.days[self.outside :] or self.holiday):
-            outer_days = []
 
         del self.days[: len(outer_days)]
-        if not self.days and not self.holiday and "holidays" not in text:
+        is_about_holidays = self.holiday or "holidays" in text
+        if not self.days and not is_about_holidays:
             raise _UnparsableHours
-        if self.holiday or "holidays" in text:
+        if is_about_holidays:
             self.holidays = not closed
             self.holiday = False
 
-        if (self.days and not closed) or len(set(self.days)) < len(self.days):  # 周二至周日，周三休息
+        repeats_a_day = len(set(self.days)) < len(self.days)  # 周二至周日，周三休息
+        if repeats_a_day or (self.days and not closed):
             raise _UnparsableHours
 
         if self.days and self.half:
@@ -300,22 +311,23 @@ class _HoursParser:
         if self.times:  # the next days begin without a mark between
             self.assign_times_to_days()
 
-        if text in _SETS:
-            self.daily |= len(_SETS[text]) == len(self.week)
-            self.days += _SETS[text]
-        elif text[:2] in {"其余", "其他"}:
+        if text in _DAY_SETS:
+            self.daily |= len(_DAY_SETS[text]) == len(self.week)
+            self.days += _DAY_SETS[text]
+        elif text.startswith(("其余", "其他")):
             self.days = [day for day in range(7) if day not in self.named]
         elif len(text) == 1 and not self.days:  # 逢一、六 are market days of the lunar month
             raise _UnparsableHours
         else:
             day_name = text[:2] if text[:2] in _DAYS else text[-1]  # "mo" of monday, 一 of 周一
             day = _DAYS[day_name]
-            first_day = self.days[-1] + 1 if self.span and self.days else day
+            ends_range = self.span and bool(self.days)
+            first_day = self.days[-1] + 1 if ends_range else day
             day_count = (day - first_day) % 7 + 1  # a range may run over Sunday
             self.days += [(first_day + offset) % 7 for offset in range(day_count)]
 
     def _consume_time_token(self, text: str) -> None:
-        if text in _WHOLE:
+        if text in _ALL_DAY_WORDS:
             self.times += [0, DAY]
             return
 
@@ -325,8 +337,9 @@ class _HoursParser:
         if parsed_time is None:
             raise _AmbiguousTime if self.half else _UnparsableHours
 
-        has_half = bool(self.half) or text.endswith("m")
-        if len(self.times) % 2:
+        has_half = bool(self.half) or text.endswith("m")  # am or pm
+        is_closing_time = len(self.times) % 2 == 1
+        if is_closing_time:
             self.times.append(self._resolve_closing_minute(parsed_time, has_half=has_half))
         else:
             self.times.append(self._resolve_opening_minute(parsed_time, has_half=has_half))
@@ -354,17 +367,23 @@ class _HoursParser:
         minute = _to_minute_of_day(parsed_time)
         is_explicit = self.short_form or has_half or self.next
 
-        if self.start_has_half and not is_explicit and 60 <= minute <= start and minute < NOON + 60:
-            minute += NOON if start < minute + NOON <= DAY else 0  # 下午2点到5点, 上午8点到1点
+        # After a start that names its part of the day, an earlier hour from 1 to 12 is in the afternoon:
+        # 下午2点到5点, 上午8点到1点.
+        is_earlier_clock_hour = 60 <= minute < NOON + 60 and minute <= start
+        if self.start_has_half and not is_explicit and is_earlier_clock_hour:
+            if start < minute + NOON <= DAY:
+                minute += NOON
             is_explicit = minute > start
 
         if self.start.doubtful and not is_explicit and minute < LATE_MORNING:
             raise _AmbiguousTime
-        if minute > start and not self.next:
-            return minute
         if minute > start:
-            raise _UnparsableHours  # longer than a day
-        if not is_explicit and not parsed_time.certain and (self.start_has_half or minute + NOON > start):
+            if self.next:
+                raise _UnparsableHours  # longer than a day
+            return minute
+
+        may_mean_afternoon = self.start_has_half or minute + NOON > start
+        if not is_explicit and not parsed_time.certain and may_mean_afternoon:
             raise _AmbiguousTime  # 9点到5点 ends in the afternoon, 22点到6点 in the morning
         if not is_explicit and is_probable_am_pm_mistake((start, minute + DAY)):
             raise _AmbiguousTime
@@ -381,20 +400,21 @@ def _has_overlapping_slots(slots: Iterable[Slot]) -> bool:
 
 
 def _numeral_to_digits(numeral: re.Match[str]) -> str:
-    if len(numeral[0]) > 1 and not {"十", "零"} & set(numeral[0]):  # 一两点 is no 12点
+    text = numeral.group()
+    if len(text) > 1 and "十" not in text and "零" not in text:  # 一两点 is no 12点
         raise _UnparsableHours
-    return convert_chinese_numerals(numeral[0])
+    return convert_chinese_numerals(text)
 
 
 def _tokenize_opening_hours(text: str) -> Iterator[tuple[str, str]]:
     if len(text) > LONGEST:
         raise _UnparsableHours
 
-    plain_text = unicodedata.normalize("NFKC", text).lower().translate(_WORDS)
+    plain_text = unicodedata.normalize("NFKC", text).lower().translate(_PUNCTUATION)
     plain_text = _IDIOM.sub(r"早\1点到晚\2点", plain_text)
     plain_text = _NUMBERED_DAYS.sub(r"\1周", plain_text)
-    plain_text = _COUNTED.sub(_numeral_to_digits, plain_text)
-    plain_text = _APART.sub("", plain_text)
+    plain_text = _CHINESE_TIME_NUMERAL.sub(_numeral_to_digits, plain_text)
+    plain_text = _BLANK_BEFORE_HOUR_WORD.sub("", plain_text)
 
     position = 0
     while position < len(plain_text):
