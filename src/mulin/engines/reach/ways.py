@@ -54,8 +54,10 @@ OBSTACLE_SPOTS = Spot.KERB | Spot.GATE | Spot.NARROW | Spot.SHUT
 BARRIERS = Way.WALL | Way.WATER
 EDGE_SPLITTING_FLAGS = Way.STEPS | Way.RAMP | Way.NO_WHEELS | Way.CLOSED
 
-_FOOT = frozenset({"footway", "path", "pedestrian", "steps", "living_street", "corridor", "platform", "crossing"})
-_ROAD = frozenset(
+_FOOTPATH_HIGHWAYS = frozenset(
+    {"footway", "path", "pedestrian", "steps", "living_street", "corridor", "platform", "crossing"}
+)
+_ROAD_HIGHWAYS = frozenset(
     [
         "residential",
         "service",
@@ -73,10 +75,10 @@ _ROAD = frozenset(
         "busway",
     ]
 )
-_TRUNK = frozenset({"trunk", "trunk_link"})
-_YES = frozenset({"yes", "designated", "permissive", "official"})
-_NO = frozenset({"no", "private", "use_sidepath"})
-_ROUGH = frozenset(
+_TRUNK_HIGHWAYS = frozenset({"trunk", "trunk_link"})
+_FOOT_ALLOWED = frozenset({"yes", "designated", "permissive", "official"})
+_FOOT_FORBIDDEN = frozenset({"no", "private", "use_sidepath"})
+_ROUGH_SURFACES = frozenset(
     [
         "unpaved",
         "gravel",
@@ -96,13 +98,15 @@ _ROUGH = frozenset(
         "woodchips",
     ]
 )
-_NARROW = frozenset(
+_NARROW_BARRIERS = frozenset(
     {"stile", "turnstile", "kissing_gate", "full-height_turnstile", "motorcycle_barrier", "cycle_barrier"}
 )
-_GATES = frozenset({"gate", "lift_gate", "swing_gate", "sliding_gate", "hampshire_gate", "wicket_gate", "entrance"})
-_SHUT = frozenset({"wall", "fence", "debris", "jersey_barrier"})
-_WALLS = frozenset({"wall", "fence", "city_wall", "retaining_wall", "hedge"})
-_WATERS = frozenset({"river", "canal", "riverbank", "dock"})
+_GATE_BARRIERS = frozenset(
+    {"gate", "lift_gate", "swing_gate", "sliding_gate", "hampshire_gate", "wicket_gate", "entrance"}
+)
+_IMPASSABLE_BARRIERS = frozenset({"wall", "fence", "debris", "jersey_barrier"})
+_WALL_BARRIERS = frozenset({"wall", "fence", "city_wall", "retaining_wall", "hedge"})
+_WATERWAYS = frozenset({"river", "canal", "riverbank", "dock"})
 
 
 def parse_way_flags(tags: Tags) -> int | None:
@@ -123,14 +127,19 @@ def parse_way_flags(tags: Tags) -> int | None:
         return _parse_barrier_flags(tags)
 
     foot = tags.get("foot", "")
-    if highway in _FOOT:
+    is_walkable_trunk = highway in _TRUNK_HIGHWAYS and (
+        foot in _FOOT_ALLOWED or tags.get("sidewalk", "no") not in {"no", "none"}
+    )
+    if highway in _FOOTPATH_HIGHWAYS:
         flags = int(Way.FOOTPATH)
-    elif highway in _ROAD or (highway in _TRUNK and (foot in _YES or tags.get("sidewalk", "no") not in {"no", "none"})):
+    elif highway in _ROAD_HIGHWAYS or is_walkable_trunk:
         flags = 0
     else:
         return None
 
-    if foot in _NO or (foot not in _YES and tags.get("access", "") in {"no", "private"}):
+    if foot in _FOOT_FORBIDDEN:
+        return None
+    if foot not in _FOOT_ALLOWED and tags.get("access", "") in {"no", "private"}:
         return None
 
     if highway == "steps":
@@ -140,17 +149,21 @@ def parse_way_flags(tags: Tags) -> int | None:
     elif tags.get("wheelchair", "") == "no":
         flags |= Way.NO_WHEELS
 
-    if tags.get("surface", "") in _ROUGH or (highway == "track" and not tags.get("surface", "")):
+    surface = tags.get("surface", "")
+    is_track_of_unknown_surface = highway == "track" and not surface
+    if surface in _ROUGH_SURFACES or is_track_of_unknown_surface:
         flags |= Way.ROUGH
 
     return flags
 
 
 def _parse_barrier_flags(tags: Tags) -> int | None:
-    if tags.get("barrier", "") in _WALLS:
+    if tags.get("barrier", "") in _WALL_BARRIERS:
         return int(Way.WALL)
-    is_water = tags.get("natural", "") == "water" or tags.get("waterway", "") in _WATERS
-    return int(Way.WATER) if is_water and tags.get("tunnel", "no") == "no" else None
+    is_water = tags.get("natural", "") == "water" or tags.get("waterway", "") in _WATERWAYS
+    if is_water and tags.get("tunnel", "no") == "no":
+        return int(Way.WATER)
+    return None
 
 
 def parse_point_flags(tags: Tags) -> int:
@@ -177,15 +190,15 @@ def parse_point_flags(tags: Tags) -> int:
     barrier = tags.get("barrier", "")
     if barrier:
         is_locked = tags.get("locked", "") == "yes"
-        open_to_foot = tags.get("foot", "") in _YES
-        if barrier in _GATES:
+        open_to_foot = tags.get("foot", "") in _FOOT_ALLOWED
+        if barrier in _GATE_BARRIERS:
             flags |= Spot.GATE
-        elif barrier in _NARROW and tags.get("wheelchair", "") != "yes":
+        elif barrier in _NARROW_BARRIERS and tags.get("wheelchair", "") != "yes":
             flags |= Spot.NARROW
-        elif barrier in _SHUT and not open_to_foot:
+        elif barrier in _IMPASSABLE_BARRIERS and not open_to_foot:
             flags |= Spot.SHUT
 
-        if not open_to_foot and (tags.get("foot", "") in _NO or is_locked):
+        if not open_to_foot and (tags.get("foot", "") in _FOOT_FORBIDDEN or is_locked):
             flags |= Spot.SHUT
 
     return flags
@@ -235,9 +248,12 @@ class RawWays:
     def steps(self, flags: int = 0) -> Ints:
         """Return the positions in `refs` of the segments of walkable ways, or of ways with one of the given flags."""
         starts_segment = np.ones(len(self.refs), bool)
-        starts_segment[self.start[1:] - 1] = False
+        starts_segment[self.start[1:] - 1] = False  # the last point of a way starts none
+
         is_way_wanted = (self.flags & flags) > 0 if flags else (self.flags & BARRIERS) == 0
-        return np.flatnonzero(starts_segment & np.repeat(is_way_wanted, np.diff(self.start)))
+        points_per_way = np.diff(self.start)
+        is_on_wanted_way = np.repeat(is_way_wanted, points_per_way)
+        return np.flatnonzero(starts_segment & is_on_wanted_way)
 
 
 def from_tables(points: Iterable[Mapping[str, int]], ways: Iterable[Mapping[str, object]]) -> RawWays:
@@ -300,7 +316,8 @@ def from_tables(points: Iterable[Mapping[str, int]], ways: Iterable[Mapping[str,
         start.append(len(refs))
         flags.append(int(way.get("flags", 0) or 0))  # type: ignore[call-overload]
         way_ids.append(int(way.get("id", number) or 0))  # type: ignore[call-overload]
-        name_indexes.append(names.setdefault(str(way.get("name", "")), len(names)))
+        name = str(way.get("name", ""))
+        name_indexes.append(names.setdefault(name, len(names)))  # a new name gets the next index
 
     if not flags:
         raise NoWays("路网表里一条路也没有")
@@ -331,20 +348,24 @@ def metres_per_degree(lat_deg: NDArray[np.float64]) -> tuple[NDArray[np.float64]
 
     """
     phi = np.radians(lat_deg)
-    # cos(2 phi) to cos(4 phi) are derived from cos(phi), which is faster for a city's many latitudes.
+    # cos(2 phi) to cos(6 phi) are derived from cos(phi), which is faster for a city's many latitudes.
     cos1 = np.cos(phi)
     cos2 = 2 * cos1 * cos1 - 1
     cos3 = cos1 * (2 * cos2 - 1)
     cos4 = 2 * cos2 * cos2 - 1
-    east = 111412.84 * cos1 - 93.5 * cos3 + 0.118 * (2 * cos1 * cos4 - cos3)
-    north = 111132.92 - 559.82 * cos2 + 1.175 * cos4 - 0.0023 * (2 * cos3 * cos3 - 1)
+    cos5 = 2 * cos1 * cos4 - cos3
+    cos6 = 2 * cos3 * cos3 - 1
+    east = 111412.84 * cos1 - 93.5 * cos3 + 0.118 * cos5
+    north = 111132.92 - 559.82 * cos2 + 1.175 * cos4 - 0.0023 * cos6
     return east, north
 
 
 def compute_distance_mm(lon7: Ints, lat7: Ints, lon7_to: Ints, lat7_to: Ints) -> Ints:
     """Return the straight-line distance in millimetres between pairs of nearby points."""
-    east, north = metres_per_degree((lat7 + lat7_to) / 2e7)
-    return np.rint(np.hypot((lon7_to - lon7) * east, (lat7_to - lat7) * north) / 1e4).astype(np.int64)
+    east, north = metres_per_degree((lat7 + lat7_to) / 2e7)  # at the mean latitude, in degrees
+    # The points are in 1e-7 degree, so this is in 1e-7 metre.
+    distance = np.hypot((lon7_to - lon7) * east, (lat7_to - lat7) * north)
+    return np.rint(distance / 1e4).astype(np.int64)
 
 
 def _split_way_length_among_segments(lon7: Ints, lat7: Ints, total: int) -> list[int]:
@@ -359,4 +380,4 @@ def _split_way_length_among_segments(lon7: Ints, lat7: Ints, total: int) -> list
 
     # Rounding the running totals, not the parts, makes the parts add up to the whole.
     running_mm = np.rint(np.concatenate([[0.0], share]) * total).astype(np.int64)
-    return [*np.diff(running_mm).tolist(), 0]
+    return [*np.diff(running_mm).tolist(), 0]  # no step leaves the last point

@@ -22,8 +22,10 @@ def cover_list(counts: Sequence[int], k: int) -> list[bool]:
     """
     hidden = {index for index, count in enumerate(counts) if 0 < count < k}
     smallest_first = sorted((count, index) for index, count in enumerate(counts) if count >= k)
-    while hidden and smallest_first and (len(hidden) < 2 or sum(counts[index] for index in hidden) < k):
-        _count, smallest_index = smallest_first.pop(0)
+    for _count, smallest_index in smallest_first:
+        is_covered = len(hidden) >= 2 and sum(counts[index] for index in hidden) >= k
+        if not hidden or is_covered:
+            break
         hidden.add(smallest_index)
     return [index in hidden for index in range(len(counts))]
 
@@ -41,7 +43,10 @@ def cover_table(table: Sequence[Sequence[int]], k: int) -> list[list[bool]] | No
     >>> cover_table([[4, 30, 20], [40, 25, 31], [22, 60, 12]], 10)
     [[True, False, True], [False, False, False], [True, False, True]]
     """
-    hidden = {(r, c) for r, row in enumerate(table) for c, count in enumerate(row) if 0 < count < k}
+    hidden = set()
+    for r, row in enumerate(table):
+        hidden |= {(r, c) for c, count in enumerate(row) if 0 < count < k}
+
     while True:
         exposed = next(_iter_cells_revealed_by_totals(table, hidden, k), None)
         if exposed is None:
@@ -69,7 +74,8 @@ def _iter_cells_revealed_by_totals(
 
 def _is_in_cycle_of_hidden_cells(hidden: set[Cell], cell: Cell) -> bool:
     """Return whether a chain of other hidden table cells connects a cell's row to its column."""
-    rows = {cell[0]}
+    cell_row, cell_column = cell
+    rows = {cell_row}
     columns = set[int]()
     has_grown = True
     other_cells = hidden - {cell}
@@ -79,20 +85,18 @@ def _is_in_cycle_of_hidden_cells(hidden: set[Cell], cell: Cell) -> bool:
         rows |= {r for r, c in other_cells if c in columns}
         has_grown = len(rows) + len(columns) > previous_size
 
-    return cell[1] in columns
+    return cell_column in columns
 
 
 def _choose_next_cell_to_hide(
     table: Sequence[Sequence[int]], hidden: set[Cell], exposed_cell: Cell, direction: str
 ) -> Cell | None:
     """Return the next table cell to hide: the smallest non-zero in the row or column, or one closing a cycle."""
-    candidates = [
-        (r, c)
-        for r, row in enumerate(table)
-        for c, count in enumerate(row)
-        # a path cannot turn at a cell that is alone in its row or column
-        if count and (r, c) not in hidden and sum(map(bool, row)) > 1 and sum(bool(line[c]) for line in table) > 1
-    ]
+    candidates = []
+    for r, row in enumerate(table):
+        for c, count in enumerate(row):
+            if count and (r, c) not in hidden and _can_path_turn_at(table, r, c):
+                candidates.append((r, c))
 
     exposed_row, exposed_column = exposed_cell
     in_row = [(r, c) for r, c in candidates if r == exposed_row]
@@ -101,13 +105,23 @@ def _choose_next_cell_to_hide(
     columns = {c for r, c in hidden if r == exposed_row}
     closing_cells = [(r, c) for r, c in candidates if r in rows and c in columns]
 
-    preferences = {
-        "row": (in_row,),
-        "column": (in_column,),
-        "path": (closing_cells, [*in_row, *in_column], candidates),
-    }[direction]
+    if direction == "row":
+        preferences = [in_row]
+    elif direction == "column":
+        preferences = [in_column]
+    else:
+        preferences = [closing_cells, in_row + in_column, candidates]
+
     for cells in preferences:
         if cells:
-            return min(cells, key=lambda cell: (table[cell[0]][cell[1]], cell))
+            _count, smallest_cell = min((table[r][c], (r, c)) for r, c in cells)
+            return smallest_cell
 
     return None
+
+
+def _can_path_turn_at(table: Sequence[Sequence[int]], r: int, c: int) -> bool:
+    """Return whether a cell's row and column each hold another count that is not zero."""
+    filled_in_row = sum(1 for count in table[r] if count)
+    filled_in_column = sum(1 for row in table if row[c])
+    return filled_in_row > 1 and filled_in_column > 1

@@ -97,23 +97,23 @@ def capacitated(
     ([[2, 8], [10, 0]], 50)
 
     """
-    problem = _CapacitatedProblem(cost, demand, capacity, p, opening, fixed, forbidden)
+    problem = _CapacitatedProblem(cost, demand, capacity, p=p, opening=opening, fixed=fixed, forbidden=forbidden)
     chosen, solver_bound = problem.solve_for_sites(time_s)
     flow = problem.assign_people(chosen)
-    value = int((flow * problem.cost).sum() + problem.opening[chosen].sum())
+    value = problem.compute_plan_cost(flow, chosen)
 
     price = problem.compute_dual_prices()
     lower_bound = min(value, problem.compute_lower_bound(price))
-    alternatives = problem.list_alternative_plans(chosen, value + value * within_permille // 1000)
+    max_alternative_cost = value + value * within_permille // 1000
     return Sharing(
-        tuple(chosen.tolist()),
-        flow,
-        value,
-        lower_bound,
-        min(value, solver_bound),
-        lower_bound == value,
-        price,
-        alternatives,
+        sites=tuple(chosen.tolist()),
+        flow=flow,
+        value=value,
+        lower_bound=lower_bound,
+        solver_bound=min(value, solver_bound),
+        proven=lower_bound == value,
+        price=price,
+        alternatives=problem.list_alternative_plans(chosen, max_alternative_cost),
     )
 
 
@@ -129,41 +129,49 @@ def verify_capacitated(
     forbidden: Iterable[int] = (),
 ) -> bool:
     """Check a capacitated plan without a solver: everyone placed, no site overfull, its cost and its bound."""
-    problem = _CapacitatedProblem(cost, demand, capacity, p, opening, fixed, forbidden)
+    problem = _CapacitatedProblem(cost, demand, capacity, p=p, opening=opening, fixed=fixed, forbidden=forbidden)
     chosen = np.array(plan.sites, np.int64)
-    closed_sites = np.setdiff1d(np.arange(len(problem.capacity)), chosen)
-    return (
-        (p is None or len(chosen) == p)
-        and bool(np.isin(chosen, problem.may).all() and np.isin(problem.must, chosen).all())
-        and bool((plan.flow >= 0).all() and not plan.flow[:, closed_sites].any())
-        and bool((plan.flow.sum(axis=1) == problem.demand).all())
-        and bool((plan.flow.sum(axis=0) <= problem.capacity).all())
-        and int((plan.flow * problem.cost).sum() + problem.opening[chosen].sum()) == plan.value
-        and min(plan.value, problem.compute_lower_bound(plan.price)) >= plan.lower_bound
-        and plan.proven == (plan.lower_bound == plan.value)
-    )
+    if not (problem.allows_sites(chosen) and problem.allows_flow(plan.flow, chosen)):
+        return False
+    if problem.compute_plan_cost(plan.flow, chosen) != plan.value:
+        return False
+
+    proven_bound = min(plan.value, problem.compute_lower_bound(plan.price))
+    is_at_bound = plan.lower_bound == plan.value
+    return proven_bound >= plan.lower_bound and plan.proven == is_at_bound
+
+
+def _validate_vector(values: ArrayLike, label: str) -> Ints:
+    """Check a list of whole numbers as a cost table of one row, and return that row."""
+    row: Ints = validate_cost_table(np.atleast_2d(values), label)[0]
+    return row
 
 
 class _CapacitatedProblem:
-    """A validated capacitated facility location problem."""
+    """A validated capacitated facility location problem.
+
+    The solvers' variables are the n * m flows, row by row, and then m flags for whether a site is open.
+    """
 
     def __init__(
         self,
         cost: ArrayLike,
         demand: ArrayLike,
         capacity: ArrayLike,
+        *,
         p: int | None,
         opening: ArrayLike | None,
-        *sets: Iterable[int],
+        fixed: Iterable[int],
+        forbidden: Iterable[int],
     ) -> None:
         self.cost = validate_cost_table(cost)
         n, m = self.cost.shape
-        self.demand = validate_cost_table(np.atleast_2d(demand), "人数")[0]
-        self.capacity = validate_cost_table(np.atleast_2d(capacity), "容量")[0]
+        self.demand = _validate_vector(demand, "人数")
+        self.capacity = _validate_vector(capacity, "容量")
         if opening is None:
             self.opening = np.zeros(m, np.int64)
         else:
-            self.opening = validate_cost_table(np.atleast_2d(opening), "开办成本")[0]
+            self.opening = _validate_vector(opening, "开办成本")
 
         if len(self.demand) != n or len(self.capacity) != m or len(self.opening) != m:
             raise BadCosts(
@@ -175,16 +183,36 @@ class _CapacitatedProblem:
 
         self.p = p
         if p is None:
-            self.may, self.must = _get_allowed_and_required_sites(m, *sets)
+            self.may, self.must = _get_allowed_and_required_sites(m, fixed, forbidden)
         else:
-            self.may, self.must = get_allowed_and_fixed_sites(m, p, *sets)
+            self.may, self.must = get_allowed_and_fixed_sites(m, p, fixed, forbidden)
 
         required_capacity = self.capacity[self.must].sum()
-        optional_capacities = np.sort(self.capacity[np.setdiff1d(self.may, self.must)])[::-1]
+        optional_sites = np.setdiff1d(self.may, self.must)
+        optional_capacities = np.sort(self.capacity[optional_sites])[::-1]  # largest first
         free_site_count = None if p is None else p - len(self.must)
         room = int(required_capacity + optional_capacities[:free_site_count].sum())
         if room < self.demand.sum():
             raise TooLittleRoom(f"要服务 {self.demand.sum()} 人，能开的地点最多只容得下 {room} 人")
+
+    def allows_sites(self, chosen: Ints) -> bool:
+        """Return whether these are as many sites as wanted, all allowed, and include the required ones."""
+        if self.p is not None and len(chosen) != self.p:
+            return False
+        return bool(np.isin(chosen, self.may).all() and np.isin(self.must, chosen).all())
+
+    def allows_flow(self, flow: Ints, chosen: Ints) -> bool:
+        """Return whether everybody goes to an open site, and no site is overfull."""
+        closed_sites = np.setdiff1d(np.arange(len(self.capacity)), chosen)
+        if not (flow >= 0).all() or flow[:, closed_sites].any():
+            return False
+        if not (flow.sum(axis=1) == self.demand).all():
+            return False
+        return bool((flow.sum(axis=0) <= self.capacity).all())
+
+    def compute_plan_cost(self, flow: Ints, chosen: Ints) -> int:
+        """Return what the people's walking and the opening of the sites cost together."""
+        return int((flow * self.cost).sum() + self.opening[chosen].sum())
 
     def solve_for_sites(self, time_s: float) -> tuple[Ints, int]:
         """Solve the problem with HiGHS and return the sites to open and the solver's lower bound."""
@@ -200,17 +228,20 @@ class _CapacitatedProblem:
 
         # HiGHS computes in floating point: a bound a hair above a whole number is that number.
         bound = int(np.ceil(solution.mip_dual_bound - 1e-6 * max(1.0, abs(solution.mip_dual_bound))))
-        return np.flatnonzero(solution.x[self.cost.size :] > 0.5), bound
+        open_flags = solution.x[self.cost.size :]
+        return np.flatnonzero(open_flags > 0.5), bound
 
     def assign_people(self, chosen: Ints) -> Ints:
         """Return the cheapest assignment of people to opened sites, shape (n, m); a transport LP, so integral."""
         n = len(self.demand)
         k = len(chosen)
+        people_per_address = scipy.sparse.kron(np.eye(n), np.ones((1, k)), format="csr")
+        people_per_site = scipy.sparse.kron(np.ones((1, n)), np.eye(k), format="csr")
         solution = scipy.optimize.linprog(
             self.cost[:, chosen].ravel().astype(float),
-            A_eq=scipy.sparse.kron(np.eye(n), np.ones((1, k)), format="csr"),
+            A_eq=people_per_address,
             b_eq=self.demand,
-            A_ub=scipy.sparse.kron(np.ones((1, n)), np.eye(k), format="csr"),
+            A_ub=people_per_site,
             b_ub=self.capacity[chosen],
             method="highs-ds",
         )
@@ -221,24 +252,25 @@ class _CapacitatedProblem:
         flow[:, chosen] = np.rint(solution.x.reshape(n, k)).astype(np.int64)
         return flow
 
-    def list_alternative_plans(self, chosen: Ints, most: int) -> tuple[Alternative, ...]:
-        """Return the plans that differ by one site and cost at most `most`, cheapest first."""
+    def list_alternative_plans(self, chosen: Ints, max_cost: int) -> tuple[Alternative, ...]:
+        """Return the plans that differ by one site and cost at most `max_cost`, cheapest first."""
         candidates = []
         for removed_site in np.setdiff1d(chosen, self.must):
             for site in np.setdiff1d(self.may, chosen):
                 sites = np.sort(np.append(chosen[chosen != removed_site], site))
                 # Without capacities it costs less: what is too dear even then is not looked at.
                 lower_bound = int((self.demand * self.cost[:, sites].min(axis=1)).sum() + self.opening[sites].sum())
-                if lower_bound <= most and self.capacity[sites].sum() >= self.demand.sum():
+                if lower_bound <= max_cost and self.capacity[sites].sum() >= self.demand.sum():
                     candidates.append((lower_bound, tuple(sites.tolist())))
 
         plans = []
         for _, candidate_sites in sorted(candidates)[:MAX_ALTERNATIVES]:
             sites = np.array(candidate_sites)
-            value = int((self.assign_people(sites) * self.cost).sum() + self.opening[sites].sum())
-            plans.append(Alternative(candidate_sites, value))
+            value = self.compute_plan_cost(self.assign_people(sites), sites)
+            if value <= max_cost:
+                plans.append(Alternative(candidate_sites, value))
 
-        return tuple(sorted((plan for plan in plans if plan.value <= most), key=lambda plan: (plan.value, plan.sites)))
+        return tuple(sorted(plans, key=lambda plan: (plan.value, plan.sites)))
 
     def compute_dual_prices(self) -> Ints:
         """Return the scaled dual prices, shape (n,): the cost of one more person in the LP relaxation."""
@@ -267,19 +299,22 @@ class _CapacitatedProblem:
         A site that is open takes the people who gain most per head until it is full; p sites (or all that pay) are
         opened. Whole numbers throughout.
         """
-        gain = self.cost * SCALE - np.asarray(price, np.int64)[:, None]
-        worth = self.opening * SCALE
+        net_cost = self.cost * SCALE - np.asarray(price, np.int64)[:, None]  # below zero, a person gains
+        site_costs = self.opening * SCALE
         for site in range(len(self.capacity)):
-            order = np.argsort(gain[:, site], kind="stable")
-            places = np.diff(np.minimum(np.cumsum(self.demand[order]), self.capacity[site]), prepend=0)
-            worth[site] += int((np.minimum(gain[order, site], 0) * places).sum())
+            order = np.argsort(net_cost[:, site], kind="stable")
+            filled_so_far = np.minimum(np.cumsum(self.demand[order]), self.capacity[site])
+            admitted = np.diff(filled_so_far, prepend=0)  # how many of each address still find a place
+            site_costs[site] += int((np.minimum(net_cost[order, site], 0) * admitted).sum())
 
-        optional_worth = np.sort(worth[np.setdiff1d(self.may, self.must)])
-        optional_worth = (
-            optional_worth[optional_worth < 0] if self.p is None else optional_worth[: self.p - len(self.must)]
-        )
-        total = int((self.demand * price).sum()) + int(worth[self.must].sum()) + int(optional_worth.sum())
-        return -(-total // SCALE)
+        optional_costs = np.sort(site_costs[np.setdiff1d(self.may, self.must)])
+        if self.p is None:
+            opened_costs = optional_costs[optional_costs < 0]
+        else:
+            opened_costs = optional_costs[: self.p - len(self.must)]
+
+        total = int((self.demand * price).sum()) + int(site_costs[self.must].sum()) + int(opened_costs.sum())
+        return -(-total // SCALE)  # rounded up
 
     def _build_objective_coefficients(self) -> NDArray[np.float64]:
         return np.concatenate([self.cost.ravel(), self.opening]).astype(float)
@@ -295,7 +330,7 @@ class _CapacitatedProblem:
         return np.concatenate([np.repeat(self.demand, len(self.capacity)), open_]).astype(float)
 
     def _build_constraints(self) -> scipy.optimize.LinearConstraint:
-        (n, m) = self.cost.shape
+        n, m = self.cost.shape
         sparse = scipy.sparse
         demand_rows = sparse.hstack([sparse.kron(np.eye(n), np.ones((1, m))), sparse.csr_array((n, m))])
         capacity_rows = sparse.hstack(
@@ -307,11 +342,9 @@ class _CapacitatedProblem:
         )
 
         blocks = [demand_rows, capacity_rows, open_site_rows]
-        low = [self.demand.astype(float)]
-        high = [self.demand.astype(float)]
-        low += [np.full(m, -np.inf), np.full(n * m, -np.inf)]
-        high += [np.zeros(m), np.zeros(n * m)]
-        if self.p is not None:
+        low = [self.demand.astype(float), np.full(m, -np.inf), np.full(n * m, -np.inf)]
+        high = [self.demand.astype(float), np.zeros(m), np.zeros(n * m)]
+        if self.p is not None:  # exactly p sites are open
             blocks.append(sparse.hstack([sparse.csr_array((1, n * m)), sparse.csr_array(np.ones((1, m)))]))
             low.append(np.array([float(self.p)]))
             high.append(np.array([float(self.p)]))
@@ -324,4 +357,5 @@ class _CapacitatedProblem:
 def _get_allowed_and_required_sites(m: int, fixed: Iterable[int], forbidden: Iterable[int]) -> tuple[Ints, Ints]:
     """Return the allowed and the required sites when any number of sites may be opened."""
     forbidden_sites = list(forbidden)
-    return get_allowed_and_fixed_sites(m, max(1, m - len(set(forbidden_sites))), fixed, forbidden_sites)
+    allowed_count = max(1, m - len(set(forbidden_sites)))
+    return get_allowed_and_fixed_sites(m, allowed_count, fixed, forbidden_sites)

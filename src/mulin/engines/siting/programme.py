@@ -17,6 +17,7 @@ from mulin.engines.siting.errors import BadCosts, Impossible, TooLittleRoom
 
 ConstraintRow = dict[int, float]
 OfferedAreas = dict[tuple[str, str, str], int]
+_TENTHS_PER_M2 = 10  # the unit of `Room.dm2_per_person`
 
 
 @dataclass(frozen=True)
@@ -134,14 +135,15 @@ def programme(
     ({('centre', 'quiet'): 80}, 0, True)
 
     """
-    model = _ProgrammeModel(sites, rooms, wishes, len(sites) if p is None else p, reach)
+    max_sites = len(sites) if p is None else p
+    model = _ProgrammeModel(sites, rooms, wishes, max_sites, reach)
     solution = scipy.optimize.milp(
         model.objective,
         constraints=scipy.optimize.LinearConstraint(
             model.build_constraint_matrix(), np.array(model.low), np.array(model.high)
         ),
-        bounds=scipy.optimize.Bounds(0, np.array(model.most, float)),
-        integrality=np.ones(len(model.most)),
+        bounds=scipy.optimize.Bounds(0, np.array(model.upper_bounds, float)),
+        integrality=np.ones(len(model.upper_bounds)),
         options={"time_limit": time_s, "mip_rel_gap": 0.0},
     )
     if solution.x is None:
@@ -159,7 +161,7 @@ class _ProgrammeModel:
     wishes: Sequence[Wish]
     p: int
     reach: Mapping[str, Iterable[str]] | None
-    most: list[float] = field(default_factory=list)  # the upper bound of each variable
+    upper_bounds: list[float] = field(default_factory=list)  # of each variable
     rows: list[ConstraintRow] = field(default_factory=list)
     low: list[float] = field(default_factory=list)
     high: list[float] = field(default_factory=list)
@@ -174,6 +176,8 @@ class _ProgrammeModel:
             else:
                 self.near[wish.who] = set(self.reach.get(wish.who, ())) & set(self.sites)
 
+        # Each of these dicts holds the columns of one kind of variable: whether a site is `open`, the area `built`
+        # for a group, whether a room is `on` in a slot, the area `used` by it, and the `people` served at a site.
         largest_area = max(self.sites.values())
         self.open = {site: self._add_variable(1) for site in self.sites}
         shares = sorted({room.share for room in self.rooms})
@@ -189,62 +193,70 @@ class _ProgrammeModel:
 
         self._add_all_constraints(shares)
         priority = {room.code: room.priority for room in self.rooms}
-        self.objective = np.zeros(len(self.most))
+        self.objective = np.zeros(len(self.upper_bounds))
         for (number, _), column in self.people.items():
             self.objective[column] = -priority[self.wishes[number].room]
 
         self.wanted = sum(wish.people * priority[wish.room] for wish in self.wishes)
 
-    def _add_variable(self, most: float) -> int:
-        self.most.append(most)
-        return len(self.most) - 1
+    def _add_variable(self, upper_bound: float) -> int:
+        self.upper_bounds.append(upper_bound)
+        return len(self.upper_bounds) - 1
 
-    def _add_constraint(self, row: ConstraintRow, low: float, high: float) -> None:
+    def _add_constraint(self, row: ConstraintRow, *, low: float = -np.inf, high: float = np.inf) -> None:
         self.rows.append(row)
         self.low.append(low)
         self.high.append(high)
 
     def _add_all_constraints(self, shares: list[str]) -> None:
         for site, area in self.sites.items():
+            # What is built fits into the site, if that is open.
             built_areas = {self.built[site, share]: 1.0 for share in shares}
-            self._add_constraint(built_areas | {self.open[site]: -area}, -np.inf, 0)
+            self._add_constraint(built_areas | {self.open[site]: -area}, high=0)
             for slot in self.slots:
                 for share in shares:
+                    # The rooms of a group fit into what is built for it.
                     shared_rooms = {self.used[site, room.code, slot]: 1.0 for room in self.rooms if room.share == share}
-                    self._add_constraint(shared_rooms | {self.built[site, share]: -1}, -np.inf, 0)
+                    self._add_constraint(shared_rooms | {self.built[site, share]: -1}, high=0)
 
                 for room in self.rooms:
-                    key = site, room.code, slot
-                    self._add_constraint({self.used[key]: 1, self.on[key]: -room.most_m2}, -np.inf, 0)
-                    self._add_constraint({self.used[key]: 1, self.on[key]: -room.least_m2}, 0, np.inf)
-                    self._add_constraint({self.on[key]: 1, self.open[site]: -1}, -np.inf, 0)
-                    guests: ConstraintRow = {
-                        column: room.dm2_per_person
-                        for (number, guest_site), column in self.people.items()
-                        if guest_site == site
-                        and (self.wishes[number].room, self.wishes[number].slot) == (room.code, slot)
-                    }
-                    self._add_constraint(guests | {self.used[key]: -10}, -np.inf, 0)
+                    self._add_room_constraints(site, room, slot)
 
+        # No more people are served than wish to come.
         for number, wish in enumerate(self.wishes):
             row = {self.people[number, site]: 1.0 for site in self.near[wish.who]}
             if row:
-                self._add_constraint(row, 0, wish.people)
+                self._add_constraint(row, low=0, high=wish.people)
 
         for room in self.rooms:
             if room.sessions:
                 session_row: ConstraintRow = {
                     column: 1 for (_site, code, _slot), column in self.on.items() if code == room.code
                 }
-                self._add_constraint(session_row, room.sessions, np.inf)
+                self._add_constraint(session_row, low=room.sessions)
 
-        self._add_constraint(dict.fromkeys(self.open.values(), 1.0), 0, self.p)
+        open_sites = dict.fromkeys(self.open.values(), 1.0)
+        self._add_constraint(open_sites, low=0, high=self.p)
+
+    def _add_room_constraints(self, site: str, room: Room, slot: str) -> None:
+        """Keep a room that is on within its least and most area, at an open site, and large enough for its guests."""
+        key = site, room.code, slot
+        self._add_constraint({self.used[key]: 1, self.on[key]: -room.most_m2}, high=0)
+        self._add_constraint({self.used[key]: 1, self.on[key]: -room.least_m2}, low=0)
+        self._add_constraint({self.on[key]: 1, self.open[site]: -1}, high=0)
+
+        guests: ConstraintRow = {}
+        for (number, guest_site), column in self.people.items():
+            wish = self.wishes[number]
+            if (guest_site, wish.room, wish.slot) == key:
+                guests[column] = room.dm2_per_person
+        self._add_constraint(guests | {self.used[key]: -_TENTHS_PER_M2}, high=0)
 
     def build_constraint_matrix(self) -> scipy.sparse.csr_array:
         """Return the constraints as a sparse matrix."""
         entries = [(number, column, value) for number, row in enumerate(self.rows) for column, value in row.items()]
         rows, columns, values = zip(*entries, strict=True)
-        return scipy.sparse.csr_array((values, (rows, columns)), shape=(len(self.rows), len(self.most)))
+        return scipy.sparse.csr_array((values, (rows, columns)), shape=(len(self.rows), len(self.upper_bounds)))
 
     def build_programme(self, x: NDArray[np.int64], dual_bound: float) -> Programme:
         """Convert the solver's solution vector into a `Programme`."""
@@ -252,6 +264,7 @@ class _ProgrammeModel:
         priority = {room.code: room.priority for room in self.rooms}
         unmet = self.wanted - sum(count * priority[self.wishes[number].room] for (number, _), count in served.items())
 
+        # HiGHS computes in floating point: a bound a hair above a whole number is that number.
         bound = int(np.ceil(self.wanted + dual_bound - 1e-6 * max(1.0, self.wanted)))
         offered = self._compute_open_room_areas(served, {key for key, column in self.on.items() if x[column]})
         return Programme(
@@ -281,7 +294,7 @@ class _ProgrammeModel:
             room = rooms_by_code[code]
             if guests[key] or session_counts[code] < room.sessions:
                 session_counts[code] += 1
-                needed_m2 = -(-guests[key] * room.dm2_per_person // 10)  # rounded up
+                needed_m2 = -(-guests[key] * room.dm2_per_person // _TENTHS_PER_M2)  # rounded up
                 offered[key] = max(room.least_m2, needed_m2)
 
         return offered
@@ -314,23 +327,27 @@ def check_programme(
     """List the errors in a floor-area plan for rooms; empty if all constraints hold and its figures are right."""
     kinds = {room.code: room for room in rooms}
     max_sites = len(sites) if p is None else p
-    violations = [] if len(plan.sites) <= max_sites else ["用的地点比允许的多"]
+    violations = []
+    if len(plan.sites) > max_sites:
+        violations.append("用的地点比允许的多")
     violations += _list_floor_area_violations(sites, kinds, plan)
     violations += _list_room_attendance_violations(kinds, wishes, plan, reach)
-    violations += [
-        f"{room.name}开放的场次少于 {room.sessions}"
-        for room in rooms
-        if sum(code == room.code for _site, code, _slot in plan.offered) < room.sessions
-    ]
+
+    for room in rooms:
+        session_count = sum(code == room.code for _site, code, _slot in plan.offered)
+        if session_count < room.sessions:
+            violations.append(f"{room.name}开放的场次少于 {room.sessions}")
 
     wanted_score = sum(wish.people * kinds[wish.room].priority for wish in wishes)
     served_score = sum(people * kinds[wishes[number].room].priority for (number, _), people in plan.served.items())
-    return violations if plan.unmet == wanted_score - served_score else [*violations, "没有满足的人数算错了"]
+    if plan.unmet != wanted_score - served_score:
+        violations.append("没有满足的人数算错了")
+    return violations
 
 
 def _list_floor_area_violations(sites: Mapping[str, int], kinds: Mapping[str, Room], plan: Programme) -> list[str]:
     violations = []
-    for site in {key[0] for key in (*plan.area, *plan.offered)}:
+    for site in {site for site, *_rest in (*plan.area, *plan.offered)}:
         built_m2 = sum(area for (area_site, _), area in plan.area.items() if area_site == site)
         if site not in plan.sites or built_m2 > sites[site]:
             violations.append(f"{site} 的面积不够或没有启用")
@@ -364,11 +381,12 @@ def _list_room_attendance_violations(
         guests[key] = guests.get(key, 0) + people
 
     for (site, code, slot), people in guests.items():
-        if people * kinds[code].dm2_per_person > plan.offered.get((site, code, slot), 0) * 10:
+        if people * kinds[code].dm2_per_person > plan.offered.get((site, code, slot), 0) * _TENTHS_PER_M2:
             violations.append(f"{slot} {kinds[code].name} 坐不下 {people} 人")
 
     for number, wish in enumerate(wishes):
-        if sum(people for (wish_number, _), people in plan.served.items() if wish_number == number) > wish.people:
+        served_count = sum(people for (wish_number, _), people in plan.served.items() if wish_number == number)
+        if served_count > wish.people:
             violations.append(f"{wish.who}的 {kinds[wish.room].name} 排的人比要来的多")
 
     return violations
@@ -397,7 +415,8 @@ def _validate_room_planning_input(
 
 def _validate_room_definitions(sites: Mapping[str, int], rooms: Sequence[Room], slot_count: int, p: int) -> None:
     for room in rooms:
-        if not 0 < room.least_m2 <= room.most_m2 or room.dm2_per_person < 1 or min(room.sessions, room.priority) < 0:
+        are_areas_valid = 0 < room.least_m2 <= room.most_m2 and room.dm2_per_person >= 1
+        if not are_areas_valid or room.sessions < 0 or room.priority < 0:
             raise BadCosts(f"{room.name}的面积、人均面积、场次或优先程度不对")
         if room.sessions > slot_count * len(sites):
             raise Impossible(f"{room.name}要开放 {room.sessions} 场，时段和地点只够 {slot_count * len(sites)} 场")
@@ -408,7 +427,7 @@ def _validate_room_definitions(sites: Mapping[str, int], rooms: Sequence[Room], 
         if room.sessions:
             min_area_by_group[room.share] = max(min_area_by_group.get(room.share, 0), room.least_m2)
 
-    available_m2 = sum(sorted(sites.values())[-p:])
+    available_m2 = sum(sorted(sites.values())[-p:])  # of the p largest sites
     if sum(min_area_by_group.values()) > available_m2:
         raise TooLittleRoom(
             f"必须开放的房间至少要 {sum(min_area_by_group.values())} 平方米，地点一共只有 {available_m2} 平方米"

@@ -59,20 +59,25 @@ class _PaperEvaluator:
         self.ballot = ballot
         self.rules = rules
         self.written = set(written)
-        self.lines: list[tuple[str, str]] = []
-        self.spans: list[tuple[Post, int, int]] = []
-        for post in (post for post in ballot.posts if post.seats):
+        self.lines: list[tuple[str, str]] = []  # post and name
+        self.spans: list[tuple[Post, int, int]] = []  # each post, and where its lines begin and end
+        for post in ballot.posts:
+            if not post.seats:
+                continue
             new_names = {name for key, name in self.written if key == post.key} - {*post.names, *ballot.struck}
             begin = len(self.lines)
             self.lines += [(post.key, name) for name in (*post.names, *sorted(new_names))]
             self.spans.append((post, begin, len(self.lines)))
 
+        self.line_posts = [post_key for post_key, _name in self.lines]
         line_indexes: dict[str, list[int]] = {}
         for index, (_post, name) in enumerate(self.lines):
             line_indexes.setdefault(name, []).append(index)
 
         # The lines of each person who stands under several posts, unless all those votes count.
-        self.twins = [indexes for indexes in line_indexes.values() if len(indexes) > 1 and rules.twice != Twice.BOTH]
+        self.twins: list[list[int]] = []
+        if rules.twice != Twice.BOTH:
+            self.twins = [indexes for indexes in line_indexes.values() if len(indexes) > 1]
 
     def _void_struck_and_add_write_ins(self, typed: str) -> str:
         """Return a ballot paper's vote on each line, with struck-off candidates voided and write-ins added."""
@@ -88,10 +93,12 @@ class _PaperEvaluator:
                     marks += mark
 
             write_in_count = end - len(marks)
-            write_ins_count = self.rules.write_ins == WriteIns.FREE or (
-                self.rules.write_ins == WriteIns.AFTER_AGAINST and write_in_count <= marks.count(AGAINST, begin)
-            )
-            marks += (FOR if write_ins_count else VOID) * write_in_count
+            if self.rules.write_ins == WriteIns.AFTER_AGAINST:
+                are_write_ins_valid = write_in_count <= marks.count(AGAINST, begin)
+            else:
+                are_write_ins_valid = self.rules.write_ins == WriteIns.FREE
+            write_in_mark = FOR if are_write_ins_valid else VOID
+            marks += write_in_mark * write_in_count
 
         return marks
 
@@ -112,9 +119,9 @@ class _PaperEvaluator:
     def evaluate_paper(self, reading: Reading) -> tuple[str, set[str]] | None:
         """Return a ballot paper's countable votes and the posts it is void for, or None if it is wholly void."""
         self.ballot.check(reading)
-        marks = (
-            self._void_struck_and_add_write_ins(reading.marks) if self.written or self.ballot.struck else reading.marks
-        )
+        has_unprinted_changes = self.written or self.ballot.struck
+        marks = self._void_struck_and_add_write_ins(reading.marks) if has_unprinted_changes else reading.marks
+
         spoiled: set[str] = set()
         if self._collect_posts_with_void_votes(marks, spoiled):
             return None
@@ -123,18 +130,18 @@ class _PaperEvaluator:
         already_spoiled = frozenset(spoiled)
         for indexes in self.twins:
             voted_indexes = [
-                index for index in indexes if marks[index] == FOR and self.lines[index][0] not in already_spoiled
+                index for index in indexes if marks[index] == FOR and self.line_posts[index] not in already_spoiled
             ]
             if len(voted_indexes) < 2:
                 continue
             if twice == Twice.BALLOT:
                 return None
 
-            void_indexes = voted_indexes[1:] if twice == Twice.HIGHER else voted_indexes
+            void_indexes = voted_indexes[1:] if twice == Twice.HIGHER else voted_indexes  # the highest post comes first
             for index in void_indexes:
                 marks = marks[:index] + VOID + marks[index + 1 :]
                 if twice == Twice.POSTS:
-                    spoiled.add(self.lines[index][0])
+                    spoiled.add(self.line_posts[index])
 
         if spoiled and len(spoiled) == len(self.spans):
             return None
@@ -164,8 +171,9 @@ def effective(ballot: Ballot, rules: Rules, reading: Reading) -> Reading:
 
     counted_marks, _void_posts = evaluation
     marks = dict(zip(evaluator.lines, counted_marks.replace(VOID, UNCLEAR), strict=True))
-    printed_marks = "".join(marks.pop(line) for line in ballot.lines)
-    return Reading(printed_marks, tuple(sorted(line for line, mark in marks.items() if mark == FOR)))
+    printed_marks = "".join(marks.pop(line) for line in ballot.lines)  # which leaves the write-ins
+    valid_write_ins = sorted(line for line, mark in marks.items() if mark == FOR)
+    return Reading(printed_marks, tuple(valid_write_ins))
 
 
 def _build_vote_totals(
@@ -174,12 +182,18 @@ def _build_vote_totals(
     """Build the vote totals from the valid parts of ballot papers; a candidate's remainder counts as blank."""
     post_rank = {post.key: rank for rank, post in enumerate(ballot.posts)}
     write_ins = {(post, name) for post, name, _mark in mark_counts} - set(ballot.lines)
+
+    def get_write_in_order(line: tuple[str, str]) -> tuple[int, str]:
+        post, name = line
+        return post_rank[post], name
+
     lines = []
-    for post, name in (*ballot.lines, *sorted(write_ins, key=lambda line: (post_rank[line[0]], line[1]))):
+    for post, name in (*ballot.lines, *sorted(write_ins, key=get_write_in_order)):
         yes = mark_counts[post, name, FOR]
         no = mark_counts[post, name, AGAINST]
         void_votes = papers if name in ballot.struck else void_posts[post] + mark_counts[post, name, UNCLEAR]
-        lines.append(Line(post, name, yes, no, papers - yes - no - void_votes, void_votes, (post, name) in write_ins))
+        blank = papers - yes - no - void_votes
+        lines.append(Line(post, name, yes, no, blank, void_votes, written=(post, name) in write_ins))
 
     return Sums(papers, void, void_posts, tuple(lines))
 
@@ -221,7 +235,7 @@ def count(ballot: Ballot, rules: Rules, readings: Iterable[Reading]) -> Sums:
         all_marks = "".join(marks for marks, _posts in evaluations)
         for index, (post, name) in enumerate(evaluator.lines):
             if len(evaluations) > spoiled[post]:  # a name written only on void papers gets no line
-                column = all_marks[index :: len(evaluator.lines)]
+                column = all_marks[index :: len(evaluator.lines)]  # this line's mark on every paper
                 mark_counts[post, name, FOR] += column.count(FOR)
                 mark_counts[post, name, AGAINST] += column.count(AGAINST)
                 mark_counts[post, name, UNCLEAR] += column.count(VOID) - spoiled[post]

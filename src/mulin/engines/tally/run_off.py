@@ -15,7 +15,8 @@ def _select_top_candidates(outcomes: list[Outcome], seats: int, spare: int) -> s
     """Return the `seats + spare` best-placed candidates, and everybody tied with the last of them."""
     if seats <= 0 or not outcomes:
         return set()
-    min_votes = outcomes[: seats + spare][-1].votes
+    best_placed = outcomes[: seats + spare]
+    min_votes = best_placed[-1].votes
     return {outcome.name for outcome in outcomes if outcome.votes >= min_votes}
 
 
@@ -39,7 +40,8 @@ def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collecti
     if result.complete:
         return None
 
-    lowest_post = [post.key for post in ballot.posts if post.seats][-1]
+    contested_posts = [post.key for post in ballot.posts if post.seats]
+    lowest_post = contested_posts[-1]
     posts = []
     for post in ballot.posts:
         seats = result.open_seats[post.key]
@@ -52,15 +54,17 @@ def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collecti
             if outcome.reason in RUN_OFF_REASONS and (outcome.votes or outcome.name in post.names)
         ]
 
-        womens_seats = (
-            result.kept_for_women if post.key == lowest_post and not any(name in women for name in names) else 0
-        )
-        names |= _select_top_candidates(
-            [outcome for outcome in contenders if outcome.name in women], womens_seats, rules.spare
-        )
+        # The seat kept for a woman is under the lowest post; if a woman is among the tied, no more are added for it.
+        womens_seats = 0
+        if post.key == lowest_post and not any(name in women for name in names):
+            womens_seats = result.kept_for_women
+
+        contending_women = [outcome for outcome in contenders if outcome.name in women]
+        names |= _select_top_candidates(contending_women, womens_seats, rules.spare)
         names |= _select_top_candidates(contenders, seats - tied_seats - womens_seats, rules.spare)
 
-        order = (*post.names, *sorted(names - set(post.names)))
-        posts.append(Post(post.key, seats, tuple(name for name in order if name in names), result.seated[post.key]))
+        printed_names = [name for name in post.names if name in names]
+        written_names = sorted(names - set(post.names))
+        posts.append(Post(post.key, seats, names=(*printed_names, *written_names), held=result.seated[post.key]))
 
     return Ballot(tuple(posts), ballot.struck, ballot.vote + 1)

@@ -130,7 +130,9 @@ class _ElectedBody:
         first, *rest = names
         unrelated_names = [name for name in rest if not self.find_relative_among(first, [name])]
         with_first = 1 + self.count_max_unrelated(unrelated_names)
-        return with_first if unrelated_names == rest else max(with_first, self.count_max_unrelated(rest))
+        if unrelated_names == rest:  # leaving out somebody who has no relative here gains nothing
+            return with_first
+        return max(with_first, self.count_max_unrelated(rest))
 
     def fill_seats(self, running: list[Outcome], seats: int) -> tuple[dict[str, Outcome], int]:
         """Fill seats in order of votes; return each candidate's outcome and the number of seats left to ties."""
@@ -163,7 +165,8 @@ class _ElectedBody:
             seats_taken = min(seats_claimed, seats)
             tied_seats += seats_taken - sum(outcomes[name].elected for name in names)
             seats -= seats_taken
-            last_seat_votes = votes if level_outcomes else last_seat_votes
+            if level_outcomes:
+                last_seat_votes = votes
             names_ahead += names
 
         return outcomes, tied_seats
@@ -173,7 +176,8 @@ class _ElectedBody:
     ) -> tuple[dict[str, Outcome], int, int]:
         """Fill seats, `reserved_seats` of them with women; also return how many reserved seats stay open."""
         without_quota, tied_seats = self.fill_seats(running, seats)
-        if sum(outcome.elected and outcome.name in women for outcome in without_quota.values()) >= reserved_seats:
+        women_without_quota = sum(outcome.elected and outcome.name in women for outcome in without_quota.values())
+        if women_without_quota >= reserved_seats:
             return without_quota, tied_seats, 0
 
         eligible_women = [
@@ -194,27 +198,27 @@ class _ElectedBody:
         for outcome in running:
             name = outcome.name
             if name in elected_women:
-                outcomes[name] = replace(
-                    outcome, reason=Reason.ELECTED if without_quota[name].elected else Reason.WOMANS_SEAT
-                )
+                reason = Reason.ELECTED if without_quota[name].elected else Reason.WOMANS_SEAT
+                outcomes[name] = replace(outcome, reason=reason)
             elif name not in outcomes:
-                outcomes[name] = replace(
-                    outcome, reason=Reason.RELATIVE, because=self.find_relative_among(name, elected_women)
-                )
-            elif outcomes[name].reason == Reason.OUTVOTED and name in womens_outcomes and womens_outcomes[name].tied:
-                outcomes[name] = womens_outcomes[name]
-            elif outcomes[name].reason == Reason.OUTVOTED and (without_quota[name].elected or without_quota[name].tied):
-                outcomes[name] = replace(outcome, reason=Reason.SEAT_KEPT)
+                relative = self.find_relative_among(name, elected_women)
+                outcomes[name] = replace(outcome, reason=Reason.RELATIVE, because=relative)
+            elif outcomes[name].reason == Reason.OUTVOTED:
+                if name in womens_outcomes and womens_outcomes[name].tied:
+                    outcomes[name] = womens_outcomes[name]
+                elif without_quota[name].elected or without_quota[name].tied:
+                    outcomes[name] = replace(outcome, reason=Reason.SEAT_KEPT)
 
         return outcomes, tied_seats + tied_womens_seats, reserved_seats - len(elected_women)
 
 
 def _rank_candidates(post: Post, sums: Sums, carried_votes: Counter[str]) -> list[Outcome]:
-    lines = [line for line in sums.lines if line.post == post.key]
-    outcomes = [
-        Outcome(post.key, line.name, line.yes + carried_votes[line.name], Reason.VOTE_VOID, carried_votes[line.name])
-        for line in lines
-    ]
+    """Return a post's candidates, most votes first; their reason is `VOTE_VOID` until the seats are allocated."""
+    outcomes = []
+    for line in sums.lines:
+        if line.post == post.key:
+            carried = carried_votes[line.name]
+            outcomes.append(Outcome(post.key, line.name, line.yes + carried, Reason.VOTE_VOID, carried=carried))
     return sorted(outcomes, key=lambda outcome: -outcome.votes)
 
 
@@ -226,12 +230,37 @@ def _find_candidate_exclusion_reason(
         return replace(outcome, reason=Reason.WITHDRAWN)
     if outcome.name in ineligible:
         return replace(outcome, reason=Reason.NOT_ELIGIBLE)
-    too_few_votes = (
-        replace(outcome, reason=Reason.TOO_FEW_VOTES, missing=needed - outcome.votes)
-        if outcome.votes < needed
-        else None
-    )
-    return body.find_disqualification(outcome) or too_few_votes
+    if disqualification := body.find_disqualification(outcome):
+        return disqualification
+    if outcome.votes < needed:
+        return replace(outcome, reason=Reason.TOO_FEW_VOTES, missing=needed - outcome.votes)
+    return None
+
+
+def _compute_majority(ballot: Ballot, rules: Rules, sums: Sums, turnout: Turnout) -> tuple[int, int]:
+    """Return the number of which the majority is taken, and the fewest votes that reach it."""
+    base: int = sums.papers - sums.void if rules.base == Base.VALID else getattr(turnout, rules.base)
+
+    majority = rules.majority
+    if ballot.vote > 1 and rules.second_majority:
+        majority = rules.second_majority
+
+    needed = majority.least(base) if majority else 1
+    return base, needed
+
+
+def _count_seats_to_reserve(ballot: Ballot, rules: Rules, rank: int, body: _ElectedBody, women: Collection[str]) -> int:
+    """Return how many women the committee still lacks, which only its lowest contested post makes up for."""
+    lowest_rank = max((post_rank for post_rank, post in enumerate(ballot.posts) if post.seats), default=0)
+    if rank != lowest_rank:
+        return 0
+
+    members = set(body.posts)
+    for lower_post in ballot.posts[rank + 1 :]:
+        members.update(lower_post.held)
+
+    women_lacking = rules.women - sum(name in women for name in members)
+    return min(ballot.posts[rank].seats, women_lacking)
 
 
 def decide(
@@ -272,11 +301,9 @@ def decide(
     if sums.papers != turnout.returned:
         vote_faults += (Fault.NOT_ALL_COUNTED,)
 
-    base: int = sums.papers - sums.void if rules.base == Base.VALID else getattr(turnout, rules.base)
-    majority = rules.second_majority if ballot.vote > 1 and rules.second_majority else rules.majority
-    needed = majority.least(base) if majority else 1
-    body = _ElectedBody({}, frozenset(frozenset(pair) for pair in relatives if pair[0] != pair[1]))
-    lowest_rank = max((rank for rank, post in enumerate(ballot.posts) if post.seats), default=0)
+    base, needed = _compute_majority(ballot, rules, sums, turnout)
+    relative_pairs = frozenset(frozenset((name, other)) for name, other in relatives if name != other)
+    body = _ElectedBody(posts={}, pairs=relative_pairs)
 
     outcomes: list[Outcome] = []
     vacated: list[Outcome] = []
@@ -287,7 +314,7 @@ def decide(
     kept_open = 0
     for rank, post in enumerate(ballot.posts):
         for name in post.held:
-            if disqualification := body.find_disqualification(Outcome(post.key, name, 0, Reason.ELECTED)):
+            if disqualification := body.find_disqualification(Outcome(post.key, name, votes=0, reason=Reason.ELECTED)):
                 vacated.append(disqualification)
             else:
                 body.posts[name] = post.key
@@ -296,22 +323,13 @@ def decide(
         tied_count = 0
         if not vote_faults:
             exclusions = {
-                outcome.name: exclusion
+                outcome.name: _find_candidate_exclusion_reason(outcome, ballot, body, needed, ineligible)
                 for outcome in post_outcomes
-                if (exclusion := _find_candidate_exclusion_reason(outcome, ballot, body, needed, ineligible))
             }
-
-            lower_post_holders = [name for lower in ballot.posts[rank + 1 :] for name in lower.held]
-            women_lacking = (
-                rules.women - sum(name in women for name in {*body.posts, *lower_post_holders})
-                if rank == lowest_rank
-                else 0
-            )
-            running = [outcome for outcome in post_outcomes if outcome.name not in exclusions]
-            allocations, tied_count, kept_count = body.fill_seats_with_quota(
-                running, post.seats, women, min(post.seats, women_lacking)
-            )
-            post_outcomes = [exclusions.get(outcome.name) or allocations[outcome.name] for outcome in post_outcomes]
+            running = [outcome for outcome in post_outcomes if exclusions[outcome.name] is None]
+            reserved_seats = _count_seats_to_reserve(ballot, rules, rank, body, women)
+            allocations, tied_count, kept_count = body.fill_seats_with_quota(running, post.seats, women, reserved_seats)
+            post_outcomes = [exclusions[outcome.name] or allocations[outcome.name] for outcome in post_outcomes]
             kept_open += kept_count
 
         body.posts.update({outcome.name: post.key for outcome in post_outcomes if outcome.elected})
@@ -325,4 +343,14 @@ def decide(
         open_seats[post.key] = post.seats + len(post.held) - len(seated[post.key])
         tied_seats[post.key] = tied_count
 
-    return Result(vote_faults, base, needed, tuple(outcomes), seated, open_seats, tied_seats, kept_open, tuple(vacated))
+    return Result(
+        faults=vote_faults,
+        base=base,
+        needed=needed,
+        outcomes=tuple(outcomes),
+        seated=seated,
+        open_seats=open_seats,
+        tied_seats=tied_seats,
+        kept_for_women=kept_open,
+        vacated=tuple(vacated),
+    )

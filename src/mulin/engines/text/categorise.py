@@ -65,8 +65,10 @@ def categorise(model: Model, text: str, *, title: str = "", most: int = 3, reaso
 
     views = [(view, part) for view, part in ((model.title, title), (model.detail, detail)) if part]
     readings = [(part, view.extract_features(part)) for view, part in views]
-    bias_only = model.title.weights[-1] + model.detail.weights[-1]
-    values = np.sum([reading.values() for _, reading in readings], axis=0) if readings else bias_only
+    if readings:
+        values = np.sum([reading.values() for _, reading in readings], axis=0)
+    else:
+        values = model.title.weights[-1] + model.detail.weights[-1]  # the last row of the weights is the bias
     order = np.argsort(-values, kind="stable")
     margin = float(values[order[0]] - values[order[1]]) if len(order) > 1 else 0.0
 
@@ -78,14 +80,13 @@ def categorise(model: Model, text: str, *, title: str = "", most: int = 3, reaso
         for part, influence in influences:
             for term in extract_influential_terms(part, influence[rank], reasons):
                 term_weights[term.words] = term_weights.get(term.words, 0.0) + term.weight
-        strongest_terms = sorted(term_weights.items(), key=lambda term_weight: (-term_weight[1], term_weight[0]))[
-            :reasons
-        ]
-        evidence = tuple(Term(words, weight) for words, weight in strongest_terms)
+        strongest_first = sorted(term_weights, key=lambda words: (-term_weights[words], words))
+        evidence = tuple(Term(words, term_weights[words]) for words in strongest_first[:reasons])
         suggestions.append(Suggestion(model.labels[index], float(values[index]), evidence))
 
     quality = model.qualities.get(classify_message_by_parts(title, detail))
-    sure = quality is not None and margin >= quality.margin and bool(suggestions and suggestions[0].evidence)
+    has_evidence = bool(suggestions and suggestions[0].evidence)
+    sure = quality is not None and margin >= quality.margin and has_evidence
     return Ranking(tuple(suggestions), margin, sure)
 
 
