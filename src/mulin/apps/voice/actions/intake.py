@@ -51,6 +51,9 @@ from mulin.core.refusals import Refusal
 
 FIRST_RESPONSE_TIME = timedelta(hours=24)  # a worker responds to a new voice within a day; local default
 MAX_VOICE_AGE = timedelta(days=365 * 60)  # catches a mistyped year
+# The lengths of `Voice.speaker_name` and `Voice.speaker_phone`
+_MAX_NAME_LENGTH = 120
+_MAX_PHONE_LENGTH = 40
 
 
 @dataclass(frozen=True)
@@ -74,13 +77,19 @@ class Speaker:
 
         A phone number in the name field is moved, since an API client or a file cannot be asked again.
         """
+        name = self.name
+        telephone = self.phone
         if self.person:
-            is_registered = phone.extract_phone_digits(self.phone) == phone.extract_phone_digits(self.person.phone)
-            return "", "" if is_registered else strip_unstorable_characters(self.phone)[:40]
+            name = ""
+            if phone.extract_phone_digits(telephone) == phone.extract_phone_digits(self.person.phone):
+                telephone = ""
+        elif phone.looks_like_phone_number(name) and not telephone:
+            telephone = name
+            name = ""
 
-        is_phone_in_name = phone.looks_like_phone_number(self.name) and not self.phone
-        name, telephone = ("", self.name) if is_phone_in_name else (self.name, self.phone)
-        return strip_unstorable_characters(name)[:120], strip_unstorable_characters(telephone)[:40]
+        stored_name = strip_unstorable_characters(name)[:_MAX_NAME_LENGTH]
+        stored_telephone = strip_unstorable_characters(telephone)[:_MAX_PHONE_LENGTH]
+        return stored_name, stored_telephone
 
 
 ANONYMOUS = Speaker()
@@ -88,8 +97,8 @@ ANONYMOUS = Speaker()
 
 def _get_community_code(path: str) -> str:
     """Return the community's code in a place path, or the sub-district's if the path has no community."""
-    codes = path.strip("/").split("/")
-    return codes[1] if len(codes) > 1 else codes[0]
+    subdistrict_code, *lower_codes = path.strip("/").split("/")
+    return lower_codes[0] if lower_codes else subdistrict_code
 
 
 def clean_voice_text(words: str) -> str:
@@ -113,6 +122,13 @@ def clean_voice_received_time(heard_at: datetime | None, now: datetime) -> datet
     if heard < now - MAX_VOICE_AGE:
         raise Refusal(_("时间过早，请核对年份。"))
     return heard
+
+
+def _detach_speaker_from_record(speaker: Speaker) -> Speaker:
+    """Return a speaker with only a name and telephone in place of a person's record, and without a home."""
+    if speaker.person:
+        return Speaker(name=speaker.person.name, phone=speaker.phone or speaker.person.phone)
+    return replace(speaker, home="")
 
 
 def record_voice(
@@ -165,14 +181,12 @@ def record_voice(
     words_public = words_public and bool(text)
     location = ProblemLocation(where) if isinstance(where, str) else where
     location_fields = location.to_voice_fields()
-    due = min(now + FIRST_RESPONSE_TIME, ticket_due_at or now + FIRST_RESPONSE_TIME)
+    response_due = now + FIRST_RESPONSE_TIME
+    due = min(response_due, ticket_due_at) if ticket_due_at else response_due
 
     if confidential:
         # A confidential voice is not linked to the person's record or home, and its text does not name the caller.
-        person = speaker.person
-        speaker = (
-            Speaker(name=person.name, phone=speaker.phone or person.phone) if person else replace(speaker, home="")
-        )
+        speaker = _detach_speaker_from_record(speaker)
         text = redact_caller_details(text, *speaker.get_contact_for_voice())
         place = find_community_of_path(place.path) or place
         words_public = False
@@ -189,7 +203,8 @@ def record_voice(
         if earlier_number is not None:
             voice = Voice.objects.select_related("thread", "place", "words").get(thread__number=earlier_number)
             # The secret is derived from the form token, so a repeated submission gets the same receipt.
-            return Receipt(voice, receipts.derive_receipt_secret(earlier_number, key) if with_slip else "")
+            secret = receipts.derive_receipt_secret(earlier_number, key) if with_slip else ""
+            return Receipt(voice, secret)
 
         thread = writer.open_thread(
             kind="voice",
@@ -200,7 +215,8 @@ def record_voice(
             due=due,
         )
 
-        sealed, words_ref = store_sealed_text(text or (name_file or format_recording_placeholder)(thread.number))
+        build_placeholder = name_file or format_recording_placeholder
+        sealed, words_ref = store_sealed_text(text or build_placeholder(thread.number))
         voice = Voice.objects.create(
             thread=thread,
             words=sealed,
@@ -287,7 +303,9 @@ def add_voice_supplement(
         The recording is invalid.
     """
     checked_recording = recordings.validate_optional_audio_recording(recording)
-    text = (clean_limited_text(words) or RECORDING_PLACEHOLDER) if checked_recording else clean_voice_text(words)
+    text = clean_limited_text(words) if checked_recording else clean_voice_text(words)
+    if not text:  # allowed only with a recording
+        text = RECORDING_PLACEHOLDER
 
     with write_to_register(by=by, now=now) as writer:
         if idempotency.claim_form_token(key, now=now) is not None:
@@ -320,7 +338,8 @@ def confirm_transcribed_voice_text(*, number: str, by: Viewer, now: datetime) ->
         if not voice.by_another_hand:
             raise Refusal(_("该内容由本人提交，无需确认。"))
         require_active_voice(voice)
-        if by.ref and by.ref == voice.recorded_by and not gate.has_permission(by, "own", voice):
+        is_recorder = by.ref and by.ref == voice.recorded_by
+        if is_recorder and not gate.has_permission(by, "own", voice):
             raise Refusal(_("登记人不能代本人确认，请由其他同事办理。"))
 
         if voice.confirmed_at is None:

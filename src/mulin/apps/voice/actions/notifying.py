@@ -102,12 +102,12 @@ def build_speaker_notification_drafts(voices: Iterable[Voice]) -> list[Addressee
     drafts: dict[object, Addressee] = {}
     for voice in ordered_voices:
         people = people_by_voice[voice.pk]
-        person = people[0] if len(people) == 1 and not voice.confidential else None
-        fallback_key = (
-            (extract_phone_digits(voice.speaker_phone), build_name_key(voice.speaker_name))
-            if voice.speaker_phone
-            else voice.pk
-        )
+        is_identified = len(people) == 1 and not voice.confidential
+        person = people[0] if is_identified else None
+        # Without a record, the same telephone and name mean the same speaker.
+        fallback_key: object = voice.pk
+        if voice.speaker_phone:
+            fallback_key = (extract_phone_digits(voice.speaker_phone), build_name_key(voice.speaker_name))
         draft = Addressee(voice.thread.number, person, voice.place_path, phone=bool(voice.speaker_phone))
         drafts.setdefault(person or fallback_key, draft)
     return list(drafts.values())
@@ -172,12 +172,19 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
     for draft in build_speaker_notification_drafts(evaluators):
         ends = deadlines[draft.number].ends
         was_notified = deadlines[draft.number].is_notified
-        span = f"{format_brief_time(to_deadline_day(ends))}前" if was_notified else f"{WINDOW_DAYS}天内"
+        if was_notified:
+            span = f"{format_brief_time(to_deadline_day(ends))}前"
+            send_until = ends
+        else:
+            span = f"{WINDOW_DAYS}天内"
+            last_start_of_window = ends - timedelta(days=WINDOW_DAYS)
+            send_until = min(last_start_of_window, now + MAX_PENDING_AGE)
+
         details = MessageDetails(
             kind=KEPT_SAY.name,
             short=ShortMessage(f"{span}仍可评价", title=matter.title),
             link=links[draft.number],
-            until=ends if was_notified else min(ends - timedelta(days=WINDOW_DAYS), now + MAX_PENDING_AGE),
+            until=send_until,
         )
         text = f"您反映的“{matter.title}”，{span}仍可评价，结果会重新统计。请凭回执评价，或直接告诉社区。"
         messages.append((draft, notifications.build_notification(APP, draft, matter.thread.number, text, details)))
@@ -192,12 +199,18 @@ def _find_speakers_who_said_so(matter: Matter, announced: Sequence[EntryData], w
 
     entries = list(writer.list_thread_entries(matter.thread))
     answers = [entry for entry in entries if entry.verb in {"judged", "said_again"} and entry.at == verdict.at]
-    if not answers or bool(answers[-1].payload.get("solved")) == (verdict.verb == "reopened"):
+    if not answers:
+        return set()
+
+    last_answer = answers[-1]
+    says_solved = bool(last_answer.payload.get("solved"))
+    is_settled = verdict.verb != "reopened"
+    if says_solved != is_settled:  # the verdict went against the answer, so it is news
         return set()
 
     state = compute_matter_state_from_entries(entries)
     assert state is not None  # noqa: S101  a matter with a verdict has been opened
-    speaker = state.get_speaker_key(answers[-1].payload["voice"])
+    speaker = state.get_speaker_key(last_answer.payload["voice"])
     return {number for number in state.voices if state.get_speaker_key(number) == speaker}
 
 
@@ -259,7 +272,7 @@ def notify_voice_speaker(voice: Voice, entry: EntryData, writer: RegisterWriter)
     """Notify the author of a report (voice) of a new register entry on that report itself."""
     with translation.override("zh-hans"):
         steps = [tell_entry_to_resident(entry)]
-        details = _build_notification_details(steps, "", build_speaker_link(voice))
+        details = _build_notification_details(steps, title="", link=build_speaker_link(voice))
     text = _write_notification_text(f"您{format_brief_time(to_local_date(voice.heard_at))}反映的事", steps)
     number = voice.thread.number
     notifications.queue_notifications(

@@ -24,6 +24,10 @@ from mulin.core.places.queries import coarsen_place_to_building, get_community_p
 from mulin.core.records.writing import write_to_register
 
 DUPLICATE_WINDOW = timedelta(days=1)  # the same post of the same program within a day is the same voice
+# The lengths of the columns of `Posted`
+_MAX_ADDRESS_LENGTH = 400
+_MAX_EMAIL_LENGTH = 254
+_MAX_MEDIA_URL_LENGTH = 1000
 
 
 @dataclass(frozen=True)
@@ -61,7 +65,7 @@ def compute_request_fingerprint(fields: Mapping[str, Sequence[str]]) -> str:
 
 def validate_open311_request(*, service_request: Open311Request, now: datetime) -> None:
     """Raise the refusal that recording an Open311 request would raise, without writing anything."""
-    intake.clean_voice_text_and_time(service_request.said, None, now)
+    intake.clean_voice_text_and_time(service_request.said, heard_at=None, now=now)
 
 
 def record_open311_request(*, service_request: Open311Request, key: ApiKey, now: datetime) -> tuple[Receipt, bool]:
@@ -74,9 +78,11 @@ def record_open311_request(*, service_request: Open311Request, key: ApiKey, now:
     source = hashlib.sha256(f"{key.uuid} {service_request.print}".encode()).hexdigest()
     # Identical posts older than the window are counted into the form token, so a later one is a new voice.
     earlier_count = Voice.objects.filter(source_key=source, recorded_at__lte=now - DUPLICATE_WINDOW).count()
-    spot = (
-        service_request.place if service_request.place.path != get_community_path(service_request.place.path) else None
-    )
+    place = service_request.place
+    is_whole_community = place.path == get_community_path(place.path)
+    spot = None if is_whole_community else place
+    lon_e7, lat_e7 = service_request.point or (None, None)
+    attributes = json.dumps(service_request.answers, ensure_ascii=False) if service_request.answers else ""
 
     with write_to_register(by=by, now=now):
         receipt = intake.record_voice(
@@ -84,7 +90,7 @@ def record_open311_request(*, service_request: Open311Request, key: ApiKey, now:
             now=now,
             words=service_request.said,
             channel=Channel.OPEN311,
-            place=coarsen_place_to_building(service_request.place),
+            place=coarsen_place_to_building(place),
             where=ProblemLocation(
                 service_request.address[:MAX_LOCATION_LENGTH], spot, service_request.point, for_unit=True
             ),
@@ -98,14 +104,12 @@ def record_open311_request(*, service_request: Open311Request, key: ApiKey, now:
             defaults={
                 "key": key,
                 "service_code": service_request.service_code,
-                "address": service_request.address[:400],
-                "lat_e7": service_request.point[1] if service_request.point else None,
-                "lon_e7": service_request.point[0] if service_request.point else None,
-                "email": service_request.email[:254],
-                "media_url": service_request.media_url[:1000],
-                "attributes": json.dumps(service_request.answers, ensure_ascii=False)
-                if service_request.answers
-                else "",
+                "address": service_request.address[:_MAX_ADDRESS_LENGTH],
+                "lat_e7": lat_e7,
+                "lon_e7": lon_e7,
+                "email": service_request.email[:_MAX_EMAIL_LENGTH],
+                "media_url": service_request.media_url[:_MAX_MEDIA_URL_LENGTH],
+                "attributes": attributes,
             },
         )
     return receipt, created

@@ -25,8 +25,14 @@ SPEAKER_CHANGING_EVENT_TYPES = frozenset(
     {"opened", "linked", "unlinked", "unmerged", "delivered", "explained", "reopened"}
 )
 _SPEAKERS = Voice.objects.values_list(
-    *("thread__number", "state", "speaker__uuid", "speaker__name_key", "speaker__phone", "speaker_group__uuid"),
-    *("speaker_name", "speaker_phone"),
+    "thread__number",
+    "state",
+    "speaker__uuid",
+    "speaker__name_key",
+    "speaker__phone",
+    "speaker_group__uuid",
+    "speaker_name",
+    "speaker_phone",
 )
 
 
@@ -38,13 +44,12 @@ def _load_speaker_identities(numbers: Iterable[str]) -> tuple[list[SpeakerIdenti
 
     for number, state, person, name_key, registered_phone, unit, typed_name, phone in rows:
         name = name_key or build_name_key(typed_name)
-        phones = {
-            extract_phone_digits(candidate): None
-            for candidate in (phone, registered_phone or "")
-            if name or not is_masked_phone(candidate)
-        }
+        phones = [phone, registered_phone or ""]
+        if not name:  # a masked number counts only together with a name
+            phones = [candidate for candidate in phones if not is_masked_phone(candidate)]
+        distinct_digits = dict.fromkeys(map(extract_phone_digits, phones))
         identities[number] = SpeakerIdentity(
-            number, str(person or ""), str(unit or ""), name, tuple(filter(None, phones))
+            number, str(person or ""), str(unit or ""), name, tuple(filter(None, distinct_digits))
         )
         if state in Voice.GONE:
             gone.add(number)
@@ -74,12 +79,11 @@ def update_matter_evaluator_flags(
         return False
 
     identities, gone = _load_speaker_identities(state.heard)
-    judge = {
-        *judge,
-        *(identity.voice for identity in identities if identity.person and identity.voice in state.following),
+    registered_followers = {
+        identity.voice for identity in identities if identity.person and identity.voice in state.following
     }
 
-    payload = speakers.build_evaluator_flags_payload(state, identities, gone, judge)
+    payload = speakers.build_evaluator_flags_payload(state, identities, gone, {*judge, *registered_followers})
     if undone := sorted({*unjudged} & state.judged.keys()):
         payload["unjudged"] = undone
     if payload:
@@ -105,10 +109,11 @@ def save_evaluator_flags_to_links(
 
 def find_evaluator_flag_mismatches(matter: Matter, state: rules.MatterState) -> Iterator[str]:
     """Yield a message if a matter's stored evaluator flags differ from its entries; load `matter` with `LINKS`."""
-    stored = {
-        link.voice.thread.number: SpeakerMark(link.same_as.thread.number if link.same_as else "", link.judges)
-        for link in matter.links.all()
-    }
+    stored = {}
+    for link in matter.links.all():
+        first_number = link.same_as.thread.number if link.same_as else ""
+        stored[link.voice.thread.number] = SpeakerMark(first_number, link.judges)
+
     expected = {} if state.phase is rules.Phase.MERGED else speakers.compute_evaluator_flags(state)
     if stored != {voice: mark for voice, mark in expected.items() if voice in state.voices}:
         yield "诉求与反映人的对应关系，或参加评价的人员"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.db.models import Case, Q, When
 from django.http import HttpResponse
@@ -40,6 +40,11 @@ from mulin.core.workbench import (
 )
 
 MAX_SIDE_ROWS = 100  # follow-ups of today, and requests of units, that the page shows
+
+
+class _AttemptFilter(NamedTuple):
+    label: str
+    condition: Q
 
 
 def _build_speaker_name_cell(voice: Any) -> Cell:
@@ -87,10 +92,10 @@ def list_follow_up_calls(request: Request) -> HttpResponse:
     is_barred = Case(When(match_voices_barred_to_caller(viewer), then=True), default=False)
     speakers = list_speakers_to_call(viewer, now=now).annotate(is_barred=is_barred)
     attempt_filters = {
-        "none": (_("未拨打"), Q(tries=None)),
-        "missed": (_("未接通"), Q(tries__gt=0, ring_at=None, declined_at=None)),
-        "later": (_("已约回电"), Q(ring_at__isnull=False, declined_at=None)),
-        "declined": (_("本人不愿评价"), Q(declined_at__isnull=False)),
+        "none": _AttemptFilter(_("未拨打"), Q(tries=None)),
+        "missed": _AttemptFilter(_("未接通"), Q(tries__gt=0, ring_at=None, declined_at=None)),
+        "later": _AttemptFilter(_("已约回电"), Q(ring_at__isnull=False, declined_at=None)),
+        "declined": _AttemptFilter(_("本人不愿评价"), Q(declined_at__isnull=False)),
     }
 
     listing = Listing(
@@ -100,15 +105,15 @@ def list_follow_up_calls(request: Request) -> HttpResponse:
         columns=_build_call_list_columns(now, communities=list_permitted_places(viewer, "voice.judge").count() > 1),
         views=[
             ListTab(_("待回访")),
-            *(ListTab(attempt_filters[name][0], f"?tried={name}") for name in ("none", "later")),
+            *(ListTab(attempt_filters[name].label, f"?tried={name}") for name in ("none", "later")),
         ],
         filters=[
             SearchFilter(_("姓名、事项或编号"), ["speaker__name", "open_name", "about", "thread__number"]),
             ChoiceFilter(
                 "tried",
                 _("拨打情况"),
-                [(name, label) for name, (label, _condition) in attempt_filters.items()],
-                apply=build_any_choice_filter(lambda name: attempt_filters[name][1]),
+                [(name, attempt_filter.label) for name, attempt_filter in attempt_filters.items()],
+                apply=build_any_choice_filter(lambda name: attempt_filters[name].condition),
             ),
             build_place_filter(request, "voice.judge"),
         ],
@@ -123,6 +128,6 @@ def list_follow_up_calls(request: Request) -> HttpResponse:
         "calls": voices.list_open_call_requests(viewer)[:MAX_SIDE_ROWS],
         "first": list_speakers_callable_now(viewer, now=now).first(),
         "judged": list_evaluations_recorded_today(viewer, now=now)[:MAX_SIDE_ROWS],
-        "satisfaction": ["", *(word for _mark, word in reversed(SATISFACTION_CHOICES))],
+        "satisfaction": ["", *(word for _mark, word in reversed(SATISFACTION_CHOICES))],  # indexed by mark, from 1
     }
     return serve_list(request, listing, "voice/call_list.html", context)

@@ -39,6 +39,7 @@ from mulin.core.workbench import (
 CORRECTIONS = 10
 PAIRS = 5
 VERSIONS = VERSIONS_KEPT + 2
+_DEFAULT_ORDER = 50  # of a new category
 
 
 @dataclass(frozen=True)
@@ -56,21 +57,21 @@ def _build_classifier_accuracy_rows(
 ) -> list[CategoryAccuracyRow]:
     return [
         CategoryAccuracyRow(
-            category,
-            categories.get_category_name(category.code),
-            confusion.get((category.code, category.code), 0),
-            sum(count for (actual, _predicted), count in confusion.items() if actual == category.code),
+            row=category,
+            name=categories.get_category_name(category.code),
+            right=confusion.get((category.code, category.code), 0),
+            of=sum(count for (actual, _predicted), count in confusion.items() if actual == category.code),
         )
         for category in current_categories
     ]
 
 
 def _list_categories_classifier_confuses(confusion: dict[tuple[str, str], int]) -> list[tuple[str, str, int]]:
-    mistakes = [(count, (actual, predicted)) for (actual, predicted), count in confusion.items() if actual != predicted]
-    mistakes.sort(key=lambda mistake: (-mistake[0], mistake[1]))  # the most frequent first
+    mistakes = sorted((actual, predicted) for actual, predicted in confusion if actual != predicted)
+    mistakes.sort(key=lambda pair: confusion[pair], reverse=True)  # the most frequent first; ties stay in order of code
     return [
-        (categories.get_category_name(actual), categories.get_category_name(predicted), count)
-        for count, (actual, predicted) in mistakes[:PAIRS]
+        (categories.get_category_name(actual), categories.get_category_name(predicted), confusion[actual, predicted])
+        for actual, predicted in mistakes[:PAIRS]
     ]
 
 
@@ -80,9 +81,9 @@ def list_matter_categories(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     versions = list(Learnt.objects.defer("data").order_by("-version")[:VERSIONS])
-    current = (
-        next((version for version in versions if version.in_use), None) or Learnt.objects.filter(in_use=True).first()
-    )
+    current = next((version for version in versions if version.in_use), None)
+    if current is None:  # it may be older than those listed
+        current = Learnt.objects.filter(in_use=True).first()
     confusion = parse_confusion_matrix(current) if current else {}
 
     corrected = Decision.objects.filter(kind=Decision.Kind.CORRECTED).select_related("matter__thread")
@@ -91,18 +92,17 @@ def list_matter_categories(request: Request) -> HttpResponse:
     }
 
     may_edit = viewer.can_somewhere(EDIT)
+
+    def build_name_cell(accuracy: CategoryAccuracyRow) -> Cell:
+        href = reverse("voice:category", args=[accuracy.row.code]) if may_edit else ""
+        return Cell(accuracy.name, href=href)
+
     listing = Listing(
         title=_("事项类别"),
         subtitle=_("受理时根据原话推荐三个类别，由社工选定"),
         rows=_build_classifier_accuracy_rows(categories.list_categories_on_date(to_local_date(now)), confusion),
         columns=[
-            Column(
-                gettext_lazy("类别"),
-                lambda accuracy: Cell(
-                    accuracy.name, href=reverse("voice:category", args=[accuracy.row.code]) if may_edit else ""
-                ),
-                sort="name",
-            ),
+            Column(gettext_lazy("类别"), build_name_cell, sort="name"),
             Column(
                 gettext_lazy("准确率"),
                 lambda accuracy: f"{accuracy.right} / {accuracy.of}" if accuracy.of else _("未测试"),
@@ -151,10 +151,11 @@ def edit_category(request: Request, code: str = "") -> HttpResponse:
 
     form_class = CategoryForm if category else NewCategoryForm
     fields = ("name", "name_en", "words", "order", "ends_on")
-    initial = {name: getattr(category, name) for name in fields} if category else {"order": 50}
+    initial = {name: getattr(category, name) for name in fields} if category else {"order": _DEFAULT_ORDER}
 
     def save_category(form: CategoryForm) -> None:
-        saved = create_or_reword_category(**{"code": code, **form.cleaned_data}, by=request.viewer, now=now)
+        values = {"code": code, **form.cleaned_data}  # a new category's code comes from the form
+        saved = create_or_reword_category(**values, by=request.viewer, now=now)
         messages.success(request, _("已保存：%(name)s。新关键词今晚起生效。") % {"name": saved.name})
 
     action = Action(

@@ -68,7 +68,8 @@ def _build_correction_action(
     name = request.POST.get("part") or request.GET.get("part", "")
     # A form that was sent stays with its own part, so that the action can say what has changed meanwhile.
     is_sent = request.method == "POST" and bool(name)
-    part = next((part for part in (parts if is_sent else offered) if part.name == name), None)
+    candidates = parts if is_sent else offered
+    part = next((candidate for candidate in candidates if candidate.name == name), None)
     if part is None and offered and not is_sent:
         part = offered[0]
 
@@ -80,7 +81,8 @@ def _build_correction_action(
     def build_form(*form_args: Any) -> forms.CorrectionForm:
         form = part.form(*form_args, initial=initial) if part else forms.CorrectionForm(*form_args, asks_reason=False)
         form.tabs = tabs
-        if "text" in initial and form.is_bound and form["based_on"].value() != initial["based_on"]:
+        is_text_sent = "text" in initial and form.is_bound
+        if is_text_sent and form["based_on"].value() != initial["based_on"]:  # the record has changed meanwhile
             form.fields["text"].help_text = _("当前内容：%(text)s") % {"text": initial["text"]}
         return form
 
@@ -100,12 +102,12 @@ def _build_urgency_part(matter: Matter, arguments: dict[str, Any]) -> Part:
         )
 
     return Part(
-        Corrected.URGENCY,
-        _("紧急程度"),
-        partial(forms.UrgencyCorrectionForm, classes=list_response_class_choices(to_local_date(arguments["now"]))),
-        correct_urgency,
-        _("调高的从现在起计时，调低的从登记时起计时；已有的逾期记录保留。将通知承办单位和反映人。"),
-        {"klass": matter.klass},
+        name=Corrected.URGENCY,
+        label=_("紧急程度"),
+        form=partial(forms.UrgencyCorrectionForm, classes=list_response_class_choices(to_local_date(arguments["now"]))),
+        run=correct_urgency,
+        note=_("调高的从现在起计时，调低的从登记时起计时；已有的逾期记录保留。将通知承办单位和反映人。"),
+        values={"klass": matter.klass},
         offered=matter.phase in LIVE,
         edits=True,
     )
@@ -131,19 +133,19 @@ def _build_report_part(step: Step, photos: Mapping[str, Attachment], arguments: 
     kinds = {"delivered": pgettext("history", "办结"), "explained": _("无法办理")}
     kind = kinds.get(step.entry.verb, pgettext("history", "反馈进展"))
     return Part(
-        step.name,
-        f"{kind} · {format_short_date(reported_at.date())} {reported_at:%H:%M}",
-        partial(
+        name=step.name,
+        label=f"{kind} · {format_short_date(reported_at.date())} {reported_at:%H:%M}",
+        form=partial(
             forms.ReportCorrectionForm,
             is_result=step.entry.verb in rules.RESULT_EVENT_TYPES,
             photos=[photos[name] for name in payload.get("photos", ()) if name in photos],
         ),
-        correct_report,
-        _(
+        run=correct_report,
+        note=_(
             "反映人评价前可以更正。原内容不再公开，社区仍可查看；已通知的人将收到更正通知。"
             "已发到群里或已回复热线的，请另行更正。"
         ),
-        {name: payload[name] for name in ("text", "ground") if name in payload},
+        values={name: payload[name] for name in ("text", "ground") if name in payload},
         offered=not step.undone,
         edits=True,
     )
@@ -162,8 +164,8 @@ def build_matter_correction_action(request: Request, matter: Matter, now: dateti
     is_worker = viewer.can("matter.open", matter.place_path)
     is_open = not rules.find_obstacle_to_correcting_report(matter.phase, matter.outcome, judged=matter.judged_count > 0)
     if get_requested_action(request) != CORRECT:
-        has_reports = matter.thread.entries.filter(verb__in=rules.REPORT_EVENT_TYPES).exists
-        return _build_menu_entry(offered=is_worker or (is_open and has_reports()))
+        report_entries = matter.thread.entries.filter(verb__in=rules.REPORT_EVENT_TYPES)
+        return _build_menu_entry(offered=is_worker or (is_open and report_entries.exists()))
 
     arguments = {"number": matter.thread.number, "by": viewer, "now": now}
     entries = load_thread_entries(matter.thread)
@@ -202,12 +204,12 @@ def _build_ending_part(voice: Voice, entries: Sequence[EntryData], arguments: di
     step = queries.find_voice_ending(voice, entries)
     is_answer = voice.state != Voice.State.REFERRED
     return Part(
-        "ending",
-        _("答复内容") if is_answer else _("转办去向"),
-        partial(forms.EndingCorrectionForm, is_answer=is_answer),
-        correct_ending,
-        _describe_how_speaker_hears(voice),
-        {"text": queries.read_voice_ending(step) if step else ""},
+        name="ending",
+        label=_("答复内容") if is_answer else _("转办去向"),
+        form=partial(forms.EndingCorrectionForm, is_answer=is_answer),
+        run=correct_ending,
+        note=_describe_how_speaker_hears(voice),
+        values={"text": queries.read_voice_ending(step) if step else ""},
         offered=step is not None,
         edits=True,
     )
@@ -236,12 +238,12 @@ def _build_phone_part(voice: Voice, entries: Sequence[EntryData], arguments: dic
         )
 
     return Part(
-        Corrected.PHONE,
-        _("电话"),
-        build_form,
-        correct_phone,
-        _("此后的通知和回访使用新号码；已发往原号码的通知将重新发送。"),
-        {"on_roll": not voice.speaker_phone},
+        name=Corrected.PHONE,
+        label=_("电话"),
+        form=build_form,
+        run=correct_phone,
+        note=_("此后的通知和回访使用新号码；已发往原号码的通知将重新发送。"),
+        values={"on_roll": not voice.speaker_phone},
     )
 
 
@@ -253,12 +255,12 @@ def _build_photos_part(voice: Voice, arguments: dict[str, Any]) -> Part:
         )
 
     return Part(
-        Corrected.PHOTOS,
-        _("照片"),
-        partial(forms.PhotoCorrectionForm, photos=queries.list_voice_photos(voice)),
-        correct_photos,
-        _("移除的照片仅社区可见，承办单位无法再查看。"),
-        {},
+        name=Corrected.PHOTOS,
+        label=_("照片"),
+        form=partial(forms.PhotoCorrectionForm, photos=queries.list_voice_photos(voice)),
+        run=correct_photos,
+        note=_("移除的照片仅社区可见，承办单位无法再查看。"),
+        values={},
     )
 
 

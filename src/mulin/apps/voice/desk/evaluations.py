@@ -91,15 +91,10 @@ def record_follow_up_call(request: Request, number: str) -> HttpResponse:
     is_attempt = "rung" in request.POST
     attempt_form = CallAttemptForm(request.POST if is_attempt else None, prefix="rung")
     if attempt_form.is_valid():
+        has_declined = request.POST["rung"] == "declined"
         with refusal_as_form_error(attempt_form):
-            record_call_attempt(
-                voice=voice,
-                declined=request.POST["rung"] == "declined",
-                by=viewer,
-                now=now,
-                **attempt_form.cleaned_data,
-            )
-            outcome = _("本人不愿评价") if request.POST["rung"] == "declined" else _("未接通或稍后再打")
+            record_call_attempt(voice=voice, declined=has_declined, by=viewer, now=now, **attempt_form.cleaned_data)
+            outcome = _("本人不愿评价") if has_declined else _("未接通或稍后再打")
             messages.success(request, _("已保存：%(what)s") % {"what": f"{number} {outcome}"})
             return _redirect_to_next_call(request)
 
@@ -145,12 +140,17 @@ def _build_follow_up_context(
         line for line in lines if line.seq > reopened_seq and line.verb in {"promised", "delivered", "explained"}
     ]
 
+    is_barred = False
+    asks_for_evaluation = False
+    if matter is not None:
+        is_barred = not list_voices_for_follow_up(request.viewer, matter, [voice])
+        can_be_evaluated = matter.phase in JUDGING or speaker_page.told_late
+        asks_for_evaluation = can_be_evaluated and not (speaker_page.judged or speaker_page.staff)
+
     return {
         "own": speaker_page,
-        "barred": matter is not None and not list_voices_for_follow_up(request.viewer, matter, [voice]),
-        "asks": matter is not None
-        and (matter.phase in JUDGING or speaker_page.told_late)
-        and not (speaker_page.judged or speaker_page.staff),
+        "barred": is_barred,
+        "asks": asks_for_evaluation,
         "work": history.sort_newest_first(history.build_entry_timeline(work_lines)),
         "rings": bool(voice.telephone),
         "form": form,
