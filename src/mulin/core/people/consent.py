@@ -72,13 +72,22 @@ def may_act_as_delegate(person: ConsentFacts, delegate: str, purpose: str, day: 
     return any(delegation.covers(delegate, purpose, day) for delegation in person.entrusted)
 
 
+def _is_consent_to(consent: GivenConsent, purpose: str, subject: str) -> bool:
+    """Return whether a consent is for this purpose, either in general (no subject) or for this subject."""
+    return consent.purpose == purpose and consent.subject in {"", subject}
+
+
+def _is_withdrawn(consent: GivenConsent, now: datetime) -> bool:
+    return consent.withdrawn_at is not None and consent.withdrawn_at <= now
+
+
 def has_valid_consent(person: ConsentFacts, purpose: str, subject: str, now: datetime) -> bool:
     """Return whether the person's consent to a purpose, and to the given item if any, is valid now."""
     may_be_child = may_be_under_14(person.birth_year, to_local_date(now), person.birth_date)
     for consent in person.agreed:
-        if consent.purpose != purpose or consent.subject not in {"", subject} or consent.given_at > now:
+        if not _is_consent_to(consent, purpose, subject) or consent.given_at > now:
             continue
-        if consent.withdrawn_at is not None and consent.withdrawn_at <= now:
+        if _is_withdrawn(consent, now):
             continue
 
         if consent.given_by:
@@ -97,10 +106,6 @@ def is_consent_withdrawn(person: ConsentFacts, purpose: str, subject: str, now: 
     where an objection is still respected.
     """
     withdrawn = any(
-        consent.purpose == purpose
-        and consent.subject in {"", subject}
-        and consent.withdrawn_at is not None
-        and consent.withdrawn_at <= now
-        for consent in person.agreed
+        _is_consent_to(consent, purpose, subject) and _is_withdrawn(consent, now) for consent in person.agreed
     )
     return withdrawn and not has_valid_consent(person, purpose, subject, now)

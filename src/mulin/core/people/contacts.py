@@ -46,10 +46,11 @@ def replace_contacts(source_uuids: Collection[UUID], records: Iterable[ContactRe
 
     ContactRecord.objects.bulk_create(added)
     ContactRecord.objects.bulk_update(changed, _REPLACED_FIELDS)
-    if stored:
-        ContactRecord.objects.filter(pk__in=[contact.pk for contact in stored.values()]).delete()
+    removed = list(stored.values())
+    if removed:
+        ContactRecord.objects.filter(pk__in=[contact.pk for contact in removed]).delete()
 
-    if person_ids := {record.person_id for record in (*added, *changed, *stored.values())}:
+    if person_ids := {record.person_id for record in (*added, *changed, *removed)}:
         uuids = Person.records.filter(pk__in=person_ids).values_list("uuid", flat=True)
         publish_event(ContactsChanged(tuple(map(str, uuids)), now))
 

@@ -31,14 +31,18 @@ def has_died(person: Person) -> bool:
 
 def annotate_deaths(people: QuerySet[Person]) -> QuerySet[Person]:
     """Annotate people with `departure_died`, so that a list needs no query for each of those who left."""
-    causes = Departure.objects.filter(person=OuterRef("pk")).order_by("-died").values("died")[:1]
-    return people.annotate(departure_died=Subquery(causes))  # type: ignore[no-redef]
+    # Of several departures, a death comes first.
+    first_died = Departure.objects.filter(person=OuterRef("pk")).order_by("-died").values("died")[:1]
+    return people.annotate(departure_died=Subquery(first_died))  # type: ignore[no-redef]
 
 
 def list_departure_consequences(person: Person, now: datetime) -> list[str]:
     """Return sentences for staff that say what would end if the person's departure were recorded."""
-    handlers = life_events.list_life_event_handlers().values()
-    return list(dict.fromkeys(line for handler in handlers if handler.preview for line in handler.preview(person, now)))
+    sentences: list[str] = []
+    for handler in life_events.list_life_event_handlers().values():
+        if handler.preview:
+            sentences.extend(handler.preview(person, now))
+    return list(dict.fromkeys(sentences))
 
 
 def run_departure_handlers(person: Person, *, by: Viewer, now: datetime, died: bool = False) -> None:
@@ -53,10 +57,11 @@ def run_departure_handlers(person: Person, *, by: Viewer, now: datetime, died: b
                 vacancy.departure = departure
             Vacancy.objects.bulk_create(context.vacancies)
 
-            news = [
-                (_notify_affected_people(people, text, now), retraction, subject)
-                for people, text, retraction, subject in context.news
-            ]
+            news = []
+            for people, text, retraction, subject in context.news:
+                reference = _notify_affected_people(people, text, now)
+                news.append((reference, retraction, subject))
+
             if context.steps or context.notes or news:
                 undo_data[name] = {STEPS: context.steps, NOTES: context.notes, NEWS: news}
 
@@ -95,7 +100,8 @@ def correct_departure(person: Person, *, died: bool, by: Viewer, now: datetime) 
                 undo_data[name][STEPS] = context.steps
         _save_undo_steps(departure, undo_data)
 
-    if not departures or (died and not any(earlier.died for earlier in departures)):
+    is_new_death = died and not any(earlier.died for earlier in departures)
+    if not departures or is_new_death:
         run_departure_handlers(person, died=died, by=by, now=now)
 
 
@@ -110,11 +116,18 @@ def undo_departures(rows: QuerySet[Departure], *, by: Viewer, now: datetime, mis
     for departure in rows.order_by("-pk"):
         undo_data = json.loads(departure.done)
         for name, handler in life_events.list_life_event_handlers().items():
-            if name not in undo_data or not (mistake or handler.returns):
+            applies = mistake or handler.returns
+            if name not in undo_data or not applies:
                 continue
 
             context = DepartureUndoContext(
-                departure.noted_at, undo_data[name][NOTES], undo_data[name][STEPS], by, now, warnings, mistake
+                since=departure.noted_at,
+                notes=undo_data[name][NOTES],
+                steps=undo_data[name][STEPS],
+                by=by,
+                now=now,
+                said=warnings,
+                mistake=mistake,
             )
             undo = handler.undo or DepartureUndoContext.restore_updated_rows
             undo(context)

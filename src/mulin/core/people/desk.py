@@ -45,7 +45,8 @@ from mulin.core.workbench import Action, ActionSubject, serve_action
 
 def build_initial_address(place: Place) -> dict[str, object]:
     """Return a place as the initial values of a form's `community` and `door`."""
-    return {"community": find_community_of_path(place.path), "door": place.name if place.kind == Kind.DOOR else ""}
+    door = place.name if place.kind == Kind.DOOR else ""
+    return {"community": find_community_of_path(place.path), "door": door}
 
 
 def _choose_household_for_newcomer(form: NewPersonForm, place: Place) -> Household | None:
@@ -58,9 +59,11 @@ def _choose_household_for_newcomer(form: NewPersonForm, place: Place) -> Househo
     chosen = find_chosen_household(answer, households)
     candidates = [chosen] if chosen else list(households)
     is_head = form.cleaned_data["relation"] == Relation.HEAD
-    has_head = any(households[household][0].relation == Relation.HEAD for household in candidates)
-    if len(candidates) <= 1 and not (is_head and has_head):
-        return next(iter(candidates), None)
+    first_members = [households[household][0] for household in candidates]  # a head is listed first
+    has_head = any(member.relation == Relation.HEAD for member in first_members)
+    would_be_second_head = is_head and has_head
+    if len(candidates) <= 1 and not would_be_second_head:
+        return candidates[0] if candidates else None
 
     question = build_household_field(households)
     form["household"].label = question.label or ""
@@ -121,7 +124,8 @@ def _save_new_resident(request: Request, form: NewPersonForm) -> str:
         report_open_reviews(request, [result.person.household_id])
         return reverse("people:person", args=[result.person.uuid])
 
-    if person := result.person or disambiguation.find_chosen_person(data["person"], result.candidates):
+    person = result.person or disambiguation.find_chosen_person(data["person"], result.candidates)
+    if person:
         return _continue_with_known_resident(request, person, place, data["phone"])
 
     none_of_them = disambiguation.build_none_of_them_answer(data["name"], data["door"])
@@ -173,17 +177,22 @@ def edit_resident(request: Request, uuid: UUID) -> HttpResponse:
     def update_resident_from_form(form: EditPersonForm) -> None:
         data = form.cleaned_data
         now = timezone.now()
-        stays = data["door"].strip() == home["door"] and data["community"].path == get_community_path(person.place_path)
+        is_same_door = data["door"].strip() == home["door"]
+        stays = is_same_door and data["community"].path == get_community_path(person.place_path)
         place = person.place if stays else resolve_typed_address(form, viewer)
+
         # A program that posts the fields alone could not answer; its resident joins the door's household.
         must_ask = place != person.place and SNAPSHOT in form.data and person.left_on is None
         destination = ask_about_destination(form, [person], place) if must_ask else None
+        new_phone = data["phone"] or None  # None keeps the stored number
+        if data["no_phone"]:
+            new_phone = ""
 
         with transaction.atomic():
             updated = actions.update_person(
                 person=person,
                 name=data["name"],
-                phone="" if data["no_phone"] else data["phone"] or None,
+                phone=new_phone,
                 birth_year=data["birth_year"],
                 place=None if destination else place,
                 based_on=data["based_on"],

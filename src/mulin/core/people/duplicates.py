@@ -15,6 +15,11 @@ from mulin.core.people.sensitive_reads import split_into_batches
 from mulin.core.places.models import Kind
 
 MOST = 50  # pairs shown at a time
+# How likely two records are one person; the lowest rank is listed first.
+_RANK_SAME_ID_NUMBER = -1
+_RANK_SAME_PHONE = 0
+_RANK_SAME_DOOR = 1
+_RANK_SAME_YEAR = 2
 
 
 class _PersonRow(NamedTuple):
@@ -43,12 +48,10 @@ def list_likely_duplicate_people(viewer: Viewer) -> list[tuple[Person, Person]]:
     pair the older record comes first.
     """
     different = set(Different.objects.values_list("one", "other"))
-    same_number = list(_list_duplicates_by_identity_number(viewer))
-    same_name = _skip_pairs_with_two_id_numbers(
-        [pair for pair in _list_duplicate_people_by_name(viewer) if pair.ids not in different]
-    )
+    same_number = [pair for pair in _list_duplicates_by_identity_number(viewer) if pair.ids not in different]
+    same_name = [pair for pair in _list_duplicate_people_by_name(viewer) if pair.ids not in different]
 
-    pairs = [*(pair for pair in same_number if pair.ids not in different), *same_name]
+    pairs = [*same_number, *_skip_pairs_with_two_id_numbers(same_name)]
     pairs.sort(key=lambda pair: pair.rank)  # those who fit equally well stay in the order of their names
 
     person_ids = [person_id for pair in pairs[:MOST] for person_id in pair.ids]
@@ -67,7 +70,7 @@ def _list_duplicates_by_identity_number(viewer: Viewer) -> Iterator[_Pair]:
     for _mac, same_number_rows in groupby(rows, key=lambda row: row[0]):
         person_ids = [person_id for _same_mac, person_id in same_number_rows]
         for older_id, newer_id in combinations(person_ids, 2):
-            yield _Pair(-1, older_id, newer_id)
+            yield _Pair(_RANK_SAME_ID_NUMBER, older_id, newer_id)
 
 
 def _skip_pairs_with_two_id_numbers(pairs: list[_Pair]) -> list[_Pair]:
@@ -82,8 +85,9 @@ def _skip_pairs_with_two_id_numbers(pairs: list[_Pair]) -> list[_Pair]:
 
 
 def _list_duplicate_people_by_name(viewer: Viewer) -> Iterator[_Pair]:
-    same_year_or_phone = Q(birth_year=OuterRef("birth_year")) | Q(phone=OuterRef("phone")) & ~Q(phone="")
-    namesakes = Person.objects.filter(same_year_or_phone, name_key=OuterRef("name_key")).exclude(pk=OuterRef("pk"))
+    same_year = Q(birth_year=OuterRef("birth_year"))
+    same_phone = Q(phone=OuterRef("phone")) & ~Q(phone="")
+    namesakes = Person.objects.filter(same_year | same_phone, name_key=OuterRef("name_key")).exclude(pk=OuterRef("pk"))
     candidates = (
         Person.objects.filter(viewer.build_scope_filter("people.edit"))
         .filter(Exists(namesakes))
@@ -98,7 +102,7 @@ def _list_duplicate_people_by_name(viewer: Viewer) -> Iterator[_Pair]:
 
 
 def _rank_duplicate_likelihood(first: _PersonRow, second: _PersonRow) -> int | None:
-    """Rank how likely two namesakes are one person: 0 is most likely, None is not a duplicate.
+    """Rank how likely two namesakes are one person; None is not a duplicate.
 
     Namesakes with different doors and different telephones are not duplicates: many people share a name
     and a birth year.
@@ -108,11 +112,14 @@ def _rank_duplicate_likelihood(first: _PersonRow, second: _PersonRow) -> int | N
 
     phone_numbers = {extract_phone_digits(first.phone), extract_phone_digits(second.phone)} - {""}
     if first.phone and second.phone and len(phone_numbers) == 1:
-        return 0
+        return _RANK_SAME_PHONE
 
-    at_doors = first.kind == second.kind == Kind.DOOR
     if first.year != second.year or first.year is None:
         return None
-    if at_doors and first.place != second.place and len(phone_numbers) > 1:
+
+    both_at_doors = first.kind == second.kind == Kind.DOOR
+    if both_at_doors and first.place == second.place:
+        return _RANK_SAME_DOOR
+    if both_at_doors and len(phone_numbers) > 1:
         return None
-    return 1 if at_doors and first.place == second.place else 2
+    return _RANK_SAME_YEAR

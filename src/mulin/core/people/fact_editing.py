@@ -37,7 +37,10 @@ ID_NUMBER = "id_number"
 def get_mark_code(fact: Fact) -> str:
     """Return the code of the tag or column that a fact stands for, or ""."""
     prefix, _dot, code = fact.key.partition(".")
-    return code if prefix == PREFIX and "." not in code else ""
+    is_detail = "." in code  # as in "mark.<code>.detail"
+    if prefix != PREFIX or is_detail:
+        return ""
+    return code
 
 
 def is_editable_fact(fact: Fact) -> bool:
@@ -47,7 +50,10 @@ def is_editable_fact(fact: Fact) -> bool:
 
 def is_phone_fact(fact: Fact) -> bool:
     """Return whether a fact is a telephone number, the resident's own or one in a column."""
-    return fact.key == PHONE or bool(get_mark_code(fact) and fact.read)
+    if fact.key == PHONE:
+        return True
+    # Of the custom columns, only those for telephone numbers have a `read` function.
+    return bool(get_mark_code(fact) and fact.read)
 
 
 def list_fact_choices(fact: Fact) -> list[tuple[str, Text]]:
@@ -94,7 +100,10 @@ def find_fact_change_time(person: Person, fact: Fact) -> datetime | None:
     if fact.key == ID_NUMBER:
         return IdentityNumber.objects.filter(person=person).values_list("recorded_at", flat=True).first()
 
-    field = former_values.BIRTH if fact.column == "birth_date" else (fact.column or fact.key)
+    field = fact.column or fact.key
+    if fact.column == "birth_date":
+        field = former_values.BIRTH
+
     changes = person.former_values.filter(field=field).order_by("-replaced_at")
     return changes.values_list("replaced_at", flat=True).first()
 
@@ -102,7 +111,8 @@ def find_fact_change_time(person: Person, fact: Fact) -> datetime | None:
 def write_fact(person: Person, fact: Fact, text: str, viewer: Viewer, now: datetime) -> None:
     """Store a fact's text, or with "" remove it, through the action that checks it."""
     if code := get_mark_code(fact):
-        value = "" if fact.type is FactType.YES_NO and text == NO else text
+        clears_mark = fact.type is FactType.YES_NO and text == NO
+        value = "" if clears_mark else text
         set_resident_column(person=person, kind=code, value=value, by=viewer, now=now)
     elif fact.key == PHONE:
         update_person(person=person, name=person.name, birth_year=person.birth_year, phone=text, by=viewer, now=now)
@@ -118,8 +128,8 @@ def write_fact(person: Person, fact: Fact, text: str, viewer: Viewer, now: datet
 
 def _write_detail(person: Person, fact: Fact, text: str, viewer: Viewer, now: datetime) -> None:
     if fact.column == "relation" and text == Relation.HEAD and person.household_id:
-        others = list_current_residents().filter(household=person.household_id).exclude(pk=person.pk)
-        require_single_head([text, *others.values_list("relation", flat=True)])
+        other_members = list_current_residents().filter(household=person.household_id).exclude(pk=person.pk)
+        require_single_head([text, *other_members.values_list("relation", flat=True)])
 
     value: str | date | None = text
     if fact.type is FactType.DAY:

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import groupby
+from typing import NamedTuple
 
 from mulin.core.places.normalization import build_natural_sort_key
 
@@ -13,7 +14,12 @@ WIDEST = 6  # doors side by side; a wider building gets several tables
 MOST_ON_A_FLOOR = 30  # 145 is rather house 145 than door 45 of the first floor
 _FLAT = re.compile(r"(?:(?P<unit>[0-9A-Za-z]{1,2})-)?(?P<floor>[1-9][0-9]?)(?P<position>[0-9]{2})")
 
-Column = tuple[str, int]  # entrance, and position on the floor
+
+class Column(NamedTuple):
+    """The doors that lie above each other: their entrance, and their position on the floor."""
+
+    unit: str
+    position: int
 
 
 @dataclass(frozen=True)
@@ -41,20 +47,20 @@ def arrange_doors_by_floor(codes: Iterable[str], *, has_floors: bool) -> tuple[l
         for code in ordered:
             match = _FLAT.fullmatch(code)
             if match and 0 < int(match["position"]) <= MOST_ON_A_FLOOR:
-                door_column = (match["unit"] or "", int(match["position"]))
+                door_column = Column(unit=match["unit"] or "", position=int(match["position"]))
                 placed[door_column, int(match["floor"])] = code
     if 2 * len(placed) < len(ordered):
         return [], ordered
 
     columns = sorted(
-        {column for column, _floor in placed}, key=lambda column: (build_natural_sort_key(column[0]), column[1])
+        {column for column, _floor in placed}, key=lambda column: (build_natural_sort_key(column.unit), column.position)
     )
     wings = []
     for wing_columns in _split_floor_plan_into_tables(columns):
         floors = sorted({floor for column, floor in placed if column in wing_columns}, reverse=True)
         units = [
             (unit, len(list(unit_columns)))
-            for unit, unit_columns in groupby(wing_columns, key=lambda column: column[0])
+            for unit, unit_columns in groupby(wing_columns, key=lambda column: column.unit)
         ]
         rows = [(floor, [placed.get((column, floor), "") for column in wing_columns]) for floor in floors]
         wings.append(FloorPlanWing(units, rows))
@@ -66,7 +72,7 @@ def arrange_doors_by_floor(codes: Iterable[str], *, has_floors: bool) -> tuple[l
 def _split_floor_plan_into_tables(columns: list[Column]) -> list[list[Column]]:
     """Split a building's columns into tables of limited width, between entrances where possible."""
     tables: list[list[Column]] = []
-    for _unit, unit_columns in groupby(columns, key=lambda column: column[0]):
+    for _unit, unit_columns in groupby(columns, key=lambda column: column.unit):
         entrance = list(unit_columns)
         if tables and len(tables[-1]) + len(entrance) <= WIDEST:
             tables[-1] += entrance

@@ -35,7 +35,8 @@ class GuestForm(forms.Form):
 
 
 def _build_guest_name_cell(guest: Person) -> Cell:
-    tags = ((_("有同名居民"), "gold"),) if vars(guest)["has_namesake"] else ()
+    has_namesake = vars(guest)["has_namesake"]  # annotated by `show_guest_list`
+    tags = ((_("有同名居民"), "gold"),) if has_namesake else ()
     return Cell(guest.name, reverse("people:person", args=[guest.uuid]), tags=tags)
 
 
@@ -77,7 +78,11 @@ def edit_guest(request: Request, uuid: UUID) -> HttpResponse:
 
     def update_guest_from_form(form: GuestForm) -> None:
         data = form.cleaned_data
-        changes = {"name": data["name"], "phone": "" if data["no_phone"] else data["phone"] or None}
+        new_phone = data["phone"] or None  # None keeps the stored number
+        if data["no_phone"]:
+            new_phone = ""
+
+        changes = {"name": data["name"], "phone": new_phone}
         actions.update_person(person=guest, based_on=data["based_on"], by=request.viewer, now=timezone.now(), **changes)
 
     form = partial(GuestForm, initial={"name": guest.name, "based_on": actions.compute_person_version(guest)})

@@ -26,8 +26,8 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.registry import Registry
 
 LONGEST_NAME = 120
-_NUMBER = re.compile(r"\+?\d[\d -]{5,}\d")
-_AROUND = " ,，:：()（）"
+_POSSIBLE_PHONE = re.compile(r"\+?\d[\d -]{5,}\d")
+_SEPARATORS = " ,，:：()（）"
 _activity_sources: Registry[str, Callable[[datetime], QuerySet[Any, Any]]] = Registry()
 _namesake_checks: Registry[str, Callable[[], QuerySet[Any, Any]]] = Registry()
 
@@ -57,9 +57,10 @@ def split_name_and_phone(typed: str) -> tuple[str, str]:
     (('马兰', '138 0000 1234'), ('王桂芳 3-201', ''))
     """
     text = normalize_input(typed)
-    for match in _NUMBER.finditer(text):
+    for match in _POSSIBLE_PHONE.finditer(text):
         if phones.looks_like_phone_number(match[0]):
-            return f"{text[: match.start()]} {text[match.end() :]}".strip(_AROUND), match[0]
+            name = f"{text[: match.start()]} {text[match.end() :]}".strip(_SEPARATORS)
+            return name, match.group()
     return typed, ""
 
 
@@ -117,11 +118,12 @@ def _find_by_name_and_phone(name: str, number: str, path: str) -> Person | None:
 
 def find_named_resident(typed: str, within: str) -> tuple[str, Person | None]:
     """Parse a name, perhaps with a door, and return the name and the one matching resident, or None."""
+    # The door begins at the first digit.
     name, door = re.fullmatch(r"(\D*)(.*)", normalize_input(typed), re.DOTALL).groups()  # type: ignore[union-attr]
-    name = name.strip(_AROUND)
+    name = name.strip(_SEPARATORS)
     residents = list(queries.list_residents_by_name(name, within)) if name else []
     if door:
-        residents = queries.narrow_namesakes(residents, door.strip(_AROUND))
+        residents = queries.narrow_namesakes(residents, door.strip(_SEPARATORS))
 
     resident = residents[0] if len(residents) == 1 else None
     return name or typed, resident

@@ -47,7 +47,8 @@ class HouseholdRow:
     def has_head(self) -> bool:
         """Whether the household has exactly one recorded head, or a single member who counts as its head."""
         relations = [member.relation for member in self.members]
-        return relations.count(Relation.HEAD) == 1 or (relations == [""] and self.has_door)
+        lives_alone_without_relation = relations == [""] and self.has_door
+        return relations.count(Relation.HEAD) == 1 or lives_alone_without_relation
 
 
 def build_household_key(household: int | None, place: int, kind: str) -> HouseholdKey | None:
@@ -59,13 +60,16 @@ def build_household_key(household: int | None, place: int, kind: str) -> Househo
 
 def get_member_sort_key(person: Person) -> tuple[int, date, int]:
     """Return the key that orders a household's members: the head, then by relation and age."""
-    born = person.birth_date or date(person.birth_year or date.max.year, 1, 1)
-    return _RANKS.get(person.relation, len(_RANKS)), born, person.pk
+    birth_year = person.birth_year or date.max.year  # an unknown age sorts last
+    born = person.birth_date or date(birth_year, 1, 1)
+    relation_rank = _RANKS.get(person.relation, len(_RANKS))
+    return relation_rank, born, person.pk
 
 
 def _build_household_rows(context: FactContext) -> list[HouseholdRow]:
     people = context.people
-    near = Q(place__in={person.place_id for person in people}) if len(people) <= MOST_KEYS else context.communities
+    can_list_places = len(people) <= MOST_KEYS
+    near = Q(place__in={person.place_id for person in people}) if can_list_places else context.communities
     residents = gate.filter_visible(
         list_current_residents(context.named_day).filter(near, place__kind=Kind.DOOR), context.viewer, "list"
     )
@@ -79,7 +83,8 @@ def _build_household_rows(context: FactContext) -> list[HouseholdRow]:
     chosen = defaultdict[HouseholdKey, list[Person]](list)
     without_household = []
     for person in people:
-        key = build_household_key(person.household_id, person.place_id, Kind.DOOR if person.place_id in doors else "")
+        place_kind = Kind.DOOR if person.place_id in doors else ""
+        key = build_household_key(person.household_id, person.place_id, place_kind)
         if key and person in members[key]:
             chosen[key].append(person)
         else:
@@ -102,23 +107,24 @@ def group_households(
 
 
 def _load_household_head_names(context: FactContext) -> dict[int, Value]:
-    households = context.load_once(_build_household_rows)
-    return {
-        person.pk: household.head.name for household in households if household.has_head for person in household.chosen
-    }
+    head_names: dict[int, Value] = {}
+    for household in context.load_once(_build_household_rows):
+        if household.has_head:
+            for person in household.chosen:
+                head_names[person.pk] = household.head.name
+    return head_names
 
 
 def _load_household_sizes(context: FactContext) -> dict[int, Value]:
-    households = context.load_once(_build_household_rows)
-    return {
-        person.pk: len(household.members)
-        for household in households
-        if household.has_door
-        for person in household.chosen
-    }
+    sizes: dict[int, Value] = {}
+    for household in context.load_once(_build_household_rows):
+        if household.has_door:
+            for person in household.chosen:
+                sizes[person.pk] = len(household.members)
+    return sizes
 
 
-_SIZE = (
+_SIZE_HEADINGS = (
     "家庭人口数",
     "家庭人口",
     "家庭人数",
@@ -144,7 +150,7 @@ FACTS = (
         "household_size",
         gettext_lazy("家庭人口数"),
         FactType.NUMBER,
-        _SIZE,
+        _SIZE_HEADINGS,
         _load_household_sizes,
         of_household=True,
         on_walls=masks.show_value,

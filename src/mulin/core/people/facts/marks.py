@@ -73,6 +73,7 @@ def _load_resident_marks_by_kind(context: FactContext) -> dict[str, dict[int, Ma
     marks = gate.filter_visible(Mark.objects.filter(context.build_people_filter()), context.viewer, "list")
     marks_by_kind = defaultdict[str, dict[int, Mark]](dict)
     begun = marks.exclude(starts_on__gt=context.day).order_by("checked_on", "pk")
+    # Marks in force sort last, so they overwrite those that have ended.
     for mark in sorted(begun, key=partial(_is_resident_mark_in_force, context)):
         marks_by_kind[mark.kind][mark.person_id] = mark
     return marks_by_kind
@@ -107,7 +108,9 @@ def _load_mark_names_per_resident(context: FactContext) -> dict[int, Value]:
     names = defaultdict[int, list[str]](list)
     for code, kind in context.load_once(load_visible_resident_mark_kinds).items():
         for pk, in_force in _load_whether_residents_have_mark(code, context).items():
-            names[pk] += [kind.name] if in_force and kind.is_flag else []
+            mark_names = names[pk]
+            if in_force and kind.is_flag:
+                mark_names.append(kind.name)
     return {pk: "、".join(mark_names) or None for pk, mark_names in names.items()}
 
 
@@ -121,7 +124,7 @@ def _build_community_mark_filter(kind: MarkKind, context: FactContext) -> Condit
     marked = _build_residents_with_mark_filter(kind.code, context)
     if not kind.place_path:
         return marked
-    return ConditionMatch(marked.yes, ~Q(place_path__startswith=kind.place_path))
+    return ConditionMatch(yes=marked.yes, unknown=~Q(place_path__startswith=kind.place_path))
 
 
 def _get_resident_mark_kind_title(code: str, context: FactContext) -> str:
@@ -139,7 +142,8 @@ def _read_phone(text: str) -> str | None:
 def _build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
     key = f"{PREFIX}.{kind.code}"
     offered_column = mark_kinds.OFFERED_COLUMNS.get(kind.name)
-    names = (kind.name, *HEADINGS.get(kind.code, offered_column.headings if offered_column else ()))
+    offered_headings = offered_column.headings if offered_column else ()
+    names = (kind.name, *HEADINGS.get(kind.code, offered_headings))
     questions = tuple(f"{lead}{name}" for name in names for lead in ("是否", "是否为", "是否是"))
 
     build_fact = partial(Fact, verb=SENSITIVE, logged_as=LOGGED_AS, place_path=kind.place_path)
@@ -169,7 +173,8 @@ def _build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
 
 def list_mark_facts() -> list[Fact]:
     """Return the filterable resident attributes for every kind of mark in use, with one query."""
-    return [fact for kind in mark_kinds.list_mark_kinds_for_places([""]) for fact in _build_mark_facts(kind)]
+    kinds = mark_kinds.list_mark_kinds_for_places([""])  # the empty path lies above every place
+    return [fact for kind in kinds for fact in _build_mark_facts(kind)]
 
 
 FACTS = (

@@ -54,7 +54,9 @@ class Condition:
     @classmethod
     def between(cls, key: str, low: int | date | None, high: int | date | None) -> Condition:
         """Return the condition that a number or date lies in a range; the ends are inclusive, and None is open."""
-        return cls(key, ("..".join("" if end is None else str(end) for end in (low, high)),))
+        low_text = "" if low is None else str(low)
+        high_text = "" if high is None else str(high)
+        return cls(key, (f"{low_text}..{high_text}",))
 
     @classmethod
     def from_text(cls, text: str) -> Condition:
@@ -91,21 +93,26 @@ class Selection:
     def from_query(cls, query: QueryDict | str) -> Selection:
         """Parse the residents' list query string into filter conditions, ignoring other parameters such as order."""
         parameters = QueryDict(query) if isinstance(query, str) else query
-        given = {key: tuple(dict.fromkeys(filter(None, values))) for key, values in parameters.lists() if any(values)}
+        given = {}
+        for key, typed_values in parameters.lists():
+            if filled_values := [value for value in typed_values if value]:
+                given[key] = tuple(dict.fromkeys(filled_values))
         facts = get_facts(given)
 
         # A key with a dot names a row, such as a mark. If that is gone, the list must not silently grow.
         conditions = [Condition(key, values) for key, values in given.items() if key in facts or "." in key]
         conditions += map(Condition.from_text, given.get(ALSO, ()))
 
-        low, high = (parsing.parse_int(given[end][-1]) if end in given else None for end in (AGE_FROM, AGE_TO))
+        # Of a repeated age or day, the last value counts.
+        low = parsing.parse_int(given[AGE_FROM][-1]) if AGE_FROM in given else None
+        high = parsing.parse_int(given[AGE_TO][-1]) if AGE_TO in given else None
         if low is not None and high is not None and low > high:
             raise Refusal(_("最小年龄不能大于最大年龄。"))
         if low is not None or high is not None:
             conditions.append(Condition.between("age", low, high))
 
         day = parse_resident_filter_date(given[DAY][-1]) if DAY in given else None
-        return cls(tuple(conditions), day, UNCOUNTED in given)
+        return cls(tuple(conditions), day, uncounted=UNCOUNTED in given)
 
     def to_query(self) -> QueryDict:
         """Return the resident filter as a query string; a second condition on one attribute goes under `also`."""
@@ -175,8 +182,11 @@ class CheckedCondition:
         parts = [self.criterion.match(value, reading) for value in self.criterion.join(list(self.values), reading)]
         yes = reduce(or_, (part.yes for part in parts))
         unknown = reduce(or_, (part.unknown for part in parts))
+
         permitted = reading.viewer.build_scope_filter(self.fact.verb) if self.fact.verb else Q()
-        return ConditionMatch(yes & permitted, unknown | ~permitted) if permitted else ConditionMatch(yes, unknown)
+        if not permitted:  # an empty `Q`, which restricts nothing
+            return ConditionMatch(yes, unknown)
+        return ConditionMatch(yes & permitted, unknown | ~permitted)
 
 
 def validate_resident_filter_condition(
@@ -226,9 +236,9 @@ class SelectionResult:
     @cached_property
     def people(self) -> QuerySet[Person]:
         """The people who meet every condition, unordered."""
-        return self._log_sensitive_access(
-            self._people_lacking_data if self.selection.uncounted else self._people_meeting_conditions
-        )
+        if self.selection.uncounted:
+            return self._log_sensitive_access(self._people_lacking_data)
+        return self._log_sensitive_access(self._people_meeting_conditions)
 
     @property
     def unlogged_people(self) -> QuerySet[Person]:
@@ -238,7 +248,9 @@ class SelectionResult:
     @cached_property
     def uncounted(self) -> QuerySet[Person]:
         """The people who fail no condition but lack the data for at least one."""
-        return self.among.none() if self.selection.uncounted else self._log_sensitive_access(self._people_lacking_data)
+        if self.selection.uncounted:
+            return self.among.none()  # they are `people` then
+        return self._log_sensitive_access(self._people_lacking_data)
 
     @cached_property
     def _people_lacking_data(self) -> QuerySet[Person]:

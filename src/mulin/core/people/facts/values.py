@@ -89,7 +89,9 @@ def load_household_values(
 
 
 def _combine_household_member_values(values: list[Value]) -> Value:
-    if words := [word for value in values if isinstance(value, str) for word in value.split("、")]:
+    """Join the members' tag names; of yes-or-no answers, a yes wins over an unknown, and an unknown over a no."""
+    texts = [value for value in values if isinstance(value, str)]
+    if words := [word for text in texts for word in text.split("、")]:
         return "、".join(dict.fromkeys(words))
     if any(values):
         return True
