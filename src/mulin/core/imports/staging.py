@@ -20,6 +20,7 @@ from mulin.core.people.encryption import FILE_HEAD, decrypt_file, encrypt_file, 
 
 FOLDER = "imports"
 UPLOAD_LIFETIME = timedelta(days=1)
+_MAX_NAME_LENGTH = 120
 
 
 @dataclass(frozen=True)
@@ -64,7 +65,7 @@ def _format_storage_name(uuid: UUID | str, ending: str) -> str:
 def stage_upload(data: bytes, *, kind: str, owner: str, name: str, now: datetime) -> StagedUpload:
     """Encrypt and store an upload, after deleting uploads older than a day."""
     delete_expired_uploads(now=now)
-    upload = StagedUpload(str(uuid4()), kind, owner, name[:120], now.isoformat())
+    upload = StagedUpload(uuid=str(uuid4()), kind=kind, owner=owner, name=name[:_MAX_NAME_LENGTH], at=now.isoformat())
     # The file is encrypted because lists may hold identity numbers.
     storage.save_file(_format_storage_name(upload.uuid, "data"), encrypt_file(data))
     save_upload_metadata(upload)
@@ -106,7 +107,8 @@ def find_staged_upload(uuid: UUID, *, owner: str, now: datetime) -> StagedUpload
         return None
 
     is_fresh = now - datetime.fromisoformat(upload.at) < UPLOAD_LIFETIME
-    return upload if is_fresh and owner and upload.owner == owner else None
+    is_own = bool(owner) and upload.owner == owner
+    return upload if is_fresh and is_own else None
 
 
 def save_upload_problems(uuid: str, problems: Sequence[RowProblem]) -> None:
@@ -153,7 +155,12 @@ def delete_orphaned_upload_files(*, before: datetime) -> int:
     """Delete files that belong to no upload and were written before a given time; return their number."""
     files = storage.list_files(f"{FOLDER}/")
     names = {file.name for file in files}
-    orphans = [file for file in files if f"{file.name.rpartition('.')[0]}.json" not in names and file.modified < before]
+    orphans = []
+    for file in files:
+        stem, _dot, _ending = file.name.rpartition(".")
+        if f"{stem}.json" not in names and file.modified < before:
+            orphans.append(file)
+
     for file in orphans:
         storage.delete_file(file.name)
     return len(orphans)

@@ -32,11 +32,12 @@ from mulin.core.spreadsheet.fields import Mapped, list_unmapped_headings
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 PLANNED = "planned_home"  # the text that `home_tree.py` gives a row
+_MAX_QUOTED_LENGTH = 20  # of a cell's text in a message
 _MOBILE = re.compile(r"1[3-9]\d{9}")
-_CARD = re.compile(r"\d{6}(\d{4})\d{7}[\dXx]|\d{6}(\d{2})\d{7}")
+_IDENTITY_NUMBER = re.compile(r"\d{6}(?P<year>\d{4})\d{7}[\dXx]|\d{6}(?P<short_year>\d{2})\d{7}")
 _DATE = re.compile(r"(?:19|20)\d\d[-/](\d\d?)[-/](\d\d?)")
 _BARE_DOOR = re.compile(r"(\d+)[号室]?")
-_OF_BUILDINGS = re.compile(r".{0,3}[组队幢栋楼][号名别数]?")  # heads of columns
+_BUILDING_COLUMN_HEADING = re.compile(r".{0,3}[组队幢栋楼][号名别数]?")
 _SEVERAL_NAMES = re.compile(r"[\u4e00-\u9fff]{2,4}(?:\s*[、，,;；/&+\n]\s*[\u4e00-\u9fff]{2,4})+")
 _SURNAMES = "王李张刘陈杨赵黄周吴徐孙胡朱高林何郭马罗梁宋郑谢韩唐冯于董萧程曹袁邓许傅沈曾彭吕"
 _TWO_NAMES = re.compile(rf"[{_SURNAMES}][\u4e00-\u9fff]{{1,2}}(?:\s+|[和与及])[{_SURNAMES}][\u4e00-\u9fff]{{1,2}}")
@@ -44,8 +45,9 @@ _TWO_NAMES = re.compile(rf"[{_SURNAMES}][\u4e00-\u9fff]{{1,2}}(?:\s+|[和与及]
 _NO_NAME = re.compile(r"空[置房关户]?|无人?(?:居住)?|暂无|不详|未知|同上|出租|租[户客]|未入住|[-—–－/\\〃″.。…*\d\s]+")
 # What stands below a list: counts, who filled it in and when, where the seal goes
 _FOOTER_TEXT = re.compile(r"[:：]|\d\s*(?:[人户名](?![\u4e00-\u9fff])|年\s*\d)|盖章|签[章字名]|^[（(].*[)）]$|一式.份")
-_HEADING = re.compile(r"第?[一二三四五六七八九十\d]+(?:组|幢|栋|号楼|单元)")
-_CONTROL = re.compile(r"[\x01-\x08\x0e-\x1b\x7f]")
+_SECTION_HEADING = re.compile(r"第?[一二三四五六七八九十\d]+(?:组|幢|栋|号楼|单元)")
+_CONTROL_CHARACTER = re.compile(r"[\x01-\x08\x0e-\x1b\x7f]")
+_MASKED_NAME = re.compile(r"[\u4e00-\u9fff][*＊×]+(?:[\u4e00-\u9fff]|$)")  # 王*芳
 _YES = {"是", "是同一位", "同一位", "同一人", "yes"}
 _NO = {"不是", "否", "不", "另一位", "不是同一位", "no"}
 
@@ -91,7 +93,9 @@ class PersonRowParser:
         """Collect everybody in the whole list, with doors and phone numbers for names that occur more than once."""
         has_building_column = "building" in mapped and any(line.cells[mapped["building"]].text for line in sheet.lines)
         unread_headings = [normalize_heading(head) for head in list_unmapped_headings(sheet, mapped)]
-        self._by_building = has_building_column or sheet.divided or any(map(_OF_BUILDINGS.fullmatch, unread_headings))
+        self._by_building = (
+            has_building_column or sheet.divided or any(map(_BUILDING_COLUMN_HEADING.fullmatch, unread_headings))
+        )
         self._by_floor = bool({"楼层", "层", "层数"} & set(unread_headings))
 
         paths_by_community_text = {"": self._community.path if self._community else ""}
@@ -130,7 +134,8 @@ class PersonRowParser:
     def _collect_building_entrances(self, sheet: Sheet, mapped: Mapped) -> None:
         fields = [field for field in PEOPLE if field.code in ADDRESS_FIELDS and field.code in mapped]
         columns = ([line.cells[mapped[field.code]] for line in sheet.lines] for field in fields)
-        for cells in dict.fromkeys(zip(*columns, strict=True)):
+        distinct_address_cells = dict.fromkeys(zip(*columns, strict=True))
+        for cells in distinct_address_cells:
             row = ImportRow(
                 {field.code: field.normalize_cell(cell).text for field, cell in zip(fields, cells, strict=True)}
             )
@@ -185,18 +190,24 @@ class PersonRowParser:
         door = join_address_cells(row)
         if self._by_building and not row.text("building") and _BARE_DOOR.fullmatch(door):
             message = _("只有房号“%(door)s”，缺少楼栋。如楼栋只写在首行或小标题中，请在每行补全。")
-            raise Wrong("building", message % {"door": door[:20]})
+            raise Wrong("building", message % {"door": door[:_MAX_QUOTED_LENGTH]})
+
         bare_door = _BARE_DOOR.fullmatch(row.text("door")) if self._by_floor else None
-        if bare_door and len(bare_door[1]) < 3:
-            message = _("房号“%(door)s”缺少楼层，不同楼层会被合为一户。请填写完整，例如 201。")
-            raise Wrong("door", message % {"door": bare_door[0]})
+        if bare_door:
+            digits = bare_door[1]
+            if len(digits) < 3:
+                message = _("房号“%(door)s”缺少楼层，不同楼层会被合为一户。请填写完整，例如 201。")
+                raise Wrong("door", message % {"door": bare_door.group()})
 
         community = self._get_row_community(row)
         if row.text(PLANNED):
-            estate, number, name, unit, code = json.loads(row.text(PLANNED))
-            home = self.atlas.plan_home(community, estate, name, address.Address(number, code, unit))
+            estate, building_number, building_name, unit, door_code = json.loads(row.text(PLANNED))
+            planned_address = address.Address(building_number, door=door_code, unit=unit)
+            home = self.atlas.plan_home(community, estate, building_name, planned_address)
+        elif door:
+            home = self.atlas.resolve_address(community, door, "door")
         else:
-            home = self.atlas.resolve_address(community, door, "door") if door else ResolvedHome(community)
+            home = ResolvedHome(community)
 
         if not self.may_edit_at(home.path):
             raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": community.title})
@@ -228,11 +239,12 @@ def _parse_person_name(text: str) -> str:
         raise Wrong("name", _("该单元格疑似包含多人，请每人填写一行。"))
     if "?" in text or "？" in text:
         raise Wrong("name", _("姓名中含问号，可能是生僻字在保存时丢失，请对照原件补全。"))
-    if _CONTROL.search(text):
+    if _CONTROL_CHARACTER.search(text):
         raise Wrong("name", _("部分文字为乱码，请对照原件补全。"))
-    if _NO_NAME.fullmatch(text) or _HEADING.fullmatch(text) or _FOOTER_TEXT.search(text):
-        raise Wrong("name", _("“%(text)s”不是有效的姓名。请填写姓名；如无人居住，请删除此行。") % {"text": text[:20]})
-    if re.search(r"[\u4e00-\u9fff][*＊×]+(?:[\u4e00-\u9fff]|$)", text):
+    if _NO_NAME.fullmatch(text) or _SECTION_HEADING.fullmatch(text) or _FOOTER_TEXT.search(text):
+        message = _("“%(text)s”不是有效的姓名。请填写姓名；如无人居住，请删除此行。")
+        raise Wrong("name", message % {"text": text[:_MAX_QUOTED_LENGTH]})
+    if _MASKED_NAME.search(text):
         raise Wrong("name", _("姓名中含星号，请对照原件补全。"))
     if _MOBILE.search(text):
         raise Wrong("name", _("姓名中含电话号码，请移至电话列。"))
@@ -245,7 +257,8 @@ def _parse_birth_year(text: str, now: datetime) -> int | None:
     if not text:
         return None
     if _MOBILE.fullmatch(phones.extract_phone_digits(text)):
-        raise Wrong("birth_year", _("“%(text)s”疑似电话号码，不是出生年份，请检查是否填错列。") % {"text": text[:20]})
+        message = _("“%(text)s”疑似电话号码，不是出生年份，请检查是否填错列。")
+        raise Wrong("birth_year", message % {"text": text[:_MAX_QUOTED_LENGTH]})
     if re.match(r"1905[-/]", text):  # day 1944 of a spreadsheet's calendar is 27 April 1905
         message = _("内容被表格软件转成了日期（%(date)s）。请将该列设为“文本”格式后重新填写。")
         raise Wrong("birth_year", message % {"date": text})
@@ -254,11 +267,12 @@ def _parse_birth_year(text: str, now: datetime) -> int | None:
 
 def _derive_birth_year_from_id(text: str, year: int | None, now: datetime) -> int | None:
     """Return the birth year in an identity number, refusing a row that states a different year."""
-    match = _CARD.fullmatch(normalise_identity_number(text)) if text else None
+    match = _IDENTITY_NUMBER.fullmatch(normalise_identity_number(text)) if text else None
     if match is None:  # empty, or partly hidden by stars
         return year
     # An old number of 15 digits gives only the last two digits of the year.
-    birth_year = clean_birth_year(int(match[1] or f"19{match[2]}"), now)
+    year_text = match["year"] or f"19{match['short_year']}"
+    birth_year = clean_birth_year(int(year_text), now)
     if year and birth_year != year:
         raise Wrong("birth_year", _("出生年份与身份证号不一致。"))
     return birth_year
@@ -285,7 +299,8 @@ def join_address_cells(row: ImportRow) -> str:
     door = row.text("door")
     date_match = _DATE.fullmatch(door)
     if date_match:
-        guess = f"{int(date_match[1])}-{int(date_match[2])}"
+        month, day = date_match.groups()
+        guess = f"{int(month)}-{int(day)}"
         raise Wrong(
             "door",
             _("门牌被 Excel 转成了日期（原值可能是 %(guess)s）。请将该列设为“文本”格式后重新填写。") % {"guess": guess},
@@ -297,11 +312,12 @@ def join_address_cells(row: ImportRow) -> str:
     if parsed_address and parsed_address.door:
         building_number = address.normalize_address_number(re.sub(r"\D", "", row.text("building")) or "0")
         if parsed_address.building == building_number:  # the door names its building already
-            parts_before_door = parts_before_door[:1] if row.text("compound") else []
+            parts_before_door = [row.text("compound")] if row.text("compound") else []
 
     text = ""
     for part in (*parts_before_door, door):
-        needs_dash = text[-1:].isascii() and text[-1:].isalnum() and part[:1].isascii() and part[:1].isalnum()
+        joint = text[-1:] + part[:1]
+        needs_dash = len(joint) == 2 and joint.isascii() and joint.isalnum()  # 3 and 201 must not become 3201
         text += f"-{part}" if needs_dash else part
     return text
 

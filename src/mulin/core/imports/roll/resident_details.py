@@ -64,9 +64,8 @@ class StoredDetails:
         self.is_empty = not any(compared_codes & texts.keys() for texts in texts_by_row)
         numbers = {texts[NUMBER] for texts in texts_by_row if NUMBER in texts}
         self.holders = find_people_by_identity_numbers(numbers, viewer=self._reader) if numbers else {}
-        self._kinds = (
-            list_visible_resident_mark_kinds(self._reader) if any(MARKS in texts for texts in texts_by_row) else []
-        )
+        has_marks = any(MARKS in texts for texts in texts_by_row)
+        self._kinds = list_visible_resident_mark_kinds(self._reader) if has_marks else []
 
         self._people: dict[int, Person] = {}
         self._numbers: dict[int, str] = {}  # also of the new people of this list, by their negative keys
@@ -78,11 +77,11 @@ class StoredDetails:
 
     def load_people(self, keys: Collection[int]) -> None:
         """Load people's stored details, unless they are already loaded or the list has none to compare."""
-        missing_ids = (
-            []
-            if self.is_empty
-            else [person_id for person_id in keys if person_id > 0 and person_id not in self._people]
-        )
+        if self.is_empty:
+            return
+
+        # A negative key is that of a new person, of whom nothing is stored.
+        missing_ids = [person_id for person_id in keys if person_id > 0 and person_id not in self._people]
         for batch in split_into_batches(missing_ids):
             people = Person.objects.filter(pk__in=batch).only("uuid", "place_path", "birth_year", *self._facts)
             self._people |= {person.pk: person for person in people}
@@ -110,7 +109,8 @@ class StoredDetails:
         if not row.text(NUMBER):
             return False
         self.load_people([key])
-        return self._numbers.get(key, "") not in {"", row.text(NUMBER)}
+        stored_number = self._numbers.get(key, "")
+        return bool(stored_number) and stored_number != row.text(NUMBER)
 
     def compute_detail_changes(
         self, row: ImportRow, key: int, subject: str, path: str, corrections: NewerCorrections
@@ -122,32 +122,47 @@ class StoredDetails:
         self.load_people([key])
         person = self._people.get(key)
         may_see_sensitive = self._reader.can(SENSITIVE, path)
-        number = row.text(NUMBER) if may_see_sensitive and not self._numbers.get(key) else ""
-        particulars = tuple(self._compare_personal_details(row, person, subject, corrections, may=may_see_sensitive))
-        marks = (
-            tuple(self._compare_resident_marks(row, person, subject, path, corrections)) if may_see_sensitive else ()
+        particulars = tuple(
+            self._compare_personal_details(row, person, subject, corrections, may_see_sensitive=may_see_sensitive)
         )
-        if number and person:
-            row.note_change(subject, _("身份证号"), "", _("加密保存"))
+        if not may_see_sensitive:
+            return DetailChanges(particulars)
+
+        marks = tuple(self._compare_resident_marks(row, person, subject, path, corrections))
+        number = "" if self._numbers.get(key) else row.text(NUMBER)
         if number:
             self._numbers[key] = number
+            if person:
+                row.note_change(subject, _("身份证号"), "", _("加密保存"))
 
         return DetailChanges(particulars, number, marks)
 
+    def _read_listed_values(self, row: ImportRow, *, may_see_sensitive: bool) -> dict[str, str | date]:
+        listed_values: dict[str, str | date] = {}
+        for name, fact in self._facts.items():
+            text = row.text(name)
+            is_permitted = may_see_sensitive or not fact.verb
+            if text and is_permitted:
+                listed_values[name] = date.fromisoformat(text) if fact.type is facts.FactType.DAY else text
+        return listed_values
+
     def _compare_personal_details(
-        self, row: ImportRow, person: Person | None, person_name: str, corrections: NewerCorrections, *, may: bool
+        self,
+        row: ImportRow,
+        person: Person | None,
+        person_name: str,
+        corrections: NewerCorrections,
+        *,
+        may_see_sensitive: bool,
     ) -> Iterator[tuple[str, str | date]]:
-        listed_values: dict[str, str | date] = {
-            name: date.fromisoformat(row.text(name)) if fact.type is facts.FactType.DAY else row.text(name)
-            for name, fact in self._facts.items()
-            if row.text(name) and (may or not fact.verb)
-        }
+        listed_values = self._read_listed_values(row, may_see_sensitive=may_see_sensitive)
 
         stored_number = self._numbers.get(person.pk, "") if person else ""
         number = row.text(NUMBER) or stored_number
-        number_values: dict[str, str | date] = (
-            {"birth_date": extract_birth_date(number), "sex": parse_sex_from_identity_number(number)} if number else {}
-        )
+        number_values: dict[str, str | date] = {}
+        if number:
+            number_values = {"birth_date": extract_birth_date(number), "sex": parse_sex_from_identity_number(number)}
+
         # A number that is on record was compared with the record then; somebody may have kept another day on purpose.
         if not stored_number:
             listed_values = number_values | listed_values
@@ -160,14 +175,16 @@ class StoredDetails:
             field = former_values.BIRTH if name == "birth_date" else name
             if person and corrections.keeps_stored_value(person.pk, field, value, person_name, self._facts[name].label):
                 continue
-            if not row.text(NUMBER) and value != number_values.get(name, value):
+            contradicts_number = name in number_values and value != number_values[name]
+            if contradicts_number and not row.text(NUMBER):
                 raise Wrong("birth_year", _("出生日期或性别与已登记的身份证号不一致，请核对。"))
             if name == "birth_date" and isinstance(value, date):
                 self._check_birth_date(row, value)
 
             if person:
                 fact = self._facts[name]
-                row.note_change(person_name, fact.label, old_value and fact.describe(old_value), fact.describe(value))
+                old_text = fact.describe(old_value) if old_value else None
+                row.note_change(person_name, fact.label, old_text, fact.describe(value))
                 if old_value and fact.sensitive:
                     self._shown[fact.logged_as].append(person)
 
@@ -179,20 +196,24 @@ class StoredDetails:
         except Refusal as refusal:
             raise Wrong("birth_year" if row.text("birth_year") else "id_card", str(refusal)) from refusal
 
+    def _find_mark_kind(self, name: str, path: str) -> MarkKind | None:
+        return next((kind for kind in self._kinds if kind.name == name and path.startswith(kind.place_path)), None)
+
+    def _find_current_mark(self, marks: Sequence[Mark]) -> Mark | None:
+        return next((mark for mark in marks if mark.ends_on is None or mark.ends_on >= self._today), None)
+
     def _compare_resident_marks(
         self, row: ImportRow, person: Person | None, person_name: str, path: str, corrections: NewerCorrections
     ) -> Iterator[Mark]:
         for imported_mark in load_imported_resident_marks(row.text(MARKS)):
-            matching_kinds = (
-                kind for kind in self._kinds if kind.name == imported_mark.name and path.startswith(kind.place_path)
-            )
-            kind = next(matching_kinds, None)
+            kind = self._find_mark_kind(imported_mark.name, path)
             if kind is None:
                 self.foreign_kinds[imported_mark.name] = None
                 continue
 
-            stored_marks = [mark for mark in self._marks.get(person.pk, ()) if mark.kind == kind.code] if person else []
-            current_mark = next((mark for mark in stored_marks if (mark.ends_on or self._today) >= self._today), None)
+            own_marks = self._marks.get(person.pk, []) if person else []
+            stored_marks = [mark for mark in own_marks if mark.kind == kind.code]
+            current_mark = self._find_current_mark(stored_marks)
             mark = self._build_resident_mark(imported_mark, kind, current_mark)
             if mark is None:
                 continue
@@ -205,13 +226,11 @@ class StoredDetails:
 
             set_resident_mark_reviewed(mark, kind, self._by, self._today)
             if person:
-                row.note_change(
-                    person_name,
-                    _("标签"),
-                    current_mark and _describe_resident_mark(current_mark, kind),
-                    _describe_resident_mark(mark, kind),
-                )
-                self._shown["marks"] += [person] if current_mark else []
+                old_text = _describe_resident_mark(current_mark, kind) if current_mark else None
+                row.note_change(person_name, _("标签"), old_text, _describe_resident_mark(mark, kind))
+                shown_people = self._shown["marks"]
+                if current_mark:
+                    shown_people.append(person)
 
             yield mark
 
@@ -224,8 +243,10 @@ class StoredDetails:
 
         mark = copy(current_mark) if current_mark else Mark(kind=kind.code)
         mark.value = imported_mark.value or mark.value
-        mark.starts_on = date.fromisoformat(imported_mark.starts_on) if imported_mark.starts_on else mark.starts_on
-        mark.ends_on = date.fromisoformat(imported_mark.ends_on) if imported_mark.ends_on else mark.ends_on
+        if imported_mark.starts_on:
+            mark.starts_on = date.fromisoformat(imported_mark.starts_on)
+        if imported_mark.ends_on:
+            mark.ends_on = date.fromisoformat(imported_mark.ends_on)
         if not imported_mark.holds:
             mark.ends_on = self._today - timedelta(days=1)
         if mark.starts_on and mark.ends_on and mark.ends_on < mark.starts_on:
@@ -246,8 +267,10 @@ def _get_resident_mark_value_and_dates(mark: Mark) -> tuple[str, date | None, da
 
 
 def _describe_resident_mark(mark: Mark, kind: MarkKind) -> str:
-    days = (day.isoformat() if day else "" for day in (mark.starts_on, mark.ends_on))
-    return describe_imported_resident_mark(ImportedMark(kind.name, True, mark.value, *days), kind.title)
+    starts_on = mark.starts_on.isoformat() if mark.starts_on else ""
+    ends_on = mark.ends_on.isoformat() if mark.ends_on else ""
+    imported_mark = ImportedMark(kind.name, holds=True, value=mark.value, starts_on=starts_on, ends_on=ends_on)
+    return describe_imported_resident_mark(imported_mark, kind.title)
 
 
 def attach_identity_numbers_and_marks(news: Sequence[tuple[int, DetailChanges]]) -> tuple[dict[int, str], list[Mark]]:

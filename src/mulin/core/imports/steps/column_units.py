@@ -27,17 +27,18 @@ SMALL = 100  # a bare figure below this, among sums in 万, is hardly yuan
 LONGEST_TEXT = 5000
 QUOTE_CONTEXT_LENGTH = 16
 MOST_QUOTES = 4
+_MAX_QUOTED_LENGTH = 20  # of a cell's text
 _UNIT_HEADS = {"单位", "计量单位", "金额单位", "货币单位", "价值单位", "租金单位", "原值单位", "面积单位", "unit"}
-_MENTION = {
+_UNIT_WORD = {
     MONEY.name: re.compile(r"(?:[百十]?万|[百千亿美港]|)[元圆]|[万千亿](?![\u4e00-\u9fff㎡m])"),
     AREA.name: re.compile(r"万?(?:平方公里|平方米|平米|平方|亩|公顷|㎡|(?<![a-z])[mM][2²])"),
 }
-_BEFORE = re.compile(r"(?:^|[\s(（\[【:：、,，;；/／以按为是表]|单位|人民币)$")
-_BEHIND = re.compile(r"$|[\s)）\]】、,，;；。./／计为填]|人民币")
+_BOUNDARY_BEFORE_UNIT = re.compile(r"(?:^|[\s(（\[【:：、,，;；/／以按为是表]|单位|人民币)$")
+_BOUNDARY_AFTER_UNIT = re.compile(r"$|[\s)）\]】、,，;；。./／计为填]|人民币")
 _FIGURE_BEFORE = re.compile(r"(?:\d ?|[一二两三四五六七八九十百])$")
 _UNIT_LINE = re.compile(r"[(（]?(?:金额|面积)?单位[:：(（]")
 _STRAY_UNIT = re.compile(r"(?:.{0,6}(?:单位|金额|[以按])[为是:： ]?)?[万千亿]元计?。?")
-_RATE = re.compile(r"[/／]\s*(?:[亩月季天日㎡m]|平|半年)")
+_PER_AREA_OR_PERIOD = re.compile(r"[/／]\s*(?:[亩月季天日㎡m]|平|半年)")
 _HAS_FIGURE = re.compile(r"[1-9１-９一二两三四五六七八九十壹贰叁肆伍陆柒捌玖]|^0")
 _OWN_UNIT = {
     MONEY.name: re.compile(r"[元圆块万萬千仟亿角毛]|\d[wk]|yuan|rmb", re.IGNORECASE),
@@ -70,7 +71,9 @@ def _normalize_measurement_unit(word: str, measure: Measure) -> str:
 def _quote_match_in_context(text: str, match: re.Match[str]) -> str:
     before = text[max(match.start() - QUOTE_CONTEXT_LENGTH, 0) : match.start()]
     after = text[match.start() : match.end() + QUOTE_CONTEXT_LENGTH]
-    return before.rstrip().rpartition(" ")[2] + after.partition(" ")[0]
+    _earlier_words, _blank, word_before = before.rstrip().rpartition(" ")
+    word_after, _blank, _later_words = after.partition(" ")
+    return word_before + word_after
 
 
 def _collect_measurement_units_from_text(
@@ -86,18 +89,21 @@ def _collect_measurement_units_from_text(
 
     text = text[:LONGEST_TEXT]
     sentences_by_unit = dict[str, str]()
-    for match in _MENTION[measure.name].finditer(text):
-        before = text[max(match.start() - 3, 0) : match.start()]
-        unit = _normalize_measurement_unit(match[0], measure)
+    for match in _UNIT_WORD[measure.name].finditer(text):
+        word = match.group()
+        before = text[max(match.start() - 3, 0) : match.start()]  # as long as the longest boundary, 人民币
+        unit = _normalize_measurement_unit(word, measure)
         sentence = templates[origin] % {"text": _quote_match_in_context(text, match)}
+
         follows_figure = _FIGURE_BEFORE.search(before) is not None
-        stands_alone = (
-            (origin == "head" or _BEFORE.search(before)) and _BEHIND.match(text, match.end()) and not follows_figure
-        )
-        is_rate = code == "yearly" and origin != "head" and _RATE.match(text, match.end())
+        starts_apart = origin == "head" or _BOUNDARY_BEFORE_UNIT.search(before)
+        ends_apart = _BOUNDARY_AFTER_UNIT.match(text, match.end())
+        stands_alone = starts_apart and ends_apart and not follows_figure
+        is_rate = code == "yearly" and origin != "head" and _PER_AREA_OR_PERIOD.match(text, match.end())
+        is_prominent_multiple = origin in {"head", "title"} and word in {"万元", "千元"}
         if stands_alone and unit and not is_rate:
             sentences_by_unit.setdefault(unit, sentence)
-        elif measure is MONEY and (stands_alone or (origin in {"head", "title"} and match[0] in {"万元", "千元"})):
+        elif measure is MONEY and (stands_alone or is_prominent_multiple):
             evidence.hints.append(sentence)
 
     if len(sentences_by_unit) == 1:
@@ -115,10 +121,11 @@ def _infer_unit_from_number_format(form: str, measure_name: str) -> str:
     >>> [_infer_unit_from_number_format(form, "money") for form in formats]
     ['万元', '元', '元', '元', '元']
     """
-    form = form.partition(";")[0]
+    form, _semicolon, _other_sections = form.partition(";")  # the first section is for positive numbers
     if measure_name == AREA.name:
         return parsing.find_area_unit(re.sub(r'["\\]', "", form))
 
+    # A literal point hides as many digits as follow it, and each trailing comma three more.
     point = re.search(r'(?:[!\\]\.|"\.")(0+)', form)
     commas = re.search(r"0(,+)(?![#0,])", form)
     hidden_digits = len(point[1]) if point else 0
@@ -127,10 +134,22 @@ def _infer_unit_from_number_format(form: str, measure_name: str) -> str:
 
     unit_match = re.search("[万千亿]|元", form)
     if unit_match:
-        size = parsing.MONEY_UNITS[_normalize_measurement_unit(unit_match[0], MONEY)]
+        shown_yuan = parsing.MONEY_UNITS[_normalize_measurement_unit(unit_match.group(), MONEY)]
+    elif divisor > 1:
+        shown_yuan = divisor
     else:
-        size = divisor if divisor > 1 else 0
-    return next((unit for unit, yuan in parsing.MONEY_UNITS.items() if yuan * divisor == size), "")
+        return ""
+    return next((unit for unit, yuan in parsing.MONEY_UNITS.items() if yuan * divisor == shown_yuan), "")
+
+
+def _describe_cell(head: str, text: str) -> str:
+    return _("“%(column)s”列的内容为“%(text)s”。") % {"column": head, "text": text}
+
+
+def _describe_row_unit_source(unit: str, unit_column: int | None, heads: Sequence[str]) -> str:
+    if unit_column is None:
+        return _("按单元格的数字格式，数值单位为%(unit)s。") % {"unit": unit}
+    return _describe_cell(heads[unit_column], unit)
 
 
 def _collect_row_measurement_units(
@@ -144,20 +163,18 @@ def _collect_row_measurement_units(
         if normalize_heading(name) in _UNIT_HEADS or unit_column == draft.mapped.get("unit")
     ]
     for line in bare_lines:
-        columns_by_unit: dict[str, int | None] = {}
+        columns_by_unit: dict[str, int | None] = {}  # None: stated by the number format
         number_format = line.cells[column].format
         if number_format:
             columns_by_unit[_infer_unit_from_number_format(number_format, measure.name)] = None
 
         for unit_column in unit_columns:
             text = line.cells[unit_column].text.removeprefix("人民币").removesuffix("/年")
-            unit = _normalize_measurement_unit(text, measure) if _MENTION[measure.name].fullmatch(text) else ""
+            unit = _normalize_measurement_unit(text, measure) if _UNIT_WORD[measure.name].fullmatch(text) else ""
             if unit:
                 columns_by_unit[unit] = unit_column
-            elif measure is MONEY and not evidence.hints and _MENTION[measure.name].match(text):
-                evidence.hints.append(
-                    _("“%(column)s”列的内容为“%(text)s”。") % {"column": heads[unit_column], "text": text[:20]}
-                )
+            elif measure is MONEY and not evidence.hints and _UNIT_WORD[measure.name].match(text):
+                evidence.hints.append(_describe_cell(heads[unit_column], text[:_MAX_QUOTED_LENGTH]))
 
         columns_by_unit.pop("", None)
         evidence.contradicted |= len(columns_by_unit) > 1
@@ -166,13 +183,8 @@ def _collect_row_measurement_units(
             if source is not None:
                 draft.mark_columns_read(source)
 
-            if unit not in evidence.rows_say and source is None:
-                evidence.rows_say[unit] = _("按单元格的数字格式，数值单位为%(unit)s。") % {"unit": unit}
-            elif unit not in evidence.rows_say and source is not None:
-                evidence.rows_say[unit] = _("“%(column)s”列的内容为“%(text)s”。") % {
-                    "column": heads[source],
-                    "text": unit,
-                }
+            if unit not in evidence.rows_say:
+                evidence.rows_say[unit] = _describe_row_unit_source(unit, source, heads)
 
 
 def _collect_measurement_unit_remarks(
@@ -181,10 +193,13 @@ def _collect_measurement_unit_remarks(
     """Record a remark such as 单位：万元 in an unmapped column, since it may apply to any figure of its row."""
     unread_headings = set(draft.unread_columns)
     for column, head in enumerate(draft.sheet.head):
-        texts = (line.cells[column].text for line in bare_lines if head in unread_headings)
+        if head not in unread_headings:
+            continue
+
+        texts = (line.cells[column].text for line in bare_lines)
         remark = next(filter(_STRAY_UNIT.fullmatch, texts), "")
         if remark:
-            evidence.hints.append(_("“%(column)s”列的内容为“%(text)s”。") % {"column": head, "text": remark})
+            evidence.hints.append(_describe_cell(head, remark))
 
 
 def _collect_conflicting_measurement_units(
@@ -193,9 +208,10 @@ def _collect_conflicting_measurement_units(
     """Record cells whose stated unit of measurement casts doubt on the column's figures that state none."""
     if measure is AREA:
         units = {parsing.find_area_unit(text) for text in texts} - {""}
-        if evidence.clear and not evidence.by_row and units - evidence.clear.keys():
+        other_units = units - evidence.clear.keys()
+        if evidence.clear and not evidence.by_row and other_units:
             evidence.contradicted = True
-            evidence.hints.append(_("其他单元格的单位为%(unit)s。") % {"unit": min(units - evidence.clear.keys())})
+            evidence.hints.append(_("其他单元格的单位为%(unit)s。") % {"unit": min(other_units)})
     elif any("万" in text for text in texts):
         figures = (float(text) for text in bare_texts if re.fullmatch(r"\d{1,9}(\.\d+)?", text))
         if any(0 < figure < SMALL for figure in figures):
@@ -210,7 +226,7 @@ def _gather_measurement_unit_clues(
     evidence = UnitEvidence()
     title = sheet.title
     for head in sheet.head:  # a head that is merged over two rows stands in the title too
-        if len(head) > 3 and _MENTION[measure.name].search(head):
+        if len(head) > 3 and _UNIT_WORD[measure.name].search(head):
             title = title.replace(head, " ")
 
     unit_headings = [head for head in sheet.head if _UNIT_LINE.match(head)]  # written behind the last head
@@ -235,13 +251,17 @@ def _preselect_measurement_unit(evidence: UnitEvidence, measure: Measure, row_co
     row_units = set(evidence.rows_say)
     if evidence.contradicted or len(column_units) > 1:
         return ""
-    if len(column_units | row_units) == 1 and (
-        column_units or len(evidence.by_row) == row_count or row_units == {YUAN}
-    ):
-        return (column_units | row_units).pop()
+
+    all_units = column_units | row_units
+    covers_all_rows = bool(column_units) or len(evidence.by_row) == row_count
+    if len(all_units) == 1 and (covers_all_rows or row_units == {YUAN}):
+        return all_units.pop()
+
     # One line above a list of land and buildings cannot name the unit of both.
     column_unit_may_not_apply = measure is AREA and not evidence.in_head
-    return BY_ROW if row_units and (not column_units or column_unit_may_not_apply) else ""
+    if row_units and (not column_units or column_unit_may_not_apply):
+        return BY_ROW
+    return ""
 
 
 def _list_measurement_unit_choices(
@@ -250,12 +270,9 @@ def _list_measurement_unit_choices(
     """Yield the common units of measurement as choices, plus any rare one that the sheet or an answer names."""
     names = {"元": _("元"), "万元": _("万元"), "平方米": _("平方米"), "亩": _("亩")}
     hint_text = "".join(evidence.hints)
+    named_units = {*COMMON_UNITS[measure.name], *evidence.clear, *evidence.rows_say}
     for unit in measure.units:
-        if (
-            unit in {*COMMON_UNITS[measure.name], *evidence.clear, *evidence.rows_say}
-            or unit in hint_text
-            or unit in known_answers
-        ):
+        if unit in named_units or unit in hint_text or unit in known_answers:
             yield unit, names.get(unit, unit)
 
     if evidence.by_row:
@@ -268,8 +285,10 @@ def _build_measurement_unit_question(
     draft: ImportDraft, column: int, measure: Measure, bare_lines: Sequence[SheetRow], evidence: UnitEvidence
 ) -> ImportQuestion:
     head = draft.sheet.head[column]
+    example_line = bare_lines[0]
+    example_text = example_line.cells[column].text[:_MAX_QUOTED_LENGTH]
     text = _("“%(column)s”列的数值是什么单位？例如第 %(line)s 行的 %(text)s。")
-    text %= {"column": head, "line": bare_lines[0].number, "text": bare_lines[0].cells[column].text[:20]}
+    text %= {"column": head, "line": example_line.number, "text": example_text}
     question = ImportQuestion(
         f"unit:{head}",
         text,
@@ -282,14 +301,22 @@ def _build_measurement_unit_question(
     if preselected:
         return replace(question, preselected=preselected, evidence="".join(statements))
 
-    quotes = "".join(list(dict.fromkeys((*statements, *evidence.hints)))[:MOST_QUOTES])
+    distinct_sentences = list(dict.fromkeys((*statements, *evidence.hints)))
+    quotes = "".join(distinct_sentences[:MOST_QUOTES])
     if statements:
         has_mixed_units = measure is AREA and len(statements) == 1  # among cells in another unit
-        return replace(question, evidence=quotes + _("以上信息不一致。"), default=SEND_BACK if has_mixed_units else "")
+        default = SEND_BACK if has_mixed_units else ""
+        return replace(question, evidence=quotes + _("以上信息不一致。"), default=default)
     if quotes:
         return replace(question, evidence=quotes + _("无法确定这是否为该列的单位。"))
 
-    return replace(question, evidence=_("表中未注明单位。"), default=YUAN if measure is MONEY else SEND_BACK)
+    default = YUAN if measure is MONEY else SEND_BACK
+    return replace(question, evidence=_("表中未注明单位。"), default=default)
+
+
+def _states_own_unit(text: str, measure: Measure) -> bool:
+    amount, _slash, _per_what = text.partition("/")  # in 500/亩 the 亩 is not the amount's unit
+    return _OWN_UNIT[measure.name].search(amount) is not None
 
 
 def ask_about_measurement_units(draft: ImportDraft) -> None:
@@ -298,11 +325,10 @@ def ask_about_measurement_units(draft: ImportDraft) -> None:
         if not measure.units:
             continue
 
-        own_unit_pattern = _OWN_UNIT[measure.name]
         head = draft.sheet.head[column]
         texts = ((line, draft.get_row_text(line, code)) for line in draft.all_lines)
         figures = [(line, text) for line, text in texts if _HAS_FIGURE.search(text)]
-        bare_lines = [line for line, text in figures if not own_unit_pattern.search(text.partition("/")[0])]
+        bare_lines = [line for line, text in figures if not _states_own_unit(text, measure)]
         if not bare_lines:
             if figures:
                 draft.add_note(_("“%(column)s”列各单元格均已注明单位，按所注单位读取。") % {"column": head})
@@ -312,7 +338,7 @@ def ask_about_measurement_units(draft: ImportDraft) -> None:
         answer = draft.ask_question(_build_measurement_unit_question(draft, column, measure, bare_lines, evidence))
         unit = answer if answer in measure.units else ""
         if answer == BY_ROW and len(evidence.clear) == 1:
-            unit = next(iter(evidence.clear))
+            [unit] = evidence.clear
 
         for line in (*bare_lines, *draft.sheet.totals):
             own_unit = evidence.by_row.get(line.number, "") if answer == BY_ROW else ""

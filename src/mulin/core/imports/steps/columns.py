@@ -6,7 +6,7 @@ A column that the user chose is never asked about; only fields that still have t
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from django.utils.translation import gettext as _
@@ -20,6 +20,7 @@ from mulin.core.spreadsheet.import_field import EMPTY_WORDS, ImportField
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 NONE = "none"
+_MAX_EXAMPLE_LENGTH = 20
 _NO_NAMES = EMPTY_WORDS | {"不是", "是的", "户主", "非户主", "本人", "健在", "已故", "去世"}
 _CURRENT_HOME = re.compile("^(?:现|常住|实际|居住)")
 _ANY_HOME = re.compile("(?:家庭|详细)?[住地]址")
@@ -55,7 +56,7 @@ def ask_to_choose_column(
         example = next(filter(None, texts), "")
         label = _("使用“%(column)s”（例如 %(example)s）") % {
             "column": head[column],
-            "example": mask_identity_numbers_in_text(example)[:20],
+            "example": mask_identity_numbers_in_text(example)[:_MAX_EXAMPLE_LENGTH],
         }
         choices.insert(position, (head[column], label))
 
@@ -79,14 +80,14 @@ def _filter_available_columns(draft: ImportDraft, field: ImportField, columns: S
 
 def _has_different_column_values(draft: ImportDraft, field: ImportField, chosen: int, other: int) -> bool:
     """Return whether another column adds anything to the chosen one; 1944 and 1944-03-05 count as equal."""
-    pairs = (
-        (field.normalize_cell(line.cells[chosen]).text, field.normalize_cell(line.cells[other]).text)
-        for line in draft.sheet.lines
-    )
-    return any(
-        other_text and other_text not in chosen_text and not (chosen_text and other_text.startswith(chosen_text))
-        for chosen_text, other_text in pairs
-    )
+    for line in draft.sheet.lines:
+        chosen_text = field.normalize_cell(line.cells[chosen]).text
+        other_text = field.normalize_cell(line.cells[other]).text
+        is_contained = other_text in chosen_text  # as an empty cell always is
+        is_extension = bool(chosen_text) and other_text.startswith(chosen_text)
+        if not is_contained and not is_extension:
+            return True
+    return False
 
 
 def _has_person_names(draft: ImportDraft, column: int) -> bool:
@@ -115,12 +116,8 @@ def _ask_which_person_to_import(draft: ImportDraft, heads: SheetHeadings, field:
         evidence = _("根据列名判断，每行的登记对象为“%(column)s”。如需登记其他人员，请再次导入并选择相应的列。") % {
             "column": heading
         }
-        ask_to_choose_column(
-            draft,
-            field,
-            [chosen_column, *other_columns],
-            ImportQuestion("", text, (), preselected=heading, evidence=evidence),
-        )
+        question = ImportQuestion(key="", text=text, choices=(), preselected=heading, evidence=evidence)
+        ask_to_choose_column(draft, field, [chosen_column, *other_columns], question)
 
 
 def _ask_which_column_holds_field(draft: ImportDraft, field: ImportField, columns: Sequence[int]) -> None:
@@ -139,7 +136,8 @@ def _ask_which_column_holds_field(draft: ImportDraft, field: ImportField, column
         _CURRENT_HOME.match(head[column]) for column in other_columns
     )
     text = _("有多列可能是“%(field)s”，且内容不同，请选择一列。") % {"field": field.label}
-    question = ImportQuestion("", text, (), default="" if may_be_outdated else head[chosen_column])
+    default = "" if may_be_outdated else head[chosen_column]
+    question = ImportQuestion(key="", text=text, choices=(), default=default)
     ask_to_choose_column(draft, field, [chosen_column, *other_columns], question)
 
 
@@ -156,9 +154,8 @@ def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: I
             text = _("名单中没有现住址，只有“%(column)s”。是否将其作为现住址？") % {
                 "column": head[former_home_columns[0]]
             }
-            ask_to_choose_column(
-                draft, field, former_home_columns, ImportQuestion("", text, no_door_choices, default=NONE)
-            )
+            question = ImportQuestion(key="", text=text, choices=no_door_choices, default=NONE)
+            ask_to_choose_column(draft, field, former_home_columns, question)
         return True
 
     is_household_number = (
@@ -172,7 +169,8 @@ def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: I
         return False
 
     text = _("“%(column)s”只有一个数字，疑似户编号而非门牌。请选择门牌所在的列。") % {"column": head[chosen_column]}
-    ask_to_choose_column(draft, field, [*former_home_columns, chosen_column], ImportQuestion("", text, no_door_choices))
+    question = ImportQuestion(key="", text=text, choices=no_door_choices)
+    ask_to_choose_column(draft, field, [*former_home_columns, chosen_column], question)
     return True
 
 
@@ -193,30 +191,36 @@ def _ask_whom_column_describes(draft: ImportDraft, heads: SheetHeadings, field: 
     own_columns = [
         column for column, owner in owners.items() if owner is ColumnOwner.OWN and column not in taken_columns
     ]
-    if own_columns and (field.code in draft.mapped or len(heads.find_personal_columns(field, name_column)) == 1):
+    if not own_columns:
+        _ask_about_doubtful_columns(draft, heads, field, owners)
+        return
+
+    if field.code in draft.mapped or len(heads.find_personal_columns(field, name_column)) == 1:
         if draft.mapped.get(field.code) not in own_columns:
             draft.mapped[field.code] = own_columns[0]
         rival_columns = _list_rivals_before_name(heads, field, draft.mapped[field.code], name_column)
         _ask_which_column_holds_field(draft, field, list(dict.fromkeys([*own_columns, *rival_columns])))
-    elif not own_columns:
-        if draft.mapped.get(field.code) in owners:
-            del draft.mapped[field.code]
 
-        doubtful_columns = _filter_available_columns(
-            draft, field, [column for column, owner in owners.items() if owner is not ColumnOwner.OTHER]
-        )
-        preceding_name_column = (
-            heads.people.find_preceding_name_column(doubtful_columns[0]) if doubtful_columns else None
-        )
-        if preceding_name_column is not None and not _has_person_names(draft, preceding_name_column):
-            draft.mapped[field.code] = doubtful_columns[0]  # nobody else stands in any row
-        elif doubtful_columns:
-            ask_to_choose_column(
-                draft,
-                field,
-                doubtful_columns,
-                _build_column_ownership_question(draft, heads, field, doubtful_columns[0], owners[doubtful_columns[0]]),
-            )
+
+def _ask_about_doubtful_columns(
+    draft: ImportDraft, heads: SheetHeadings, field: ImportField, owners: Mapping[int, ColumnOwner]
+) -> None:
+    """Settle a personal field of which no column is certainly about the row's person."""
+    if draft.mapped.get(field.code) in owners:
+        del draft.mapped[field.code]
+
+    possible_columns = [column for column, owner in owners.items() if owner is not ColumnOwner.OTHER]
+    doubtful_columns = _filter_available_columns(draft, field, possible_columns)
+    if not doubtful_columns:
+        return
+
+    first_column = doubtful_columns[0]
+    preceding_name_column = heads.people.find_preceding_name_column(first_column)
+    if preceding_name_column is not None and not _has_person_names(draft, preceding_name_column):
+        draft.mapped[field.code] = first_column  # nobody else stands in any row
+    else:
+        question = _build_column_ownership_question(draft, heads, field, first_column, owners[first_column])
+        ask_to_choose_column(draft, field, doubtful_columns, question)
 
 
 def _build_column_ownership_question(
@@ -232,7 +236,7 @@ def _build_column_ownership_question(
         "field": field.label,
     }
     text = _("“%(column)s”位于“%(other)s”之后，可能是后者的信息。该列是否为“%(subject)s”的%(field)s？") % placeholders
-    question = ImportQuestion("", text, ((NONE, _("否，属于他人，不导入")),))
+    question = ImportQuestion(key="", text=text, choices=((NONE, _("否，属于他人，不导入")),))
 
     is_repeated = _is_value_repeated_per_other_person(draft, column, name_column, other_name_column)
     if is_repeated is False:
@@ -243,7 +247,8 @@ def _build_column_ownership_question(
     if is_repeated and field.code in {"birth_year", "id_card"}:
         return replace(question, evidence=_("“%(other)s”相同的各行，该列内容也相同。") % placeholders)
 
-    return replace(question, default=head[column] if owner is ColumnOwner.LIKELY else "")
+    default = head[column] if owner is ColumnOwner.LIKELY else ""
+    return replace(question, default=default)
 
 
 def _is_value_repeated_per_other_person(draft: ImportDraft, column: int, subject: int, other: int) -> bool | None:

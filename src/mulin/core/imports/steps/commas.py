@@ -49,7 +49,9 @@ def split_overflow_cells(sheet: Sheet) -> Sheet:
 
 
 def _replace_cell(line: SheetRow, column: int, cell: SheetCell | None) -> SheetRow:
-    return line if cell is None else SheetRow(line.number, (*line.cells[:column], cell, *line.cells[column + 1 :]))
+    if cell is None:
+        return line
+    return SheetRow(line.number, (*line.cells[:column], cell, *line.cells[column + 1 :]))
 
 
 def _build_extra_csv_commas_question(draft: ImportDraft, lines: list[SheetRow], column: int) -> ImportQuestion:
@@ -65,6 +67,8 @@ def _build_extra_csv_commas_question(draft: ImportDraft, lines: list[SheetRow], 
         (BACK, _("逗号在前面的列中，退回这些行")),
     )
     text = _("%(lines)s的单元格多于列名，可能是“%(column)s”中含逗号且未加引号。多出的内容如何处理？") % placeholders
-    is_harmless = column not in draft.mapped.values() and not FREE_TEXT & draft.mapped.keys()
+    reads_free_text = any(code in FREE_TEXT for code in draft.mapped)
+    is_harmless = column not in draft.mapped.values() and not reads_free_text
+    default = JOIN if is_harmless else ""
     # Not remembered: in the next file the commas may stand in another column.
-    return ImportQuestion(KEY, text, choices, default=JOIN if is_harmless else "", remember=False)
+    return ImportQuestion(KEY, text, choices, default=default, remember=False)
