@@ -8,6 +8,7 @@ import io
 import random
 from collections.abc import Iterator
 from datetime import date
+from functools import partial
 from itertools import cycle, islice
 from typing import Any
 from urllib.parse import quote
@@ -84,6 +85,10 @@ FILLERS = (
     Filler("下次恳谈会", "12月3日（星期四）晚上七点，社区会议室，谁都可以来。"),
     Filler("天冷了", "出门慢一点，扶着扶手走。家里的煤气和电热毯，睡前看一眼。"),
 )
+_LEADING_PRIORITY = 8
+_PRIORITIES = (8, 5, 6, 3, 5, 2)  # in turn, after the first article
+_PHOTO_SHAPES = ((1200, 800), (1000, 1000), (1400, 800))  # in turn
+_SUBHEADING_AFTER_BLOCKS = {3: "大家怎么说", 7: "接下来怎么办"}
 PAPER = Newspaper(
     name="睦邻报",
     publisher="桂花新村社区居民委员会",
@@ -127,25 +132,36 @@ def draw_street_photo(seed: int, width: int = 1200, height: int = 800) -> bytes:
     return file.getvalue()
 
 
+def _generate_article_text(rng: random.Random, priority: int) -> list[Heading | Paragraph]:
+    """Generate paragraphs, more for a higher priority; a leading article gets up to two subheadings."""
+    target_length = rng.randrange(100, 300) + 45 * priority
+    text: list[Heading | Paragraph] = []
+    length_so_far = 0
+    while length_so_far < target_length:
+        paragraph = "".join(rng.sample(SENTENCES, rng.randrange(2, 5)))
+        length_so_far += len(paragraph)
+        text.append(Paragraph(paragraph))
+
+        has_more_to_come = length_so_far < target_length - 100
+        if priority >= _LEADING_PRIORITY and has_more_to_come and len(text) in _SUBHEADING_AFTER_BLOCKS:
+            text.append(Heading(_SUBHEADING_AFTER_BLOCKS[len(text)]))
+
+    return text
+
+
 def generate_articles(count: int, seed: int = 1) -> list[Story]:
     """Generate articles of varying length, a third or more with photos and a quarter marked as required."""
     rng = random.Random(seed)
     stories = []
     for number, title in enumerate(islice(cycle(TITLES), count)):
-        priority = 10 if number == 0 else (8, 5, 6, 3, 5, 2)[number % 6]
-        target_length = rng.randrange(100, 300) + 45 * priority
-        text: list[Heading | Paragraph] = []
-        length_so_far = 0
-        while length_so_far < target_length:
-            paragraph = "".join(rng.sample(SENTENCES, rng.randrange(2, 5)))
-            length_so_far += len(paragraph)
-            text.append(Paragraph(paragraph))
-            if priority >= 8 and len(text) in {3, 7} and length_so_far < target_length - 100:
-                text.append(Heading("接下来怎么办" if len(text) > 4 else "大家怎么说"))
+        priority = 10 if number == 0 else _PRIORITIES[number % len(_PRIORITIES)]
+        is_leading = priority >= _LEADING_PRIORITY
+        has_photo = is_leading or number % 3 == 0
+        text = _generate_article_text(rng, priority)
 
-        shape = ((1200, 800), (1000, 1000), (1400, 800))[number % 3]
+        width, height = _PHOTO_SHAPES[number % len(_PHOTO_SHAPES)]
         photo = Photo(
-            data=draw_street_photo(number, *shape),
+            data=draw_street_photo(number, width, height),
             alt="几位居民在楼前说话",
             caption="居民在楼前商量怎么办。",
             credit="小张",
@@ -157,10 +173,10 @@ def generate_articles(count: int, seed: int = 1) -> list[Story]:
                 text=text,
                 priority=priority,
                 must=number % 4 == 0,
-                deck="从提出来到办成，一共二十六天" if priority >= 8 else "",
+                deck="从提出来到办成，一共二十六天" if is_leading else "",
                 byline="本报通讯员　小张" if priority >= 5 else "",
                 section=SECTIONS[number % 4],
-                photo=photo if number % 3 == 0 or priority >= 8 else None,
+                photo=photo if has_photo else None,
             )
         )
 
@@ -181,7 +197,8 @@ def _render_page_element_html(element: PageElement, pitch: float) -> str:
     if "size" in element:
         face = "Noto Serif CJK SC" if element["face"] == "serif" else "Noto Sans CJK SC"
         tag = f"h{element['level']}" if element["level"] else "p"
-        font_style = f"font:{700 if element['bold'] else 400} {element['size']}pt/{1 + element['leading']} '{face}'"
+        weight = 700 if element["bold"] else 400
+        font_style = f"font:{weight} {element['size']}pt/{1 + element['leading']} '{face}'"
         style = f"{position}{font_style};text-align:{element['align']};color:{element['colour']}"
         return f'<{tag} style="{style}">{lines}</{tag}>'
 
@@ -195,10 +212,11 @@ def _render_page_element_html(element: PageElement, pitch: float) -> str:
 def render_layout_html(layout: Layout) -> str:
     """Render a newspaper layout as HTML, for typesetting with WeasyPrint."""
     pages = build_page_elements(PAPER, layout, TextSanitizer(FontBook.of_machine(), 10**6))
-    body = "".join(
-        f"<section>{''.join(_render_page_element_html(element, layout.grid.pitch) for element in elements)}</section>"
-        for elements in pages
-    )
+    body = ""
+    for elements in pages:
+        page_html = "".join(_render_page_element_html(element, layout.grid.pitch) for element in elements)
+        body += f"<section>{page_html}</section>"
+
     size = f"{layout.grid.width}pt {layout.grid.height}pt"
     css = (
         f"@page{{size:{size};margin:0}}section{{position:relative;height:{layout.grid.height - 1}pt;break-after:page}}"
@@ -228,6 +246,13 @@ def _compare_with_weasyprint(layouts: list[Layout]) -> Figure:
     return Figure("typst.ratio_weasyprint", ratio, "x", len(layouts), target=3, at_most=False, note=note)
 
 
+def _lay_out_next_issue(issues: list[list[Story]], pages: int, layouts: list[Layout]) -> None:
+    """Lay out and typeset the first issue that has no layout yet, and add its layout to the list."""
+    layout = fit_stories_to_pages(issues[len(layouts)], pages, fillers=FILLERS)
+    layouts.append(layout)
+    render_issue_pdf(PAPER, layout)
+
+
 def run(options: Options) -> Iterator[Figure]:
     """Measure newspaper layout and typesetting, then the branding kit and a community's public page.
 
@@ -237,14 +262,8 @@ def run(options: Options) -> Iterator[Figure]:
     for pages, count, target in ((4, 24, 5.0), (8, 48, 15.0)):
         issues = [generate_articles(count, seed) for seed in range(1, rounds + 1)]
         layouts: list[Layout] = []
-
-        def lay_out_next_newspaper_issue(
-            pages: int = pages, issues: list[list[Story]] = issues, layouts: list[Layout] = layouts
-        ) -> None:
-            layouts.append(fit_stories_to_pages(issues[len(layouts)], pages, fillers=FILLERS))
-            render_issue_pdf(PAPER, layouts[-1])
-
-        timing = time_callables_in_alternation(rounds, ours=lay_out_next_newspaper_issue)["ours"]
+        lay_out_next_issue = partial(_lay_out_next_issue, issues, pages, layouts)
+        timing = time_callables_in_alternation(rounds, ours=lay_out_next_issue)["ours"]
         dropped_keys = [{dropped.key for dropped in layout.dropped} for layout in layouts]
         required_keys = {story.key for story in issues[0] if story.must}
 
@@ -263,12 +282,11 @@ def run(options: Options) -> Iterator[Figure]:
             at_most=False,
             note="the worst round",
         )
-        yield Figure(
-            f"{name}.pieces_in", count - max(map(len, dropped_keys)), "", rounds, note=f"of {count}, the worst round"
-        )
+        placed_count = count - max(map(len, dropped_keys))
+        yield Figure(f"{name}.pieces_in", placed_count, "", rounds, note=f"of {count}, the worst round")
 
     quick_layouts = [
-        fit_stories_to_pages(generate_articles(24, 10 + seed), 4, fillers=FILLERS, node_budget=1)
+        fit_stories_to_pages(generate_articles(24, seed=10 + seed), pages=4, fillers=FILLERS, node_budget=1)
         for seed in range(rounds)
     ]
     yield _compare_with_weasyprint(quick_layouts)

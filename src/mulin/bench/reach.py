@@ -43,13 +43,15 @@ def run(options: Options) -> Iterator[Figure]:
 
     # The peers know no barriers, so no junction is shut.
     cost = replace(reach.costs(net, ONE_METRE_PER_SECOND), shut=np.zeros(net.size, bool))
-    shops = _place_random_facilities(net, 1700 * net.size // 62770 if path else 1700)
+    # An extract gets 1,700 facilities for every 62,770 junctions.
+    facility_count = 1700 * net.size // 62770 if path else 1700
+    shops = _place_random_facilities(net, facility_count)
     yield from _bench_nearest_facility(cost, shops, rounds)
     yield from _compare_with_pandana(cost, shops, rounds)
-    yield from _bench_incremental_walking_time_updates(cost, shops, 100 if options.quick else 400)
+    yield from _bench_incremental_walking_time_updates(cost, shops, trials=100 if options.quick else 400)
     yield from _compare_with_networkx(cost, shops)
     if path:
-        yield from _bench_osm_reading(path, 1 if options.quick else 5)
+        yield from _bench_osm_reading(path, rounds=1 if options.quick else 5)
 
     yield from _bench_scaling_with_network_size(cost, quick=options.quick)
 
@@ -65,10 +67,11 @@ def _find_osm_extract(options: Options) -> Path | None:
         return None
 
     porto_extracts = [path for path in extracts if "porto" in path.name]
-    return porto_extracts[0] if porto_extracts else extracts[-1]
+    return porto_extracts[0] if porto_extracts else extracts[-1]  # or else the largest
 
 
 def _generate_grid_street_network(size: int) -> reach.Network:
+    """Generate a square of `size` by `size` slightly displaced junctions, with 85 per cent of its streets."""
     rng = np.random.default_rng(0)
     points = [
         {
@@ -78,15 +81,14 @@ def _generate_grid_street_network(size: int) -> reach.Network:
         }
         for number in range(size * size)
     ]
-    ways: list[dict[str, object]] = [
-        {"points": [number, neighbour]}
-        for number in range(size * size)
-        for neighbour, is_inside in (
-            (number + 1, number % size + 1 < size),
-            (number + size, number + size < size * size),
-        )
-        if is_inside and rng.random() < 0.85
-    ]
+
+    ways: list[dict[str, object]] = []
+    for number in range(size * size):
+        row, column = divmod(number, size)
+        if column + 1 < size and rng.random() < 0.85:
+            ways.append({"points": [number, number + 1]})
+        if row + 1 < size and rng.random() < 0.85:
+            ways.append({"points": [number, number + size]})
     return reach.build(reach.from_tables(points, ways))
 
 
@@ -94,8 +96,9 @@ def _place_random_facilities(net: reach.Network, total: int) -> dict[str, reach.
     """Place about `total` facilities of ten kinds at random junctions: 40 to 300 of each kind per 1,700."""
     rng = np.random.default_rng(1)
     shares = np.linspace(40, 300, NEEDS)
+    counts = np.maximum(shares / shares.sum() * total, 2).astype(int)
     facilities = {}
-    for need, count in enumerate(np.maximum(shares / shares.sum() * total, 2).astype(int)):
+    for need, count in enumerate(counts):
         points = net.node_point[rng.choice(net.size, int(count), replace=False)]
         facilities[f"need {need}"] = reach.snap(net, net.raw.lon7[points], net.raw.lat7[points])
     return facilities
@@ -107,6 +110,7 @@ def _list_facility_junctions(cost: reach.Costs, shops: dict[str, reach.Snap]) ->
     point_to_node = {int(point): node for node, point in enumerate(net.node_point)}
     junctions = []
     for snapped in shops.values():
+        # The facilities stand on junctions, so each is at the start or the end of its segment.
         ends = np.where(snapped.along_mm == 0, net.seg_a[snapped.segment], net.seg_b[snapped.segment])
         junctions.append(np.array([point_to_node[int(point)] for point in ends]))
     return junctions
@@ -160,7 +164,7 @@ def _compare_with_pandana(cost: reach.Costs, shops: dict[str, reach.Snap], round
         )
         build_s = time.perf_counter() - build_start
         for need, nodes in zip(shops, _list_facility_junctions(cost, shops), strict=True):
-            peer_network.set_pois(need, 800, 5, pandas.Series(xy[nodes, 0]), pandas.Series(xy[nodes, 1]))
+            peer_network.set_pois(need, 800, 5, pandas.Series(xy[nodes, 0]), pandas.Series(xy[nodes, 1]))  # 5 in 800 m
 
         def query_nearest_pois(count: int) -> list[Any]:
             return [peer_network.nearest_pois(800, need, num_pois=count) for need in shops]
@@ -175,9 +179,9 @@ def _compare_with_pandana(cost: reach.Costs, shops: dict[str, reach.Snap], round
 
         nearest = reach.nearest(cost, shops, LIMIT_S)
         worst_metres = 0.0
-        for column, ms in zip(query_nearest_pois(1), nearest.time_ms, strict=True):
-            metres = column[1].to_numpy()
-            is_compared = (metres < 799) & (ms < reach.UNREACHED)
+        for peer_table, ms in zip(query_nearest_pois(1), nearest.time_ms, strict=True):
+            metres = peer_table[1].to_numpy()  # the column of the nearest facility
+            is_compared = (metres < 799) & (ms < reach.UNREACHED)  # only where both reach one within the limit
             worst_metres = max(worst_metres, float(np.abs(metres - ms / 1000)[is_compared].max()))
 
     our_s = timings["ours"].wall_s
@@ -205,7 +209,7 @@ def _bench_incremental_walking_time_updates(
     add_times = list[float]()
     remove_times = list[float]()
     touched_counts = list[int]()
-    nearest.tree(0)
+    nearest.tree(0)  # built now, so that it is not part of the timing
     template_site = shops[need].take([0])
 
     for _ in range(trials):
@@ -239,7 +243,7 @@ def _place_site_at_junction(site: reach.Snap, net: reach.Network, point: int) ->
     if not len(segment):
         segment = np.flatnonzero(net.seg_b == point)
         along_mm = int(net.length_mm[segment[0]])
-    first_segment = segment[:1]
+    first_segment = segment[:1]  # as an array of one
     return replace(
         site,
         edge=net.seg_edge[first_segment],
@@ -261,18 +265,15 @@ def _compare_with_networkx(cost: reach.Costs, shops: dict[str, reach.Snap]) -> I
     starts = net.seg_a
     ends = net.seg_b
     raw = net.raw
-    latitude = np.radians((raw.lat7[starts] + raw.lat7[ends]) / 2e7)
+    latitude = np.radians((raw.lat7[starts] + raw.lat7[ends]) / 2e7)  # of each segment's middle
+    # The usual series for the length of a degree on the WGS-84 ellipsoid.
     metres_per_degree_east = 111412.84 * np.cos(latitude) - 93.5 * np.cos(3 * latitude) + 0.118 * np.cos(5 * latitude)
     metres_per_degree_north = (
         111132.92 - 559.82 * np.cos(2 * latitude) + 1.175 * np.cos(4 * latitude) - 0.0023 * np.cos(6 * latitude)
     )
-    metres = (
-        np.hypot(
-            (raw.lon7[starts] - raw.lon7[ends]) * metres_per_degree_east,
-            (raw.lat7[starts] - raw.lat7[ends]) * metres_per_degree_north,
-        )
-        / 1e7
-    )
+    east_e7 = (raw.lon7[starts] - raw.lon7[ends]) * metres_per_degree_east
+    north_e7 = (raw.lat7[starts] - raw.lat7[ends]) * metres_per_degree_north
+    metres = np.hypot(east_e7, north_e7) / 1e7
 
     shut_points = set(net.node_point[np.flatnonzero(cost.shut)].tolist())
     graph = nx.Graph()
@@ -280,7 +281,8 @@ def _compare_with_networkx(cost: reach.Costs, shops: dict[str, reach.Snap]) -> I
     for start, end, length in zip(starts.tolist(), ends.tolist(), metres.tolist(), strict=True):
         if start not in shut_points and end not in shut_points:
             existing_edge = graph.get_edge_data(start, end)
-            graph.add_edge(start, end, m=min(length, existing_edge["m"]) if existing_edge else length)
+            shortest = min(length, existing_edge["m"]) if existing_edge else length
+            graph.add_edge(start, end, m=shortest)
 
     nearest = reach.nearest(cost, shops, LIMIT_S)
     worst_metres = 0.0
@@ -290,9 +292,8 @@ def _compare_with_networkx(cost: reach.Costs, shops: dict[str, reach.Snap]) -> I
         distances = nx.multi_source_dijkstra_path_length(graph, sources, cutoff=LIMIT_S, weight="m")
         expected_metres = np.array([distances.get(int(point), math.inf) for point in net.node_point])
         both_reach = np.isfinite(expected_metres) & (ms < reach.UNREACHED)
-        worst_metres = max(
-            worst_metres, float(np.abs(expected_metres[both_reach] - ms[both_reach] / 1000).max(initial=0.0))
-        )
+        errors = np.abs(expected_metres[both_reach] - ms[both_reach] / 1000)
+        worst_metres = max(worst_metres, float(errors.max(initial=0.0)))
         compared_count += int(both_reach.sum())
 
     yield Figure("agreement.max_m", worst_metres, "m", target=0.02, note=f"networkx, {compared_count} times")
@@ -328,17 +329,22 @@ def _enlarge_network_by_tiling(cost: reach.Costs, target: int) -> reach.Costs:
     net = cost.net
     raw = cost.net.raw
     copies = max(1, target // net.size)
-    rows = max(1, math.isqrt(copies))
+    tiles_per_row = max(1, math.isqrt(copies))
     tile_width = int(np.ptp(raw.lon7)) + 10_000
     tile_height = int(np.ptp(raw.lat7)) + 10_000
-    tile = np.arange(copies)
-    lon7 = (net.raw.lon7[net.node_point][None, :] + (tile % rows * tile_width)[:, None]).ravel()
-    lat7 = (net.raw.lat7[net.node_point][None, :] + (tile // rows * tile_height)[:, None]).ravel()
 
-    shift = (tile * net.size)[:, None]
+    # Adding a column of offsets to a row of values gives one row for each copy; `ravel` joins the rows.
+    tile = np.arange(copies)
+    lon_offsets = (tile % tiles_per_row * tile_width)[:, None]
+    lat_offsets = (tile // tiles_per_row * tile_height)[:, None]
+    lon7 = (raw.lon7[net.node_point][None, :] + lon_offsets).ravel()
+    lat7 = (raw.lat7[net.node_point][None, :] + lat_offsets).ravel()
+
+    # A street of ten metres joins the first junction of each copy to that of the next.
+    junction_offsets = (tile * net.size)[:, None]
     joints = np.arange(copies - 1) * net.size
-    u = np.concatenate([(net.u[None, :] + shift).ravel(), joints])
-    v = np.concatenate([(net.v[None, :] + shift).ravel(), joints + net.size])
+    u = np.concatenate([(net.u[None, :] + junction_offsets).ravel(), joints])
+    v = np.concatenate([(net.v[None, :] + junction_offsets).ravel(), joints + net.size])
     length = np.concatenate([np.tile(net.edge_mm, copies), np.full(len(joints), 10_000)])
 
     size = copies * net.size
@@ -381,10 +387,18 @@ def _bench_scaling_with_network_size(cost: reach.Costs, *, quick: bool) -> Itera
         for need in range(NEEDS):
             edges = rng.choice(len(large_cost.net.u), facility_count // NEEDS, replace=False)
             start = large_cost.net.node_point[large_cost.net.u[edges]]
-            zero = np.zeros(len(edges), np.int64)
-            lon7 = large_cost.net.raw.lon7[start]
-            lat7 = large_cost.net.raw.lat7[start]
-            shops[f"need {need}"] = reach.Snap(edges, edges, zero, zero, lon7, lat7, zero > 0, zero > 0)
+            zeros = np.zeros(len(edges), np.int64)
+            # In the tiled network every edge is one segment, and each facility stands at the start of one.
+            shops[f"need {need}"] = reach.Snap(
+                edge=edges,
+                segment=edges,
+                along_mm=zeros,
+                offset_mm=zeros,
+                lon7=large_cost.net.raw.lon7[start],
+                lat7=large_cost.net.raw.lat7[start],
+                island=np.zeros(len(edges), bool),
+                across=np.zeros(len(edges), bool),
+            )
 
         # Build the cached graphs now, so that they are not part of the timing.
         _ = large_cost.to_goal, large_cost.goal_graph

@@ -12,6 +12,8 @@ from dataclasses import dataclass
 
 from mulin.engines.text import Message
 
+_MAX_REPEATS = 8
+
 # A message is about a complaint if its title and details together match both the name and the subject.
 TUNING_COMPLAINTS = (
     ("丽发新城", "搅拌"),
@@ -162,11 +164,14 @@ def find_repeated_complaints(messages: Sequence[Message], patterns: Sequence[tup
             message for message in distinct if all(re.search(part, message.title + message.text) for part in pattern)
         ]
         if len(matching) > 1:
-            complaints.append(
-                Complaint(matching[0].title, matching[0].text, tuple(message.text for message in matching[1:9]))
-            )
+            first, *repeats = matching
+            repeat_texts = tuple(message.text for message in repeats[:_MAX_REPEATS])
+            complaints.append(Complaint(first.title, first.text, repeat_texts))
 
     names = re.compile("|".join(name for name, *_subject in (*patterns, *TUNING_COMPLAINTS, *FRESH_COMPLAINTS)))
     remaining = [message for message in distinct if not names.search(message.title + message.text)]
+
+    # The remaining messages are dealt out in turn.
     other_matters = [Complaint(message.title, message.text) for message in remaining[::2]]
-    return RepeatSet(complaints, other_matters, [message.text for message in remaining[1::2]])
+    unrelated = [message.text for message in remaining[1::2]]
+    return RepeatSet(complaints, other_matters, unrelated)

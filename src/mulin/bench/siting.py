@@ -8,7 +8,7 @@ import time
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -23,19 +23,32 @@ TITLE = "Siting: p-median proven and certified, beside HiGHS; equity for 300 doo
 
 Ints = NDArray[np.int64]
 HIGHS_INSTANCES = ("pmed1", "pmed3", "pmed7")
+_QUICK_INSTANCES = 8  # about so many
+
+
+class _Instance(NamedTuple):
+    name: str
+    cost: Ints
+    p: int  # the number of sites to open
+    published_optimum: int | None
 
 
 def run(options: Options) -> Iterator[Figure]:
     """Measure p-median solving and certification, compare with HiGHS, and time equitable siting."""
     yield Figure("kernel", float(load_siting_c_library() is not None), note="1 = compiled loops in use")
-    folder = options.files.get("pmed") or (options.data / "siting" if options.data else None)
+    folder = options.files.get("pmed")
+    if not folder and options.data:
+        folder = options.data / "siting"
+
     instances = _load_pmedian_instances(folder) if folder else _generate_pmedian_instances()
     if options.quick:
-        instances = instances[:: max(1, len(instances) // 8)]
+        step = max(1, len(instances) // _QUICK_INSTANCES)
+        instances = instances[::step]
 
     yield from _bench_pmedian(instances)
-    yield from _compare_with_highs({name: (cost, p) for name, cost, p, _ in instances}, 1 if options.quick else 3)
-    yield from _bench_equitable_siting(3)
+    problems_by_name = {instance.name: (instance.cost, instance.p) for instance in instances}
+    yield from _compare_with_highs(problems_by_name, rounds=1 if options.quick else 3)
+    yield from _bench_equitable_siting(rounds=3)
 
 
 def read_pmedian_file(path: Path) -> tuple[Ints, int]:
@@ -44,9 +57,9 @@ def read_pmedian_file(path: Path) -> tuple[Ints, int]:
     Where an edge is listed twice, the later length wins.
     """
     lines = [[round(float(word)) for word in line.split()] for line in path.read_text().splitlines() if line.strip()]
-    node_count, _, p = lines[0]
+    (node_count, _edge_count, p), *edges = lines
     graph = np.full((node_count, node_count), np.inf)
-    for start, end, length in lines[1:]:
+    for start, end, length in edges:  # the file counts nodes from 1
         graph[start - 1, end - 1] = graph[end - 1, start - 1] = length
 
     np.fill_diagonal(graph, np.inf)
@@ -55,36 +68,38 @@ def read_pmedian_file(path: Path) -> tuple[Ints, int]:
     return shortest_path(graph, directed=False).astype(np.int64), p
 
 
-def _load_pmedian_instances(folder: Path) -> list[tuple[str, Ints, int, int | None]]:
-    instances: list[tuple[str, Ints, int, int | None]] = []
-    tables = sorted(folder.glob("*.csv"))
-    rows = [row for table in tables for row in csv.DictReader(table.open(encoding="utf-8")) if "optimum" in row]
-    for row in sorted(rows, key=lambda row: (len(row["instance"]), row["instance"])):
+def _load_pmedian_instances(folder: Path) -> list[_Instance]:
+    rows = []
+    for table in sorted(folder.glob("*.csv")):
+        rows += [row for row in csv.DictReader(table.open(encoding="utf-8")) if "optimum" in row]
+    rows.sort(key=lambda row: (len(row["instance"]), row["instance"]))  # pmed2 before pmed10
+
+    instances = []
+    for row in rows:
         cost, p = read_pmedian_file(folder / f"{row['instance']}.txt")
-        instances.append((row["instance"], cost, p, int(row["optimum"])))
+        instances.append(_Instance(row["instance"], cost, p, published_optimum=int(row["optimum"])))
     return instances
 
 
-def _generate_pmedian_instances() -> list[tuple[str, Ints, int, int | None]]:
+def _generate_pmedian_instances() -> list[_Instance]:
     return [
-        (f"made-up {n}/{p}", _generate_distance_matrix(n, p), p, None)
-        for n, p in ((100, 5), (100, 10), (200, 10), (300, 30), (400, 10))
+        _Instance(f"made-up {node_count}/{p}", _generate_distance_matrix(node_count, seed=p), p, published_optimum=None)
+        for node_count, p in ((100, 5), (100, 10), (200, 10), (300, 30), (400, 10))
     ]
 
 
 def _generate_distance_matrix(node_count: int, seed: int) -> Ints:
     rng = np.random.default_rng(seed)
     graph = np.zeros((node_count, node_count))
-    pairs = [(node, node + 1) for node in range(node_count - 1)] + [
-        tuple(rng.choice(node_count, 2, replace=False)) for _ in range(node_count * node_count // 50)
-    ]
-    for start, end in pairs:
+    chain = [(node, node + 1) for node in range(node_count - 1)]  # keeps the graph connected
+    shortcuts = [tuple(rng.choice(node_count, 2, replace=False)) for _ in range(node_count * node_count // 50)]
+    for start, end in [*chain, *shortcuts]:
         graph[start, end] = graph[end, start] = rng.integers(1, 101)
     lengths: Ints = shortest_path(graph, directed=False).astype(np.int64)
     return lengths
 
 
-def _bench_pmedian(instances: list[tuple[str, Ints, int, int | None]]) -> Iterator[Figure]:
+def _bench_pmedian(instances: list[_Instance]) -> Iterator[Figure]:
     optimal_count = proven_count = certified_count = most_cases = 0
     solving_s = checking_s = 0.0
     slowest_name = ""
@@ -99,7 +114,8 @@ def _bench_pmedian(instances: list[tuple[str, Ints, int, int | None]]) -> Iterat
         checking_s += time.process_time() - started
 
         solving_s += instance_s
-        optimal_count += plan.value == published_optimum if published_optimum is not None else plan.proven
+        is_optimal = plan.proven if published_optimum is None else plan.value == published_optimum
+        optimal_count += is_optimal
         proven_count += plan.proven
         most_cases = max(most_cases, plan.nodes)
         if instance_s > slowest_s:
@@ -119,7 +135,9 @@ def _bench_pmedian(instances: list[tuple[str, Ints, int, int | None]]) -> Iterat
 
 
 def _compare_with_highs(instances: dict[str, tuple[Ints, int]], rounds: int) -> Iterator[Figure]:
-    names = [name for name in HIGHS_INSTANCES if name in instances] or list(instances)[:1]
+    names = [name for name in HIGHS_INSTANCES if name in instances]
+    if not names:  # generated instances have other names
+        names = list(instances)[:1]
     if not is_comparison_library_installed("highspy"):
         yield Figure("highs.ratio_min", None, "x", peer="highspy", target=10, at_most=False)
         return
@@ -142,6 +160,8 @@ def _solve_with_highs(cost: Ints, p: int) -> int:
     """Build and solve the textbook p-median model (x_ij <= y_j for every pair, gap 0) with HiGHS."""
     highspy: Any = importlib.import_module("highspy")
     clients, sites = cost.shape
+
+    # The variables are x_ij (client i is served by site j), client by client, and then y_j (site j is open).
     served_once = hstack([kron(eye_array(clients), np.ones((1, sites))), csr_array((clients, sites))])
     only_open_sites = hstack([eye_array(clients * sites), -kron(np.ones((clients, 1)), eye_array(sites))])
     site_count = hstack([csr_array((1, clients * sites)), csr_array(np.ones((1, sites)))])
@@ -155,9 +175,9 @@ def _solve_with_highs(cost: Ints, p: int) -> int:
     model.col_upper_ = np.ones(clients * sites + sites)
     model.row_lower_ = np.concatenate([np.ones(clients), np.full(clients * sites, -highspy.kHighsInf), [p]])
     model.row_upper_ = np.concatenate([np.ones(clients), np.zeros(clients * sites), [p]])
-    model.integrality_ = [highspy.HighsVarType.kContinuous] * (clients * sites) + [
-        highspy.HighsVarType.kInteger
-    ] * sites
+    x_types = [highspy.HighsVarType.kContinuous] * (clients * sites)
+    y_types = [highspy.HighsVarType.kInteger] * sites
+    model.integrality_ = x_types + y_types
     model.a_matrix_.format_ = highspy.MatrixFormat.kRowwise
     model.a_matrix_.start_ = constraints.indptr
     model.a_matrix_.index_ = constraints.indices
@@ -173,7 +193,7 @@ def _solve_with_highs(cost: Ints, p: int) -> int:
 
 
 def _bench_equitable_siting(rounds: int) -> Iterator[Figure]:
-    cost = _generate_distance_matrix(300, 5)
+    cost = _generate_distance_matrix(300, seed=5)
     people = np.random.default_rng(6).integers(1, 60, 300)
     timings = time_callables_in_alternation(rounds, ours=lambda: siting.equity(cost, 5, weight=people))
     plan = siting.equity(cost, 5, weight=people)

@@ -56,12 +56,17 @@ class Scores:
     def compute_macro_f1(self, kind: str) -> float | None:
         """Return the macro-F1 for one kind of text, or None if there are no cases."""
         values = self.values[kind]
-        return compute_macro_f1(self.truth[kind], values.argmax(axis=1), values.shape[1]) if len(values) else None
+        if not len(values):
+            return None
+        return compute_macro_f1(self.truth[kind], values.argmax(axis=1), values.shape[1])
 
     def compute_top3_accuracy(self, kind: str) -> float | None:
         """Return the share of cases whose true category is among the three highest scored."""
-        order = np.argsort(-self.values[kind], axis=1)[:, :3]
-        return float((order == self.truth[kind][:, None]).any(axis=1).mean()) if len(order) else None
+        top_three = np.argsort(-self.values[kind], axis=1)[:, :3]
+        if not len(top_three):
+            return None
+        is_among_top_three = (top_three == self.truth[kind][:, None]).any(axis=1)
+        return float(is_among_top_three.mean())
 
 
 class TfidfBaseline:
@@ -76,6 +81,7 @@ class TfidfBaseline:
             labelled = [example for example in examples if getattr(example, part)]
             texts = [normalize_without_spaces(getattr(example, part)) for example in labelled]
             label_indices = [labels.index(example.label) for example in labelled]
+            # The decision values need a column for each label; with two labels an SVM gives only one.
             if len(set(label_indices)) < len(labels) or len(labels) < 3:
                 self.views.append(None)
                 continue
@@ -98,37 +104,40 @@ class TfidfBaseline:
         return total
 
 
+def _list_normalized_texts(example: Example) -> set[str]:
+    return {normalize_without_spaces(example.title), normalize_without_spaces(example.detail)}
+
+
+def _drop_test_texts(examples: Sequence[Example], test_examples: Sequence[Example]) -> list[Example]:
+    """Return the examples that share no title or details with the test set, which must not be trained on."""
+    test_texts: set[str] = set()
+    for example in test_examples:
+        test_texts.update(normalize_without_spaces(text) for text in (example.title, example.detail) if text)
+    return [example for example in examples if test_texts.isdisjoint(_list_normalized_texts(example))]
+
+
+def _split_into_folds(examples: Sequence[Example], fold_count: int) -> list[tuple[list[Example], list[Example]]]:
+    """Return the examples to train on and those held out, for each of the first folds."""
+    numbered_examples = list(zip(examples, _assign_cross_validation_folds(examples), strict=True))
+    folds = []
+    for held_fold in range(fold_count):
+        training = [example for example, number in numbered_examples if number != held_fold]
+        held_out = [example for example, number in numbered_examples if number == held_fold]
+        folds.append((training, held_out))
+    return folds
+
+
 def run(options: Options) -> Iterator[Figure]:
     """Measure categorisation accuracy and speed, then topic detection and similar-message search."""
     examples, words = load_training_data(options)
     test_examples = read_labelled_csv(options.files["test"]) if "test" in options.files else []
     peer = PEER if is_comparison_library_installed("sklearn") else ""
 
-    folds = []
     if test_examples:
-        test_texts = {
-            normalize_without_spaces(text)
-            for example in test_examples
-            for text in (example.title, example.detail)
-            if text
-        }
-        # No text of the test set may be trained on.
-        examples = [
-            example
-            for example in examples
-            if not {normalize_without_spaces(example.title), normalize_without_spaces(example.detail)} & test_texts
-        ]
+        examples = _drop_test_texts(examples, test_examples)
         folds = [(examples, test_examples)]
     else:
-        fold_numbers = _assign_cross_validation_folds(examples)
-        for held_fold in range(1 if options.quick else FOLDS):
-            training = [example for example, number in zip(examples, fold_numbers, strict=True) if number != held_fold]
-            folds.append(
-                (
-                    training,
-                    [example for example, number in zip(examples, fold_numbers, strict=True) if number == held_fold],
-                )
-            )
+        folds = _split_into_folds(examples, fold_count=1 if options.quick else FOLDS)
 
     if options.quick:
         folds = [(training[::2], held_out) for training, held_out in folds]
@@ -145,11 +154,10 @@ def run(options: Options) -> Iterator[Figure]:
         yield Figure(
             f"{kind}.macro_f1",
             our_scores.compute_macro_f1(kind),
-            "",
-            len(folds),
-            PEER,
-            baseline_f1,
-            TARGETS[kind],
+            rounds=len(folds),
+            peer=PEER,
+            peer_value=baseline_f1,
+            target=TARGETS[kind],
             at_most=False,
             note=note,
         )
@@ -185,15 +193,17 @@ def _score_cross_validation_folds(
         columns = [labels.index(label) for label in model.labels]
         baseline = TfidfBaseline(training, labels) if with_peer else None
         for kind in KINDS:
-            cases = [
-                example
-                for example in held_out
-                if (example.title or kind == "details") and (example.detail or kind == "titles")
-            ]
-            titles = ["" if kind == "details" else normalize_without_spaces(example.title) for example in cases]
-            details = ["" if kind == "titles" else normalize_without_spaces(example.detail) for example in cases]
+            uses_title = kind != "details"
+            uses_detail = kind != "titles"
+            cases = held_out
+            if uses_title:
+                cases = [example for example in cases if example.title]
+            if uses_detail:
+                cases = [example for example in cases if example.detail]
+            titles = [normalize_without_spaces(example.title) if uses_title else "" for example in cases]
+            details = [normalize_without_spaces(example.detail) if uses_detail else "" for example in cases]
 
-            values = np.full((len(cases), len(labels)), -np.inf)
+            values = np.full((len(cases), len(labels)), -np.inf)  # a label that the model never saw ranks last
             values[:, columns] = model.values(titles, details)
             our_values[kind].append(values)
             truth[kind] += [labels.index(example.label) for example in cases]
@@ -202,10 +212,11 @@ def _score_cross_validation_folds(
 
     assert model is not None  # noqa: S101
     true_labels = {kind: np.array(truth[kind], np.int64) for kind in KINDS}
-    baseline_scores = (
-        Scores({kind: np.concatenate(baseline_values[kind]) for kind in KINDS}, true_labels) if with_peer else None
-    )
-    return Scores({kind: np.concatenate(our_values[kind]) for kind in KINDS}, true_labels), baseline_scores, model
+    our_scores = Scores({kind: np.concatenate(our_values[kind]) for kind in KINDS}, true_labels)
+    baseline_scores = None
+    if with_peer:
+        baseline_scores = Scores({kind: np.concatenate(baseline_values[kind]) for kind in KINDS}, true_labels)
+    return our_scores, baseline_scores, model
 
 
 def _bench_classifier_speed(
@@ -226,14 +237,17 @@ def _bench_classifier_speed(
     timings = time_callables_in_alternation(1 if options.quick else 3, **contestants)
     peer_s = timings["peer"].cpu_s if with_peer else None
     note = "margins measured on three folds included"
-    yield Figure("train.cpu_s", timings["ours"].cpu_s, "s", timings["ours"].rounds, PEER, peer_s, 60, note=note)
+    our_timing = timings["ours"]
+    yield Figure(
+        "train.cpu_s", our_timing.cpu_s, "s", our_timing.rounds, peer=PEER, peer_value=peer_s, target=60, note=note
+    )
 
     measured_model = trained_models[-1]
     for kind, quality in measured_model.qualities.items():
+        has_title = kind != "detail"
+        has_detail = kind != "title"
         cases = [
-            example
-            for example in held_out
-            if bool(example.title) == (kind != "detail") and bool(example.detail) == (kind != "title")
+            example for example in held_out if bool(example.title) == has_title and bool(example.detail) == has_detail
         ]
         rankings = [
             (categorise(measured_model, example.detail, title=example.title, reasons=0), example.label)
@@ -265,9 +279,8 @@ def _bench_classifier_speed(
 
 def _bench_topic_detection(options: Options) -> Iterator[Figure]:
     if "topics" in options.files or options.data:
-        messages = read_topic_test_messages_xlsx(
-            options.files.get("topics") or get_benchmark_messages_folder(options) / "messages_hot_topics.xlsx"
-        )
+        path = options.files.get("topics") or get_benchmark_messages_folder(options) / "messages_hot_topics.xlsx"
+        messages = read_topic_test_messages_xlsx(path)
         patterns: tuple[tuple[str, ...], ...] = PATTERNS
     else:
         messages = generate_topic_messages()
@@ -319,7 +332,8 @@ def _bench_topic_detection(options: Options) -> Iterator[Figure]:
         index.add(str(position), message.text, title=message.title)
         add_times.append((time.thread_time() - start) * 1000)
 
-    for message in shuffled_messages[:: max(count // 300, 1)]:
+    step = max(count // 300, 1)  # for about 300 searches
+    for message in shuffled_messages[::step]:
         start = time.thread_time()
         index.similar(message.text, title=message.title)
         search_times.append((time.thread_time() - start) * 1000)
@@ -350,8 +364,11 @@ def _assign_cross_validation_folds(examples: Sequence[Example]) -> list[int]:
             index.add(str(position), example.title)
 
     for position, example in enumerate(examples):
-        similar_titles = [] if example.title else index.similar(example.detail, 1)
+        if example.title:
+            continue
+        similar_titles = index.similar(example.detail, most=1)
         if similar_titles:
-            fold_numbers[position] = fold_numbers[int(similar_titles[0].key)]
+            title_position = int(similar_titles[0].key)
+            fold_numbers[position] = fold_numbers[title_position]
 
     return fold_numbers

@@ -23,10 +23,21 @@ FIRM = "firm"
 COMMITTEE = "committee"
 OFFICE = "office"
 # Every other category goes to the committee, including 物业服务: no firm should judge complaints about itself.
-DEFAULT_HANDLERS = dict.fromkeys(("shared", "utilities", "clean", "parking", "green"), FIRM) | dict.fromkeys(
-    ("health", "school", "resettlement"), OFFICE
-)
+DEFAULT_HANDLERS = {
+    **dict.fromkeys(("shared", "utilities", "clean", "parking", "green"), FIRM),
+    **dict.fromkeys(("health", "school", "resettlement"), OFFICE),
+}
 Routes = dict[tuple[Place, str], Group]  # by place and category; an empty category is everything else
+
+
+def _is_street_path(path: str) -> bool:
+    return path.count("/") == 1  # "BG/", not "BG/GH/"
+
+
+def _is_street_unit(unit: Group) -> bool:
+    if unit.kind == GroupKind.OFFICE:
+        return True
+    return _is_street_path(unit.place_path) and unit.kind != GroupKind.PROPERTY
 
 
 class RoutingTable:
@@ -42,11 +53,8 @@ class RoutingTable:
         self._units = list(list_responsible_units().order_by("place_path", "name_key", "pk"))
         self._committees = {unit.place_path: unit for unit in self._units if unit.kind == GroupKind.COMMITTEE}
 
-        self.street_units = {
-            str(unit.uuid): unit
-            for unit in sorted(self._units, key=lambda unit: unit.kind != GroupKind.OFFICE)
-            if unit.kind == GroupKind.OFFICE or (unit.place_path.count("/") == 1 and unit.kind != GroupKind.PROPERTY)
-        }
+        office_first = sorted(self._units, key=lambda unit: unit.kind != GroupKind.OFFICE)
+        self.street_units = {str(unit.uuid): unit for unit in office_first if _is_street_unit(unit)}
 
         current_routes = Route.objects.exclude(ends_on__lt=today).select_related("place", "unit").order_by("pk")
         self._usual = {(route.place, route.category): route for route in current_routes if route.source == SOURCE}
@@ -59,7 +67,9 @@ class RoutingTable:
     def list_served_places(self, home: Place) -> list[Place]:
         """List the places that can have a property firm: estates, and the community for buildings outside them."""
         estates = self.list_estates(home)
-        return [*estates, home] if home.pk in self._with_buildings or not estates else estates
+        if home.pk in self._with_buildings or not estates:
+            return [*estates, home]
+        return estates
 
     def list_firms(self, place: Place) -> list[Group]:
         """List the property firms whose service area includes a place."""
@@ -71,22 +81,26 @@ class RoutingTable:
         """Return a place's property firm by the routing rules or, before the first save, its only firm."""
         firms = self.list_firms(place)
         routes = [*self._usual.values(), *self.own]
-        winning_routes = (
-            choose_assignment_route(routes, place.path, category) for category in {route.category for route in routes}
-        )
+        categories = {route.category for route in routes}
+        winning_routes = (choose_assignment_route(routes, place.path, category) for category in categories)
         firm_routes = [route for route in winning_routes if route and route.unit in firms]
         if firm_routes:
+            # The route of the smallest place wins, and then the latest.
             return max(firm_routes, key=lambda route: (len(route.place_path), route.pk)).unit
+
+        is_saved = bool(self._usual)
+        if is_saved:
+            return None
 
         local_firms = [firm for firm in firms if firm.place_path == place.path]
         if not local_firms and place.kind != Kind.HAMLET:
             local_firms = [firm for firm in firms if firm.place_path == get_community_path(place.path)]
-        return local_firms[0] if len(local_firms) == 1 and not self._usual else None
+        return local_firms[0] if len(local_firms) == 1 else None
 
     def find_handler(self, category: str) -> str:
         """Return who handles a category of reports by the routing rules, or the default if no rule says."""
         routes = [route for route in (*self._usual.values(), *self.own) if route.category == category]
-        routes = [route for route in routes if route.source == SOURCE or route.place_path.count("/") == 1]
+        routes = [route for route in routes if route.source == SOURCE or _is_street_path(route.place_path)]
         if routed_units := [route.unit for route in routes if str(route.unit.uuid) in self.street_units]:
             return str(routed_units[0].uuid)
         if any(route.unit.kind == GroupKind.PROPERTY for route in routes):
@@ -94,7 +108,9 @@ class RoutingTable:
 
         default_handler = DEFAULT_HANDLERS.get(category, COMMITTEE)
         if default_handler == OFFICE:
-            return COMMITTEE if self._usual or is_community_alone() else next(iter(self.street_units))
+            if self._usual or is_community_alone():
+                return COMMITTEE
+            return next(iter(self.street_units))  # the office comes first
 
         # Saved routes that name no firm at all cannot say which categories would be a firm's.
         names_firms = any(route.unit.kind == GroupKind.PROPERTY for route in self._usual.values())
@@ -113,6 +129,7 @@ class RoutingTable:
                 if handler != FIRM:
                     continue
 
+                # An estate needs a rule of its own only if its firm is not the community's.
                 for estate in self.list_estates(home):
                     if firms.get(estate) != unit:
                         plan[estate, category] = firms.get(estate) or committee

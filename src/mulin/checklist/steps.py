@@ -72,7 +72,9 @@ def format_place_names(places: Sequence[Place]) -> str:
 
 def _describe_places_lacking_setup(sentence: str, places: Iterable[Place]) -> str:
     lacking_places = list(places)
-    return sentence % {"names": format_place_names(lacking_places)} if lacking_places else ""
+    if not lacking_places:
+        return ""
+    return sentence % {"names": format_place_names(lacking_places)}
 
 
 def _build_link_or_role_offer(label: str, url_name: str, verb: str, viewer: Viewer) -> Link:
@@ -112,13 +114,14 @@ def _build_staff_setup_step(homes: list[Place], viewer: Viewer, today: date) -> 
         link = Link(_("打印初始密码"), reverse("access:slips"))
         lacking = _("尚未发放初始密码：%(n)s 人") % {"n": passwordless_count}
 
+    can_sign_in_count = len(logins) - passwordless_count
     return SetupStep(
         "staff",
         _("工作人员"),
         _("每人一个账号。诉求的登记人不能回访该诉求，因此除您之外至少还需一人。"),
         link,
         # A second account is required: whoever records a report may not make its follow-up call.
-        done=has_colleague or len(logins) - passwordless_count > 1,
+        done=has_colleague or can_sign_in_count > 1,
         found=_("可登记诉求：%(n)s 人") % {"n": len(logins)} if logins else "",
         lacking=lacking if logins else "",
     )
@@ -133,9 +136,10 @@ def _build_residents_setup_step(homes: list[Place], viewer: Viewer) -> SetupStep
         "buildings": place_counts.get(Kind.BUILDING, 0),
         "doors": place_counts.get(Kind.DOOR, 0),
     }
-    empty_communities = (
-        list_communities().exclude(Exists(residents.filter(place_path__startswith=OuterRef("path")))) if homes else []
-    )
+    empty_communities: Iterable[Place] = []
+    if homes:
+        has_residents = Exists(residents.filter(place_path__startswith=OuterRef("path")))
+        empty_communities = list_communities().exclude(has_residents)
 
     return SetupStep(
         "residents",
@@ -162,6 +166,7 @@ def list_places_missing_unit(street: Place, homes: Sequence[Place]) -> list[Plac
 def _build_units_setup_step(street: Place, homes: list[Place]) -> SetupStep:
     count = list_responsible_units().count()
     uncovered_places = list_places_missing_unit(street, homes)
+    lacking = _describe_places_lacking_setup(_("尚无办事处或居（村）委会：%(names)s"), uncovered_places)
     return SetupStep(
         "units",
         _("承办单位"),
@@ -169,9 +174,7 @@ def _build_units_setup_step(street: Place, homes: list[Place]) -> SetupStep:
         Link(_("填写承办单位"), reverse("checklist:units")),
         done=bool(homes) and not uncovered_places,
         found=_("可派单单位：%(n)s 家") % {"n": count} if count else "",
-        lacking=_describe_places_lacking_setup(_("尚无办事处或居（村）委会：%(names)s"), uncovered_places)
-        if count
-        else "",
+        lacking=lacking if count else "",
     )
 
 
@@ -244,12 +247,14 @@ def _build_backup_setup_step() -> SetupStep:
     backed_up_at = find_last_backup_time()
     # The service makes a backup as soon as it starts, before any resident has been entered.
     first_resident_at = Person.objects.aggregate(at=Min("added_at"))["at"]
-    has_residents = (
-        backed_up_at is not None
-        and first_resident_at is not None
-        and backed_up_at >= first_resident_at.replace(microsecond=0)
-    )
+    has_residents = False
+    if backed_up_at is not None and first_resident_at is not None:
+        has_residents = backed_up_at >= first_resident_at.replace(microsecond=0)
     last_job_state = Job.objects.filter(kind=BACKUP).order_by("-pk").values_list("state", flat=True).first()
+
+    found = ""
+    if backed_up_at:
+        found = _("最近一次：%(day)s") % {"day": format_short_date(to_local_date(backed_up_at))}
 
     lacking = ""
     if last_job_state == State.FAILED:
@@ -263,7 +268,7 @@ def _build_backup_setup_step() -> SetupStep:
         _("立即备份一次，确认备份功能正常。"),
         Link(_("备份"), reverse("checklist:backup")),
         done=has_residents,
-        found=_("最近一次：%(day)s") % {"day": format_short_date(to_local_date(backed_up_at))} if backed_up_at else "",
+        found=found,
         lacking=lacking,
     )
 
