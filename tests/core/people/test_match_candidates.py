@@ -29,15 +29,28 @@ def draw_person(chance: random.Random) -> PersonInRow:
     path = chance.choice([DOOR, DOOR, DOOR, "BG/GH/3/", HERE, "BG/YX/6/1/"])
     year = chance.choice([None, 1944, 1950])
     phone = chance.choice(["", "138", "139"])
-    number = chance.choice(["", "", "", f"{path[:6]}#1", f"{path[:6]}#A001"])
-    return PersonInRow(name, path, year, phone, number, chance.choice([None, None, True, False]))
+    community_path = path[: len(HERE)]
+    number = chance.choice(["", "", "", f"{community_path}#1", f"{community_path}#A001"])
+    same = chance.choice([None, None, True, False])
+    return PersonInRow(name, path, year, phone, number, same)
+
+
+def draw_registered_person(chance: random.Random, pk: int) -> RegisteredPerson:
+    person = draw_person(chance)
+    has_left = chance.random() < 0.1
+    return RegisteredPerson(pk, person.name, person.path, person.year, person.phone, person.number, left=has_left)
+
+
+def get_name_key(row: PersonInRow) -> str:
+    """Return the row's name behind the path of its community, which is the first of its lookup keys."""
+    return list_person_lookup_keys(row)[0]
 
 
 def list_all_candidates(row: PersonInRow, known: list[RegisteredPerson]) -> list[RegisteredPerson]:
     """All who share a key or the door with the row, in the order in which a question names them."""
-    sharing_a_key = [
-        person for key in list_person_lookup_keys(row) for person in known if key in list_person_lookup_keys(person)
-    ]
+    sharing_a_key = []
+    for key in list_person_lookup_keys(row):
+        sharing_a_key += [person for person in known if key in list_person_lookup_keys(person)]
     housemates = [person for person in known if get_door_or_building_path(person.path) == row.path]
     namesakes = [person for person in sharing_a_key if person.name == row.name]
     return list(dict.fromkeys(namesakes + housemates + sharing_a_key))
@@ -48,7 +61,7 @@ def test_the_answers_are_those_of_comparing_with_everybody() -> None:
     doubt_counts = Counter[MatchDoubt | None]()
     for _list in range(200):
         rows = [draw_person(chance) for _row in range(8)]
-        list_index = ImportedListIndex(list_person_lookup_keys(row)[0] for row in rows[1:])
+        list_index = ImportedListIndex(get_name_key(row) for row in rows[1:])
         registered_people = list[RegisteredPerson]()
         candidates = CandidateIndex(list_index)
         for row in rows:
@@ -56,12 +69,13 @@ def test_the_answers_are_those_of_comparing_with_everybody() -> None:
 
         for row in rows:
             for _person in range(2):  # also after the door was first looked at
-                registered_people.append(
-                    RegisteredPerson(len(registered_people), *draw_person(chance)[:5], left=chance.random() < 0.1)
-                )
-                candidates.add(registered_people[-1])
+                person = draw_registered_person(chance, pk=len(registered_people))
+                registered_people.append(person)
+                candidates.add(person)
+
             match = match_row_to_person(row, candidates.list_candidates(row), list_index)
-            assert match == match_row_to_person(row, list_all_candidates(row, registered_people), list_index)
+            expected_match = match_row_to_person(row, list_all_candidates(row, registered_people), list_index)
+            assert match == expected_match
             doubt_counts[match.why] += 1
 
     assert set(doubt_counts) == {None, *MatchDoubt}
@@ -71,7 +85,7 @@ def test_the_answers_are_those_of_comparing_with_everybody() -> None:
 def test_a_row_has_few_candidates_in_a_care_home_with_one_telephone(family: str) -> None:
     names = ["".join(given) for given in product(GIVEN, repeat=2)]
     rows = [PersonInRow(family + name, DOOR, phone="88001234") for name in names]
-    candidates = CandidateIndex(ImportedListIndex(list_person_lookup_keys(row)[0] for row in rows))
+    candidates = CandidateIndex(ImportedListIndex(get_name_key(row) for row in rows))
     for pk, name in enumerate(names):
         candidates.add(RegisteredPerson(pk, f"王{name}", DOOR, phone="88001234"))
 

@@ -77,14 +77,11 @@ def test_merged_record_has_the_data_of_both(town):
     actions.record_consent(person=duplicate, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
     merged_person = merge_records(original, duplicate, by=town.secretary, taken=["home"])
 
-    assert [merged_person.name, merged_person.phone, merged_person.birth_year, merged_person.place.name] == [
-        "王桂芳",
-        "13800001234",
-        1944,
-        "4幢302",
-    ]
+    assert (merged_person.name, merged_person.phone, merged_person.birth_year) == ("王桂芳", "13800001234", 1944)
+    assert merged_person.place.name == "4幢302"
     assert list(Person.objects.all()) == [original]
-    assert [original.consents.get().wording, duplicate.consents.count()] == ["可以", 0]
+    assert original.consents.get().wording == "可以"
+    assert duplicate.consents.count() == 0
     assert not queries.search_people("王桂芬", viewer=town.secretary)
 
     entry = Entry.objects.get(verb="people.merged")
@@ -126,7 +123,8 @@ def test_both_cards_open_one_login_after_a_merge(town):
 
     for card in cards:
         card.refresh_from_db()
-        assert sign_in_by_card(card, pin="739146", now=NOW) == kept_login
+        login = sign_in_by_card(card, pin="739146", now=NOW)
+        assert login == kept_login
 
     closed_login.refresh_from_db()
     assert not closed_login.is_active
@@ -198,8 +196,10 @@ def test_what_came_since_stays_with_the_kept_record(town):
     unmerge_record(duplicate)
     original.refresh_from_db()
 
-    assert [original.phone, duplicate.phone] == ["13900001234", "13800001234"]
-    assert [original.consents.count(), duplicate.consents.count()] == [1, 0]
+    assert original.phone == "13900001234"
+    assert original.consents.count() == 1
+    assert duplicate.phone == "13800001234"
+    assert duplicate.consents.count() == 0
 
 
 def test_her_copy_holds_both_and_erasure_forgets_both(town):
@@ -242,10 +242,13 @@ def test_with_two_homes_both_communities_find_her(town):
     kept_person = add_resident(town, phone="13800001234")
     duplicate = add_resident(town, at=second_home, phone="13800001234")
     other_worker = sign_in_with_role("worker", town.yx)
+
+    # Merged with one home.
     merge_records(kept_person, duplicate)
 
     assert other_worker.get(f"/desk/people/{kept_person.uuid}/").status_code == 404, "she has moved from there"
 
+    # Merged with two homes.
     unmerge_record(duplicate)
     merge_records(kept_person, duplicate, two_homes=True)
     page = other_worker.get(f"/desk/people/{kept_person.uuid}/").content.decode()
@@ -258,10 +261,12 @@ def test_with_two_homes_both_communities_find_her(town):
     assert (lookup.person, lookup.added) == (kept_person, False)
     assert queries.list_residents_by_name("王桂芳", town.gh.path).get() == kept_person
 
+    # Merged again, into a third record.
     third = add_resident(town, at=town.at("4-302"))
     merge_records(third, kept_person)
     assert other_worker.get(f"/desk/people/{third.uuid}/").status_code == 200, "her second home goes with her"
 
+    # Taken apart.
     unmerge_record(kept_person)
     unmerge_record(duplicate)
     assert other_worker.get(f"/desk/people/{kept_person.uuid}/").status_code == 404

@@ -166,15 +166,16 @@ def test_every_model_is_covered_or_has_a_reason() -> None:
 
 def test_whatever_points_at_a_person_is_covered() -> None:
     """A reason is no excuse for a model with a foreign key to a person or a login's person."""
-    referring_labels = {
-        model._meta.label
-        for model in apps.get_models()
-        for field in model._meta.get_fields()
-        if not field.auto_created
-        and field.is_relation
-        and getattr(field.related_model, "_meta", None)
-        and field.related_model._meta.label in {"people.Person", "access.Login", "voice.Voice", "records.Sealed"}
-    }
+    personal_labels = {"people.Person", "access.Login", "voice.Voice", "records.Sealed"}
+    referring_labels = set()
+    for model in apps.get_models():
+        for field in model._meta.get_fields():
+            is_declared_relation = not field.auto_created and field.is_relation
+            if not is_declared_relation:
+                continue
+            target_meta = getattr(field.related_model, "_meta", None)  # a generic foreign key has no one target
+            if target_meta and target_meta.label in personal_labels:
+                referring_labels.add(model._meta.label)
 
     assert {"voice.Voice", "meetings.Attendance", "access.Card", "people.Consent"} <= referring_labels
     assert not referring_labels - list_covered_labels() - {"voice.VoiceLink", "voice.Sheet", "records.SealKey"}

@@ -62,9 +62,9 @@ def test_the_number_is_shown_only_on_a_press_which_is_logged(roll, worker):
     response = worker.post(get_person_url(shen, "number/show/"))
     assert SHEN_ID in response.text
     assert "no-store" in response["Cache-Control"]
-    assert list(Look.objects.filter(field="identity").values_list("subject", "purpose")) == [
-        (shen.uuid, "办事时核对身份")
-    ]
+
+    logged_looks = Look.objects.filter(field="identity").values_list("subject", "purpose")
+    assert list(logged_looks) == [(shen.uuid, "办事时核对身份")]
 
 
 def test_a_number_fills_in_birth_date_and_sex(world, worker):
@@ -75,17 +75,20 @@ def test_a_number_fills_in_birth_date_and_sex(world, worker):
     assert Person.objects.values_list("birth_date", "sex").get(pk=person.pk) == (date(1935, 3, 8), "female")
 
 
-@pytest.mark.parametrize(("right", "stored"), [("number", (date(1935, 3, 8), 1935)), ("record", (None, 1944))])
-def test_a_number_that_disagrees_is_asked_about(world, worker, right, stored):
+@pytest.mark.parametrize(
+    ("right", "birth_date", "birth_year"), [("number", date(1935, 3, 8), 1935), ("record", None, 1944)]
+)
+def test_a_number_that_disagrees_is_asked_about(world, worker, right, birth_date, birth_year):
     person = actions.add_person(name="沈桂英", place=world.door, birth_year=1944, **BY_AND_NOW)
     response = worker.post(get_person_url(person, "number/"), {"number": SHEN_ID})
 
-    assert (response.status_code, read_number(person)) == (422, None)
+    assert response.status_code == 422
+    assert read_number(person) is None
     assert "身份证号中的出生日期为 1935-03-08，档案中为 1944。" in response.text
     assert "以身份证号为准，同时更正档案" in response.text
 
     worker.post(get_person_url(person, "number/"), {"number": SHEN_ID, "right": right})
-    assert Person.objects.values_list("birth_date", "birth_year").get(pk=person.pk) == stored
+    assert Person.objects.values_list("birth_date", "birth_year").get(pk=person.pk) == (birth_date, birth_year)
     assert read_number(person) == SHEN_ID
 
 
@@ -111,28 +114,36 @@ def test_a_wrong_number_is_refused_with_its_cause(roll, worker, typed, why):
 
 def test_a_number_can_be_deleted(roll, worker):
     worker.post(get_person_url(roll["lu"], "number/?do=remove"), {"do": "remove"})
-    assert (read_number(roll["lu"]), Person.objects.get(pk=roll["lu"].pk).birth_date) == (None, date(1946, 6, 30))
+
+    assert read_number(roll["lu"]) is None
+    assert Person.objects.get(pk=roll["lu"].pk).birth_date == date(1946, 6, 30)
 
 
 def test_particulars_are_edited_and_a_day_against_the_number_is_asked_about(roll, worker):
     lu = roll["lu"]
+    url = get_person_url(lu, "particulars/")
     form_data = {"birth_date": "1947-01-02", "sex": "male", "ethnicity": "回族", "hukou_kind": "rural"}
-    response = worker.post(get_person_url(lu, "particulars/"), form_data)
 
+    # A day that contradicts the number is saved only after a question.
+    response = worker.post(url, form_data)
     assert response.status_code == 422
     assert "仍按所填内容保存" in response.text
-    assert worker.post(get_person_url(lu, "particulars/"), form_data | {"despite_number": "on"}).status_code == 302
+
+    response = worker.post(url, form_data | {"despite_number": "on"})
+    assert response.status_code == 302
 
     lu.refresh_from_db()
     assert (lu.birth_year, lu.relation, lu.ethnicity, lu.hukou_area) == (1947, "", "回族", "rural")
-    assert worker.post(get_person_url(lu, "particulars/"), form_data | {"based_on": "an older one"}).status_code == 422
-    assert (
-        "不能填写身份证号"
-        in worker.post(get_person_url(lu, "particulars/"), form_data | {"hukou_address": f"六组{SHEN_ID}"}).text
-    )
-    assert (
-        "不能晚于今天" in worker.post(get_person_url(lu, "particulars/"), form_data | {"birth_date": "2140-01-01"}).text
-    )
+
+    # An outdated form, a number in the address and a birth in the future are refused.
+    response = worker.post(url, form_data | {"based_on": "an older one"})
+    assert response.status_code == 422
+
+    response = worker.post(url, form_data | {"hukou_address": f"六组{SHEN_ID}"})
+    assert "不能填写身份证号" in response.text
+
+    response = worker.post(url, form_data | {"birth_date": "2140-01-01"})
+    assert "不能晚于今天" in response.text
 
 
 def test_another_year_of_birth_drops_the_day_and_the_same_year_keeps_it(roll):
@@ -159,24 +170,33 @@ def test_a_merge_carries_everything_over_and_can_be_taken_back(roll, world):
     def read_details(person):
         record = Person.records.get(pk=person.pk)
         marks = sorted(record.marks.values_list("kind", "value"))
-        return (
-            record.birth_date,
-            record.sex,
-            record.ethnicity,
-            record.hukou_address,
-            read_number(record),
-            marks,
-            len(list_data_handovers(record)),
-        )
+        return {
+            "birth_date": record.birth_date,
+            "sex": record.sex,
+            "ethnicity": record.ethnicity,
+            "hukou_address": record.hukou_address,
+            "number": read_number(record),
+            "marks": marks,
+            "handovers": len(list_data_handovers(record)),
+        }
 
-    details_before = read_details(twin), read_details(wu)
+    twin_before = read_details(twin)
+    wu_before = read_details(wu)
     actions.merge_people(keep=twin, other=wu, **BY_AND_NOW)
 
-    marks = [("dibao", ""), ("disabled", "二级")]
-    assert read_details(twin) == (date(1943, 1, 20), "female", "回族", "六组", "990101194301200620", marks, 1)
+    assert read_details(twin) == {
+        "birth_date": date(1943, 1, 20),
+        "sex": "female",
+        "ethnicity": "回族",
+        "hukou_address": "六组",
+        "number": "990101194301200620",
+        "marks": [("dibao", ""), ("disabled", "二级")],
+        "handovers": 1,
+    }
 
     actions.unmerge_people(merge=Merge.objects.get(), **BY_AND_NOW)
-    assert (read_details(twin), read_details(wu)) == details_before
+    assert read_details(twin) == twin_before
+    assert read_details(wu) == wu_before
 
 
 def test_numbers_decide_who_is_a_possible_duplicate(roll, world):
@@ -195,7 +215,8 @@ def test_copy_holds_all_details_and_erasure_leaves_only_the_handover_count(roll)
     wu = update_personal_details(person=roll["wu"], values={"ethnicity": "回族", "hukou_kind": "rural"}, **BY_AND_NOW)
     log_data_handover([wu], recipient="区残联", purpose="核发补贴", columns=["姓名"], viewer=SYSTEM, now=NOON)
 
-    assert {(row.what, row.text) for part in personal_data.collect_personal_data(wu) for row in part.rows} >= {
+    copied_rows = {(row.what, row.text) for part in personal_data.collect_personal_data(wu) for row in part.rows}
+    assert copied_rows >= {
         ("出生日期", "1943-01-20"),
         ("性别", "女"),
         ("与户主关系", "配偶"),
@@ -207,8 +228,12 @@ def test_copy_holds_all_details_and_erasure_leaves_only_the_handover_count(roll)
     }
 
     erasure.erase_person(person=wu, **BY_AND_NOW)
-    assert (read_number(wu), Mark.objects.filter(person=wu.pk).count()) == (None, 0)
-    assert [(row.count, row.subjects.count()) for row in Handover.objects.all()] == [(1, 0)]
+    assert read_number(wu) is None
+    assert Mark.objects.filter(person=wu.pk).count() == 0
+
+    handover = Handover.objects.get()
+    assert handover.count == 1
+    assert handover.subjects.count() == 0
 
 
 def find_key_findings():
@@ -219,11 +244,13 @@ def test_minute_tick_reencrypts_numbers_under_a_new_key(roll, settings):
     settings.SECRET_KEY_FALLBACKS = [settings.SECRET_KEY]
     settings.SECRET_KEY = "a new one " * 6
 
-    assert (list_numbers_under_old_keys().count(), find_key_findings()) == (11, ["identity-renewal"])
+    assert list_numbers_under_old_keys().count() == 11
+    assert find_key_findings() == ["identity-renewal"]
 
     run_minute_tick(timezone.now())
     settings.SECRET_KEY_FALLBACKS = []
-    assert (read_number(roll["shen91"]), find_key_findings()) == (SHEN_ID, [])
+    assert read_number(roll["shen91"]) == SHEN_ID
+    assert find_key_findings() == []
 
 
 def test_without_the_key_everything_else_opens_and_the_page_says_so(roll, world, settings):
@@ -235,7 +262,9 @@ def test_without_the_key_everything_else_opens_and_the_page_says_so(roll, world,
     assert "加密密钥丢失" in page
     assert "低保" in page
     assert "查看号码" not in page
-    assert "没有可读取的身份证号" in worker.post(get_person_url(shen, "number/show/"), follow=True).text
+
+    response = worker.post(get_person_url(shen, "number/show/"), follow=True)
+    assert "没有可读取的身份证号" in response.text
     assert find_key_findings() == ["identity-key"]
 
     worker.post(get_person_url(shen, "number/"), {"number": SHEN_ID})

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, timedelta
+from urllib.parse import urlsplit
 
 import lxml.html
 import pytest
@@ -46,7 +47,8 @@ def worker(world: World, roll: Roll) -> Client:
 def list_names(browser: Client, query: str) -> list[str]:
     response = browser.get(f"/desk/people/?{query}")
     assert response.status_code == 200
-    return sorted(row[0].split()[0] for row in read_rows(response.text))
+    name_cells = [row[0] for row in read_rows(response.text)]
+    return sorted(cell.split()[0] for cell in name_cells)
 
 
 def test_who_turns_80_next_month_is_one_view(roll: Roll, worker: Client) -> None:
@@ -72,12 +74,14 @@ def test_who_lives_alone_in_a_grid_is_listed_logged_and_saved(world: World, roll
     query = f"mark=alone&grid={second_grid.uuid}&on=2026-06-30"
     with no_query_per_row():
         (row,) = read_rows(worker.get(f"/desk/people/?{query}").text)
-    assert [*row[:2], *row[3:6]] == ["沈桂英", "桂花新村301", "68 岁", "第2网格", "独居"]
+    name, door, _third_cell, age, grid, marks, *_other_cells = row
+    assert (name, door, age, grid, marks) == ("沈桂英", "桂花新村301", "68 岁", "第2网格", "独居")
 
     logged_subjects = set(Look.objects.filter(field="marks").values_list("subject", flat=True))
     assert logged_subjects == {roll["shen68"].uuid, roll["shen91"].uuid}  # the other is counted under her grid
 
-    worker.post(f"/desk/views/?list=/desk/people/%3F{query.replace('&', '%26')}", {"name": "二网格独居"})
+    escaped_query = query.replace("&", "%26")
+    worker.post(f"/desk/views/?list=/desk/people/%3F{escaped_query}", {"name": "二网格独居"})
     saved_selection = Selection.from_query(SavedView.objects.get().query)
     assert list(saved_selection.run(world.worker, timezone.now()).people) == [roll["shen68"]]
 
@@ -96,7 +100,7 @@ def test_who_lives_alone_in_a_grid_is_listed_logged_and_saved(world: World, roll
         ("last_visit=never&building=BG/GH/BY/2/&relation=head", ["周德明"]),
     ],
 )
-def test_the_list_answers(worker: Client, query: str, names: list[str]) -> None:
+def test_a_filter_lists_the_matching_residents(worker: Client, query: str, names: list[str]) -> None:
     assert list_names(worker, query) == names
     assert 'role="alert"' not in worker.get(f"/desk/people/?{query}").text
 
@@ -135,7 +139,9 @@ def test_the_administrator_learns_no_mark(world: World, roll: Roll) -> None:
 
 
 def test_the_list_of_everybody_shows_no_marks(worker: Client) -> None:
-    assert not any("低保" in cell for row in read_rows(worker.get("/desk/people/").text) for cell in row)
+    rows = read_rows(worker.get("/desk/people/").text)
+
+    assert not any("低保" in cell for row in rows for cell in row)
     assert not Look.objects.exists()
 
 
@@ -145,11 +151,14 @@ def test_the_building_shows_marks_and_counts_that_link_to_their_people(roll: Rol
 
     (door,) = page.xpath("//a[contains(@class, 'door')]")
 
-    assert (door.get("class"), door.findtext("em").split()) == ("door is-tone-lake", ["低保", "残疾", "高龄"])
+    assert door.get("class") == "door is-tone-lake"
+    assert door.findtext("em").split() == ["低保", "残疾", "高龄"]
     assert Look.objects.filter(field="marks").count() == 3
 
-    counts = {link.text_content(): link.get("href") for link in page.xpath("//*[@class='tally']//a")}
-    assert {label: list_names(worker, href.partition("?")[2]) for label, href in counts.items()} == {
+    names_by_label = {}
+    for link in page.xpath("//*[@class='tally']//a"):
+        names_by_label[link.text_content()] = list_names(worker, urlsplit(link.get("href")).query)
+    assert names_by_label == {
         "低保 3 人": ["吴月娥", "周建华", "周德明"],
         "残疾 1 人": ["吴月娥"],
         "高龄 2 人": ["吴月娥", "周德明"],

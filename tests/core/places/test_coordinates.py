@@ -6,6 +6,7 @@ import pytest
 
 from mulin.core.places.coordinates import CoordinateSystem, convert_to_wgs84
 
+# (longitude, latitude) in WGS 84, on Amap and on Baidu
 CITIES = {
     "杭州": ((120.1551, 30.2741), (120.15979455878725, 30.27177118376744), (120.16635842837412, 30.277599177429867)),
     "上海": ((121.4737, 31.2304), (121.47822313586518, 31.228457704689244), (121.48478154542994, 31.234310559473126)),
@@ -18,8 +19,9 @@ CITIES = {
 @pytest.mark.parametrize("source", CoordinateSystem)
 def test_map_app_point_is_converted_to_wgs84(city: str, source: CoordinateSystem) -> None:
     wgs84, amap, baidu = CITIES[city]
-    source_point = {CoordinateSystem.WGS84: wgs84, CoordinateSystem.GCJ02: amap, CoordinateSystem.BD09: baidu}[source]
-    converted_point = convert_to_wgs84(*(round(degrees * 1e7) for degrees in source_point), source)
+    points = {CoordinateSystem.WGS84: wgs84, CoordinateSystem.GCJ02: amap, CoordinateSystem.BD09: baidu}
+    longitude, latitude = points[source]
+    converted_point = convert_to_wgs84(round(longitude * 1e7), round(latitude * 1e7), source)
 
     assert converted_point == pytest.approx([degrees * 1e7 for degrees in wgs84], abs=50)  # half a metre
 

@@ -15,6 +15,7 @@ from mulin.core.records import audio
 from tests.sounds import build_amr, build_wav
 from tests.world import build_jpeg
 
+# ffmpeg's options for each format, and the content type that it must be recognised as
 FORMATS = {
     "chrome": ("-c:a libopus -live 1 -cluster_time_limit 1000 -f webm", "audio/webm"),
     "webm": ("-c:a libopus -f webm", "audio/webm"),
@@ -33,6 +34,7 @@ def encode(folder: Path, source: str, options: str) -> bytes:
 
 
 def find_refusal(data: bytes) -> str:
+    """Return the first clause of the refusal, or an empty text if the recording is accepted."""
     try:
         audio.validate_audio_upload(data)
     except audio.BadSound as error:
@@ -43,24 +45,26 @@ def find_refusal(data: bytes) -> str:
 
 @pytest.mark.parametrize("tools", ["without", pytest.param("with", marks=pytest.mark.full)])
 def test_what_is_too_long_silent_or_no_sound_is_named(tools: str) -> None:
-    assert ffmpeg.is_ffmpeg_installed() == (tools == "with")
+    expects_ffmpeg = tools == "with"
+    assert ffmpeg.is_ffmpeg_installed() == expects_ffmpeg
 
     cases = [
-        (build_wav(60), ""),
-        (build_amr(60), ""),
+        (build_wav(seconds=60), ""),
+        (build_amr(seconds=60), ""),
         (build_wav(loud=300), ""),
-        (build_wav(61), "每段录音最长 60 秒"),
-        (build_amr(61), "每段录音最长 60 秒"),
+        (build_wav(seconds=61), "每段录音最长 60 秒"),
+        (build_amr(seconds=61), "每段录音最长 60 秒"),
         (build_wav(loud=0), "录音没有声音"),
         (build_wav(loud=50, offset=3000), "录音没有声音"),
         (b"", "文件不是录音或已损坏"),
         (build_jpeg(), "文件不是录音或已损坏"),
         (build_wav()[:30], "文件不是录音或已损坏"),
-        (b"\x1aE\xdf\xa3" + bytes(99), "文件不是录音或已损坏"),
+        (b"\x1aE\xdf\xa3" + bytes(99), "文件不是录音或已损坏"),  # the signature of WebM alone
         (b"#EXTM3U\nother.wav\n", "文件不是录音或已损坏"),
         (build_wav() + bytes(12 * 2**20), "文件过大"),
     ]
-    assert [find_refusal(data) for data, _refusal in cases] == [refusal for _data, refusal in cases]
+    for index, (data, refusal) in enumerate(cases):
+        assert find_refusal(data) == refusal, f"case {index}"
 
 
 @pytest.mark.full
@@ -83,8 +87,10 @@ def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkey
     assert (stream["codec_name"], stream["channels"]) == ("aac", 1)
     assert 20_000 < int(stream["bit_rate"]) < 28_000
 
+    # Without ffmpeg the recording is kept as it came.
     monkeypatch.setenv("PATH", "")
-    assert (audio.validate_audio_upload(data).data, audio.convert_to_aac(data)) == (data, None)
+    assert audio.validate_audio_upload(data).data == data
+    assert audio.convert_to_aac(data) is None
 
     for size in range(0, 900, 7):  # a truncated file is accepted or refused, but raises no other error
         with suppress(audio.BadSound):
@@ -93,8 +99,12 @@ def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkey
 
 @pytest.mark.full
 @pytest.mark.once
-def test_compressed_silence_and_a_film_without_sound(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    assert find_refusal(encode(tmp_path, "anullsrc=d=2", FORMATS["chrome"][0])) == "录音没有声音"
+def test_compressed_silence_and_a_film_without_sound_are_refused(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    chrome_options, _content_type = FORMATS["chrome"]
+    silence = encode(tmp_path, "anullsrc=d=2", chrome_options)
+    assert find_refusal(silence) == "录音没有声音"
 
     film = encode(tmp_path, "color=s=32x32:d=1", "-f mp4")
     assert find_refusal(film) == "文件不是录音或已损坏"
@@ -115,6 +125,10 @@ def test_compressed_silence_and_a_film_without_sound(tmp_path: Path, monkeypatch
 def test_ranges_are_answered(
     rf: RequestFactory, byte_range: str, status: int, body: bytes, content_range: str | None
 ) -> None:
-    response = audio.serve_audio_recording(rf.get("/", headers={"Range": byte_range}), b"0123456789", "audio/mp4")
-    assert (response.status_code, response.content, response.get("Content-Range")) == (status, body, content_range)
+    request = rf.get("/", headers={"Range": byte_range})
+    response = audio.serve_audio_recording(request, b"0123456789", "audio/mp4")
+
+    assert response.status_code == status
+    assert response.content == body
+    assert response.get("Content-Range") == content_range
     assert response["Cache-Control"] == "private, no-store"

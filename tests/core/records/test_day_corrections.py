@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date, datetime, timedelta
+from datetime import date, timedelta
 from typing import Any
 
 import pytest
@@ -62,7 +62,10 @@ def correct_dates(row: Model, by: Viewer, **days: date) -> None:
 
 
 def list_corrections(row: Model) -> list[tuple[str, str]]:
-    return [(correction.was[:10], correction.value[:10]) for correction in list_date_corrections(row)][::-1]
+    """Return the day before and after each correction, oldest first and without any time of day."""
+    day_length = len("2026-03-05")
+    latest_first = list(list_date_corrections(row))
+    return [(correction.was[:day_length], correction.value[:day_length]) for correction in reversed(latest_first)]
 
 
 def create_signed_case(world: World) -> Any:
@@ -84,10 +87,12 @@ def create_signed_case(world: World) -> Any:
 
 def test_the_court_deadline_follows_the_signing_both_ways(world: World) -> None:
     case = create_signed_case(world)
+    # The court can be asked for 30 days after the signing.
     for day, court_by in ((date(2026, 3, 4), date(2026, 4, 3)), (date(2026, 3, 6), date(2026, 4, 5))):
         correct_dates(case, world.worker, agreement_signed_0=day)
         state = mediation_rules.compute_mediation_state(load_thread_entries(case.thread))
-        assert (case.due_on, state.court_by) == (day, court_by)
+        assert case.due_on == day
+        assert state.court_by == court_by
 
     correct_dates(case, world.worker, session_noted_0=date(2026, 3, 1))
 
@@ -129,7 +134,9 @@ def test_the_page_offers_the_form_shows_both_values_and_notices_a_colleague(worl
     form_data = {"do": "correct_day", "based_on": version, "session_noted_0": "2026-03-03"}
     page = browser.post(url, form_data | {"agreement_signed_0": "2026-03-04"}, follow=True).text
     assert "签订日期：原为 2026年3月5日，更正为 2026年3月4日" in page
-    assert browser.post(url, form_data | {"agreement_signed_0": "2026-03-06"}).status_code == 422
+
+    outdated_response = browser.post(url, form_data | {"agreement_signed_0": "2026-03-06"})
+    assert outdated_response.status_code == 422
 
     with pytest.raises(Changed):
         correct_record_dates(row=case, days={"due_on": TODAY}, by=world.worker, now=timezone.now())
@@ -141,7 +148,9 @@ def test_objections_to_a_list_run_from_the_day_it_really_hung(world: World) -> N
     old_deadline = poll.state.objections_until
     correct_dates(poll.row, world.clerk, notice_hung_0=poll.today - 2 * DAY)
 
-    assert (poll.row.listed_on, poll.state.objections_until) == (poll.today - 2 * DAY, old_deadline + 7 * DAY)
+    # It hung two days ago, not nine.
+    assert poll.row.listed_on == poll.today - 2 * DAY
+    assert poll.state.objections_until == old_deadline + 7 * DAY
     assert not list(checks.run_integrity_checks())
 
 
@@ -152,6 +161,7 @@ def test_a_complaint_counts_from_the_day_it_was_really_heard(world: World) -> No
 
     assert voice.heard_at == later(days=-2)
 
+    # Once it is a petition, the worker can no longer correct that day; the office can.
     received_petition = petitions.receive_petition(number=number, by=world.worker, now=NOON)
     with pytest.raises(Http404):
         correct_dates(voice, world.worker, heard_0=NOON)
@@ -159,13 +169,16 @@ def test_a_complaint_counts_from_the_day_it_was_really_heard(world: World) -> No
     correct_dates(received_petition, world.clerk, heard_0=later(days=-1))
     assert received_petition.due_on == date(2026, 3, 16)
 
+    # The time for a review follows the day on which the answer was served.
     arguments: dict[str, Any] = {"number": number, "by": world.clerk}
     petitions.issue_petition_letter(verb=petition.ACCEPTED, now=NOON, **arguments)
     petitions.record_petition_letter_delivery(on=TODAY, way="hand", now=NOON, **arguments)
     petitions.issue_petition_letter(verb=petition.ANSWERED, text="照办", authority="区政府", now=NOON, **arguments)
     petitions.record_petition_letter_delivery(on=date(2026, 3, 3), way="hand", now=later(days=5), **arguments)
     correct_dates(received_petition, world.clerk, petition_served_1=date(2026, 3, 6))
-    assert petition.compute_petition_state_from_entries(load_thread_entries(voice.thread)).review_by == date(2026, 4, 5)
+
+    state = petition.compute_petition_state_from_entries(load_thread_entries(voice.thread))
+    assert state.review_by == date(2026, 4, 5)
     assert not list(checks.run_integrity_checks())
 
 
@@ -181,6 +194,7 @@ def test_a_loan_noted_on_paper_is_due_from_the_day_it_went_out(world: World) -> 
 
     assert loan.due_on == old_due_on - 7 * DAY
 
+    # The next loan can begin earlier only after the first has ended earlier.
     lending.return_copy(copy=copy, station=station, **arguments)
     second_loan = lending.lend_copy(
         copy=copy, person=world.li, station=station, by=world.worker, now=later(days=8)
@@ -190,7 +204,8 @@ def test_a_loan_noted_on_paper_is_due_from_the_day_it_went_out(world: World) -> 
 
     correct_dates(loan, world.worker, closed_at=later(days=4))
     correct_dates(second_loan, world.worker, out_at=later(days=5))
-    assert (loan.closed_at, second_loan.out_at) == (later(days=4), later(days=5))
+    assert loan.closed_at == later(days=4)
+    assert second_loan.out_at == later(days=5)
 
 
 def test_a_visit_and_its_hours_keep_the_same_times(world: World) -> None:
@@ -202,26 +217,28 @@ def test_a_visit_and_its_hours_keep_the_same_times(world: World) -> None:
     pair.refresh_from_db()
     old_next_due = pair.next_due
 
-    def read_times(row: Any, *names: str) -> list[datetime]:
-        row.refresh_from_db()
-        return [getattr(row, name) for name in names]
-
+    # The visit moves a day earlier, and has to be confirmed again.
     correct_dates(visit, world.worker, began_at=later(days=2), ended_at=later(days=2, hours=2))
     hours = Help.objects.get()
-    assert (visit.state, hours.state, read_times(pair, "next_due")) == ("ended", "dropped", [old_next_due - DAY])
+    pair.refresh_from_db()
+    assert visit.state == "ended"
+    assert hours.state == "dropped"
+    assert pair.next_due == old_next_due - DAY
 
     visits.confirm_or_deny_visit(visit=visit, happened=True, by=world.callback, now=later(days=10))
-    assert read_times(hours, "began", "ended") == [later(days=2), later(days=2, hours=2)]
+    hours.refresh_from_db()
+    assert (hours.began, hours.ended) == (later(days=2), later(days=2, hours=2))
 
+    # The hours move back, and the visit follows.
     corrections.correct_help_times(
         row=hours, began=later(days=3), ended=later(days=3, hours=1), by=world.colleague, now=later(days=10)
     )
-    assert read_times(visit, "began_at", "ended_at") == [later(days=3), later(days=3, hours=1)]
-    assert (read_times(pair, "next_due"), len(list_corrections(pair)), len(list_corrections(hours))) == (
-        [old_next_due],
-        4,
-        2,
-    )
+    visit.refresh_from_db()
+    pair.refresh_from_db()
+    assert (visit.began_at, visit.ended_at) == (later(days=3), later(days=3, hours=1))
+    assert pair.next_due == old_next_due
+    assert len(list_corrections(pair)) == 4  # beginning and end, twice
+    assert len(list_corrections(hours)) == 2
 
 
 def test_end_of_a_term_and_day_of_departure_can_be_corrected(world: World) -> None:
@@ -229,11 +246,13 @@ def test_end_of_a_term_and_day_of_departure_can_be_corrected(world: World) -> No
     office = groups.appoint_to_office(group=world.committee, title="委员", person=world.li, **term)
     correct_dates(office, world.clerk, ends_on=date(2027, 1, 1))
 
-    assert (office.ends_on, list_corrections(world.committee)) == (date(2027, 1, 1), [("2025-01-01", "2027-01-01")])
+    assert office.ends_on == date(2027, 1, 1)
+    assert list_corrections(world.committee) == [("2025-01-01", "2027-01-01")]
 
     for day in (date(2026, 2, 1), date(2026, 2, 11)):
         people.record_departure(person=world.wang, on=day, by=world.worker, now=NOON)
-    page = signed_in("gh-colleague", "worker", world.gh).get(f"/desk/people/{world.wang.uuid}/").text
+    browser = signed_in("gh-colleague", "worker", world.gh)
+    page = browser.get(f"/desk/people/{world.wang.uuid}/").text
     assert "迁出或去世日期：原为 2026年2月1日，更正为 2026年2月11日" in page
 
 

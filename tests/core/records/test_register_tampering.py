@@ -36,9 +36,16 @@ def register() -> None:
 
 def list_finding_locations() -> set[str]:
     """Return the locations that the register's own checks report, apart from the missing triggers."""
-    register_checks = (check for check in checks.list_integrity_checks() if check.run.__module__ == checks.__name__)
-    steps = (step for check in register_checks for step in check.run())
-    return {step.where for step in steps if isinstance(step, checks.Finding)} - set(appendonly.list_missing_triggers())
+    locations = set()
+    for check in checks.list_integrity_checks():
+        if check.run.__module__ == checks.__name__:
+            locations |= {step.where for step in check.run() if isinstance(step, checks.Finding)}
+    return locations - set(appendonly.list_missing_triggers())
+
+
+def alter_first_digit(digest: str) -> str:
+    other_digit = "1" if digest.startswith("0") else "0"
+    return other_digit + digest[1:]
 
 
 def build_altered_value(column: str, row: Entry) -> object:
@@ -47,15 +54,16 @@ def build_altered_value(column: str, row: Entry) -> object:
         "at": row.at + timedelta(microseconds=1),
         "payload": row.payload.replace("话", "画"),
         "thread_id": Thread.objects.exclude(pk=row.thread.pk).values_list("pk", flat=True).first(),
-        "hash": ("0" if row.hash[0] != "0" else "1") + row.hash[1:],
-        "previous": ("0" if row.previous[0] != "0" else "1") + row.previous[1:],
+        "hash": alter_first_digit(row.hash),
+        "previous": alter_first_digit(row.previous),
     }
     return altered_values.get(column, f"{getattr(row, column)}x")
 
 
 def swap_entries(first: int, second: int) -> None:
+    unused_seq = 999
     with connection.cursor() as cursor:
-        for old, new in ((first, 999), (second, first), (999, second)):
+        for old, new in ((first, unused_seq), (second, first), (unused_seq, second)):
             cursor.execute("UPDATE records_entry SET seq = %s WHERE seq = %s", [new, old])
 
 
@@ -109,7 +117,9 @@ def test_a_clock_that_jumps_a_day_either_way_breaks_nothing(db: None, jumps: lis
 
         stored_entries = list(Entry.objects.order_by("seq").values_list("seq", "payload"))
 
-        assert stored_entries == [(index + 1, f'{{"n":{index - 1}}}') for index in range(len(jumps) + 1)]
+        written_numbers = range(-1, len(jumps))
+        expected_entries = [(seq, f'{{"n":{number}}}') for seq, number in enumerate(written_numbers, start=1)]
+        assert stored_entries == expected_entries
         assert list_finding_locations() == set()
 
         transaction.set_rollback(True)
