@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -29,17 +30,25 @@ from tests.staff_pages import read_rows
 
 
 def open_seat(poll, role, client=None):
+    """Enter the role's access code in a browser; return the browser and the address of the seat."""
     client = client or Client()
-    client.post("/count/", {"code": counting.compute_counting_seat_access_code(poll.seats[role]).lower()})
+    code = counting.compute_counting_seat_access_code(poll.seats[role])
+    client.post("/count/", {"code": code.lower()})
     return client, reverse("election:seat", args=[poll.seats[role].uuid])
 
 
 def build_ballot_form(number, marks, **write_ins):
-    return {"number": number, **{f"m{index}": mark for index, mark in enumerate(marks)}, **write_ins}
+    """`marks` has one character for each printed name: "o" for, "x" against, "-" blank."""
+    mark_fields = {f"m{index}": mark for index, mark in enumerate(marks)}
+    return {"number": number, **mark_fields, **write_ins}
+
+
+def build_letterhead(poll, *, public_url="", counting_url=""):
+    return ElectionLetterhead(poll.file, link=public_url, door=counting_url, day=poll.today, day_code="")
 
 
 def test_unknown_button_leads_the_scrutineer_back_to_the_seat(hall):
-    hall.nominate_seven().print_ballots().open(41).create_table()
+    hall.nominate_seven().print_ballots().open(issued=41).create_table()
     scrutineer, seat_url = open_seat(hall, "scrutineer")
 
     response = scrutineer.post(seat_url, {"do": "unknown"})
@@ -48,51 +57,65 @@ def test_unknown_button_leads_the_scrutineer_back_to_the_seat(hall):
 
 
 def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
-    hall.nominate_seven().print_ballots().open(41).create_table()
+    hall.nominate_seven().print_ballots().open(issued=41).create_table()
     first_typist, seat_url = open_seat(hall, "first")
 
-    assert Client().post(seat_url, build_ballot_form(1, "o------")).status_code == 404
+    # Another device cannot type at this seat.
+    response = Client().post(seat_url, build_ballot_form(1, "o------"))
+    assert response.status_code == 404
 
+    # The first typist's device can neither take a second seat, nor close the table, nor send an empty ballot.
     _same_client, second_seat_url = open_seat(hall, "second", first_typist)
     assert first_typist.get(second_seat_url)["Location"] == "/count/"
-    assert first_typist.post(seat_url, {"do": "close"}).status_code == 404
-    assert "未选择任何符号" in first_typist.post(seat_url, build_ballot_form(1, "-------")).content.decode()
+    response = first_typist.post(seat_url, {"do": "close"})
+    assert response.status_code == 404
+    response = first_typist.post(seat_url, build_ballot_form(1, "-------"))
+    assert "未选择任何符号" in response.text
 
+    # Two devices agree on a ballot, whatever spaces and punctuation they type in a name.
     first_typist.post(seat_url, build_ballot_form(1, "o------", member="赵 六"))
     second_typist, second_seat_url = open_seat(hall, "second")
     second_typist.post(second_seat_url, build_ballot_form(1, "o------", member="赵六。"))
     assert Sheet.objects.get().agreed == "o------\nmember 赵六"
 
+    # The seat and its code end with the vote.
     ballot_boxes.declare_running_vote_void(reason="停电", **hall.how)
-    assert first_typist.post(seat_url, build_ballot_form(2, "o------")).status_code == 404
+    response = first_typist.post(seat_url, build_ballot_form(2, "o------"))
+    assert response.status_code == 404
     code = counting.compute_counting_seat_access_code(hall.seats["first"])
-    assert "已结束" in Client().post("/count/", {"code": code}).content.decode()
+    response = Client().post("/count/", {"code": code})
+    assert "已结束" in response.text
 
 
 def test_whoever_uses_anothers_code_is_noticed_and_only_the_scrutineer_undoes_it(hall, world):
-    hall.nominate_seven().print_ballots().open(41).create_table()
+    hall.nominate_seven().print_ballots().open(issued=41).create_table()
     code = counting.compute_counting_seat_access_code(hall.seats["first"])
     tables_url = reverse("election:tables", args=[hall.number])
     keeper = signed_in("office-1", "office", world.street)
 
     assert code in keeper.get(tables_url).text
 
+    # The keeper uses the typist's code, which then is neither shown nor printed.
     _keeper, seat_url = open_seat(hall, "first", keeper)
     assert code not in keeper.get(tables_url).text
-    letterhead = ElectionLetterhead(hall.file, "", "https://example.org/", hall.today, "")
+    letterhead = build_letterhead(hall, counting_url="https://example.org/")
     assert code not in repr(voting.build_counting_access_code_printouts(letterhead))
 
+    # The typist is told, and the keeper cannot free the seat.
     typist = Client()
-    assert "已在其他设备上使用" in typist.post("/count/", {"code": code}).text
-    assert keeper.post(seat_url, {"do": "free", "role": "first"}).status_code == 404
+    response = typist.post("/count/", {"code": code})
+    assert "已在其他设备上使用" in response.text
+    response = keeper.post(seat_url, {"do": "free", "role": "first"})
+    assert response.status_code == 404
 
+    # The scrutineer frees it for the typist.
     scrutineer, scrutineer_url = open_seat(hall, "scrutineer")
     scrutineer.post(scrutineer_url, {"do": "free", "role": "first"})
     open_seat(hall, "first", typist)
-    assert [client.post(seat_url, build_ballot_form(1, "o------")).status_code for client in (keeper, typist)] == [
-        404,
-        302,
-    ]
+    keepers_response = keeper.post(seat_url, build_ballot_form(1, "o------"))
+    typists_response = typist.post(seat_url, build_ballot_form(1, "o------"))
+    assert keepers_response.status_code == 404
+    assert typists_response.status_code == 302
 
 
 @pytest.mark.once
@@ -105,9 +128,10 @@ def test_the_notices_of_seven_candidates_and_two_votes_take_one_page_each(hall):
         )
 
     hall.vote(FOUR_WIN).vote(["o-"] * 41).conclude()
-    letterhead = ElectionLetterhead(hall.file, "https://example.org/", "", hall.today, "")
+    letterhead = build_letterhead(hall, public_url="https://example.org/")
 
-    assert {typeset.sheet(kind, make(letterhead)).pages for kind, make in PUBLIC_PRINTOUTS.values()} == {1}
+    page_counts = {typeset.sheet(kind, make(letterhead)).pages for kind, make in PUBLIC_PRINTOUTS.values()}
+    assert page_counts == {1}
 
 
 @pytest.mark.once
@@ -116,7 +140,9 @@ def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
         ballot_boxes.add_ballot_box(name=name, mobile="流动" in name, **town.how)
 
     town.nominate_seven().nominate("魏八")
-    for papers in (["o-ooo---"] * 7 + ["o-ooo-o-"] * 3 + ["o-oooo--"] * 2, ["o-"] * 12):
+    first_vote = ["o-ooo---"] * 7 + ["o-ooo-o-"] * 3 + ["o-oooo--"] * 2  # leaves one seat open
+    second_vote = ["o-"] * 12
+    for papers in (first_vote, second_vote):
         town.print_ballots(12)
         for box in range(1, 5):
             ballot_boxes.record_ballot_box_custody(box=box, seal=str(box), keepers="甲一、乙二、丙三", **town.how)
@@ -124,11 +150,10 @@ def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
                 box=box, seal=str(box), issued=3, spoiled=0, left=0, returned=3, **town.how
             )
         ballot_boxes.begin_ballot_count(mixed=True, **town.how)
-        results.announce_vote_result(**town.count(papers).how)
+        town.count(papers)
+        results.announce_vote_result(**town.how)
 
-    notice = notices.build_election_result_notice(
-        ElectionLetterhead(town.file, "https://example.org/", "", town.today, "")
-    )
+    notice = notices.build_election_result_notice(build_letterhead(town, public_url="https://example.org/"))
 
     assert typeset.sheet("poster", notice).pages == 1
 
@@ -143,31 +168,38 @@ def test_a_rare_character_is_printed_or_named_before_printing(hall, world):
 
     hall.print_ballots()
     office = signed_in("office-1", "office", world.street)
-    address = reverse("election:ballots", args=[hall.number, 45])
+    last_stub_number = 45
+    address = reverse("election:ballots", args=[hall.number, last_stub_number])
 
     assert "字体缺少“𪚥”" in office.get(address, follow=True).text
 
-    printed_text = "".join(extract_pdf_text(office.get(address + "?anyway=1").content).split())
+    pdf = office.get(address + "?anyway=1").content
+    printed_text = "".join(extract_pdf_text(pdf).split())
     assert sorted(rare_names, key=printed_text.index) == rare_names
 
 
 def test_running_sums_are_shown_only_to_those_in_the_hall(hall, world):
-    hall.nominate_seven().print_ballots().open(41).create_table().type("first", FOUR_WIN[:7]).type(
-        "second", FOUR_WIN[:7]
-    )
+    hall.nominate_seven().print_ballots().open(issued=41).create_table()
+    hall.type("first", FOUR_WIN[:7]).type("second", FOUR_WIN[:7])
     wall_url = reverse("election:wall", args=[hall.number])
-    insiders = (signed_in("office-1", "office", world.street), open_seat(hall, "scrutineer")[0])
-    outsiders = (Client(), signed_in("gh-worker", "worker", world.gh))
-    sees_sums = ['wall__votes">7<' in client.get(wall_url).content.decode() for client in (*insiders, *outsiders)]
+    office = signed_in("office-1", "office", world.street)
+    scrutineer, _seat_url = open_seat(hall, "scrutineer")
+    worker = signed_in("gh-worker", "worker", world.gh)
+    seven_votes = 'wall__votes">7<'
 
-    assert sees_sums == [True, True, False, False]
-    assert Client().get(reverse("election:sums", args=[hall.number])).json()["votes"] == []
+    assert seven_votes in office.get(wall_url).text
+    assert seven_votes in scrutineer.get(wall_url).text
+    assert seven_votes not in Client().get(wall_url).text
+    assert seven_votes not in worker.get(wall_url).text
+
+    published = Client().get(reverse("election:sums", args=[hall.number])).json()
+    assert published["votes"] == []
 
 
 def test_the_published_sums_give_the_result_again(hall):
-    hall.nominate_seven().print_ballots().open(41).count(FOUR_WIN[:25]).count(
-        FOUR_WIN[25:], [f"{name}乙" for name in CREW]
-    )
+    hall.nominate_seven().print_ballots().open(issued=41)
+    hall.count(FOUR_WIN[:25])
+    hall.count(FOUR_WIN[25:], crew=[f"{name}乙" for name in CREW])
     results.announce_vote_result(**hall.how)
     published = Client().get(reverse("election:sums", args=[hall.number])).json()
     (vote,) = published["votes"]
@@ -178,16 +210,20 @@ def test_the_published_sums_give_the_result_again(hall):
             votes[candidate_name] += line["yes"]
 
     assert len(vote["piles"]) == 2
-    assert [name for name, yes in votes.items() if 2 * yes > vote["returned"]] == hall.elected
+    with_majority = [name for name, yes in votes.items() if 2 * yes > vote["returned"]]
+    assert with_majority == hall.elected
 
 
 def test_the_community_says_who_holds_which_office(hall):
     hall.nominate_seven()
     candidates.update_candidate_profile(order=1, woman=False, pledges=[("装扶手", None)], **hall.how)
     hall.vote(["o-oooo-"] * 41).conclude()
-    page = compact_markup(Client().get(reverse("community", args=["GH"])).content.decode())
+    response = Client().get(reverse("community", args=["GH"]))
+    page = compact_markup(response.text)
 
-    assert all(words in page for words in ("丁一", "装扶手", f"任期至 {hall.state.begun_on.year + 5}"))
+    assert "丁一" in page
+    assert "装扶手" in page
+    assert f"任期至 {hall.state.begun_on.year + 5}" in page
     assert "王二" not in page
 
 
@@ -204,8 +240,14 @@ def counting_town(world):
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
     poll.post_notice("rulings").post_notice("proxies").print_ballots(14)
     ballot_boxes.record_ballot_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)
-    ballot_boxes.begin_ballot_count(mixed=True, **poll.open(12, seal="7").how)
-    return poll.create_table().type("first", ["o-o-----"] * 2).type("second", ["o-o-----", "void"])
+    poll.open(issued=12, seal="7")
+    ballot_boxes.begin_ballot_count(mixed=True, **poll.how)
+
+    # The typists agree on the first ballot and differ on the second.
+    poll.create_table()
+    poll.type("first", ["o-o-----", "o-o-----"])
+    poll.type("second", ["o-o-----", "void"])
+    return poll
 
 
 def test_no_page_sends_a_query_per_row(counting_town, world):
@@ -223,22 +265,24 @@ def test_no_page_sends_a_query_per_row(counting_town, world):
 @pytest.mark.parametrize("language", ["zh-hans", "en"])
 def test_every_paper_can_be_made_and_only_private_ones_name_voters(counting_town, language):
     with translation.override(language):
-        letterhead = ElectionLetterhead(
-            counting_town.file, "https://example.org/e/", "https://example.org/count/", counting_town.today, ""
+        letterhead = build_letterhead(
+            counting_town, public_url="https://example.org/e/", counting_url="https://example.org/count/"
         )
-        printouts = {
-            name: repr(make(letterhead)) for name, (_kind, make) in (PUBLIC_PRINTOUTS | STAFF_PRINTOUTS).items()
-        }
-    assert [name for name, text in printouts.items() if "选民00" in text] == ["list", "proxies", "signing"]
-    assert Client().get(reverse("election:notice", args=[counting_town.number, "list"])).status_code == 404
+        all_printouts = PUBLIC_PRINTOUTS | STAFF_PRINTOUTS
+        text_by_name = {name: repr(make(letterhead)) for name, (_kind, make) in all_printouts.items()}
+
+    assert [name for name, text in text_by_name.items() if "选民00" in text] == ["list", "proxies", "signing"]
+
+    response = Client().get(reverse("election:notice", args=[counting_town.number, "list"]))
+    assert response.status_code == 404
 
 
 @pytest.mark.usefixtures("_unset_paper")
 def test_printing_a_list_of_voters_is_logged_for_those_on_it(counting_town, world):
     keeper = signed_in("office-1", "office", world.street)
-    people = dict(counting_town.file.row.voters.values_list("uuid", "person__uuid"))
-    everybody = set(people.values())
-    by_proxy = {people[line] for line in counting_town.lines[:2]}
+    person_by_line = dict(counting_town.file.row.voters.values_list("uuid", "person__uuid"))
+    everybody = set(person_by_line.values())
+    by_proxy = {person_by_line[line] for line in counting_town.lines[:2]}  # the giver and the holder
     for name, expected_subjects in (
         ("list", everybody),
         ("signing", everybody),
@@ -246,64 +290,77 @@ def test_printing_a_list_of_voters_is_logged_for_those_on_it(counting_town, worl
         ("forms", set()),
     ):
         earlier_look_ids = list(Look.objects.values_list("pk", flat=True))
-        assert keeper.get(reverse("election:paper", args=[counting_town.number, name])).status_code == 200
-        assert (
-            set(Look.objects.exclude(pk__in=earlier_look_ids).values_list("subject", flat=True)) == expected_subjects
-        ), name
+
+        response = keeper.get(reverse("election:paper", args=[counting_town.number, name]))
+
+        assert response.status_code == 200
+        new_looks = Look.objects.exclude(pk__in=earlier_look_ids)
+        assert set(new_looks.values_list("subject", flat=True)) == expected_subjects, name
 
 
 @pytest.mark.once
 def test_ballots_differ_only_in_their_stubs(counting_town):
-    letterhead = ElectionLetterhead(counting_town.file, "", "", counting_town.today, "")
-    ballots = voting.build_election_ballots(letterhead, 1)
+    ballots = voting.build_election_ballots(build_letterhead(counting_town), first=1)
     first, *_others, last = ballots
 
-    assert [name for name, value in vars(first).items() if value != vars(last)[name]] == ["stub"]
-    assert [name for name, _note in first.contests[1].names] == ["冯三", "𠮷安", "刘四", "李五", "陈六", "黄七"]
+    assert len(ballots) == 14
+    differing_fields = [name for name, value in vars(first).items() if value != getattr(last, name)]
+    assert differing_fields == ["stub"]
+    _head_contest, member_contest = first.contests
+    assert [name for name, _note in member_contest.names] == ["冯三", "𠮷安", "刘四", "李五", "陈六", "黄七"]
 
     sheet = typeset.sheet("election_ballot", ballots[:2])
-    assert (len(ballots), sheet.pages, sheet.missing) == (14, 2, ())
+    assert (sheet.pages, sheet.missing) == (2, ())
 
-    crowded_contest = typeset.Contest("委员", [("阿依古丽·买买提", "东院，1965 年生")] * 30, 8)
-    assert (
-        typeset.sheet("election_ballot", typeset.ElectionBallot(**vars(first) | {"contests": [crowded_contest]})).pages
-        == 1
-    )
+    # Even thirty long names fit on one page.
+    crowded_contest = typeset.Contest("委员", names=[("阿依古丽·买买提", "东院，1965 年生")] * 30, blanks=8)
+    crowded_ballot = replace(first, contests=[crowded_contest])
+    assert typeset.sheet("election_ballot", crowded_ballot).pages == 1
 
 
 def test_the_posted_list_has_six_neighbours_in_a_line_and_no_door(town, world):
     voters.register_voters(people=[world.wang], ground="hukou", **town.how)
-    (sheet,) = notices.build_posted_voter_list(ElectionLetterhead(town.file, "", "", town.today, ""))
+    (sheet,) = notices.build_posted_voter_list(build_letterhead(town))
 
-    assert [sum(map(bool, row[1:])) for row in sheet.rows] == [6, 6, 1]
+    names_by_row = [[name for name in cells if name] for _place, *cells in sheet.rows]
+    assert [len(names) for names in names_by_row] == [6, 6, 1]
     assert sheet.number_head == "行"
-    assert (sheet.rows[-1][0], sheet.intro[1][-7:]) == (world.door.parent.title, "共 13 人。")
+
+    wangs_place, *_names = sheet.rows[-1]
+    assert wangs_place == world.door.parent.title
+    assert sheet.intro[1].endswith("共 13 人。")
 
 
 def test_cached_parts_follow_the_register_and_the_viewer(hall, world, monkeypatch):
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
-    hall.nominate_seven().nominate("赵八").print_ballots().open(41).create_table()
-    public_url, manage_url = (reverse(f"election:{name}", args=[hall.number]) for name in ("election", "keep"))
-    clients = (signed_in("office-1", "office", world.street), Client())
+    hall.nominate_seven().nominate("赵八").print_ballots().open(issued=41).create_table()
+    public_url = reverse("election:election", args=[hall.number])
+    manage_url = reverse("election:keep", args=[hall.number])
+    office = signed_in("office-1", "office", world.street)
 
-    assert [manage_url in client.get(public_url).text for client in clients] == [True, False]
+    assert manage_url in office.get(public_url).text
+    assert manage_url not in Client().get(public_url).text
 
     typist, seat_url = open_seat(hall, "first")
     assert "已退出" not in typist.get(seat_url).text
 
     candidates.withdraw_candidate(order=8, reason="搬走了", **hall.how)
-    assert all("已退出" in typist.get(address).text for address in (seat_url, public_url))
+    assert "已退出" in typist.get(seat_url).text
+    assert "已退出" in typist.get(public_url).text
 
 
 def test_the_register_names_door_ground_and_proxy(town, world):
     voters.register_voters(people=[world.wang, "不在册的人"], ground="resident", **town.how)
-    voters.record_proxy(
-        voter=town.lines[0], holder=town.lines[1], on=town.state.find_first_posting_date("list"), **town.how
-    )
-    page = signed_in("office-1", "office", world.street).get(reverse("election:register", args=[town.number])).text
-    rows = {row[0]: row[1:] for row in read_rows(page)}
+    posted_on = town.state.find_first_posting_date("list")
+    voters.record_proxy(voter=town.lines[0], holder=town.lines[1], on=posted_on, **town.how)
+    office = signed_in("office-1", "office", world.street)
 
-    assert rows[world.wang.name] == [world.door.title, "户籍不在本社区（村）的常住居民", "到站投票"]
-    assert rows["不在册的人"] == ["", "户籍不在本社区（村）的常住居民", "到站投票"]
-    assert rows["选民00"][2] == "由选民01代投"
-    assert all(words in page for words in ("?do=notice", "共登记 14 人"))
+    page = office.get(reverse("election:register", args=[town.number])).text
+
+    cells_by_name = {name: cells for name, *cells in read_rows(page)}
+    assert cells_by_name[world.wang.name] == [world.door.title, "户籍不在本社区（村）的常住居民", "到站投票"]
+    assert cells_by_name["不在册的人"] == ["", "户籍不在本社区（村）的常住居民", "到站投票"]
+    _door, _ground, way_of_voting = cells_by_name["选民00"]
+    assert way_of_voting == "由选民01代投"
+    assert "?do=notice" in page
+    assert "共登记 14 人" in page

@@ -30,14 +30,16 @@ from tests.queries import no_query_per_row
 
 
 def list_notices(person):
-    return [
-        notification.text.partition("：")[2]
-        for notification in Notification.objects.filter(person=person).order_by("pk")
-    ]
+    """Return the texts of the person's notifications, oldest first, without the heading before the colon."""
+    texts = []
+    for notification in Notification.objects.filter(person=person).order_by("pk"):
+        _heading, _colon, text = notification.text.partition("：")
+        texts.append(text)
+    return texts
 
 
 def test_a_candidate_and_her_household_cannot_keep_the_meeting_that_elects(world):
-    poll = Poll(world.committee).list_representatives(3, 0).nominate(world.wang)
+    poll = Poll(world.committee).list_representatives(listed=3, came=0).nominate(world.wang)
     add_person(name="王小军", place=world.door, by=SYSTEM, now=poll.now)
     meeting_args = {"number": poll.row.meeting.thread.number, "now": poll.now}
     line = poll.row.meeting.roll.last()
@@ -52,7 +54,9 @@ def test_a_candidate_and_her_household_cannot_keep_the_meeting_that_elects(world
 
     meetings.sign_in_attendee(listed=line.uuid, by=world.clerk, **meeting_args)
 
-    assert poll.file.headcount == (3, 1)
+    entitled, present = poll.file.headcount
+    assert entitled == 3
+    assert present == 1
 
 
 def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_her_colleagues(world):
@@ -62,7 +66,8 @@ def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_he
     hold_kind = "meetings.hold"
     signed_in("office-1", "office", world.street)  # a task is only in the name of somebody who holds the role
     electing_meeting = poll.row.meeting.thread.number
-    other_meeting = Poll(Group.objects.get(key="YX:committee")).row.meeting.thread.number
+    other_poll = Poll(Group.objects.get(key="YX:committee"))
+    other_meeting = other_poll.row.meeting.thread.number
 
     def get_task_keys(viewer, only=""):
         open_keys = {task.key for task in records_tasks.list_open_tasks(viewer, now=poll.now, only=only)}
@@ -72,12 +77,14 @@ def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_he
         claim_or_release_tasks(tokens=[f"{kind} {key}"], taking=True, by=clerk, now=poll.now)
     poll.nominate("丁一").nominate(clerk.name)
 
-    assert get_task_keys(clerk) == get_task_keys(clerk, hold_kind) == {other_meeting}
+    assert get_task_keys(clerk) == {other_meeting}
+    assert get_task_keys(clerk, only=hold_kind) == {other_meeting}
     assert get_task_keys(colleague) == {poll.number, electing_meeting, other_meeting}
 
     tasks = records_tasks.list_open_tasks(colleague, now=poll.now)
     assignees = task_assignment.find_task_assignees(tasks, colleague, poll.today, poll.now)
-    assert [task.key for task in tasks if assignees[task_assignment.compute_task_hash(task)].taken] == [other_meeting]
+    taken_tasks = [task for task in tasks if assignees[task_assignment.compute_task_hash(task)].taken]
+    assert [task.key for task in taken_tasks] == [other_meeting]
 
     candidates.withdraw_candidate(order=2, reason="本人退出", **poll.how)
     assert get_task_keys(clerk) == get_task_keys(colleague)
@@ -86,18 +93,19 @@ def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_he
 def test_the_room_and_the_election_lead_to_each_other(hall, world):
     office = signed_in("office-1", "office", world.street)
     meeting = hall.row.meeting.thread.number
-    day_page = office.get(reverse("election:day", args=[hall.nominate_seven().print_ballots().number])).text
+    hall.nominate_seven().print_ballots()
+    day_page = office.get(reverse("election:day", args=[hall.number])).text
 
     assert "代表会议尚未开始" in day_page
 
-    election_link = f'href="{reverse("election:election", args=[hall.number])}"'
-    assert all(
-        election_link in office.get(reverse(f"deliberation:{name}", args=[meeting])).text
-        for name in ("room", "meeting")
-    )
+    election_url = reverse("election:election", args=[hall.number])
+    room_url = reverse("deliberation:room", args=[meeting])
+    meeting_url = reverse("deliberation:meeting", args=[meeting])
+    assert f'href="{election_url}"' in office.get(room_url).text
+    assert f'href="{election_url}"' in office.get(meeting_url).text
 
     with no_query_per_row():
-        office.get(reverse("deliberation:room", args=[meeting]))
+        office.get(room_url)
 
 
 def test_notices_that_hold_nothing_up_are_named_when_they_are_due(world):
@@ -114,7 +122,8 @@ def test_notices_that_hold_nothing_up_are_named_when_they_are_due(world):
     assert "待张贴：候选人公告。" in office.get(manage_url).text
 
     page = office.get(manage_url, {"do": "notice"}).text
-    assert f"选民名单（最迟 {format_short_date(poll.state.day - timedelta(days=20))}）" in page
+    last_day_for_list = poll.state.day - timedelta(days=20)
+    assert f"选民名单（最迟 {format_short_date(last_day_for_list)}）" in page
 
 
 def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world):
@@ -126,15 +135,18 @@ def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world
 
     sizes = voter_register.StationAssigner(town.file).count_ballots_by_box(town.row.voters.all())
 
-    assert {box.name: count for box, count in sizes.items()} == {"礼堂": 9, "上门": 3}
+    assert {box.name: count for box, count in sizes.items()} == {"礼堂": 9, "上门": 3}  # she and her two proxies
 
     town.post_notice("proxies").nominate_seven().print_ballots(15)
     ballot_boxes.record_ballot_box_custody(box=2, seal="2", keepers="甲一、乙二、丙三", **town.how)
     office = signed_in("office-1", "office", world.street)
     day_url = reverse("election:day", args=[town.number])
-    for issued in (3, 4):
-        town.open(issued, box=2, seal="2")
-        assert ("发出张数多于领票人数" in office.get(day_url).text) == (issued == 4)
+
+    town.open(issued=3, box=2, seal="2")
+    assert "发出张数多于领票人数" not in office.get(day_url).text
+
+    town.open(issued=4, box=2, seal="2")
+    assert "发出张数多于领票人数" in office.get(day_url).text
 
     with no_query_per_row():
         office.get(day_url)
@@ -162,9 +174,11 @@ def test_a_holder_hears_that_her_proxy_ended_with_its_giver(town):
 def test_candidates_hear_that_they_are_checked_and_that_a_vote_is_void(hall, world):
     hall.nominate_seven().nominate(world.wang, checker="")
     candidates.confirm_candidate_eligible(order=8, checker="选举委员会", **hall.how)
-    ballot_boxes.declare_running_vote_void(reason="印错了", **hall.print_ballots().how)
+    hall.print_ballots()
+    ballot_boxes.declare_running_vote_void(reason="印错了", **hall.how)
 
-    assert list_notices(world.wang)[1:] == [
+    _nominated, *later_notices = list_notices(world.wang)
+    assert later_notices == [
         "经选举委员会审查，您已成为正式候选人。",
         "本次投票作废，将重新投票，您仍是候选人。",
     ]
@@ -178,54 +192,66 @@ def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall
     hall.nominate_seven().nominate(rival, checker=f"老严、{checker}").nominate(late_nominee)
 
     assert "由他人重新审查" in list_notices(rival)[-1]
-    assert [
-        candidate_row.row.name for candidate_row in schedule.list_candidate_rows(hall.file) if candidate_row.lapsed
-    ] == ["钱八"]
+    candidate_rows = schedule.list_candidate_rows(hall.file)
+    assert [candidate.row.name for candidate in candidate_rows if candidate.lapsed] == ["钱八"]
 
     with pytest.raises(Refusal, match="1 名候选人须更换审查人重新审查"):
         hall.print_ballots()
 
     candidates.confirm_candidate_eligible(order=8, checker="老严", **hall.how)
-    assert len(hall.print_ballots().state.running.ballot.lines) == 9
+    hall.print_ballots()
+    assert len(hall.state.running.ballot.lines) == 9
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_from_the_count(world):
-    poll = Poll(world.committee, "residents").register(2, hung=None)
+    poll = Poll(world.committee, "residents").register(many=2, hung=None)
     name = "阿依古丽·买买提"
     son = add_person(name="艾力", place=world.door, by=SYSTEM, now=poll.now)
     write_in = add_person(name=name, place=world.door, birth_year=1960, by=SYSTEM, now=poll.now)
     voters.register_voters(people=[write_in], ground="hukou", **poll.how)
 
+    # One of three ballots writes her in, and a seat stays open.
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
-    poll.post_notice("list", 20).nominate_seven().print_ballots()
+    poll.post_notice("list", days_ago=20).nominate_seven().print_ballots()
     ballot_boxes.record_ballot_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)
-    ballot_boxes.begin_ballot_count(mixed=True, **poll.open(3, seal="7").how)
-    results.announce_vote_result(**poll.count(["o-ooo--"] * 2 + [Reading("o-ooo--", (("member", name),))]).how)
+    poll.open(issued=3, seal="7")
+    ballot_boxes.begin_ballot_count(mixed=True, **poll.how)
+    poll.count(["o-ooo--", "o-ooo--", Reading("o-ooo--", written=(("member", name),))])
+    results.announce_vote_result(**poll.how)
 
     assert "仍是下一次投票的候选人" in list_notices(write_in)[-1]
 
+    # She has to be checked before the next ballots are printed, and not by her son.
     with pytest.raises(Refusal, match=f"{name} 是另选人"):
         poll.print_ballots()
 
     office = signed_in("office-1", "office", world.street)
     candidate_url = reverse("election:candidate", args=[poll.number, 8])
-    assert candidate_url in office.get(reverse("election:candidates", args=[poll.number])).content.decode()
-    assert "登记资格审查" in office.get(candidate_url).content.decode()
-    assert office.post(candidate_url, {"do": "check", "checker": son.name}).status_code == 422
-    assert office.post(candidate_url, {"do": "check", "checker": "选举委员会"}).status_code == 302
+    assert candidate_url in office.get(reverse("election:candidates", args=[poll.number])).text
+    assert "登记资格审查" in office.get(candidate_url).text
 
+    response = office.post(candidate_url, {"do": "check", "checker": son.name})
+    assert response.status_code == 422
+    response = office.post(candidate_url, {"do": "check", "checker": "选举委员会"})
+    assert response.status_code == 302
+
+    # Nor may her son count.
+    poll.print_ballots()
     with pytest.raises(Refusal, match="同住"):
-        poll.print_ballots().create_table((son, *CREW[1:]))
+        poll.create_table(crew=(son, *CREW[1:]))
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_candidates_hear_of_another_day_and_of_a_cancellation(town, world):
     town.nominate(world.wang)
-    scheduling.reschedule_election(starts_at=(town.now + timedelta(days=1)).replace(minute=0), room="食堂", **town.how)
+    tomorrow = (town.now + timedelta(days=1)).replace(minute=0)
+    scheduling.reschedule_election(starts_at=tomorrow, room="食堂", **town.how)
     scheduling.cancel_election(reason="台风", **town.how)
 
-    assert [words[-10:] for words in list_notices(world.wang)[1:]] == [":00 在食堂投票。", "已取消。台风。"]
+    _nominated, moved, cancelled = list_notices(world.wang)
+    assert moved.endswith(":00 在食堂投票。")
+    assert cancelled == "已取消。台风。"
 
 
 def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):
@@ -235,13 +261,15 @@ def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):
     )
     sixth = add_person(name="陈六", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
     for name, post in SEVEN.items():
-        hall.nominate(sixth if name == "陈六" else name, post)
+        nominee = sixth if name == "陈六" else name
+        hall.nominate(nominee, post)
 
     hall.vote(FOUR_WIN)
 
     assert "仍是下一次投票的候选人" in list_notices(sixth)[-1]
 
-    results.install_elected_officers(where="墙上", **hall.vote(["o-"] * 41).how)
+    hall.vote(["o-"] * 41)
+    results.install_elected_officers(where="墙上", **hall.how)
     assert "您的主任任期至" in list_notices(world.li)[-1]
 
 
@@ -250,7 +278,8 @@ def test_elected_namesakes_are_told_apart_on_the_page_and_in_the_appraisal(hall,
     hall.nominate("丁一", "head").nominate("王二", "head").nominate("冯三").nominate("刘四")
     for note in ("东区", "西区"):
         namesake = add_person(name="李五", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
-        hall.nominate(namesake if registered else "李五", note=note)
+        nominee = namesake if registered else "李五"
+        hall.nominate(nominee, note=note)
 
     hall.nominate("黄七").vote(["o-oooo-"] * 41).conclude()
     labelled_names = ["李五（东区）", "李五（西区）"]
@@ -258,12 +287,8 @@ def test_elected_namesakes_are_told_apart_on_the_page_and_in_the_appraisal(hall,
 
     assert all(f"<b>{name}</b>" in page for name in labelled_names)
 
-    members = [
-        member
-        for member in list_serving_members(world.committee.kind, world.gh.path, hall.today)
-        if "李五" in member.name
-    ]
-    assert [member.name for member in members] == labelled_names
-    assert all(
-        member.is_same_person(None, "李五") for member in members
-    )  # a login of that name does not count her votes
+    members = list_serving_members(world.committee.kind, world.gh.path, hall.today)
+    namesakes = [member for member in members if "李五" in member.name]
+    assert [member.name for member in namesakes] == labelled_names
+    # A login of that name does not count her votes.
+    assert all(member.is_same_person(None, "李五") for member in namesakes)

@@ -29,7 +29,10 @@ from tests.browsers import signed_in
 from tests.markup import compact_markup
 from tests.staff_pages import read_filled_button
 
-SUMS = PaperSums(41, 1, {"head": 0, "member": 0}, [30, 10, 40, 30, 30, 20, 10], [0] * 7, {})
+# `yes` and `no` have one figure for each of the seven printed names.
+SUMS = PaperSums(
+    papers=41, void=1, spoiled={"head": 0, "member": 0}, yes=[30, 10, 40, 30, 30, 20, 10], no=[0] * 7, written={}
+)
 
 
 @pytest.mark.parametrize("role", ["secretary", "election"])
@@ -38,9 +41,10 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
     now = timezone.now()
     today = timezone.localdate()
     home = {"place": world.gh, "place_path": world.gh.path}
+    missing_count = 200 - Person.objects.filter(place_path__startswith=world.gh.path).count()
     villagers = Person.objects.bulk_create(
         Person(name=f"村民{index}", name_key=f"村民{index}", birth_year=1970, added_at=now, **home)
-        for index in range(200 - Person.objects.filter(place_path__startswith=world.gh.path).count())
+        for index in range(missing_count)
     )
     for villager in villagers:
         search.index_person(villager)
@@ -56,26 +60,37 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
         return response["Location"]
 
     def follow(label):
+        """Check that the record's filled button has this label, and return where it leads."""
         page = secretary.get(record_url).text
         button, href = read_filled_button(page)
 
-        assert ("下一步：" in page, button, secretary.get(href).status_code) == (True, label, 200)
+        assert "下一步：" in page
+        assert button == label
+        assert secretary.get(href).status_code == 200
 
         return href
 
+    # Open the election and post the list of voters.
     opening = {"group": world.committee.uuid, "code": "villagers", "room": "礼堂", "deputies": 1, "members": 3}
     record_url = send(secretary, reverse("election:new"), starts_at=f"{today}T00:00", **opening)
-    send(secretary, f"{follow('办理选民名单')}?place={world.gh.path}", ground="hukou", everybody="on")
+    register_url = follow("办理选民名单")
+    send(secretary, f"{register_url}?place={world.gh.path}", ground="hukou", everybody="on")
     posting = {"on": today - timedelta(days=25), "where": "公开栏"}
     send(secretary, follow("登记公告张贴"), kind="list", also=["committee", "day"], **posting)
 
-    nomination_fields = ("head1", "head2", "deputy1", "deputy2", "member1", "member2", "member3", "member4")
-    names = {line: f"{name} 不在册" for line, name in zip(nomination_fields, [*SEVEN, "蔡八"], strict=True)}
-    sexes = {f"{line}_woman": "yes" if line == "member1" else "no" for line in nomination_fields}
-    label, _href = read_filled_button(secretary.get(follow("确定候选人")).text)
-    assert (label, secretary.get(f"{record_url}candidates/?do=several").status_code) == ("批量登记提名", 200)
-    send(secretary, f"{record_url}candidates/?do=several", proposer="party", checker="选举委员会", **names, **sexes)
+    # Nominate eight candidates in one form.
+    candidates_page = secretary.get(follow("确定候选人")).text
+    label, _href = read_filled_button(candidates_page)
+    assert label == "批量登记提名"
+    nomination_url = f"{record_url}candidates/?do=several"
+    assert secretary.get(nomination_url).status_code == 200
 
+    nomination_fields = ("head1", "head2", "deputy1", "deputy2", "member1", "member2", "member3", "member4")
+    names = {field: f"{name} 不在册" for field, name in zip(nomination_fields, [*SEVEN, "蔡八"], strict=True)}
+    sexes = {f"{field}_woman": "no" for field in nomination_fields} | {"member1_woman": "yes"}
+    send(secretary, nomination_url, proposer="party", checker="选举委员会", **names, **sexes)
+
+    # Vote at one box.
     send(secretary, follow("新增投票站或流动票箱"), name="礼堂")
     send(secretary, f"{record_url}?do=notice", kind="candidates", also=["audit", "meeting", "voting"], **posting)
     send(secretary, follow("确定选票"), printed=210)
@@ -83,22 +98,30 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
     send(secretary, follow("登记开箱票数"), box=1, seal="A1", issued=182, spoiled=0, left=28, returned=180)
     send(secretary, follow("确认票数"))
 
+    # Set up a table that counts on paper.
     crew = {seat_role: f"{name} 不在册" for seat_role, name in zip(Seat.Role.values, CREW, strict=True)}
     send(secretary, follow("设置计票桌"), on_paper="yes", declared="on", **crew)
-    codes = dict(re.findall(r'data-code="(\w+)">([^<]+)', secretary.get(follow("查看计票进度")).text))
+    tables_page = secretary.get(follow("查看计票进度")).text
+    code_by_role = dict(re.findall(r'data-code="(\w+)">([^<]+)', tables_page))
 
+    # Two typists enter its tally sheet. The second mistypes 120, and is told where but not what the first typed.
     sheet = {"papers": 180, "void": 2, "spoiled_head": 1, "no1": 5, "member": "赵九 3"}
     sheet |= {f"yes{index}": votes for index, votes in enumerate((120, 50, 60, 110, 150, 140, 100, 95))}
+    mistyped_sheet = sheet | {"yes0": 102}
     first_typist = Client()
     second_typist = Client()
-    send(first_typist, send(first_typist, "/count/", code=codes["first"]), **sheet)
-    seat_url = send(second_typist, "/count/", code=codes["second"])
-    send(second_typist, seat_url, **sheet | {"yes0": 102})
-    mismatch_page = second_typist.get(seat_url).text
-    assert ("主任 丁一 赞成" in mismatch_page, 'value="120"' in mismatch_page) == (True, False)
-    send(second_typist, seat_url, **sheet)
+    first_seat_url = send(first_typist, "/count/", code=code_by_role["first"])
+    send(first_typist, first_seat_url, **sheet)
+    second_seat_url = send(second_typist, "/count/", code=code_by_role["second"])
+    send(second_typist, second_seat_url, **mistyped_sheet)
+    mismatch_page = second_typist.get(second_seat_url).text
+    assert "主任 丁一 赞成" in mismatch_page
+    assert 'value="120"' not in mismatch_page
+    send(second_typist, second_seat_url, **sheet)
 
-    assert secretary.post(follow("公布票数"), {"key": uuid4().hex}).status_code == 422  # no photo
+    # Announce the result, which needs a photo of the sheet, and hand over.
+    response_without_photo = secretary.post(follow("公布票数"), {"key": uuid4().hex})
+    assert response_without_photo.status_code == 422
     send(secretary, follow("公布票数"), sheet1=SimpleUploadedFile("sheet.png", make_photo()))
     send(secretary, follow("确认新班子上任"), where="公开栏")
     send(secretary, follow("登记工作移交"), on=today)
@@ -113,9 +136,13 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
         "委员 黄七",
     ]
 
-    public_page = compact_markup(Client().get(record_url.removeprefix("/desk")).text)
-    assert ("纸面画“正”字" in public_page, "反对 5 · 弃权 122 · 无效 3" in public_page) == (True, True)
-    assert Client().get(re.search(r'href="([^"]+)">第 1 桌计票单', public_page)[1]).status_code == 200
+    # The public sees how it was counted, and the photo.
+    public_url = record_url.removeprefix("/desk")
+    public_page = compact_markup(Client().get(public_url).text)
+    assert "纸面画“正”字" in public_page
+    assert "反对 5 · 弃权 122 · 无效 3" in public_page  # 王二: 180 - 50 for - 5 against - 3 void
+    photo_url = re.search(r'href="([^"]+)">第 1 桌计票单', public_page)[1]
+    assert Client().get(photo_url).status_code == 200
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -131,20 +158,23 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
     ],
 )
 def test_sums_that_no_ballots_can_give_are_refused(hall, change, message):
-    hall.nominate_seven().print_ballots().open(41).create_table(on_paper=True)
+    hall.nominate_seven().print_ballots().open(issued=41).create_table(on_paper=True)
     with pytest.raises(Refusal, match=message):
         counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=replace(SUMS, **change), now=hall.now)
 
 
 def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall):
-    hall.nominate_seven().print_ballots().open(41).add_up(replace(SUMS, papers=31, yes=[20, 10, 30, 20, 20, 10, 10]))
+    # The first table adds up 31 of the 41 ballots on paper.
+    hall.nominate_seven().print_ballots().open(issued=41)
+    hall.add_up(replace(SUMS, papers=31, yes=[20, 10, 30, 20, 20, 10, 10]))
     with pytest.raises(Refusal, match="只需录入合计"):
         hall.type("first", ["o------"])
 
     with pytest.raises(Refusal, match="共计 31 张，与收回的 41 张不符"):
         results.announce_vote_result(photos={1: make_photo()}, **hall.how)
 
-    hall.count(["o-ooo--"] * 10, ("唱二", "录二", "记二", "监二"))
+    # The second types the other ten.
+    hall.count(["o-ooo--"] * 10, crew=("唱二", "录二", "记二", "监二"))
     with pytest.raises(Refusal, match="计票单照片"):
         results.announce_vote_result(**hall.how)
 
@@ -155,11 +185,12 @@ def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall)
     assert list(checks.run_integrity_checks()) == []
 
     Sheet.objects.filter(number=0).update(agreed=SUMS.text)
-    assert ["第 1 桌录的票被改动过" in finding.what for finding in checks.run_integrity_checks()] == [True]
+    (finding,) = checks.run_integrity_checks()
+    assert "第 1 桌录的票被改动过" in finding.what
 
 
 def test_reopened_table_needs_both_entries_again(hall):
-    hall.nominate_seven().print_ballots().open(41).add_up(SUMS)
+    hall.nominate_seven().print_ballots().open(issued=41).add_up(SUMS)
     with pytest.raises(Refusal, match="已完成计票"):
         counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=replace(SUMS, void=0), now=hall.now)
     counting.reopen_counting_table(seat=hall.seats["scrutineer"], now=hall.now)
@@ -169,17 +200,24 @@ def test_reopened_table_needs_both_entries_again(hall):
 
 
 def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world):
-    papers = [Reading("o-ooo--", (("member", name),)) for name in ["赵桂芳"] * 15 + ["赵贵方"] * 10 + ["赵桂兰"] * 16]
-    hall.nominate_seven().print_ballots().open(41).count(papers)
+    # The first two sound alike, and only together have a majority.
+    written_names = ["赵桂芳"] * 15 + ["赵贵方"] * 10 + ["赵桂兰"] * 16
+    papers = [Reading("o-ooo--", written=(("member", name),)) for name in written_names]
+    hall.nominate_seven().print_ballots().open(issued=41).count(papers)
     office = signed_in("office-1", "office", world.street)
     url = f"/desk/elections/{hall.number}/?do=announce"
 
-    assert re.findall(r'name="joins" value="([^"]+)"', office.get(url).text) == ["赵桂芳 +赵贵方", "赵贵方 +赵桂芳"]
-    assert office.post(url, {"joins": ["赵桂芳 +赵贵方", "赵贵方 +赵桂芳"]}).status_code == 422
+    offered_joins = re.findall(r'name="joins" value="([^"]+)"', office.get(url).text)
+    assert offered_joins == ["赵桂芳 +赵贵方", "赵贵方 +赵桂芳"]
+
+    response = office.post(url, {"joins": offered_joins})  # both directions at once
+    assert response.status_code == 422
 
     with pytest.raises(Refusal, match="读音相近"):
         results.announce_vote_result(joins=[("赵桂兰", "+赵桂芳")], **hall.how)
-    assert "另选的“赵贵方”计给赵桂芳" in office.post(url, {"joins": "赵贵方 +赵桂芳"}, follow=True).text
+
+    response = office.post(url, {"joins": "赵贵方 +赵桂芳"}, follow=True)
+    assert "另选的“赵贵方”计给赵桂芳" in response.text
     assert hall.elected == ["丁一", "冯三", "刘四", "李五", "赵桂芳"]
     assert list(checks.run_integrity_checks()) == []
 
@@ -195,6 +233,11 @@ def test_the_wall_draws_every_vote_on_one_scale(hall):
         posts = count.build_vote_results_per_office(hall.file, vote, replace(sums, papers=paper_count, lines=lines))
         rows = [row for post in posts for row in post.rows]
 
+        # Each stroke of a 正 is an SVG path segment that begins with "M" and its x coordinate.
         assert [row.strokes.count("M") for row in rows] == [50, 51, paper_count, 0, 1, 49, 99]
         assert {row.view_box for row in rows} == {view_box}
-        assert max(map(int, re.findall(r"M(\d+)", rows[2].strokes))) < int(view_box.split()[2])
+
+        unanimous_row = rows[2]
+        stroke_starts = [int(x) for x in re.findall(r"M(\d+)", unanimous_row.strokes)]
+        _left, _top, width, _height = view_box.split()
+        assert max(stroke_starts) < int(width)

@@ -8,8 +8,13 @@ from tests.access.town import TODAY, YESTERDAY
 
 
 def make_election_with_candidate(town, phase="preparing", **candidate_fields):
-    """An election with one candidate."""
-    return town.make(Candidate, election=town.make(Election, phase=phase), **candidate_fields).election
+    election = town.make(Election, phase=phase)
+    town.make(Candidate, election=election, **candidate_fields)
+    return election
+
+
+def is_recused(viewer, election):
+    return election.pk in policies.list_candidacies_forcing_recusal(viewer).values_list("election", flat=True)
 
 
 @access_table(
@@ -37,13 +42,12 @@ def make_election_with_candidate(town, phase="preparing", **candidate_fields):
         any other                                   NOBODY
     """,
     run_by=policies.list_elections_viewer_may_run,
-    recused=lambda viewer, election: (
-        election.pk in policies.list_candidacies_forcing_recusal(viewer).values_list("election", flat=True)
-    ),
+    recused=is_recused,
 )
 def test_candidates_and_their_households_cannot_run_the_election(town):
     secretary = town.people["secretary"]
     neighbour = town.people["neighbour"]
+    offices_namesake = town.add_person("office")
     departed_namesake = town.add_person("office", left_on=YESTERDAY)
     return {
         "the neighbour stands": make_election_with_candidate(town, person=neighbour, name="neighbour"),
@@ -66,7 +70,7 @@ def test_candidates_and_their_households_cannot_run_the_election(town):
         ),
         "the office's name stands": make_election_with_candidate(town, name="office"),
         "the office's namesake's housemate stands": make_election_with_candidate(
-            town, person=town.add_person(lives_with=town.add_person("office")), name="somebody"
+            town, person=town.add_person(lives_with=offices_namesake), name="somebody"
         ),
         "that namesake has moved out": make_election_with_candidate(
             town, person=town.add_person(lives_with=departed_namesake), name="somebody"
@@ -86,7 +90,7 @@ def test_candidates_and_their_households_cannot_run_the_election(town):
         her rival               office
     """,
 )
-def test_election_and_candidate(town):
+def test_a_secretary_who_stands_runs_neither_the_election_nor_its_candidates(town):
     secretary_election = make_election_with_candidate(town, person=town.people["secretary"], name="secretary")
     return {
         "election": town.make(Election),
@@ -128,10 +132,10 @@ def test_people_without_a_door_do_not_live_together(town):
         any other                           secretary office
     """,
 )
-def test_voter(town):
-    unposted_election, posted_election, secretary_election = (
-        town.make(Election, listed_on=day) for day in (None, TODAY, TODAY)
-    )
+def test_voters_are_read_by_fellow_voters_only_once_the_list_is_posted(town):
+    unposted_election = town.make(Election, listed_on=None)
+    posted_election = town.make(Election, listed_on=TODAY)
+    secretary_election = town.make(Election, listed_on=TODAY)
     for election in (unposted_election, posted_election):
         town.make(Voter, election=election, person=town.people["neighbour"])
 
@@ -153,7 +157,7 @@ def test_voter(town):
         any                 secretary office
     """,
 )
-def test_objection(town):
+def test_an_objection_is_read_by_its_author_and_whoever_runs_the_election(town):
     return {"the resident's": town.make(Objection, person=town.resident), "without a person": town.make(Objection)}
 
 
@@ -167,7 +171,7 @@ def test_objection(town):
         seat, the secretary stands      office
     """,
 )
-def test_custody_of_a_box_and_seat_at_a_table(town):
+def test_custody_of_boxes_and_seats_at_tables_are_only_for_whoever_runs_the_election(town):
     secretary_election = make_election_with_candidate(town, person=town.people["secretary"], name="secretary")
     return {
         "custody": town.make(Custody),

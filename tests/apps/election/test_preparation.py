@@ -28,9 +28,20 @@ from tests.apps.election.states import (
     withdraw_candidates,
 )
 
+# A ballot has one mark for each printed name: "o" for, "-" blank. In the first vote these are A, B, W, C and D.
+
+
+def build_state_with_ballots():
+    return print_ballots(build_ready_state())
+
+
+def open_first_box(state, *, issued, spoiled, left, returned):
+    return open_box(state, papers=(issued, spoiled, left, returned))
+
 
 def build_state_with_open_box():
-    return open_box(seal_box(print_ballots(build_ready_state())), (12, 0, 13, 12))
+    sealed_state = seal_box(build_state_with_ballots())
+    return open_first_box(sealed_state, issued=12, spoiled=0, left=13, returned=12)
 
 
 @pytest.mark.parametrize(
@@ -45,42 +56,43 @@ def build_state_with_open_box():
     ],
 )
 def test_head_deputies_and_members_together_make_the_seats(code, accepted, rejected):
-    assert build_opened_state(code, deputies=1, members=accepted - 2).seats == {
-        "head": 1,
-        "deputy": 1,
-        "member": accepted - 2,
-    }
+    state = build_opened_state(code, deputies=1, members=accepted - 2)
+    assert state.seats == {"head": 1, "deputy": 1, "member": accepted - 2}
+
     with expect_refusal(f"所填名额共 {rejected} 个"):
         build_opened_state(code, deputies=1, members=rejected - 2)
 
 
 @pytest.mark.parametrize(("accepted", "rejected"), [("2026-12-20", "2026-12-21"), ("2025-12-19", "2025-12-18")])
 def test_notice_is_posted_today_or_within_the_past_year(accepted, rejected):
-    assert post_notice(build_opened_state(), "day", accepted).notices == (Notice("day", iso(accepted), "公告栏", ""),)
+    state = post_notice(build_opened_state(), "day", on=accepted)
+    assert state.notices == (Notice("day", on=iso(accepted), where="公告栏", photo=""),)
+
     with expect_refusal("一年以内"):
-        post_notice(build_opened_state(), "day", rejected)
+        post_notice(build_opened_state(), "day", on=rejected)
 
 
 def test_posted_list_needs_at_least_one_name():
-    assert post_notice(post_notice(build_opened_state(), "list", listed=1), "day").listed == 1
+    state = post_notice(build_opened_state(), "list", listed=1)
+    state = post_notice(state, "day")  # another notice leaves the number as it is
+    assert state.listed == 1
+
     with expect_refusal("暂无人员"):
         post_notice(build_opened_state(), "list", listed=0)
 
 
 def test_result_is_posted_no_earlier_than_the_end_of_the_last_vote():
-    voided_state = apply_entry(print_ballots(build_ready_state()), "ballots_voided", "2026-12-18", reason="印错了")
-
-    assert post_notice(voided_state, "result", "2026-12-18").find_first_posting_date("result") == iso("2026-12-18")
+    voided_state = apply_entry(build_state_with_ballots(), "ballots_voided", today="2026-12-18", reason="印错了")
+    posted_state = post_notice(voided_state, "result", on="2026-12-18")
+    assert posted_state.find_first_posting_date("result") == iso("2026-12-18")
 
     counted_state = hold_vote(voided_state, ["o-oo-"] * 12)
-    assert (counted_state.stale, post_notice(counted_state, "result", DAY, today="2026-12-22").stale) == (
-        {"result"},
-        set(),
-    )
+    assert counted_state.stale == {"result"}
+    assert post_notice(counted_state, "result", on=DAY, today="2026-12-22").stale == set()
 
     for state, day in ((voided_state, "2026-12-17"), (counted_state, "2026-12-19"), (build_ready_state(), DAY)):
         with expect_refusal("早于选举结果产生的日期"):
-            post_notice(state, "result", day)
+            post_notice(state, "result", on=day)
 
     with expect_refusal("不能公布结果"):
         post_notice(print_ballots(voided_state), "result")
@@ -88,27 +100,26 @@ def test_result_is_posted_no_earlier_than_the_end_of_the_last_vote():
 
 def test_another_day_outdates_the_notices_that_name_it_until_a_box_is_open():
     new_arrangement = {"starts_at": str(moment("2026-12-27")), "room": "食堂"}
-    state = post_notice(print_ballots(build_ready_state()), "day")
+    state = post_notice(build_state_with_ballots(), "day")
     state = post_notice(state, "candidates")
     state = apply_entry(state, "election_moved", **new_arrangement)
 
     assert (state.day, state.room, state.stale) == (iso("2026-12-27"), "食堂", {"day"})
-    assert apply_entry(post_notice(state, "voting"), "election_moved", **new_arrangement).stale == {"day", "voting"}
+
+    state = post_notice(state, "voting")
+    state = apply_entry(state, "election_moved", **new_arrangement)
+    assert state.stale == {"day", "voting"}
 
     with expect_refusal("不能变更日期"):
         apply_entry(build_state_with_open_box(), "election_moved", **new_arrangement)
 
 
 def test_an_election_is_cancelled_only_while_nobody_is_elected_and_no_vote_runs():
-    assert (
-        apply_entry(hold_vote(build_ready_state(), ["-----"] * 12), "election_cancelled", reason="台风").cancelled
-        == "台风"
-    )
+    nobody_elected = hold_vote(build_ready_state(), ["-----"] * 12)
+    cancelled_state = apply_entry(nobody_elected, "election_cancelled", reason="台风")
+    assert cancelled_state.cancelled == "台风"
 
-    for state, message in (
-        (build_state_with_open_seat(), "已有人当选"),
-        (print_ballots(build_ready_state()), "选票已印制"),
-    ):
+    for state, message in ((build_state_with_open_seat(), "已有人当选"), (build_state_with_ballots(), "选票已印制")):
         with expect_refusal(message):
             apply_entry(state, "election_cancelled", reason="台风")
 
@@ -122,23 +133,25 @@ def test_an_election_is_cancelled_only_while_nobody_is_elected_and_no_vote_runs(
     ],
 )
 def test_the_register_closes_on_the_morning_of_a_vote(verb, fact):
-    assert apply_entry(build_ready_state(), verb, DAY, **fact) != build_ready_state()
-    assert apply_entry(print_ballots(build_ready_state()), verb, "2026-12-19", **fact) != print_ballots(
-        build_ready_state()
-    )
+    # The entry is accepted, and changes the state, as long as no ballots are printed or the day has not come.
+    assert apply_entry(build_ready_state(), verb, today=DAY, **fact) != build_ready_state()
+    assert apply_entry(build_state_with_ballots(), verb, today="2026-12-19", **fact) != build_state_with_ballots()
 
     for day in (DAY, "2026-12-21"):
         with expect_refusal("不能再修改"):
-            apply_entry(print_ballots(build_ready_state()), verb, day, **fact)
+            apply_entry(build_state_with_ballots(), verb, today=day, **fact)
 
 
 def test_added_and_struck_voters_change_the_length_of_the_list_and_outdate_it():
-    state = apply_entry(apply_entry(build_ready_state(), "voters_changed", by=3), "voters_changed", by=-1)
-    assert (state.listed, state.stale) == (22, {"list"})
+    state = apply_entry(build_ready_state(), "voters_changed", by=3)
+    state = apply_entry(state, "voters_changed", by=-1)
+
+    assert state.listed == 22  # 20 + 3 - 1
+    assert state.stale == {"list"}
 
 
 @pytest.mark.parametrize(("days", "last_day", "late_day"), [(1, "2026-12-19", DAY), (7, "2026-12-13", "2026-12-14")])
-def test_the_last_day_for_a_proxy(days, last_day, late_day):
+def test_a_proxy_is_given_up_to_its_last_day_and_taken_back_at_any_time(days, last_day, late_day):
     state = apply_entry(build_opened_state(proxy_days=days), "proxy_changed", by=1, on=last_day)
     assert state.proxies == 1
 
@@ -151,7 +164,9 @@ def test_proxy_list_must_be_posted_unless_it_is_empty_and_was_never_posted():
     with_proxy = apply_entry(build_opened_state(), "proxy_changed", by=1, on="2026-12-01")
     assert with_proxy.stale == {"proxies"}
     assert apply_entry(with_proxy, "proxy_changed", by=-1).stale == set()
-    assert apply_entry(post_notice(with_proxy, "proxies"), "proxy_changed", by=-1).stale == {"proxies"}
+
+    posted_state = post_notice(with_proxy, "proxies")
+    assert apply_entry(posted_state, "proxy_changed", by=-1).stale == {"proxies"}
 
 
 @pytest.mark.parametrize(
@@ -159,7 +174,9 @@ def test_proxy_list_must_be_posted_unless_it_is_empty_and_was_never_posted():
     [("2026-11-30", "2026-11-29", "公布后才能"), ("2026-12-05", "2026-12-06", "于 12月5日 截止")],
 )
 def test_objections_come_within_five_days_of_the_list(accepted, rejected, message):
-    assert apply_entry(build_ready_state(), "list_objected", on=accepted).objections == (Objection(iso(accepted)),)
+    state = apply_entry(build_ready_state(), "list_objected", on=accepted)
+    assert state.objections == (Objection(on=iso(accepted)),)
+
     with expect_refusal(message):
         apply_entry(build_ready_state(), "list_objected", on=rejected)
 
@@ -171,15 +188,12 @@ def test_there_is_no_objection_without_a_posted_list_or_days_for_it():
 
 
 def test_each_objection_is_ruled_on_once():
-    state = apply_entry(
-        apply_entry(build_ready_state(), "list_objected", on="2026-12-01"), "list_objected", on="2026-12-02"
-    )
+    state = apply_entry(build_ready_state(), "list_objected", on="2026-12-01")
+    state = apply_entry(state, "list_objected", on="2026-12-02")
     state = apply_entry(state, "list_ruled", order=1, upheld=False)
 
-    assert (state.objections, state.stale) == (
-        (Objection(iso("2026-12-01"), False), Objection(iso("2026-12-02"))),
-        {"rulings"},
-    )
+    assert state.objections == (Objection(on=iso("2026-12-01"), upheld=False), Objection(on=iso("2026-12-02")))
+    assert state.stale == {"rulings"}
 
     with expect_refusal("已处理"):
         apply_entry(state, "list_ruled", order=1, upheld=True)
@@ -188,7 +202,8 @@ def test_each_objection_is_ruled_on_once():
 @pytest.mark.parametrize(("code", "min_proposers"), [("residents", 10), ("villagers", 1)])
 def test_nomination_by_voters_needs_enough_proposers(code, min_proposers):
     state = build_opened_state(code, members=4)
-    assert set(nominate_candidates(state, "A", proposer="voters", proposers=min_proposers).runners) == {"A"}
+    nominated_state = nominate_candidates(state, "A", proposer="voters", proposers=min_proposers)
+    assert set(nominated_state.runners) == {"A"}
 
     with expect_refusal(f"联名人数仅 {min_proposers - 1} 人"):
         nominate_candidates(state, "A", proposer="voters", proposers=min_proposers - 1)
@@ -196,10 +211,11 @@ def test_nomination_by_voters_needs_enough_proposers(code, min_proposers):
 
 def test_thirty_are_nominated_at_most_beside_those_written_in():
     write_ins = [{"key": "Z", "digest": "", "woman": False, "barred": ""}]
-    state = hold_vote(build_ready_state(), ["-----"] * 11 + [Reading("-----", (("head", "Z"),))], write_ins)
-    state = nominate_candidates(state, map(str, range(25)))
+    papers = ["-----"] * 11 + [Reading("-----", written=(("head", "Z"),))]
+    state = hold_vote(build_ready_state(), papers, write_ins)
+    state = nominate_candidates(state, [str(number) for number in range(25)])
 
-    assert len(state.runners) == 31
+    assert len(state.runners) == 31  # the first 5, these 25, and Z
 
     with expect_refusal("候选人数量已达上限"):
         nominate_candidates(state, "Y")
@@ -221,8 +237,12 @@ def describe_candidate(state, key, *, note_only=False, kin=()):
 
 
 def test_describing_a_candidate_sets_her_relatives_on_both_sides():
-    state = describe_candidate(nominate_candidates(build_ready_state(), "E", kin=["C", "D"]), "C", kin="A")
-    assert (state.relatives, state.women) == ([("C", "A"), ("E", "D")], {"C", "W"})
+    state = nominate_candidates(build_ready_state(), "E", kin=["C", "D"])
+
+    state = describe_candidate(state, "C", kin="A")
+
+    assert state.relatives == [("C", "A"), ("E", "D")]  # C is no longer related to E
+    assert state.women == {"C", "W"}
     assert state.runners["C"].digest == "new"
 
 
@@ -230,7 +250,10 @@ def test_description_is_frozen_once_a_candidate_was_voted_on():
     state = nominate_candidates(build_state_with_open_seat(), "E")
     with expect_refusal("已据此投票"):
         describe_candidate(state, "C")
-    assert describe_candidate(describe_candidate(state, "E"), "C", note_only=True).women == {"C", "E", "W"}
+
+    state = describe_candidate(state, "E")
+    state = describe_candidate(state, "C", note_only=True)
+    assert state.women == {"C", "E", "W"}
 
 
 @pytest.mark.parametrize(
@@ -242,16 +265,19 @@ def test_description_is_frozen_once_a_candidate_was_voted_on():
     ],
 )
 def test_a_change_of_candidates_outdates_their_notice_and_is_refused_once_ballots_are_printed(change):
-    assert (change(build_ready_state()).stale, change(post_notice(build_ready_state(), "candidates")).stale) == (
-        set(),
-        {"candidates"},
-    )
+    assert change(build_ready_state()).stale == set()
+
+    posted_state = post_notice(build_ready_state(), "candidates")
+    assert change(posted_state).stale == {"candidates"}
+
     with expect_refusal("选票已印制"):
-        change(print_ballots(build_ready_state()))
+        change(build_state_with_ballots())
 
 
 def test_the_notice_of_candidates_is_not_hung_again_for_a_further_vote():
-    assert nominate_candidates(post_notice(build_state_with_open_seat(), "candidates"), "E").stale == {"result"}
+    state = post_notice(build_state_with_open_seat(), "candidates")
+    state = nominate_candidates(state, "E")
+    assert state.stale == {"result"}
 
 
 def test_a_candidate_is_checked_once_and_again_after_the_check_lapsed():
@@ -264,16 +290,17 @@ def test_a_candidate_is_checked_once_and_again_after_the_check_lapsed():
         (build_ready_state(), "已审查"),
         (withdraw_candidates(lapsed_state, "C"), "已退出"),
         (build_ready_state("party"), "先由党员和居民推荐"),
-        (print_ballots(build_ready_state()), "选票已印制"),
+        (build_state_with_ballots(), "选票已印制"),
     ):
         with expect_refusal(message):
             apply_entry(state, "candidate_checked", key="C")
 
 
 def test_printed_ballots_hold_while_one_more_stands_than_there_are_seats():
-    state = withdraw_candidates(print_ballots(build_ready_state()), "D")
+    state = withdraw_candidates(build_state_with_ballots(), "D")
 
-    assert (state.running.ballot.struck, state.runners["D"].withdrawn) == ({"D"}, "本人退出")
+    assert state.running.ballot.struck == {"D"}
+    assert state.runners["D"].withdrawn == "本人退出"
 
     (vote,) = withdraw_candidates(state, "B").votes
     assert (vote.phase, vote.ballot.struck, vote.ended_at) == ("void", {"B", "D"}, moment(DAY))
@@ -283,24 +310,29 @@ def test_printed_ballots_hold_while_one_more_stands_than_there_are_seats():
 
 
 def test_no_withdrawal_voids_a_vote_whose_box_is_open():
-    assert withdraw_candidates(build_state_with_open_box(), "BCD").running.ballot.struck == {"B", "C", "D"}
+    state = withdraw_candidates(build_state_with_open_box(), "BCD")
+    assert state.running.ballot.struck == {"B", "C", "D"}
 
 
 def test_somebody_elected_does_not_withdraw_while_a_further_vote_runs():
+    second_vote_state = print_ballots(build_state_with_open_seat())
     with expect_refusal("产生结果后再登记"):
-        withdraw_candidates(print_ballots(build_state_with_open_seat()), "W")
-    assert [vote.phase for vote in withdraw_candidates(print_ballots(build_state_with_open_seat()), "D").votes] == [
-        "counted",
-        "void",
-    ]
+        withdraw_candidates(second_vote_state, "W")
+
+    # D is not elected, and may.
+    state = withdraw_candidates(second_vote_state, "D")
+    assert [vote.phase for vote in state.votes] == ["counted", "void"]
 
 
 def test_forty_boxes_at_most_and_none_once_one_is_open():
-    state = print_ballots(build_ready_state())
+    state = build_state_with_ballots()
     for box in range(2, 41):
         state = apply_entry(state, "box_added", box=box, mobile=True)
 
-    assert (len(state.boxes), state.boxes[1], state.boxes[40]) == (40, False, True)
+    is_mobile_by_box = state.boxes
+    assert len(is_mobile_by_box) == 40
+    assert is_mobile_by_box[1] is False
+    assert is_mobile_by_box[40] is True
 
     for refusing_state, message in ((state, "票箱数量已达上限"), (build_state_with_open_box(), "不能再新增")):
         with expect_refusal(message):
@@ -308,13 +340,15 @@ def test_forty_boxes_at_most_and_none_once_one_is_open():
 
 
 def test_a_box_is_removed_only_before_it_is_sealed_and_before_any_is_open():
-    state = seal_box(print_ballots(apply_entry(build_ready_state(), "box_added", box=2, mobile=True)))
+    state = apply_entry(build_ready_state(), "box_added", box=2, mobile=True)
+    state = seal_box(print_ballots(state))  # seals box 1
 
-    assert apply_entry(state, "box_removed", box=2).boxes == {1: False}
+    assert apply_entry(state, "box_removed", box=2).boxes == {1: False}  # box 1, which is not mobile
 
+    opened_state = open_first_box(state, issued=1, spoiled=0, left=0, returned=1)
     for state_before, box, message in (
         (state, 1, "不能撤"),
-        (open_box(state, (1, 0, 0, 1)), 2, "不能撤"),
+        (opened_state, 2, "不能撤"),
         (state, 3, "该票箱不存在"),
     ):
         with expect_refusal(message):
@@ -324,12 +358,14 @@ def test_a_box_is_removed_only_before_it_is_sealed_and_before_any_is_open():
 def test_offices_begin_on_the_local_day_once_the_latest_result_hangs():
     assert begin_offices(build_elected_state(), "2026-12-22").begun_on == iso("2026-12-22")
 
-    outdated_state = hold_vote(post_notice(build_state_with_open_seat(), "result"), ["o-"] * 12)
+    first_result_posted = post_notice(build_state_with_open_seat(), "result")
+    outdated_state = hold_vote(first_result_posted, ["o-"] * 12)
+    too_few_voted = begin_count(build_ready_state(), issued=10)
     for state, message in (
         (build_elected_state(), "先张贴选举结果"),
         (outdated_state, "先张贴选举结果"),
-        (post_notice(begin_count(build_ready_state(), 10), "result"), "暂无选举结果"),
-        (print_ballots(post_notice(build_state_with_open_seat(), "result")), "暂无选举结果"),
+        (post_notice(too_few_voted, "result"), "暂无选举结果"),
+        (print_ballots(first_result_posted), "暂无选举结果"),
     ):
         with expect_refusal(message):
             apply_entry(state, "offices_begun", vacant=True)
@@ -347,7 +383,9 @@ def test_seat_stays_vacant_only_after_a_second_vote_and_on_request():
 
 def test_two_elected_relatives_do_not_both_take_office():
     def hold_vote_with_kin(kin):
-        return hold_vote(describe_candidate(build_ready_state(relatives="agree"), "C", kin=kin), ["o-oo-"] * 12)
+        """Elect A, W and C after C has named a relative."""
+        state = describe_candidate(build_ready_state(relatives="agree"), "C", kin=kin)
+        return hold_vote(state, ["o-oo-"] * 12)
 
     assert begin_offices(hold_vote_with_kin("B")).phase == "done"
     with expect_refusal("有近亲属"):
@@ -359,7 +397,7 @@ def test_the_work_is_handed_over_once_and_not_before_election_day():
     with expect_refusal("不能早于选举日"):
         apply_entry(state, "work_handed_over", on="2026-12-19")
 
-    handed_over_state = apply_entry(state, "work_handed_over", "2026-12-25", on=DAY)
+    handed_over_state = apply_entry(state, "work_handed_over", today="2026-12-25", on=DAY)
 
     assert handed_over_state.handed_on == iso(DAY)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import math
 import random
 from collections import Counter
 
@@ -20,8 +21,8 @@ STEPS = ("recount", "annul", "object", "void", "too few", "offices", "offices")
 def fill_seats(votes, seats, min_votes):
     """Most votes win; a tie across the last seat elects none of the tied."""
     ranked_counts = sorted(votes.values(), reverse=True)
-    first_loser = ranked_counts[seats] if len(ranked_counts) > seats else -1
-    return {key for key, vote_count in votes.items() if vote_count >= min_votes and vote_count > first_loser}
+    best_losing_count = ranked_counts[seats] if len(ranked_counts) > seats else -1
+    return {key for key, vote_count in votes.items() if vote_count >= min_votes and vote_count > best_losing_count}
 
 
 def sum_yes_votes(piles, post):
@@ -35,7 +36,7 @@ def sum_yes_votes(piles, post):
 
 def recompute_elected(entries):
     """Return who is elected and whether they are in office, without using any of Mulin's code."""
-    votes = []
+    votes = []  # the piles of each vote; None while it has no result that stands
     in_office = False
     for verb, fact in entries:
         if verb == "election_opened":
@@ -44,34 +45,51 @@ def recompute_elected(entries):
             votes.append(None)
         elif verb == "result_announced":
             votes[-1] = fact["piles"]
+        elif verb == "offices_begun":
+            in_office = True
         elif verb == "recount_ordered":
-            votes[fact["vote"] - 1 :] = [None] * (len(votes) - fact["vote"] + 2)
+            # That vote and all later ones are set aside, and the recount is a new vote.
+            standing_votes = votes[: fact["vote"] - 1]
+            set_aside_count = len(votes) - len(standing_votes)
+            votes = standing_votes + [None] * set_aside_count + [None]
+            in_office = False
         elif verb == "election_annulled":
             votes = [None] * len(votes)
+            in_office = False
 
-        in_office = verb == "offices_begun" or (in_office and verb not in {"recount_ordered", "election_annulled"})
+    return elect_from_votes([piles for piles in votes if piles], seats), in_office
 
+
+def elect_from_votes(votes, seats):
     elected = {"head": set(), "member": set()}
-    for vote_index, piles in enumerate(filter(None, votes)):
+    for vote_index, piles in enumerate(votes):
         returned = sum(pile["papers"] for pile in piles)
         # Over half in the first vote; a third, rounded up, in a further one.
-        min_votes = -(-returned // 3) if vote_index else returned // 2 + 1
+        min_votes = returned // 2 + 1 if vote_index == 0 else math.ceil(returned / 3)
         for post, winners in elected.items():
-            winners.update(fill_seats(sum_yes_votes(piles, post), seats[post] - len(winners), min_votes))
+            open_seats = seats[post] - len(winners)
+            winners.update(fill_seats(sum_yes_votes(piles, post), open_seats, min_votes))
 
-    return elected, in_office
+    return elected
+
+
+def draw_paper(vote, rng):
+    """Pick as many names as each post has seats, and mark each of them four times out of five."""
+    marked_keys = set()
+    for post in vote.posts:
+        picked_keys = rng.sample(post.names, post.seats)
+        marked_keys |= {key for key in picked_keys if rng.random() < 0.8}
+    return "".join("o" if key in marked_keys else "-" for _post, key in vote.ballot.lines)
 
 
 def count_at_random(poll, rng):
     vote = poll.state.running
-    papers = []
-    for _ in range(vote.papers.returned):
-        marked_keys = {key for post in vote.posts for key in rng.sample(post.names, post.seats) if rng.random() < 0.8}
-        papers.append("".join("o" if key in marked_keys else "-" for _post, key in vote.ballot.lines))
+    papers = [draw_paper(vote, rng) for _ in range(vote.papers.returned)]
 
-    yes_counts = [column.count("o") for column in zip(*papers, strict=True)]
+    yes_counts = [marks_of_line.count("o") for marks_of_line in zip(*papers, strict=True)]
     if rng.random() < 0.5:
-        poll.add_up(PaperSums(len(papers), 0, {}, yes_counts, [0] * len(yes_counts), {}))
+        no_counts = [0] * len(yes_counts)
+        poll.add_up(PaperSums(papers=len(papers), void=0, spoiled={}, yes=yes_counts, no=no_counts, written={}))
     else:
         poll.count(papers)
 
@@ -80,7 +98,14 @@ def count_at_random(poll, rng):
     assert [line.yes for line in poll.state.votes[-1].sums.lines] == yes_counts
 
 
+def can_begin_offices(state):
+    if state.over or not any(state.seated.values()):
+        return False
+    return state.may_leave_vacant or not state.open_seats
+
+
 def perform_step(poll, step, rng):
+    """Take the step if the election allows it now; otherwise hold a vote if one is due."""
     state = poll.state
     if step == "recount" and state.counted:
         result_objections.order_recount(vote=rng.choice(state.counted).number, reason="念错", **poll.how)
@@ -92,40 +117,45 @@ def perform_step(poll, step, rng):
         result_objections.rule_on_result_objection(
             order=len(state.objections) + 1, upheld=False, reason="查无实据", **poll.how
         )
-    elif (
-        step == "offices"
-        and not state.over
-        and any(state.seated.values())
-        and (state.may_leave_vacant or not state.open_seats)
-    ):
+    elif step == "offices" and can_begin_offices(state):
         poll.conclude(vacant=True)
     elif state.open_seats and not state.over:
         poll.print_ballots()
         if step == "void":
             ballot_boxes.declare_running_vote_void(reason="印错了", **poll.how)
         elif step == "too few":
-            ballot_boxes.begin_ballot_count(mixed=True, **poll.open(3).how)
+            poll.open(issued=3)
+            ballot_boxes.begin_ballot_count(mixed=True, **poll.how)
         else:
-            count_at_random(poll.open(rng.randint(9, 12)), rng)
+            poll.open(issued=rng.randint(9, 12))
+            count_at_random(poll, rng)
 
 
 @pytest.mark.parametrize("seed", range(4))
 def test_the_entries_alone_give_the_same_people_after_every_step(world, seed):
     rng = random.Random(seed)
-    poll = Poll(world.committee).list_representatives(12, 12)
+    poll = Poll(world.committee).list_representatives(listed=12, came=12)
     for name, post in SEVEN.items():  # all women, so that no seat is kept
         candidates.nominate_candidate(
             who=name, posts=[post], woman=True, proposer="party", checker="选举委员会", **poll.how
         )
 
-    for step in [step_name for random_step in rng.sample(STEPS, len(STEPS)) for step_name in ("vote", random_step)]:
+    steps = []
+    for shuffled_step in rng.sample(STEPS, len(STEPS)):
+        steps += ["vote", shuffled_step]
+
+    for step in steps:
         perform_step(poll, step, rng)
         entries = poll.row.thread.entries.order_by("seq").values_list("verb", "payload")
         elected, in_office = recompute_elected((verb, json.loads(payload)) for verb, payload in entries)
+
         file = poll.file
         assert {post: set(keys) for post, keys in file.state.seated.items()} == elected
-        names = {file.get_candidate_name(key) for keys in elected.values() for key in keys if in_office}
-        assert {office.holder_name for office in list_office_holders(world.committee, poll.today)} == names
+
+        elected_keys = elected["head"] | elected["member"]
+        serving_keys = elected_keys if in_office else set()
+        serving_names = {file.get_candidate_name(key) for key in serving_keys}
+        assert {office.holder_name for office in list_office_holders(world.committee, poll.today)} == serving_names
 
     assert {"recount_ordered", "election_annulled"} & {verb for verb, _payload in entries}
     assert list(checks.run_integrity_checks()) == []

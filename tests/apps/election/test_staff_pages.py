@@ -30,7 +30,8 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
         page = office.get(get_election_url(poll, "keep")).text
         label, href = read_filled_button(page)
 
-        assert ("下一步：" in page, office.get(href).status_code) == (True, 200)
+        assert "下一步：" in page
+        assert office.get(href).status_code == 200
 
         return label
 
@@ -43,7 +44,7 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
             "登记封箱或交接",
             lambda: ballot_boxes.record_ballot_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how),
         ),
-        ("登记开箱票数", lambda: poll.open(12, seal="7")),
+        ("登记开箱票数", lambda: poll.open(issued=12, seal="7")),
         ("确认票数", lambda: ballot_boxes.begin_ballot_count(mixed=True, **poll.how)),
         ("设置计票桌", lambda: poll.count(["o-oooo-"] * 12)),
         ("公布票数", lambda: results.announce_vote_result(**poll.how)),
@@ -54,56 +55,74 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
         advance()
 
     page = office.get(get_election_url(poll, "keep")).text
-    assert (read_filled_button(page), "无待办步骤" in page) == (None, True)
+    assert read_filled_button(page) is None
+    assert "无待办步骤" in page
 
 
 def test_a_cancelled_election_gives_its_reason_and_offers_nothing(town, office):
     scheduling.cancel_election(reason="台风", **town.how)
     page = office.get(get_election_url(town, "keep")).text
 
-    assert ("台风" in page, "?do=" in page) == (True, False)
-    assert read_rows(office.get(reverse("election:desk"), {"phase": "preparing"}).text) == []
-    assert len(read_rows(office.get(reverse("election:desk"), {"phase": "cancelled"}).text)) == 1
+    assert "台风" in page
+    assert "?do=" not in page
+
+    preparing_page = office.get(reverse("election:desk"), {"phase": "preparing"}).text
+    cancelled_page = office.get(reverse("election:desk"), {"phase": "cancelled"}).text
+    assert read_rows(preparing_page) == []
+    assert len(read_rows(cancelled_page)) == 1
 
 
 def test_an_objection_is_read_beside_its_ruling(town, world, office):
-    voters.object_to_voter_list(
-        person=world.wang, text="漏了我家", on=town.state.find_first_posting_date("list"), **town.how
-    )
-    label, href = read_filled_button(office.get(get_election_url(town, "keep")).text)
+    posted_on = town.state.find_first_posting_date("list")
+    voters.object_to_voter_list(person=world.wang, text="漏了我家", on=posted_on, **town.how)
+    record_page = office.get(get_election_url(town, "keep")).text
+    label, href = read_filled_button(record_page)
 
-    assert (label, "漏了我家" in office.get(href).text) == ("处理申诉", True)
+    assert label == "处理申诉"
+    assert "漏了我家" in office.get(href).text
 
     ruling = {"do": "ruling", "key": uuid4().hex, "order": 1, "upheld": "no", "text": "户籍不在这里"}
-    (row,) = read_rows(office.post(href, ruling, follow=True).text)
-    assert row[3:5] == ["不成立", "户籍不在这里"]
+    response = office.post(href, ruling, follow=True)
+
+    (row,) = read_rows(response.text)
+    verdict, reason = row[3:5]
+    assert verdict == "不成立"
+    assert reason == "户籍不在这里"
 
 
 def test_voters_are_registered_one_after_another_or_by_building(world, office):
     poll = Poll(world.committee, "residents", days=30)
-    form_values = {"do": "voter", "key": uuid4().hex, "who": "外来客 不在册", "ground": "resident"}
-    assert (
-        office.post(get_election_url(poll, "register"), form_values).url
-        == get_election_url(poll, "register") + "?do=voter"
-    )
-
+    register_url = get_election_url(poll, "register")
+    buildings_url = get_election_url(poll, "many")
     building = world.door.parent
 
     def count_unregistered():
-        rows = office.get(get_election_url(poll, "many")).context["listing"].rows
+        rows = office.get(buildings_url).context["listing"].rows
         return next(part.unregistered for part in rows if part.path == building.path)
+
+    # After one voter the form opens again for the next.
+    form_values = {"do": "voter", "key": uuid4().hex, "who": "外来客 不在册", "ground": "resident"}
+    response = office.post(register_url, form_values)
+    assert response.url == f"{register_url}?do=voter"
 
     unregistered_before = count_unregistered()
     form_values = {"do": "voters", "key": uuid4().hex, "ground": "hukou", "chosen": [world.wang.uuid]}
-    assert office.post(f"{get_election_url(poll, 'many')}?place={building.path}", form_values).status_code == 302
-    assert (unregistered_before - count_unregistered(), poll.file.headcount[0]) == (1, 2)
+    response = office.post(f"{buildings_url}?place={building.path}", form_values)
+    assert response.status_code == 302
+    assert count_unregistered() == unregistered_before - 1
+
+    entitled, _present = poll.file.headcount
+    assert entitled == 2
 
 
 def test_the_export_follows_the_filter_and_is_logged_for_giver_and_holder(town, office):
-    voters.record_proxy(
-        voter=town.lines[0], holder=town.lines[1], on=town.state.find_first_posting_date("list"), **town.how
-    )
-    lines = office.get(get_election_url(town, "register"), {"way": "proxy", "save": "csv"}).text.splitlines()
+    posted_on = town.state.find_first_posting_date("list")
+    voters.record_proxy(voter=town.lines[0], holder=town.lines[1], on=posted_on, **town.how)
 
-    assert [line.split(",")[::3] for line in lines[1:]] == [["选民00", "由选民01代投"]]
+    response = office.get(get_election_url(town, "register"), {"way": "proxy", "save": "csv"})
+
+    _headings, only_line = response.text.splitlines()
+    name, _door, _ground, way_of_voting = only_line.split(",")
+    assert name == "选民00"
+    assert way_of_voting == "由选民01代投"
     assert set(Look.objects.values_list("subject", flat=True)) == {person.uuid for person in town.people[:2]}
