@@ -47,11 +47,15 @@ def _save_reservations_for_undo(work: DepartureContext) -> None:
         _list_waiting_loans(work.now).filter(person=work.person).select_related(*loans.JOINS).order_by("pk")
     )
     for loan in waiting_loans:
-        promised_ids = Loan.objects.filter(item=loan.item_id, state=State.READY).values_list("pk", flat=True)
-        if loan.state == State.READY or loan.item.is_book:
-            work.add_undo_note([loan.pk, loan.state, sorted(promised_ids) if loan.item.is_book else []])
+        # Each note holds the loan, its state, and the loans for which a copy of the book was being held.
+        if loan.item.is_book:
+            promised_ids = Loan.objects.filter(item=loan.item_id, state=State.READY).values_list("pk", flat=True)
+            work.add_undo_note([loan.pk, loan.state, sorted(promised_ids)])
+        elif loan.state == State.READY:
+            work.add_undo_note([loan.pk, loan.state, []])
 
-    for loan in {loan.series: loan for loan in waiting_loans}.values():
+    one_loan_per_request = {loan.series: loan for loan in waiting_loans}
+    for loan in one_loan_per_request.values():
         if group := loan.group:
             office_holders = list_office_holders(group, to_local_date(work.now)).select_related("person")
             work.notify_affected(
@@ -105,9 +109,15 @@ def _restore_reserved_date(work: DepartureUndoContext, loan: Loan) -> None:
     work.replaced.add(str(loan.series))
 
     message = _("%(day)s的%(thing)s期间已被他人预约，未能恢复，将通知本人。")
-    work.add_warning(
-        message % {"day": format_short_date(to_local_date(loan.starts_at or work.now)), "thing": loan.item}
-    )
+    reserved_day = to_local_date(loan.starts_at or work.now)
+    work.add_warning(message % {"day": format_short_date(reserved_day), "thing": loan.item})
+
+
+def _is_held_copy_free(loan: Loan) -> bool:
+    """Return whether the copy once held for a loan is still in stock, and neither lent nor held for another."""
+    if Loan.objects.filter(copy=loan.copy_id, state__in=OPEN_STATES).exists():
+        return False
+    return Copy.objects.filter(pk=loan.copy_id or 0, state=Copy.State.KEPT).exists()
 
 
 def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready: bool, promised: list[int]) -> None:
@@ -129,12 +139,7 @@ def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready
         .order_by("-asked_at", "-pk")
         .first()
     )
-    copy_loans = Loan.objects.filter(copy=loan.copy_id, state__in=OPEN_STATES)
-    is_copy_free = (
-        was_ready
-        and not copy_loans.exists()
-        and Copy.objects.filter(pk=loan.copy_id or 0, state=Copy.State.KEPT).exists()
-    )
+    is_copy_free = was_ready and _is_held_copy_free(loan)
 
     if loan_behind and not is_copy_free:
         deliveries = delivery_records.list_delivered_notifications([notices.format_loan_reference(loan_behind)])
@@ -203,14 +208,11 @@ def requeue_after_unmerge(work: MergeContext) -> None:
     for loan in ready_loans.order_by("item", "-pk"):
         item = lock_item(loan.item_id)
         other_loans = [other for other in loans.list_open_loans(item) if other.pk != loan.pk]
-        if item.is_book and any(other.copy_id == loan.copy_id for other in other_loans):
-            _requeue_loan(loan, to_local_date(work.now) + QUEUE_PERIOD, work.now, tell=True)
-            assign_free_copies(item, work.now)
-        elif (
-            item.kind != ItemKind.ROOM
-            and not item.is_book
-            and list_unavailable_reservation_dates(item, [loan], other_loans, work.now)
-        ):
+        if item.is_book:
+            if any(other.copy_id == loan.copy_id for other in other_loans):
+                _requeue_loan(loan, to_local_date(work.now) + QUEUE_PERIOD, work.now, tell=True)
+                assign_free_copies(item, work.now)
+        elif item.kind != ItemKind.ROOM and list_unavailable_reservation_dates(item, [loan], other_loans, work.now):
             Loan.objects.filter(pk=loan.pk).update(state=State.ASKED)
             notices.notify_borrower(loan, notices.NO_LONGER_THERE, work.now)
 

@@ -30,6 +30,10 @@ from mulin.engines.typeset import Column
 NEW_BOOK_PERIOD = timedelta(days=60)
 MOST_NEW = 8
 MOST_ROWS = 2000
+_LONGEST_TITLES_CELL = 2000  # characters
+_LONGEST_LABEL_TITLE = 40
+_LONGEST_POSTER_NOTE = 60
+_NEW_COPIES_READ = 10 * MOST_NEW  # more than are shown, as several may be of one book
 
 
 def _build_pdf_header(station: Station) -> dict[str, Any]:
@@ -58,11 +62,13 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
     for person, person_loans in loans_by_person.items():
         left_remark = _("（已不在本地居住）") if person.left_on else ""
         borrower = " ".join([person.name, get_community_title(person.place_path), left_remark])
-        phone = (person.phone or _("未留电话")) if shows_phones else ""
-        titles = " ".join(str(loan.item) for loan in person_loans)[:2000]
-        table.append((borrower, phone, titles, format_short_date(person_loans[0].due_on), ""))
+        phone = ""
+        if shows_phones:
+            phone = person.phone or _("未留电话")
+        titles = " ".join(str(loan.item) for loan in person_loans)[:_LONGEST_TITLES_CELL]
+        earliest_due_day = format_short_date(person_loans[0].due_on)
+        table.append((borrower, phone, titles, earliest_due_day, ""))
 
-    heads = ((_("借用人"), 5), (_("电话"), 6), (_("图书或物品"), 9), (_("到期日"), 4), (_("催还结果"), 4))
     intro = [_("仅作提醒，不收罚款。借用内容只告知本人，本名单用后请销毁。")]
     if not shows_phones:
         intro.append(_("电话号码仅在社工打印的名单上显示。"))
@@ -72,7 +78,13 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
         "phone" if shows_phones else "loans",
         gettext_noop("打电话提醒归还"),
     )
-    columns = [Column(heading, width) for heading, width in heads]
+    columns = [
+        Column(_("借用人"), share=5),
+        Column(_("电话"), share=6),
+        Column(_("图书或物品"), share=9),
+        Column(_("到期日"), share=4),
+        Column(_("催还结果"), share=4),
+    ]
     return _render_list_pdf(
         station,
         "late",
@@ -112,9 +124,8 @@ def render_loan_receipt(person: Person, rows: Sequence[Loan], now: datetime) -> 
         hours = opening_hours.describe_opening_hours(parse_opening_hours(station.facility.hours))
         blocks += [typeset.Heading(str(station)), typeset.Steps(steps), typeset.Paragraph(hours)]
 
-    blocks.append(
-        typeset.Paragraph(_("如不能按时归还，可来电续借。") if steps_by_station else _("暂无在借的图书或物品。"))
-    )
+    closing_text = _("如不能按时归还，可来电续借。") if steps_by_station else _("暂无在借的图书或物品。")
+    blocks.append(typeset.Paragraph(closing_text))
 
     first_station = next(iter(steps_by_station), None)
     path = first_station.place_path if first_station else person.place_path
@@ -140,7 +151,12 @@ def render_copy_labels(copies: Sequence[Copy], station: Station) -> HttpResponse
     """Render a PDF with a barcode and spine label for each copy."""
     require(copies, _("该批次没有可打印的标签，请核对日期和批次。"))
     labels = [
-        typeset.Label(title=copy.item.title[:40], owner=str(station), code=copy.barcode, spine=copy.item.call_number)
+        typeset.Label(
+            title=copy.item.title[:_LONGEST_LABEL_TITLE],
+            owner=str(station),
+            code=copy.barcode,
+            spine=copy.item.call_number,
+        )
         for copy in copies
     ]
     return render_pdf_response("label", labels, file="labels", discloses=NOBODY)
@@ -155,11 +171,16 @@ def render_box_labels(box: Box, station: Station) -> HttpResponse:
 def render_new_books_poster(station: Station, address: str, now: datetime) -> HttpResponse:
     """Render a poster of the books that a station added in the last two months."""
     new_copies = catalogue.list_new_books(station.place_path, now - NEW_BOOK_PERIOD, now).filter(station=station)
-    items = list(dict.fromkeys(copy.item for copy in new_copies[: 10 * MOST_NEW]))[:MOST_NEW]
-    require(items, _("近两个月没有新书入库。"))
+    distinct_items = list(dict.fromkeys(copy.item for copy in new_copies[:_NEW_COPIES_READ]))
+    require(distinct_items, _("近两个月没有新书入库。"))
+
+    steps = []
+    for item in distinct_items[:MOST_NEW]:
+        note = f"{item.author} {item.call_number}"[-_LONGEST_POSTER_NOTE:]  # cut in front, to keep the call number
+        steps.append(typeset.Step(str(item), note, "line"))
 
     blocks: list[Any] = [
-        typeset.Steps([typeset.Step(str(item), f"{item.author} {item.call_number}"[-60:], "line") for item in items]),
+        typeset.Steps(steps),
         typeset.Paragraph(opening_hours.describe_opening_hours(parse_opening_hours(station.facility.hours))),
         typeset.Paragraph(_("出行不便的居民可来电预约，由邻居送书上门。")),
     ]
@@ -181,5 +202,10 @@ def render_missing_copies(stocktake: Stocktake, now: datetime) -> HttpResponse:
         for copy in stocktaking.list_missing_copies(stocktake)[:MOST_ROWS]
     ]
     require(rows, _("已全部盘到。"))
-    columns = [Column(_("索书号"), 3), Column(_("名称"), 7), Column(_("条码"), 3), Column(_("已找到"), 2)]
+    columns = [
+        Column(_("索书号"), share=3),
+        Column(_("名称"), share=7),
+        Column(_("条码"), share=3),
+        Column(_("已找到"), share=2),
+    ]
     return _render_list_pdf(stocktake.station, "missing", now, NOBODY, title=_("未盘清单"), columns=columns, rows=rows)

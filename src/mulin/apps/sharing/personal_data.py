@@ -27,13 +27,14 @@ from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
 RETENTION_DAYS = 30
+_TURN_RETENTION_DAYS = 1  # after the end of their year
 ANONYMIZED_FIELDS = {"person": None, "words": "", "answer": "", "look_out": "", "look_back": "", "to_door": False}
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for loan in Loan.objects.filter(person=person).select_related("item").order_by("pk"):
         parts = (str(loan.item), str(loan.get_state_display()), loan.words, loan.answer, loan.look_out, loan.look_back)
-        yield PersonalDataRow(loan.asked_at, _("借用"), " ".join(filter(None, parts)), loan.from_path)
+        yield PersonalDataRow(loan.asked_at, _("借用"), " ".join(part for part in parts if part), loan.from_path)
     for turn in Turn.objects.filter(person=person).select_related("item").order_by("pk"):
         yield PersonalDataRow(
             None, _("借用记录一次（用于确定优先顺序）"), f"{turn.year} {turn.item}", turn.item.place_path
@@ -68,12 +69,14 @@ def _anonymize_loans(rows: Sequence[Loan], now: datetime) -> int:
 
     A loan of a thing in this year leaves a `Turn` row for fair turns; a loan of a book leaves nothing.
     """
-    personal_uses = [loan for loan in rows if loan.state in LENT_STATES and not loan.group_id and loan.starts_at]
-    Turn.objects.bulk_create(
-        Turn(item_id=loan.item_id, person_id=loan.person_id, year=to_local_date(now).year)
-        for loan in personal_uses
-        if loan.person_id and loan.starts_at and to_local_date(loan.starts_at).year == to_local_date(now).year
-    )
+    this_year = to_local_date(now).year
+    turns = []
+    for loan in rows:
+        is_personal_use = loan.state in LENT_STATES and not loan.group_id
+        is_of_this_year = loan.starts_at and to_local_date(loan.starts_at).year == this_year
+        if loan.person_id and is_personal_use and is_of_this_year:
+            turns.append(Turn(item_id=loan.item_id, person_id=loan.person_id, year=this_year))
+    Turn.objects.bulk_create(turns)
 
     anonymized_count = Loan.objects.filter(pk__in=[loan.pk for loan in rows]).update(**ANONYMIZED_FIELDS)
 
@@ -132,5 +135,12 @@ def register_personal_data() -> None:
     ground = gettext_lazy("仅用于确定当年的优先顺序；自年底起算，天数为本地规定")
     title = gettext_lazy("每年借用工具、车辆和场地的次数")
     retention.register(
-        RetentionCategory("sharing.turns", title, 1, ground, _list_expired_item_usage_records, retention.delete_rows)
+        RetentionCategory(
+            "sharing.turns",
+            title,
+            _TURN_RETENTION_DAYS,
+            ground,
+            _list_expired_item_usage_records,
+            retention.delete_rows,
+        )
     )

@@ -30,22 +30,27 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 
 def _is_row_about(row: PlannedRow, person: Person) -> bool:
     """Return whether a submitted row is about the person; a row that was matched to nobody is recognised by name."""
-    return person.uuid in row.item.people if row.item.people else person.name in row.cells.values()
+    if row.item.people:
+        return person.uuid in row.item.people
+    return person.name in row.cells.values()
 
 
 def _erase_person_from_fills(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     # A fill refers to the person by uuid inside its JSON answers, not by a foreign key.
-    names_person = Q(answers__contains=str(person.uuid)) | Q(
-        listed__person=person, sealed=True, kept_until__isnull=False
-    )
-    Fill.objects.filter(names_person).update(answers="", file=b"", file_name="")
+    is_in_answers = Q(answers__contains=str(person.uuid))
+    is_in_kept_file = Q(listed__person=person, sealed=True, kept_until__isnull=False)
+    Fill.objects.filter(is_in_answers | is_in_kept_file).update(answers="", file=b"", file_name="")
 
     for fill in Fill.objects.filter(listed__person=person).exclude(submitted_rows=b"").defer("file"):
         rows = submissions.decrypt_rows(bytes(fill.submitted_rows))
-        remaining_rows = [row for row in rows or () if not _is_row_about(row, person)]
-        fill.submitted_rows = b"" if rows is None else submissions.encrypt_rows(remaining_rows)
+        if rows is None:
+            fill.submitted_rows = b""
+        else:
+            fill.submitted_rows = submissions.encrypt_rows([row for row in rows if not _is_row_about(row, person)])
         fill.save(update_fields=["submitted_rows"])
-    return ErasureResult(Listed.objects.filter(person=person).delete()[0])
+
+    deleted_count, _counts_by_model = Listed.objects.filter(person=person).delete()
+    return ErasureResult(deleted_count)
 
 
 def register_personal_data() -> None:

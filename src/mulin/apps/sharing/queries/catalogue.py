@@ -21,7 +21,8 @@ is_taken = Exists(Loan.objects.filter(copy=OuterRef("pk"), state__in=HOLDING_STA
 
 def build_item_search_text(item: Item) -> search.SearchText:
     """Build the text under which an item is indexed for search."""
-    return search.SearchText(item.pk, "\n".join(filter(None, (item.title, item.author, item.publisher, item.about))))
+    parts = (item.title, item.author, item.publisher, item.about)
+    return search.SearchText(item.pk, "\n".join(part for part in parts if part))
 
 
 def _list_search_texts(keys: Sequence[int] | None) -> Iterator[search.SearchText]:

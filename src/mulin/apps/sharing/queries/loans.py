@@ -127,15 +127,13 @@ def list_room_loan_bookings(rooms: Collection[int], first: datetime, last: datet
     room_loans = Loan.objects.filter(
         item__facility__in=rooms, state__in=HOLDING_STATES, starts_at__lt=last, ends_at__gt=first
     )
-    return [
-        Booking(
-            loan.item.facility_id or 0,
-            *get_requested_loan_period(loan),
-            str(loan.uuid),
-            loan.group.title if loan.group else _("居民借用"),
-        )
-        for loan in room_loans.select_related("item", "group")
-    ]
+    bookings = []
+    for loan in room_loans.select_related("item", "group"):
+        room_id = loan.item.facility_id or 0
+        starts_at, ends_at = get_requested_loan_period(loan)
+        title = loan.group.title if loan.group else _("居民借用")
+        bookings.append(Booking(room_id, starts_at, ends_at, str(loan.uuid), title))
+    return bookings
 
 
 def list_borrower_ids(span: MonthRange) -> QuerySet[Loan, int | None]:

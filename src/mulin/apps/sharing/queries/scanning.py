@@ -24,18 +24,22 @@ from mulin.core.refusals import Refusal, require
 
 _Format = zxingcpp.BarcodeFormat
 FORMATS = (_Format.QRCode, _Format.Code128, _Format.Code39, _Format.EAN13, _Format.Codabar)
-_ONE_SCAN = re.compile(r"[!-~]{6,}")
+_ONE_SCAN = re.compile(r"[!-~]{6,}")  # six or more visible ASCII characters
+_ISBN_BARCODE_LENGTH = 13
+_QUOTED_LENGTH = 60  # of a typed text that a refusal quotes
 is_out = Exists(Loan.objects.filter(copy=OuterRef("pk"), state=Loan.State.OUT))
 
 
 def read_barcodes_from_photo(photo: bytes) -> list[str]:
     """Return the codes in a photo, cards first; a printed ISBN counts only if no label is visible."""
-    scans = sorted(dict.fromkeys(qr_reading.read_qr_codes(photo, FORMATS)), key=lambda code: "://" not in code)
+    scans = list(dict.fromkeys(qr_reading.read_qr_codes(photo, FORMATS)))
     require(scans, _("未识别到条码。请靠近后重新拍摄，或输入条码下方的数字。"))
 
-    isbns = [code for code in scans if len(code) >= 13 and codes.parse_isbn(code)]
-    has_label = any(code not in isbns and "://" not in code for code in scans)
-    return [code for code in scans if not (has_label and code in isbns)]
+    cards = [code for code in scans if "://" in code]  # a card's code is a link
+    barcodes = [code for code in scans if code not in cards]
+    isbns = [code for code in barcodes if len(code) >= _ISBN_BARCODE_LENGTH and codes.parse_isbn(code)]
+    labels = [code for code in barcodes if code not in isbns]
+    return cards + (labels or isbns)
 
 
 def split_scans(line: str) -> list[str]:
@@ -45,7 +49,9 @@ def split_scans(line: str) -> list[str]:
     (['7K3Q-9XHB', '1010000011'], ['王桂芳 3-201'], ['7K3Q 9XHB'], [])
     """
     words = line.split()
-    return words if all(map(_ONE_SCAN.fullmatch, words)) else [collapse_whitespace(line)]
+    if all(_ONE_SCAN.fullmatch(word) for word in words):
+        return words
+    return [collapse_whitespace(line)]
 
 
 def find_copies_by_code(text: str, station: Station) -> list[Copy]:
@@ -59,9 +65,11 @@ def find_copies_by_code(text: str, station: Station) -> list[Copy]:
 
     copies = Copy.objects.select_related("item").order_by("pk")
     matches = list(copies.filter(barcode=code))
-    if not matches and (isbn := codes.parse_isbn(code)):
-        at_station = Q(station=station, item__in=Item.objects.filter(isbn=isbn))
-        matches = list(copies.filter(at_station).exclude(state=Copy.State.WITHDRAWN))
+    if not matches:
+        isbn = codes.parse_isbn(code)
+        if isbn:
+            at_station = Q(station=station, item__in=Item.objects.filter(isbn=isbn))
+            matches = list(copies.filter(at_station).exclude(state=Copy.State.WITHDRAWN))
     if len(matches) < 2:
         return matches
 
@@ -96,7 +104,7 @@ def identify_reader(text: str, viewer: Viewer) -> Person:
     if holder := find_card_holder(text):
         return holder
 
-    placeholders = {"text": text[:60]}
+    placeholders = {"text": text[:_QUOTED_LENGTH]}
     require("://" not in text, _("无法识别该卡。请扫描邻里卡，或输入姓名和门牌。"))
     if codes.parse_isbn(text):
         raise Refusal(_("书号为 %(text)s 的图书尚未入库。") % placeholders)

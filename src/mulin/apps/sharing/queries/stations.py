@@ -53,7 +53,8 @@ def is_station_keeper(viewer: Viewer, station: Station, now: datetime) -> bool:
 
     A station that `list_managed_stations` loaded for this viewer needs no query.
     """
-    if viewer.ref in (SYSTEM.ref, getattr(station, "kept_by", None)) or viewer.can(LEND_PERMISSION, station.place_path):
+    known_keeper_ref = getattr(station, "kept_by", None)
+    if viewer.ref in (SYSTEM.ref, known_keeper_ref) or viewer.can(LEND_PERMISSION, station.place_path):
         return True
     return list_groups_managed_by(viewer, to_local_date(now)).filter(pk=station.group_id).exists()
 
@@ -84,11 +85,11 @@ def is_station_open(station: Station, now: datetime) -> bool | None:
 
 def get_station_phone(station: Station) -> str:
     """Return the number for readers to ring: the facility's, else the group's, else the duty telephone."""
-    return (
-        station.facility.phone
-        or station.group.phone
-        or choose_duty_phone(find_community_of_path(station.place_path), find_subdistrict())
-    )
+    if station.facility.phone:
+        return station.facility.phone
+    if station.group.phone:
+        return station.group.phone
+    return choose_duty_phone(find_community_of_path(station.place_path), find_subdistrict())
 
 
 def list_station_rules(station: Station) -> QuerySet[Rule]:

@@ -35,18 +35,21 @@ CLASSES = {
     "X": _("环境科学、安全科学"),
     "Z": _("综合性图书"),
 }
+# The main class, the rest of the class number, and the book number after a slash: I, 247.5 and /12.
 _CALL_NUMBER = re.compile(r"(T[A-Z]|[A-Z])([-0-9][-0-9.()=:+\"<>]*)?(/[!-~]+)?")
 LONGEST = 40
+_BOOK_NUMBER_DIGITS = 5
+_LONGEST_SORT_KEY = 160  # of `Item.shelf`
 
 
 @cache
 def _map_library_classes_to_letters(_language: str) -> dict[str, str]:
     """Return a map from each accepted name of a main library class to its letter, cached per language."""
-    return {
-        word.upper(): letter
-        for letter, name in CLASSES.items()
-        for word in (letter, f"{letter} {name}", str(name), *str(name).split("、"))
-    }
+    letters = {}
+    for letter, name in CLASSES.items():
+        for word in (letter, f"{letter} {name}", str(name), *str(name).split("、")):
+            letters[word.upper()] = letter
+    return letters
 
 
 def parse_call_number(text: str) -> str:
@@ -88,6 +91,9 @@ def compute_shelf_sort_key(call: str) -> str:
     ['I', 'I-49', 'I247.5/9', 'I247.5/12', 'I247.57', 'I25']
     """
     class_number, _slash, book_number = call.partition("/")
-    book_number = re.sub(r"\d+", lambda digits: digits[0].zfill(5), book_number)
+    book_number = re.sub(r"\d+", lambda digits: digits.group().zfill(_BOOK_NUMBER_DIGITS), book_number)
     sort_text = f"{class_number.replace('.', '')} {book_number}".strip()
-    return "".join(f"{ord(character) - 32:02}" for character in sort_text)[:160]
+
+    # Counted from the space, every visible ASCII character fits into two digits.
+    key = "".join(f"{ord(character) - ord(' '):02}" for character in sort_text)
+    return key[:_LONGEST_SORT_KEY]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
+from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
@@ -17,12 +18,21 @@ QUARTER = timedelta(days=91)
 CONFIRMATION_NOTICE = timedelta(days=14)
 COLLECTION_ALLOWANCE = TimeAllowance(days=10)
 CONFIRMATION_ALLOWANCE = TimeAllowance(days=CONFIRMATION_NOTICE.days, working_days=10)
-# (most, days, renewals, least_age) until somebody sets a rule
+
+
+class _Limits(NamedTuple):
+    most: int
+    days: int
+    renewals: int
+    least_age: int
+
+
+# In force until somebody sets a rule.
 DEFAULT_TERMS = {
-    ItemKind.BOOK: (5, 30, 2, 0),
-    ItemKind.TOOL: (3, 7, 1, 14),
-    ItemKind.VEHICLE: (1, 2, 0, 18),
-    ItemKind.ROOM: (3, 3, 0, 18),
+    ItemKind.BOOK: _Limits(most=5, days=30, renewals=2, least_age=0),
+    ItemKind.TOOL: _Limits(most=3, days=7, renewals=1, least_age=14),
+    ItemKind.VEHICLE: _Limits(most=1, days=2, renewals=0, least_age=18),
+    ItemKind.ROOM: _Limits(most=3, days=3, renewals=0, least_age=18),
 }
 
 
@@ -41,13 +51,17 @@ class LendingTerms:
 
     def describe_age_objection(self, birth_year: int | None, today: date, birth_date: date | None = None) -> str:
         """Return why a borrower is too young, or ""; an unknown birthday counts as already passed this year."""
-        before_birthday = birth_date is not None and (today.month, today.day) < (birth_date.month, birth_date.day)
-        if birth_year is None or today.year - birth_year - before_birthday >= self.least_age:
+        if birth_year is None:
             return ""
-        return _("年满 %(age)s 岁方可借用（%(why)s），请由家长代借。") % {
-            "age": self.least_age,
-            "why": self.source_label,
-        }
+
+        age = today.year - birth_year
+        if birth_date is not None and (today.month, today.day) < (birth_date.month, birth_date.day):
+            age -= 1
+        if age >= self.least_age:
+            return ""
+
+        placeholders = {"age": self.least_age, "why": self.source_label}
+        return _("年满 %(age)s 岁方可借用（%(why)s），请由家长代借。") % placeholders
 
     def describe_quantity_objection(self, borrowed_count: int) -> str:
         """Return why a borrower with `borrowed_count` items cannot have another, or an empty string."""
@@ -61,21 +75,24 @@ class LendingTerms:
 
     def describe_length_objection(self, days: int) -> str:
         """Return why a loan of this many days is too long, or an empty string."""
-        placeholders = {"days": self.days, "why": self.source_label}
-        return _("每次最多借 %(days)s 天（%(why)s）。") % placeholders if days > self.days else ""
+        if days <= self.days:
+            return ""
+        return _("每次最多借 %(days)s 天（%(why)s）。") % {"days": self.days, "why": self.source_label}
 
     def compute_last_day(self, today: date) -> date:
         """Return the last day of a loan that starts today, counting today as its first."""
         return today + timedelta(days=self.days - 1)
 
 
+def _get_rule_precedence(rule: Rule) -> tuple[bool, bool, date, int]:
+    is_for_one_item = bool(rule.item_id)
+    is_for_one_station = bool(rule.station_id)
+    return is_for_one_item, is_for_one_station, rule.starts_on, rule.pk
+
+
 def select_lending_terms(rules: Iterable[Rule], kind: str) -> LendingTerms:
     """Return the terms of the most specific rule in force, the latest among equals, or else the defaults."""
-    rule = max(
-        rules,
-        key=lambda candidate: (bool(candidate.item_id), bool(candidate.station_id), candidate.starts_on, candidate.pk),
-        default=None,
-    )
+    rule = max(rules, key=_get_rule_precedence, default=None)
     if rule is None:
         return LendingTerms(*DEFAULT_TERMS[ItemKind(kind)], source_label=_("默认规则"))
 

@@ -29,6 +29,7 @@ from mulin.core.places.queries import find_subdistrict
 from mulin.core.refusals import Refusal, require
 from mulin.engines.workbook import Filled
 
+# Headings of ratios, averages, telephones and codes, whose numbers have no meaningful sum.
 _NOT_ADDED_UP = re.compile("[率比均]|电话|手机|[代编]码")
 
 
@@ -64,7 +65,8 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
         mark_form_fill_done(fill, replace(opened, setup=setup, now=now), plan)
         fill.file = b""
         fill.figures = submissions.serialize_figures(rows) if is_counts else ""
-        fill.submitted_rows = submissions.encrypt_rows(rows) if setup.is_submission and not is_counts else b""
+        keeps_own_rows = setup.is_submission and not is_counts
+        fill.submitted_rows = submissions.encrypt_rows(rows) if keeps_own_rows else b""
         fill.gaps = json.dumps(gaps, ensure_ascii=False)
         fill.save(update_fields=["file", "figures", "submitted_rows", "gaps"])
 
@@ -103,7 +105,8 @@ def merge_submitted_community_forms(
     """Merge the submitted forms, or `only` one, into one file; log its release; return it and the people named."""
     gate.require_permission(by, "steer", collection)
     answers = collection.answers.exclude(fill=None).select_related("fill__place").defer("fill__file")
-    answers = answers.filter(pk=only.pk) if only else answers
+    if only:
+        answers = answers.filter(pk=only.pk)
     fills = [answer.fill for answer in answers.order_by("place__kind", "place_path") if answer.fill]
     require(fills, _("暂无社区报送。"))
 
@@ -130,8 +133,9 @@ def _write_joined_file(blank: OpenForm, rows: list[PlannedRow]) -> Filled:
 
     too_long_values = [problem for problem in filled.problems if problem.reason == "too-long"]
     if too_long_values:
+        problem = too_long_values[0]
         message = _("汇总表 %(cell)s 的内容有 %(length)s 个字，超出表格限制，请精简后重新报送。")
-        raise Refusal(message % {"cell": too_long_values[0].cell, "length": len(str(too_long_values[0].wanted))})
+        raise Refusal(message % {"cell": problem.cell, "length": len(str(problem.wanted))})
     return filled
 
 

@@ -59,7 +59,7 @@ def _list_layout_doubts(opened: OpenForm) -> Iterator[Question]:
     for doubt in opened.doubts:
         if doubt != "sheet":
             yield Question(str(DOUBTS[doubt]) % placeholders, "layout")
-        elif not set(layout.tables) <= set(sheets):
+        elif any(table not in sheets for table in layout.tables):  # some sheet with a table is not being filled
             yield Question(str(DOUBTS[doubt]) % placeholders, "sheets")
 
 

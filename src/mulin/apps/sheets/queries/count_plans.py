@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from decimal import Decimal
 
 from django.utils.translation import gettext as _
@@ -54,7 +54,8 @@ def plan_count_table(speller: CellFormatter) -> None:
         for slot, column_measure in zip(columns, column_measures, strict=True):
             column_number = slot.column.number if slot.column else 0
             printed_value = row.values.get(column_number) if row else None
-            if row and column_number not in row.open and not isinstance(printed_value, int | Decimal):
+            is_open = row is None or column_number in row.open
+            if not is_open and not isinstance(printed_value, int | Decimal):  # a printed text is left alone
                 continue
 
             # A cell labelled as the whole population is not narrowed by the title's conditions.
@@ -62,7 +63,7 @@ def plan_count_table(speller: CellFormatter) -> None:
             figure = counter.count_cell(
                 count_tables.build_cell_counting_criteria(base_measure, measure, column_measure)
             )
-            if row is None or column_number in row.open or opened.setup.replace_rows:
+            if is_open or opened.setup.replace_rows:
                 line.figures[slot.key] = figure
                 line.cells[slot.key] = figure.count.number if figure.count else None
             elif figure.count and figure.count.number != printed_value:
@@ -82,11 +83,21 @@ def plan_count_table(speller: CellFormatter) -> None:
         plan.lines = [PlannedRow(RowSubject("", ""), row=row.number) for row in opened.layout.rows]
         return
 
+    _plan_area_rows(speller, counter, fill_row_counts)
+
+
+def _plan_area_rows(
+    speller: CellFormatter, counter: ResidentCounter, fill_row_counts: Callable[[PlannedRow, Measure, str], PlannedRow]
+) -> None:
+    """Plan the figures of a form that names no rows."""
+    opened = speller.opened
+    plan = speller.plan
     for measure, item in _list_areas(counter):
         line = speller.build_planned_row(item, list_writable_columns(opened))
         plan.lines.append(fill_row_counts(line, measure, ""))
 
-    plan.blanks = plan.blanks if opened.layout else plan.lines[0].cells
+    if not opened.layout:  # a form without a table has only blanks, which take the figures of its one row
+        plan.blanks = plan.lines[0].cells
 
 
 def _list_areas(counter: ResidentCounter) -> list[tuple[Measure, RowSubject]]:
@@ -94,7 +105,7 @@ def _list_areas(counter: ResidentCounter) -> list[tuple[Measure, RowSubject]]:
     opened = counter.opened
     by_grid = opened.find_column_by_source(FACT + "grid")
     by_community = opened.find_column_by_source(FACT + "community")
-    areas = [(Measure(), opened.place.name, "")]
+    areas = [(Measure(), opened.place.name, "")]  # measure, community and grid
     if opened.layout and (by_grid or by_community):
         areas = counter.list_area_rows(by_grid=bool(by_grid))
 
@@ -138,18 +149,27 @@ def _list_label_questions(
         if whole or labels.mentions_known_group(slot.printed, counter.vocabulary) or slot.key in whole_keys:
             unclear_labels.append(slot.printed.strip())
 
+    if not unclear_labels:
+        return []
+
     question = _("无法识别以下栏目的统计对象，已留空：%(labels)s。请在“调整各列”中选择，或直接填写数字。")
-    return [question % {"labels": _("、").join(dict.fromkeys(unclear_labels))}] if unclear_labels else []
+    return [question % {"labels": _("、").join(dict.fromkeys(unclear_labels))}]
 
 
 def _add_manually_entered_counts(speller: CellFormatter, line: PlannedRow, slot: Slot, row: Row) -> None:
     """Add the counts that a worker typed for a table row, or for a column in the rows about this place."""
     is_elsewhere = any(figure.elsewhere for figure in line.figures.values())
-    is_typed = speller.opened.setup.get(slot).source == TYPED
-    for column in list_writable_columns(speller.opened):
-        column_number = column.column.number if column.column else 0
-        if (column_number in row.open or column.key in line.figures) and (is_typed or not is_elsewhere):
-            typed_value = speller.get_constant_value(slot if is_typed else column)
-            if typed_value is not None and (is_typed or any(figure.count for figure in line.figures.values())):
-                line.cells[column.key] = typed_value
-                line.figures.pop(column.key, None)
+    is_typed_for_row = speller.opened.setup.get(slot).source == TYPED
+    if is_elsewhere and not is_typed_for_row:
+        return
+
+    for column_slot in list_writable_columns(speller.opened):
+        column_number = column_slot.column.number if column_slot.column else 0
+        if column_number not in row.open and column_slot.key not in line.figures:
+            continue
+
+        typed_value = speller.get_constant_value(slot if is_typed_for_row else column_slot)
+        has_counts = any(figure.count for figure in line.figures.values())
+        if typed_value is not None and (is_typed_for_row or has_counts):
+            line.cells[column_slot.key] = typed_value
+            line.figures.pop(column_slot.key, None)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from contextlib import suppress
+from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
@@ -33,18 +33,26 @@ def _read_stored_file(fill: Fill, now: datetime, secret: str) -> bytes:
     """Return a fill's file, or empty bytes if it has expired or its key is not at hand."""
     data = bytes(fill.file)
     if fill.kept_until is not None:
-        with suppress(OSError):
-            return decrypt_file(data) if to_local_date(now) <= fill.kept_until else b""
-        return b""
+        if to_local_date(now) > fill.kept_until:
+            return b""
+        try:
+            return decrypt_file(data)
+        except OSError:
+            return b""
 
     if now - fill.made_at >= OPEN_FOR:
         return b""
-    return encryption.decrypt_upload(data, secret) if fill.sealed and data else data
+    if fill.sealed and data:
+        return encryption.decrypt_upload(data, secret)
+    return data
 
 
 def open_stored_form_file(fill: Fill, viewer: Viewer, now: datetime, secret: str = "") -> OpenForm | None:
     """Open the file of a form being filled; None if it is another worker's, expired, or the browser has no key."""
-    data = _read_stored_file(fill, now, secret) if gate.has_permission(viewer, "change", fill) else b""
+    if not gate.has_permission(viewer, "change", fill):
+        return None
+
+    data = _read_stored_file(fill, now, secret)
     if not data:
         return None
 
@@ -53,7 +61,8 @@ def open_stored_form_file(fill: Fill, viewer: Viewer, now: datetime, secret: str
     form = parse_form_file(data, setup, viewer)
 
     # A list "as of today" that has waited for a round is still as of today, so that whoever has died since drops out.
-    is_of_today = fill.kept_until and fill.day == to_local_date(fill.made_at) and not (form.day or fill.collection_id)
+    has_fixed_day = form.day or fill.collection_id
+    is_of_today = fill.kept_until and fill.day == to_local_date(fill.made_at) and not has_fixed_day
     day = to_local_date(now) if is_of_today else fill.day
     return OpenForm(data, form, setup, fill.place, day, viewer, now, answers)
 
@@ -80,22 +89,34 @@ def list_people_in_filled_form(fill: Fill, viewer: Viewer) -> list[Person]:
     )
 
 
+def _compare_with_selection(opened: OpenForm, plan: FillPlan, listed_people: Collection[Person]) -> ListChanges | None:
+    """Compare a form's own rows with whom its selection finds today; None without a selection that can be run."""
+    with catch_refusal():
+        if selection := opened.selection:
+            selected_people = dict.fromkeys(sort_in_roll_order(selection.run(opened.viewer, opened.now).people))
+
+            # Somebody whom an unmatched row may mean is not called new.
+            candidates: set[Person] = set()
+            for match in plan.matches:
+                if match.is_open:
+                    candidates.update(match.candidates)
+
+            new_people = [
+                person for person in selected_people if person not in listed_people and person not in candidates
+            ]
+            removed_people = [person for person in listed_people if person not in selected_people]
+            return ListChanges(new_people, removed_people)
+    return None
+
+
 def compare_with_previous_list(fill: Fill, opened: OpenForm, plan: FillPlan) -> ListChanges | None:
     """Return the residents added to and removed from a list; None if there is nothing to compare with."""
     if opened.setup.mode not in LISTS or plan.refusal or plan.update:
         return None
 
-    listed_people = {line.item.person: None for line in plan.lines if line.item.person}
+    listed_people = dict.fromkeys(line.item.person for line in plan.lines if line.item.person)  # each once, in order
     if opened.has_rows:
-        with catch_refusal():
-            if selection := opened.selection:
-                selected_people = dict.fromkeys(sort_in_roll_order(selection.run(opened.viewer, opened.now).people))
-                candidates = {person for match in plan.matches if match.is_open for person in match.candidates}
-                new_people = [
-                    person for person in selected_people if person not in listed_people and person not in candidates
-                ]
-                return ListChanges(new_people, [person for person in listed_people if person not in selected_people])
-        return None
+        return _compare_with_selection(opened, plan, listed_people)
 
     if opened.is_other_sheet:  # only the first sheet's people are remembered
         return None
@@ -115,4 +136,5 @@ def compare_with_previous_list(fill: Fill, opened: OpenForm, plan: FillPlan) -> 
     log_person_access(
         [person.uuid for person in gone_people], field="name", purpose=PURPOSE, viewer=opened.viewer, now=opened.now
     )
-    return ListChanges([person for person in listed_people if person not in previous_people], gone_people, last_fill)
+    new_people = [person for person in listed_people if person not in previous_people]
+    return ListChanges(new_people, gone_people, last_fill)

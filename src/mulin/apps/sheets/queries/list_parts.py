@@ -28,14 +28,14 @@ def assign_rows_to_sections(
     counter = count_tables.ResidentCounter(opened)
     measures = trim_overlapping_age_bands([counter.parse_section_label(part.label) for part in parts])
     ids_by_part = [counter.find_matching_resident_ids(measure) for measure in measures]
-    require(opened.setup.mode == RowMode.PEOPLE and None not in ids_by_part, describe_ambiguous_form_sections(opened))
+    are_parts_understood = opened.setup.mode == RowMode.PEOPLE and None not in ids_by_part
+    require(are_parts_understood, describe_ambiguous_form_sections(opened))
 
-    placements = [
-        (part_index, item)
-        for part_index, resident_ids in enumerate(ids_by_part)
-        for item in items
-        if item.person and item.person.pk in (resident_ids or ())
-    ]
+    placements: list[tuple[int, RowSubject]] = []
+    for part_index, resident_ids in enumerate(ids_by_part):
+        if resident_ids:
+            placements += [(part_index, item) for item in items if item.person and item.person.pk in resident_ids]
+
     placed_ids = {id(item) for _part_index, item in placements}
     plan.unplaced = [item for item in items if id(item) not in placed_ids]
     return placements
