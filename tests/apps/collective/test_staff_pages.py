@@ -20,7 +20,8 @@ def build_books_url(village, name):
 
 def test_a_contract_names_its_next_step(village, keeper):
     def next_step(contract):
-        return read_filled_button(keeper.get(f"/contracts/{contract.thread.number}/").text)[0]
+        label, _address = read_filled_button(keeper.get(f"/contracts/{contract.thread.number}/").text)
+        return label
 
     contract = village.create_lease("Z01")
     other_contract = village.create_lease("Z02")
@@ -37,25 +38,33 @@ def test_a_contract_names_its_next_step(village, keeper):
 
 
 def test_the_public_gets_no_action(village):
-    url = f"/contracts/{village.create_lease('Z01').thread.number}/"
-    assert '<form class="panel"' not in Client().get(url, {"do": "drop"}).text
-    assert Client().post(url, {"do": "drop", "key": "k", "why": "不租了"}).status_code == 404
+    contract = village.create_lease("Z01")
+    url = f"/contracts/{contract.thread.number}/"
+
+    page = Client().get(url, {"do": "drop"}).text
+    response = Client().post(url, {"do": "drop", "key": "k", "why": "不租了"})
+
+    assert '<form class="panel"' not in page
+    assert response.status_code == 404
 
 
 def test_contracts_in_arrears_are_listed_and_exported_with_sums_as_numbers(village, keeper):
     late_contract = village.record_earlier_lease(
-        "Z01", tenant="欠租户", starts_on=day(380), months=12, counts_from=day(100)
+        "Z01", tenant="欠租户", starts_on=day(ago=380), months=12, counts_from=day(ago=100)
     )
-    village.record_earlier_lease("Z02", tenant="按时户", starts_on=day(380), months=12)
+    village.record_earlier_lease("Z02", tenant="按时户", starts_on=day(ago=380), months=12)
     rent_payments.record_rent_payment(
         contract=late_contract, due=late_contract.next_due, fen=2000_50, on=day(), **as_system()
     )
-    (row,) = read_rows(keeper.get(build_books_url(village, "contracts"), {"due": "late"}).text)
+    list_url = build_books_url(village, "contracts")
+    (row,) = read_rows(keeper.get(list_url, {"due": "late"}).text)
 
-    assert (row[1], row[2], row[-1]) == ("履行中", "欠租户", "9,999.50 元")
-    assert keeper.get(build_books_url(village, "contracts"), {"due": "late", "save": "csv"}).text.endswith(
-        ",9999.5\r\n"
-    )
+    _title, state, tenant, *_other_cells, owed = row
+    assert (state, tenant) == ("履行中", "欠租户")
+    assert owed == "9,999.50 元"  # 12,000 less 2,000.50
+
+    export = keeper.get(list_url, {"due": "late", "save": "csv"}).text
+    assert export.endswith(",9999.5\r\n")
 
     history = keeper.get(f"/contracts/{late_contract.thread.number}/").context["history"]
     assert [(history_item.title, history_item.text) for history_item in history] == [
@@ -66,8 +75,11 @@ def test_contracts_in_arrears_are_listed_and_exported_with_sums_as_numbers(villa
 
 def test_fresh_arrears_of_another_village_are_not_counted_for_a_neighbours_keeper(village, keeper):
     for each_village in (village, Village("LJ", "菱角村")):
-        each_village.record_earlier_lease("Z01", starts_on=day(380), months=12, counts_from=day(100))
-    assert [row[2:4] for row in read_rows(keeper.get("/collective/").text)] == [["1", "1"], ["1", ""]]
+        each_village.record_earlier_lease("Z01", starts_on=day(ago=380), months=12, counts_from=day(ago=100))
+
+    rows = read_rows(keeper.get("/collective/").text)
+    running_and_late = [(running, late) for _name, _community, running, late, *_rest in rows]
+    assert running_and_late == [("1", "1"), ("1", "")]
     assert len(read_rows(keeper.get("/collective/", {"only": "rent"}).text)) == 1
 
 
@@ -75,33 +87,40 @@ def test_ticked_assets_get_another_state(village, keeper):
     ticked = [village.books.assets.get(code=code).uuid for code in ("Z04", "Z07")]
     url = f"{build_books_url(village, 'assets')}?do=state&id={ticked[0]}&id={ticked[1]}"
 
-    assert [asset.code for asset in keeper.get(url).context["form"].initial["assets"]] == ["Z04", "Z07"]
-    assert keeper.post(url, {"do": "state", "key": uuid4().hex, "assets": ticked, "state": "used"}).status_code == 302
-    assert [row[0] for row in read_rows(keeper.get(build_books_url(village, "assets"), {"use": "idle"}).text)] == [
-        "老小学 Z10"
-    ]
+    preselected_assets = keeper.get(url).context["form"].initial["assets"]
+    assert [asset.code for asset in preselected_assets] == ["Z04", "Z07"]
+
+    response = keeper.post(url, {"do": "state", "key": uuid4().hex, "assets": ticked, "state": "used"})
+    assert response.status_code == 302
+
+    idle_rows = read_rows(keeper.get(build_books_url(village, "assets"), {"use": "idle"}).text)
+    assert [name for name, *_rest in idle_rows] == ["老小学 Z10"]
+
     assert keeper.get(url.replace("do=state", "do=draft")).text.count(" checked") == 2
 
 
 def test_the_export_of_members_is_logged_and_holds_no_account(village, keeper):
-    heading_line, member_line = keeper.get(
-        build_books_url(village, "members"), {"q": "荷二", "save": "csv"}
-    ).text.splitlines()
-    assert ("账号" in heading_line, member_line.split(",")[:3:2]) == (False, ["荷二", "7.5"])
+    export = keeper.get(build_books_url(village, "members"), {"q": "荷二", "save": "csv"}).text
+
+    heading_line, member_line = export.splitlines()
+    name, _door, shares, *_rest = member_line.split(",")
+    assert "账号" not in heading_line
+    assert (name, shares) == ("荷二", "7.5")
     assert list(Look.objects.values_list("subject", "field")) == [(village.people["荷二"].uuid, "portion")]
 
 
 def test_the_books_ask_for_the_account_and_then_for_its_posting(village, keeper):
-    assert read_filled_button(keeper.get(build_books_url(village, "desk")).text)[0] == "公布账目"
+    label, _address = read_filled_button(keeper.get(build_books_url(village, "desk")).text)
+    assert label == "公布账目"
 
-    statement = statements.create_account_statement(books=village.books, first=day(9), last=day(), **as_system())
+    statement = statements.create_account_statement(books=village.books, first=day(ago=9), last=day(), **as_system())
     button = read_filled_button(keeper.get(build_books_url(village, "desk")).text)
     assert button == ("登记张贴", f"/statements/{statement.thread.number}/?do=post")
 
 
 def test_no_list_sends_a_query_per_row(village, keeper):
     for code in ("Z01", "Z02", "Z03", "Z05"):
-        contract = village.record_earlier_lease(code, counts_from=day(200))
+        contract = village.record_earlier_lease(code, counts_from=day(ago=200))
         rent_payments.record_rent_payment(contract=contract, due=contract.next_due, fen=100, on=day(), **as_system())
     for name in ("desk", "contracts", "assets", "money", "statements", "members", "payouts"):
         with no_query_per_row():

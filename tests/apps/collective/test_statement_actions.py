@@ -17,7 +17,9 @@ def test_a_statement_ends_today_at_the_latest(coop):
     for first, last in (("2026-03-01", "2026-04-01"), ("2026-03-31", "2026-03-30")):
         with pytest.raises(Refusal, match="请选择公布期间"):
             coop.create_statement(first, last, on="2026-03-31")
-    assert coop.create_statement("2026-03-31", "2026-03-31", on="2026-03-31").last == iso("2026-03-31")
+
+    statement = coop.create_statement("2026-03-31", "2026-03-31", on="2026-03-31")
+    assert statement.last == iso("2026-03-31")
 
 
 def test_a_statement_hangs_between_its_printing_and_today_and_objections_run_fifteen_days_from_then(coop):
@@ -25,11 +27,14 @@ def test_a_statement_hangs_between_its_printing_and_today_and_objections_run_fif
         ("2026-04-03", "2026-04-02", "2026-04-18"),
         ("2026-04-20", "2026-04-21", "2026-05-05"),
     ):
+        # Without a new line, the second round would get the first round's statement again.
         coop.record_money("tax", 1_00, "2026-02-01")
         statement = coop.create_statement("2026-01-01", "2026-03-31", on="2026-04-03")
         with pytest.raises(Refusal, match="张贴日期"):
             coop.post_statement(statement, refused, on="2026-04-20")
-        assert coop.post_statement(statement, accepted, on="2026-04-20").objections_on == iso(objections)
+
+        posted_statement = coop.post_statement(statement, accepted, on="2026-04-20")
+        assert posted_statement.objections_on == iso(objections)
 
 
 def test_the_days_for_objections_are_those_in_force_when_it_was_hung(coop):
@@ -41,7 +46,8 @@ def test_the_days_for_objections_are_those_in_force_when_it_was_hung(coop):
         ("2026-01-02", "2026-04-10", "2026-04-17"),
     ):
         statement = coop.create_statement(first, "2026-03-31", on="2026-04-03")
-        assert coop.post_statement(statement, posted_on, on="2026-04-20").objections_on == iso(objections)
+        posted_statement = coop.post_statement(statement, posted_on, on="2026-04-20")
+        assert posted_statement.objections_on == iso(objections)
 
 
 def test_a_local_rule_begins_today_at_the_earliest_and_the_latest_that_has_begun_holds(db):
@@ -53,17 +59,15 @@ def test_a_local_rule_begins_today_at_the_earliest_and_the_latest_that_has_begun
             starts_on=iso(day), large_days=large_days, source="县里", **as_system_on("2026-03-01")
         )
 
-    days = {"2026-02-28": 5, "2026-03-01": 8, "2026-05-31": 8, "2026-06-01": 9}
-
-    assert {day: LocalRule.get_in_force(iso(day)).large_days for day in days} == days
+    large_days_by_day = {"2026-02-28": 5, "2026-03-01": 8, "2026-05-31": 8, "2026-06-01": 9}
+    for day, large_days in large_days_by_day.items():
+        assert LocalRule.get_in_force(iso(day)).large_days == large_days, day
 
     default_rule = LocalRule.get_in_force(iso("2026-02-28"))
-    assert (default_rule.small_fen, default_rule.small_years, default_rule.large_fen, default_rule.objection_days) == (
-        0,
-        1,
-        50_000_00,
-        15,
-    )
+    assert default_rule.small_fen == 0
+    assert default_rule.small_years == 1
+    assert default_rule.large_fen == 50_000_00
+    assert default_rule.objection_days == 15
 
 
 def test_a_quarter_stays_owed_until_a_statement_of_all_its_days_hangs(coop):
@@ -74,7 +78,8 @@ def test_a_quarter_stays_owed_until_a_statement_of_all_its_days_hangs(coop):
         ("2026-01-01", "2026-03-31", "2026-09-30"),  # the second quarter hangs already
     ):
         coop.create_statement("2026-07-01", "2026-09-30", on="2026-10-05")  # printed and never hung
-        coop.post_statement(coop.create_statement(first, last, on="2026-10-05"), "2026-10-05")
+        statement = coop.create_statement(first, last, on="2026-10-05")
+        coop.post_statement(statement, "2026-10-05")
         assert coop.books.next_on == iso(owed)
 
 
@@ -93,7 +98,8 @@ def test_later_lines_up_to_its_last_day_are_corrections_of_a_statement(coop):
 
     assert [line.fen for line in queries.list_statement_lines(statement)] == [20, 4000]
     assert [line.fen for line in queries.list_statement_corrections(statement)] == [50_00, 6_00]
-    assert "更正后结余 84.21 元" in repr(paper.build_account_notice(statement, iso("2026-07-03"), ""))
+    notice = paper.build_account_notice(statement, iso("2026-07-03"), link="")
+    assert "更正后结余 84.21 元" in repr(notice)  # 0.01 + 0.20 + 40, corrected by + 50 - 6
 
 
 def test_the_opening_balance_is_written_once_unless_it_was_cancelled(coop):
@@ -103,7 +109,8 @@ def test_the_opening_balance_is_written_once_unless_it_was_cancelled(coop):
     books.reverse_money_line(books=coop.books, line=line, why="记错了", **as_system_on(OPENED))
     coop.record_money("opening", 200_00, OPENED)
 
-    assert json.loads(coop.create_statement(OPENED, OPENED, on=OPENED).content)["closing"] == 200_00
+    statement = coop.create_statement(OPENED, OPENED, on=OPENED)
+    assert json.loads(statement.content)["closing"] == 200_00
 
 
 def test_the_list_of_members_adds_up_the_shares_of_its_day(coop):

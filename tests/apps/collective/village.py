@@ -59,10 +59,10 @@ def build_named_file(data, name):
 
 
 class Village:
-    """Books that began 200 days ago with ten assets and 100,000 yuan; three adults behind one door and a child."""
+    """Books that began 200 days ago with ten assets and 100,000 yuan; three adults and a child behind two doors."""
 
     def __init__(self, code: str = "HT", name: str = "荷塘村", place: Place | None = None) -> None:
-        arguments = as_system(200)
+        arguments = as_system(ago=200)
         street = Place.objects.get(path="BG/")
         self.place = place or add_place(parent=street, kind="village", code=code, name=name, **arguments)
         building = add_place(parent=self.place, kind="building", code="1", name="1 组", **arguments)
@@ -74,24 +74,25 @@ class Village:
         self.books = books.open_account_books(place=self.place, kind="collective", name=f"{name}合作社", **arguments)
         self.import_list("assets", ASSETS, ago=200)
         books.record_income_and_spending(
-            books=self.books, sums=[money.MoneyLineInput("opening", 100_000_00, day(200), incoming=True)], **arguments
+            books=self.books,
+            sums=[money.MoneyLineInput("opening", 100_000_00, day(ago=200), incoming=True)],
+            **arguments,
         )
-        members_by_name = {
-            "荷大": (1950, 0, 1000),
-            "荷二": (1955, 0, 750),
-            "塘三": (1960, 1, 1300),
-            "塘小": (day().year - 9, 1, 500),
-        }
-        self.people = {
-            member_name: add_person(name=member_name, place=self.doors[door], birth_year=year, **arguments)
-            for member_name, (year, door, _shares) in members_by_name.items()
-        }
-        self.stakes = {
-            member_name: Stake(
-                person=self.people[member_name], name=member_name, shares=shares, starts_on=day(900), why="股改"
+
+        first_door, second_door = self.doors
+        self.people = {}
+        self.stakes = {}
+        for member_name, birth_year, door, shares in (  # shares are counted in hundredths
+            ("荷大", 1950, first_door, 1000),
+            ("荷二", 1955, first_door, 750),
+            ("塘三", 1960, second_door, 1300),
+            ("塘小", day().year - 9, second_door, 500),
+        ):
+            person = add_person(name=member_name, place=door, birth_year=birth_year, **arguments)
+            self.people[member_name] = person
+            self.stakes[member_name] = Stake(
+                person=person, name=member_name, shares=shares, starts_on=day(ago=900), why="股改"
             )
-            for member_name, (_year, _door, shares) in members_by_name.items()
-        }
         members.admit_members(books=self.books, rows=list(self.stakes.values()), **arguments)
 
     def import_list(self, kind: str, data: str | bytes, ago: int = 0):
@@ -107,18 +108,21 @@ class Village:
         return plan
 
     def create_lease(self, asset: str, ago: int = 150, years: int = 3, **terms: Any) -> Contract:
-        terms = {"tenant": "荷香商店", "starts_on": day(100), "yearly": 12_000_00, "months": 3, **terms}
-        contract = Contract(**{"ends_on": rent.compute_term_end(terms["starts_on"], years), **terms})
-        return contracts.create_contracts(
-            books=self.books, contracts=[(contract, [self.books.assets.get(code=asset)])], **as_system(ago)
-        )[0]
+        terms = {"tenant": "荷香商店", "starts_on": day(ago=100), "yearly": 12_000_00, "months": 3, **terms}
+        terms.setdefault("ends_on", rent.compute_term_end(terms["starts_on"], years))
+        let_assets = [self.books.assets.get(code=asset)]
+        (contract,) = contracts.create_contracts(
+            books=self.books, contracts=[(Contract(**terms), let_assets)], **as_system(ago)
+        )
+        return contract
 
     def record_earlier_lease(self, asset: str, **terms: Any) -> Contract:
-        return self.create_lease(asset, ground="before", **{"starts_on": day(400), "counts_from": day(), **terms})
+        terms = {"starts_on": day(ago=400), "counts_from": day(), **terms}
+        return self.create_lease(asset, ground="before", **terms)
 
     def open_meeting(self, row: Any, procedure: str = "member_assembly", ago: int = 140) -> dict[str, Any]:
         """A meeting about the row, ready for signing in; gives what its actions take."""
-        arguments = as_system(ago + 16)
+        arguments = as_system(ago + 16)  # called and posted 16 days before it sits
         number = resolutions.propose_draft_to_meeting(row=row, procedure=procedure, **arguments).thread.number
         starts_at: datetime = as_system(ago)["now"]
         owner_details = CallDetails(part=row.books.group.place, area=300) if procedure == "owners_major" else None
@@ -142,15 +146,15 @@ class Village:
         if aside:
             meetings.record_attendee_recusal(seat=seats.pop(aside), order=1, **arguments)
         area = {"area": 300, "area_yes": 300} if procedure == "owners_major" else {}
-        return self.vote_on_resolution(
-            arguments, list(seats.values()), text or motions.format_draft_motion(row), **area
-        )
+        text = text or motions.format_draft_motion(row)
+        return self.vote_on_resolution(arguments, list(seats.values()), text, **area)
 
     def vote_on_resolution(self, how: dict[str, Any], seats: list[Any], text: str, **area: int) -> str:
         motion = floor.propose_motion(item=1, text=text, mover=seats[0], **how).uuid
         floor.second_motion(motion=motion, seat=seats[1], **how)
         floor.close_debate(motion=motion, **how)
-        floor.record_vote_count(motion=motion, counts=[ChannelCount("hand", len(seats), 0, 0, **area)], **how)
+        all_in_favour = ChannelCount("hand", yes=len(seats), no=0, abstain=0, **area)
+        floor.record_vote_count(motion=motion, counts=[all_in_favour], **how)
         number = floor.create_resolution(motion=motion, **how).thread.number
         meetings.record_agenda_item_result(order=1, text="通过", **how)
         meetings.close_meeting(**how)
@@ -164,6 +168,5 @@ class Village:
 
 
 def sign_village_contract(row: Contract, **more: Any) -> None:
-    contracts.sign_contract(
-        contract=row, **{"signed_on": day(110), "starts_on": row.starts_on, "paper": PAPER, **as_system(), **more}
-    )
+    arguments = {"signed_on": day(ago=110), "starts_on": row.starts_on, "paper": PAPER, **as_system(), **more}
+    contracts.sign_contract(contract=row, **arguments)

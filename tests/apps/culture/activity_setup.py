@@ -27,7 +27,10 @@ def at_day_hour(days: int, hour: float = 0) -> datetime:
 
 def get_or_create_room(name: str, seats: int | None, path: str = "BG/GH/") -> Facility:
     point = {"lat_e7": 302500000, "lon_e7": 1201500000, "source": "编的", "starts_on": to_local_date(at_day_hour(-900))}
-    return Facility.objects.get_or_create(need="activity", name=name, place_path=path, capacity=seats, **point)[0]
+    room, _created = Facility.objects.get_or_create(
+        need="activity", name=name, place_path=path, capacity=seats, **point
+    )
+    return room
 
 
 def add_neighbours(door: Place, many: int) -> list[Person]:
@@ -54,10 +57,14 @@ class Class:
         facility = more.pop("room", None)
         words = more.pop("words", ActivityDescription("手机课"))
         plans = [
-            OccasionPlan(at_day_hour(day + 3 + offset, 9), at_day_hour(day + 3 + offset, 11), facility, "二楼", helpers)
-            for offset in range(dates)
+            OccasionPlan(at_day_hour(meeting_day, 9), at_day_hour(meeting_day, 11), facility, "二楼", helpers)
+            for meeting_day in range(day + 3, day + 3 + dates)
         ]
-        seat_settings = PlaceSettings(seats, kept, at_day_hour(day + 1, 17), "活到老，学到老") if seats else None
+        seat_settings = None
+        if seats:
+            closes_at = at_day_hour(day + 1, 17)
+            seat_settings = PlaceSettings(places=seats, kept=kept, closes_at=closes_at, words="活到老，学到老")
+
         activity = planning.announce_activity(
             kind=kind, words=words, place=place, when=plans, seats=seat_settings, by=by, now=at_day_hour(day, 8), **more
         )
@@ -68,12 +75,13 @@ class Class:
         return Activity.objects.get(thread__number=self.number)
 
     def build_arguments(self, days=0, hour=9, by=None) -> dict:
+        """Return what an action takes, at an `hour` that many `days` after the announcement."""
         return {"number": self.number, "by": by or self.by, "now": at_day_hour(self.day + days, hour)}
 
     def sign_up(self, *people) -> list[str]:
-        return sign_ups.sign_up_parties(
-            parties=[party if isinstance(party, list) else [party] for party in people], **self.build_arguments()
-        )
+        """Sign up each person, or each list of people as one party, and return their codes."""
+        parties = [party if isinstance(party, list) else [party] for party in people]
+        return sign_ups.sign_up_parties(parties=parties, **self.build_arguments())
 
     def close(self) -> Class:
         lottery.advance_due_lotteries(now=at_day_hour(self.day + 1, 17))
@@ -91,6 +99,6 @@ class Class:
         return list(sign_up_rows.select_related("person").order_by("rank", "pk"))
 
     def record_attendance(self, came, order=1, **more):
-        return attendance.record_attendance(
-            order=order, came=came, **self.build_arguments(2 + order, 12, more.pop("by", None)), **more
-        )
+        """Record who came, at noon on the day of that date."""
+        arguments = self.build_arguments(days=2 + order, hour=12, by=more.pop("by", None))
+        return attendance.record_attendance(order=order, came=came, **arguments, **more)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from urllib.parse import urlsplit
+
 import pytest
 import time_machine
 from django.test import Client
@@ -28,8 +30,9 @@ def world(db):
 def sign_in_by_card(person) -> Client:
     client = Client()
     issued_card = issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
+    response = client.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin})
 
-    assert client.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin}).status_code == 302
+    assert response.status_code == 302
 
     return client
 
@@ -40,30 +43,42 @@ def test_a_class_from_the_counter_to_the_certificate(world):
     activity_data = {"kind": "course", "title": "手机课", "place": "BG/GH/", "room": hall.uuid, "leader": "李志强"}
     time_data = {"day": str(to_local_date(at_day_hour(6))), "starts": "上午9点", "ends": "十一点"}
 
-    assert desk.post("/desk/activities/new/", activity_data | time_data).status_code == 302
+    # The worker announces it; its seats and closing time follow from the room and the day.
+    response = desk.post("/desk/activities/new/", activity_data | time_data)
+    assert response.status_code == 302
 
     activity = Activity.objects.get()
     assert (activity.places, activity.closes_at, activity.leader) == (30, at_day_hour(3, 17), world.li)
 
+    # She signs up a resident with a child from outside, and prints their slip.
     public_url = f"/activities/{activity.number}/"
     desk_url = f"/desk/activities/{activity.number}/"
-    assert "未找到“王贵方”" in desk.post(public_url, {"do": "come", "who": "王贵方"}).text
+    misspelt_response = desk.post(public_url, {"do": "come", "who": "王贵方"})
+    assert "未找到“王贵方”" in misspelt_response.text
 
     slip_url = desk.post(public_url, {"do": "come", "who": "王桂芳", "others": "小宝，不在册"})["Location"]
-    assert ("小宝" in desk.get(slip_url).text, "王桂芳" in Client().get(slip_url).text) == (True, False)
-    assert desk.get(f"{desk_url}slip.pdf?{slip_url.partition('?')[2]}").content.startswith(b"%PDF")
+    assert "小宝" in desk.get(slip_url).text
+    assert "王桂芳" not in Client().get(slip_url).text
+    assert desk.get(f"{desk_url}slip.pdf?{urlsplit(slip_url).query}").content.startswith(b"%PDF")
 
+    # After the class, a colleague takes the roll.
     with time_machine.travel(at_day_hour(6, 12)):
         desk = signed_in("gh-colleague", "worker", world.gh)
         roll_url = f"{desk_url}1/"
         lottery.advance_due_lotteries(now=timezone.now())
         roll_data = {"do": "roll", "based_on": "new", f"m-{world.wang.uuid.hex}": "1", "others": "李志强 过路人"}
 
-        assert "以下人员尚未标记：小宝" in desk.post(roll_url, roll_data).text
-        assert desk.post(roll_url, roll_data | {"rest": "on"}).status_code == 302
-        assert sorted(
-            (presence.who, presence.person and presence.person.guest) for presence in Presence.objects.all()
-        ) == sorted([("王桂芳", False), ("小宝", True), ("李志强", False), ("过路人", None)])
+        incomplete_response = desk.post(roll_url, roll_data)
+        assert "以下人员尚未标记：小宝" in incomplete_response.text
+        roll_response = desk.post(roll_url, roll_data | {"rest": "on"})
+        assert roll_response.status_code == 302
+
+        presences = {presence.who: presence.person for presence in Presence.objects.all()}
+        assert Presence.objects.count() == 4
+        assert presences["王桂芳"].guest is False
+        assert presences["李志强"].guest is False
+        assert presences["小宝"].guest is True
+        assert presences["过路人"] is None
 
         stale_page = desk.post(roll_url, roll_data | {"others": ""}).text
         assert "点名册已被他人修改" in stale_page
@@ -72,12 +87,15 @@ def test_a_class_from_the_counter_to_the_certificate(world):
         )
         assert 'name="based_on" value="new"' not in desk.get(roll_url, {"do": "roll"}).text
 
+        # The pupil gets her certificate, which anybody can check without learning her name.
         pupil_client = sign_in_by_card(world.wang)
-        assert pupil_client.post(public_url, {"do": "certify"}, follow=True).content.startswith(b"%PDF")
+        certificate = pupil_client.post(public_url, {"do": "certify"}, follow=True)
+        assert certificate.content.startswith(b"%PDF")
         assert "手机课" in pupil_client.get("/me/year/").text
 
         proof_page = Client().get("/hours/proof/", {"number": Proof.objects.get().number.lower()}).text
-        assert ("与当前点名册一致" in proof_page, "王桂芳" in proof_page) == (True, False)
+        assert "与当前点名册一致" in proof_page
+        assert "王桂芳" not in proof_page
 
 
 def test_leader_with_a_card_sees_names_but_no_door_or_telephone(world):
@@ -88,15 +106,21 @@ def test_leader_with_a_card_sees_names_but_no_door_or_telephone(world):
     pupil_client = sign_in_by_card(pupil)
     for path in (f"/desk/activities/{course.number}/", f"/desk/activities/{course.number}/1/"):
         text = leader.get(path).text
-        assert [word in text for word in ("王桂芳", "3 幢", world.wang.phone)] == [True, False, False]
+        assert "王桂芳" in text
+        assert "3 幢" not in text
+        assert world.wang.phone not in text
         assert pupil_client.get(path).status_code == 404
 
     public_url = f"/activities/{course.number}/"
     code = SignUp.objects.get().code
 
     assert pupil_client.get(f"/desk/activities/{course.number}/slip.pdf?code={code}").status_code == 404
-    assert pupil_client.post(public_url, {"do": "give_back", "code": code}).status_code == 404
-    assert pupil_client.post(public_url, {"do": "come", "who": "李志强"}).status_code == 302
+
+    # A card acts only for its holder, whatever code or name is sent.
+    cancel_response = pupil_client.post(public_url, {"do": "give_back", "code": code})
+    assert cancel_response.status_code == 404
+    sign_up_response = pupil_client.post(public_url, {"do": "come", "who": "李志强"})
+    assert sign_up_response.status_code == 302
     assert SignUp.objects.latest("pk").person == pupil
 
 
@@ -107,48 +131,52 @@ def test_the_wall_sheet_and_the_download_show_the_draw_and_no_name(world):
     course.draw()
     public_url = f"/activities/{course.number}/"
     text = Client().get(public_url).text
-    lines = Client().get(f"{public_url}draw.txt").text.splitlines()
+    words, day_code, places, *ticket_lines = Client().get(f"{public_url}draw.txt").text.splitlines()
 
-    assert lines[:3] == ["活到老学到老", course.row.day_code, "2"]
-    assert sorted(lines[3:]) == sorted(f"{sign_up.code} 1 1" for sign_up in SignUp.objects.all())
-    assert all(sign_up.code in text and sign_up.who not in text for sign_up in SignUp.objects.all())
+    assert (words, day_code, places) == ("活到老学到老", course.row.day_code, "2")
+    # Each ticket is a code, one person and one slip.
+    assert sorted(ticket_lines) == sorted(f"{sign_up.code} 1 1" for sign_up in SignUp.objects.all())
+    for sign_up in SignUp.objects.all():
+        assert sign_up.code in text
+        assert sign_up.who not in text
     assert Client().get(f"{public_url}list.pdf").content.startswith(b"%PDF")
 
 
 def test_a_subscribed_calendar_follows_a_move(world):
     course = Class(world.gh)
 
-    def event():
+    def read_event():
         (calendar_event,) = Calendar.from_ical(Client().get("/calendar.ics").content).walk("VEVENT")
-        return str(calendar_event["uid"]), calendar_event["sequence"], calendar_event["dtstart"].dt
+        return calendar_event
 
-    uid, sequence, _starts = event()
+    original_event = read_event()
     dates.reschedule_activity_occasion(
         order=1,
         to=OccasionPlan(at_day_hour(5, 14), at_day_hour(5, 16), spot="三楼"),
         why="老师有事",
-        **course.build_arguments(1),
+        **course.build_arguments(days=1),
     )
 
-    assert event()[::2] == (uid, at_day_hour(5, 14))
-    assert event()[1] > sequence
+    moved_event = read_event()
+    assert str(moved_event["uid"]) == str(original_event["uid"])
+    assert moved_event["dtstart"].dt == at_day_hour(5, 14)
+    assert moved_event["sequence"] > original_event["sequence"]
 
     month = f"{to_local_date(Occasion.objects.get().starts_at):%Y-%m}"
-    is_listed = [
-        "手机课" in Client().get("/calendar/", {"month": month, "place": path}).text for path in ("BG/GH/", "BG/YX/")
-    ]
-    assert is_listed == [True, False]
+    assert "手机课" in Client().get("/calendar/", {"month": month, "place": "BG/GH/"}).text
+    assert "手机课" not in Client().get("/calendar/", {"month": month, "place": "BG/YX/"}).text
 
 
 def test_a_course_leads_to_its_published_lessons(world):
     course = Class(world.gh)
     as_worker = {"by": world.worker, "now": at_day_hour(0, 9)}
-    published_number, _draft = (
-        lessons.create_lesson(
-            words=lessons.LessonContent(title, "先开机。", course=course.row), place=world.gh, **as_worker
-        ).number
-        for title in ("怎么发语音", "还没写完的")
-    )
+
+    def create_lesson(title):
+        content = lessons.LessonContent(title, "先开机。", course=course.row)
+        return lessons.create_lesson(words=content, place=world.gh, **as_worker)
+
+    published_number = create_lesson("怎么发语音").number
+    create_lesson("还没写完的")
     lessons.submit_lesson_for_review(number=published_number, **as_worker)
     lessons.publish_lesson(number=published_number, **as_worker | {"by": world.clerk})
     page = Client().get(f"/activities/{course.number}/").text
@@ -164,9 +192,9 @@ def test_the_cached_programme_follows_the_money_and_the_gaps_are_always_fresh(wo
     desk_url = f"/desk/activities/{course.number}/"
 
     assert "还缺 2 人" in desk.get(public_url).text
-    assert (
-        desk.post(public_url, {"do": "help", "who": "王桂芳", "shift": Occasion.objects.get().uuid}).status_code == 302
-    )
+
+    response = desk.post(public_url, {"do": "help", "who": "王桂芳", "shift": Occasion.objects.get().uuid})
+    assert response.status_code == 302
     assert "还缺 1 人" in desk.get(public_url).text
 
     tea_expense = {
@@ -177,9 +205,11 @@ def test_the_cached_programme_follows_the_money_and_the_gaps_are_always_fresh(wo
         "fen": "30",
         "day": to_local_date(at_day_hour(3)),
     }
-    assert desk.post(desk_url, tea_expense).status_code == 302
+    response = desk.post(desk_url, tea_expense)
+    assert response.status_code == 302
     assert "预算 ¥30.00" in desk.get(public_url).text
 
     reversal = {"do": "counter", "line": course.row.thread.money.get().uuid, "why": "不买"}
-    assert desk.post(desk_url, reversal).status_code == 302
+    response = desk.post(desk_url, reversal)
+    assert response.status_code == 302
     assert "预算 ¥30.00" not in desk.get(public_url).text

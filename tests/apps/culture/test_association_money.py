@@ -23,12 +23,13 @@ def test_only_staff_and_officers_record_and_cancel_a_sum():
     for role, viewer in town.viewers.items():
         mistaken_line = town.make(Money, thread=club.thread, kind="dues", fen=500, incoming=True)
         payment_form = {"do": "pay", "kind": "goods", "fen": "12.5", "day": "2026-03-01", "what": role}
-        for form in (payment_form, {"do": "counter", "line": str(mistaken_line.uuid), "why": role}):
+        reversal_form = {"do": "counter", "line": str(mistaken_line.uuid), "why": role}
+        for form in (payment_form, reversal_form):
             with suppress(Http404):
                 send_request(viewer, address, form | {"key": uuid4().hex})
 
-    assert set(Money.objects.exclude(what="").values_list("what", "fen", "incoming")) == {
-        (role, fen, incoming)
-        for role in ("worker", "secretary", "office", "leader")
-        for fen, incoming in ((1250, False), (-500, True))
-    }
+    # Each line's text names the role that wrote it.
+    allowed_roles = ("worker", "secretary", "office", "leader")
+    payments = {(role, 1250, False) for role in allowed_roles}
+    reversals = {(role, -500, True) for role in allowed_roles}
+    assert set(Money.objects.exclude(what="").values_list("what", "fen", "incoming")) == payments | reversals

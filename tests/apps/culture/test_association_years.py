@@ -16,11 +16,11 @@ from tests.apps.culture.fixed_dates import announce_on_dates, list_task_due_days
 from tests.boundary_values import day, moment, refusal_of
 from tests.world import World
 
-YEAR_EDGES = ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00")
+YEAR_EDGES = ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00")  # the middle two in 2027
 
 
 def found_association(world: World, now: str = "2026-03-01 07:00", name: str = "桂花合唱团") -> Association:
-    profile = actions.AssociationProfile(name, "culture", "leisure", "唱歌")
+    profile = actions.AssociationProfile(name, kind="culture", field="leisure", purpose="唱歌")
     return actions.found_association(about=profile, place=world.gh, leader=world.li, by=world.worker, now=moment(now))
 
 
@@ -35,49 +35,63 @@ def test_annual_figures_count_occasions_of_the_calendar_year(world: World) -> No
 
     annual_figures = queries.compute_annual_figures(choir, 2027, day("2028-02-01"))
 
-    assert (
-        annual_figures.held,
-        annual_figures.minutes,
-        annual_figures.came,
-        annual_figures.people,
-        annual_figures.helped_minutes,
-    ) == (2, 60, 6, 2, 120)
+    assert annual_figures.held == 2
+    assert annual_figures.minutes == 60  # 20 + 40
+    assert annual_figures.came == 6  # 2 + 4
+    assert annual_figures.people == 2
+    assert annual_figures.helped_minutes == 120  # two helpers
 
 
 def test_annual_figures_count_money_of_the_calendar_year_and_carry_the_balance_forward(world: World) -> None:
     choir = found_association(world)
     money_lines = []
     for edge, fen in zip(YEAR_EDGES, (1, 2, 4, 8), strict=True):
-        money_lines.append(money.MoneyLineInput("grant", 1000 * fen, day(edge[:10]), incoming=True))
-        money_lines.append(money.MoneyLineInput("goods", 10 * fen, day(edge[:10]), incoming=False))
+        edge_day, _time = edge.split()
+        money_lines.append(money.MoneyLineInput("grant", 1000 * fen, day(edge_day), incoming=True))
+        money_lines.append(money.MoneyLineInput("goods", 10 * fen, day(edge_day), incoming=False))
 
     money.record_money_lines(choir.thread, money_lines, by=world.worker, now=moment("2028-02-01"))
     annual_figures = queries.compute_annual_figures(choir, 2027, day("2028-02-01"))
 
-    assert (annual_figures.fen_before, annual_figures.fen_in, annual_figures.fen_out) == (990, 6000, 60)
+    assert annual_figures.fen_before == 990  # 1000 - 10
+    assert annual_figures.fen_in == 6000  # 2000 + 4000
+    assert annual_figures.fen_out == 60  # 20 + 40
 
 
 def test_members_are_counted_on_the_last_day_of_the_year_or_today(world: World) -> None:
     choir = found_association(world)
-    people = add_neighbours(world.door, 7)
-    start_dates = ("2027-12-31", "2028-01-01", *["2027-01-01"] * 5)
-    end_dates = (None, None, "2027-12-31", "2028-01-01", "2028-01-01", None, None)
-    Membership.objects.bulk_create(
-        Membership(group=choir.group, person=person, starts_on=starts_on, ends_on=ends_on)
-        for person, starts_on, ends_on in zip(people, start_dates, end_dates, strict=True)
+    histories = (
+        # the membership starts and ends, the person leaves
+        ("2027-12-31", None, None),
+        ("2028-01-01", None, None),
+        ("2027-01-01", "2027-12-31", None),
+        ("2027-01-01", "2028-01-01", None),
+        ("2027-01-01", "2028-01-01", None),
+        ("2027-01-01", None, "2027-12-31"),
+        ("2027-01-01", None, "2028-01-01"),
     )
-    for person, left_on in ((people[5], "2027-12-31"), (people[6], "2028-01-01")):
+    for person, (starts_on, ends_on, left_on) in zip(add_neighbours(world.door, 7), histories, strict=True):
+        Membership.objects.create(group=choir.group, person=person, starts_on=starts_on, ends_on=ends_on)
         Person.objects.filter(pk=person.pk).update(left_on=left_on)
 
-    member_counts = [
-        queries.compute_annual_figures(choir, 2027, day(today)).members for today in ("2027-12-30", "2028-02-01")
-    ]
-    assert member_counts == [6, 5]
+    # The leader is a member too.
+    assert queries.compute_annual_figures(choir, 2027, today=day("2027-12-30")).members == 6
+    assert queries.compute_annual_figures(choir, 2027, today=day("2028-02-01")).members == 5
     assert queries.list_current_memberships(choir).count() == 3
 
 
 def test_hours_are_rounded_to_tenths_and_the_balance_may_be_negative() -> None:
-    annual_figures = queries.AnnualFigures(10, 2, 92, 12, 3, 93, fen_before=100_00, fen_in=30_50, fen_out=200_00)
+    annual_figures = queries.AnnualFigures(
+        members=10,
+        held=2,
+        minutes=92,
+        came=12,
+        people=3,
+        helped_minutes=93,
+        fen_before=100_00,
+        fen_in=30_50,
+        fen_out=200_00,
+    )
 
     assert dict(annual_figures.lines) == {
         "成员人数": "10",
@@ -91,7 +105,8 @@ def test_hours_are_rounded_to_tenths_and_the_balance_may_be_negative() -> None:
         "支出": "200 元",
         "结余": "−69.5 元",
     }
-    assert [replace(annual_figures, fen_out=fen).lines[-1][1] for fen in (130_50, 130_51)] == ["0 元", "−0.01 元"]
+    assert dict(replace(annual_figures, fen_out=130_50).lines)["结余"] == "0 元"
+    assert dict(replace(annual_figures, fen_out=130_51).lines)["结余"] == "−0.01 元"
 
 
 def test_an_active_association_entered_before_july_owes_its_account_by_the_end_of_march(world: World) -> None:
@@ -137,15 +152,10 @@ def test_latest_filing_requirements_apply_from_their_start_date() -> None:
             (4, "registered", "2027-04-01", 30),
         )
     ]
-    days = ("2026-12-31", "2027-01-01", "2027-02-28", "2027-03-01", "2027-04-01")
+    members_by_day = {"2026-12-31": 10, "2027-01-01": 6, "2027-02-28": 6, "2027-03-01": 8, "2027-04-01": 8}
 
-    assert [queries.get_filing_requirements("filed", day(asked_on), rules).members for asked_on in days] == [
-        10,
-        6,
-        6,
-        8,
-        8,
-    ]
+    for asked_on, members in members_by_day.items():
+        assert queries.get_filing_requirements("filed", day(asked_on), rules).members == members, asked_on
 
 
 def test_filing_in_the_future_and_registration_before_filing_are_refused(world: World) -> None:
@@ -153,15 +163,22 @@ def test_filing_in_the_future_and_registration_before_filing_are_refused(world: 
     for step in ("filed", "registered"):
         actions.set_filing_requirements(
             step=step,
-            terms=associations.FilingRequirements(day("2026-01-01"), 1, 0, (), "办法"),
+            terms=associations.FilingRequirements(day("2026-01-01"), members=1, fen=0, papers=(), source="办法"),
             by=arguments["by"],
             now=arguments["now"],
         )
 
-    def file(step: str, on: str) -> str:
+    def record_filing(step: str, on: str) -> str:
         return refusal_of(
             actions.record_association_filing, step=step, papers=(), on=day(on), code="50000000000000000T", **arguments
         )
 
-    assert [file("filed", "2026-04-11"), file("filed", "2026-04-10")] == ["办理日期不能晚于今天。", ""]
-    assert [file("registered", "2026-04-09"), file("registered", "2026-04-10")] == ["登记日期不能早于备案日期。", ""]
+    refusal = record_filing("filed", on="2026-04-11")
+    assert refusal == "办理日期不能晚于今天。"
+    refusal = record_filing("filed", on="2026-04-10")
+    assert refusal == ""
+
+    refusal = record_filing("registered", on="2026-04-09")
+    assert refusal == "登记日期不能早于备案日期。"
+    refusal = record_filing("registered", on="2026-04-10")
+    assert refusal == ""

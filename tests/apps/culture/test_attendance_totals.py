@@ -29,8 +29,8 @@ def test_a_festival_sums_its_parts_for_its_page_and_the_newspaper(world: World) 
     stall = announce_on_dates(world, "2027-03-10 09:00", kind="stall", parent=festival)
     dates.cancel_activity_occasion(order=1, why="下雨", **build_action_arguments(stall))
     for occasion, helper_count in (
-        (record_past_occasion(stall, "2027-03-11 09:00", 90, came=7), 2),
-        (record_past_occasion(stall, "2027-03-12 09:00", 45, came=5), 1),
+        (record_past_occasion(stall, "2027-03-11 09:00", minutes=90, came=7), 2),
+        (record_past_occasion(stall, "2027-03-12 09:00", minutes=45, came=5), 1),
     ):
         Presence.objects.bulk_create(
             Presence(occasion=occasion, name="某", helped=index < helper_count) for index in range(3)
@@ -42,8 +42,11 @@ def test_a_festival_sums_its_parts_for_its_page_and_the_newspaper(world: World) 
 
     activity_file = activities.get_activity_or_404(festival.number, SYSTEM, moment("2027-03-12 00:00"))
 
+    # Two helpers for 90 minutes and one for 45.
     assert activity_file.outcome == activities.AttendanceTotals(held=2, cancelled=1, came=12, shifts=3, minutes=225)
-    assert (len(activity_file.past), len(activity_file.coming), activity_file.open) == (3, 1, True)
+    assert len(activity_file.past) == 3
+    assert len(activity_file.coming) == 1
+    assert activity_file.open is True
     assert not activities.get_activity_or_404(festival.number, SYSTEM, moment("2027-03-12 09:45")).open
 
     period = news.NewsPeriod("BG/GH/", moment(NOW), moment("2027-03-12 09:00"))
@@ -64,22 +67,21 @@ def test_the_newspaper_invites_to_what_begins_within_45_days(world: World) -> No
 
 def test_certificate_counts_only_occasions_attended_as_a_learner(world: World) -> None:
     lengths = {"2027-03-10 06:00": 90, "2027-03-17 06:00": 45, "2027-03-24 06:00": 60, "2027-03-31 06:00": 30}
-    course = announce_on_dates(world, *(build_occasion_plan(starts, minutes) for starts, minutes in lengths.items()))
-    for order in (4, 3, 2, 1):
-        attendance.record_attendance(
-            order=order, came=[] if order == 3 else [world.wang], **build_action_arguments(course, "2027-04-01 09:00")
-        )
+    plans = [build_occasion_plan(starts, minutes) for starts, minutes in lengths.items()]
+    course = announce_on_dates(world, *plans)
+    afterwards = build_action_arguments(course, "2027-04-01 09:00")
 
+    # She misses the third date and helps at the fourth.
+    for order, came in ((4, [world.wang]), (3, []), (2, [world.wang]), (1, [world.wang])):
+        attendance.record_attendance(order=order, came=came, **afterwards)
     Presence.objects.filter(occasion__order=4).update(helped=True)
-    (certificate,) = attendance.issue_course_certificates(**build_action_arguments(course, "2027-04-01 09:00"))
 
-    assert (certificate.times, certificate.minutes, certificate.first_on, certificate.last_on) == (
-        2,
-        135,
-        day("2027-03-10"),
-        day("2027-03-17"),
-    )
-    assert list_attended_activities(world.wang, moment("2027-01-01"), moment("2028-01-01")) == [(course, 2, 135)]
+    (certificate,) = attendance.issue_course_certificates(**afterwards)
+
+    assert (certificate.times, certificate.minutes) == (2, 135)
+    assert (certificate.first_on, certificate.last_on) == (day("2027-03-10"), day("2027-03-17"))
+    (attended,) = list_attended_activities(world.wang, moment("2027-01-01"), moment("2028-01-01"))
+    assert (attended.activity, attended.times, attended.minutes) == (course, 2, 135)
 
 
 def test_a_date_at_midnight_belongs_to_the_year_that_begins(world: World) -> None:
@@ -87,7 +89,8 @@ def test_a_date_at_midnight_belongs_to_the_year_that_begins(world: World) -> Non
     for starts, minutes in (("2027-01-01 00:00", 30), ("2028-01-01 00:00", 60)):
         Presence.objects.create(occasion=record_past_occasion(course, starts, minutes), person=world.wang)
 
-    assert list_attended_activities(world.wang, moment("2027-01-01"), moment("2028-01-01")) == [(course, 1, 30)]
+    (attended,) = list_attended_activities(world.wang, moment("2027-01-01"), moment("2028-01-01"))
+    assert (attended.activity, attended.times, attended.minutes) == (course, 1, 30)
 
 
 def test_attendance_list_expects_those_signed_up_by_the_end_of_the_occasion(world: World) -> None:
@@ -99,31 +102,37 @@ def test_attendance_list_expects_those_signed_up_by_the_end_of_the_occasion(worl
 
 
 def test_figures_include_both_boundary_days_and_only_attended_occasions(world: World) -> None:
-    course, stall = (announce_on_dates(world, "2027-03-15 09:00", kind=kind) for kind in ("course", "stall"))
+    course = announce_on_dates(world, "2027-03-15 09:00", kind="course")
+    stall = announce_on_dates(world, "2027-03-15 09:00", kind="stall")
     for starts, came in (("2027-02-28 23:59", 1), ("2027-03-01 00:00", 2), ("2027-03-31 23:59", 4), ("2027-04-01", 8)):
         record_past_occasion(course, starts, came=came)
     record_past_occasion(stall, "2027-03-20 09:00", came=1)
-    record_past_occasion(announce_on_dates(world, "2027-03-15 09:00", place=world.yx), "2027-03-20 09:00", came=16)
+    course_elsewhere = announce_on_dates(world, "2027-03-15 09:00", place=world.yx)
+    record_past_occasion(course_elsewhere, "2027-03-20 09:00", came=16)
 
-    def ask(path: str) -> list[int | None]:
-        return [
-            figures.find_quotable_figure(name).ask(path, day("2027-03-01"), day("2027-03-31"))
+    def read_march_figures(path: str) -> dict[str, int | None]:
+        return {
+            name: figures.find_quotable_figure(name).ask(path, day("2027-03-01"), day("2027-03-31"))
             for name in ("occasions", "came", "learners")
-        ]
+        }
 
-    assert [ask("BG/GH/"), ask("BG/")] == [[3, 7, 6], [4, 23, 22]]
+    # The stall's visitor is no learner.
+    assert read_march_figures("BG/GH/") == {"occasions": 3, "came": 7, "learners": 6}
+    assert read_march_figures("BG/") == {"occasions": 4, "came": 23, "learners": 22}
 
 
 def test_seat_request_outcome_depends_on_the_sign_up_state(world: World) -> None:
-    course = announce_on_dates(world, "2027-03-10 09:00", seats=PlaceSettings(5))
-    outcome_by_state = {}
-    for state, lost in [*((state, False) for state in SignUp.State.values), ("gone", True)]:
+    course = announce_on_dates(world, "2027-03-10 09:00", seats=PlaceSettings(places=5))
+    march = indicator_definitions.MonthRange(day("2027-03-01"), day("2027-03-31"))
+
+    def rate_sign_up(state: str, *, lost: bool) -> int | None:
         SignUp.objects.all().delete()
         SignUp.objects.create(activity=course, name="某", state=state, lost=lost, signed_at=moment(NOW))
-        (outcome,) = distances._list_seat_request_outcomes(
-            indicator_definitions.MonthRange(day("2027-03-01"), day("2027-03-31"))
-        )
-        outcome_by_state[f"{state} after losing" if lost else state] = outcome.good
+        (outcome,) = distances._list_seat_request_outcomes(march)
+        return outcome.good
+
+    outcome_by_state = {state: rate_sign_up(state, lost=False) for state in SignUp.State.values}
+    outcome_by_state["gone after losing"] = rate_sign_up("gone", lost=True)
 
     assert outcome_by_state == {
         "entered": None,
@@ -142,7 +151,7 @@ def test_seat_request_outcome_depends_on_the_sign_up_state(world: World) -> None
 
 def test_calendar_includes_the_start_of_its_period_and_excludes_the_end(world: World) -> None:
     starts = ("2027-03-09 23:00", "2027-03-10 00:00", "2027-03-19 23:00", "2027-03-20 00:00")
-    announce_on_dates(world, *(build_occasion_plan(start, 60) for start in starts), kind="lecture")
+    announce_on_dates(world, *(build_occasion_plan(start, minutes=60) for start in starts), kind="lecture")
     occasions = calendar.list_occasions_between(moment("2027-03-10"), moment("2027-03-20"), now=moment(NOW))
 
     assert [occasion.starts for occasion in occasions] == [moment("2027-03-10 00:00"), moment("2027-03-19 23:00")]
@@ -154,21 +163,21 @@ def test_a_practice_shows_its_next_date_of_each_month_or_else_its_last(world: Wo
     dates.cancel_activity_occasion(order=4, why="停电", **build_action_arguments(practice))
 
     def list_calendar(now: str) -> list[tuple[object, int]]:
-        return [
-            (occasion.starts, occasion.times)
-            for occasion in calendar.list_occasions_between(moment(NOW), moment("2027-05-01"), now=moment(now))
-        ]
+        """Return the start of each date shown, and how often the practice meets in its month."""
+        occasions = calendar.list_occasions_between(moment(NOW), moment("2027-05-01"), now=moment(now))
+        return [(occasion.starts, occasion.times) for occasion in occasions]
 
-    assert list_calendar("2027-03-03 07:59") == [(moment(starts[0]), 3), (moment(starts[4]), 1)]
-    assert list_calendar("2027-03-03 08:00")[0] == (moment(starts[1]), 3)
-    assert list_calendar("2027-03-30 08:00")[0] == (moment(starts[2]), 3)
+    # The first date ends at 8:00, and that of 24 March is cancelled.
+    assert list_calendar("2027-03-03 07:59") == [(moment("2027-03-03 06:00"), 3), (moment("2027-04-01 06:00"), 1)]
+    assert list_calendar("2027-03-03 08:00")[0] == (moment("2027-03-10 06:00"), 3)
+    assert list_calendar("2027-03-30 08:00")[0] == (moment("2027-03-17 06:00"), 3)
 
 
 def test_lists_show_each_activity_once_by_its_next_date(world: World) -> None:
     for title, starts, options in (
         ("甲", ("2027-03-12 09:00", "2027-03-13 09:00"), {}),
         ("乙", ("2027-03-10 09:00", "2027-03-14 09:00"), {}),
-        ("丙", ("2027-03-20 09:00",), {"seats": PlaceSettings(5)}),
+        ("丙", ("2027-03-20 09:00",), {"seats": PlaceSettings(places=5)}),
         ("丁", ("2027-03-11 09:00",), {"kind": "practice"}),
     ):
         announce_on_dates(world, *starts, words=ActivityDescription(title), **options)
@@ -184,6 +193,7 @@ def test_lists_show_each_activity_once_by_its_next_date(world: World) -> None:
             activity.title for activity in activities.list_visible_activities(world.worker, moment(now), over=over)
         )
 
+    # Each date lasts from 9:00 to 11:00.
     assert join_upcoming_titles("2027-03-10 10:59", "2027-03-20 09:01") == "乙甲丙"
     assert join_upcoming_titles("2027-03-10 11:00", "2027-03-20 09:00") == "甲乙"
     assert join_upcoming_titles(NOW, "2027-04-01", most=2) == "乙甲"
@@ -202,6 +212,8 @@ def test_names_are_deleted_five_years_after_the_last_occasion_and_totals_stay(wo
     )
     times = ("2033-03-10 11:00", "2033-03-10 11:01", "2033-03-10 11:02")
 
-    assert [retention.delete_expired_batch(category, now=moment(now)) for now in times] == [0, 1, 0]
+    deleted_counts = [retention.delete_expired_batch(category, now=moment(now)) for now in times]
+
+    assert deleted_counts == [0, 1, 0]
     assert list(Presence.objects.values_list("person", "name")) == [(None, "")] * 2
     assert course.occasions.values_list("came", "activity__leader").get(order=1) == (2, None)

@@ -12,7 +12,7 @@ from django.utils import timezone
 
 from mulin.apps.culture import checks
 from mulin.apps.culture.actions import attendance, cardless, cardless_review, sign_ups
-from mulin.apps.culture.models import Presence, SignUp
+from mulin.apps.culture.models import Activity, Presence, SignUp
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.core.access.models import Look
 from mulin.core.gate import ANONYMOUS, SYSTEM
@@ -51,6 +51,7 @@ def list_sign_up_states(course) -> list[str]:
 
 
 def review_sign_ups(course, world, *answers, days=0, hour=10) -> None:
+    """Answer for the unchecked sign-ups in their order: a resident, "guest", or None to leave one open."""
     unchecked_sign_ups = course.row.sign_ups.filter(unchecked=True).order_by("pk")
     answers_by_uuid = {
         sign_up.uuid: decision for sign_up, decision in zip(unchecked_sign_ups, answers, strict=False) if decision
@@ -90,19 +91,27 @@ def test_receipt_from_the_public_page_opens_on_another_phone(world):
     sign_up = SignUp.objects.get()
     secret = re.search(r"查询码 (\w{4}-\w{4})", read_main_text(receipt))[1]
     assert (sign_up.state, sign_up.person.guest, sign_up.door, sign_up.unchecked) == ("entered", True, "3幢201", True)
-    assert (sign_up.code in receipt.text, "no-store" in receipt["Cache-Control"]) == (True, True)
+    assert sign_up.code in receipt.text
+    assert "no-store" in receipt["Cache-Control"]
 
+    # Another phone sees and cancels nothing with the code alone.
     url = f"/activities/{course.number}/receipt/"
     cancel_form = {"do": "give_back", "code": sign_up.code}
     assert "王桂芳" not in other_phone.get(f"/activities/{course.number}/?code={sign_up.code}").text
-    assert other_phone.post(url, cancel_form).status_code == 404
-    assert "不正确" in other_phone.post(url, {"code": sign_up.code, "secret": "AAAA-AAAA"}).text
-    assert (
-        "王桂芳"
-        in other_phone.post(url, {"code": sign_up.code, "secret": secret.lower().replace("-", " ")}, follow=True).text
-    )
-    assert "已退出" in other_phone.post(url, cancel_form, follow=True).text
-    assert "王桂芳" not in phone.post(url, {"do": "forget"}, follow=True).text
+    response = other_phone.post(url, cancel_form)
+    assert response.status_code == 404
+    response = other_phone.post(url, {"code": sign_up.code, "secret": "AAAA-AAAA"})
+    assert "不正确" in response.text
+
+    # With the secret it does, however that is typed.
+    loosely_typed_secret = secret.lower().replace("-", " ")
+    response = other_phone.post(url, {"code": sign_up.code, "secret": loosely_typed_secret}, follow=True)
+    assert "王桂芳" in response.text
+    response = other_phone.post(url, cancel_form, follow=True)
+    assert "已退出" in response.text
+
+    response = phone.post(url, {"do": "forget"}, follow=True)
+    assert "王桂芳" not in response.text
 
 
 def test_the_answer_is_the_same_for_a_resident_a_listed_name_and_a_stranger(world):
@@ -113,9 +122,12 @@ def test_the_answer_is_the_same_for_a_resident_a_listed_name_and_a_stranger(worl
     for form_values in (WANG, WANG, WANG | {"door": "9幢909"}, STRANGER):
         response = Client().post(f"/activities/{course.number}/join/", form_values, follow=True)
         text = read_main_text(response)
-        distinct_pages.add(re.sub(r"报名号 \d{4}|\w{4}-\w{4}", "", text).replace(form_values["name"], ""))
+        without_codes = re.sub(r"报名号 \d{4}|\w{4}-\w{4}", "", text)
+        distinct_pages.add(without_codes.replace(form_values["name"], ""))
 
-    assert (len(distinct_pages), SignUp.objects.filter(person=world.wang).count(), SignUp.objects.count()) == (1, 1, 5)
+    assert len(distinct_pages) == 1
+    assert SignUp.objects.filter(person=world.wang).count() == 1
+    assert SignUp.objects.count() == 5
 
 
 def test_cardless_sign_up_in_a_residents_name_does_not_block_or_cancel_their_own(world):
@@ -125,23 +137,31 @@ def test_cardless_sign_up_in_a_residents_name_does_not_block_or_cancel_their_own
     review_sign_ups(course, world, world.wang)
     cardless.cancel_sign_up_by_receipt(receipt=receipt, **course.build_arguments(by=ANONYMOUS))
 
-    assert (list_sign_up_states(course), own_code != receipt.code) == (["double", "entered"], True)
+    assert list_sign_up_states(course) == ["double", "entered"]
+    assert own_code != receipt.code
 
 
 def test_repeated_submission_is_one_sign_up_and_another_name_makes_two(world):
     course = Class(world.gh, seats=20)
     first, repeated, husband = (sign_up_cardless(course, key="k", name=name) for name in ("马兰", "马兰", "马建国"))
 
-    assert (first == repeated, first.secret == husband.secret, SignUp.objects.count()) == (True, False, 2)
+    assert first == repeated
+    assert first.secret != husband.secret
+    assert SignUp.objects.count() == 2
 
 
 @pytest.mark.parametrize(
     "mistake", [{"name": " "}, {"name": "名" * 41}, {"door": ""}, {"phone": "12"}, {"door": "3\x00"}]
 )
 def test_a_mistake_keeps_what_was_typed(world, mistake):
-    page = Client().post(f"/activities/{Class(world.gh).number}/join/", STRANGER | mistake)
-    assert (page.status_code, Person.with_guests.filter(guest=True).count()) == (422, 0)
-    assert all(read_form(page)[name] == typed for name, typed in STRANGER.items() if name not in mistake)
+    course = Class(world.gh)
+
+    page = Client().post(f"/activities/{course.number}/join/", STRANGER | mistake)
+
+    assert page.status_code == 422
+    assert Person.with_guests.filter(guest=True).count() == 0
+    for name in STRANGER.keys() - mistake.keys():
+        assert read_form(page)[name] == STRANGER[name]
 
 
 def test_secret_guessing_and_mass_sign_ups_are_rate_limited(world, monkeypatch):
@@ -151,10 +171,15 @@ def test_secret_guessing_and_mass_sign_ups_are_rate_limited(world, monkeypatch):
     url = f"/activities/{course.number}/"
     receipt = sign_up_cardless(course)
 
-    assert [phone.post(f"{url}join/", STRANGER).status_code for _ in range(3)] == [302, 302, 422]
+    statuses = [phone.post(f"{url}join/", STRANGER).status_code for _ in range(3)]
+    assert statuses == [302, 302, 422]
+
+    # After ten wrong guesses even the right secret is refused.
     for _ in range(10):
-        assert "不正确" in phone.post(f"{url}receipt/", {"code": receipt.code, "secret": "0000"}).text
-    assert "次数过多" in phone.post(f"{url}receipt/", receipt._asdict()).text
+        response = phone.post(f"{url}receipt/", {"code": receipt.code, "secret": "0000"})
+        assert "不正确" in response.text
+    response = phone.post(f"{url}receipt/", receipt._asdict())
+    assert "次数过多" in response.text
 
     monkeypatch.setattr(cardless, "MOST_UNCHECKED", 3)
     with pytest.raises(Refusal, match="报名较多"):
@@ -168,12 +193,13 @@ def test_unchecked_sign_ups_have_a_quarter_of_the_places_in_the_draw(world):
     course.draw()
 
     assert list_sign_up_states(course) == ["in"] * 2 + ["pending"] * 10 + ["in"] * 2
-    assert (len(sign_up_lists.list_lottery_tickets(course.row)), find_faults()) == (4, [])
+    assert len(sign_up_lists.list_lottery_tickets(course.row)) == 4
+    assert find_faults() == []
 
 
 def test_unchecked_sign_ups_cannot_fill_a_room(world):
     course = Class(world.gh, room=get_or_create_room("小教室", 4))
-    type(course.row).objects.update(places=None, stage="fits")  # as a room that got its seats later
+    Activity.objects.update(places=None, stage="fits")  # as a room that got its seats later
     sign_up_many_cardless(course, 6)
     course.sign_up(world.wang, world.li)
 
@@ -202,23 +228,25 @@ def test_sign_up_confirmed_on_the_closing_day_joins_the_draw_and_a_late_one_does
     review_sign_ups(course, world, *["guest"] * 4, days=1, hour=20)
     course.draw()
 
-    assert (sorted(list_sign_up_states(course)[:3]), list_sign_up_states(course)[3]) == (
-        ["in", "in", "waiting"],
-        "waiting",
-    )
-    assert (len(sign_up_lists.list_lottery_tickets(course.row)), find_faults()) == (3, [])
+    *states_in_draw, late_state = list_sign_up_states(course)
+    assert sorted(states_in_draw) == ["in", "in", "waiting"]
+    assert late_state == "waiting"
+    assert len(sign_up_lists.list_lottery_tickets(course.row)) == 3
+    assert find_faults() == []
 
 
 def test_the_receipt_accepts_an_offered_place(world):
     course = Class(world.gh, seats=2)
     phone = Client()
-    codes = course.sign_up(world.wang, world.li)
-    receipt = sign_up_cardless(course.close(), days=1, hour=18)
+    wangs_code, _lis_code = course.sign_up(world.wang, world.li)
+    course.close()
+    receipt = sign_up_cardless(course, days=1, hour=18)
     url = f"/activities/{course.number}/receipt/"
-    sign_ups.cancel_sign_up(code=codes[0], **course.build_arguments(2))
+    sign_ups.cancel_sign_up(code=wangs_code, **course.build_arguments(days=2))
 
     with time_machine.travel(at_day_hour(2, 10)):
-        assert "确认参加" in phone.post(url, receipt._asdict(), follow=True).text
+        receipt_page = phone.post(url, receipt._asdict(), follow=True).text
+        assert "确认参加" in receipt_page
         phone.post(url, {"do": "accept", "code": receipt.code})
 
     assert list_sign_up_states(course) == ["gone", "in", "in"]
@@ -235,21 +263,21 @@ def test_bulk_review_confirms_only_where_name_door_and_phone_match(world, worker
 
     assert filter_open_task_kinds(world, at_day_hour(0, 10), "culture.check", "people.guest") == ["culture.check"]
 
+    # Sent as it comes, the form confirms only Wang.
     url = f"/desk/activities/{course.number}/sign-ups/check/"
     worker.post(url, read_form(worker.get(url)))
     course_sign_ups = course.row.sign_ups.order_by("pk")
-    assert [(sign_up.is_resident, sign_up.unchecked) for sign_up in course_sign_ups.all()] == [(True, False)] + [
-        (False, True)
-    ] * 4
-    assert (course_sign_ups[0].person, course_sign_ups[0].door, Look.objects.filter(field="contact").exists()) == (
-        world.wang,
-        "",
-        True,
-    )
+    confirmed, *left_open = course_sign_ups.all()
+    assert (confirmed.is_resident, confirmed.unchecked) == (True, False)
+    assert (confirmed.person, confirmed.door) == (world.wang, "")
+    assert [(sign_up.is_resident, sign_up.unchecked) for sign_up in left_open] == [(False, True)] * 4
+    assert Look.objects.filter(field="contact").exists()
 
+    # "The rest are guests" settles only the stranger.
     worker.post(url, read_form(worker.get(url)) | {"rest": "guest"})
     assert [sign_up.unchecked for sign_up in course_sign_ups.all()] == [False, True, True, True, False]
 
+    # Declining the rest spares a sign-up that came after the form was opened.
     stale_form = read_form(worker.get(url))
     sign_up_cardless(course, name="后来的")
     worker.post(url, stale_form | {f"who{course_sign_ups[1].code}": world.li.uuid, "rest": "decline"})
@@ -264,7 +292,9 @@ def test_wrong_confirmation_can_be_undone_by_unmerging(world):
     review_sign_ups(course, world, world.wang)
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at_day_hour(0, 11))
 
-    assert (SignUp.objects.get().person.name, SignUp.objects.get().is_resident) == ("马兰", False)
+    sign_up = SignUp.objects.get()
+    assert sign_up.person.name == "马兰"
+    assert sign_up.is_resident is False
 
 
 def test_a_guest_who_signs_up_twice_is_listed_once(world):
@@ -273,7 +303,8 @@ def test_a_guest_who_signs_up_twice_is_listed_once(world):
     sign_up_cardless(course)
     review_sign_ups(course, world, "guest", "guest")
 
-    assert (list_sign_up_states(course), Person.with_guests.filter(guest=True).count()) == (["entered", "double"], 1)
+    assert list_sign_up_states(course) == ["entered", "double"]
+    assert Person.with_guests.filter(guest=True).count() == 1
     assert filter_open_task_kinds(world, at_day_hour(0, 11), "culture.check") == []
 
 
@@ -283,7 +314,8 @@ def test_a_shift_of_a_stall_is_taken_on_the_festivals_page(world):
     stall = Class(world.gh, kind="stall", helpers=2, parent=festival.row)
     for form_values, expected_text in ((WANG, "已报名志愿者"), (STRANGER, "待社区核对")):
         form = read_form(phone.get(f"/activities/{festival.number}/"), "help")
-        assert expected_text in phone.post(f"/activities/{festival.number}/help/", form | form_values, follow=True).text
+        response = phone.post(f"/activities/{festival.number}/help/", form | form_values, follow=True)
+        assert expected_text in response.text
 
     sign_ups.sign_up_helpers(order=1, people=[world.li], **stall.build_arguments())
     review_sign_ups(stall, world, world.wang, "guest")
@@ -303,7 +335,7 @@ def test_hours_wait_for_the_check_even_when_the_leader_has_signed(world):
     review_sign_ups(course, world, world.wang, days=3, hour=13)
     assert filter_open_task_kinds(world, at_day_hour(3, 14), "culture.check", "culture.hours") == ["culture.hours"]
 
-    attendance.confirm_helper_shifts(order=1, **course.build_arguments(3, 14, world.worker))
+    attendance.confirm_helper_shifts(order=1, **course.build_arguments(days=3, hour=14, by=world.worker))
     assert Presence.objects.get(person=world.wang).confirmer
 
 
@@ -314,20 +346,25 @@ def test_the_exports_have_door_and_telephone_and_are_logged(world, worker):
     sign_up_cardless(course, order=1, name="帮手甲")
 
     def export(name) -> list[list[str]]:
+        """Return the last three cells of each line."""
         lines = worker.get(f"/desk/activities/{course.number}/{name}/", {"save": "csv"}).text.splitlines()
         return [[cell.strip("=\"'\t") for cell in line.split(",")[-3:]] for line in lines]
 
-    assert export("sign-ups")[0] == ["门牌", "电话", "核对情况"]
+    heading, wang_row, guest_row = export("sign-ups")
+    assert heading == ["门牌", "电话", "核对情况"]
 
-    wang_row, guest_row = export("sign-ups")[1:]
-    assert wang_row[0].endswith("201")
-    assert wang_row[1:] == ["00000001001", ""]
+    door, phone, check_state = wang_row
+    assert door.endswith("201")
+    assert (phone, check_state) == ("00000001001", "")
     assert guest_row == ["河西村", "00000002002", "未核对"]
-    assert export("helpers")[1:] == [guest_row]
+
+    _heading, *helper_rows = export("helpers")
+    assert helper_rows == [guest_row]
     assert len(set(Look.objects.filter(field="contact").values_list("subject", flat=True))) == 3
 
     withdraw_consent(person=SignUp.objects.get(name="马兰").person, purpose="contact", by=SYSTEM, now=timezone.now())
-    assert export("sign-ups")[2] == ["河西村", "", "未核对"]
+    _heading, _wang_row, guest_row = export("sign-ups")
+    assert guest_row == ["河西村", "", "未核对"]
 
 
 def test_consent_is_recorded_and_erasure_takes_door_and_receipt(world):
@@ -336,14 +373,16 @@ def test_consent_is_recorded_and_erasure_takes_door_and_receipt(world):
     guest = SignUp.objects.get().person
     consent = Consent.objects.get()
 
-    assert (consent.person, consent.subject, "门牌" in consent.wording) == (guest, course.number, True)
-    assert any(
-        "河西村" in str(line) for store in personal_data.list_personal_data_stores() for line in store.lines(guest)
-    )
+    assert (consent.person, consent.subject) == (guest, course.number)
+    assert "门牌" in consent.wording
+
+    stored_lines = [str(line) for store in personal_data.list_personal_data_stores() for line in store.lines(guest)]
+    assert any("河西村" in line for line in stored_lines)
 
     erase_person(person=guest, by=SYSTEM, now=at_day_hour(0, 10))
     assert list(SignUp.objects.values_list("name", "door", "state")) == [("", "", "gone")]
-    assert (cardless.find_sign_up_by_receipt(course.number, receipt), Consent.objects.count()) == (None, 0)
+    assert cardless.find_sign_up_by_receipt(course.number, receipt) is None
+    assert Consent.objects.count() == 0
 
 
 def test_retention_deletes_the_door_together_with_the_guest(world):

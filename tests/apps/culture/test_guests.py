@@ -55,25 +55,29 @@ def list_guest_task_urls(world):
     ],
 )
 def test_a_name_with_a_telephone_is_a_guest_who_is_known_the_next_time(world, desk, course, typed):
-    assert post_sign_up(desk, course, **typed).status_code == 200
+    response = post_sign_up(desk, course, **typed)
+    assert response.status_code == 200
     assert list_admitted(course) == [("马兰", True, PHONE)]
 
     second_course = Class(world.gh)
     post_sign_up(desk, second_course, who="马兰")
     assert second_course.list_sign_ups("in")[0].person == guests.list_guests().get()
-    assert "已在名单中" in post_sign_up(desk, course, **typed).text
+
+    repeated_response = post_sign_up(desk, course, **typed)
+    assert "已在名单中" in repeated_response.text
 
 
 def test_guest_is_notified_of_an_offered_place_and_of_a_cancelled_date(world, desk):
     course = Class(world.gh, seats=1, dates=2)
     (first_code,) = course.sign_up(world.wang)
     course.close()
-    sign_ups.sign_up_party(party=[GuestDetails("冶阿依莎", PHONE)], **course.build_arguments(1, 18))
-    sign_ups.cancel_sign_up(code=first_code, **course.build_arguments(1, 19))
-    dates.cancel_activity_occasion(order=2, why="停电", **course.build_arguments(1, 20))
+    sign_ups.sign_up_party(party=[GuestDetails("冶阿依莎", PHONE)], **course.build_arguments(days=1, hour=18))
+    sign_ups.cancel_sign_up(code=first_code, **course.build_arguments(days=1, hour=19))
+    dates.cancel_activity_occasion(order=2, why="停电", **course.build_arguments(days=1, hour=20))
     guest_notices = " ".join(Notification.objects.filter(person__guest=True, way="call").values_list("text", flat=True))
 
-    assert ["轮到" in guest_notices, "已取消" in guest_notices] == [True, True]
+    assert "轮到" in guest_notices
+    assert "已取消" in guest_notices
 
 
 def test_a_teacher_from_outside_leads_a_course(world, desk):
@@ -88,7 +92,9 @@ def test_a_teacher_from_outside_leads_a_course(world, desk):
     activity = Activity.objects.get()
 
     assert (activity.leader.name, activity.leader.guest) == ("方老师", True)
-    assert PHONE in desk.post(f"/desk/people/{activity.leader.uuid}/call/").text
+
+    call_response = desk.post(f"/desk/people/{activity.leader.uuid}/call/")
+    assert PHONE in call_response.text
 
     dates.cancel_activity_occasion(number=activity.number, order=1, why="下雨", by=world.worker, now=at_day_hour(1))
     assert Notification.objects.get().person == activity.leader
@@ -103,49 +109,59 @@ def test_resident_named_by_a_neighbour_is_signed_up_and_notified(world, desk, co
         neighbour,
         guests.list_guests().get(),
     ]
-    assert [neighbour.name in page, "马兰" in page, "（无居民档案）" in page] == [True, True, False]
+    assert neighbour.name in page
+    assert "马兰" in page
+    assert "（无居民档案）" not in page
     assert "已为您报名" in Notification.objects.get(person=neighbour).text
-    assert "已在名单中" in post_sign_up(desk, course, who=neighbour.name).text
+
+    repeated_response = post_sign_up(desk, course, who=neighbour.name)
+    assert "已在名单中" in repeated_response.text
+
+
+def add_two_namesakes(world):
+    """Add one 陈秀英 at the world's door and one without a door; return the first."""
+    namesake_at_door = add_person(name="陈秀英", place=world.door, by=SYSTEM, now=at_day_hour(-9))
+    add_person(name="陈秀英", place=world.gh, by=SYSTEM, now=at_day_hour(-9))
+    return namesake_at_door
 
 
 def test_a_door_tells_namesakes_apart_and_without_one_a_worker_is_asked(world, desk, course):
-    namesake_at_door, _other_namesake = (
-        add_person(name="陈秀英", place=home, by=SYSTEM, now=at_day_hour(-9)) for home in (world.door, world.gh)
-    )
+    namesake_at_door = add_two_namesakes(world)
     # Otherwise she would be found as a member of Wang's household.
     Person.objects.filter(pk=namesake_at_door.pk).update(household=None)
     other_course = Class(world.gh)
     phone = sign_in_with_card(world.wang)
     post_sign_up(phone, other_course, others=f"陈秀英 {world.door.name}")
 
-    assert other_course.list_sign_ups("in")[1].person == namesake_at_door
-    assert post_sign_up(phone, course, others="陈秀英").status_code == 200
+    _wang, companion = other_course.list_sign_ups("in")
+    assert companion.person == namesake_at_door
+
+    # Without the door she is taken as a guest, and a worker gets a task to say who she is.
+    response = post_sign_up(phone, course, others="陈秀英")
+    assert response.status_code == 200
 
     guest = guests.list_guests().get()
-    assert list_guest_task_urls(world) == [f"/desk/people/{guest.uuid}/"]
-    assert (
-        f"/desk/people/{namesake_at_door.uuid}/same/?other={guest.uuid}"
-        in desk.get(list_guest_task_urls(world)[0]).text
-    )
+    guest_url = f"/desk/people/{guest.uuid}/"
+    assert list_guest_task_urls(world) == [guest_url]
+    assert f"/desk/people/{namesake_at_door.uuid}/same/?other={guest.uuid}" in desk.get(guest_url).text
 
     response = desk.post(f"/desk/people/{guest.uuid}/same/", {"other": namesake_at_door.uuid})
     assert response["Location"] == f"/desk/people/{namesake_at_door.uuid}/"
-    assert (course.list_sign_ups("in")[1].person, list_guest_task_urls(world)) == (namesake_at_door, [])
+    _wang, companion = course.list_sign_ups("in")
+    assert companion.person == namesake_at_door
+    assert list_guest_task_urls(world) == []
 
 
 def test_a_namesake_at_the_counter_is_asked_whether_the_name_on_the_list_is_hers(world, desk, course):
-    namesake_at_door, _other_namesake = (
-        add_person(name="陈秀英", place=home, by=SYSTEM, now=at_day_hour(-9)) for home in (world.door, world.gh)
-    )
+    namesake_at_door = add_two_namesakes(world)
     course.sign_up([world.wang, "陈秀英"])
 
-    assert "是同一人" in post_sign_up(desk, course, who=f"陈秀英 {world.door.name}").text
+    response = post_sign_up(desk, course, who=f"陈秀英 {world.door.name}")
+    assert "是同一人" in response.text
 
     post_sign_up(desk, course, who=f"陈秀英 {world.door.name}", same="on")
-    assert ([sign_up.person for sign_up in course.list_sign_ups("in")], guests.list_guests().count()) == (
-        [world.wang, namesake_at_door],
-        0,
-    )
+    assert [sign_up.person for sign_up in course.list_sign_ups("in")] == [world.wang, namesake_at_door]
+    assert guests.list_guests().count() == 0
 
 
 def test_a_bare_name_of_an_older_version_becomes_its_resident_or_a_guest(world, desk, course):
@@ -167,21 +183,19 @@ def test_a_guest_who_moves_in_takes_her_place_and_her_certificate_along(world, c
     course.sign_up(GuestDetails("马兰", PHONE))
     guest = guests.list_guests().get()
     course.record_attendance(course.list_sign_ups("in"))
-    (certificate,) = attendance.issue_course_certificates(**course.build_arguments(4))
+    (certificate,) = attendance.issue_course_certificates(**course.build_arguments(days=4))
     resident = add_person(name="马兰", place=world.door, by=world.worker, now=at_day_hour(5))
     merged_person = merge_people(keep=guest, other=resident, by=world.worker, now=at_day_hour(5))
     certificate.refresh_from_db()
 
-    assert (merged_person, merged_person.place, merged_person.phone, certificate.person) == (
-        resident,
-        world.door,
-        PHONE,
-        resident,
-    )
+    assert merged_person == resident
+    assert (merged_person.place, merged_person.phone) == (world.door, PHONE)
+    assert certificate.person == resident
     assert not list(checks.run_integrity_checks())
 
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at_day_hour(6))
-    assert (guests.list_guests().get(), Presence.objects.get().person) == (guest, guest)
+    assert guests.list_guests().get() == guest
+    assert Presence.objects.get().person == guest
     assert not list(checks.run_integrity_checks())
 
 
@@ -189,7 +203,11 @@ def test_a_guest_is_forgotten_two_years_after_her_last_activity(world):
     Class(world.gh).sign_up(GuestDetails("马兰", PHONE))
     Class(world.gh, day=100).sign_up(GuestDetails("马兰", PHONE))
 
-    assert dict(retention.delete_all_expired(now=at_day_hour(833)))["people.guests"] == 0
-    assert dict(retention.delete_all_expired(now=at_day_hour(836)))["people.guests"] == 1
+    # The later class meets on day 103, and a guest is kept for 731 days.
+    deleted_early = dict(retention.delete_all_expired(now=at_day_hour(833)))
+    assert deleted_early["people.guests"] == 0
+
+    deleted_later = dict(retention.delete_all_expired(now=at_day_hour(836)))
+    assert deleted_later["people.guests"] == 1
     assert not Person.records.filter(name="马兰").exists()
     assert list(SignUp.objects.values_list("person", "name")) == [(None, "")] * 2
