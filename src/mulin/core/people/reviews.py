@@ -38,11 +38,14 @@ def _find_household_doubts(members: Sequence[Person], marked_alone: Collection[i
     if len(members) == 1 and first.pk not in marked_alone and is_old_or_minor(first, today):
         return {first.pk: Reason.LEFT_ALONE}
 
-    if len(members) > 1 and (marked := [person.pk for person in members if person.pk in marked_alone]):
-        return dict.fromkeys(marked, Reason.NOT_ALONE)
+    marked_ids = [person.pk for person in members if person.pk in marked_alone]
+    if len(members) > 1 and marked_ids:
+        return dict.fromkeys(marked_ids, Reason.NOT_ALONE)
 
     relations = {person.relation for person in members} - {""}
-    return {first.pk: Reason.NO_HEAD} if relations and Relation.HEAD not in relations else {}
+    if relations and Relation.HEAD not in relations:
+        return {first.pk: Reason.NO_HEAD}
+    return {}
 
 
 def _review_household_batch(household_ids: Sequence[int], reasons: Collection[str], now: datetime) -> None:
@@ -60,7 +63,7 @@ def _review_household_batch(household_ids: Sequence[int], reasons: Collection[st
 
     for review in RecordReview.objects.filter(person__household__in=household_ids, reason__in=HOUSEHOLD_REASONS):
         if doubts.get(review.person_id) == review.reason:
-            del doubts[review.person_id]
+            del doubts[review.person_id]  # it has its review already
         else:
             review.delete()
 

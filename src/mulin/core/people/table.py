@@ -45,7 +45,9 @@ def build_resident_export_rows(rows: QuerySet[Person]) -> Iterator[tuple[object,
         extra_columns["迁出或去世日期"] = lambda person: person.known_left_on
 
     has_birth_dates = rows.exclude(birth_date=None).exists()
-    yield *PERSON_HEADINGS, "电话", "出生日期" if has_birth_dates else "出生年份", "编号", *extra_columns
+    birth_heading = "出生日期" if has_birth_dates else "出生年份"
+    yield *PERSON_HEADINGS, "电话", birth_heading, "编号", *extra_columns
+
     for person in rows.select_related("place").iterator(chunk_size=2000):
         birth = person.birth_date or person.birth_year or ""
         yield (

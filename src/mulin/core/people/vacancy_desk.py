@@ -28,18 +28,23 @@ def show_vacancy(request: Request, uuid: UUID) -> HttpResponse:
         close_vacancy_without_successor(vacancy=vacancy, by=viewer, now=timezone.now())
         return reverse("desk")
 
+    def build_context() -> dict[str, object]:
+        former = readable.filter(pk=vacancy.departure.person_id).first() if vacancy.departure else None
+        concerned = readable.filter(pk=vacancy.person_id).first() if vacancy.person_id else None
+        return {
+            "vacancy": vacancy,
+            "former": former,
+            "concerned": concerned,
+            "may_fill": viewer.can(vacancy.url_verb, vacancy.place_path),
+        }
+
     record = Record(
         title=vacancy.title,
         url=request.path,
         parent=Link(_("待办"), reverse("desk")),
         template="people/vacancy.html",
         facts="people/vacancy_facts.html",
-        context=lambda: {
-            "vacancy": vacancy,
-            "former": readable.filter(pk=vacancy.departure.person_id).first() if vacancy.departure else None,
-            "concerned": readable.filter(pk=vacancy.person_id).first() if vacancy.person_id else None,
-            "may_fill": viewer.can(vacancy.url_verb, vacancy.place_path),
-        },
+        context=build_context,
     )
     action = Action(
         _("无需接替"),

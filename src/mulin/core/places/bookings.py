@@ -101,13 +101,15 @@ def find_booking_conflicts(new_bookings: Sequence[Booking], *, instead_of: str =
     last_end = max(booking.ends for booking in new_bookings)
     other_bookings: list[Booking] = []
     for room_bookings in group_bookings_by_room(room_ids, first_start, last_end).values():
-        other_bookings += [booking for booking in room_bookings if not instead_of or booking.what != instead_of]
+        other_bookings += room_bookings
+    if instead_of:
+        other_bookings = [booking for booking in other_bookings if booking.what != instead_of]
 
     conflicts = {}
     for booking in new_bookings:
         obstacle = next(filter(booking.overlaps, other_bookings), None)
         if obstacle is None:
-            other_bookings.append(booking)
+            other_bookings.append(booking)  # so that the new bookings cannot overlap each other
         else:
             conflicts[booking] = obstacle
 
@@ -116,17 +118,20 @@ def find_booking_conflicts(new_bookings: Sequence[Booking], *, instead_of: str =
 
 def require_rooms_free(new_bookings: Sequence[Booking], *, instead_of: str = "", seats: int = 0) -> None:
     """Refuse if a wanted booking conflicts, saying what has the room and which other rooms are free."""
-    for booking, obstacle in find_booking_conflicts(new_bookings, instead_of=instead_of).items():
-        room = Facility.objects.get(pk=booking.room)
-        free_rooms = list_free_rooms(booking.starts, booking.ends, near=room, seats=seats)[:MOST_OFFERED]
-        advice = _("请更换时间或地点。")
-        if free_rooms:
-            advice = _("该时段空闲的场地：%(rooms)s。") % {
-                "rooms": _("、").join(free_room.title for free_room in free_rooms)
-            }
+    conflicts = find_booking_conflicts(new_bookings, instead_of=instead_of)
+    if not conflicts:
+        return
 
-        placeholders = {"room": room.title, "taken": describe_booking(obstacle), "advice": advice}
-        raise Refusal(_("%(room)s %(taken)s。%(advice)s") % placeholders)
+    booking, obstacle = next(iter(conflicts.items()))
+    room = Facility.objects.get(pk=booking.room)
+    free_rooms = list_free_rooms(booking.starts, booking.ends, near=room, seats=seats)[:MOST_OFFERED]
+    advice = _("请更换时间或地点。")
+    if free_rooms:
+        titles = _("、").join(free_room.title for free_room in free_rooms)
+        advice = _("该时段空闲的场地：%(rooms)s。") % {"rooms": titles}
+
+    placeholders = {"room": room.title, "taken": describe_booking(obstacle), "advice": advice}
+    raise Refusal(_("%(room)s %(taken)s。%(advice)s") % placeholders)
 
 
 def list_free_rooms(starts: datetime, ends: datetime, *, near: Facility, seats: int = 0) -> list[Facility]:
@@ -146,15 +151,21 @@ def _build_room_distance_sort_key(room: Facility, near: Facility) -> tuple[int, 
     if room.point and near.point:
         lon, lat = room.point
         near_lon, near_lat = near.point
-        return 0, (lon - near_lon) ** 2 + (lat - near_lat) ** 2
-    return 1, room.place_path != near.place_path
+        squared_distance = (lon - near_lon) ** 2 + (lat - near_lat) ** 2
+        return 0, squared_distance  # ahead of every room whose distance is unknown
+
+    is_in_other_community = room.place_path != near.place_path
+    return 1, is_in_other_community
 
 
 def describe_booking(booking: Booking) -> str:
     """Describe when a room is booked and for what, as part of a sentence."""
     starts = booking.starts.astimezone(ZONE)
     ends = booking.ends.astimezone(ZONE)
-    until = f"{ends:%H:%M}" if ends.date() == starts.date() else f"{format_short_date(ends.date())} {ends:%H:%M}"
+    until = f"{ends:%H:%M}"
+    if ends.date() != starts.date():
+        until = f"{format_short_date(ends.date())} {until}"
+
     return _("%(day)s %(starts)s 至 %(ends)s 已有安排：%(who)s") % {
         "day": format_short_date(starts.date()),
         "starts": f"{starts:%H:%M}",

@@ -54,10 +54,13 @@ def _count_residents(buildings: list[Place]) -> list[BuildingRow]:
 
     rows = places.annotate(n=Count("people", filter=is_resident)).values_list("pk", "parent", "kind", "n")
     for place_id, parent_id, kind, resident_count in rows:
-        is_door = kind == Kind.DOOR
-        door_counts[parent_id] += is_door
-        occupied_counts[parent_id] += is_door and resident_count > 0
-        resident_counts[parent_id if is_door else place_id] += resident_count
+        if kind == Kind.DOOR:
+            door_counts[parent_id] += 1
+            resident_counts[parent_id] += resident_count
+            if resident_count > 0:
+                occupied_counts[parent_id] += 1
+        else:  # residents who are recorded at the building itself
+            resident_counts[place_id] += resident_count
 
     return [
         BuildingRow(building, door_counts[building.pk], occupied_counts[building.pk], resident_counts[building.pk])
@@ -88,6 +91,10 @@ def list_buildings(request: Request) -> HttpResponse:
     permitted_buildings = Place.objects.filter(viewer.build_scope_filter("people.read", "path"), kind=Kind.BUILDING)
     buildings = gate.filter_visible(permitted_buildings, viewer, "list")
     grids = GridListing(request, "people.read", "path")
+    links = []
+    if viewer.can_somewhere("places.edit"):
+        links.append(Link(pgettext("button", "导入"), reverse("imports:places"), "upload"))
+
     listing = Listing(
         title=gettext_lazy("楼栋房屋"),
         rows=buildings.select_related("parent")
@@ -125,9 +132,7 @@ def list_buildings(request: Request) -> HttpResponse:
                 numeric=True,
             ),
         ],
-        links=[Link(pgettext("button", "导入"), reverse("imports:places"), "upload")]
-        if viewer.can_somewhere("places.edit")
-        else [],
+        links=links,
         export=Export(NOBODY),
         empty=_("暂无楼栋，可由社区书记或街道办导入或逐个新增。"),
         per_page=100,

@@ -9,18 +9,21 @@ from itertools import product
 from string import ascii_uppercase
 
 # GB 2312 orders its 3,755 common characters by pinyin; these are the first of each initial, and the last of all.
-_FIRSTS = [sign.encode("gb2312") for sign in "啊芭擦搭蛾发噶哈击喀垃妈拿哦啪期然撒塌挖昔压匝"]
-_LAST = "座".encode("gb2312")
+_FIRST_OF_EACH_INITIAL = [sign.encode("gb2312") for sign in "啊芭擦搭蛾发噶哈击喀垃妈拿哦啪期然撒塌挖昔压匝"]
+_LAST_COMMON = "座".encode("gb2312")
 _INITIALS = "ABCDEFGHJKLMNOPQRSTWXYZ"
-_ENDING = re.compile("(?<=..)(?:社区|小区|街道|(?<!新)村)$")
+_KIND_SUFFIX = re.compile("(?<=..)(?:社区|小区|街道|(?<!新)村)$")
 LONGEST = 4
 
 
 def _find_pinyin_initial(sign: str) -> str:
     if sign.isascii():
         return sign.upper() if sign.isalpha() else ""
+
     encoded = sign.encode("gb2312", "ignore")
-    return _INITIALS[bisect_right(_FIRSTS, encoded) - 1] if _FIRSTS[0] <= encoded <= _LAST else ""
+    if not _FIRST_OF_EACH_INITIAL[0] <= encoded <= _LAST_COMMON:
+        return ""
+    return _INITIALS[bisect_right(_FIRST_OF_EACH_INITIAL, encoded) - 1]
 
 
 def suggest_place_code(name: str, taken: Container[str] = ()) -> str:
@@ -29,7 +32,8 @@ def suggest_place_code(name: str, taken: Container[str] = ()) -> str:
     >>> suggest_place_code("桂花社区"), suggest_place_code("荷塘村"), suggest_place_code("观湖社区", {"GH"})
     ('GH', 'HT', 'GHA')
     """
-    initials = "".join(map(_find_pinyin_initial, _ENDING.sub("", name)))[:LONGEST]
+    initials = "".join(map(_find_pinyin_initial, _KIND_SUFFIX.sub("", name)))[:LONGEST]
+    # "", then "A" to "Z", then "AA" and so on
     suffixes = ("".join(letters) for length in range(4) for letters in product(ascii_uppercase, repeat=length))
     codes = (initials + suffix for suffix in suffixes)
     return next(code for code in codes if len(code) > 1 and code not in taken)

@@ -64,7 +64,8 @@ def list_places(request: Request) -> HttpResponse:
     viewer = request.viewer
     query = request.GET
     places = gate.filter_visible(Place.objects.filter(viewer.build_scope_filter("places.edit", "path")), viewer, "list")
-    if not (query.get("q", "").strip() or query.get("kind")):
+    is_searching = query.get("q", "").strip() or query.get("kind")
+    if not is_searching:
         places = places.exclude(kind__in=RESIDENT_PAGE_NAMES)
 
     listing = Listing(
@@ -140,11 +141,12 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
     if place.kind in RESIDENT_PAGE_NAMES and not get_requested_action(request, record.default_post):
         return redirect(record.url)
 
+    note = "" if place.kind == Kind.DOOR else _("名称、电话和位置将公开显示。")
     edit_action = Action(
         _("编辑名称和位置"),
         lambda form: _save_place_form(form.cleaned_data, place, viewer),
         partial(PlaceForm, initial=_build_place_form_initial(place)),
-        note="" if place.kind == Kind.DOOR else _("名称、电话和位置将公开显示。"),
+        note=note,
         button=_("保存"),
         icon="pencil-line",
         edits=True,

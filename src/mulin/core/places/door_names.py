@@ -8,15 +8,28 @@ from mulin.core.places import address
 from mulin.core.places.normalization import build_name_key
 
 LONGEST = 80
-_NUMBERS_MEET = re.compile(r"[0-9A-Za-z]{2}")
+_TWO_LETTERS_OR_DIGITS = re.compile(r"[0-9A-Za-z]{2}")
+_UP_TO_BUILDING_WORD = re.compile(r"^.*?(?:号楼|[幢栋棟座组队#])-?")
+
+
+def _would_run_together(building: str, door_part: str) -> bool:
+    """Return whether the two would read as one number if joined, as 1 and 01 would."""
+    return bool(_TWO_LETTERS_OR_DIGITS.fullmatch(building[-1:] + door_part[:1]))
 
 
 def _strip_building_name(name: str, building: str) -> str | None:
     """Return a door's name after its building's name, or None if it does not begin so (101 is not 1 + 01)."""
     remainder = name.removeprefix(building)
-    if remainder == name or _NUMBERS_MEET.fullmatch(building[-1:] + remainder[:1]):
+    if remainder == name or _would_run_together(building, remainder):
         return None
     return remainder.lstrip("-")
+
+
+def _names_building(name: str, building: str) -> bool:
+    """Return whether a door's name begins with its building's name, or contains a building's Chinese name."""
+    if _strip_building_name(name, building) is not None:
+        return True
+    return not building.isascii() and building in name
 
 
 def _is_address_of_door(name: str, code: str, building_code: str) -> bool:
@@ -35,21 +48,23 @@ def derive_door_name(name: str, code: str, building: str, building_code: str, *,
     '颐养楼门卫室'
     """
     after_former = _strip_building_name(name, former) if former else None
-    is_already_renamed = former == building or (former in building and name.startswith(building))
+    # Where the new name contains the former one, a door that has the new name may seem to begin with the former too.
+    has_extended_name = former in building and name.startswith(building)
+    is_already_renamed = former == building or has_extended_name
     if after_former is not None and not is_already_renamed:
         door_part = after_former
-    elif _strip_building_name(name, building) is not None or (not building.isascii() and building in name):
+    elif _names_building(name, building):
         return name
     elif _is_address_of_door(name, code, building_code):
         if name.isascii():  # 7-201 names the building by its number, which never changes
             return name
-        door_part = re.sub(r"^.*?(?:号楼|[幢栋棟座组队#])-?", "", name)
+        door_part = _UP_TO_BUILDING_WORD.sub("", name)
     else:
         door_part = name
 
     if not build_name_key(door_part):
         door_part = code
 
-    separator = "-" if _NUMBERS_MEET.fullmatch(building[-1:] + door_part[:1]) else ""
+    separator = "-" if _would_run_together(building, door_part) else ""
     room_for_building = max(LONGEST - len(separator + door_part), 0)
     return f"{building[:room_for_building]}{separator}{door_part}"[:LONGEST]

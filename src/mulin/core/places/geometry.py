@@ -46,16 +46,18 @@ def format_degrees(number: int | None) -> str:
 
 
 def _parse_geojson_point(pair: Any) -> Point:
-    if not isinstance(pair, list) or len(pair) not in {2, 3}:
+    if not isinstance(pair, list) or len(pair) not in {2, 3}:  # GeoJSON allows an altitude as a third number
         raise Refusal(_("边界中有坐标点不符合“经度，纬度”格式。"))
     if any(isinstance(number, bool) or not isinstance(number, int | Decimal) for number in pair):
         raise Refusal(_("边界中有坐标点不符合“经度，纬度”格式。"))
-    return parse_degrees(Decimal(pair[0]), 180), parse_degrees(Decimal(pair[1]), 90)
+
+    lon, lat, *_altitude = pair
+    return parse_degrees(Decimal(lon), limit=180), parse_degrees(Decimal(lat), limit=90)
 
 
 def _parse_geojson_ring(points: Any) -> Ring:
     ring = [_parse_geojson_point(pair) for pair in points] if isinstance(points, list) else []
-    if len(ring) < 4 or ring[0] != ring[-1]:
+    if len(ring) < 4 or ring[0] != ring[-1]:  # a triangle has four points, since the first is repeated
         raise Refusal(_("边界未闭合，终点须与起点相同。"))
     return ring
 
@@ -109,10 +111,11 @@ def _format_coordinate(number: int) -> str:
 
 
 def _is_point_on_edge(point: Point, start: Point, end: Point) -> bool:
-    (x, y) = point
-    (x1, y1) = start
-    (x2, y2) = end
-    if (x2 - x1) * (y - y1) != (y2 - y1) * (x - x1):
+    x, y = point
+    x1, y1 = start
+    x2, y2 = end
+    is_on_line = (x2 - x1) * (y - y1) == (y2 - y1) * (x - x1)
+    if not is_on_line:
         return False
     return min(x1, x2) <= x <= max(x1, x2) and min(y1, y2) <= y <= max(y1, y2)
 
@@ -122,9 +125,11 @@ def _is_point_in_ring(point: Point, ring: Ring) -> bool:
     x, y = point
     is_inside = False
     for (x1, y1), (x2, y2) in pairwise(ring):
-        if (y1 > y) != (y2 > y):
+        spans_latitude = (y1 > y) != (y2 > y)
+        if spans_latitude:
             cross_product = (x2 - x1) * (y - y1) - (x - x1) * (y2 - y1)
-            if (cross_product > 0) == (y2 > y1):
+            passes_east_of_point = (cross_product > 0) == (y2 > y1)
+            if passes_east_of_point:
                 is_inside = not is_inside
     return is_inside
 

@@ -34,7 +34,11 @@ class GridListing:
     def grids(self) -> list[Grid]:
         """Return the viewer's grids (workers' areas), limited to the communities the list is filtered by."""
         query = self.request.GET
-        community_paths = tuple(path for name in _COMMUNITY_PARAMETERS for path in query.getlist(name) if path) or ("",)
+        chosen_paths = [path for name in _COMMUNITY_PARAMETERS for path in query.getlist(name)]
+        community_paths = tuple(path for path in chosen_paths if path)
+        if not community_paths:
+            community_paths = ("",)  # every path starts with it
+
         return [
             grid
             for grid in list_grids(self.request.viewer, self.verb)
@@ -70,7 +74,8 @@ class GridListing:
         if self.grids or NO_GRID in self.request.GET.getlist(PARAMETER):
             choices.append((NO_GRID, str(_("未划入网格"))))
 
-        count = self.count_rows if counts and self.is_one_community else None
+        shows_counts = counts and self.is_one_community
+        count = self.count_rows if shows_counts else None
         return ChoiceFilter(PARAMETER, _("网格"), choices, apply=self.filter_rows, count=count)
 
     def build_column(self, read_path: Callable[[Any], str] | None = None) -> Column:

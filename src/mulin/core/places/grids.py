@@ -24,7 +24,7 @@ from mulin.core.places.queries import COMMUNITIES, coarsen_place_to_building, ge
 
 NO_GRID = "none"  # in a query, in place of a grid's uuid
 MOST_PATHS = 200  # in one condition; SQLite limits its depth
-_NUMBERED = re.compile(r"(?:网格)?第?0*(\d+)号?(?:网格)?")
+_NUMBERED_GRID_NAME = re.compile(r"(?:网格)?第?0*(\d+)号?(?:网格)?")
 
 
 def normalize_grid_name(name: str) -> str:
@@ -46,7 +46,7 @@ def normalize_grid_name(name: str) -> str:
     '桂花'
     """
     key = convert_chinese_numerals(build_name_key(name))[:80]
-    number_match = _NUMBERED.fullmatch(key)
+    number_match = _NUMBERED_GRID_NAME.fullmatch(key)
     if number_match:
         return number_match[1]
     return key.removesuffix("网格") or key
@@ -105,7 +105,10 @@ def describe_grid_area(places: Iterable[Place]) -> str:
     partial_names = dict[str, None]()
     for place in sorted(places, key=lambda place: build_natural_sort_key(place.path)):
         public_place = coarsen_place_to_building(place)
-        compound = public_place.parent if public_place.parent and public_place.parent.kind not in COMMUNITIES else None
+        compound = public_place.parent
+        if compound and compound.kind in COMMUNITIES:
+            compound = None
+
         if public_place == place:
             places_by_compound[compound].append(place)
         else:
@@ -133,7 +136,8 @@ def build_within_grid_condition(value: str, column: str = "place_path") -> Q:
         return ~Q((f"{column}__in", assigned_paths))
 
     grid_uuid = parse_uuid(value)
-    grid_ids = Grid.objects.filter(uuid__in=[grid_uuid] if grid_uuid else []).values("pk")
+    grid_uuids = [grid_uuid] if grid_uuid else []
+    grid_ids = Grid.objects.filter(uuid__in=grid_uuids).values("pk")
     paths_in_grid = select_places_with_grid().filter(in_grid__in=grid_ids).values("path")
     return Q((f"{column}__in", paths_in_grid))
 
@@ -160,6 +164,7 @@ class GridMap:
         """Return `build_within_grid_condition` as ranges of paths, which an index answers quickly."""
         own_paths = set(self.list_assigned_paths(value))
         area_paths = tuple(path for path, kind, _grid_id in self._links if path in own_paths and kind != Kind.DOOR)
+        # A place within one of the areas may be assigned to another grid.
         has_exceptions = any(path.startswith(area_paths) and path not in own_paths for path in self.by_path)
         if value == NO_GRID or has_exceptions or len(own_paths) > MOST_PATHS:
             return build_within_grid_condition(value, column)

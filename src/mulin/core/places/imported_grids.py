@@ -33,9 +33,11 @@ def _choose_places_to_assign_to_grids(grids_by_place: Mapping[Place, Grid], grid
     assignments = {place: grid for place, grid in grids_by_place.items() if place.kind != Kind.DOOR}
     doors_by_building = defaultdict[Place, dict[Place, Grid]](dict)
     for door, grid in grids_by_place.items():
-        if door.kind == Kind.DOOR and door.parent and door.parent.kind == Kind.BUILDING:
+        if door.kind != Kind.DOOR:
+            continue
+        if door.parent and door.parent.kind == Kind.BUILDING:
             doors_by_building[door.parent][door] = grid
-        elif door.kind == Kind.DOOR:
+        else:
             assignments[door] = grid
 
     is_inhabited = Q(people__isnull=False, people__left_on=None, people__merged_into=None)
@@ -47,12 +49,15 @@ def _choose_places_to_assign_to_grids(grids_by_place: Mapping[Place, Grid], grid
 
     for building, doors in doors_by_building.items():
         building_grid = assignments.get(building) or grid_map.find_grid(building.path)
-        if building not in assignments and (building_grid is None or building.pk not in partly_listed_ids):
+        follows_its_doors = building_grid is None or building.pk not in partly_listed_ids
+        if building not in assignments and follows_its_doors:
             building_grid, _door_count = Counter(doors.values()).most_common(1)[0]
             assignments[building] = building_grid
-        assignments |= {
-            door: grid for door, grid in doors.items() if grid != building_grid or door.path in grid_map.by_path
-        }
+
+        for door, grid in doors.items():
+            has_own_link = door.path in grid_map.by_path
+            if grid != building_grid or has_own_link:
+                assignments[door] = grid
 
     return assignments
 
@@ -96,7 +101,8 @@ def assign_homes_to_grids(*, names: Mapping[str, str], by: Viewer) -> GridAssign
 
 def remove_imported_grids(*, rows: Sequence[Grid | GridPlace], by: Viewer) -> dict[int, str]:
     """Delete the grids or links that an import made; return the grids kept because they have other places."""
-    grids = Grid.objects.filter(pk__in={row.pk if isinstance(row, Grid) else row.grid_id for row in rows})
+    grid_ids = {row.pk if isinstance(row, Grid) else row.grid_id for row in rows}
+    grids = Grid.objects.filter(pk__in=grid_ids)
     for path in set(grids.values_list("place_path", flat=True)):
         require_permission_at(by, VERB, path)
 

@@ -7,9 +7,9 @@ import re
 from mulin.engines.text.tokens import normal
 
 # blanks, and the dots of minority names however they are typed: 阿依古丽·买买提 = 阿依古丽.买买提 = 阿依古丽 买买提
-_NOISE = re.compile(r"[\s.·•‧∙⋅・᛫◦●]+")
-_SHORT = re.compile("[\u3400-\u9fff\U00020000-\U0003ffff]{2,3}")
-_COMMON = re.compile("[0-9\u4e00-\u9fff]*")  # in normal form as they are; most names hold nothing else
+_BLANKS_AND_DOTS = re.compile(r"[\s.·•‧∙⋅・᛫◦●]+")
+_SHORT_CHINESE_NAME = re.compile("[\u3400-\u9fff\U00020000-\U0003ffff]{2,3}")
+_DIGITS_AND_COMMON_HANZI = re.compile("[0-9\u4e00-\u9fff]*")  # in normal form as they are; most names hold nothing else
 LONGEST = 120
 
 
@@ -23,7 +23,7 @@ def build_name_key(name: str, longest: int = LONGEST) -> str:
     >>> build_name_key("𠮷野𣑊") == "𠮷野𣑊"
     True
     """
-    key = name if _COMMON.fullmatch(name) else _NOISE.sub("", normal(name))
+    key = name if _DIGITS_AND_COMMON_HANZI.fullmatch(name) else _BLANKS_AND_DOTS.sub("", normal(name))
     return key[:longest]
 
 
@@ -41,7 +41,7 @@ def clean_typed_name(text: str) -> str:
     """
     name = collapse_whitespace(text).rstrip("。，、；")
     unspaced_name = name.replace(" ", "")
-    return unspaced_name if _SHORT.fullmatch(unspaced_name) else name
+    return unspaced_name if _SHORT_CHINESE_NAME.fullmatch(unspaced_name) else name
 
 
 def collapse_whitespace(text: str) -> str:

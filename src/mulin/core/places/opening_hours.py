@@ -61,7 +61,9 @@ class OpeningHours:
     def is_open_at(self, local: datetime, *, holiday: bool = False) -> bool:
         """Return whether the opening hours include a local datetime."""
         minute = minute_of_week(local)
-        return (self.holidays or not holiday) and any(start <= minute < end for start, end in self.week)
+        if holiday and not self.holidays:
+            return False
+        return any(start <= minute < end for start, end in self.week)
 
 
 def minute_of_week(local: datetime) -> int:
@@ -74,7 +76,7 @@ def minute_of_week(local: datetime) -> int:
 
 
 def _format_minute_of_day(minute: int) -> str:
-    hour = 24 if minute == DAY else minute // 60 % 24
+    hour = 24 if minute == DAY else minute // 60 % 24  # the day ends at 24:00, and an hour later it is 01:00
     return f"{hour:02}:{minute % 60:02}"
 
 
@@ -104,16 +106,22 @@ def _group_consecutive_days(days: list[int]) -> list[tuple[int, int]]:
 
 
 def _format_day_ranges(days: list[int]) -> str:
-    return ",".join(
-        SHORT[first] if first == last else f"{SHORT[first]}-{SHORT[last]}"
-        for first, last in _group_consecutive_days(days)
-    )
+    ranges = []
+    for first, last in _group_consecutive_days(days):
+        if first == last:
+            ranges.append(SHORT[first])
+        else:
+            ranges.append(f"{SHORT[first]}-{SHORT[last]}")
+    return ",".join(ranges)
 
 
 def is_probable_am_pm_mistake(slot: Slot) -> bool:
     """Return whether an overnight slot probably meant the afternoon, as 09:00-05:00 does."""
     start, end = slot
-    return start < 13 * 60 and end >= DAY + 60 and start <= end - DAY // 2 < DAY
+    opens_before_1_pm = start < 13 * 60
+    closes_from_1_am = end >= DAY + 60
+    afternoon_end = end - DAY // 2
+    return opens_before_1_pm and closes_from_1_am and start <= afternoon_end < DAY
 
 
 def _describe_time_slot(slot: Slot) -> str:
@@ -131,12 +139,16 @@ def describe_opening_hours(hours: OpeningHours | None) -> str:
     parts = []
     whole_day = _("全天")
     for days, slots in _group_days_by_slots(hours.days):
-        day_ranges = [
-            names[first] if first == last else _("%(a)s至%(b)s") % {"a": names[first], "b": names[last]}
-            for first, last in _group_consecutive_days(days)
-        ]
+        day_ranges = []
+        for first, last in _group_consecutive_days(days):
+            if first == last:
+                day_ranges.append(names[first])
+            else:
+                day_ranges.append(_("%(a)s至%(b)s") % {"a": names[first], "b": names[last]})
+
         days_text = _("每天") if len(days) == len(names) else _("、").join(day_ranges)
-        times_text = whole_day if slots == ((0, DAY),) else _("、").join(map(_describe_time_slot, slots))
+        is_open_all_day = slots == ((0, DAY),)
+        times_text = whole_day if is_open_all_day else _("、").join(map(_describe_time_slot, slots))
         parts.append(f"{days_text} {times_text}")
 
     if not hours.holidays:

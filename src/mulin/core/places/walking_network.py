@@ -37,12 +37,14 @@ T = TypeVar("T")
 
 def serialize_walking_network(raw: reach.RawWays) -> bytes:
     """Serialise a walking network's arrays for storing in a `Survey`."""
-    texts = {NAMES: list(raw.names), HOURS: {str(point): slots for point, slots in (raw.hours or {}).items()}}
+    hours = {str(point): slots for point, slots in (raw.hours or {}).items()}
+    texts = {NAMES: list(raw.names), HOURS: hours}
     arrays = {
         array_field.name: getattr(raw, array_field.name)
         for array_field in fields(reach.RawWays)
         if array_field.name not in {NAMES, HOURS}
     }
+    # Names and hours are no arrays, so they are stored as the bytes of a JSON text.
     arrays["texts"] = np.frombuffer(json.dumps(texts, ensure_ascii=False).encode(), np.uint8)
     buffer = io.BytesIO()
     np.savez_compressed(buffer, **arrays)
@@ -67,12 +69,19 @@ def convert_map_edit_for_engine(edit: WayEdit) -> reach.Edit:
     """Convert a stored correction of the walking network to the engine's type."""
     points = tuple((lon, lat) for lon, lat in json.loads(edit.points))
     if edit.kind == EditKind.PATH:
-        flags = reach.Way.FOOTPATH | (reach.Way.STEPS if edit.steps else 0)
+        flags = reach.Way.FOOTPATH
+        if edit.steps:
+            flags |= reach.Way.STEPS
         return reach.Path(points, int(flags), edit.name)
+
     if edit.kind == EditKind.GATE:
         hours = parse_opening_hours(edit.hours)
-        return reach.Gate(points[0], hours.week if hours else ())
-    return reach.Ramp(points[0]) if edit.kind == EditKind.RAMP else reach.Closed(points[0])
+        open_intervals = hours.week if hours else ()
+        return reach.Gate(points[0], open_intervals)
+
+    if edit.kind == EditKind.RAMP:
+        return reach.Ramp(points[0])
+    return reach.Closed(points[0])
 
 
 @dataclass(frozen=True)
@@ -144,7 +153,10 @@ class WalkingMap:
 
     def is_connected(self, path: str) -> bool:
         """Return whether walks from a building can be measured: it is on the map, and a way passes near it."""
-        return path in self.number and bool(self.doors.edge[self.number[path]] >= 0)
+        if path not in self.number:
+            return False
+        nearest_edge = self.doors.edge[self.number[path]]  # negative if there is none
+        return bool(nearest_edge >= 0)
 
 
 _cached_maps: dict[tuple[str, date], WalkingMap | None] = {}
@@ -185,7 +197,7 @@ def preview_walking_map_edit(walking_map: WalkingMap, edit: reach.Edit) -> Walki
 
 
 def store_in_bounded_cache(entries: dict[K, T], key: K, value: T, max_size: int) -> T:
-    """Store a value in a dict cache of at most `most` items, evicting the oldest, and return the value."""
+    """Store a value in a dict cache of at most `max_size` items, evicting the oldest, and return the value."""
     while len(entries) >= max_size:
         entries.pop(next(iter(entries)))
     entries[key] = value

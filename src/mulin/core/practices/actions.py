@@ -36,6 +36,7 @@ def switch_feature(*, code: str, place: Place, on: bool, by: Viewer, now: dateti
         raise Refusal(_("该功能不能在此启用或停用。"))
 
     switches = state.load_feature_switches()
+    # A feature needs switching off as long as it is on anywhere within the place.
     is_on = switches.is_on if on else switches.is_on_within
     codes = []
     for feature in list_features_switched_together(practice, on=on):
@@ -55,7 +56,8 @@ def disable_optional_features(*, street: Place, now: datetime) -> None:
 
 
 def _record_feature_switch(codes: list[str], place: Place, *, on: bool, by: Viewer, now: datetime) -> None:
-    street_path = place.path.partition("/")[0] + "/"
+    street_code, _slash, _below = place.path.partition("/")
+    street_path = f"{street_code}/"
     with write_place_register_entries(street_path, kind=KIND, title="功能开关", by=by, now=now) as writer:
         writer.add_entry(state.ON if on else state.OFF, practices=[*codes], place=place.path)
         state.broadcast_feature_switch_change()

@@ -83,7 +83,9 @@ class Facility(models.Model):
     @property
     def point(self) -> tuple[int, int] | None:
         """Return the facility's longitude and latitude, or None if it is not on the map."""
-        return None if self.lon_e7 is None or self.lat_e7 is None else (self.lon_e7, self.lat_e7)
+        if self.lon_e7 is None or self.lat_e7 is None:
+            return None
+        return self.lon_e7, self.lat_e7
 
 
 class FormerHours(models.Model):
