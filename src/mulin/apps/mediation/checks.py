@@ -11,16 +11,20 @@ from mulin.core.records.models import Thread
 from mulin.core.records.writing import load_thread_entries
 
 
+def _case_matches_entries(case: Case, state: rules.MediationState, text_uuids: list[str]) -> bool:
+    if (case.phase, case.due_on, case.parties.count()) != (state.phase, state.due_on, len(state.parties)):
+        return False
+
+    note_text_uuids = [str(uuid) for uuid in case.notes.values_list("text__uuid", flat=True)]
+    return note_text_uuids == text_uuids
+
+
 def _list_case_register_mismatches(thread: Thread) -> Iterator[str]:
     case = Case.objects.filter(thread=thread).first()
     entries = load_thread_entries(thread)
     state = rules.compute_mediation_state(entries)
     text_uuids = [entry.payload["text"]["sealed"] for entry in entries if "text" in entry.payload]
-    if (
-        case is None
-        or (case.phase, case.due_on, case.parties.count()) != (state.phase, state.due_on, len(state.parties))
-        or [str(uuid) for uuid in case.notes.values_list("text__uuid", flat=True)] != text_uuids
-    ):
+    if case is None or not _case_matches_entries(case, state, text_uuids):
         yield "调解卷宗和台账不一致"
 
 

@@ -42,19 +42,22 @@ class CaseFile:
     def answers(self) -> Iterator[tuple[Party, str, str]]:
         """Yield each party with its label and latest answer on consent."""
         refusing_parties = {entry.payload["party"] for entry in self.lines if entry.payload.get("answer") == "no"}
-        parties_by_answer = {"no": refusing_parties, "public": self.state.openly, "private": self.state.agreed}
         for party in self.parties:
-            answer = next(
-                (rules.ANSWERS[code] for code, orders in parties_by_answer.items() if party.order in orders),
-                _("未答复"),
-            )
-            yield party, self.format_party_label(party), str(answer)
+            if party.order in refusing_parties:
+                answer = str(rules.ANSWERS["no"])
+            elif party.order in self.state.openly:
+                answer = str(rules.ANSWERS["public"])
+            elif party.order in self.state.agreed:
+                answer = str(rules.ANSWERS["private"])
+            else:
+                answer = _("未答复")
+            yield party, self.format_party_label(party), answer
 
     def history(self) -> Iterator[tuple[date, str, str]]:
         """Yield the date, description and parties of each step in the case."""
         for entry in self.lines:
             payload = entry.payload
-            orders = payload.get("parties", [payload.get("party")])
+            orders = payload.get("parties", [payload.get("party")])  # an entry names several parties, one, or none
             names = [party.name for party in self.parties if party.order in orders]
             day = date.fromisoformat(payload["on"]) if "on" in payload else to_local_date(entry.at)
             description = rules.ANSWERS.get(payload.get("answer", ""), ENTRY_TITLES[entry.verb])
@@ -69,11 +72,13 @@ def load_case_file(number: str, by: Viewer, now: datetime) -> CaseFile:
     parties = list(case.parties.select_related("person__place"))
     entries = load_thread_entries(case.thread)
 
-    subjects = [party.person.uuid for party in parties if party.person and worked_case]
+    is_worker = worked_case is not None
+    subjects = [party.person.uuid for party in parties if party.person] if is_worker else []
     with log_access(subjects=subjects, field="mediation", purpose=gettext_noop("办理调解"), by=by, now=now):
         notes = list(gate.filter_visible(case.notes.select_related("text"), by, "read"))
 
-    return CaseFile(case, worked_case is not None, rules.compute_mediation_state(entries), parties, notes, entries)
+    state = rules.compute_mediation_state(entries)
+    return CaseFile(case=case, working=is_worker, state=state, parties=parties, notes=notes, lines=entries)
 
 
 def list_visible_cases(viewer: Viewer) -> QuerySet[Case]:

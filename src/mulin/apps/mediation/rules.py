@@ -131,7 +131,8 @@ def _apply_party_added(state: MediationState, _fact: Fact) -> MediationState:
 
 
 def _apply_mediation_session_recorded(state: MediationState, fact: Fact) -> MediationState:
-    return replace(state, session_on=max(_parse_event_date(fact, None, state.moved_on), state.session_on or date.min))
+    day = _parse_event_date(fact, earliest=None, today=state.moved_on)
+    return replace(state, session_on=max(day, state.session_on or date.min))
 
 
 def _apply_agreement_drafted(state: MediationState, fact: Fact) -> MediationState:
@@ -145,7 +146,7 @@ def _apply_agreement_signed(state: MediationState, fact: Fact) -> MediationState
     require(fact["draft"] == state.draft, _("协议已修改。请刷新页面，打印最新版本后再签字。"))
     is_complete = set(fact["parties"]) == state.parties and fact["mediator"] and fact["stamped"]
     require(is_complete, _("各方签字、调解员签名和调解委员会印章齐全后，协议才能生效。"))
-    return replace(state, signed_on=_parse_event_date(fact, state.session_on, state.moved_on))
+    return replace(state, signed_on=_parse_event_date(fact, earliest=state.session_on, today=state.moved_on))
 
 
 def _apply_agreement_copies_delivered(state: MediationState, fact: Fact) -> MediationState:
@@ -154,9 +155,10 @@ def _apply_agreement_copies_delivered(state: MediationState, fact: Fact) -> Medi
 
 
 def _apply_court_application(state: MediationState, fact: Fact) -> MediationState:
-    day = _parse_event_date(fact, state.signed_on, state.moved_on)
+    day = _parse_event_date(fact, earliest=state.signed_on, today=state.moved_on)
+    is_in_time = state.court_by and day <= state.court_by
     require(
-        state.court_by and day <= state.court_by and set(fact["parties"]) == state.parties,
+        is_in_time and set(fact["parties"]) == state.parties,
         _("司法确认须由各方在 %(day)s 前共同申请。") % {"day": state.court_by},
     )
     return replace(state, court_on=day)

@@ -56,9 +56,10 @@ def show_mediation_case(request: Request, number: str) -> HttpResponse:
         return redirection
 
     form = page_forms.get_form("party_answered")
+    shows_form = form.is_bound or file.state.phase in rules.UNSIGNED
     context = {
         "file": file,
-        "form": form if form.is_bound or file.state.phase in rules.UNSIGNED else None,
+        "form": form if shows_form else None,
         "papers": paper.list_printable_documents(file),
         "provisions": rules.PROVISIONS,
     }
@@ -74,9 +75,8 @@ def download_mediation_pdf(request: Request, number: str, name: str) -> HttpResp
         raise Http404
 
     documents = paper.PAPERS[name](file, to_local_date(now))
-    disclosure = Disclosure(
-        [party.person.uuid for party in file.parties if party.person], "mediation", gettext_noop("打印调解文书")
-    )
+    resident_uuids = [party.person.uuid for party in file.parties if party.person]
+    disclosure = Disclosure(resident_uuids, field="mediation", purpose=gettext_noop("打印调解文书"))
     return render_pdf_response(
         "record", documents, file=f"{number}-{name}", place_path=file.case.place.path, discloses=disclosure
     )

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from django.core.paginator import Paginator
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 from django.http import HttpResponse
 from django.shortcuts import render
 from django.utils import timezone
@@ -43,13 +45,20 @@ def show_community_governance(request: Request, code: str) -> HttpResponse:
     place = get_community_or_404(request, code)
     viewer = request.viewer
     today = to_local_date(timezone.now())
-    demands, mandates, reviews = (
-        gate.filter_visible(model.objects.filter(place=place), viewer, "list").select_related("thread").order_by("-pk")
-        for model in (Demand, Mandate, Review)
-    )
+
+    def list_visible_records(model: type[Demand | Mandate | Review]) -> QuerySet[Any]:
+        records = gate.filter_visible(model.objects.filter(place=place), viewer, "list")
+        return records.select_related("thread").order_by("-pk")
+
+    demands = list_visible_records(Demand)
+    mandates = list_visible_records(Mandate)
+    reviews = list_visible_records(Review)
     groups = Group.objects.filter(place=place, kind__in=[GroupKind.SUPERVISORS, GroupKind.DELEGATES], ended_on=None)
     meetings_by_place = dict(queries.list_regular_meetings(list_communities().filter(pk=place.pk), today))
+    # A demand that lost its last signature has neither topic nor reason left to show.
     shown_demands = demands.filter(~Q(topic="") | ~Q(reason=""))
+    is_anonymous = not viewer.ref
+    may_start_demand = is_anonymous or viewer.person or viewer.can("voice.record", place.path)
 
     context = {
         "place": place,
@@ -59,7 +68,7 @@ def show_community_governance(request: Request, code: str) -> HttpResponse:
         "mandates": mandates,
         "reviews": reviews,
         "bodies": {group.kind: group for group in gate.filter_visible(groups, viewer, "list")},
-        "may_start": not viewer.ref or viewer.person or viewer.can("voice.record", place.path),
+        "may_start": may_start_demand,
     }
     if wants_staff_page(request, place):
         return serve_community_staff_page(request, place, context)

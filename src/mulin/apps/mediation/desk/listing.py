@@ -49,8 +49,7 @@ SHOWN = {"running": _("在办"), "late": _("逾期"), "closed": _("已归档")}
 
 def build_case_status_cell(case: Case) -> Cell:
     """Return a table cell with a mediation case's phase."""
-    text, style = rules.PHASES[case.phase], PHASE_STYLES[case.phase]
-    return Cell(text, style=style)
+    return Cell(rules.PHASES[case.phase], style=PHASE_STYLES[case.phase])
 
 
 def _search_cases(rows: QuerySet[Case], words: str) -> QuerySet[Case]:
@@ -74,16 +73,14 @@ def serve_staff_case_list(request: Request) -> HttpResponse:
     cases = queries.list_visible_cases(request.viewer)
     today = timezone.localdate()
     filter_by_deadline = partial(_filter_cases_by_deadline, today=today)
+    deadline_tabs = [
+        ListTab(label, f"?show={name}", filter_by_deadline(cases, [name]).count()) for name, label in SHOWN.items()
+    ]
+
     listing = Listing(
         title=TITLE,
         rows=cases,
-        views=[
-            ListTab(_("全部")),
-            *(
-                ListTab(label, f"?show={name}", filter_by_deadline(cases, [name]).count())
-                for name, label in SHOWN.items()
-            ),
-        ],
+        views=[ListTab(_("全部")), *deadline_tabs],
         filters=[
             SearchFilter(_("当事人或编号"), apply=_search_cases),
             ChoiceFilter("show", _("范围"), SHOWN.items(), apply=filter_by_deadline),

@@ -135,7 +135,7 @@ NEXT_STEP_BY_PHASE: dict[str, tuple[str, Text]] = {
     "performing": ("agreement_followed", _("回访各方，确认协议是否履行。")),
 }
 FIRST_SESSION: tuple[str, Text] = ("session_noted", _("各方均已同意，请组织调解并登记经过。"))
-STAGES = (_("征询"), _("调解"), _("签订协议"), _("送达"), _("履行回访"))  # in the order of TURNS
+STAGES = (_("征询"), _("调解"), _("签订协议"), _("送达"), _("履行回访"))  # in the order of NEXT_STEP_BY_PHASE
 
 
 def _resolve_typed_mediation_party(form: Form, name: str, by: Viewer) -> actions.Who:
@@ -146,8 +146,11 @@ def _resolve_typed_mediation_party(form: Form, name: str, by: Viewer) -> actions
     if unregistered_name is not None:
         return GuestDetails(unregistered_name, phone) if phone else unregistered_name
 
-    if typed_name and phone and not person_lookup.find_people_by_typed_text(typed_text, by)[0]:
-        return GuestDetails(typed_name, phone)
+    if typed_name and phone:
+        matching_people, _is_certain = person_lookup.find_people_by_typed_text(typed_text, by)
+        if not matching_people:
+            return GuestDetails(typed_name, phone)
+
     return person_lookup.resolve_person_field(form, name, by)
 
 
@@ -203,28 +206,29 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
     def run_case_action(step: CaseAction, form: Form) -> None:
         step.run(number=number, **_build_action_arguments(form, by))
 
-    return {
-        name: Action(
+    case_actions = {}
+    for name, step in STEPS.items():
+        is_drafting = name == "agreement_drafted"
+        initial = agreement_initial if is_drafting else default_initial
+        case_actions[name] = Action(
             step.label,
             partial(run_case_action, step),
-            partial(
-                step.form,
-                parties=parties,
-                initial=dict(agreement_initial if name == "agreement_drafted" else default_initial),
-            ),
+            partial(step.form, parties=parties, initial=dict(initial)),
             offered=name in offered_names,
             note=step.note,
             icon=step.icon,
             group=_("办理"),
-            edits=name == "agreement_drafted",
+            edits=is_drafting,
         )
-        for name, step in STEPS.items()
-    }
+
+    return case_actions
 
 
 def _list_mediation_progress_stages(state: rules.MediationState) -> list[tuple[Text, str, str]]:
-    current_index = list(NEXT_STEP_BY_PHASE).index(state.phase) if state.phase in NEXT_STEP_BY_PHASE else len(STAGES)
-    days = (None, state.session_on, state.signed_on, None, state.perform_by)
+    open_phases = list(NEXT_STEP_BY_PHASE)
+    # A closed case is past every stage.
+    current_index = open_phases.index(state.phase) if state.phase in open_phases else len(STAGES)
+    days = (None, state.session_on, state.signed_on, None, state.perform_by)  # one for each of STAGES
 
     stages: list[tuple[Text, str, str]] = []
     for index, (name, day) in enumerate(zip(STAGES, days, strict=True)):
@@ -251,11 +255,11 @@ def _build_case_timeline(file: CaseFile) -> list[TimelineItem]:
         title = _("登记纠纷") if entry.verb == "mediation_opened" else step_title
         detail = _("%(line)s：%(why)s") % {"line": parties, "why": sentence} if "answer" in payload else parties
 
+        # A step entered on a later day shows the day it happened, without a time.
         at: date = entry.at if day == to_local_date(entry.at) else day
-        words = texts.get(payload["text"]["sealed"], "") if "text" in payload else ""
-        items.append(
-            TimelineItem(at, title, actor_names.get(entry.actor, ""), detail, words, icon=step.icon if step else "flag")
-        )
+        quote = texts.get(payload["text"]["sealed"], "") if "text" in payload else ""
+        icon = step.icon if step else "flag"
+        items.append(TimelineItem(at, title, who=actor_names.get(entry.actor, ""), text=detail, quote=quote, icon=icon))
 
     return items[::-1]
 

@@ -41,6 +41,7 @@ def add_facility_errand(
             return
 
         last_order = Errand.objects.filter(facility=facility).aggregate(last=Max("order"))["last"]
+        # Texts are cut to the lengths of their columns.
         Errand.objects.create(
             facility=facility,
             name=errand_name,

@@ -51,6 +51,7 @@ def add_home_service(
         if (earlier_uuid := idempotency.claim_form_token(key, now=now)) is not None:
             return HomeService.objects.get(uuid=earlier_uuid)
 
+        # Texts are cut to the lengths of their columns.
         service = HomeService.objects.create(
             place_path=place.path,
             need=need,

@@ -60,6 +60,7 @@ def add_map_correction(
         if (earlier_uuid := idempotency.claim_form_token(key, now=now)) is not None:
             return WayEdit.objects.get(uuid=earlier_uuid)
 
+        # Texts are cut to the lengths of their columns.
         correction = WayEdit.objects.create(
             kind=kind,
             place_path=place_path,

@@ -91,9 +91,8 @@ def upload_map(
     name = f"OpenStreetMap，{collapse_whitespace(file.name or '')[:120]}"
     map_file = MapFile(place_path=place.path, name=name, where=where, radius_km=radius_km, credit=CREDIT, added_at=now)
     file.seek(0)
-    storage.save_file(
-        map_file.stored_as, cast("IO[bytes]", file)
-    )  # outside the transaction, which holds up other writers
+    # Stored before the transaction, which holds up other writers.
+    storage.save_file(map_file.stored_as, cast("IO[bytes]", file))
 
     with transaction.atomic():
         if (earlier_uuid := idempotency.claim_form_token(key, now=now)) is not None:
@@ -224,10 +223,11 @@ def _run_map_parsing_job(work: JobRun) -> None:
     with TemporaryDirectory(prefix="mulin-map-") as folder:
         field_values = _read_map_file(work, map_file, Path(folder))
 
-    with work.step(done=STEPS if field_values["state"] == MapFile.READY else 0, size=STEPS):
+    is_ready = field_values["state"] == MapFile.READY
+    with work.step(done=STEPS if is_ready else 0, size=STEPS):
         pending_files.update(**field_values)
 
-    if field_values["state"] != MapFile.READY:
+    if not is_ready:
         raise Refusal(field_values["problem"])
 
 

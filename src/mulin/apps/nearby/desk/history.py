@@ -51,7 +51,10 @@ def list_facility_history(facility: Facility) -> list[TimelineItem]:
         items.append(TimelineItem(entry.at, title, names.get(entry.actor, ""), text, icon=icon, tone=tone))
 
     # An imported facility has no opening entry of its own, so one is made from its source.
-    if len(entries) < MAX_ENTRIES and not (entries and entries[-1].verb == "place_opened"):
-        items.append(TimelineItem(None, STEPS["place_opened"][0], text=facility.source, icon="map-pin"))
+    is_whole_history = len(entries) < MAX_ENTRIES
+    has_opening_entry = bool(entries) and entries[-1].verb == "place_opened"
+    if is_whole_history and not has_opening_entry:
+        title, icon, _detail_key = STEPS["place_opened"]
+        items.append(TimelineItem(at=None, title=title, text=facility.source, icon=icon))
 
     return items

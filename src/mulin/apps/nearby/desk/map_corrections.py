@@ -51,6 +51,11 @@ def _format_map_correction_name(correction: WayEdit) -> str:
     return f"{correction.get_kind_display()} {correction.name}".strip()
 
 
+def _build_map_correction_cell(correction: WayEdit) -> Cell:
+    hours = describe_opening_hours(parse_opening_hours(correction.hours)) if correction.hours else ""
+    return Cell(_format_map_correction_name(correction), note=hours)
+
+
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def list_map_corrections(request: Request) -> HttpResponse:
     """List the map corrections in force today."""
@@ -69,14 +74,7 @@ def list_map_corrections(request: Request) -> HttpResponse:
             build_community_filter(viewer, MAP_EDIT_PERMISSION),
         ],
         columns=[
-            Column(
-                gettext_lazy("标注"),
-                lambda correction: Cell(
-                    _format_map_correction_name(correction),
-                    note=describe_opening_hours(parse_opening_hours(correction.hours)) if correction.hours else "",
-                ),
-                sort="kind",
-            ),
+            Column(gettext_lazy("标注"), _build_map_correction_cell, sort="kind"),
             Column(
                 gettext_lazy("社区"), lambda correction: get_community_title(correction.place_path), sort="place_path"
             ),
@@ -106,9 +104,8 @@ def start_map_correction(request: Request, kind: str) -> HttpResponse:
     if walking_map is None:
         return render(request, "nearby/no_ways.html")
 
-    initial_community: Place | None = (
-        communities.filter(code=request.POST.get("community", "").replace("\x00", "")).first() or communities.first()
-    )
+    posted_code = request.POST.get("community", "").replace("\x00", "")
+    initial_community: Place | None = communities.filter(code=posted_code).first() or communities.first()
     picker = build_map_picker(
         walking_map,
         request.POST,
@@ -121,8 +118,9 @@ def start_map_correction(request: Request, kind: str) -> HttpResponse:
         communities=communities,
         initial={"community": initial_community.code if initial_community else ""},
     )
-    for name in {"hours", "steps"} - {KIND_SPECIFIC_FIELDS.get(kind)}:
-        del form.fields[name]
+    for field_kind, name in KIND_SPECIFIC_FIELDS.items():
+        if field_kind != kind:
+            del form.fields[name]
 
     status = 200
     effect = None
@@ -139,15 +137,20 @@ def start_map_correction(request: Request, kind: str) -> HttpResponse:
                 map_corrections.require_enough_map_correction_points(kind, data["points"])
                 correction = WayEdit(kind=kind, points=json.dumps(data["points"]), **kind_values)
                 effect = preview_map_correction(walking_map, correction, now=now)
-                if request.POST.get("seen", previewed_values) == previewed_values:
+                is_confirmed = "seen" not in request.POST or request.POST["seen"] == previewed_values
+                if is_confirmed:
                     map_corrections.add_map_correction(kind=kind, place_path=community.path, by=viewer, now=now, **data)
                     messages.success(request, _("已保存标注，步行时间已重新计算。"))
                     return redirect("nearby:marks")
 
                 status = 200
 
-    context = {"form": form, "placing": picker, "kind": kind, "preview": effect, "seen": previewed_values}
-    context |= {
+    context = {
+        "form": form,
+        "placing": picker,
+        "kind": kind,
+        "preview": effect,
+        "seen": previewed_values,
         "title": _("新增标注：%(kind)s") % {"kind": EditKind(kind).label},
         "parent": Link(_("路网标注"), reverse("nearby:marks")),
     }

@@ -96,7 +96,7 @@ class MapPicker:
             if click == ["0", "0"]:  # Enter on the map makes the browser send its corner, which is no click
                 return True
             if all(map(str.isdigit, click)):
-                x, y = (min(int(pixels), image_width) * SIZE // image_width for pixels in click)
+                x, y = (min(int(pixels), image_width) * SIZE // image_width for pixels in click)  # in the map's units
                 clicked_point = map_svg.unproject_from_metres(self.ground, self.frame.to_local_metres((x, y)))
                 self.points = [*self.points, clicked_point] if self.many else [clicked_point]
                 return True
@@ -121,10 +121,7 @@ def build_map_picker(
     """Build the map picker from submitted form data, or in its initial state."""
     centres = parse_map_points(data.get("at", "")) or [start]
     typed_half_width = data.get("half", "")
-    half_width = (
-        int(typed_half_width)
-        if typed_half_width.isdecimal() and MIN_HALF_WIDTH <= int(typed_half_width) <= MAX_HALF_WIDTH
-        else DEFAULT_HALF_WIDTH
-    )
+    is_valid_width = typed_half_width.isdecimal() and MIN_HALF_WIDTH <= int(typed_half_width) <= MAX_HALF_WIDTH
+    half_width = int(typed_half_width) if is_valid_width else DEFAULT_HALF_WIDTH
     chosen_points = parse_map_points(data["points"]) if "points" in data else points
     return MapPicker(ground, centres[0], half_width, chosen_points or [], many)

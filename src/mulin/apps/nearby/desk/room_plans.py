@@ -41,9 +41,10 @@ def _prefill_wanted_rooms_from_poll(
             parsed_results = [room_wishes.derive_room_priorities_from_poll(result.rows) for result in results]
             names = _("、").join(str(kind.name) for kind in ROOMS.values())
             require(
-                any(rooms for rooms, _rest in parsed_results),
+                any(rooms for rooms, _unknown_options in parsed_results),
                 _("该结果的选项中不含以下任何一种功能室：%(names)s。") % {"names": names},
             )
+            # Of several results, take the one that names the most rooms.
             wanted_rooms, unknown_options = max(parsed_results, key=lambda pair: len(pair[0]))
             return {**wanted_rooms, "source": number}, unknown_options
 
@@ -71,7 +72,8 @@ def start_community_centre_room_plan(request: Request) -> HttpResponse:
     )
 
     status = 200
-    if not handle_map_click(request, form, picker) and request.method == "POST":
+    is_map_click = handle_map_click(request, form, picker)
+    if not is_map_click and request.method == "POST":
         status = INVALID_FORM_STATUS
         if form.is_valid():
             data = form.cleaned_data
@@ -87,6 +89,8 @@ def start_community_centre_room_plan(request: Request) -> HttpResponse:
         "taking": source_form,
         "taken": prefilled_values,
         "unknown": unknown_options,
+        "title": _("测算中心功能"),
+        "button": _("开始测算"),
+        "parent": build_siting_study_list_link(),
     }
-    context |= {"title": _("测算中心功能"), "button": _("开始测算"), "parent": build_siting_study_list_link()}
     return render(request, "nearby/centre_new.html", context, status=status)

@@ -22,6 +22,7 @@ from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow
 
 METRE = 90  # one metre in units of 1e-7 degree of latitude
 NEAR_M = 1000
+_NAMESAKE_WITHIN_M = NEAR_M // 10  # a registered facility of the same name this close is taken to be the same one
 COLUMNS = ("name", "need", "community", "lat", "lon", "hours", "phone", "step_free", "source")
 SOURCE = "OpenStreetMap"
 
@@ -57,7 +58,7 @@ def list_unregistered_facilities(map_facilities: Iterable[MapFacility]) -> list[
     for facility in map_facilities:
         namesake_points = namesakes[facility.need, build_name_key(facility.name)]
         _index, metres_to_namesake = _find_nearest_point(facility, namesake_points)
-        has_namesake_nearby = metres_to_namesake <= NEAR_M // 10
+        has_namesake_nearby = metres_to_namesake <= _NAMESAKE_WITHIN_M
         is_registered = has_namesake_nearby or (facility.need, facility.lon7, facility.lat7) in registered_points
         if facility.need not in needs or is_registered:
             continue
@@ -74,6 +75,7 @@ def _find_nearest_point(facility: MapFacility, points: Sequence[tuple[int, int]]
     if not points:
         return 0, 1000 * NEAR_M
 
+    # A degree of longitude is shorter than one of latitude by the cosine of the latitude.
     east, north = (np.array(points) - (facility.lon7, facility.lat7)).T
     metres = np.hypot(east * math.cos(math.radians(facility.lat7 / geometry.E7)), north) / METRE
     return int(metres.argmin()), int(metres.min())
@@ -107,7 +109,7 @@ def build_facilities_sheet(candidates: Sequence[FacilityCandidate], community: P
         if is_new:
             cells += [facility.hours, _clean_phone_or_blank(facility.phone), facility.step_free, SOURCE]
         else:
-            cells += [""] * 4
+            cells += [""] * (len(COLUMNS) - len(cells))
 
         has_point[facility.need, build_name_key(name)] = True
         sheet_rows.append(SheetRow(number, tuple(map(SheetCell, cells))))
@@ -125,7 +127,7 @@ def describe_map_facility(offer: FacilityCandidate) -> str:
     """Describe a map facility by category, name and distance from the nearest building."""
     parts = [offer.category, offer.facility.name or _("地图未标注名称")]
     if offer.beside:
-        metres = max(10, round(offer.metres, -1))
+        metres = max(10, round(offer.metres, -1))  # to the nearest ten
         parts.append(_("距%(house)s约 %(n)s 米") % {"house": format_building_name(offer.beside), "n": metres})
     return " · ".join(parts)
 
@@ -151,8 +153,11 @@ def match_map_buildings(map_buildings: Iterable[MapBuilding]) -> list[tuple[Plac
     }
     registered_counts = Counter(key_by_building.values())
 
-    return [
-        (building, map_buildings_by_key[key][0])
-        for building, key in key_by_building.items()
-        if building.lat_e7 is None and registered_counts[key] == len(map_buildings_by_key[key]) == 1
-    ]
+    pairs = []
+    for building, key in key_by_building.items():
+        matches = map_buildings_by_key[key]
+        is_unique_on_both_sides = registered_counts[key] == 1 and len(matches) == 1
+        if building.lat_e7 is None and is_unique_on_both_sides:
+            pairs.append((building, matches[0]))
+
+    return pairs
