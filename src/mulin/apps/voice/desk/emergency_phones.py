@@ -33,8 +33,9 @@ LABELS = {
 }
 
 
-def _format_field_name(name: str, place: Place) -> str:
-    return f"{name}_{place.path.strip('/').replace('/', '_')}"
+def _format_field_name(column: str, place: Place) -> str:
+    path_suffix = place.path.strip("/").replace("/", "_")
+    return f"{column}_{path_suffix}"
 
 
 class EmergencyPhonesForm(forms.Form):
@@ -45,20 +46,22 @@ class EmergencyPhonesForm(forms.Form):
         self.places = places
         saved_phones = {phones.place_id: phones for phones in EmergencyPhones.objects.filter(place__in=places)}
         for place in places:
-            for name, label in LABELS.items():
-                self.fields[_format_field_name(name, place)] = PhoneField(
-                    label=label, initial=getattr(saved_phones.get(place.pk), name, ""), show_hidden_initial=True
+            phones = saved_phones.get(place.pk)
+            for column, label in LABELS.items():
+                saved_number = getattr(phones, column) if phones else ""
+                self.fields[_format_field_name(column, place)] = PhoneField(
+                    label=label, initial=saved_number, show_hidden_initial=True
                 )
 
     def group_fields_by_place(self) -> Iterator[tuple[Place, list[forms.BoundField]]]:
         """Yield each place with its three fields."""
         for place in self.places:
-            yield place, [self[_format_field_name(name, place)] for name in LABELS]
+            yield place, [self[_format_field_name(column, place)] for column in LABELS]
 
     def get_changed_phones(self, place: Place) -> dict[str, str]:
         """Return the numbers of a place that were changed, by column."""
-        field_names = {name: _format_field_name(name, place) for name in LABELS}
-        return {name: self.cleaned_data[field] for name, field in field_names.items() if field in self.changed_data}
+        field_names = {column: _format_field_name(column, place) for column in LABELS}
+        return {column: self.cleaned_data[field] for column, field in field_names.items() if field in self.changed_data}
 
 
 @declare_page_access(verb=PERMISSION, post=True)
@@ -77,9 +80,11 @@ def edit_emergency_phones(request: Request) -> HttpResponse:
         return request.path
 
     context = {"minutes": TIME_TO_TAKE.seconds // 60, "has_sms": backends.find_channel_backend(Channel.SMS) is not None}
-    subject = ActionSubject(title=_("诉求受理"), url=reverse("voice:pile"), context=lambda: context)
-    if not viewer.can_somewhere("voice.read"):
+    if viewer.can_somewhere("voice.read"):
+        subject = ActionSubject(title=_("诉求受理"), url=reverse("voice:pile"), context=lambda: context)
+    else:
         subject = ActionSubject(title=_("应急电话"), url=request.path, context=lambda: context)
+
     action = Action(
         _("应急电话"),
         save_phones,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from datetime import timedelta
 from typing import Any
 
@@ -14,7 +14,7 @@ from mulin.apps.voice.forms import matter_handling
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries import response_classes, routes
 from mulin.apps.voice.queries.matters import list_matter_commitments
-from mulin.apps.voice.queries.similar import find_similar_items
+from mulin.apps.voice.queries.similar import SimilarItem, find_similar_items
 from mulin.apps.voice.queries.unit import find_finishing_unit
 from mulin.apps.voice.queries.voices import list_splittable_voices
 from mulin.apps.voice.rules.matter import Phase
@@ -24,9 +24,11 @@ from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.i18n.language import format_short_date
 
+EXCERPT_LENGTH = 40
+
 
 def _list_open_commitment_choices(
-    matter: Matter, include: Callable[[Commitment], bool] = bool
+    matter: Matter, include: Callable[[Commitment], bool] = lambda _commitment: True
 ) -> list[tuple[str, str]]:
     """Return the current round's undelivered commitments, with their dates, as form choices."""
     return [
@@ -54,7 +56,7 @@ def _describe_allowed_due_dates(matter: Matter) -> str:
 def _list_splittable_voices(matter: Matter) -> list[tuple[str, str]]:
     voices = list_splittable_voices(matter)
     return [
-        (voice.thread.number, f"{voice.thread.number} · {voice.place.title} · {voice.words.text[:40]}")
+        (voice.thread.number, f"{voice.thread.number} · {voice.place.title} · {voice.words.text[:EXCERPT_LENGTH]}")
         for voice in voices
     ]
 
@@ -81,7 +83,8 @@ def build_commitment_delivery_form(matter: Matter, viewer: Viewer, *form_args: A
     unit = find_finishing_unit(matter, viewer)
     own_choices = _list_open_commitment_choices(matter, lambda commitment: commitment.owner_id == unit.pk)
     choices = _list_open_commitment_choices(matter) if gate.has_permission(viewer, "answer", matter) else own_choices
-    return matter_handling.DeliverForm(*form_args, commitments=choices, own=[name for name, _label in own_choices])
+    own_uuids = [uuid for uuid, _label in own_choices]
+    return matter_handling.DeliverForm(*form_args, commitments=choices, own=own_uuids)
 
 
 def build_deadline_extension_form(matter: Matter, *form_args: Any) -> forms.Form:
@@ -125,11 +128,11 @@ def build_matter_merge_form(matter: Matter, *form_args: Any) -> forms.Form:
     path = matter.place_path
     own_number = matter.thread.number
     is_new = matter.phase in {Phase.OPEN, Phase.ASKED, Phase.RETURNED}
-    similar = (
-        find_similar_items(text, viewer=ANONYMOUS, path=path, now=timezone.now(), without=own_number, public=True)
-        if is_new
-        else []
-    )
+    similar: Sequence[SimilarItem] = []
+    if is_new:
+        similar = find_similar_items(
+            text, viewer=ANONYMOUS, path=path, now=timezone.now(), without=own_number, public=True
+        )
     choices = [
         (match.number, f"{match.number} · {match.row.title}") for match in similar if isinstance(match.row, Matter)
     ]

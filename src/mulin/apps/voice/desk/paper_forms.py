@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import date, datetime
+from datetime import datetime
 from typing import Any
 
 from django import forms as django_forms
@@ -69,7 +69,12 @@ def _read_paper_form_code(form: SheetCodeForm) -> str:
     qr_texts = qr_reading.read_qr_codes(photo.read())
     if not qr_texts:
         raise Refusal(_("未识别到二维码。请对准后靠近重拍，或输入二维码下方的 8 位编号。"))
-    return next((text for text in qr_texts if queries.parse_paper_form_code(text)), qr_texts[0])
+
+    # Prefer a QR code that holds a form code; the photo may show others too.
+    for text in qr_texts:
+        if queries.parse_paper_form_code(text):
+            return text
+    return qr_texts[0]
 
 
 @declare_page_access(verb="voice.record", post=True)
@@ -78,7 +83,8 @@ def look_up_paper_form(request: Request) -> HttpResponse:
     viewer = request.viewer
     form = SheetCodeForm(request.POST or None, request.FILES or None)
     if request.method == "POST" and form.is_valid():
-        with refusal_as_form_error(form, "photo" if form.cleaned_data["photo"] else "code"):
+        input_field = "photo" if form.cleaned_data["photo"] else "code"
+        with refusal_as_form_error(form, input_field):
             text = _read_paper_form_code(form)
             for reader in _readers.values():
                 if (response := reader(request, text)) is not None:
@@ -125,6 +131,9 @@ def _record_voice_from_paper(request: Request, sheet: Sheet, form: Any, viewer: 
 
 def _record_evaluation_from_paper(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:
     data = form.cleaned_data
+    printed_on = to_local_date(sheet.printed_at)
+    # A form cannot have been filled in before it was printed.
+    filled_on = max(data["filled_on"], printed_on) if data["filled_on"] else printed_on
     number = parse_register_number(data["number"])
     evaluations.record_evaluation(
         voice=number,
@@ -134,8 +143,7 @@ def _record_evaluation_from_paper(request: Request, sheet: Sheet, form: Any, vie
         comment=data["comment"],
         for_unit=sheet.for_unit,
         how=Evaluation.How.PAPER,
-        # A form cannot have been filled in before it was printed.
-        filled_on=max(data["filled_on"] or date.min, to_local_date(sheet.printed_at)),
+        filled_on=filled_on,
         by=viewer,
         now=now,
     )
@@ -163,7 +171,8 @@ def _build_paper_data_entry_form(sheet: Sheet, viewer: Viewer, data: Any) -> dja
         initial = {"community": get_community_path(sheet.place_path), "heard_on": to_local_date(timezone.now())}
         return VoiceSheetForm(data, communities=list_communities_allowed_for_intake(viewer), initial=initial)
     form_class = EvaluationSheetForm if sheet.form == Sheet.Form.JUDGE else SpeakerActionSheetForm
-    return form_class(data, initial={"number": sheet.voice.thread.number if sheet.voice else ""})
+    number = sheet.voice.thread.number if sheet.voice else ""
+    return form_class(data, initial={"number": number})
 
 
 @declare_page_access(verb="voice.record", post=True)
@@ -186,11 +195,11 @@ def enter_paper_form(request: Request, code: str) -> HttpResponse:
                 now=now,
             )
         except Unclear:
-            form.order_fields(["person"])
+            form.order_fields(["person"])  # the question which person is meant comes first
         except Http404:
             form.add_error("number", _("未找到该诉求，请核对编号。"))
         except Refusal as refusal:
-            if str(refusal):
+            if str(refusal):  # a refusal without text has already put its error on the form
                 form.add_error(None, str(refusal))
         else:
             messages.success(

@@ -55,7 +55,8 @@ def _describe_petition_stage(petition: Petition) -> str:
 
 
 def _build_petition_due_cell(petition: Petition) -> Cell:
-    return build_due_cell(None if petition.withdrawn else petition.due_on, timezone.localdate())
+    due_on = None if petition.withdrawn else petition.due_on
+    return build_due_cell(due_on, timezone.localdate())
 
 
 @declare_page_access(verb=queries.HANDLE_PERMISSION)
@@ -101,7 +102,7 @@ def list_petitions(request: Request) -> HttpResponse:
                 "flag",
                 _("标记"),
                 [("running", _("在办")), ("late", _("逾期"))],
-                apply=build_any_choice_filter(flags.__getitem__),
+                apply=build_any_choice_filter(lambda flag: flags[flag]),
             ),
             DateFilter(_("收到日期"), "voice__heard_at__date"),
         ],
@@ -152,22 +153,26 @@ def _build_petition_actions(
         return reverse("voice:petitions")
 
     letter_note = _("文书出具后不能修改。请打印盖章，送达后登记送达。")
-    steps = {
-        verb: Action(
-            getattr(form, "title"),  # noqa: B009 - the forms share no class that declares it
+    petition_actions = {}
+    for verb, form_class in STEPS.items():
+        is_delivery = verb == rules.SERVED
+        petition_actions[verb] = Action(
+            getattr(form_class, "title"),  # noqa: B009 - the forms share no class that declares it
             partial(run_petition_step, verb),
-            form,
+            form_class,
             offered=verb in next_verbs and not petition.withdrawn,
-            note="" if verb == rules.SERVED else letter_note,
-            icon="send" if verb == rules.SERVED else "file-text",
+            note="" if is_delivery else letter_note,
+            icon="send" if is_delivery else "file-text",
         )
-        for verb, form in STEPS.items()
-    }
 
-    form = partial(RecusalForm, staff=staff)
-    return steps | {
-        RECUSE_ACTION: Action(RecusalForm.title, recuse_staff, form, offered=not petition.withdrawn, icon="eye-off")
-    }
+    petition_actions[RECUSE_ACTION] = Action(
+        RecusalForm.title,
+        recuse_staff,
+        partial(RecusalForm, staff=staff),
+        offered=not petition.withdrawn,
+        icon="eye-off",
+    )
+    return petition_actions
 
 
 def _build_petition_timeline(petition: Petition, letters: Sequence[queries.PetitionLetter]) -> list[TimelineItem]:
@@ -182,13 +187,12 @@ def _build_petition_timeline(petition: Petition, letters: Sequence[queries.Petit
         text = "\n".join(letter.paragraphs)
         items.append(TimelineItem(letter.day, letter.title, text=text, href=href, icon="file-text"))
         if letter.served_on:
-            late_text = (
-                ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", letter.late) % {"n": letter.late} if letter.late else ""
-            )
+            late_text = ""
+            if letter.late:
+                late_text = ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", letter.late) % {"n": letter.late}
+            tone = "warm" if letter.late else ""
             served = _("已送达")
-            items.append(
-                TimelineItem(letter.served_on, served, letter.way, late_text, icon="send", tone=late_text and "warm")
-            )
+            items.append(TimelineItem(letter.served_on, served, who=letter.way, text=late_text, icon="send", tone=tone))
     return items[::-1]
 
 
@@ -198,6 +202,7 @@ def show_petition(request: Request, number: str) -> HttpResponse:
     petition = get_petition_or_404(request.viewer, number, queries.HANDLE_PERMISSION)
     petition_context = build_petition_context(petition)
     staff = queries.list_staff_with_permission(petition.voice, "voice.read", petition_context["today"])
+    # Those already recused are taken out of `staff`, so that the recusal form does not offer them again.
     recused = [staff.pop(ref) for ref in petition.aside.split() if ref in staff]
     status = {"aside": recused, "stage": _describe_petition_stage(petition), "due": _build_petition_due_cell(petition)}
 
@@ -229,7 +234,7 @@ def show_petition(request: Request, number: str) -> HttpResponse:
         request,
         record,
         _build_petition_actions(request, petition, next_verbs, staff),
-        next_step=next(iter(next_verbs), ""),
+        next_step=next_verbs[0] if next_verbs else "",
         links=links,
     )
 

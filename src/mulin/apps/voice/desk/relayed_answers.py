@@ -18,6 +18,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
 
 RELAYABLE_ACTIONS = frozenset({"accept", "decline", "promise", "plan", "deliver"})
+MAX_LISTED_CONTACTS = 20
 TIME_TO_FILL_IN = timedelta(minutes=30)
 AnyForm = TypeVar("AnyForm", bound=forms.BaseForm)
 
@@ -25,11 +26,12 @@ AnyForm = TypeVar("AnyForm", bound=forms.BaseForm)
 def _list_unit_contact_choices(matter: Matter) -> list[tuple[str, Any]]:
     """Return the responsible unit's accounts and the generic job titles as choices, cached on the matter."""
     cache = vars(matter)
-    if "speaking_for_it" not in cache:
+    if "contact_choices" not in cache:
         logins = Login.objects.filter(group=matter.holder, is_active=True).order_by("display_name", "pk")
-        staff = [(f"login:{uuid}", name) for uuid, name in logins.values_list("uuid", "display_name")[:20]]
-        cache["speaking_for_it"] = [("", _("请选择")), *staff, *UNIT_ROLES.items()]
-    return list(cache["speaking_for_it"])
+        contacts = logins.values_list("uuid", "display_name")[:MAX_LISTED_CONTACTS]
+        staff = [(f"login:{uuid}", name) for uuid, name in contacts]
+        cache["contact_choices"] = [("", _("请选择")), *staff, *UNIT_ROLES.items()]
+    return list(cache["contact_choices"])
 
 
 def _is_dated_back(form: forms.BaseForm) -> bool:
@@ -47,11 +49,16 @@ def add_who_answered_fields(form: AnyForm, action_name: str, matter: Matter, vie
     The committee counts as the worker's own unit. A form submitted without these fields is left unchanged.
     """
     is_own_unit = str(matter.holder.uuid) in viewer.groups or matter.holder.kind == GroupKind.COMMITTEE
-    if action_name in RELAYABLE_ACTIONS and not is_own_unit and (not form.is_bound or "told_by" in form.data):
-        form.fields["told_by"] = forms.ChoiceField(label=_("单位答复人"), choices=_list_unit_contact_choices(matter))
-        label = _("办结时间") if action_name == "deliver" else _("答复时间")
-        form.fields["told_at"] = MomentField(label=label, initial=timezone.localtime)
-        form.fields["told_by"].required = action_name != "deliver" or _is_dated_back(form)
+    if action_name not in RELAYABLE_ACTIONS or is_own_unit:
+        return form
+    if form.is_bound and "told_by" not in form.data:
+        return form
+
+    is_delivery = action_name == "deliver"
+    form.fields["told_by"] = forms.ChoiceField(label=_("单位答复人"), choices=_list_unit_contact_choices(matter))
+    label = _("办结时间") if is_delivery else _("答复时间")
+    form.fields["told_at"] = MomentField(label=label, initial=timezone.localtime)
+    form.fields["told_by"].required = not is_delivery or _is_dated_back(form)
     return form
 
 

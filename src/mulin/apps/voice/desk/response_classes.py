@@ -31,11 +31,13 @@ def _build_version_timeline_item(version: ResponseClass, today: date) -> Timelin
     else:
         status = _("现行")
 
+    starts_on = None if version.starts_on == FIRST_RULES else version.starts_on
+    source = _(version.source) if version.source else _("本地规定")
     return TimelineItem(
-        None if version.starts_on == FIRST_RULES else version.starts_on,
-        f"{response_classes.get_response_class_name(version)} · {response_classes.format_response_time(version)}",
-        status,
-        _(version.source) if version.source else _("本地规定"),
+        at=starts_on,
+        title=f"{response_classes.get_response_class_name(version)} · {response_classes.format_response_time(version)}",
+        who=status,
+        text=source,
         icon="clock",
         tone="gold" if is_future else "",
     )
@@ -50,21 +52,24 @@ def edit_response_class(request: Request, code: str) -> HttpResponse:
     if not versions:
         raise Http404
 
-    names = [*ResponseClassValues.__dataclass_fields__]
-    current = next((listed for listed in versions if listed.starts_on <= today), versions[-1])
+    field_names = list(ResponseClassValues.__dataclass_fields__)
+    newest = versions[0]
+    oldest = versions[-1]
+    current = next((listed for listed in versions if listed.starts_on <= today), oldest)
 
     def save_new_version(form: ResponseClassForm) -> None:
         data = form.cleaned_data
         by = request.viewer
-        version = ResponseClassValues(**{name: data[name] for name in names})
+        version = ResponseClassValues(**{name: data[name] for name in field_names})
         add_response_class_version(
             code=code, version=version, starts_on=data["starts_on"], source=data["source"], by=by, now=now
         )
 
+    initial = {name: getattr(newest, name) for name in field_names} | {"starts_on": today}
     action = Action(
         _("调整时限"),
         save_new_version,
-        partial(ResponseClassForm, initial={name: getattr(versions[0], name) for name in names} | {"starts_on": today}),
+        partial(ResponseClassForm, initial=initial),
         note=_("此前受理的事项仍按原时限办理。"),
         button=_("保存"),
         icon="pencil-line",
@@ -72,7 +77,7 @@ def edit_response_class(request: Request, code: str) -> HttpResponse:
     )
 
     record = Record(
-        title=response_classes.get_response_class_name(versions[0]),
+        title=response_classes.get_response_class_name(newest),
         url=request.path,
         parent=Link(_("规则设置"), reverse("voice:rules")),
         template="voice/rule.html",

@@ -78,12 +78,11 @@ def show_deadline_and_rate_settings(request: Request) -> HttpResponse:
     now = timezone.now()
     today = to_local_date(now)
     rate_rule = RateRule.objects.filter(starts_on__lte=today).order_by("-starts_on").first()
+    min_sample_size = rate_rule.least if rate_rule else MIN_SAMPLE_SIZE
     change_minimum = Action(
         _("修改最低样本数"),
         lambda form: set_minimum_sample_size(by=by, now=now, **form.cleaned_data),
-        partial(
-            MinimumSampleForm, initial={"least": rate_rule.least if rate_rule else MIN_SAMPLE_SIZE, "starts_on": today}
-        ),
+        partial(MinimumSampleForm, initial={"least": min_sample_size, "starts_on": today}),
         note=_("件数低于该值时，公开页面不显示比例。"),
         edits=True,
     )
@@ -99,7 +98,7 @@ def show_deadline_and_rate_settings(request: Request) -> HttpResponse:
         default_post="least",
     )
 
-    unknown_years = get_cached_calendar().list_unknown_years(
-        today, today.replace(year=today.year + (today.month == 12))
-    )
+    # From December on, next year's missing holidays are reported too.
+    final_year = today.year + 1 if today.month == 12 else today.year
+    unknown_years = get_cached_calendar().list_unknown_years(today, today.replace(year=final_year))
     return serve_list(request, listing, "voice/rules.html", {"least": rate_rule, "unknown": unknown_years})

@@ -36,18 +36,23 @@ def correct_voice_speaker(request: Request, number: str) -> HttpResponse:
     loses_evaluation = speaker_corrections.is_evaluation_removable(
         build_speaker_page(voice, now=now).judged, voice, speaker_corrections.IN_PERSON_METHODS
     )
-    name = getattr(voice.speaker_group, "name", voice.listed_name) or _("匿名")
+    recorded_name = voice.speaker_group.name if voice.speaker_group else voice.listed_name
+    name = recorded_name or _("匿名")
+    speaker_label = f"{name} · {voice.speaker.place.title}" if voice.speaker else name
+    receipt_note = _("回执仍然有效；如勾选作废，请为本人补发。") if voice.slip_printed_at else _("尚未打印回执。")
+    evaluation_note = _("原反映人的回访记录不再计入，请重新回访。") if loses_evaluation else _("已结案的回访结果不变。")
+
     return serve_record_reassignment_page(
         request,
         ActionSubject(title=number, url=reverse("voice:voice_desk", args=[number])),
         _("更正反映人"),
         what=voice.words.text,
-        was=f"{name} · {voice.speaker.place.title}" if voice.speaker else name,
+        was=speaker_label,
         then=[
             _("更正后，新反映人可凭邻里卡查看和评价，原反映人无法再查看。"),
-            _("回执仍然有效；如勾选作废，请为本人补发。") if voice.slip_printed_at else _("尚未打印回执。"),
+            receipt_note,
             _("尚未发出的通知将改发给新反映人。"),
-            _("原反映人的回访记录不再计入，请重新回访。") if loses_evaluation else _("已结案的回访结果不变。"),
+            evaluation_note,
         ],
         move=lambda person, form: speaker_corrections.reassign_voice_speaker(
             number=number, person=person, slip_astray=form.cleaned_data["slip_astray"], by=viewer, now=now

@@ -40,7 +40,18 @@ from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 
 MAX_LISTED_MATTERS = 100
+EXCERPT_LENGTH = 40
 IN_TURN = "next"  # as `back`: the worker goes through the list one voice after the other
+
+
+def _format_voice_choice(voice: Voice) -> tuple[str, str]:
+    number = voice.thread.number
+    return number, f"{number} · {voice.place.title} · {voice.words.text[:EXCERPT_LENGTH]}"
+
+
+def _format_matter_choice(matter: Matter) -> tuple[str, str]:
+    number = matter.thread.number
+    return number, f"{matter.title} · {number}"
 
 
 class VoiceActions:
@@ -99,7 +110,10 @@ class VoiceActions:
         return voices.find_next_waiting_voice_number(self.voice, self.viewer) if self.back_url == IN_TURN else ""
 
     def _find_next_url(self, default_url: str) -> str:
-        """Return the URL of the next voice, or of the intake page or batch from which the worker came."""
+        """Return the URL of the next voice, or of the intake page or batch from which the worker came.
+
+        `back_url` holds `IN_TURN`, "line" for the intake page, or the UUID of a batch.
+        """
         if self.back_url == IN_TURN:
             following = voices.find_next_waiting_voice_number(self.voice, self.viewer)
             query = {"back": IN_TURN}
@@ -161,19 +175,14 @@ class VoiceActions:
             routes=routes.suggest_responsible_units(
                 location_path, categories.get_current_category_names(), units=units, day=today, words=voice.words.text
             ),
-            near=[
-                (
-                    candidate.thread.number,
-                    f"{candidate.thread.number} · {candidate.place.title} · {candidate.words.text[:40]}",
-                )
-                for candidate in candidates
-            ],
+            near=[_format_voice_choice(candidate) for candidate in candidates],
             same=self.same,
             suggested=self.suggested,
             category_note=category_note,
             initial=initial,
         )
-        form.fields["title"].widget.attrs["autofocus"] = not form_args and not initial["title"]
+        is_unbound = not form_args
+        form.fields["title"].widget.attrs["autofocus"] = is_unbound and not initial["title"]
         return form
 
     def _build_link_form(self, *form_args: Any) -> ChooseMatterForm:
@@ -183,14 +192,10 @@ class VoiceActions:
         nearby = gate.filter_visible(nearby.exclude(pk__in=[matter.pk for matter in similar]), self.viewer, "list")
         latest = list(nearby.select_related("thread").order_by("-opened_at", "-pk")[:MAX_LISTED_MATTERS])
 
-        choices = [
-            (
-                heading,
-                [(matter.thread.number, f"{matter.title} · {matter.thread.number}") for matter in section_matters],
-            )
-            for heading, section_matters in ((_("疑似同一事项"), similar), (_("本社区在办事项"), latest))
-            if section_matters
-        ]
+        choices = []
+        for heading, section_matters in ((_("疑似同一事项"), similar), (_("本社区在办事项"), latest)):
+            if section_matters:
+                choices.append((heading, [_format_matter_choice(matter) for matter in section_matters]))
         return ChooseMatterForm(*form_args, matters=choices, same=self.same)
 
     @cached_property

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from operator import attrgetter
 from typing import Any
 
 from django import forms
@@ -38,11 +39,8 @@ class BulkMergeForm(TokenForm):
     reason = PublicReasonForm.base_fields["reason"]
 
     def __init__(self, *args: Any, rows: Sequence[Matter]) -> None:
-        earliest = min(
-            (matter for matter in rows if matter.due_at),
-            key=lambda matter: matter.due_at or matter.opened_at,
-            default=rows[0],
-        )
+        dated_matters = [matter for matter in rows if matter.due_at]
+        earliest = min(dated_matters, key=attrgetter("due_at"), default=rows[0])
         super().__init__(*args)
         self.initial["into"] = earliest.thread.number
         self.alone = len(rows) == 1

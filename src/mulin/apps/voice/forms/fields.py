@@ -38,7 +38,9 @@ class NameField(forms.CharField):
 
     def to_python(self, value: Any) -> str:
         """Return the name on one line, without characters that cannot be stored."""
-        return super().to_python(collapse_whitespace(value) if isinstance(value, str) else value) or ""
+        if isinstance(value, str):
+            value = collapse_whitespace(value)
+        return super().to_python(value) or ""
 
     def validate(self, value: Any) -> None:
         """Reject a value that looks like a phone number."""
@@ -52,12 +54,15 @@ class WordsField(forms.CharField):
     """A free-text field without `maxlength`, with which a browser would silently cut pasted text."""
 
     def __init__(self, *, fit: Callable[[str], str] = clean_limited_text, **kwargs: Any) -> None:
-        super().__init__(**({"widget": forms.Textarea(attrs={"rows": 4})} | kwargs))
+        kwargs.setdefault("widget", forms.Textarea(attrs={"rows": 4}))
+        super().__init__(**kwargs)
         self.fit = fit
 
     def to_python(self, value: Any) -> str:
         """Return the text without characters that cannot be stored."""
-        return super().to_python(strip_unstorable_characters(value) if isinstance(value, str) else value) or ""
+        if isinstance(value, str):
+            value = strip_unstorable_characters(value)
+        return super().to_python(value) or ""
 
     def validate(self, value: Any) -> None:
         """Reject text that is too long, with the length rule's own message."""
@@ -87,7 +92,9 @@ class LocationField(forms.CharField):
 
     def to_python(self, value: Any) -> str:
         """Return the location on one line, without characters that cannot be stored."""
-        return super().to_python(collapse_whitespace(value) if isinstance(value, str) else value) or ""
+        if isinstance(value, str):
+            value = collapse_whitespace(value)
+        return super().to_python(value) or ""
 
     def validate(self, value: Any) -> None:
         """Reject a location that is too long, with the length rule's own message."""
@@ -109,7 +116,8 @@ class UnitField(forms.ChoiceField):
     def set_unit_choices(self, units: Sequence[Group], first: Sequence[tuple[str, Any]] = ()) -> None:
         """Set the units that this field offers; `first` are leading choices that stand for no unit."""
         self.units = {str(unit.uuid): unit for unit in units}
-        self.choices = [*first, ("", self.empty), *((name, unit.title) for name, unit in self.units.items())]
+        unit_choices = [(uuid, unit.title) for uuid, unit in self.units.items()]
+        self.choices = [*first, ("", self.empty), *unit_choices]
 
     def clean(self, value: Any) -> Group | None:
         """Return the chosen unit, or None for a choice that is no unit."""

@@ -41,7 +41,8 @@ URGENT_LABEL = _("情况紧急，可能有人身危险")
 
 def require_door_for_home_problem(form: forms.Form, data: dict[str, Any]) -> dict[str, Any]:
     """Add a form error if the problem is in the speaker's home but no door number is given."""
-    if "door" in form.fields and data.get("at_home") and not data.get("door", "").strip():
+    is_door_needed = "door" in form.fields and data.get("at_home")
+    if is_door_needed and not data.get("door", "").strip():
         form.add_error("door", _("请填写门牌（如 3-201），方便工作人员上门。"))
     return data
 
@@ -93,7 +94,11 @@ class ResidentVoiceForm(TokenForm):
         community: Place | None = self.initial.get("community")
         if "community" not in self.fields or community is None:
             return None
-        return community if str(self["community"].value() or community.pk) == str(community.pk) else None
+
+        chosen_pk = self["community"].value()
+        if chosen_pk and str(chosen_pk) != str(community.pk):
+            return None
+        return community
 
     def clean_community(self) -> Place | None:
         """Take the community that the page already knew if the resident chose none."""
