@@ -21,6 +21,7 @@ from mulin.core.gate import Viewer
 from mulin.operations.log_format import request_number
 
 REQUEST_ID_LENGTH = 10
+_REQUEST_ID_GROUP_SIZE = 5
 STATUSES_WITHOUT_PATH = (400, 404)
 FIRST_ERROR_STATUS = 400
 log = logging.getLogger("mulin.request")
@@ -28,10 +29,12 @@ log = logging.getLogger("mulin.request")
 
 def classify_visitor(request: HttpRequest) -> str:
     """Return the visitor's category for the log if the viewer is already loaded; never query the database."""
-    is_lazy = isinstance(getattr(request, "viewer", None), LazyObject)
-    viewer: Viewer | None = getattr(request, "found_viewer" if is_lazy else "viewer", None)
+    viewer: Viewer | None = getattr(request, "viewer", None)
+    if isinstance(viewer, LazyObject):
+        viewer = getattr(request, "found_viewer", None)  # set only once the lazy viewer has been loaded
     if viewer is None:
         return ""
+
     kinds = {"staff": viewer.grants, "unit": viewer.groups, "resident": viewer.person, "login": viewer.ref}
     for name, applies in kinds.items():
         if applies:
@@ -48,27 +51,30 @@ class RequestLogMiddleware:
     def __call__(self, request: HttpRequest) -> HttpResponse:
         """Assign the request an id, get the response, and log one line."""
         start_time = time.perf_counter()
-        number = canon.compute_check_code(secrets.token_hex(16), REQUEST_ID_LENGTH, 5)
+        number = canon.compute_check_code(secrets.token_hex(16), REQUEST_ID_LENGTH, _REQUEST_ID_GROUP_SIZE)
         request.number = number  # type: ignore[attr-defined]
         token = request_number.set(number)
         try:
             response = self.get_response(request)
             response["X-Request-ID"] = number
 
-            match = getattr(request, "resolver_match", None)
+            # An address that led nowhere may hold anything: a name, a number pasted by mistake.
+            path = "" if response.status_code in STATUSES_WITHOUT_PATH else request.path
+            route = ""
+            if match := getattr(request, "resolver_match", None):
+                route = match.view_name or match.route
+
             fields = {
                 "event": "request",
                 "method": request.method,
-                # an address that led nowhere may hold anything: a name, a number pasted by mistake
-                "path": request.path if response.status_code not in STATUSES_WITHOUT_PATH else "",
-                "route": (match.view_name or match.route) if match else "",
+                "path": path,
+                "route": route,
                 "status": response.status_code,
                 "ms": round(1000 * (time.perf_counter() - start_time)),
                 "viewer": classify_visitor(request),
             }
-            is_served_static_file = response.status_code < FIRST_ERROR_STATUS and request.path.startswith(
-                settings.STATIC_URL
-            )
+            is_success = response.status_code < FIRST_ERROR_STATUS
+            is_served_static_file = is_success and request.path.startswith(settings.STATIC_URL)
             if not is_served_static_file:
                 log.info("request", extra=fields)
         finally:

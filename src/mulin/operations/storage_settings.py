@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from contextlib import suppress
 from importlib.util import find_spec
 from pathlib import Path
 from typing import Any, NoReturn
@@ -16,6 +15,7 @@ FILE_SYSTEM: dict[str, Any] = {"BACKEND": "mulin.core.storage.filesystem.Durable
 REQUIRED = ("MULIN_S3_ENDPOINT", "MULIN_S3_BUCKET", "MULIN_S3_ACCESS_KEY", "MULIN_S3_SECRET_KEY")
 S3_VARIABLES = (*REQUIRED, "MULIN_S3_PREFIX", "MULIN_S3_REGION", "MULIN_S3_ADDRESSING", "MULIN_S3_CA_FILE")
 FOLDER = "files"  # below the prefix, so that a street without a prefix does not list the others' files
+# By setting, the pattern that its value must match and an example for the error message.
 VALUE_PATTERNS = {
     "MULIN_S3_BUCKET": (r"[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]", "mulin-files"),
     "MULIN_S3_PREFIX": (rf"(?!(.*/)?{FOLDER}(/|$))([\w-]+(/[\w-]+)*)?", "beigang"),
@@ -82,7 +82,8 @@ def _validate_s3_values(values: Mapping[str, str]) -> None:
     if not _is_valid_endpoint(values["MULIN_S3_ENDPOINT"]):
         invalid_settings.append(("MULIN_S3_ENDPOINT", "https://store.example.cn:8333"))
 
-    for name, example in invalid_settings:
+    if invalid_settings:
+        name, example = invalid_settings[0]
         _raise_config_error(f"{name} 格式有误，应如 {example}。", f"{name} cannot be used; write it like {example}.")
 
     for name in ("MULIN_S3_ACCESS_KEY", "MULIN_S3_SECRET_KEY"):
@@ -96,10 +97,14 @@ def _validate_s3_values(values: Mapping[str, str]) -> None:
 
 
 def _is_valid_endpoint(text: str) -> bool:
-    with suppress(ValueError):
-        host = r"(\[[0-9a-fA-F:]+\]|[a-zA-Z0-9]([a-zA-Z0-9.-]*[a-zA-Z0-9])?)"
-        return bool(re.fullmatch(rf"https?://{host}(:\d+)?/?", text)) and urlsplit(text).port != 0
-    return False
+    host = r"(\[[0-9a-fA-F:]+\]|[a-zA-Z0-9]([a-zA-Z0-9.-]*[a-zA-Z0-9])?)"  # an IPv6 address, or a name
+    if not re.fullmatch(rf"https?://{host}(:\d+)?/?", text):
+        return False
+
+    try:
+        return urlsplit(text).port != 0
+    except ValueError:  # the port is out of range, or the address in brackets is invalid
+        return False
 
 
 def _raise_config_error(chinese: str, english: str) -> NoReturn:

@@ -49,6 +49,8 @@ SOON = timedelta(days=60)
 FEW = 5
 GOING_ON = timedelta(hours=2)  # a meeting that began may still be joined
 CALLED_OFF_STATES = frozenset({Meeting.State.CANCELLED, Meeting.State.INQUORATE})
+_PLACE_STEM_LENGTH = 2  # the characters of a place's name by which a room's name shows where it is
+_FEED_CACHE_SECONDS = 900
 
 
 @dataclass(frozen=True)
@@ -68,8 +70,9 @@ class CalendarEvent:
 def _meeting_to_event(meeting: Meeting, within: str) -> CalendarEvent:
     assert meeting.starts_at is not None  # noqa: S101  only called meetings are asked for
     # The place's name is left out on a community's own calendar, and if the room's name already begins with it.
-    is_place_clear = within or meeting.room.startswith(meeting.place.name[:2])
-    where = meeting.room if meeting.room and is_place_clear else f"{meeting.place.title} {meeting.room}".strip()
+    is_place_clear = within or meeting.room.startswith(meeting.place.name[:_PLACE_STEM_LENGTH])
+    needs_place = not (meeting.room and is_place_clear)
+    where = f"{meeting.place.title} {meeting.room}".strip() if needs_place else meeting.room
     return CalendarEvent(
         day=to_local_date(meeting.starts_at),
         title=meeting.title,
@@ -90,13 +93,13 @@ def _election_to_event(election: Election) -> CalendarEvent:
     url = reverse("election:election", args=[election.thread.number])
     is_cancelled = election.phase == Election.Phase.CANCELLED
     return CalendarEvent(
-        to_local_date(election.starts_at),
-        str(election),
-        _("选举"),
-        election.starts_at,
-        election.room,
-        url,
-        is_cancelled,
+        day=to_local_date(election.starts_at),
+        title=str(election),
+        kind=_("选举"),
+        at=election.starts_at,
+        where=election.room,
+        url=url,
+        off=is_cancelled,
     )
 
 
@@ -106,19 +109,20 @@ def _activity_to_event(occasion: culture_calendar.CalendarOccasion) -> CalendarE
     if occasion.times > 1:
         kind = _("%(kind)s，本月 %(n)s 次") % {"kind": kind, "n": occasion.times}
     return CalendarEvent(
-        to_local_date(occasion.starts),
-        occasion.title,
-        kind,
-        occasion.starts,
-        occasion.where,
-        url,
-        occasion.cancelled,
+        day=to_local_date(occasion.starts),
+        title=occasion.title,
+        kind=kind,
+        at=occasion.starts,
+        where=occasion.where,
+        url=url,
+        off=occasion.cancelled,
         leisure=True,
     )
 
 
 def _list_surveys_closing_between(viewer: Viewer, first: date, last: date, within: str) -> QuerySet[Survey]:
     """List the visible surveys whose last day is from `first` up to, but not including, `last`."""
+    # A survey ends on its closing day, or on the day it was closed if that was earlier.
     surveys = Survey.objects.alias(ends_on=Least("closes_on", Coalesce(TruncDate("closed_at"), "closes_on")))
     surveys = surveys.filter(ends_on__gte=first, ends_on__lt=last, place_path__below=within)
     return gate.filter_visible(surveys, viewer, "list").select_related("thread", "place").order_by("ends_on", "pk")
@@ -174,18 +178,21 @@ def list_events_on_day(viewer: Viewer, day: date, *, within: str, now: datetime)
 
 
 def _get_event_sort_key(event: CalendarEvent) -> tuple[date, bool, datetime | None]:
-    return event.day, event.at is not None, event.at
+    has_time = event.at is not None  # all-day events come first
+    return event.day, has_time, event.at
 
 
 def list_upcoming_events(now: datetime, *, within: str = "", above: bool = False) -> list[CalendarEvent]:
     """List a few public events of the next two months; `above` adds the sub-district's own meetings."""
     today = to_local_date(now)
     until = today + SOON
+    meetings_within = "" if above else within
     called_meetings = meetings.list_meetings_between(
-        ANONYMOUS, now - GOING_ON, start_of_day(until), within="" if above else within
+        ANONYMOUS, now - GOING_ON, start_of_day(until), within=meetings_within
     )
     if above and within:
-        subdistrict_path = within.partition("/")[0] + "/"
+        subdistrict_code, _slash, _rest = within.partition("/")
+        subdistrict_path = f"{subdistrict_code}/"
         called_meetings = called_meetings.filter(Q(place_path__startswith=within) | Q(place_path=subdistrict_path))
 
     events = [_meeting_to_event(meeting, within) for meeting in called_meetings[:FEW]]
@@ -239,7 +246,8 @@ def show_month_calendar(request: Request) -> HttpResponse:
         if first <= today < next_month:
             past_days = [(day, day_events) for day, day_events in days if day < today]
 
-        month_context = {"days": days[len(past_days) :], "over": past_days, "today": today}
+        coming_days = days[len(past_days) :]
+        month_context = {"days": coming_days, "over": past_days, "today": today}
         return render_to_string("portal/calendar_month.html", month_context)
 
     # The key includes the visible events, so only visitors who may see the same ones share a fragment.
@@ -302,5 +310,6 @@ def serve_calendar_feed(request: Request) -> HttpResponse:
     switches = get_feature_switches()
     events = [event for event in events if switches.is_url_enabled(event.path, ANONYMOUS, within)]
 
-    title = _("%(place)s日历") % {"place": named_place.title if named_place else ""}
-    return allow_public_caching(serve_feed(request, events, title=title, file="calendar.ics"), 900)
+    place_title = named_place.title if named_place else ""
+    title = _("%(place)s日历") % {"place": place_title}
+    return allow_public_caching(serve_feed(request, events, title=title, file="calendar.ics"), _FEED_CACHE_SECONDS)

@@ -30,7 +30,7 @@ class BarSegment:
 
 
 def compute_bar_segments(values: Sequence[int], full_value: int) -> list[BarSegment]:
-    """Lay out a bar's segments end to end, `most` filling the width, without rounding gaps or overlaps."""
+    """Lay out a bar's segments end to end, `full_value` filling the width, without rounding gaps or overlaps."""
     edges = [0]
     for value in values:
         if value < 0:
@@ -38,17 +38,21 @@ def compute_bar_segments(values: Sequence[int], full_value: int) -> list[BarSegm
         edges.append(edges[-1] + value)
 
     # Round the edges, not the widths, so that rounding errors do not add up.
-    scaled_edges = [edge * WIDTH // full_value if full_value else 0 for edge in edges]
-    return [
-        BarSegment(left, right - left, series, value)
-        for series, ((left, right), value) in enumerate(zip(pairwise(scaled_edges), values, strict=True), start=1)
-    ]
+    scaled_edges = [edge * WIDTH // full_value for edge in edges] if full_value else [0] * len(edges)
+
+    segments = []
+    for index, (left, right) in enumerate(pairwise(scaled_edges)):
+        segments.append(BarSegment(x=left, width=right - left, series=index + 1, value=values[index]))
+    return segments
 
 
 def render_bar_chart(caption: Text, rows: Sequence[tuple[Text, int]], *, unit: Text = "") -> SafeString:
     """Render a bar with its figure for each row, the longest filling the width."""
     largest_value = max((value for _, value in rows), default=0)
-    bars = [(label, compute_bar_segments([value], largest_value)[0]) for label, value in rows]
+    bars = []
+    for label, value in rows:
+        (segment,) = compute_bar_segments([value], largest_value)
+        bars.append((label, segment))
     return render_to_string("charts/bars.html", {"caption": caption, "rows": bars, "unit": unit})
 
 

@@ -13,7 +13,12 @@ from mulin.operations.moving.target import MoveProgress, NotMoved
 from mulin.operations.server_reports import FOLDER
 from mulin.operations.serving import peer_checks
 
-ATTACHMENT = re.compile(r"[0-9a-f]{2}/[0-9a-f]{32}\..*")
+ATTACHMENT = re.compile(r"[0-9a-f]{2}/[0-9a-f]{32}\..*")  # the path under which an attachment is stored
+
+
+def _is_erased_attachment(name: str, attachment_paths: set[str]) -> bool:
+    """Return whether a file is a photo or attachment that no row refers to any more."""
+    return name not in attachment_paths and ATTACHMENT.fullmatch(name) is not None
 
 
 def move_stored_files(*, into_store: bool, progress: MoveProgress) -> tuple[int, str, str]:
@@ -39,12 +44,11 @@ def move_stored_files(*, into_store: bool, progress: MoveProgress) -> tuple[int,
 
     with destinations.freeze_source_database() as is_source_unchanged:
         attachment_paths = set(Attachment.objects.values_list("path", flat=True))
+        # A photo without a row was erased since an earlier run, and must not come back.
         names = [
             file.name
             for file in source.list_files()
-            # a photo without a row was erased since an earlier run, and must not come back
-            if not file.name.startswith(FOLDER)
-            and (file.name in attachment_paths or not ATTACHMENT.fullmatch(file.name))
+            if not file.name.startswith(FOLDER) and not _is_erased_attachment(file.name, attachment_paths)
         ]
         copy_files(names, source, target, progress)
         if not is_source_unchanged():
@@ -55,7 +59,7 @@ def move_stored_files(*, into_store: bool, progress: MoveProgress) -> tuple[int,
         else:
             # Erased photos may also remain in the home folder from before the move into the store.
             for file in home.list_files():
-                if ATTACHMENT.fullmatch(file.name) and file.name not in attachment_paths:
+                if _is_erased_attachment(file.name, attachment_paths):
                     target.delete(file.name)
 
     return len(names), source.describe(), target.describe()

@@ -68,7 +68,10 @@ def get_schema_comment(cursor: Any, name: str) -> str:
     """Return a schema's comment, or ""."""
     cursor.execute("SELECT obj_description(oid, 'pg_namespace') FROM pg_namespace WHERE nspname = %s", [name])
     row = cursor.fetchone()
-    return str(row[0] or "") if row else ""
+    if row is None:
+        return ""
+    (comment,) = row
+    return str(comment or "")
 
 
 def ensure_schema(connection: Any) -> None:

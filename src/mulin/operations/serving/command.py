@@ -17,6 +17,7 @@ from mulin.operations.django_setup import NotReady, prepare
 from mulin.operations.serving import ports, sizes, startup, supervisor
 
 DEFAULT_BIND = "127.0.0.1:8000"
+_HIGHEST_PORT = 65535
 
 
 def add_serving_parsers(commands: Any) -> None:
@@ -36,8 +37,15 @@ def add_serving_parsers(commands: Any) -> None:
 
 def _require_valid_port(bind: str) -> None:
     """Refuse an invalid port, with which the web server would fail and be restarted endlessly."""
-    _host, colon, port = bind.rpartition("]")[2].removeprefix("tcp://").rpartition(":")
-    if colon and not bind.startswith(("unix:", "fd:")) and not (port.isdecimal() and int(port) < 2**16):
+    if bind.startswith(("unix:", "fd:")):
+        return
+
+    _ipv6_host, _bracket, rest = bind.rpartition("]")  # an IPv6 address has colons of its own
+    _host, colon, port = rest.removeprefix("tcp://").rpartition(":")
+    if not colon:
+        return
+
+    if not port.isdecimal() or int(port) > _HIGHEST_PORT:
         raise NotReady(f"--bind {bind} 格式有误，应如 {DEFAULT_BIND}。 Write --bind like {DEFAULT_BIND}.")
 
 
@@ -123,7 +131,8 @@ def run_serve_command(args: argparse.Namespace) -> int:
     mulin_command = [sys.executable, "-m", "mulin"]
     pid = str(os.getpid())
     web_command = [*mulin_command, "serve", "--bind", args.bind, "--workers", str(workers), "--web-of", pid]
-    children = json.dumps([web_command, [*mulin_command, "work", "--of", pid]])
+    work_command = [*mulin_command, "work", "--of", pid]
+    children = json.dumps([web_command, work_command])
     # the same process goes on without Django, whose memory it does not need for watching two children
     return os.execv(sys.executable, [sys.executable, "-m", supervisor.__name__, children])  # noqa: S606
 
@@ -141,7 +150,8 @@ def run_work_command(args: argparse.Namespace) -> int:
     presence = WorkerPresence()
     if conflict := presence.join_servers():
         sys.stderr.write(f"{conflict}\n")
-        return supervisor.STOP_ALL if args.of else 2
+        is_supervised = bool(args.of)
+        return supervisor.STOP_ALL if is_supervised else 2
     stop = worker.install_stop_handlers()
     worker.run_worker_loop(stop, presence)
     return 0

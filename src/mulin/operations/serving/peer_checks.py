@@ -27,6 +27,7 @@ RUNNING = ".running"
 OWNER = f"{FOLDER}owner"
 SAMPLE_SIZE = 20
 LEFT_BEHIND = timedelta(days=2)
+_LOCK_ID_RANGE = 2**30
 OTHER_FILES = """另一台服务器正在使用该数据库，但其文件不在 {where}，无法启动。
 请为两台服务器设置相同的 MULIN_S3_*，或将同一共享文件夹挂载到 MULIN_HOME/files。如只是更换了文件夹，请先停止原服务。
 Another server works on this database and does not share the files in {where}, so this one does not start.
@@ -48,7 +49,8 @@ shared folder). After a change of home bring `files` along; if they are lost, cr
 
 def _get_installation_id() -> bytes:
     """Return the hash of the register's first entry, which is unique to an installation."""
-    return (Entry.objects.filter(seq=1).values_list("hash", flat=True).first() or "").encode()
+    first_hash = Entry.objects.filter(seq=1).values_list("hash", flat=True).first()
+    return first_hash.encode() if first_hash else b""
 
 
 def is_object_store_claimed_elsewhere() -> bool:
@@ -72,7 +74,8 @@ def check_storage_matches_database() -> str:
 
     newest_paths = list(Attachment.objects.order_by("-pk").values_list("path", flat=True)[:SAMPLE_SIZE])
     if backend.is_local:
-        return NO_FOLDER.format(where=backend.describe()) if newest_paths and not backend.exists("") else ""
+        is_folder_missing = newest_paths and not backend.exists("")
+        return NO_FOLDER.format(where=backend.describe()) if is_folder_missing else ""
 
     try:
         if is_object_store_claimed_elsewhere():
@@ -87,7 +90,8 @@ def check_storage_matches_database() -> str:
 
 def _compute_server_presence_lock_id(name: str) -> int:
     created = storage.get_storage_backend().get_created_time(name)
-    return servers.FIRST_TOKEN + zlib.crc32(f"{name} {created.timestamp()}".encode()) % 2**30
+    checksum = zlib.crc32(f"{name} {created.timestamp()}".encode())
+    return servers.FIRST_TOKEN + checksum % _LOCK_ID_RANGE
 
 
 def _sign_with_secret_key(name: str) -> str:
@@ -141,7 +145,7 @@ class WorkerPresence:
     def __init__(self) -> None:
         self.name = f"{FOLDER}{servers.get_server_id()}-{secrets.token_hex(8)}{RUNNING}"
         self.token = 0
-        self.held_by: object = None
+        self.held_by: object = None  # the database connection that holds the lock; a new one has lost it
 
     def join_servers(self) -> str:
         """Announce this server, or return the conflict that prevents it; of two starting at once, one wins."""

@@ -34,10 +34,16 @@ def check_unknown_migrations() -> str:
     replaced_steps = [step for migration in loader.disk_migrations.values() for step in migration.replaces]
     known_steps = {*loader.disk_migrations, *replaced_steps}
     app_labels = {config.label for config in apps.get_app_configs()}  # an outside app may have been taken out again
-    unknown_steps = sorted(
-        step for step in loader.applied_migrations if step[0] in app_labels and step not in known_steps
-    )
-    return DATABASE_NEWER.format(step=".".join(unknown_steps[0])) if unknown_steps else ""
+    unknown_steps = [
+        (app_label, name)
+        for app_label, name in loader.applied_migrations
+        if app_label in app_labels and (app_label, name) not in known_steps
+    ]
+    if not unknown_steps:
+        return ""
+
+    app_label, name = min(unknown_steps)
+    return DATABASE_NEWER.format(step=f"{app_label}.{name}")
 
 
 def count_pending_migrations() -> int:

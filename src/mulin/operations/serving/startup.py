@@ -45,7 +45,9 @@ def _attempt_startup(*, static: bool) -> str:
 
         from mulin.operations.serving.preflight import find_startup_obstacle
 
-        obstacle = find_startup_obstacle() or _check_shared_storage(peers=static)
+        obstacle = find_startup_obstacle()
+        if not obstacle:
+            obstacle = _check_shared_storage(peers=static)  # `static` is set for the web server, not the worker
         connections.close_all()
         if static and not obstacle:
             _collect_static()
@@ -64,11 +66,14 @@ def _check_shared_storage(*, peers: bool) -> str:
     from mulin.operations.serving import peer_checks
 
     try:
-        return peer_checks.check_storage_matches_database() or (peer_checks.find_server_conflict() if peers else "")
+        obstacle = peer_checks.check_storage_matches_database()
+        if peers and not obstacle:
+            obstacle = peer_checks.find_server_conflict()
     except StorageUnavailable as error:
         return command_errors.explain_storage_error(error)
     except DatabaseError as error:
         return command_errors.explain_database_error(error)
+    return obstacle
 
 
 def _collect_static() -> None:

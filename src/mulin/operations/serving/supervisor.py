@@ -17,6 +17,7 @@ from mulin.operations.log_format import JsonFormatter
 POLL_SECONDS = 0.2  # seconds between two looks at the children
 HEALTHY_AFTER_SECONDS = 60.0  # a child that has run this long counts as healthy
 LONGEST_PAUSE = 10.0  # seconds; limits the restarts of a dying child, yet a repaired one is back soon
+_FIRST_PAUSE = 1.0  # seconds
 GRACE = 40.0  # seconds for everything to end
 STOP_ALL = 78  # the status of a child that found this server must not run (EX_CONFIG)
 log = logging.getLogger("mulin.operations.serving.supervisor")  # also when it runs as __main__
@@ -53,7 +54,11 @@ class SupervisedProcess:
             return
 
         was_healthy = now - self.began >= HEALTHY_AFTER_SECONDS
-        self.pause = 1.0 if was_healthy or not self.pause else min(2 * self.pause, LONGEST_PAUSE)
+        if was_healthy or not self.pause:
+            self.pause = _FIRST_PAUSE
+        else:
+            self.pause = min(2 * self.pause, LONGEST_PAUSE)
+
         self.process = None
         self.due = now + self.pause
         log.error("a child died with status %s; it starts again in %s s", status, int(self.pause))
@@ -87,7 +92,8 @@ def supervise_processes(commands: Sequence[Sequence[str]]) -> int:
         return 2
 
     # A child that the signal itself ended had only just started and held nothing yet.
-    return 0 if all(status in {0, -signal.SIGTERM} for status in statuses) else 1
+    have_ended_cleanly = all(status in {0, -signal.SIGTERM} for status in statuses)
+    return 0 if have_ended_cleanly else 1
 
 
 def _wait_or_kill(child: SupervisedProcess, deadline: float) -> int:

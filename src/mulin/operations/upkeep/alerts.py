@@ -31,15 +31,17 @@ from mulin.operations.upkeep.tasks import list_failed_nightly_jobs
 
 CHECK_INTERVAL_MINUTES = 10  # minutes; the first ones also give a machine that was off the time to catch up
 SLEEP_GAP = timedelta(hours=1)  # a computer that slept so long gets that time again
+_ALERT_KEY_LENGTH = 32
 log = logging.getLogger(__name__)
 
 
 def list_alert_recipients() -> list[tuple[Channel, str]]:
     """List the (channel, address) pairs configured in MULIN_ALERT_TO."""
-    return [
-        (Channel.EMAIL if "@" in address else Channel.SMS, address)
-        for address in address_parsing.split_setting_list(os.environ.get("MULIN_ALERT_TO", ""))
-    ]
+    recipients = []
+    for address in address_parsing.split_setting_list(os.environ.get("MULIN_ALERT_TO", "")):
+        channel = Channel.EMAIL if "@" in address else Channel.SMS
+        recipients.append((channel, address))
+    return recipients
 
 
 class _Destination(NamedTuple):
@@ -50,16 +52,15 @@ class _Destination(NamedTuple):
 
 def _list_destinations() -> list[_Destination]:
     host = next(iter(settings.ALLOWED_HOSTS), "")
-    destinations = [
-        _Destination(
-            gateway, address, f"{host} " if channel == Channel.EMAIL else ""
-        )  # SMS providers refuse a host name
-        for channel, address in list_alert_recipients()
-        if (gateway := backends.find_channel_backend(channel))
-    ]
+    destinations = []
+    for channel, address in list_alert_recipients():
+        if gateway := backends.find_channel_backend(channel):
+            prefix = f"{host} " if channel == Channel.EMAIL else ""  # SMS providers refuse a host name
+            destinations.append(_Destination(gateway, to=address, prefix=prefix))
+
     with suppress(backends.SettingError):  # `mulin check` names it
         if robot := find_group_robot():
-            destinations.append(_Destination(robot, "robot", ""))
+            destinations.append(_Destination(robot, to="robot", prefix=""))
 
     return destinations
 
@@ -69,18 +70,19 @@ def list_grave_problems(now: datetime) -> list[str]:
     try:
         alarms = list_operator_alarms(collect_system_status(now), now)
         problems = [str(alarm.what) for alarm in alarms if alarm.grave]
-        return [_("夜间备份、演练或校验失败。"), *problems] if list_failed_nightly_jobs().exists() else problems
+        if list_failed_nightly_jobs().exists():
+            problems.insert(0, _("夜间备份、演练或校验失败。"))
     except Error:
         connections.close_all()
         return [_("无法连接数据库。")]
+    return problems
 
 
 def _was_alert_sent(key: str) -> bool:
     """Return whether another server has sent this alert; in doubt, return False so that it goes out twice."""
     with suppress(storage.StorageUnavailable, OSError):
-        return (
-            servers.supports_multiple_servers() and storage.read_file(f"{server_reports.FOLDER}{key}.alert") is not None
-        )
+        if servers.supports_multiple_servers():
+            return storage.read_file(f"{server_reports.FOLDER}{key}.alert") is not None
     return False
 
 
@@ -103,7 +105,12 @@ class AlertSender:
         has_slept = self.last_call is not None and now - self.last_call > SLEEP_GAP
         self.last_call = now
         self.minutes = 1 if has_slept else self.minutes + 1
-        if self.minutes % CHECK_INTERVAL_MINUTES or not _list_destinations() or rules.skip_quiet_hours(now) != now:
+        is_check_due = self.minutes % CHECK_INTERVAL_MINUTES == 0
+        if not is_check_due or not _list_destinations():
+            return
+
+        is_night = rules.skip_quiet_hours(now) != now
+        if is_night:
             return
 
         problems = [_("服务器时间突然快了一天以上，请校准。")] if clock_jumped else list_grave_problems(now)
@@ -113,7 +120,7 @@ class AlertSender:
                 continue
 
             text = f"{prefix}{problem}"
-            key = hashlib.sha256(f"{today} {to} {text}".encode()).hexdigest()[:32]
+            key = hashlib.sha256(f"{today} {to} {text}".encode()).hexdigest()[:_ALERT_KEY_LENGTH]
             try:
                 if not _was_alert_sent(key):
                     gateway.send(to=to, text=text, key=key)

@@ -16,6 +16,8 @@ from mulin.core.places.queries import find_subdistrict, get_community_title
 from mulin.core.records import idempotency, tasks
 from mulin.operations.upkeep.tasks import FAILED_NIGHT
 
+_TASK_HASH_LENGTH = 40
+
 
 def _list_urgent_tasks(top_path: str, now: datetime) -> list[tasks.Task]:
     """List everybody's urgent tasks; a failed night is sent as an alarm, which waits for the morning."""
@@ -25,14 +27,18 @@ def _list_urgent_tasks(top_path: str, now: datetime) -> list[tasks.Task]:
 
 
 def _build_sent_key(task: tasks.Task) -> str:
-    return "robot:" + hashlib.sha256(f"{task.kind.name} {task.key} {task.due}".encode()).hexdigest()[:40]
+    task_hash = hashlib.sha256(f"{task.kind.name} {task.key} {task.due}".encode()).hexdigest()
+    return f"robot:{task_hash[:_TASK_HASH_LENGTH]}"
 
 
 def announce_new_urgent_tasks(now: datetime) -> None:
     """Send one text about the urgent tasks that the group has not heard of, by day and night; raise OSError."""
     robot = find_group_robot()
-    subdistrict = find_subdistrict() if robot else None
-    if robot is None or subdistrict is None:
+    if robot is None:
+        return
+
+    subdistrict = find_subdistrict()
+    if subdistrict is None:
         return
 
     urgent_tasks = _list_urgent_tasks(subdistrict.path, now)

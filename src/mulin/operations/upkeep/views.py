@@ -65,8 +65,10 @@ def show_system_status(request: Request) -> HttpResponse:
 
 
 def _build_job_state_cell(job: Job) -> Cell:
-    progress = f"{job.done}/{job.size}" if job.state == State.RUNNING and job.size else ""
-    return Cell(job.get_state_display(), note=progress, style="tag tag--warm" if job.state == State.FAILED else "")
+    has_progress = job.state == State.RUNNING and job.size
+    progress = f"{job.done}/{job.size}" if has_progress else ""
+    style = "tag tag--warm" if job.state == State.FAILED else ""
+    return Cell(job.get_state_display(), note=progress, style=style)
 
 
 def _describe_job_outcome(job: Job) -> str:

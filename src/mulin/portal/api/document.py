@@ -42,7 +42,8 @@ def _build_operation_spec(endpoint: Endpoint) -> Schema:
         "400": _build_response_spec("A parameter is wrong.", schemas.PROBLEM),
         "429": _build_response_spec(f"More than {REQUESTS_PER_MINUTE} questions in a minute.", schemas.PROBLEM),
     }
-    if {"number", "cursor"} & {parameter.name for parameter in endpoint.parameters}:
+    can_name_missing_row = any(parameter.name in {"number", "cursor"} for parameter in endpoint.parameters)
+    if can_name_missing_row:
         responses["404"] = _build_response_spec("There is none.", schemas.PROBLEM)
 
     optional_fields: Schema = {}
@@ -64,10 +65,11 @@ def _build_operation_spec(endpoint: Endpoint) -> Schema:
 
 def build_openapi_document() -> Schema:
     """Return the OpenAPI document of the whole API."""
-    paths: Schema = {
-        endpoint.path: {"post" if endpoint.body else "get": _build_operation_spec(endpoint)}
-        for endpoint in list_endpoints()
-    }
+    paths: Schema = {}
+    for endpoint in list_endpoints():
+        method = "post" if endpoint.body else "get"
+        paths[endpoint.path] = {method: _build_operation_spec(endpoint)}
+
     paths["/api/v1/matters.csv"] = {
         "get": {
             "operationId": "matters_csv",

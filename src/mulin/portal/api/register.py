@@ -42,20 +42,22 @@ def list_register_entries_json(params: Mapping[str, Any], now: datetime) -> ApiR
     page_entries = list(entries[:limit])
     lines = parse_entry_rows(page_entries)
     actor_names = get_public_actor_names({line.actor for line in lines})
-    items = [
-        {
-            "seq": entry.seq,
-            "at": format_local_timestamp(entry.at),
-            "number": entry.thread.number,
-            "kind": entry.thread.kind,
-            "verb": entry.verb,
-            "who": actor_names.get(line.actor) or get_resident_label(line),
-            "what": describe_entry(entry.thread.kind, line)[0],
-            "previous": entry.previous,
-            "hash": entry.hash,
-        }
-        for entry, line in zip(page_entries, lines, strict=True)
-    ]
+    items = []
+    for entry, line in zip(page_entries, lines, strict=True):
+        headline, _text = describe_entry(entry.thread.kind, line)
+        items.append(
+            {
+                "seq": entry.seq,
+                "at": format_local_timestamp(entry.at),
+                "number": entry.thread.number,
+                "kind": entry.thread.kind,
+                "verb": entry.verb,
+                "who": actor_names.get(line.actor) or get_resident_label(line),
+                "what": headline,
+                "previous": entry.previous,
+                "hash": entry.hash,
+            }
+        )
 
     next_url = None
     if page_entries and page_entries[-1].seq > 1:

@@ -31,7 +31,8 @@ def _has_search_or_filter_query(request: Request) -> bool:
 
     view_name = request.resolver_match.view_name if request.resolver_match else ""
     query = f"?{request.GET.urlencode()}"
-    return all((entry.url_name, entry.query) != (view_name, query) for entry in menu.list_menu_entries())
+    is_menu_entry = any(entry.url_name == view_name and entry.query == query for entry in menu.list_menu_entries())
+    return not is_menu_entry
 
 
 def get_empty_page_hint_once(request: Request) -> FirstStepHint | None:

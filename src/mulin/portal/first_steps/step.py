@@ -37,7 +37,13 @@ class FirstStep:
 
     def list_roles(self) -> list[str]:
         """List the names of the roles that may take the suggested action."""
-        admission = vars(resolve(reverse(self.to)).func)["admission"]
-        roles = [role for role in ROLES.values() if set(self.verbs) <= set(role.verbs)]
-        admitting_verbs = {admission.verb, admission.or_verb}
-        return [str(role.name) for role in roles if not admission.verb or admitting_verbs & set(role.verbs)]
+        view = resolve(reverse(self.to)).func
+        admission = vars(view)["admission"]  # set by `declare_page_access`
+
+        names = []
+        for role in ROLES.values():
+            has_extra_verbs = all(verb in role.verbs for verb in self.verbs)
+            may_open_page = not admission.verb or admission.verb in role.verbs or admission.or_verb in role.verbs
+            if has_extra_verbs and may_open_page:
+                names.append(str(role.name))
+        return names
