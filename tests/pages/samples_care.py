@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from datetime import timedelta
+from functools import partial
 from typing import Any
 
 from django.test import Client
@@ -54,39 +55,41 @@ def create_pairs_and_visits() -> None:
         for name in ("赵阿公", "周阿婆", "孙阿婆", "钱师傅")
     ]
     search.index_people(residents)
+    zhao, zhou, sun, qian = residents
 
+    # Two helpers, and three residents who need one.
     enlist_helper(person=li, said=HelperOffer("party", until, capacity=3, skills=["company"]), by=worker, now=now)
-    enlist_helper(person=residents[3], said=HelperOffer("volunteer", until, skills=["company"]), by=worker, now=now)
-    for person, risk in ((wang, 4), (residents[0], 3), (residents[2], 2)):
-        assessment = AssessmentInput(["company", "errands"], risk, 7, until, tips=["slow"])
+    enlist_helper(person=qian, said=HelperOffer("volunteer", until, skills=["company"]), by=worker, now=now)
+    for person, risk in ((wang, 4), (zhao, 3), (sun, 2)):
+        assessment = AssessmentInput(["company", "errands"], risk=risk, every=7, expires_on=until, tips=["slow"])
         record_assessment(person=person, said=assessment, wording="我同意登记。", by=worker, now=now)
 
+    # All three are paired, and both sides agree for two of them.
     pairing_run = pairing.create_pairing_run(path="BG/GH/", by=worker, now=now)
     pairs = pairing.adopt_pairing_run(run=pairing_run, by=worker, now=now)
     both_sides = [pairing.HELPER, pairing.HOME]
     agreements = {
         str(candidate_pair.uuid): both_sides
         for candidate_pair in pairs
-        if candidate_pair.person_id in {wang.pk, residents[2].pk}
+        if candidate_pair.person_id in {wang.pk, sun.pk}
     }
     pairing.record_pair_agreements(willing=agreements, by=worker, now=now)
 
+    # Three visits to 王桂芳: one whose slip is still out, one that found danger, and one to come.
     pair = next(candidate_pair for candidate_pair in pairs if candidate_pair.person_id == wang.pk)
-    planned_at = now - timedelta(hours=3)
-    visits.plan_visit(
-        pair=pair, starts_at=now - timedelta(minutes=70), minutes=20, service="errands", by=worker, now=planned_at
-    )  # its slip is still out
-    for starts_at, is_finished in ((now - timedelta(hours=2), True), (now + timedelta(hours=1), False)):
-        visit = visits.plan_visit(
-            pair=pair, starts_at=starts_at, minutes=40, service="company", by=worker, now=planned_at
-        )
-        if is_finished:
-            visits.begin_visit(visit=visit, how="phone", by=worker, now=starts_at)
-            visits.end_visit(visit=visit, outcome="danger", by=worker, now=starts_at + timedelta(minutes=30))
+    plan_visit = partial(visits.plan_visit, pair=pair, by=worker, now=now - timedelta(hours=3))
+    plan_visit(starts_at=now - timedelta(minutes=70), minutes=20, service="errands")
 
-    record_assessment(
-        person=residents[1], said=AssessmentInput(["company"], 2, 7, until), wording="我同意登记。", by=worker, now=now
-    )
+    began_at = now - timedelta(hours=2)
+    finished_visit = plan_visit(starts_at=began_at, minutes=40, service="company")
+    visits.begin_visit(visit=finished_visit, how="phone", by=worker, now=began_at)
+    visits.end_visit(visit=finished_visit, outcome="danger", by=worker, now=began_at + timedelta(minutes=30))
+
+    plan_visit(starts_at=now + timedelta(hours=1), minutes=40, service="company")
+
+    # A second run that nobody has adopted, and an absence.
+    assessment = AssessmentInput(["company"], risk=2, every=7, expires_on=until)
+    record_assessment(person=zhou, said=assessment, wording="我同意登记。", by=worker, now=now)
     pairing.create_pairing_run(path="BG/GH/", by=worker, now=now)
     absence.record_helper_absence(
         helper=pair.helper, first_on=until - timedelta(days=30), last_on=until, by=worker, now=now

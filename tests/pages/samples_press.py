@@ -22,9 +22,9 @@ from tests.pages.samples_voice import NUMBERS, as_office, as_worker
 from tests.world import build_jpeg
 
 VERBS = ("press.write", "press.publish", "voice.read")
-WRITER, READER = (
-    Viewer(ref=f"login:{name}", name=name, grants=tuple(Grant(verb, "BG/") for verb in VERBS)) for name in "ab"
-)
+GRANTS = tuple(Grant(verb, "BG/") for verb in VERBS)
+WRITER = Viewer(ref="login:a", name="a", grants=GRANTS)
+READER = Viewer(ref="login:b", name="b", grants=GRANTS)
 LIGHT = "楼道灯亮了，王奶奶晚上敢下楼了"
 
 
@@ -33,39 +33,37 @@ def create_articles_in_every_state() -> None:
     """Create one article in each state: returned, in review, scheduled, published, corrected and withdrawn."""
     now = timezone.now()
     place = Place.objects.get(path="BG/GH/")
-    month = (str(to_local_date(now) - timedelta(days=30)), str(to_local_date(now)))
+    since = str(to_local_date(now) - timedelta(days=30))
+    until = str(to_local_date(now))
     blocks = (
         Paragraph("三幢二单元的灯坏了两个月，昨天下午换好了。"),
         Picture(1, "新换的灯"),
         Heading("谁去换的"),
         Points(("物业买了灯", "邻居扶了梯子")),
         Quote("我晚上敢下楼了。", "王奶奶"),
-        LiveFigure("solved", "BG/GH/", *month),
-        LiveFigure("visits", "BG/GH/", *month),
+        LiveFigure("solved", "BG/GH/", since, until),
+        LiveFigure("visits", "BG/GH/", since, until),
         Paragraph("还有哪里不亮，打值班电话说一声。"),
     )
     notice_facts = Facts((("时间", "星期五上午八点到十二点"), ("哪几幢", "一幢到六幢"), ("电话", "000-12345678")))
 
-    samples_by_key: dict[str, tuple[str, ArticleContent]] = {
-        "back": ("draft", ArticleContent("重阳节一起包饺子", (Paragraph("活动室坐满了人。"),))),
-        "waits": ("review", ArticleContent("科普大学开课了", (Paragraph("第一课讲用药。"),), section="学堂")),
-        "soon": ("scheduled", ArticleContent("周末理发", (Paragraph("义工队来。"),), kind="notice")),
-        "out": (
-            "published",
-            ArticleContent(LIGHT, blocks, deck="坏了两个月，一个下午修好", byline="李敏", section="邻里"),
-        ),
-        "notice": (
+    states_and_contents = [
+        ("draft", ArticleContent("重阳节一起包饺子", (Paragraph("活动室坐满了人。"),))),
+        ("review", ArticleContent("科普大学开课了", (Paragraph("第一课讲用药。"),), section="学堂")),
+        ("scheduled", ArticleContent("周末理发", (Paragraph("义工队来。"),), kind="notice")),
+        ("published", ArticleContent(LIGHT, blocks, deck="坏了两个月，一个下午修好", byline="李敏", section="邻里")),
+        (
             "published",
             ArticleContent(
                 "周五停水半天",
                 (Paragraph("请先存一点水。"), notice_facts),
-                "notice",
+                kind="notice",
                 until=to_local_date(now) + timedelta(days=9),
             ),
         ),
-        "gone": ("withdrawn", ArticleContent("写错了的一篇", (Paragraph("地方写错了。"),))),
-    }
-    for state, content in samples_by_key.values():
+        ("withdrawn", ArticleContent("写错了的一篇", (Paragraph("地方写错了。"),))),
+    ]
+    for state, content in states_and_contents:
         article = articles.create_article(
             said=ArticleContent(content.title, (), content.kind), place=place, by=WRITER, now=now
         )

@@ -27,28 +27,25 @@ from tests.pages.samples_voice import as_worker
 @world
 def create_lending_stations() -> None:
     acting = {"by": SYSTEM, "now": timezone.now()}
-    station, other_station = (
-        stations_actions.open_lending_station(
-            facility=create_facility(name, Place.objects.get(path=f"BG/{code}/")),
-            group=Group.objects.get(key=f"{code}:committee"),
-            **acting,
-        )
-        for code, name in (("GH", "桂花图书室"), ("YX", "银杏书屋"))
-    )
+
+    def open_station(community_code, name):
+        facility = create_facility(name, Place.objects.get(path=f"BG/{community_code}/"))
+        committee = Group.objects.get(key=f"{community_code}:committee")
+        return stations_actions.open_lending_station(facility=facility, group=committee, **acting)
+
+    station = open_station("GH", "桂花图书室")
+    other_station = open_station("YX", "银杏书屋")
 
     wang = _person()
     li = Person.objects.get(name="李志强")
-    book, returned_book, _third, ladder = (
-        cataloguing.add_catalogue_item(facts=facts, station=station, **acting)
-        for facts in (
-            ItemDetails("老街往事", author="某某", call_number="I247/1"),
-            ItemDetails("家常豆腐"),
-            ItemDetails("楷书入门"),
-            ItemDetails("人字梯", "tool", about="要有人扶着。"),
-        )
-    )
-    for copy, days in ((returned_book, 60), (book, 40)):
-        lending.lend_copy(copy=copy, person=wang, station=station, by=SYSTEM, now=acting["now"] - timedelta(days=days))
+    add_item = partial(cataloguing.add_catalogue_item, station=station, **acting)
+    book = add_item(facts=ItemDetails("老街往事", author="某某", call_number="I247/1"))
+    returned_book = add_item(facts=ItemDetails("家常豆腐"))
+    add_item(facts=ItemDetails("楷书入门"))
+    ladder = add_item(facts=ItemDetails("人字梯", "tool", about="要有人扶着。"))
+    for copy, days_ago in ((returned_book, 60), (book, 40)):
+        lent_at = acting["now"] - timedelta(days=days_ago)
+        lending.lend_copy(copy=copy, person=wang, station=station, by=SYSTEM, now=lent_at)
 
     lending.return_copy(copy=returned_book, station=station, **acting)
     waiting_list.request_book(item=book.item, person=li, station=station, **acting)
@@ -66,7 +63,7 @@ def create_lending_stations() -> None:
     boxes.create_book_box(station=station, target=other_station, fill=1, **acting)
     stocktaking.record_stocktake_scans(station=station, scans=[returned_book.barcode, "4711"], **acting)
 
-    cart = cataloguing.add_catalogue_item(facts=ItemDetails("手推车", "tool"), station=station, **acting)
+    cart = add_item(facts=ItemDetails("手推车", "tool"))
     (cart_loan,) = reservations.reserve_item(
         item=cart.item, person=wang, wish=reservations.RequestedPeriod(day, day), **acting
     )
@@ -75,27 +72,28 @@ def create_lending_stations() -> None:
     skills.publish_skill(person=li, called="老李", service="repairs", words="收音机不响了找我", agreed=True, **acting)
 
 
-def name_first(model, **lookup):
+def first_row_arguments_for(model, **lookup):
+    """Return a function that gives the URL arguments of the first row that matches."""
     return lambda: {"uuid": model.objects.filter(**lookup).earliest("pk").uuid}
 
 
-worker = partial(page, sign_in=as_worker, desk=True)
+worker_page = partial(page, sign_in=as_worker, desk=True)
 page("sharing:catalogue")
 page("sharing:fair")
-page("sharing:item", name_first(Item, kind="tool"), sign_in=as_resident)
+page("sharing:item", first_row_arguments_for(Item, kind="tool"), sign_in=as_resident)
 page("sharing:mine", sign_in=as_resident)
 page("timebank:skills", sign_in=as_resident)
-page("timebank:skill", name_first(Skill), sign_in=as_resident)
+page("timebank:skill", first_row_arguments_for(Skill), sign_in=as_resident)
 for _name in ("sharing:line", "sharing:open", "imports:books"):
-    worker(_name)
+    worker_page(_name)
 for _name in ("add", "loans", "boxes", "stocktake", "rules", "stock"):
-    worker(f"sharing:{_name}", name_first(Station))
-worker("sharing:edit", name_first(Item))
-worker("sharing:loan", name_first(Loan, item__kind="tool"))
-worker("sharing:box", name_first(Box))
-worker("notifications:setback", name_first(Setback))
-worker("sharing:edit", name_first(Item), query="?do=copy")
-worker("sharing:rules", name_first(Station), query="?do=rule")
+    worker_page(f"sharing:{_name}", first_row_arguments_for(Station))
+worker_page("sharing:edit", first_row_arguments_for(Item))
+worker_page("sharing:loan", first_row_arguments_for(Loan, item__kind="tool"))
+worker_page("sharing:box", first_row_arguments_for(Box))
+worker_page("notifications:setback", first_row_arguments_for(Setback))
+worker_page("sharing:edit", first_row_arguments_for(Item), query="?do=copy")
+worker_page("sharing:rules", first_row_arguments_for(Station), query="?do=rule")
 not_a_page("sharing:sheet", "a PDF")
 not_a_page("sharing:photo", "a photo")
 not_a_page("imports:books_form", "a CSV")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
+from urllib.parse import quote
 
 import pytest
 from django.utils import timezone
@@ -85,7 +86,7 @@ def wait_for_arrivals(page: Page, count: int) -> None:
     page.wait_for_selector("[data-door-outbox]", state="hidden")
 
 
-@pytest.mark.parametrize("order", [(0, 1), (1, 0)])
+@pytest.mark.parametrize("order", [(0, 1), (1, 0)], ids=["first_phone_first", "second_phone_first"])
 def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
     phones: list[Phone], order: tuple[int, int]
 ) -> None:
@@ -93,6 +94,7 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
     logins = ("gh-worker", "gh-colleague")
     first, second = (go_into_stairwell(phone, login) for phone, login in zip(phones, logins, strict=True))
 
+    # Offline, the first phone answers 701 to 703; the second answers 702 and 704, and finds nobody at 703.
     first.click(".walk a:has-text('701')")
     for number in ("701", "702", "703"):
         answer_door(first, number, "还好", "正常")
@@ -104,10 +106,13 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
     answer_door(second, "704", "还好", "正常")
     second.wait_for_selector("[data-door-outbox]:has-text('704')")
 
+    # What the phone keeps is unreadable: no name, title, telephone or answer.
     stored_text = second.evaluate(STORED_TEXT)
-    assert [word for word in (*DOORS, "低保老人", "137001", "%E4%B8%8D%E8%88%92") if word in stored_text] == []
+    for word in (*DOORS, "低保老人", "137001", quote("不舒")):
+        assert word not in stored_text
     assert not Attempt.objects.exists()
 
+    # Meanwhile the resident of 701 dies, and those of 703 and 704 turn out to be one person.
     system: dict[str, Any] = {"by": SYSTEM, "now": timezone.now()}
     people.record_departure(person=Person.objects.get(name="周德明"), **system)
     people.merge_people(keep=Person.objects.get(name="蒋宝林"), other=Person.objects.get(name="蒋保林"), **system)
@@ -118,7 +123,7 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
         phone.context.set_offline(False)
         phone.page().wait_for_selector("[data-door-outbox] a[href*='/in/']")
         phone.sign_in(logins[index])
-        wait_for_arrivals(open_walk(phone), 3)
+        wait_for_arrivals(open_walk(phone), count=3)
         open_walk(phone)
 
     assert sorted(Attempt.objects.values_list("stop__person__name", "outcome")) == [
@@ -129,7 +134,8 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
         ("蒋宝林", "reached"),
         ("蒋宝林", "reached"),
     ]
-    assert (Answer.objects.count(), ContactRecord.objects.count()) == (10, 6)
+    assert Answer.objects.count() == 10  # two for each of the five doors that opened
+    assert ContactRecord.objects.count() == 6
     assert Stop.objects.filter(outcome="reached").count() == 3
     assert list(ContactRecord.objects.filter(finding="help").values_list("person__name", flat=True)) == ["沈桂英"]
 

@@ -41,14 +41,16 @@ def group_samples_by_visitor() -> list[object]:
     """The samples that one visitor opens in one app, after one sign-in. A prepared sample stands alone."""
     groups: dict[tuple[str, object], list[Sample]] = {}
     for sample in samples.PAGES:
-        app = sample.name.rpartition(":")[0] or "portal"
+        namespace, _colon, _url_name = sample.name.rpartition(":")
+        app = namespace or "portal"
         visitor = sample if sample.prepare else sample.sign_in
         groups.setdefault((app, visitor), []).append(sample)
 
-    return [
-        pytest.param(pages, id=f"{app}-{getattr(visitor, '__name__', visitor)}")
-        for (app, visitor), pages in groups.items()
-    ]
+    parameters = []
+    for (app, visitor), pages in groups.items():
+        visitor_name = getattr(visitor, "__name__", visitor)
+        parameters.append(pytest.param(pages, id=f"{app}-{visitor_name}"))
+    return parameters
 
 
 def check_sample(sample: Sample, url: str, window: Page, *, frame: bool) -> None:
@@ -57,7 +59,8 @@ def check_sample(sample: Sample, url: str, window: Page, *, frame: bool) -> None
     The first state of a page also in English and, for residents, in the large print. Staff pages stay at 320 px.
     With MULIN_SOAK every state gets all of it.
     """
-    check_fully = SOAK or sample is next(other for other in samples.PAGES if other.name == sample.name)
+    first_sample_of_page = next(other for other in samples.PAGES if other.name == sample.name)
+    check_fully = SOAK or sample is first_sample_of_page
     resize_window = SOAK or not sample.desk
     options = {"desk": sample.desk, "frame": frame}
     served_html = check_page(window, url, "xl", status=sample.status, axe=False, **options)
@@ -67,7 +70,8 @@ def check_sample(sample: Sample, url: str, window: Page, *, frame: bool) -> None
     if resize_window:
         window.set_viewport_size(WINDOWS["m"])
 
-    sizes = ("l", "m") if check_fully and resize_window else ("m",)
+    check_large_print = check_fully and resize_window
+    sizes = ("l", "m") if check_large_print else ("m",)
     for size in sizes:
         set_text_size(window, size)
         assert not list_page_faults(window, size, axe=size == "m", **options), f"{url} at {size}"
@@ -75,11 +79,14 @@ def check_sample(sample: Sample, url: str, window: Page, *, frame: bool) -> None
     if resize_window:
         window.set_viewport_size(WINDOWS["xl"])
 
-    if check_fully and (SOAK or has_own_script(served_html)):
+    if not check_fully:
+        return
+
+    if SOAK or has_own_script(served_html):
         window.context.add_cookies([{"name": "language", "value": "en", "url": urljoin(url, "/")}])
         check_page(window, url, "xl", status=sample.status, axe=False, **options)
         window.context.clear_cookies(name="language")
-    elif check_fully:
+    else:
         switch_to_english(window)
         assert not list_page_faults(window, "xl", axe=False, **options), f"{url} in English"
 
@@ -162,7 +169,8 @@ def test_accessibility_check_finds_planted_contrast_and_target_faults(
     window.goto(server.url + "/slip/")
     window.evaluate(PLANT, [html, style])
 
-    assert [finding.partition(":")[0] for finding in list_axe_violations(window)] == [fault]
+    violated_rules = [finding.split(":")[0] for finding in list_axe_violations(window)]
+    assert violated_rules == [fault]
 
 
 @pytest.mark.browser

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import math
 from collections import defaultdict
 from datetime import date, timedelta
 
@@ -29,7 +30,8 @@ class Recount:
 
     def __init__(self, month: date) -> None:
         self.first = month
-        self.last = (month + 32 * DAY).replace(day=1) - DAY
+        next_month = (month + 32 * DAY).replace(day=1)
+        self.last = next_month - DAY
         self.values = defaultdict(list)
         self.people = {person.pk: person for person in Person.objects.all()}
         self.doors = [place.path for place in Place.objects.all() if place.kind == "door"]
@@ -93,13 +95,11 @@ class Recount:
             for pair in pairs
             if not self.by_the_end(pair.ended_at) and not pair.covers_id and self.is_resident(pair.person_id)
         ]
-        assessments = {
-            assessment.person_id: assessment
-            for assessment in Assessment.objects.order_by("pk")
-            if assessment.assessed_on <= self.last
-            and not self.by_the_end(assessment.ended_at)
-            and self.is_resident(assessment.person_id)
-        }
+        assessments = {}  # the latest that is in force, for each person
+        for assessment in Assessment.objects.order_by("pk"):
+            is_in_force = assessment.assessed_on <= self.last and not self.by_the_end(assessment.ended_at)
+            if is_in_force and self.is_resident(assessment.person_id):
+                assessments[assessment.person_id] = assessment
 
         helped_ids = {pair.person_id for pair in running_pairs}
         for person_id, assessment in assessments.items():
@@ -108,9 +108,12 @@ class Recount:
 
         for pair in running_pairs:
             if not pair.walk_guessed:
-                minutes = max(1, (pair.walk + 59) // 60)
+                minutes = max(1, math.ceil(pair.walk / 60))
                 self.add("walk", self.people[pair.person_id].place_path, minutes)
 
+        self._count_visited(helped_ids, pairs, assessments)
+
+    def _count_visited(self, helped_ids, pairs, assessments):
         # Confirmed visits come last, so that they win over unconfirmed ones of the same day.
         visits = defaultdict(dict)
         for visit in Visit.objects.select_related("pair").order_by("-state"):
@@ -152,10 +155,15 @@ class Recount:
 
         unasked_doors = set(self.doors)
         for door in {person.place_path for person in self.people.values()}:
-            asks = [ask for ask in Ask.objects.filter(person__place_path=door) if end - 90 * DAY <= ask.asked_at <= end]
-            waits = [
-                (ask.answered_at or end) - ask.asked_at for ask in asks if ask.answered_at or end - ask.asked_at > DAY
-            ]
+            waits = []
+            for ask in Ask.objects.filter(person__place_path=door):
+                if not end - 90 * DAY <= ask.asked_at <= end:
+                    continue
+                if ask.answered_at:
+                    waits.append(ask.answered_at - ask.asked_at)
+                elif end - ask.asked_at > DAY:  # until then it can still be answered in time
+                    waits.append(end - ask.asked_at)
+
             if waits:
                 self.add("contact-asked", door, max(waits) <= DAY)
                 self.add("contact", door, max(waits) <= DAY)
@@ -173,38 +181,40 @@ class Recount:
         occasions = [
             occasion
             for occasion in Occasion.objects.all()
-            if self.is_within(occasion.starts_at, 3) and not occasion.cancelled
+            if self.is_within(occasion.starts_at, months=3) and not occasion.cancelled
         ]
         room_positions = {
             (occasion.room.lon_e7, occasion.room.lat_e7) for occasion in occasions if occasion.came and occasion.room
         }
         points = np.array(list(room_positions))
-        seconds = np.full((len(walking_map.buildings), 1), -1)
+        seconds = np.full((len(walking_map.buildings), 1), -1)  # from each building to each room; -1 is out of reach
         if len(points):
             cost = reach.costs(walking_map.net, reach.walkers()["old"])
-            rooms = reach.snap(walking_map.net, *points.T)
-            seconds = reach.many_to_many(cost, walking_map.doors, rooms, 600).dense()
+            longitudes, latitudes = points.T
+            rooms = reach.snap(walking_map.net, longitudes, latitudes)
+            seconds = reach.many_to_many(cost, walking_map.doors, rooms, limit_s=600).dense()
 
         for door in self.doors:
-            building_path = "/".join(door.split("/")[:-2]) + "/"
-            building_index = walking_map.number.get(building_path)
-            if building_index is not None and walking_map.doors.edge[building_index] >= 0:
+            *building_codes, _door_code = door.removesuffix("/").split("/")
+            building_index = walking_map.number.get("/".join(building_codes) + "/")
+            is_on_the_network = building_index is not None and walking_map.doors.edge[building_index] >= 0
+            if is_on_the_network:
                 self.add("nearby", door, seconds[building_index].max() >= 0)
 
     def residents(self):
         attendee_ids = {
             presence.person_id
             for presence in Presence.objects.select_related("occasion")
-            if self.is_within(presence.occasion.starts_at, 12) and not presence.occasion.cancelled
+            if self.is_within(presence.occasion.starts_at, months=12) and not presence.occasion.cancelled
         }
-        deeds = [
+        deeds = [  # (person, moment)
             *((voice.speaker_id, voice.heard_at) for voice in Voice.objects.all() if voice.state != "mistake"),
             *((attendance.person_id, attendance.came_at) for attendance in Attendance.objects.all()),
             *((session.helper_id, session.ended) for session in Help.objects.all() if session.state == "credited"),
             *Visit.objects.filter(state="confirmed").values_list("pair__helper__person", "ended_at"),
             *Loan.objects.exclude(out_at=None).values_list("person", "out_at"),
         ]
-        active_ids = attendee_ids | {person_id for person_id, at in deeds if self.is_within(at, 12)}
+        active_ids = attendee_ids | {person_id for person_id, at in deeds if self.is_within(at, months=12)}
 
         for person_id, person in self.people.items():
             if not (self.by_the_end(person.added_at) and self.is_resident(person_id)):
@@ -212,23 +222,26 @@ class Recount:
 
             self.add("came", person.place_path, person_id in attendee_ids)
             self.add("took-part", person.place_path, person_id in active_ids)
-
-            if person.birth_date:
-                year, month, day = person.birth_date.timetuple()[:3]
-            else:
-                # Without a birth date, a person is only sure to be 75 once that year is over.
-                year = (person.birth_year or 9999) + 1
-                month = day = 1
-            if (year + 75, month, day) <= self.last.timetuple()[:3]:
+            if self._is_75_or_older(person):
                 self.add("came-old", person.place_path, person_id in attendee_ids)
+
+    def _is_75_or_older(self, person):
+        if born := person.birth_date:
+            return (born.year + 75, born.month, born.day) <= (self.last.year, self.last.month, self.last.day)
+        if person.birth_year:
+            # Without a birth date, a person is only sure to be 75 once that year is over.
+            return person.birth_year + 75 < self.last.year
+        return False
 
     def places(self):
         for sign_up in SignUp.objects.select_related("activity", "person"):
             activity = sign_up.activity
             if activity.places is None or sign_up.occasion_id or not self.is_within(activity.closes_at):
                 continue
-            if sign_up.state in {"in", "lapsed", "waiting", "full"} or (sign_up.state == "gone" and sign_up.lost):
-                self.add("places", (sign_up.person or activity).place_path, sign_up.state == "in")
+            left_after_losing = sign_up.state == "gone" and sign_up.lost
+            if sign_up.state in {"in", "lapsed", "waiting", "full"} or left_after_losing:
+                place_path = sign_up.person.place_path if sign_up.person else activity.place_path
+                self.add("places", place_path, sign_up.state == "in")
 
     def survey(self):
         for survey in Survey.objects.filter(yearly=1).exclude(opened_at=None):
@@ -242,15 +255,16 @@ class Recount:
 
             forms = [form for form in survey.answers.all() if form.stratum and not form.replaced_at]
             for form in forms:
-                for number, key in enumerate(("recognition", "participation", "respect", "happiness"), 1):
+                for number, key in enumerate(("recognition", "participation", "respect", "happiness"), start=1):
                     if choices := json.loads(form.values).get(f"q{number}"):
-                        self.add(key, form.place_path, choices == [1])
+                        self.add(key, form.place_path, choices == [1])  # 1 is yes
 
 
 def convert_to_sums(rows):
     """Put the product's figures into the form of `Recount.sums`."""
-    return {
-        (row.key, row.place): (row.value if row.key == "walk" else row.good, row.n)
-        for row in rows
-        if row.n and row.place.endswith("/") and row.key != "residents"
-    }
+    sums = {}
+    for row in rows:
+        if row.n and row.place.endswith("/") and row.key != "residents":
+            figure = row.value if row.key == "walk" else row.good
+            sums[row.key, row.place] = (figure, row.n)
+    return sums

@@ -62,7 +62,7 @@ class Case:
         days: int = 0,
         ends_by: str = "",
     ) -> None:
-        assert bool(steps) != bool(ends_by)
+        assert bool(steps) != bool(ends_by), "a case has either steps or `ends_by`"
 
         self.scenario = scenario
         self.steps = steps
@@ -105,12 +105,13 @@ class TaskScene(Scene):
         parameters = inspect.signature(action).parameters
         if "now" in parameters:
             kwargs.setdefault("now", self.now)
-        if "key" in parameters and parameters["key"].default is inspect.Parameter.empty:
+        needs_key = "key" in parameters and parameters["key"].default is inspect.Parameter.empty
+        if needs_key:
             kwargs.setdefault("key", uuid4().hex)
         return action(*args, by=by, **kwargs)
 
     def _is_at_cue(self, action: Action) -> bool:
-        if self.case.before not in {"", action.__name__}:
+        if self.case.before and action.__name__ != self.case.before:
             return False
         return bool(self.case.then or self.find_task())
 
@@ -151,8 +152,10 @@ class Assignee:
         self.task = task
 
         # A unit's task names nobody: it is for whoever signs in for the unit.
-        assignee = find_task_assignees([task], seen_by, today, now)[compute_task_hash(task)]
-        assignee_ref = assignee.ref if seen_by.grants else seen_by.ref
+        assignees_by_hash = find_task_assignees([task], seen_by, today, now)
+        assignee = assignees_by_hash[compute_task_hash(task)]
+        is_staff = bool(seen_by.grants)
+        assignee_ref = assignee.ref if is_staff else seen_by.ref
         assert assignee_ref, "the task is in nobody's name"
 
         login = Login.objects.get(uuid=assignee_ref.removeprefix("login:"))
@@ -186,12 +189,15 @@ class Assignee:
 
     def _find_form(self, marks: Sequence[str], page: Page) -> tuple[Page, Form]:
         """Follow the marks from the given page or, if it lacks the first one, from the task's own page."""
-        if marks and not (list_post_forms(page, marks[0]) or list_links(page, marks[0])):
-            page = self.open_page(self.task.url)
+        if marks:
+            offers_first_mark = list_post_forms(page, marks[0]) or list_links(page, marks[0])
+            if not offers_first_mark:
+                page = self.open_page(self.task.url)
 
         for position, mark in enumerate(marks, start=1):
             forms = list_post_forms(page, mark)
-            if forms and position == len(marks):
+            is_last_mark = position == len(marks)
+            if forms and is_last_mark:
                 return page, forms[0]
 
             links = list_links(page, mark)
@@ -209,11 +215,17 @@ def list_links(page: Page, mark: str) -> list[str]:
     return [link for link in links if re.search(mark, link)]
 
 
+def _describe_field(field: Any) -> str:
+    """Return `name=value`, or `name=first|second` for a choice of which nothing is chosen."""
+    value = field.value or "|".join(field.options)
+    return f"{field.name}={value}"
+
+
 def list_post_forms(page: Page, mark: str = "") -> list[Form]:
     """Return the forms of a page, apart from its frame, that change something and match a mark."""
     forms = []
     for element, form in zip(page.tree.iter("form"), page.forms(), strict=True):
-        fields = [f"{field.name}={field.value or '|'.join(field.options)}" for field in form.fields.values()]
+        fields = [_describe_field(field) for field in form.fields.values()]
         is_marked = any(re.search(mark, text) for text in (form.action, *fields))
         if is_marked and form.method == "post" and element.xpath("ancestor::main"):
             forms.append(form)

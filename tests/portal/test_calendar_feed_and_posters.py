@@ -32,36 +32,37 @@ def test_every_change_raises_the_revision_also_within_one_second(world: World) -
     hall = get_or_create_room("礼堂", 80)
     course = Class(world.gh, room=hall)
 
-    def rename_room() -> None:
-        hall.name = "大礼堂"
-        with map_transaction(hall.place_path, by=SYSTEM, now=at_day_hour(1, 9)) as acts:
-            hall.save()
-            acts.add_entry("place_changed", **build_facility_payload(hall))
+    def reschedule(until_hour: int, why: str) -> None:
+        plan = OccasionPlan(at_day_hour(5, 14), at_day_hour(5, until_hour), hall)
+        dates.reschedule_activity_occasion(order=1, to=plan, why=why, **course.build_arguments(days=1))
 
     versions = [fetch_events()[0]]
-    for change in (
-        lambda: dates.reschedule_activity_occasion(
-            order=1,
-            to=OccasionPlan(at_day_hour(5, 14), at_day_hour(5, 16), hall),
-            why="老师有事",
-            **course.build_arguments(1),
-        ),
-        lambda: dates.reschedule_activity_occasion(
-            order=1,
-            to=OccasionPlan(at_day_hour(5, 14), at_day_hour(5, 15), hall),
-            why="早点下课",
-            **course.build_arguments(1),
-        ),
-        lambda: planning.update_activity(words=ActivityDescription("电脑课"), leader=None, **course.build_arguments(1)),
-        rename_room,
-        lambda: dates.cancel_activity_occasion(order=1, why="停电", **course.build_arguments(1)),
-    ):
-        change()
-        versions += fetch_events()
+
+    reschedule(until_hour=16, why="老师有事")
+    versions += fetch_events()
+
+    reschedule(until_hour=15, why="早点下课")
+    versions += fetch_events()
+
+    planning.update_activity(words=ActivityDescription("电脑课"), leader=None, **course.build_arguments(days=1))
+    versions += fetch_events()
+
+    hall.name = "大礼堂"
+    with map_transaction(hall.place_path, by=SYSTEM, now=at_day_hour(1, 9)) as acts:
+        hall.save()
+        acts.add_entry("place_changed", **build_facility_payload(hall))
+    versions += fetch_events()
+
+    dates.cancel_activity_occasion(order=1, why="停电", **course.build_arguments(days=1))
+    versions += fetch_events()
 
     revisions = [int(event["sequence"]) for event in versions]
-    assert revisions == sorted(set(revisions))
-    assert [versions[-1][name] for name in ("summary", "location", "status")] == ["电脑课", "大礼堂", "CANCELLED"]
+    assert revisions == sorted(set(revisions)), "each is higher than the one before"
+
+    last_version = versions[-1]
+    assert last_version["summary"] == "电脑课"
+    assert last_version["location"] == "大礼堂"
+    assert last_version["status"] == "CANCELLED"
 
 
 def test_a_postponed_election_gets_a_new_revision(world: World) -> None:
@@ -92,7 +93,7 @@ def test_the_feed_holds_every_date_of_a_practice_and_the_parts_that_need_one(wor
 def test_a_part_that_goes_on_without_its_festival_is_in_the_feed(world: World) -> None:
     festival = Class(world.gh, kind="festival", words=ActivityDescription("睦邻节"))
     Class(world.gh, kind="stall", parent=festival.row, words=ActivityDescription("磨刀"))
-    dates.cancel_activity_occasion(order=1, why="下雨", **festival.build_arguments(1))
+    dates.cancel_activity_occasion(order=1, why="下雨", **festival.build_arguments(days=1))
 
     assert {str(event["summary"]): event["status"] for event in fetch_events()} == {
         "睦邻节": "CANCELLED",
@@ -112,11 +113,13 @@ def test_poster_and_page_of_a_festival_say_which_part_needs_signing_up(world: Wo
     assert all("无需报名" in text for text in fetch_published_texts())
 
     banquet = Class(world.gh, kind="outing", parent=festival.row, seats=80, words=ActivityDescription("百家宴"))
-    assert all("“百家宴”需提前报名：共80个名额" in text and "无需报名" not in text for text in fetch_published_texts())
+    for text in fetch_published_texts():
+        assert "“百家宴”需提前报名：共80个名额" in text
+        assert "无需报名" not in text
 
     time_machine.move_to(at_day_hour(2, 9))
     banquet.close()
     assert all("报名已截止" in text for text in fetch_published_texts())
 
-    dates.cancel_activity_occasion(order=1, why="下雨", **banquet.build_arguments(2))
+    dates.cancel_activity_occasion(order=1, why="下雨", **banquet.build_arguments(days=2))
     assert all("无需报名" in text for text in fetch_published_texts())
