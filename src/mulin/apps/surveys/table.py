@@ -28,9 +28,8 @@ def build_sample_export_rows(rows: QuerySet[Invitation]) -> Iterator[tuple[objec
     """Yield the header and one spreadsheet row per sampled household, with the outcome of the visits."""
     yield "社区", "门牌", "怎么样", "去过几次"
     for invitation in rows:
-        door = (
-            invitation.household.door.title
-            if invitation.household and invitation.household.door
-            else invitation.place_path
-        )
+        if invitation.household and invitation.household.door:
+            door = invitation.household.door.title
+        else:
+            door = invitation.place_path
         yield get_community_title(invitation.place_path), door, invitation.get_outcome_display(), invitation.visits

@@ -55,10 +55,8 @@ def show_public_survey(request: Request, number: str) -> HttpResponse:
     """Show how to answer a running survey, or its results once published."""
     survey = _get_public_survey_or_404(request, number)
     today = to_local_date(timezone.now())
-    context: dict[str, Any] = {
-        "survey": survey,
-        "running": survey.state == Survey.State.OPEN and survey.opens_on <= today <= survey.closes_on,
-    }
+    is_running = survey.state == Survey.State.OPEN and survey.opens_on <= today <= survey.closes_on
+    context: dict[str, Any] = {"survey": survey, "running": is_running}
     if survey.state == Survey.State.PUBLISHED:
         context |= result_queries.build_results_context(survey)
     else:
@@ -81,6 +79,7 @@ def download_results_poster(request: Request, number: str) -> HttpResponse:
 
 
 def _enforce_rate_limit(request: Request, form: AnswerForm, *, coded: bool) -> bool:
+    """Count an attempt and return whether it is over the limit; if so, the form gets an error."""
     address = rate_limits.get_client_ip(request)
     now = timezone.now()
     if coded:
@@ -118,20 +117,21 @@ def answer_survey_online(request: Request, number: str, *, coded: bool = True) -
     if form.is_valid() and not _enforce_rate_limit(request, form, coded=coded):
         values = form.cleaned_data
         # A form sent again is answered without a look at its code, so it takes back only its own try.
-        release_limit = (
-            rate_limits.refund_rate_limit_attempt
-            if idempotency.is_form_token_used(values["key"])
-            else rate_limits.reset_rate_limit
-        )
-        with refusal_as_form_error(form, "code" if coded else None):
+        is_sent_again = idempotency.is_form_token_used(values["key"])
+        release_limit = rate_limits.refund_rate_limit_attempt if is_sent_again else rate_limits.reset_rate_limit
+        error_field = "code" if coded else None
+        channel = SurveyAnswer.Door.WEB if coded else SurveyAnswer.Door.OPEN
+
+        with refusal_as_form_error(form, error_field):
+            person = Person.objects.filter(uuid=viewer.person).first() if viewer.person else None
             answer = answers.record_survey_answer(
                 number=number,
                 code=values.get("code", ""),
                 filled=form.to_filled_form(),
-                door=SurveyAnswer.Door.WEB if coded else SurveyAnswer.Door.OPEN,
+                door=channel,
                 by=viewer,
                 now=timezone.now(),
-                person=Person.objects.filter(uuid=viewer.person).first() if viewer.person else None,
+                person=person,
                 key=values["key"],
             )
             if coded:

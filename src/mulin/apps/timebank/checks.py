@@ -35,8 +35,10 @@ def _verify_ledger() -> Iterator[int | Finding]:
         yield Finding(f"时间账本 #{fault.number}", f"{description} {fault.detail}".strip())
 
     anchor = Chain.objects.filter(name=CHAIN).first()
-    if anchor and anchor.seq and (len(rows) < anchor.seq or rows[anchor.seq - 1].hash != anchor.head):
-        yield Finding(f"时间账本 #{anchor.seq}", "与当日校验码封存的记录不一致")
+    if anchor and anchor.seq:
+        is_intact = len(rows) >= anchor.seq and rows[anchor.seq - 1].hash == anchor.head
+        if not is_intact:
+            yield Finding(f"时间账本 #{anchor.seq}", "与当日校验码封存的记录不一致")
 
     yield len(rows)
 

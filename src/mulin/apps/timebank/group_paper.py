@@ -87,6 +87,7 @@ def render_yearly_hours_poster(request: HttpRequest, year: int, *, today: date) 
         }
         blocks.append(typeset.Paragraph(checksum_text % checksum_params))
 
+    day_code = anchored_head.code if anchored_head else ""
     poster = typeset.Poster(
         kind=_("爱心储蓄卡"),
         title=_("%(year)s 年度账目") % {"year": year},
@@ -94,7 +95,7 @@ def render_yearly_hours_poster(request: HttpRequest, year: int, *, today: date) 
         day=today,
         link=request.build_absolute_uri(f"{reverse('timebank:bank')}?year={year}"),
         scan=_("扫码查看账目"),
-        day_code=anchored_head.code if anchored_head else "",
+        day_code=day_code,
         **build_letterhead(_get_subdistrict_path()),
     )
     return render_pdf_response("poster", poster, file=f"hours-{year}", discloses=NOBODY)
@@ -127,15 +128,13 @@ def render_settlement_pdf(settlement: Clearing) -> HttpResponse:
     debts = community_balances.list_settlement_debts(settlement, titles)
     columns = [typeset.Column(_("应付社区"), 4), typeset.Column(_("应收社区"), 4), typeset.Column(_("时间"), 3)]
     status_text = _("已结清并入账。") if settlement.agreed_at else _("尚未结清：双方核对签字后，由其他同事记账。")
-    signature_facts = [
-        (
-            signature.place.title,
-            f"{signature.signer or ''} {format_local_date(signature.signed_at)}"
-            if signature.signed_at
-            else _("未签字"),
-        )
-        for signature in settlement.signatures.select_related("place", "signer").order_by("place__path")
-    ]
+    signature_facts = []
+    for signature in settlement.signatures.select_related("place", "signer").order_by("place__path"):
+        if signature.signed_at:
+            signature_text = f"{signature.signer or ''} {format_local_date(signature.signed_at)}"
+        else:
+            signature_text = _("未签字")
+        signature_facts.append((signature.place.title, signature_text))
 
     blocks: list[typeset.Block] = [
         typeset.Paragraph(_("跨社区服务中，接受时长多于提供时长的社区应归还差额。")),

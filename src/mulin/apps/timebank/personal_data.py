@@ -65,8 +65,9 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(skill.agreed_at, _("邻里技能"), f"{skill.called} {skill.words}", person.place_path)
 
     for help_session in _select_help_involving_person(person).order_by("pk"):
-        side = _("帮助他人") if help_session.helper_id == person.pk else _("请人帮忙")
-        own_note = help_session.insurance if help_session.helper_id == person.pk else help_session.objection_words
+        is_helper = help_session.helper_id == person.pk
+        side = _("帮助他人") if is_helper else _("请人帮忙")
+        own_note = help_session.insurance if is_helper else help_session.objection_words
         parts = (
             help_session.get_service_display(),
             help_session.status_label,
@@ -80,8 +81,8 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     accounts = Holder.objects.filter(person=person)
-    yield ErasureOutcome(accounts)
-    yield ErasureOutcome(accounts, str(LEDGER_KEPT_REASON))
+    yield ErasureOutcome(accounts)  # the card is deleted, while its rows in the ledger stay
+    yield ErasureOutcome(accounts, stays=str(LEDGER_KEPT_REASON))
     yield ErasureOutcome(_select_help_involving_person(person))
     yield ErasureOutcome(Skill.objects.filter(person=person))
     yield ErasureOutcome(Application.objects.filter(person=person))
@@ -94,7 +95,9 @@ def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     kept_count = len(build_card_statement(holder.account).lines) if holder else 0
     helps = _select_help_involving_person(person)
 
-    erased_count = helps.count() + (1 if holder else 0)
+    erased_count = helps.count()
+    if holder:
+        erased_count += 1
     for owned_records in (
         Proof.objects.filter(person=person, thread=None),
         Application.objects.filter(person=person),
@@ -111,7 +114,9 @@ def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
         # Remove the erased side first, so that the notices of the cancellation neither reach nor name that
         # person.
         setattr(help_session, erased_side, None)
-        help_session.words = help_session.words if erased_side == "helper" and help_session.requested else ""
+        is_request_of_other_side = erased_side == "helper" and help_session.requested
+        if not is_request_of_other_side:
+            help_session.words = ""
         help_session.insurance = ""
         helping.call_off_help(help_session, still_wanted=help_session.requested, by=by, now=now)
 
@@ -122,7 +127,8 @@ def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     if holder is not None:
         holder.delete()
 
-    return ErasureResult(erased_count, ((kept_count, str(LEDGER_KEPT_REASON)),) if kept_count else ())
+    kept = ((kept_count, str(LEDGER_KEPT_REASON)),) if kept_count else ()
+    return ErasureResult(gone=erased_count, kept=kept)
 
 
 def register_personal_data() -> None:

@@ -37,7 +37,7 @@ def list_visible_surveys(viewer: Viewer, purpose: str = "list") -> QuerySet[Surv
 
 def _build_state_ordering(order: Mapping[str, int]) -> Any:
     whens = [When(state=state, then=Value(position)) for state, position in order.items()]
-    return Case(*whens, default=Value(9), output_field=IntegerField())
+    return Case(*whens, default=Value(9), output_field=IntegerField())  # any other state comes last
 
 
 def list_survey_questions(survey: Survey) -> list[Question]:
@@ -50,14 +50,17 @@ def list_localized_questions(survey: Survey) -> list[Question]:
     if not survey.yearly:
         return list_survey_questions(survey)
     return [
-        replace(question, label=gettext(question.label), options=(*map(gettext, question.options),))
+        replace(question, label=gettext(question.label), options=tuple(map(gettext, question.options)))
         for question in list_survey_questions(survey)
     ]
 
 
 @dataclass(frozen=True)
 class ResponseCounts:
-    """A survey's counts of invited households by outcome, and of answers by channel."""
+    """A survey's counts of invited households by outcome, and of answers by channel (`by_door`).
+
+    `apart` counts the answers from outside the sample, which are those without a stratum.
+    """
 
     invited: int
     answered: int
@@ -89,8 +92,13 @@ def find_reopen_deadline(survey: Survey, now: datetime) -> datetime | None:
 
     Nobody sees results meanwhile: two results, before and after one more form, would reveal that form.
     """
-    deadline = undo_window.find_undo_deadline(survey.closed_at, now) if survey.state == Survey.State.CLOSED else None
-    return deadline if deadline and not survey.thread.entries.filter(verb=FINALIZED_EVENT).exists() else None
+    if survey.state != Survey.State.CLOSED:
+        return None
+
+    deadline = undo_window.find_undo_deadline(survey.closed_at, now)
+    if not deadline or survey.thread.entries.filter(verb=FINALIZED_EVENT).exists():
+        return None
+    return deadline
 
 
 def list_valid_answers(survey: Survey) -> QuerySet[SurveyAnswer]:
@@ -108,7 +116,7 @@ def _count_invitations_by_outcome(survey: Survey, *fields: str) -> list[dict[str
 
 def count_survey_responses(survey: Survey) -> ResponseCounts:
     """Count a survey's sampled households by outcome, its answers by channel, and those outside the sample."""
-    outcome_counts = _count_invitations_by_outcome(survey)[0]
+    [outcome_counts] = _count_invitations_by_outcome(survey)  # without fields to group by, there is one row
     channel_counts = (
         list_valid_answers(survey)
         .order_by("door")
@@ -141,7 +149,10 @@ def count_answers_by_age(survey: Survey) -> dict[str, int]:
 def list_population_figures(survey: Survey) -> list[PopulationFigure]:
     """Return the population figures for a survey's place, unit and ages, as valid on its closing day."""
     day = survey.closes_on
-    ages = rules.list_age_groups(survey.youngest, survey.oldest) if survey.counting == CountingUnit.PERSON else [""]
+    ages = [""]  # figures of households have no age group
+    if survey.counting == CountingUnit.PERSON:
+        ages = rules.list_age_groups(survey.youngest, survey.oldest)
+
     figures = PopulationFigure.objects.filter(
         place_path__startswith=survey.place_path, counting=survey.counting, age__in=ages, starts_on__lte=day
     )
@@ -192,12 +203,15 @@ def compute_survey_results(survey: Survey) -> dict[str, Any]:
     groups = {"age": lambda answer: answer.age, "place": lambda answer: answer.place}
     response_counts = count_survey_responses(survey)
     sources = sorted({f"{figure.source}（{figure.starts_on}）" for figure in list_population_figures(survey)})
+    apart_count = len(other_answers)
+    if 0 < apart_count < survey_results.MIN_CELL_SIZE:
+        apart_count = -1  # there are answers outside the sample, but too few even to say how many
+
     return {
         "counting": survey.counting,
         "whole": sum(survey.frame_counts.values()),
         "n": len(sample_answers),
-        # -1 means that there are answers outside the sample, but too few even to say how many.
-        "apart": len(other_answers) if len(other_answers) >= survey_results.MIN_CELL_SIZE or not other_answers else -1,
+        "apart": apart_count,
         "asked": response_counts.invited,
         "empty": response_counts.empty,
         "refused": response_counts.refused,
@@ -230,8 +244,9 @@ def find_latest_paper_batch_answer(viewer: Viewer, survey: Survey, *, since: dat
 
 def get_answer_voice_number(answer: SurveyAnswer | None) -> str:
     """Return the number of the resident's report (voice) made from an answer's free text; empty if none."""
-    voice_number = answer.words.exclude(voice="").values_list("voice", flat=True).first() if answer else None
-    return voice_number or ""
+    if not answer:
+        return ""
+    return answer.words.exclude(voice="").values_list("voice", flat=True).first() or ""
 
 
 def list_readable_comments(viewer: Viewer, survey: Survey) -> QuerySet[SurveyWords]:

@@ -12,6 +12,7 @@ from mulin.core.refusals import Refusal
 LONGEST_TEXT = 2_000
 MAX_TYPO_CHARACTERS = 6  # more differing characters would make it another question
 AGES = ((0, 17), (18, 34), (35, 59), (60, 74), (75, 120))
+_MAX_AGE = max(high for _low, high in AGES)
 
 
 def clean_free_text(raw: str) -> str:
@@ -32,7 +33,7 @@ def list_age_groups(youngest: int, oldest: int) -> list[str]:
 
 
 def _format_age_code(low: int, high: int) -> str:
-    return f"{low}+" if high == AGES[-1][1] else f"{low}-{high}"
+    return f"{low}+" if high == _MAX_AGE else f"{low}-{high}"
 
 
 def format_age_group(code: str) -> str:
@@ -44,7 +45,7 @@ def format_age_group(code: str) -> str:
 
 
 def _format_age_range(youngest: int, oldest: int) -> str:
-    if oldest >= AGES[-1][1]:
+    if oldest >= _MAX_AGE:
         return _("%(low)s 岁以上") % {"low": youngest}
     return _("%(low)s 到 %(high)s 岁") % {"low": youngest, "high": oldest}
 
@@ -60,7 +61,7 @@ def describe_who_should_answer(youngest: int, oldest: int) -> str:
 
 
 def is_typo_correction(old_wording: str, now: str) -> bool:
-    """Return whether two wordings differ in so few characters that the question is still the same.
+    """Return whether the new wording (`now`) differs in so few characters that the question is still the same.
 
     >>> is_typo_correction("您家几口人?", "您家有几口人？")
     True
@@ -69,4 +70,5 @@ def is_typo_correction(old_wording: str, now: str) -> bool:
     """
     matching_blocks = SequenceMatcher(None, old_wording, now, autojunk=False).get_matching_blocks()
     changed_count = max(len(old_wording), len(now)) - sum(block.size for block in matching_blocks)
-    return bool(now.strip()) and changed_count <= min(MAX_TYPO_CHARACTERS, len(old_wording) // 3)
+    allowed_count = min(MAX_TYPO_CHARACTERS, len(old_wording) // 3)
+    return bool(now.strip()) and changed_count <= allowed_count

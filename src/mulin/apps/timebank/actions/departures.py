@@ -50,23 +50,8 @@ def on_person_stayed(event: PersonStayed) -> None:
     for help_session in dropped_sessions.exclude(has_departed_party).select_for_update(of=("self",)):
         if help_session.planned_at is None:
             help_session.state = State.OFFERED if help_session.helper_id else State.ASKED
-        elif (
-            help_session.helper_id
-            and help_session.planned_from
-            and help_session.planned_until
-            and help_session.planned_from > event.at
-        ):
-            with suppress(Refusal):
-                availability.require_helpers_available(
-                    [
-                        availability.BusyPeriod(
-                            help_session.helper_id, help_session.planned_from, help_session.planned_until
-                        )
-                    ]
-                )
-                help_session.state = State.PLANNED
-                notices.withdraw_pending_notices(help_session, event.at)
-                notices.notify_help_planned(help_session, event.at)
+        else:
+            _restore_plan_if_possible(help_session, event.at)
 
         if help_session.state == State.DROPPED and help_session.requested:
             # Its time is past or taken. Calling it off as planned help reopens the request for another helper.
@@ -76,6 +61,22 @@ def on_person_stayed(event: PersonStayed) -> None:
         elif help_session.state != State.DROPPED:
             help_session.decided_at = None
             help_session.save(update_fields=["state", "decided_at"])
+
+
+def _restore_plan_if_possible(help_session: Help, now: datetime) -> None:
+    """Set dropped help to planned again, unsaved, if its time lies ahead and its helper is still free."""
+    starts = help_session.planned_from
+    ends = help_session.planned_until
+    if not (help_session.helper_id and starts and ends):
+        return
+    if starts <= now:
+        return
+
+    with suppress(Refusal):
+        availability.require_helpers_available([availability.BusyPeriod(help_session.helper_id, starts, ends)])
+        help_session.state = State.PLANNED
+        notices.withdraw_pending_notices(help_session, now)
+        notices.notify_help_planned(help_session, now)
 
 
 def _withdraw_card_closure(event: PersonStayed) -> None:

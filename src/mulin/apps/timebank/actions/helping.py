@@ -87,9 +87,11 @@ def request_or_offer_help(
 
     require(service in Service.values, _("请选择服务内容。"))
     _require_current_residents(person)
-    if from_card and not is_offer:
+    pays_from_card = from_card and not is_offer
+    if pays_from_card:
         require_redemption_age(person, now)
 
+    state = State.OFFERED if is_offer else State.ASKED
     role_field = "helper" if is_offer else "served"
     with transaction.atomic():
         saved_uuid = idempotency.claim_form_token(key, now=now)
@@ -99,12 +101,12 @@ def request_or_offer_help(
             raise Refusal(_("您已有多项需求等待安排，社区正在寻找志愿者，请耐心等候。"))
 
         help_session = Help.objects.create(
-            state=State.OFFERED if is_offer else State.ASKED,
+            state=state,
             service=service,
             place_path=person.place_path,
             words=collapse_whitespace(words)[:200],
             asked_at=now,
-            from_card=from_card and not is_offer,
+            from_card=pays_from_card,
             requested=not is_offer,
             **{role_field: person},
         )
@@ -121,34 +123,39 @@ def describe_missing_time_bank_rules(at: datetime) -> str:
     return _("%(day)s尚无适用的时长规则，服务完成后无法入账。请先续订规则，或改约更早的日期。") % params
 
 
-def schedule_help_session(
-    *, plan: HelpPlan, place_path: str, by: Viewer, now: datetime, row: Help | None = None, key: str = ""
-) -> Help:
-    """Schedule a session of help; `row` is the request or offer it fulfils."""
-    require_permission_at(by, MANAGE_HOURS_PERMISSION, place_path)
+def _validate_help_plan(plan: HelpPlan, now: datetime) -> None:
+    """Refuse a plan whose service, people, times or insurance are not allowed."""
     require(plan.service in Service.values, _("请选择服务内容。"))
-    require(
-        plan.recipient is None or plan.recipient.pk != plan.helper.pk, _("志愿者和服务对象是同一个人，不能计入时长。")
-    )
+    is_helping_oneself = plan.recipient is not None and plan.recipient.pk == plan.helper.pk
+    require(not is_helping_oneself, _("志愿者和服务对象是同一个人，不能计入时长。"))
     _require_current_residents(plan.helper, plan.recipient)
     require(plan.starts < plan.ends, _("结束时间不能早于开始时间。"))
     require(plan.ends - plan.starts <= MAX_HELP_DURATION, _("单次预约最长 12 小时，请分次预约。"))
     require(plan.starts >= now, _("开始时间已过。已完成的服务请使用“补记时长”。"))
-    require(
-        not plan.risky or collapse_whitespace(plan.insurance),
-        _("可能发生人身危险的服务，须先为志愿者购买意外险。请填写保险公司和保单号。"),
-    )
+    is_uninsured_risk = plan.risky and not collapse_whitespace(plan.insurance)
+    require(not is_uninsured_risk, _("可能发生人身危险的服务，须先为志愿者购买意外险。请填写保险公司和保单号。"))
     if plan.from_card and plan.recipient:
         require_redemption_age(plan.recipient, plan.starts)
 
     missing_rules_warning = describe_missing_time_bank_rules(plan.starts)
     require(not missing_rules_warning, missing_rules_warning)
+
+
+def schedule_help_session(
+    *, plan: HelpPlan, place_path: str, by: Viewer, now: datetime, row: Help | None = None, key: str = ""
+) -> Help:
+    """Schedule a session of help; `row` is the request or offer it fulfils."""
+    require_permission_at(by, MANAGE_HOURS_PERMISSION, place_path)
+    _validate_help_plan(plan, now)
+
     with transaction.atomic():
         saved_uuid = idempotency.claim_form_token(key, now=now)
         if saved_uuid is not None:
             return Help.objects.get(uuid=saved_uuid)
+
         # If the recipient has an open request for this service, the plan fulfils it, so that it stops waiting.
-        if plan.recipient and (row is None or row.state == State.OFFERED):
+        lacks_request = row is None or row.state == State.OFFERED
+        if plan.recipient and lacks_request:
             open_requests = Help.objects.filter(state=State.ASKED, served=plan.recipient, service=plan.service)
             row = open_requests.order_by("pk").first() or row
 
@@ -210,7 +217,9 @@ def validate_help_times(help_session: Help, began: datetime, ended: datetime, no
     require(overlaps_plan or help_session.unbooked, _("与约定时间不符，请核对日期和时间。"))
 
     for person in (help_session.helper, help_session.served):
-        if person is not None and person.left_on is not None and to_local_date(began) > person.left_on:
+        if person is None or person.left_on is None:
+            continue
+        if to_local_date(began) > person.left_on:
             params = {"name": person.name, "day": format_short_date(person.left_on)}
             raise Refusal(_("%(name)s自%(day)s起已不在此居住，此后的服务不能登记。请核对日期。") % params)
 
@@ -230,10 +239,11 @@ def record_help_given(
     Entering the same slip again, here or at another desk, changes nothing. After the working days that the
     law allows, only a worker can record it, and must say why it is late.
     """
+    # Helpers may record their own help; anybody else needs the staff permission.
     actor_is_helper = bool(by.person) and row.helper is not None and str(row.helper.uuid) == by.person
+    permission = "read" if actor_is_helper else MANAGE_HOURS_PERMISSION
     with transaction.atomic():
-        # Helpers may record their own help; anybody else needs the staff permission.
-        row = lock_help_session(row, by, "read" if actor_is_helper else MANAGE_HOURS_PERMISSION)
+        row = lock_help_session(row, by, permission)
         if row.state in {State.GIVEN, State.CONFIRMED, State.HELD, State.CREDITED}:
             same_times = (row.began, row.ended) == (began, ended)
             require(same_times, _("这次服务已登记过，但时间不一致。如有错误，须由社工更正。"))
@@ -241,9 +251,8 @@ def record_help_given(
 
         require(row.state == State.PLANNED, _("这次服务尚未安排或已取消。"))
         validate_help_times(row, began, ended, now)
-        actor_is_party = is_viewer_among_participants(
-            by, {str(person.uuid) for person in (row.helper, row.served) if person}
-        )
+        party_uuids = {str(person.uuid) for person in (row.helper, row.served) if person}
+        actor_is_party = is_viewer_among_participants(by, party_uuids)
         if to_local_date(now) > compute_deadline_to_record_help(to_local_date(ended)):
             late_message = _("服务结束已超过 %(n)s 个工作日，须由社工填写原因后补记。") % {"n": RECORD_DAYS}
             require(collapse_whitespace(late_reason) and not actor_is_party, late_message)
@@ -267,8 +276,9 @@ def record_help_given(
 def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:
     """Record that a session of help took place, confirmed by the recipient or a worker who asked or saw it."""
     actor_is_recipient = bool(by.person) and row.served is not None and str(row.served.uuid) == by.person
+    permission = "read" if actor_is_recipient else MANAGE_HOURS_PERMISSION
     with transaction.atomic():
-        row = lock_help_session(row, by, "read" if actor_is_recipient else MANAGE_HOURS_PERMISSION)
+        row = lock_help_session(row, by, permission)
         if row.state in {State.CONFIRMED, State.HELD, State.CREDITED}:
             return row
 
@@ -298,7 +308,8 @@ def cancel_help(*, row: Help, by: Viewer, now: datetime, helper_only: bool = Fal
         require(row.state in (*UNMATCHED_STATES, State.PLANNED), _("服务已完成，不能取消。"))
         require_no_objection(row)
         actor_is_helper = row.helper is not None and str(row.helper.uuid) == by.person
-        call_off_help(row, still_wanted=helper_only or (actor_is_helper and row.requested), by=by, now=now)
+        helper_leaves_request = actor_is_helper and row.requested
+        call_off_help(row, still_wanted=helper_only or helper_leaves_request, by=by, now=now)
         if row.state == State.DROPPED:
             row.words = ""
             row.save(update_fields=["words"])

@@ -60,9 +60,11 @@ def notify_help_parties(
     """Notify the recipient and the helper of a session of help, except whichever of them is the actor."""
     starts_at = help_session.planned_from or help_session.asked_at
     with override("zh-hans"):
+        helper_name = help_session.helper.name if help_session.helper else ""
+        recipient_name = help_session.served.name if help_session.served else _("社区")
         params = {
-            "helper": help_session.helper.name if help_session.helper else "",
-            "name": help_session.served.name if help_session.served else _("社区"),
+            "helper": helper_name,
+            "name": recipient_name,
             "when": f"{format_short_date(to_local_date(starts_at))} {starts_at.astimezone(ZONE):%H:%M}",
             "why": why,
             "n": help_session.minutes,
@@ -95,11 +97,14 @@ def _notify_help_scheduled_or_cancelled(
         if not person:
             continue
 
-        slot = Slot(help_session.planned_from, help_session.planned_until, other_party.name if other_party else "社区")
+        # The other party's name stands in for the slot's place, so it fills `{place}` in the wordings above.
+        other_name = other_party.name if other_party else "社区"
+        slot = Slot(help_session.planned_from, help_session.planned_until, other_name)
         if arranged:
-            change = DateChange("help", None, slot)
+            change = DateChange("help", before=None, after=slot)
         else:
-            change = DateChange("help", slot, None, reason if style is TO_RECIPIENT else "")
+            why = reason if style is TO_RECIPIENT else ""
+            change = DateChange("help", before=slot, after=None, why=why)
 
         addressee = direct_recipients.build_person_addressee(person)
         subject = AppointmentSubject(build_notice_reference(help_session), style, service)
@@ -117,9 +122,8 @@ def notify_help_called_off(
     help_session: Help, now: datetime, *, by: Viewer = SYSTEM, still_wanted: bool = False
 ) -> None:
     """Tell both sides a session of help is cancelled; if it is rebooked before they hear, send only the change."""
-    _notify_help_scheduled_or_cancelled(
-        help_session, now, by, arranged=False, reason="原定的志愿者来不了，社区会另行安排" if still_wanted else ""
-    )
+    reason = "原定的志愿者来不了，社区会另行安排" if still_wanted else ""
+    _notify_help_scheduled_or_cancelled(help_session, now, by, arranged=False, reason=reason)
 
 
 def notify_application_decided(application: Application, now: datetime) -> None:

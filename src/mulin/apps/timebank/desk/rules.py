@@ -32,10 +32,12 @@ def manage_timebank_rule_sets(request: Request) -> HttpResponse:
         note=_("规则对外公开，自生效日期起适用；此前的时长仍按原规则计算。"),
         icon="scale",
     )
+    may_manage_hours = request.viewer.can_somewhere(accounts.MANAGE_HOURS_PERMISSION)
+    parent = build_timebank_link() if may_manage_hours else None
     record = Record(
         title=_("时长规则"),
         url=request.path,
-        parent=build_timebank_link() if request.viewer.can_somewhere(accounts.MANAGE_HOURS_PERMISSION) else None,
+        parent=parent,
         template="timebank/rules.html",
         facts="timebank/packs.html",
         default_post="choose",

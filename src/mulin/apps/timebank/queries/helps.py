@@ -86,5 +86,6 @@ def parse_year(text: str, today: date) -> int:
     >>> parse_year("2025", date(2026, 1, 1)), parse_year("x", date(2026, 1, 1))
     (2025, 2026)
     """
-    year = int(text) if text.isascii() and text.isdecimal() and len(text) == 4 else today.year
+    is_year = text.isascii() and text.isdecimal() and len(text) == 4
+    year = int(text) if is_year else today.year
     return min(max(year, 2000), today.year)

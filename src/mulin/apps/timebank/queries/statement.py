@@ -72,8 +72,8 @@ class CardStatement:
 
 def compute_expired_minutes(account: int, now: datetime) -> int:
     """Return an account's minutes that have expired under today's rules; 0 if these rules have no expiry."""
-    rules = in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(now))
     timestamp = ledger_store.to_ledger_timestamp(now)
+    rules = in_force(ledger_store.list_ledger_policies(), timestamp)
     if rules is None or rules.expiry_days is None:
         return 0
 
@@ -85,7 +85,10 @@ def _describe_ledger_posting(posting: Posting, basis_by_number: dict[int, str], 
     labels = INCOMING_LABELS if is_incoming else OUTGOING_LABELS
     label = str(labels.get(posting.kind, posting.kind))
 
-    basis = basis_by_number.get(posting.settles or 0, posting.basis)
+    basis = posting.basis
+    if posting.settles:
+        basis = basis_by_number.get(posting.settles, basis)
+
     if posting.kind in {"earn", "exchange"} and basis:
         service = json.loads(basis).get("visit", {}).get("service", "")
         if service in Service.values:
@@ -110,21 +113,29 @@ def build_card_statement(account: int) -> CardStatement:
     for posting in postings:
         is_incoming = posting.dst == account
         balance = posting.dst_after if is_incoming else posting.src_after
-        is_reversible = (
-            posting.kind in REVERSIBLE_KINDS and posting.number not in reversed_numbers and "#" not in posting.key
-        )
+        minutes = posting.minutes if is_incoming else -posting.minutes
+
+        is_added_by_engine = "#" in posting.key  # a further row of a command, not the command's own
+        is_reversed = posting.number in reversed_numbers
+        is_reversible = posting.kind in REVERSIBLE_KINDS and not is_reversed and not is_added_by_engine
+        undo_number = posting.number if is_reversible else 0
         lines.append(
             StatementLine(
                 at=datetime.fromtimestamp(posting.at, UTC),
                 what=_describe_ledger_posting(posting, basis_by_number, is_incoming=is_incoming),
-                minutes=posting.minutes if is_incoming else -posting.minutes,
+                minutes=minutes,
                 balance=balance or 0,
-                undo=posting.number if is_reversible else 0,
+                undo=undo_number,
             )
         )
 
     if ledger_account is None:
-        return CardStatement(account, 0, "open", 0, 0, tuple(lines))
+        return CardStatement(account, balance=0, status="open", waiting=0, owed=0, lines=tuple(lines))
     return CardStatement(
-        account, ledger_account.posted, ledger_account.status, ledger_account.held_in, ledger_account.owed, tuple(lines)
+        account,
+        balance=ledger_account.posted,
+        status=ledger_account.status,
+        waiting=ledger_account.held_in,
+        owed=ledger_account.owed,
+        lines=tuple(lines),
     )

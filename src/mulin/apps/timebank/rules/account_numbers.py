@@ -10,9 +10,10 @@ def _compute_luhn_digit(digits: str) -> int:
     """Return the Luhn digit (ISO/IEC 7812-1), which detects every wrong digit and nearly every swapped pair."""
     total = 0
     for position, digit in enumerate(reversed(digits)):
-        weighted = int(digit) * (2 - position % 2)
-        total += weighted - 9 if weighted > 9 else weighted
-    return -total % 10
+        weight = 2 if position % 2 == 0 else 1
+        weighted = int(digit) * weight
+        total += weighted - 9 if weighted > 9 else weighted  # the sum of its digits
+    return -total % 10  # what is missing to the next multiple of ten
 
 
 def compute_account_number(row_id: int) -> int:
@@ -32,9 +33,9 @@ def is_account_number(text: str) -> bool:
     (True, False, False)
     """
     digits = text.strip()
-    return (
-        digits.isascii()
-        and digits.isdecimal()
-        and 6 <= len(digits) <= 9
-        and _compute_luhn_digit(digits[:-1]) == int(digits[-1])
-    )
+    is_well_formed = digits.isascii() and digits.isdecimal() and 6 <= len(digits) <= 9
+    if not is_well_formed:
+        return False
+
+    check_digit = int(digits[-1])
+    return _compute_luhn_digit(digits[:-1]) == check_digit

@@ -66,19 +66,21 @@ def show_own_card(request: Request) -> HttpResponse:
 
     offered_uses = []
     for use in SELF_SERVICE_USES:
-        if (holder or use == "grant") and not person.left_on:  # only a grant needs no card
+        is_possible = holder or use == "grant"  # only a grant needs no card
+        if is_possible and not person.left_on:
             title, _note, _fields = CARD_USES[use]
             offered_uses.append((use, title))
 
+    statement_lines = card.lines if card else ()
+    sessions_with_roles = [
+        (help_session, _get_helper_or_recipient_role(help_session, person)) for help_session in shown_sessions[:ROWS]
+    ]
     context = {
         "person": person,
         "holder": holder,
         "card": card,
-        "page": Paginator(card.lines if card else (), ROWS).get_page(request.GET.get("page")),
-        "helps": [
-            (help_session, _get_helper_or_recipient_role(help_session, person))
-            for help_session in shown_sessions[:ROWS]
-        ],
+        "page": Paginator(statement_lines, ROWS).get_page(request.GET.get("page")),
+        "helps": sessions_with_roles,
         "form": form,
         "asked": Application.objects.filter(person=person).order_by("-pk")[:APPLICATIONS_SHOWN],
         "moves": offered_uses,

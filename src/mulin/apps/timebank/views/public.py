@@ -73,7 +73,7 @@ def check_printed_certificate(request: Request) -> HttpResponse:
         proof = Proof.objects.filter(number=number).select_related("person", "thread").first()
         if proof is None:
             form.add_error("number", CertificateNumberForm.UNKNOWN)
-        elif proof.thread:
+        elif proof.thread:  # a certificate of learning
             current_minutes = certificates.recount_certificate_minutes(proof)
         else:
             postings = totals.select_credited_postings(proof.first_on, proof.last_on, str(proof.person.uuid))
@@ -83,11 +83,17 @@ def check_printed_certificate(request: Request) -> HttpResponse:
             minutes_at_issue = sum(posting.minutes for posting in postings if posting.at <= issued_at)
             is_still_valid = minutes_at_issue >= proof.minutes
 
+    masked_name = ""
+    recorder = ""
+    if proof:
+        masked_name = proof.person.name[:1] + "*" * (len(proof.person.name) - 1)
+        recorder = paper.build_letterhead(proof.place_path)["community"]
+
     context = {
         "form": form,
         "row": proof,
-        "name": f"{proof.person.name[:1]}{'*' * (len(proof.person.name) - 1)}" if proof else "",
-        "recorder": paper.build_letterhead(proof.place_path)["community"] if proof else "",
+        "name": masked_name,
+        "recorder": recorder,
         "holds": is_still_valid,
         "stands": current_minutes,
     }
