@@ -65,6 +65,7 @@ def sign_in(state, came_at, written=None, seat="new", **extra_facts):
 
 
 def list_violation_codes(procedure, state, act, at=START, item=None):
+    """Return the code of each violation, and whether it blocks the act."""
     return [
         (violation.code, violation.blocks)
         for violation in list_meeting_action_violations(procedure, state, act, at, item)
@@ -84,18 +85,10 @@ def test_a_call_keeps_the_figures_that_quorum_and_majority_are_counted_of():
     default_state = apply_call()
     full_state = apply_call(entitled=21, women=7, area=3000, material_by=date(2026, 11, 22))
 
-    assert (default_state.entitled, default_state.women, default_state.area, default_state.material_by) == (
-        0,
-        0,
-        0,
-        None,
-    )
-    assert (full_state.entitled, full_state.women, full_state.area, full_state.material_by) == (
-        21,
-        7,
-        3000,
-        date(2026, 11, 22),
-    )
+    assert (default_state.entitled, default_state.women, default_state.area) == (0, 0, 0)
+    assert default_state.material_by is None
+    assert (full_state.entitled, full_state.women, full_state.area) == (21, 7, 3000)
+    assert full_state.material_by == date(2026, 11, 22)
     assert apply_call(entitled=0).entitled == 0
 
     with pytest.raises(Refusal, match="不能小于 0"):
@@ -105,22 +98,24 @@ def test_a_call_keeps_the_figures_that_quorum_and_majority_are_counted_of():
 def test_another_hour_needs_a_new_notice_and_another_room_does_not():
     posted_state = replace(CALLED, notices=NOTICED.notices, items={1: AgendaItemState("路灯", unannounced=True)})
     other_room_state = apply_call(posted_state, room="三楼")
-    other_hour_state = apply_call(posted_state, START + SECOND)
+    other_hour_state = apply_call(posted_state, starts_at=START + SECOND)
 
-    assert (other_room_state.notices, other_room_state.items[1].unannounced) == (NOTICED.notices, True)
-    assert (other_hour_state.notices, other_hour_state.items[1].unannounced) == ((), False)
+    assert other_room_state.notices == NOTICED.notices
+    assert other_room_state.items[1].unannounced is True
+    assert other_hour_state.notices == ()
+    assert other_hour_state.items[1].unannounced is False
 
 
 def test_notice_period_counts_whole_local_days():
     too_late = parse_local_time("11-22T00:00")
     last_in_time = parse_local_time("11-21T23:59:59")
 
-    moments = (parse_local_time("11-01T00:00"), last_in_time, too_late)
-    assert [count_notice_days_late(COUNCIL, AFTER_MIDNIGHT, at) for at in moments] == [0, 0, 1]
-    assert (
-        describe_short_notice_period(COUNCIL, START, too_late)
-        == "通知期还差 1 天：须提前 3 天通知，最早可于 11月25日 召开。"
-    )
+    assert count_notice_days_late(COUNCIL, AFTER_MIDNIGHT, parse_local_time("11-01T00:00")) == 0
+    assert count_notice_days_late(COUNCIL, AFTER_MIDNIGHT, last_in_time) == 0
+    assert count_notice_days_late(COUNCIL, AFTER_MIDNIGHT, too_late) == 1
+
+    message = describe_short_notice_period(COUNCIL, START, too_late)
+    assert message == "通知期还差 1 天：须提前 3 天通知，最早可于 11月25日 召开。"
     assert apply_notice(CALLED, last_in_time).notices == (PostedNotice(last_in_time, "东门"),)
 
     with pytest.raises(Refusal, match="通知期还差 1 天"):
@@ -139,17 +134,17 @@ def test_the_first_notice_counts_for_the_opening_and_one_in_time_announces_added
     late_state = apply_notice(state_with_item, parse_local_time("11-22T00:00"))
     timely_state = apply_notice(state_with_item, parse_local_time("11-21T23:59"))
 
-    assert [state.items[2].unannounced for state in (state_with_item, late_state, timely_state)] == [True, True, False]
+    assert state_with_item.items[2].unannounced is True
+    assert late_state.items[2].unannounced is True
+    assert timely_state.items[2].unannounced is False
     assert list_violation_codes(COUNCIL, late_state, "open") == []
     assert list_violation_codes(replace(COUNCIL, notice_days=0), replace(NOTICED, notices=()), "open") == []
 
 
 def test_short_notice_still_comes_before_the_meeting():
     urgent = replace(CALLED, urgent="围墙要倒")
-    assert [list_violation_codes(COUNCIL, urgent, "notice", at) for at in (START - SECOND, START)] == [
-        [],
-        [("notice", True)],
-    ]
+    assert list_violation_codes(COUNCIL, urgent, "notice", at=START - SECOND) == []
+    assert list_violation_codes(COUNCIL, urgent, "notice", at=START) == [("notice", True)]
 
 
 @pytest.mark.parametrize(
@@ -170,10 +165,10 @@ def test_material_that_is_added_to_counts_from_the_later_day():
         return apply_entry(state, "material_sent", order=1, text="报价", files=[], **extra_facts)
 
     early_state = send(CALLED, handed_at=parse_local_time("11-20T10:00"))
-    assert [state.items[1].material_at for state in (early_state, send(early_state))] == [
-        parse_local_time("11-20T10:00"),
-        START,
-    ]
+    added_to_state = send(early_state)  # written at `START`
+    assert early_state.items[1].material_at == parse_local_time("11-20T10:00")
+    assert added_to_state.items[1].material_at == START
+
     assert send(CALLED, handed_at=START).items[1].material_at == START
     with pytest.raises(Refusal, match="不能晚于"):
         send(CALLED, handed_at=START + SECOND)
@@ -191,6 +186,7 @@ def test_the_party_organisation_discussed_it_today_at_the_latest():
         classify(date(2026, 11, 25))
 
 
+# Days of November; the meeting is on the 24th.
 @pytest.mark.parametrize(
     ("party_on", "mandate_until", "blocked"), [(24, 24, False), (25, 24, True), (24, 23, True), (23, 25, False)]
 )
@@ -201,7 +197,7 @@ def test_a_mandate_and_the_partys_discussion_hold_on_the_day_of_the_meeting(part
     expected = [("powers", True)] if blocked else []
 
     assert list_violation_codes(delegates, state, "vote", item=1) == expected
-    assert list_violation_codes(delegates, state, "resolve", START + timedelta(days=5), 1) == expected
+    assert list_violation_codes(delegates, state, "resolve", at=START + timedelta(days=5), item=1) == expected
 
 
 def test_sign_in_opens_three_hours_before_the_start():
@@ -214,20 +210,19 @@ def test_sign_in_opens_three_hours_before_the_start():
             sign_in(CALLED, doors_open_at - SECOND, written)
 
     procedure_without_quorum = replace(COUNCIL, quorum=None)
-    assert [
-        list_violation_codes(procedure_without_quorum, NOTICED, "open", at)
-        for at in (doors_open_at - SECOND, doors_open_at)
-    ] == [[("early", True)], []]
+    assert list_violation_codes(procedure_without_quorum, NOTICED, "open", doors_open_at - SECOND) == [("early", True)]
+    assert list_violation_codes(procedure_without_quorum, NOTICED, "open", doors_open_at) == []
 
 
 def test_a_sign_in_that_arrives_after_the_end_lies_between_the_doors_and_the_end():
+    after_the_end = minutes_after_start(90)
     for accepted, beyond in ((minutes_after_start(-180), -SECOND), (minutes_after_start(60), SECOND)):
-        assert sign_in(HELD, accepted, minutes_after_start(90)).seats["new"].came_at == accepted
+        assert sign_in(HELD, came_at=accepted, written=after_the_end).seats["new"].came_at == accepted
         with pytest.raises(Refusal, match="已结束"):
-            sign_in(HELD, accepted + beyond, minutes_after_start(90))
+            sign_in(HELD, came_at=accepted + beyond, written=after_the_end)
 
     with pytest.raises(Refusal, match="已结束"):
-        sign_in(replace(HELD, phase=MeetingPhase.MINUTES), START, minutes_after_start(90))
+        sign_in(replace(HELD, phase=MeetingPhase.MINUTES), came_at=START, written=after_the_end)
 
 
 def test_a_meeting_sits_from_its_opening_to_its_end():
@@ -235,11 +230,13 @@ def test_a_meeting_sits_from_its_opening_to_its_end():
 
     assert [is_meeting_in_session(build_meeting_state(), at) for at in moments] == [False, True, True, True]
     assert [is_meeting_in_session(HELD, at, late=True) for at in moments] == [False, True, True, False]
-    assert (is_meeting_in_session(HELD, START), is_meeting_in_session(NOTICED, START)) == (False, False)
+    assert is_meeting_in_session(HELD, START) is False
+    assert is_meeting_in_session(NOTICED, START) is False
 
     settled = build_meeting_state(items={1: AgendaItemState("路灯", disposition="换")})
     for state, act, item in ((build_meeting_state(), "vote", 1), (settled, "close", None)):
-        assert [list_violation_codes(COUNCIL, state, act, at, item) for at in moments[:2]] == [[("phase", True)], []]
+        assert list_violation_codes(COUNCIL, state, act, START - SECOND, item) == [("phase", True)]
+        assert list_violation_codes(COUNCIL, state, act, START, item) == []
 
 
 def test_going_and_coming_back_follow_each_other():
@@ -251,13 +248,13 @@ def test_going_and_coming_back_follow_each_other():
 
     left_state = leave_at(build_meeting_state(), minutes_after_start(10))
     returned_state = return_at(left_state, minutes_after_start(20))
-    assert returned_state.seats["s0"] == Seat(
-        "member", "", START, away=((minutes_after_start(10), minutes_after_start(20)),)
-    )
+    absence = (minutes_after_start(10), minutes_after_start(20))
+    assert returned_state.seats["s0"] == Seat("member", office="", came_at=START, away=(absence,))
     assert leave_at(build_meeting_state(), START).seats["s0"].left_at == START
     assert return_at(left_state, minutes_after_start(10)).seats["s0"].left_at is None
 
-    returned_twice_state = return_at(leave_at(returned_state, minutes_after_start(20)), minutes_after_start(30))
+    left_again_state = leave_at(returned_state, minutes_after_start(20))
+    returned_twice_state = return_at(left_again_state, minutes_after_start(30))
     for act, state, at in (
         (leave_at, build_meeting_state(), START),
         (return_at, left_state, minutes_after_start(10)),
@@ -275,12 +272,14 @@ def test_going_and_coming_back_follow_each_other():
 def test_too_few_stop_the_opening_of_a_hearing_and_of_representatives_only(figures, blocks):
     procedure = replace(COUNCIL, **figures)
     capacity = "representative" if figures.get("eligible") else "member"
-    states = []
-    for present in (13, 14):
-        attendees = {str(index): Seat(capacity, "", START) for index in range(present)}
-        states.append(replace(NOTICED, seats=attendees))
 
-    assert [list_violation_codes(procedure, state, "open") for state in states] == [[("quorum", blocks)], []]
+    def list_violations_of_opening(present):
+        seats = {str(index): Seat(capacity, office="", came_at=START) for index in range(present)}
+        return list_violation_codes(procedure, replace(NOTICED, seats=seats), "open")
+
+    # Of the 21 who are entitled, 14 make the quorum.
+    assert list_violations_of_opening(present=13) == [("quorum", blocks)]
+    assert list_violations_of_opening(present=14) == []
 
 
 def break_off(state, at, present):
@@ -288,78 +287,72 @@ def break_off(state, at, present):
 
 
 def test_a_sitting_breaks_off_only_once_it_has_begun_and_too_few_are_there():
+    # One of the 14 leaves after half an hour, and with her the quorum.
     inquorate_state = mark_seats_left(build_meeting_state(), "s0", at=minutes_after_start(30))
+    state_without_quorum_rule = replace(inquorate_state, procedure=replace(COUNCIL, quorum=None))
     for state, at, present, words in (
         (inquorate_state, minutes_after_start(30) - SECOND, 14, "已达法定人数"),
         (inquorate_state, minutes_after_start(30), 14, "人数有误"),
-        (build_meeting_state(13), START - SECOND, 0, "尚未开始"),
-        (
-            replace(inquorate_state, procedure=replace(COUNCIL, quorum=None)),
-            minutes_after_start(30),
-            13,
-            "没有法定人数要求",
-        ),
+        (build_meeting_state(present=13), START - SECOND, 0, "尚未开始"),
+        (state_without_quorum_rule, minutes_after_start(30), 13, "没有法定人数要求"),
     ):
         with pytest.raises(Refusal, match=words):
             break_off(state, at, present)
 
-    assert break_off(build_meeting_state(13), START, 13).phase is MeetingPhase.INQUORATE
+    broken_at_start = break_off(build_meeting_state(present=13), START, present=13)
+    assert broken_at_start.phase is MeetingPhase.INQUORATE
 
-    broken_state = break_off(inquorate_state, minutes_after_start(40), 13)
+    broken_state = break_off(inquorate_state, minutes_after_start(40), present=13)
     assert broken_state.broken == (
         AdjournedSitting(sitting=1, at=minutes_after_start(40), entitled=21, present=13, begun_at=START),
     )
-    assert [broken_state.seats[name].left_at for name in ("s0", "s1")] == [
-        minutes_after_start(30),
-        minutes_after_start(40),
-    ]
+    assert broken_state.seats["s0"].left_at == minutes_after_start(30)
+    assert broken_state.seats["s1"].left_at == minutes_after_start(40)
 
 
 def test_nobody_of_a_broken_sitting_counts_in_the_next():
-    recalled_state = apply_call(
-        break_off(build_meeting_state(13), minutes_after_start(40), 13), minutes_after_start(45), entitled=21
-    )
-    signed_in_at_break, signed_in_after_break = (
-        sign_in(recalled_state, at, minutes_after_start(60))
-        for at in (minutes_after_start(40), minutes_after_start(40) + SECOND)
-    )
+    break_at = minutes_after_start(40)
+    written = minutes_after_start(60)
+    broken_state = break_off(build_meeting_state(present=13), break_at, present=13)
 
-    assert (recalled_state.sitting, recalled_state.notices, recalled_state.opened_at, recalled_state.sitting_seats) == (
-        2,
-        (),
-        None,
-        {},
-    )
-    assert (signed_in_at_break.seats["new"].sitting, signed_in_at_break.seats["new"].left_at) == (
-        1,
-        minutes_after_start(40),
-    )
-    assert (signed_in_after_break.seats["new"].sitting, signed_in_after_break.seats["new"].left_at) == (2, None)
-    assert apply_entry(
-        recalled_state, "signed_out", minutes_after_start(60), seat="s0", left_at=minutes_after_start(39)
-    ).seats["s0"].left_at == minutes_after_start(39)
+    recalled_state = apply_call(broken_state, starts_at=minutes_after_start(45), entitled=21)
 
+    assert recalled_state.sitting == 2
+    assert recalled_state.notices == ()
+    assert recalled_state.opened_at is None
+    assert recalled_state.sitting_seats == {}
+
+    # What is written afterwards belongs to the sitting in which it happened.
+    seat_at_break = sign_in(recalled_state, break_at, written).seats["new"]
+    seat_after_break = sign_in(recalled_state, break_at + SECOND, written).seats["new"]
+    assert (seat_at_break.sitting, seat_at_break.left_at) == (1, break_at)
+    assert (seat_after_break.sitting, seat_after_break.left_at) == (2, None)
+
+    signed_out_state = apply_entry(recalled_state, "signed_out", written, seat="s0", left_at=minutes_after_start(39))
+    assert signed_out_state.seats["s0"].left_at == minutes_after_start(39)
     with pytest.raises(Refusal, match="已签退"):
-        apply_entry(recalled_state, "signed_out", minutes_after_start(60), seat="s0", left_at=minutes_after_start(40))
+        apply_entry(recalled_state, "signed_out", written, seat="s0", left_at=break_at)
 
 
 def test_a_sitting_that_breaks_off_began_at_its_opening_or_else_at_the_hour_called():
-    opened_late = build_meeting_state(13, opened_at=minutes_after_start(10))
-    unopened = build_meeting_state(13, phase=MeetingPhase.NOTICED, opened_at=None)
-    assert [break_off(state, minutes_after_start(30), 13).broken[0].begun_at for state in (opened_late, unopened)] == [
-        minutes_after_start(10),
-        START,
-    ]
+    opened_late = build_meeting_state(present=13, opened_at=minutes_after_start(10))
+    unopened = build_meeting_state(present=13, phase=MeetingPhase.NOTICED, opened_at=None)
+
+    for state, begun_at in ((opened_late, minutes_after_start(10)), (unopened, START)):
+        (sitting,) = break_off(state, minutes_after_start(30), present=13).broken
+        assert sitting.begun_at == begun_at
 
 
 def test_a_line_of_the_list_is_one_seat_in_each_sitting():
-    state = build_meeting_state(0, roll={"r1": RollLineState("member"), "r2": RollLineState("member")})
-    state = sign_in(sign_in(state, START, seat="a", listed="r1"), START, seat="b", listed="r2")
+    state = build_meeting_state(present=0, roll={"r1": RollLineState("member"), "r2": RollLineState("member")})
+    state = sign_in(state, START, seat="a", listed="r1")
+    state = sign_in(state, START, seat="b", listed="r2")
     for line, words in (("r1", "已签到"), ("r3", "没有此人")):
         with pytest.raises(Refusal, match=words):
             sign_in(state, START, listed=line)
 
-    assert sign_in(replace(state, sitting=2), START, listed="r1").attendees == {"new"}
+    second_sitting = sign_in(replace(state, sitting=2), START, listed="r1")
+    assert second_sitting.attendees == {"new"}
 
 
 def test_no_notice_is_hung_once_the_meeting_is_open():
@@ -404,7 +397,7 @@ def test_deadlines_are_counted_from_the_local_date():
 
 
 @pytest.mark.parametrize(
-    ("facts", "day"),
+    ("facts", "day_of_november"),
     [
         ({}, 21),
         ({"urgent": "围墙要倒"}, 24),
@@ -413,5 +406,5 @@ def test_deadlines_are_counted_from_the_local_date():
         ({"material_by": date(2026, 11, 14), "items": {1: AgendaItemState("通报", purpose="inform")}}, 21),
     ],
 )
-def test_the_reminder_to_prepare_names_the_earlier_of_notice_and_material(facts, day):
-    assert projection._compute_preparation_deadline(replace(CALLED, **facts)) == date(2026, 11, day)
+def test_the_reminder_to_prepare_names_the_earlier_of_notice_and_material(facts, day_of_november):
+    assert projection._compute_preparation_deadline(replace(CALLED, **facts)) == date(2026, 11, day_of_november)

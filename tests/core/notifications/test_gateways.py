@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator
 from datetime import timedelta
 from http.server import BaseHTTPRequestHandler, HTTPServer
@@ -27,7 +28,12 @@ from tests.world import World, build_world
 
 OPENID = "o" + "A1_-" * 6 + "xyz"
 ACCOUNTS = {
-    **{f"MULIN_{way}_{name}": name.lower() for way in ("SMS", "WECHAT") for name in ("ID", "SECRET", "TEMPLATE")},
+    "MULIN_SMS_ID": "id",
+    "MULIN_SMS_SECRET": "secret",
+    "MULIN_SMS_TEMPLATE": "template",
+    "MULIN_WECHAT_ID": "id",
+    "MULIN_WECHAT_SECRET": "secret",
+    "MULIN_WECHAT_TEMPLATE": "template",
     "MULIN_SMS_SIGN": "桂花街道",
     "MULIN_SMS_VARIABLES": "no:number， news",
     "MULIN_WECHAT_VARIABLES": "character_string1:number,thing2:title,time3:time",
@@ -48,7 +54,7 @@ class Provider(HTTPServer):
         return self.answers.pop(0) if self.answers else usual
 
     def sms(self, query: dict[str, str], headers: Any) -> object:
-        signed_headers = headers["Authorization"].partition("SignedHeaders=")[2].partition(",")[0]
+        signed_headers = re.search(r"SignedHeaders=([^,]*)", headers["Authorization"])[1]
         signed_values = {name: headers[name] for name in signed_headers.split(";")}
         if headers["Authorization"] != aliyun.build_authorization_header("id", "secret", query, signed_values):
             return {"Code": "SignatureDoesNotMatch"}
@@ -56,6 +62,7 @@ class Provider(HTTPServer):
         if headers["x-acs-action"] == "SendSms":
             return self.take(query, {"Code": "OK"})
 
+        # Anything else asks what became of the messages: all were delivered.
         rows = [{"OutId": message["OutId"], "SendStatus": 3} for message in self.sent]
         return {"Code": "OK", "SmsSendDetailDTOs": {"SmsSendDetailDTO": rows}}
 
@@ -75,8 +82,11 @@ class Handler(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         path, _mark, query_string = self.path.partition("?")
         query = dict(parse_qsl(query_string))
-        body = json.loads(self.rfile.read(int(self.headers.get("Content-Length", 0))) or "{}")
-        answer = self.server.sms(query, self.headers) if path == "/" else self.server.wechat(path, query, body)
+        length = int(self.headers.get("Content-Length", 0))
+        body = json.loads(self.rfile.read(length) or "{}")
+        is_sms = path == "/"
+        answer = self.server.sms(query, self.headers) if is_sms else self.server.wechat(path, query, body)
+
         if answer is not None:  # None: the connection breaks
             self.send_response_only(200)
             self.end_headers()
@@ -141,11 +151,9 @@ def test_sms_fills_the_template(world: World, provider: Provider) -> None:
     number = deliver_matter_news(world, Channel.SMS)
     (message,) = provider.sent
 
-    assert (message["PhoneNumbers"], message["SignName"], message["TemplateCode"]) == (
-        world.wang.phone,
-        "桂花街道",
-        "template",
-    )
+    assert message["PhoneNumbers"] == world.wang.phone
+    assert message["SignName"] == "桂花街道"
+    assert message["TemplateCode"] == "template"
     assert json.loads(message["TemplateParam"]) == {"no": number, "news": "楼道灯：社区已受理。承诺3月4日前办好。换灯"}
     assert read_delivery_states() == {(Channel.SMS, "sent")}
 
@@ -160,9 +168,9 @@ def test_each_matter_gets_a_message_of_its_own(world: World, provider: Provider)
 
 def test_free_text_goes_in_as_many_messages_as_it_needs(provider: Provider) -> None:
     backends.find_channel_backend(Channel.SMS).send(to="+86 139-0000-0000", text="长" * 99, key="k")
-    assert [json.loads(message["TemplateParam"]) for message in provider.sent] == [
-        {"no": "-", "news": "长" * length} for length in (35, 35, 29)
-    ]
+
+    parameters = [json.loads(message["TemplateParam"]) for message in provider.sent]
+    assert parameters == [{"no": "-", "news": "长" * length} for length in (35, 35, 29)]
 
 
 @pytest.mark.parametrize("answer", [None, "Bad Gateway"])
@@ -173,7 +181,8 @@ def test_sms_whose_answer_was_lost_is_sent_once(world: World, provider: Provider
     assert read_delivery_states() == {(Channel.SMS, "")}
 
     run_delivery(at(10, 2))
-    assert (len(provider.sent), read_delivery_states()) == (1, {(Channel.SMS, "sent")})
+    assert len(provider.sent) == 1
+    assert read_delivery_states() == {(Channel.SMS, "sent")}
 
 
 def test_refusal_is_logged_without_the_number(world: World, settings: Any, caplog: pytest.LogCaptureFixture) -> None:
@@ -188,7 +197,9 @@ def test_refusal_is_logged_without_the_number(world: World, settings: Any, caplo
 def test_a_landline_is_called_instead(world: World, provider: Provider) -> None:
     Person.objects.filter(pk=world.wang.pk).update(phone="051200000000")
     deliver_matter_news(world, Channel.SMS)
-    assert (provider.sent, read_delivery_states()) == ([], {(Channel.CALL, "")})
+
+    assert provider.sent == []
+    assert read_delivery_states() == {(Channel.CALL, "")}
 
 
 def test_wechat_fills_the_template_and_renews_its_token(world: World, provider: Provider) -> None:
@@ -219,12 +230,20 @@ def get_wechat_link(world: World) -> str:
 def test_linking_works_once(world: World, client: Client) -> None:
     link = get_wechat_link(world)
 
-    assert dict(parse_qsl(urlsplit(client.get(link)["Location"]).query))["redirect_uri"] == link
+    authorization_url = client.get(link)["Location"]
+    authorization_query = dict(parse_qsl(urlsplit(authorization_url).query))
+    assert authorization_query["redirect_uri"] == link
+
+    # WeChat sends her back with a code; the stand-in accepts only "good".
     assert world.wang.name not in client.get(f"{link}&code=good").text
-    assert client.post(f"{link}&code=stale").status_code == 422
+    stale_response = client.post(f"{link}&code=stale")
+    assert stale_response.status_code == 422
     assert not Wish.objects.exists()
-    assert "绑定成功" in client.post(f"{link}&code=good").text
-    assert "已使用" in client.post(f"{link}&code=good").text
+
+    first_response = client.post(f"{link}&code=good")
+    second_response = client.post(f"{link}&code=good")
+    assert "绑定成功" in first_response.text
+    assert "已使用" in second_response.text
 
     preference = actions.set_notification_preference(
         person=world.wang, way=Channel.WECHAT, address="", pace=Pace.DAY, by=world.worker, now=at(9)
@@ -251,5 +270,7 @@ def test_a_wechat_id_is_not_taken_for_an_openid(world: World) -> None:
 @pytest.mark.parametrize(("name", "value"), [("MULIN_SMS_SIGN", ""), ("MULIN_SMS_VARIABLES", "no:nummer")])
 def test_a_wrong_setting_is_named_and_the_way_is_not_offered(settings: Any, name: str, value: str) -> None:
     settings.MULIN_GATEWAYS[name] = value
-    assert name in backends.find_gateway_setting_error(Channel.SMS)[1]
+
+    _chinese, english = backends.find_gateway_setting_error(Channel.SMS)
+    assert name in english
     assert Channel.SMS not in dict(backends.list_available_channels())

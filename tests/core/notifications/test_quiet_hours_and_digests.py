@@ -78,6 +78,7 @@ def test_what_was_late_in_the_evening_waits_for_the_morning(
         files = list((home / "outbox" / way).glob("*.json"))
         return len(files) + capfd.readouterr().err.count(f"[{way}]")
 
+    # From that evening, 2 March, to seven the next morning.
     for hour, day in ((21, 2), (22, 2), (0, 3), (2, 3), (7, 3)):
         run_delivery(at(hour, day=day))
         assert not count_sent_messages()
@@ -95,7 +96,7 @@ def test_six_steps_of_a_day_are_one_digest(world: World, gateway: type[Recorder]
     run_delivery(at(18, day=3))
     ((_to, text, _key),) = gateway.sent
 
-    assert len(text.splitlines()) == Notification.objects.count() == 6
+    assert len(text.splitlines()) == Notification.objects.count() == 6  # each matter was accepted and promised
 
 
 def test_failed_message_is_retried_with_backoff_and_then_goes_to_the_call_list(
@@ -110,15 +111,19 @@ def test_failed_message_is_retried_with_backoff_and_then_goes_to_the_call_list(
     assert len(gateway.sent) == 1  # at twelve and two minutes later it was down
     assert {(notification.tries, notification.outcome) for notification in Notification.objects.all()} == {(3, "sent")}
 
+    # The gateway stays down from 20:50 to the next afternoon.
     gateway.down = 99
     create_promised_matter(world, Speaker(person=world.wang), now=at(20, 50))
     for hour in range(20, 40):
         for minute in (50, 52, 55):
             run_delivery(at(0, minute) + timedelta(hours=hour))
 
-    assert 99 - gateway.down == delivery.MAX_TRIES
+    failed_tries = 99 - gateway.down
+    assert failed_tries == delivery.MAX_TRIES
+
     (line,) = queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
-    assert (line.way, len(line.texts)) == (Channel.CALL, 2)
+    assert line.way == Channel.CALL
+    assert len(line.texts) == 2
 
 
 @pytest.mark.parametrize("way", [*GATEWAY_SETTINGS, Channel.CALL])
@@ -144,19 +149,19 @@ def test_person_who_withdrew_consent_is_neither_messaged_nor_called(
 
 
 def test_consent_withdrawn_while_the_job_runs_stops_the_message(world: World, gateway: type[Recorder]) -> None:
-    people = sorted((world.wang, world.li), key=lambda person: person.pk)
-    for person in people:
+    served_first, served_second = sorted((world.wang, world.li), key=lambda person: person.pk)
+    for person in (served_first, served_second):
         record_consent(person=person, purpose=Purpose.CONTACT, wording="可以打电话", by=world.worker, now=at(8))
         set_preference(world, Channel.EMAIL, person=person)
         create_promised_matter(world, Speaker(person=person), now=at(10))
 
     gateway.meanwhile = staticmethod(
-        lambda: withdraw_consent(person=people[1], purpose=Purpose.CONTACT, by=world.worker, now=at(10))
+        lambda: withdraw_consent(person=served_second, purpose=Purpose.CONTACT, by=world.worker, now=at(10))
     )
     run_delivery(at(10))
 
     assert len(gateway.sent) == 1
-    assert set(Notification.objects.filter(person=people[1]).values_list("way", flat=True)) == {Channel.VISIT}
+    assert set(Notification.objects.filter(person=served_second).values_list("way", flat=True)) == {Channel.VISIT}
 
 
 def test_message_with_new_lines_gets_a_new_idempotency_key(world: World, gateway: type[Recorder]) -> None:
@@ -196,7 +201,8 @@ def test_person_with_two_matters_is_called_once_and_moves_back_after_a_missed_ca
     lis_number = create_promised_matter(world, Speaker(person=world.li), now=at(12))
     wangs_row, lis_row = list_call_rows()
 
-    assert (len(wangs_row.texts), lis_row.number) == (4, lis_number)
+    assert len(wangs_row.texts) == 4  # two for each matter
+    assert lis_row.number == lis_number
 
     actions.record_contact_attempt(numbers=[wangs_row.number], reached=False, by=world.worker, now=at(13))
     assert [row.number for row in list_call_rows()] == [lis_number, wangs_row.number]

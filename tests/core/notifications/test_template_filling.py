@@ -70,7 +70,10 @@ def test_overlong_message_links_to_a_page_and_stays_on_the_call_list_until_read(
     unit_actions.report_matter_progress(number=number, text="改到下午", by=world.unit, now=at(12))
     run_delivery(at(12))  # it fits, but the worker must not say the older news last
     assert [len(line.texts) for line in list_call_rows(world, at(12))] == [2]
-    assert client.post(path, {"said": page.context["said"]}).status_code == 302
+
+    # She confirms what the page showed; only the newer news is left to say.
+    response = client.post(path, {"said": page.context["said"]})
+    assert response.status_code == 302
     assert [line.words for line in list_call_rows(world, at(12))] == [
         "您反映的“楼道灯”，桂花新村物业反馈了进展：改到下午。"
     ]
@@ -102,11 +105,12 @@ def test_a_template_of_its_own_gets_typed_fields(world: World, provider: Provide
     }
     choose_channel(world, Channel.WECHAT)
     course = Course(world, 10)
-    course.move(9, 10, "西门")
+    course.move(starts=9, ends=10, spot="西门")
     run_delivery(course.now)
     (message,) = provider.sent
 
-    assert (message["template_id"], list_call_rows(world, course.now)) == ("moved", [])
+    assert message["template_id"] == "moved"
+    assert list_call_rows(world, course.now) == []
     assert read_template_values(message) == {
         "thing1": "剪纸",
         "time2": "2026-03-10 15:00",
@@ -123,10 +127,8 @@ def test_the_general_template_names_the_course(world: World, provider: Provider)
     course.cancel(1)
     run_delivery(course.now)
 
-    assert (read_template_values(provider.sent[0])["news"], list_call_rows(world, course.now)) == (
-        "剪纸：3月10日15:00已取消。停电",
-        [],
-    )
+    assert read_template_values(provider.sent[0])["news"] == "剪纸：3月10日15:00已取消。停电"
+    assert list_call_rows(world, course.now) == []
 
 
 @pytest.mark.parametrize(
@@ -152,7 +154,8 @@ def test_what_an_sms_variable_may_not_hold_goes_to_a_worker(world: World, provid
     ],
 )
 def test_wechat_fields_accept_only_values_of_their_type(name: str, longest: str, wrong: str) -> None:
-    assert [OfficialAccount.accepts(name, "news", value) for value in (longest, wrong)] == [True, False]
+    assert OfficialAccount.accepts(name, "news", longest) is True
+    assert OfficialAccount.accepts(name, "news", wrong) is False
 
 
 @pytest.mark.parametrize("back_end", ["aliyun", "console"])
@@ -173,11 +176,12 @@ def test_nothing_of_a_mediation_goes_by_sms(
 
 @kinds._kinds.override(clear=True)
 def test_on_told_hook_runs_once_and_only_after_the_message_is_told(world: World) -> None:
+    padding = "长" * 40  # too long for an SMS, so a worker has to call
     hook_calls = []
     kind = kinds.NotificationKind(
         "test.offer",
-        reword=lambda rows, now: {row.pk: kinds.MessageWording(f"{'长' * 40}{now:%H}点") for row in rows},
-        on_told=lambda row, now: hook_calls.append((row.text[40:], now)),
+        reword=lambda rows, now: {row.pk: kinds.MessageWording(f"{padding}{now:%H}点") for row in rows},
+        on_told=lambda row, now: hook_calls.append((row.text.removeprefix(padding), now)),
     )
     kinds.register(kind)
     choose_channel(world, Channel.SMS)
@@ -186,17 +190,19 @@ def test_on_told_hook_runs_once_and_only_after_the_message_is_told(world: World)
     )
     run_delivery(at(10))
 
-    assert (hook_calls, find_first_delivery_time("BM-1", world.wang)) == ([], None)
+    assert hook_calls == []
+    assert find_first_delivery_time("BM-1", world.wang) is None
 
     (line,) = list_call_rows(world, at(14))
     actions.record_contact_attempt(numbers=[line.number], reached=True, by=world.worker, now=at(15))
     private_notices.mark_notifications_told_in_person(["BM-1"], by=world.worker, now=at(16))
-    assert (hook_calls, find_first_delivery_time("BM-1", world.wang)) == ([("15点", at(15))], at(15))
+    assert hook_calls == [("15点", at(15))]
+    assert find_first_delivery_time("BM-1", world.wang) == at(15)
 
 
-@pytest.mark.parametrize("variables", ["count,number,news", "title,time"])
+@pytest.mark.parametrize(("variables", "text_variable"), [("count,number,news", "news"), ("title,time", "title")])
 def test_the_alarm_goes_out_whole_and_without_an_address(
-    provider: Provider, settings: Any, monkeypatch: pytest.MonkeyPatch, variables: str
+    provider: Provider, settings: Any, monkeypatch: pytest.MonkeyPatch, variables: str, text_variable: str
 ) -> None:
     settings.ALLOWED_HOSTS = ["mulin.example.cn"]
     settings.MULIN_GATEWAYS["MULIN_SMS_VARIABLES"] = variables
@@ -207,9 +213,7 @@ def test_the_alarm_goes_out_whole_and_without_an_address(
     for _minute in range(alerts.CHECK_INTERVAL_MINUTES):
         sender.send_due_alerts(at(12))
 
-    assert [
-        read_template_values(message).get("news") or read_template_values(message)["title"] for message in provider.sent
-    ] == [
+    assert [read_template_values(message)[text_variable] for message in provider.sent] == [
         "后台停了：十分钟以上没有动静。时限、校验码和每夜的备份都靠它",
         "连不上 （略），请看",
     ]
@@ -220,42 +224,51 @@ def test_a_test_message_leaves_no_trace(
 ) -> None:
     entry_count = Entry.objects.count()
 
-    assert cli.main(["send-test", "13800000001"]) == 0
+    exit_code = cli.main(["send-test", "13800000001"])
+    assert exit_code == 0
     assert read_template_values(provider.sent[0])["news"] == "测试消息，请忽略"
 
     provider.answers = [{"errcode": 43004}]
-    assert cli.main(["send-test", OPENID, "--form", "moved"]) == 1
+    exit_code = cli.main(["send-test", OPENID, "--form", "moved"])
+    assert exit_code == 1
     assert "43004" in capsys.readouterr().err
 
     settings.MULIN_EMAIL = "smtp"
-    assert cli.main(["send-test", "li@example.org"]) == 2
+    exit_code = cli.main(["send-test", "li@example.org"])
+    assert exit_code == 2
     assert "MULIN_EMAIL_HOST" in capsys.readouterr().err
-    assert (Entry.objects.count(), Notification.objects.count()) == (entry_count, 0)
+
+    assert Entry.objects.count() == entry_count
+    assert Notification.objects.count() == 0
     assert set(gateway_check.FORMS) == set(TemplateKind)
     assert set(gateway_check.CHANNELS) == set(backends.GATEWAY_SETTINGS)
 
 
 def test_the_suggested_sms_templates_keep_the_providers_rules_and_carry_their_form(settings: Any) -> None:
     manual = (ROOT / "docs/gateways.md").read_text(encoding="utf-8")
+    # The table rows "| `form` | … | `a text with ${variables}` |".
     suggested_templates = dict(re.findall(r"^\| `([a-z]+)` \|[^|]*\| `([^`]*\$\{[^`]*)` \|", manual, re.MULTILINE))
 
     assert set(suggested_templates) == set(TemplateKind)
 
     for form, text in suggested_templates.items():
         names = re.findall(r"\$\{(\w+)\}", text)
+        assert set(names) <= set(VARIABLES)
+        assert len(names) == len(set(names))
+
+        _before, *between_variables, _after = re.split(r"\$\{\w+\}", text)
+        assert all(re.search(r"\w", between) for between in between_variables), "adjacent variables"
+
         suffix = "" if form == TemplateKind.NEWS else f"_{form.upper()}"
-        assert len(names) == len(set(names) & set(VARIABLES))
-        assert all(re.search(r"\w", between) for between in re.split(r"\$\{\w+\}", text)[1:-1]), "adjacent variables"
         settings.MULIN_GATEWAYS |= {
             f"MULIN_SMS_TEMPLATE{suffix}": form,
             f"MULIN_SMS_VARIABLES{suffix}": ",".join(names),
         }
 
-    fitted_messages = [
-        AliyunSms(Channel.SMS).fit(gateway_check.build_test_message("13800000001", form, at(10)))
-        for form in TemplateKind
-    ]
-    assert [(message.form, message.whole) for message in fitted_messages] == [(form, True) for form in TemplateKind]
+    for form in TemplateKind:
+        test_message = gateway_check.build_test_message("13800000001", form, at(10))
+        fitted_message = AliyunSms(Channel.SMS).fit(test_message)
+        assert (fitted_message.form, fitted_message.whole) == (form, True)
 
 
 def find_first_delivery_time(about, person):

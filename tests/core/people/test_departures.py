@@ -27,6 +27,7 @@ from tests.world import build_world
 
 SINCE = date(2020, 1, 1)
 A_DAY = timedelta(days=1)
+NOTHING_ENDED = {"office": None, "team": None, "branch": None, "delegation": None}
 
 
 @pytest.fixture
@@ -57,11 +58,15 @@ def chair(world, by_and_now):
     return issue_neighbour_card(world.li, **by_and_now)
 
 
-def list_end_dates():
-    return [
-        list(model.objects.order_by("pk").values_list("ends_on", flat=True))
-        for model in (Office, Membership, Delegation)
-    ]
+def read_end_dates():
+    """Return the last days of what the `chair` fixture made."""
+    team, branch = Membership.objects.order_by("pk")
+    return {
+        "office": Office.objects.get().ends_on,
+        "team": team.ends_on,
+        "branch": branch.ends_on,
+        "delegation": Delegation.objects.get().ends_on,
+    }
 
 
 def sign_in(card):
@@ -84,25 +89,34 @@ def test_everything_ends_and_a_mistake_restores_it(world, chair, by_and_now, tod
     last_day = today - A_DAY
     actions.record_departure(person=world.li, died=died, **by_and_now)
 
-    assert list_end_dates() == [[last_day], [last_day, last_day if died else None], [last_day]]
-    assert (sign_in(chair), session.get("/me/").status_code) == (None, 302)
+    branch_end = last_day if died else None  # moving away does not end it
+    assert read_end_dates() == {"office": last_day, "team": last_day, "branch": branch_end, "delegation": last_day}
+
+    new_session = sign_in(chair)
+    assert new_session is None
+    assert session.get("/me/").status_code == 302
     assert list_vacancy_tasks(world.worker) == ["委托代办的人", f"{world.committee.name} 主任"]
     assert list_vacancy_tasks(world.stranger) == []
     assert "已无法继续代办" in Notification.objects.get(person=world.wang, done_at=None).text
     assert not list(checks.run_integrity_checks())
 
     actions.undo_departure(person=world.li, **by_and_now)
-    assert list_end_dates() == [[None], [None, None], [None]]
-    assert sign_in(chair).get("/me/").status_code == 200
-    assert (list_vacancy_tasks(world.worker), Notification.objects.filter(done_at=None).count()) == ([], 0)
+    assert read_end_dates() == NOTHING_ENDED
+
+    new_session = sign_in(chair)
+    assert new_session.get("/me/").status_code == 200
+    assert list_vacancy_tasks(world.worker) == []
+    assert Notification.objects.filter(done_at=None).count() == 0
 
 
 def test_whoever_moves_back_has_her_card_again_but_not_her_office(world, chair, by_and_now, today):
     actions.record_departure(person=world.li, **by_and_now)
     actions.move_person(person=world.li, to=world.door, **by_and_now)
+    session = sign_in(chair)
 
-    assert sign_in(chair) is not None
-    assert (list(list_office_holders(world.committee, today)), len(list_vacancy_tasks(world.worker))) == ([], 2)
+    assert session is not None
+    assert list(list_office_holders(world.committee, today)) == []
+    assert len(list_vacancy_tasks(world.worker)) == 2
 
 
 def test_a_corrected_day_moves_the_last_day_and_tells_nobody_again(world, chair, by_and_now, today):
@@ -110,11 +124,12 @@ def test_a_corrected_day_moves_the_last_day_and_tells_nobody_again(world, chair,
     actions.record_departure(person=world.li, on=today - 10 * A_DAY, died=True, **by_and_now)
     last_day = today - 11 * A_DAY
 
-    assert list_end_dates() == [[last_day], [last_day, last_day], [last_day]]
-    assert (Vacancy.objects.count(), Notification.objects.count()) == (2, 1)
+    assert read_end_dates() == {"office": last_day, "team": last_day, "branch": last_day, "delegation": last_day}
+    assert Vacancy.objects.count() == 2
+    assert Notification.objects.count() == 1
 
     actions.undo_departure(person=world.li, **by_and_now)
-    assert list_end_dates() == [[None], [None, None], [None]]
+    assert read_end_dates() == NOTHING_ENDED
 
 
 def test_a_successor_ends_the_task_and_keeps_the_office(world, chair, by_and_now, today):
@@ -123,9 +138,8 @@ def test_a_successor_ends_the_task_and_keeps_the_office(world, chair, by_and_now
 
     assert list_vacancy_tasks(world.worker) == ["委托代办的人"]
 
-    page = signed_in("gh-worker", "worker", world.gh).post(
-        f"/desk/people/{world.li.uuid}/back/", {"do": "mistake"}, follow=True
-    )
+    desk = signed_in("gh-worker", "worker", world.gh)
+    page = desk.post(f"/desk/people/{world.li.uuid}/back/", {"do": "mistake"}, follow=True)
     assert "主任已由王桂芳接任，原职务未恢复" in page.text
     assert [office.person for office in list_office_holders(world.committee, today)] == [world.wang]
 
@@ -136,7 +150,9 @@ def test_a_worker_may_say_that_no_successor_is_needed(world, chair, by_and_now):
 
     for task in tasks.list_open_tasks(world.worker, now=timezone.now(), only="people.vacancy"):
         assert "李志强" in desk.get(task.url).text
-        assert desk.post(task.url, {"do": "close"})["Location"] == "/desk/"
+        response = desk.post(task.url, {"do": "close"})
+        assert response["Location"] == "/desk/"
+
     assert list_vacancy_tasks(world.worker) == []
 
 
@@ -146,7 +162,8 @@ def test_a_work_login_ends_with_a_death_and_a_steward_is_asked_either_way(world,
     work_login.update(resident=world.wang, place=world.gh)
     actions.record_departure(person=world.wang, died=died, **by_and_now)
 
-    assert (work_login.get().is_active, Vacancy.objects.get().verb) == (not died, "access.manage")
+    assert work_login.get().is_active == (not died)
+    assert Vacancy.objects.get().verb == "access.manage"
 
     actions.undo_departure(person=world.wang, **by_and_now)
     assert work_login.get().is_active
@@ -191,8 +208,10 @@ def test_what_an_older_version_left_running_is_a_note_and_the_tick_ends_it(world
     assert len(list_vacancy_tasks(world.worker)) == 2
 
 
-@pytest.mark.parametrize("older", [False, True])
-def test_verify_finds_two_memberships_of_a_merged_person(world, by_and_now, older):
+@pytest.mark.parametrize(
+    ("one_of_each", "finding_count", "note_count"), [(True, 1, 0), (False, 0, 1)], ids=["current_merge", "older_merge"]
+)
+def test_verify_finds_two_memberships_of_a_merged_person(world, by_and_now, one_of_each, finding_count, note_count):
     for person in (world.wang, world.li):
         groups.add_group_member(group=world.committee, person=person, on=SINCE, **by_and_now)
     actions.merge_people(keep=world.wang, other=world.li, **by_and_now)
@@ -200,9 +219,9 @@ def test_verify_finds_two_memberships_of_a_merged_person(world, by_and_now, olde
     assert filter_resident_findings(checks.run_integrity_checks()) == []
 
     Membership.objects.update(ends_on=None)
-    Merge.objects.update(one_of_each=not older)
-    assert len(filter_resident_findings(checks.run_integrity_checks())) == (0 if older else 1)
-    assert len(filter_resident_findings(checks.list_check_notes())) == (1 if older else 0)
+    Merge.objects.update(one_of_each=one_of_each)
+    assert len(filter_resident_findings(checks.run_integrity_checks())) == finding_count
+    assert len(filter_resident_findings(checks.list_check_notes())) == note_count
 
 
 def test_a_merge_leaves_one_office(world, by_and_now, today):
@@ -231,26 +250,33 @@ def test_unmerging_from_a_departed_record_restores_everything(world, chair, by_a
     if not left_before:
         actions.record_departure(person=twin, **by_and_now)
 
-    assert sign_in(chair) is None
+    session = sign_in(chair)
+    assert session is None
     assert not list(checks.run_integrity_checks())
 
     actions.unmerge_people(merge=Merge.objects.get(), **by_and_now)
-    assert list_end_dates() == [[None], [None, None], [None]]
-    assert sign_in(chair) is not None
+    assert read_end_dates() == NOTHING_ENDED
+
+    session = sign_in(chair)
+    assert session is not None
 
 
 def test_the_home_page_and_the_search_stop_naming_whoever_is_gone(world, by_and_now, today):
     Group.objects.filter(pk=world.committee.pk).update(phone="000-87654321")
     groups.appoint_to_office(group=world.committee, title="主任", person=world.li, starts_on=today, **by_and_now)
 
-    def list_mentions():
-        people = [name for desk in list_public_phone_contacts(world.gh.path, today) for name, _title in desk.people]
-        return ["李志强" in people, "主任" in Client().get("/search/", {"q": "李志强"}).text]
+    def list_names_on_home_page():
+        return [name for desk in list_public_phone_contacts(world.gh.path, today) for name, _title in desk.people]
 
-    assert list_mentions() == [True, True]
+    def read_search_page():
+        return Client().get("/search/", {"q": "李志强"}).text
+
+    assert "李志强" in list_names_on_home_page()
+    assert "主任" in read_search_page()
 
     actions.record_departure(person=world.li, **by_and_now)
-    assert list_mentions() == [False, False]
+    assert "李志强" not in list_names_on_home_page()
+    assert "主任" not in read_search_page()
 
 
 def test_the_form_says_what_will_end_and_asks_whether_she_died(world, chair, today):
@@ -260,7 +286,9 @@ def test_the_form_says_what_will_end_and_asks_whether_she_died(world, chair, tod
 
     assert f"职务：{world.committee.name} 主任" in html
     assert "受托代办：1 人" in html
-    assert desk.post(url, {"on": today, "died": "on", "to": world.yx.pk}).status_code == 422
+
+    died_and_moved_response = desk.post(url, {"on": today, "died": "on", "to": world.yx.pk})
+    assert died_and_moved_response.status_code == 422
 
     desk.post(url, {"on": today, "died": "on"})
     assert departures.has_died(world.li)

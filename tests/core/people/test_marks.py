@@ -70,16 +70,21 @@ def test_a_mark_is_added_once_ended_and_taken_up_again(roll, worker):
     add_url = f"/desk/people/{gu.uuid}/marks/"
     form_data = {"kind": "disabled", "value": "三级", "starts_on": "2027-01-05"}
 
-    assert "三级" in worker.post(add_url, form_data, follow=True).text
-    assert "已有“残疾”标签" in worker.post(add_url, form_data).text
+    response = worker.post(add_url, form_data, follow=True)
+    assert "三级" in response.text
+    response = worker.post(add_url, form_data)
+    assert "已有“残疾”标签" in response.text
 
     mark = gu.marks.get()
     assert (mark.checked_on, mark.check_due_on) == (date(2027, 3, 1), date(2029, 3, 1))
 
     mark_url = f"{DUE}{mark.uuid}/"
-    assert "已结束" in worker.post(mark_url, {"found": "ended"}, follow=True).text
+    response = worker.post(mark_url, {"found": "ended"}, follow=True)
+    assert "已结束" in response.text
     assert gu.marks.get().ends_on == date(2027, 2, 28)
-    assert "结束日期已过" in worker.post(mark_url, {"found": "holds", "ends_on": "2027-02-28"}).text
+
+    response = worker.post(mark_url, {"found": "holds", "ends_on": "2027-02-28"})
+    assert "结束日期已过" in response.text
 
     worker.post(mark_url, {"found": "holds"})
     assert gu.marks.get().ends_on is None
@@ -93,7 +98,8 @@ def test_a_mark_lapses_into_a_task_until_it_is_checked(roll, world, worker):
     assert "核实居民标签" in worker.get("/desk/").text
 
     # not 蒋宝林, whose mark has ended, nor 孙阿娣, who left, nor 许文彬 of another community
-    names = sorted(row[0].split()[0] for row in read_rows(worker.get(DUE).text)[-9:])
+    due_rows = read_rows(worker.get(DUE).text)[-9:]
+    names = sorted(resident_cell.split()[0] for resident_cell, *_other_cells in due_rows)
     assert names == sorted(["沈桂英"] * 3 + ["吴月娥"] * 2 + ["陆阿根", "周德明", "周建华", "龙志强"])
 
     mark_uuids = list(
@@ -102,7 +108,8 @@ def test_a_mark_lapses_into_a_task_until_it_is_checked(roll, world, worker):
     assert len(mark_uuids) == 9
 
     query = "&".join(f"id={mark_uuid}" for mark_uuid in mark_uuids)
-    assert worker.post(f"{DUE}?do=confirm&{query}", {"do": "confirm"}).status_code == 302
+    response = worker.post(f"{DUE}?do=confirm&{query}", {"do": "confirm"})
+    assert response.status_code == 302
     assert "核实居民标签" not in worker.get("/desk/").text
     assert roll["shen68"].marks.get().check_due_on == date(2028, 3, 1)
 
@@ -122,9 +129,13 @@ def test_own_mark_kind_needs_approval_by_a_second_person(roll, world, worker):
     kind = MarkKind.objects.get()
     add_mark_url = f"/desk/people/{roll['lu'].uuid}/marks/"
 
-    assert "“空巢”已存在" in worker.post(KINDS, proposal).text
-    assert worker.post(kind_url, {"do": "approve"}).status_code == 404
-    assert worker.post(add_mark_url, {"kind": kind.code}).status_code == 422
+    # Until it is approved the kind only takes up its name, and the worker cannot approve it.
+    response = worker.post(KINDS, proposal)
+    assert "“空巢”已存在" in response.text
+    response = worker.post(kind_url, {"do": "approve"})
+    assert response.status_code == 404
+    response = worker.post(add_mark_url, {"kind": kind.code})
+    assert response.status_code == 422
     assert "空巢" not in Client().get("/privacy/").text
 
     office = signed_in("office-1", "office", world.street)
@@ -132,10 +143,13 @@ def test_own_mark_kind_needs_approval_by_a_second_person(roll, world, worker):
 
     office.post(kind_url, {"do": "approve"})
     assert "空巢 · 桂花新村社区" in Client().get("/privacy/").text
-    assert worker.post(add_mark_url, {"kind": kind.code}).status_code == 302
+    response = worker.post(add_mark_url, {"kind": kind.code})
+    assert response.status_code == 302
 
     with pytest.raises(Refusal, match="本社区未启用"):
         add_resident_mark(person=roll["xu"], kind=kind.code, by=SYSTEM, now=NOON)
+
+    # Retiring it deletes its marks.
     assert "已登记的 1 条记录将全部删除" in office.get(kind_url, {"do": "retire"}).text
 
     office.post(kind_url, {"do": "retire"})
@@ -150,12 +164,16 @@ def test_own_mark_is_hidden_while_the_person_lives_in_another_community(roll, wo
     office = signed_in("office-1", "office", world.street)
     add_resident_mark(person=lu, kind=kind.code, by=SYSTEM, now=NOON)
 
-    def move_and_read_mark(to):
-        actions.move_person(person=lu, to=to, by=SYSTEM, now=local_noon(2027, 3, 1))
-        due_count = list_resident_marks_to_review(world.clerk, local_noon(2027, 3, 1)).filter(person=lu).count()
-        return "空巢" in office.get(f"/desk/people/{lu.uuid}/").text, due_count
+    now = local_noon(2027, 3, 1)
+    record_url = f"/desk/people/{lu.uuid}/"
 
-    assert [move_and_read_mark(world.yx), move_and_read_mark(world.gh)] == [(False, 1), (True, 2)]
+    actions.move_person(person=lu, to=world.yx, by=SYSTEM, now=now)
+    assert list_resident_marks_to_review(world.clerk, now).filter(person=lu).count() == 1
+    assert "空巢" not in office.get(record_url).text
+
+    actions.move_person(person=lu, to=world.gh, by=SYSTEM, now=now)
+    assert list_resident_marks_to_review(world.clerk, now).filter(person=lu).count() == 2
+    assert "空巢" in office.get(record_url).text
 
 
 def test_nobody_approves_her_own_proposal(world):
@@ -217,10 +235,14 @@ def test_resident_sees_accesses_and_handovers_of_her_own_data(roll, world, worke
 def test_marks_go_two_years_after_their_end_or_their_missed_check_and_handovers_after_three(roll):
     log_data_handover([roll["lu"]], recipient="区民政局", purpose="发补贴", columns=[], viewer=SYSTEM, now=NOON)
 
-    def expire_and_count(now):
+    for now, marks_left, handovers_left in (
+        (local_noon(2028, 3, 31), 12, 1),
+        (local_noon(2028, 4, 1), 11, 1),  # the mark that had ended
+        (local_noon(2029, 3, 2), 11, 1),
+        (local_noon(2029, 3, 3), 0, 0),  # the marks that missed their check, and the handover
+    ):
         for name in ("people.marks", "people.handovers"):
             retention.delete_expired_batch(retention.find_retention_category(name), now=now)
-        return Mark.objects.count(), Handover.objects.count()
 
-    days = [local_noon(2028, 3, 31), local_noon(2028, 4, 1), local_noon(2029, 3, 2), local_noon(2029, 3, 3)]
-    assert [expire_and_count(day) for day in days] == [(12, 1), (11, 1), (11, 1), (0, 0)]
+        assert Mark.objects.count() == marks_left, now
+        assert Handover.objects.count() == handovers_left, now
