@@ -16,27 +16,38 @@ from tests.apps.deliberation.room_states import COUNCIL, OPENED, Rules, count_ha
 
 def build_room_with_one_recusal(**options):
     """Eight of nine are there, and one of them stands aside on item 1."""
-    rules = Rules(8, 9, **options)
+    rules = Rules(members=8, entitled=9, **options)
     rules.update_seat(8, conflicts=frozenset({1}))
     return rules
 
 
 @pytest.mark.parametrize(
-    ("base", "item", "yes", "expected"),
+    ("base", "item", "yes", "conflicted", "passed", "needed", "base_count"),
     [
-        ("present", 1, 4, (1, True, 4, 7)),
-        ("present", 1, 3, (1, False, 4, 7)),
-        ("present", 2, 4, (0, False, 5, 8)),
-        ("entitled", 1, 5, (1, True, 5, 9)),
-        ("entitled", 1, 4, (1, False, 5, 9)),
+        ("present", 1, 4, 1, True, 4, 7),
+        ("present", 1, 3, 1, False, 4, 7),
+        ("present", 2, 4, 0, False, 5, 8),
+        ("entitled", 1, 5, 1, True, 5, 9),
+        ("entitled", 1, 4, 1, False, 5, 9),
     ],
 )
-def test_the_majority_is_of_those_who_do_not_stand_aside_or_of_all_entitled(base, item, yes, expected):
+def test_the_majority_is_of_those_who_do_not_stand_aside_or_of_all_entitled(
+    *, base, item, yes, conflicted, passed, needed, base_count
+):
     meeting = build_room_with_one_recusal(procedure=replace(COUNCIL, base=base)).meeting
     vote = vote_counts.compute_motion_vote_result(meeting, item, OPENED, (count_hands(yes),))
-    conflicted, passed, needed, base_count = expected
 
-    assert vote == Vote(OPENED, (count_hands(yes),), 9, 8, conflicted, "council@2000-01-01", passed, needed, base_count)
+    assert vote == Vote(
+        at=OPENED,
+        counts=(count_hands(yes),),
+        entitled=9,
+        present=8,
+        conflicted=conflicted,
+        procedure="council@2000-01-01",
+        passed=passed,
+        needed=needed,
+        of=base_count,
+    )
 
     base_text = f"在场有表决权的 {base_count} 人" if base == "present" else f"按应到 {base_count} 人计"
     assert f"{base_text}：赞成 {yes} 票，" in vote_counts.describe_vote_verdict(meeting, vote)
@@ -44,8 +55,8 @@ def test_the_majority_is_of_those_who_do_not_stand_aside_or_of_all_entitled(base
 
 def test_two_thirds_are_counted_without_those_who_stand_aside():
     rules = build_room_with_one_recusal()
-    rules.record_leaving(1, 5)
-    rules.record_leaving(2, 10)
+    rules.record_leaving(seat_number=1, at=5)
+    rules.record_leaving(seat_number=2, at=10)
 
     vote = vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=9), (count_hands(6),))
     assert vote.counted == 6
@@ -56,10 +67,11 @@ def test_two_thirds_are_counted_without_those_who_stand_aside():
 
 def test_sheets_given_out_and_hands_together_are_no_more_than_those_with_a_vote():
     meeting = build_room_with_one_recusal().meeting
-    paper = ChannelCount("paper", 1, 1, 0, issued=4)
+    paper = ChannelCount("paper", yes=1, no=1, abstain=0, issued=4)
     vote = vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (count_hands(3), paper))
 
-    assert (vote.passed, vote_counts.count_non_voters(vote)) == (True, 2)
+    assert vote.passed is True
+    assert vote_counts.count_non_voters(vote) == 2  # 7 with a vote, less 3 hands and 2 sheets that came back
 
     with pytest.raises(Refusal, match="共 8 人，多于有表决权的 7 人"):
         vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (count_hands(4), paper))
@@ -67,11 +79,13 @@ def test_sheets_given_out_and_hands_together_are_no_more_than_those_with_a_vote(
 
 def test_motion_result_mentions_non_voters_and_every_replaced_count():
     meeting = build_room_with_one_recusal().meeting
-    first, second, last = (
-        vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (count,))
-        for count in (count_hands(1, 2, 3), count_hands(2, 5), count_hands(4, 2))
+    counts = (count_hands(yes=1, no=2, abstain=3), count_hands(yes=2, no=5), count_hands(yes=4, no=2))
+    voided, corrected, final = (
+        vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (count,)) for count in counts
     )
-    motion = Motion(1, "装道闸", "", OPENED, vote=last, earlier=((first, ""), (second, "抄错了。")))
+    motion = Motion(
+        item=1, text="装道闸", mover="", moved_at=OPENED, vote=final, earlier=((voided, ""), (corrected, "抄错了。"))
+    )
 
     assert vote_counts.describe_motion_result(meeting, motion) == (
         "在场有表决权的 7 人：赞成 4 票，反对 2 票，弃权 0 票；通过需 4 票赞成，通过。 另有 1 人在场未表决。 "
@@ -81,75 +95,88 @@ def test_motion_result_mentions_non_voters_and_every_replaced_count():
 
 
 def test_a_vote_is_questioned_when_a_late_note_turns_its_result():
-    rules = Rules(8, 9)
-    narrow_motion, clear_motion = (
-        Motion(
-            1,
-            "",
-            "",
-            OPENED,
-            vote=vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED, (count_hands(yes),)),
-        )
-        for yes in (4, 5)
-    )
-    rules.record_leaving(8, 0)
+    rules = Rules(members=8, entitled=9)
+
+    def build_counted_motion(yes):
+        vote = vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED, (count_hands(yes),))
+        return Motion(item=1, text="", mover="", moved_at=OPENED, vote=vote)
+
+    narrow_motion = build_counted_motion(yes=4)  # fails among eight, but would pass among seven
+    clear_motion = build_counted_motion(yes=5)
+    rules.record_leaving(seat_number=8, at=0)
 
     assert vote_counts.find_reason_vote_is_invalid(rules.meeting, narrow_motion)
     assert not vote_counts.find_reason_vote_is_invalid(rules.meeting, clear_motion)
 
 
 def test_a_count_keeps_its_areas_in_its_entry():
-    counts = (ChannelCount("paper", 5, 4, 3, 2, 15, area=600_00, area_yes=300_01), count_hands(1))
-    assert vote_counts.parse_vote_counts(map(vote_counts.serialize_vote_count, counts)) == counts
+    paper = ChannelCount("paper", yes=5, no=4, abstain=3, invalid=2, issued=15, area=600_00, area_yes=300_01)
+    counts = (paper, count_hands(1))
+    serialized_counts = [vote_counts.serialize_vote_count(count) for count in counts]
+
+    assert vote_counts.parse_vote_counts(serialized_counts) == counts
 
 
-def build_room_with_options(most=2):
+def build_room_with_options(max_ticks=2):
+    """List three options for item 1, five minutes after the opening."""
     rules = build_room_with_one_recusal()
     rules.apply_act(
         "options_listed",
-        5,
+        at=5,
         item=1,
         money=100_00,
         options=[["灯", 60_00], ["椅", 40_00], ["树", 50_00]],
-        most=most,
+        most=max_ticks,
         anew=False,
     )
     return rules
 
 
-def type_slips(rules, *ticks, at=5):
-    rules.apply_act("slips_typed", at, item=1, slips=list(ticks))
+def type_slips(rules, *slips, at=5):
+    """Type slips for item 1 and return its poll; a slip is the list of option numbers ticked, or "void"."""
+    rules.apply_act("slips_typed", at, item=1, slips=list(slips))
     return rules.room.tickings[1]
 
 
-def test_a_slip_ticks_listed_options_up_to_the_most():
-    assert type_slips(build_room_with_options(), [1, 3]).slips == ((1, 3),)
-    assert [type_slips(build_room_with_options(most), [1, 2, 3]).returned for most in (0, 3)] == [1, 1]
+def test_a_slip_keeps_the_options_ticked():
+    poll = type_slips(build_room_with_options(), [1, 3])
+    assert poll.slips == ((1, 3),)
 
-    for ticks, message in (
-        ([0], "不存在的选项序号"),
-        ([4], "不存在的选项序号"),
-        ([1, 1], "重复的序号"),
-        ([1, 2, 3], "超过 2 项"),
-    ):
-        with pytest.raises(Refusal, match=message):
-            type_slips(build_room_with_options(), ticks)
 
-    for most in (-1, 4):
-        with pytest.raises(Refusal, match="不能超过选项总数"):
-            build_room_with_options(most)
+@pytest.mark.parametrize("max_ticks", [0, 3], ids=["no_limit", "as_many_as_options"])
+def test_a_slip_may_tick_every_option_if_the_limit_allows(max_ticks):
+    poll = type_slips(build_room_with_options(max_ticks), [1, 2, 3])
+    assert poll.returned == 1
+
+
+@pytest.mark.parametrize(
+    ("ticks", "message"),
+    [([0], "不存在的选项序号"), ([4], "不存在的选项序号"), ([1, 1], "重复的序号"), ([1, 2, 3], "超过 2 项")],
+    ids=["before_first", "after_last", "repeated", "too_many"],
+)
+def test_a_slip_with_invalid_ticks_is_refused(ticks, message):
+    with pytest.raises(Refusal, match=message):
+        type_slips(build_room_with_options(), ticks)
+
+
+@pytest.mark.parametrize("max_ticks", [-1, 4])
+def test_a_tick_limit_outside_the_number_of_options_is_refused(max_ticks):
+    with pytest.raises(Refusal, match="不能超过选项总数"):
+        build_room_with_options(max_ticks)
 
 
 def test_no_more_slips_come_back_than_could_vote_when_the_list_was_made():
     rules = build_room_with_options()
-    rules.record_leaving(1, 6)
+    rules.record_leaving(seat_number=1, at=6)
+    valid_slips = [[1]] * 6
+    poll = type_slips(rules, *valid_slips, "void", at=7)
 
-    assert type_slips(rules, *[[1]] * 6, "void", at=7).returned == 7
+    assert poll.returned == 7
 
     with pytest.raises(Refusal, match="8 张，多于有表决权的 7 人"):
         type_slips(rules, [2], at=7)
     with pytest.raises(Refusal, match="已重新设置"):
-        type_slips(build_room_with_options(), [1], at=4.9)
+        type_slips(build_room_with_options(), [1], at=4.9)  # just before the options were listed
 
 
 def test_a_corrected_slip_keeps_its_number_and_a_struck_one_is_not_counted():
@@ -157,10 +184,10 @@ def test_a_corrected_slip_keeps_its_number_and_a_struck_one_is_not_counted():
     type_slips(rules, [1], [2], [3])
     for number in (0, 4):
         with pytest.raises(Refusal, match=f"第 {number} 张不存在"):
-            rules.apply_act("slip_corrected", 6, item=1, slip=number, ticks=[1])
+            rules.apply_act("slip_corrected", at=6, item=1, slip=number, ticks=[1])
 
     for number, ticks in ((1, [2, 3]), (3, "struck")):
-        rules.apply_act("slip_corrected", 6, item=1, slip=number, ticks=ticks)
+        rules.apply_act("slip_corrected", at=6, item=1, slip=number, ticks=ticks)
 
     poll = option_ballots.get_spending_option_poll(rules.room, 1)
 

@@ -42,20 +42,28 @@ def list_texts(rows: object) -> list[str]:
     return [entry.text for entry in rows]  # type: ignore[attr-defined]
 
 
+def list_diary_check_findings() -> list[str]:
+    """Run the diary's integrity check and return its findings, without the counts that it also yields."""
+    check = next(candidate for candidate in checks.list_integrity_checks() if candidate.name == "民情日记")
+    return [finding.what for finding in check.run() if not isinstance(finding, int)]
+
+
 def test_the_same_entry_sent_again_is_one_entry(world: World) -> None:
     diary_note = build_note(world, settled=Resolution("watched", whom="物业", due_on=date(2026, 3, 5)))
     for _ in range(3):
         entries.save_diary_entry(note=diary_note, by=world.worker, now=NOON)
 
-    assert (DiaryEntry.objects.count(), DiaryThing.objects.count(), Entry.objects.count()) == (1, 1, 0)
+    assert DiaryEntry.objects.count() == 1
+    assert DiaryThing.objects.count() == 1
+    assert Entry.objects.count() == 0
     assert DiaryEntry.objects.get().place == world.door
 
 
 def test_entries_stand_in_the_order_in_which_things_were_heard(world: World) -> None:
-    for minute in (3, 1, 2):
-        entries.save_diary_entry(
-            note=build_note(world, str(minute), heard_at=later(minutes=-minute)), by=world.worker, now=NOON
-        )
+    for minutes_ago in (3, 1, 2):
+        diary_note = build_note(world, str(minutes_ago), heard_at=later(minutes=-minutes_ago))
+        entries.save_diary_entry(note=diary_note, by=world.worker, now=NOON)
+
     assert list_texts(queries.select_diary_entries(world.worker)) == ["1", "2", "3"]
 
 
@@ -74,8 +82,11 @@ def test_later_version_from_a_phone_replaces_the_earlier_one_for_good(world: Wor
         entry = entries.save_diary_entry(note=version, by=world.worker, now=later(minutes=3))
 
     assert list_texts(DiaryEntry.objects.all()) == ["改过的"]
-    assert (entry.door, entry.additions.count(), entry.things.count()) == ("3-202", 0, 1)
+    assert entry.door == "3-202"
+    assert entry.additions.count() == 0
+    assert entry.things.count() == 1
 
+    # A version that arrives after the day for editing becomes an addition, once.
     late_version = build_note(
         world, "两天后才连上", written_at=later(minutes=9), uuid=first_version.uuid, replaces=(NOON, later(minutes=2))
     )
@@ -104,17 +115,20 @@ def test_edit_that_a_device_has_not_seen_is_never_overwritten(world: World, minu
 
     entry.refresh_from_db()
 
-    assert (entry.text, list_texts(entry.additions.all())) == ("灯不亮，平板上改的", ["灯不亮，手机上改的"])
+    assert entry.text == "灯不亮，平板上改的"
+    assert list_texts(entry.additions.all()) == ["灯不亮，手机上改的"]
 
 
 def test_stale_form_is_refused_and_keeps_its_text(world: World) -> None:
     entry = entries.save_diary_entry(note=build_note(world), by=world.worker, now=timezone.now())
     client = signed_in("gh-worker", "worker", world.gh)
     url = f"/desk/diary/{entry.uuid}/"
-    digests = re.findall(r'name="seen" value="([0-9a-f]{64})"', client.get(f"{url}?do=change").content.decode())
+    form_page = client.get(f"{url}?do=change").content.decode()
+    digests = re.findall(r'name="seen" value="([0-9a-f]{64})"', form_page)
     form_values = {"seen": digests, "community": world.gh.path, "heard_at": "2026-03-02T12:00"}
 
-    assert client.post(f"{url}change/", form_values | {"text": "平板"}).status_code == 302
+    first_response = client.post(f"{url}change/", form_values | {"text": "平板"})
+    assert first_response.status_code == 302
 
     stale_response = client.post(f"{url}change/", form_values | {"text": "手机"})
     assert stale_response.status_code == 422
@@ -136,7 +150,9 @@ def test_words_are_changed_within_a_day_and_only_added_to_afterwards(world: Worl
     entries.append_to_diary_entry(uuid=entry.uuid, text="修好了", by=world.worker, now=later(days=9), key="k")
     entry.refresh_from_db()
 
-    assert (entry.text, entry.place.name, list_texts(entry.additions.all())) == ("三楼的灯不亮", "3 幢 202", ["修好了"])
+    assert entry.text == "三楼的灯不亮"
+    assert entry.place.name == "3 幢 202"
+    assert list_texts(entry.additions.all()) == ["修好了"]
 
 
 @pytest.mark.parametrize(
@@ -150,6 +166,7 @@ def test_words_are_changed_within_a_day_and_only_added_to_afterwards(world: Worl
         ("好", None, later(minutes=6)),
         ("好", None, later(days=-365 * 61)),
     ],
+    ids=["empty", "blank", "too_long", "together_with_nobody", "watched_without_day", "in_future", "decades_ago"],
 )
 def test_invalid_note_is_refused_with_a_message(
     world: World, text: str, settled: Resolution | None, heard: datetime
@@ -201,7 +218,8 @@ def test_nobody_else_reads_changes_or_takes_over_an_entry(world: World) -> None:
         with pytest.raises(Http404):
             act(world.colleague)
 
-    assert (list_texts(DiaryEntry.objects.all()), Voice.objects.count()) == (["仅自己可见"], 0)
+    assert list_texts(DiaryEntry.objects.all()) == ["仅自己可见"]
+    assert Voice.objects.count() == 0
 
 
 def test_overdue_items_come_first_until_they_are_done(world: World) -> None:
@@ -220,7 +238,8 @@ def test_overdue_items_come_first_until_they_are_done(world: World) -> None:
         ("后", False),
     ]
 
-    entries.mark_diary_item_done(uuid=due_items[0].entry.uuid, thing=due_items[0].thing.uuid, by=world.worker, now=NOON)  # type: ignore[union-attr]
+    first_due = due_items[0]
+    entries.mark_diary_item_done(uuid=first_due.entry.uuid, thing=first_due.thing.uuid, by=world.worker, now=NOON)  # type: ignore[union-attr]
     entries.mark_diary_item_done(uuid=follow_up_entry.uuid, thing=None, by=world.worker, now=NOON)
     remaining_items = queries.load_due_diary_items(
         queries.select_open_diary_items(world.worker), today=date(2026, 3, 6)
@@ -252,8 +271,10 @@ def test_voices_are_drawn_from_an_entry_and_do_not_point_back(world: World) -> N
     payloads = " ".join(Entry.objects.values_list("payload", flat=True))
     assert str(entry.uuid) not in payloads
     assert "债" not in payloads
+
     outcomes = [outcome for check in checks.list_integrity_checks() for outcome in check.run()]
-    assert not [outcome for outcome in outcomes if not isinstance(outcome, int)]
+    findings = [outcome for outcome in outcomes if not isinstance(outcome, int)]  # a check also yields counts
+    assert not findings
 
 
 def test_a_voice_of_another_diary_is_found_by_the_check(world: World) -> None:
@@ -262,9 +283,9 @@ def test_a_voice_of_another_diary_is_found_by_the_check(world: World) -> None:
         uuid=entry.uuid, words="灯", place=world.door, person=None, by=world.worker, now=NOON
     )
     DiaryEntry.objects.update(author=world.colleague.ref)
-    check = next(candidate for candidate in checks.list_integrity_checks() if candidate.name == "民情日记")
 
-    assert ["并非来自此日记" in finding.what for finding in check.run() if not isinstance(finding, int)] == [True]
+    (finding,) = list_diary_check_findings()
+    assert "并非来自此日记" in finding
 
 
 def test_words_are_found_in_ones_own_diary_alone(world: World) -> None:
@@ -293,7 +314,9 @@ def test_erased_person_is_redacted_from_the_diary(world: World) -> None:
     lines = list(store.lines(world.wang))
     assert len(lines) == 2
     assert not [line for line in lines if "摔" in line.text or "病" in line.text]
-    assert store.erase(world.wang, SYSTEM, NOON).gone == 2
+
+    erasure = store.erase(world.wang, SYSTEM, NOON)
+    assert erasure.gone == 2
     assert list_texts(DiaryEntry.objects.order_by("pk")) == ["某人摔了一跤", "听李志强说某人病了"]
     assert list_texts(DiaryAddition.objects.all()) == ["某人出院了"]
 
@@ -312,13 +335,10 @@ def test_entries_are_deleted_after_ten_years(world: World) -> None:
         note=build_note(world, "昨天", heard_at=later(days=3652)), by=world.worker, now=later(days=3653)
     )
     findable_count = Findable.objects.count()
-    deleted_counts = {
-        name: count
-        for name, count in retention.delete_all_expired(now=later(days=3653, seconds=1))
-        if name == "voice.diary"
-    }
 
-    assert deleted_counts == {"voice.diary": 1}
+    deleted_counts = dict(retention.delete_all_expired(now=later(days=3653, seconds=1)))  # 3653 days are ten years
+
+    assert deleted_counts["voice.diary"] == 1
     assert list_texts(DiaryEntry.objects.all()) == ["昨天"]
     assert not DiaryVoice.objects.exists()
     assert Findable.objects.count() < findable_count
@@ -331,7 +351,8 @@ def test_unknown_people_cannot_be_tagged(world: World) -> None:
             entries.tag_diary_entry(uuid=entry.uuid, people=[str(unknown)], household="", by=world.worker, now=NOON)
     households, people = queries.list_residents_at_diary_address(entry, world.worker)
 
-    assert (len(households), people) == (1, [world.wang])
+    assert len(households) == 1
+    assert people == [world.wang]
 
 
 def test_handover_lets_a_colleague_read_only_the_earlier_entries(world: World) -> None:
@@ -367,7 +388,8 @@ def test_open_follow_ups_go_with_a_handing_over_and_the_successor_can_finish_the
     watch(settled=entries.Resolution("watched", "交接以后写的", due_on=today), now=later(minutes=2))
 
     due_items = queries.load_due_diary_items(queries.select_open_diary_items(world.colleague), today=today)
-    assert sorted(due_item.thing.what if due_item.thing else "跟进" for due_item in due_items) == ["催物业", "跟进"]
+    due_texts = [due_item.thing.what if due_item.thing else "跟进" for due_item in due_items]
+    assert sorted(due_texts) == ["催物业", "跟进"]
     assert not queries.select_open_diary_items(world.clerk)
 
     entries.mark_diary_item_done(uuid=entry.uuid, thing=None, by=world.colleague, now=later(minutes=3))
@@ -398,17 +420,14 @@ def test_diary_text_appears_on_nobody_elses_pages(world: World, name: str, role:
 
 
 def test_a_note_of_photos_alone_passes_the_check_and_an_empty_one_does_not(world: World) -> None:
-    def list_findings() -> list[str]:
-        check = next(candidate for candidate in checks.list_integrity_checks() if candidate.name == "民情日记")
-        return [finding.what for finding in check.run() if not isinstance(finding, int)]
-
     entry = entries.save_diary_entry(
         note=build_note(world, "", door="", photos=(build_jpeg(), build_jpeg("red"))), by=world.worker, now=NOON
     )
-    assert list_findings() == []
+    assert list_diary_check_findings() == []
 
     redact_person_from_entry(entry, world.wang)
-    assert (entry.photos.count(), list_findings()) == (0, [])
+    assert entry.photos.count() == 0
+    assert list_diary_check_findings() == []
 
     DiaryEntry.objects.update(text="")
-    assert list_findings() == ["日记内容为空或过长"]
+    assert list_diary_check_findings() == ["日记内容为空或过长"]

@@ -65,7 +65,7 @@ def test_a_year_is_bound_for_its_writer_alone(world: World, recent_entry: DiaryE
         "换了灯泡",
     ):
         assert part in text
-    assert text.endswith("3幢2012第3页，共3页")
+    assert text.endswith("3幢2012第3页，共3页")  # the index line (door 3幢201, page 2), then the footer
     assert set(Look.objects.values_list("subject", "purpose")) == {
         (person.uuid, "民情日记装订本") for person in (world.wang, world.li)
     }
@@ -94,7 +94,8 @@ def test_nobody_else_gets_the_volume_or_the_copy(
         assert other_client.get(f"/desk/diary/{path}").status_code == 404, path
 
     response = other_client.post(f"/desk/diary/about/{world.wang.uuid}/", {"entry": [str(recent_entry.uuid)]})
-    assert (response.status_code, Look.objects.count()) == (404, 0)
+    assert response.status_code == 404
+    assert Look.objects.count() == 0
 
 
 def test_a_successor_gets_what_stood_there_when_it_was_handed_over(world: World, recent_entry: DiaryEntry) -> None:
@@ -112,7 +113,7 @@ def test_a_successor_gets_what_stood_there_when_it_was_handed_over(world: World,
 
     assert "灯不亮" in text
     assert "物业" in text
-    assert Look.objects.count() == look_count + 2
+    assert Look.objects.count() == look_count + 2  # one for each tagged person
     for page in (
         text,
         successor.get(diary_url).content.decode(),
@@ -139,7 +140,8 @@ def test_a_long_year_is_bound_in_parts(world: World, monkeypatch: pytest.MonkeyP
 
     client = sign_in_author(world)
     volume_texts = [read_pdf_text(client.get(f"/desk/diary/volume/2026/{part}/")) for part in (1, 2, 3)]
-    assert [[index for index in range(5) if f"第{index}件" in text] for text in volume_texts] == [[0, 1], [2, 3], [4]]
+    indexes_by_volume = [[index for index in range(5) if f"第{index}件" in text] for text in volume_texts]
+    assert indexes_by_volume == [[0, 1], [2, 3], [4]]
 
 
 def test_copy_for_one_person_names_nobody_else_and_is_logged(world: World, recent_entry: DiaryEntry) -> None:
@@ -176,12 +178,14 @@ def test_a_colleagues_entries_are_not_in_ones_copy(world: World, recent_entry: D
     copy_url = f"/desk/diary/about/{world.wang.uuid}/"
 
     assert "摔了一跤" not in client.get(copy_url).content.decode()
-    assert "摔了一跤" not in read_pdf_text(
-        client.post(copy_url, {"entry": [str(colleague_entry.uuid), str(recent_entry.uuid)]})
-    )
+
+    response = client.post(copy_url, {"entry": [str(colleague_entry.uuid), str(recent_entry.uuid)]})
+    assert "摔了一跤" not in read_pdf_text(response)
 
 
 def test_long_and_unprintable_notes_are_bound_too(world: World) -> None:
     write_entry(world.worker, "\u200b", community=world.gh, door="\u200b")
     write_entry(world.worker, "😀" + "字" * 19_000, later(minutes=1), community=world.gh, door="9-909")
-    assert read_pdf_text(sign_in_author(world).get("/desk/diary/volume/2026/")).count("字") == 19_000
+
+    response = sign_in_author(world).get("/desk/diary/volume/2026/")
+    assert read_pdf_text(response).count("字") == 19_000

@@ -21,6 +21,7 @@ from mulin.core.records.day_corrections import correct_record_dates, list_date_c
 from tests.apps.election.election_setup import Poll
 from tests.apps.election.states import DAY, expect_refusal, iso, moment
 
+# A ballot has one mark for each candidate, in the printed order: "o" is for, "x" against and "-" blank.
 ALL_WIN = "o-oooo-"
 
 
@@ -36,7 +37,7 @@ def as_system(poll):
 @pytest.fixture
 def small_poll(world):
     """Three representatives have signed in, and seven stand for five seats."""
-    return Poll(world.committee).list_representatives(3, 3).nominate_seven()
+    return Poll(world.committee).list_representatives(listed=3, came=3).nominate_seven()
 
 
 @pytest.mark.parametrize(
@@ -53,7 +54,7 @@ def small_poll(world):
     ],
 )
 def test_a_voter_is_eighteen_and_lives_here_on_election_day(birth_year, of_age, left_on, expected_text):
-    person = Person(name="某人", birth_year=birth_year, left_on=left_on and iso(left_on))
+    person = Person(name="某人", birth_year=birth_year, left_on=iso(left_on) if left_on else None)
     reason = voters.describe_voter_ineligibility(person, iso(DAY), of_age=of_age)
 
     assert expected_text in reason
@@ -88,12 +89,16 @@ def test_age_is_that_of_election_day_for_voters_and_candidates(world):
     }
 
     assert offered_names == {"生于2008", "生于2009", "李志强"}
-    assert voters.register_voters(people=[people_by_year[2008]], ground="hukou", **poll.how) == []
+
+    refusals = voters.register_voters(people=[people_by_year[2008]], ground="hukou", **poll.how)
+    assert refusals == []
 
     for year, of_age, message in ((2009, False, "今年满 18 周岁"), (2010, True, "未满 18 周岁")):
         with expect_refusal(message):
             poll.nominate(people_by_year[year], of_age=of_age)
-    assert len(poll.nominate(people_by_year[2008]).nominate(people_by_year[2009], of_age=True).state.runners) == 2
+
+    poll.nominate(people_by_year[2008]).nominate(people_by_year[2009], of_age=True)
+    assert len(poll.state.runners) == 2
 
 
 def test_election_day_lies_within_a_year_of_today(world):
@@ -105,16 +110,18 @@ def test_election_day_lies_within_a_year_of_today(world):
         assert poll.state.day == iso(accepted_day)
 
 
+# In days from today: the two elections are first 366 days apart, then 367.
 @pytest.mark.parametrize(("first_poll_days", "same_round", "next_round"), [(-100, 266, 267), (100, -266, -267)])
 def test_a_voter_of_another_community_is_refused_within_a_year(world, first_poll_days, same_round, next_round):
-    first_poll = Poll(world.committee, "residents", days=first_poll_days).register(1, hung=None)
+    first_poll = Poll(world.committee, "residents", days=first_poll_days).register(many=1, hung=None)
     other_poll = Poll(Group.objects.get(key="YX:committee"), "residents")
     scheduling.reschedule_election(starts_at=other_poll.now + timedelta(days=same_round), room="礼堂", **other_poll.how)
     with expect_refusal("不得重复登记"):
         voters.register_voters(people=first_poll.people, ground="resident", **other_poll.how)
-    scheduling.reschedule_election(starts_at=other_poll.now + timedelta(days=next_round), room="礼堂", **other_poll.how)
 
-    assert voters.register_voters(people=first_poll.people, ground="resident", **other_poll.how) == []
+    scheduling.reschedule_election(starts_at=other_poll.now + timedelta(days=next_round), room="礼堂", **other_poll.how)
+    refusals = voters.register_voters(people=first_poll.people, ground="resident", **other_poll.how)
+    assert refusals == []
 
 
 def test_the_next_deadline_is_a_task_from_two_weeks_before(world):
@@ -134,13 +141,14 @@ def test_the_posted_list_and_the_proxies_are_counted_as_they_change(town, world)
 
     assert (town.state.listed, town.state.proxies) == (14, 4)
 
-    for act, voter_index, expected in (
-        (voters.remove_voter, 0, (13, 2)),
-        (voters.remove_voter, 4, (12, 1)),
-        (voters.revoke_proxy, 5, (12, 0)),
-    ):
-        act(voter=town.lines[voter_index], **town.how)
-        assert (town.state.listed, town.state.proxies) == expected
+    voters.remove_voter(voter=town.lines[0], **town.how)  # holds two proxies
+    assert (town.state.listed, town.state.proxies) == (13, 2)
+
+    voters.remove_voter(voter=town.lines[4], **town.how)  # has given one
+    assert (town.state.listed, town.state.proxies) == (12, 1)
+
+    voters.revoke_proxy(voter=town.lines[5], **town.how)
+    assert (town.state.listed, town.state.proxies) == (12, 0)
 
 
 def test_a_candidate_makes_five_promises_at_most_for_days_within_her_term(world):
@@ -155,7 +163,7 @@ def test_a_candidate_makes_five_promises_at_most_for_days_within_her_term(world)
         with expect_refusal("任期之内"):
             promise("2027-06-01", day)
 
-    promise("2026-12-21", *["2031-12-24"] * 5)
+    promise("2026-12-21", *["2031-12-24"] * 5)  # six promises, on the first and the last day allowed
     assert Pledge.objects.count() == 5
 
 
@@ -163,56 +171,62 @@ def test_a_ballot_is_printed_for_every_voter(town):
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     with expect_refusal("至少需印制 12 张"):
         town.nominate_seven().print_ballots(11)
-    assert town.print_ballots(12).state.running.printed == 12
+
+    town.print_ballots(12)
+    assert town.state.running.printed == 12
 
 
 def test_in_a_meeting_that_has_begun_enough_are_printed_for_a_valid_vote(world):
-    poll = Poll(world.committee).list_representatives(9, 7).nominate_seven()
+    poll = Poll(world.committee).list_representatives(listed=9, came=7).nominate_seven()
     with expect_refusal("至少需印制 7 张"):
         poll.print_ballots(6)
-    assert poll.print_ballots(7).state.running.printed == 7
+
+    poll.print_ballots(7)
+    assert poll.state.running.printed == 7
 
 
 def test_only_listed_representatives_count_and_too_few_make_the_vote_void(world):
-    poll = Poll(world.committee).list_representatives(9, 6)
+    poll = Poll(world.committee).list_representatives(listed=9, came=6)
     meeting_args = poll.how | {"number": poll.row.meeting.thread.number}
     (member,) = meetings.add_to_meeting_roll(
         lines=[meetings.NewRollLine("committee", name="老主任 不在册")], **meeting_args
     )
     meetings.sign_in_attendee(listed=member.uuid, **meeting_args)
 
-    assert poll.file.headcount == (9, 6)
+    assert poll.file.headcount == (9, 6)  # entitled, signed in
 
-    poll.nominate_seven().print_ballots().open(6)
+    poll.nominate_seven().print_ballots().open(issued=6)
     ballot_boxes.begin_ballot_count(mixed=False, **poll.how)
     assert poll.state.votes[0].faults == ("too_few",)
 
-    meetings.sign_in_attendee(listed=poll.row.meeting.roll.get(name="代表08 不在册").uuid, **meeting_args)
-    assert poll.print_ballots().open(7).state.phase == "counting"
+    latecomer = poll.row.meeting.roll.get(name="代表08 不在册")
+    meetings.sign_in_attendee(listed=latecomer.uuid, **meeting_args)
+    poll.print_ballots().open(issued=7)
+    assert poll.state.phase == "counting"
 
 
 def test_the_time_of_a_hand_over_is_corrected_within_the_order_of_hand_overs(town):
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     town.nominate_seven().print_ballots()
-    for hours in (5, 2):
+    for hours_ago in (5, 2):
         ballot_boxes.record_ballot_box_custody(
-            box=1, seal="7", keepers="甲一、乙二", at=town.now - timedelta(hours=hours), **town.how
+            box=1, seal="7", keepers="甲一、乙二", at=town.now - timedelta(hours=hours_ago), **town.how
         )
 
-    def correct(index, hours):
-        days = {f"box_handed_{index}": town.now - timedelta(hours=hours)}
+    def correct_hand_over_time(index, hours_ago):
+        days = {f"box_handed_{index}": town.now - timedelta(hours=hours_ago)}
         correct_record_dates(row=town.row, days=days, by=town.how["by"], now=town.now)
 
-    for index, hours, message in (
+    for index, hours_ago, message in (
         (0, 1, "不能早于上一次交接时间"),
         (1, 6, "不能早于上一次交接时间"),
         (1, -1, "不能晚于"),
     ):
         with expect_refusal(message):
-            correct(index, hours)
+            correct_hand_over_time(index, hours_ago)
 
-    for index, hours in ((1, 1), (0, 3), (1, 3)):
-        correct(index, hours)
+    for index, hours_ago in ((1, 1), (0, 3), (1, 3)):
+        correct_hand_over_time(index, hours_ago)
 
     assert [town.now - custody.at for custody in Custody.objects.all()] == [timedelta(hours=3)] * 2
     assert [correction.label for correction in list_date_corrections(town.row)] == [
@@ -227,36 +241,36 @@ def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     town.nominate_seven().print_ballots()
 
-    def hand(keepers="甲一、乙二", **offset):
+    def hand_over_box(keepers="甲一、乙二", **offset):
         ballot_boxes.record_ballot_box_custody(
             box=1, seal="7", keepers=keepers, at=town.now + timedelta(**offset), **town.how
         )
 
     for keepers in ("甲一", "甲一、甲一", "甲一、乙二、甲一"):
         with expect_refusal("至少两名"):
-            hand(keepers)
+            hand_over_box(keepers)
 
     with expect_refusal("不能晚于当前时间"):
-        hand(minutes=5, seconds=1)
+        hand_over_box(minutes=5, seconds=1)
 
-    hand(seconds=30)
+    hand_over_box(seconds=30)
     with expect_refusal("不能早于上一次交接时间"):
-        hand(seconds=-1)
+        hand_over_box(seconds=-1)
 
-    hand(seconds=0)  # a form knows only the minute
-    hand(minutes=5)
+    hand_over_box(seconds=0)  # a form knows only the minute
+    hand_over_box(minutes=5)
     assert Custody.objects.count() == 3
 
 
 def test_ballots_are_typed_in_order_up_to_the_number_returned(small_poll):
-    small_poll.print_ballots().open(3).create_table()
-    for first, why in ((0, "再录入第 0 张"), (2, "请先录入第 1 张")):
-        with expect_refusal(why):
-            small_poll.type("first", [ALL_WIN], first)
+    small_poll.print_ballots().open(issued=3).create_table()
+    for ballot_number, message in ((0, "再录入第 0 张"), (2, "请先录入第 1 张")):
+        with expect_refusal(message):
+            small_poll.type("first", [ALL_WIN], first=ballot_number)
 
     small_poll.type("first", [ALL_WIN] * 3).type("second", [ALL_WIN, "-------"])
     with expect_refusal("共收回 3 张选票，没有第 4 张"):
-        small_poll.type("first", [ALL_WIN], 4)
+        small_poll.type("first", [ALL_WIN], first=4)
 
     file = small_poll.file
 
@@ -284,9 +298,9 @@ def test_the_result_lists_the_elected_first_and_then_by_votes(small_poll):
 
 
 def test_a_void_votes_sheets_are_not_counted_in_the_next(small_poll):
-    small_poll.print_ballots().open(3).count(["-oooo-o"] * 3)
+    small_poll.print_ballots().open(issued=3).count(["-oooo-o"] * 3)
     ballot_boxes.declare_running_vote_void(reason="唱错了", **small_poll.how)
-    small_poll.print_ballots().open(3).count([ALL_WIN] * 3)
+    small_poll.print_ballots().open(issued=3).count([ALL_WIN] * 3)
     results.announce_vote_result(**small_poll.how)
 
     assert [line.yes for line in small_poll.state.votes[1].sums.lines] == [3, 0, 3, 3, 3, 3, 0]
@@ -313,14 +327,18 @@ def test_offices_run_five_years_from_the_day_the_result_hangs_and_old_ones_end_t
 
     assert [str(office.ends_on) for office in old_offices] == ["2026-12-22", "2026-12-22", "2026-12-01"]
 
-    officer_counts = {"2026-12-22": 0, "2026-12-23": 5, "2031-12-22": 5, "2031-12-23": 0}
-    assert {day: len(public.list_elected_officers(world.gh.path, iso(day))) for day in officer_counts} == officer_counts
+    for day, officer_count in (("2026-12-22", 0), ("2026-12-23", 5), ("2031-12-22", 5), ("2031-12-23", 0)):
+        assert len(public.list_elected_officers(world.gh.path, iso(day))) == officer_count, day
     assert Matter.objects.get().commitments.get().due_on == iso("2026-12-23")  # a promise must not start out overdue
 
 
 def test_the_calendar_holds_an_election_from_its_first_moment_and_not_at_its_last(world):
     poll = Poll(world.committee, "residents")
     second = timedelta(seconds=1)
-    spans = ((poll.now, poll.now + second), (poll.now - second, poll.now), (poll.now + second, poll.now + 2 * second))
 
-    assert [public.list_elections_between(start, end, world.gh.path).count() for start, end in spans] == [1, 0, 0]
+    def count_elections(start, end):
+        return public.list_elections_between(start, end, world.gh.path).count()
+
+    assert count_elections(poll.now, poll.now + second) == 1
+    assert count_elections(poll.now - second, poll.now) == 0
+    assert count_elections(poll.now + second, poll.now + 2 * second) == 0

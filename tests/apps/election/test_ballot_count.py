@@ -1,4 +1,7 @@
-"""From printed ballots to offices, and what goes wrong on the way."""
+"""From printed ballots to offices, and what goes wrong on the way.
+
+A ballot has one mark for each candidate, in the printed order: "o" is for, "x" against and "-" blank.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +39,8 @@ def list_next_ballot_names(poll):
 
 
 def get_verdicts_by_name(poll):
-    return {row.name: row.outcome_text for post in count.list_vote_reports(poll.file)[-1].posts for row in post.rows}
+    last_report = count.list_vote_reports(poll.file)[-1]
+    return {row.name: row.outcome_text for post in last_report.posts for row in post.rows}
 
 
 def create_local_rules(world, code="representatives", **figures):
@@ -55,15 +59,18 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
             order=order, woman=False, pledges=[("装扶手", due), ("常走动", None)], **hall.how
         )
 
+    # The first vote fills four of the five seats.
     hall.vote(FOUR_WIN)
     assert hall.elected == ["丁一", "冯三", "刘四", "李五"]
     assert get_verdicts_by_name(hall)["陈六"] == "未当选：还差 1 票"
     assert list_next_ballot_names(hall) == ["陈六", "黄七"]
 
+    # A second vote fills the last one.
     with pytest.raises(Refusal, match="先另行选举"):
         hall.conclude(vacant=True)
     hall.vote(["o-"] * 14 + ["-o"] * 13 + ["xx"] * 14).conclude()  # a third is enough now
 
+    # The elected take office, and their promises become matters.
     holders = [
         (office.title, office.holder_name, office.ends_on)
         for office in list_office_holders(world.committee, hall.today)
@@ -81,25 +88,25 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
     assert (matter.title, matter.holder, matter.commitments.get().due_on) == ("装扶手", world.committee, due)
     assert Pledge.objects.exclude(number="").get().number == matter.thread.number
 
+    # The handover is the last step.
     next_steps = tasks.list_open_tasks(world.clerk, now=hall.now, only="election.next")
     assert [task.due for task in next_steps] == [hall.today + timedelta(days=10)]
 
     results.record_committee_handover(on=hall.today, **hall.how)
     assert hall.file.row.due_on is None
 
+    # The news names the elected; the ledger names nobody.
     stories = news.collect_stories(news.NewsPeriod("BG/", hall.now - timedelta(days=1), hall.now))
     (story,) = (candidate for candidate in stories if candidate.key.startswith("election"))
     assert "主任丁一（30票）" in "".join(story.text)
     assert list(checks.run_integrity_checks()) == []
-    assert not any(
-        name in payload
-        for payload in hall.row.thread.entries.values_list("payload", flat=True)
-        for name in ("丁一", "小录")
-    )
+    for payload in hall.row.thread.entries.values_list("payload", flat=True):
+        assert "丁一" not in payload
+        assert "小录" not in payload
 
 
 def test_more_returned_than_issued_is_void_and_a_new_vote_is_offered(hall):
-    hall.nominate_seven().print_ballots().open(41, 42)
+    hall.nominate_seven().print_ballots().open(issued=41, returned=42)
 
     assert hall.state.phase == "voting"  # a typing error can still be corrected
 
@@ -109,22 +116,24 @@ def test_more_returned_than_issued_is_void_and_a_new_vote_is_offered(hall):
         == "收回 42 张，多于发出的 41 张，本次投票无效。"
     )
     assert schedule.build_election_plan(hall.file).step == "ballots"
-    assert hall.vote(FOUR_WIN).state.votes[1].result.needed == 21
+
+    hall.vote(FOUR_WIN)
+    assert hall.state.votes[1].result.needed == 21  # over half of 41
 
 
 def test_ballots_have_to_add_up_and_nobody_gets_one_without_signing_in(hall):
     hall.nominate_seven().print_ballots()
     with pytest.raises(Refusal, match="= 44 张，与印制的 45 张不符"):
         ballot_boxes.record_ballot_box_opened(issued=41, spoiled=1, left=2, returned=41, **hall.how)
-    hall.open(42)
+    hall.open(issued=42)
     with pytest.raises(Refusal, match="可领票的只有 41 人"):
         ballot_boxes.begin_ballot_count(mixed=False, **hall.how)
 
 
 def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
-    hall.nominate_seven().print_ballots().open(41).create_table().type("first", FOUR_WIN[:40]).type(
-        "second", [*FOUR_WIN[:16], "-o-----"]
-    )
+    hall.nominate_seven().print_ballots().open(issued=41).create_table()
+    hall.type("first", FOUR_WIN[:40])  # all but the last ballot
+    hall.type("second", [*FOUR_WIN[:16], "-o-----"])  # reads ballot 17 differently, and stops
     as_scrutineer = {"seat": hall.seats["scrutineer"], "now": hall.now}
     file = hall.file
     (sheet,) = count.list_disputed_ballots()
@@ -133,8 +142,9 @@ def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
     differences = count.list_typist_differences_on_ballot(file, file.state.running, sheet)
     assert differences[0] == ("主任 丁一", "赞成", "未画")
 
+    # Only the scrutineer settles the difference.
     with pytest.raises(Refusal, match="请联系监票人"):
-        hall.type("second", FOUR_WIN[16:17], 17)
+        hall.type("second", FOUR_WIN[16:17], first=17)
 
     with pytest.raises(Refusal, match="第 17 张两人录入不一致"):
         counting.close_counting_table(**as_scrutineer)
@@ -149,7 +159,8 @@ def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
     with pytest.raises(Refusal, match="第 1 桌尚未完成计票"):
         results.announce_vote_result(**hall.how)
 
-    hall.type("second", FOUR_WIN[17:40], 18)
+    # Both have typed 40 ballots, but 41 were returned.
+    hall.type("second", FOUR_WIN[17:40], first=18)
     counting.close_counting_table(**as_scrutineer)
     with pytest.raises(Refusal, match="共计 40 张，与收回的 41 张不符"):
         results.announce_vote_result(**hall.how)
@@ -158,22 +169,22 @@ def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
         hall.post_notice("result")
 
     counting.reopen_counting_table(**as_scrutineer)
-    hall.type("first", ["void"], 41).type("second", ["void"], 41)
+    hall.type("first", ["void"], first=41).type("second", ["void"], first=41)
     counting.close_counting_table(**as_scrutineer)
     results.announce_vote_result(**hall.how)
     assert len(hall.elected) == 4
 
 
 def test_a_device_that_sends_again_counts_nothing_twice(hall):
-    hall.nominate_seven().print_ballots().open(41).create_table().type("first", FOUR_WIN[:30]).type(
-        "second", FOUR_WIN[:30]
-    )
-    hall.type("first", FOUR_WIN[25:31], 26)
+    hall.nominate_seven().print_ballots().open(issued=41).create_table()
+    hall.type("first", FOUR_WIN[:30]).type("second", FOUR_WIN[:30])
+    hall.type("first", FOUR_WIN[25:31], first=26)  # ballots 26 to 30 again, and a new one
 
-    assert (Sheet.objects.count(), counting.get_last_typed_ballot_number(hall.seats["first"])) == (31, 31)
+    assert Sheet.objects.count() == 31
+    assert counting.get_last_typed_ballot_number(hall.seats["first"]) == 31
 
     with pytest.raises(Refusal, match="请先录入第 32 张"):
-        hall.type("first", ["void"], 33)
+        hall.type("first", ["void"], first=33)
     counting.delete_last_typed_ballot(seat=hall.seats["scrutineer"], number=31, now=hall.now)
     assert counting.get_last_typed_ballot_number(hall.seats["first"]) == 30
 
@@ -182,10 +193,9 @@ def test_after_a_tie_only_the_tied_stand_again(hall):
     hall.nominate_seven().nominate("魏八").vote(
         ["o-oooo--"] * 10 + ["o-ooo-o-"] * 10 + ["o-o--oo-"] * 11 + ["o--oo--o"] * 10
     )
-    assert [name for name, verdict in get_verdicts_by_name(hall).items() if verdict == "票数相同，须再次投票"] == [
-        "陈六",
-        "黄七",
-    ]
+
+    tied_names = [name for name, verdict in get_verdicts_by_name(hall).items() if verdict == "票数相同，须再次投票"]
+    assert tied_names == ["陈六", "黄七"]
     assert list_next_ballot_names(hall) == ["陈六", "黄七"]
 
 
@@ -196,36 +206,41 @@ def test_candidate_withdrawn_after_printing_is_struck_and_too_few_void_the_vote(
     assert hall.state.running.ballot.struck == {"4"}
 
     candidates.withdraw_candidate(order=5, reason="本人退出", **hall.how)
-    assert (hall.state.votes[0].phase, schedule.build_election_plan(hall.file).step) == ("void", "candidates")
+    assert hall.state.votes[0].phase == "void"
+    assert schedule.build_election_plan(hall.file).step == "candidates"
 
-    hall.nominate("魏八").print_ballots().open(41)
+    hall.nominate("魏八").print_ballots().open(issued=41)
     # Once the box is open, a withdrawal no longer voids the vote.
     candidates.withdraw_candidate(order=3, reason="本人退出", **hall.how)
     hall.count(["o-oooo"] * 41)
     results.announce_vote_result(**hall.how)
-    assert (hall.elected, get_verdicts_by_name(hall)["冯三"]) == (["丁一", "陈六", "黄七", "魏八"], "已退出")
+    assert hall.elected == ["丁一", "陈六", "黄七", "魏八"]
+    assert get_verdicts_by_name(hall)["冯三"] == "已退出"
 
 
 def test_counting_crew_member_has_one_seat_and_does_not_live_with_a_candidate(hall, world):
     son = add_person(name="王小军", place=world.door, birth_year=1975, by=SYSTEM, now=hall.now)
     hall.nominate_seven().nominate(world.wang).print_ballots()
+    caller, first_typist, second_typist, scrutineer = CREW
     for crew, message in (
-        ((CREW[0], world.li, world.li, CREW[3]), "已是第 1 桌的计票人甲"),
-        ((CREW[0], world.li, "李志强", CREW[3]), "只能担任一个岗位"),
-        ((*CREW[:3], son), "与候选人王桂芳同住"),
-        ((*CREW[:3], "王小军"), "同住"),
-        (("丁一", *CREW[1:]), "丁一 是候选人"),
+        ((caller, world.li, world.li, scrutineer), "已是第 1 桌的计票人甲"),
+        ((caller, world.li, "李志强", scrutineer), "只能担任一个岗位"),
+        ((caller, first_typist, second_typist, son), "与候选人王桂芳同住"),
+        ((caller, first_typist, second_typist, "王小军"), "同住"),
+        (("丁一", first_typist, second_typist, scrutineer), "丁一 是候选人"),
     ):
         with pytest.raises(Refusal, match=message):
             hall.create_table(crew)
 
-    hall.open(41).create_table()
+    hall.open(issued=41).create_table()
     counting.replace_counting_table_member(seat=hall.seats["first"].uuid, who=world.li, declared=True, **hall.how)
     with pytest.raises(Http404):
         hall.type("first", ["void"])
 
     with pytest.raises(Refusal, match="只能担任一个岗位"):
-        counting.replace_counting_table_member(seat=hall.seats["second"].uuid, who=CREW[1], declared=True, **hall.how)
+        counting.replace_counting_table_member(
+            seat=hall.seats["second"].uuid, who=first_typist, declared=True, **hall.how
+        )
 
 
 def test_candidates_and_their_households_cannot_run_the_election(hall, world):
@@ -248,7 +263,8 @@ def test_two_of_one_name_are_told_apart_and_a_name_written_in_can_win(hall):
         hall.print_ballots()
 
     candidates.update_candidate_profile(order=5, woman=False, note="西院", **hall.how)
-    hall.vote([Reading("--oo----", (("head", "赵𠮷"), ("member", "李五"), ("member", "陈六")))] * 41)
+    paper = Reading("--oo----", written=(("head", "赵𠮷"), ("member", "李五"), ("member", "陈六")))
+    hall.vote([paper] * 41)
 
     assert hall.elected == ["赵𠮷", "冯三", "刘四", "陈六"]
     assert get_verdicts_by_name(hall)["李五（无法确认是哪一位）"] == "不能当选"
@@ -258,14 +274,14 @@ def test_two_of_one_name_are_told_apart_and_a_name_written_in_can_win(hall):
 def test_a_nomination_that_was_put_right_before_printing_is_no_namesake(hall):
     hall.nominate("冯三", "head")
     candidates.withdraw_candidate(order=1, reason="职务填错了", **hall.how)
-    hall.nominate_seven().vote([Reading("---oooo", (("head", "冯三"),))] * 41)
+    hall.nominate_seven().vote([Reading("---oooo", written=(("head", "冯三"),))] * 41)
     assert hall.elected[0] == "冯三"
 
 
 def test_small_tables_are_published_together(hall):
-    hall.nominate_seven().print_ballots().open(41)
+    hall.nominate_seven().print_ballots().open(issued=41)
     for table_index, papers in enumerate((FOUR_WIN[:25], FOUR_WIN[25:38], FOUR_WIN[38:])):
-        hall.count(papers, [f"{name}{table_index}" for name in CREW])
+        hall.count(papers, crew=[f"{name}{table_index}" for name in CREW])
     results.announce_vote_result(**hall.how)
 
     assert [(pile.tables, pile.sums.papers) for pile in hall.state.votes[0].piles] == [((1,), 25), ((2, 3), 16)]
@@ -273,7 +289,7 @@ def test_small_tables_are_published_together(hall):
 
 def test_relatives_and_the_womans_seat(hall):
     hall.nominate_seven()
-    candidates.update_candidate_profile(order=4, woman=False, kin=[1], **hall.how)
+    candidates.update_candidate_profile(order=4, woman=False, kin=[1], **hall.how)  # 刘四 is related to 丁一
     hall.nominate("魏八").nominate("魏九").vote(["o--ooo-o-"] * 21 + ["o---oo-oo"] * 20)
 
     assert get_verdicts_by_name(hall)["刘四"] == "未当选：近亲属丁一排序在前"
@@ -307,13 +323,15 @@ def test_a_branch_is_recommended_then_confirmed_then_elected_by_half_of_those_du
     branch = create_group(
         key="GH:branch", kind="branch", name="桂花党支部", place=world.gh, by=SYSTEM, now=world.wang.added_at
     )
-    poll = Poll(branch, "party", members=2).register(20, "member", hung=None)
+    poll = Poll(branch, "party", members=2).register(many=20, ground="member", hung=None)
     for name, post in (("丁一", "head"), ("王二", "head"), ("冯三", "member"), ("刘四", "member"), ("李五", "member")):
         poll.nominate(name, post, proposer="self", checker="")
 
     with pytest.raises(Refusal, match="先由党员和居民推荐"):
         candidates.confirm_candidate_eligible(order=1, checker="街道党工委", **poll.how)
-    assert poll.vote(["o-oo-"] * 30).elected == []  # residents recommend too
+
+    poll.vote(["o-oo-"] * 30)  # residents recommend too
+    assert poll.elected == []
 
     page = Client().get(f"/elections/{poll.how['number']}/").content.decode()
     assert "发出 30 张" in page
@@ -324,7 +342,8 @@ def test_a_branch_is_recommended_then_confirmed_then_elected_by_half_of_those_du
 
     for order in (1, 2, 3, 4):
         candidates.confirm_candidate_eligible(order=order, checker="街道党工委", **poll.how)
-    assert poll.vote(["o-oo"] * 10 + ["-oo-"] * 5 + ["o---"]).elected == ["丁一", "冯三"]  # 10 of 16 is not half of 20
+    poll.vote(["o-oo"] * 10 + ["-oo-"] * 5 + ["o---"])
+    assert poll.elected == ["丁一", "冯三"]  # 刘四 has 10 of the 16 cast, which is not over half of the 20 due
 
 
 def test_verify_finds_one_changed_figure(hall):
@@ -335,11 +354,13 @@ def test_verify_finds_one_changed_figure(hall):
     ):
         original_values = queryset.values(*change).get()
         queryset.update(**change)
-        assert [expected_text in finding.what for finding in checks.run_integrity_checks()] == [True]
+        (finding,) = checks.run_integrity_checks()
+        assert expected_text in finding.what
         queryset.update(**original_values)
 
     published = json.loads(Entry.objects.get(verb="result_announced").payload)
 
+    # A line is: post, candidate key, for, against, blank, void, written in.
     assert published["piles"][0]["lines"][0] == ["head", "1", 30, 0, 10, 1, False]
 
 
@@ -353,12 +374,13 @@ def test_old_result_that_treated_a_corrected_nomination_as_a_namesake_still_veri
             "build_write_in_resolver",
             lambda file, _vote: lambda name: _resolve_write_in_as_before(file, name),
         )
-        hall.nominate_seven().vote([Reading("---oooo", (("head", "冯三"),))] * 41)
+        hall.nominate_seven().vote([Reading("---oooo", written=(("head", "冯三"),))] * 41)
     assert hall.elected[0] != "冯三"
     assert list(checks.run_integrity_checks()) == []
 
 
 def _resolve_write_in_as_before(file, name):
-    return next(
-        (key for key, candidate in file.candidates.items() if candidate.proposer == "ballot"), WRITE_IN_PREFIX + name
-    )
+    for key, candidate in file.candidates.items():
+        if candidate.proposer == "ballot":
+            return key
+    return WRITE_IN_PREFIX + name

@@ -18,6 +18,7 @@ CODES = ("residents", "households", "representatives", "villagers", "party")
 OVER_HALF = Share(1, 2, strictly=True)
 THIRD = Share(1, 3)
 ARTICLE_19 = "《城市居民委员会组织法》第 19 条"
+# Each figure has one value for each of CODES, in that order.
 FIGURES = {
     "starts_on": (date(2026, 1, 1),) * 5,
     "body": ("committee", "committee", "committee", "committee", "branch"),
@@ -96,7 +97,9 @@ def test_rules_are_read_back_from_an_entry_with_their_sources(code):
 )
 def test_each_figure_in_words(code, name, words):
     descriptions = rules_text.list_election_rule_descriptions(SHIPPED[code])
-    assert {description.name: description.words for description in descriptions}.get(name) == words
+    words_by_name = {description.name: description.words for description in descriptions}
+
+    assert words_by_name.get(name) == words
 
 
 @pytest.mark.parametrize(
@@ -109,9 +112,9 @@ def test_each_figure_in_words(code, name, words):
     ],
 )
 def test_each_figure_names_its_source(code, name, local_sources, expected):
-    figure = rules_text.get_election_rule_description(
-        replace(SHIPPED[code], sources={**SHIPPED[code].sources, **local_sources}), name
-    )
+    rules = replace(SHIPPED[code], sources={**SHIPPED[code].sources, **local_sources})
+    figure = rules_text.get_election_rule_description(rules, name)
+
     assert (figure.source, figure.checked, figure.since) == expected
 
 
@@ -120,7 +123,10 @@ def test_each_figure_names_its_source(code, name, local_sources, expected):
 )
 def test_a_place_may_only_be_stricter_than_the_law(name, allowed, laxer):
     is_laxer = rule_kinds.get_rule_kind("residents").laxer
-    assert [is_laxer(SHIPPED["residents"], name, value) for value in (*allowed, laxer)] == [False, False, True]
+
+    for value in allowed:
+        assert is_laxer(SHIPPED["residents"], name, value) is False
+    assert is_laxer(SHIPPED["residents"], name, laxer) is True
 
 
 @pytest.mark.parametrize(
