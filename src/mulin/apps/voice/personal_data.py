@@ -38,6 +38,7 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.registry import Registry
 
 _FINISHED_PHASES = (Phase.CLOSED, Phase.MERGED)
+# These are sealed on the voice's own thread; later events are on the matter's thread and name the voice.
 _VOICE_THREAD_EVENT_TYPES = (
     "heard",
     "corrected",
@@ -45,7 +46,7 @@ _VOICE_THREAD_EVENT_TYPES = (
     "ticket_reply_saved",
     *CORRECTION_EVENT_TYPES,
     *LETTERS,
-)  # sealed on the voice's own thread; later ones name the voice
+)
 
 
 @dataclass(frozen=True)
@@ -74,10 +75,10 @@ def group_sealed_texts_by_voice(voices: Sequence[Voice]) -> dict[int, list[Seale
     """Return each voice's sealed texts: words, supplements, answers, evaluation comments and recurrence reports."""
     by_number = {voice.thread.number: voice for voice in voices}
     by_thread = {voice.thread_id: voice for voice in voices}
-    matters = VoiceLink.objects.filter(voice__in=by_thread.values()).values("matter__thread")
+    matter_threads = VoiceLink.objects.filter(voice__in=by_thread.values()).values("matter__thread")
     entries = Entry.objects.filter(
         Q(thread__in=list(by_thread), verb__in=_VOICE_THREAD_EVENT_TYPES)
-        | Q(thread__in=matters, verb__in=["judged", "said_again"])
+        | Q(thread__in=matter_threads, verb__in=["judged", "said_again"])
     )
 
     source_by_seal: dict[str, tuple[Voice, Entry]] = {}
@@ -93,9 +94,9 @@ def group_sealed_texts_by_voice(voices: Sequence[Voice]) -> dict[int, list[Seale
 
     sealed_by_uuid = {str(row.uuid): row for row in Sealed.objects.filter(uuid__in=source_by_seal)}
     texts: dict[int, list[SealedVoiceText]] = {voice.pk: [] for voice in voices}
-    for name, (voice, entry) in source_by_seal.items():
-        if name in sealed_by_uuid:
-            texts[voice.pk].append(SealedVoiceText(entry.thread, entry.verb, entry.at, sealed_by_uuid[name]))
+    for seal_uuid, (voice, entry) in source_by_seal.items():
+        if seal_uuid in sealed_by_uuid:
+            texts[voice.pk].append(SealedVoiceText(entry.thread, entry.verb, entry.at, sealed_by_uuid[seal_uuid]))
     return texts
 
 
@@ -188,9 +189,8 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         facts = [str(voice.get_kind_display()), voice.get_channel_display(), str(voice.get_state_display())]
         if voice.words_public:
             facts.append(_("同意公开原话"))
-        facts += [
-            part for part in (voice.speaker_name, voice.speaker_phone, voice.address, voice.where, voice.ticket) if part
-        ]
+        optional_facts = (voice.speaker_name, voice.speaker_phone, voice.address, voice.where, voice.ticket)
+        facts += [fact for fact in optional_facts if fact]
         yield PersonalDataRow(voice.heard_at, _("反映的事"), " · ".join(facts), number)
         if voice.slip_printed_at:
             yield PersonalDataRow(voice.slip_printed_at, _("回执"), _("查询码加密保存，无法还原"), number)
@@ -213,26 +213,18 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for call, is_sole_speaker in _list_calls_with_sole_speaker_flag(voices):
         notes = "　".join(part for part in (call.text, call.outcome) if part)
         if notes:
-            yield PersonalDataRow(
-                call.asked_at,
-                _("代单位联系"),
-                notes,
-                call.matter.thread.number,
-                "" if is_sole_speaker else _explain_why_call_not_erased(),
-            )
+            stays = "" if is_sole_speaker else _explain_why_call_not_erased()
+            yield PersonalDataRow(call.asked_at, _("代单位联系"), notes, call.matter.thread.number, stays)
 
 
 def _list_attachment_rows(voice: Voice, number: str) -> Iterator[PersonalDataRow]:
     """Yield a row for each photo and recording sent with a voice, and for its Open311 data."""
-    photos = (
-        attachment
-        for attachment in voice.thread.attachments.all()
-        if attachment.role in {*RESIDENT_PHOTO_ROLES, REPLACED_PHOTO}
-    )
-    for photo in sorted(photos, key=lambda attachment: attachment.pk):
-        yield PersonalDataRow(photo.at, _("随附照片"), photo.caption or photo.content_type, number)
+    attachments = sorted(voice.thread.attachments.all(), key=lambda attachment: attachment.pk)
+    for attachment in attachments:
+        if attachment.role in {*RESIDENT_PHOTO_ROLES, REPLACED_PHOTO}:
+            yield PersonalDataRow(attachment.at, _("随附照片"), attachment.caption or attachment.content_type, number)
 
-    for attachment in sorted(voice.thread.attachments.all(), key=lambda attachment: attachment.pk):
+    for attachment in attachments:
         if attachment.role in RECORDING_ROLES:
             yield PersonalDataRow(attachment.at, _("录音"), _("凭回执或邻里卡打开该记录，即可收听或下载"), number)
 
@@ -263,8 +255,8 @@ def _erase_person_voices(person: Person, by: Viewer, now: datetime) -> ErasureRe
     person.spoke_for.update(spoken_by=None)
 
     return ErasureResult(
-        sum(not row.stays for row in data_rows),
-        tuple(personal_data.count_retention_reasons(row.stays for row in data_rows)),
+        gone=sum(not row.stays for row in data_rows),
+        kept=tuple(personal_data.count_retention_reasons(row.stays for row in data_rows)),
     )
 
 
@@ -286,11 +278,8 @@ def erase_voice(voice: Voice, *, by: Viewer, now: datetime) -> None:
         has_open_petition = (
             voice.state == Voice.State.REFERRED and Petition.objects.filter(voice=voice).exclude(due_on=None).exists()
         )
-        if (
-            has_open_petition
-            or voice.state == Voice.State.WAITING
-            or (voice.state == Voice.State.LINKED and has_running_matter)
-        ):
+        is_in_running_matter = voice.state == Voice.State.LINKED and has_running_matter
+        if voice.state == Voice.State.WAITING or is_in_running_matter or has_open_petition:
             writer.add_entry(voice.thread, "withdrawn", {}, on_behalf_of="")
             voice.state = Voice.State.WITHDRAWN
             voice.due_at = None

@@ -54,11 +54,12 @@ def _match_ended_rounds_changed_since(until: datetime) -> Q:
 def select_past_rating_count(until: datetime, *, pleased: bool) -> Combinable:
     """Return an expression for how many in a round had said how satisfied they are, or that they are, at a moment."""
     current_count = F("pleased") if pleased else F("judged") - F("unrated")
+    lowest_counted_rating = SATISFIED_THRESHOLD if pleased else 1
     later_ratings = Evaluation.objects.filter(
         Q(at__gte=until) | Q(rated_at__gte=until),
         matter=OuterRef("matter"),
         round=OuterRef("number"),
-        satisfied__gte=SATISFIED_THRESHOLD if pleased else 1,
+        satisfied__gte=lowest_counted_rating,
     )
     later_count = Subquery(later_ratings.order_by().values("matter").annotate(n=Count("pk")).values("n"))
 
@@ -73,11 +74,11 @@ def select_past_round_result(until: datetime) -> Combinable:
     """Return an expression for a round's result at a past moment, ignoring later recounts, recurrences and merges."""
     next_round = Round.objects.filter(matter=OuterRef("matter"), number=OuterRef("number") + 1, started_at__lt=until)
     closures = Entry.objects.filter(thread__matter=OuterRef("matter"), verb__in=("settled", "recounted"), at__lt=until)
+    last_outcome = _select_first_payload_value(exclude_undone_verdicts(closures).order_by("-seq"), "outcome")
+    may_have_changed = _match_ended_rounds_changed_since(until) & ~Q(result=RoundResult.MERGED) & ~Exists(next_round)
+
     return Case(
-        When(
-            _match_ended_rounds_changed_since(until) & ~Q(result=RoundResult.MERGED) & ~Exists(next_round),
-            then=_select_first_payload_value(exclude_undone_verdicts(closures).order_by("-seq"), "outcome"),
-        ),
+        When(may_have_changed, then=last_outcome),
         When(result=RoundResult.MERGED, ended_at__gte=until, then=Value(str(RoundResult.RUNNING))),
         default=F("result"),
         output_field=CharField(),
@@ -91,13 +92,10 @@ def match_matters_merged_before(until: datetime) -> Exists:
 
 def select_past_matter_category(until: datetime, matter: str = "") -> Combinable:
     """Return an expression for a matter's category at a past moment; `matter` is the lookup path to the matter."""
-    thread = f"{matter}__thread" if matter else "thread"
-    later_changes = Entry.objects.filter(thread=OuterRef(thread), verb="recategorised", at__gte=until).order_by("seq")
-    return Coalesce(
-        _select_first_payload_value(later_changes, "was"),
-        F(f"{matter}__category" if matter else "category"),
-        output_field=CharField(),
-    )
+    prefix = f"{matter}__" if matter else ""
+    later_changes = Entry.objects.filter(thread=OuterRef(f"{prefix}thread"), verb="recategorised", at__gte=until)
+    former_category = _select_first_payload_value(later_changes.order_by("seq"), "was")
+    return Coalesce(former_category, F(f"{prefix}category"), output_field=CharField())
 
 
 def select_past_voice_place(until: datetime) -> Combinable:
@@ -129,14 +127,15 @@ def _compute_overdue_matters_from_entries(ends: Sequence[datetime]) -> dict[date
     for until in ends:
         was_running |= (Q(ended_at=None) | Q(ended_at__gte=until)) & Q(started_at__lt=until)
     running_matters = Round.objects.filter(was_running).values("matter")
+    running_entries = Entry.objects.filter(thread__matter__in=running_matters, at__lt=max(ends))
 
     overdue: dict[datetime, OverdueByThread] = {until: {} for until in ends}
-    for thread, entries in group_entries_by_thread(
-        Entry.objects.filter(thread__matter__in=running_matters, at__lt=max(ends))
-    ):
+    for thread, entries in group_entries_by_thread(running_entries):
         for until in ends:
             state = compute_matter_state_from_entries([entry for entry in entries if entry.at < until])
-            if state is not None and state.phase in LIVE and state.due is not None and state.due <= until:
+            if state is None or state.phase not in LIVE:
+                continue
+            if state.due is not None and state.due <= until:
                 overdue[until][thread] = state.due, state.holder
     return overdue
 

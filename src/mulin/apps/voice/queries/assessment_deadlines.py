@@ -58,26 +58,30 @@ def map_voices_to_evaluation_deadlines(matter: Matter) -> dict[str, OwnDeadline]
     open_days = OpenDays()
 
     links = VoiceLink.objects.filter(matter=matter, undone_at=None, judges=True)
-    speakers = {}
-    ends = {}
-    for number, voice, first_voice, rung_round, declined_at in links.values_list(
-        "voice__thread__number", "voice", "same_as", "rung_round", "declined_at"
-    ):
-        speakers[number] = first_voice or voice
+    link_rows = links.values_list("voice__thread__number", "voice", "same_as", "rung_round", "declined_at")
+    speaker_by_number = {}
+    deadline_by_speaker = {}
+    for number, voice, first_voice, rung_round, declined_at in link_rows:
+        speaker = first_voice or voice  # a speaker with several voices is asked through one of them
+        speaker_by_number[number] = speaker
         if declined_at and rung_round == matter.round:
-            ends[first_voice or voice] = window_ends
+            deadline_by_speaker[speaker] = window_ends
 
     requests = list_delivered_notifications([matter.thread.number]).filter(
-        ASKS_TO_EVALUATE | Q(kind=KEPT_SAY_KIND), number__in=speakers, at__gte=reported_at
+        ASKS_TO_EVALUATE | Q(kind=KEPT_SAY_KIND), number__in=speaker_by_number, at__gte=reported_at
     )
+    # The requests come oldest first, so the first to arrive starts a speaker's time.
     for number, told_at in requests.values_list("number", "done_at"):
-        if told_at and speakers[number] not in ends:
+        if told_at and speaker_by_number[number] not in deadline_by_speaker:
             own_deadline = compute_response_deadline(
                 EVALUATION_WINDOW, told_at, rung=True, latest=latest, open_days=open_days
             )
-            ends[speakers[number]] = max(own_deadline, window_ends)
+            deadline_by_speaker[speaker_by_number[number]] = max(own_deadline, window_ends)
 
-    return {number: OwnDeadline(ends.get(speaker, latest), speaker in ends) for number, speaker in speakers.items()}
+    return {
+        number: OwnDeadline(ends=deadline_by_speaker.get(speaker, latest), is_notified=speaker in deadline_by_speaker)
+        for number, speaker in speaker_by_number.items()
+    }
 
 
 def find_late_evaluation_deadline(matter: Matter, voice: str, *, now: datetime) -> datetime | None:
@@ -86,4 +90,6 @@ def find_late_evaluation_deadline(matter: Matter, voice: str, *, now: datetime) 
     if too_old or not is_evaluation_window_over(matter, now=now):
         return None
     own_deadline = map_voices_to_evaluation_deadlines(matter).get(voice)
-    return own_deadline.ends if own_deadline and now < own_deadline.ends else None
+    if own_deadline is None or own_deadline.ends <= now:
+        return None
+    return own_deadline.ends

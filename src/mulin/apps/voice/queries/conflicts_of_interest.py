@@ -30,7 +30,10 @@ def map_voices_to_people(voices: Sequence[Voice]) -> dict[int, list[Person]]:
         for person in Person.objects.filter(name_key__in=names).exclude(phone=""):
             people[person.name_key, extract_phone_digits(person.phone)].append(person)
 
-    return {voice.pk: [voice.speaker] if voice.speaker else people[contacts[voice.pk]] for voice in voices}
+    people_by_voice = {}
+    for voice in voices:
+        people_by_voice[voice.pk] = [voice.speaker] if voice.speaker else people[contacts[voice.pk]]
+    return people_by_voice
 
 
 def _has_conflict_of_interest(
@@ -44,18 +47,24 @@ def _has_conflict_of_interest(
         return False
 
     responsible_units = {*state.owners, state.holder}
-    return bool(groups & responsible_units or state.writers & list_login_actor_references(people))
+    if groups & responsible_units:
+        return True
+    return bool(state.writers & list_login_actor_references(people))
 
 
 def is_speaker_in_responsible_unit(voice: Voice, matter: Matter, state: rules.MatterState | None = None) -> bool:
     """Return whether a report's author works or recorded for a unit that has, had or committed on the matter."""
     groups = {str(voice.speaker_group.uuid)} if voice.speaker_group else set()
-    return _has_conflict_of_interest(map_voices_to_people([voice])[voice.pk], groups, matter, state)
+    possible_authors = map_voices_to_people([voice])[voice.pk]
+    return _has_conflict_of_interest(possible_authors, groups, matter, state)
 
 
 def is_person_in_responsible_unit(person: str, matter: Matter, state: rules.MatterState) -> bool:
     """Return whether the person with this uuid works or recorded for a unit responsible for a matter."""
-    return bool(person) and _has_conflict_of_interest(list(Person.objects.filter(uuid=person)), set(), matter, state)
+    if not person:
+        return False
+    people = list(Person.objects.filter(uuid=person))
+    return _has_conflict_of_interest(people, groups=set(), matter=matter, state=state)
 
 
 def is_viewer_in_responsible_unit(by: Viewer, matter: Matter, state: rules.MatterState) -> bool:
@@ -67,12 +76,20 @@ def is_viewer_in_responsible_unit(by: Viewer, matter: Matter, state: rules.Matte
     )
 
 
+def _was_recorded_for_somebody_else(voice: Voice, by: Viewer) -> bool:
+    """Return whether the viewer recorded a voice that is not the viewer's own."""
+    if voice.recorded_by != by.ref:
+        return False
+    return voice.speaker is None or str(voice.speaker.uuid) != by.person
+
+
 def list_voices_for_follow_up(by: Viewer, matter: Matter, voices: Sequence[Voice]) -> list[Voice]:
     """Keep the voices whose evaluation the viewer may record: none about their own work, none they recorded."""
-    others = [
-        voice
-        for voice in voices
-        if voice.recorded_by != by.ref or (voice.speaker is not None and str(voice.speaker.uuid) == by.person)
-    ]
-    state = rules.compute_matter_state_from_entries(load_thread_entries(matter.thread)) if others else None
-    return others if state and not is_viewer_in_responsible_unit(by, matter, state) else []
+    allowed_voices = [voice for voice in voices if not _was_recorded_for_somebody_else(voice, by)]
+    if not allowed_voices:
+        return []
+
+    state = rules.compute_matter_state_from_entries(load_thread_entries(matter.thread))
+    if state is None or is_viewer_in_responsible_unit(by, matter, state):
+        return []
+    return allowed_voices

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
@@ -35,8 +35,11 @@ def find_voice_ending(voice: Voice, entries: Sequence[EntryData]) -> Step | None
     """Return the answer or referral with which a voice stands ended; a formal complaint has neither."""
     if voice.state not in ENDING_EVENT_TYPES or hasattr(voice, "petition") or voice.words.shredded_at:
         return None
-    steps = (step for step in corrections.list_steps(entries)[::-1] if not step.undone)
-    return next((step for step in steps if step.entry.verb == ENDING_EVENT_TYPES[voice.state]), None)
+
+    for step in reversed(corrections.list_steps(entries)):
+        if not step.undone and step.entry.verb == ENDING_EVENT_TYPES[voice.state]:
+            return step
+    return None
 
 
 def read_voice_ending(step: Step) -> str:
@@ -52,10 +55,17 @@ def list_voice_photos(voice: Voice) -> list[Attachment]:
     return list(Attachment.objects.filter(thread=voice.thread_id, role__in=RESIDENT_PHOTO_ROLES).order_by("pk"))
 
 
+def _list_sealed_uuids(payloads: Iterable[Mapping[str, Any]]) -> list[str]:
+    uuids: list[str] = []
+    for payload in payloads:
+        uuids += [payload[name]["sealed"] for name in SEALED_FACTS if name in payload]
+    return uuids
+
+
 def list_sealed_correction_texts(entries: Iterable[EntryData]) -> list[Sealed]:
     """Return the sealed reasons and versions of a thread's corrections."""
     payloads = [entry.payload for entry in entries if entry.verb in CORRECTION_EVENT_TYPES]
-    uuids = [payload[name]["sealed"] for payload in payloads for name in SEALED_FACTS if name in payload]
+    uuids = _list_sealed_uuids(payloads)
     return list(Sealed.objects.filter(uuid__in=uuids, shredded_at=None).order_by("pk"))
 
 
@@ -80,8 +90,10 @@ def may_correct_report(viewer: Viewer, matter: Matter, unit: str) -> bool:
 
 
 def _get_class_name(code: str, starts_on: str) -> str:
-    versions = (version for version in list_response_class_versions() if version.starts_on.isoformat() == starts_on)
-    return next((get_response_class_name(version) for version in versions if version.code == code), code)
+    for version in list_response_class_versions():
+        if version.code == code and version.starts_on.isoformat() == starts_on:
+            return get_response_class_name(version)
+    return code
 
 
 def _describe_urgency_correction(payload: dict[str, Any]) -> tuple[str, str]:
@@ -125,7 +137,7 @@ class CorrectionDetails:
     """The reasons, wrong versions and removed photos of a thread's corrections, for local staff only."""
 
     def __init__(self, thread: Thread, facts: Sequence[dict[str, Any]]) -> None:
-        uuids = [fact[name]["sealed"] for fact in facts for name in SEALED_FACTS if name in fact]
+        uuids = _list_sealed_uuids(facts)
         self.texts = {str(sealed.uuid): sealed.text for sealed in Sealed.objects.filter(uuid__in=uuids)}
         hashes = [sha256 for fact in facts for sha256 in fact.get("removed", ())]
         self.photos = {photo.sha256: photo for photo in Attachment.objects.filter(thread=thread, sha256__in=hashes)}
@@ -146,7 +158,11 @@ class CorrectionDetails:
 
     def list_removed_photos(self, fact: dict[str, Any]) -> Iterator[tuple[str, str]]:
         """Yield the address and description of each photo that a correction removed and that is still kept."""
-        for photo in (self.photos[sha256] for sha256 in fact.get("removed", ()) if sha256 in self.photos):
+        for sha256 in fact.get("removed", ()):
+            if sha256 not in self.photos:
+                continue
+
+            photo = self.photos[sha256]
             url_name = "voice:her_photo" if photo.role == REPLACED_PHOTO else "photo"
             yield reverse(url_name, args=[photo.uuid]), _("更正前的照片")
 
@@ -156,4 +172,5 @@ def list_former_phones(voice: Voice, entries: Iterable[EntryData]) -> list[str]:
     corrected = (entry.payload for entry in entries if entry.verb in CORRECTION_EVENT_TYPES)
     phone_corrections = [payload for payload in corrected if payload["what"] == Corrected.PHONE]
     details = CorrectionDetails(voice.thread, phone_corrections)
-    return [phone for payload in phone_corrections if (phone := details.read(payload, "wrong"))]
+    former_phones = [details.read(payload, "wrong") for payload in phone_corrections]
+    return [phone for phone in former_phones if phone]

@@ -14,18 +14,18 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import find_place_by_address, format_full_address, list_communities
 
 NEARBY_RADIUS = 10_000  # units of 1e-7 degree: about a hundred metres
-_BESIDE = re.compile(r"(?:的?(?:门口|门前|楼下|楼道里?|楼顶|电梯里?))$")  # still that house
-_FLOOR = re.compile(r"\s*[\d一二三四五六七八九十]+\s*楼\s*")  # 三楼 does not say of which house
+_PART_OF_HOUSE_SUFFIX = re.compile(r"(?:的?(?:门口|门前|楼下|楼道里?|楼顶|电梯里?))$")  # still that house
+_FLOOR_NUMBER = re.compile(r"\s*[\d一二三四五六七八九十]+\s*楼\s*")  # 三楼 does not say of which house
 
 
 def find_place_by_description(community: str, text: str) -> Place | None:
     """Return the compound, building or door that a text names within a community (3幢门口 is 3幢), or None."""
-    spellings = dict.fromkeys((text, _BESIDE.sub("", text)))
+    spellings = dict.fromkeys((text, _PART_OF_HOUSE_SUFFIX.sub("", text)))  # in this order, without a repeat
     candidates = (find_place_by_address(community, spelling) for spelling in spellings if spelling.strip())
     place = next((candidate for candidate in candidates if candidate), None)
 
-    names_only_floor = any(map(_FLOOR.fullmatch, spellings))
-    if place and names_only_floor and not _FLOOR.fullmatch(place.name):
+    names_only_floor = any(map(_FLOOR_NUMBER.fullmatch, spellings))
+    if place and names_only_floor and not _FLOOR_NUMBER.fullmatch(place.name):
         return None
     return place
 
@@ -38,11 +38,11 @@ def describe_nearest_building(point: Point) -> str:
         lat_e7__range=(lat - NEARBY_RADIUS, lat + NEARBY_RADIUS),
         lon_e7__range=(lon - NEARBY_RADIUS, lon + NEARBY_RADIUS),
     )
-    nearest = min(
-        buildings,
-        key=lambda building: ((building.lat_e7 or 0) - lat) ** 2 + ((building.lon_e7 or 0) - lon) ** 2,
-        default=None,
-    )
+
+    def measure_squared_distance(building: Place) -> int:
+        return ((building.lat_e7 or 0) - lat) ** 2 + ((building.lon_e7 or 0) - lon) ** 2
+
+    nearest = min(buildings, key=measure_squared_distance, default=None)
     return format_full_address(nearest) if nearest else ""
 
 
@@ -56,22 +56,22 @@ class LocationMatch(StrEnum):
 
 def _find_place_containing_point(point: Point, places: Iterable[Place]) -> Place | None:
     """Return the first of the places whose outline contains the point, or None."""
-    return next(
-        (place for place in places if place.shape and is_point_in_polygons(parse_geojson_outline(place.shape), point)),
-        None,
-    )
+    for place in places:
+        if place.shape and is_point_in_polygons(parse_geojson_outline(place.shape), point):
+            return place
+    return None
 
 
 def _find_named_community(text: str, communities: Iterable[Place]) -> tuple[Place, str] | None:
     """Return the community that a written address names, with the rest of the address."""
     address_key = build_name_key(text)
     for community in communities:
-        for name in sorted(
-            {community.name, community.name.removesuffix("社区"), community.name.removesuffix("村")}, key=len
-        )[::-1]:
+        names = {community.name, community.name.removesuffix("社区"), community.name.removesuffix("村")}
+        for name in sorted(names, key=len, reverse=True):
             name_key = build_name_key(name)
             if len(name_key) > 1 and name_key in address_key:
-                return community, address_key.replace(name_key, "", 1).removeprefix("社区").strip("，, ")
+                rest_of_address = address_key.replace(name_key, "", 1).removeprefix("社区").strip("，, ")
+                return community, rest_of_address
     return None
 
 
@@ -84,21 +84,26 @@ def resolve_location(
     accepted, because doors are not public.
     """
     if address_id:
-        places = gate.filter_visible(Place.objects.filter(path=address_id.strip("/")[:119] + "/"), ANONYMOUS, "read")
-        place = places.first()
+        path = address_id.strip("/")[:119] + "/"  # a path has at most 120 characters
+        place = gate.filter_visible(Place.objects.filter(path=path), ANONYMOUS, "read").first()
         if place is not None:
             return place, LocationMatch.PLACE
 
     communities = list(list_communities())
     community = _find_place_containing_point(point, communities) if point else None
-    rest = address
+    door_address = address
     named = _find_named_community(address, communities) if address else None
-    if named is not None and community in {None, named[0]}:
-        community, rest = named
+    if named is not None:
+        named_community, rest_of_address = named
+        if community is None or community == named_community:
+            community = named_community
+            door_address = rest_of_address
 
     if community is not None:
-        addressed = find_place_by_address(community.path, rest) if rest else None
+        addressed = find_place_by_address(community.path, door_address) if door_address else None
         return addressed or community, LocationMatch.PLACE
-    if point is not None:
-        return street, LocationMatch.PLACE if _find_place_containing_point(point, [street]) else LocationMatch.OUTSIDE
-    return street, LocationMatch.UNKNOWN
+    if point is None:
+        return street, LocationMatch.UNKNOWN
+    if _find_place_containing_point(point, [street]):
+        return street, LocationMatch.PLACE
+    return street, LocationMatch.OUTSIDE

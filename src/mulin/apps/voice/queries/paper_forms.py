@@ -26,7 +26,7 @@ MAX_SUMMARY_ROWS = 60  # lines: three forms in each of the communities
 def parse_paper_form_code(text: str) -> str:
     """Return the normalised form code from typed text or a QR code's URL, or "" if there is none."""
     if "/" in text:
-        text = urlsplit(text.strip()).path.strip("/").rpartition("/")[2]
+        text = urlsplit(text.strip()).path.strip("/").split("/")[-1]
     code = canon.normalize_typed_code(text)
     return f"{code[:4]}-{code[4:]}" if len(code) == CODE_LENGTH else ""
 
@@ -56,7 +56,9 @@ def list_recently_typed_paper_forms(viewer: Viewer) -> QuerySet[Sheet]:
 
 
 def _is_place_below_community_level(voice: Voice) -> bool:
-    return voice.place_path.count("/") > max(get_community_path(voice.place_path).count("/"), 1)
+    # A path has one slash for each level, and the sub-district is the first.
+    community_depth = max(get_community_path(voice.place_path).count("/"), 1)
+    return voice.place_path.count("/") > community_depth
 
 
 def format_receipt_address(voice: Voice) -> str:
@@ -93,11 +95,8 @@ def sort_receipts_for_delivery(numbers: Iterable[str], *, named_only: bool) -> l
 
     def build_walking_order_key(voice: Voice) -> tuple[int, list[str], int]:
         if _is_place_below_community_level(voice):
-            rank = 0
-        elif voice.address:
-            rank = 1
-        else:
-            rank = 2
-        return rank, build_natural_sort_key(voice.place_path + (voice.address if rank else "")), voice.pk
+            return 0, build_natural_sort_key(voice.place_path), voice.pk
+        rank = 1 if voice.address else 2
+        return rank, build_natural_sort_key(voice.place_path + voice.address), voice.pk
 
     return [voice.thread.number for voice in sorted(voices, key=build_walking_order_key)]

@@ -26,8 +26,10 @@ HANDLE_PERMISSION = "matter.steer"
 
 def get_petition_time_limits(day: date) -> rules.PetitionLimits:
     """Return the time limits for a petition received on a day."""
-    local = PetitionRule.objects.filter(starts_on__lte=day).order_by("starts_on", "pk").last()
-    return rules.PetitionLimits(local.tell_days, local.answer_days, local.extra_days) if local else rules.STATUTORY
+    local_rule = PetitionRule.objects.filter(starts_on__lte=day).order_by("starts_on", "pk").last()
+    if local_rule is None:
+        return rules.STATUTORY
+    return rules.PetitionLimits(local_rule.tell_days, local_rule.answer_days, local_rule.extra_days)
 
 
 def list_staff_with_permission(voice: Voice, verb: str, today: date) -> dict[str, str]:
@@ -71,11 +73,11 @@ class PetitionLetter:
 
 def _build_letter_paragraphs(entry: EntryData, text: str, state: rules.PetitionState) -> list[str]:
     facts = entry.payload | {
-        "day": format_short_date(state.answer_by or state.since, date.min),
+        "day": format_short_date(state.answer_by or state.since, seen_from=date.min),  # always with the year
         "review": rules.REVIEW_DAYS,
     }
 
-    opening, closing = {
+    phrases_by_verb = {
         rules.ACCEPTED: (_("您提出的信访事项，本机关已受理。"), _("本机关将在%(day)s前办结，并书面答复您。")),
         rules.DECLINED: (_("您提出的信访事项，本机关不予受理，理由如下："), _("请您向%(authority)s提出。")),
         rules.EXTENDED: (
@@ -90,8 +92,10 @@ def _build_letter_paragraphs(entry: EntryData, text: str, state: rules.PetitionS
                 "向复查机关的上一级机关请求复核（《信访工作条例》第 35、36 条）。"
             ),
         ),
-    }[entry.verb]
-    return [opening, *filter(str.strip, text.splitlines()), closing % facts]
+    }
+    opening, closing = phrases_by_verb[entry.verb]
+    body = [line for line in text.splitlines() if line.strip()]
+    return [opening, *body, closing % facts]
 
 
 def build_petition_letters(lines: Sequence[EntryData]) -> list[PetitionLetter]:
@@ -107,15 +111,18 @@ def build_petition_letters(lines: Sequence[EntryData]) -> list[PetitionLetter]:
         if entry.verb in rules.LETTERS:
             state = rules.compute_petition_state_from_entries(lines[:count])
             paragraphs = _build_letter_paragraphs(entry, texts[entry.payload["text"]["sealed"]], state)
-            letters.append(
-                PetitionLetter(
-                    str(rules.LETTERS[entry.verb]), entry.payload["sender"], state.since, paragraphs, state.due_on
-                )
+            letter = PetitionLetter(
+                title=str(rules.LETTERS[entry.verb]),
+                sender=entry.payload["sender"],
+                day=state.since,
+                paragraphs=paragraphs,
+                due_on=state.due_on,
             )
+            letters.append(letter)
         elif entry.verb == rules.SERVED:
             letter = letters[-1]
             day = date.fromisoformat(entry.payload["on"])
             letter.served_on = day
             letter.way = str(rules.SERVICE_METHODS[entry.payload["way"]])
-            letter.late = max(0, (day - (letter.due_on or day)).days)
+            letter.late = max(0, (day - letter.due_on).days) if letter.due_on else 0
     return letters

@@ -62,21 +62,24 @@ def list_response_class_choices(day: date) -> list[tuple[str, str]]:
     return [(version.code, get_response_class_name(version)) for version in list_response_classes_on_date(day)]
 
 
+def _find_matter_class_version(matter: Matter) -> ResponseClass | None:
+    for version in list_response_class_versions():
+        if version.code == matter.klass and version.starts_on == matter.klass_from:
+            return version
+    return None
+
+
 def get_max_commitment_days(matter: Matter) -> int:
     """Return how many days ahead a unit may commit without approval, under the matter's response class."""
-    matching = (
-        version
-        for version in list_response_class_versions()
-        if version.code == matter.klass and version.starts_on == matter.klass_from
-    )
-    return next((version.promise_days for version in matching), 0)
+    version = _find_matter_class_version(matter)
+    return version.promise_days if version else 0
 
 
 def describe_response_class(matter: Matter) -> ResponseClassInfo:
     """Return the name, time limit and source of the response class version under which a matter was opened."""
-    for version in list_response_class_versions():
-        if version.code == matter.klass and version.starts_on == matter.klass_from:
-            return ResponseClassInfo(
-                get_response_class_name(version), format_response_time(version), _(version.source or LOCAL)
-            )
-    return ResponseClassInfo(matter.klass, "", _(LOCAL))
+    version = _find_matter_class_version(matter)
+    if version is None:
+        return ResponseClassInfo(name=matter.klass, span="", source=_(LOCAL))
+    return ResponseClassInfo(
+        name=get_response_class_name(version), span=format_response_time(version), source=_(version.source or LOCAL)
+    )

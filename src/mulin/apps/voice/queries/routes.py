@@ -113,8 +113,8 @@ def list_assignment_routes_in_force(day: date) -> list[CachedRoute]:
         in_force = in_force.filter(unit__answers=True, unit__ended_on=None).order_by("-pk")
         columns = ("place_path", "place__name", "category", "unit__uuid", "unit__name", "source")
         routes = [
-            CachedRoute(path, place, category, str(unit), *name_and_source)
-            for path, place, category, unit, *name_and_source in in_force.values_list(*columns)
+            CachedRoute(path, place, category, str(unit), unit_name, source)
+            for path, place, category, unit, unit_name, source in in_force.values_list(*columns)
         ]
         cache.set(f"{KEY}.{day}", routes, SECONDS)
     return routes
@@ -128,8 +128,10 @@ def invalidate_assignment_route_cache(day: date) -> None:
 def _build_unit_suggestion_reason(route: CachedRoute | None, category: str, office: Group) -> AssignmentReason:
     if route is None:
         return build_fallback_assignment_reason(category=category, office=office.name)
+
+    routed_category = category if route.category else ""  # a route without a category serves all
     return build_routed_assignment_reason(
-        place=route.place, category=route.category and category, unit=route.unit_name, source=route.source
+        place=route.place, category=routed_category, unit=route.unit_name, source=route.source
     )
 
 
@@ -164,7 +166,9 @@ def suggest_responsible_units(
     office is registered.
     """
     units_by_uuid = {str(unit.uuid): unit for unit in units}
-    office = next((unit for unit in units if unit.kind == GroupKind.OFFICE), None) or _find_unit_of_last_resort(path)
+    office = next((unit for unit in units if unit.kind == GroupKind.OFFICE), None)
+    if office is None:
+        office = _find_unit_of_last_resort(path)
     if office is None:
         return {}
 
@@ -172,12 +176,12 @@ def suggest_responsible_units(
     suggestions = {}
     for code in categories:
         route = choose_assignment_route(routes, path, code)
-        suggestions[code] = UnitSuggestion(
-            units_by_uuid[route.unit] if route else office, _build_unit_suggestion_reason(route, code, office)
-        )
+        unit = units_by_uuid[route.unit] if route else office
+        suggestions[code] = UnitSuggestion(unit, _build_unit_suggestion_reason(route, code, office))
 
     routed = suggestions.get(utilities.CATEGORY)
-    if routed and (supplier := _find_better_supplier(routed.unit, words, units, office)):
+    supplier = _find_better_supplier(routed.unit, words, units, office) if routed else None
+    if supplier:
         suggestions[utilities.CATEGORY] = UnitSuggestion(supplier, {"by": SUPPLIER, "unit": supplier.name})
     return suggestions
 
@@ -191,5 +195,5 @@ def find_categories_lacking_unit(categories: Iterable[tuple[str, object]], *, da
     for code, name in categories:
         missing = [place for place in places if choose_assignment_route(routes, place.path, code) is None]
         if missing:
-            gaps.append(RouteGap(code, str(name), missing, len(missing) == len(places)))
+            gaps.append(RouteGap(code, str(name), places=missing, everywhere=len(missing) == len(places)))
     return gaps

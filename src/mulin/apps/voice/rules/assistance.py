@@ -54,4 +54,5 @@ def apply_assistance_ended(state: MatterState, entry: EntryData) -> MatterState:
     responsible = {state.holder, *(promise.owner for promise in state.promises), *(past.unit for past in state.rounds)}
     stays_barred = state.assistants[unit].involved or unit in responsible
     assistants = {other: part for other, part in state.assistants.items() if other != unit}
-    return replace(state, assistants=assistants, owners=state.owners if stays_barred else state.owners - {unit})
+    owners = state.owners if stays_barred else state.owners - {unit}
+    return replace(state, assistants=assistants, owners=owners)

@@ -37,9 +37,8 @@ def _compute_commitment_deadline(state: MatterState, entry: EntryData) -> dateti
 
 
 def _replace_commitment(state: MatterState, changed: CommitmentState) -> MatterState:
-    return replace(
-        state, promises=tuple(changed if promise.id == changed.id else promise for promise in state.promises)
-    )
+    promises = tuple(changed if promise.id == changed.id else promise for promise in state.promises)
+    return replace(state, promises=promises)
 
 
 def _get_open_commitment(state: MatterState, entry: EntryData) -> CommitmentState:
@@ -54,13 +53,11 @@ def apply_commitment_made(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in ANSWERING, _("该事项不在办理中，不能承诺。"))
 
     payload = entry.payload
+    promise = CommitmentState(payload["id"], payload["owner"], payload["what"], parse_entry_date(payload["due"]))
     after = replace(
         state,
         phase=Phase.PROMISED,
-        promises=(
-            *state.promises,
-            CommitmentState(payload["id"], payload["owner"], payload["what"], parse_entry_date(payload["due"])),
-        ),
+        promises=(*state.promises, promise),
         owners=state.owners | {payload["owner"]},
         milestone="",
     )
@@ -81,13 +78,14 @@ def apply_extension_requested(state: MatterState, entry: EntryData) -> MatterSta
     require(state.phase is Phase.PROMISED and state.open_promises, _("该事项尚无承诺，无法修改日期。"))
 
     due = parse_entry_date(entry.payload["due"])
-    if "id" not in entry.payload:
+    if "id" not in entry.payload:  # an entry of an earlier version: one date for all commitments
         require(due > max(promise.due for promise in state.open_promises), _("新日期须晚于原承诺日期。"))
         return replace(state, proposal=due)
 
     promise = _get_open_commitment(state, entry)
     require(due > promise.due, _("新日期须晚于原承诺日期。"))
-    return replace(_replace_commitment(state, replace(promise, wanted=due)), proposal=None)
+    after = _replace_commitment(state, replace(promise, wanted=due))
+    return replace(after, proposal=None)
 
 
 def apply_extension_approved(state: MatterState, entry: EntryData) -> MatterState:
@@ -103,13 +101,12 @@ def apply_extension_approved(state: MatterState, entry: EntryData) -> MatterStat
             raise Refusal(_("没有待审核的延期申请。"))
         after = _replace_commitment(state, promise.with_due_date(day))
     else:
-        after = replace(
-            state,
-            promises=tuple(
-                promise if promise.delivered else replace(promise, due=state.proposal or promise.due)
-                for promise in state.promises
-            ),
+        # An entry that names no commitment, as in earlier versions, moves all that are still open.
+        promises = tuple(
+            promise if promise.delivered else replace(promise, due=state.proposal or promise.due)
+            for promise in state.promises
         )
+        after = replace(state, promises=promises)
 
     after = replace(after, proposal=None)
     return replace(after, due=_compute_commitment_deadline(after, entry))
@@ -119,7 +116,8 @@ def apply_extension_refused(state: MatterState, entry: EntryData) -> MatterState
     """Drop the requested later date, keeping the promised one."""
     require(state.asked_day, _("没有待审核的延期申请。"))
     if entry.payload.get("id"):
-        state = _replace_commitment(state, replace(_get_open_commitment(state, entry), wanted=None))
+        promise = _get_open_commitment(state, entry)
+        state = _replace_commitment(state, replace(promise, wanted=None))
     return replace(state, proposal=None)
 
 
@@ -137,7 +135,7 @@ def _add_unpromised_work(state: MatterState, entry: EntryData) -> MatterState:
     require(not (has_part and state.open_promises), _("本单位的部分已办结，正在等待其他单位。"))
 
     due = parse_entry_date(entry.payload["unpromised"]["due"])
-    work = CommitmentState(entry.payload["id"], owner, "", due, delivered=True, promised=False)
+    work = CommitmentState(id=entry.payload["id"], owner=owner, what="", due=due, delivered=True, promised=False)
     return replace(state, promises=(*state.promises, work), owners=state.owners | {owner}, milestone="")
 
 
@@ -178,8 +176,8 @@ def apply_commitment_released(state: MatterState, entry: EntryData) -> MatterSta
     require(state.phase is Phase.PROMISED, _("该承诺不存在或已办结。"))
 
     released = _get_open_commitment(state, entry)
-    others = tuple(promise for promise in state.promises if promise is not released)
-    after = replace(state, promises=others, released=state.released | {released.id})
+    remaining_promises = tuple(promise for promise in state.promises if promise is not released)
+    after = replace(state, promises=remaining_promises, released=state.released | {released.id})
 
     if after.open_promises:
         return replace(after, due=after.nearest)

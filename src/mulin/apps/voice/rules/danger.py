@@ -2,6 +2,8 @@
 
 A sign (`danger_words.SIGNS`) counts unless the words around it deny it, suppose it, make it a topic, or place it in
 the past. In doubt it counts: a worker lowers a false alarm in one press.
+
+A slice such as `before[-20:]` limits how many characters away from the sign a word may stand.
 """
 
 from __future__ import annotations
@@ -33,13 +35,19 @@ def _has(text: str, *patterns: str) -> bool:
 def _standardise(text: str) -> str:
     """Return a text in simplified characters and standard spelling, with harmless look-alikes blanked."""
     text = normal(text.replace("\n", ",")).translate(words.SIMPLIFIED)
-    text = re.sub(f"(?<={CHINESE}) (?={CHINESE})", ",", text)
+    text = re.sub(f"(?<={CHINESE}) (?={CHINESE})", ",", text)  # a space between Chinese characters ends a clause
     for pattern, standard in words.SPELLINGS:
         text = _compile(pattern).sub(standard, text)
     return _compile(words.HARMLESS).sub(BLANK, text)
 
 
+def _get_last_clause(text: str) -> str:
+    _earlier_clauses, _comma, last_clause = text.rpartition(",")
+    return last_clause
+
+
 def _is_denied(clause_before: str, sign: str) -> bool:
+    # The lookbehinds spare the questions 有没有 and 是不是, which deny nothing.
     if _has(clause_before, "(?<!有)没有?(?:闻到|发现|看到).{0,4}$"):
         return True
     if _has(clause_before, f"(?<!有)(?<!是){words.DENIAL}$") or _has(sign, words.DENIAL_INSIDE):
@@ -61,34 +69,52 @@ def _is_present(text: str) -> bool:
 
 def _is_only_talked_about(before: str, sign: str, after: str) -> bool:
     """Return whether a sign is the subject of a lecture, a film, a claim or a general question."""
-    clause_before = before.rpartition(",")[2]
-    clause = clause_before + sign + after.partition(",")[0]
+    clause_before = _get_last_clause(before)
+    clause_after, _comma, _later_clauses = after.partition(",")
+    clause = clause_before + sign + clause_after
+
     is_asked_how = _has(after, "^了?(?:[应]?该怎|怎么[报处急自逃])") or _has(clause_before, "教")
-    has_happened = ("了" in sign + after[:1] and not is_asked_how) or _is_present(clause_before[-4:] + sign + after)
+    is_told_as_fact = "了" in sign + after[:1] and not is_asked_how
+    has_happened = is_told_as_fact or _is_present(clause_before[-4:] + sign + after)
+
+    # The lecture, film or claim is named in the sign's own clause.
     if _has(clause, words.TALK, words.ENGLISH_TALK):
-        return not _has(clause_before[-6:] + after, "突然|真的|快来|救命")
+        sounds_real = _has(clause_before[-6:] + after, "突然|真的|快来|救命")
+        return not sounds_real
+
+    # It is named elsewhere in the sentence.
     if _has(before + after, words.TALK, words.ENGLISH_TALK):
         if _has(clause, "真的|突然"):
             return False
-        return not has_happened or _has(before, "演[练习]|模拟|电影|电视|新闻")
-    is_question = _has(before, words.QUESTION) and _has(before + after, words.GENERAL_QUESTION)
-    return is_question and not has_happened and not _has(clause, "我家|家里有|一股|很[重浓大]")
+        is_drill_or_story = _has(before, "演[练习]|模拟|电影|电视|新闻")
+        return is_drill_or_story or not has_happened
+
+    is_general_question = _has(before, words.QUESTION) and _has(before + after, words.GENERAL_QUESTION)
+    if not is_general_question or has_happened:
+        return False
+    is_first_hand = _has(clause, "我家|家里有|一股|很[重浓大]")
+    return not is_first_hand
 
 
 def _is_over(before: str, sign: str, after: str, rest: str) -> bool:
     """Return whether a sign lies in the past or was put right, and nothing later says that it is back."""
     following = (after + rest)[:CONTEXT]
     settled = _compile(words.SETTLED, words.ENGLISH_SETTLED).search(following)
-    if settled and not _has(following[: settled.start()][-6:], "[请快望求能没未要]|什么时候|帮忙"):
-        return not _has(following[settled.end() :], "又|还是|还在|还有|仍|again|still")
+    if settled:
+        is_only_wished_or_denied = _has(following[: settled.start()][-6:], "[请快望求能没未要]|什么时候|帮忙")
+        if not is_only_wished_or_denied:
+            is_back = _has(following[settled.end() :], "又|还是|还在|还有|仍|again|still")
+            return not is_back
 
-    if _has(before[-20:], "[谢感]谢|多亏|虚惊") and not _is_present(before[-8:] + sign + after):
+    shows_relief = _has(before[-20:], "[谢感]谢|多亏|虚惊")
+    if shows_relief and not _is_present(before[-8:] + sign + after):
         return True
 
     past_markers = list(_compile(words.PAST, words.ENGLISH_PAST).finditer(before))
     if past_markers:
-        since = before[past_markers[-1].end() :]
-        return not (_is_present(since + sign) or _has(after, "还在|还没|仍|越来越|至今|到现在|又"))
+        since_marker = before[past_markers[-1].end() :]
+        goes_on = _is_present(since_marker + sign) or _has(after, "还在|还没|仍|越来越|至今|到现在|又")
+        return not goes_on
     return _has(after, words.ENGLISH_PAST) and not _has(after, words.ENGLISH_PRESENT)
 
 
@@ -99,11 +125,12 @@ def _shows_danger(kind: Danger, patterns: tuple[str, ...], sentence: str, rest: 
             before = sentence[: match.start()][-CONTEXT:]
             after = sentence[match.end() :][:CONTEXT]
             sign = match.group()
-            clause_before = before.rpartition(",")[2]
+            clause_before = _get_last_clause(before)
 
             if _is_denied(clause_before, sign) or _is_supposed(kind, clause_before, after):
                 continue
-            if _has(sign, "万一|如果|一旦|防止|以免|避免") and kind is not Danger.FALLING:
+            is_supposed_within_sign = _has(sign, "万一|如果|一旦|防止|以免|避免")
+            if is_supposed_within_sign and kind is not Danger.FALLING:
                 continue
             if not (_is_only_talked_about(before, sign, after) or _is_over(before, sign, after, rest)):
                 return True
@@ -123,7 +150,7 @@ def detect_danger(text: str) -> Danger | None:
 
     for kind, patterns in signs:
         for index, sentence in enumerate(sentences):
-            rest = "," + ",".join(sentences[index + 1 : index + 3])
-            if _shows_danger(kind, patterns, sentence, rest):
+            next_two_sentences = "," + ",".join(sentences[index + 1 : index + 3])
+            if _shows_danger(kind, patterns, sentence, rest=next_two_sentences):
                 return kind
     return None

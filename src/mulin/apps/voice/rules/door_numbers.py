@@ -18,9 +18,13 @@ PUBLIC_PAYLOAD_KEYS = (
     "reason",
     "ground",
 )
+# A building's number and the word after it. The group that this opens is closed in `_WRITTEN_DOOR`.
 _HOUSE = r"(?P<house>\d{1,5})\s*(?:(?:号楼|幢|栋|座|组|队|楼|#)\s*-?\s*"
-_BEFORE_A_FLAT = re.compile(r"(?:(?<=[幢栋座元])|(?<=号楼))\s*[的,]?\s*(?:\d{1,2}[楼层]\s*[的,]?\s*)?(?=\d{3}|\d单元)")
-_WRITTEN = re.compile(
+# What may stand between a building and its flat without changing the door: 的, a comma, a floor.
+_FILLER_BEFORE_FLAT = re.compile(
+    r"(?:(?<=[幢栋座元])|(?<=号楼))\s*[的,]?\s*(?:\d{1,2}[楼层]\s*[的,]?\s*)?(?=\d{3}|\d单元)"
+)
+_WRITTEN_DOOR = re.compile(
     rf"(?<![\d-]){_HOUSE}(?:(?P<unit>\d{{1,2}})\s*(?:单元|门|-)\s*)?(?P<door>\d{{1,5}})(?![\d-])"
     r"|-(?:(?P<entrance>\d{1,2})-)?(?P<number>\d{3,5})(?![\d-]))"  # 3-201; two short numbers are mostly something else
 )
@@ -55,7 +59,7 @@ def find_door_numbers(text: str) -> Iterator[DoorNumber]:
     True
     """
     normalized = convert_chinese_numerals(normalize_input(text))
-    for match in _WRITTEN.finditer(_BEFORE_A_FLAT.sub("", normalized)):
+    for match in _WRITTEN_DOOR.finditer(_FILLER_BEFORE_FLAT.sub("", normalized)):
         unit = match["unit"] or match["entrance"] or ""
         yield DoorNumber(match["house"], unit, match["door"] or match["number"])
 
@@ -73,4 +77,8 @@ def find_doors_in_payload(payload: Mapping[str, Any]) -> list[DoorNumber]:
 def find_mentioned_speaker_door(doors: Iterable[DoorNumber], paths: Iterable[str]) -> str:
     """Return the first of the speakers' door paths that one of these door numbers matches, or ""."""
     speaker_paths = list(paths)
-    return next((path for door in doors for path in speaker_paths if door.matches_path(path)), "")
+    for door in doors:
+        for path in speaker_paths:
+            if door.matches_path(path):
+                return path
+    return ""
