@@ -46,7 +46,7 @@ def list_lessons(request: Request) -> HttpResponse:
     lessons = gate.filter_visible(
         Lesson.objects.select_related("thread", "course").defer("captions"), request.viewer, "list"
     )
-    course_number = request.GET.get("course", "").replace("\x00", "")[:24]
+    course_number = request.GET.get("course", "").replace("\x00", "")[:24]  # PostgreSQL refuses NUL in a text
     if course_number:
         lessons = lessons.filter(course__thread__number=course_number).order_by("pk")
     else:
@@ -66,10 +66,15 @@ def build_player_context(lesson: Lesson, *, desk: bool = False) -> dict[str, Any
         size = recording_storage.get_recording_size(getattr(lesson, name))
         return reverse("culture:lesson_file", args=[lesson.number, name]) if size else ""
 
+    film_url = recording_storage.get_recording_url(lesson.film)
+    if not film_url:
+        film_url = get_direct_file_url("film") if desk else ""
+    sound_url = recording_storage.get_recording_url(lesson.sound) or get_direct_file_url("sound")
+
     return {
         "lesson": lesson,
-        "film": recording_storage.get_recording_url(lesson.film) or (get_direct_file_url("film") if desk else ""),
-        "sound": recording_storage.get_recording_url(lesson.sound) or get_direct_file_url("sound"),
+        "film": film_url,
+        "sound": sound_url,
         "sound_size": recording_storage.get_recording_size(lesson.sound),
     }
 
@@ -116,7 +121,7 @@ def _serve_recording(request: Request, recording: str, content_type: str) -> Htt
         headers = {"Accept-Ranges": "bytes", "Content-Length": str(size)}
         return cast("HttpResponse", FileResponse(file, content_type=content_type, headers=headers))
 
-    if not byte_range:
+    if not byte_range:  # an empty range: it starts beyond the end of the file
         return HttpResponse(status=416, headers={"Content-Range": f"bytes */{size}"})
 
     byte_range = byte_range[:RANGE_BYTES]
@@ -137,11 +142,16 @@ def download_lesson_file(request: Request, number: str, name: str) -> HttpRespon
     """Serve a lesson's large-print PDF, captions or audio, and its video only to writers at its place."""
     lesson = get_lesson_or_404(request, number)
     if name == "print":
-        blocks = [Heading(words[:120]) if is_heading else Paragraph(words) for is_heading, words in lesson.parts]
-        teacher_line = [Paragraph(f"主讲：{lesson.teacher}")] if lesson.teacher else []
+        blocks: list[Heading | Paragraph] = []
+        if lesson.teacher:
+            blocks.append(Paragraph(f"主讲：{lesson.teacher}"))
+        for is_heading, words in lesson.parts:
+            block = Heading(words[:120]) if is_heading else Paragraph(words)
+            blocks.append(block)
+
         sheet = LargePrint(
             title=lesson.title,
-            blocks=[*teacher_line, *blocks],
+            blocks=blocks,
             community=lesson.place.title,
             phone=choose_duty_phone(lesson.place, find_subdistrict()),
             printed=timezone.localdate(),

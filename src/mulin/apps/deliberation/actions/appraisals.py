@@ -33,8 +33,13 @@ def _require_impartial_appraisal(duty: Duty, seat: Attendance, by: Viewer) -> No
     people = [seat.person] if seat.person else []
     represented_unit = seat.office.group if seat.office else seat.unit
     belongs_to_owner = represented_unit == duty.owner or owner_uuid in list_employing_units(people, since=passed_on)
-    if belongs_to_owner or reporters & (list_login_actor_references(people) | list_logins_named_like_attendee(seat)):
-        raise Refusal(_("此人在承办单位工作，或曾代该单位登记答复，不能参加评议。"))
+    message = _("此人在承办单位工作，或曾代该单位登记答复，不能参加评议。")
+    if belongs_to_owner:
+        raise Refusal(message)
+
+    appraiser_logins = list_login_actor_references(people) | list_logins_named_like_attendee(seat)
+    if reporters & appraiser_logins:
+        raise Refusal(message)
 
 
 def record_duty_appraisal(
@@ -74,11 +79,12 @@ def record_duty_appraisal(
             # The seat is read from the row just written; a refusal here rolls the entry back.
             _require_impartial_appraisal(appraised_duty, appraiser_seat, by)
             if appraised_duty.number:
+                person_uuid = str(appraiser_seat.person.uuid) if appraiser_seat.person else ""
                 publish_event(
                     CommitmentAppraised(
                         meeting=number,
                         number=appraised_duty.number,
-                        person=str(appraiser_seat.person.uuid) if appraiser_seat.person else "",
+                        person=person_uuid,
                         heard=heard,
                         solved=solved,
                         satisfied=satisfied,

@@ -42,7 +42,8 @@ APP = "deliberation"
 POSTED = "resolution.posted"
 DUE = "resolution.due"
 MAX_TITLE_LENGTH = 20  # characters of a resolution that name it in a provider's template
-_ITEMS = AgendaItem.objects.values_list(
+# Each row is (meeting number, order, meeting id, whether anybody attended).
+_AGENDA_ITEM_ROWS = AgendaItem.objects.values_list(
     "meeting__thread__number", "order", "meeting", Exists(Attendance.objects.filter(meeting=OuterRef("meeting")))
 )
 
@@ -66,17 +67,23 @@ def format_objection_number(objection: ResolutionObjection) -> str:
 def _build_objector_recipient(objection: ResolutionObjection) -> Recipient:
     if objection.person:
         return Recipient(direct_recipients.build_person_addressee(objection.person))
-    return Recipient(
-        Addressee(
-            format_objection_number(objection), None, objection.resolution.place_path, phone=bool(objection.phone)
-        ),
-        APP,
+
+    addressee = Addressee(
+        format_objection_number(objection),
+        person=None,
+        place_path=objection.resolution.place_path,
+        phone=bool(objection.phone),
     )
+    return Recipient(addressee, APP)
 
 
 def get_objector_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return each objector's name and phone number, keyed by objection number."""
-    resolution_numbers = {number.partition(".")[0] for number in numbers}
+    resolution_numbers = set()
+    for number in numbers:
+        resolution_number, _dot, _order = number.partition(".")
+        resolution_numbers.add(resolution_number)
+
     objections = ResolutionObjection.objects.filter(resolution__thread__number__in=resolution_numbers)
     return {
         format_objection_number(objection): Contact(objection.name or _("匿名"), "", objection.phone, objection.uuid)
@@ -96,7 +103,8 @@ def list_participant_recipients(topics: AgendaTopics) -> Iterator[Recipient]:
         for seat in Attendance.objects.filter(pk__in=seat_ids - {None}).select_related("person").order_by("pk"):
             yield from _list_recipients_for_attendee(seat, topics.place_path)
 
-    is_on_motions = Q(resolution__motion__in=[pk for pk, *_seats in motions]) if motions else Q()
+    motion_ids = [pk for pk, *_seats in motions]
+    is_on_motions = Q(resolution__motion__in=motion_ids) if motions else Q()
     if motions or topics.numbers:
         duties = Duty.objects.filter(is_on_motions | Q(number__in=topics.numbers))
         for duty in duties.prefetch_related("owner").order_by("pk"):
@@ -109,12 +117,12 @@ def list_participant_recipients(topics: AgendaTopics) -> Iterator[Recipient]:
 
 def _list_attended_agenda_items(topics: AgendaTopics) -> set[tuple[int, int]]:
     """Return (meeting, order) of the given agenda items and others on the same matters, if anybody attended."""
-    rows = list(_ITEMS.filter(about__in=topics.numbers)) if topics.numbers else []
+    rows = list(_AGENDA_ITEM_ROWS.filter(about__in=topics.numbers)) if topics.numbers else []
 
     loaded_items = {(number, order) for number, order, _meeting_id, _was_attended in rows}
     if missing_items := set(topics.items) - loaded_items:
         meeting_numbers = {number for number, _order in missing_items}
-        for row in _ITEMS.filter(meeting__thread__number__in=meeting_numbers):
+        for row in _AGENDA_ITEM_ROWS.filter(meeting__thread__number__in=meeting_numbers):
             number, order, _meeting_id, _was_attended = row
             if (number, order) in missing_items:
                 rows.append(row)
@@ -188,7 +196,8 @@ def notify_corrected_objection_period(locked: ResolutionTransaction, last_day: d
     _cancel_pending_resolution_notices(locked, POSTED)
     where = format_for_quoting(locked.state.posted_where)
     ends_at = end_of_day(last_day)
-    if ends_at <= locked.writer.now:
+    has_ended = ends_at <= locked.writer.now
+    if has_ended:
         news = f"公示已于{format_chinese_date(last_day)}结束。"
         short = ShortMessage(f"决议公示已于{format_chinese_date(last_day)}结束")
     else:
@@ -201,7 +210,8 @@ def notify_corrected_objection_period(locked: ResolutionTransaction, last_day: d
             place=where,
         )
 
-    details = MessageDetails(kind=POSTED, until=ends_at if ends_at > locked.writer.now else None)
+    until = None if has_ended else ends_at
+    details = MessageDetails(kind=POSTED, until=until)
     _notify_resolution_audience(locked, f"的张贴日期已更正：{news}", short, details=details)
 
 
@@ -229,12 +239,9 @@ def notify_resolution_in_force(locked: ResolutionTransaction) -> None:
     _cancel_pending_resolution_notices(locked, POSTED)
     numbers = {duty.number for duty in locked.state.duties.values()}
     duties = _describe_duties_with_deadlines(locked.row.duties.select_related("owner").order_by("due_on", "pk"))
-    _notify_resolution_audience(
-        locked,
-        f"已生效：{duties}。",
-        ShortMessage("决议已生效", note=duties),
-        on_matters=numbers if len(numbers) == 1 else (),
-    )
+    on_matters = numbers if len(numbers) == 1 else ()
+    short = ShortMessage("决议已生效", note=duties)
+    _notify_resolution_audience(locked, f"已生效：{duties}。", short, on_matters=on_matters)
 
 
 def notify_duty_done(locked: ResolutionTransaction, name: str, result_note: str = "") -> None:
@@ -292,7 +299,8 @@ def send_due_duty_reminders(*, now: datetime) -> None:
     for number in sorted(set(due_duties.values_list("resolution__thread__number", flat=True))):
         with resolution_transaction(number, by=SYSTEM, now=now) as locked:
             resolution_duties = due_duties.filter(resolution=locked.row)
-            if duties_text := _describe_duties_with_deadlines(resolution_duties.select_related("owner").order_by("pk")):
+            duties_text = _describe_duties_with_deadlines(resolution_duties.select_related("owner").order_by("pk"))
+            if duties_text:
                 resolution_duties.update(reminded_at=now)
                 short = ShortMessage("决议已到办理时限，尚未办结", note=duties_text)
                 _notify_resolution_audience(

@@ -55,7 +55,9 @@ def _enter_paper_vote_steps(vote: PaperVote, text: str, at: datetime, arguments:
 
     state = _read_meeting_state(arguments)
     seats = {UUID(seat.listed): UUID(name) for name, seat in state.sitting_seats.items() if seat.listed}
-    named_people = {vote.mover, vote.seconder, vote.aside or vote.mover}
+    named_people = {vote.mover, vote.seconder}
+    if vote.aside:
+        named_people.add(vote.aside)
     require(named_people <= seats.keys(), _("动议人、附议人和回避人员均须到会。"))
 
     if state.phase is not rules.MeetingPhase.OPEN:
@@ -92,9 +94,10 @@ def record_paper_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime
             return Resolution.objects.filter(thread__number=earlier_number).first()
 
         state = locked.state
-        item = locked.state.items.get(vote.item)
+        item = state.items.get(vote.item)
         draft = drafts.find_undecided_draft(state.kind, item.about) if item else None
-        if item is None or state.procedure is None or not (draft or vote.text):
+        has_motion_text = draft or vote.text
+        if item is None or state.procedure is None or not has_motion_text:
             raise Refusal(_("该议题没有待表决的草案，请填写表决内容。"))
 
         text = draft.motion if draft else vote.text
@@ -110,13 +113,13 @@ def record_paper_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime
         if passed:
             resolution = resolutions.create_resolution(motion=motion.uuid, **arguments)
         if resolution and vote.owner:
-            duty = _describe_duty(vote, draft, item.about, compute_resolution_posting_end(state.procedure, now))
-            resolutions.add_resolution_duty(
-                **arguments | {"number": resolution.thread.number}, owner=vote.owner, **duty
-            )
+            posting_end = compute_resolution_posting_end(state.procedure, now)
+            duty = _describe_duty(vote, draft, item.about, posting_end)
+            resolutions.add_resolution_duty(number=resolution.thread.number, owner=vote.owner, by=by, now=now, **duty)
         if not _read_meeting_state(arguments).unsettled:
             meetings.close_meeting(at=at, **arguments)
 
-        idempotency.store_form_token_result(key, resolution.thread.number if resolution else "")
+        resolution_number = resolution.thread.number if resolution else ""
+        idempotency.store_form_token_result(key, resolution_number)
 
     return resolution

@@ -59,9 +59,13 @@ def record_meeting_remark(
             return Remark.objects.get(uuid=room.act)
 
         meeting = room.meeting_transaction.meeting
-        attendee = (
-            Attendance.objects.filter(meeting=meeting, uuid=seat).select_related("person").first() if seat else None
-        )
+        attendee = None
+        if seat:
+            attendee = Attendance.objects.filter(meeting=meeting, uuid=seat).select_related("person").first()
+
+        speaker_name = attendee.name if attendee else ""
+        speaker = attendee.person if attendee else None
+        speaker_uuid = str(speaker.uuid) if speaker else ""
         agenda_items = room.meeting_transaction.state.items
         about = agenda_items[item].about if item in agenda_items else ""
 
@@ -71,15 +75,15 @@ def record_meeting_remark(
             words=words,
             kind=kind,
             place_path=meeting.place_path,
-            person=str(attendee.person.uuid) if attendee and attendee.person else "",
-            name=attendee.name if attendee else "",
+            person=speaker_uuid,
+            name=speaker_name,
             about=about,
             heard_at=room.at,
             by=by.ref,
             at=now,
         )
         reply = _create_voice_for_remark(event)
-        room.apply_entry(
-            "remark_noted", {"item": item, "seat": str(seat) if seat else "", "voice": reply.number, "text": reply.text}
-        )
+
+        seat_uuid = str(seat) if seat else ""
+        room.apply_entry("remark_noted", {"item": item, "seat": seat_uuid, "voice": reply.number, "text": reply.text})
         return Remark.objects.get(uuid=room.act)

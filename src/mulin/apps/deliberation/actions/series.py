@@ -30,7 +30,7 @@ def list_meeting_matters(meeting: Meeting) -> dict[str, str]:
         for thread in Thread.objects.filter(number__in={*agenda_numbers, *report_numbers, *resolved_numbers})
     }
 
-    matter_numbers = dict.fromkeys(agenda_numbers)
+    matter_numbers = dict.fromkeys(agenda_numbers)  # used as an ordered set
     for number in report_numbers:
         thread = threads[number]
         if thread.kind == "matter":
@@ -38,7 +38,9 @@ def list_meeting_matters(meeting: Meeting) -> dict[str, str]:
         elif thread.continues_in:
             matter_numbers.setdefault(thread.continues_in)
 
-    matter_numbers.update({number: None for number in resolved_numbers if number not in matter_numbers})
+    for number in resolved_numbers:
+        matter_numbers.setdefault(number)
+
     titles = dict(Thread.objects.filter(number__in=matter_numbers).values_list("number", "title"))
     return {number: titles.get(number, "") or number for number in matter_numbers}
 
@@ -80,11 +82,8 @@ def create_follow_up_meeting(
 
         step = SeriesStep.objects.filter(meeting=earlier_meeting).select_related("series").first()
         if step is None:
-            series = Series.objects.create(
-                title=earlier_meeting.title if earlier_meeting.thread.public else title,
-                place_path=earlier_meeting.place_path,
-                begun_at=now,
-            )
+            series_title = earlier_meeting.title if earlier_meeting.thread.public else title
+            series = Series.objects.create(title=series_title, place_path=earlier_meeting.place_path, begun_at=now)
             step = add_meeting_to_series(number=number, series=series, by=by, now=now)
 
         add_meeting_to_series(number=follow_up.thread.number, series=step.series, by=by, now=now)

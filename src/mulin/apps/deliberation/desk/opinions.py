@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from django.db.models import F
+from django.db.models import F, QuerySet
 from django.http import HttpResponse
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
@@ -22,6 +22,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, BulkAction, Cell, ChoiceFilter, Column, Export, Listing, ListTab, serve_list
 
 WAITING = "waiting"
+_MAX_REASON_NOTE_LENGTH = 24
 
 
 def _build_opinion_answer_url(request: Request, opinion: Opinion) -> str:
@@ -53,9 +54,8 @@ def _build_opinion_answer_action(request: Request, meeting: Meeting, rows: list[
 
 def _build_opinion_cell(opinion: Opinion) -> Cell:
     """Build an opinion's cell, with the speaker's name as a note, which exports leave out."""
-    return Cell(
-        opinion.text.text or _("（应本人要求，原话已删除）"), note=f"{opinion.seat.name} · {opinion.get_side_display()}"
-    )
+    words = opinion.text.text or _("（应本人要求，原话已删除）")
+    return Cell(words, note=f"{opinion.seat.name} · {opinion.get_side_display()}")
 
 
 @declare_page_access(verb="meeting.call", post=True)
@@ -68,8 +68,15 @@ def list_opinions(request: Request, number: str) -> HttpResponse:
 
     def build_answer_cell(opinion: Opinion) -> Cell:
         if opinion.answer:
-            return Cell(opinion.get_answer_display(), note=opinion.reason[:24] + ("…" if opinion.reason[24:] else ""))
+            note = opinion.reason
+            if len(note) > _MAX_REASON_NOTE_LENGTH:
+                note = f"{note[:_MAX_REASON_NOTE_LENGTH]}…"
+            return Cell(opinion.get_answer_display(), note=note)
         return Cell(_("答复"), href=_build_opinion_answer_url(request, opinion), style="button", value="")
+
+    def filter_by_answers(opinion_rows: QuerySet[Opinion], ticked: list[str]) -> QuerySet[Opinion]:
+        stored_answers = ["" if value == WAITING else value for value in ticked]
+        return opinion_rows.filter(answer__in=stored_answers)
 
     listing = Listing(
         title=_("会上意见"),
@@ -84,9 +91,7 @@ def list_opinions(request: Request, number: str) -> HttpResponse:
                 "answer",
                 _("处理结果"),
                 [(WAITING, _("待答复")), *Opinion.Answer.choices],
-                apply=lambda rows, ticked: rows.filter(
-                    answer__in=["" if value == WAITING else value for value in ticked]
-                ),
+                apply=filter_by_answers,
             ),
         ],
         columns=[

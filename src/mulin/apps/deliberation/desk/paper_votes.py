@@ -25,27 +25,29 @@ def build_paper_vote_action(
     if procedure is None or procedure.majority is None:
         return {}
 
-    has_begun = (
-        state.phase in {rules.MeetingPhase.NOTICED, rules.MeetingPhase.OPEN}
-        and state.starts_at
-        and state.starts_at <= now
-    )
-    open_items = {
-        order: item.about for order, item in sorted(state.items.items()) if has_begun and not item.disposition
-    }
+    is_noticed_or_open = state.phase in {rules.MeetingPhase.NOTICED, rules.MeetingPhase.OPEN}
+    has_begun = is_noticed_or_open and state.starts_at and state.starts_at <= now
+    open_items = {}
+    if has_begun:
+        open_items = {order: item.about for order, item in sorted(state.items.items()) if not item.disposition}
 
     drafts_by_item = {order: drafts.find_undecided_draft(state.kind, about) for order, about in open_items.items()}
-    motions = {order: draft.motion for order, draft in drafts_by_item.items() if draft}
     all_drafted = state.kind in drafts.DRAFT_MEETING_KINDS
-    if not all_drafted:
+    if all_drafted:
+        motions = {order: draft.motion for order, draft in drafts_by_item.items() if draft}
+    else:
         motions = {order: state.items[order].title for order in open_items if state.items[order].purpose == "decide"}
 
     def build_form(*form_args: Any) -> PaperVoteForm:
-        lines = meeting.roll.select_related("person__place").order_by("person__place_path", "pk")
+        roll = []
+        for line in meeting.roll.select_related("person__place").order_by("person__place_path", "pk"):
+            door = line.person.place.title if line.person else ""
+            roll.append((str(line.uuid), f"{line.name} {door}"))
+
         return PaperVoteForm(
             *form_args,
             motions=motions,
-            roll=[(str(line.uuid), f"{line.name} {line.person.place.title if line.person else ''}") for line in lines],
+            roll=roll,
             signed_in={seat.listed for seat in state.sitting_seats.values()},
             procedure=procedure,
             all_drafted=all_drafted,

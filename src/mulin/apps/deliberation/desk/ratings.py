@@ -59,12 +59,14 @@ def _list_open_ratings(meeting: Meeting, state: rules.MeetingState) -> list[Open
     duties = Duty.objects.filter(number__in=orders_by_matter).exclude(resolution__state=Resolution.State.REVOKED)
     seats = meeting.attendance.filter(uuid__in=state.attendees).exclude(capacity__in=CAPACITIES_BARRED_FROM_APPRAISAL)
     recorded_pairs = set(Appraisal.objects.filter(meeting=meeting).values_list("duty", "seat"))
-    return [
-        OpenRating(orders_by_matter[duty.number], duty, seat, max(begun_at, seat.came_at))
-        for duty in duties.select_related("owner").order_by("pk")
-        for seat in seats.order_by("pk")
-        if (duty.uuid, seat.pk) not in recorded_pairs
-    ]
+
+    ratings = []
+    for duty in duties.select_related("owner").order_by("pk"):
+        for seat in seats.order_by("pk"):
+            if (duty.uuid, seat.pk) not in recorded_pairs:
+                rated_at = max(begun_at, seat.came_at)
+                ratings.append(OpenRating(orders_by_matter[duty.number], duty, seat, rated_at))
+    return ratings
 
 
 class RatingsForm(forms.Form):

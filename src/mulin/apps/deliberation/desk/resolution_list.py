@@ -69,8 +69,12 @@ def _build_title_cell(resolution: Resolution) -> Cell:
 
 def _build_responsible_units_cell(resolution: Resolution) -> Cell:
     owners = list(dict.fromkeys(duty.owner.title for duty in resolution.duties.all()))
-    note = _("另有 %(n)s 家") % {"n": len(owners) - 1} if len(owners) > 1 else ""
-    return Cell(owners[0] if owners else "", note=note)
+    if not owners:
+        return Cell("", note="")
+
+    first_owner, *other_owners = owners
+    note = _("另有 %(n)s 家") % {"n": len(other_owners)} if other_owners else ""
+    return Cell(first_owner, note=note)
 
 
 @declare_page_access(verb="meeting.call")
@@ -90,11 +94,11 @@ def list_resolutions(request: Request) -> HttpResponse:
     def filter_by_units(rows: QuerySet[Resolution], units: list[str]) -> QuerySet[Resolution]:
         return rows.filter(pk__in=Duty.objects.filter(owner__uuid__in=units).values("resolution"))
 
-    running_tabs = [
-        (STATUS[state][0], [state]) for state in (State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED)
-    ]
+    labels = {state: label for state, (label, _style) in STATUS.items()}
+    running_states = (State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED)
+    running_tabs = [(labels[state], [state]) for state in running_states]
     units = Group.objects.filter(duties__resolution__in=resolutions).distinct().order_by("place_path", "pk")
-    states = [(queries.LATE, _("逾期")), *((state, label) for state, (label, _style) in STATUS.items())]
+    states = [(queries.LATE, _("逾期")), *labels.items()]
     listing = Listing(
         title=TITLE,
         parent=Link(meetings.TITLE, reverse("meetings:desk")),

@@ -54,6 +54,13 @@ def _handle_break_off_meeting(submission: RoomSubmission) -> RoomActionResult:
     return RoomActionResult(_("到会人数不足，本次会议中止。议题已保留，请另定时间。"))
 
 
+def _resolve_optional_seat_id(submission: RoomSubmission) -> UUID | None:
+    """Return the seat that the form names, or None if it names nobody."""
+    if submission.data["seat"] or submission.data["who"]:
+        return submission.resolve_seat_id()
+    return None
+
+
 def _handle_speech_opinion_or_remark(submission: RoomSubmission) -> RoomActionResult:
     """Record an attendee's words as a speech, opinion or remark; without text, as a request to speak."""
     data = submission.data
@@ -67,7 +74,7 @@ def _handle_speech_opinion_or_remark(submission: RoomSubmission) -> RoomActionRe
 
     side = data["side"] or Side.ASK
     if kind == "remark":
-        speaker_seat = submission.resolve_seat_id() if data["seat"] or data["who"] else None
+        speaker_seat = _resolve_optional_seat_id(submission)
         remark = actions.record_meeting_remark(
             item=item, seat=speaker_seat, words=data["words"], **submission.action_kwargs
         )
@@ -82,10 +89,11 @@ def _handle_speech_opinion_or_remark(submission: RoomSubmission) -> RoomActionRe
         return RoomActionResult(_("意见已记录。"))
 
     speech, requested_side = _find_floor_request(submission, seat)
+    speech_side = data["side"] or requested_side
     actions.record_speech(
         item=item,
         seat=seat,
-        side=data["side"] or requested_side or Side.ASK,
+        side=speech_side or Side.ASK,
         seconds=data["seconds"] or 0,
         gist=data["words"],
         speech=speech,
@@ -118,11 +126,13 @@ def _get_target_motion_id(submission: RoomSubmission) -> UUID:
         raise Refusal(_("该议题暂无动议。"))
 
     amendments = room.list_pending_amendments(main_motion)
-    return UUID(amendments[0] if amendments else main_motion)
+    if amendments:
+        return UUID(amendments[0])
+    return UUID(main_motion)
 
 
 def _handle_propose_motion(submission: RoomSubmission) -> RoomActionResult:
-    mover_seat = submission.resolve_seat_id() if submission.data["seat"] or submission.data["who"] else None
+    mover_seat = _resolve_optional_seat_id(submission)
     actions.propose_motion(
         item=submission.item,
         text=submission.data["text"],

@@ -46,14 +46,18 @@ CAPACITY_PRIORITY = (
 
 
 def _choose_attendee_role(submission: RoomSubmission, match: SignInMatch) -> str:
-    """Return the role in which somebody attends: from the meeting's list or an office held, else its procedure."""
+    """Return the role in which somebody attends: by an office held, else by the procedure; "" if listed."""
     if match.office is not None:
         return Capacity.OFFICE
     if match.listed is not None:
         return ""
     if submission.data.get("guest") or submission.data.get("pick", "").startswith(GUEST):
         return Capacity.GUEST
+    return _choose_role_by_procedure(submission, match)
 
+
+def _choose_role_by_procedure(submission: RoomSubmission, match: SignInMatch) -> str:
+    """Return the role of somebody who holds no office and was not matched to a line of the meeting's list."""
     procedure = submission.state.procedure
     entitled_capacities = ELIGIBLE[procedure.eligible] if procedure else frozenset()
     if not entitled_capacities:
@@ -63,8 +67,9 @@ def _choose_attendee_role(submission: RoomSubmission, match: SignInMatch) -> str
     if submission.meeting.roll.filter(person=None, name=name).count() == 1:
         return ""  # listed by name alone
 
-    entitled_in_order = (capacity for capacity in CAPACITY_PRIORITY if capacity in entitled_capacities)
-    return Capacity.GUEST if submission.state.roll else next(entitled_in_order)
+    if submission.state.roll:
+        return Capacity.GUEST  # the meeting has a list, and this person is not on it
+    return next(capacity for capacity in CAPACITY_PRIORITY if capacity in entitled_capacities)
 
 
 def _parse_picked_attendee(submission: RoomSubmission, key: str, typed: str) -> SignInMatch:
@@ -76,15 +81,16 @@ def _parse_picked_attendee(submission: RoomSubmission, key: str, typed: str) -> 
         raise Refusal(_("请重新选择。")) from error
 
     if kind == "listed" and uuid:
-        return SignInMatch(typed, "", listed=uuid)
+        return SignInMatch(typed, note="", listed=uuid)
     if kind == "office" and uuid:
-        return SignInMatch(typed, "", office=Office.objects.select_related("person", "group").get(uuid=uuid))
+        office = Office.objects.select_related("person", "group").get(uuid=uuid)
+        return SignInMatch(typed, note="", office=office)
 
     if kind in {"person", ADULT, GUEST} and uuid:
         person = gate.get_visible_or_404(Person.objects.select_related("place"), submission.by, "read", uuid=uuid)
-        return SignInMatch(typed, "", person=person)
+        return SignInMatch(typed, note="", person=person)
 
-    return SignInMatch(typed, "")
+    return SignInMatch(typed, note="")
 
 
 def _identify_attendee(submission: RoomSubmission, typed: str) -> SignInMatch:
@@ -115,14 +121,17 @@ def _require_single_matching_attendee(matches: list[SignInMatch], typed: str) ->
 
 def _build_sign_in_arguments(submission: RoomSubmission, match: SignInMatch) -> dict[str, Any]:
     """Return the keyword arguments that identify an attendee in a sign-in or a sheet line."""
+    comes_as_person = match.office is None and match.listed is None
+    person = match.person if comes_as_person else None
+    pick = submission.data.get("pick", "")
     return {
-        "person": match.person if match.office is None and match.listed is None else None,
+        "person": person,
         "office": match.office,
         "listed": match.listed,
         "name": match.name,
         "capacity": _choose_attendee_role(submission, match),
-        "of_age": submission.data.get("pick", "").startswith(ADULT),
-        "another": submission.data.get("pick", "").endswith(ANOTHER),
+        "of_age": pick.startswith(ADULT),
+        "another": pick.endswith(ANOTHER),
     }
 
 
@@ -175,14 +184,10 @@ def handle_unit_sign_in(submission: RoomSubmission) -> RoomActionResult:
     """Sign in the representative of an organisation (unit) at a meeting."""
     unit = Group.objects.filter(uuid=submission.data["unit"]).first()
     try:
-        return _build_signed_in_result(
-            actions.sign_in_attendee(
-                unit=unit,
-                name=submission.data["who"],
-                another=bool(submission.data["pick"]),
-                **submission.action_kwargs,
-            )
+        attendee = actions.sign_in_attendee(
+            unit=unit, name=submission.data["who"], another=bool(submission.data["pick"]), **submission.action_kwargs
         )
+        return _build_signed_in_result(attendee)
     except Namesake as refusal:
         raise _build_same_name_attendee_question(refusal, NAME) from refusal
 
@@ -228,9 +233,11 @@ def handle_sign_in_sheet(submission: RoomSubmission) -> RoomActionResult:
     failures = []
     for typed, resolved_line in resolved_lines:
         outcome = next(seats) if isinstance(resolved_line, SignInLine) else resolved_line
+        # A namesake may be somebody else, so that line stays in the form.
+        is_repeated = isinstance(outcome, AlreadyThere) and not isinstance(outcome, Namesake)
         if isinstance(outcome, Attendance):
             signed_in_count += 1
-        elif isinstance(outcome, Namesake) or not isinstance(outcome, AlreadyThere):
+        elif not is_repeated:
             failures.append((typed, str(outcome)))
 
     message = ngettext("已签到 %(n)s 人。", "已签到 %(n)s 人。", signed_in_count) % {"n": signed_in_count}
@@ -246,18 +253,17 @@ def _resolve_sign_in_sheet_line(
 ) -> SignInLine | Refusal:
     """Return a sign-in sheet line's attendee with arrival and departure times, or a refusal naming the fault."""
     try:
-        came_at = (
-            sign_in_sheet.resolve_clock_time_near_meeting(start, line.arrived)
-            if line.arrived
-            else min(start, submission.at)
-        )
+        if line.arrived:
+            came_at = sign_in_sheet.resolve_clock_time_near_meeting(start, line.arrived)
+        else:
+            came_at = min(start, submission.at)
         went_at = sign_in_sheet.resolve_clock_time_near_meeting(start, line.went) if line.went else None
         matches = find_people_to_sign_in(line.who, submission.meeting, submission.by, submission.now, door=line.door)
         if not (matches or line.is_one_name):
             message = _("未找到“%(who)s”。每行只填一人的姓名、门牌和时间；姓名分两段的，中间用“·”连接。")
             return Refusal(message % {"who": line.who})
         # The person attended, whether or not a known resident.
-        match = _require_single_matching_attendee(matches, line.who) if matches else SignInMatch(line.who, "")
+        match = _require_single_matching_attendee(matches, line.who) if matches else SignInMatch(line.who, note="")
     except Refusal as refusal:
         return refusal
 

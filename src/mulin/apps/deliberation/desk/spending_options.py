@@ -17,11 +17,9 @@ from mulin.core.records.writing import load_thread_entries
 
 
 def _build_initial_values(ballot_summary: OptionBallotSummary | None) -> dict[str, Any]:
-    return (
-        {"money": ballot_summary.money, "text": ballot_summary.text, "most": ballot_summary.state.most or None}
-        if ballot_summary
-        else {}
-    )
+    if not ballot_summary:
+        return {}
+    return {"money": ballot_summary.money, "text": ballot_summary.text, "most": ballot_summary.state.most or None}
 
 
 def build_options_snapshot(ballot_summary: OptionBallotSummary | None) -> str:
@@ -36,7 +34,7 @@ def bind_options_form(request: HttpRequest, meeting: Meeting, item: int) -> form
         return SpendingOptionsForm(request.POST)
 
     _state, room = compute_meeting_and_room_states(entries)
-    initial = _build_initial_values(find_option_ballots(room, item, ""))
+    initial = _build_initial_values(find_option_ballots(room, item, title=""))
     return bind_edit_form(partial(SpendingOptionsForm, initial=initial), request)
 
 

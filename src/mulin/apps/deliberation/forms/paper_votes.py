@@ -62,20 +62,19 @@ class PaperVoteForm(TokenForm):
         self.expected = [line_uuid for line_uuid, _label in roll if line_uuid not in signed_in]
         set_field_choices(self, "item", [(str(order), text) for order, text in motions.items()])
 
+        # A bound form accepts every line, since somebody may have been signed in after the form was shown.
         people_choices = [
             (line_uuid, label) for line_uuid, label in roll if self.is_bound or line_uuid not in signed_in
         ]
         set_field_choices(self, "people", people_choices)
-        for field_name in ("mover", "seconder", "aside"):
-            empty_label = _("无") if field_name == "aside" else CHOOSE[1]
+
+        _empty_value, choose_label = CHOOSE
+        for field_name, empty_label in (("mover", choose_label), ("seconder", choose_label), ("aside", _("无"))):
             set_field_choices(self, field_name, [("", str(empty_label)), *roll])
 
         set_field_choices(self, "channel", [(code, str(CHANNEL[code])) for code in procedure.channels])
-        set_field_choices(
-            self,
-            "owner",
-            [*((unit_uuid, unit.title) for unit_uuid, unit in self.units.items()), ("", str(_("暂不确定")))],
-        )
+        unit_choices = [(unit_uuid, unit.title) for unit_uuid, unit in self.units.items()]
+        set_field_choices(self, "owner", [*unit_choices, ("", str(_("暂不确定")))])
         self.fields["owner"].initial = next(iter(self.units), "")
 
         if all_drafted:
@@ -89,13 +88,15 @@ class PaperVoteForm(TokenForm):
         """Build a `PaperVote` from the validated form."""
         cleaned = self.cleaned_data
         ticked_lines = set(cleaned.get("people", ()))
-        ticks_mean_absent = cleaned.get("ticks") == "absent"
+        if cleaned.get("ticks") == "absent":
+            present_lines = [line_uuid for line_uuid in self.expected if line_uuid not in ticked_lines]
+        else:
+            present_lines = [line_uuid for line_uuid in self.expected if line_uuid in ticked_lines]
+
         figures = {name: cleaned.get(name) or 0 for name in ("yes", "no", "abstain", "invalid", "area", "area_yes")}
         return PaperVote(
             item=cleaned["item"],
-            present=[
-                UUID(line_uuid) for line_uuid in self.expected if (line_uuid in ticked_lines) != ticks_mean_absent
-            ],
+            present=[UUID(line_uuid) for line_uuid in present_lines],
             mover=cleaned["mover"],
             seconder=cleaned["seconder"],
             count=ChannelCount(cleaned["channel"], **figures),
