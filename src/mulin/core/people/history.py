@@ -65,12 +65,11 @@ def register(name: str, source: HistorySource, topic: Topic = Topic.OTHER) -> No
 
 def list_person_history(person: Person, viewer: Viewer, most: int, topic: str = "") -> list[HistoryItem]:
     """Return a person's latest history items from all apps, or of one topic, newest first."""
-    items_by_source = [
-        [
-            replace(history_item, icon=history_item.icon or ICONS[source_topic])
-            for history_item in source(person, viewer, most)
-        ]
-        for source, source_topic in _SOURCES.values()
-        if topic in {"", source_topic}
-    ]
-    return list(islice(merge(*items_by_source, key=lambda history_item: history_item.at, reverse=True), most))
+    items_by_source = []
+    for source, source_topic in _SOURCES.values():
+        if not topic or topic == source_topic:
+            items = source(person, viewer, most)
+            items_by_source.append([replace(item, icon=item.icon or ICONS[source_topic]) for item in items])
+
+    newest_first = merge(*items_by_source, key=lambda item: item.at, reverse=True)
+    return list(islice(newest_first, most))

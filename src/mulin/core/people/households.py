@@ -30,8 +30,9 @@ def list_households_at_door(door: Place) -> dict[Household, list[Person]]:
 
 def build_household(door: Place, taken_labels: Collection[str], number: str = "") -> Household:
     """Build an unsaved household with a label that no other household at the door has."""
-    labels = chain([""], (f"第{position}户" for position in count(2)))
-    return Household(door=door, number=number, label=next(label for label in labels if label not in taken_labels))
+    labels = chain([""], (f"第{position}户" for position in count(2)))  # the first household has no label
+    free_label = next(label for label in labels if label not in taken_labels)
+    return Household(door=door, number=number, label=free_label)
 
 
 @transaction.atomic
@@ -59,16 +60,28 @@ def get_or_create_default_households(places: Iterable[Place]) -> dict[int, House
     new_households = []
     for door_id, door in doors.items():
         households = households_by_door[door_id]
-        occupied = [household for household in households if household.is_occupied]
-        # A 户号 belongs to the family that has left, not to the next one.
-        free = [household for household in households if not household.number]
-        candidates = occupied or [household for household in free if not household.was_occupied] or free[:1]
-        if candidates:
-            defaults[door_id] = candidates[0] if len(candidates) == 1 else None
-        else:
+        candidates = _list_default_household_candidates(households)
+        if not candidates:
             new_households.append(build_household(door, {household.label for household in households}))
+        elif len(candidates) == 1:
+            defaults[door_id] = candidates[0]
+        else:
+            defaults[door_id] = None
 
-    return defaults | {household.door_id: household for household in Household.objects.bulk_create(new_households)}
+    created = Household.objects.bulk_create(new_households)
+    return defaults | {household.door_id: household for household in created}
+
+
+def _list_default_household_candidates(households: list[Any]) -> list[Household]:
+    """Return a door's occupied households, or else those never lived in, or else the first vacated one."""
+    occupied = [household for household in households if household.is_occupied]
+    if occupied:
+        return occupied
+
+    # A 户号 belongs to the family that has left, not to the next one.
+    unnumbered = [household for household in households if not household.number]
+    never_occupied = [household for household in unnumbered if not household.was_occupied]
+    return never_occupied or unnumbered[:1]
 
 
 def get_or_create_household(place: Place) -> Household | None:

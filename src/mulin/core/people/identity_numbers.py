@@ -26,13 +26,13 @@ def read_identity_numbers(
     is lost.
     """
     allowed = authorize_sensitive_read(people, field="identity", purpose=purpose, viewer=viewer, now=now)
-    return {
-        stored_number.person_id: encryption.decrypt_identity_number(stored_number)
-        for person_ids in split_into_batches([person.pk for person in allowed])
-        for stored_number in IdentityNumber.objects.filter(person__in=person_ids).defer(
-            "mac", "recorded_at", "recorded_by"
-        )
-    }
+
+    numbers_by_person = {}
+    for person_ids in split_into_batches([person.pk for person in allowed]):
+        stored_numbers = IdentityNumber.objects.filter(person__in=person_ids).defer("mac", "recorded_at", "recorded_by")
+        for stored_number in stored_numbers:
+            numbers_by_person[stored_number.person_id] = encryption.decrypt_identity_number(stored_number)
+    return numbers_by_person
 
 
 def find_people_by_identity_numbers(numbers: Iterable[str], *, viewer: Viewer) -> dict[str, list[int]]:

@@ -97,7 +97,10 @@ OFFERED_COLUMNS = {
 def find_offered_column_name(heading: str) -> str:
     """Return the name of the offered column that a heading means, or ""."""
     key = normalize_heading(heading)
-    return next((name for name, column in OFFERED_COLUMNS.items() if key in (name, *column.headings)), "")
+    for name, column in OFFERED_COLUMNS.items():
+        if key == name or key in column.headings:
+            return name
+    return ""
 
 
 def list_mark_kinds_for_places(paths: Iterable[str]) -> list[MarkKind]:

@@ -131,12 +131,14 @@ def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
             data["ends_on"] = data["ends_on"] or today - timedelta(days=1)
             require(data["ends_on"] <= today, _("结束日期未到。请修改日期，或选择“仍然属实”。"))
         else:
-            require((data["ends_on"] or today) >= today, _("结束日期已过。如仍然属实，请清空或修改结束日期。"))
+            has_ended = data["ends_on"] is not None and data["ends_on"] < today
+            require(not has_ended, _("结束日期已过。如仍然属实，请清空或修改结束日期。"))
 
         actions.update_resident_mark(mark=mark, by=viewer, now=now, **data)
 
     initial = {name: getattr(mark, name) for name in ("value", "starts_on", "ends_on")}
-    initial["found"] = ENDED if (mark.ends_on or today) < today else HOLDS
+    is_over = mark.ends_on is not None and mark.ends_on < today
+    initial["found"] = ENDED if is_over else HOLDS
     note = _("保存后记为今天已核实，%(n)s 个月后再次提醒。已结束的标签不计入名单和统计。") % {"n": kind.months}
 
     action = Action(

@@ -24,22 +24,25 @@ class CandidateIndex:
     def __init__(self, listed: ImportedListIndex) -> None:
         self._listed = listed
         self._by_key: dict[str, tuple[RegisteredPerson, ...]] = {}  # tuples take half the memory of lists
-        self._behind: dict[str, list[RegisteredPerson]] = {}
+        self._by_door: dict[str, list[RegisteredPerson]] = {}
         # Built for a door when a row first names it, so that a short list does not index the whole sub-district.
-        self._unlisted: dict[str, dict[str, list[int]]] = {}  # by door and similarity key, positions in `_behind`
+        self._unlisted: dict[str, dict[str, list[int]]] = {}  # by door and similarity key, positions in `_by_door`
 
     def add(self, person: RegisteredPerson) -> None:
         """Add a registered person to the index."""
         for key in list_person_lookup_keys(person):
             self._by_key[key] = (*self._by_key.get(key, ()), person)
-        if not person.former and (door := get_door_or_building_path(person.path)):
-            self._behind.setdefault(door, []).append(person)
+        if person.former:
+            return
+
+        if door := get_door_or_building_path(person.path):
+            self._by_door.setdefault(door, []).append(person)
             if door in self._unlisted:
-                self._index_person_absent_from_import(door, len(self._behind[door]) - 1)
+                self._index_person_absent_from_import(door, position=len(self._by_door[door]) - 1)
 
     def list_at_door(self, door: str) -> Sequence[RegisteredPerson]:
         """Return the people at a door, in the order they were added."""
-        return self._behind.get(door, ())
+        return self._by_door.get(door, ())
 
     def list_by_number(self, number: str) -> Sequence[RegisteredPerson]:
         """Return the registered people who have this serial number from an imported list."""
@@ -66,7 +69,7 @@ class CandidateIndex:
         return [housemates[position] for position in sorted(positions)]
 
     def _index_person_absent_from_import(self, door: str, position: int) -> None:
-        person = self._behind[door][position]
+        person = self._by_door[door][position]
         if not self._listed.has_name(person):
             for key in _list_person_similarity_keys(person):
                 self._unlisted[door].setdefault(key, []).append(position)
@@ -85,10 +88,8 @@ def _list_person_similarity_keys(person: PersonInRow | RegisteredPerson) -> Iter
     if person.year and person.phone:
         yield f"{person.year}/{person.phone}"
 
-    for name in (
-        person.name,
-        *(person.name[:position] + person.name[position + 1 :] for position in range(len(person.name))),
-    ):
+    shortened_names = (person.name[:position] + person.name[position + 1 :] for position in range(len(person.name)))
+    for name in (person.name, *shortened_names):
         if person.year:
             yield f"{person.year}/ {name}"
         if person.phone:

@@ -9,6 +9,9 @@ from typing import NamedTuple
 
 from mulin.core.places.queries import get_community_path
 
+_CONFLICT = -1  # a result of `compare_values_if_known`
+_LONGEST_ROW_COUNTER = 5  # digits
+
 
 class PersonInRow(NamedTuple):
     """A person as described by one row of an imported list.
@@ -61,24 +64,26 @@ class ImportedListIndex:
         self.bare = bare
         self.single = single
         self._rows = Counter[PersonInRow]()
-        self._of: dict[str, set[PersonInRow]] = defaultdict(set)
-        self._years: dict[tuple[str, str], set[int | None]] = defaultdict(set)
-        self._phones: dict[tuple[str, str], set[str]] = defaultdict(set)
+        self._rows_by_name: dict[str, set[PersonInRow]] = defaultdict(set)  # the name prefixed as in `names`
+        self._years: dict[tuple[str, str], set[int | None]] = defaultdict(set)  # by name and door or telephone
+        self._phones: dict[tuple[str, str], set[str]] = defaultdict(set)  # by name and door
 
     def add(self, row: PersonInRow) -> None:
         """Add a row to the index; needed only for a name that occurs more than once in a community."""
         described = _strip_row_number(row)
         self._rows[described] += 1
-        self._of[list_person_lookup_keys(row)[0]].add(described)
-        for door_or_phone in (get_door_or_building_path(row.path), row.phone):
+        self._rows_by_name[get_community_path(row.path) + row.name].add(described)
+
+        door = get_door_or_building_path(row.path)
+        for door_or_phone in (door, row.phone):
             if door_or_phone:
                 self._years[row.name, door_or_phone].add(row.year)
-        if get_door_or_building_path(row.path) and row.phone:
-            self._phones[row.name, row.path].add(row.phone)
+        if door and row.phone:
+            self._phones[row.name, door].add(row.phone)
 
     def is_only_row_of_name(self, row: PersonInRow) -> bool:
         """Return whether no other row with this name gives different values."""
-        return len(self._of.get(list_person_lookup_keys(row)[0], ())) < 2
+        return len(self._rows_by_name.get(get_community_path(row.path) + row.name, ())) < 2
 
     def is_repeated_row(self, row: PersonInRow) -> bool:
         """Return whether another imported row is identical: one person twice, or two who look the same."""
@@ -105,7 +110,7 @@ class ImportedListIndex:
         if person.name != row.name:
             return self.has_name(person)
 
-        years_conflict = compare_values_if_known(row.year, person.year) < 0
+        years_conflict = compare_values_if_known(row.year, person.year) == _CONFLICT
         value_pairs = (
             (get_door_or_building_path(person.path), get_door_or_building_path(row.path)),
             (person.phone, row.phone),
@@ -114,14 +119,17 @@ class ImportedListIndex:
             listed_years = self._years.get((person.name, person_value))
             if not listed_years:
                 continue
-            this_row_conflicts = years_conflict or compare_values_if_known(person_value, row_value) < 0
-            if this_row_conflicts and any(compare_values_if_known(year, person.year) >= 0 for year in listed_years):
+            this_row_conflicts = years_conflict or compare_values_if_known(person_value, row_value) == _CONFLICT
+            if not this_row_conflicts:
+                continue
+            if any(compare_values_if_known(year, person.year) != _CONFLICT for year in listed_years):
                 return True
         return False
 
 
 def _strip_row_number(row: PersonInRow) -> PersonInRow:
-    number = row.number if row.number and not is_mere_row_counter(row.number) else ""
+    has_identifying_number = row.number and not is_mere_row_counter(row.number)
+    number = row.number if has_identifying_number else ""
     return row._replace(number=number, same=None, born=None)
 
 
@@ -134,8 +142,8 @@ def is_mere_row_counter(number: str) -> bool:
     >>> [is_mere_row_counter(number) for number in ("BG/GH/#17", "BG/GH/#A017", "BG/GH/#20230017")]
     [True, False, False]
     """
-    bare_number = number.rpartition("#")[2]
-    return len(bare_number) <= 5 and bare_number.isdecimal() and bare_number[0] != "0"
+    _list_path, _separator, digits = number.rpartition("#")
+    return len(digits) <= _LONGEST_ROW_COUNTER and digits.isdecimal() and not digits.startswith("0")
 
 
 def list_person_lookup_keys(person: PersonInRow | RegisteredPerson) -> list[str]:
@@ -144,9 +152,10 @@ def list_person_lookup_keys(person: PersonInRow | RegisteredPerson) -> list[str]
     >>> list_person_lookup_keys(PersonInRow("王桂芳", "BG/GH/3/201/", phone="110"))
     ['BG/GH/王桂芳', '110王桂芳', '王桂芳']
     """
-    by_name_alone = person.name if isinstance(person, PersonInRow) or person.left else ""
+    is_found_by_name_alone = isinstance(person, PersonInRow) or person.left
+    by_name_alone = person.name if is_found_by_name_alone else ""
     by_community = get_community_path(person.path) + person.name
-    by_phone = person.phone and person.phone + person.name
+    by_phone = person.phone + person.name if person.phone else ""
     by_birth = f"{person.born}{person.name}" if person.born else ""
     return list(filter(None, (by_community, by_phone, by_birth, person.number, by_name_alone)))
 
@@ -155,7 +164,7 @@ def compare_values_if_known(value: object, other: object) -> int:
     """Return 1 if two values agree, -1 if they conflict, and 0 if either is unknown."""
     if not value or not other:
         return 0
-    return 1 if value == other else -1
+    return 1 if value == other else _CONFLICT
 
 
 def get_door_or_building_path(path: str) -> str:

@@ -101,7 +101,11 @@ def list_merge_rules() -> Collection[MergeRules]:
 
 def list_record_figures(person: Person) -> list[RecordFigure]:
     """Return every app's summary figures of a person's record, for comparing duplicates."""
-    return [figure for rules in list_merge_rules() if rules.figures is not None for figure in rules.figures(person)]
+    figures: list[RecordFigure] = []
+    for rules in list_merge_rules():
+        if rules.figures is not None:
+            figures.extend(rules.figures(person))
+    return figures
 
 
 def update_with_undo(steps: list[UndoStep], rows: QuerySet[Any], values: Mapping[str, Any]) -> None:
@@ -162,9 +166,8 @@ def undo_recorded_steps(steps: list[UndoStep]) -> None:
             unchanged_rows = _get_unfiltered_queryset(model).filter(
                 pk__in=keys, **{name: _deserialize_value(column, new_value)}
             )
-            _update_rows_skipping_conflicts(
-                model, list(unchanged_rows.values_list("pk", flat=True)), name, _deserialize_value(column, old_value)
-            )
+            unchanged_keys = list(unchanged_rows.values_list("pk", flat=True))
+            _update_rows_skipping_conflicts(model, unchanged_keys, name, _deserialize_value(column, old_value))
 
 
 def _update_rows_skipping_conflicts(model: type[Model], keys: list[int], name: str, value: Any) -> set[int]:
@@ -176,9 +179,10 @@ def _update_rows_skipping_conflicts(model: type[Model], keys: list[int], name: s
         if len(keys) == 1:
             return set()
         # One conflicting row fails the whole update, so retry row by row.
-        return {
-            updated_key for key in keys for updated_key in _update_rows_skipping_conflicts(model, [key], name, value)
-        }
+        updated_keys: set[int] = set()
+        for key in keys:
+            updated_keys |= _update_rows_skipping_conflicts(model, [key], name, value)
+        return updated_keys
     return set(keys)
 
 

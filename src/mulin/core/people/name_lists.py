@@ -30,9 +30,11 @@ MAX_NAMES = 500
 BY_NAME = "name"
 SKIP = "skip"
 
-_NUMBERING = re.compile(r"^\(?\d{1,3}(?:[.、)]\s*|\s+)(?=\D)")
+_NUMBERING = re.compile(r"^\(?\d{1,3}(?:[.、)]\s*|\s+)(?=\D)")  # "1. ", "2、" or "(3)" at the start of a line
+_ITEM_NUMBER = re.compile(r"\d{1,2}\.")
+_MOBILE_OR_LANDLINE = re.compile(r"1\d{10}|0\d{2,3}-\d{7,8}")
 _SEPARATORS = re.compile(r"[\s,、;:。()]+")
-_NAME_THEN_DIGITS = re.compile(r"([^\W\d_a-zA-Z第]{2,}?)(\d.*)")
+_NAME_THEN_DIGITS = re.compile(r"(?P<name>[^\W\d_a-zA-Z第]{2,}?)(\d.*)")  # 王桂芳3-201
 _ADDRESS_WORD = re.compile(r".*(?:\d|[幢栋楼]|单元|小区|新村|花园).*")
 _SUBGROUP = re.compile(r"第?[一二三四五六七八九十\d]+(?:党?小)?组")
 _LATIN_WORD = re.compile(r"[A-Za-z.'-]+")
@@ -83,15 +85,18 @@ def _split_line_into_words(line: str) -> list[str]:
     words: list[str] = []
     for word in filter(None, _SEPARATORS.split(line)):
         previous = words[-1] if words else ""
-        is_spaced_name = len(previous) == len(word) == 1 and not {previous, word} & _NOT_NAMES
+        spaced_pair = f"{previous} {word}"
+        follows_space = spaced_pair in line
+        are_single_characters = len(previous) == len(word) == 1
+        is_spaced_name = are_single_characters and _NOT_NAMES.isdisjoint((previous, word))
         is_latin_name = _LATIN_WORD.fullmatch(word) and _LATIN_WORD.fullmatch(previous.replace(" ", ""))
         name_then_digits = _NAME_THEN_DIGITS.fullmatch(word)
 
-        if f"{previous} {word}" in line and is_latin_name:
-            words[-1] = f"{previous} {word}"
-        elif f"{previous} {word}" in line and is_spaced_name and (previous + word).isalpha():
+        if follows_space and is_latin_name:
+            words[-1] = spaced_pair
+        elif follows_space and is_spaced_name and (previous + word).isalpha():
             words[-1] = previous + word
-        elif name_then_digits and not _ADDRESS_WORD.fullmatch(name_then_digits[1]):
+        elif name_then_digits and not _ADDRESS_WORD.fullmatch(name_then_digits["name"]):
             words += name_then_digits.groups()
         else:
             words.append(word)
@@ -102,15 +107,15 @@ def _split_line_into_words(line: str) -> list[str]:
 def _parse_line(line: str) -> list[ListedName]:
     """Return the names of one line. A door or telephone belongs to the name before it, or else to the first."""
     names: list[ListedName] = []
-    pending = ListedName("")
+    pending = ListedName("")  # collects what stands before the first name
 
     for word in _split_line_into_words(_NUMBERING.sub("", line)):
         current = names[-1] if names else pending
-        if word in _NOT_NAMES or re.fullmatch(r"\d{1,2}\.", word):
+        if word in _NOT_NAMES or _ITEM_NUMBER.fullmatch(word):
             continue
         if _SUBGROUP.fullmatch(word):
             current.subgroup = word
-        elif re.fullmatch(r"1\d{10}|0\d{2,3}-\d{7,8}", word):
+        elif _MOBILE_OR_LANDLINE.fullmatch(word):
             current.phone = word
         elif _ADDRESS_WORD.fullmatch(word) and not looks_like_full_name(word):
             current.address = f"{current.address} {word}".strip()
@@ -144,6 +149,7 @@ def _match_listed_name(entry: ListedName, namesakes: list[Person], preferred: Co
         is_plausible = looks_like_full_name(entry.name) or may_be_personal_name(entry.name)
         return replace(entry, is_certain=is_plausible)
 
+    # Unlike the address, the telephone and the preference narrow the choice only if somebody is left.
     fitting = namesakes
     if entry.address:
         fitting = narrow_namesakes(fitting, entry.address)
@@ -163,7 +169,10 @@ def match_name_list(
     """
     entries = parse_name_list(text)
     name_keys = {build_name_key(entry.name) for entry in entries}
-    residents = list_current_residents(on - timedelta(days=1) if on and on > date.min else None)
+    day_before = None
+    if on and on > date.min:
+        day_before = on - timedelta(days=1)
+    residents = list_current_residents(day_before)
     residents = residents.filter(place_path__startswith=within, name_key__in=name_keys)
     residents = residents.select_related("place__parent__parent__parent__parent").order_by("place_path", "pk")
 
@@ -177,18 +186,23 @@ def match_name_list(
 
 def _may_mean_absent_namesake(entry: ListedName) -> bool:
     """Return whether no resident has an entry's name, or none of them has the telephone that stands beside it."""
+    if not entry.candidates:
+        return True
+
     phones = {extract_phone_digits(person.phone) for person in entry.candidates}
-    return not entry.candidates or bool(entry.phone and extract_phone_digits(entry.phone) not in phones)
+    return bool(entry.phone) and extract_phone_digits(entry.phone) not in phones
 
 
 def _ask_about_absent_namesakes(entries: list[ListedName], viewer: Viewer, within: str) -> list[ListedName]:
     """Turn each name without a resident into a question if the roll knows it as former, departed or elsewhere."""
-    typed = {
+    pasted_by_position = {
         position: build_pasted_person(entry.name, find_typed_doors(entry.address, within), entry.phone, within)
         for position, entry in enumerate(entries)
         if _may_mean_absent_namesake(entry)
     }
-    for position, former in zip(typed, find_former_namesakes(list(typed.values()), viewer, within), strict=True):
+    former_namesakes = find_former_namesakes(list(pasted_by_position.values()), viewer, within)
+
+    for position, former in zip(pasted_by_position, former_namesakes, strict=True):
         if former.renamed or former.absence:
             entry = entries[position]
             candidates = (*entry.candidates, *former.renamed)
@@ -252,7 +266,8 @@ class NameQuestions:
         people = []
         for entry in self.entries:
             if entry.is_certain:
-                people.append((entry, next(iter(entry.candidates), None)))
+                person_meant = entry.candidates[0] if entry.candidates else None
+                people.append((entry, person_meant))
                 continue
 
             answer = self.form.cleaned_data[self._get_field_name(entry)]

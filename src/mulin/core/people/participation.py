@@ -41,11 +41,15 @@ def count_residents_by_compound(
 ) -> Counter[Observation]:
     """Count the residents at the end of a period by compound, and by whether they are in `among`."""
     compound_paths = span.memoize(f"residents {older_than}", lambda: _map_residents_to_compounds(span, older_than))
-    included = Counter(compound_paths[pk] for pk in set(among) if pk and pk in compound_paths)
-    counts_by_verdict = ((1, included), (0, Counter(compound_paths.values()) - included))
-    return Counter(
-        {Observation(path, verdict): count for verdict, counts in counts_by_verdict for path, count in counts.items()}
-    )
+    among_counts = Counter(compound_paths[pk] for pk in set(among) if pk and pk in compound_paths)
+    remaining_counts = Counter(compound_paths.values()) - among_counts
+
+    observations = Counter[Observation]()
+    for path, count in among_counts.items():
+        observations[Observation(path, good=1)] = count
+    for path, count in remaining_counts.items():
+        observations[Observation(path, good=0)] = count
+    return observations
 
 
 def register_participation_indicator() -> None:

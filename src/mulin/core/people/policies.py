@@ -57,7 +57,8 @@ class HouseholdPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Household | Dwelling) -> bool:
         """Check people.read or people.edit at the household's door."""
-        return viewer.can("people.read" if verb == "read" else "people.edit", row.door.path)
+        permission = "people.read" if verb == "read" else "people.edit"
+        return viewer.can(permission, row.door.path)
 
 
 class PersonOwnedRowPolicy:
@@ -75,7 +76,8 @@ class PersonOwnedRowPolicy:
         """Allow the person concerned anything; staff need people.read to read and people.edit to change."""
         person: Person = getattr(row, self.person)
         is_own = str(person.uuid) == viewer.person
-        return is_own or viewer.can("people.read" if verb == "read" else "people.edit", person.place_path)
+        permission = "people.read" if verb == "read" else "people.edit"
+        return is_own or viewer.can(permission, person.place_path)
 
 
 class DataRequestPolicy:
@@ -100,13 +102,16 @@ class CertificatePolicy:
     def visible(self, rows: QuerySet[Proof], viewer: Viewer, purpose: str) -> QuerySet[Proof]:
         """Return the certificates the viewer manages and, except on staff pages, the viewer's own."""
         in_scope = viewer.build_scope_filter("hours.keep")
-        if purpose == "desk" or not viewer.person or not in_scope:
+        sees_every_place = not in_scope  # an empty Q; joined with `|`, it would leave only the viewer's own rows
+        if purpose == "desk" or not viewer.person or sees_every_place:
             return rows.filter(in_scope)
         return rows.filter(in_scope | Q(person__uuid=viewer.person))
 
     def may(self, viewer: Viewer, verb: str, row: Proof) -> bool:
         """Allow staff with hours.keep anything, and the certificate's holder only to read."""
-        return viewer.can("hours.keep", row.place_path) or (verb == "read" and str(row.person.uuid) == viewer.person)
+        if viewer.can("hours.keep", row.place_path):
+            return True
+        return verb == "read" and str(row.person.uuid) == viewer.person
 
 
 class SensitivePolicy:
@@ -115,7 +120,8 @@ class SensitivePolicy:
     def visible(self, rows: QuerySet[Mark], viewer: Viewer, purpose: str) -> QuerySet[Mark]:
         """Return the sensitive rows within the viewer's permission and, when reading, the viewer's own."""
         in_scope = viewer.build_scope_filter(SENSITIVE, "person__place_path")
-        if purpose != "read" or not viewer.person or not in_scope:
+        sees_every_place = not in_scope  # an empty Q; joined with `|`, it would leave only the viewer's own rows
+        if purpose != "read" or not viewer.person or sees_every_place:
             return rows.filter(in_scope)
         return rows.filter(in_scope | Q(person__uuid=viewer.person))
 
@@ -131,7 +137,9 @@ class MarkKindPolicy:
     def visible(self, rows: QuerySet[MarkKind], viewer: Viewer, purpose: str) -> QuerySet[MarkKind]:
         """Filter kinds of resident tag to approved ones and those at places where the viewer manages tags."""
         in_scope = viewer.build_scope_filter(SENSITIVE)
-        return rows.filter(in_scope | Q(approved_at__isnull=False)) if in_scope else rows
+        if not in_scope:  # an empty Q: the permission holds at every place
+            return rows
+        return rows.filter(in_scope | Q(approved_at__isnull=False))
 
     def may(self, viewer: Viewer, verb: str, row: MarkKind) -> bool:
         """Allow reading a visible kind of resident tag; anything else needs the named permission at its place."""

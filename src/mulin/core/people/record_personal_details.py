@@ -53,7 +53,8 @@ class MarkDisplayRow:
     @property
     def holds(self) -> bool:
         """Whether the resident's tag applies: it has begun and not yet ended."""
-        return not self.is_over and (self.mark.starts_on or self.today) <= self.today
+        has_begun = self.mark.starts_on is None or self.mark.starts_on <= self.today
+        return has_begun and not self.is_over
 
     @property
     def is_due(self) -> bool:
@@ -69,9 +70,8 @@ def _list_resident_mark_rows(person: Person, viewer: Viewer, now: datetime) -> l
     # Called to log the access; the query above has already applied the permission.
     authorize_sensitive_read([person], field="marks", purpose=PURPOSE, viewer=viewer, now=now)
     kinds = get_resident_mark_kinds_by_code()
-    return sorted(
-        (MarkDisplayRow(mark, kinds[mark.kind], to_local_date(now)) for mark in marks), key=lambda line: line.is_over
-    )
+    rows = [MarkDisplayRow(mark, kinds[mark.kind], to_local_date(now)) for mark in marks]
+    return sorted(rows, key=lambda row: row.is_over)  # ended marks last
 
 
 def _get_identity_number_state(person: Person) -> str:
@@ -96,7 +96,8 @@ def _list_detail_lines(person: Person, viewer: Viewer, now: datetime) -> list[De
     for fact in read_recorded_details([person], viewer=viewer, purpose=PURPOSE, now=now):
         if fact.column not in {"birth_date", "sex"}:  # these have their own places on the page
             text = describe_detail(fact, person)
-            lines.append(DetailLine(fact.label, text, text == getattr(person, fact.column)))
+            is_stored_text = text == getattr(person, fact.column)
+            lines.append(DetailLine(fact.label, text, is_stored_text))
     return lines
 
 
