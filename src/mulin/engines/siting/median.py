@@ -24,9 +24,10 @@ from mulin.engines.siting.local_search import compute_swap_savings, run_local_se
 from mulin.engines.siting.problem import MedianProblem, build_median_problem
 
 Ints = NDArray[np.int64]
-MAX_ALTERNATIVES = 20  # alternatives
+MAX_ALTERNATIVES = 20
 SMALL_CELLS = 400  # up to here NumPy searches as long as the compiled loop
 MAX_NODES_WITHOUT_KERNEL = 150  # without the compiled loops a case costs a hundred times as much
+_MAX_PRICE_SCALE = 1024
 
 
 @dataclass(frozen=True)
@@ -155,30 +156,29 @@ def solve_p_median(
     deadline = None if time_s is None else time.monotonic() + time_s
 
     scale = choose_dual_price_scale(question)
-    chosen = run_local_search(question, 60 if kernel or question.cost.size <= SMALL_CELLS else 8, kernel=kernel)
+    is_search_cheap = kernel or question.cost.size <= SMALL_CELLS
+    first_rounds = 60 if is_search_cheap else 8
+    chosen = run_local_search(question, rounds=first_rounds, kernel=kernel)
     root = compute_root_lagrange_multipliers(question, question.compute_total_cost(chosen), scale, kernel=kernel)
     if root.chosen is not None:
-        chosen = run_local_search(question, 30, seed=2, start=root.chosen, kernel=kernel)
+        chosen = run_local_search(question, rounds=30, seed=2, start=root.chosen, kernel=kernel)
 
     root.upper = question.compute_total_cost(chosen)
 
     # A proof takes longest where the plan is not yet the best: look again before proving.
+    max_fruitless_searches = 3 if kernel else 1
+    rounds = 400 if kernel else 20
     fruitless_searches = 0
     seed = 3
-    while not is_optimality_gap_closed(root, scale) and fruitless_searches < (3 if kernel else 1):
-        chosen = run_local_search(question, 400 if kernel else 20, seed=seed, start=chosen, kernel=kernel)
-        fruitless_searches = 0 if question.compute_total_cost(chosen) < root.upper else fruitless_searches + 1
-        root.upper = question.compute_total_cost(chosen)
-        seed = seed + 1
+    while not is_optimality_gap_closed(root, scale) and fruitless_searches < max_fruitless_searches:
+        chosen = run_local_search(question, rounds, seed=seed, start=chosen, kernel=kernel)
+        total_cost = question.compute_total_cost(chosen)
+        fruitless_searches = 0 if total_cost < root.upper else fruitless_searches + 1
+        root.upper = total_cost
+        seed += 1
 
-    proof = run_branch_and_bound(
-        question,
-        root,
-        scale,
-        max_nodes if kernel else min(max_nodes, MAX_NODES_WITHOUT_KERNEL),
-        deadline,
-        kernel=kernel,
-    )
+    node_limit = max_nodes if kernel else min(max_nodes, MAX_NODES_WITHOUT_KERNEL)
+    proof = run_branch_and_bound(question, root, scale, node_limit, deadline, kernel=kernel)
     if proof.chosen is not None:
         chosen = np.sort(proof.chosen)
 
@@ -196,53 +196,58 @@ def build_siting_result(
     """Build the public `Siting` result from the chosen sites and their proof."""
     value = question.compute_total_cost(chosen)
     nearest = np.argmin(question.cost[:, chosen], axis=1)
+    margin = value * within_permille // 1000
     return Siting(
-        tuple(question.sites[chosen].tolist()),
-        question.sites[chosen][nearest],
-        value,
-        min(proof.lower, value),
-        proof.lower >= value,
-        proof.certificate,
-        proof.nodes,
-        list_plans_with_one_site_swapped(question, chosen, value * within_permille // 1000),
-        note,
+        sites=tuple(question.sites[chosen].tolist()),
+        assign=question.sites[chosen][nearest],
+        value=value,
+        lower_bound=min(proof.lower, value),
+        proven=proof.lower >= value,
+        certificate=proof.certificate,
+        nodes=proof.nodes,
+        alternatives=list_plans_with_one_site_swapped(question, chosen, margin),
+        note=note,
     )
 
 
 def choose_dual_price_scale(question: MedianProblem) -> int:
     """Return the integer scale for Lagrange multipliers: as fine as 64 bits allow, and at most 1024."""
-    largest_total = float(question.cost.max(axis=1).astype(float).sum()) * max(question.p, 1) + 1.0
-    return max(1, min(1024, int(2.0**61 / largest_total)))
+    worst_total_cost = float(question.cost.max(axis=1).astype(float).sum())
+    largest_total = worst_total_cost * max(question.p, 1) + 1.0
+    finest_scale = int(2.0**61 / largest_total)
+    return max(1, min(_MAX_PRICE_SCALE, finest_scale))
 
 
 def compute_root_lagrange_multipliers(question: MedianProblem, upper: int, scale: int, *, kernel: bool) -> AscentResult:
     """Run the subgradient ascent at the root node, before any branching."""
     status = np.where(question.fixed, IN, FREE).astype(np.int8)
-    depth = min(question.cost.shape[1] - 1, 1)
-    start_price = np.partition(question.cost, depth, axis=1)[:, depth] * scale
+    # Each demand's price starts at its second-lowest cost, or at its only one.
+    rank = min(question.cost.shape[1] - 1, 1)
+    start_price = np.partition(question.cost, rank, axis=1)[:, rank] * scale
     settings = ROOT_SETTINGS if kernel else SubgradientSettings(rounds=500, patience=12, theta=1.2, theta_end=1e-2)
     return run_subgradient_ascent(question, status, start_price, settings, upper=upper, scale=scale, kernel=kernel)
 
 
 def is_optimality_gap_closed(root: AscentResult, scale: int) -> bool:
     """Return whether the Lagrangian bound, before any branching, proves the best known sites optimal."""
+    # Costs are whole numbers, so it is enough that the scaled bound rules out a cost of `upper - 1`.
     return root.bound >= (root.upper - 1) * scale + 1
 
 
 def list_plans_with_one_site_swapped(question: MedianProblem, chosen: Ints, margin: int) -> tuple[Alternative, ...]:
     """Return up to `MAX_ALTERNATIVES` plans that differ by one site and cost at most `margin` more, cheapest first."""
     value = question.compute_total_cost(chosen)
-    savings = compute_swap_savings(question, chosen)
-    affordable_swaps = np.argwhere(-savings <= margin)
-    order = np.argsort(-savings[affordable_swaps[:, 0], affordable_swaps[:, 1]], kind="stable")[:MAX_ALTERNATIVES]
+    extra_costs = -compute_swap_savings(question, chosen)
+    affordable_swaps = np.argwhere(extra_costs <= margin)  # rows of (position in `chosen`, column swapped in)
+    positions, columns = affordable_swaps.T
+    cheapest_first = np.argsort(extra_costs[positions, columns], kind="stable")[:MAX_ALTERNATIVES]
 
     alternatives = []
-    for position, column in affordable_swaps[order]:
-        swapped_sites = chosen.copy()
-        swapped_sites[position] = column
-        alternatives.append(
-            Alternative(tuple(sorted(question.sites[swapped_sites].tolist())), value - int(savings[position, column]))
-        )
+    for position, column in affordable_swaps[cheapest_first]:
+        swapped_columns = chosen.copy()
+        swapped_columns[position] = column
+        sites = tuple(sorted(question.sites[swapped_columns].tolist()))
+        alternatives.append(Alternative(sites, value + int(extra_costs[position, column])))
 
     return tuple(alternatives)
 
@@ -287,11 +292,9 @@ def is_valid_siting_plan(question: MedianProblem, siting: Siting) -> bool:
         return False
 
     assigned_cost = question.cost[np.arange(len(question.cost)), assigned_columns]
-    if (
-        question.compute_total_cost(columns) != siting.value
-        or int(assigned_cost.sum()) != siting.value
-        or siting.certificate is None
-    ):
+    if question.compute_total_cost(columns) != siting.value or int(assigned_cost.sum()) != siting.value:
+        return False
+    if siting.certificate is None:
         return False
 
     claimed_bound = siting.value if siting.proven else siting.lower_bound

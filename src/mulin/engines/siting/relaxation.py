@@ -29,12 +29,15 @@ def refine_dual_prices_by_lp(
     pairs = problem.cost * scale <= price[:, None] * 5 // 4
     chosen = None
     for _ in range(ROUNDS):
-        solution = _solve_lp_relaxation(problem, status, pairs, scale) if int(pairs.sum()) <= MAX_PAIRS else None
+        if int(pairs.sum()) > MAX_PAIRS:
+            break
+        solution = _solve_lp_relaxation(problem, status, pairs, scale)
         if solution is None:
             break
 
-        price, share = solution
-        chosen = np.sort(np.argsort(-share, kind="stable")[: problem.p])
+        price, site_openings = solution
+        most_open_first = np.argsort(-site_openings, kind="stable")
+        chosen = np.sort(most_open_first[: problem.p])
         missing_pairs = (problem.cost * scale < price[:, None]) & ~pairs
         if not missing_pairs.any():
             break
@@ -51,23 +54,29 @@ def _solve_lp_relaxation(
 
     A demand that has no site among the candidate pairs pays its highest cost.
     """
-    (n, m) = problem.cost.shape
+    n, m = problem.cost.shape  # demands, sites
     unit = float(max(problem.cost.max(), 1))
     door, site = np.nonzero(pairs)
     pair_count = len(door)
     ones = np.ones(pair_count)
     pair_indexes = np.arange(pair_count)
-    served = scipy.sparse.coo_array((ones, (door, pair_indexes)), shape=(n, pair_count))
-    opened = scipy.sparse.coo_array((-ones, (pair_indexes, site)), shape=(pair_count, m))
+    pairs_of_demand = scipy.sparse.coo_array((ones, (door, pair_indexes)), shape=(n, pair_count))
+    minus_site_of_pair = scipy.sparse.coo_array((-ones, (pair_indexes, site)), shape=(pair_count, m))
 
     # The variables are the pairs, then the site openings, then one fallback for each demand.
     objective = np.concatenate([problem.cost[door, site], np.zeros(m), problem.cost.max(axis=1)]) / unit
     only_open_sites = scipy.sparse.block_array(
-        [[scipy.sparse.eye_array(pair_count), opened, scipy.sparse.coo_array((pair_count, n))]]
+        [[scipy.sparse.eye_array(pair_count), minus_site_of_pair, scipy.sparse.coo_array((pair_count, n))]]
     )
     all_served_by_p_sites = scipy.sparse.block_array(
-        [[served, None, scipy.sparse.eye_array(n)], [None, scipy.sparse.coo_array(np.ones((1, m))), None]]
+        [
+            [pairs_of_demand, None, scipy.sparse.eye_array(n)],  # a demand's pairs and its fallback add up to 1
+            [None, scipy.sparse.coo_array(np.ones((1, m))), None],  # the openings add up to p
+        ]
     )
+    pair_bounds = [(0, None)] * pair_count
+    opening_bounds = [(int(state == IN), 1) for state in status]  # a site that is already in stays fully open
+    fallback_bounds = [(0, None)] * n
 
     solution = scipy.optimize.linprog(
         objective,
@@ -75,11 +84,12 @@ def _solve_lp_relaxation(
         b_ub=np.zeros(pair_count),
         A_eq=all_served_by_p_sites.tocsr(),
         b_eq=np.append(np.ones(n), problem.p),
-        bounds=[*[(0, None)] * pair_count, *[(int(state == IN), 1) for state in status], *[(0, None)] * n],
+        bounds=[*pair_bounds, *opening_bounds, *fallback_bounds],
         method="highs-ds",
     )
     if solution.x is None:
         return None
 
     price: Ints = np.rint(solution.eqlin.marginals[:n] * unit * scale).astype(np.int64)
-    return np.maximum(price, 0), solution.x[pair_count : pair_count + m]
+    site_openings = solution.x[pair_count : pair_count + m]
+    return np.maximum(price, 0), site_openings

@@ -35,7 +35,9 @@ class Post:
 
     def __post_init__(self) -> None:
         everybody = (*self.names, *self.held)
-        if self.seats < 0 or (self.names and not self.seats) or len(set(everybody)) != len(everybody):
+        has_names_without_seats = bool(self.names) and not self.seats
+        has_repeated_name = len(set(everybody)) != len(everybody)
+        if self.seats < 0 or has_names_without_seats or has_repeated_name:
             message = f"post {self.key!r} needs seats for its names, and each name once"
             raise ValueError(message)
 
@@ -77,7 +79,8 @@ class Ballot:
         """Raise ValueError if the votes or write-in names read from a paper do not fit this ballot."""
         if reading.void:
             return
-        if len(reading.marks) != len(self.lines) or reading.marks.strip(MARKS):
+        has_unknown_mark = bool(reading.marks.strip(MARKS))
+        if len(reading.marks) != len(self.lines) or has_unknown_mark:
             message = f"{reading.marks!r} is not one mark of {MARKS!r} for each of {len(self.lines)} lines"
             raise ValueError(message)
 

@@ -63,7 +63,9 @@ def differences(ballot: Ballot, first: Reading, second: Reading) -> tuple[Differ
 
     ballot.check(second)
     if first.void or second.void:
-        return (Difference("", "", FOR if first.void else BLANK, FOR if second.void else BLANK),)
+        first_mark = FOR if first.void else BLANK
+        second_mark = FOR if second.void else BLANK
+        return (Difference(post="", name="", first=first_mark, second=second_mark),)
 
     printed_differences = [
         Difference(post, name, first_mark, second_mark)
@@ -115,4 +117,5 @@ def reconcile(
 
     typed_numbers = first.keys() | second.keys()
     skipped = tuple(number for number in range(1, max(typed_numbers, default=0)) if number not in typed_numbers)
-    return Reconciled(agreed, disputed, tuple(sorted(first.keys() ^ second.keys())), skipped)
+    waiting = tuple(sorted(first.keys() ^ second.keys()))
+    return Reconciled(agreed, disputed, waiting, skipped)

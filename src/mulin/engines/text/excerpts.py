@@ -43,7 +43,7 @@ def find_match_spans(text: str, words: Sequence[str]) -> list[tuple[int, int]]:
 
     """
     normalized_chars = []
-    origins = []
+    origins = []  # for each normalised character, its position in `text`
     for position, character in enumerate(text):
         for normalized_char in _normalize_character(character):
             normalized_chars.append(normalized_char)
@@ -52,10 +52,11 @@ def find_match_spans(text: str, words: Sequence[str]) -> list[tuple[int, int]]:
     normalized_text = "".join(normalized_chars)
     hits = []
     for word in filter(None, words):
-        at = normalized_text.find(word)
-        while at >= 0:
-            hits.append((origins[at], origins[at + len(word) - 1] + 1))
-            at = normalized_text.find(word, at + len(word))
+        first = normalized_text.find(word)
+        while first >= 0:
+            last = first + len(word) - 1
+            hits.append((origins[first], origins[last] + 1))
+            first = normalized_text.find(word, last + 1)
 
     merged_spans: list[tuple[int, int]] = []
     for start, stop in sorted(hits):
@@ -86,8 +87,10 @@ def build_search_excerpt(text: str, words: Sequence[str], around: int = EXCERPT_
     start = 0
     stop = len(text)
     if stop > around:
-        first_match = hits[0][0] if hits else 0
-        start = max(0, min(first_match - min(CHARS_BEFORE_MATCH, around // 4), stop - around))
+        first_match_start, _first_match_stop = hits[0] if hits else (0, 0)
+        lead_in = min(CHARS_BEFORE_MATCH, around // 4)
+        latest_start = len(text) - around
+        start = max(0, min(first_match_start - lead_in, latest_start))
         stop = start + around
 
     pieces = [ExcerptPart(ELLIPSIS, found=False)] if start else []
@@ -105,5 +108,6 @@ def build_search_excerpt(text: str, words: Sequence[str], around: int = EXCERPT_
 
     if position < stop:
         pieces.append(ExcerptPart(text[position:stop], found=False))
-
-    return [*pieces, ExcerptPart(ELLIPSIS, found=False)] if stop < len(text) else pieces
+    if stop < len(text):
+        pieces.append(ExcerptPart(ELLIPSIS, found=False))
+    return pieces

@@ -16,7 +16,7 @@ _LETTER_START_CODES = (
     *(0xB0A1, 0xB0C5, 0xB2C1, 0xB4EE, 0xB6EA, 0xB7A2, 0xB8C1, 0xB9FE, 0xBBF7, 0xBFA6, 0xC0AC, 0xC2E8),
     *(0xC4C3, 0xC5B6, 0xC5BE, 0xC6DA, 0xC8BB, 0xC8F6, 0xCBFA, 0xCDDA, 0xCEF4, 0xD1B9, 0xD4D1),
 )
-_END = 0xD7FA
+_EVERYDAY_END_CODE = 0xD7FA
 _SURNAME_INITIALS = {
     "单": "s",
     "曾": "z",
@@ -53,16 +53,16 @@ _OTHER_READINGS = {  # by first letter, the everyday characters that may be read
 
 
 @lru_cache(maxsize=8192)
-def _get_pinyin_initial(sign: str) -> str:
-    if sign.isascii():
-        return sign.lower()
+def _get_pinyin_initial(character: str) -> str:
+    if character.isascii():
+        return character.lower()
 
     try:
-        code = int.from_bytes(sign.encode("gb2312"), "big")
+        code = int.from_bytes(character.encode("gb2312"), "big")
     except UnicodeEncodeError:
         return ANY
 
-    if not _LETTER_START_CODES[0] <= code < _END:
+    if not _LETTER_START_CODES[0] <= code < _EVERYDAY_END_CODE:
         return ANY
 
     return _LETTERS[bisect_right(_LETTER_START_CODES, code) - 1]
@@ -88,7 +88,8 @@ def get_pinyin_initials(name: str) -> str:
 
     """
     initials = "".join(map(_get_pinyin_initial, name))
-    return _SURNAME_INITIALS.get(name[:1], initials[:1]) + initials[1:]
+    surname_initial = _SURNAME_INITIALS.get(name[:1], initials[:1])
+    return surname_initial + initials[1:]
 
 
 def matches_pinyin_initials(name: str, typed: str) -> bool:
@@ -114,7 +115,9 @@ def matches_pinyin_initials(name: str, typed: str) -> bool:
     True
 
     """
-    return len(typed) <= len(name) and all(
+    if len(typed) > len(name):
+        return False
+    return all(
         _get_pinyin_initial(character) in (ANY, letter) or character in _OTHER_READINGS.get(letter, "")
         for character, letter in zip(name, typed.casefold(), strict=False)
     )
@@ -131,8 +134,10 @@ def names_sound_alike(name: str, other: str) -> bool:
     (False, False, False)
 
     """
-    if len(name) != len(other) or not any(a == b for a, b in zip(name, other, strict=True)):
+    if len(name) != len(other):
         return False
-    return all(
-        a == b or ANY in (a, b) for a, b in zip(get_pinyin_initials(name), get_pinyin_initials(other), strict=True)
-    )
+    if not any(character == other_character for character, other_character in zip(name, other, strict=True)):
+        return False
+
+    initial_pairs = zip(get_pinyin_initials(name), get_pinyin_initials(other), strict=True)
+    return all(initial == other_initial or ANY in (initial, other_initial) for initial, other_initial in initial_pairs)

@@ -86,7 +86,9 @@ class Model:
         values = np.zeros((len(titles), len(self.labels)), np.float32)
         is_empty = np.array([not title and not detail for title, detail in zip(titles, details, strict=True)], bool)
         for view, texts in ((self.title, titles), (self.detail, details)):
-            rows = np.flatnonzero(np.array([bool(text) for text in texts], bool) | is_empty)
+            # A view scores the messages that have its text; a message with neither text is scored by both views.
+            has_text = np.array([bool(text) for text in texts], bool)
+            rows = np.flatnonzero(has_text | is_empty)
             values[rows] += view.values([texts[row] for row in rows.tolist()])
         return values
 
@@ -114,24 +116,25 @@ class Model:
         if len(data) < _HEAD.size:
             raise ModelError("too short for a model")
 
-        magic, version, *lengths, digest = _HEAD.unpack_from(data)
+        magic, version, metadata_length, title_length, detail_length, digest = _HEAD.unpack_from(data)
         body = data[_HEAD.size :]
         if magic != _MAGIC:
             raise ModelError("not a model")
         if version != _VERSION:
             raise ModelError(f"version {version} of the model, this program reads {_VERSION}")
-        if sum(lengths) != len(body) or hashlib.sha256(body).digest() != digest:
+        if metadata_length + title_length + detail_length != len(body) or hashlib.sha256(body).digest() != digest:
             raise ModelError("the model is damaged")
 
-        title_start = lengths[0]
-        detail_start = title_start + lengths[1]
+        title_start = metadata_length
+        detail_start = title_start + title_length
         metadata = json.loads(body[:title_start])
         title = NgramClassifier.from_bytes(body[title_start:detail_start])
         detail = NgramClassifier.from_bytes(body[detail_start:])
-        qualities = {
-            kind: Quality(**{**quality, "table": tuple(map(tuple, quality["table"]))})
-            for kind, quality in metadata["qualities"].items()
-        }
+
+        qualities = {}
+        for kind, fields in metadata["qualities"].items():
+            fields["table"] = tuple(tuple(row) for row in fields["table"])
+            qualities[kind] = Quality(**fields)
         return cls(tuple(metadata["labels"]), title, detail, metadata["examples"], qualities)
 
 
@@ -163,28 +166,29 @@ def train(
 
     """
     messages = [
-        (
-            example.label,
-            normalize_without_spaces(example.title[:MAX_MESSAGE_LENGTH]),
-            normalize_without_spaces(example.detail[:MAX_MESSAGE_LENGTH]),
+        Example(
+            label=example.label,
+            title=normalize_without_spaces(example.title[:MAX_MESSAGE_LENGTH]),
+            detail=normalize_without_spaces(example.detail[:MAX_MESSAGE_LENGTH]),
         )
         for example in examples
     ]
     keywords = [
         (label, normalize_without_spaces(word)) for label, label_words in (words or {}).items() for word in label_words
     ]
-    labels = tuple(sorted({label for label, *_ in messages} | {label for label, _ in keywords}))
+    labels = tuple(sorted({message.label for message in messages} | {label for label, _word in keywords}))
     if not labels:
         raise ValueError("no category to learn")
 
     class_by_label = {label: index for index, label in enumerate(labels)}
-    classes = np.array([class_by_label[label] for label, *_ in messages], np.int64)
-    titles = [title for _, title, _ in messages]
-    details = [detail for *_, detail in messages]
+    classes = np.array([class_by_label[message.label] for message in messages], np.int64)
+    titles = [message.title for message in messages]
+    details = [message.detail for message in messages]
     keyword_examples = [(class_by_label[label], word) for label, word in keywords]
     training_set = TrainingSet(titles, details, classes, keyword_examples, len(labels))
 
     all_rows = np.ones(len(messages), bool)
     title_view, detail_view = training_set.train_classifiers(all_rows)
-    qualities = training_set.cross_validate() if measure and len(messages) >= MIN_EXAMPLES_TO_MEASURE else {}
+    should_measure = measure and len(messages) >= MIN_EXAMPLES_TO_MEASURE
+    qualities = training_set.cross_validate() if should_measure else {}
     return Model(labels, title_view, detail_view, len(messages), qualities)

@@ -18,6 +18,7 @@ import scipy
 from mulin.engines.text.tokens import normal
 
 _BITS = 21  # a code point is below 2**21
+_LAST_CHARACTER_MASK = (1 << _BITS) - 1
 MAX_NGRAM_LENGTH = 3
 Grams = npt.NDArray[np.int64]
 Floats = npt.NDArray[np.float32]
@@ -58,10 +59,13 @@ def extract_ngrams(texts: Sequence[str], sizes: Sequence[int]) -> tuple[Grams, n
         count = max(len(codes) - size + 1, 0)
         gram = np.zeros(count, dtype=np.int64)
         for offset in range(size):
-            gram = gram << _BITS | codes[offset : offset + count]
-        is_within_one_text = text_indices[:count] == text_indices[size - 1 : size - 1 + count]
+            gram = (gram << _BITS) | codes[offset : offset + count]
+
+        text_of_first_character = text_indices[:count]
+        text_of_last_character = text_indices[size - 1 : size - 1 + count]
+        is_within_one_text = text_of_first_character == text_of_last_character
         grams.append(gram[is_within_one_text])
-        rows.append(text_indices[:count][is_within_one_text])
+        rows.append(text_of_first_character[is_within_one_text])
 
     if not grams:
         return np.zeros(0, np.int64), np.zeros(0, np.int64)
@@ -73,7 +77,7 @@ def decode_ngram(gram: int) -> str:
     """Return the characters of an integer-encoded n-gram."""
     letters = []
     while gram:
-        letters.append(chr(gram & (1 << _BITS) - 1))
+        letters.append(chr(gram & _LAST_CHARACTER_MASK))
         gram >>= _BITS
     return "".join(reversed(letters))
 
@@ -83,14 +87,16 @@ def _count_ngrams(
 ) -> tuple[Grams, npt.NDArray[np.int64], npt.NDArray[np.int64]]:
     """Return the distinct (text, n-gram) pairs in the order of the texts, with the count of each."""
     grams, rows = extract_ngrams(texts, sizes)
-    order = np.lexsort((grams, rows))
+    order = np.lexsort((grams, rows))  # by text, then by n-gram
     grams = grams[order]
     rows = rows[order]
 
+    # Equal pairs now stand in runs, and the length of a run is the pair's count.
     is_first = np.ones(len(grams), dtype=bool)
     is_first[1:] = (grams[1:] != grams[:-1]) | (rows[1:] != rows[:-1])
     starts = np.flatnonzero(is_first)
-    return grams[starts], rows[starts], np.diff(np.append(starts, len(grams)))
+    run_lengths = np.diff(np.append(starts, len(grams)))
+    return grams[starts], rows[starts], run_lengths
 
 
 @dataclass(frozen=True)
@@ -112,7 +118,8 @@ class Vocabulary:
     @classmethod
     def learn(cls, texts: Sequence[str], sizes: Sequence[int], least: int) -> Vocabulary:
         """Build a vocabulary of the n-grams that occur in at least `least` of the normalised texts."""
-        grams, frequency = np.unique(_count_ngrams(texts, sizes)[0], return_counts=True)
+        grams_once_per_text, _rows, _counts = _count_ngrams(texts, sizes)
+        grams, frequency = np.unique(grams_once_per_text, return_counts=True)
         return cls(tuple(sizes), grams[frequency >= least])
 
     @cached_property
@@ -150,17 +157,18 @@ class Vocabulary:
         columns = self.get_column_indices(grams)
         is_known = columns >= 0
 
-        starts = np.zeros(len(texts) + 1, dtype=np.int64)
-        np.cumsum(np.bincount(rows[is_known], minlength=len(texts)), out=starts[1:])
+        known_per_text = np.bincount(rows[is_known], minlength=len(texts))
+        row_starts = np.zeros(len(texts) + 1, dtype=np.int64)
+        np.cumsum(known_per_text, out=row_starts[1:])
         damped = (1 + np.log(counts[is_known])).astype(np.float32)
-        return scipy.sparse.csr_matrix((damped, columns[is_known], starts), shape=(len(texts), self.width))
+        return scipy.sparse.csr_matrix((damped, columns[is_known], row_starts), shape=(len(texts), self.width))
 
 
 def weight_and_normalize_rows(matrix: scipy.sparse.csr_matrix, columns: Floats) -> scipy.sparse.csr_matrix:
     """Multiply each column by its weight, then scale each row to unit length (an empty row stays empty)."""
     data = matrix.data * columns[matrix.indices]
-    rows = np.repeat(np.arange(matrix.shape[0]), np.diff(matrix.indptr))
-    length = np.sqrt(np.bincount(rows, data.astype(np.float64) ** 2, matrix.shape[0]))
+    rows = np.repeat(np.arange(matrix.shape[0]), np.diff(matrix.indptr))  # the row of each stored value
+    length = np.sqrt(np.bincount(rows, weights=data.astype(np.float64) ** 2, minlength=matrix.shape[0]))
     length[length == 0] = 1
     data = (data / length[rows]).astype(np.float32)
     return scipy.sparse.csr_matrix((data, matrix.indices, matrix.indptr), shape=matrix.shape)

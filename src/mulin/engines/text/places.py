@@ -38,7 +38,7 @@ class Gazetteer:
     """
 
     def __init__(self, names: Mapping[str, Iterable[str]]) -> None:
-        places_by_name: dict[str, dict[str, None]] = {}
+        places_by_name: dict[str, dict[str, None]] = {}  # the inner dict is an ordered set
         for place, place_names in names.items():
             for name in place_names:
                 folded = "".join(map(_normalize_char_width_and_case, name.strip()))
@@ -59,7 +59,9 @@ class Gazetteer:
         """Return the end and matching places of the longest place name at `start` of a case-normalised text."""
         for length in self._lengths.get(text[start], ()):
             end = start + length
-            places = self._places.get(text[start:end]) if end <= len(text) else None
+            if end > len(text):
+                continue
+            places = self._places.get(text[start:end])
             if places and not _is_inside_ascii_token(text, start) and not _is_inside_ascii_token(text, end):
                 return end, places
         return None

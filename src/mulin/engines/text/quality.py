@@ -47,27 +47,41 @@ class Quality:
 
 def measure_categoriser_quality(values: Floats, classes: npt.NDArray[np.int64]) -> Quality:
     """Measure a categoriser by comparing held-out decision values, shape (n, k), with the true classes."""
-    order = np.argsort(-values, axis=1, kind="stable")
-    is_right = order[:, 0] == classes
-    ranked = np.sort(values, axis=1)
-    lead = ranked[:, -1] - ranked[:, -2] if values.shape[1] > 1 else np.zeros(len(values), np.float32)
+    class_count = values.shape[1]
+    best_first = np.argsort(-values, axis=1, kind="stable")
+    predicted = best_first[:, 0]
+    is_right = predicted == classes
+    is_in_top3 = (best_first[:, :3] == classes[:, None]).any(axis=1)
 
+    # An example's lead is how far its best value lies above the second best.
+    ascending = np.sort(values, axis=1)
+    lead = ascending[:, -1] - ascending[:, -2] if class_count > 1 else np.zeros(len(values), np.float32)
+
+    # Take the examples by falling lead, and file as many as stay precise enough together.
     by_lead = np.argsort(-lead, kind="stable")
     case_counts = np.arange(1, len(lead) + 1)
     correct_counts = np.cumsum(is_right[by_lead])
     is_precise = _wilson_lower_bound(correct_counts, case_counts) >= _REQUIRED_PRECISION
     precise_cutoffs = np.flatnonzero((case_counts >= _MIN_CASES_ABOVE_MARGIN) & is_precise)
-    filed_count = int(precise_cutoffs[-1]) + 1 if len(precise_cutoffs) else 0
+    if len(precise_cutoffs):
+        last_filed = int(precise_cutoffs[-1])
+        filed_count = last_filed + 1
+        margin = float(lead[by_lead[last_filed]])
+        filed_right = float(correct_counts[last_filed] / filed_count)
+    else:
+        filed_count = 0
+        margin = math.inf
+        filed_right = 0.0
 
     return Quality(
         examples=len(classes),
-        macro_f1=compute_macro_f1(classes, order[:, 0], values.shape[1]),
+        macro_f1=compute_macro_f1(classes, predicted, class_count),
         accuracy=float(is_right.mean()),
-        top3=float((order[:, :3] == classes[:, None]).any(axis=1).mean()),
-        margin=float(lead[by_lead[filed_count - 1]]) if filed_count else math.inf,
+        top3=float(is_in_top3.mean()),
+        margin=margin,
         filed=filed_count / len(classes),
-        filed_right=float(correct_counts[filed_count - 1] / filed_count) if filed_count else 0.0,
-        table=tuple(map(tuple, build_confusion_matrix(classes, order[:, 0], values.shape[1]).tolist())),
+        filed_right=filed_right,
+        table=tuple(tuple(row) for row in build_confusion_matrix(classes, predicted, class_count).tolist()),
     )
 
 

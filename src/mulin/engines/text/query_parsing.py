@@ -15,6 +15,7 @@ Spellings = tuple[str, ...]
 _DIGITS = "零一二三四五六七八九"
 _BUILDING = ("号楼", "幢", "栋")
 _HAN = "\u3400-\u9fff\U00020000-\U0003ffff"
+# Punctuation that parts words. Commas and colons between digits stay, and -.~/+ go only beside a Chinese character.
 _PUNCTUATION = re.compile(
     rf"""[。、;?!"“”‘’()\[\]《》〈〉【】「」『』·•…—]|(?<![0-9])[,:]|[,:](?![0-9])"""
     rf"""|(?<=[{_HAN}])[-.~/+]+(?![0-9a-z])|(?<![0-9a-z])[-.~/+]+(?=[{_HAN}])"""
@@ -34,7 +35,7 @@ _NUMBERED_WORD = re.compile(
     r" ?(?P<what>号楼|#楼|幢|栋|棟|单元|楼|层|组|期|号)"
 )
 _COMPANY_SUFFIX = re.compile(rf"(?<=[{_HAN}]{{2}})(?:股份)?(?:有限)?(?:责任)?公司$")
-_EVEN_RUN = re.compile(rf"(?:[{_HAN}]{{2}}){{2,}}")
+_EVEN_RUN_OF_HAN = re.compile(rf"(?:[{_HAN}]{{2}}){{2,}}")
 
 
 def parse_search_question(text: str) -> list[Spellings]:
@@ -69,9 +70,13 @@ def parse_search_question(text: str) -> list[Spellings]:
     if question_word_count:
         without_question_words = " ".join(_LEADING_VERB.sub("", word) for word in without_question_words.split())
 
-    search_text = next(
-        (candidate for candidate in (without_question_words, without_punctuation) if candidate.strip()), typed
-    )
+    if without_question_words.strip():
+        search_text = without_question_words
+    elif without_punctuation.strip():
+        search_text = without_punctuation
+    else:
+        search_text = typed
+
     words: list[Spellings] = []
     end = 0
     for match in _NUMBERED_WORD.finditer(search_text):
@@ -83,20 +88,32 @@ def parse_search_question(text: str) -> list[Spellings]:
     return list(dict.fromkeys(words))
 
 
-def _list_number_spellings(typed: str, number: str, unit: str) -> Spellings:
+def _parse_number_below_100(number: str) -> int:
+    """Return the value of a number in digits or in Chinese numerals, such as 7, 两, 十二 or 二十."""
     if number.isascii():
-        value = int(number)
-    else:
-        tens, ten, ones = number.replace("两", "二").rpartition("十")
-        value = (_DIGITS.index(tens or "一") * 10 if ten else 0) + _DIGITS.index(ones or "零")
+        return int(number)
 
+    tens, ten_sign, ones = number.replace("两", "二").rpartition("十")
+    value = _DIGITS.index(ones or "零")
+    if ten_sign:
+        value += 10 * _DIGITS.index(tens or "一")
+    return value
+
+
+def _format_chinese_numeral(value: int) -> str:
+    """Return a number from 1 to 99 in Chinese numerals: 10 is 十, not 一十零."""
     tens_digit, ones_digit = divmod(value, 10)
-    chinese_tens = _DIGITS[tens_digit] if tens_digit > 1 else ""
-    chinese_ten = "十" if tens_digit else ""
-    han = chinese_tens + chinese_ten + _DIGITS[ones_digit].strip("零")
+    tens = _DIGITS[tens_digit] if tens_digit > 1 else ""
+    ten_sign = "十" if tens_digit else ""
+    ones = _DIGITS[ones_digit] if ones_digit else ""
+    return tens + ten_sign + ones
 
-    names = _BUILDING if unit in {*_BUILDING, "#楼", "棟"} else (unit,)
-    spellings = (f"{numeral}{name}" for name in names for numeral in (han, value, f"{value} "))
+
+def _list_number_spellings(typed: str, number: str, unit: str) -> Spellings:
+    value = _parse_number_below_100(number)
+    numerals = (_format_chinese_numeral(value), f"{value}", f"{value} ")
+    unit_names = _BUILDING if unit in {*_BUILDING, "#楼", "棟"} else (unit,)
+    spellings = (f"{numeral}{unit_name}" for unit_name in unit_names for numeral in numerals)
     return tuple(dict.fromkeys((typed, *spellings)))
 
 
@@ -131,7 +148,7 @@ def build_numbered_word_regex(spellings: Spellings) -> str:
         if spelling[0].isascii():
             forbidden = "0-9"
         elif spelling[0] == "十":
-            forbidden = _DIGITS[2:]
+            forbidden = _DIGITS[2:]  # 二十 to 九十
         else:
             forbidden = "十百零"
         by_forbidden_prefix.setdefault(forbidden, []).append(spelling)
@@ -172,7 +189,7 @@ def broaden_search_question(text: str) -> str:
             continue
 
         word = _COMPANY_SUFFIX.sub("", typed)
-        if _EVEN_RUN.fullmatch(word):
+        if _EVEN_RUN_OF_HAN.fullmatch(word):
             words += re.findall("..", word)
         else:
             words.append(word)

@@ -19,7 +19,7 @@ from mulin.engines.text.tfidf import (
 )
 
 _COMMON_BIGRAM_SHARE = 0.1  # a pair of characters in a larger share of the messages is no reason
-_FEW = 3
+_NEVER_COMMON = 3  # a pair in no more messages than this always counts, however small the index
 
 
 @dataclass(frozen=True)
@@ -58,14 +58,14 @@ class Index:
         self._frequency = np.zeros(COLUMNS, np.int32)
         self._entries: dict[int, int | array[int]] = {}  # most n-grams stand in one message only
         self._weights: array[float] = array("f")
-        self._keys: list[str | None] = []
-        self._places: dict[str, int] = {}
+        self._keys: list[str | None] = []  # by position; None for a removed message
+        self._positions: dict[str, int] = {}
 
     def __len__(self) -> int:
-        return len(self._places)
+        return len(self._positions)
 
     def __contains__(self, key: object) -> bool:
-        return key in self._places
+        return key in self._positions
 
     def add(self, key: str, text: str, *, title: str = "") -> None:
         """Add one message to the similarity index.
@@ -76,7 +76,7 @@ class Index:
             The key is there already: a message is never edited.
 
         """
-        if key in self._places:
+        if key in self._positions:
             raise KeyError(key)
 
         columns, damped = self._count_hashed_ngrams(text, title)
@@ -84,11 +84,11 @@ class Index:
 
         position = len(self._keys)
         self._keys.append(key)
-        self._places[key] = position
+        self._positions[key] = position
 
         kept_columns, weights = self._build_tfidf_vector(columns, damped)
         self._weights.extend(weights + [0.0] * (NGRAMS_PER_MESSAGE - len(weights)))
-        for entry, column in enumerate(kept_columns, position * NGRAMS_PER_MESSAGE):
+        for entry, column in enumerate(kept_columns, start=position * NGRAMS_PER_MESSAGE):
             entries = self._entries.get(column)
             if entries is None:
                 self._entries[column] = entry
@@ -106,7 +106,7 @@ class Index:
             There is no such message.
 
         """
-        position = self._places.pop(key)
+        position = self._positions.pop(key)
         self._keys[position] = None
         start = position * NGRAMS_PER_MESSAGE
         self._weights[start : start + NGRAMS_PER_MESSAGE] = array("f", [0.0] * NGRAMS_PER_MESSAGE)
@@ -133,6 +133,7 @@ class Index:
         if not postings:
             return []
 
+        # A message's score is the sum, over the n-grams it shares with the query, of the two weights' product.
         entry_arrays = [
             np.array([ngram_entries] if isinstance(ngram_entries, int) else ngram_entries, np.int64)
             for ngram_entries, _ in postings
@@ -142,10 +143,12 @@ class Index:
             [weight for _, weight in postings], [len(ngram_entries) for ngram_entries in entry_arrays]
         )
         stored_weights = np.frombuffer(self._weights, np.float32)[entries]
-        scores = np.bincount(entries // NGRAMS_PER_MESSAGE, query_weights * stored_weights, len(self._keys))
+        entry_positions = entries // NGRAMS_PER_MESSAGE
+        scores = np.bincount(entry_positions, weights=query_weights * stored_weights, minlength=len(self._keys))
 
-        best_positions = np.flatnonzero(scores >= least)
-        best_positions = best_positions[np.argsort(-scores[best_positions].round(9), kind="stable")][:most]
+        candidates = np.flatnonzero(scores >= least)
+        best_first = np.argsort(-scores[candidates].round(9), kind="stable")  # rounded, so that near ties are ties
+        best_positions = candidates[best_first][:most]
         scored_keys = ((self._keys[position], float(scores[position])) for position in best_positions.tolist())
         return [Match(key, min(score, 1.0)) for key, score in scored_keys if key is not None]
 
@@ -175,19 +178,18 @@ class Index:
         normal_text = "".join(letters)
         other_bigrams, _ = extract_ngrams([normal_text], (2,))
         text_bigrams, _ = extract_ngrams([normalize_without_spaces(text)], (2,))
-        max_frequency = max(_FEW, _COMMON_BIGRAM_SHARE * (len(self._keys) + self._others))
-        is_shared_and_rare = np.isin(other_bigrams, text_bigrams) & (
-            self._frequency[hash_ngrams(other_bigrams)] <= max_frequency
-        )
+        max_frequency = max(_NEVER_COMMON, _COMMON_BIGRAM_SHARE * (len(self._keys) + self._others))
+        is_shared = np.isin(other_bigrams, text_bigrams)
+        is_rare = self._frequency[hash_ngrams(other_bigrams)] <= max_frequency
 
         spans: list[tuple[int, int]] = []
-        for position in np.flatnonzero(is_shared_and_rare).tolist():
+        for position in np.flatnonzero(is_shared & is_rare).tolist():
             if not normal_text[position : position + 2].isalnum():
                 continue
             start = original_positions[position]
             end = original_positions[position + 1] + 1
             if spans and start < spans[-1][1]:
-                start = spans.pop()[0]
+                start, _end = spans.pop()  # extend the span that this pair overlaps
             spans.append((start, end))
 
         return spans
@@ -198,5 +200,6 @@ class Index:
 
     def _build_tfidf_vector(self, columns: Columns, damped: Floats) -> tuple[list[int], list[float]]:
         weights = damped * compute_idf_weights(self._frequency[columns], len(self._keys) + self._others)
-        vector = keep_top_weighted_ngrams(np.zeros(len(columns), np.int64), columns, weights, 1)
+        rows = np.zeros(len(columns), np.int64)  # a matrix of one row
+        vector = keep_top_weighted_ngrams(rows, columns, weights, count=1)
         return vector.indices.tolist(), vector.data.tolist()

@@ -25,7 +25,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 
-_SPELLING = 4  # letters per character
+_LETTERS_PER_CHARACTER = 4
 _UNKNOWN = "\N{REPLACEMENT CHARACTER}"
 _SURROGATES = range(0xD800, 0xE000)
 _UNASSIGNED = range(0x40000, 0xE0000)  # planes 4 to 13
@@ -77,29 +77,33 @@ _CLEANED_CHARACTERS = _CleanedCharacters()
 def _replace_unprintable_character(character: str) -> str:
     if character.isalnum():
         return character
-    if "\ufe00" <= character <= "\ufe0f" or "\U000e0100" <= character <= "\U000e01ef":
+    is_variation_selector = "\ufe00" <= character <= "\ufe0f" or "\U000e0100" <= character <= "\U000e01ef"
+    if is_variation_selector:
         return ""
 
-    kind = unicodedata.category(character)
-    if kind == "Cf":
+    category = unicodedata.category(character)
+    if category == "Cf":  # invisible format character
         return ""
-    if kind == "Cc":
+    if category == "Cc":  # control character
         return " "
-
-    return _UNKNOWN if kind == "Cs" or ord(character) in _UNASSIGNED else character
+    if category == "Cs" or ord(character) in _UNASSIGNED:  # Cs: lone surrogate
+        return _UNKNOWN
+    return character
 
 
 def _encode_as_ascii_letters(character: str) -> str:
     code = ord(character)
     if code in _SURROGATES or code in _UNASSIGNED:
         code = ord(_UNKNOWN)
+
+    # Close the two gaps in the code points, so that the highest still fits into four letters.
     if code >= _UNASSIGNED.stop:
         code -= len(_UNASSIGNED)
     if code >= _SURROGATES.stop:
         code -= len(_SURROGATES)
 
     letters = []
-    for _ in range(_SPELLING):
+    for _ in range(_LETTERS_PER_CHARACTER):
         code, rest = divmod(code, 26)
         letters.append(chr(ord("a") + rest))
 
@@ -257,7 +261,8 @@ def build_query_from_spellings(words: Iterable[Sequence[str]]) -> Query:
 def _format_full_text_phrases(spelling: str) -> tuple[str, str, str]:
     """Return a search word as an SQLite FTS5 phrase, a PostgreSQL tsquery phrase, and an unordered tsquery."""
     terms = index_terms(spelling).split()
-    is_prefix = len(spelling.rsplit(maxsplit=1)[-1]) == 1
+    last_run = spelling.rsplit(maxsplit=1)[-1]
+    is_prefix = len(last_run) == 1
     if not is_prefix:
         terms = terms[:-1]  # the run may go on in the text
 
@@ -269,7 +274,8 @@ def _format_full_text_phrases(spelling: str) -> tuple[str, str, str]:
 
     is_lone_prefix = is_prefix and len(quoted_terms) == 1
     tsquery_phrase = quoted_terms[0] if is_lone_prefix else "(" + " <-> ".join(quoted_terms) + ")"
-    return fts5_phrase, tsquery_phrase, " & ".join(dict.fromkeys(quoted_terms))
+    unordered_tsquery = " & ".join(dict.fromkeys(quoted_terms))
+    return fts5_phrase, tsquery_phrase, unordered_tsquery
 
 
 def _join_search_terms_with_or(parts: list[str], sign: str) -> str:

@@ -20,13 +20,13 @@ import numpy.typing as npt
 from mulin.engines.text.ngrams import extract_ngrams
 from mulin.engines.text.tfidf import hash_ngrams
 
-_LONGEST = 8
-_STRONG = 0.1  # of the strongest character
-_COMMON = 0.2  # of the texts must share a piece
-_BAD_START = re.compile(r"[市区县](?![民场城长域])")  # the end of a district's name
+_MAX_PHRASE_LENGTH = 8
+_WEAK_WEIGHT_SHARE = 0.1  # of the strongest character
+_MIN_TEXT_SHARE = 0.2  # of the texts must share a piece
+_DISTRICT_SUFFIX = re.compile(r"[市区县](?![民场城长域])")  # the end of a district's name
 _FUNCTION_WORDS = frozenset("的了是在个也都就还很我你他")  # a name never begins or ends with one of these
 _PLACE_SUFFIXES = "小区|新城|家园|花园|公寓|社区|街道|广场|公园|市场|学校|小学|中学|医院|[苑村镇]"
-_PLACE = re.compile(rf".+({_PLACE_SUFFIXES}|[组乡路街巷桥府园里楼栋])$|.+({_PLACE_SUFFIXES})")
+_LEADING_PLACE_NAME = re.compile(rf".+({_PLACE_SUFFIXES}|[组乡路街巷桥府园里楼栋])$|.+({_PLACE_SUFFIXES})")
 
 
 def find_shared_phrases(
@@ -94,7 +94,8 @@ def _pick_best_topic_phrase(
 
         text_counts.update(phrases_in_text)
 
-    min_text_count = max(min(len(texts), 2), _COMMON * len(texts))
+    min_sharing_texts = min(len(texts), 2)  # a lone text shares its phrases with itself
+    min_text_count = max(min_sharing_texts, _MIN_TEXT_SHARE * len(texts))
     varieties = {
         phrase: min(len(left_neighbours[phrase]), len(right_neighbours[phrase]))
         for phrase, count in text_counts.items()
@@ -110,19 +111,20 @@ def _pick_best_topic_phrase(
 
 
 def _iter_phrase_candidates(text: str, weights: npt.NDArray[np.float64]) -> Iterator[tuple[int, int]]:
-    is_weak = weights <= _STRONG * weights.max()
+    is_weak = weights <= _WEAK_WEIGHT_SHARE * weights.max()
     for start in range(len(text)):
-        if (
-            text[start] in _FUNCTION_WORDS
-            or _BAD_START.match(text, start)
-            or (start and text[start - 1 : start + 1].isascii())
-        ):
+        if text[start] in _FUNCTION_WORDS or _DISTRICT_SUFFIX.match(text, start):
+            continue
+        is_inside_ascii_run = start > 0 and text[start - 1 : start + 1].isascii()
+        if is_inside_ascii_run:
             continue
 
-        for end in range(start + 1, min(start + _LONGEST, len(text)) + 1):
-            if is_weak[end - 1] or not text[end - 1].isalnum():
+        for end in range(start + 1, min(start + _MAX_PHRASE_LENGTH, len(text)) + 1):
+            last_character = text[end - 1]
+            if is_weak[end - 1] or not last_character.isalnum():
                 break
-            if end - start > 1 and text[end - 1] not in _FUNCTION_WORDS and text[end - 1] != "一":
+            may_end_phrase = last_character not in _FUNCTION_WORDS and last_character != "一"
+            if end - start > 1 and may_end_phrase:
                 yield start, end
 
 
@@ -134,7 +136,7 @@ def guess_place_name(piece: str) -> str:
     >>> guess_place_name("桂花里小区"), guess_place_name("银杏苑电梯"), guess_place_name("捆绑销售")
     ('桂花里小区', '银杏苑', '')
     """
-    match = _PLACE.match(piece)
+    match = _LEADING_PLACE_NAME.match(piece)
     return match[0] if match else ""
 
 
@@ -146,7 +148,9 @@ def _weigh_characters_by_topic_relevance(
         return weights
 
     for ngram_size in (2, 3):
-        hashes = hash_ngrams(extract_ngrams([text], [ngram_size])[0])
+        ngrams, _rows = extract_ngrams([text], [ngram_size])
+        hashes = hash_ngrams(ngrams)
+        # Each n-gram's weight in the centre, or 0 if it is not there, is added to each of its characters.
         positions = np.searchsorted(columns, hashes).clip(max=len(columns) - 1)
         ngram_weights = np.where(columns[positions] == hashes, centre[positions], 0.0)
         for offset in range(ngram_size):
