@@ -22,5 +22,7 @@ class LoginBackend(ModelBackend):
 
     def get_user(self, user_id: int) -> Login | None:
         """Return a session's login, or None if it is disabled."""
-        login = next(iter(_LOGINS.filter(pk=user_id)), None)
-        return login if login is not None and self.user_can_authenticate(login) else None
+        login = next(iter(_LOGINS.filter(pk=user_id)), None)  # unlike `first()`, this adds no ORDER BY
+        if login is None or not self.user_can_authenticate(login):
+            return None
+        return login

@@ -55,10 +55,10 @@ def build_data_copy_document(person: Person, parts: Sequence[DataCopySection], *
         phone=phone,
         day=today,
         columns=[
-            typeset.Column(_("日期"), 4),
-            typeset.Column(_("项目"), 5),
-            typeset.Column(_("内容"), 11),
-            typeset.Column(_("出处"), 6),
+            typeset.Column(_("日期"), share=4),
+            typeset.Column(_("项目"), share=5),
+            typeset.Column(_("内容"), share=11),
+            typeset.Column(_("出处"), share=6),
         ],
         rows=rows,
         intro=[_("以下是系统保存的您的全部资料。您可以申请更正或删除。")],
@@ -123,6 +123,16 @@ def _list_completed_request_paragraphs(data_request: DataRequest, erasures: Sequ
         yield _("备份中的资料将在几周内到期清除。如使用旧备份恢复系统，我们会按本申请再次删除。")
 
 
+def _serialize_data_row(row: PersonalDataRow) -> dict[str, str]:
+    return {
+        "when": row.when.isoformat() if row.when else "",
+        "what": row.what,
+        "text": row.text,
+        "where": row.where,
+        "stays": row.stays,
+    }
+
+
 def build_data_copy_json_response(
     person: Person, parts: Sequence[DataCopySection], *, now: datetime, discloses: Disclosure
 ) -> HttpResponse:
@@ -134,16 +144,7 @@ def build_data_copy_json_response(
             {
                 "name": part.holding.name,
                 "title": str(part.holding.title),
-                "rows": [
-                    {
-                        "when": row.when.isoformat() if row.when else "",
-                        "what": row.what,
-                        "text": row.text,
-                        "where": row.where,
-                        "stays": row.stays,
-                    }
-                    for row in part.rows
-                ],
+                "rows": [_serialize_data_row(row) for row in part.rows],
             }
             for part in parts
         ],

@@ -47,9 +47,10 @@ def _end_cards_and_logins(work: DepartureContext) -> None:
                 disable_login(login, by=SYSTEM, now=work.now)
                 work.add_undo_note(login.pk)
 
+        task_text = "工作账号，请核实是否停用、由谁接手" if login.is_active else "工作账号已停用，请安排别人接手"
         work.open_vacancy(
             f"login:{login.uuid}",
-            "工作账号，请核实是否停用、由谁接手" if login.is_active else "工作账号已停用，请安排别人接手",
+            task_text,
             place_path=login.home or work.person.place_path,
             url=reverse("access:login", args=[login.uuid]),
             url_verb="access.manage",

@@ -24,10 +24,18 @@ from mulin.core.refusals import Refusal
 from mulin.engines.text.initials import matches_pinyin_initials
 
 
+def _parse_card_token(text: str) -> str:
+    """Return the token in the URL of a card's QR code, or "" for any other text."""
+    if "://" not in text:
+        return ""
+    tokens = parse_qs(urlsplit(text).query).get("t")
+    return tokens[0] if tokens else ""
+
+
 def find_scanned_or_typed_card(typed: str) -> Card | None:
     """Return the neighbour card that was scanned or whose number was typed, or None; refuse a revoked one."""
     text = typed.strip()
-    token = parse_qs(urlsplit(text).query).get("t", [""])[0] if "://" in text else ""
+    token = _parse_card_token(text)
     card = find_card_by_token(token) if token else find_card_by_number(text)
     if card is not None and not is_card_searchable(card):
         raise Refusal(_("该邻里卡已停用，请按姓名查找。"))
@@ -56,7 +64,8 @@ def find_people_by_typed_text(typed: str, viewer: Viewer, *, within: str = "") -
 
     name, namesakes = queries.find_people_by_typed_name(typed, viewer)
     is_certain = bool(namesakes)
-    if not namesakes and name and build_name_key(name) != build_name_key(typed):
+    has_typed_door = name and build_name_key(name) != build_name_key(typed)
+    if not namesakes and has_typed_door:
         # Nobody of that name lives at the typed door, so offer those who live elsewhere.
         _name, namesakes = queries.find_people_by_typed_name(name, viewer)
     namesakes = [person for person in namesakes if person.place_path.startswith(within)]
@@ -67,7 +76,9 @@ def find_people_by_typed_text(typed: str, viewer: Viewer, *, within: str = "") -
     people = list(matches[: MOST + 1])
     if not people:
         return people, False
-    return people, bool(search.find_card_holder(typed) or phone.parse_phone_search(typed))
+
+    is_card_or_phone = bool(search.find_card_holder(typed) or phone.parse_phone_search(typed))
+    return people, is_card_or_phone
 
 
 def find_people_by_card_or_initials(typed: str, viewer: Viewer, *, home: Place) -> tuple[list[Person], bool]:
@@ -81,7 +92,8 @@ def find_people_by_card_or_initials(typed: str, viewer: Viewer, *, home: Place) 
     if not may_be_initials(typed):
         return [], False
 
-    people = list(queries.search_people(typed, viewer=viewer, within=get_community_path(home.path))[: MOST + 1])
+    matches = queries.search_people(typed, viewer=viewer, within=get_community_path(home.path))
+    people = list(matches[: MOST + 1])  # one more than are shown, to notice that there are too many
     people_at_door = [person for person in people if home.kind == Kind.DOOR and person.place_id == home.pk]
     if len(people_at_door) == 1:
         return people_at_door, True
@@ -94,7 +106,9 @@ def find_people_by_card_or_initials(typed: str, viewer: Viewer, *, home: Place) 
 def get_person_by_typed_text(typed: str, viewer: Viewer) -> Person:
     """Return the one person a typed text certainly means; refuse otherwise."""
     people, is_certain = find_people_by_typed_text(typed, viewer)
-    return people[0] if is_certain and len(people) == 1 else queries.get_person_by_typed_name(typed, viewer)
+    if is_certain and len(people) == 1:
+        return people[0]
+    return queries.get_person_by_typed_name(typed, viewer)
 
 
 def resolve_person_field(form: forms.Form, name: str, viewer: Viewer, *, door: str = "") -> Person:

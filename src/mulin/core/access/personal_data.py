@@ -71,9 +71,8 @@ def _list_sign_in_data(person: Person) -> Iterator[PersonalDataRow]:
 
         if not _is_staff(login):
             for session in list_login_sessions(login):
-                yield PersonalDataRow(
-                    None, _("当前登录状态"), _("有效期至 %(at)s") % {"at": f"{session.expire_date:%Y-%m-%d}"}, where
-                )
+                expiry = _("有效期至 %(at)s") % {"at": f"{session.expire_date:%Y-%m-%d}"}
+                yield PersonalDataRow(None, _("当前登录状态"), expiry, where)
             for device in TOTPDevice.objects.filter(user=login).order_by("pk"):
                 yield PersonalDataRow(None, _("两步验证"), device.name, where)
 
@@ -122,7 +121,8 @@ def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureRes
         login.display_name = ERASED_NAME
         login.sentences = ""
         login.save(update_fields=["person", "display_name", "sentences"])
-        return ErasureResult(erased_count, ((1, _explain_why_login_is_retained()),))
+        kept_login = (1, _explain_why_login_is_retained())  # a count and its reason
+        return ErasureResult(erased_count, kept=(kept_login,))
 
     for session in list_login_sessions(login):
         session.delete()
@@ -144,7 +144,8 @@ def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureRes
     else:
         login.delete()
 
-    return ErasureResult(erased_count + 1, tuple(personal_data.count_retention_reasons(retention_reasons)))
+    erased_count += 1  # the login itself
+    return ErasureResult(erased_count, kept=tuple(personal_data.count_retention_reasons(retention_reasons)))
 
 
 def _erase_cards(person: Person, *, now: datetime) -> int:
@@ -153,7 +154,9 @@ def _erase_cards(person: Person, *, now: datetime) -> int:
         with open_access_register_transaction(person.place_path, by=SYSTEM, now=now) as entries:
             for card in active_cards:
                 entries.add_entry("card.revoked", card=str(card.uuid))
-    return Card.objects.filter(person=person).delete()[0]
+
+    deleted_count, _counts_by_model = Card.objects.filter(person=person).delete()
+    return deleted_count
 
 
 def _explain_why_access_log_retained() -> str:
@@ -182,7 +185,7 @@ def _preview_access_log_erasure(person: Person) -> Iterator[ErasureOutcome]:
 
 def _count_retained_access_log(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     reasons = (row.stays for row in _list_access_log_data(person))
-    return ErasureResult(0, tuple(personal_data.count_retention_reasons(reasons)))
+    return ErasureResult(gone=0, kept=tuple(personal_data.count_retention_reasons(reasons)))
 
 
 def _list_entries_about_person(person: Person) -> QuerySet[Entry]:
@@ -196,12 +199,11 @@ def _list_entries_about_person(person: Person) -> QuerySet[Entry]:
 
 def _list_submitted_files(person: Person) -> list[Attachment]:
     """Return the attachments a person submitted: those named in one of their register entries."""
-    file_hashes = {
-        file_hash
-        for entry_data in parse_entry_rows(_list_entries_about_person(person))
-        for file_hash in entry_data.payload.get("photos", ())
-        if isinstance(file_hash, str)
-    }
+    file_hashes: set[str] = set()
+    for entry_data in parse_entry_rows(_list_entries_about_person(person)):
+        photos = entry_data.payload.get("photos", ())
+        file_hashes.update(file_hash for file_hash in photos if isinstance(file_hash, str))
+
     thread_ids = {entry.thread_id for entry in _list_entries_about_person(person)}
     return list(
         Attachment.objects.filter(thread__in=thread_ids, sha256__in=file_hashes).select_related("thread").order_by("pk")

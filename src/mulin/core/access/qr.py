@@ -7,6 +7,7 @@ from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
 QUIET_ZONE = 4  # modules of margin, as the standard asks
+_PIXELS_PER_MODULE = 5
 
 
 def render_qr_svg(text: str, label: str) -> SafeString:
@@ -17,18 +18,18 @@ def render_qr_svg(text: str, label: str) -> SafeString:
     """
     code = segno.make(text, error="m", micro=False)
     side = len(code.matrix) + 2 * QUIET_ZONE
-    path = "".join(
-        f"M{x + QUIET_ZONE} {y + QUIET_ZONE}h1v1h-1z"
-        for y, row in enumerate(code.matrix)
-        for x, is_dark in enumerate(row)
-        if is_dark
-    )
+    dark_squares = []
+    for y, row in enumerate(code.matrix):
+        for x, is_dark in enumerate(row):
+            if is_dark:
+                dark_squares.append(f"M{x + QUIET_ZONE} {y + QUIET_ZONE}h1v1h-1z")
+
     return format_html(
         '<svg class="qr" role="img" aria-label="{}" viewBox="0 0 {side} {side}" width="{wide}" height="{wide}" '
         'shape-rendering="crispEdges"><rect width="{side}" height="{side}" fill="#fff"/>'
         '<path d="{}" fill="#000"/></svg>',
         label,
-        path,
+        "".join(dark_squares),
         side=side,
-        wide=side * 5,
+        wide=side * _PIXELS_PER_MODULE,
     )

@@ -16,6 +16,8 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind, Membership, Office
 from mulin.core.people.models import Person
 
+_MAX_API_TOKEN_LENGTH = 200
+
 # The four ways to work for a unit. Built once, because every check for a conflict of interest needs them.
 _BY_LOGIN = Login.objects.filter(is_active=True, group__answers=True).values_list("group__uuid")
 _AS_STAFF = Login.objects.filter(
@@ -54,13 +56,15 @@ def find_card_holder_id(typed: str) -> int | None:
 
 def is_card_searchable(card: Card) -> bool:
     """Return whether staff can find a person by this card: it is active, or ended with the holder's departure."""
+    if card.revoked_at is None:
+        return True
     departure_noted_at = card.person.left_noted_at
-    return card.revoked_at is None or (departure_noted_at is not None and card.revoked_at >= departure_noted_at)
+    return departure_noted_at is not None and card.revoked_at >= departure_noted_at
 
 
 def find_api_key_by_token(token: str) -> ApiKey | None:
     """Return the unrevoked API key with this token, or None."""
-    macs = tokens.compute_macs_for_all_keys("api", token[:200])
+    macs = tokens.compute_macs_for_all_keys("api", token[:_MAX_API_TOKEN_LENGTH])
     return ApiKey.objects.filter(token_mac__in=macs, revoked_at=None).first()
 
 

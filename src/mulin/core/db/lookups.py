@@ -21,7 +21,7 @@ class Below(Lookup):  # type: ignore[type-arg]
     def as_sql(self, compiler: Any, connection: Any) -> tuple[str, Any]:
         """Compile the path-prefix lookup to SQL: a byte range on SQLite below the street level, otherwise LIKE."""
         path = self.rhs
-        is_below_street = isinstance(path, str) and path.count("/") >= 2 and path[-1] == "/"
+        is_below_street = isinstance(path, str) and path.count("/") >= 2 and path.endswith("/")  # a street's is "BG/"
         if connection.vendor != "sqlite" or not is_below_street:
             return StartsWith(self.lhs, path).as_sql(compiler, connection)
 

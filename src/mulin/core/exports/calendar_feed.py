@@ -70,7 +70,7 @@ def _load_calendar_event_revisions(numbers: Collection[str]) -> dict[str, Revisi
 def _load_room_change_times() -> dict[str, list[datetime]]:
     times_by_room = defaultdict(list)
     for payload, at in Entry.objects.filter(verb=ROOM_CHANGED).values_list("payload", "at"):
-        room_uuid = json.loads(payload).get("place", "-")
+        room_uuid = json.loads(payload).get("place", "-")  # not "", which is the room of an event without one
         times_by_room[room_uuid].append(at)
     return times_by_room
 
@@ -79,7 +79,7 @@ def _build_ical_event(
     request: HttpRequest, feed_event: FeedEvent, revision: Revision, room_changes: list[datetime]
 ) -> Event:
     changed_at = max([revision.changed_at, *room_changes])
-    host = request.get_host().partition(":")[0]
+    host, _colon, _port = request.get_host().partition(":")
     properties = {
         "uid": f"{feed_event.uid or feed_event.number}@{host}",
         "dtstart": feed_event.starts,
@@ -106,8 +106,14 @@ def serve_calendar_feed(request: HttpRequest, events: Iterable[FeedEvent], *, ti
     """Return the events as an iCalendar response with the given title and file name."""
     feed_events = list(events)
     calendar = Calendar()
-    properties = {"prodid": "-//Mulin//meetings//ZH", "version": "2.0", "method": "PUBLISH"}
-    for name, value in (properties | {"name": title, "x-wr-calname": title}).items():
+    properties = {
+        "prodid": "-//Mulin//meetings//ZH",
+        "version": "2.0",
+        "method": "PUBLISH",
+        "name": title,
+        "x-wr-calname": title,
+    }
+    for name, value in properties.items():
         calendar.add(name, value)
 
     calendar.add("refresh-interval", REFRESH, parameters={"VALUE": "DURATION"})

@@ -22,8 +22,8 @@ _WIDTH_SAMPLE_ROWS = 200  # rows that are measured to choose the column widths
 # The limits of a column's width, in characters.
 _NARROWEST = 8
 _WIDEST = 48
-_DAY = "yyyy-mm-dd"
-_MOMENT = "yyyy-mm-dd hh:mm"
+_DATE_FORMAT = "yyyy-mm-dd"
+_DATETIME_FORMAT = "yyyy-mm-dd hh:mm"
 
 
 def escape_formula(text: str) -> str:
@@ -60,6 +60,7 @@ def build_csv(rows: Iterable[Iterable[object]]) -> bytes:
 
 
 def _compute_display_width(text: str) -> int:
+    # Wide ("W") and full-width ("F") characters take two columns.
     return sum(2 if unicodedata.east_asian_width(character) in "WF" else 1 for character in text)
 
 
@@ -71,16 +72,20 @@ def _build_xlsx_cell(sheet: WriteOnlyWorksheet, value: object) -> object:
         return value
     if isinstance(value, datetime):
         cell = WriteOnlyCell(sheet, localtime(value).replace(tzinfo=None))
-        cell.number_format = _MOMENT
+        cell.number_format = _DATETIME_FORMAT
         return cell
     if isinstance(value, date):
         cell = WriteOnlyCell(sheet, value)
-        cell.number_format = _DAY
+        cell.number_format = _DATE_FORMAT
         return cell
 
     text = ILLEGAL_CHARACTERS_RE.sub("", _format_cell(value))
-    if not text or text[0] not in "=#+-.0123456789":
-        return text or None  # None makes a truly empty cell, which spreadsheets count and filter as such
+    if not text:
+        return None  # a truly empty cell, which spreadsheets count and filter as such
+
+    may_be_read_as_formula_or_number = text[0] in "=#+-.0123456789"
+    if not may_be_read_as_formula_or_number:
+        return text
 
     cell = WriteOnlyCell(sheet, text)
     cell.data_type = "s"  # a string, never a formula

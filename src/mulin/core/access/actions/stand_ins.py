@@ -45,7 +45,8 @@ def appoint_stand_in(
         raise BadGrant(_("请填写起止日期：不早于今天，最长 60 天。"))
     if grant.ends_on is not None and ends_on > grant.ends_on:
         raise BadGrant(_("您的角色有效期至 %(day)s，结束日期不能晚于该日。") % {"day": grant.ends_on.isoformat()})
-    if not can_lend_role(grant) or login.kind != Login.Kind.STAFF or not login.is_active or login == grant.login:
+    is_active_colleague = login.kind == Login.Kind.STAFF and login.is_active and login != grant.login
+    if not can_lend_role(grant) or not is_active_colleague:
         raise BadGrant(_("该同事不能代行此角色，请另选他人。"))
 
     with open_access_register_transaction(grant.place.path, by=by, now=now) as entries:
@@ -53,10 +54,9 @@ def appoint_stand_in(
             raise BadGrant(_("该角色已被移除。"))
 
         colleagues_grants = RoleGrant.objects.filter(login=login, role=grant.role, place=grant.place, ended_at=None)
-        if any(
-            other.ends_on is None or other.ends_on >= starts_on
-            for other in colleagues_grants.filter(starts_on__lte=ends_on)
-        ):
+        started_grants = colleagues_grants.filter(starts_on__lte=ends_on)
+        has_overlap = any(other.ends_on is None or other.ends_on >= starts_on for other in started_grants)
+        if has_overlap:
             raise BadGrant(_("该同事在此期间已有此角色。"))
 
         lent_grant = RoleGrant.objects.create(

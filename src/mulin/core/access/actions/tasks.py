@@ -31,15 +31,15 @@ def _find_shared_tasks(tokens: Collection[str], viewer: Viewer, now: datetime) -
         requested_tasks.add((kind, task_key))
 
     kinds = {kind for kind, _key in requested_tasks}
-    if not viewer.grants or not all(kinds):
+    if not viewer.grants or "" in kinds:
         raise Http404
 
-    return [
-        task
-        for kind in kinds
-        for task in tasks.list_open_tasks(viewer, now=now, only=kind)
-        if (kind, task.key) in requested_tasks and task.kind.whose == "anyone"
-    ]
+    named_tasks: list[tasks.Task] = []
+    for kind in kinds:
+        open_tasks = tasks.list_open_tasks(viewer, now=now, only=kind)
+        named_tasks += [task for task in open_tasks if (kind, task.key) in requested_tasks]
+
+    return [task for task in named_tasks if task.kind.whose == "anyone"]
 
 
 def _save_claims(task_hashes: Collection[str], login: Login, now: datetime, assigned_by: Login | None = None) -> None:

@@ -63,11 +63,17 @@ def _describe_roles(login: Login) -> Cell:
     role_descriptions = describe_login_roles(login)
     if role_descriptions:
         return Cell(_("、").join(role_descriptions))
-    return Cell(_("暂无角色") if login.kind == Login.Kind.STAFF else login.get_kind_display(), style="soft")
+    placeholder = _("暂无角色") if login.kind == Login.Kind.STAFF else login.get_kind_display()
+    return Cell(placeholder, style="soft")
 
 
 def _build_account_name_cell(login: Login) -> Cell:
     return Cell(login.display_name, href=reverse("access:login", args=[login.uuid]))
+
+
+def _build_account_disclosure(logins: QuerySet[Login]) -> Disclosure:
+    uuids = iter_column_uuids(logins, Coalesce("person__uuid", "uuid"))
+    return Disclosure(uuids, field="login", purpose=gettext_noop("导出登录名单"))
 
 
 @declare_page_access(verb="access.manage")
@@ -112,12 +118,7 @@ def list_accounts(request: Request) -> HttpResponse:
             Column(_("角色"), _describe_roles),
         ],
         key="uuid",
-        export=Export(
-            lambda rows: Disclosure(
-                iter_column_uuids(rows, Coalesce("person__uuid", "uuid")), "login", gettext_noop("导出登录名单")
-            ),
-            build_login_export_rows,
-        ),
+        export=Export(_build_account_disclosure, build_login_export_rows),
         links=[link for link in links if may_open_url(link.href, viewer)],
         primary=Link(_("新增工作人员"), reverse("access:new_staff"), "plus"),
         empty=_("暂无符合条件的账号"),

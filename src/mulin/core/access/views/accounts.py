@@ -65,13 +65,14 @@ def _has_second_factor(login: Login) -> bool:
 
 def _build_account_context(login: Login) -> dict[str, Any]:
     grants = list(RoleGrant.objects.filter(login=login).select_related("place").order_by("-pk")[:GRANTS_SHOWN])
+    has_card = login.person is not None and Card.objects.filter(person=login.person, revoked_at=None).exists()
     history = sorted(_list_account_history(login, grants), key=lambda event: str(event.at))
     return {
         "login": login,
         "roles": [(grant, get_role_name(grant.role)) for grant in grants if grant.ended_at is None],
         "history": history[::-1],
         "has_phone": _has_second_factor(login),
-        "has_card": login.person is not None and Card.objects.filter(person=login.person, revoked_at=None).exists(),
+        "has_card": has_card,
     }
 
 
@@ -91,6 +92,7 @@ def _build_account_actions(request: Request, login: Login) -> dict[str, Action]:
     by = request.viewer
     now = timezone.now()
     is_staff = login.kind == Login.Kind.STAFF
+    resident_name = login.owner.name if login.owner else None
 
     def bind_account_action(action: Callable[..., object]) -> Callable[[Any], object]:
         return lambda form: action(login, by=by, now=now, **form.cleaned_data)
@@ -116,7 +118,7 @@ def _build_account_actions(request: Request, login: Login) -> dict[str, Action]:
         "resident": Action(
             _("关联居民档案"),
             link_account_to_resident,
-            partial(ResidentLinkForm, initial={"resident": login.owner and login.owner.name}),
+            partial(ResidentLinkForm, initial={"resident": resident_name}),
             offered=is_staff,
             note=_("本人也是本辖区居民的，请关联档案。关联后，涉及本人的走访、时长和评价须由同事核实。"),
             button=_("保存"),
@@ -162,10 +164,10 @@ def _build_account_actions(request: Request, login: Login) -> dict[str, Action]:
 def show_account(request: Request, login: UUID) -> HttpResponse:
     """Show one account, or serve one of its actions."""
     account = _get_login(request, login)
-    record = _build_account_detail_page(account, default_post="resident" if "resident" in request.POST else "grant")
-    return serve_record(
-        request, record, _build_account_actions(request, account), next_step="grant" if account.is_active else "enable"
-    )
+    default_post = "resident" if "resident" in request.POST else "grant"
+    record = _build_account_detail_page(account, default_post=default_post)
+    next_step = "grant" if account.is_active else "enable"
+    return serve_record(request, record, _build_account_actions(request, account), next_step=next_step)
 
 
 @declare_page_access(verb="access.manage", get=False, post=True)
@@ -187,12 +189,12 @@ def revoke_role_grant(request: Request, grant: UUID) -> HttpResponse:
     by = request.viewer
     role_grant = gate.get_visible_or_404(RoleGrant.objects.select_related("place", "login"), by, "read", uuid=grant)
 
-    list_link = build_account_list_link()
-    subject = (
-        _build_account_detail_page(role_grant.login)
-        if gate.has_permission(by, "change", role_grant.login)
-        else ActionSubject(title=list_link.label, url=list_link.href)
-    )
+    subject: ActionSubject
+    if gate.has_permission(by, "change", role_grant.login):
+        subject = _build_account_detail_page(role_grant.login)
+    else:
+        list_link = build_account_list_link()
+        subject = ActionSubject(title=list_link.label, url=list_link.href)
 
     action = Action(
         _("移除角色"),

@@ -38,7 +38,9 @@ TITLE = gettext_lazy("接口密钥")
 
 
 def _build_revoke_button(key: ApiKey) -> Cell:
-    return Cell() if key.revoked_at else Cell(_("作废"), reverse("access:revoke_key", args=[key.uuid]), style="button")
+    if key.revoked_at:
+        return Cell()
+    return Cell(_("作废"), reverse("access:revoke_key", args=[key.uuid]), style="button")
 
 
 def _describe_key_usage(key: ApiKey) -> Cell:
@@ -52,7 +54,7 @@ COLUMNS = (
     Column(gettext_lazy("权限"), lambda key: Cell(key.staff_scope, value=key.get_scope_display())),
     Column(gettext_lazy("签发日期"), lambda key: to_local_date(key.made_at), sort="made_at"),
     Column(gettext_lazy("状态"), lambda key: Cell(_("已作废"), style="soft") if key.revoked_at else _("在用")),
-    Column(gettext_lazy("作废日期"), lambda key: key.revoked_at and to_local_date(key.revoked_at)),
+    Column(gettext_lazy("作废日期"), lambda key: to_local_date(key.revoked_at) if key.revoked_at else None),
     Column(gettext_lazy("区里最近读取"), _describe_key_usage),
     Column(gettext_lazy("操作"), _build_revoke_button, exported=False),
 )

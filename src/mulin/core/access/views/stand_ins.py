@@ -50,8 +50,8 @@ def _list_roles_lendable_to_stand_in(viewer: Viewer) -> QuerySet[RoleGrant]:
 def _list_colleagues(viewer: Viewer) -> QuerySet[Login]:
     """Return the staff of the viewer's sub-district, those of the same place first."""
     own_path = viewer.grants[0].path
-    root = f"{own_path.partition('/')[0]}/"
-    working_logins = RoleGrant.objects.filter(place__path__startswith=root, ended_at=None).values("login")
+    street_code, _slash, _rest = own_path.partition("/")
+    working_logins = RoleGrant.objects.filter(place__path__startswith=f"{street_code}/", ended_at=None).values("login")
     colleagues = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, pk__in=working_logins)
 
     grants_at_same_place = RoleGrant.objects.filter(login=OuterRef("pk"), place__path=own_path, ended_at=None)
@@ -71,7 +71,7 @@ def _list_stand_in_rows(viewer: Viewer, today: date) -> list[StandInRow]:
     for absence in coming_absences.select_related("login", "stand_in").order_by("pk"):
         names = (absence.login.display_name, absence.stand_in.display_name)
         end_url = reverse("access:back", args=[absence.uuid]) if absence.login_id in managed_login_ids else ""
-        rows.append(StandInRow(*names, absence.starts_on, absence.ends_on, Cell(), end_url))
+        rows.append(StandInRow(*names, absence.starts_on, absence.ends_on, lent_role=Cell(), end_url=end_url))
 
     lent_grants = RoleGrant.objects.filter(Q(stands_for__login__in=managed_login_ids) | Q(login__uuid=own_uuid))
     lent_grants = lent_grants.filter(ended_at=None, ends_on__gte=today).select_related(
