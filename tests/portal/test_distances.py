@@ -67,6 +67,7 @@ def add_residents(path: str, count: int) -> None:
 
 
 def store_month(month: date = MARCH, days: int = 0) -> None:
+    """Run the nightly storing as on the first of the following month, or that many `days` later."""
     compute.store_monthly_indicators(now=start_of_day(shift_month(month, 1)) + timedelta(days=days, hours=2))
 
 
@@ -93,11 +94,11 @@ def probe(world: World):
         }
 
         def count(_span):
-            return [
-                Observation(path, int(index < good), weight=1)
-                for path, (good, total) in sums.items()
-                for index in range(total)
-            ]
+            observations = []
+            for path, (good, total) in sums.items():
+                observations += [Observation(path, good=1, weight=1)] * good
+                observations += [Observation(path, good=0, weight=1)] * (total - good)
+            return observations
 
         indicator_definitions.register(
             indicator_definitions.IndicatorDefinition(key="probe", heading="voice", count=count, **words, **more)
@@ -114,17 +115,21 @@ def add_community(world: World, code: str, kind: str = "community") -> str:
 
 
 def add_voices(world: World, rng: random.Random) -> None:
+    """Open fourteen matters: nine are answered at once, three late and two never. One more report needs no matter."""
     street = Street(world)
     for turn in range(14):
         number, (voice,) = street.open_matter()
         if turn < 12:
-            street.make_commitment(number, later(hours=1) if turn < 9 else later(days=12))
+            answered_at = later(hours=1) if turn < 9 else later(days=12)
+            street.make_commitment(number, answered_at)
             street.deliver_commitment(number, later(days=13))
-            street.record_evaluation(voice, rng.random() < 0.6, 2, later(days=14))
+            street.record_evaluation(voice, solved=rng.random() < 0.6, satisfied=2, now=later(days=14))
     intake.answer_voice_directly(number=street.record_voice(), text="好", by=world.worker, now=NOON)
 
 
 def add_care_records(world: World, everybody: list[Person], rng: random.Random) -> None:
+    """Assess thirty residents, pair most with a neighbour and add random visits; add contacts and two requests."""
+
     def draw_time(days: int):
         return later(days=rng.randrange(-days, days))
 
@@ -152,14 +157,16 @@ def add_care_records(world: World, everybody: list[Person], rng: random.Random) 
             state = rng.choice(("confirmed", "confirmed", "confirmed", "ended", "denied"))
             Visit.objects.create(pair=pair, state=state, began_at=at, ended_at=at, confirmer="x", **times)
 
-    for path, hours in (("BG/GH/1/", 5), ("BG/GH/2/", 30), ("BG/YX/", None)):
+    for path, answered_after_hours in (("BG/GH/1/", 5), ("BG/GH/2/", 30), ("BG/YX/", None)):
         contact = Contact.objects.create(place=Place.objects.get(path=path), place_path=path, starts_on=MARCH)
-        if hours:
+        if answered_after_hours:
             asker = next(resident for resident in everybody if resident.place_path.startswith(path))
-            Ask.objects.create(contact=contact, person=asker, asked_at=NOON, answered_at=later(hours=hours))
+            answered_at = later(hours=answered_after_hours)
+            Ask.objects.create(contact=contact, person=asker, asked_at=NOON, answered_at=answered_at)
 
 
 def add_activities(world: World, everybody: list[Person], chance: random.Random) -> None:
+    """Add three activities, each in a room so many metres along the street and so many days after `NOON`."""
     for index, (metres, days) in enumerate(((100, 3), (1300, -100), (1300, 40))):
         room = Facility.objects.create(
             need="room", place_path="BG/GH/", starts_on=MARCH, **street_map.build_point(metres)
@@ -194,8 +201,10 @@ def answer_yearly_survey(world: World) -> None:
     create_households(25)
     survey = open_yearly_survey(world)
     for turn, code in enumerate(list_invitation_codes(survey)[:80]):
-        choices = {f"q{question}": [1 if turn % 8 < 5 else 2] for question in range(1, 5)}
-        choices["q5"] = [1 + turn % 3 // 2]
+        says_yes = turn % 8 < 5
+        choice = 1 if says_yes else 2
+        choices = {f"q{question}": [choice] for question in range(1, 5)}
+        choices["q5"] = [2] if turn % 3 == 2 else [1]
         if turn < 40:
             source = {"door": "phone", "by": world.clerk, "proxy": True, "now": later(days=2, minutes=turn)}
         else:
@@ -211,9 +220,11 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     for code, metres in (("1", 150), ("2", 1200)):
         street_map.add_building(world.gh, code, metres)
 
-    everybody = [
-        add_neighbour(world, f"邻{index}", "12"[index % 2], "YX" if index % 3 == 0 else "GH") for index in range(60)
-    ]
+    everybody = []
+    for index in range(60):
+        building = "2" if index % 2 else "1"
+        community = "YX" if index % 3 == 0 else "GH"
+        everybody.append(add_neighbour(world, f"邻{index}", building, community))
     Person.objects.filter(pk__in=[resident.pk for resident in everybody[::2]]).update(birth_year=1951)
     Person.objects.filter(pk=everybody[1].pk).update(left_on=date(2026, 3, 20))
 
@@ -222,67 +233,87 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     add_activities(world, everybody, rng)
     answer_yearly_survey(world)
 
+    # The stored figures equal the recount, and none is all or nothing.
     store_month()
     recount = indicator_recount.Recount(MARCH).sums
     assert indicator_recount.convert_to_sums(Measured.objects.all()) == recount
-    indicators = indicator_definitions.list_indicators_in_force(MARCH)
-    assert [
-        indicator.key
-        for indicator in indicators
-        if not 0 < recount[indicator.key, "BG/"][0] < recount[indicator.key, "BG/"][1]
-    ] == []
 
+    indicators = indicator_definitions.list_indicators_in_force(MARCH)
+    for indicator in indicators:
+        good, total = recount[indicator.key, "BG/"]
+        assert 0 < good < total, indicator.key
+
+    # The pages and their rows.
     good, total = recount["answered", "BG/"]
     assert f"{total} 件中有 {good} 件" in fetch_page()
+
     rows = fetch_page("answered/rows")
-    assert (rows.count("：是"), rows.count("：不是")) == (good, total - good)
+    assert rows.count("：是") == good
+    assert rows.count("：不是") == total - good
 
     for path in ("", *(f"{indicator.key}/" for indicator in indicators), "nearby/rows/"):
         with no_query_per_row():
             Client().get(f"/distances/{path}")
     assert Client().get("/distances/helped/rows/").status_code == 404
 
-    wall = "".join(extract_pdf_text(Client().get("/distances.pdf").content).split())
-    assert all(words in wall for words in (f"{total}件中有{good}件", "有6条当场答复", "有6条已超过一天", "共1页"))
-    assert figures.find_quotable_figure("distance-answered").ask("BG/", MARCH, APRIL) == round(100 * good / total)
+    # The sheet for the wall.
+    wall_pdf = Client().get("/distances.pdf").content
+    wall = "".join(extract_pdf_text(wall_pdf).split())
+    for words in (f"{total}件中有{good}件", "有6条当场答复", "有6条已超过一天", "共1页"):
+        assert words in wall
+
+    # Wherever the figure is quoted, its caveat goes with it.
+    quotable_figure = figures.find_quotable_figure("distance-answered")
+    assert quotable_figure.ask("BG/", MARCH, APRIL) == round(100 * good / total)
 
     quoted = LiveFigure("distance-answered", "BG/", "2026-03-01", "2026-03-31")
     caveat = "未列为事项的反映（百分比，截至上月底）"
     assert f"；{caveat}：6；" in next(format_block_paragraphs(quoted))
-    assert (caveat, 6) in [(str(title), number) for title, number in compute_article_live_statistic(quoted).caveats]
+
+    article_caveats = [(str(title), number) for title, number in compute_article_live_statistic(quoted).caveats]
+    assert (caveat, 6) in article_caveats
 
     query = {"place": "BG/", "since": quoted.since, "until": quoted.until}
-    assert f"{caveat}：6<" in Client().get(reverse("figure", args=[quoted.figure]), query).text
+    figure_page = Client().get(reverse("figure", args=[quoted.figure]), query).text
+    assert f"{caveat}：6<" in figure_page
+
     card = SimpleNamespace(home="", place_path="BG/", card=SimpleNamespace(figures=[quoted.figure]))
-    assert (caveat, "6") in [
-        (str(statistic.title), statistic.value) for statistic in list_statistics_with_caveats(card, APRIL)
-    ]
+    statistics = list_statistics_with_caveats(card, APRIL)
+    assert (caveat, "6") in [(str(statistic.title), statistic.value) for statistic in statistics]
 
-    html = fetch_page("respect")
-    assert "80 人作答，其中 50 人回答“是”。另有 32 户被抽中，但未访问到或未作答。" in html
-    assert "每 100 户有 29 户未访问到" in html
+    # A figure from the survey says who was not reached and how the answers came.
+    respect_page = fetch_page("respect")
+    assert "80 人作答，其中 50 人回答“是”。另有 32 户被抽中，但未访问到或未作答。" in respect_page
+    assert "每 100 户有 29 户未访问到" in respect_page
     assert "每100户有29户未访问到" in wall
+    assert "50% 的回答由工作人员代填。有 40 份在一小时内" in respect_page
+    assert "居住不满五年的居民" in respect_page
 
-    for key, caveat in (("answered", "solved"), ("helped", "visited"), ("nearby", "came")):
-        assert f'href="/distances/{caveat}/' in fetch_page(key)
+    for key, linked_key in (("answered", "solved"), ("helped", "visited"), ("nearby", "came")):
+        assert f'href="/distances/{linked_key}/' in fetch_page(key)
 
+    # One of the two requests to a contact was answered within a day.
     assert recount["contact-asked", "BG/"] == (1, 2)
-    assert recount["contact", "BG/"][0] == 1, "one answer does not count for the neighbours"
-    assert Client().get("/distances/contact/rows/?place=BG/GH/")["Location"] == "/distances/contact/?place=BG%2FGH%2F"
-    assert "50% 的回答由工作人员代填。有 40 份在一小时内" in html
-    assert "居住不满五年的居民" in html
+    doors_with_contact, _all_doors = recount["contact", "BG/"]
+    assert doors_with_contact == 1, "one answer does not count for the neighbours"
+
+    rows_response = Client().get("/distances/contact/rows/?place=BG/GH/")
+    assert rows_response["Location"] == "/distances/contact/?place=BG%2FGH%2F"
 
 
 def test_the_rows_tell_the_rounds_of_one_case_apart(probe) -> None:
     probe({})
     number = Thread.objects.earliest("pk").number
-    cases = [Observation("BG/GH/", 1, number=number)] * 10 + [Observation("BG/GH/", 0, number=number, again=True)]
-    indicator_definitions.register(
-        replace(indicator_definitions.find_indicator_definition("probe", 1), rows="threads", count=lambda _span: cases)
-    )
+    good_case = Observation("BG/GH/", good=1, number=number)
+    reopened_case = Observation("BG/GH/", good=0, number=number, again=True)
+    cases = [good_case] * 10 + [reopened_case]
+    definition = indicator_definitions.find_indicator_definition("probe", version=1)
+    indicator_definitions.register(replace(definition, rows="threads", count=lambda _span: cases))
     store_month()
 
-    assert (fetch_page("probe/rows").count("：是<"), fetch_page("probe/rows").count("：不是（重新办理后")) == (10, 1)
+    rows = fetch_page("probe/rows")
+    assert rows.count("：是<") == 10
+    assert rows.count("：不是（重新办理后") == 1
 
 
 def test_a_year_without_a_survey_is_a_gap(probe, time_machine) -> None:
@@ -305,8 +336,15 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
     office = signed_in("office-1", "office", world.street)
     survey = yearly.prepare_yearly_survey(by=world.clerk, now=NOON)
     acting = {"number": survey.thread.number, "by": world.clerk}
-    assert survey.thread.number in office.post("/desk/surveys/", {"yearly": "1"})["Location"]
-    assert signed_in("gh-worker", "secretary", world.gh).post("/desk/surveys/", {"yearly": "1"}).status_code == 404
+
+    # Asking for it again leads to the same survey, and only the office may ask.
+    response = office.post("/desk/surveys/", {"yearly": "1"})
+    assert survey.thread.number in response["Location"]
+
+    secretary = signed_in("gh-worker", "secretary", world.gh)
+    response = secretary.post("/desk/surveys/", {"yearly": "1"})
+    assert response.status_code == 404
+
     plan = lifecycle.SurveyPlan(
         survey.title, survey.purpose, world.street, survey.opens_on, survey.closes_on, counting="person"
     )
@@ -315,6 +353,7 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
         with pytest.raises(Refusal, match=words):
             action(**facts)
 
+    # Before the sample is drawn.
     assert_refused("不能修改", lifecycle.add_survey_question, asked=Question("", "scale", "满意吗"), **acting)
     assert_refused("不能修改", lifecycle.remove_survey_question, question="q3", **acting)
     assert_refused("不能修改", editing.move_question_up, question="q3", **acting)
@@ -329,6 +368,7 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
         "只能公布一次", sampling.announce_sampling_method, seed="二", total=22, fixed=False, now=NOON, **acting
     )
 
+    # Once it is open.
     record_daily_checksum(to_local_date(NOON), now=later(days=1))
     sampling.draw_survey_sample(now=later(days=1), **acting)
     lifecycle.open_survey(now=later(days=1), **acting)
@@ -339,17 +379,23 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
         "不能再延长", editing.extend_survey_deadline, closes_on=date(2026, 5, 1), now=later(days=40), **acting
     )
     assert_refused("每年一次", yearly.prepare_yearly_survey, by=world.clerk, now=later(days=200))
-    assert yearly.prepare_yearly_survey(by=world.clerk, now=later(days=300)) != survey
+
+    next_years_survey = yearly.prepare_yearly_survey(by=world.clerk, now=later(days=300))
+    assert next_years_survey != survey
 
 
 def test_no_figure_is_shown_before_the_first_month_or_without_cases(world: World) -> None:
     assert "暂无数据。每月 1 日" in fetch_page()
 
     add_residents("BG/GH/", 20)
-    nightly.queue_due_nightly_jobs(start_of_day(APRIL) + timedelta(hours=3))
+    night = start_of_day(APRIL) + timedelta(hours=3)
+    nightly.queue_due_nightly_jobs(night)
+    # The key finds the job that the night queued; the night's other jobs are dropped.
     job = jobs.enqueue_job(compute.JOB, by=SYSTEM, now=NOON, key=f"{compute.JOB}:2026-04-01")
     type(job).objects.exclude(pk=job.pk).delete()
-    assert run_next_job(lambda: start_of_day(APRIL) + timedelta(hours=3)).state == "done"
+    finished_job = run_next_job(lambda: night)
+
+    assert finished_job.state == "done"
     assert "按时答复的事项：暂无应答复的事项。" in fetch_page()
 
 
@@ -374,10 +420,13 @@ def test_small_groups_are_hidden_and_cannot_be_derived_by_subtraction(world: Wor
 def test_community_of_nine_residents_is_hidden_however_many_doors_it_has(world: World, probe) -> None:
     resident_ids = list(Person.objects.filter(place=world.yx).values_list("pk", flat=True))
     Person.objects.filter(pk__in=resident_ids[:11]).delete()
-    probe({"BG/GH/": (20, 40), "BG/YX/": (3, 30), add_community(world, "SL"): (9, 50)})
+    third = add_community(world, "SL")
+    probe({"BG/GH/": (20, 40), "BG/YX/": (3, 30), third: (9, 50)})
     store_month()
 
-    assert ["每百有" in fetch_page(place=place) for place in ("BG/YX/", "BG/GH/", "BG/SL/")] == [False, False, True]
+    assert "每百有" not in fetch_page(place="BG/YX/")
+    assert "每百有" not in fetch_page(place="BG/GH/")  # or the street less the others would give it away
+    assert "每百有" in fetch_page(place="BG/SL/")
 
 
 def test_places_are_ordered_by_the_map_and_only_significant_differences_are_marked(world: World, probe) -> None:
@@ -388,7 +437,8 @@ def test_places_are_ordered_by_the_map_and_only_significant_differences_are_mark
     html = fetch_page("probe")
 
     assert html.index("银杏里社区") < html.index("桂花新村社区")
-    assert (html.count("明显较高"), html.count("明显较低")) == (1, 0)
+    assert html.count("明显较高") == 1
+    assert html.count("明显较低") == 0
 
 
 def test_stored_figure_stays_and_a_correction_is_shown_beside_it(world: World, probe, capsys) -> None:
@@ -398,19 +448,24 @@ def test_stored_figure_stays_and_a_correction_is_shown_beside_it(world: World, p
 
     assert set(Measured.objects.values_list("turn", flat=True)) == {0}
 
+    # After an erasure the recount differs; verifying says so and does not fail.
     request = people.create_data_request(
         person=world.li, kind="erasure", proof="identity", by=world.clerk, now=later(days=31)
     )
     people.grant_erasure_request(request=request, by=SYSTEM, now=later(days=31))
     probe({"BG/GH/": (10, 19)})
-    assert verifying.run_register_verification() == 0
+    exit_code = verifying.run_register_verification()
+    assert exit_code == 0
     assert "2026-03 BG/GH/:试：保存值为 10/20，重新统计为 10/19；此后有人依法删除" in capsys.readouterr().out
 
+    # The correction is stored once, as a second turn.
     store_month(days=3)
     store_month(days=4)
     assert set(Measured.objects.values_list("turn", flat=True)) == {0, 1}
-    assert all(words in fetch_page() for words in ("每百有 50。", "4月4日重新统计为 53%", "依法删除"))
+    for words in ("每百有 50。", "4月4日重新统计为 53%", "依法删除"):
+        assert words in fetch_page()
 
+    # A stored figure cannot be changed, and a change behind the triggers is found.
     with pytest.raises(DatabaseError), transaction.atomic():
         Measured.objects.update(good=20)
 
@@ -476,8 +531,9 @@ def test_last_year_is_compared_unless_the_place_was_split_and_the_paper_tells_it
     assert "两期数据不可比" in fetch_page(place="BG/YX/")
     assert "去年无可比数据" in fetch_page(place="BG/XQ/")
 
-    spans = [
-        news.NewsPeriod("BG/", start_of_day(date(2027, month, 1)), start_of_day(date(2027, month + 1, 1)))
-        for month in (4, 5)
-    ]
-    assert [sum(story.key == "distances:2026" for story in news.collect_stories(span)) for span in spans] == [1, 0]
+    def count_stories_in(month: int) -> int:
+        period = news.NewsPeriod("BG/", start_of_day(date(2027, month, 1)), start_of_day(date(2027, month + 1, 1)))
+        return sum(story.key == "distances:2026" for story in news.collect_stories(period))
+
+    assert count_stories_in(month=4) == 1
+    assert count_stories_in(month=5) == 0

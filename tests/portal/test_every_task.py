@@ -251,7 +251,9 @@ def test_the_assignee_can_open_and_finish_the_task(kind: str, play: Play) -> Non
     page = assignee.open_page(assignee.task.url)
     for step in case.steps:
         page = assignee.take_step(step, page)
-    assert assignee.has_task() == (not case.steps), read_notices(page)
+
+    stays_open = not case.steps  # no page ends it; see `ends_by`
+    assert assignee.has_task() == stays_open, read_notices(page)
 
 
 def count_tasks(kind: str, viewer: Viewer) -> int:
@@ -287,13 +289,16 @@ def test_staff_get_no_task_about_their_own_affairs(kind: str, party: str, play: 
     outsider = replace(colleague, person=str(scene.person("赵春兰").uuid))
     involved = replace(colleague, person=str(getattr(scene.world, party).uuid))
 
-    assert (count_tasks(kind, outsider), count_tasks(kind, involved)) == (1, 0)
+    assert count_tasks(kind, outsider) == 1
+    assert count_tasks(kind, involved) == 0
 
 
 def test_a_settlement_is_no_task_of_whoever_drew_it_up(play: Play) -> None:
     scene = play("hours.clearing", CASES["hours.clearing"])
     other_clerk = replace(scene.clerk, ref=scene.steward.ref)
-    assert (count_tasks("hours.clearing", other_clerk), count_tasks("hours.clearing", scene.clerk)) == (1, 0)
+
+    assert count_tasks("hours.clearing", other_clerk) == 1
+    assert count_tasks("hours.clearing", scene.clerk) == 0
 
 
 def test_a_card_whose_closure_is_applied_for_waits_only_for_the_second_person(play: Play) -> None:
@@ -302,4 +307,5 @@ def test_a_card_whose_closure_is_applied_for_waits_only_for_the_second_person(pl
     applicant.take_step(Step(), applicant.open_page(applicant.task.url))
 
     assert count_tasks("hours.application", applicant.viewer) == 0
-    assert (count_tasks("hours.close", scene.clerk), count_tasks("hours.application", scene.clerk)) == (0, 1)
+    assert count_tasks("hours.close", scene.clerk) == 0
+    assert count_tasks("hours.application", scene.clerk) == 1

@@ -102,8 +102,10 @@ def test_ring_a_resident(worker: Client, screen: str, entry: str, presses: int) 
     walk = Walk(worker, screen)
     walk.follow(entry)
     walk.submit("拨打.*王桂芳")
+    phone_link = walk.press("a", "000-?0000-?1001")
 
-    assert (walk.press("a", "000-?0000-?1001").get("href"), walk.presses) == ("tel:00000001001", presses)
+    assert phone_link.get("href") == "tel:00000001001"
+    assert walk.presses == presses
 
 
 @pytest.mark.parametrize(
@@ -114,7 +116,8 @@ def test_see_who_lives_in_a_building(worker: Client, screen: str, entry: str, pr
     for label in (entry, "3 幢", "住户名单"):
         walk.follow(label)
 
-    assert ({row[0] for row in read_rows(walk.answer.text)}, walk.presses) == ({"王桂芳", "李志强"}, presses)
+    assert {row[0] for row in read_rows(walk.answer.text)} == {"王桂芳", "李志强"}
+    assert walk.presses == presses
 
 
 def test_export_one_firms_overdue_matters_of_last_month(world: World, time_machine: Any) -> None:
@@ -134,19 +137,25 @@ def test_export_one_firms_overdue_matters_of_last_month(world: World, time_machi
     sheet = openpyxl.load_workbook(io.BytesIO(walk.answer.getvalue())).worksheets[0]
     titles = {"上月的灯", "上月的水", "本月的灯"} & {cell for row in sheet.values for cell in row}
 
-    assert (titles, walk.presses) == ({"上月的灯"}, 3)
+    assert titles == {"上月的灯"}
+    assert walk.presses == 3
 
 
 def test_report_a_fault_with_a_photo_from_a_phone(worker: Client) -> None:
     walk = Walk(worker, PHONE)
     walk.follow("随手记")
-    camera, choice = (walk.press("label", label).find("input") for label in ("拍照", "登记为诉求"))
+    camera = walk.press("label", "拍照").find("input")
+    choice = walk.press("label", "登记为诉求").find("input")
     picture = SimpleUploadedFile("lamp.jpg", build_jpeg(), "image/jpeg")
     walk.submit("保存", text="路灯不亮", **{camera.name: picture, choice.name: choice.get("value")})
     voice = Voice.objects.get()
 
-    assert (voice.words.text, voice.state, walk.presses) == ("路灯不亮", "waiting", 4)
-    assert "<img" in worker.get(f"/desk/voice/{voice.thread.number}/").text.partition("<main")[2]
+    assert (voice.words.text, voice.state) == ("路灯不亮", "waiting")
+    assert walk.presses == 4
+
+    voice_page = worker.get(f"/desk/voice/{voice.thread.number}/").text
+    _frame, _main_tag, main_part = voice_page.partition("<main")
+    assert "<img" in main_part
 
 
 def test_find_what_is_mine_today(world: World, worker: Client) -> None:
@@ -156,7 +165,8 @@ def test_find_what_is_mine_today(world: World, worker: Client) -> None:
     walk = Walk(worker)
     walk.follow("我的 ?1$")
 
-    assert ([row[0] for row in read_rows(walk.answer.text)], walk.presses) == (["受理新诉求：水管漏了"], 1)
+    assert [row[0] for row in read_rows(walk.answer.text)] == ["受理新诉求：水管漏了"]
+    assert walk.presses == 1
 
 
 def open_resident_action(worker: Client, screen: str, on_record: str, in_list: str) -> Walk:
@@ -164,35 +174,40 @@ def open_resident_action(worker: Client, screen: str, on_record: str, in_list: s
     walk = Walk(worker, screen)
     if screen == PHONE:
         walk.follow("居民$")
-    walk.search("王桂芳")
-    labels = [f"{in_list} 王桂芳"] if screen == PHONE else ["王桂芳", on_record]
-    for label in labels:
-        walk.follow(label)
+        walk.search("王桂芳")
+        walk.follow(f"{in_list} 王桂芳")
+    else:
+        walk.search("王桂芳")
+        walk.follow("王桂芳")
+        walk.follow(on_record)
     return walk
 
 
 @pytest.mark.parametrize("screen", [DESK, PHONE], ids=["desk", "phone"])
 def test_record_that_a_resident_moved_out(world: World, worker: Client, screen: str) -> None:
-    walk = open_resident_action(worker, screen, "迁出或去世登记", "迁出登记")
+    walk = open_resident_action(worker, screen, on_record="迁出或去世登记", in_list="迁出登记")
     walk.submit("迁出或去世登记")
     world.wang.refresh_from_db()
 
-    assert (world.wang.left_on, walk.presses) == (date(2026, 3, 3), 4)
+    assert world.wang.left_on == date(2026, 3, 3)
+    assert walk.presses == 4
+
     frequent_links = walk.page.xpath("//nav[contains(@class, 'frequent')]/a")
     assert [link.text_content().strip() for link in frequent_links][:2] == ["编辑档案", "迁回登记"]
 
 
 @pytest.mark.parametrize("screen", [DESK, PHONE], ids=["desk", "phone"])
 def test_change_a_telephone_number(world: World, worker: Client, screen: str) -> None:
-    walk = open_resident_action(worker, screen, "编辑档案", "编辑")
+    walk = open_resident_action(worker, screen, on_record="编辑档案", in_list="编辑")
     walk.submit("保存", phone="000-0000-1999")
     world.wang.refresh_from_db()
 
-    assert (world.wang.phone[-4:], walk.presses) == ("1999", 4)
+    assert world.wang.phone.endswith("1999")
+    assert walk.presses == 4
 
 
 def test_issue_a_card(worker: Client) -> None:
-    walk = open_resident_action(worker, DESK, "发放或补办邻里卡", "")
+    walk = open_resident_action(worker, DESK, on_record="发放或补办邻里卡", in_list="")
     walk.press("button", "发卡")
     assert walk.presses == 4
 
@@ -225,7 +240,8 @@ def test_ask_for_an_extension(world: World, name: str, role: str | None, labels:
         walk.follow(label)
     walk.submit("申请延期", due="2026-03-09", text="灯还没到")
 
-    assert (Commitment.objects.get(what="修楼道灯").wanted_on, walk.presses) == (date(2026, 3, 9), 4)
+    assert Commitment.objects.get(what="修楼道灯").wanted_on == date(2026, 3, 9)
+    assert walk.presses == 4
 
 
 @pytest.mark.parametrize(("button", "due"), [("同意延期", date(2026, 3, 9)), ("不同意", date(2026, 3, 5))])
@@ -245,7 +261,8 @@ def test_decide_one_of_several_extensions(
 
     walk.submit(button)
     commitment = Commitment.objects.get(what="修楼道灯")
-    assert (commitment.due_on, commitment.asks, walk.presses) == (due, False, 4)
+    assert (commitment.due_on, commitment.asks) == (due, False)
+    assert walk.presses == 4
 
 
 @pytest.mark.usefixtures("promised")
@@ -256,7 +273,8 @@ def test_write_on_a_running_matter(worker: Client, act: str) -> None:
         walk.follow(label)
     walk.submit(act, text="师傅明天上午来")
 
-    assert ("师傅明天上午来" in walk.page.get_element_by_id("history").text_content(), walk.presses) == (True, 4)
+    assert "师傅明天上午来" in walk.page.get_element_by_id("history").text_content()
+    assert walk.presses == 4
 
 
 def test_the_shortcuts_open_and_are_offered_only_to_those_who_may(world: World, worker: Client) -> None:

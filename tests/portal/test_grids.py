@@ -55,13 +55,10 @@ def town() -> Town:
     world = build_world()
     Person.objects.all().delete()
     roll = build_roll(world)
-    new_town = Town(
-        world,
-        roll,
-        *build_grids(world.gh, roll),
-        sign_in_with_role("secretary", world.gh),
-        sign_in_with_role("worker", world.gh),
-    )
+    first_grid, second_grid = build_grids(world.gh, roll)
+    secretary = sign_in_with_role("secretary", world.gh)
+    bai = sign_in_with_role("worker", world.gh)
+    new_town = Town(world, roll, first_grid, second_grid, secretary, bai)
     Login.objects.filter(username="worker-gh").update(display_name="白小雨")
     Grid.objects.filter(pk=new_town.second.pk).update(worker=get_viewer("worker-gh").ref, phone="000-0000-0022")
     return new_town
@@ -87,10 +84,13 @@ def test_a_new_grid_takes_buildings_and_doors_from_others(town: Town) -> None:
     assert "桂花新村 3幢，现属第2网格" in page.text
 
     fields = {"name": "第三网格", "places": [town.roll.buildings["3"].uuid], "doors": "2-201", "key": "k" * 22}
-    assert [town.secretary.post("/desk/grids/new/", fields).status_code for _twice in range(2)] == [302, 302]
+    for _twice in range(2):
+        response = town.secretary.post("/desk/grids/new/", fields)
+        assert response.status_code == 302
 
-    grid_names = [GridMap().get_grid_name(town.roll[key].place_path) for key in ("lu", "zhou", "jiang", "xu")]
-    assert (grid_names, Grid.objects.count()) == (["第1网格", "第三网格", "第三网格", ""], 3)
+    grid_names = {key: GridMap().get_grid_name(town.roll[key].place_path) for key in ("lu", "zhou", "jiang", "xu")}
+    assert grid_names == {"lu": "第1网格", "zhou": "第三网格", "jiang": "第三网格", "xu": ""}
+    assert Grid.objects.count() == 3
 
 
 @pytest.mark.parametrize(
@@ -104,17 +104,23 @@ def test_a_new_grid_takes_buildings_and_doors_from_others(town: Town) -> None:
 def test_invalid_grid_is_refused(town: Town, fields: dict[str, str], message: str) -> None:
     response = town.secretary.post("/desk/grids/new/", fields)
 
-    assert (response.status_code, Grid.objects.count()) == (422, 2)
+    assert response.status_code == 422
+    assert Grid.objects.count() == 2
     assert message in response.text
 
 
 def test_an_edit_does_not_overwrite_a_newer_one_and_a_worker_cannot_edit(town: Town) -> None:
     url = f"/desk/grids/{town.second.uuid}/"
-    fields = {**town.secretary.get(f"{url}?do=edit").context["form"].initial, "do": "edit"}
+    edit_form = town.secretary.get(f"{url}?do=edit").context["form"]
+    fields = {**edit_form.initial, "do": "edit"}
 
-    assert town.bai.post(url, fields).status_code == 404
-    assert town.secretary.post(url, {**fields, "name": "南片网格"}).status_code == 302
-    assert "该网格已被他人修改" in town.secretary.post(url, {**fields, "name": "北片网格"}).text
+    workers_edit = town.bai.post(url, fields)
+    first_edit = town.secretary.post(url, {**fields, "name": "南片网格"})
+    outdated_edit = town.secretary.post(url, {**fields, "name": "北片网格"})
+
+    assert workers_edit.status_code == 404
+    assert first_edit.status_code == 302
+    assert "该网格已被他人修改" in outdated_edit.text
     assert GridMap().get_grid_name(town.roll["jiang"].place_path) == "南片网格"
 
     town.secretary.post(url, {"do": "remove"})
@@ -129,7 +135,9 @@ def test_every_count_links_to_as_many_people_and_says_who_is_missing(town: Town)
 
     first, second, rest = read_rows(page)
 
-    assert first[:4] + first[6:] == ["第1网格", "未指定", "3", "6 另 1 人不详", "1", "4", "0"]
+    # The columns are the grid, its worker, households, several counts of residents, and running matters.
+    assert first[:4] == ["第1网格", "未指定", "3", "6 另 1 人不详"]
+    assert first[6:] == ["1", "4", "0"]
     assert second[:4] == ["第2网格", "白小雨", "3", "3 另 1 人不详"]
     assert rest[:4] == ["未划入网格", "", "0", "1"]
 
@@ -143,7 +151,8 @@ def test_every_count_links_to_as_many_people_and_says_who_is_missing(town: Town)
 def test_the_administrator_counts_no_marks(town: Town) -> None:
     page = sign_in_with_role("steward", town.world.street).get("/desk/grids/").text
     assert "独居" not in page
-    assert len(read_rows(page)[0]) == 6
+    first_row = read_rows(page)[0]
+    assert len(first_row) == 6
 
 
 def test_lists_have_the_filter_the_column_and_the_counts(town: Town) -> None:
@@ -159,7 +168,10 @@ def test_lists_have_the_filter_the_column_and_the_counts(town: Town) -> None:
     }
     for url, (counts, row_count) in expected_by_url.items():
         page = town.secretary.get(f"{url}grid={town.second.uuid}").text
-        assert (read_counts(page), ["第2网格" in row for row in read_rows(page)]) == (counts, [True] * row_count), url
+        rows = read_rows(page)
+        assert read_counts(page) == counts, url
+        assert len(rows) == row_count, url
+        assert all("第2网格" in row for row in rows), url
 
     assert read_counts(town.secretary.get("/desk/").text) == ["第1网格 2", "第2网格 1"]
     for name in ("voice:desk", "care:desk", "care:visits", "care:helpers"):
@@ -174,13 +186,18 @@ def test_a_matter_is_counted_in_the_grid_of_its_building(town: Town) -> None:
     matters.open_matter(number=number, by=by, now=timezone.now(), **matter_fields)
 
     assert read_counts(town.secretary.get(reverse("reports:community")).text) == ["第1网格 0", "第2网格 1"]
-    assert [row[-1] for row in read_rows(town.secretary.get("/desk/grids/").text)] == ["0", "1", "0"]
 
-    pages = (town.secretary.get(reverse("voice:desk"), {"grid": grid.uuid}).text for grid in (town.first, town.second))
-    assert [len(read_rows(page)) for page in pages] == [0, 1]
+    grid_rows = read_rows(town.secretary.get("/desk/grids/").text)
+    running_matters = [row[-1] for row in grid_rows]
+    assert running_matters == ["0", "1", "0"]
+
+    for grid, matter_count in ((town.first, 0), (town.second, 1)):
+        page = town.secretary.get(reverse("voice:desk"), {"grid": grid.uuid}).text
+        assert len(read_rows(page)) == matter_count
 
 
 def list_assignments(username: str = "worker-gh") -> list[tuple[str, str, bool]]:
+    """Return each task as that login sees it: its text, who it is assigned to, and whether that is the login."""
     items = list_task_items(get_viewer(username), timezone.now())
     return sorted((item.task.text, item.hand.name, item.is_mine) for item in items if item.task.kind.name in KINDS)
 
@@ -242,13 +259,14 @@ def test_residents_see_their_grid_worker_and_can_request_a_call(town: Town) -> N
     assert (contact.name, until) == ("白小雨", None)
 
     for _twice in range(2):
-        create_contact_request(
-            contact=contacts.get_contact_or_404(contact.uuid, jiang, SYSTEM), person=jiang, by=SYSTEM, now=now
-        )
-    assert [(contact.name, until) for contact, until in contacts.list_contacts_with_deadlines(jiang)] == [
-        ("白小雨", now + timedelta(days=1))
-    ]
-    assert [row[2] for row in read_rows(town.bai.get("/desk/care/asks/").text)] == ["白小雨"]
+        requested_contact = contacts.get_contact_or_404(contact.uuid, jiang, SYSTEM)
+        create_contact_request(contact=requested_contact, person=jiang, by=SYSTEM, now=now)
+
+    ((contact, until),) = contacts.list_contacts_with_deadlines(jiang)
+    assert (contact.name, until) == ("白小雨", now + timedelta(days=1))
+
+    request_rows = read_rows(town.bai.get("/desk/care/asks/").text)
+    assert [contact_name for _resident, _phone, contact_name, *_other_cells in request_rows] == ["白小雨"]
     assert [contact.name for contact in contacts.select_community_contacts("BG/GH/")] == ["老陈"]
 
 
@@ -261,8 +279,11 @@ def test_a_worker_with_two_grids_has_each_grids_requests_kept_apart(town: Town) 
     for grid, person in ((town.first, lu), (town.second, jiang)):
         contact = contacts.get_contact_or_404(grid.uuid, person, SYSTEM)
         assert (contact.name, contact.phone) == ("白小雨", "000-0000-0022")
-        requested_contacts.append(create_contact_request(contact=contact, person=person, by=SYSTEM, now=now).contact)
-        assert [until for _contact, until in contacts.list_contacts_with_deadlines(person)] == [now + timedelta(days=1)]
+
+        request = create_contact_request(contact=contact, person=person, by=SYSTEM, now=now)
+        requested_contacts.append(request.contact)
+        deadlines = [until for _contact, until in contacts.list_contacts_with_deadlines(person)]
+        assert deadlines == [now + timedelta(days=1)]
 
     assert [contact.set_by for contact in requested_contacts] == [f"grid:{town.first.uuid}", f"grid:{town.second.uuid}"]
 
@@ -276,13 +297,15 @@ def test_a_grids_places_are_worded_without_doors(town: Town) -> None:
         for number in (8, 9, 10, 12, 13)
     ]
 
-    assert (
-        describe_grid_area([town.roll["wu"].place, *buildings])
-        == "桂花新村 8幢至10幢、12幢、13幢；桂花北院 2幢（部分）"
-    )
+    description = describe_grid_area([town.roll["wu"].place, *buildings])
+
+    assert description == "桂花新村 8幢至10幢、12幢、13幢；桂花北院 2幢（部分）"
 
 
 def test_a_building_entered_by_mistake_leaves_its_grid(town: Town) -> None:
     building = Place.objects.create(kind="building", code="9", path="BG/GH/9/", parent=town.world.gh)
     town.first.links.create(place=building)
-    assert delete_unused_places(places=[building], by=SYSTEM, now=timezone.now()) == {}
+
+    places_that_stay = delete_unused_places(places=[building], by=SYSTEM, now=timezone.now())
+
+    assert places_that_stay == {}

@@ -27,10 +27,10 @@ def list_menu_titles(viewer: Viewer) -> dict[str, list[str]]:
 
 def test_every_entry_has_its_page_and_counts_kinds_that_exist() -> None:
     kinds = [kind.name for kind in tasks.list_task_types()]
-    assert [entry.url_name for entry in menu.list_menu_entries() if not reverse_url_or_empty(entry.url_name)] == []
-
-    prefixes = [prefix for entry in menu.list_menu_entries() for prefix in entry.tasks]
-    assert [prefix for prefix in prefixes if not any(kind.startswith(prefix) for kind in kinds)] == []
+    for entry in menu.list_menu_entries():
+        assert reverse_url_or_empty(entry.url_name), entry.url_name
+        for prefix in entry.tasks:
+            assert any(kind.startswith(prefix) for kind in kinds), prefix
 
 
 def test_menu_shows_only_permitted_entries_and_no_empty_group() -> None:
@@ -44,7 +44,7 @@ def test_menu_shows_only_permitted_entries_and_no_empty_group() -> None:
 
 
 @pytest.mark.parametrize(
-    ("path", "current", "opened"),
+    ("path", "current", "open_groups"),
     [
         ("/desk/", ["待办"], ["工作台", "诉求办理"]),
         ("/desk/matter/GH-1/", ["事项"], ["工作台", "诉求办理"]),
@@ -54,16 +54,18 @@ def test_menu_shows_only_permitted_entries_and_no_empty_group() -> None:
         ("/desk/menu/", [], ["工作台"]),
     ],
 )
-def test_a_page_belongs_to_one_entry_whose_group_is_open(path: str, current: list[str], opened: list[str]) -> None:
+def test_a_page_belongs_to_one_entry_whose_group_is_open(path: str, current: list[str], open_groups: list[str]) -> None:
     viewer = build_viewer("voice.read", "voice.record", "people.read", "care.work", "care.confirm")
     sections = build_staff_menu(viewer, path).sections
+    items = [item for section in sections for item in section.items]
 
-    assert [str(item.entry.title) for section in sections for item in section.items if item.here] == current
-    assert [str(section.title) for section in sections if section.open] == opened
+    assert [str(item.entry.title) for item in items if item.here] == current
+    assert [str(section.title) for section in sections if section.open] == open_groups
 
 
 def test_a_task_counts_for_the_entry_that_names_it_best_and_once_in_its_group() -> None:
-    sections = build_staff_menu(build_viewer("voice.read", "people.edit", "care.work", "care.confirm"), "").sections
+    viewer = build_viewer("voice.read", "people.edit", "care.work", "care.confirm")
+    sections = build_staff_menu(viewer, "").sections
     kinds = ["care.visit", "care.visit", "care.confirm", "notifications.tell", "election.next"]
 
     assert count_tasks_by_menu_entry(sections, kinds) == {
@@ -87,7 +89,8 @@ def test_every_entry_opens_and_a_phone_reaches_it_without_a_script(role: str) ->
     assert page.xpath("//*[contains(@class, 'directory')]//a/@href") == sidebar
     assert page.xpath("//nav[@class='bar']/a/@href")[-1] == "/desk/menu/"
     assert page.xpath("//main//form/@action") == ["/in/out/"]
-    assert [href for href in sidebar if client.get(href, follow=True).status_code != 200] == []
+    for href in sidebar:
+        assert client.get(href, follow=True).status_code == 200, href
 
 
 @pytest.mark.django_db
@@ -113,4 +116,7 @@ def test_task_counts_are_computed_only_by_their_own_request(monkeypatch: pytest.
 @pytest.mark.parametrize(("mode", "linked"), [("demo", True), ("test", False)])
 def test_only_the_demo_links_back_to_its_start(client: Client, settings: Any, mode: str, *, linked: bool) -> None:
     settings.MULIN_MODE = mode
-    assert ('href="/demo/"' in client.get("/gallery/?density=desk").text) == linked
+    page = client.get("/gallery/?density=desk").text
+
+    has_link = 'href="/demo/"' in page
+    assert has_link == linked

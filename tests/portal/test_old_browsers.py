@@ -36,25 +36,29 @@ JS = {
 
 
 def find_unsupported_syntax(text: str, table: dict[str, str]) -> list[str]:
-    return [
-        f"{name}: {text[max(0, match.start() - 40) : match.end() + 20]}"
-        for name, pattern in table.items()
-        for match in re.finditer(pattern, text)
-    ]
+    """Return each match as the name of its feature with the text around it."""
+    findings = []
+    for name, pattern in table.items():
+        for match in re.finditer(pattern, text):
+            excerpt_start = max(0, match.start() - 40)
+            findings.append(f"{name}: {text[excerpt_start : match.end() + 20]}")
+    return findings
 
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("file", sorted(PACKAGE.glob("**/static/**/*.css")), ids=lambda file: file.name)
 def test_served_style_sheet_is_readable(file: Path, client: Client) -> None:
-    response = client.get("/static/" + file.as_posix().rpartition("/static/")[2])
+    _app_folder, _static, static_name = file.as_posix().rpartition("/static/")
+    response = client.get(f"/static/{static_name}")
+
     assert response.status_code == 200
     assert not find_unsupported_syntax(response.getvalue().decode(), CSS)
 
 
 @pytest.mark.parametrize("file", sorted(PACKAGE.rglob("*.js")), ids=lambda file: file.name)
 def test_script_is_readable(file: Path) -> None:
-    code = re.sub(r"(?m)(^|\s)// .*", "", file.read_text(encoding="utf-8"))
-    assert not find_unsupported_syntax(code, JS)
+    code_without_comments = re.sub(r"(?m)(^|\s)// .*", "", file.read_text(encoding="utf-8"))
+    assert not find_unsupported_syntax(code_without_comments, JS)
 
 
 def test_htmx_is_the_published_file_of_2_0_4() -> None:
@@ -63,8 +67,12 @@ def test_htmx_is_the_published_file_of_2_0_4() -> None:
 
 
 def test_tables_find_what_is_too_new() -> None:
+    # ?., ||=, 1_000 and .at() are too new; `? .5` is not.
     assert len(find_unsupported_syntax("a?.b; c ||= 1_000; d.at(-1); e ? .5 : 1", JS)) == 4
-    assert len(find_unsupported_syntax(transpile_css("p:not(.a, .b) { height: 100dvh }"), CSS)) == 2
+
+    # The list in :not(), and dvh.
+    css = transpile_css("p:not(.a, .b) { height: 100dvh }")
+    assert len(find_unsupported_syntax(css, CSS)) == 2
 
 
 @pytest.mark.parametrize(

@@ -23,11 +23,14 @@ def list_page_access(resolver: URLResolver, prefix: str = "") -> Iterator[tuple[
 
 
 PAGES = dict(list_page_access(get_resolver()))
-RESIDENT_FORMS = {
-    name
-    for name, rule in PAGES.items()
-    if "POST" in rule.methods and (rule.everybody or rule.signed_in) and not name.startswith(MACHINE_ENDPOINTS)
-}
+
+
+def is_resident_form(name: str, rule: PageAccess) -> bool:
+    admits_residents = rule.everybody or rule.signed_in
+    return "POST" in rule.methods and admits_residents and not name.startswith(MACHINE_ENDPOINTS)
+
+
+RESIDENT_FORMS = {name for name, rule in PAGES.items() if is_resident_form(name, rule)}
 
 
 def test_every_resident_form_has_an_offline_equivalent_or_is_exempt() -> None:
@@ -41,10 +44,9 @@ def test_every_resident_form_has_an_offline_equivalent_or_is_exempt() -> None:
 def test_offline_equivalent_has_a_counter_page_and_a_printable_form(name: str, db: None) -> None:
     equivalent = OFFLINE_EQUIVALENTS[name]
     counter = PAGES[equivalent.counter]
-    is_shared = (
-        equivalent.counter in OFFLINE_EQUIVALENTS
-        and OFFLINE_EQUIVALENTS[equivalent.counter].counter == equivalent.counter
-    )
+    # A page that serves residents and workers alike is its own counter.
+    equivalent_of_counter = OFFLINE_EQUIVALENTS.get(equivalent.counter)
+    is_shared = equivalent_of_counter is not None and equivalent_of_counter.counter == equivalent.counter
 
     assert counter.verb or is_shared, "a counter is for whoever holds a verb, or serves residents and workers alike"
     assert "POST" in counter.methods
