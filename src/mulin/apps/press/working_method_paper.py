@@ -27,12 +27,17 @@ def render_working_method_pdf(
     """Render a working method as an A4 PDF: problem, steps, people, cost and result."""
     card = method.card
     format_date = format_english_date if is_english_active() else format_chinese_date
+    requirements = []
+    for name in ("people", "cost"):
+        label, _max_length = PARTS[name]
+        requirements.append((str(label), getattr(card, name)))
+
     blocks: list[Block] = [
         typeset.Paragraph(card.problem),
         typeset.Heading(_("具体做法")),
         typeset.Points([typeset.Point(step) for step in card.steps]),
         typeset.Heading(_("所需条件")),
-        typeset.Facts([(str(PARTS[name][0]), getattr(card, name)) for name in ("people", "cost")]),
+        typeset.Facts(requirements),
         typeset.Heading(_("取得的成效")),
         typeset.Paragraph(card.result),
     ]

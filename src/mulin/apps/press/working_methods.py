@@ -49,7 +49,8 @@ class MethodPolicy:
         """Allow anybody to read a published working method; anything else needs the permission at its place."""
         if verb == "read" and row.state == SHOWN:
             return True
-        return viewer.ref == SYSTEM.ref or viewer.can(WRITE if verb == "read" else verb, row.place_path)
+        permission = WRITE if verb == "read" else verb
+        return viewer.ref == SYSTEM.ref or viewer.can(permission, row.place_path)
 
 
 def describe_working_method_entry(line: EntryData) -> tuple[str, str]:
@@ -65,15 +66,17 @@ def _verify_working_methods() -> Iterator[int | Finding]:
         events_by_thread[thread_id].append((verb, json.loads(payload).get("content", "")))
 
     for method in Method.objects.select_related("thread").order_by("pk").iterator(chunk_size=500):
-        state = content = ""
+        state = ""
+        latest_digest = ""
         try:
             for verb, digest in events_by_thread[method.thread_id]:
                 state = rules.compute_next_working_method_state(state, verb)
-                content = digest or content
+                latest_digest = digest or latest_digest
         except (Refusal, KeyError):
-            state = ""
+            state = ""  # an impossible history, which matches no stored state
 
-        if state != method.state or (state == SHOWN and content != method.digest):
+        content_differs = state == SHOWN and latest_digest != method.digest
+        if state != method.state or content_differs:
             yield Finding(method.thread.number, "工作法与台账不一致")
 
         yield 1

@@ -35,26 +35,26 @@ def create_mandatory_report(
         raise Http404
 
     require(kind in ReportKind.values and text.strip(), _("请选择情况类别，并填写具体情况。"))
+    token = f"report:{key}" if key else ""
     with transaction.atomic():
-        if (earlier_uuid := idempotency.claim_form_token(key and f"report:{key}", now=now)) is not None:
+        earlier_uuid = idempotency.claim_form_token(token, now=now)
+        if earlier_uuid is not None:
             return gate.get_visible_or_404(Report.objects.all(), by, "read", uuid=earlier_uuid)
 
-        namesakes = []
-        if name:
-            residents = Person.objects.filter(name_key=build_name_key(name), place_path__startswith=place.path)
-            namesakes = list(residents[:2])
-
+        person = _find_only_resident_named(name, place) if name else None
+        words, _entry_reference = store_sealed_text(f"{name}\n{text}".strip())
         report = Report.objects.create(
-            kind=kind,
-            place=place,
-            person=namesakes[0] if len(namesakes) == 1 else None,
-            words=store_sealed_text(f"{name}\n{text}".strip())[0],
-            noted_by=by.ref,
-            noted_at=now,
+            kind=kind, place=place, person=person, words=words, noted_by=by.ref, noted_at=now
         )
-        idempotency.store_form_token_result(key and f"report:{key}", str(report.uuid))
+        idempotency.store_form_token_result(token, str(report.uuid))
 
     return report
+
+
+def _find_only_resident_named(name: str, place: Place) -> Person | None:
+    residents = Person.objects.filter(name_key=build_name_key(name), place_path__startswith=place.path)
+    namesakes = list(residents[:2])  # two are enough to show that the name is ambiguous
+    return namesakes[0] if len(namesakes) == 1 else None
 
 
 def _lock_open_report(uuid: UUID, verb: str, by: Viewer) -> Report:
@@ -66,7 +66,7 @@ def _lock_open_report(uuid: UUID, verb: str, by: Viewer) -> Report:
 
 def _close_report(report: Report, text: str, by: Viewer, now: datetime) -> None:
     require(text.strip(), _("请填写接报人，或无需报告的原因。"))
-    report.outcome = store_sealed_text(text.strip())[0]
+    report.outcome, _entry_reference = store_sealed_text(text.strip())
     report.closed_by = by.ref
     report.closed_at = now
     report.save()
@@ -79,11 +79,8 @@ def record_report_to_authority(
     with transaction.atomic():
         report = _lock_open_report(uuid, "read", by)
         allowed_authorities = AUTHORITIES[report.kind]
-        require(
-            authority in allowed_authorities,
-            _("此类情况须报告给：%(whom)s。")
-            % {"whom": _("、").join(str(allowed.label) for allowed in allowed_authorities)},
-        )
+        allowed_labels = _("、").join(str(allowed.label) for allowed in allowed_authorities)
+        require(authority in allowed_authorities, _("此类情况须报告给：%(whom)s。") % {"whom": allowed_labels})
         require(at <= now, _("报告时间不能晚于当前时间。请先报告，再登记。"))
         require(at.year >= report.noted_at.year - 1, _("报告时间过早，请核对年份。"))
 

@@ -25,8 +25,10 @@ def render_bar_chart_png(rows: Sequence[tuple[str, int, bool]]) -> bytes:
     longest_value = max(font.getlength(str(value)) for _name, value, _filled in rows)
 
     # The names get at most half of the width, and shrink if they need more.
-    name_font = font.font_variant(size=int(LETTER * min(1, WIDE / 2 / max(longest_name, 1))))
-    left = round(min(longest_name, WIDE / 2)) + 2 * GAP
+    max_name_width = WIDE / 2
+    name_scale = min(1, max_name_width / max(longest_name, 1))
+    name_font = font.font_variant(size=int(LETTER * name_scale))
+    left = round(min(longest_name, max_name_width)) + 2 * GAP
     room_for_bars = WIDE - left - 2 * GAP - longest_value
     widths = compute_bar_widths([value for _name, value, _filled in rows])
 
@@ -37,7 +39,9 @@ def render_bar_chart_png(rows: Sequence[tuple[str, int, bool]]) -> bytes:
         right = left + round(room_for_bars * width / WIDTH)
         draw.text((left - GAP, middle), name, "black", name_font, anchor="rm")
         box = (left, middle - LETTER // 2, right, middle + LETTER // 2)
-        draw.rectangle(box, fill="black" if filled else "white", outline="black", width=LINE if value else 0)
+        fill = "black" if filled else "white"
+        outline_width = LINE if value else 0
+        draw.rectangle(box, fill=fill, outline="black", width=outline_width)
         draw.text((right + GAP, middle), str(value), "black", font, anchor="lm")
 
     draw.line((left, 0, left, image.height), "black", LINE)

@@ -46,16 +46,18 @@ def render_community_comparison_rows(
 ) -> SafeString:
     """Render one table row per community, with last month's and last year's value below each figure."""
     escaped_heads = [escape(head) for head in heads]
-    period_heads = [escape(head) for head in get_comparison_headings()[1:]]
+    _this_month, *earlier_periods = get_comparison_headings()
+    period_heads = [escape(head) for head in earlier_periods]
     html_parts = []
     for name, lines in rows:
         title = escape(name)
         html_parts.append(f'<tr><th scope="row">{title}</th>')
         for head, line in zip(escaped_heads, lines, strict=True):
-            comparisons = "".join(
-                f"<span><i>{period} </i>{'—' if count is None else count}</span>"
-                for period, count in zip(period_heads, line.compared, strict=True)
-            )
+            comparisons = ""
+            for period, count in zip(period_heads, line.compared, strict=True):
+                figure = "—" if count is None else count
+                comparisons += f"<span><i>{period} </i>{figure}</span>"
+
             html_parts.append(
                 f'<td class="num">'
                 f'<a href="{escape(line.build_rows_url(month))}">{line.n}'

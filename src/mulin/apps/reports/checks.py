@@ -65,7 +65,8 @@ def _list_citation_mismatches(brief: Brief) -> Iterator[str]:
         yield "无法读取公布时记录的数据"
         return
 
-    if {*numbers} != {*cited} or {*numbers} != {*brief.matters.values_list("thread__number", flat=True)}:
+    stored_matters = brief.matters.values_list("thread__number", flat=True)
+    if set(numbers) != set(cited) or set(numbers) != set(stored_matters):
         yield "依据事项与公布时不一致"
 
     entries = Entry.objects.filter(seq__in=[seq for seq, _hash in cited.values()])

@@ -75,9 +75,9 @@ def diff_article_version(article: Article, version: int) -> list[DiffLine] | Non
         return None
 
     vocabulary = article_display.build_markup_vocabulary(article.place_path)
-    previous_text = (
-        _format_revision_text(words_by_version[version - 1], vocabulary) if version - 1 in words_by_version else ""
-    )
+    previous_text = ""
+    if version - 1 in words_by_version:
+        previous_text = _format_revision_text(words_by_version[version - 1], vocabulary)
     return diff_texts(previous_text, _format_revision_text(words_by_version[version], vocabulary))
 
 

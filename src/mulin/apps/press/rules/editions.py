@@ -14,10 +14,12 @@ from mulin.engines.typeset.large_print import Heading, LargePrint, Paragraph
 DIGITS = "零一二三四五六七八九"
 PHONE_DIGITS = "零幺二三四五六七八九"  # as one reads a telephone number aloud
 NUMBER = re.compile(
-    r"(?P<code>[A-Z]{2,}(?:-[0-9A-Z]+)+)|(?P<phone>\d{3,4}(?:[- ]\d{3,4}){1,3}|\d{7,}"
-    r"|(?<=[打话线])(?:1[12]\d|12\d{3})(?![\d次个米]))"
+    r"(?P<code>[A-Z]{2,}(?:-[0-9A-Z]+)+)"  # GH-2026-000020-3
+    r"|(?P<phone>\d{3,4}(?:[- ]\d{3,4}){1,3}|\d{7,}"
+    r"|(?<=[打话线])(?:1[12]\d|12\d{3})(?![\d次个米]))"  # a service number, as in 打110 or 热线12345
     r"|(?<=\d)\.(?P<fraction>\d+)|(?P<year>\d{4})(?=年)|(?P<plain>\d+)"
 )
+# Sixteen hexadecimal digits, or a check code of four characters.
 HASH = re.compile(r"(?=[0-9a-f]*[a-f])[0-9a-f]{16}|(?:校验码|末尾是)\W*[0-9A-Z]{4}")
 SPEECH_REPLACEMENTS = (  # how it is written, and how it is said
     (r"https?://[!-~]+", "纸上印的网址"),
@@ -30,6 +32,8 @@ SPEECH_REPLACEMENTS = (  # how it is written, and how it is said
 )
 PACE = 200  # characters a minute over a loudspeaker
 UNITS = ("", "十", "百", "千")
+_LONGEST_SPELLED_NUMBER = 8  # digits
+_LONGEST_HEADING = 120  # characters; the typesetter refuses more
 
 
 def spell_chinese_number(number: int) -> str:
@@ -41,14 +45,17 @@ def spell_chinese_number(number: int) -> str:
     if number >= 10_000:
         high, low = divmod(number, 10_000)
         zero = "零" if 0 < low < 1_000 else ""
-        return f"{spell_chinese_number(high)}万{zero}{spell_chinese_number(low) if low else ''}"
+        low_words = spell_chinese_number(low) if low else ""
+        return f"{spell_chinese_number(high)}万{zero}{low_words}"
 
     words = ""
     skipped_zero = False
     for power in range(3, -1, -1):
         digit = number // 10**power % 10
         if digit:
-            words += ("零" if skipped_zero and words else "") + DIGITS[digit] + UNITS[power]
+            if skipped_zero and words:
+                words += "零"
+            words += DIGITS[digit] + UNITS[power]
         skipped_zero = not digit
 
     if words.startswith("一十"):
@@ -82,7 +89,9 @@ def format_for_speech(text: str) -> str:
         if match["year"]:
             return _spell_digits(written)
 
-        return spell_chinese_number(int(written)) if len(written) < 9 else _spell_digits(written)
+        if len(written) > _LONGEST_SPELLED_NUMBER:
+            return _spell_digits(written)
+        return spell_chinese_number(int(written))
 
     for pattern, spoken in SPEECH_REPLACEMENTS:
         text = re.sub(pattern, spoken, text)
@@ -91,8 +100,9 @@ def format_for_speech(text: str) -> str:
 
 def format_table_sentences(piece: ComposedPiece) -> list[str]:
     """Return the rows of a table in a newspaper piece as sentences."""
-    table = piece.table
-    return [f"{name}：{'，'.join(values)}。" for name, *values in table.rows] if table else []
+    if not piece.table:
+        return []
+    return [f"{name}：{'，'.join(values)}。" for name, *values in piece.table.rows]
 
 
 def format_read_aloud_script(name: str, issue: int, day: date, pieces: Sequence[ComposedPiece]) -> str:
@@ -109,7 +119,8 @@ def format_read_aloud_script(name: str, issue: int, day: date, pieces: Sequence[
         table_sentences = map(format_for_speech, format_table_sentences(piece))
         script = "\n".join([heading, *paragraphs, *table_sentences])
 
-        seconds = max(10, 10 * round(6 * len(script) / PACE))  # rounded to ten seconds
+        exact_seconds = 60 * len(script) / PACE
+        seconds = max(10, 10 * round(exact_seconds / 10))
         parts.append(f"【{order}，约{seconds}秒】\n{script}\n（停顿）")
 
     parts.append(f"本期内容播报完毕。如需再听一遍或有意见建议，请到社区窗口。{name}，下期再见。")
@@ -137,8 +148,10 @@ def build_large_print_text(
     blocks: list[Heading | Paragraph] = [Heading("本期目录")]
     blocks += [Paragraph(f"{order}. {piece.heading}") for order, piece in enumerate(pieces, 1)]
     for order, piece in enumerate(pieces, 1):
-        blocks.append(Heading(f"{order}. {piece.heading}"[:120]))
-        blocks += [Heading(text[:120]) if is_heading else Paragraph(text) for is_heading, text in piece.blocks]
+        blocks.append(Heading(f"{order}. {piece.heading}"[:_LONGEST_HEADING]))
+        for is_heading, text in piece.blocks:
+            block = Heading(text[:_LONGEST_HEADING]) if is_heading else Paragraph(text)
+            blocks.append(block)
         blocks += [Paragraph(sentence) for sentence in format_table_sentences(piece)]
 
     return typeset.LargePrint(

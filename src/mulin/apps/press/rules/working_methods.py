@@ -95,7 +95,7 @@ def require_valid_working_method(card: MethodCard) -> None:
     require(not errors, " ".join(errors))
 
 
-_TRANSITIONS = {
+_TRANSITIONS = {  # by verb, the state before and the state after; "" is a method that does not exist yet
     "method_written": {"": DRAFT},
     "method_copied": {"": DRAFT},
     "method_brought": {"": SHOWN, SHOWN: SHOWN},
@@ -166,7 +166,8 @@ def flatten_working_method_tree(came_from: Mapping[str, str]) -> list[tuple[int,
     """
     copies_by_original: dict[str, list[str]] = {}
     for key, original in came_from.items():
-        copies_by_original.setdefault(original if original in came_from else "", []).append(key)
+        parent = original if original in came_from else ""  # "" is the root of the tree
+        copies_by_original.setdefault(parent, []).append(key)
 
     def walk_working_method_copies(original: str, depth: int) -> Iterator[tuple[int, str]]:
         for key in copies_by_original.get(original, ()):

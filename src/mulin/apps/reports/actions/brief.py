@@ -71,10 +71,11 @@ def create_brief(*, asking: BriefText, place: Place, by: Viewer, now: datetime, 
         if earlier_number is not None:
             return Brief.objects.select_related("thread", "place").get(thread__number=earlier_number)
 
-        path_codes = place.path.strip("/").split("/")
+        subdistrict_code, *lower_codes = place.path.strip("/").split("/")
+        community_code = lower_codes[0] if lower_codes else subdistrict_code
         thread = writer.open_thread(
             kind=KIND,
-            place_code=path_codes[1] if len(path_codes) > 1 else path_codes[0],
+            place_code=community_code,
             place_path=place.path,
             state=Brief.State.DRAFT,
             year=to_local_date(now).year,
@@ -120,7 +121,8 @@ def add_matters_to_brief(*, number: str, matters: Iterable[str], by: Viewer) -> 
         brief = _lock_brief_in_state(number, by, Brief.State.DRAFT)
         visible_matters = gate.filter_visible(Matter.objects.exclude(phase=Phase.MERGED), by, "read")
         # One more than the limit, so that an oversized selection is refused below instead of silently cut.
-        brief.matters.add(*visible_matters.filter(thread__number__in=list(matters)[: rules.MOST_MATTERS + 1]))
+        requested_numbers = list(matters)[: rules.MOST_MATTERS + 1]
+        brief.matters.add(*visible_matters.filter(thread__number__in=requested_numbers))
         matter_count = brief.matters.count()
         if matter_count > rules.MOST_MATTERS:
             raise Refusal(_("每份建议最多选择 %(n)s 件事项。") % {"n": rules.MOST_MATTERS})

@@ -26,7 +26,9 @@ JOB_NAME = "voice.topics"
 MIN_PEOPLE = 3
 MAX_TOPICS = 30
 CLUSTERED_PERIOD = timedelta(days=365)
-_NAMED = (Kind.COMMUNITY, Kind.VILLAGE, Kind.COMPOUND)
+_NAMED_PLACE_KINDS = (Kind.COMMUNITY, Kind.VILLAGE, Kind.COMPOUND)
+_LONGEST_PLACE_NAME = 80  # the length of `Topic.place`
+_LONGEST_KEYWORDS = 200  # the length of `Topic.words`
 
 
 def get_distinct_reporter_key(voice: Voice) -> str:
@@ -61,11 +63,12 @@ def cluster_recent_voices(now: datetime) -> tuple[list[TopicCluster], list[Voice
     recent_voices = recent_voices.exclude(state__in=Voice.GONE).select_related("words").order_by("pk")
     voices = [voice for voice in recent_voices.iterator() if not voice.only_aloud]
 
-    place_names = dict(Place.objects.filter(kind__in=_NAMED).values_list("path", "name"))
+    place_names = dict(Place.objects.filter(kind__in=_NAMED_PLACE_KINDS).values_list("path", "name"))
     gazetteer = Gazetteer({path: [name] for path, name in place_names.items()}) if place_names else None
 
     messages = [Message(voice.words.text, get_distinct_reporter_key(voice), voice.heard_at) for voice in voices]
-    return topics(messages, now=now, gazetteer=gazetteer, fewest=MIN_PEOPLE, most=MAX_TOPICS), voices, place_names
+    clusters = topics(messages, now=now, gazetteer=gazetteer, fewest=MIN_PEOPLE, most=MAX_TOPICS)
+    return clusters, voices, place_names
 
 
 def rebuild_hot_topics(work: JobRun) -> None:
@@ -87,13 +90,13 @@ def _save_hot_topic(
     path = compute_common_place_path([voice.place_path for voice in voices])
     topic = Topic.objects.create(
         rank=rank,
-        place=place_names.get(cluster.place, "")[:80],
+        place=place_names.get(cluster.place, "")[:_LONGEST_PLACE_NAME],
         place_path=path,
-        words="、".join(cluster.words)[:200],
+        words="、".join(cluster.words)[:_LONGEST_KEYWORDS],
         people=cluster.people,
         first_at=cluster.first,
         last_at=cluster.last,
-        heat=round(cluster.heat * 100),
+        heat=round(cluster.heat * 100),  # stored in hundredths
         made_at=now,
     )
 

@@ -70,6 +70,7 @@ def select_brief_matters(request: Request, number: str) -> HttpResponse:
     def filter_by_words(rows: QuerySet[Matter], words: str) -> QuerySet[Matter]:
         return rows.filter(pk__in=list_visible_matters(viewer, MatterFilters(words=words), now=now).values("pk"))
 
+    _staff_matter_column, *other_columns = ROW_KINDS[Matter].columns
     listing = Listing(
         title=_("选择事项"),
         subtitle=_("已加入 %(n)s 件") % {"n": len(chosen_ids)},
@@ -91,7 +92,7 @@ def select_brief_matters(request: Request, number: str) -> HttpResponse:
             build_place_filter(list_cached_communities()),
             DateFilter(_("受理日期"), "opened_at__date"),
         ],
-        columns=[Column(pgettext_lazy("kind", "事项"), build_matter_cell), *ROW_KINDS[Matter].columns[1:]],
+        columns=[Column(pgettext_lazy("kind", "事项"), build_matter_cell), *other_columns],
         key="thread__number",
         tick_name="matter",
         bulk={"add": BulkAction(_("加入建议"), build_add_action, icon="plus")},

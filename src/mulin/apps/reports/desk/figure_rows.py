@@ -86,19 +86,23 @@ def _build_building_and_overdue_filters(request: Request, rows: QuerySet[Any]) -
     ]
 
 
+def _get_tab_group_or_404(what: str) -> tuple[Text, dict[str, Text]]:
+    for day_label, tab_labels in TABS:
+        if what in tab_labels:
+            return day_label, tab_labels
+    raise Http404
+
+
 @declare_page_access(verb=COMMUNITY)
 def list_records_behind_statistic(request: Request, what: str) -> HttpResponse:
     """List the commitments, handling rounds or map-pinned matters that an overview statistic counts."""
     viewer = request.viewer
-    day_label, tab_labels = next(
-        ((day_label, tab_labels) for day_label, tab_labels in TABS if what in tab_labels), ("", {})
-    )
-    if not tab_labels:
-        raise Http404
+    day_label, tab_labels = _get_tab_group_or_404(what)
 
     figure = build_overview_figure_queries(to_local_date(timezone.now()))[what]
     row_spec = ROW_KINDS[figure.rows.model]
     rows = figure.rows.filter(viewer.build_scope_filter(COMMUNITY, figure.path))
+
     query = request.GET.copy()
     # The tabs keep the filters but start again from the first page.
     query.pop("page", None)
@@ -106,17 +110,20 @@ def list_records_behind_statistic(request: Request, what: str) -> HttpResponse:
         ListTab(label, f"{reverse('reports:figure_rows', args=[name])}?{query.urlencode()}")
         for name, label in tab_labels.items()
     ]
+
+    filters = _build_drill_down_filters(request, figure)
+    if what == "pinned":
+        filters += _build_building_and_overdue_filters(request, rows)
+    filters.append(DateFilter(day_label, figure.day))
+
+    day_field = figure.day.removesuffix("__date")
     listing = Listing(
         title=tab_labels[what],
         parent=build_overview_link(viewer),
-        rows=rows.select_related(*row_spec.related).order_by(f"-{figure.day.removesuffix('__date')}", "-pk"),
+        rows=rows.select_related(*row_spec.related).order_by(f"-{day_field}", "-pk"),
         columns=row_spec.columns,
         views=tabs if len(tabs) > 1 else (),
-        filters=[
-            *_build_drill_down_filters(request, figure),
-            *(_build_building_and_overdue_filters(request, rows) if what == "pinned" else ()),
-            DateFilter(day_label, figure.day),
-        ],
+        filters=filters,
         export=Export(NOBODY),
     )
     return serve_list(request, listing)
@@ -128,6 +135,9 @@ def redirect_to_matter_list(request: Request) -> HttpResponse:
     query = request.GET.copy()
     state = request.GET.get("state", "")
     query["state"] = state if state in STATE_NAMES else "late"
-    if clean_public_place_path(request.GET.get("place", "")).count("/") < 2:
+
+    path = clean_public_place_path(request.GET.get("place", ""))
+    names_community = path.count("/") >= 2  # as in BG/GH/
+    if not names_community:
         query.pop("place", None)
     return redirect(f"{reverse('voice:desk')}?{query.urlencode()}")

@@ -81,7 +81,10 @@ def _list_communities_or_categories(
 
 def _count_open_matters_by_grid(viewer: Viewer, path: str, now: datetime) -> list[tuple[str, int, str]]:
     """Return the name, number of open matters and list URL of each grid in a community."""
-    grids = [grid for grid in list_grids(viewer, "voice.read") if grid.place_path == path] if path else []
+    if not path:
+        return []
+
+    grids = [grid for grid in list_grids(viewer, "voice.read") if grid.place_path == path]
     if not grids:
         return []
 
@@ -121,7 +124,7 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
     topics = _list_visible_hot_topics(viewer, path)
     overview_map = build_overview_map(overview.buildings, topics, communities=places, home=home)
 
-    running_heading, late_heading = panels.heads[1:3]
+    _received_heading, running_heading, late_heading, *_rate_headings = panels.heads
     building_limit = LISTED_BUILDINGS if overview_map.drawing else BUILDINGS_WITHOUT_MAP
     building_rows = []
     for name, building in overview_map.buildings[:building_limit]:
@@ -172,7 +175,7 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
 @declare_page_access(verb=OFFICE)
 def show_office_overview(request: Request) -> HttpResponse:
     """Show the overview of the whole sub-district."""
-    return _serve_overview(request, list(list_permitted_communities(request.viewer, OFFICE)), None)
+    return _serve_overview(request, list(list_permitted_communities(request.viewer, OFFICE)), home=None)
 
 
 @declare_page_access(verb=COMMUNITY)
@@ -180,21 +183,31 @@ def show_community_overview(request: Request) -> HttpResponse:
     """Show the overview of the community named by `?place=`, or of the viewer's first community."""
     places = list(list_permitted_communities(request.viewer, COMMUNITY))
     requested_path = request.GET.get("place", "")
-    home = next((place for place in places if requested_path in {"", place.path}), None)
-    if home is None:
-        raise Http404
-    return _serve_overview(request, places, home)
+    for place in places:
+        if not requested_path or place.path == requested_path:
+            return _serve_overview(request, places, home=place)
+    raise Http404
+
+
+def _list_matter_and_voice_figures(viewer: Viewer, overview: Overview) -> Iterator[tuple[str, str, str, str, int]]:
+    """Yield the export's counts of matters and voices, as rows under `FILE_HEADS`."""
+    paths = [place.path for place in list_permitted_communities(viewer, OFFICE)]
+    for path in (TOTAL, *paths):
+        for state in STATES:
+            yield "matters", state, path, "", overview.counts[state, path]
+
+    for path in paths:
+        yield "voices", "waiting", path, "", overview.counts["waiting", path]
+    for channel, count in overview.count_channels():
+        yield "voices", "heard", "", channel, count
+    for path in paths:
+        yield "voices", "heard", path, "", overview.counts["heard", path]
 
 
 def _list_export_figures(viewer: Viewer, overview: Overview, now: datetime) -> Iterator[tuple[str, str, str, str, int]]:
     """Yield (section, name, place, key, count) for every figure in the office's export."""
-    paths = [place.path for place in list_permitted_communities(viewer, OFFICE)]
-    yield from (
-        ("matters", state, path, "", overview.counts[state, path]) for path in (TOTAL, *paths) for state in STATES
-    )
-    yield from (("voices", "waiting", path, "", overview.counts["waiting", path]) for path in paths)
-    yield from (("voices", "heard", "", code, count) for code, count in overview.count_channels())
-    yield from (("voices", "heard", path, "", overview.counts["heard", path]) for path in paths)
+    yield from _list_matter_and_voice_figures(viewer, overview)
+
     for topic in _list_visible_hot_topics(viewer):
         yield "topics", topic.public_title, topic.place_path, str(topic.uuid), topic.people
 
@@ -204,12 +217,12 @@ def _list_export_figures(viewer: Viewer, overview: Overview, now: datetime) -> I
         for part, count in (("good", rate.good), ("all", rate.n), ("silent", rate.silent)):
             yield "rates", str(kind), "", part, count
 
-    yield from (("commitments", name, "", "", overview.counts[name, TOTAL]) for name in ("due", "on-time"))
+    for name in ("due", "on-time"):
+        yield "commitments", name, "", "", overview.counts[name, TOTAL]
+
     for name in TREND:
-        yield from (
-            ("trend", name, "", month.text, overview.monthly[name, TOTAL, month.number])
-            for month in overview.year.months
-        )
+        for month in overview.year.months:
+            yield "trend", name, "", month.text, overview.monthly[name, TOTAL, month.number]
 
 
 @declare_page_access(verb=OFFICE)

@@ -66,23 +66,24 @@ def _build_community_column(lookup: str) -> Column:
 def _build_day_column(label: Any, lookup: str) -> Column:
     def get_local_day(row: Model) -> object:
         moment = resolve_attribute_path(row, lookup)
-        return moment and to_local_date(moment)
+        return to_local_date(moment) if moment else None
 
     return Column(label, get_local_day, sort=lookup)
 
 
 def _build_completion_date_cell(commitment: Commitment) -> Cell:
     if commitment.delivered_at is None:
-        return Cell(_("已取消") if commitment.dropped_at else _("未办结"), style="soft")
+        label = _("已取消") if commitment.dropped_at else _("未办结")
+        return Cell(label, style="soft")
+
     day = to_local_date(commitment.delivered_at)
-    return Cell(day, tags=((_("逾期办结"), "warm"),) if day > commitment.due_on else ())
+    tags = ((_("逾期办结"), "warm"),) if day > commitment.due_on else ()
+    return Cell(day, tags=tags)
 
 
 def _build_round_result_cell(handling_round: Round) -> Cell:
-    return Cell(
-        RESULTS[RoundResult(handling_round.result)],
-        style="tag tag--solved" if handling_round.result == RoundResult.SOLVED else "tag",
-    )
+    style = "tag tag--solved" if handling_round.result == RoundResult.SOLVED else "tag"
+    return Cell(RESULTS[RoundResult(handling_round.result)], style=style)
 
 
 ROW_KINDS: dict[type[Model], RowListSpec] = {
