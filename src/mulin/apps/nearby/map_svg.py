@@ -42,6 +42,7 @@ LINE_STYLES = {  # colour, width, dashes, ends; what lies lower is drawn first
 }
 
 HOUSES = ("still", "gained")  # of a study: not within ten minutes, newly within
+_SCALE_STEP_E7 = 100_000  # 0.01 degree
 
 STROKE = (
     '<path fill="none" stroke="{}" stroke-width="{}" stroke-dasharray="{}" stroke-linecap="{}" '
@@ -62,10 +63,25 @@ def _format_svg_path(points: Iterable[tuple[int, int]]) -> str:
     return "M" + "L".join(f"{x} {y}" for x, y in points)
 
 
+def _format_squares(spots: Iterable[tuple[int, int]], half: int) -> str:
+    """Format a square around each spot as SVG path data."""
+    side = 2 * half
+    return "".join(f"M{x - half} {y - half}h{side}v{side}h-{side}z" for x, y in spots)
+
+
+def _draw_stroke(path: str, *, colour: str, width: int, dashes: str = "none", ends: str = "butt") -> SafeString:
+    return format_html(STROKE, colour, width, dashes, ends, path)
+
+
 def project_to_metres(walking_map: WalkingMap, lon7: int, lat7: int) -> Metres:
     """Convert a longitude and latitude to the map's local metres."""
     x, y = walking_map.net.project(np.array([lon7]), np.array([lat7]))[0].tolist()
     return x, y
+
+
+def _project_snapped_point(walking_map: WalkingMap, points: reach.Snap, index: int) -> Metres:
+    """Return the local metres of one of the map's doors or facilities."""
+    return project_to_metres(walking_map, int(points.lon7[index]), int(points.lat7[index]))
 
 
 def unproject_from_metres(walking_map: WalkingMap, point: Metres) -> tuple[int, int]:
@@ -74,10 +90,10 @@ def unproject_from_metres(walking_map: WalkingMap, point: Metres) -> tuple[int, 
     origin_x, origin_y = project_to_metres(walking_map, lon7, lat7)
 
     # Measure the scale over 0.01 degree and invert it.
-    east, north = project_to_metres(walking_map, lon7 + 100_000, lat7 + 100_000)
-    x, y = point[0], point[1]
-    lon7_offset = round((x - origin_x) * 100_000 / (east - origin_x))
-    lat7_offset = round((y - origin_y) * 100_000 / (north - origin_y))
+    east, north = project_to_metres(walking_map, lon7 + _SCALE_STEP_E7, lat7 + _SCALE_STEP_E7)
+    x, y = point
+    lon7_offset = round((x - origin_x) * _SCALE_STEP_E7 / (east - origin_x))
+    lat7_offset = round((y - origin_y) * _SCALE_STEP_E7 / (north - origin_y))
     return lon7 + lon7_offset, lat7 + lat7_offset
 
 
@@ -98,10 +114,12 @@ def list_visible_lines(walking_map: WalkingMap, frame: Frame) -> list[MapLine]:
     is_node_visible: NDArray[np.bool_] = np.all(np.abs(xy - (frame.x, frame.y)) <= frame.half * 1.05, axis=1)
     visible_refs = np.flatnonzero(is_node_visible[network.refs])
 
-    lines = []
+    # `refs` lists the nodes of all ways in a row, and `start` says where each way begins in it.
     visible_ways = np.unique(np.searchsorted(network.start, visible_refs, side="right") - 1)
+    lines = []
     for way in visible_ways.tolist():
-        points = xy[network.refs[network.start[way] : network.start[way + 1]]].tolist()
+        nodes = network.refs[network.start[way] : network.start[way + 1]]
+        points = xy[nodes].tolist()
         pen = _choose_line_style(int(network.flags[way]))
         lines.append(MapLine(pen, network.names[int(network.name[way])], points))
 
@@ -126,15 +144,14 @@ def _draw_houses(walking_map: WalkingMap, frame: Frame, own_building: int) -> Sa
     other_houses = [
         frame.to_drawing_units(xy[number].tolist()) for number in visible_houses.tolist() if number != own_building
     ]
-    squares = "".join(f"M{x - half} {y - half}h{2 * half}v{2 * half}h-{2 * half}z" for x, y in other_houses)
-    return format_html('<path fill="#c9b792" d="{}"/>', squares)
+    return format_html('<path fill="#c9b792" d="{}"/>', _format_squares(other_houses, half))
 
 
 def _draw_crosses_on_unserved_houses(spots: Iterable[tuple[int, int]], half: int) -> SafeString:
     """Draw crosses on unserved houses, so that they differ by shape even when printed in grey."""
     side = 2 * half
     crosses = "".join(f"M{x - half} {y - half}l{side} {side}m0 -{side}l-{side} {side}" for x, y in spots)
-    return format_html(STROKE, WARM, max(3, half // 2), "none", "butt", crosses)
+    return _draw_stroke(crosses, colour=WARM, width=max(3, half // 2))
 
 
 def _draw_walking_area(walking_map: WalkingMap, frame: Frame, area: reach.Area) -> SafeString:
@@ -164,9 +181,9 @@ def _draw_street_names(frame: Frame, map_lines: Sequence[MapLine]) -> SafeString
 
 
 def _draw_numbered_markers(
-    frame: Frame, places: Iterable[tuple[int, Metres]], taken_spots: Sequence[tuple[int, int]], strong: int = 99
+    frame: Frame, places: Iterable[tuple[int, Metres]], taken_spots: Sequence[tuple[int, int]], last_filled: int = 99
 ) -> SafeString:
-    """Draw numbered markers, each a group with its number in `data-n`; those above `strong` are hollow."""
+    """Draw numbered markers, each a group with its number in `data-n`; those above `last_filled` are hollow."""
     markers = place_map_markers(frame, places, taken_spots)
     leader_lines = format_html_join(
         "",
@@ -176,7 +193,7 @@ def _draw_numbered_markers(
 
     disc_values = []
     for marker in markers:
-        fill, ink = (WARM, "#fff") if marker.number <= strong else ("#fff", INK)
+        fill, ink = (WARM, "#fff") if marker.number <= last_filled else ("#fff", INK)
         disc_values.append((marker.number, marker.x, marker.y, RADIUS, fill, ink))
 
     discs = format_html_join(
@@ -202,15 +219,13 @@ def _draw_pin(spot: tuple[int, int]) -> SafeString:
 def render_svg(label: str, parts: Iterable[SafeString], top: int = 0) -> SafeString:
     """Wrap parts in an SVG with a white background and accessible `label`, cropping `top` above and below."""
     return format_html(
-        '<svg class="sketch" xmlns="http://www.w3.org/2000/svg" role="img" aria-label="{}" '
-        'viewBox="0 {} {} {}"><rect width="{}" height="{}" fill="#fff"/>{}</svg>',
-        label,
-        top,
-        SIZE,
-        SIZE - 2 * top,
-        SIZE,
-        SIZE,
-        format_html_join("", "{}", ((part,) for part in parts)),
+        '<svg class="sketch" xmlns="http://www.w3.org/2000/svg" role="img" aria-label="{label}" '
+        'viewBox="0 {top} {size} {height}"><rect width="{size}" height="{size}" fill="#fff"/>{content}</svg>',
+        label=label,
+        top=top,
+        size=SIZE,
+        height=SIZE - 2 * top,
+        content=format_html_join("", "{}", ((part,) for part in parts)),
     )
 
 
@@ -239,15 +254,18 @@ def draw_picker_map(
 ) -> SafeString:
     """Draw a section of the map with the clicked points joined in order."""
     spots = [frame.to_drawing_units(project_to_metres(walking_map, *point)) for point in points]
-    line = [format_html(STROKE, WARM, 10, "none", "butt", _format_svg_path(spots))] if spots else []
-    return render_svg(label, [*draw_base_layers(walking_map, frame), *line, *map(_draw_pin, spots)])
+    parts = draw_base_layers(walking_map, frame)
+    if spots:
+        parts.append(_draw_stroke(_format_svg_path(spots), colour=WARM, width=10))
+    parts += [_draw_pin(spot) for spot in spots]
+    return render_svg(label, parts)
 
 
 def draw_building_surroundings(
     walking_map: WalkingMap, building: int, places: Sequence[tuple[int, int]], area: reach.Area | None, *, label: str
 ) -> SafeString:
     """Draw the map around a building, with a numbered marker for each listed facility."""
-    home = project_to_metres(walking_map, int(walking_map.doors.lon7[building]), int(walking_map.doors.lat7[building]))
+    home = _project_snapped_point(walking_map, walking_map.doors, building)
     facilities = walking_map.places.take(np.array([index for _number, index in places], np.int64))
     spots: list[Metres] = walking_map.net.project(facilities.lon7, facilities.lat7).tolist()
 
@@ -279,8 +297,13 @@ def draw_service_gap(
     spots: list[Metres] = walking_map.net.project(facilities.lon7, facilities.lat7).tolist()
 
     homes_frame = Frame.around_points(homes)
-    nearest_spots = sorted(spots, key=lambda spot: (spot[0] - homes_frame.x) ** 2 + (spot[1] - homes_frame.y) ** 2)[:2]
-    frame = Frame.around_points([*homes, *nearest_spots])
+
+    def measure_squared_distance(spot: Metres) -> float:
+        x, y = spot
+        return (x - homes_frame.x) ** 2 + (y - homes_frame.y) ** 2
+
+    two_nearest_spots = sorted(spots, key=measure_squared_distance)[:2]
+    frame = Frame.around_points([*homes, *two_nearest_spots])
 
     half = max(7, round(HOUSE_M * SIZE / frame.half))
     parts = [
@@ -288,14 +311,10 @@ def draw_service_gap(
         _draw_crosses_on_unserved_houses(map(frame.to_drawing_units, homes), half),
     ]
     if proposed_gate:
-        ends = [
-            frame.to_drawing_units(project_to_metres(walking_map, int(points.lon7[index]), int(points.lat7[index])))
-            for points, index in (
-                (walking_map.doors, proposed_gate.building),
-                (walking_map.places, proposed_gate.facility),
-            )
-        ]
-        parts.append(format_html(STROKE, GREEN, 10, "14 10", "butt", _format_svg_path(ends)))
+        door = _project_snapped_point(walking_map, walking_map.doors, proposed_gate.building)
+        facility = _project_snapped_point(walking_map, walking_map.places, proposed_gate.facility)
+        shortcut = _format_svg_path([frame.to_drawing_units(door), frame.to_drawing_units(facility)])
+        parts.append(_draw_stroke(shortcut, colour=GREEN, width=10, dashes="14 10"))
 
     visible_spots = (spot for spot in spots if frame.contains_point(spot))
     discs = map(frame.to_drawing_units, visible_spots)
@@ -332,7 +351,7 @@ def draw_siting_study_map(
     half = max(5, round(HOUSE_M * SIZE / frame.half))
 
     gained_spots = map(frame.to_drawing_units, houses["gained"])
-    squares = "".join(f"M{x - half} {y - half}h{2 * half}v{2 * half}h-{2 * half}z" for x, y in gained_spots)
+    squares = _format_squares(gained_spots, half)
     parts = [*draw_base_layers(walking_map, frame), format_html('<path fill="{}" d="{}"/>', GREEN, squares)]
     parts.append(_draw_crosses_on_unserved_houses(map(frame.to_drawing_units, houses["still"]), half))
 
@@ -345,8 +364,9 @@ def draw_siting_study_map(
     pin = f'<circle cx="{{}}" cy="{{}}" r="13" fill="#fff" stroke="{INK}" stroke-width="7"/>'
 
     framed_points = [*sites, *houses["still"], *houses["gained"]]
-    top = max(0, min(y for _x, y in map(frame.to_drawing_units, framed_points)) - 2 * RADIUS)
-    markers = _draw_numbered_markers(frame, enumerate(sites, 1), discs, len(answer["sites"]))
+    highest_y = min(y for _x, y in map(frame.to_drawing_units, framed_points))
+    top = max(0, highest_y - 2 * RADIUS)
+    markers = _draw_numbered_markers(frame, enumerate(sites, 1), discs, last_filled=len(answer["sites"]))
     return render_svg(label, [*parts, format_html_join("", pin, discs), markers], top)
 
 
@@ -359,7 +379,7 @@ def draw_walking_route(
     frame = Frame.around_points(line)
     spots = [frame.to_drawing_units(point) for point in line]
 
-    route = format_html(STROKE, GREEN, 12, "none", "round", _format_svg_path(spots))
+    route = _draw_stroke(_format_svg_path(spots), colour=GREEN, width=12, ends="round")
     return render_svg(
         label,
         [*draw_base_layers(walking_map, frame, own=building), route, _draw_home_icon(spots[0]), _draw_pin(spots[-1])],

@@ -50,23 +50,21 @@ def _build_facility_changes_news_piece(span: NewsPeriod) -> Iterator[Story]:
     ]
 
     if lines:
-        changes = (("新登记", opened_facilities), ("关闭", closed_facilities))
-        title = "家门口" + "，".join(
-            f"{word}{format_chinese_count(len(changed_facilities))}处"
-            for word, changed_facilities in changes
-            if changed_facilities
-        )
+        changes = []
+        if opened_facilities:
+            changes.append(f"新登记{format_chinese_count(len(opened_facilities))}处")
+        if closed_facilities:
+            changes.append(f"关闭{format_chinese_count(len(closed_facilities))}处")
+        title = "家门口" + "，".join(changes)
         yield Story(
             key="facilities", section=NEARBY, title=title, text=tuple(lines), weight=5, link=reverse("nearby:where")
         )
 
 
 def _describe_new_facility(facility: Facility) -> str:
-    hours = (
-        f"开放时间：{opening_hours.describe_opening_hours(parse_opening_hours(facility.hours))}。"
-        if facility.hours
-        else ""
-    )
+    hours = ""
+    if facility.hours:
+        hours = f"开放时间：{opening_hours.describe_opening_hours(parse_opening_hours(facility.hours))}。"
     access_sentences = {StepFree.YES: "轮椅可以进入。", StepFree.NO: "门口有台阶，使用轮椅请提前联系。"}
     access = access_sentences.get(StepFree(facility.step_free), "")
     phone = f"电话{facility.phone}。" if facility.phone else ""

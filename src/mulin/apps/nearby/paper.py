@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Sequence
 from datetime import date
 
@@ -19,14 +20,16 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, format_full_address
 from mulin.engines import typeset
 
+MAX_HOME_SERVICES = 5
+
 
 def _build_walking_time_poster_row(nearest: NearestFacility) -> list[str]:
     if nearest.unplaced:
         return [nearest.need.title, _("暂无数据"), nearest.unplaced.title]
 
-    facility = nearest.facility
-    walking_time = _("%(n)s 分钟") % {"n": nearest.minutes} if facility else "—"
-    return [nearest.need.title, walking_time, facility.title if facility else _("附近暂无")]
+    if not nearest.facility:
+        return [nearest.need.title, "—", _("附近暂无")]
+    return [nearest.need.title, _("%(n)s 分钟") % {"n": nearest.minutes}, nearest.facility.title]
 
 
 def render_stairwell_poster(
@@ -46,7 +49,7 @@ def render_stairwell_poster(
 
     scored_needs = [nearest for nearest in nearest_facilities if nearest.need.counts]
     # Needs without a facility in reach come last.
-    rows = sorted(scored_needs, key=lambda nearest: nearest.seconds if nearest.facility else 10**6)
+    rows = sorted(scored_needs, key=lambda nearest: nearest.seconds if nearest.facility else math.inf)
     table = typeset.Table(columns, [_build_walking_time_poster_row(nearest) for nearest in rows])
     return _render_poster_pdf(request, place, table, home_services, today=today, measured=True)
 
@@ -61,8 +64,14 @@ def render_facility_poster(
 ) -> HttpResponse:
     """Render an A4 poster for a building without walking times: one facility per need, with its hours."""
     columns = [typeset.Column(_("类别"), 3), typeset.Column(_("地点"), 4), typeset.Column(_("开放时间"), 5)]
-    rows = [[offer.need.title, offer.openings[0].facility.title, offer.openings[0].hours] for offer in offers]
-    table = typeset.Table(columns, rows or [["—", _("社区暂未登记"), "—"]])
+    rows = []
+    for offer in offers:
+        first_opening = offer.openings[0]
+        rows.append([offer.need.title, first_opening.facility.title, first_opening.hours])
+    if not rows:
+        rows = [["—", _("社区暂未登记"), "—"]]
+
+    table = typeset.Table(columns, rows)
     return _render_poster_pdf(request, place, table, home_services, today=today, measured=False)
 
 
@@ -77,10 +86,10 @@ def _render_poster_pdf(
 ) -> HttpResponse:
     parts: list[typeset.Block] = [table]
     if home_services:
-        parts += [
-            typeset.Heading(_("上门服务")),
-            typeset.Facts([(service.work, f"{service.title} {service.phone}") for service in home_services[:5]]),
+        service_lines = [
+            (service.work, f"{service.title} {service.phone}") for service in home_services[:MAX_HOME_SERVICES]
         ]
+        parts += [typeset.Heading(_("上门服务")), typeset.Facts(service_lines)]
 
     community = find_community_of_path(place.path)
     subdistrict = find_subdistrict()
@@ -88,15 +97,24 @@ def _render_poster_pdf(
     # The poster's header already names the community.
     address = format_full_address(place).removeprefix(community_title).strip()
 
+    if measured:
+        kind = _("步行可达")
+        title = _("从%(place)s步行出发") % {"place": address}
+        scan_hint = _("扫码查看地图和路线")
+    else:
+        kind = _("附近有什么")
+        title = _("社区设施一览")
+        scan_hint = _("扫码查看全部设施")
+
     poster = typeset.Poster(
         community=community_title,
-        kind=_("步行可达") if measured else _("附近有什么"),
-        title=_("从%(place)s步行出发") % {"place": address} if measured else _("社区设施一览"),
+        kind=kind,
+        title=title,
         blocks=parts,
         day=today,
         phone=choose_duty_phone(community, subdistrict),
         link=request.build_absolute_uri(reverse("nearby:building", args=[place.uuid])),
-        scan=_("扫码查看地图和路线") if measured else _("扫码查看全部设施"),
+        scan=scan_hint,
         english=is_english_active(),
     )
     return render_pdf_response("poster", poster, file=f"walk-{place.code}", place_path=place.path, discloses=NOBODY)

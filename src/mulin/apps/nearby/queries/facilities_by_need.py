@@ -25,10 +25,12 @@ def group_facilities_by_service_type(
 ) -> list[NeedFacilities]:
     """Group facilities and their hours by need, in the order of the needs, omitting unmet needs."""
     openings = list_facility_hours(list(facilities), "", now)
-    offers = (
-        NeedFacilities(need, [opening for opening in openings if opening.facility.need == need.code]) for need in needs
-    )
-    return [offer for offer in offers if offer.openings]
+    offers = []
+    for need in needs:
+        need_openings = [opening for opening in openings if opening.facility.need == need.code]
+        if need_openings:
+            offers.append(NeedFacilities(need, need_openings))
+    return offers
 
 
 def list_community_facilities(path: str, now: datetime) -> list[NeedFacilities]:

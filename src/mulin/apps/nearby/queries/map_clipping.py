@@ -23,6 +23,7 @@ MARGIN_KM = 1
 WIDEST_KM = 20
 MOST_WAYS = 60_000  # the most ways in a file that is read without clipping
 NAMES_SHOWN = 8
+POINTS_SHOWN = 4
 
 
 def build_bounding_box(middle: Point, radius_km: float) -> Box:
@@ -61,10 +62,10 @@ def _build_box_around_points(points: Sequence[Point], radius_km: int) -> Box:
 
 def _strip_place_name_suffix(name: str) -> str:
     name_key = build_name_key(name).removesuffix("办事处")
-    return next(
-        (name_key.removesuffix(suffix) for suffix in ("街道", "社区", "镇", "乡", "村") if name_key.endswith(suffix)),
-        name_key,
-    )
+    for suffix in ("街道", "社区", "镇", "乡", "村"):
+        if name_key.endswith(suffix):
+            return name_key.removesuffix(suffix)
+    return name_key
 
 
 def _locate_settlement(name: str, settlements: Sequence[Settlement]) -> Point:
@@ -74,12 +75,12 @@ def _locate_settlement(name: str, settlements: Sequence[Settlement]) -> Point:
         matches = [settlement for settlement in settlements if _strip_place_name_suffix(settlement.name) == short_name]
 
     # One place may be listed under two names.
-    matches = list({(match.lon7, match.lat7): match for match in matches}.values())
-    if len(matches) == 1:
-        return matches[0].lon7, matches[0].lat7
+    positions = list(dict.fromkeys((match.lon7, match.lat7) for match in matches))
+    if len(positions) == 1:
+        return positions[0]
 
-    if matches:
-        points = _("、").join(format_map_points([(match.lon7, match.lat7)]) for match in matches[:4])
+    if positions:
+        points = _("、").join(format_map_points([position]) for position in positions[:POINTS_SHOWN])
         message = _("文件中有多处名为“%(name)s”：%(points)s。请填写其中一处的 GPS 经纬度，或换用其他地名。")
         raise Refusal(message % {"name": name, "points": points})
 
@@ -120,7 +121,7 @@ def _read_unclipped_map(path: Path) -> reach.RawWays | None:
 def measure_map_extent(raw: reach.RawWays) -> Box:
     """Return the box that holds nearly all walkable paths; a few run far beyond the edge of an export."""
     steps = raw.steps()
-    points = raw.refs[np.concatenate([steps, steps + 1])]
+    points = raw.refs[np.concatenate([steps, steps + 1])]  # both ends of every step
     west, east = np.percentile(raw.lon7[points], [0.5, 99.5])
     south, north = np.percentile(raw.lat7[points], [0.5, 99.5])
     return int(west), int(south), int(east), int(north)

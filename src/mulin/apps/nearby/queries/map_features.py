@@ -15,6 +15,9 @@ from mulin.engines import reach
 from mulin.engines.reach.osm import Box, Feature
 
 LONGEST_NAME = 70  # leaves room for a number that tells two of one name apart
+_LONGEST_HOURS = 200
+_LONGEST_PHONE = 40
+_MIN_OUTLINE_POINTS = 4  # a closed triangle
 
 
 class MapFacility(NamedTuple):
@@ -73,7 +76,7 @@ def extract_map_features(path: Path, box: Box) -> str:
     west, south, east, north = box
     facilities = []
     houses = []
-    estates = list[tuple[Box, Feature]]()
+    estates: list[tuple[Box, Feature]] = []
     for feature in reach.read_features(path, (*osm_tags.KEYS, "name", "name:zh", "addr:housename")):
         if not (west <= feature.lon7 <= east and south <= feature.lat7 <= north):
             continue
@@ -85,14 +88,14 @@ def extract_map_features(path: Path, box: Box) -> str:
                 name=_get_map_feature_name(feature),
                 lon7=feature.lon7,
                 lat7=feature.lat7,
-                hours=osm_tags.get_hours_from_osm_tags(feature.tags)[:200],
-                phone=feature.tags.get("phone", "")[:40],
+                hours=osm_tags.get_hours_from_osm_tags(feature.tags)[:_LONGEST_HOURS],
+                phone=feature.tags.get("phone", "")[:_LONGEST_PHONE],
                 step_free=osm_tags.get_wheelchair_access_from_osm(feature.tags),
             )
             facilities.append(facility)
         elif _get_map_feature_name(feature) and osm_tags.is_residential_building(feature.tags):
             houses.append(feature)
-        elif feature.tags.get("landuse") == "residential" and len(feature.outline) > 3:
+        elif feature.tags.get("landuse") == "residential" and len(feature.outline) >= _MIN_OUTLINE_POINTS:
             xs, ys = zip(*feature.outline, strict=True)
             estates.append(((min(xs), min(ys), max(xs), max(ys)), feature))
 

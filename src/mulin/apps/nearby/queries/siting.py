@@ -61,8 +61,9 @@ def _build_candidate_sites(
     excluded = set(question.never)
     if question.only:
         keys = [key for key in dict.fromkeys(question.only) if key not in excluded]
-        spots = np.array([key.split(",") for key in keys], np.int64).reshape(-1, 2)
-        snap = reach.snap(walking_map.net, spots[:, 0], spots[:, 1])
+        spots = np.array([key.split(",") for key in keys], np.int64).reshape(-1, 2)  # a key is "longitude,latitude"
+        lon7, lat7 = spots.T
+        snap = reach.snap(walking_map.net, lon7, lat7)
     else:
         allowed_paths = tuple(question.inside) or (place_path,)
         building_numbers = [
@@ -73,7 +74,8 @@ def _build_candidate_sites(
         keys = [walking_map.buildings[number] for number in building_numbers]
         snap = walking_map.doors.take(np.array(building_numbers, np.int64))
 
-    connected = np.flatnonzero((snap.edge >= 0) & ~snap.island)
+    is_on_path = snap.edge >= 0
+    connected = np.flatnonzero(is_on_path & ~snap.island)
     require(len(connected) >= question.count, _("与道路连通的候选位置不足，请增加候选位置。"))
     require(len(connected) <= MOST_SITES, _("候选位置过多，请在地图上点选合适的位置。"))
 
@@ -84,11 +86,8 @@ def _build_candidate_sites(
 
 def compute_walking_seconds(walking_map: WalkingMap, cost: reach.Costs, destinations: reach.Snap) -> Ints:
     """Return walking seconds as a (buildings, destinations) array, with `UNREACHABLE_SECONDS` where unreachable."""
-    return (
-        reach.many_to_many(cost, walking_map.doors, destinations, UNREACHABLE_SECONDS - 1)
-        .dense(UNREACHABLE_SECONDS)
-        .astype(np.int64)
-    )
+    reachable = reach.many_to_many(cost, walking_map.doors, destinations, UNREACHABLE_SECONDS - 1)
+    return reachable.dense(UNREACHABLE_SECONDS).astype(np.int64)
 
 
 def list_facilities_kept_in_siting(times: walking_times.WalkingTimes, question: SitingQuestion) -> tuple[int, ...]:
@@ -154,6 +153,10 @@ def compute_best_sites(
     counted_weight = weight[is_counted]
     newly_served = in_place & (seconds_today > WALK_LIMIT_SECONDS) & (seconds_after <= WALK_LIMIT_SECONDS)
     still_unserved = in_place & (seconds_after > WALK_LIMIT_SECONDS)
+    summary_before = None
+    if baseline.facility_count:
+        summary_before = summarize_walking_times(seconds_today[is_counted], counted_weight)
+
     answer = {
         "value": plan.value,
         "bound": plan.lower_bound,
@@ -163,9 +166,7 @@ def compute_best_sites(
         "choices": len(sites.keys),
         "there": baseline.facility_count,
         "left_out": int(weight.sum() - counted_weight.sum()),
-        "before": summarize_walking_times(seconds_today[is_counted], counted_weight)
-        if baseline.facility_count
-        else None,
+        "before": summary_before,
         "after": summarize_walking_times(seconds_after[is_counted], counted_weight),
         "communities": _summarize_coverage_by_community(walking_map, weight * is_counted, seconds_today, seconds_after),
         "others": _list_alternative_sites(walking_map, sites, problem, plan),
@@ -194,29 +195,32 @@ def _build_site_summary(
     walking_map: WalkingMap, sites: _CandidateSites, column: int, people: int = 0
 ) -> dict[str, Any]:
     """Return a site's key, coordinates, nearest building and the number of people it would serve."""
-    point = [int(sites.snap.lon7[column]), int(sites.snap.lat7[column])]
-    nearest_building = sites.keys[column]
-    # A site picked on the map is named after the nearest building.
-    if nearest_building not in walking_map.number:
+    lon7 = int(sites.snap.lon7[column])
+    lat7 = int(sites.snap.lat7[column])
+    key = sites.keys[column]
+    if key in walking_map.number:
+        nearest_building = key
+    else:
+        # A site picked on the map is named after the nearest building.
         doors = walking_map.net.project(walking_map.doors.lon7, walking_map.doors.lat7)
-        offsets = doors - walking_map.net.project(np.array(point[:1]), np.array(point[1:]))
-        nearest_building = walking_map.buildings[int(np.hypot(*offsets.T).argmin())]
+        x_offsets, y_offsets = (doors - walking_map.net.project(np.array([lon7]), np.array([lat7]))).T
+        nearest_building = walking_map.buildings[int(np.hypot(x_offsets, y_offsets).argmin())]
 
-    return {"key": sites.keys[column], "at": point, "near": nearest_building, "people": people}
+    return {"key": key, "at": [lon7, lat7], "near": nearest_building, "people": people}
 
 
 def _summarize_coverage_by_community(
     walking_map: WalkingMap, weight: Ints, seconds_today: Ints, seconds_after: Ints
 ) -> list[list[Any]]:
     """Return each community's path, residents, and those within ten minutes before and after."""
+    # The first two parts of a path name the sub-district and the community.
     building_communities = np.array(["/".join(path.split("/")[:2]) + "/" for path in walking_map.buildings])
     summaries = []
     for path in np.unique(building_communities[weight > 0]).tolist():
         community_weight = weight * (building_communities == path)
-        people_within = [
-            int(community_weight[seconds <= WALK_LIMIT_SECONDS].sum()) for seconds in (seconds_today, seconds_after)
-        ]
-        summaries.append([path, int(community_weight.sum()), *people_within])
+        within_before = int(community_weight[seconds_today <= WALK_LIMIT_SECONDS].sum())
+        within_after = int(community_weight[seconds_after <= WALK_LIMIT_SECONDS].sum())
+        summaries.append([path, int(community_weight.sum()), within_before, within_after])
 
     return summaries
 
@@ -233,7 +237,8 @@ def _list_alternative_sites(
     alternatives: list[dict[str, Any]] = []
     for swap in problem.list_site_swaps(plan.sites):
         loss = abs(problem.to_comparable_value(swap.value) - best_value)
-        if loss * 100 > best_value * ALTERNATIVE_MARGIN_PERCENT or len(alternatives) == MAX_ALTERNATIVES:
+        is_much_worse = loss * 100 > best_value * ALTERNATIVE_MARGIN_PERCENT
+        if is_much_worse or len(alternatives) == MAX_ALTERNATIVES:
             break
 
         site = _build_site_summary(walking_map, sites, swap.column)
@@ -250,4 +255,5 @@ def _list_alternative_sites(
 
 
 def _get_parent_path(path: str) -> str:
-    return path.rstrip("/").rpartition("/")[0]
+    parent_path, _slash, _last_part = path.rstrip("/").rpartition("/")
+    return parent_path

@@ -49,7 +49,9 @@ class SitingProblem:
         if self.aim == FAR:
             longest_walks: Ints = seconds.max(axis=0)
             return longest_walks
-        return self.weight @ ((seconds > WALK_LIMIT_SECONDS) if self.aim == WITHIN else seconds)
+        if self.aim == WITHIN:
+            return self.weight @ (seconds > WALK_LIMIT_SECONDS)  # the residents left beyond the limit
+        return self.weight @ seconds
 
     def to_comparable_value(self, value: int) -> int:
         """Convert the solver's objective value to the figure shown: for ten-minute coverage, residents covered."""
@@ -89,8 +91,12 @@ class SitingProblem:
 
         while True:
             total_walk = int(self.weight @ self.seconds[:, list(plan.sites)].min(axis=1))
-            best_swap = next(iter(self.list_site_swaps(plan.sites)), None)
-            if best_swap is None or best_swap.value > plan.value or best_swap.steps >= total_walk:
+            swaps = self.list_site_swaps(plan.sites)
+            if not swaps:
+                return plan
+
+            best_swap = swaps[0]
+            if best_swap.value > plan.value or best_swap.steps >= total_walk:
                 return plan
             plan = self._replace_plan_sites(plan, sorted([*best_swap.rest, best_swap.column]))
 
@@ -111,21 +117,27 @@ class SitingProblem:
 def pack_siting_proof(problem: SitingProblem, plan: siting.Siting) -> bytes:
     """Serialise a siting problem and its plan with everything needed to verify it again."""
     certificate = plan.certificate
+    if certificate:
+        scale = certificate.scale
+        branch = certificate.branch
+        price = certificate.price
+    else:
+        scale = 0  # tells `unpack_siting_proof` that there is no certificate
+        branch = np.empty(0, np.int64)
+        price = np.empty((0, 0), np.int64)
+
     buffer = io.BytesIO()
     np.savez_compressed(
         buffer,
         aim=np.frombuffer(problem.aim.encode(), np.uint8),
-        figures=np.array(
-            [problem.count, plan.value, plan.lower_bound, plan.proven, certificate.scale if certificate else 0],
-            np.int64,
-        ),
+        figures=np.array([problem.count, plan.value, plan.lower_bound, plan.proven, scale], np.int64),
         seconds=problem.seconds.astype(np.int32),
         weight=problem.weight,
         must=np.array(problem.must, np.int64),
         sites=np.array(plan.sites, np.int64),
         assign=plan.assign,
-        branch=certificate.branch if certificate else np.empty(0, np.int64),
-        price=certificate.price if certificate else np.empty((0, 0), np.int64),
+        branch=branch,
+        price=price,
     )
     return buffer.getvalue()
 
@@ -139,9 +151,15 @@ def unpack_siting_proof(data: bytes) -> tuple[SitingProblem, siting.Siting]:
         problem = SitingProblem(aim, count, seconds, arrays["weight"], tuple(arrays["must"].tolist()))
 
         certificate = siting.Certificate(scale, arrays["branch"], arrays["price"]) if scale else None
-        sites = tuple(arrays["sites"].tolist())
         plan = siting.Siting(
-            sites, arrays["assign"], value, bound, bool(proven), certificate, len(arrays["branch"]), ()
+            sites=tuple(arrays["sites"].tolist()),
+            assign=arrays["assign"],
+            value=value,
+            lower_bound=bound,
+            proven=bool(proven),
+            certificate=certificate,
+            nodes=len(arrays["branch"]),
+            alternatives=(),
         )
 
     return problem, plan
@@ -158,4 +176,7 @@ def compute_proof_check_code(data: bytes) -> str:
 
 def is_siting_proof_valid(data: bytes, check_code: str) -> bool:
     """Return whether a stored proof has the register's check code and proves its plan optimal."""
-    return compute_proof_check_code(data) == check_code and SitingProblem.verify(*unpack_siting_proof(data))
+    if compute_proof_check_code(data) != check_code:
+        return False
+    problem, plan = unpack_siting_proof(data)
+    return problem.verify(plan)

@@ -55,11 +55,12 @@ def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) 
     question = rules.parse_siting_study_input(json.loads(study.asked))
     answer = json.loads(study.answer or "{}")
     need = Need.objects.filter(code=question.need).order_by("-starts_on").first()
+    target_group_label, _age_groups = rules.TARGET_GROUPS[question.who]
     context: dict[str, Any] = {
         "study": study,
         "asked": question,
         "what": need.title if need else question.need,
-        "who": rules.TARGET_GROUPS[question.who][0],
+        "who": target_group_label,
         "pace": PACES[question.pace],
         "aim": rules.OBJECTIVES[question.aim],
         "state": rules.STATES[study.thread.state],
@@ -74,7 +75,8 @@ def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) 
     for site in sites:
         site["title"] = _format_site_name(places_by_path.get(site["near"]))
 
-    for number, site in enumerate(answer["others"], len(answer["sites"]) + 1):
+    # The alternatives are numbered on from the chosen sites; `instead` turns from an index into such a number.
+    for number, site in enumerate(answer["others"], start=len(answer["sites"]) + 1):
         site["after"] = convert_walking_times_to_minutes(site["after"])
         site["number"] = number
         site["instead"] = site["instead"] + 1

@@ -92,6 +92,15 @@ def is_public_holiday(local_time: datetime) -> bool:
     return local_time.weekday() < SATURDAY and not get_cached_calendar().is_working_day(local_time.date())
 
 
+def _list_shut_gates(ground: WalkingMap, minute: int) -> tuple[int, ...]:
+    """Return the nodes of the gates that have opening hours and are shut at this minute of the week."""
+    shut_gates = []
+    for node, hours in reach.gates(ground.net).items():
+        if hours and not any(opens <= minute < closes for opens, closes in hours):
+            shut_gates.append(node)
+    return tuple(shut_gates)
+
+
 def compute_walking_times(ground: WalkingMap, pace: str, *, at: datetime | None = None) -> WalkingTimes:
     """Compute walking times at one pace; with `at`, use only facilities and gates open at that time.
 
@@ -112,10 +121,7 @@ def compute_walking_times(ground: WalkingMap, pace: str, *, at: datetime | None 
         numbers = [
             number for number in numbers if is_facility_open(ground.facilities[number], local_time, holiday=is_holiday)
         ]
-        gates = reach.gates(ground.net).items()
-        shut_gates = tuple(
-            node for node, hours in gates if hours and not any(opens <= minute < closes for opens, closes in hours)
-        )
+        shut_gates = _list_shut_gates(ground, minute)
 
     return ground.memoize(
         ("circle", pace, tuple(numbers), shut_gates),
@@ -145,13 +151,15 @@ def list_nearest_facilities(times: WalkingTimes, building: int) -> list[NearestF
     nearest_facilities = []
     for column, need in enumerate(times.ground.needs):
         index_within_need = int(facility_indexes[building, column])
-        number = -1
+        facility_index = -1
         facility = None
         if index_within_need >= 0:
-            number = times.numbers[need.code][index_within_need]
-            facility = times.ground.facilities[number]
+            facility_index = times.numbers[need.code][index_within_need]
+            facility = times.ground.facilities[facility_index]
 
-        nearest = NearestFacility(column + 1, need, int(seconds[building, column]), number, facility)
+        nearest = NearestFacility(
+            number=column + 1, need=need, seconds=int(seconds[building, column]), at=facility_index, facility=facility
+        )
         if not nearest.within:
             unplaced = next((unmapped for unmapped in unmapped_facilities if unmapped.need == need.code), None)
             nearest = replace(nearest, unplaced=unplaced)
@@ -174,6 +182,6 @@ def find_route_to_nearest_facility(times: WalkingTimes, building: int, need: str
 def compute_ten_minute_walking_area(times: WalkingTimes, building: int) -> reach.Area | None:
     """Compute the area within a ten-minute walk of a building; None if it is not on the network."""
     door = times.ground.doors.take([building])
-    if door.edge[0] < 0:
+    if door.edge[0] < 0:  # on no path
         return None
     return reach.isochrone(times.reach.cost, door, [WALK_LIMIT_SECONDS])[0]

@@ -6,6 +6,7 @@ Metres come in and `SIZE` units go out, so one drawing serves the screen, the po
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from functools import partial
 from itertools import pairwise
 from math import atan2, degrees, hypot
 from typing import NamedTuple
@@ -43,7 +44,9 @@ class Frame(NamedTuple):
 
     def contains_point(self, point: Metres, beyond: float = 1.0) -> bool:
         """Return whether a point lies inside the frame, scaled by the factor `beyond`."""
-        return abs(point[0] - self.x) <= self.half * beyond and abs(point[1] - self.y) <= self.half * beyond
+        x, y = point
+        limit = self.half * beyond
+        return abs(x - self.x) <= limit and abs(y - self.y) <= limit
 
     @staticmethod
     def around_door(door: Metres, others: Iterable[Metres]) -> Frame:
@@ -52,16 +55,19 @@ class Frame(NamedTuple):
         >>> Frame.around_door((0, 0), [(300, 40), (5000, 0)])
         Frame(x=0, y=0, half=345.0)
         """
-        distances = [max(abs(x - door[0]), abs(y - door[1])) for x, y in others]
-        half = max([LEAST_M, *(distance for distance in distances if distance <= MOST_M)]) * 1.15
-        return Frame(*door, half)
+        door_x, door_y = door
+        distances = [max(abs(x - door_x), abs(y - door_y)) for x, y in others]
+        near_distances = [distance for distance in distances if distance <= MOST_M]
+        half = max([LEAST_M, *near_distances]) * 1.15  # with a margin
+        return Frame(door_x, door_y, half)
 
     @staticmethod
     def around_points(points: Sequence[Metres]) -> Frame:
         """Return a frame wide enough for all the points."""
         xs = [x for x, _y in points]
         ys = [y for _x, y in points]
-        half = max(max(xs) - min(xs), max(ys) - min(ys), LEAST_M) * 0.6
+        extent = max(max(xs) - min(xs), max(ys) - min(ys), LEAST_M)
+        half = extent * 0.6  # a little over half, for a margin
         return Frame((max(xs) + min(xs)) / 2, (max(ys) + min(ys)) / 2, half)
 
 
@@ -110,6 +116,18 @@ class MapMarker(NamedTuple):
     to: Spot
 
 
+def _keep_marker_inside(coordinate: int) -> int:
+    """Clamp a coordinate so that a marker there lies wholly within the drawing."""
+    margin = RADIUS + 2
+    return min(max(coordinate, margin), SIZE - margin)
+
+
+def _measure_distance(spot: Spot, other: Spot) -> float:
+    x, y = spot
+    other_x, other_y = other
+    return hypot(x - other_x, y - other_y)
+
+
 def place_map_markers(
     frame: Frame, places: Iterable[tuple[int, Metres]], taken: Sequence[Spot] = ()
 ) -> list[MapMarker]:
@@ -117,8 +135,7 @@ def place_map_markers(
     markers: list[MapMarker] = []
     occupied_spots = list(taken)
     step = 2 * RADIUS + 4
-    low = RADIUS + 2
-    high = SIZE - RADIUS - 2
+    min_distance = step - 3
 
     for number, point in places:
         if not frame.contains_point(point):
@@ -126,16 +143,14 @@ def place_map_markers(
 
         x, y = frame.to_drawing_units(point)
         spots = [
-            (min(max(x + step * across, low), high), min(max(y + step * up, low), high))
+            (_keep_marker_inside(x + step * across), _keep_marker_inside(y + step * up))
             for up in _MARKER_OFFSETS
             for across in _MARKER_OFFSETS
         ]
-        spots.sort(key=lambda spot: hypot(spot[0] - x, spot[1] - y))
+        spots.sort(key=partial(_measure_distance, (x, y)))
 
         free_spots = (
-            spot
-            for spot in spots
-            if all(hypot(spot[0] - other_x, spot[1] - other_y) >= step - 3 for other_x, other_y in occupied_spots)
+            spot for spot in spots if all(_measure_distance(spot, other) >= min_distance for other in occupied_spots)
         )
         chosen_spot = next(free_spots, spots[0])
         occupied_spots.append(chosen_spot)

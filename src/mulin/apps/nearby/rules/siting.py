@@ -98,6 +98,6 @@ def compute_next_siting_study_state(state: str, verb: str) -> str:
     >>> compute_next_siting_study_state("", "siting_asked"), compute_next_siting_study_state("asked", "siting_found")
     ('asked', 'found')
     """
-    new_state = verb.rpartition("_")[2]
+    _kind, _underscore, new_state = verb.rpartition("_")
     require(state == _PREVIOUS_STATE[new_state], _("当前状态不能执行此操作，请刷新页面。"))
     return new_state
