@@ -69,10 +69,11 @@ def sum_street_figures(streets: Sequence[Street], period: Sequence[str], now: da
         for line in figures["monthly"]:
             street_figures.months[line["month"]].update({name: line[name] for name in MONTHLY_COUNTS})
 
-        if not street_figures.months.keys() & set(period):
+        if street_figures.months.keys().isdisjoint(period):
             continue
 
-        street_figures.old = street_figures.old or period[-1] not in street_figures.months
+        lacks_last_month = period[-1] not in street_figures.months
+        street_figures.old = street_figures.old or lacks_last_month
         street_figures.counts = Counter()
         names = {category["code"]: (category["name"], category["name_en"]) for category in figures["categories"]}
         names |= STANDARD_CATEGORY_NAMES
@@ -80,7 +81,8 @@ def sum_street_figures(streets: Sequence[Street], period: Sequence[str], now: da
         monthly_lines = [(line, MONTHLY_COUNTS) for line in figures["monthly"] if line["month"] in period]
         current_lines = [(line, CURRENT_COUNTS) for line in figures["standing"]]
         for line, columns in [*monthly_lines, *current_lines]:
-            category_name = choose_localized_name(*names.get(line["category"], (line["category"], "")))
+            name_zh, name_en = names.get(line["category"], (line["category"], ""))
+            category_name = choose_localized_name(name_zh, name_en)
             for counts in (street_figures.counts, totals.counts, totals.categories[category_name]):
                 counts.update({name: line[name] for name in columns})
 
@@ -116,7 +118,10 @@ class DistrictIndicator:
         sums = []
         amounts: Counter[int] = Counter()
         for figure in self.sent.values():
-            sums.append(figure["recounted"] if recounted and figure["recounted"] else figure["kept"])
+            if recounted and figure["recounted"]:
+                sums.append(figure["recounted"])
+            else:
+                sums.append(figure["kept"])
             for line in figure["amounts"]:
                 amounts[line["amount"]] += line["n"]
 
@@ -136,12 +141,10 @@ def combine_resident_closeness_indicators(streets: Sequence[Street]) -> tuple[da
         return None, []
 
     month = date.fromisoformat(f"{latest_month}-01")
-    street_figures = [
-        (street, figure)
-        for street, answer in answers.items()
-        if answer["month"] == latest_month
-        for figure in answer["figures"]
-    ]
+    street_figures = []
+    for street, answer in answers.items():
+        if answer["month"] == latest_month:
+            street_figures += [(street, figure) for figure in answer["figures"]]
 
     indicators = []
     for heading in DISTANCES:

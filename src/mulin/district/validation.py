@@ -29,8 +29,9 @@ def conform_to_schema(value: Any, schema: Mapping[str, Any]) -> Any:
     >>> conform_to_schema({"n": 3, "added_later": 1.5}, api_schemas.build_object_schema(n=api_schemas.COUNT))
     {'n': 3}
     """
-    if "anyOf" in schema:
-        return None if value is None else conform_to_schema(value, schema["anyOf"][0])
+    if "anyOf" in schema:  # only used for a value that may be null
+        value_schema, _null_schema = schema["anyOf"]
+        return None if value is None else conform_to_schema(value, value_schema)
 
     _require_valid_api_response(type(value) is TYPES[schema["type"]])
     if isinstance(value, dict):
@@ -51,9 +52,11 @@ def conform_to_schema(value: Any, schema: Mapping[str, Any]) -> Any:
 
 def _validate_string(text: str, schema: Mapping[str, Any]) -> None:
     _require_valid_api_response(schema.get("minLength", 0) <= len(text) <= schema.get("maxLength", 200))
-    _require_valid_api_response("pattern" not in schema or re.fullmatch(schema["pattern"], text))
+    if "pattern" in schema:
+        _require_valid_api_response(re.fullmatch(schema["pattern"], text))
+
     try:
-        canon.to_canonical_json(text)
+        canon.to_canonical_json(text)  # only to refuse a text that has no canonical form
         if schema.get("format") == "date":
             day = date.fromisoformat(text)
             _require_valid_api_response(day.isoformat() == text and day.year in YEARS)
@@ -99,6 +102,8 @@ def validate_indicators_response(answer: Any, latest: str) -> dict[str, Any]:
     distances: dict[str, Any] = conform_to_schema(answer, api_schemas.DISTANCES)
     _require_valid_api_response(distances["month"] is None or distances["month"] <= latest)
     _require_distinct_rows(distances["figures"], "key")
-    sums = [row[name] for row in distances["figures"] for name in ("kept", "recounted") if row[name]]
-    _require_valid_api_response(all(counts["good"] <= counts["n"] for counts in sums))
+    for row in distances["figures"]:
+        for counts in (row["kept"], row["recounted"]):
+            if counts:
+                _require_valid_api_response(counts["good"] <= counts["n"])
     return distances

@@ -37,8 +37,10 @@ def _count_votes_needed_to_win(key: str, costs: Mapping[str, int], ticks: Mappin
 
     thresholds = {votes + lead for votes in (0, *ticks.values()) for lead in (0, 1)}
     candidates = sorted(votes for votes in thresholds if votes > ticks[key])
-    first_win = bisect_left(candidates, 1, key=wins_with)
-    return candidates[first_win] - ticks[key] if first_win < len(candidates) else 0
+    first_win = bisect_left(candidates, x=True, key=wins_with)  # False sorts before True
+    if first_win == len(candidates):
+        return 0
+    return candidates[first_win] - ticks[key]
 
 
 def most_ticks(costs: Mapping[str, int], ballots: Iterable[Iterable[str]], money: int) -> Outcome:
@@ -78,7 +80,9 @@ def most_ticks(costs: Mapping[str, int], ballots: Iterable[Iterable[str]], money
         else:
             state = State.OUT
 
+        money_missing = max(0, costs[key] - money_left)
         ticks_missing = _count_votes_needed_to_win(key, costs, ticks, money)
-        lines.append(Line(key, costs[key], ticks[key], state, max(0, costs[key] - money_left), ticks_missing))
+        lines.append(Line(key, costs[key], ticks[key], state, money_missing, ticks_missing))
 
-    return Outcome(money, groups.total(), tuple(lines), (tuple(tied),) if tied else ())
+    ties = (tuple(tied),) if tied else ()
+    return Outcome(money, groups.total(), tuple(lines), ties)

@@ -76,22 +76,26 @@ def project_to_panel(at: Metres, heading: int, scale: float) -> tuple[float, flo
     east, north = at
     right = east * math.cos(angle) - north * math.sin(angle)
     ahead = east * math.sin(angle) + north * math.cos(angle)
-    return round(READER_POSITION[0] + right * scale, 2), round(READER_POSITION[1] - ahead * scale, 2)
+    reader_x, reader_y = READER_POSITION
+    return round(reader_x + right * scale, 2), round(reader_y - ahead * scale, 2)
 
 
 def _build_polyline(points: Sequence[tuple[float, float]]) -> Outline:
-    return Outline(tuple(("L" if index else "M", (point,)) for index, point in enumerate(points)))
+    """Build a path that moves (M) to the first point and draws a line (L) to each further one."""
+    steps = []
+    for index, point in enumerate(points):
+        command = "M" if index == 0 else "L"
+        steps.append((command, (point,)))
+    return Outline(tuple(steps))
 
 
 def _overlaps_map_area(points: Sequence[tuple[float, float]]) -> bool:
     xs = [x for x, _ in points]
     ys = [y for _, y in points]
-    return (
-        max(xs) > -20
-        and min(xs) < PANEL_WIDTH + 20
-        and max(ys) > HEADER_HEIGHT - 20
-        and min(ys) < PANEL_HEIGHT - LIST_HEIGHT + 20
-    )
+    margin = 20
+    overlaps_across = max(xs) > -margin and min(xs) < PANEL_WIDTH + margin
+    overlaps_down = max(ys) > HEADER_HEIGHT - margin and min(ys) < PANEL_HEIGHT - LIST_HEIGHT + margin
+    return overlaps_across and overlaps_down
 
 
 def _find_free_map_icon_position(
@@ -103,11 +107,15 @@ def _find_free_map_icon_position(
     right = PANEL_WIDTH - half
     bottom = PANEL_HEIGHT - LIST_HEIGHT - half
 
+    # Try the spot itself, then ever wider rings around it, each with six more positions than the last.
+    spot_x, spot_y = spot
     for ring in range(12):
-        for step in range(max(1, ring * 6)):
-            angle = 2 * math.pi * step / max(1, ring * 6)
-            x = spot[0] + ring * 11 * math.cos(angle)
-            y = spot[1] + ring * 11 * math.sin(angle)
+        radius = ring * 11
+        step_count = max(1, ring * 6)
+        for step in range(step_count):
+            angle = 2 * math.pi * step / step_count
+            x = spot_x + radius * math.cos(angle)
+            y = spot_y + radius * math.sin(angle)
             x = min(max(x, half), right)
             y = min(max(y, top), bottom)
             if all(max(abs(x - icon_x), abs(y - icon_y)) >= TILE + 4 for icon_x, icon_y in icon_positions):
@@ -137,7 +145,7 @@ def _draw_base_map(drawing: Drawing, face: Face, around: Surroundings, view: _Ma
 
     projected_lines = [(line.kind, view.project_points(line.points)) for line in around.lines]
     visible_lines = [(kind, points) for kind, points in projected_lines if _overlaps_map_area(points)]
-    pens: dict[Course, tuple[Rgb, float, str]] = {
+    pens: dict[Course, tuple[Rgb, float, str]] = {  # colour, width and dash pattern
         "water": (WATER, 13, ""),
         "wall": (colours.line, 1.4, "2 5"),
         "way": (WHITE, 9, ""),
@@ -172,7 +180,7 @@ def _find_street_name_position(
         if length <= name_width:
             continue
 
-        for share in (0.5, 0.3, 0.7):
+        for share in (0.5, 0.3, 0.7):  # of the way along the segment, the middle first
             x = start_x + (end_x - start_x) * share
             y = start_y + (end_y - start_y) * share
             is_inside = half < x < PANEL_WIDTH - half and HEADER_HEIGHT + half < y < PANEL_HEIGHT - LIST_HEIGHT - half
@@ -243,15 +251,19 @@ def _draw_destination_list(drawing: Drawing, face: Face, type_: Type, around: Su
         parse_svg_path(f"M0 {PANEL_HEIGHT - LIST_HEIGHT}L{PANEL_WIDTH} {PANEL_HEIGHT - LIST_HEIGHT}"), colours.main, 1.6
     )
 
-    row_count = -(-len(goals) // 2)  # two columns, rounded up
+    row_count = math.ceil(len(goals) / 2)
     row_height = min(58.0, (LIST_HEIGHT - 36) / max(1, row_count))
-    size = min(20.0, *(162 / max(1, type_.bold.wide(goal.name, 1)) for goal in goals)) if goals else 0
+    name_width = 162
+    fitting_sizes = [name_width / max(1, type_.bold.wide(goal.name, 1)) for goal in goals]
+    size = min([20.0, *fitting_sizes])
+
     for number, goal in enumerate(goals):
-        left = 24 + 286 * (number % 2)
-        top = PANEL_HEIGHT - LIST_HEIGHT + 12 + row_height * (number // 2)
+        row, column = divmod(number, 2)
+        left = 24 + 286 * column
+        top = PANEL_HEIGHT - LIST_HEIGHT + 12 + row_height * row
         drawing.fill(build_rectangle(left, top, 34, 34, 5), colours.main)
         draw_pictogram(drawing, goal.symbol, (left + 17, top + 17), 25, (WHITE, colours.main))
-        drawing.words(goal.name, (left + 43, top + 17), size, type_.bold, colours.ink, most=162)
+        drawing.words(goal.name, (left + 43, top + 17), size, type_.bold, colours.ink, most=name_width)
         drawing.words(goal.name_en, (left + 43.4, top + 31), 10, type_.plain, colours.quiet, most=152)
         drawing.words("分钟", (left + 266, top + 18), 12, type_.bold, colours.main, anchor="end")
         drawing.words(str(goal.minutes), (left + 239, top + 18), 26, type_.bold, colours.main, anchor="end")
@@ -289,7 +301,7 @@ def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: 
     colours = face.palette
     drawing = Drawing(PANEL_WIDTH, PANEL_HEIGHT, f"{face.name} 导览图")
     radius_metres = max([100.0, *(math.hypot(*goal.at) for goal in around.goals)])
-    view = _MapProjection(heading, min(1.3, 270 / radius_metres))
+    view = _MapProjection(heading, scale=min(1.3, 270 / radius_metres))
 
     drawing.ground(PAPER)
     _draw_base_map(drawing, face, around, view)
@@ -298,6 +310,7 @@ def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: 
     _draw_street_names(drawing, around, view, (type_.plain, colours.quiet), [*taken, compass_position])
     _draw_destination_list(drawing, face, type_, around)
 
+    # The header is drawn over whatever of the map reaches into it.
     drawing.fill(build_rectangle(-3, -3, PANEL_WIDTH + 6, HEADER_HEIGHT + 3), colours.main)
     draw_logo_mark(drawing, face, (22, 14), 56, "reversed")
     drawing.words(face.name, (94, 52), 30, type_.serif, PAPER, most=290, spacing=0.04)
@@ -306,15 +319,15 @@ def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: 
     drawing.fill(build_circle(9, PANEL_WIDTH - 150, 40), WHITE)
     drawing.fill(build_circle(7, PANEL_WIDTH - 150, 40), HERE_RED)
 
-    north_arrow = (
-        parse_svg_path("M0 -15L6.5 9L0 4L-6.5 9Z").turned(-heading).moved(PANEL_WIDTH - 34, HEADER_HEIGHT + 34)
-    )
-    drawing.fill(build_circle(21, PANEL_WIDTH - 34, HEADER_HEIGHT + 34), WHITE)
+    compass_x = PANEL_WIDTH - 34
+    compass_y = HEADER_HEIGHT + 34
+    north_arrow = parse_svg_path("M0 -15L6.5 9L0 4L-6.5 9Z").turned(-heading).moved(compass_x, compass_y)
+    drawing.fill(build_circle(21, compass_x, compass_y), WHITE)
     drawing.fill(north_arrow, colours.main)
-    drawing.words("北", (PANEL_WIDTH - 34, HEADER_HEIGHT + 69), 12, type_.bold, colours.main, anchor="middle")
+    drawing.words("北", (compass_x, HEADER_HEIGHT + 69), 12, type_.bold, colours.main, anchor="middle")
 
-    drawing.words(
-        note, (24, PANEL_HEIGHT - 13), 10.5, type_.plain, colours.quiet, most=PANEL_WIDTH - 72 - 100 * view.scale
-    )
+    scale_bar_width = 100 * view.scale
+    note_width = PANEL_WIDTH - 72 - scale_bar_width
+    drawing.words(note, (24, PANEL_HEIGHT - 13), 10.5, type_.plain, colours.quiet, most=note_width)
     _draw_scale_bar(drawing, face, type_, view.scale)
     return drawing

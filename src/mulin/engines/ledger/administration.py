@@ -27,8 +27,9 @@ def _validate_account_settings(draft: LedgerDraft, command: Command, settings: S
         if pool is None or pool.kind != "pool" or settings.kind != "person":
             return Refused("no_account", f"account={settings.pool}")
 
-    # An account that may be overdrawn needs the approval of a second person.
-    if (settings.floor is None or settings.floor < 0) and command.approved_by in {"", command.made_by}:
+    may_be_overdrawn = settings.floor is None or settings.floor < 0
+    lacks_second_person = command.approved_by in {"", command.made_by}
+    if may_be_overdrawn and lacks_second_person:
         return Refused("not_approved")
 
     return None
@@ -77,7 +78,9 @@ def _validate_account_status_change(command: Command, account: Account) -> Refus
     allowed_statuses = {"freeze": {"open"}, "thaw": {"frozen", "closed"}, "close": {"open", "frozen"}}[command.kind]
     if account.status not in allowed_statuses:
         return Refused("status", f"status={account.status}")
-    if command.kind == "close" and (account.posted or account.held_in or account.held_out or account.owed):
+
+    has_minutes = account.posted or account.held_in or account.held_out or account.owed
+    if command.kind == "close" and has_minutes:
         return Refused("not_empty", f"posted={account.posted} owed={account.owed}")
     return None
 
@@ -97,6 +100,6 @@ def apply_account_command(draft: LedgerDraft, command: Command) -> Result:
     if refusal:
         return refusal
 
-    writer = CommandRowWriter(draft, command, None, serialize_account_settings(command))
+    writer = CommandRowWriter(draft, command, policy=None, basis=serialize_account_settings(command))
     writer.write_account_row(command.kind)
     return Posted(tuple(writer.rows))

@@ -32,6 +32,11 @@ class Finding(NamedTuple):
     detail: str = ""
 
 
+def _lacks_second_person(row: Row) -> bool:
+    """Return whether nobody approved a row, or only its author or its helper did."""
+    return row.approved_by in {"", row.made_by, row.helper}
+
+
 class _Audit:
     """The running state of an audit that replays the journal row by row."""
 
@@ -44,9 +49,9 @@ class _Audit:
         self.settled_by: dict[int, int] = {}
         self.visits: dict[str, Row] = {}
         self.services: dict[str, list[Row]] = {}
-        self.head = GENESIS
-        self.number = 0
-        self.first = 0
+        self.head = GENESIS  # the hash of the row checked last
+        self.number = 0  # the number of that row
+        self.first = 0  # the number of the first row of its command
 
     def add_finding(self, code: str, number: int, detail: str = "") -> None:
         self.found.append(Finding(code, number, detail))
@@ -55,16 +60,17 @@ class _Audit:
         """Return whether a visit's journal row still counts, judging only by reversals and settlements."""
         if row.number in self.reversed_by:
             return False
+
         settling_number = self.settled_by.get(row.number)
-        return settling_number is None or (
-            self.rows[settling_number].phase == "settled" and settling_number not in self.reversed_by
-        )
+        if settling_number is None:
+            return True
+        return self.rows[settling_number].phase == "settled" and settling_number not in self.reversed_by
 
     def check_row(self, row: Row) -> None:
         """Audit one journal row and replay it, recording each inconsistency."""
         self._check_hash_chain(row)
         self._check_references_and_approval(row)
-        if row.first != self.first:
+        if row.first != self.first:  # a new command begins
             self._check_maximum_balances()
 
         self.first = row.first
@@ -99,8 +105,10 @@ class _Audit:
         self.head = row.hash
 
     def _check_references_and_approval(self, row: Row) -> None:
-        for name, references in (("reverses", self.reversed_by), ("settles", self.settled_by)):
-            target = row.reverses if name == "reverses" else row.settles
+        for name, target, references in (
+            ("reverses", row.reverses, self.reversed_by),
+            ("settles", row.settles, self.settled_by),
+        ):
             if target is None:
                 continue
             target_row = self.rows.get(target)
@@ -116,9 +124,9 @@ class _Audit:
             original_row = self.rows.get(row.settles) if row.settles is not None else row
             # A key with "#" marks a row that the engine added to a command; only the command's own row needs
             # approval.
-            if "#" not in row.key and (
-                original_row is None or original_row.approved_by in {"", original_row.made_by, original_row.helper}
-            ):
+            is_main_row = "#" not in row.key
+            lacks_approval = original_row is None or _lacks_second_person(original_row)
+            if is_main_row and lacks_approval:
                 self.add_finding("approval", row.number)
             if kind.evidence and row.phase == "posted" and row.visit is None:
                 self.add_finding("visit", row.number, "none")
@@ -147,7 +155,9 @@ class _Audit:
 
         for number in (last_row.src, last_row.dst):
             account = self.accounts.get(number or 0)
-            if account is not None and account.ceiling is not None and account.posted > account.ceiling:
+            if account is None or account.ceiling is None:
+                continue
+            if account.posted > account.ceiling:
                 self.add_finding("ceiling", self.number - 1, f"account={number}")
 
     def _check_visit_reuse_and_overlap(self, row: Row) -> None:
@@ -168,6 +178,7 @@ class _Audit:
         helper_rows.append(row)
 
     def check_final_balances(self, balances: Iterable[Account]) -> None:
+        # The check looks at the row before `number`, so step past the journal's last row.
         self.number += 1
         self._check_maximum_balances()
 

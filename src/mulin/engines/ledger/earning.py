@@ -68,7 +68,9 @@ def _validate_visit_minutes(command: Command, visit: Visit, policy: Policy) -> R
     max_minutes = creditable(visit, policy)
     if max_minutes is None:
         return Refused("no_service")
-    return Refused("too_many_minutes", f"most={max_minutes}") if command.minutes > max_minutes else None
+    if command.minutes > max_minutes:
+        return Refused("too_many_minutes", f"most={max_minutes}")
+    return None
 
 
 def _validate_visit_overlap_and_daily_cap(

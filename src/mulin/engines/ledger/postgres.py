@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 # with those of other writers: its record follows ours in the log, so flushing it flushes both.
 _COMMIT = "SET LOCAL synchronous_commit = off; COMMIT; SELECT pg_logical_emit_message(true, 'ledger', '')"
 _COPY = f"COPY {{}}_row ({ROW_COLUMNS}) FROM STDIN"
+_SETTINGS_FIELD_COUNT = 7  # an `Account` begins with its settings, from id to status
 _IDLE = 0  # psycopg.pq.TransactionStatus.IDLE; the driver is not needed to import this
 
 
@@ -89,9 +90,10 @@ class PostgresStore:
             wanted.roles,
         )
         if begin:
-            cursor.nextset()
+            cursor.nextset()  # skip the result of BEGIN
 
-        head, account_columns, rows, answers, uses, services = json.loads(cursor.fetchall()[0][0])
+        [(state_json,)] = cursor.fetchall()
+        head, account_columns, rows, answers, uses, services = json.loads(state_json)
         # An aggregate over no rows is null.
         accounts = zip(*(column or () for column in account_columns), strict=True)
         state = build_state_from_rows(
@@ -124,12 +126,13 @@ class PostgresStore:
         if not accounts:
             return
 
-        # Most accounts keep their settings (the first seven fields). Sending only their figures costs half as much.
+        # Most accounts keep their settings. Sending only their figures costs half as much.
         loaded_accounts = self._loaded.accounts
         same_settings: list[Account] = []
         new_settings: list[Account] = []
         for account in accounts:
-            if account[:7] == loaded_accounts.get(account.id, ())[:7]:
+            loaded_account = loaded_accounts.get(account.id, ())
+            if account[:_SETTINGS_FIELD_COUNT] == loaded_account[:_SETTINGS_FIELD_COUNT]:
                 same_settings.append(account)
             else:
                 new_settings.append(account)
@@ -138,8 +141,10 @@ class PostgresStore:
         columns = [[account[index] for account in same_settings] for index in figure_fields]
         sql = f"SELECT {prefix}_flush(%s::{prefix}_row[], %s::{prefix}_account[], {'%s::bigint[], ' * 6}%s, %s, %s)"
         values = list(rows), new_settings, *columns, self._loaded.number, last_row.number, last_row.hash
+        if self._own:
+            sql = f"{sql}; {_COMMIT}"
         self._ahead.close()
-        self._execute_in_one_round_trip(f"{sql}; {_COMMIT}" if self._own else sql, *values)
+        self._execute_in_one_round_trip(sql, *values)
 
     def _execute_in_one_round_trip(self, sql: str, *values: Any) -> psycopg.Cursor[Any]:
         """Send several SQL statements in one round trip, which requires binding their values on the client."""

@@ -36,7 +36,9 @@ def _is_command_repeat_of_row(draft: LedgerDraft, command: Command, row: Row) ->
             and matches_referenced_row(command, row.src, row.dst, row.minutes)
         )
 
-    visit_id = command.visit.id if command.visit is not None and TRANSFERS[command.kind].evidence else None
+    visit_id = None
+    if command.visit is not None and TRANSFERS[command.kind].evidence:
+        visit_id = command.visit.id
     return (
         row.phase in {"posted", "held"}
         and (row.kind, row.src, row.dst, row.minutes) == (command.kind, command.src, command.dst, command.minutes)
@@ -106,7 +108,9 @@ def apply(state: State, command: Command) -> tuple[State, Result]:
     """
     draft = LedgerDraft(state)
     (result,) = apply_commands_to_draft(draft, mask_malformed_commands([command]))
-    return (draft.freeze() if isinstance(result, Posted) else state), result
+    if isinstance(result, Posted):
+        return draft.freeze(), result
+    return state, result
 
 
 def _apply_linked_commands(draft: LedgerDraft, commands: Sequence[Command | None]) -> list[Result]:
@@ -177,4 +181,6 @@ def apply_batch(
     """
     draft = LedgerDraft(state)
     results = list(apply_commands_to_draft(draft, mask_malformed_commands(commands), linked))
-    return (draft.freeze() if draft.number != state.number else state), results
+    if draft.number == state.number:  # nothing was written
+        return state, results
+    return draft.freeze(), results

@@ -18,7 +18,9 @@ from mulin.engines.ledger.transfers import (
 
 def _validate_reversal(draft: LedgerDraft, command: Command, row: Row) -> Refused | None:
     kind = TRANSFERS.get(row.kind)
-    if "#" in row.key or kind is None or not kind.reversible or row.phase not in {"posted", "settled"}:
+    is_main_row = "#" not in row.key
+    is_reversible_kind = kind is not None and kind.reversible
+    if not (is_main_row and is_reversible_kind and row.phase in {"posted", "settled"}):
         return Refused("not_reversible")
     if row.number in draft.reversed_by:
         return Refused("reversed", f"row={draft.reversed_by[row.number]}")
@@ -27,11 +29,9 @@ def _validate_reversal(draft: LedgerDraft, command: Command, row: Row) -> Refuse
     if command.approved_by in {"", command.made_by}:
         return Refused("not_approved")
 
-    command_rows = iter_command_rows(draft.rows, row.first)
-    if any(
-        account not in draft.accounts for command_row in command_rows for account in (command_row.src, command_row.dst)
-    ):
-        return Refused("no_transfer")  # it was not there yet when the locks were taken
+    for command_row in iter_command_rows(draft.rows, row.first):
+        if command_row.src not in draft.accounts or command_row.dst not in draft.accounts:
+            return Refused("no_transfer")  # it was not there yet when the locks were taken
 
     return None
 
@@ -49,10 +49,13 @@ def _reverse_journal_row(writer: CommandRowWriter, row: Row) -> Refused | None:
     if room is not None and room < minutes:
         if "debt" not in draft.roles:
             return Refused("no_account", "kind=debt")
-        writer.write_transfer_row("debt", draft.roles["debt"], payer, minutes - max(0, room), main=False)
+        lent_minutes = minutes - max(0, room)
+        writer.write_transfer_row("debt", draft.roles["debt"], payer, lent_minutes, main=False)
 
     writer.write_transfer_row("reversal", payer, receiver, minutes, main=is_main_row, reverses=row.number)
-    return move_excess_balance_to_pool(writer, receiver, minutes, None) if is_main_row else None
+    if not is_main_row:
+        return None
+    return move_excess_balance_to_pool(writer, receiver, minutes, store_cap=None)
 
 
 def apply_reversal(draft: LedgerDraft, command: Command) -> Result:

@@ -36,7 +36,7 @@ _COLUMNS = (
     ("basis", "{text} NOT NULL"),
     ("hash", "{text} NOT NULL"),
 )
-_RULES = (
+_ROW_CONSTRAINTS = (
     "UNIQUE (src, src_seq)",
     "UNIQUE (dst, dst_seq)",
     "CHECK ((phase = 'account') = (dst IS NULL))",
@@ -47,13 +47,15 @@ _RULES = (
     "CHECK ((kind = 'reversal') = (reverses IS NOT NULL))",
 )
 # Partial indexes, because most rows have no value and indexing nulls costs as much as any other value.
-_PARTIAL_UNIQUE_INDEXES = (("reverses", "reverses"), ("settles", "settles"), ("visit", "visit, turn"))
-_ACCOUNT = """CREATE TABLE {p}_account (
+_PARTIAL_UNIQUE_INDEXES = (("reverses", "reverses"), ("settles", "settles"), ("visit", "visit, turn"))  # name, columns
+_CREATE_ACCOUNT_TABLE = """CREATE TABLE {p}_account (
  id {big} PRIMARY KEY, kind {text} NOT NULL, owner {text} NOT NULL, floor {big}, ceiling {big}, pool {big},
  status {text} NOT NULL CHECK (status IN ('open', 'frozen', 'closed')), seq {big} NOT NULL, posted {big} NOT NULL,
  held_out {big} NOT NULL CHECK (held_out >= 0), held_in {big} NOT NULL CHECK (held_in >= 0),
  owed {big} NOT NULL CHECK (owed >= 0), CHECK (floor IS NULL OR posted - held_out >= floor)){storage}"""
-_HEAD = "CREATE TABLE {p}_head (id {big} PRIMARY KEY CHECK (id = 1), number {big} NOT NULL, hash {text} NOT NULL)"
+_CREATE_HEAD_TABLE = (
+    "CREATE TABLE {p}_head (id {big} PRIMARY KEY CHECK (id = 1), number {big} NOT NULL, hash {text} NOT NULL)"
+)
 
 _SQLITE_GUARDS = {
     "row_update": "BEFORE UPDATE ON {p}_row BEGIN SELECT RAISE(ABORT, '{p}_row is append-only'); END",
@@ -81,25 +83,24 @@ def build_create_tables_sql(dialect: str, prefix: str = "ledger") -> list[str]:
     9
 
     """
-    is_sqlite = dialect == "sqlite"
-    placeholders = {
-        "p": prefix,
-        "big": "integer" if is_sqlite else "bigint",
-        "text": "text" if is_sqlite else 'text COLLATE "C"',
-        "storage": "" if is_sqlite else " WITH (fillfactor = 70)",
-    }
+    if dialect == "sqlite":
+        placeholders = {"p": prefix, "big": "integer", "text": "text", "storage": ""}
+    else:
+        placeholders = {"p": prefix, "big": "bigint", "text": 'text COLLATE "C"', "storage": " WITH (fillfactor = 70)"}
 
     columns = [f"{name} {kind.format(**placeholders)}" for name, kind in _COLUMNS]
+    row_definition = ", ".join((*columns, *_ROW_CONSTRAINTS))
+    unique_indexes = [
+        f"CREATE UNIQUE INDEX {prefix}_row_{name} ON {prefix}_row ({indexed_columns}) WHERE {name} IS NOT NULL"
+        for name, indexed_columns in _PARTIAL_UNIQUE_INDEXES
+    ]
     return [
-        _ACCOUNT.format(**placeholders),
-        f"CREATE TABLE {prefix}_row ({', '.join((*columns, *_RULES))})",
-        *(
-            f"CREATE UNIQUE INDEX {prefix}_row_{name} ON {prefix}_row ({columns}) WHERE {name} IS NOT NULL"
-            for name, columns in _PARTIAL_UNIQUE_INDEXES
-        ),
+        _CREATE_ACCOUNT_TABLE.format(**placeholders),
+        f"CREATE TABLE {prefix}_row ({row_definition})",
+        *unique_indexes,
         f"CREATE INDEX {prefix}_row_helper ON {prefix}_row (helper, began) WHERE helper IS NOT NULL",
         f"CREATE INDEX {prefix}_row_first ON {prefix}_row (first) WHERE first <> number",
-        _HEAD.format(**placeholders),
+        _CREATE_HEAD_TABLE.format(**placeholders),
         f"INSERT INTO {prefix}_head (id, number, hash) VALUES (1, 0, '{GENESIS}')",  # noqa: S608 - no outside text
     ]
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
+
 from mulin.engines.identity.motifs.shape import Shape
 from mulin.engines.identity.outline import (
     build_circle,
@@ -17,31 +19,28 @@ def draw_ginkgo_leaf() -> tuple[Shape, ...]:
     """Draw the ginkgo motif: a single fan-shaped leaf."""
     vein = parse_svg_path("M0 0L0 -26")
     veins = join_outlines(vein.turned(turn) for turn in (-62, -42, -22, 22, 42, 62)).moved(0, 12)
-    return (
-        Shape(parse_svg_path("M0 13C0 22 2 30 9 36"), "light", 4),
-        Shape(
-            parse_svg_path(
-                "M0 17C-8 8 -24 6 -38 -3C-38 -19 -22 -33 -4 -33L0 -13L4 -33C22 -33 38 -19 38 -3C24 6 8 8 0 17Z"
-            ),
-            "gold",
-        ),
-        Shape(veins, "ground", 1.5),
+    stalk = parse_svg_path("M0 13C0 22 2 30 9 36")
+    blade = parse_svg_path(
+        "M0 17C-8 8 -24 6 -38 -3C-38 -19 -22 -33 -4 -33L0 -13L4 -33C22 -33 38 -19 38 -3C24 6 8 8 0 17Z"
     )
+    return Shape(stalk, "light", 4), Shape(blade, "gold"), Shape(veins, "ground", 1.5)
 
 
 def draw_plane_tree_leaf() -> tuple[Shape, ...]:
     """Draw the plane tree motif: a broad leaf with five points."""
     right = ((6, 14), (19, 19), (18, 11), (36, 9), (27, -2), (35, -14), (21, -12), (20, -25), (9, -18))
     left = tuple((-x, y) for x, y in reversed(right))
-    edge = "".join(f"L{x} {y}" for x, y in (*right, (0, -37), *left))
+    tip = (0, -37)
+    edge = "".join(f"L{x} {y}" for x, y in (*right, tip, *left))
+    blade = parse_svg_path(f"M0 16{edge}Z")
     veins = join_outlines(
         parse_svg_path(f"M0 0L0 {-length}").turned(turn)
         for turn, length in ((0, 34), (44, 27), (-44, 27), (80, 22), (-80, 22))
     )
     return (
         Shape(parse_svg_path("M0 10L0 37"), "gold", 4),
-        Shape(parse_svg_path(f"M0 16{edge}Z")),
-        Shape(parse_svg_path(f"M0 16{edge}Z"), "light", 3),
+        Shape(blade),
+        Shape(blade, "light", 3),
         Shape(veins.moved(0, 11), "ground", 1.8),
     )
 
@@ -52,18 +51,15 @@ def draw_camphor_tree() -> tuple[Shape, ...]:
         build_circle(radius, x, y)
         for radius, x, y in ((15, 0, -21), (14, -18, -10), (14, 18, -10), (13, -9, 0), (13, 9, 0))
     )
-    berries = [(0, -25), (-17, -13), (17, -13), (-6, -9), (8, -13), (-11, 2), (12, 2)]
-    return (
-        Shape(crown),
-        Shape(parse_svg_path("M-4 34L-3 14L-12 3L-9 0L0 9L9 0L12 3L3 14L4 34Z"), "gold"),
-        Shape(join_outlines(build_circle(2.5, *spot) for spot in berries[:5]), "gold"),
-        Shape(parse_svg_path("M-21 34L21 34"), "light", 3.4),
-    )
+    trunk = parse_svg_path("M-4 34L-3 14L-12 3L-9 0L0 9L9 0L12 3L3 14L4 34Z")
+    berries = join_outlines(build_circle(2.5, x, y) for x, y in ((0, -25), (-17, -13), (17, -13), (-6, -9), (8, -13)))
+    ground_line = parse_svg_path("M-21 34L21 34")
+    return Shape(crown), Shape(trunk, "gold"), Shape(berries, "gold"), Shape(ground_line, "light", 3.4)
 
 
 def draw_mulberry() -> tuple[Shape, ...]:
     """Draw the mulberry motif: a leaf and a berry."""
-    rows = [(0, 2), (6.6, 3), (13.2, 2), (19.8, 3), (26.4, 2), (32.4, 1)]
+    rows = [(0, 2), (6.6, 3), (13.2, 2), (19.8, 3), (26.4, 2), (32.4, 1)]  # y, and the number of beads side by side
     berry = join_outlines(
         build_circle(4, (column - (count - 1) / 2) * 7.6, y) for y, count in rows for column in range(count)
     )
@@ -81,7 +77,7 @@ def draw_mulberry() -> tuple[Shape, ...]:
 def draw_willow() -> tuple[Shape, ...]:
     """Draw the willow motif: branches hanging in front of the moon."""
     leaf = build_petal(15, 6.2, 0.5)
-    branches = ((-23, -20, 4), (-2, -30, 6), (19, -26, 3))
+    branches = ((-23, -20, 4), (-2, -30, 6), (19, -26, 3))  # x, top, and pairs of leaves
     leaves = join_outlines(
         leaf.turned(180 + side * 36).moved(x, top + 3 + 10 * step)
         for x, top, count in branches
@@ -110,11 +106,11 @@ def draw_elm_seeds() -> tuple[Shape, ...]:
 
 def draw_bamboo() -> tuple[Shape, ...]:
     """Draw the bamboo motif: two jointed stems with leaves."""
-    stems = [(-9, (-37, -19, 1, 21), 36), (6, (-31, -9, 12), 35)]
+    stems = [(-9, (-37, -19, 1, 21), 36), (6, (-31, -9, 12), 35)]  # x, the y of each joint, and the y of the foot
     tubes = join_outlines(
         build_rectangle(x - 4, start + 0.9, 8, end - start - 1.8, 1.6)
         for x, joints, foot in stems
-        for start, end in zip(joints, (*joints[1:], foot), strict=True)
+        for start, end in pairwise((*joints, foot))
     )
     leaf = build_petal(22, 7.6, 0.42)
     right = join_outlines(
@@ -128,13 +124,12 @@ def draw_tea_sprig() -> tuple[Shape, ...]:
     """Draw the tea motif: leaves and a bud."""
     leaf = build_petal(40, 19, 0.55)
     lower_leaf = build_petal(27, 13, 0.55)
+    veins = join_outlines(parse_svg_path("M0 -8L0 -30").turned(turn) for turn in (46, -46))
     return (
         Shape(parse_svg_path("M0 36L0 4"), "light", 3.4),
         Shape((lower_leaf.turned(76) + lower_leaf.turned(-76)).moved(0, 26), "soft"),
         Shape((leaf.turned(46) + leaf.turned(-46)).moved(0, 10)),
-        Shape(
-            join_outlines(parse_svg_path("M0 -8L0 -30").turned(turn) for turn in (46, -46)).moved(0, 10), "ground", 1.8
-        ),
+        Shape(veins.moved(0, 10), "ground", 1.8),
         Shape(build_petal(47, 15, 0.45).moved(0, 10), "ground"),
         Shape(build_petal(44, 11, 0.45).moved(0, 8), "gold"),
     )

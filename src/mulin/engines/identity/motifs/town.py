@@ -28,21 +28,24 @@ def draw_roofs() -> tuple[Shape, ...]:
     roof = parse_svg_path("M-20 0C-11 -4 -4 -10 0 -17C4 -10 11 -4 20 0L17 5C11 3 4 -1 0 -6C-4 -1 -11 3 -17 5Z")
     houses = [(-15, 5), (15, 5)]
     walls = join_outlines(build_rectangle(x - 11, y + 5, 22, 20) for x, y in houses)
+    front_roofs = join_outlines(roof.moved(x, y) for x, y in houses)
+    windows = join_outlines(build_rectangle(x - 4, 15, 8, 9, corner=1) for x, _y in houses)
     return (
         Shape(roof.moved(0, -19)),
         Shape(build_rectangle(-11, -13, 22, 18)),
-        Shape(join_outlines(roof.moved(x, y) for x, y in houses), "ground", 4),
+        Shape(front_roofs, "ground", 4),  # a gap that sets them off from the house behind
         Shape(walls),
-        Shape(join_outlines(roof.moved(x, y) for x, y in houses)),
-        Shape(join_outlines(build_rectangle(x - 4, 15, 8, 9, 1) for x in (-15, 15)), "gold"),
+        Shape(front_roofs),
+        Shape(windows, "gold"),
         Shape(parse_svg_path("M-28 30L28 30"), "light", 3),
     )
 
 
 def draw_garden_window() -> tuple[Shape, ...]:
     """Draw the garden window motif: four round sides, bars, and a flower in the middle."""
-    frame = join_outlines(build_circle(19, x, y) for x, y in ((0, -17), (17, 0), (0, 17), (-17, 0)))
-    inner = join_outlines(build_circle(14.6, x, y) for x, y in ((0, -17), (17, 0), (0, 17), (-17, 0)))
+    centres = ((0, -17), (17, 0), (0, 17), (-17, 0))
+    frame = join_outlines(build_circle(19, x, y) for x, y in centres)
+    inner = join_outlines(build_circle(14.6, x, y) for x, y in centres)
     return (
         Shape(frame),
         Shape(inner + build_rectangle(-14, -14, 28, 28), "ground"),
