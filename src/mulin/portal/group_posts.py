@@ -51,14 +51,15 @@ class GroupPostDraft:
             _("【%(community)s · %(kind)s】") % {"community": self.community, "kind": post.kind},
             post.title,
             post.text,
-            *(
-                line_format % {"label": label, "value": f"\n{value}" if "\n" in value else value}
-                for label, value in post.facts
-            ),
-            line_format % {"label": _("电话"), "value": self.phone},
         ]
+        for label, value in post.facts:
+            shown_value = f"\n{value}" if "\n" in value else value  # several lines begin below their label
+            lines.append(line_format % {"label": label, "value": shown_value})
+        lines.append(line_format % {"label": _("电话"), "value": self.phone})
+
         if self.link:
-            lines += [(line_format % {"label": post.call, "value": ""}).strip(), self.link]
+            link_label = line_format % {"label": post.call, "value": ""}
+            lines += [link_label.strip(), self.link]
         else:
             lines.append(line_format % {"label": _("编号"), "value": self.thread.number})
 
@@ -73,6 +74,7 @@ class GroupPostDraft:
         """Return the content of the post's picture, dated because it may be forwarded after things change."""
         post = self.post
         made_at = to_local_time(self.now)
+        # The kind and the title are cut to the lengths that `PhonePicture` takes.
         return typeset.PhonePicture(
             community=self.community,
             kind=Truncator(post.kind).chars(24),

@@ -42,8 +42,14 @@ def _list_public_photos() -> QuerySet[Attachment]:
 def _build_solved_matter_story(matter: Matter, quote: str, photos: list[Attachment]) -> SuccessStory:
     """Build a solved matter's story with its first "before" and last "after" photo; never "before" alone."""
     own_photos = [photo for photo in photos if photo.thread_id == matter.thread_id] if quote else []
-    after = next((photo for photo in reversed(own_photos) if photo.role == "after"), None)
-    before = next((photo for photo in own_photos if photo.role == "before"), None) if after else None
+    after_photos = [photo for photo in own_photos if photo.role == "after"]
+    before_photos = [photo for photo in own_photos if photo.role == "before"]
+
+    before = after = None
+    if after_photos:
+        after = after_photos[-1]
+        before = before_photos[0] if before_photos else None
+
     days = (to_local_date(matter.closed_at or matter.opened_at) - to_local_date(matter.opened_at)).days
     return SuccessStory(matter, max(1, days), quote, before, after)
 

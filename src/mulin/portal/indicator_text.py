@@ -41,7 +41,9 @@ def explain_why_figure_is_withheld() -> str:
 
 def format_indicator_value(indicator: IndicatorDefinition, cell: IndicatorCell) -> str:
     """Format an indicator's value as minutes or as a percentage."""
-    return _("%(n)s 分钟") % {"n": cell.figure} if indicator.shape is Aggregation.MEDIAN else f"{cell.figure}%"
+    if indicator.shape is Aggregation.MEDIAN:
+        return _("%(n)s 分钟") % {"n": cell.figure}
+    return f"{cell.figure}%"
 
 
 @dataclass
@@ -60,7 +62,9 @@ class IndicatorText:
     def count(self) -> IndicatorCount | None:
         """Return the stored figures for all places; None if there are none under this version of the definition."""
         latest = self._latest_count
-        return latest if latest and latest.version == self.definition.version else None
+        if latest and latest.version == self.definition.version:
+            return latest
+        return None
 
     @cached_property
     def hidden(self) -> set[str]:
@@ -98,6 +102,8 @@ class IndicatorText:
         """Return the indicator's sentence as HTML, with the figure in bold."""
         if not self.cell:
             return conditional_escape(self.sentence)
+
+        # A line break stands in for the figure, to split the sentence around it.
         before, after = (str(self.definition.sentence) % {"n": "\n"}).split("\n")
         return format_html("{}<b>{}</b>{}", before, self.cell.figure, after)
 
@@ -109,7 +115,9 @@ class IndicatorText:
     @property
     def silent(self) -> str:
         """Return a sentence on how many people gave no answer, or ""."""
-        silent_count = self.count[self.place].silent if self.count and not self.withheld else 0
+        if not self.count or self.withheld:
+            return ""
+        silent_count = self.count[self.place].silent
         return str(self.definition.silent) % {"n": silent_count} if silent_count else ""
 
     @property
@@ -166,11 +174,9 @@ class IndicatorText:
         """Describe last year's figure and whether the difference is significant."""
         current = self.count
         previous = self.book.find_previous_count(self.definition, self.count)
-        if (
-            previous is None
-            or not previous[self.place].n
-            or self.place in self.book.compute_suppressed_places(self.definition, previous)
-        ):
+        if previous is None or not previous[self.place].n:
+            return ""
+        if self.place in self.book.compute_suppressed_places(self.definition, previous):
             return ""
         if previous.version != self.definition.version:
             return _("统计方法已调整，不与往期比较。")
@@ -183,7 +189,7 @@ class IndicatorText:
         if current and self.cell and self.book.has_boundary_changed(self.place, current, previous):
             sentences.append(_("此后辖区范围或人口变化较大，两期数据不可比。"))
         elif self.cell and self.definition.chance:
-            verdicts = (_("差异不明显。"), _("本期明显上升。"), _("本期明显下降。"))
+            verdicts = {0: _("差异不明显。"), 1: _("本期明显上升。"), -1: _("本期明显下降。")}
             sentences.append(verdicts[self.cell.compare_significantly(previous[self.place])])
 
         return join_sentences(sentences)
@@ -192,9 +198,12 @@ class IndicatorText:
     def written(self) -> str:
         """Describe how many answers were entered by staff, and how many arrived in bursts."""
         cell = self.cell or IndicatorCell()
-        staff_entry_note = _("%(n)s%% 的回答由工作人员代填。") % {"n": Rate(cell.noted, cell.n).percent}
-        burst_note = _("有 %(n)s 份在一小时内集中提交，且来自同一工作人员或同一社区。") % {"n": cell.rushed}
-        return join_sentences([staff_entry_note if cell.noted else "", burst_note if cell.rushed else ""])
+        sentences = []
+        if cell.noted:
+            sentences.append(_("%(n)s%% 的回答由工作人员代填。") % {"n": Rate(cell.noted, cell.n).percent})
+        if cell.rushed:
+            sentences.append(_("有 %(n)s 份在一小时内集中提交，且来自同一工作人员或同一社区。") % {"n": cell.rushed})
+        return join_sentences(sentences)
 
     @cached_property
     def cautions(self) -> str:
@@ -234,7 +243,8 @@ class IndicatorText:
             yield _("记录此后有变动，%(day)s重新统计为 %(n)s。") % placeholders
         else:
             yield _("相关记录现已不存在。")
-        yield _("其间有居民依法删除了个人信息，已保存的统计结果不变。") if recount.erased else ""
+        if recount.erased:
+            yield _("其间有居民依法删除了个人信息，已保存的统计结果不变。")
 
 
 @dataclass(frozen=True)
@@ -258,7 +268,7 @@ def list_indicator_sections(book: IndicatorHistory, place: str) -> list[Indicato
     in_force = indicator_definitions.list_indicators_in_force(book.month)
     for key, title in (DISTANCES | OUTCOMES).items():
         indicators = [indicator for indicator in in_force if indicator.heading == key]
-        indicators.sort(key=lambda indicator: not indicator.lead)
+        indicators.sort(key=lambda indicator: not indicator.lead)  # the lead indicator first
         if indicators:
             lead, *others = [IndicatorText(book, indicator, place) for indicator in indicators]
             sections.append(IndicatorSection(key, title, lead, others))

@@ -69,11 +69,12 @@ class MeetingStatistics:
 
     def cells(self) -> list[tuple[str, str | Promise, int]]:
         """List each figure as its key, label and value."""
-        return [
-            ("held", HELD, self.held),
-            *((name, PEOPLE[name][0], count) for name, count in self.people.items()),
-            *((name, MATTERS[name], len(numbers)) for name, numbers in self.matters.items()),
-        ]
+        cells: list[tuple[str, str | Promise, int]] = [("held", HELD, self.held)]
+        for name, count in self.people.items():
+            title, _capacities = PEOPLE[name]
+            cells.append((name, title, count))
+        cells += [(name, MATTERS[name], len(numbers)) for name, numbers in self.matters.items()]
+        return cells
 
     def add_statistics(self, other: MeetingStatistics) -> None:
         """Add another place's figures to these."""
@@ -93,9 +94,9 @@ class PlaceRow(NamedTuple):
 
 def list_meetings_held(viewer: Viewer, year: int, within: str = "") -> QuerySet[Meeting]:
     """List the meetings held in a year in the places where the viewer manages meetings."""
-    first = start_of_day(date(year, 1, 1))
-    last = start_of_day(date(year + 1, 1, 1))
-    meetings = Meeting.objects.filter(state__in=HELD_STATES, starts_at__gte=first, starts_at__lt=last)
+    year_start = start_of_day(date(year, 1, 1))
+    next_year_start = start_of_day(date(year + 1, 1, 1))
+    meetings = Meeting.objects.filter(state__in=HELD_STATES, starts_at__gte=year_start, starts_at__lt=next_year_start)
     meetings = meetings.filter(viewer.build_scope_filter("meeting.call"), place_path__startswith=within)
     return gate.filter_visible(meetings, viewer, "desk")
 
@@ -198,10 +199,12 @@ def show_yearly_meeting_report(request: Request) -> HttpResponse:
     total = MeetingStatistics()
     rows = []
     for place in _list_viewer_places(viewer):
-        if place.path in statistics_by_path or place.kind != Kind.STREET:
-            place_statistics = statistics_by_path.get(place.path, MeetingStatistics())
-            total.add_statistics(place_statistics)
-            rows.append(PlaceRow(place, place_statistics.cells()))
+        if place.kind == Kind.STREET and place.path not in statistics_by_path:
+            continue  # the sub-district has a row only if it held meetings of its own
+
+        place_statistics = statistics_by_path.get(place.path, MeetingStatistics())
+        total.add_statistics(place_statistics)
+        rows.append(PlaceRow(place, place_statistics.cells()))
 
     listing = Listing(
         title=_("%(year)s年会议统计") % {"year": year},

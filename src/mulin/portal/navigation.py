@@ -71,7 +71,10 @@ class StaffMenu:
     @property
     def start(self) -> str:
         """Return the URL of the viewer's first staff page, or "" if the viewer has none."""
-        return self.sections[0].items[0].href if self.sections else ""
+        if not self.sections:
+            return ""
+        first_item = self.sections[0].items[0]
+        return first_item.href
 
 
 @cache
@@ -135,7 +138,7 @@ def build_staff_menu(viewer: Viewer, path: str) -> StaffMenu:
 
     def collect_menu_items(group: MenuGroup, current: str) -> tuple[MenuItem, ...]:
         return tuple(
-            MenuItem(entry, reverse_url_or_empty(entry.url_name) + entry.query, entry.url_name == current)
+            MenuItem(entry, reverse_url_or_empty(entry.url_name) + entry.query, here=entry.url_name == current)
             for entry in entries
             if entry.group == group
         )
@@ -148,7 +151,7 @@ def build_staff_menu(viewer: Viewer, path: str) -> StaffMenu:
             is_open = is_first or is_current or (group, current_in_sidebar) == OPEN_ON_TODO
             sections.append(MenuSection(group, title, icon, items, is_open))
 
-    top_bar = collect_menu_items(MenuGroup.TOP_BAR, "")
+    top_bar = collect_menu_items(MenuGroup.TOP_BAR, current="")
     bottom_bar = collect_menu_items(MenuGroup.BOTTOM_BAR, current_in_bar)
     return StaffMenu(tuple(sections), top_bar, bottom_bar)
 
@@ -159,17 +162,28 @@ def list_menu_shortcuts(viewer: Viewer) -> list[MenuItem]:
     return [MenuItem(entry, reverse_url_or_empty(entry.url_name) + entry.query) for entry in shortcuts]
 
 
+def _find_menu_entry_for_task_kind(entries: Iterable[MenuEntry], kind: str) -> MenuEntry | None:
+    """Return the entry that has the longest prefix of a task type's name, or None."""
+    matches: list[tuple[int, MenuEntry]] = []
+    for entry in entries:
+        matches += [(len(prefix), entry) for prefix in entry.tasks if kind.startswith(prefix)]
+    if not matches:
+        return None
+
+    _length, best_entry = max(matches, key=lambda match: match[0])
+    return best_entry
+
+
 def count_tasks_by_menu_entry(sections: Iterable[MenuSection], kinds: Iterable[str]) -> dict[str, int]:
     """Count the open tasks for each menu entry and group; `kinds` holds one type name per task."""
     entries = [item.entry for section in sections for item in section.items]
     counts: Counter[str] = Counter()
     for kind, task_count in Counter(kinds).items():
-        # A task counts for the entry with the longest matching prefix, and always for the to-do page.
-        matches = [(len(prefix), entry) for entry in entries for prefix in entry.tasks if kind.startswith(prefix)]
+        # A task counts for its own entry, and always for the to-do page.
         counting_entries = [entry for entry in entries if entry.url_name == ALL_TASKS]
-        if matches:
-            _length, best_entry = max(matches, key=lambda match: match[0])
-            counting_entries.append(best_entry)
+        own_entry = _find_menu_entry_for_task_kind(entries, kind)
+        if own_entry is not None:
+            counting_entries.append(own_entry)
 
         keys = {name for entry in counting_entries for name in (entry.url_name, f"group:{entry.group}")}
         for key in keys:

@@ -68,15 +68,14 @@ def show_public_register(request: Request) -> HttpResponse:
         entries = list(page)
         lines = parse_entry_rows(entries)
         actor_names = get_public_actor_names({line.actor for line in lines})
-        table = [
-            (
-                entry,
-                link_thread(entry.thread),
-                actor_names.get(line.actor) or get_resident_label(line, entry.thread.kind),
-                describe_entry(entry.thread.kind, line)[0],
-            )
-            for entry, line in zip(entries, lines, strict=True)
-        ]
+
+        table = []
+        for entry, line in zip(entries, lines, strict=True):
+            link = link_thread(entry.thread)
+            actor_name = actor_names.get(line.actor) or get_resident_label(line, entry.thread.kind)
+            sentence, _detail = describe_entry(entry.thread.kind, line)
+            table.append((entry, link, actor_name, sentence))
+
         return render_to_string("portal/register_lines.html", {"request": request, "page": page, "table": table})
 
     context = {

@@ -28,6 +28,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.preferences import allow_public_caching
 from mulin.portal.public_pages import describe_thread_kind, get_thread_link
 
+# The kinds of threads that programs are told of.
 INDEXED_THREAD_KINDS = (
     "meeting",
     "resolution",
@@ -38,7 +39,7 @@ INDEXED_THREAD_KINDS = (
     "method",
     "article",
     "activity",
-)  # kinds of threads that programs are told of
+)
 STATIC_SITEMAP_PAGES = (
     "home",
     "calendar",
@@ -121,7 +122,8 @@ def serve_news_feed(request: Request) -> HttpResponse:
     feed_url = request.build_absolute_uri(reverse("news"))
     if requested_path:
         feed_url += f"?place={quote(requested_path, safe='')}"
-    home_url = reverse("community", args=[home.code]) if requested_path and home else reverse("home")
+    is_community_feed = bool(requested_path)
+    home_url = reverse("community", args=[home.code]) if home and is_community_feed else reverse("home")
     feed = Atom1Feed(
         title=_("%(place)s：最新动态") % {"place": name},
         link=request.build_absolute_uri(home_url),

@@ -21,6 +21,10 @@ from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.places.queries import find_place_by_address
 from mulin.core.places.table import HomeAddressFormatter
 
+_MAX_ADDRESS_LENGTH = 120
+# How many unknown doors an error message lists, and how many characters of each.
+_MAX_LISTED_DOORS = 10
+_MAX_LISTED_LENGTH = 40
 _BETWEEN_DOORS = re.compile(r"[\n,，、;；]+")
 
 
@@ -90,15 +94,16 @@ class GridForm(TokenForm):
 
     def _suggest_unused_grid_name(self) -> str:
         taken_keys = set(Grid.objects.filter(community=self.community).values_list("name_key", flat=True))
-        return next(f"第{number}网格" for number in range(1, len(taken_keys) + 2) if str(number) not in taken_keys)
+        # Of n + 1 numbers, at least one is not among the n taken.
+        free_number = next(number for number in range(1, len(taken_keys) + 2) if str(number) not in taken_keys)
+        return f"第{free_number}网格"
 
     def _build_initial_values(self, grid: Grid) -> dict[str, Any]:
         places = sorted(
             Place.objects.filter(grid_link__grid=grid), key=lambda place: build_natural_sort_key(place.path)
         )
         formatter = HomeAddressFormatter()
-        doors_with_addresses = [(formatter.format_address(place), place) for place in places if place.kind == Kind.DOOR]
-        self.linked_doors = dict(doors_with_addresses)
+        self.linked_doors = {formatter.format_address(place): place for place in places if place.kind == Kind.DOOR}
         return {
             "name": grid.name,
             "worker": grid.worker,
@@ -113,13 +118,14 @@ class GridForm(TokenForm):
         stripped_texts = [text.strip() for text in _BETWEEN_DOORS.split(self.cleaned_data["doors"])]
         texts = dict.fromkeys(text for text in stripped_texts if text)
         places_by_text = {
-            text: self.linked_doors.get(text) or find_place_by_address(self.community.path, text[:120])
+            text: self.linked_doors.get(text) or find_place_by_address(self.community.path, text[:_MAX_ADDRESS_LENGTH])
             for text in texts
         }
 
-        if unknown_doors := [text[:40] for text, place in places_by_text.items() if place is None]:
+        unknown_doors = [text[:_MAX_LISTED_LENGTH] for text, place in places_by_text.items() if place is None]
+        if unknown_doors:
             message = gettext("未找到以下门牌：%(doors)s。请核对；不同小区楼号相同时，请在前面加上小区名称。")
-            raise forms.ValidationError(message % {"doors": gettext("、").join(unknown_doors[:10])})
+            raise forms.ValidationError(message % {"doors": gettext("、").join(unknown_doors[:_MAX_LISTED_DOORS])})
 
         return [place for place in places_by_text.values() if place]
 

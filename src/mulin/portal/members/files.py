@@ -19,12 +19,16 @@ from mulin.core.spreadsheet.table import BadTable
 
 SUBGROUP = ImportField("subgroup", gettext_lazy("党小组"), ("党小组", "所在党小组", "所属党小组"))
 BARE_NUMBER = re.compile(r"[\d一二三四五六七八九十]+")
+_MOBILE_NUMBER = re.compile(r"1\d{10}")
 ADDRESS_UNITS = {"compound": "", "building": "幢", "unit": "单元", "door": ""}
 
 
 def _format_address(cells: Mapping[str, str]) -> str:
-    parts = [(cells.get(code, ""), unit) for code, unit in ADDRESS_UNITS.items()]
-    return "".join(text + unit if text.isdecimal() else text for text, unit in parts)
+    address = ""
+    for code, unit in ADDRESS_UNITS.items():
+        text = cells.get(code, "")
+        address += text + unit if text.isdecimal() else text
+    return address
 
 
 def convert_member_file_to_lines(data: bytes, group: Group) -> str:
@@ -45,15 +49,19 @@ def convert_member_file_to_lines(data: bytes, group: Group) -> str:
 
         cells = {code: line.cells[column].text for code, column in columns.items()}
         name = cells["name"]
+        if not name.isascii():
+            name = "".join(name.split())  # rolls pad names with blanks
+
         phone = cells.get("phone", "")
+        if not _MOBILE_NUMBER.fullmatch(phone):
+            phone = ""
+
         subgroup = cells.get("subgroup", "")
-        parts = (
-            name if name.isascii() else "".join(name.split()),  # rolls pad names with blanks
-            _format_address(cells),
-            phone if re.fullmatch(r"1\d{10}", phone) else "",
-            f"第{subgroup}组" if BARE_NUMBER.fullmatch(subgroup) else subgroup,
-        )
-        lines.append(" ".join(filter(None, parts)))
+        if BARE_NUMBER.fullmatch(subgroup):
+            subgroup = f"第{subgroup}组"
+
+        parts = (name, _format_address(cells), phone, subgroup)
+        lines.append(" ".join(part for part in parts if part))
 
     require(lines, _("表格中没有可添加的人员。"))
     return "\n".join(lines)

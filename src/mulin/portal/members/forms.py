@@ -59,10 +59,13 @@ class AddMembersForm(PasteForm):
             (entry, self.questions.find_field(entry), self._describe_match(entry)) for entry in self.questions.entries
         ]
 
+    def _is_member_already(self, entry: ListedName) -> bool:
+        return entry.is_certain and not self.members.isdisjoint(entry.candidates)
+
     @property
     def new_count(self) -> int:
         """Return how many of the names are not members yet."""
-        return sum(not (entry.is_certain and self.members & {*entry.candidates}) for entry in self.questions.entries)
+        return sum(not self._is_member_already(entry) for entry in self.questions.entries)
 
     def list_new_members(self) -> list[NewMember]:
         """Return the people of the valid form."""
@@ -117,5 +120,6 @@ class MembershipForm(forms.Form):
         """Return the details of the valid form."""
         values = {name: value for name, value in self.cleaned_data.items() if name != "based_on"}
         values["lesson_bringer"] = self.others.get(values.get("lesson_bringer", ""))
-        values["status"] = values.get("status", "").removeprefix(USUAL)
+        status = values.get("status", "")
+        values["status"] = "" if status == USUAL else status
         return MembershipDetails(**values)

@@ -59,7 +59,9 @@ class MemberRow:
     def lesson_bringer(self) -> str:
         """Return the name of the member who brings the lessons, while both belong to the branch."""
         bringer = self.membership.lesson_bringer
-        return bringer.person.name if self.status and bringer and not bringer.ends_on else ""
+        if not self.status or bringer is None or bringer.ends_on:
+            return ""
+        return bringer.person.name
 
 
 def _list_member_rows(group: Group, viewer: Viewer, today: date) -> list[MemberRow]:
@@ -99,9 +101,10 @@ def build_member_panel_context(request: Request, group: Group, today: date) -> d
         for tab, label in labels.items()
         if rows_by_tab[tab]
     ]
+    shows_tabs = len(tabs) > 1 or bool(rows_by_tab[FORMER])
     return {
         "member_count": len(rows_by_tab[""]),
-        "member_tabs": tabs if len(tabs) > 1 or rows_by_tab[FORMER] else [],
+        "member_tabs": tabs if shows_tabs else [],
         "members": Paginator(rows_by_tab[chosen_tab], PAGE_SIZE).get_page(request.GET.get("members_page")),
         "may_edit_members": member_actions.may_edit_member_list(request.viewer, group) and not group.ended_on,
     }
@@ -155,9 +158,8 @@ def _build_add_members_action(request: Request, group: Group, subject: ActionSub
             by=viewer,
             now=timezone.now(),
         )
-        messages.success(
-            request, ngettext("已添加 %(n)s 人。", "已添加 %(n)s 人。", len(added_members)) % {"n": len(added_members)}
-        )
+        added_count = len(added_members)
+        messages.success(request, ngettext("已添加 %(n)s 人。", "已添加 %(n)s 人。", added_count) % {"n": added_count})
         return None
 
     action = Action(
@@ -180,6 +182,7 @@ def _get_requested_membership(request: Request, group: Group) -> Membership:
         raise Http404 from error
 
     memberships = gate.filter_visible(group.memberships.filter(person__uuid=person_uuid), request.viewer, "read")
+    # Somebody who left and came back has several: take the running one, else the last to end.
     membership = memberships.select_related("person", "group").order_by(F("ends_on").desc(nulls_first=True)).first()
     if membership is None:
         raise Http404

@@ -35,7 +35,7 @@ from mulin.portal.search.question import list_subject_words, parse_everyday_word
 
 NUMBER = "thread__number"
 NUMBERS = (NUMBER, "number")  # columns in which no Chinese word need be looked for
-_LATIN = re.compile("[0-9A-Za-z]")
+_LATIN_LETTER_OR_DIGIT = re.compile("[0-9A-Za-z]")
 SHORTEST_TELLING_WORD = 3  # a shorter word appears in many texts that are about something else
 MOST_UNITS = 3  # words that fit more units name a kind of unit, not a firm
 KINDS_WITH_OWN_SOURCE = (
@@ -53,11 +53,14 @@ KINDS_WITH_OWN_SOURCE = (
 
 def _build_words_or_phone_filter(words: str, *columns: str, phone: str = "") -> Q:
     """Return a filter matching rows that have every word in some column, or the query as their telephone."""
-    useful_columns = [column for column in columns if column not in NUMBERS or _LATIN.search(normalize_input(words))]
+    may_be_number = _LATIN_LETTER_OR_DIGIT.search(normalize_input(words)) is not None
+    useful_columns = [column for column in columns if may_be_number or column not in NUMBERS]
     has_words = index.build_column_search_filter(words, useful_columns or columns)
 
     digits = phones.parse_phone_search(words) if phone else ""
-    return has_words | Q(bare__contains=digits) if digits else has_words
+    if not digits:
+        return has_words
+    return has_words | Q(bare__contains=digits)  # callers alias `bare` to the digits of the telephone column
 
 
 def make_column_search_function(
@@ -106,7 +109,7 @@ def search_notices_by_subject(_viewer: Viewer, words: str) -> QuerySet[Article]:
     subjects = parse_everyday_words(words).subjects
     notices = list_published_articles("", timezone.now(), kinds=[ArticleKind.NOTICE])
     for subject in subjects:
-        mentions = Q(pk__in=[])
+        mentions = Q(pk__in=[])  # matches nothing
         for word in list_subject_words(subject):
             mentions |= Q(title__contains=word)
             if len(word) >= SHORTEST_TELLING_WORD:
@@ -137,7 +140,9 @@ def search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
 def search_matters_in_other_communities(viewer: Viewer, words: str) -> QuerySet[Matter]:
     """Search the public matters outside a staff member's own communities."""
     own_scope = viewer.build_scope_filter("voice.read")
-    return search_matters(viewer, words).exclude(own_scope) if own_scope else Matter.objects.none()
+    if not own_scope:  # an empty Q: every community is the viewer's own
+        return Matter.objects.none()
+    return search_matters(viewer, words).exclude(own_scope)
 
 
 def search_units(viewer: Viewer, words: str) -> QuerySet[Group]:
@@ -157,13 +162,14 @@ def search_public_units(viewer: Viewer, words: str) -> QuerySet[Group]:
 
 
 def search_matters_by_responsible_unit(viewer: Viewer, words: str) -> QuerySet[Matter]:
+    # One more than the limit is read, to notice that there are too many.
     unit_ids = list(search_public_units(viewer, words).values_list("pk", flat=True)[: MOST_UNITS + 1])
-    matters = Matter.objects.exclude(phase=Phase.MERGED).filter(
-        holder__in=unit_ids if len(unit_ids) <= MOST_UNITS else []
-    )
-    is_own = ExpressionWrapper(
-        viewer.build_scope_filter("voice.read") or Value(value=True), output_field=BooleanField()
-    )
+    if len(unit_ids) > MOST_UNITS:
+        unit_ids = []
+    matters = Matter.objects.exclude(phase=Phase.MERGED).filter(holder__in=unit_ids)
+
+    own_scope = viewer.build_scope_filter("voice.read")  # an empty Q if every community is the viewer's own
+    is_own = ExpressionWrapper(own_scope or Value(value=True), output_field=BooleanField())
     return gate.filter_visible(matters, viewer, "search").annotate(own=is_own)
 
 

@@ -21,7 +21,8 @@ _transpile_cached = lru_cache(maxsize=64)(transpile_css)
 def _write_transpiled_stylesheet(source: str) -> Path:
     """Write a style sheet rewritten for old browsers into the home folder, unless it is up to date."""
     css = _transpile_cached(Path(source).read_text(encoding="utf-8")).encode()
-    target = Path(settings.MULIN_STYLES, Path(source).as_posix().rpartition("/static/")[2])
+    _app_folder, _separator, static_path = Path(source).as_posix().rpartition("/static/")
+    target = Path(settings.MULIN_STYLES, static_path)
     if not target.is_file() or target.read_bytes() != css:
         target.parent.mkdir(parents=True, exist_ok=True)
         draft = target.with_suffix(f".{uuid4().hex}")  # another process may be serving the target
@@ -36,7 +37,9 @@ class LoweringFinder(AppDirectoriesFinder):
     def find_in_app(self, app: str, path: str) -> str | None:
         """Return the file to serve for a path: the rewritten copy for a style sheet, else the source."""
         source = super().find_in_app(app, path)
-        return str(_write_transpiled_stylesheet(source)) if source and path.endswith(".css") else source
+        if source and path.endswith(".css"):
+            return str(_write_transpiled_stylesheet(source))
+        return source
 
     def list(self, ignore_patterns: Iterable[str] | None) -> Iterator[tuple[str, Any]]:
         """Yield every static file with its storage, building the rewritten style sheets on the way."""
