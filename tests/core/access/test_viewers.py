@@ -88,10 +88,15 @@ def test_a_grant_holds_from_its_first_day_to_its_last_unless_it_is_taken_away(to
     march_2 = date(2026, 3, 2)
     march_4 = date(2026, 3, 4)
 
-    assert list_days_with_powers(create_grant(town, "worker", starts_on=march_2, ends_on=march_4).login) == [2, 3, 4]
-    assert list_days_with_powers(create_grant(town, "worker", starts_on=march_4).login) == [4, 5, 6]
-    assert list_days_with_powers(create_grant(town, "worker", ends_on=march_4, ended_at=NOW).login) == []
-    assert list_days_with_powers(create_grant(town, "abolished role").login) == []
+    limited_grant = create_grant(town, "worker", starts_on=march_2, ends_on=march_4)
+    open_grant = create_grant(town, "worker", starts_on=march_4)
+    withdrawn_grant = create_grant(town, "worker", ends_on=march_4, ended_at=NOW)
+    unknown_role_grant = create_grant(town, "abolished role")
+
+    assert list_days_with_powers(limited_grant.login) == [2, 3, 4]
+    assert list_days_with_powers(open_grant.login) == [4, 5, 6]
+    assert list_days_with_powers(withdrawn_grant.login) == []
+    assert list_days_with_powers(unknown_role_grant.login) == []
 
 
 def test_a_stand_in_loses_her_powers_with_the_colleague(town):
@@ -99,26 +104,23 @@ def test_a_stand_in_loses_her_powers_with_the_colleague(town):
     ended_grant = create_grant(town, "worker", ended_at=NOW)
     disabled_login_grant = create_grant(town, "worker")
     Login.objects.filter(pk=disabled_login_grant.login_id).update(is_active=False)
-    stand_ins = [
-        create_grant(town, "worker", stands_for=grant, ends_on=TODAY).login
-        for grant in (active_grant, ended_grant, disabled_login_grant)
-    ]
 
-    assert [list_days_with_powers(login) for login in stand_ins] == [[1, 2], [], []]
+    for colleagues_grant, days in ((active_grant, [1, 2]), (ended_grant, []), (disabled_login_grant, [])):
+        stand_in = create_grant(town, "worker", stands_for=colleagues_grant, ends_on=TODAY).login  # until 2 March
+        assert list_days_with_powers(stand_in) == days
 
 
 def test_a_viewer_names_her_login_person_home_and_unit(town):
-    def describe_viewer(role):
+    for role, person, home, groups in (
+        ("resident", str(town.resident.uuid), "BG/GH/", set()),
+        ("worker", str(town.people["worker"].uuid), "BG/GH/", set()),
+        ("office", "", "", set()),
+        ("unit", "", "", {str(town.unit.uuid)}),
+    ):
         viewer = town.viewers[role]
-        return viewer.ref, viewer.name, viewer.person, viewer.home, viewer.groups, viewer.slips
-
-    resident_uuid = str(town.resident.uuid)
-    worker_uuid = str(town.people["worker"].uuid)
-    unit_uuid = str(town.unit.uuid)
-    assert describe_viewer("resident") == (town.ref("resident"), "resident", resident_uuid, "BG/GH/", set(), set())
-    assert describe_viewer("worker") == (town.ref("worker"), "worker", worker_uuid, "BG/GH/", set(), set())
-    assert describe_viewer("office") == (town.ref("office"), "office", "", "", set(), set())
-    assert describe_viewer("unit") == (town.ref("unit"), "unit", "", "", {unit_uuid}, set())
+        assert (viewer.ref, viewer.name) == (town.ref(role), role)
+        assert (viewer.person, viewer.home, viewer.groups) == (person, home, groups), role
+        assert viewer.slips == set(), role
 
 
 def test_the_login_of_a_merged_record_is_the_person_who_was_kept(town):
@@ -151,15 +153,15 @@ def open_session(client, login: Login | None, how: str = sessions.PASSWORD, fact
 
 
 def find_viewer(request) -> Viewer:
-    ViewerMiddleware(lambda passed_request: HttpResponse(passed_request.viewer.ref))(request)
+    middleware = ViewerMiddleware(lambda passed_request: HttpResponse(passed_request.viewer.ref))
+    middleware(request)
     return request.found_viewer
 
 
 def test_a_worker_has_her_powers_only_after_her_own_second_factor_and_never_by_card(town, client):
     worker = town.logins["worker"]
-    own_factor, other_factor = (
-        SecondFactor.objects.create(user=login, confirmed=True) for login in (worker, town.logins["office"])
-    )
+    own_factor = SecondFactor.objects.create(user=worker, confirmed=True)
+    other_factor = SecondFactor.objects.create(user=town.logins["office"], confirmed=True)
 
     def get_session_verbs(**session_options):
         viewer = find_viewer(open_session(client, worker, **session_options))
@@ -167,7 +169,7 @@ def test_a_worker_has_her_powers_only_after_her_own_second_factor_and_never_by_c
         return viewer.verbs
 
     # The grant begins today in local time, while in UTC it is still yesterday.
-    assert "voice.read" in get_session_verbs(factor=own_factor)  # her grant begins today, which in UTC is tomorrow
+    assert "voice.read" in get_session_verbs(factor=own_factor)
     assert get_session_verbs() == set()
     assert get_session_verbs(factor=other_factor) == set()
     assert get_session_verbs(how=sessions.CARD, factor=own_factor) == set()
@@ -175,12 +177,17 @@ def test_a_worker_has_her_powers_only_after_her_own_second_factor_and_never_by_c
 
 def test_card_session_does_not_act_for_a_unit(town, client):
     unit = town.logins["unit"]
-    assert find_viewer(open_session(client, unit)).groups == {str(town.unit.uuid)}
-    assert find_viewer(open_session(client, unit, sessions.CARD)).groups == set()
+
+    password_request = open_session(client, unit)
+    assert find_viewer(password_request).groups == {str(town.unit.uuid)}
+
+    card_request = open_session(client, unit, how=sessions.CARD)
+    assert find_viewer(card_request).groups == set()
 
 
 def test_without_a_login_only_slips_count_and_an_expired_session_keeps_nothing(town, client, time_machine):
-    assert find_viewer(open_session(client, None)) == Viewer(slips=frozenset({"slip"}))
+    anonymous_request = open_session(client, login=None)
+    assert find_viewer(anonymous_request) == Viewer(slips=frozenset({"slip"}))
 
     request = open_session(client, town.logins["unit"])
     time_machine.move_to(NOW + 12 * HOUR, tick=False)

@@ -65,16 +65,15 @@ def test_bringing_in_each_kind_of_list(s: Scene) -> None:
     open_account_books(place=s.world.gh, kind="collective", name="桂花合作社", **s.system)
     open_lending_station(facility=create_facility("桂花图书室", s.world.gh), group=s.world.committee, **s.system)
     for kind, (allowed, text) in LISTS.items():
-        options = {
-            "allowed": "" if kind == "people" else allowed,
-            "by": s.steward if kind == "logins" else s.secretary,
-        }
+        allowed_instead = "" if kind == "people" else allowed  # the decorator states the rule for people
+        importer = s.steward if kind == "logins" else s.secretary
         s.do(
             lists.import_list,
             *build_import_arguments(s, kind, text),
             community=s.world.gh,
             succeeded=has_imported_cleanly,
-            **options,
+            allowed=allowed_instead,
+            by=importer,
         )
 
 

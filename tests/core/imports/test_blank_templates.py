@@ -31,28 +31,28 @@ def test_template_headings_are_read_back_without_their_hints(code: str, language
     assert len(sheet.lines) == 1
 
 
-@pytest.mark.parametrize(("language", "colon", "mark"), [("zh-hans", "：", "；"), ("en", ": ", "; ")])
-def test_every_choice_named_in_a_hint_is_accepted(language: str, colon: str, mark: str) -> None:
+@pytest.mark.parametrize(("language", "colon", "separator"), [("zh-hans", "：", "；"), ("en", ": ", "; ")])
+def test_every_choice_named_in_a_hint_is_accepted(language: str, colon: str, separator: str) -> None:
     open_account_books(place=build_world().gh, kind="collective", name="甲", by=SYSTEM, now=timezone.now())
     with translation.override(language):
-        choice_columns = [
-            (kind, field, hint)
-            for kind in IMPORT_TYPES.values()
-            for field, hint in hints.list_column_hints(kind)
-            if colon in hint
-        ]
+        choice_columns = []
+        for kind in IMPORT_TYPES.values():
+            choice_columns += [(kind, field, hint) for field, hint in hints.list_column_hints(kind) if colon in hint]
 
         assert len(choice_columns) >= 14
 
         for kind, field, hint in choice_columns:
-            words = [*hint.partition(colon)[2].split(mark), "城堡"]
+            _lead_in, _colon, choices = hint.partition(colon)
+            words = [*choices.split(separator), "城堡"]  # one row for each choice, and one for a word that is none
             offered_fields = [column for column in kind.fields if column.offered]
             rows = [[word if column == field else "甲" for column in offered_fields] for word in words]
             sheet = read_spreadsheet(build_csv([hints.build_template_headings(kind), *rows]))
 
-            plan = kind.make(by=SYSTEM, now=timezone.now()).check(sheet, guess_column_mapping(kind.fields, sheet.head))
+            importer = kind.make(by=SYSTEM, now=timezone.now())
+            plan = importer.check(sheet, guess_column_mapping(kind.fields, sheet.head))
 
-            refused_words = [words[problem.line - 2] for problem in plan.problems if problem.column == field.label]
+            word_by_line = dict(enumerate(words, start=2))  # line 1 is the heading
+            refused_words = [word_by_line[problem.line] for problem in plan.problems if problem.column == field.label]
             assert refused_words == ["城堡"], hint
 
 
@@ -68,4 +68,6 @@ def test_a_steward_is_told_who_brings_in_the_list(code: str) -> None:
     assert "社工、社区书记、街道办" in page
     assert 'type="file"' not in page
     assert "写法" in get_body(steward.get(f"{address}{code}.csv"))
-    assert upload(steward, "姓名\n王桂芳\n", address).status_code == 404
+
+    upload_response = upload(steward, "姓名\n王桂芳\n", address)
+    assert upload_response.status_code == 404

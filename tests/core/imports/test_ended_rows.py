@@ -1,6 +1,7 @@
 """What each kind of list stores for a row that has ended, that it is stored once, and that it can be undone."""
 
 from datetime import date
+from typing import NamedTuple
 
 import pytest
 from django.urls import reverse
@@ -29,6 +30,14 @@ HOTLINE = (
     "DH2511030003,2025-11-03 10:05:00,郦先生,,否,井盖响,北门,办理中,\n"
 )
 CLOSED = {"secret:是否保密": "secret", "state:办理状态:已办结": "answered", "state:办理状态:已撤单": "withdrawn"}
+
+
+class Counts(NamedTuple):
+    """What `import_rows` returns when no row has a problem; a problem follows these three."""
+
+    new: int = 0
+    changed: int = 0
+    same: int = 0
 
 
 @pytest.fixture
@@ -62,34 +71,43 @@ def test_residents_who_died_or_left_get_a_departure_date(world):
     answers = {"state:死亡日期:是": "ended", "state:姓名:迁出": "ended"}
     departures = Person.objects.filter(name__startswith="孙").order_by("pk").values_list("name", "left_on")
 
-    assert import_rows("people", text, answers, community=world.gh, by=world.worker) == (2, 1, 0)
+    outcome = import_rows("people", text, answers, community=world.gh, by=world.worker)
+    assert outcome == Counts(new=2, changed=1)
     assert [(name, bool(day)) for name, day in departures.all()] == [("孙一", True), ("孙二", True), ("孙三", False)]
     assert departures.first() == ("孙一", date(2025, 3, 1))
-    assert import_rows("people", text, answers, community=world.gh) == (0, 0, 3)
-    assert "2099" in import_rows("people", text.replace("2025", "2099"), answers, community=world.gh)[3]
+
+    outcome = import_rows("people", text, answers, community=world.gh)
+    assert outcome == Counts(same=3)
+
+    *_counts, problem = import_rows("people", text.replace("2025", "2099"), answers, community=world.gh)
+    assert "2099" in problem
 
     undo_last_import()
     assert list(departures.all()) == [("孙一", None)]
 
 
 def test_helpers_and_assessments_end_only_when_unpaired(world):
-    helpers = "姓名,社区,培训管到哪天,状态\n李志强,GH,{}\n"
-    homes = "姓名,社区,需要帮什么,有多要紧,多久去一次,本人签了字,状态\n王桂芳,GH,{}\n"
-    import_rows("helpers", helpers.format("2099-12-31,正常"))
-    import_rows("homes", homes.format("有人说说话,1,每周一次,是,正常"))
+    helpers_head = "姓名,社区,培训管到哪天,状态\n"
+    homes_head = "姓名,社区,需要帮什么,有多要紧,多久去一次,本人签了字,状态\n"
+    import_rows("helpers", f"{helpers_head}李志强,GH,2099-12-31,正常\n")
+    import_rows("homes", f"{homes_head}王桂芳,GH,有人说说话,1,每周一次,是,正常\n")
     ending_lists = [
-        ("helpers", helpers.format(",退出\n没登记,GH,,退出"), {"state:状态:退出": "ended"}),
-        ("homes", homes.format(",,,,去世\n没登记,GH,,,,,去世"), {"state:状态:去世": "ended"}),
+        ("helpers", f"{helpers_head}李志强,GH,,退出\n没登记,GH,,退出\n", {"state:状态:退出": "ended"}),
+        ("homes", f"{homes_head}王桂芳,GH,,,,,去世\n没登记,GH,,,,,去世\n", {"state:状态:去世": "ended"}),
     ]
     pair = Pair.objects.create(helper=Helper.objects.get(), person=world.wang, made_at=NOON)
 
-    assert ["仍在结对中" in import_rows(*import_arguments)[3] for import_arguments in ending_lists] == [True, True]
+    for import_arguments in ending_lists:
+        *_counts, problem = import_rows(*import_arguments)
+        assert "仍在结对中" in problem
 
     pair.delete()
     active_querysets = (Helper.objects.filter(left_at=None), Assessment.objects.filter(ended_at=None))
     for import_arguments, active_rows in zip(ending_lists, active_querysets, strict=True):
-        assert import_rows(*import_arguments) == (0, 1, 1)
-        assert import_rows(*import_arguments) == (0, 0, 2)
+        outcome = import_rows(*import_arguments)
+        assert outcome == Counts(changed=1, same=1)
+        outcome = import_rows(*import_arguments)
+        assert outcome == Counts(same=2)
         assert active_rows.count() == 0
 
         undo_last_import()
@@ -103,9 +121,12 @@ def test_closed_facilities_are_ended(world):
     answers = {"state:状态:停业": "ended"}
     still_open = Facility.objects.filter(ends_on=None).values_list("name", flat=True)
 
-    assert import_rows("facilities", closed_list, answers) == (1, 1, 0)
+    outcome = import_rows("facilities", closed_list, answers)
+    assert outcome == Counts(new=1, changed=1)
     assert list(still_open.all()) == []
-    assert import_rows("facilities", closed_list, answers) == (0, 0, 2)
+
+    outcome = import_rows("facilities", closed_list, answers)
+    assert outcome == Counts(same=2)
 
     undo_last_import()
     assert list(still_open.all()) == ["惠民菜场"]
@@ -113,7 +134,9 @@ def test_closed_facilities_are_ended(world):
 
 def test_a_second_list_of_facilities_adds_its_rows(world):
     import_rows("facilities", "名称,哪一样,社区\n惠民菜场,买菜,GH\n")
-    assert import_rows("facilities", "名称,哪一样,社区\n便民药店,药店,GH\n") == (1, 0, 0)
+    outcome = import_rows("facilities", "名称,哪一样,社区\n便民药店,药店,GH\n")
+
+    assert outcome == Counts(new=1)
     assert set(Facility.objects.values_list("name", flat=True)) == {"惠民菜场", "便民药店"}
 
 
@@ -125,14 +148,13 @@ def test_dissolved_units_are_ended_unless_they_have_members(world):
     answers = {"state:状态:注销": "ended"}
     ended_names = Group.objects.exclude(ended_on=None).order_by("pk").values_list("name", flat=True)
 
-    assert import_rows("units", closed_list, answers) == (
-        1,
-        1,
-        0,
-        "白云药房仍有成员或任职人员，请在“单位与组织”中撤销。",
-    )
+    *counts, problem = import_rows("units", closed_list, answers)
+    assert Counts(*counts) == Counts(new=1, changed=1)
+    assert problem == "白云药房仍有成员或任职人员，请在“单位与组织”中撤销。"
     assert list(ended_names.all()) == ["青松超市", "红叶饭店"]
-    assert import_rows("units", closed_list, answers)[:3] == (0, 0, 2)
+
+    *counts, _problem = import_rows("units", closed_list, answers)
+    assert Counts(*counts) == Counts(same=2)
 
     undo_last_import()
     assert list(ended_names.all()) == []
@@ -145,9 +167,13 @@ def test_workers_who_left_are_disabled_except_stewards(world):
     answers = {"state:状态:离职": "ended"}
     active_flags = Login.objects.filter(username__startswith="孙").order_by("pk").values_list("is_active", flat=True)
 
-    assert import_rows("logins", leavers_list, answers) == (0, 1, 1, "该账号不能通过导入停用，请在账号页面操作。")
+    *counts, problem = import_rows("logins", leavers_list, answers)
+    assert Counts(*counts) == Counts(changed=1, same=1)
+    assert problem == "该账号不能通过导入停用，请在账号页面操作。"
     assert list(active_flags.all()) == [False, True]
-    assert import_rows("logins", leavers_list, answers)[:3] == (0, 0, 2)
+
+    *counts, _problem = import_rows("logins", leavers_list, answers)
+    assert Counts(*counts) == Counts(same=2)
 
     undo_last_import()
     assert list(active_flags.all()) == [True, True]
@@ -155,7 +181,9 @@ def test_workers_who_left_are_disabled_except_stewards(world):
 
 def test_closed_and_confidential_tickets(world):
     assert [question.key for question in prepare_draft("voices", HOTLINE).open_questions] == list(CLOSED)
-    assert import_rows("voices", HOTLINE, CLOSED, community=world.gh, by=world.worker) == (3, 0, 0)
+
+    outcome = import_rows("voices", HOTLINE, CLOSED, community=world.gh, by=world.worker)
+    assert outcome == Counts(new=3)
 
     voices = Voice.objects.order_by("pk")
     assert list(voices.values_list("state", "speaker_name", "speaker_phone", "for_unit")) == [
@@ -167,7 +195,9 @@ def test_closed_and_confidential_tickets(world):
     assert voices[0].heard_at.isoformat() == "2025-11-03T00:05:00+00:00"
     assert "已拆除" in [sealed.text for sealed in Sealed.objects.all()]
     assert not Notification.objects.exists()
-    assert import_rows("voices", HOTLINE, dict.fromkeys(CLOSED, "keep"), community=world.gh) == (0, 0, 3)
+
+    outcome = import_rows("voices", HOTLINE, dict.fromkeys(CLOSED, "keep"), community=world.gh)
+    assert outcome == Counts(same=3)
 
     undo_last_import()
     assert set(voices.values_list("state", flat=True)) == {"mistake"}

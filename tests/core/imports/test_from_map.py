@@ -33,7 +33,8 @@ def write_node(number: int, lon: float, lat: float = 30.0005, **tags: str) -> st
 
 def write_way(number: int, nodes: list[int], **tags: str) -> str:
     tag_elements = "".join(f'<tag k="{key}" v="{value}"/>' for key, value in tags.items())
-    return f'<way id="{number}">' + "".join(f'<nd ref="{node}"/>' for node in nodes) + f"{tag_elements}</way>"
+    node_elements = "".join(f'<nd ref="{node}"/>' for node in nodes)
+    return f'<way id="{number}">{node_elements}{tag_elements}</way>'
 
 
 MAP = "".join(
@@ -85,10 +86,13 @@ def test_ticked_facilities_are_registered_once_and_can_be_undone(world: World) -
     osm_keys = list_ticks(worker, FACILITIES)
 
     assert sorted(osm_keys) == ["node/10", "node/11", "node/12", "node/13"]
-    assert worker.post(FACILITIES, {"community": "YX", "ticked": osm_keys, "key": "b"}).status_code == 422
+
+    other_community_response = worker.post(FACILITIES, {"community": "YX", "ticked": osm_keys, "key": "b"})
+    assert other_community_response.status_code == 422
 
     for _press in range(2):
-        assert worker.post(FACILITIES, {"community": "GH", "ticked": osm_keys, "key": "b"}).status_code == 302
+        response = worker.post(FACILITIES, {"community": "GH", "ticked": osm_keys, "key": "b"})
+        assert response.status_code == 302
 
     assert sorted(Facility.objects.values_list("lon_e7", "name", "hours", "step_free", "source")) == [
         (1200010000, "桂花药店", "Mo-Fr 09:00-17:00", "", "看过"),
@@ -115,6 +119,7 @@ def test_a_building_is_placed_only_where_estate_and_number_leave_no_doubt(world:
     assert not Place.objects.exclude(lon_e7=None).exists()
 
     worker.post(BUILDINGS, {"ticked": osm_keys, "key": "b"})
+    # The map has two buildings numbered 4, and number 5 lies outside the estate.
     assert sorted(Place.objects.exclude(lon_e7=None).values_list("path", "lon_e7")) == [
         ("BG/GH/GHY/1/", 1200004000),
         ("BG/GH/GHY/2/", 1200008000),
@@ -124,5 +129,10 @@ def test_a_building_is_placed_only_where_estate_and_number_leave_no_doubt(world:
 
 def test_a_street_made_by_the_map_command_starts_small(tmp_path) -> None:
     (tmp_path / "map.osm").write_bytes(MAP)
-    assert cli.main(["import", "streets", str(tmp_path / "map.osm")]) == 0
-    assert [get_feature_switches().is_on(code, "JD/") for code in ("notices", "nearby", "care")] == [True, True, False]
+    exit_code = cli.main(["import", "streets", str(tmp_path / "map.osm")])
+
+    assert exit_code == 0
+    switches = get_feature_switches()
+    assert switches.is_on("notices", "JD/")
+    assert switches.is_on("nearby", "JD/")
+    assert not switches.is_on("care", "JD/")

@@ -1,3 +1,5 @@
+from typing import NamedTuple
+
 import pytest
 
 from mulin.core.gate import SYSTEM
@@ -40,8 +42,14 @@ def list_problem_cells(plan):
     return [(problem.line, problem.column) for problem in plan.problems]
 
 
+class Counts(NamedTuple):
+    new: int = 0
+    changed: int = 0
+    same: int = 0
+
+
 def count_outcomes(plan):
-    return plan.new, plan.changed, plan.same
+    return Counts(plan.new, plan.changed, plan.same)
 
 
 PEOPLE = (
@@ -55,7 +63,8 @@ PEOPLE = (
 def test_people_come_in_with_their_doors_and_households(town):
     plan = import_text("people", PEOPLE)
 
-    assert (count_outcomes(plan), plan.problems) == ((3, 0, 0), [])
+    assert count_outcomes(plan) == Counts(new=3)
+    assert plan.problems == []
 
     people = {person.name: person for person in Person.objects.select_related("place", "household__door")}
     assert {name: person.place_path for name, person in people.items()} == {
@@ -68,11 +77,13 @@ def test_people_come_in_with_their_doors_and_households(town):
 def test_the_same_list_again_makes_no_doubles(town):
     import_text("people", PEOPLE)
 
-    assert count_outcomes(import_text("people", PEOPLE)) == (0, 0, 3)
-    assert (Person.objects.count(), Household.objects.count()) == (3, 3)
+    plan = import_text("people", PEOPLE)
+    assert count_outcomes(plan) == Counts(same=3)
+    assert Person.objects.count() == 3
+    assert Household.objects.count() == 3
 
     plan = import_text("people", PEOPLE.replace("13800001234", "13900001234"))
-    assert count_outcomes(plan) == (0, 1, 2)
+    assert count_outcomes(plan) == Counts(changed=1, same=2)
     assert Person.objects.get(name="王桂芳").phone == "13900001234"
 
 
@@ -86,7 +97,9 @@ def test_an_empty_cell_changes_nothing(town):
 
 def test_list_number_identifies_a_person_after_a_move(town):
     import_text("people", "编号,姓名,社区,门牌\nA001,王桂芳,GH,3-201\n")
-    assert count_outcomes(import_text("people", "编号,姓名,社区,门牌\nA001,王桂芳,GH,4-101\n")) == (0, 1, 0)
+    plan = import_text("people", "编号,姓名,社区,门牌\nA001,王桂芳,GH,4-101\n")
+
+    assert count_outcomes(plan) == Counts(changed=1)
 
     person = Person.objects.select_related("household__door").get()
     assert (person.place_path, person.household.door.path) == ("BG/GH/4/101/", "BG/GH/4/101/")
@@ -98,13 +111,17 @@ def test_a_number_with_another_name_is_asked_about(town):
 
     assert list_problem_cells(plan) == [(2, "姓名")]
     assert "王桂芳（3幢201）" in plan.problems[0].what
-    assert count_outcomes(import_text("people", "编号,姓名,社区,门牌,同一位\nA001,王桂英,GH,4-101,是\n")) == (0, 1, 0)
+
+    plan = import_text("people", "编号,姓名,社区,门牌,同一位\nA001,王桂英,GH,4-101,是\n")
+    assert count_outcomes(plan) == Counts(changed=1)
     assert Person.objects.get().name == "王桂英"
 
 
 def test_who_was_registered_by_hand_is_not_doubled(town):
     wang = add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
-    assert count_outcomes(import_text("people", PEOPLE)) == (2, 1, 0)
+    plan = import_text("people", PEOPLE)
+
+    assert count_outcomes(plan) == Counts(new=2, changed=1)
 
     wang.refresh_from_db()
     assert wang.phone == "13800001234"
@@ -113,8 +130,12 @@ def test_who_was_registered_by_hand_is_not_doubled(town):
 def test_two_of_one_name_are_told_apart_by_year(town):
     for year in (1944, 1980):
         add_person(name="王桂芳", place=town.door, birth_year=year, by=SYSTEM, now=NOW)
-    assert count_outcomes(import_text("people", PEOPLE)) == (2, 1, 0)
-    assert list_problem_cells(import_text("people", "姓名,社区,门牌\n王桂芳,GH,3-201\n")) == [(2, "姓名")]
+
+    plan = import_text("people", PEOPLE)
+    assert count_outcomes(plan) == Counts(new=2, changed=1)
+
+    plan_without_year = import_text("people", "姓名,社区,门牌\n王桂芳,GH,3-201\n")
+    assert list_problem_cells(plan_without_year) == [(2, "姓名")]
 
 
 def test_every_error_is_reported_and_nothing_is_stored(town):
@@ -167,7 +188,8 @@ def test_all_errors_of_a_row_are_reported_at_once(town, kind, row, columns):
     assert {line for line, _column in list_problem_cells(plan)} == {2}
     assert sorted(column for _line, column in list_problem_cells(plan)) == sorted(columns)
     assert all(problem.what.endswith("。") for problem in plan.problems)
-    assert (plan.rows, count_outcomes(plan)) == (1, (0, 0, 0))
+    assert plan.rows == 1
+    assert count_outcomes(plan) == Counts(new=0, changed=0, same=0)
 
 
 def test_a_building_written_only_beside_its_first_household_is_asked_for(town):
@@ -177,16 +199,21 @@ def test_a_building_written_only_beside_its_first_household_is_asked_for(town):
 
 
 def test_rows_that_do_not_say_belong_to_the_chosen_community(town):
-    assert count_outcomes(import_text("people", "姓名\n王桂芳\n", community=town.gh)) == (1, 0, 0)
+    plan = import_text("people", "姓名\n王桂芳\n", community=town.gh)
+
+    assert count_outcomes(plan) == Counts(new=1)
     assert Person.objects.get().place == town.gh
 
 
+def import_numeric_phone(number, **options):
+    """Import one resident whose telephone cell is typed as a number."""
+    cells = (SheetCell("王"), SheetCell(number, number=True))
+    sheet = Sheet(("姓名", "电话"), (SheetRow(2, cells),))
+    return import_list(IMPORT_TYPES["people"], sheet, {"name": 0, "phone": 1}, by=SYSTEM, now=NOW, **options)
+
+
 def test_numeric_phone_that_lost_its_leading_zero_is_refused():
-    head = ("姓名", "电话")
-    cells = (SheetCell("王"), SheetCell("57188001234", number=True))
-    plan = import_list(
-        IMPORT_TYPES["people"], Sheet(head, (SheetRow(2, cells),)), {"name": 0, "phone": 1}, by=SYSTEM, now=NOW
-    )
+    plan = import_numeric_phone("57188001234")
 
     assert list_problem_cells(plan) == [(2, "社区或村"), (2, "电话")]
     assert "文本" in plan.problems[1].what
@@ -194,8 +221,7 @@ def test_numeric_phone_that_lost_its_leading_zero_is_refused():
 
 @pytest.mark.parametrize("number", ["13800001234", "88001234"])
 def test_other_telephones_may_be_numbers(town, number):
-    sheet = Sheet(("姓名", "电话"), (SheetRow(2, (SheetCell("王"), SheetCell(number, number=True))),))
-    import_list(IMPORT_TYPES["people"], sheet, {"name": 0, "phone": 1}, by=SYSTEM, now=NOW, community=town.gh)
+    import_numeric_phone(number, community=town.gh)
     assert Person.objects.get().phone == number
 
 
@@ -208,10 +234,12 @@ def test_worker_imports_only_into_her_own_community(town):
     plan = import_text("people", PEOPLE, by=town.worker)
     assert list_problem_cells(plan) == [(4, "社区或村")]
     assert "登记权限" in plan.problems[0].what
-    assert list_problem_cells(import_text("units", "名称,类别\n物业,物业\n", by=town.secretary)) == [(2, "在哪里")]
-    assert list_problem_cells(import_text("places", "类别,代号,名称\n社区,AB,新社区\n", by=town.secretary)) == [
-        (2, "在哪里下面")
-    ]
+
+    plan = import_text("units", "名称,类别\n物业,物业\n", by=town.secretary)
+    assert list_problem_cells(plan) == [(2, "在哪里")]
+
+    plan = import_text("places", "类别,代号,名称\n社区,AB,新社区\n", by=town.secretary)
+    assert list_problem_cells(plan) == [(2, "在哪里下面")]
 
 
 def test_somebody_of_another_place_is_not_taken_over(town):
@@ -221,11 +249,13 @@ def test_somebody_of_another_place_is_not_taken_over(town):
 
     assert list_problem_cells(plan) == [(2, "姓名")]
     assert "银杏" not in plan.problems[0].what
-    assert list_problem_cells(import_text("people", f"{head}王桂芳,GH,13800001234,是\n", by=town.worker)) == [
-        (2, "社区或村")
-    ]
+
+    plan_as_same_person = import_text("people", f"{head}王桂芳,GH,13800001234,是\n", by=town.worker)
+    assert list_problem_cells(plan_as_same_person) == [(2, "社区或村")]
     assert Person.objects.get().place == town.yx
-    assert count_outcomes(import_text("people", f"{head}王桂芳,GH,13800001234,不是\n", by=town.worker)) == (1, 0, 0)
+
+    plan_as_namesake = import_text("people", f"{head}王桂芳,GH,13800001234,不是\n", by=town.worker)
+    assert count_outcomes(plan_as_namesake) == Counts(new=1)
 
 
 PLACES = (
@@ -241,29 +271,29 @@ PLACES = (
 
 
 def test_place_tree_is_imported_once_and_can_be_corrected(town):
-    assert count_outcomes(import_text("places", PLACES)) == (6, 0, 1)
+    plan = import_text("places", PLACES)
+    assert count_outcomes(plan) == Counts(new=6, same=1)  # the street is there already
     assert queries.find_place_by_address("BG/HT/", "荷塘苑8-101").path == "BG/HT/A/8/101/"
 
     lotus_pond = Place.objects.get(code="HT")
-    assert (lotus_pond.lat_e7, lotus_pond.lon_e7, lotus_pond.name_en, lotus_pond.parent) == (
-        301000000,
-        1202000000,
-        "Lotus Pond",
-        town.street,
-    )
-    assert count_outcomes(import_text("places", PLACES)) == (0, 0, 7)
-    assert count_outcomes(import_text("places", PLACES.replace("荷塘苑", "荷花苑").replace("30.1", "30.2"))) == (
-        0,
-        2,
-        5,
-    )
+    assert (lotus_pond.lat_e7, lotus_pond.lon_e7) == (301000000, 1202000000)
+    assert (lotus_pond.name_en, lotus_pond.parent) == ("Lotus Pond", town.street)
+
+    plan = import_text("places", PLACES)
+    assert count_outcomes(plan) == Counts(same=7)
+
+    plan = import_text("places", PLACES.replace("荷塘苑", "荷花苑").replace("30.1", "30.2"))
+    assert count_outcomes(plan) == Counts(changed=2, same=5)
 
     lotus_pond.refresh_from_db()
-    assert (lotus_pond.lat_e7, Place.objects.get(path="BG/HT/A/").name) == (302000000, "荷花苑")
+    assert lotus_pond.lat_e7 == 302000000
+    assert Place.objects.get(path="BG/HT/A/").name == "荷花苑"
 
 
 def test_places_are_imported_into_an_empty_database():
-    assert count_outcomes(import_text("places", PLACES)) == (7, 0, 0)
+    plan = import_text("places", PLACES)
+
+    assert count_outcomes(plan) == Counts(new=7)
     assert queries.find_subdistrict().name == "百果街道"
 
 
@@ -300,14 +330,19 @@ UNITS = (
 
 
 def test_units_are_imported_once_and_can_be_corrected(town):
-    assert count_outcomes(import_text("units", UNITS)) == (2, 1, 0)
-    assert count_outcomes(import_text("units", UNITS)) == (0, 0, 3)
+    plan = import_text("units", UNITS)
+    assert count_outcomes(plan) == Counts(new=2, changed=1)
+
+    plan = import_text("units", UNITS)
+    assert count_outcomes(plan) == Counts(same=3)
     assert Group.objects.get(key="GH:property").phone == "0571-88001234"
 
     water_works = Group.objects.get(name="水务所")
     assert (water_works.place, water_works.answers) == (town.street, True)
     assert Group.objects.get(name="邻里社团").answers is False
-    assert count_outcomes(import_text("units", UNITS.replace("8-17", "9-17"))) == (0, 1, 2)
+
+    plan = import_text("units", UNITS.replace("8-17", "9-17"))
+    assert count_outcomes(plan) == Counts(changed=1, same=2)
 
 
 def test_invalid_units_are_reported_by_line(town):
@@ -375,20 +410,24 @@ def test_place_index_resolves_addresses_like_the_database(town, text):
 
     stored_place = queries.find_place_by_address("BG/GH/", text)
 
-    indexed_place = home.place if home and home.door is None else None
+    is_known_to_index = home is not None and home.door is None  # otherwise `door` is one that has to be made
+    indexed_place = home.place if is_known_to_index else None
     assert indexed_place == stored_place
 
-    if stored_place is None:
-        if home is None:
-            with pytest.raises(Refusal):
-                get_or_create_door(community=town.gh, text=text, by=SYSTEM, now=NOW)
-        else:
-            assert get_or_create_door(community=town.gh, text=text, by=SYSTEM, now=NOW).path == home.path
+    # For an address that is not stored, both refuse it or both would make the same door.
+    if home is None:
+        with pytest.raises(Refusal):
+            get_or_create_door(community=town.gh, text=text, by=SYSTEM, now=NOW)
+    elif stored_place is None:
+        new_door = get_or_create_door(community=town.gh, text=text, by=SYSTEM, now=NOW)
+        assert new_door.path == home.path
 
 
 def test_long_list_needs_few_queries(town, django_assert_max_num_queries):
-    text = "姓名,社区,门牌,电话\n" + "".join(
-        f"居民{index},GH,3-{index + 300},1380000{index:04}\n" for index in range(1000)
-    )
+    rows = [f"居民{index},GH,3-{index + 300},1380000{index:04}\n" for index in range(1000)]
+    text = "姓名,社区,门牌,电话\n" + "".join(rows)
+
     with django_assert_max_num_queries(70):  # SQLite takes 999 values a statement: some forty residents
-        assert count_outcomes(import_text("people", text)) == (1000, 0, 0)
+        plan = import_text("people", text)
+
+    assert count_outcomes(plan) == Counts(new=1000)

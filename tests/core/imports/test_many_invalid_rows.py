@@ -22,6 +22,8 @@ from mulin.operations.import_commands import message_import
 from tests.world import NOON, World, build_world
 
 HEAD = ["留言编号", "留言用户", "留言主题", "留言时间", "留言详情"]
+FIRST_LINE = 2  # of the rows, after the heading
+CHINESE_WORDS = re.compile("[一-龥]{3}")
 ROWS = 2400
 # How often each kind of row comes. Most are broken: a row that comes in costs many times as much.
 KINDS = {"good": 2, "rare signs": 1, "twice": 1, "too long": 1}
@@ -39,26 +41,30 @@ def generate_message_rows(seed: int) -> tuple[list[list[str]], dict[int, str]]:
     rows = []
     kind_by_index = {}
     for index in range(ROWS):
-        row = [str(index), f"U{index % 90}", f"第{index}件", "2025/3/1 9:10:11", f"说的话 {index}"]
-        [kind] = rng.choices([*KINDS], [*KINDS.values()])
-        if kind == "no words":
-            row[2] = row[4] = "  \u3000"
-        elif kind == "no time":
-            row[3] = rng.choice(["上个月", "32/13/2025", "2025-02-30", "2025031"])
-        elif kind == "long ago":
-            row[3] = "1899/1/1"
-        elif kind == "next century":
-            row[3] = "2999/12/31 0:00:00"
-        elif kind == "no day":
-            row[3] = "0000/00/00"
-        elif kind == "too long":
-            row[4] = "长" * 20001
-        elif kind == "rare signs":
-            row[4] += "𠮷𣑊🏮\u202e=cmd|' /C calc'!A0"
-        elif kind == "twice" and index:
-            row[0] = rows[-1][0]
+        number = str(index)
+        subject = f"第{index}件"
+        time = "2025/3/1 9:10:11"
+        words = f"说的话 {index}"
 
-        rows.append(row)
+        [kind] = rng.choices(list(KINDS), weights=list(KINDS.values()))
+        if kind == "no words":
+            subject = words = "  \u3000"
+        elif kind == "no time":
+            time = rng.choice(["上个月", "32/13/2025", "2025-02-30", "2025031"])
+        elif kind == "long ago":
+            time = "1899/1/1"
+        elif kind == "next century":
+            time = "2999/12/31 0:00:00"
+        elif kind == "no day":
+            time = "0000/00/00"
+        elif kind == "too long":
+            words = "长" * 20001
+        elif kind == "rare signs":
+            words += "𠮷𣑊🏮\u202e=cmd|' /C calc'!A0"
+        elif kind == "twice" and rows:
+            number, *_rest = rows[-1]
+
+        rows.append([number, f"U{index % 90}", subject, time, words])
         kind_by_index[index] = kind
 
     return rows, kind_by_index
@@ -71,26 +77,29 @@ def write_csv(path: Path, rows: list[list[str]], encoding: str) -> Path:
 
 
 def test_invalid_messages_are_rejected_and_the_rest_is_imported_once(tmp_path: Path, world: World) -> None:
-    rows, kind_by_index = generate_message_rows(1)
+    rows, kind_by_index = generate_message_rows(seed=1)
     path = write_csv(tmp_path / "m.csv", rows, "gb18030")
     options = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}, "dry": False}
 
     outcome = message_import.import_messages_file(path, **options)
-    invalid_lines = {index + 2 for index, kind in kind_by_index.items() if kind not in {"good", "rare signs", "twice"}}
+    valid_kinds = {"good", "rare signs", "twice"}
+    invalid_lines = {FIRST_LINE + index for index, kind in kind_by_index.items() if kind not in valid_kinds}
     rejections_by_line = Counter(line for line, _why, _cells in outcome.rejected)
 
     assert set(rejections_by_line) == invalid_lines
     assert max(rejections_by_line.values()) == 1
-    assert all(re.search("[一-龥]{3}", why) for _line, why, _cells in outcome.rejected)
+    assert all(CHINESE_WORDS.search(why) for _line, why, _cells in outcome.rejected)
     assert outcome.read == ROWS == outcome.new + outcome.known + len(outcome.rejected)
     assert outcome.new == Voice.objects.count() == ROWS - len(invalid_lines)
 
     second_outcome = message_import.import_messages_file(path, **options)
-    assert (second_outcome.new, Voice.objects.count()) == (0, outcome.new)
+    assert second_outcome.new == 0
+    assert Voice.objects.count() == outcome.new
 
     rejects_path = tmp_path / "back.csv"
     message_import.write_rejects_file(rejects_path, outcome)
-    assert len(list(csv.reader(rejects_path.read_text("utf-8-sig").splitlines()))) >= len(outcome.rejected)
+    returned_rows = list(csv.reader(rejects_path.read_text("utf-8-sig").splitlines()))
+    assert len(returned_rows) >= len(outcome.rejected)
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -98,32 +107,32 @@ def test_every_invalid_resident_row_is_reported(world: World) -> None:
     """A list is all or nothing: every mistake is named with its line, and nothing of it comes in."""
     rng = random.Random(5)
     lines = ["姓名,社区,门牌,手机,出生年份"]
+    mistakes = [
+        ("name", ""),
+        ("name", "王" * 500),
+        ("community", "没有的社区"),
+        ("door", "999-9999"),
+        ("phone", "没有电话"),
+        ("year", "1899"),
+        ("year", "2999"),
+        ("year", "x"),
+    ]
     invalid_lines = set()
     for index in range(ROWS):
-        row = [f"赵{chr(0x4E00 + index)}", "桂花新村社区", "3-201", "", "1950"]
+        name = f"赵{chr(0x4E00 + index)}"  # another Chinese character for each row
+        row = {"name": name, "community": "桂花新村社区", "door": "3-201", "phone": "", "year": "1950"}
         if rng.random() < 0.9:
-            column, value = rng.choice(
-                [
-                    (0, ""),
-                    (0, "王" * 500),
-                    (1, "没有的社区"),
-                    (2, "999-9999"),
-                    (3, "没有电话"),
-                    (4, "1899"),
-                    (4, "2999"),
-                    (4, "x"),
-                ]
-            )
+            column, value = rng.choice(mistakes)
             row[column] = value
-            invalid_lines.add(index + 2)
+            invalid_lines.add(FIRST_LINE + index)
 
-        lines.append(",".join(row))
+        lines.append(",".join(row.values()))
 
     sheet = read_spreadsheet("\n".join(lines).encode(), most_rows=ALL_ROWS)
     plan = PeopleImport(by=SYSTEM, now=NOON, community=None).check(sheet, guess_column_mapping(PEOPLE, sheet.head))
     reported_lines = {problem.line for problem in plan.problems}
 
     assert reported_lines == invalid_lines
-    assert all(re.search("[一-龥]{3}", problem.what) for problem in plan.problems)
+    assert all(CHINESE_WORDS.search(problem.what) for problem in plan.problems)
     assert plan.rows == ROWS
-    assert Person.objects.count() == 2
+    assert Person.objects.count() == 2  # those of the world

@@ -2,6 +2,7 @@
 
 import json
 from datetime import date
+from typing import NamedTuple
 
 import pytest
 from django.utils import timezone
@@ -31,6 +32,14 @@ ROLL = f"""姓名,性别,出生日期,身份证号,门牌,与户主关系,民族
 """
 
 
+class Counts(NamedTuple):
+    """What `import_people` returns when no row has a problem; a problem follows these three."""
+
+    new: int = 0
+    changed: int = 0
+    same: int = 0
+
+
 @pytest.fixture(autouse=True)
 def town(db, time_machine):
     time_machine.move_to("2026-06-30 04:00 +0000", tick=False)
@@ -55,7 +64,9 @@ def list_numbers():
 
 
 def test_a_whole_roll_comes_in_once_and_can_be_undone(import_people):
-    assert import_people(ROLL) == (5, 0, 0)
+    outcome = import_people(ROLL)
+
+    assert outcome == Counts(new=5)
     assert list_people("birth_date", "birth_year", "sex", "relation", "ethnicity", "hukou_kind", "hukou_address") == [
         ("沈桂英", date(1935, 3, 8), 1935, "female", "head", "汉族", "", "桂花村六组"),
         ("陆阿根", date(1946, 6, 30), 1946, "male", "head", "回族", "", ""),
@@ -72,10 +83,14 @@ def test_a_whole_roll_comes_in_once_and_can_be_undone(import_people):
         ("顾秀珍", "dibao", "", None),
         ("顾秀珍", "disabled", "二级", None),
     ]
-    assert import_people(ROLL) == (0, 0, 5)
+
+    outcome = import_people(ROLL)
+    assert outcome == Counts(same=5)
 
     undo_last_import()
-    assert (list_people(), list_marks(), list_numbers()) == ([], [], {})
+    assert list_people() == []
+    assert list_marks() == []
+    assert list_numbers() == {}
 
 
 def test_the_day_somebody_moved_away_is_read_under_the_heading_of_her_own_copy(import_people):
@@ -88,11 +103,12 @@ def test_the_preview_shows_what_was_read_and_masks_the_numbers(town):
     importer = IMPORT_TYPES["people"].make(by=SYSTEM, now=timezone.now(), community=town.gh)
     plan = importer.check(draft.sheet, draft.mapped)
 
-    third_row_cells = build_parsed_preview("people", draft, plan).rows[2][1]
+    _line, third_row_cells = build_parsed_preview("people", draft, plan).rows[2]
     shown = {cell.label: (cell.text, cell.value) for cell in third_row_cells}
 
     assert shown["身份证号"] == ("990101********0248", "1946 年生")
-    assert (shown["性别"], shown["与户主关系"]) == (("2-女", "女"), ("妻子", "配偶"))
+    assert shown["性别"] == ("2-女", "女")
+    assert shown["与户主关系"] == ("妻子", "配偶")
     assert shown["标签"] == ("低保户、残疾（二级）", "低保、残疾 二级")
     assert "“标记”中有 1 种内容没有对应选项，不导入：党员。" in draft.sheet.told
     assert list(draft.asked_questions) == ["dropped:标记"]
@@ -104,7 +120,9 @@ def test_a_later_list_fills_and_corrects_and_its_undoing_puts_all_back(import_pe
     marks_before = list_marks()
     later_list = f"姓名,门牌,身份证号,是否低保,残疾等级,独居\n沈桂英,3-101,{SHEN_ID},否,二级,√\n陆阿根,3-102,,否,/,\n"
 
-    assert import_people(later_list) == (0, 1, 1)
+    outcome = import_people(later_list)
+
+    assert outcome == Counts(changed=1, same=1)
     assert list_marks() == [
         ("沈桂英", "alone", "", None),
         ("沈桂英", "dibao", "", date(2026, 6, 29)),
@@ -133,19 +151,23 @@ def test_a_mark_that_was_checked_since_stays_with_its_resident(import_people):
 def test_an_import_from_before_the_roll_had_these_columns_can_be_undone(import_people):
     import_people("姓名,门牌,出生年份\n沈桂英,3-101,1935\n")
     person = Person.objects.get()
-    values = [
-        "沈桂英",
-        "沈桂英",
-        person.household_id,
-        person.place_id,
-        person.place_path,
-        "",
-        1935,
-        "",
-        "",
-        person.added_at,
-    ]
-    checksum = compute_row_checksum([*values, None, None, None])
+    # The checksum that such an import kept covers only the columns of that time.
+    values = {
+        "name": "沈桂英",
+        "name_key": "沈桂英",
+        "household_id": person.household_id,
+        "place_id": person.place_id,
+        "place_path": person.place_path,
+        "phone": "",
+        "birth_year": 1935,
+        "source_key": "",
+        "source_list": "",
+        "added_at": person.added_at,
+        "left_on": None,
+        "left_noted_at": None,
+        "merged_into_id": None,
+    }
+    checksum = compute_row_checksum(values.values())
     Made.objects.filter(model="people.Person").update(rows=json.dumps({person.pk: [checksum, ""]}))
 
     undo_last_import()
@@ -167,13 +189,18 @@ def test_an_import_from_before_the_roll_had_these_columns_can_be_undone(import_p
     ],
 )
 def test_identity_numbers_are_normalized_or_dropped(import_people, cell, stored):
-    assert import_people(f"姓名,门牌,身份证号\n沈桂英,3-101,{cell}\n") == (1, 0, 0)
+    outcome = import_people(f"姓名,门牌,身份证号\n沈桂英,3-101,{cell}\n")
+
+    assert outcome == Counts(new=1)
     assert list_numbers().get("沈桂英") == stored
 
 
 def test_rows_with_a_wrong_number_can_be_sent_back(import_people):
     text = f"姓名,门牌,身份证号\n沈桂英,3-101,990101193503080125\n陆阿根,3-102,{LU_ID}\n"
-    assert import_people(text, {"id_card:wrong": "back"}) == (1, 0, 0, "身份证号校验不通过，请对照证件核对。")
+    *counts, problem = import_people(text, {"id_card:wrong": "back"})
+
+    assert Counts(*counts) == Counts(new=1)
+    assert problem == "身份证号校验不通过，请对照证件核对。"
 
 
 @pytest.mark.parametrize(
@@ -197,24 +224,32 @@ def test_a_month_or_a_lunar_day_gives_only_the_year(import_people, head, cell):
 def test_identity_number_decides_which_person_is_meant(import_people):
     import_people(f"姓名,门牌,身份证号\n沈桂英,3-101,{SHEN_ID}\n")
 
-    assert import_people(f"姓名,门牌,身份证号\n沈桂英,4-101,{SHEN_ID}\n") == (0, 1, 0)  # she moved
-    assert import_people("姓名,门牌,身份证号\n沈桂英,4-102,99010119350308028X\n") == (1, 0, 0)  # a namesake of her year
-    assert "已登记在沈桂英名下" in import_people(f"姓名,门牌,身份证号\n沈桂瑛,4-101,{SHEN_ID}\n")[3]
-    assert import_people(f"姓名,门牌,身份证号,同一位\n沈桂瑛,4-101,{SHEN_ID},是\n") == (0, 1, 0)
+    outcome = import_people(f"姓名,门牌,身份证号\n沈桂英,4-101,{SHEN_ID}\n")  # she moved
+    assert outcome == Counts(changed=1)
+
+    outcome = import_people("姓名,门牌,身份证号\n沈桂英,4-102,99010119350308028X\n")  # a namesake of her year
+    assert outcome == Counts(new=1)
+
+    # Her number under another name is taken only when the list says that it is the same person.
+    *_counts, problem = import_people(f"姓名,门牌,身份证号\n沈桂瑛,4-101,{SHEN_ID}\n")
+    assert "已登记在沈桂英名下" in problem
+    outcome = import_people(f"姓名,门牌,身份证号,同一位\n沈桂瑛,4-101,{SHEN_ID},是\n")
+    assert outcome == Counts(changed=1)
+
     assert list_people("place_path") == [("沈桂瑛", "BG/GH/4/101/"), ("沈桂英", "BG/GH/4/102/")]
 
 
 def test_a_list_never_replaces_a_number_or_contradicts_one(import_people):
     import_people(f"姓名,门牌,身份证号\n沈桂英,3-101,{SHEN_ID}\n")
-    assert (
-        "已登记的身份证号不一致。如为另一人"
-        in import_people("姓名,门牌,身份证号\n沈桂英,3-101,99010119350308028X\n")[3]
-    )
-    assert "出生日期或性别与已登记的身份证号不一致" in import_people("姓名,门牌,性别\n沈桂英,3-101,男\n")[3]
-    assert (
-        import_people(f"姓名,门牌,身份证号\n陆阿根,3-102,{LU_ID}\n陆阿大,3-103,{LU_ID}\n")[3]
-        == "身份证号与第 2 行重复，请核对。"
-    )
+
+    *_counts, problem = import_people("姓名,门牌,身份证号\n沈桂英,3-101,99010119350308028X\n")
+    assert "已登记的身份证号不一致。如为另一人" in problem
+
+    *_counts, problem = import_people("姓名,门牌,性别\n沈桂英,3-101,男\n")
+    assert "出生日期或性别与已登记的身份证号不一致" in problem
+
+    *_counts, problem = import_people(f"姓名,门牌,身份证号\n陆阿根,3-102,{LU_ID}\n陆阿大,3-103,{LU_ID}\n")
+    assert problem == "身份证号与第 2 行重复，请核对。"
     assert list_numbers() == {"沈桂英": SHEN_ID, "陆阿根": LU_ID}
 
 
@@ -222,14 +257,17 @@ def test_a_number_whose_key_is_lost_is_taken_from_the_next_list(import_people, s
     import_people(ROLL)
     settings.SECRET_KEY = "another " * 8
 
-    assert import_people(ROLL) == (0, 3, 2)
+    outcome = import_people(ROLL)
+
+    assert outcome == Counts(changed=3, same=2)
     assert list_numbers() == {"沈桂英": SHEN_ID, "陆阿根": LU_ID, "顾秀珍": GU_ID}
 
 
 def test_a_number_in_another_column_is_not_stored_in_clear(import_people):
     import_people(f"编号,姓名,门牌,户籍地址,残疾等级\n{SHEN_ID},沈桂英,3-101,六组 {SHEN_ID},{SHEN_ID}\n")
     assert list_people("source_key", "hukou_address", "birth_year") == [("沈桂英", "", "", 1935)]
-    assert (list_numbers(), list_marks()) == ({"沈桂英": SHEN_ID}, [])
+    assert list_numbers() == {"沈桂英": SHEN_ID}
+    assert list_marks() == []
 
 
 def test_a_word_that_is_not_understood_is_asked_about(import_people, town):
@@ -250,7 +288,9 @@ def test_a_word_that_is_not_understood_is_asked_about(import_people, town):
     "cell", ["低保边缘", "非低保", "低保（申请中）", "低保（已取消）", "上访人员", "残疾（精神分裂症）"]
 )
 def test_text_that_only_resembles_a_mark_is_not_stored(import_people, cell):
-    assert import_people(f"姓名,门牌,人员类别\n沈桂英,3-101,{cell}\n") == (1, 0, 0)
+    outcome = import_people(f"姓名,门牌,人员类别\n沈桂英,3-101,{cell}\n")
+
+    assert outcome == Counts(new=1)
     assert list_marks() == []
 
 
@@ -270,10 +310,12 @@ def test_a_communitys_own_column_is_read_by_its_name_once_it_is_approved(import_
     MarkKind.objects.create(code="own2", place_path=town.yx.path, approved_at=NOW, **kind_fields)
     text = "姓名,门牌,楼道\n沈桂英,3-101,东梯\n"
 
-    assert import_people(text) == (1, 0, 0)
+    outcome = import_people(text)
+    assert outcome == Counts(new=1)
 
     MarkKind.objects.update(approved_at=NOW)
-    assert import_people(text) == (0, 1, 0)
+    outcome = import_people(text)
+    assert outcome == Counts(changed=1)
     assert list(Mark.objects.values_list("kind", "value", "check_due_on")) == [("own1", "东梯", date(2026, 12, 30))]
 
 
@@ -297,7 +339,8 @@ def test_checking_a_list_makes_no_query_per_row(
         draft = prepare_draft("people", text, community=town.gh)
         IMPORT_TYPES["people"].make(by=SYSTEM, now=timezone.now(), community=town.gh).check(draft.sheet, draft.mapped)
 
+    heading, first_row, *_other_rows = ROLL.splitlines()
     with django_assert_max_num_queries(50) as single_row_queries:
-        check_list("\n".join(ROLL.splitlines()[:2]))
+        check_list(f"{heading}\n{first_row}")
     with django_assert_num_queries(len(single_row_queries)):
         check_list(ROLL)
