@@ -30,6 +30,7 @@ from tests.core.street_setup import NOW, Street, build
 pytestmark = pytest.mark.django_db
 NAMES = [f"{family}{given}" for family in "王李张" for given in ("芳", "桂芳", "桂英", "建国", "小明", "小红")]
 COLUMNS = ["姓名", "门牌", "出生年份", "电话"]
+FIRST_ROW_LINE = 2  # line 1 holds the headings
 
 
 @dataclass(eq=False)
@@ -90,13 +91,14 @@ class Town:
             self.add_neighbour(community, year - self.chance.randint(20, 80))
         elif draw >= 0.95:  # somebody comes back
             if self.gone:
-                self.everybody.append(self.gone.pop(self.chance.randrange(len(self.gone))))
+                returning_index = self.chance.randrange(len(self.gone))
+                self.everybody.append(self.gone.pop(returning_index))
         elif not second_homes and self.is_up_to_date(neighbour, community):
             self.change_life(neighbour, community, draw)
 
     def change_life(self, neighbour: Neighbour, community: str, draw: float) -> None:
         other_community = "YX" if community == "GH" else "GH"
-        if draw < 0.4:
+        if draw < 0.4:  # moves within the community
             neighbour.homes[community] = self.draw_door(community)
         elif draw < 0.5:  # moves in with somebody
             host = self.chance.choice(self.everybody)
@@ -105,7 +107,7 @@ class Town:
             neighbour.phone = self.draw_phone()
         elif draw < 0.7:  # gets a second home
             neighbour.homes[other_community] = self.draw_door(other_community)
-        else:
+        else:  # leaves for the other community or for good; from 0.9 on, nobody reports it
             new_door = self.draw_door(other_community) if draw < 0.8 else ""
             self.leave(neighbour, new_door, other_community, is_reported=draw < 0.9)
 
@@ -130,6 +132,7 @@ class Town:
         people = [neighbour for neighbour in self.everybody if community in neighbour.homes]
         self.chance.shuffle(people)
 
+        # Each column has a draw of its own, so a roll may lack several; "" drops none.
         columns = [name for name in COLUMNS if name != self.chance.choice(["", "", "门牌", "出生年份", "电话"])]
         if columns == ["姓名"]:  # a name alone cannot tell a newcomer from the one resident who has it
             columns.append("门牌")
@@ -148,7 +151,9 @@ class Town:
             with_all_columns = list[Reply]()
             for neighbour, match in questions:
                 reply = "是" if self.is_same_person(neighbour, match, community) else "不是"
-                if match == MatchResult() or (match.why is MatchDoubt.SEVERAL and columns != COLUMNS):
+                has_no_candidates = match == MatchResult()
+                needs_more_columns = match.why is MatchDoubt.SEVERAL and columns != COLUMNS
+                if has_no_candidates or needs_more_columns:
                     with_all_columns.append((neighbour, ""))
                 elif match.ask:
                     with_same_columns.append((neighbour, reply))
@@ -203,8 +208,8 @@ class Town:
 
         for problem in plan.problems:
             if "名单中有多位" in problem.what:  # refused before `match_row` is called
-                matches.insert(problem.line - 2, MatchResult())
-        rejected_indexes = {problem.line - 2 for problem in plan.problems}
+                matches.insert(problem.line - FIRST_ROW_LINE, MatchResult())
+        rejected_indexes = {problem.line - FIRST_ROW_LINE for problem in plan.problems}
 
         for index, (neighbour, match) in enumerate(zip(people, matches, strict=True)):
             if index in rejected_indexes:
@@ -236,9 +241,8 @@ class Town:
         kept_person = Person.objects.get(pk=neighbour.record)
         taken_fields = list[str]()
         if len(neighbour.homes) == 1:
-            equal_fields = [
-                name for name in ("place_id", "phone") if getattr(kept_person, name) == getattr(new_person, name) != ""
-            ]
+            filled_fields = [name for name in ("place_id", "phone") if getattr(new_person, name) != ""]
+            equal_fields = [name for name in filled_fields if getattr(kept_person, name) == getattr(new_person, name)]
             may_be_namesake = denied and kept_person.birth_year is None and equal_fields == ["place_id"]
             assert not equal_fields or may_be_namesake, f"{neighbour} is registered twice"
             taken_fields = ["home", "phone"] if new_person.phone else ["home"]
@@ -267,7 +271,9 @@ def simulate_town(seed: int, years: int, people: int) -> int:
         neighbours_by_pk = {neighbour.record: neighbour for neighbour in town.everybody if neighbour.record}
         people_by_pk = {person.pk: person for person in Person.objects.filter(pk__in=neighbours_by_pk)}
 
-        assert len(neighbours_by_pk) == len(people_by_pk) == sum(neighbour.record > 0 for neighbour in town.everybody)
+        registered_count = sum(neighbour.record > 0 for neighbour in town.everybody)
+        assert len(neighbours_by_pk) == registered_count  # no two neighbours share a record
+        assert len(people_by_pk) == registered_count  # no record is lost
         for pk, person in people_by_pk.items():
             assert person.name == neighbours_by_pk[pk].name
             assert person.birth_year in {None, neighbours_by_pk[pk].born}
@@ -277,7 +283,8 @@ def simulate_town(seed: int, years: int, people: int) -> int:
 
 @pytest.mark.full
 def test_no_resident_is_lost_duplicated_or_mistaken_in_ten_years() -> None:
-    assert simulate_town(seed=0, years=10, people=120) > 1000
+    step_count = simulate_town(seed=0, years=10, people=120)
+    assert step_count > 1000
 
 
 @pytest.mark.soak

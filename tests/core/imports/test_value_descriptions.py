@@ -3,6 +3,7 @@
 import csv
 import io
 from datetime import datetime
+from typing import NamedTuple
 
 import pytest
 from django.utils import timezone
@@ -24,7 +25,7 @@ from tests.core.spreadsheet.files import build_xlsx
 from tests.prebuilt import prebuilt
 from tests.world import build_world
 
-# Heads and three rows of each kind, then what is shown for the first row
+# Headings and three rows of each kind, separated by "|", then what is shown for the first row
 LISTS = {
     "places": (
         "类别,代号,名称,上级,电话|楼,7,七号楼,荷塘村,|楼栋,8,八号楼,荷塘村,88880001|楼栋,9,九号楼,荷塘村,",
@@ -85,6 +86,7 @@ ODD_CELLS = (
 )  # fmt: skip
 FORMATS = ("General", "General", '0.00"万元"', '0!.0,"万"', '0.0"亩"', "0%", "000", 'm"月"d"日"', "struck")
 TITLES = ("", "单位：万元", "5万元以下，含5万元", "明细表（千元、亩）", "=标题")
+FIRST_SAMPLE_ROW = 3  # in a workbook, below the title and the headings
 NOTES = ("", "注：金额单位为万元", "单位：平方米", "合计,9")
 
 
@@ -96,7 +98,8 @@ def village(db):
 
 
 def get_sample_rows(kind):
-    return [line.split(",") for line in LISTS[kind][0].split("|")]
+    text, _expected = LISTS[kind]
+    return [line.split(",") for line in text.split("|")]
 
 
 def encode_csv(rows, encoding="utf-8"):
@@ -114,12 +117,8 @@ def read_list(kind, data, place, choose=None, memory=None, *, given=()):
 
     while True:
         draft = prepare_import_draft(IMPORT_TYPES[kind], sheet, columns, by=SYSTEM, community=place, given=answers)
-        unanswered = (
-            [asked_question.question for key, asked_question in draft.asked_questions.items() if key not in answers]
-            if choose
-            else []
-        )
-        if not unanswered:
+        unanswered = [asked.question for key, asked in draft.asked_questions.items() if key not in answers]
+        if choose is None or not unanswered:
             break
         answers[unanswered[0].key] = choose(unanswered[0])
 
@@ -135,27 +134,37 @@ def test_every_kind_shows_its_values_where_they_differ(village):
     shown = {}
     figures = {}
     for kind in IMPORT_TYPES:
-        *_rest, draft, plan = read_list(kind, encode_csv(get_sample_rows(kind)), village.place)
+        _sheet, draft, plan = read_list(kind, encode_csv(get_sample_rows(kind)), village.place)
         parsed_preview = build_parsed_preview(kind, draft, plan)
-        shown[kind] = [f"{cell.text} → {cell.value}" for cell in parsed_preview.rows[0][1] if cell.value]
+        _line_number, first_row_cells = parsed_preview.rows[0]
+        shown[kind] = [f"{cell.text} → {cell.value}" for cell in first_row_cells if cell.value]
         figures[kind] = [tuple(figure) for figure in parsed_preview.figures]
 
     assert shown == {kind: expected for kind, (_text, expected) in LISTS.items()}
+    # A figure is: label, total, least value and its line, greatest value and its line.
     assert figures["stakes"] == [("股数", "30.5 股", "7.5 股", 3, "13 股", 4)]
     assert figures["people"] == [("出生年份", "", "1948", 2, "1950", 3)]
+
+
+def parse_if_number(text):
+    is_number = text.replace(".", "", 1).isdecimal()
+    return float(text) if is_number else text
+
+
+def format_if_number(cell):
+    return f"{cell:.15g}" if isinstance(cell, float) else cell
 
 
 @st.composite
 def sample_files(draw, kind):
     """The sample of a kind as an office might have it: with a title, odd cells, formats, merged cells and a note."""
     head, *rows = get_sample_rows(kind)
-    rows = [[float(text) if text.replace(".", "", 1).isdecimal() else text for text in row] for row in rows]
+    rows = [[parse_if_number(text) for text in row] for row in rows]
     first_free_column = 2 if kind == "places" else 1  # the cells before it tell the rows apart
 
     cell_positions = st.tuples(st.integers(0, 2), st.integers(first_free_column, len(head) - 1))
-    for (row, column), odd_value in draw(
-        st.dictionaries(cell_positions, st.sampled_from(ODD_CELLS), max_size=3)
-    ).items():
+    odd_values = draw(st.dictionaries(cell_positions, st.sampled_from(ODD_CELLS), max_size=3))
+    for (row, column), odd_value in odd_values.items():
         rows[row][column] = odd_value
 
     head = [*head, "备注"]
@@ -164,24 +173,34 @@ def sample_files(draw, kind):
     note = draw(st.sampled_from(NOTES))
     table = [[title], head, *rows, note.split(",")]
 
-    if draw(st.booleans()):
-        plain_table = [[f"{cell:.15g}" if isinstance(cell, float) else cell for cell in row] for row in table]
-        return encode_csv(plain_table, draw(st.sampled_from(("utf-8", "gb18030", "utf-16"))))
+    is_csv = draw(st.booleans())
+    if is_csv:
+        plain_table = [[format_if_number(cell) for cell in row] for row in table]
+        encoding = draw(st.sampled_from(("utf-8", "gb18030", "utf-16")))
+        return encode_csv(plain_table, encoding)
 
     formats = draw(st.dictionaries(cell_positions, st.sampled_from(FORMATS), max_size=3))
     merged_columns = draw(st.sets(st.integers(first_free_column + 1, len(head) - 1), max_size=2))
 
     def change(book):
         for (row, column), cell_format in formats.items():
-            cell = book.active.cell(row + 3, column + 1)
+            cell = book.active.cell(FIRST_SAMPLE_ROW + row, column + 1)
             if cell_format == "struck":
                 cell.font = Font(strike=True)
             else:
                 cell.number_format = cell_format
         for column in merged_columns:
-            book.active.merge_cells(start_row=3, end_row=4, start_column=column, end_column=column)
+            book.active.merge_cells(
+                start_row=FIRST_SAMPLE_ROW, end_row=FIRST_SAMPLE_ROW + 1, start_column=column, end_column=column
+            )
 
     return build_xlsx(*table, change=change)
+
+
+class ParsedRow(NamedTuple):
+    values: dict[str, str]
+    faults: list[str]
+    ended: str
 
 
 def read_parsed_values(kind, draft, plan):
@@ -193,7 +212,7 @@ def read_parsed_values(kind, draft, plan):
         if kind == "places":
             name += line.cells[1].text
         values = {cell.label: cell.value or cell.text for cell in cells if cell.text or cell.value}
-        values_by_name[name] = (values, sorted(row.faults), row.text("ended"))
+        values_by_name[name] = ParsedRow(values, sorted(row.faults), row.text("ended"))
     return values_by_name
 
 
@@ -212,6 +231,7 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
     manual_choices = RememberedChoices(columns=dict.fromkeys(unmapped_codes))
     sheet, draft, plan = read_list(kind, original, village.place, choose, manual_choices)
 
+    # Any of the rows may be rejected, and the last one always is.
     rejected_lines = [
         line.number for line in draft.sheet.lines if data.draw(st.booleans()) or line is draft.sheet.lines[-1]
     ]
@@ -228,16 +248,16 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
 
     # Whether to create buildings is asked again on purpose (see the next test), so repeat those answers.
     repeated_answers = {key: answer for key, answer in draft.answers.items() if key.startswith("buildings:")}
-    *_rest, second_draft, second_plan = read_list(
+    _sheet, second_draft, second_plan = read_list(
         kind, file.data, village.place, memory=manual_choices, given=repeated_answers
     )
     original_values = read_parsed_values(kind, draft, plan)
     reread_values = read_parsed_values(kind, second_draft, second_plan)
 
+    rejected_names = {line.cells[0].text for line in draft.sheet.lines if line.number in rejected_lines}
+
     assert second_draft.open_questions == []
-    assert len(reread_values) >= len(
-        {line.cells[0].text for line in draft.sheet.lines if line.number in rejected_lines}
-    )
+    assert len(reread_values) >= len(rejected_names)
     assert reread_values == {name: original_values[name] for name in reread_values}
 
 
@@ -248,14 +268,16 @@ def test_a_returned_file_asks_again_before_it_creates_a_building(village):
     file = rejected_rows.build_rejected_rows_file(
         original,
         sheet,
-        [RowProblem(2, "", "要改，请核对。")],
+        [RowProblem(line=2, column="", what="要改，请核对。")],
         choices=rejected_rows.collect_choices_for_rejects_file(sheet.head, draft),
     )
 
     _sheet, unanswered_draft, refused_plan = read_list("people", file.data, village.place)
-    assert unanswered_draft.asked_questions["buildings:HT"][1:] == ("back", "preselected")
-    assert read_parsed_values("people", unanswered_draft, refused_plan)["赵五"][1] == ["door"]
+    asked_question = unanswered_draft.asked_questions["buildings:HT"]
+    assert (asked_question.answer, asked_question.origin) == ("back", "preselected")
+    assert read_parsed_values("people", unanswered_draft, refused_plan)["赵五"].faults == ["door"]
 
     _sheet, answered_draft, accepted_plan = read_list("people", file.data, village.place, given=create_answer)
-    assert read_parsed_values("people", answered_draft, accepted_plan) == read_parsed_values("people", draft, plan)
-    assert read_parsed_values("people", answered_draft, accepted_plan)["赵五"][1] == []
+    reread_values = read_parsed_values("people", answered_draft, accepted_plan)
+    assert reread_values == read_parsed_values("people", draft, plan)
+    assert reread_values["赵五"].faults == []

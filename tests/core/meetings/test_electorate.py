@@ -42,6 +42,13 @@ def test_voter_must_be_eighteen_and_not_have_left():
             return type(refusal)
         return None
 
-    assert [get_refusal_type(born) for born in (2007, 2008, 2009, None)] == [None, AgeUnclear, NoVote, None]
-    assert [get_refusal_type(born, of_age=True) for born in (2008, 2009)] == [None, NoVote]
-    assert [get_refusal_type(1960, date(2026, 11, day)) for day in (24, 25)] == [NoVote, None]
+    assert get_refusal_type(born=2007) is None
+    assert get_refusal_type(born=2008) is AgeUnclear
+    assert get_refusal_type(born=2009) is NoVote
+    assert get_refusal_type(born=None) is None
+
+    assert get_refusal_type(born=2008, of_age=True) is None
+    assert get_refusal_type(born=2009, of_age=True) is NoVote
+
+    assert get_refusal_type(born=1960, left_on=date(2026, 11, 24)) is NoVote
+    assert get_refusal_type(born=1960, left_on=date(2026, 11, 25)) is None

@@ -86,7 +86,9 @@ def test_fully_escalated_matter_gets_one_meeting(town, matter):
     assert meeting.thread.number.startswith("GH-2026-")
     assert (meeting.thread.title, meeting.thread.public) == ("商议：路灯", True)
     assert meeting.agenda.get().about == matter
-    assert request_meeting(number=matter, title="路灯", place_path="BG/GH/3/", now=NOW) == meeting  # not a second one
+
+    requested_again = request_meeting(number=matter, title="路灯", place_path="BG/GH/3/", now=NOW)
+    assert requested_again == meeting
     assert Meeting.objects.count() == 1
 
     assert_integrity()
@@ -198,16 +200,19 @@ def test_a_handler_that_fails_undoes_the_decision(town, matter):
 
 def test_creating_a_meeting_is_idempotent_and_validated(town):
     meeting = create_meeting(kind="talk", title="春季恳谈", place=town.gh, by=town.secretary, now=NOW, key="k")
-
-    assert create_meeting(kind="talk", title="春季恳谈", place=town.gh, by=town.secretary, now=NOW, key="k") == meeting
+    resent_meeting = create_meeting(kind="talk", title="春季恳谈", place=town.gh, by=town.secretary, now=NOW, key="k")
+    assert resent_meeting == meeting
 
     item = add_agenda_item(number=meeting.thread.number, title="乱停车", by=town.secretary, now=NOW, key="i")
-    assert add_agenda_item(number=meeting.thread.number, title="乱停车", by=town.secretary, now=NOW, key="i") == item
+    resent_item = add_agenda_item(number=meeting.thread.number, title="乱停车", by=town.secretary, now=NOW, key="i")
+    assert resent_item == item
 
     assert_integrity()
+
+    valid_fields = {"kind": "talk", "title": "会", "place": town.gh}
     for invalid_fields in ({"kind": "ball"}, {"title": ""}, {"title": "长" * 500}, {"place": town.three}):
         with pytest.raises(Refusal):
-            create_meeting(**{"kind": "talk", "title": "会", "place": town.gh, **invalid_fields}, by=SYSTEM, now=NOW)
+            create_meeting(**(valid_fields | invalid_fields), by=SYSTEM, now=NOW)
 
 
 def test_agenda_items_name_threads_that_exist(town, matter):
@@ -225,8 +230,9 @@ def test_nobody_signs_in_twice(town, matter):
     number = call_meeting_for(town, matter)
     wang = add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
     seat = sign_in_attendee(number=number, person=wang, by=town.secretary, now=START, key="a")
+    resent_seat = sign_in_attendee(number=number, person=wang, by=town.secretary, now=START, key="a")
 
-    assert sign_in_attendee(number=number, person=wang, by=town.secretary, now=START, key="a") == seat
+    assert resent_seat == seat
 
     with pytest.raises(Refusal):
         sign_in_attendee(number=number, person=wang, by=town.secretary, now=START)
@@ -246,14 +252,16 @@ def test_nobody_signs_in_twice(town, matter):
     [{"name": ""}, {"name": "长" * 500}, {"name": "某人", "capacity": "king"}, {"name": "某人", "capacity": "office"}],
 )
 def test_invalid_sign_in_is_refused(town, matter, wrong):
+    number = call_meeting_for(town, matter)
     with pytest.raises(Refusal):
-        sign_in_attendee(number=call_meeting_for(town, matter), **wrong, by=town.secretary, now=START)
+        sign_in_attendee(number=number, **wrong, by=town.secretary, now=START)
 
 
 def test_unusual_names_can_sign_in(town, matter):
     number = call_meeting_for(town, matter)
     for name in ("𠮷田", "👵", "阿依古丽·买买提", "长" * 120):
-        assert sign_in_attendee(number=number, name=name, by=town.secretary, now=START).name == name
+        seat = sign_in_attendee(number=number, name=name, by=town.secretary, now=START)
+        assert seat.name == name
 
 
 def test_call_based_on_a_stale_version_is_refused(town, matter):
@@ -271,13 +279,11 @@ def test_call_based_on_a_stale_version_is_refused(town, matter):
     "wrong", [{"room": ""}, {"room": "长" * 81}, {"title": "长" * 121}, {"kind": "x"}, {"notice": "长" * 2001}]
 )
 def test_invalid_call_is_refused(town, matter, wrong):
+    number = request_meeting_for(matter).thread.number
+    fields = {"starts_at": START, "room": "r"} | wrong
+
     with pytest.raises(Refusal):
-        call_meeting(
-            number=request_meeting_for(matter).thread.number,
-            **{"starts_at": START, "room": "r", **wrong},
-            by=SYSTEM,
-            now=NOW,
-        )
+        call_meeting(number=number, **fields, by=SYSTEM, now=NOW)
 
 
 def test_unauthorized_viewers_get_404_from_every_action(town, matter):

@@ -34,7 +34,8 @@ def world(db):
 @pytest.fixture
 def meeting_args(world):
     arguments = {"by": SYSTEM, "now": at_day_hour(0, 9)}
-    arguments["number"] = actions.create_meeting(title="停车", place=world.gh, kind="talk", **arguments).thread.number
+    meeting = actions.create_meeting(title="停车", place=world.gh, kind="talk", **arguments)
+    arguments["number"] = meeting.thread.number
     actions.add_agenda_item(title="划车位", **arguments)
     actions.call_meeting(starts_at=at_day_hour(9, 14), room="活动室", **arguments)
     return arguments
@@ -51,16 +52,24 @@ def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, meeti
     roll_url = f"/desk/meetings/{meeting_args['number']}/roll/"
     form_data = {"names": "马兰 138 0000 1234 不在册\n王桂芳 不在册\n王桂芳 3-201", "capacity": "resident"}
 
-    assert [worker.post(roll_url, form_data).status_code for _press in range(2)] == [302, 422]
-    assert worker.post(roll_url, form_data | {"names": "马兰（不在册） 13800001234"}).status_code == 422
+    first_response = worker.post(roll_url, form_data)
+    repeated_response = worker.post(roll_url, form_data)
+    respelled_response = worker.post(roll_url, form_data | {"names": "马兰（不在册） 13800001234"})
+
+    assert first_response.status_code == 302
+    assert repeated_response.status_code == 422
+    assert respelled_response.status_code == 422
 
     guest, namesake, resident = (line.person for line in Listed.objects.order_by("pk"))
     assert [(person.name, person.guest) for person in (guest, namesake)] == [("马兰", True), ("王桂芳", True)]
     assert resident == world.wang
-    assert "在活动室召开" in deliver_pending_notifications(guest, at_day_hour(0, 10))[0]
+
+    delivered_texts = deliver_pending_notifications(guest, at_day_hour(0, 10))
+    assert "在活动室召开" in delivered_texts[0]
 
     actions.call_meeting(starts_at=at_day_hour(9, 14), room="食堂", **meeting_args)
-    assert "在食堂召开" in deliver_pending_notifications(guest, at_day_hour(0, 11))[0]
+    delivered_texts = deliver_pending_notifications(guest, at_day_hour(0, 11))
+    assert "在食堂召开" in delivered_texts[0]
     assert len(tasks.list_open_tasks(world.worker, now=at_day_hour(0, 11), only="notifications.unreachable")) == 1
     assert list(checks.run_integrity_checks()) == []
 
@@ -71,15 +80,14 @@ def test_person_taken_off_the_roll_is_uninvited_only_if_already_told(world, meet
     for line in lines:
         actions.remove_from_meeting_roll(listed=line.uuid, **meeting_args)
 
-    assert [list_pending_texts(person, at_day_hour(1, 9)) for person in (world.wang, world.li)] == [
-        [UNINVITED_TEXT],
-        [],
-    ]
-    assert list_pending_texts(world.wang, at_day_hour(9, 14)) == []
+    assert list_pending_texts(world.wang, at_day_hour(1, 9)) == [UNINVITED_TEXT]
+    assert list_pending_texts(world.li, at_day_hour(1, 9)) == []
+    assert list_pending_texts(world.wang, at_day_hour(9, 14)) == []  # the meeting has begun
 
     enlist(meeting_args, world.wang, world.li)
     for person in (world.wang, world.li):
-        assert [text[-5:] for text in list_pending_texts(person, at_day_hour(1, 9))] == ["请您参加。"]
+        [text] = list_pending_texts(person, at_day_hour(1, 9))
+        assert text.endswith("请您参加。")
 
 
 def test_somebody_who_said_that_she_comes_keeps_her_call(world, meeting_args):
@@ -89,7 +97,8 @@ def test_somebody_who_said_that_she_comes_keeps_her_call(world, meeting_args):
     )
     actions.remove_from_meeting_roll(listed=line.uuid, **meeting_args)
 
-    assert [text[-5:] for text in list_pending_texts(world.wang, at_day_hour(1, 9))] == ["请您参加。"]
+    [text] = list_pending_texts(world.wang, at_day_hour(1, 9))
+    assert text.endswith("请您参加。")
 
 
 def test_removing_a_duplicate_record_from_the_roll_does_not_uninvite_the_person(world, meeting_args):
@@ -112,24 +121,29 @@ def test_a_bare_name_is_a_task_for_the_call_and_for_each_change(world, meeting_a
     number = Notification.objects.get().number
 
     assert "马兰" in worker.get("/desk/told/?reach=no").text
-    assert worker.post(f"/desk/told/{number}/", {"outcome": "told"}).status_code == 302
+
+    response = worker.post(f"/desk/told/{number}/", {"outcome": "told"})
+    assert response.status_code == 302
 
     enlist(meeting_args, world.wang)
     assert [name for name, _words in read_call_list(world.worker, at_day_hour(0, 10))] == ["王桂芳"]
 
     actions.call_meeting(starts_at=at_day_hour(9, 14), room="食堂", **meeting_args)
-    assert "在食堂召开" in dict(read_call_list(world.worker, at_day_hour(0, 10)))["马兰"]
+    words_by_name = dict(read_call_list(world.worker, at_day_hour(0, 10)))
+    assert "在食堂召开" in words_by_name["马兰"]
     assert len(tasks.list_open_tasks(world.worker, now=at_day_hour(0, 10), only="notifications.unreachable")) == 1
 
     actions.cancel_meeting(reason="停电", **meeting_args)
-    assert "停电" in dict(read_call_list(world.worker, at_day_hour(0, 10)))["马兰"]
+    words_by_name = dict(read_call_list(world.worker, at_day_hour(0, 10)))
+    assert "停电" in words_by_name["马兰"]
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_bare_name_that_is_struck_off_is_named_only_if_she_was_called(world, meeting_args):
     called_line = enlist_name(meeting_args)
     deliver_all_notifications(at_day_hour(0, 9))
-    for line in (called_line, enlist_name(meeting_args, "周青")):
+    uncalled_line = enlist_name(meeting_args, "周青")
+    for line in (called_line, uncalled_line):
         actions.remove_from_meeting_roll(listed=line.uuid, **meeting_args)
 
     assert read_call_list(world.worker, at_day_hour(0, 10)) == [
@@ -137,9 +151,9 @@ def test_a_bare_name_that_is_struck_off_is_named_only_if_she_was_called(world, m
     ]
 
     enlist_name(meeting_args)
-    assert [(name, words[-5:]) for name, words in read_call_list(world.worker, at_day_hour(0, 10))] == [
-        ("马兰", "请您参加。")
-    ]
+    [(name, words)] = read_call_list(world.worker, at_day_hour(0, 10))
+    assert name == "马兰"
+    assert words.endswith("请您参加。")
 
 
 def test_an_erased_line_is_told_nothing(world, meeting_args):
