@@ -37,6 +37,8 @@ IN_TABLES = "Table Text"
 SMALL = "Table Text Small"
 INDENT = Pt(32)  # two characters
 CENTER = WD_ALIGN_PARAGRAPH.CENTER
+_MOST_COLUMNS_IN_NORMAL_SIZE = 5
+_LONGEST_FIGURE = 7  # characters
 
 
 class DocxCell(NamedTuple):
@@ -114,6 +116,11 @@ def add_linked_text(paragraph: Paragraph, cell: DocxCell) -> None:
         paragraph._p.append(link)  # noqa: SLF001
 
 
+def _is_figure(text: str) -> bool:
+    starts_with_digit = text[:1].isdecimal()
+    return text == "—" or (starts_with_digit and len(text) <= _LONGEST_FIGURE)
+
+
 def add_table(
     document: Document,
     heads: Sequence[str],
@@ -123,25 +130,27 @@ def add_table(
     small: bool = False,
 ) -> None:
     """Add a table with relative column widths, right-aligned figures and a header repeated on each page."""
-    if document.element.body[-2].tag == qn("w:tbl"):
+    previous_block = document.element.body[-2]  # the body's last element holds the section's properties
+    if previous_block.tag == qn("w:tbl"):
         document.add_paragraph(style=SMALL)  # without a line between them two tables become one
 
     table = document.add_table(rows=1 + len(rows), cols=len(heads), style="Table Grid")
     table.autofit = False
-    style = SMALL if len(heads) > 5 or small else IN_TABLES
+    needs_small_text = small or len(heads) > _MOST_COLUMNS_IN_NORMAL_SIZE
+    style = SMALL if needs_small_text else IN_TABLES
     column_widths = [Mm(TEXT_WIDTH * width / sum(widths)) for width in widths]
     for column, width in zip(table.columns, column_widths, strict=True):
         column.width = width
 
-    for table_row, row in zip(table.rows, [[DocxCell(head) for head in heads], *rows], strict=True):
+    head_row = [DocxCell(head) for head in heads]
+    for table_row, row in zip(table.rows, [head_row, *rows], strict=True):
         table_row._tr.get_or_add_trPr().append(OxmlElement("w:cantSplit"))  # noqa: SLF001
         for position, (table_cell, cell) in enumerate(zip(table_row.cells, row, strict=True)):
             table_cell.width = column_widths[position]
             paragraph = table_cell.paragraphs[0]
             paragraph.style = style
             add_linked_text(paragraph, cell)
-            is_figure = (cell.text[:1].isdecimal() or cell.text == "—") and len(cell.text) < 8
-            if position > 0 and is_figure:
+            if position > 0 and _is_figure(cell.text):
                 paragraph.alignment = WD_ALIGN_PARAGRAPH.RIGHT
             if cell.below:
                 paragraph.add_run(f"\n{cell.below}").font.size = Pt(9)
@@ -154,7 +163,7 @@ def add_table(
     margins = OxmlElement("w:tblCellMar")
     for side in ("left", "right"):
         margin = OxmlElement(f"w:{side}")
-        margin.set(qn("w:w"), "60")
+        margin.set(qn("w:w"), "60")  # twentieths of a point
         margin.set(qn("w:type"), "dxa")
         margins.append(margin)
 

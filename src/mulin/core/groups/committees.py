@@ -20,8 +20,10 @@ def parse_community_name(typed: str) -> tuple[str, Kind | None]:
     if typed.endswith("新村"):  # usually a housing estate
         return name, None
 
-    kinds = (kind for ending, kind in KINDS_BY_ENDING.items() if name.endswith(ending) and name != ending)
-    return name, next(kinds, None)
+    for ending, kind in KINDS_BY_ENDING.items():
+        if name.endswith(ending) and name != ending:
+            return name, kind
+    return name, None
 
 
 def build_committee_name(place: Place) -> str:

@@ -103,8 +103,11 @@ class Membership(models.Model):
 
     def describe_status_on(self, day: date) -> str:
         """Return why the member cannot come on a day, or ""."""
-        applies = (self.status_since or day) <= day <= (self.status_until or day)
-        return self.get_status_display() if self.status and applies else ""
+        has_begun = self.status_since is None or self.status_since <= day
+        has_ended = self.status_until is not None and self.status_until < day
+        if self.status and has_begun and not has_ended:
+            return self.get_status_display()
+        return ""
 
 
 class Office(models.Model):

@@ -17,9 +17,20 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path, is_community_alone
 from mulin.core.refusals import Refusal
 
-_ORDER = {GroupKind.COMMITTEE: 0, GroupKind.PROPERTY: 1, GroupKind.UNIT: 2, GroupKind.BUREAU: 4, GroupKind.OFFICE: 5}
-_OTHER = 3
+_RANK_BY_KIND = {
+    GroupKind.COMMITTEE: 0,
+    GroupKind.PROPERTY: 1,
+    GroupKind.UNIT: 2,
+    GroupKind.BUREAU: 4,
+    GroupKind.OFFICE: 5,
+}
+_RANK_OF_OTHER_KINDS = 3
 NAMES = NameTranslator("mulin.groups-in-english", Group.objects.all)
+
+
+def _get_street_path(path: str) -> str:
+    street_code, _slash, _rest = path.partition("/")
+    return f"{street_code}/"
 
 
 def list_responsible_units() -> QuerySet[Group]:
@@ -33,13 +44,15 @@ def list_units_for_place(path: str) -> list[Group]:
     A unit of one compound is left out for another; for a whole community all of its units are returned.
     """
     community_path = get_community_path(path)
-    street_path = path.partition("/")[0] + "/"
+    street_path = _get_street_path(path)
     units = list_responsible_units().filter(Q(place_path__startswith=community_path) | Q(place_path=street_path))
     local_units = [group for group in units if path.startswith(group.place_path) or group.place_path.startswith(path)]
-    return sorted(
-        local_units,
-        key=lambda group: (group.place_path == street_path, _ORDER.get(GroupKind(group.kind), _OTHER), group.pk),
-    )
+
+    def get_sort_key(group: Group) -> tuple[bool, int, int]:
+        belongs_to_street = group.place_path == street_path
+        return belongs_to_street, _RANK_BY_KIND.get(GroupKind(group.kind), _RANK_OF_OTHER_KINDS), group.pk
+
+    return sorted(local_units, key=get_sort_key)
 
 
 def find_unit_by_name(name: str, place: Place) -> Group | None:
@@ -104,7 +117,9 @@ def list_groups_managed_by(viewer: Viewer, today: date) -> QuerySet[Group]:
 
 def may_manage_group(viewer: Viewer, group: Group, today: date) -> bool:
     """Return whether the viewer may manage a group's affairs on a day."""
-    return bool(viewer.person or viewer.groups) and list_groups_managed_by(viewer, today).filter(pk=group.pk).exists()
+    if not viewer.person and not viewer.groups:
+        return False
+    return list_groups_managed_by(viewer, today).filter(pk=group.pk).exists()
 
 
 def list_local_offices(place_path: str, today: date) -> QuerySet[Office]:
@@ -113,7 +128,7 @@ def list_local_offices(place_path: str, today: date) -> QuerySet[Office]:
     Whoever leads an association or a volunteer team decides nothing for the community, and is left out.
     """
     community_path = get_community_path(place_path)
-    street_path = place_path.partition("/")[0] + "/"
+    street_path = _get_street_path(place_path)
     offices = Office.objects.filter(Q(group__place_path__startswith=community_path) | Q(group__place_path=street_path))
     offices = offices.exclude(group__kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM))
     street_last = Case(

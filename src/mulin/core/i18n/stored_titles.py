@@ -36,12 +36,21 @@ PHRASE_TEMPLATES = (
     gettext_noop("商议：%(name)s"),
 )
 DAYS = {"first": r"\d{4}年\d\d?月\d\d?日", "last": r"\d\d?月\d\d?日"}  # the last day is in the same year as the first
-BLANK = re.compile(r"%\\\((\w+)\\\)s")
-# Each template as a regular expression in which every placeholder is a named group.
-PATTERNS = {
-    form: re.compile(BLANK.sub(lambda blank: f"(?P<{blank[1]}>{DAYS.get(blank[1], '.+')})", re.escape(form)))
-    for form in PHRASE_TEMPLATES
-}
+BLANK = re.compile(r"%\\\((\w+)\\\)s")  # a placeholder such as %(name)s, after `re.escape`
+
+
+def _compile_phrase_template(template: str) -> re.Pattern[str]:
+    """Compile a template into a regular expression in which every placeholder is a named group."""
+
+    def build_named_group(blank: re.Match[str]) -> str:
+        name = blank[1]
+        pattern = DAYS.get(name, ".+")
+        return f"(?P<{name}>{pattern})"
+
+    return re.compile(BLANK.sub(build_named_group, re.escape(template)))
+
+
+PATTERNS = {template: _compile_phrase_template(template) for template in PHRASE_TEMPLATES}
 _phrases: Registry[str, str] = Registry()
 
 

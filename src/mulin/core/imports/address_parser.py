@@ -13,13 +13,13 @@ from mulin.core.places.normalization import build_name_key
 
 GROUP = "组"
 _NUMERAL = "[零〇一二三四五六七八九十]"
-_WORD = re.compile(rf"(?:[\da-z]|{_NUMERAL})(号楼|#楼?|幢|栋|棟|座|排|(?:村民)?小?组|队|社(?!区)|号(?!院))")
-_SPELLED = {"#": "号楼", "#楼": "号楼", "棟": "栋", "队": "队"}
-_NAMED = re.compile(r"(\D+?(?:\d+弄)?)(\d{1,5}(?:-\d{1,3})?)([号室]?)")
+_BUILDING_WORD = re.compile(rf"(?:[\da-z]|{_NUMERAL})(号楼|#楼?|幢|栋|棟|座|排|(?:村民)?小?组|队|社(?!区)|号(?!院))")
+_STANDARD_SPELLINGS = {"#": "号楼", "#楼": "号楼", "棟": "栋", "队": "队"}
+_NAME_THEN_DOOR = re.compile(r"(\D+?(?:\d+弄)?)(\d{1,5}(?:-\d{1,3})?)([号室]?)")  # 人民路12号, 敬老楼201室
 _DISTRICT = r"\D{1,2}[^\W小社园苑东南西北中a-zA-Z一二三四五][区县]"  # 西湖区, but not 桂花小区 or 桂花东区
-_ABOVE = re.compile(rf"^(?:\D{{2,3}}省)?(?:\D{{1,2}}[^城都]市)?(?:{_DISTRICT})?(?=\D{{2}})")
-_ROAD = re.compile(r"^.+[路街道巷]\d+号(?=\D{2})")
-_ENDING = re.compile(r"(?<=..)(?:小区|花园|新村|[园苑院村庄])$")
+_PROVINCE_CITY_DISTRICT = re.compile(rf"^(?:\D{{2,3}}省)?(?:\D{{1,2}}[^城都]市)?(?:{_DISTRICT})?(?=\D{{2}})")
+_ROAD_BEFORE_ESTATE = re.compile(r"^.+[路街道巷]\d+号(?=\D{2})")
+_ESTATE_ENDING = re.compile(r"(?<=..)(?:小区|花园|新村|[园苑院村庄])$")
 _DISTINGUISHING_CHARACTER = re.compile(r"[\da-z东南西北中前后上下新老大小]")  # 东区 and 西区 are two estates
 
 
@@ -47,41 +47,58 @@ def parse_home_address(text: str, above: Sequence[str]) -> ParsedHome | None:
     >>> parse_home_address("人民路12号", ["百果街道", "桂花社区"])
     ParsedHome(estate='', number='', word='', house='人民路', unit='', door='12')
     """
-    local_text = _ABOVE.sub("", normalize_input(text))
+    local_text = _PROVINCE_CITY_DISTRICT.sub("", normalize_input(text))
     for name in above:
-        local_text = local_text.partition(name)[2].lstrip(" ,-") or local_text
+        _before, _name, rest = local_text.partition(name)
+        local_text = rest.lstrip(" ,-") or local_text
 
-    local_text = _ROAD.sub("", local_text)
+    local_text = _ROAD_BEFORE_ESTATE.sub("", local_text)
     name_key = build_name_key(local_text)
-    house_match = _NAMED.fullmatch(name_key)
-    if house_match:
-        house, door, ending = house_match.groups()
-        is_named_house = (
-            house.endswith(("楼", "公寓", "大厦")) or ending == "号" or not address.has_numbered_entrances(house)
-        )
-        if is_named_house and not _WORD.search(house) and not house.isascii() and house != "第":
-            door_numbers = map(address.normalize_address_number, door.split("-"))
-            return ParsedHome("", "", house=house, door="-".join(door_numbers))
+    if named_house := _parse_named_house(name_key):
+        return named_house
 
     parsed_address = address.parse_address(local_text)
     if parsed_address is None:
         return None
 
-    word_match = _WORD.search(name_key, len(parsed_address.compound))
+    word_match = _BUILDING_WORD.search(name_key, pos=len(parsed_address.compound))
     word = word_match[1] if word_match else ""
     if word == "号" and not parsed_address.door:  # a house number in a village without groups
-        return None if parsed_address.compound else ParsedHome("", "", house=above[-1], door=parsed_address.building)
+        if parsed_address.compound:
+            return None
+        return ParsedHome(estate="", number="", house=above[-1], door=parsed_address.building)
     if not (word or parsed_address.door):
         return None
 
-    word = GROUP if word.endswith((GROUP, "社")) else _SPELLED.get(word, word)
+    standard_word = GROUP if word.endswith((GROUP, "社")) else _STANDARD_SPELLINGS.get(word, word)
     return ParsedHome(
-        parsed_address.compound.upper(),
-        parsed_address.building,
-        word,
+        estate=parsed_address.compound.upper(),
+        number=parsed_address.building,
+        word=standard_word,
         unit=parsed_address.unit,
         door=parsed_address.door,
     )
+
+
+def _parse_named_house(name_key: str) -> ParsedHome | None:
+    """Parse a door on a road or in a house that has a name and no number; None for any other address."""
+    match = _NAME_THEN_DOOR.fullmatch(name_key)
+    if not match:
+        return None
+
+    house, door, ending = match.groups()
+    is_named_house = (
+        house.endswith(("楼", "公寓", "大厦")) or ending == "号" or not address.has_numbered_entrances(house)
+    )
+    if not is_named_house:
+        return None
+
+    is_part_of_numbering = _BUILDING_WORD.search(house) or house.isascii() or house == "第"
+    if is_part_of_numbering:
+        return None
+
+    door_numbers = map(address.normalize_address_number, door.split("-"))
+    return ParsedHome(estate="", number="", house=house, door="-".join(door_numbers))
 
 
 def build_estate_key(name: str) -> str:
@@ -106,16 +123,16 @@ def is_similar_estate_name(first: str, second: str) -> bool:
     >>> is_similar_estate_name("桂花园1期", "桂花园2期")
     False
     """
-    if _ENDING.sub("", first) == _ENDING.sub("", second):
+    if _ESTATE_ENDING.sub("", first) == _ESTATE_ENDING.sub("", second):
         return True
 
-    edits = [opcode for opcode in SequenceMatcher(None, first, second).get_opcodes() if opcode[0] != "equal"]
+    opcodes = SequenceMatcher(None, first, second).get_opcodes()
+    edits = [spans for kind, *spans in opcodes if kind != "equal"]
     if len(edits) != 1 or min(len(first), len(second)) < 3:
         return False
 
-    _kind, start, end, second_start, second_end = edits[0]
-    first_part = first[start:end]
+    first_start, first_end, second_start, second_end = edits[0]
+    first_part = first[first_start:first_end]
     second_part = second[second_start:second_end]
-    return max(len(first_part), len(second_part)) == 1 and not _DISTINGUISHING_CHARACTER.search(
-        first_part + second_part
-    )
+    differs_by_one_character = max(len(first_part), len(second_part)) == 1
+    return differs_by_one_character and not _DISTINGUISHING_CHARACTER.search(first_part + second_part)

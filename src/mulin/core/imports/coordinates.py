@@ -19,8 +19,8 @@ from mulin.core.spreadsheet.fields import Mapped
 LATITUDE = ("纬度", "lat", "latitude", "经纬度", "坐标", "位置坐标", "location")  # or both in one cell
 LONGITUDE = ("经度", "lon", "lng", "longitude")
 
-_PAIR = re.compile(r"\s*([-+\d.]+)\s*[,，;；、\s]\s*([-+\d.]+)\s*")
-_MAPS = {"高德": CoordinateSystem.GCJ02, "腾讯": CoordinateSystem.GCJ02, "百度": CoordinateSystem.BD09}
+_TWO_NUMBERS = re.compile(r"\s*([-+\d.]+)\s*[,，;；、\s]\s*([-+\d.]+)\s*")
+_SYSTEM_BY_MAP_NAME = {"高德": CoordinateSystem.GCJ02, "腾讯": CoordinateSystem.GCJ02, "百度": CoordinateSystem.BD09}
 CHINA_LONGITUDES = (73 * E7, 136 * E7)  # longitudes of China; its latitudes are smaller than any of them
 
 
@@ -34,7 +34,7 @@ def parse_coordinates(lat: str, lon: str, coordinates: str) -> Point | None:
     """
     lat = normalize_input(lat)
     lon = normalize_input(lon)
-    pair = _PAIR.fullmatch(lat)
+    pair = _TWO_NUMBERS.fullmatch(lat)
     if pair and not lon:
         lat, lon = pair.groups()
         if _is_china_longitude(lat):  # 120.1551,30.2741 as map apps copy it, or the other way round
@@ -43,12 +43,13 @@ def parse_coordinates(lat: str, lon: str, coordinates: str) -> Point | None:
     if not lat and not lon:
         return None
     if not lat or not lon:
-        raise Wrong("lon" if lat else "lat", _("经度和纬度须同时填写。"))
+        missing_field = "lon" if lat else "lat"
+        raise Wrong(missing_field, _("经度和纬度须同时填写。"))
     if _is_china_longitude(lat) and not _is_china_longitude(lon):
         raise Wrong("lat", _("纬度和经度可能填反了：%(lat)s 应为经度。") % {"lat": lat})
 
-    north = geometry.parse_degrees(lat, 90)
-    east = geometry.parse_degrees(lon, 180)
+    north = geometry.parse_degrees(lat, limit=90)
+    east = geometry.parse_degrees(lon, limit=180)
     if not north and not east:
         return None  # exports write 0, 0 for an unknown location
     return convert_to_wgs84(east, north, coordinates)
@@ -64,7 +65,7 @@ def detect_coordinate_system(heads: tuple[str, ...]) -> str:
     """
     heads = tuple(head for head in heads if HIDDEN_SUFFIX not in head)
     coordinate_headings = " ".join(head for head in heads if re.search("[经纬]度|坐标", head))
-    systems_by_map_name = {str(source) for name, source in _MAPS.items() if name in coordinate_headings}
+    systems_by_map_name = {str(source) for name, source in _SYSTEM_BY_MAP_NAME.items() if name in coordinate_headings}
     ascii_headings = re.sub(r"[^a-z0-9 ]", "", " ".join(heads).lower())
 
     for source in CoordinateSystem:
@@ -79,19 +80,26 @@ def locate_point_per_coordinate_system(sheet: Sheet, mapped: Mapped) -> dict[Coo
         return {}
 
     for line in sheet.lines:
-        lat, lon = (line.cells[mapped[code]].text if code in mapped else "" for code in ("lat", "lon"))
+        lat = line.cells[mapped["lat"]].text
+        lon = line.cells[mapped["lon"]].text if "lon" in mapped else ""
         try:
             points = {source: parse_coordinates(lat, lon, source) for source in CoordinateSystem}
         except (Wrong, Refusal):
             continue
         if all(points.values()):
-            return {source: f"{point[0] / E7:.7f},{point[1] / E7:.7f}" for source, point in points.items() if point}
+            return {source: _format_lon_lat(point) for source, point in points.items() if point}
 
     return {}
 
 
+def _format_lon_lat(point: Point) -> str:
+    lon_e7, lat_e7 = point
+    return f"{lon_e7 / E7:.7f},{lat_e7 / E7:.7f}"
+
+
 def _is_china_longitude(text: str) -> bool:
     try:
-        return CHINA_LONGITUDES[0] <= float(text) * E7 <= CHINA_LONGITUDES[1]
+        westernmost, easternmost = CHINA_LONGITUDES
+        return westernmost <= float(text) * E7 <= easternmost
     except ValueError:
         return False

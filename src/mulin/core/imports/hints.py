@@ -44,8 +44,12 @@ def list_column_hints(kind: ImportType) -> list[tuple[ImportField, str]]:
 
 def build_template_headings(kind: ImportType) -> list[str]:
     """Build the blank template's heading row, with hints that are stripped again on upload."""
-    return [
-        _("%(column)s（写法：%(hint)s）") % {"column": field.label, "hint": hint} if hint else str(field.label)
-        for field, hint in list_column_hints(kind)
-        if field.offered
-    ]
+    headings = []
+    for field, hint in list_column_hints(kind):
+        if not field.offered:
+            continue
+        if hint:
+            headings.append(_("%(column)s（写法：%(hint)s）") % {"column": field.label, "hint": hint})
+        else:
+            headings.append(str(field.label))
+    return headings

@@ -19,6 +19,7 @@ from mulin.core.imports.plan import ImportPlan
 from mulin.core.imports.remembered_choices import RememberedChoices
 
 CHUNK = 500
+_LONGEST_NAME = 120  # the length of `Import.name` and `Import.sheet`
 
 
 def hash_import_file(data: bytes) -> str:
@@ -40,8 +41,8 @@ def create_import_record(
     """Create the `Import` row for an import that has not written anything yet."""
     return Import.objects.create(
         kind=kind,
-        name=name[:120],
-        sheet=sheet[:120],
+        name=name[:_LONGEST_NAME],
+        sheet=sheet[:_LONGEST_NAME],
         sha256=hash_import_file(data),
         by=by.ref,
         at=now,
@@ -87,6 +88,7 @@ def record_import_batch(source: Import, plan: ImportPlan, journal: ImportJournal
 def _build_created_row_records(source: Import, written_rows: list[WrittenRow]) -> Iterator[Made]:
     created_rows = [row for row in written_rows if row.old is None]
     for model in dict.fromkeys(row.model for row in created_rows):
+        # The empty text is where an undo notes why the row could not be removed.
         checksums = {row.pk: [row.check, ""] for row in created_rows if row.model is model}
         yield Made(source=source, model=model._meta.label, rows=json.dumps(checksums))
 
@@ -99,5 +101,5 @@ def mark_import_done(source: Import) -> None:
 
 def find_previous_import(data: bytes, kind: str, sheet: str = "") -> Import | None:
     """Return the last import of the same file and sheet that was not undone."""
-    same_file = Import.objects.filter(sha256=hash_import_file(data), kind=kind, sheet=sheet[:120])
+    same_file = Import.objects.filter(sha256=hash_import_file(data), kind=kind, sheet=sheet[:_LONGEST_NAME])
     return same_file.exclude(state=Import.State.UNDONE).order_by("-at").first()

@@ -77,7 +77,9 @@ def fetch_current_rows(model: type[Model], keys: Iterable[int]) -> Iterator[tupl
     """Yield the primary key, place path and current values of the rows with the given keys."""
     columns = list_tracked_columns(model)
     field_names = {field.name for field in model._meta.concrete_fields}
-    path_lookup = OWN_PATHS.get(model) or next(lookup for name, lookup in PATHS.items() if name in field_names)
+    path_lookup = OWN_PATHS.get(model)
+    if path_lookup is None:
+        path_lookup = next(lookup for name, lookup in PATHS.items() if name in field_names)
 
     remaining_keys = iter(keys)
     while batch := list(islice(remaining_keys, BATCH)):
@@ -91,7 +93,7 @@ class ImportJournal:
 
     def __init__(self) -> None:
         self._before: dict[type[Model], dict[int, tuple[Any, ...]]] = {}
-        self._made: dict[type[Model], dict[int, None]] = {}
+        self._made: dict[type[Model], dict[int, None]] = {}  # the inner dictionary is an ordered set of keys
 
     def track_changes(self, model: type[Model], keys: Iterable[int]) -> None:
         """Remember the current values of rows that are about to be changed."""

@@ -37,12 +37,14 @@ def _is_person_in_upload(person: Person, upload: StagedUpload) -> bool:
     name_key = build_name_key(person.name)
     phone_digits = extract_phone_digits(person.phone)
     try:
-        return any(
-            build_name_key(text) == name_key or (bool(phone_digits) and extract_phone_digits(text) == phone_digits)
-            for text in extract_all_cell_texts(upload.data)
-        )
+        for text in extract_all_cell_texts(upload.data):
+            if build_name_key(text) == name_key:
+                return True
+            if phone_digits and extract_phone_digits(text) == phone_digits:
+                return True
     except (BadTable, OSError):
         return False
+    return False
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:

@@ -18,7 +18,7 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import COMMUNITIES, describe_unknown_compound, get_community_path, list_path_prefixes
 
-_COMMITTEE = re.compile(r"(?:[居村]民委员会|[居村]委会?|党群服务中心|工作站)$")
+_COMMITTEE_ENDING = re.compile(r"(?:[居村]民委员会|[居村]委会?|党群服务中心|工作站)$")
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,9 +43,9 @@ class PlaceIndex:
 
     def __init__(self, *, doors: bool = True, buildings: bool = False) -> None:
         self.by_path: dict[str, Place] = {}
-        self._named: dict[str, list[Place]] = defaultdict(list)
-        self._buildings: dict[tuple[str, str], list[Place]] = defaultdict(list)
-        self._houses: dict[tuple[str, str], Place] = {}  # by name: 敬老楼
+        self._named: dict[str, list[Place]] = defaultdict(list)  # by name, code and path; no buildings or doors
+        self._buildings: dict[tuple[str, str], list[Place]] = defaultdict(list)  # by community and code
+        self._houses: dict[tuple[str, str], Place] = {}  # by community and name: 敬老楼
         self._doors: dict[tuple[str, str], Place] = {}  # by building and code
         self._numbers: dict[tuple[str, str], list[Place]] = defaultdict(list)  # by building and number, whatever unit
         # By door path: the entrances that a list names for a door stored without one.
@@ -68,7 +68,8 @@ class PlaceIndex:
         elif place.kind == Kind.DOOR:
             building_path = self.get_parent_path(place.path)
             self._doors[building_path, place.code] = place
-            self._numbers[building_path, place.code.rpartition("-")[2]].append(place)
+            _unit, _dash, door_number = place.code.rpartition("-")
+            self._numbers[building_path, door_number].append(place)
         else:
             for key in {place.name_key, build_name_key(place.code), build_name_key(place.path)}:
                 self._named[key].append(place)
@@ -76,14 +77,16 @@ class PlaceIndex:
     @staticmethod
     def get_parent_path(path: str) -> str:
         """Return the path of a place's parent."""
-        return path.rstrip("/").rpartition("/")[0] + "/"
+        parent, _slash, _code = path.rstrip("/").rpartition("/")
+        return f"{parent}/"
 
     def find_place_by_name(self, text: str, kinds: tuple[str, ...] = ()) -> Place | None:
         """Find a place by code, path, name or its committee's name; return None if none or several match."""
-        key = build_name_key(text.strip("/") + "/") if "/" in text else build_name_key(text)
+        name_or_path = text.strip("/") + "/" if "/" in text else text
+        key = build_name_key(name_or_path)
         places = self._list_places_named(key, kinds)
         if not places:
-            community_key = _COMMITTEE.sub("", key)
+            community_key = _COMMITTEE_ENDING.sub("", key)
             if community_key != key:
                 communities = self._list_places_named(community_key, tuple(COMMUNITIES))
                 places = [place for place in communities if not kinds or place.kind in kinds]
@@ -94,7 +97,8 @@ class PlaceIndex:
         for ending in ("", "社区", "村", "街道"):  # 桂花新村 is 桂花新村社区, also where a compound bears that name
             places = [place for place in self._named.get(f"{key}{ending}", []) if not kinds or place.kind in kinds]
             # Where a community is installed alone, the street above it has the same name.
-            if len(places) == 2 and {place.kind for place in places} - set(COMMUNITIES) == {Kind.STREET}:
+            other_kinds = {place.kind for place in places} - set(COMMUNITIES)
+            if len(places) == 2 and other_kinds == {Kind.STREET}:
                 return [place for place in places if place.kind != Kind.STREET]
             if places:
                 return places
@@ -153,7 +157,8 @@ class PlaceIndex:
         parent = community
         if estate:
             is_hamlet = not address.has_numbered_entrances(name) and community.kind == Kind.VILLAGE
-            parent = self._get_or_plan_unsaved_place(community, Kind.HAMLET if is_hamlet else Kind.COMPOUND, estate, "")
+            estate_kind = Kind.HAMLET if is_hamlet else Kind.COMPOUND
+            parent = self._get_or_plan_unsaved_place(community, estate_kind, estate, code="")
 
         building = self._get_or_plan_unsaved_place(parent, Kind.BUILDING, name, parsed_address.building)
         return self._find_door(building, parsed_address, "door")
@@ -169,7 +174,8 @@ class PlaceIndex:
 
         children = self._children[parent.path]
         for child in children.values():
-            if (child.kind == Kind.BUILDING) == (kind == Kind.BUILDING) and child.name_key == build_name_key(name):
+            is_same_level = (child.kind == Kind.BUILDING) == (kind == Kind.BUILDING)  # both buildings, or neither
+            if is_same_level and child.name_key == build_name_key(name):
                 return child
 
         if code in children:
@@ -182,7 +188,8 @@ class PlaceIndex:
 
     def list_planned_places(self, homes: Iterable[ResolvedHome]) -> list[Place]:
         """List the unsaved estates and buildings that contain the given homes, parents first."""
-        paths = {path for home in homes if home.place.pk is None for path in list_path_prefixes(home.place.path)}
+        unsaved_places = [home.place for home in homes if home.place.pk is None]
+        paths = {path for place in unsaved_places for path in list_path_prefixes(place.path)}
         return [self.by_path[path] for path in sorted(paths) if self.by_path[path].pk is None]
 
     def has_buildings(self, community: Place) -> bool:
@@ -191,7 +198,8 @@ class PlaceIndex:
 
     def find_buildings(self, community: Place, text: str) -> list[Place]:
         """Return the registered buildings that an address may refer to."""
-        return self._match_address(community, text)[0]
+        houses, _parsed_address = self._match_address(community, text)
+        return houses
 
     def _find_door(self, house: Place, parsed_address: address.Address, field: str) -> ResolvedHome:
         if not parsed_address.door:
@@ -205,6 +213,7 @@ class PlaceIndex:
         if address.has_numbered_entrances(house.name):
             same_number_doors = self._numbers.get((house.path, parsed_address.door), [])
         if parsed_address.unit:
+            # A door stored without an entrance fits, unless the list names it with several entrances.
             same_number_doors = [
                 door
                 for door in same_number_doors
@@ -222,21 +231,7 @@ class PlaceIndex:
     def _match_address(self, community: Place, text: str) -> tuple[list[Place], address.Address | None]:
         """Return the buildings that an address may refer to and its parts, parsed as in `places.queries`."""
         parsed_address = address.parse_address(text)
-        houses = self._buildings.get((community.path, parsed_address.building), []) if parsed_address else []
-        if parsed_address and parsed_address.compound:
-            houses = [
-                house
-                for house in houses
-                if address.matches_ancestor_names(parsed_address.compound, self._list_ancestor_names(house))
-            ]
-            houses_in_compound = [
-                house
-                for house in houses
-                if parsed_address.compound.endswith(self.by_path[self.get_parent_path(house.path)].name_key)
-            ]
-            houses = houses_in_compound or houses
-
-        if houses:
+        if parsed_address and (houses := self._list_numbered_buildings(community, parsed_address)):
             houses_of_type = [house for house in houses if address.matches_building_type(text, house.name)]
             return houses_of_type or houses, parsed_address
 
@@ -250,6 +245,24 @@ class PlaceIndex:
                 return [named_house], parsed_address.reinterpret_as_named_building(named_house.code)
         return [], parsed_address
 
+    def _list_numbered_buildings(self, community: Place, parsed_address: address.Address) -> list[Place]:
+        """Return the buildings with an address's number, in the compound that it names, if any."""
+        houses = self._buildings.get((community.path, parsed_address.building), [])
+        compound = parsed_address.compound
+        if not compound:
+            return houses
+
+        houses = [
+            house for house in houses if address.matches_ancestor_names(compound, self._list_ancestor_names(house))
+        ]
+        houses_in_compound = []
+        for house in houses:
+            parent = self.by_path[self.get_parent_path(house.path)]
+            if compound.endswith(parent.name_key):
+                houses_in_compound.append(house)
+        return houses_in_compound or houses
+
     def _list_ancestor_names(self, house: Place) -> list[str]:
-        places = [self.by_path[path] for path in list_path_prefixes(house.path)[:-1]]
+        ancestor_paths = list_path_prefixes(house.path)[:-1]
+        places = [self.by_path[path] for path in ancestor_paths]
         return [name for place in places for name in (place.name_key, build_name_key(place.name_en))]

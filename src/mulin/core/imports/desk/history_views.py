@@ -109,6 +109,15 @@ def _build_import_context(source: Import, request: Request) -> dict[str, Any]:
     problems = _list_rejected_row_problems(source, viewer)
     actor_names = get_public_actor_names([source.by, source.undone_by])
     next_step_links = (find_link(viewer) for find_link in _next_steps.values())
+
+    workbook = None
+    if source.sheet:
+        workbook = workbooks.find_unfinished_workbook(source.sha256, by=viewer, now=now)
+
+    unreverted_rows = []
+    if source.state == Import.State.PARTLY:
+        unreverted_rows = list(undoing.list_unreverted_rows(source))
+
     return {
         "import": source,
         "kind": IMPORT_TYPES[source.kind],
@@ -117,10 +126,10 @@ def _build_import_context(source: Import, request: Request) -> dict[str, Any]:
         "problems": problems,
         "page": Paginator(problems, PAGE_SIZE).get_page(request.GET.get("page")),
         "undoable": _is_undoable(source),
-        "workbook": source.sheet and workbooks.find_unfinished_workbook(source.sha256, by=viewer, now=now),
+        "workbook": workbook,
         "next_steps": [link for link in next_step_links if link],
         "days": undo_values.get_undo_period_days(now),
-        "stays": list(undoing.list_unreverted_rows(source)) if source.state == Import.State.PARTLY else [],
+        "stays": unreverted_rows,
     }
 
 

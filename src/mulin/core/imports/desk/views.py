@@ -28,10 +28,15 @@ from mulin.core.web.submit import get_form_status_code
 ADMIN_PERMISSION = "access.manage"  # an administrator is told which role may import the other lists
 
 
+def _get_admin_verb(kind: ImportType) -> str:
+    """Return the permission with which an administrator opens the pages of an import type, or ""."""
+    return ADMIN_PERMISSION if kind.shown_to_admins else ""
+
+
 def build_upload_view(kind: ImportType) -> View:
     """Build the view on which a list of one type is uploaded."""
 
-    @declare_page_access(verb=kind.verb, or_verb=ADMIN_PERMISSION if kind.shown_to_admins else "", post=True)
+    @declare_page_access(verb=kind.verb, or_verb=_get_admin_verb(kind), post=True)
     def upload_list(request: Request) -> HttpResponse:
         return _serve_upload_page(request, kind)
 
@@ -48,9 +53,9 @@ def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
     if form.is_valid():
         file = form.cleaned_data["file"]
         try:
-            data = convert_to_spreadsheet(file.read(MOST_BYTES + 1))
+            data = convert_to_spreadsheet(file.read(MOST_BYTES + 1))  # the extra byte shows that a file is too large
             read_spreadsheet(data, longest=kind.longest)
-        except WhichSheet:
+        except WhichSheet:  # readable, but the user has yet to choose a sheet
             return _stage_upload_and_redirect(request, kind, data, file.name)
         except BadTable as error:
             form.add_error("file", str(error))
@@ -63,13 +68,17 @@ def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
         if may_open_url(reverse(f"imports:{other_kind.code}"), viewer)
         and get_feature_switches().is_enabled_for(f"imports:{other_kind.code}", viewer)
     ]
+    roles_that_may_import = []
+    if not may_import:
+        roles_that_may_import = [str(role.name) for role in ROLES.values() if kind.verb in role.verbs]
+
     context = {
         "form": form,
         "kind": kind,
         "kinds": offered_kinds,
         "template_url": _get_template_url(kind),
         "columns": hints.list_column_hints(kind),
-        "roles": [] if may_import else [str(role.name) for role in ROLES.values() if kind.verb in role.verbs],
+        "roles": roles_that_may_import,
     }
     return render(request, "imports/upload.html", context, status=get_form_status_code(request))
 
@@ -93,7 +102,7 @@ def _build_template_response(kind: ImportType) -> HttpResponse:
 def build_template_view(kind: ImportType) -> View:
     """Build the view that downloads the blank template of one type of list."""
 
-    @declare_page_access(verb=kind.verb, or_verb=ADMIN_PERMISSION if kind.shown_to_admins else "")
+    @declare_page_access(verb=kind.verb, or_verb=_get_admin_verb(kind))
     def download_template(request: Request) -> HttpResponse:
         return _build_template_response(kind)
 
