@@ -231,7 +231,8 @@ class PlaceIndex:
     def _match_address(self, community: Place, text: str) -> tuple[list[Place], address.Address | None]:
         """Return the buildings that an address may refer to and its parts, parsed as in `places.queries`."""
         parsed_address = address.parse_address(text)
-        if parsed_address and (houses := self._list_numbered_buildings(community, parsed_address)):
+        houses = self._list_numbered_buildings(community, parsed_address) if parsed_address else []
+        if houses:
             houses_of_type = [house for house in houses if address.matches_building_type(text, house.name)]
             return houses_of_type or houses, parsed_address
 
