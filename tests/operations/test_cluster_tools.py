@@ -20,8 +20,12 @@ from tools.cluster.loopback import check_programs
 from tools.cluster.streets import Street, choose_street, read_site
 
 FILLED = {"CLUSTER_SECRET": "s" * 32, "STORE_ACCESS_KEY": "key", "STORE_SECRET_KEY": "a$b"}
-BAIGUO = Street("baiguo", "https://baiguo.example.cn", 8101)
-RECEIPTS = [Receipt("灯", "GH-1", 1, 2), Receipt("门", "GH-2", 9, 11), Receipt("水", "GH-3", 29, 30)]
+BAIGUO = Street("baiguo", "https://baiguo.example.cn", port=8101)
+RECEIPTS = [
+    Receipt("灯", "GH-1", sent=1, answered=2),
+    Receipt("门", "GH-2", sent=9, answered=11),
+    Receipt("水", "GH-3", sent=29, answered=30),
+]
 STORED = [Stored(receipt.words, receipt.number, photo_readable=True) for receipt in RECEIPTS]
 
 
@@ -40,9 +44,8 @@ def cluster(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
     monkeypatch.setattr(config, "find_postgres", lambda: Path("/pg"))
     monkeypatch.setattr(config.shutil, "chown", lambda *_path, **_owner: None)
     example, _this_machine = read_example(tmp_path)
-    return replace(
-        example, machines=tuple(replace(machine, root=f"{tmp_path}/{machine.name}") for machine in example.machines)
-    )
+    machines = tuple(replace(machine, root=f"{tmp_path}/{machine.name}") for machine in example.machines)
+    return replace(example, machines=machines)
 
 
 @pytest.mark.parametrize(
@@ -62,7 +65,8 @@ def test_a_wrong_line_of_the_clusters_file_is_named(tmp_path: Path, changes: dic
 
 
 def test_the_third_machine_gets_etcd_and_needs_no_secret(cluster: Cluster, tmp_path: Path) -> None:
-    assert read_example(tmp_path, THIS_MACHINE="10.0.0.3", CLUSTER_SECRET="")[1].name == "machine3"
+    _example, this_machine = read_example(tmp_path, THIS_MACHINE="10.0.0.3", CLUSTER_SECRET="")
+    assert this_machine.name == "machine3"
 
     settings, fence = config.configure(cluster, cluster.machines[2])
     assert config.read_env(settings)["ETCD_INITIAL_CLUSTER"] == (
@@ -85,7 +89,7 @@ def test_a_server_gets_a_synchronous_node_and_only_that_file_holds_passwords(clu
 
 
 def test_both_servers_get_settings_that_mulin_reads_and_another_street_shares_no_secret(cluster: Cluster) -> None:
-    district_street = Street("qu", "https://qu.example.cn", 8102, is_district=True)
+    district_street = Street("qu", "https://qu.example.cn", port=8102, is_district=True)
     environments = []
     for server, street in (
         (cluster.servers[0], BAIGUO),
@@ -107,7 +111,9 @@ def test_both_servers_get_settings_that_mulin_reads_and_another_street_shares_no
 
     store = build_storage_settings(first)["OPTIONS"]
     assert (store["location"], store["secret_key"]) == ("baiguo/files", "a$b")
-    assert (first["MULIN_HTTPS"], first["MULIN_DISTRICT"], district["MULIN_DISTRICT"]) == ("1", "0", "1")
+    assert first["MULIN_HTTPS"] == "1"
+    assert first["MULIN_DISTRICT"] == "0"
+    assert district["MULIN_DISTRICT"] == "1"
     assert cluster.servers[0].path("/etc/systemd/system/mulin@qu.service.d/outbound.conf").exists()
 
 
@@ -129,8 +135,9 @@ def test_the_proxys_check_passes_without_a_database_or_the_streets_name(client: 
     settings.SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
     text = (config.TEMPLATES / "street.caddy").read_text(encoding="utf-8")
     ((path, header, value),) = re.findall(r"health_uri (\S+)\s+health_headers \{\s+(\S+) (\S+)", text)
+    response = client.head(path, headers={header: value, "Host": "10.0.0.2:8101"})
 
-    assert client.head(path, headers={header: value, "Host": "10.0.0.2:8101"}).status_code == 200
+    assert response.status_code == 200
 
 
 def test_a_street_is_found_again_and_a_new_one_gets_the_next_port() -> None:
@@ -152,7 +159,7 @@ def test_a_street_is_found_again_and_a_new_one_gets_the_next_port() -> None:
     ],
 )
 def test_a_street_that_would_clash_is_refused(key: str, address: str, message: str, *, is_district: bool) -> None:
-    existing_streets = [BAIGUO, Street("qu", "https://qu.example.cn", 8102, is_district=True)]
+    existing_streets = [BAIGUO, Street("qu", "https://qu.example.cn", port=8102, is_district=True)]
     with pytest.raises(ClusterError, match=message):
         choose_street(key, read_site(address), existing_streets, is_district=is_district)
 
@@ -167,6 +174,7 @@ def test_the_pause_ends_with_a_request_that_was_sent_after_the_kill() -> None:
     unanswered = Stored("路", "GH-4", photo_readable=False)
     outcome = count(RECEIPTS, [*STORED, unanswered], kills={"primary killed": 10}, verified=True)
 
+    # The kill is at 10. The second report was sent before it, so the pause ends with the third, at 30.
     assert outcome.describe().splitlines() == [
         "acknowledged writes: 3",
         "acknowledged writes lost: 0 (must be 0)",
@@ -179,20 +187,25 @@ def test_the_pause_ends_with_a_request_that_was_sent_after_the_kill() -> None:
 
 
 @pytest.mark.parametrize(
-    ("stored", "expected"),
+    ("stored", "lost", "doubled", "photos"),
     [
-        (STORED[:2], (1, 0, 2)),
-        ([*STORED[:2], Stored("路", "GH-3", photo_readable=True)], (1, 0, 2)),  # its number was given out again
-        ([*STORED, Stored("灯", "GH-4", photo_readable=True)], (0, 1, 3)),
-        ([*STORED[:2], Stored("水", "GH-3", photo_readable=False)], (0, 0, 2)),
+        (STORED[:2], 1, 0, 2),
+        ([*STORED[:2], Stored("路", "GH-3", photo_readable=True)], 1, 0, 2),
+        ([*STORED, Stored("灯", "GH-4", photo_readable=True)], 0, 1, 3),
+        ([*STORED[:2], Stored("水", "GH-3", photo_readable=False)], 0, 0, 2),
     ],
+    ids=["lost", "number_given_out_again", "doubled", "photo_lost"],
 )
-def test_a_lost_or_doubled_report_or_a_lost_photo_fails(stored: list[Stored], expected: tuple[int, int, int]) -> None:
+def test_a_lost_or_doubled_report_or_a_lost_photo_fails(
+    stored: list[Stored], lost: int, doubled: int, photos: int
+) -> None:
     outcome = count(RECEIPTS, stored, kills={}, verified=True)
-    assert ((outcome.lost, outcome.doubled, outcome.photos), outcome.held) == (expected, False)
+
+    assert (outcome.lost, outcome.doubled, outcome.photos) == (lost, doubled, photos)
+    assert outcome.held is False
 
 
 def test_run_without_writes_with_a_lasting_outage_or_a_broken_register_fails() -> None:
     assert not count([], [], kills={}, verified=True).held
-    assert not count(RECEIPTS, STORED, kills={"server killed": 31}, verified=True).held
+    assert not count(RECEIPTS, STORED, kills={"server killed": 31}, verified=True).held  # after the last answer
     assert not count(RECEIPTS, STORED, kills={}, verified=False).held

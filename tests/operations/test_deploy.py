@@ -65,12 +65,13 @@ def test_container_runs_serve_as_an_unprivileged_user() -> None:
 
     assert "--require-hashes" in text
 
-    command = json.loads(next(line for line in lines if line.startswith("CMD ")).removeprefix("CMD "))
-    assert parser().parse_args(command[1:]).command == "serve"
+    command_index = next(index for index, line in enumerate(lines) if line.startswith("CMD "))
+    _program, *words = json.loads(lines[command_index].removeprefix("CMD "))
+    assert parser().parse_args(words).command == "serve"
 
-    user_line = next(index for index, line in enumerate(lines) if line == "USER mulin")
-    assert user_line < next(index for index, line in enumerate(lines) if line.startswith("CMD "))
-    assert not [line for line in lines[user_line:] if line.startswith(("RUN", "COPY"))]
+    user_index = lines.index("USER mulin")
+    assert user_index < command_index
+    assert not [line for line in lines[user_index:] if line.startswith(("RUN", "COPY"))]
 
 
 def test_no_file_names_a_variable_that_nobody_reads() -> None:
@@ -107,16 +108,19 @@ def test_run_asks_for_the_user_folders_and_settings_of_the_unit(file: str, stree
     def read_with_local_paths(name: str) -> str:
         return (DEPLOY / name).read_text(encoding="utf-8").replace("/etc/mulin", str(tmp_path)).replace("%i", "baiguo")
 
-    (tmp_path / ("baiguo.env" if street else "mulin.env")).touch()
+    settings_file = "baiguo.env" if street else "mulin.env"
+    (tmp_path / settings_file).touch()
+    # The script prints the arguments that it would give to systemd-run.
     script = read_with_local_paths("run").replace("systemd-run", r"printf '%s\n'")
     command = ["/bin/sh", "-c", script, "run", *street, "steward", "周 敏"]
     arguments = subprocess.check_output(command, text=True).splitlines()
 
-    assert arguments[-3:] == [read_service_section()["ExecStart"].split()[0], "steward", "周 敏"]
+    program, *_serve_arguments = read_service_section()["ExecStart"].split()
+    assert arguments[-3:] == [program, "steward", "周 敏"]
 
     options = {"User": "--uid", "Group": "--gid", "Environment": "--setenv", "WorkingDirectory": "--working-directory"}
-    for key, values in re.findall(
-        r"(?m)^(User|Group|UMask|Environment\w*|\w+Directory\w*)=(.*)", read_with_local_paths(file)
-    ):
+    unit_text = read_with_local_paths(file)
+    unit_settings = re.findall(r"(?m)^(User|Group|UMask|Environment\w*|\w+Directory\w*)=(.*)", unit_text)
+    for key, values in unit_settings:
         option = options.get(key, f"--property={key}")
         assert {f"{option}={value}" for value in values.split()} <= set(arguments)

@@ -11,6 +11,7 @@ import subprocess
 from collections.abc import Iterator
 from datetime import date, timedelta
 from pathlib import Path
+from typing import Any
 
 import pytest
 from django.conf import settings
@@ -60,17 +61,13 @@ WORDS = {
     "file": "照片上乙亥狗",
     "objection": "纪要写错丁丑狗",
 }
-CANARIES = [NAME, PHONE, IDENTITY, "门牌名单丙子狗", *WORDS.values()]
+LIST_REMARK = "门牌名单丙子狗"  # stands only in an uploaded list, which the data copy names but does not quote
+CANARIES = [NAME, PHONE, IDENTITY, LIST_REMARK, *WORDS.values()]
 
 
-def _record_voice(town: world.World, words: str, **more: object) -> Voice:
+def _record_voice(town: world.World, words: str, *, speaker: Speaker, **more: Any) -> Voice:
     slip = intake.record_voice(
-        by=town.worker,
-        now=timezone.now(),
-        words=words,
-        channel="counter",
-        place=town.door,
-        **{"speaker": more.pop("speaker", None), **more},  # type: ignore[arg-type]
+        by=town.worker, now=timezone.now(), words=words, channel="counter", place=town.door, speaker=speaker, **more
     )
     return slip.voice
 
@@ -146,9 +143,8 @@ def _use_every_feature(town: world.World, resident: Person) -> None:
     with access.log_access(subjects=[resident.uuid], field="phone", purpose=number, by=town.worker, now=now):
         pass
 
-    staging.stage_upload(
-        f"姓名,备注\n{NAME},门牌名单丙子狗\n".encode(), kind="people", owner="x", name="a.csv", now=now
-    )
+    uploaded_list = f"姓名,备注\n{NAME},{LIST_REMARK}\n".encode()
+    staging.stage_upload(uploaded_list, kind="people", owner="x", name="a.csv", now=now)
 
     correction_request = people.create_data_request(
         person=resident,
@@ -200,8 +196,9 @@ def _attend_meeting(town: world.World, resident: Person) -> None:
 def _sign_in_by_card(resident: Person) -> Client:
     issued = access.issue_neighbour_card(resident, by=SYSTEM, now=timezone.now())
     client = Client()
+    response = client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
 
-    assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
+    assert response.status_code == 302
     assert NAME in client.get("/me/").content.decode()
 
     return client
@@ -230,7 +227,8 @@ def list_media_files() -> list[Path]:
 
 def spell_as_index_terms(canary: str) -> str:
     """How the search index spells a canary (its last character apart, which other texts may end with too)."""
-    return index_terms(canary).rpartition(" ")[0]
+    terms_of_pairs, _space, _term_of_last_character = index_terms(canary).rpartition(" ")
+    return terms_of_pairs
 
 
 def find_canaries_in_search_index() -> set[str]:
@@ -245,17 +243,23 @@ def find_canaries_in_search_index() -> set[str]:
             cursor.execute("SELECT word FROM ts_stat('SELECT terms FROM records_findable')")
             index_words = {word for (word,) in cursor.fetchall()}
 
-    return {canary for canary in CANARIES if index_words & set(index_terms(canary[-3:-1]).split()[:1])}
+    known_canaries = set()
+    for canary in CANARIES:
+        telling_pair = canary[-3:-1]  # without the last character, which most canaries have in common
+        pair_terms = index_terms(telling_pair).split()
+        if pair_terms and pair_terms[0] in index_words:
+            known_canaries.add(canary)
+    return known_canaries
 
 
 def find_canaries(caplog: pytest.LogCaptureFixture) -> set[str]:
     """Where any of the canaries still is."""
-    locations = {
-        f"table {name}: {canary}"
-        for name, text in read_all_table_values()
-        for canary in CANARIES
-        if canary in text or spell_as_index_terms(canary) in text
-    }
+    locations = set()
+    for name, text in read_all_table_values():
+        for canary in CANARIES:
+            if canary in text or spell_as_index_terms(canary) in text:
+                locations.add(f"table {name}: {canary}")
+
     locations |= {f"index: {canary}" for canary in find_canaries_in_search_index()}
     for path in list_media_files():
         content = path.read_bytes()
@@ -283,10 +287,13 @@ def find_canaries_in_database_file() -> set[str]:
 def _assert_preview_matches_rows(person: Person) -> None:
     """Assert that the erasure preview says of each part what its rows say."""
     preview = {part.holding.name: (part.goes, set(part.stays)) for part in personal_data.preview_person_erasure(person)}
-    assert preview == {
-        part.holding.name: (any(not row.stays for row in part.rows), {row.stays for row in part.rows if row.stays})
-        for part in personal_data.collect_personal_data(person)
-    }
+
+    expected_preview = {}
+    for part in personal_data.collect_personal_data(person):
+        something_goes = any(not row.stays for row in part.rows)
+        reasons_to_stay = {row.stays for row in part.rows if row.stays}
+        expected_preview[part.holding.name] = (something_goes, reasons_to_stay)
+    assert preview == expected_preview
 
 
 def _collect_data(person: Person) -> list[object]:
@@ -313,20 +320,23 @@ def test_one_person_is_forgotten_everywhere(
     for person in Person.objects.all():
         _assert_preview_matches_rows(person)
 
+    # The copy holds everything.
     data_copy = data_request_documents.build_data_copy_json_response(
         resident, personal_data.collect_personal_data(resident), now=now, discloses=NOBODY
     ).content.decode()
-    missing_canaries = [canary for canary in CANARIES if canary not in data_copy and canary != "门牌名单丙子狗"]
+    missing_canaries = [canary for canary in CANARIES if canary not in data_copy and canary != LIST_REMARK]
     assert not missing_canaries, "the copy does not hold everything"
     assert "a.csv" in data_copy
 
+    # Before the erasure the scans find the canaries.
     locations = find_canaries(caplog)
     seen_canaries = {canary for place in locations for canary in CANARIES if place.endswith(canary)}
-    assert seen_canaries >= set(CANARIES[:1]) | set(WORDS.values()), "the scan sees"
+    assert seen_canaries >= {NAME, *WORDS.values()}, "the scan sees"
     assert {WORDS["voice"], WORDS["correction"]} <= find_canaries_in_search_index(), "the scan of the index sees"
     if connection.vendor == "sqlite":
         assert set(WORDS.values()) - find_canaries_in_database_file() <= {WORDS["file"]}, "the scan of the bytes sees"
 
+    # After it they find none, and the neighbour's data is as it was.
     clerk = Viewer(ref=town.clerk.ref, grants=(Grant("people.erase", "BG/"), Grant("people.edit", "BG/")))
     people.grant_erasure_request(request=erasure_request, by=clerk, now=timezone.now())
 

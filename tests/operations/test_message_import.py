@@ -18,6 +18,9 @@ from mulin.project import cli
 from tests.world import NOON, World, build_world
 
 HEAD = ["留言编号", "留言用户", "留言主题", "留言时间", "留言详情"]
+SUBJECT = HEAD.index("留言主题")
+TIME = HEAD.index("留言时间")
+DETAILS = HEAD.index("留言详情")
 
 
 @pytest.fixture
@@ -52,9 +55,12 @@ def build_rows(count: int) -> list[list[object]]:
 def test_a_csv_of_any_common_encoding_comes_in_once(tmp_path: Path, world: World, encoding: str) -> None:
     path = write_csv(tmp_path / "m.csv", build_rows(23), encoding)
 
-    assert run_import(path, world, dry=True).new == 23
+    dry_outcome = run_import(path, world, dry=True)
+    assert dry_outcome.new == 23
     assert Voice.objects.count() == 0
-    assert run_import(path, world).new == 23
+
+    first_outcome = run_import(path, world)
+    assert first_outcome.new == 23
 
     second_outcome = run_import(path, world)
     assert (second_outcome.new, second_outcome.known) == (0, 23)
@@ -70,9 +76,11 @@ def test_a_csv_of_any_common_encoding_comes_in_once(tmp_path: Path, world: World
 def test_half_a_character_sends_back_its_row_only(tmp_path: Path, world: World, encoding: str) -> None:
     """Programs cut long texts off by bytes, in the middle of a character."""
     rows = build_rows(30)
-    rows[7][4] = "楼道灯"
+    rows[7][DETAILS] = "楼道灯"
     path = write_csv(tmp_path / "m.csv", rows, encoding)
-    path.write_bytes(path.read_bytes().replace("楼道灯".encode(encoding), "楼道灯".encode(encoding)[:-1] + b"\x00"))
+    whole_text = "楼道灯".encode(encoding)
+    cut_text = whole_text[:-1] + b"\x00"
+    path.write_bytes(path.read_bytes().replace(whole_text, cut_text))
     outcome = run_import(path, world)
 
     assert outcome.new == 29
@@ -86,20 +94,21 @@ def test_an_xlsx_comes_in(tmp_path: Path, world: World) -> None:
     for row in [HEAD, *build_rows(3)]:
         book.active.append(row)
     book.save(tmp_path / "m.xlsx")
+    outcome = run_import(tmp_path / "m.xlsx", world)
 
-    assert run_import(tmp_path / "m.xlsx", world).new == 3
+    assert outcome.new == 3
 
 
 @pytest.mark.usefixtures("_small_batches")
 def test_three_broken_rows_of_many_are_named_and_the_rest_comes_in(tmp_path: Path, world: World) -> None:
     rows = build_rows(30)
-    rows[5][3] = "不是时间"
-    rows[25][3] = "1899/1/1"
-    rows[29][2] = rows[29][4] = ""
+    rows[5][TIME] = "不是时间"
+    rows[25][TIME] = "1899/1/1"
+    rows[29][SUBJECT] = rows[29][DETAILS] = ""
     outcome = run_import(write_csv(tmp_path / "m.csv", rows), world)
 
     assert outcome.new == 27
-    assert [line for line, _reason, _cells in outcome.rejected] == [7, 27, 31]
+    assert [line for line, _reason, _cells in outcome.rejected] == [7, 27, 31]  # the first row is line 2
 
     message_import.write_rejects_file(tmp_path / "back.csv", outcome)
     rejects_text = (tmp_path / "back.csv").read_text("utf-8-sig")
@@ -110,20 +119,21 @@ def test_three_broken_rows_of_many_are_named_and_the_rest_comes_in(tmp_path: Pat
 @pytest.mark.soak
 def test_three_broken_rows_of_ten_thousand(tmp_path: Path, world: World) -> None:
     rows = build_rows(10_000)
-    rows[17][3] = "不是时间"
-    rows[5000][2] = rows[5000][4] = ""
-    rows[9999][4] = "长" * 20_001
+    rows[17][TIME] = "不是时间"
+    rows[5000][SUBJECT] = rows[5000][DETAILS] = ""
+    rows[9999][DETAILS] = "长" * 20_001
     outcome = run_import(write_csv(tmp_path / "m.csv", rows), world)
 
-    assert (outcome.read, outcome.new, len(outcome.rejected)) == (10_000, 9_997, 3)
+    assert (outcome.read, outcome.new) == (10_000, 9_997)
+    assert len(outcome.rejected) == 3
     assert Voice.objects.count() == 9_997
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_every_fault_of_a_row_is_sent_back_by_column(tmp_path: Path, world: World) -> None:
     rows = build_rows(3)
-    rows[1][2] = rows[1][4] = ""
-    rows[1][3] = "2100/1/1"
+    rows[1][SUBJECT] = rows[1][DETAILS] = ""
+    rows[1][TIME] = "2100/1/1"
     outcome = run_import(write_csv(tmp_path / "m.csv", rows), world)
     [(line, reason, _cells)] = outcome.rejected
 
@@ -137,7 +147,9 @@ def test_every_fault_of_a_row_is_sent_back_by_column(tmp_path: Path, world: Worl
 
 def test_a_map_without_its_column_is_explained(tmp_path: Path, world: World, capsys) -> None:
     (tmp_path / "m.csv").write_text("谁,什么\nA,路灯坏了\n", encoding="utf-8")
-    assert cli.main(["import", "messages", str(tmp_path / "m.csv"), "--community", world.gh.code, "--map=words"]) == 2
+    exit_code = cli.main(["import", "messages", str(tmp_path / "m.csv"), "--community", world.gh.code, "--map=words"])
+
+    assert exit_code == 2
     assert "--map words=列名" in capsys.readouterr().out
 
 
@@ -145,7 +157,9 @@ def test_columns_can_be_named(tmp_path: Path, world: World) -> None:
     (tmp_path / "m.csv").write_text("谁,什么\nA,路灯坏了\n", encoding="utf-8")
     with pytest.raises(spreadsheet.BadTable, match="--map"):
         run_import(tmp_path / "m.csv", world)
-    assert run_import(tmp_path / "m.csv", world, chosen={"words": "什么", "user": "谁"}).new == 1
+
+    outcome = run_import(tmp_path / "m.csv", world, chosen={"words": "什么", "user": "谁"})
+    assert outcome.new == 1
 
     with pytest.raises(spreadsheet.BadTable, match="未找到“没有”列"):
         run_import(tmp_path / "m.csv", world, chosen={"words": "没有"})
@@ -188,8 +202,9 @@ def test_the_command_reads_a_list_as_the_desk_does(tmp_path: Path, world: World)
     first_line = "2025110011,2025.11.3,9:05,银杏里,小广场东边,3-201,路灯,\n"
     second_line = "2025110012,2025年11月4日,下午3点,桂花新村,3-201,,,漏水\n"
     (tmp_path / "m.csv").write_text(head + first_line + second_line, encoding="utf-8")
+    outcome = run_import(tmp_path / "m.csv", world, place=world.street)
 
-    assert run_import(tmp_path / "m.csv", world, place=world.street).new == 2
+    assert outcome.new == 2
 
     stored_fields = Voice.objects.order_by("pk").values_list(
         "place__path", "spot__path", "where", "ticket", "words__text"

@@ -66,13 +66,19 @@ def test_a_report_keeps_its_photo_while_the_store_is_away(store: dict[str, str],
     client, fields = open_form(build_world())
     with make_store_unreachable(store):
         response = client.post("/say/", fields | {"photos": pick_photo()})
-    assert (response.status_code, Voice.objects.count()) == (503, 0)
-    assert client.post("/say/", read_carried_form(response.content.decode())[1]).status_code == 302
+    assert response.status_code == 503
+    assert Voice.objects.count() == 0
+
+    _address, carried_fields = read_carried_form(response.content.decode())
+    response = client.post("/say/", carried_fields)
+    assert response.status_code == 302
 
     attachment = Attachment.objects.get()
     assert list_names() == [attachment.path]
     assert not list(settings.MEDIA_ROOT.iterdir())
-    assert client.get(f"/say/photo/{attachment.uuid}/").getvalue()[:3] == b"\xff\xd8\xff"
+
+    photo = client.get(f"/say/photo/{attachment.uuid}/").getvalue()
+    assert photo.startswith(b"\xff\xd8\xff")  # a JPEG
 
     with make_store_unreachable(store):
         assert client.get(f"/say/photo/{attachment.uuid}/").status_code == 503, "not 404: the photo is not gone"
@@ -85,7 +91,8 @@ def test_streets_of_one_bucket_see_only_their_own_files(store: dict[str, str]) -
 
     for prefix in ("", "ab", "a/b"):
         with use_storage(store | {"MULIN_S3_PREFIX": prefix}):
-            assert (list_names(), storage.read_file("ab/one.jpg")) == ([], None)
+            assert list_names() == []
+            assert storage.read_file("ab/one.jpg") is None
     with use_storage(store | {"MULIN_S3_BUCKET": "misspelt"}), pytest.raises(storage.StorageUnavailable):
         storage.read_file("ab/one.jpg")
 
@@ -109,17 +116,23 @@ def test_what_was_erased_while_the_store_was_away_goes_when_it_is_back(town: Tow
 
 def test_a_staged_list_is_encrypted_and_goes_with_a_person_in_it_or_after_a_day(town: Town) -> None:
     now = timezone.now()
-    upload_with_him, other_upload = (
-        staging.stage_upload(f"姓名\n{name}\n".encode(), kind="people", owner="a", name="名单.csv", now=now)
-        for name in ("李志强", "别人")
-    )
 
-    assert "李志强".encode() not in (storage.read_file(f"imports/{upload_with_him.uuid}.data") or "李志强".encode())
+    def stage_list_of(name: str) -> Any:
+        return staging.stage_upload(f"姓名\n{name}\n".encode(), kind="people", owner="a", name="名单.csv", now=now)
+
+    upload_with_him = stage_list_of("李志强")
+    other_upload = stage_list_of("别人")
+
+    stored_bytes = storage.read_file(f"imports/{upload_with_him.uuid}.data")
+    assert stored_bytes
+    assert "李志强".encode() not in stored_bytes
     assert upload_with_him.data.decode() == "姓名\n李志强\n"
 
     erase_person(person=town.world.li, by=town.world.worker, now=now)
     assert set(staging.load_all_uploads()) == {other_upload.uuid}
-    assert staging.delete_expired_uploads(now=now + timedelta(days=1)) == 1
+
+    deleted_count = staging.delete_expired_uploads(now=now + timedelta(days=1))
+    assert deleted_count == 1
     assert list_names() == [town.photo.path]
 
 
@@ -133,6 +146,7 @@ def test_a_recording_arrives_in_pieces_on_one_server_and_is_finished_on_another(
     number = lessons.create_lesson(
         words=lessons.LessonContent("量血压", "先歇五分钟。"), place=town.world.gh, by=by, now=now
     ).number
+    # The first 1,000 bytes are sent twice, then the rest.
     received_sizes = [
         recording_uploads.receive_upload_chunk(
             number=number, size=len(recording), mark="m", offset=start, data=[recording[start:end]], by=by, now=now
@@ -153,7 +167,8 @@ def test_verify_and_backup_name_a_photo_that_the_store_lost(town: Town, tmp_path
     assert list(file_checks.verify_attachment_files()) == []
 
     storage.delete_file(town.photo.path)
-    assert [town.photo.path in str(finding) for finding in file_checks.verify_attachment_files()] == [True]
+    (finding,) = file_checks.verify_attachment_files()
+    assert town.photo.path in str(finding)
 
     backup = creation.create_backup_set(BackupFolder(tmp_path), BackupRetention(), now=timezone.now())
     assert backup.manifest.missing == [town.photo.path]
@@ -181,7 +196,9 @@ def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since
         arguments = ("restore", str(old_backup.folder), "--keys", str(new_backup.keys), "--to-home", str(home.folder))
         home.extra = store
         refused_run = home.run(*arguments)
-        assert (refused_run.returncode, "name a new MULIN_S3_PREFIX" in refused_run.stderr) == (2, True)
+        assert refused_run.returncode == 2
+        assert "name a new MULIN_S3_PREFIX" in refused_run.stderr
+
         home.extra = store | {"MULIN_S3_PREFIX": "again"}
         home.succeeds(*arguments)
         assert not (home.folder / "files").exists()
@@ -192,8 +209,14 @@ def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since
 
     for name, value in store.items():
         monkeypatch.setenv(name, value)
-    assert restore_drill.run_restore_drill(shelf, now=timezone.now()).wrong == ()
+    drill = restore_drill.run_restore_drill(shelf, now=timezone.now())
+    assert drill.wrong == ()
     assert list_names() == [kept_photo.path], "the drill leaves the living store alone"
+
+
+def move_files(*, into_store: bool) -> int:
+    moved_count, _source, _target = move_stored_files(into_store=into_store, progress=print)
+    return moved_count
 
 
 def test_files_move_into_the_store_and_back_and_erased_ones_stay_away(store: dict[str, str]) -> None:
@@ -203,17 +226,22 @@ def test_files_move_into_the_store_and_back_and_erased_ones_stay_away(store: dic
             town.photo.thread, build_jpeg("navy"), role="photo", now=timezone.now()
         )
         with pytest.raises(NotMoved, match="No object store is set"):
-            move_stored_files(into_store=True, progress=print)
+            move_files(into_store=True)
     assert "names files that are not in" in peer_checks.check_storage_matches_database()
-    assert move_stored_files(into_store=True, progress=print)[0] == 2
-    assert (peer_checks.check_storage_matches_database(), list(file_checks.verify_attachment_files())) == ("", [])
+
+    moved_count = move_files(into_store=True)
+    assert moved_count == 2
+    assert peer_checks.check_storage_matches_database() == ""
+    assert list(file_checks.verify_attachment_files()) == []
 
     attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
-    assert move_stored_files(into_store=True, progress=print)[0] == 1
+    moved_count = move_files(into_store=True)
+    assert moved_count == 1
     assert list_names() == [kept_photo.path]
 
     newer_photo = attachments.create_attachment(kept_photo.thread, build_jpeg("teal"), role="photo", now=timezone.now())
-    assert move_stored_files(into_store=False, progress=print)[0] == 2
+    moved_count = move_files(into_store=False)
+    assert moved_count == 2
 
     with use_storage({}):
         assert set(list_names()) == {kept_photo.path, newer_photo.path}
@@ -224,16 +252,18 @@ def test_the_prefix_of_another_street_is_refused(town: Town) -> None:
     assert "files of another street" in peer_checks.check_storage_matches_database()
 
     with pytest.raises(NotMoved, match="files of another street"):
-        move_stored_files(into_store=True, progress=print)
+        move_files(into_store=True)
 
 
 @pytest.mark.postgresql
 def test_a_second_server_joins_only_through_the_same_store(town: Town, store: dict[str, str]) -> None:
     try:
-        assert peer_checks.WorkerPresence().join_servers() == ""
+        problem = peer_checks.WorkerPresence().join_servers()
+        assert problem == ""
         assert peer_checks.find_server_conflict() == ""
         for other_store in ({}, store | {"MULIN_S3_PREFIX": "b"}):
             with use_storage(other_store):
-                assert "does not share the files" in peer_checks.WorkerPresence().join_servers()
+                problem = peer_checks.WorkerPresence().join_servers()
+                assert "does not share the files" in problem
     finally:
         connection.close()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 from dataclasses import replace
 from datetime import timedelta
@@ -71,31 +72,38 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
     town: Town, shelf: BackupFolder, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     identity = tmp_path / "identity"
-    assert create_backup_key(identity) == 0
-    recipient = capsys.readouterr().out.split("MULIN_BACKUP_RECIPIENT=")[1].split()[0]
+    exit_code = create_backup_key(identity)
+    assert exit_code == 0
+    recipient = re.findall(r"MULIN_BACKUP_RECIPIENT=(\S+)", capsys.readouterr().out)[0]
 
+    # An encrypted backup.
     now = timezone.now() - timedelta(hours=1)
     old_backup = creation.create_backup_set(shelf, RULE, now=now, recipient=recipient)
     entry_count = Entry.objects.count()
     shelf_bytes = b"".join(path.read_bytes() for path in shelf.root.rglob("*") if path.is_file())
     assert "王桂芳".encode() not in shelf_bytes
-    assert b"\xff\xd8\xff" not in (old_backup.folder / "files" / f"{town.photo.path}.age").read_bytes()[:16]
+    stored_photo = (old_backup.folder / "files" / f"{town.photo.path}.age").read_bytes()
+    jpeg_signature = b"\xff\xd8\xff"
+    assert jpeg_signature not in stored_photo[:16]
 
+    # Three erasures, and a newer backup.
     intake.withdraw_voice(number=town.second, by=town.world.worker, now=timezone.now(), forget=True)
     attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
     erase_person(person=Person.objects.get(name="李志强"), by=town.world.worker, now=timezone.now())
     new_backup = creation.create_backup_set(shelf, RULE, now=timezone.now(), recipient=recipient)
 
+    # The old backup is restored with the newer one's keys.
     archive = tmp_path / "set.tar"
     subprocess.run(["tar", "cf", str(archive), "-C", str(shelf.sets), old_backup.folder.name], check=True)
     with new_home(tmp_path / "new") as home:
-        assert run_restore(home, str(old_backup.folder)).returncode == 2, "no identity"
+        without_identity = run_restore(home, str(old_backup.folder))
+        assert without_identity.returncode == 2
         assert not (home.folder / "mulin.sqlite3").exists()
 
         process = run_restore(home, str(archive), "--identity", str(identity), "--keys", str(new_backup.keys))
         assert process.returncode == 0, process.stdout + process.stderr
         assert "erased again" in process.stdout
-        assert home.folder.stat().st_mode & 0o077 == 0
+        assert home.folder.stat().st_mode & 0o077 == 0  # nothing for the group or for others
 
         restored = json.loads(home.ask(LOOK))
         assert SAID in restored["texts"]
@@ -109,6 +117,7 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
         assert restored["next"] > 2
         assert restored["findings"] == []
 
+        # A second restore does not overwrite the first.
         files_before = _read_files(home)
         second_restore = run_restore(home, str(old_backup.folder), "--identity", str(identity))
         assert second_restore.returncode == 2
@@ -173,21 +182,18 @@ def test_a_drill_restores_looks_and_writes_down_what_it_saw(
 
     stored_drill = status.find_latest_restore_drill(shelf.root)
     assert stored_drill is not None
-    assert (stored_drill.name, stored_drill.at, stored_drill.good, stored_drill.checked) == (
-        drill.name,
-        now,
-        True,
-        drill.checked,
-    )
+    assert (stored_drill.name, stored_drill.at, stored_drill.checked) == (drill.name, now, drill.checked)
+    assert stored_drill.good is True
 
+    # A drill of a backup that is cut short.
     data_file = backup.folder / backup.manifest.get_part("data").name
     data_file.write_bytes(data_file.read_bytes()[:-9])
     failed_drill = restore_drill.run_restore_drill(shelf, now=now)
     assert not failed_drill.good
     assert "文件不完整" in " ".join(failed_drill.wrong)
-    assert status.find_latest_restore_drill(shelf.root) == replace(
-        failed_drill, seconds=int(failed_drill.seconds * 1000) / 1000
-    )
+
+    stored_seconds = int(failed_drill.seconds * 1000) / 1000  # it is stored in whole milliseconds
+    assert status.find_latest_restore_drill(shelf.root) == replace(failed_drill, seconds=stored_seconds)
 
     if connection.vendor == "postgresql":
         with connection.cursor() as cursor:

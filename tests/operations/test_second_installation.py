@@ -59,8 +59,9 @@ STAFF = {
     "election": "柳园社区",
     "accountant": "荷塘村",
 }
+# A door without its building, the hotline as a duty telephone, a placeholder date, or Python's None
 INVENTED = re.compile(r"(?<![幢楼元])201室|(?:值班|电话|街道|打)\s+12345|2000年1月1日|\bNone\b")
-PERSON = re.compile(r"people/[\w-]{36}/$")
+PERSON_LINK = re.compile(r"people/([\w-]{36})/$")
 
 
 def build_page(response: Any, requested_path: str) -> Page:
@@ -77,7 +78,15 @@ def open_page(client: Client, path: str) -> Page:
 
 
 def read_text(page: Page) -> str:
-    return " ".join(" ".join(page.tree.xpath("//body//text()", smart_strings=False)).split())
+    texts = page.tree.xpath("//body//text()", smart_strings=False)
+    return " ".join(" ".join(texts).split())
+
+
+def find_first_person_uuid(page: Page) -> str:
+    for link in page.links():
+        if match := PERSON_LINK.search(link):
+            return match[1]
+    raise AssertionError(f"{page.path} links to no person")
 
 
 def find_form(page: Page, field: str) -> Form:
@@ -114,7 +123,7 @@ def sign_in(username: str, first_password: str) -> Client:
     own_password = "三棵桂花树下的长凳-88"
     page = submit(client, open_page(client, "/in/staff/"), "password", username=username, password=first_password)
     page = submit(client, page, "again", password=own_password, again=own_password)
-    if page.path.startswith("/in/"):
+    if page.path.startswith("/in/"):  # this role has to set up a second factor
         key = re.search(r"(?:[A-Z2-7]{4} ?){8}", read_text(page))
         assert key, read_text(page)
         secret = b32decode(key[0].replace(" ", ""))
@@ -133,13 +142,14 @@ def switch_everything_on(steward: Client) -> None:
     links = [link for link in open_page(steward, "/desk/practices/").links() if link.endswith("do=on")]
     assert len(links) > 15
     for link in links:
-        assert steward.post(link, {"do": "on"}).status_code == 302
+        response = steward.post(link, {"do": "on"})
+        assert response.status_code == 302
 
 
 def issue_card(worker: Client) -> Client:
     """Give the first resident of the worker's list a card, and sign her in with it."""
-    record = next(link for link in open_page(worker, "/desk/people/").links() if PERSON.search(link))
-    paper = submit(worker, open_page(worker, f"/desk/cards/{record.split('/')[-2]}/"), "key")
+    uuid = find_first_person_uuid(open_page(worker, "/desk/people/"))
+    paper = submit(worker, open_page(worker, f"/desk/cards/{uuid}/"), "key")
     number, pin = paper.tree.xpath("//main//*[contains(@class, 'number')]/text()")
     client = Client(raise_request_exception=False)
     submit(client, open_page(client, reverse("access:card")), "pin", number=number, pin=pin)
@@ -165,8 +175,7 @@ def submit_first_step(client: Client, path: str, **typed: object) -> str:
 
 def begin_every_practice(office: Client) -> None:
     """Take the first step of each practice. The four distances have none: they are counted from these."""
-    person = next(link for link in open_page(office, "/desk/people/?q=王桂芳").links() if PERSON.search(link))
-    uuid = person.split("/")[-2]
+    uuid = find_first_person_uuid(open_page(office, "/desk/people/?q=王桂芳"))
     day = str(timezone.localdate() + timedelta(days=60))
     community = "桂花社区"
     form = openpyxl.Workbook()
@@ -199,10 +208,22 @@ def begin_every_practice(office: Client) -> None:
             "community": community,
             "source": "去看过",
         },
-        "/desk/activities/new/": {"kind": "讲座", "title": "防骗", "place": community, "day": day, "spot": "活动室"}
-        | {"starts": "09:00", "ends": "10:00"},
-        "/desk/associations/?do=found": {"name": "合唱队", "place": community, "founders": "neighbours"}
-        | {"leader": "王桂芳", "purpose": "唱歌"},
+        "/desk/activities/new/": {
+            "kind": "讲座",
+            "title": "防骗",
+            "place": community,
+            "day": day,
+            "spot": "活动室",
+            "starts": "09:00",
+            "ends": "10:00",
+        },
+        "/desk/associations/?do=found": {
+            "name": "合唱队",
+            "place": community,
+            "founders": "neighbours",
+            "leader": "王桂芳",
+            "purpose": "唱歌",
+        },
         "/desk/lessons/?do=new": {"title": "用手机挂号", "text": "先打开微信。"},
         "/desk/lend/": {"facility": "桂花图书室", "group": "桂花社区居委会"},
         "/desk/newspaper/new/": {},
@@ -228,28 +249,34 @@ def crawl(client: Client) -> Iterator[tuple[str, Page]]:
         parameters = tuple(sorted(parse_qs(urlsplit(path).query)))
         visits[view, parameters] += 1
         most_visits = 1 if parameters else 2
-        if (view and visits[view, parameters] > most_visits) or path.startswith(("/size/", "/language/")):
+        has_enough_of_view = bool(view) and visits[view, parameters] > most_visits
+        if has_enough_of_view or path.startswith(("/size/", "/language/")):
             continue
 
         page = open_page(client, path)
         yield origin, page
-        links = [
-            link for link in dict.fromkeys(href.partition("#")[0] for href in page.links()) if link not in seen_paths
-        ]
-        seen_paths.update(links)
-        queue.extend((path, link) for link in links)
+        for href in page.links():
+            link, _hash, _fragment = href.partition("#")
+            if link not in seen_paths:
+                seen_paths.add(link)
+                queue.append((path, link))
 
 
 def test_no_offered_link_fails_and_no_page_invents_an_address_or_a_telephone(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, settings: Any
 ) -> None:
     use_quick_hasher(settings)
-    assert cli.main(["steward", "周敏", "--street", "百果街道", "--code", "BG"]) == 0
-    steward = sign_in("steward", capsys.readouterr().out.splitlines()[1].split()[-1])
+
+    # The administrator sets the street up.
+    exit_code = cli.main(["steward", "周敏", "--street", "百果街道", "--code", "BG"])
+    assert exit_code == 0
+    password_line = capsys.readouterr().out.splitlines()[1]
+    steward = sign_in("steward", first_password=password_line.split()[-1])
     switch_everything_on(steward)
     import_list(steward, "places", PLACES)
     import_list(steward, "units", UNITS)
 
+    # Somebody of every role signs in, and the first data comes in.
     roles = {role: open_account(steward, "staff", f"{role}1", role=role, place=place) for role, place in STAFF.items()}
     roles |= {"steward": steward, "unit": open_account(steward, "unit", "property1", group="桂花物业")}
     import_list(roles["office"], "people", PEOPLE)
@@ -265,6 +292,7 @@ def test_no_offered_link_fails_and_no_page_invents_an_address_or_a_telephone(
     assert "12345" not in read_text(open_page(visitor, "/near-you/?community=GH"))
     begin_every_practice(roles["office"])
 
+    # Each of them follows every link.
     read_logins_once(monkeypatch)
     faults = []
     count = 0
