@@ -17,6 +17,8 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.places.queries import is_community_alone
 from mulin.core.practices.state import get_feature_switches
 
+MAX_NAMED_UNITS = 3
+
 
 class ChartBar(NamedTuple):
     """One bar of a chart: the value of a report line in one month."""
@@ -50,17 +52,23 @@ def build_rate_comparison_rows(report: MonthReport) -> list[tuple[str, list[str]
     """Return each rate's name and its formatted value this month, last month and a year ago."""
     names = (_("按时答复率"), _("解决率"), _("满意率"))
     return [
-        (name, [*map(format_rate_for_table, rates)])
+        (name, [format_rate_for_table(rate) for rate in rates])
         for name, *rates in zip(names, report.three, *report.compared, strict=True)
     ]
 
 
 def describe_office_follow_up(matter: Matter) -> str:
     """Describe how often the sub-district office has chased an overdue matter and whether it supervises it."""
+    # `urged` and `watched` are annotations of the monthly report's query.
     reminder_count = getattr(matter, "urged", 0)
     is_supervised = getattr(matter, "watched", False)
-    parts = [_("催办 %(n)s 次") % {"n": reminder_count} if reminder_count else "", _("督办中") if is_supervised else ""]
-    return " · ".join(filter(None, parts))
+
+    parts = []
+    if reminder_count:
+        parts.append(_("催办 %(n)s 次") % {"n": reminder_count})
+    if is_supervised:
+        parts.append(_("督办中"))
+    return " · ".join(parts)
 
 
 def _build_summary_sentence_values(line: ReportLine, with_unit: str) -> dict[str, object]:
@@ -69,12 +77,15 @@ def _build_summary_sentence_values(line: ReportLine, with_unit: str) -> dict[str
     `with_unit` formats an earlier month's figure with its measure word.
     """
     last_month, year_ago = line.compared
-    comparisons = [
-        _("上月%(figure)s") % {"figure": with_unit % {"n": last_month}} if last_month is not None else "",
-        _("去年同月%(figure)s") % {"figure": with_unit % {"n": year_ago}} if year_ago is not None else "",
-    ]
-    earlier = _("，").join(filter(None, comparisons))
-    return {"n": line.n, "then": _("（%(earlier)s）") % {"earlier": earlier} if earlier else ""}
+    comparisons = []
+    if last_month is not None:
+        comparisons.append(_("上月%(figure)s") % {"figure": with_unit % {"n": last_month}})
+    if year_ago is not None:
+        comparisons.append(_("去年同月%(figure)s") % {"figure": with_unit % {"n": year_ago}})
+
+    earlier = _("，").join(comparisons)
+    in_brackets = _("（%(earlier)s）") % {"earlier": earlier} if earlier else ""
+    return {"n": line.n, "then": in_brackets}
 
 
 def _describe_top_category(report: MonthReport) -> str:
@@ -93,12 +104,8 @@ def _describe_top_category(report: MonthReport) -> str:
 def _describe_timely_answers(rate: Rate) -> str:
     if not rate.n:
         return _("无到期应答复的事项。")
-    placeholders = {
-        "n": rate.n,
-        "good": rate.good,
-        "share": _("，占%(share)s") % {"share": format_rate_for_table(rate)} if rate.enough else "",
-    }
-    return _("应答复%(n)s件，按时答复%(good)s件%(share)s。") % placeholders
+    share = _("，占%(share)s") % {"share": format_rate_for_table(rate)} if rate.enough else ""
+    return _("应答复%(n)s件，按时答复%(good)s件%(share)s。") % {"n": rate.n, "good": rate.good, "share": share}
 
 
 def _describe_units_with_overdue_matters(report: MonthReport) -> str:
@@ -106,13 +113,14 @@ def _describe_units_with_overdue_matters(report: MonthReport) -> str:
         return _("各承办单位均无逾期事项。")
 
     longest_overdue = report.late[0]
-    unit_counts = (_("%(name)s%(n)s件") % {"name": unit.name, "n": unit.n} for unit in report.holders[:3])
+    named_units = report.holders[:MAX_NAMED_UNITS]
+    unit_counts = (_("%(name)s%(n)s件") % {"name": unit.name, "n": unit.n} for unit in named_units)
     placeholders = {
         "whose": _("、").join(unit_counts),
         "title": longest_overdue.title,
         "day": format_short_date(to_local_date(longest_overdue.due_at or report.made_at), report.month.first),
     }
-    if len(report.holders) > 3:
+    if len(report.holders) > MAX_NAMED_UNITS:
         return _("逾期较多的单位有%(whose)s；逾期最久的是“%(title)s”，自%(day)s起逾期。") % placeholders
 
     return _("其中%(whose)s；逾期最久的是“%(title)s”，自%(day)s起逾期。") % placeholders
@@ -183,7 +191,7 @@ def build_summary_charts(report: MonthReport) -> list[BarChart]:
 
     if report.across:
         title = _("各社区诉求量")
-        labelled_lines = [(name, lines[0]) for name, lines in report.across]
+        labelled_lines = [(name, heard_line) for name, (heard_line, *_other_lines) in report.across]
     else:
         channel_lines = [line for _section, line in report.iter_lines() if line.parted == "channel"]
         title = _("诉求来源")

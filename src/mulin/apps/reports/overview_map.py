@@ -27,13 +27,17 @@ class OverviewMap(NamedTuple):
 
 def format_building_name(path: str, places: dict[str, Place], *, with_community: bool) -> str:
     """Return a building's name prefixed by its compound's, since numbers repeat between compounds."""
-    names = [places[prefix].title for prefix in list_path_prefixes(path)[2:] if prefix in places]
-    return " ".join([get_community_title(path), *names] if with_community else names)
+    below_community = list_path_prefixes(path)[2:]  # without the sub-district and the community
+    names = [places[prefix].title for prefix in below_community if prefix in places]
+    if with_community:
+        names.insert(0, get_community_title(path))
+    return " ".join(names)
 
 
 def _find_hot_topic_coordinates(topic: Topic, places: dict[str, Place]) -> Point | None:
     """Return the point of the smallest mapped place around a topic; None if that is the whole sub-district."""
-    for prefix in reversed(list_path_prefixes(topic.place_path)[1:]):
+    _subdistrict_path, *prefixes = list_path_prefixes(topic.place_path)
+    for prefix in reversed(prefixes):
         place = places.get(prefix)
         if place and (point := convert_to_degrees(place.lon_e7, place.lat_e7)):
             return point

@@ -26,6 +26,7 @@ from mulin.engines import typeset
 MAX_QUOTE_LENGTH = 300
 QUOTES = 8
 MAX_TIMELINE_EVENTS = 24
+PRINTED_HASH_LENGTH = 12
 
 
 def _format_full_date(day: date) -> str:
@@ -99,7 +100,10 @@ def _build_brief_sections(brief: Brief, evidence: BriefEvidence) -> Iterator[typ
     community_names = {path: name for path, name, _count in evidence.places}
 
     def get_community_name(path: str) -> str:
-        return next((name for community_path, name in community_names.items() if path.startswith(community_path)), "")
+        for community_path, name in community_names.items():
+            if path.startswith(community_path):
+                return name
+        return ""
 
     yield typeset.Section(
         _("总体情况"),
@@ -162,21 +166,23 @@ def _format_brief_status_line(brief: Brief) -> str:
 
 def build_brief_document(brief: Brief, evidence: BriefEvidence, *, link: str, now: datetime) -> typeset.Brief:
     """Build the typesetter's input for a printed brief."""
-    addressee = {"asked": brief.asked}
-    answer_values = addressee | {"day": _format_full_date(brief.answered_on)} if brief.answered_on else {}
+    answered = ""
+    if brief.answered_on:
+        answered = _("%(asked)s %(day)s答复") % {"asked": brief.asked, "day": _format_full_date(brief.answered_on)}
+
+    hashes = {"head": brief.head[:PRINTED_HASH_LENGTH], "digest": brief.digest[:PRINTED_HASH_LENGTH]}
     return typeset.Brief(
         kind=pgettext("brief", "建议"),
         number=brief.thread.number,
         title=brief.title,
         standing=_format_brief_status_line(brief),
-        asked=_("提请%(asked)s办理") % addressee,
+        asked=_("提请%(asked)s办理") % {"asked": brief.asked},
         ask=brief.ask,
-        answered=_("%(asked)s %(day)s答复") % answer_values if answer_values else "",
+        answered=answered,
         answer=brief.answer,
         sections=[*_build_brief_sections(brief, evidence)],
         scan=_("扫码查看数据明细"),
-        proof=_("数据来自公开台账。公布时台账的校验值为 %(head)s，本建议的校验值为 %(digest)s。")
-        % {"head": brief.head[:12], "digest": brief.digest[:12]},
+        proof=_("数据来自公开台账。公布时台账的校验值为 %(head)s，本建议的校验值为 %(digest)s。") % hashes,
         community=brief.place.title,
         phone=choose_duty_phone(brief.place, find_subdistrict()),
         day=to_local_date(now),

@@ -42,15 +42,16 @@ def show_street_map(request: Request) -> HttpResponse:
     rows_url = reverse("reports:month_rows", args=[month.text, "opened"])
     communities = [
         MapCommunity(
-            place.path,
-            place.title,
-            month_figures.get_count("opened", place=place.path, key=category),
-            f"{rows_url}?{urlencode({'place': place.path, 'key': category})}",
-            place.shape,
+            path=place.path,
+            name=place.title,
+            n=month_figures.get_count("opened", place=place.path, key=category),
+            link=f"{rows_url}?{urlencode({'place': place.path, 'key': category})}",
+            shape=place.shape,
         )
         for place in places
         if place.path.startswith(month.place)
     ]
+    highest_count = max((community.n for community in communities), default=0)
 
     topics = list(gate.filter_visible(Topic.objects.order_by("rank"), viewer, "list")[:TOPICS])
     topic_marks = [(number, topic.place_path) for number, topic in enumerate(topics, 1)]
@@ -60,7 +61,7 @@ def show_street_map(request: Request) -> HttpResponse:
         "category": category,
         "categories": categories.get_current_category_names(),
         "drawing": render_map_svg(layout, _("各社区位置及事项数量，数据见下方列表")),
-        "steps": build_map_legend(max((community.n for community in communities), default=0)),
+        "steps": build_map_legend(highest_count),
         "topics": topics,
         "bars": render_bar_list(
             ((community.name, community.n, community.link) for community in communities),

@@ -21,6 +21,7 @@ from mulin.core.workbench import Action, Cell, Column, DateFilter, Link, Listing
 
 TITLE = _("热点问题")
 NO_WORDS = _("（无共同关键词）")
+EXCERPT_LENGTH = 80
 
 
 @declare_page_access(verb="matter.steer", post=True)
@@ -67,7 +68,7 @@ def list_hot_topics(request: Request) -> HttpResponse:
 
 def _build_voice_cell(voice: Voice) -> Cell:
     number = voice.thread.number
-    return Cell(Truncator(voice.words.text).chars(80), reverse("voice:voice_desk", args=[number]), number)
+    return Cell(Truncator(voice.words.text).chars(EXCERPT_LENGTH), reverse("voice:voice_desk", args=[number]), number)
 
 
 @declare_page_access(verb="matter.steer")

@@ -40,28 +40,32 @@ COMMUNITY = "community.see"
 def _get_requested_place(request: Request, places: Sequence[Place]) -> Place | None:
     """Return the place that is asked for, by default the widest; None stands for the viewer's own work."""
     path = request.GET.get("place", "")
-    if path == OWN or not (path or places):
+    if path == OWN:
         return None
+    if not path:
+        return places[0] if places else None
 
     for place in places:
-        if path in {"", place.path}:
+        if place.path == path:
             return place
     raise Http404
 
 
 def _download_summary(request: Request, summary: WorkSummary, period: Period, place: Place | None) -> HttpResponse:
     now = timezone.now()
-    has_annex = place is not None and period.unit == MONTH and "annex" in request.GET
-    annex = f"{place.name}{period.name}月报" if place and has_annex else ""
-    document = build_summary_document(summary, now, letterhead=bool(place) and "letterhead" in request.GET, annex=annex)
+    has_annex = period.unit == MONTH and "annex" in request.GET
+    annex_place = place if has_annex else None
+    annex_title = f"{annex_place.name}{period.name}月报" if annex_place else ""
+    has_letterhead = place is not None and "letterhead" in request.GET
+    document = build_summary_document(summary, now, letterhead=has_letterhead, annex=annex_title)
 
-    if place and has_annex:
+    if annex_place:
         month, _place, communities = parse_report_month_and_place(request, f"{period.first:%Y-%m}")
         document.add_paragraph("附件").paragraph_format.page_break_before = True
         with translation.override("zh-hans"):
             report = build_month_report(month, communities, request.viewer, now=now)
             site = request.build_absolute_uri("/").rstrip("/")
-            month_docx.add_month_report(document, report, place_name=place.name, site=site)
+            month_docx.add_month_report(document, report, place_name=annex_place.name, site=site)
 
     response = HttpResponse(word.save_document(document), content_type=word.DOCX_CONTENT_TYPE)
     return mark_as_download(response, f"{summary.title}.docx", discloses=NOBODY)
@@ -91,13 +95,16 @@ def show_work_summary(request: Request) -> HttpResponse:
         return _download_summary(request, summary, period, place)
 
     place_key = place.path if place else OWN
+    period_tabs = []
+    for name, label in PERIOD_LABELS.items():
+        url = "?" + urlencode({"period": name, "place": place_key})
+        is_current = get_named_period(name, today) == period
+        period_tabs.append((label, url, is_current))
+
     context = {
         "summary": summary,
         "period": period,
-        "periods": [
-            (label, "?" + urlencode({"period": name, "place": place_key}), get_named_period(name, today) == period)
-            for name, label in PERIOD_LABELS.items()
-        ],
+        "periods": period_tabs,
         "place_key": place_key,
         "place_choices": [*((choice.path, choice.title) for choice in places), (OWN, _("本人"))],
         "is_own_work": place is None,

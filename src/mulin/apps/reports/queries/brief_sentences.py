@@ -39,7 +39,9 @@ class Clause:
     @property
     def text(self) -> str:
         """Return the clause's words, followed by the figure at publication if that differs."""
-        return self.words + (_("（公布时为 %(n)s）") % {"n": self.then} if self.changed else "")
+        if not self.changed:
+            return self.words
+        return self.words + _("（公布时为 %(n)s）") % {"n": self.then}
 
 
 @dataclass(frozen=True)
@@ -67,27 +69,30 @@ def build_brief_sentences(brief: Brief, evidence: BriefEvidence) -> list[Sentenc
     published_rates = brief.counted.get("rates", {})
     counts = evidence.figures
 
-    def build_count_clause(words: str, figure_name: str) -> Clause:
+    def build_clause(words: str, figure_name: str) -> Clause:
         return Clause(words, figure_name, counts[figure_name], published_figures.get(figure_name))
 
-    def build_counted_clause(template: str, figure_name: str) -> Clause:
-        return build_count_clause(template % {"n": counts[figure_name]}, figure_name)
+    def build_clause_from_template(template: str, figure_name: str) -> Clause:
+        return build_clause(template % {"n": counts[figure_name]}, figure_name)
 
     def build_rate_clause(kind: RateKind, words: str, part: str) -> Clause:
         rate = dict(evidence.three.list_rates_with_kinds())[kind]
         index = (GOOD, ALL, SILENT).index(part)  # the order in which a published brief stores them
         published_count = published_rates[kind][index] if kind in published_rates else None
-        return Clause(words, f"{kind}-{part}", (rate.good, rate.n, rate.silent)[index], published_count)
+        count = (rate.good, rate.n, rate.silent)[index]
+        return Clause(words, what=f"{kind}-{part}", n=count, then=published_count)
 
     answered, solved, satisfied = evidence.three
     reports_sentence = _build_sentence(
-        build_count_clause(ngettext("件事项", "件事项", counts["matters"]), "matters"),
+        build_clause(ngettext("件事项", "件事项", counts["matters"]), "matters"),
         [
-            build_counted_clause(ngettext("共收到反映 %(n)d 次", "共收到反映 %(n)d 次", counts["voices"]), "voices"),
-            build_counted_clause(
+            build_clause_from_template(
+                ngettext("共收到反映 %(n)d 次", "共收到反映 %(n)d 次", counts["voices"]), "voices"
+            ),
+            build_clause_from_template(
                 ngettext("来自 %(n)d 位已登记的居民", "来自 %(n)d 位已登记的居民", counts["people"]), "people"
             ),
-            build_counted_clause(
+            build_clause_from_template(
                 ngettext("身份未确认的反映 %(n)d 次", "身份未确认的反映 %(n)d 次", counts["nameless"]), "nameless"
             ),
             *_build_earliest_voice_date_clause(evidence),
@@ -95,11 +100,11 @@ def build_brief_sentences(brief: Brief, evidence: BriefEvidence) -> list[Sentenc
     )
 
     promises_sentence = _build_sentence(
-        build_count_clause(ngettext("次承诺办理", "次承诺办理", counts["promised"]), "promised"),
+        build_clause(ngettext("次承诺办理", "次承诺办理", counts["promised"]), "promised"),
         [
-            build_counted_clause(_("办结 %(n)d 次"), "delivered"),
-            build_counted_clause(_("逾期办结 %(n)d 次"), "late"),
-            build_counted_clause(_("承诺后未办理 %(n)d 次"), "dropped"),
+            build_clause_from_template(_("办结 %(n)d 次"), "delivered"),
+            build_clause_from_template(_("逾期办结 %(n)d 次"), "late"),
+            build_clause_from_template(_("承诺后未办理 %(n)d 次"), "dropped"),
         ],
     )
 
@@ -108,9 +113,9 @@ def build_brief_sentences(brief: Brief, evidence: BriefEvidence) -> list[Sentenc
         build_rate_clause(RateKind.SOLVED, ngettext("次评为已解决", "次评为已解决", solved.good), GOOD),
         [
             build_rate_clause(RateKind.SOLVED, judged_words, ALL),
-            build_counted_clause(_("未解决 %(n)d 次"), "not_solved"),
-            build_counted_clause(_("未评价 %(n)d 次"), "unjudged"),
-            build_counted_clause(_("办理中 %(n)d 次"), "running"),
+            build_clause_from_template(_("未解决 %(n)d 次"), "not_solved"),
+            build_clause_from_template(_("未评价 %(n)d 次"), "unjudged"),
+            build_clause_from_template(_("办理中 %(n)d 次"), "running"),
         ],
     )
 
@@ -148,7 +153,8 @@ def _build_earliest_voice_date_clause(evidence: BriefEvidence) -> list[Clause]:
     if evidence.first is None:
         return []
     day = dateformat.format(to_local_date(evidence.first), _("Y年n月j日"))
-    return [Clause(_("最早反映于 %(day)s") % {"day": day}, "first", 1)]
+    # The clause states no count; n=1 keeps `_build_sentence` from omitting it as zero.
+    return [Clause(_("最早反映于 %(day)s") % {"day": day}, what="first", n=1)]
 
 
 def _append_percentage(words: str, rate: Rate) -> str:

@@ -30,18 +30,17 @@ class FigureQuery(NamedTuple):
 
 
 def _build_matter_count_query(matters: QuerySet[Matter]) -> FigureQuery:
-    return FigureQuery(matters, "opened_at__date", "place_path", "category", "holder")
+    return FigureQuery(matters, day="opened_at__date", path="place_path", category="category", unit="holder")
 
 
 def _build_commitment_count_query(condition: Q, day: str) -> FigureQuery:
-    return FigureQuery(
-        Commitment.with_unpromised.filter(condition), day, "matter__place_path", "matter__category", "owner"
-    )
+    commitments = Commitment.with_unpromised.filter(condition)
+    return FigureQuery(commitments, day=day, path="matter__place_path", category="matter__category", unit="owner")
 
 
 def _build_handling_round_count_query(*results: str) -> FigureQuery:
-    rounds = Round.objects.filter(result__in=[*map(str, results)])
-    return FigureQuery(rounds, "ended_at__date", "place_path", "matter__category", "unit")
+    rounds = Round.objects.filter(result__in=[str(result) for result in results])
+    return FigureQuery(rounds, day="ended_at__date", path="place_path", category="matter__category", unit="unit")
 
 
 def build_overview_figure_queries(today: date) -> dict[str, FigureQuery]:

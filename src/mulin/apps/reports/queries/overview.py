@@ -132,13 +132,15 @@ class _OverviewCounter:
         today = to_local_date(now)
         self.figures = build_overview_figure_queries(today)
         self.overview = Overview(
-            Period.ending_this_month(now, TREND_MONTHS),
-            Period.ending_this_month(now, span),
-            rates.get_minimum_sample_size(today),
+            year=Period.ending_this_month(now, TREND_MONTHS),
+            period=Period.ending_this_month(now, span),
+            least=rates.get_minimum_sample_size(today),
         )
 
     def build_place_filter(self, path: str = "place_path") -> Q:
-        return Q(**{f"{path}__below": self.place}) if self.place else self.viewer.build_scope_filter(OFFICE, path)
+        if self.place:
+            return Q(**{f"{path}__below": self.place})
+        return self.viewer.build_scope_filter(OFFICE, path)
 
     def select_grouped_rows(self, figure: FigureQuery) -> QuerySet[Any]:
         """Return a statistic's records, each annotated with its community or, within one, its category."""
@@ -147,7 +149,9 @@ class _OverviewCounter:
         return rows
 
     def count_by_month(self, name: str, moment: str) -> None:
+        """Count a figure for each month of the trend; `moment` names the field that dates a row."""
         months = self.overview.year.months
+        # Latest month first, since a row gets the first case that it matches.
         month_cases = (
             When(Q(**{f"{moment}__gte": trend_month.start}), then=trend_month.number)
             for trend_month in reversed(months)
@@ -168,15 +172,16 @@ class _OverviewCounter:
             end_month__in=[month.number for month in self.overview.year.months]
         )
         for group, month, result, count in rows.values_list("group", "end_month", "result").annotate(n=Count("pk")):
-            self.overview.add_count("unjudged" if result == RoundResult.UNJUDGED else "judged", group, count, month)
-            self.overview.add_count("solved", group, count if result == RoundResult.SOLVED else 0, month)
+            figure_name = "unjudged" if result == RoundResult.UNJUDGED else "judged"
+            solved_count = count if result == RoundResult.SOLVED else 0
+            self.overview.add_count(figure_name, group, count, month)
+            self.overview.add_count("solved", group, solved_count, month)
 
     def count_due_commitments(self) -> None:
         period = self.overview.period
         rows = self.select_grouped_rows(self.figures["due"]).filter(due_on__range=(period.first_day, period.last_day))
-        for group, due_count, on_time_count in rows.values_list("group").annotate(
-            n=Count("pk"), kept=Count("pk", filter=ON_TIME)
-        ):
+        count_rows = rows.values_list("group").annotate(n=Count("pk"), kept=Count("pk", filter=ON_TIME))
+        for group, due_count, on_time_count in count_rows:
             self.overview.add_count("due", group, due_count)
             self.overview.add_count("on-time", group, on_time_count)
 

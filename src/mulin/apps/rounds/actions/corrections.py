@@ -46,9 +46,10 @@ def _withdraw_answers(stop: Stop, answers: Sequence[Answer], by: Viewer, now: da
     """Take answers out of the roll again, the latest first; return what could not be undone."""
     remarks = []
     for answer in reversed(answers):
-        roll = _find_roll_field(stop, answer.question, by, now) if answer.state == Answer.State.APPLIED else None
-        if roll and not roll.revert(answer):
-            remarks.append(_("“%(question)s”在档案中已再次修改，未恢复原值。") % {"question": roll.question.title})
+        if answer.state == Answer.State.APPLIED:
+            roll = _find_roll_field(stop, answer.question, by, now)
+            if roll and not roll.revert(answer):
+                remarks.append(_("“%(question)s”在档案中已再次修改，未恢复原值。") % {"question": roll.question.title})
         if answer.report_number:
             remarks.append(_("诉求 %(number)s 仍保留，如不需要，请到该诉求中撤回。") % {"number": answer.report_number})
     return remarks
@@ -74,7 +75,7 @@ def _restores_roll(roll: RollField | None, answer: Answer, value: str) -> bool:
         was_applied = answer.state == Answer.State.APPLIED
         previous_text = FactChange(*open_value(answer.sealed)).before if was_applied else roll.read()
         return value == mask_fact_text(roll.fact, previous_text)
-    return False
+    return False  # reached after a refusal
 
 
 def _get_or_create_attempt(
@@ -82,7 +83,8 @@ def _get_or_create_attempt(
 ) -> Attempt:
     """Return a cell's attempt: the latest that reached somebody, on the paper's day if one is named."""
     for attempt in reversed(progress.attempts):
-        if attempt.outcome == Attempt.Outcome.REACHED and day in {None, to_local_date(attempt.at)}:
+        is_on_day = day is None or day == to_local_date(attempt.at)
+        if attempt.outcome == Attempt.Outcome.REACHED and is_on_day:
             attempt.stop = progress.stop
             return attempt
 
@@ -116,9 +118,10 @@ def set_answer(
         roll = _find_roll_field(stop, question.key, by, now)
         visits = {attempt.visit for attempt in progress.attempts}
 
-        if earlier_answers and _restores_roll(roll, earlier_answers[-1], value):
-            remarks = _withdraw_answers(stop, earlier_answers[-1:], by, now)
-            Answer.objects.filter(pk=earlier_answers[-1].pk).delete()
+        latest_answer = earlier_answers[-1] if earlier_answers else None
+        if latest_answer and _restores_roll(roll, latest_answer, value):
+            remarks = _withdraw_answers(stop, [latest_answer], by, now)
+            Answer.objects.filter(pk=latest_answer.pk).delete()
         elif not value:
             require(roll is None, _("如需清空档案中的该项，请填写“没有”，或到居民档案中修改。"))
             remarks = _withdraw_answers(stop, earlier_answers, by, now)
@@ -130,7 +133,9 @@ def set_answer(
 
             attempt = _get_or_create_attempt(progress, day, channel, by, now)
             writer = AnswerWriter(attempt, stop.uuid, get_asked_facts([question]), time.known_at, by, now, strict=True)
-            writer.store(question, AnswerInput(value), max([time.at, *(answer.at for answer in earlier_answers)]))
+            # The new answer is never dated before those it follows.
+            answered_at = max([time.at, *(answer.at for answer in earlier_answers)])
+            writer.store(question, AnswerInput(value), answered_at)
             remarks = writer.remarks
             visits.add(attempt.visit)
 

@@ -13,7 +13,7 @@ from mulin.core.people.models import ContactRecord
 from mulin.core.records.locking import bulk_save_locked_rows
 
 _COMPUTED_FIELDS = ["outcome", "noted_at", "noted_by", "has_conflict", "receipt_count"]
-_WEIGHTS = {Finding.MISSED: 0, Finding.REACHED: 1, Finding.NEEDS_HELP: 2}
+_FINDING_RANKS = {Finding.MISSED: 0, Finding.REACHED: 1, Finding.NEEDS_HELP: 2}
 
 
 def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUID] = ()) -> None:
@@ -53,8 +53,11 @@ def _update_contacts(visits: Collection[UUID], now: datetime) -> None:
             person_id = person.merged_into_id or person.pk
             contact = contacts.setdefault((attempt.visit, person_id), _build_contact(attempt, person_id))
             # A household that needs help raises one alarm, in the name of its eldest.
-            own_finding = Finding.NEEDS_HELP if position == 0 and stop_progress.needs_help(attempt) else finding
-            contact.finding = max(Finding(contact.finding), own_finding, key=_WEIGHTS.__getitem__)
+            is_eldest = position == 0
+            raises_alarm = is_eldest and stop_progress.needs_help(attempt)
+            own_finding = Finding.NEEDS_HELP if raises_alarm else finding
+            if _FINDING_RANKS[own_finding] > _FINDING_RANKS[Finding(contact.finding)]:
+                contact.finding = own_finding
             contact.checks_safety |= stop_progress.stop.round.kind == Round.Kind.WELFARE
 
     replace_contacts(visits, contacts.values(), now)

@@ -26,6 +26,7 @@ from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, catch_refusal, require
 
 SPARE_REPLIES = 200  # how many replies may wait beyond one for each stop
+LONGEST_DOOR = 60  # the length of `Reply.door`
 
 
 def _match_stop(round_: Round, name: str, door: str) -> Stop | None:
@@ -65,20 +66,24 @@ def receive_reply(
 
     with transaction.atomic():
         if idempotency.claim_form_token(key, now=now) is not None:
-            return
+            return  # this form was sent before
         has_room = round_.replies.count() < round_.stops.count() + SPARE_REPLIES
         require(has_room or own_stop, _("当前填写人数较多，请稍后再试，或致电社区。"))
 
         if own_stop:
             own_stop.replies.filter(by_card=True, name=name).delete()
+
+        stored_answers = {
+            question_key: [given.value, given.note, given.shown] for question_key, given in answers.items()
+        }
         Reply.objects.create(
             round=round_,
             stop=own_stop or _match_stop(round_, clean_typed_name(name), door),
             name=clean_typed_name(name),
-            door=collapse_whitespace(door)[:60],
+            door=collapse_whitespace(door)[:LONGEST_DOOR],
             by_card=own_stop is not None,
             needs_help=needs_help,
-            sealed=seal_value({key: [given.value, given.note, given.shown] for key, given in answers.items()}),
+            sealed=seal_value(stored_answers),
             received_at=now,
         )
 

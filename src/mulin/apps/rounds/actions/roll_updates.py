@@ -57,7 +57,8 @@ class RollField:
 
     def is_same(self, answer_value: str, stored: str) -> bool:
         """Return whether the roll says what was given; it does not record that somebody never had a tag."""
-        return answer_value == stored or (self.fact.type is FactType.YES_NO and answer_value == NO and not stored)
+        is_no_for_missing_tag = self.fact.type is FactType.YES_NO and answer_value == NO and not stored
+        return answer_value == stored or is_no_for_missing_tag
 
     def has_changed_since(self, moment: datetime) -> bool:
         """Return whether the roll's value was replaced after a time."""
@@ -74,14 +75,18 @@ class RollField:
             at__lte=answer.at,
         )
         last_answer = earlier_answers.order_by("at", "pk").last()
-        with catch_refusal():
-            return last_answer is not None and FactChange(*open_value(last_answer.sealed)).after == stored
+        if last_answer is None:
+            return False
 
-        return False
+        with catch_refusal():
+            return FactChange(*open_value(last_answer.sealed)).after == stored
+        return False  # reached after a refusal
 
     def confirm(self) -> None:
         """Renew the day on which a tag or column was last checked."""
-        if self.stop.person and (code := get_mark_code(self.fact)):
+        if not self.stop.person:
+            return
+        if code := get_mark_code(self.fact):
             marks = self.stop.person.marks.in_force_on(to_local_date(self.now)).filter(kind=code)
             confirm_resident_marks_still_true(marks=list(marks), by=self.viewer, now=self.now)
 

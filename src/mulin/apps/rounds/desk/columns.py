@@ -73,7 +73,7 @@ class StopRow(NamedTuple):
     @property
     def is_open(self) -> bool:
         """Whether something is still to be done at the stop."""
-        return bool(vars(self.stop)["is_open"])
+        return bool(vars(self.stop)["is_open"])  # annotated by `select_stops`
 
 
 class RoundColumns:
@@ -86,8 +86,8 @@ class RoundColumns:
         self.now = now
         self.outcomes = name_outcomes(round_)
         self.facts = get_asked_facts(round_.questions)
-        self.door_query = {name: request.GET[name] for name in ("grid", "day", "how") if request.GET.get(name)}
-        self.door_query = {"grid": "all", **self.door_query, "round": str(round_.uuid)}
+        passed_on = {name: request.GET[name] for name in ("grid", "day", "how") if request.GET.get(name)}
+        self.door_query = {"grid": "all", **passed_on, "round": str(round_.uuid)}
 
     def build_rows(self, stops: list[Stop]) -> list[StopRow]:
         """Look up the answers, the roll's values and the residents of some stops at once."""
@@ -151,8 +151,12 @@ class RoundColumns:
         return [*choices, *((word, translate_wording(word)) for word in other_answers)]
 
     def _build_question_column(self, question: RoundQuestion) -> Column:
+        def get_editable_stop(stop: Stop) -> Stop | None:
+            is_prefilled = not question.fact and question.key in stop.prefilled.split()
+            return None if is_prefilled else stop
+
         editor = CellEditor(
-            subject=lambda stop: stop if question.fact or question.key not in stop.prefilled.split() else None,
+            subject=get_editable_stop,
             read=partial(self._read_cell, question),
             write=partial(self._write_cell, question),
             choices=self._list_cell_choices(question),
@@ -164,7 +168,8 @@ class RoundColumns:
                 return Cell(_("表中已有"), style="soft", value="")
             value = row.roll.get_cell_value(row.stop, question, row.progress.current.get(question.key))
             # A declined answer is exported as empty; otherwise the file could be filtered for those who declined.
-            return Cell(editor.describe(value), value="" if value == DECLINED else None)
+            exported_value = "" if value == DECLINED else None
+            return Cell(editor.describe(value), value=exported_value)
 
         return Column(question.title, build_cell, name=question.key, editor=editor)
 
@@ -174,6 +179,7 @@ class RoundColumns:
         return Cell(notes, note=" ".join(answer.report_number for answer in answers if answer.report_number))
 
     def _describe_state(self, row: StopRow) -> tuple[Text, str]:
+        """Return the label and the style of a row's state."""
         stop = row.stop
         if stop.outcome == Stop.Outcome.PARTIAL and row.is_open:
             count = len(row.progress.open_questions)
@@ -185,9 +191,10 @@ class RoundColumns:
         if not stop.outcome:
             return _("未登记"), "soft"
 
-        is_plain = stop.outcome != Stop.Outcome.REACHED or not self.round.questions
-        label = self.outcomes.get(stop.outcome) if is_plain else None
-        return label or stop.get_outcome_display(), _STYLES.get(Stop.Outcome(stop.outcome), "tag tag--gold")
+        style = _STYLES.get(Stop.Outcome(stop.outcome), "tag tag--gold")
+        if stop.outcome == Stop.Outcome.REACHED and self.round.questions:
+            return stop.get_outcome_display(), style  # a label such as 无变化 would not fit a stop with answers
+        return self.outcomes.get(stop.outcome) or stop.get_outcome_display(), style
 
     def _build_state_cell(self, row: StopRow) -> Cell:
         stop = row.stop
@@ -200,7 +207,7 @@ class RoundColumns:
 
         note = ""
         if stop.noted_at:
-            worker_name = row.noted_by.rpartition(" · ")[2]
+            _unit_name, _separator, worker_name = row.noted_by.rpartition(" · ")
             note = f"{format_short_date(to_local_date(stop.noted_at))} {worker_name}"
         return Cell(label, style=style, tags=tuple(tags), note=note)
 
@@ -234,7 +241,8 @@ class RoundColumns:
             cells.append((_("电话"), self._build_phone_cell))
 
         for outcome, label in self.outcomes.items():
-            if outcome != Outcome.SKIPPED or not self.round.questions:
+            is_skip_with_questions = outcome == Outcome.SKIPPED and self.round.questions
+            if not is_skip_with_questions:
                 cells.append((label, partial(self._build_button_cell, outcome)))
         return [Column(label, build_cell, exported=False) for label, build_cell in cells]
 
@@ -242,10 +250,10 @@ class RoundColumns:
         """Return the table's columns."""
         consequences = {consequence for question in self.round.questions for consequence in question.consequences}
         has_notes = bool(consequences - {Consequence.RECEIPT})
-        return [
-            *self._list_target_columns(),
-            *map(self._build_question_column, self.round.questions),
-            *([Column(gettext_lazy("说明"), self._build_note_cell)] if has_notes else []),
-            Column(gettext_lazy("结果"), self._build_state_cell),
-            *self._list_button_columns(),
-        ]
+
+        columns = self._list_target_columns()
+        columns += [self._build_question_column(question) for question in self.round.questions]
+        if has_notes:
+            columns.append(Column(gettext_lazy("说明"), self._build_note_cell))
+        columns.append(Column(gettext_lazy("结果"), self._build_state_cell))
+        return columns + self._list_button_columns()

@@ -41,7 +41,8 @@ def _offer_gap(number: int, gap: FormGap, people_count: int) -> OfferedQuestion:
     if gap.fact or not 1 < len(options) <= MOST_OPTIONS:
         options = ()
     label = gap.label[:LONGEST_LABEL]
-    question = RoundQuestion(f"c{number}", ONE if options else TEXT, label, options, fact=gap.fact, column=gap.column)
+    kind = ONE if options else TEXT
+    question = RoundQuestion(f"c{number}", kind, label, options, fact=gap.fact, column=gap.column)
 
     is_unknown_to_roll = not gap.fact and len(gap.people) == people_count
     remark = _("档案中无此项") if is_unknown_to_roll else _("缺 %(n)s 人") % {"n": len(gap.people)}
@@ -154,15 +155,15 @@ def _list_rounds(form_key: str, place_path: str, viewer: Viewer) -> list[GapRoun
     for round_ in rounds:
         total, open_count = counts.get(round_.pk, (0, 0))
         url = reverse("rounds:round", args=[round_.uuid])
-        gap_rounds.append(
-            GapRound(round_.title, url, total - open_count, total, bool(open_count) and round_.closed_at is None)
-        )
+        is_running = open_count > 0 and round_.closed_at is None
+        gap_rounds.append(GapRound(round_.title, url, done=total - open_count, total=total, is_running=is_running))
     return gap_rounds
 
 
 def _convert_for_form(question: RoundQuestion, value: str) -> str | bool | None:
     """Return what an answer writes into a cell that the roll leaves empty; None if that is the roll's to fill."""
-    if value == DECLINED or (value == UNSURE and value not in question.options):
+    is_no_answer = value == DECLINED or (value == UNSURE and value not in question.options)
+    if is_no_answer:
         return ""
     if not question.fact:
         return value
@@ -177,7 +178,9 @@ def _load_answers(form_key: str, place_path: str, viewer: Viewer) -> dict[int, d
     for progress in load_progress(list(stops.order_by("round", "pk"))).values():
         for question in progress.stop.round.questions:
             answer = progress.current.get(question.key)
-            value = _convert_for_form(question, answer.value) if answer and question.column else None
+            if not answer or not question.column:
+                continue
+            value = _convert_for_form(question, answer.value)
             if value is not None and progress.stop.person_id:
                 answers.setdefault(progress.stop.person_id, {})[question.column] = value
     return answers
