@@ -34,6 +34,7 @@ def mark_departed(world, person, now=None):
 
 
 def undo_mark_departed(world, person, now=None):
+    """Undo the departure and return what is reported to the worker."""
     messages = []
     undo_departure(person=person, by=world.worker, now=now or at_day_hour(2, 10), report=messages.append)
     return messages
@@ -48,9 +49,8 @@ def read_pending_notices(person):
 
 
 def mark_all_notices_told(world, now):
-    private_notices.mark_notifications_told_in_person(
-        list(Notification.objects.values_list("about", flat=True)), by=world.worker, now=now
-    )
+    notice_subjects = list(Notification.objects.values_list("about", flat=True))
+    private_notices.mark_notifications_told_in_person(notice_subjects, by=world.worker, now=now)
 
 
 def list_vacancy_tasks(world):
@@ -63,19 +63,21 @@ def create_drawn_course(world, people):
     return course.draw()
 
 
-@pytest.mark.parametrize("state", ["in", "waiting"])
-def test_undone_departure_restores_the_list_and_its_notices(world, people, state):
+@pytest.mark.parametrize(("state", "offer_count"), [("in", 1), ("waiting", 0)])
+def test_undone_departure_restores_the_list_and_its_notices(world, people, state, offer_count):
     course = create_drawn_course(world, people)
-    rows_before = list_sign_up_rows(course)
-    notices_before = [read_pending_notices(person) for person in people]
     leaver = course.list_sign_ups(state)[0].person
-    mark_departed(world, leaver)
+    rows_before = list_sign_up_rows(course)
+    leavers_notices_before = read_pending_notices(leaver)
 
-    assert len(course.list_sign_ups("offered")) == (state == "in")
-    assert undo_mark_departed(world, leaver) == []
+    mark_departed(world, leaver)
+    assert len(course.list_sign_ups("offered")) == offer_count
+
+    messages = undo_mark_departed(world, leaver)
+    assert messages == []
     assert list_sign_up_rows(course) == rows_before
     assert "轮到" not in " ".join(read_pending_notices(person) for person in people)
-    assert read_pending_notices(leaver) == notices_before[people.index(leaver)]
+    assert read_pending_notices(leaver) == leavers_notices_before
 
 
 def test_person_told_of_the_free_place_is_notified_when_the_departure_is_undone(world, people):
@@ -94,31 +96,39 @@ def test_accepted_place_stays_given_and_the_returner_is_first_in_line(world, peo
     course = create_drawn_course(world, people)
     leaver_sign_up, other_sign_up = course.list_sign_ups("in")
     mark_departed(world, leaver_sign_up.person)
-    sign_ups.accept_offered_seat(code=course.list_sign_ups("offered")[0].code, **course.build_arguments(2, 9.5))
+    (offered_sign_up,) = course.list_sign_ups("offered")
+    sign_ups.accept_offered_seat(code=offered_sign_up.code, **course.build_arguments(days=2, hour=9.5))
 
-    assert undo_mark_departed(world, leaver_sign_up.person) == [
-        "“手机课”的名额已给他人。该居民现排在候补第一位，将收到通知；也可以增加名额。"
-    ]
+    messages = undo_mark_departed(world, leaver_sign_up.person)
+
+    assert messages == ["“手机课”的名额已给他人。该居民现排在候补第一位，将收到通知；也可以增加名额。"]
     assert "候补第一位" in read_pending_notices(leaver_sign_up.person)
     assert not list(checks.run_integrity_checks())
 
-    sign_ups.cancel_sign_up(code=other_sign_up.code, **course.build_arguments(2, 11))
+    sign_ups.cancel_sign_up(code=other_sign_up.code, **course.build_arguments(days=2, hour=11))
     assert course.list_sign_ups("offered") == [leaver_sign_up]
 
-    sign_ups.accept_offered_seat(code=leaver_sign_up.code, **course.build_arguments(2, 12))
+    # `integrity_check` verifies the list once she has taken the place.
+    sign_ups.accept_offered_seat(code=leaver_sign_up.code, **course.build_arguments(days=2, hour=12))
 
 
-@pytest.mark.parametrize(("left", "back", "state"), [((0, 10), (0, 11), "entered"), ((0, 10), (2, 10), "waiting")])
-def test_returner_is_entered_again_before_the_list_closes_and_waits_after_it(world, people, left, back, state):
+@pytest.mark.parametrize(
+    ("missed_the_draw", "state"), [(False, "entered"), (True, "waiting")], ids=["back_in_time", "back_after_the_draw"]
+)
+def test_returner_is_entered_again_before_the_list_closes_and_waits_after_it(world, people, missed_the_draw, state):
     course = Class(world.gh, seats=2)
     course.sign_up(*people[:4])
-    mark_departed(world, people[0], at_day_hour(*left))
-    if state == "waiting":
+    mark_departed(world, people[0], at_day_hour(0, 10))
+    back_at = at_day_hour(0, 11)
+    if missed_the_draw:
         course.draw()
-    messages = undo_mark_departed(world, people[0], at_day_hour(*back))
+        back_at = at_day_hour(2, 10)
+
+    messages = undo_mark_departed(world, people[0], back_at)
 
     assert SignUp.objects.get(person=people[0]).state == state
-    assert ("未能参加抽签" in "".join(messages)) == (state == "waiting")
+    is_told_of_the_draw = "未能参加抽签" in "".join(messages)
+    assert is_told_of_the_draw == missed_the_draw
 
 
 def test_returner_keeps_their_rank_in_a_draw_held_while_they_were_marked_departed(world, people):
@@ -140,7 +150,7 @@ def test_returner_is_notified_of_a_date_cancelled_meanwhile(world, people):
     course = Class(world.gh, dates=2)
     course.sign_up(people[0])
     mark_departed(world, people[0], at_day_hour(1, 9))
-    dates.cancel_activity_occasion(order=2, why="停电", **course.build_arguments(1, 10))
+    dates.cancel_activity_occasion(order=2, why="停电", **course.build_arguments(days=1, hour=10))
     undo_mark_departed(world, people[0])
 
     assert "已取消" in read_pending_notices(people[0])
@@ -152,21 +162,30 @@ def test_moving_back_after_a_real_departure_does_not_restore_the_sign_up(world, 
     mark_departed(world, leaver)
     move_person(person=leaver, to=world.door, by=world.worker, now=at_day_hour(2, 10))
 
-    assert (SignUp.objects.get(person=leaver).state, read_pending_notices(leaver)) == ("gone", "")
+    assert SignUp.objects.get(person=leaver).state == "gone"
+    assert read_pending_notices(leaver) == ""
 
 
 @pytest.mark.parametrize("filled", [False, True])
 def test_returner_gets_the_shift_back_unless_it_was_filled(world, people, filled):
+    returner, stand_in = people[:2]
     course = Class(world.gh, helpers=1, leader=world.li)
-    sign_ups.sign_up_helpers(order=1, people=[people[0]], **course.build_arguments())
-    mark_departed(world, people[0])
+    sign_ups.sign_up_helpers(order=1, people=[returner], **course.build_arguments())
+    mark_departed(world, returner)
 
     assert "需要补人" in read_pending_notices(world.li)
 
     if filled:
-        sign_ups.sign_up_helpers(order=1, people=[people[1]], **course.build_arguments(2, 9.5))
-    assert len(undo_mark_departed(world, people[0])) == filled
-    assert SignUp.objects.get(state="in").person == people[filled]
+        sign_ups.sign_up_helpers(order=1, people=[stand_in], **course.build_arguments(days=2, hour=9.5))
+    messages = undo_mark_departed(world, returner)
+
+    helper = SignUp.objects.get(state="in").person
+    if filled:
+        assert len(messages) == 1
+        assert helper == stand_in
+    else:
+        assert messages == []
+        assert helper == returner
     assert read_pending_notices(world.li) == ""
 
 
@@ -176,18 +195,28 @@ def test_a_class_hears_that_its_teacher_is_gone_and_a_worker_looks_for_another(w
     course.sign_up(people[0])
     mark_departed(world, world.li)
 
-    assert (course.row.leader, list_vacancy_tasks(world)) == (None, ["手机课 老师或带队人"])
-    assert "正在找人接替" in read_pending_notices(people[0])
+    assert course.row.leader is None
+    assert list_vacancy_tasks(world) == ["手机课 老师或带队人"]
+    assert "正在安排接替人员" in read_pending_notices(people[0])
 
     mark_all_notices_told(world, at_day_hour(2, 9.2))
     if replaced:
         planning.update_activity(
-            words=ActivityDescription("手机课"), leader=world.wang, **course.build_arguments(2, 9.5)
+            words=ActivityDescription("手机课"), leader=world.wang, **course.build_arguments(days=2, hour=9.5)
         )
         assert list_vacancy_tasks(world) == []
-    assert len(undo_mark_departed(world, world.li)) == replaced
-    assert (course.row.leader, list_vacancy_tasks(world)) == (world.wang if replaced else world.li, [])
-    assert ("未变" in read_pending_notices(people[0])) == (not replaced)
+
+    messages = undo_mark_departed(world, world.li)
+
+    assert list_vacancy_tasks(world) == []
+    if replaced:
+        assert len(messages) == 1
+        assert course.row.leader == world.wang
+        assert "未变" not in read_pending_notices(people[0])
+    else:
+        assert messages == []
+        assert course.row.leader == world.li
+        assert "未变" in read_pending_notices(people[0])
 
 
 def test_association_stops_naming_a_leader_who_leaves_on_the_founding_day(world, people):
@@ -205,7 +234,8 @@ def test_association_stops_naming_a_leader_who_leaves_on_the_founding_day(world,
     assert "不能再担任" in read_pending_notices(people[0])
 
     (task,) = tasks.list_open_tasks(world.worker, now=now, only="people.vacancy")
-    assert f"{url}keep/?do=lead" in signed_in("gh-worker", "worker", world.gh).get(task.url).text
+    worker = signed_in("gh-worker", "worker", world.gh)
+    assert f"{url}keep/?do=lead" in worker.get(task.url).text
 
     associations.change_association_leader(number=association.number, leader=people[0], by=world.worker, now=now)
     assert list_vacancy_tasks(world) == []
@@ -217,7 +247,9 @@ def test_a_merge_leaves_the_better_place_and_offers_the_other_on(world, people):
     kept_person, duplicate = (sign_up.person for sign_up in course.list_sign_ups("in"))
     merge_people(keep=kept_person, other=duplicate, by=world.worker, now=at_day_hour(2, 9))
 
-    assert [len(course.list_sign_ups(state)) for state in ("in", "offered", "waiting")] == [1, 1, 1]
+    assert len(course.list_sign_ups("in")) == 1
+    assert len(course.list_sign_ups("offered")) == 1
+    assert len(course.list_sign_ups("waiting")) == 1
 
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at_day_hour(2, 10))
     assert list_sign_up_rows(course) == rows_before
@@ -235,29 +267,30 @@ def test_unmerging_never_gives_out_more_places_than_there_are(world, people):
     course = create_drawn_course(world, people)
     kept_person, duplicate = (sign_up.person for sign_up in course.list_sign_ups("in"))
     merge_people(keep=kept_person, other=duplicate, by=world.worker, now=at_day_hour(2, 9))
-    sign_ups.accept_offered_seat(code=course.list_sign_ups("offered")[0].code, **course.build_arguments(2, 9.5))
+    (offered_sign_up,) = course.list_sign_ups("offered")
+    sign_ups.accept_offered_seat(code=offered_sign_up.code, **course.build_arguments(days=2, hour=9.5))
     messages = []
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at_day_hour(2, 10), report=messages.append)
 
-    assert [sign_up.rank for sign_up in course.list_sign_ups("waiting")] == [0, 4]
+    assert [sign_up.rank for sign_up in course.list_sign_ups("waiting")] == [0, 4]  # rank 0 is first in line
     assert "候补第一位" in messages[0]
 
 
 def test_merge_keeps_one_certificate_and_voids_the_other(world, people):
+    came_once, came_twice = people[:2]
     course = Class(world.gh, dates=2)
-    course.record_attendance(people[:2])
-    course.record_attendance(people[1:2], order=2)
-    shorter_certificate, longer_certificate = attendance.issue_course_certificates(**course.build_arguments(5))
-    merge_people(keep=people[0], other=people[1], by=world.worker, now=at_day_hour(5, 10))
+    course.record_attendance([came_once, came_twice])
+    course.record_attendance([came_twice], order=2)
+    shorter_certificate, longer_certificate = attendance.issue_course_certificates(**course.build_arguments(days=5))
+    merge_people(keep=came_once, other=came_twice, by=world.worker, now=at_day_hour(5, 10))
 
-    assert list(Proof.objects.filter(person=people[0])) == [longer_certificate]
-    assert attendance.issue_course_certificates(**course.build_arguments(5, 11)) == [longer_certificate]
+    assert list(Proof.objects.filter(person=came_once)) == [longer_certificate]
 
-    pages = [
-        Client().get("/hours/proof/", {"number": certificate.number}).text
-        for certificate in (shorter_certificate, longer_certificate)
-    ]
-    assert ["已作废" in pages[0], "真实有效" in pages[1]] == [True, True]
+    issued_again = attendance.issue_course_certificates(**course.build_arguments(days=5, hour=11))
+    assert issued_again == [longer_certificate]
+    assert "已作废" in Client().get("/hours/proof/", {"number": shorter_certificate.number}).text
+    assert "真实有效" in Client().get("/hours/proof/", {"number": longer_certificate.number}).text
 
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at_day_hour(5, 12))
-    assert [Proof.objects.get(person=person) for person in people[:2]] == [shorter_certificate, longer_certificate]
+    assert Proof.objects.get(person=came_once) == shorter_certificate
+    assert Proof.objects.get(person=came_twice) == longer_certificate

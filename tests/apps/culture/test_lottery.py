@@ -38,19 +38,26 @@ def list_integrity_findings():
 def test_27_want_20_places_and_the_tick_draws_them_overnight(world, people):
     course = Class(world.gh, by=world.worker, seats=20)
     course.sign_up(*people[:26])
-    sign_ups.sign_up_party(party=[people[26]], **course.build_arguments(by=build_card_viewer(people[26])))
+    card_holder = people[26]
+    sign_ups.sign_up_party(party=[card_holder], **course.build_arguments(by=build_card_viewer(card_holder)))
     run_minute_tick(at_day_hour(1, 17))
 
-    assert (course.row.stage, len(course.list_sign_ups("entered"))) == ("closed", 27)
+    assert course.row.stage == "closed"
+    assert len(course.list_sign_ups("entered")) == 27
 
-    late_code = sign_ups.sign_up_party(party=[world.wang], **course.build_arguments(1, 18))
+    late_code = sign_ups.sign_up_party(party=[world.wang], **course.build_arguments(days=1, hour=18))
     run_minute_tick(at_day_hour(2, 0.1))
-    assert (len(course.list_sign_ups("in")), SignUp.objects.filter(lost=True).count()) == (20, 7)
-    assert sign_up_lists.find_sign_up_parties_for_viewer(course.row, world.worker, late_code)[0].head.state == "waiting"
-    assert [Notification.objects.filter(text__contains=word).count() for word in ("已中签", "未中签")] == [20, 7]
-    assert not [
-        person for person in people if Entry.objects.filter(payload__regex=f"{person.name}|{person.uuid}").exists()
-    ]
+
+    assert len(course.list_sign_ups("in")) == 20
+    assert SignUp.objects.filter(lost=True).count() == 7
+    (late_party,) = sign_up_lists.find_sign_up_parties_for_viewer(course.row, world.worker, late_code)
+    assert late_party.head.state == "waiting"
+    assert Notification.objects.filter(text__contains="已中签").count() == 20
+    assert Notification.objects.filter(text__contains="未中签").count() == 7
+
+    # No entry of the record names anybody.
+    for person in people:
+        assert not Entry.objects.filter(payload__regex=f"{person.name}|{person.uuid}").exists()
     assert not list_integrity_findings()
 
 
@@ -58,7 +65,7 @@ def test_if_all_fit_all_are_in_and_a_latecomer_takes_what_is_left(world, people)
     course = Class(world.gh, seats=3)
     course.sign_up(*people[:2])
     for person in people[2:4]:  # the tick has not come yet
-        sign_ups.sign_up_party(party=[person], **course.build_arguments(1, 18))
+        sign_ups.sign_up_party(party=[person], **course.build_arguments(days=1, hour=18))
 
     assert [sign_up.person for sign_up in course.list_sign_ups("in")] == people[:3]
     assert [(sign_up.person, sign_up.lost) for sign_up in course.list_sign_ups("waiting")] == [(people[3], False)]
@@ -66,47 +73,52 @@ def test_if_all_fit_all_are_in_and_a_latecomer_takes_what_is_left(world, people)
 
 
 def test_each_loss_adds_a_slip_and_an_unexcused_absence_resets_them(world, people):
-    losses = dict.fromkeys(people[:3], 0)
     entrants = people[:3]
+    losses = dict.fromkeys(entrants, 0)
     for day in (0, 10, 20):
         course = Class(world.gh, day=day, seats=1)
         course.sign_up(*entrants)
         course.draw()
-        assert {sign_up.person: sign_up.slips - 1 for sign_up in course.row.sign_ups.all()} == losses
+        extra_slips = {sign_up.person: sign_up.slips - 1 for sign_up in course.row.sign_ups.all()}
+        assert extra_slips == losses
         for sign_up in course.list_sign_ups("waiting"):
             losses[sign_up.person] += 1
         course.record_attendance(course.list_sign_ups("in"))
 
-    first, second = sorted(entrants, key=losses.get)[1:]
+    # The two who lost most often get a place and stay away; only one of them is excused.
+    _luckiest, excused, unexcused = sorted(entrants, key=losses.get)
     course = Class(world.gh, day=30, seats=5)
-    course.sign_up(first, second)
-    course.draw().record_attendance([world.li], excused=[course.row.sign_ups.get(person=first)])
+    course.sign_up(excused, unexcused)
+    course.draw().record_attendance([world.li], excused=[course.row.sign_ups.get(person=excused)])
 
-    assert losses[second] > 1
-    assert [sign_up_lists.count_lost_seat_lotteries([person.pk])[person.pk] for person in (first, second)] == [
-        losses[first],
-        0,
-    ]
+    assert losses[unexcused] > 1
+    counted_losses = sign_up_lists.count_lost_seat_lotteries([excused.pk, unexcused.pk])
+    assert counted_losses[excused.pk] == losses[excused]
+    assert counted_losses[unexcused.pk] == 0
 
 
 def test_returned_place_is_offered_for_a_day_to_the_next_party_that_fits(world, people):
     course = Class(world.gh, seats=2, dates=4)
     cancelled_code, _remaining_code = course.sign_up(people[0], people[1])
     course.draw()
-    party_code, slow_code, quick_code = (
-        sign_ups.sign_up_party(party=members, **course.build_arguments(2))
-        for members in (people[2:4], [people[4]], [people[5]])
-    )
-    with pytest.raises(Http404):
-        sign_ups.cancel_sign_up(code=cancelled_code, **course.build_arguments(2, by=build_card_viewer(people[5])))
+    party_code = sign_ups.sign_up_party(party=people[2:4], **course.build_arguments(days=2))
+    slow_code = sign_ups.sign_up_party(party=[people[4]], **course.build_arguments(days=2))
+    quick_code = sign_ups.sign_up_party(party=[people[5]], **course.build_arguments(days=2))
 
-    sign_ups.cancel_sign_up(code=cancelled_code, **course.build_arguments(2, 10, build_card_viewer(people[0])))
+    # Another resident cannot give the place back. Its holder does, and it goes to the first who waits alone.
+    with pytest.raises(Http404):
+        sign_ups.cancel_sign_up(code=cancelled_code, **course.build_arguments(days=2, by=build_card_viewer(people[5])))
+
+    sign_ups.cancel_sign_up(
+        code=cancelled_code, **course.build_arguments(days=2, hour=10, by=build_card_viewer(people[0]))
+    )
 
     assert [sign_up.code for sign_up in course.list_sign_ups("offered")] == [slow_code]
 
     with pytest.raises(Refusal, match="尚未获得递补名额"):
-        sign_ups.accept_offered_seat(code=party_code, **course.build_arguments(2, 11))
+        sign_ups.accept_offered_seat(code=party_code, **course.build_arguments(days=2, hour=11))
 
+    # The offer lapses a day after its notice, and goes to the next.
     Notification.objects.update(way="sms")  # for a written notice the deadline also runs at weekends
     deliver_all_notifications(at_day_hour(2, 10))
     lottery.advance_due_lotteries(now=at_day_hour(3, 9.9))
@@ -114,9 +126,11 @@ def test_returned_place_is_offered_for_a_day_to_the_next_party_that_fits(world, 
 
     lottery.advance_due_lotteries(now=at_day_hour(3, 10))
     with pytest.raises(Refusal, match="已超过确认时间"):
-        sign_ups.accept_offered_seat(code=slow_code, **course.build_arguments(3, 11))
+        sign_ups.accept_offered_seat(code=slow_code, **course.build_arguments(days=3, hour=11))
 
-    sign_ups.accept_offered_seat(code=quick_code, **course.build_arguments(3, 11, build_card_viewer(people[5])))
+    sign_ups.accept_offered_seat(
+        code=quick_code, **course.build_arguments(days=3, hour=11, by=build_card_viewer(people[5]))
+    )
     assert [sign_up.person for sign_up in course.list_sign_ups("in")] == [people[1], people[5]]
     assert not Notification.objects.filter(text__contains="轮到您了", done_at=None).exists()
     assert not list_integrity_findings()
@@ -131,23 +145,24 @@ def test_reserved_places_are_not_drawn_and_open_places_can_only_increase(world, 
         )
 
     sign_ups.sign_up_party(party=[world.wang], kept=True, **course.build_arguments())
+    course.draw()
 
-    assert len(course.draw().list_sign_ups("in")) == 3
+    assert len(course.list_sign_ups("in")) == 3  # two drawn, and Wang on a reserved place
 
     with pytest.raises(Refusal, match="只能增加，不能减少"):
-        lottery.change_activity_seat_counts(places=4, kept=3, **course.build_arguments(2))
+        lottery.change_activity_seat_counts(places=4, kept=3, **course.build_arguments(days=2))
 
     next_in_line = course.list_sign_ups("waiting")[0]
-    lottery.change_activity_seat_counts(places=4, kept=1, **course.build_arguments(2))
+    lottery.change_activity_seat_counts(places=4, kept=1, **course.build_arguments(days=2))
     assert course.list_sign_ups("offered") == [next_in_line]
 
     with pytest.raises(Refusal, match="仅剩 0 个"):
-        sign_ups.sign_up_party(party=[world.li], kept=True, **course.build_arguments(2))
+        sign_ups.sign_up_party(party=[world.li], kept=True, **course.build_arguments(days=2))
     assert not list_integrity_findings()
 
 
 def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
-    course = Class(world.gh, by=world.worker, seats=3, room=get_or_create_room("小间", 3))
+    course = Class(world.gh, by=world.worker, seats=3, room=get_or_create_room("小间", seats=3))
     course.sign_up([world.wang, "小宝"])
     for party, message in (
         ([world.wang], "王桂芳已在名单中"),
@@ -169,22 +184,26 @@ def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
     assert SignUp.objects.count() == 4
 
 
+def give_the_winners_place_to_the_last(rows):
+    rows.filter(rank=1).update(state="gone")
+    rows.filter(rank=3).update(state="in")
+
+
 @pytest.mark.parametrize(
     ("change", "finding"),
     [
-        (lambda queryset: queryset.filter(rank=3).update(slips=2), "名单在截止后被修改"),
+        (lambda rows: rows.filter(rank=3).update(slips=2), "名单在截止后被修改"),
         (lambda rows: rows.filter(rank=3).delete(), "名单在截止后被修改"),
-        (
-            lambda rows: (rows.filter(rank=1).update(state="gone"), rows.filter(rank=3).update(state="in")),
-            "与重新计算的不一致",
-        ),
+        (give_the_winners_place_to_the_last, "与重新计算的不一致"),
         (lambda rows: Activity.objects.update(words="别的话"), "与台账不一致"),
     ],
 )
 def test_verify_sees_what_was_changed_after_closing(world, people, change, finding):
     course = Class(world.gh, seats=1)
     course.sign_up(*people[:3])
-    change(course.draw().row.sign_ups)
+    course.draw()
+
+    change(course.row.sign_ups)
 
     assert finding in " ".join(list_integrity_findings())
 
@@ -192,14 +211,16 @@ def test_verify_sees_what_was_changed_after_closing(world, people, change, findi
 def test_an_erased_or_merged_winner_frees_her_place_and_the_list_still_checks(world, people):
     course = Class(world.gh, seats=3, dates=3)
     course.sign_up(*people[:6])
-    first, second, third = (sign_up.person for sign_up in course.draw().list_sign_ups("in"))
+    course.draw()
+    erased, kept, duplicate = (sign_up.person for sign_up in course.list_sign_ups("in"))
     waiting_sign_ups = course.list_sign_ups("waiting")
-    personal_data.find_personal_data_store("activities").erase(first, SYSTEM, at_day_hour(2, 9))
-    merging.apply_merge_rules(merging.MergeContext(second, third, SYSTEM, at_day_hour(2, 10)))
+
+    personal_data.find_personal_data_store("activities").erase(erased, SYSTEM, at_day_hour(2, 9))
+    merging.apply_merge_rules(merging.MergeContext(kept=kept, other=duplicate, by=SYSTEM, now=at_day_hour(2, 10)))
     lottery.advance_due_lotteries(now=at_day_hour(2, 10))
 
     assert course.list_sign_ups("offered") == waiting_sign_ups[:2]
-    assert not SignUp.objects.filter(person__in=[first, third]).exists()
+    assert not SignUp.objects.filter(person__in=[erased, duplicate]).exists()
     assert not list_integrity_findings()
 
 

@@ -32,6 +32,11 @@ def world(db):
     assert list(checks.run_integrity_checks()) == []
 
 
+def on_day(days):
+    """Return the date that many days from today."""
+    return to_local_date(at_day_hour(days))
+
+
 def list_task_kinds(viewer, now):
     return [task.kind.name for task in list_tasks_starting_with("culture.", viewer, now=now)]
 
@@ -47,17 +52,18 @@ def test_helper_on_the_attendance_list_is_credited_two_hours(world):
     assert list_task_kinds(world.worker, at_day_hour(3, 12)) == ["culture.roll"]
 
     occasion = course.record_attendance([pupil, world.li, stranger, stranger, "路过的人"], guests=2, signed=True)
-    assert occasion.came == 6
+    assert occasion.came == 6  # four different people and two guests
 
-    assert claims.approve_help(row=Help.objects.get(), by=world.colleague, now=at_day_hour(4)).state == "credited"
+    approved_help = claims.approve_help(row=Help.objects.get(), by=world.colleague, now=at_day_hour(4))
+    assert approved_help.state == "credited"
     assert list(Help.objects.values_list("helper", "served", "service", "minutes")) == [
         (world.li.pk, None, "activity", 120)
     ]
     assert not list_task_kinds(world.colleague, at_day_hour(4))
-    assert (
-        figures.find_quotable_figure("came").ask("BG/", to_local_date(at_day_hour(0)), to_local_date(at_day_hour(3)))
-        == 6
-    )
+
+    # The attendance reaches the figures and the news.
+    attendance_figure = figures.find_quotable_figure("came")
+    assert attendance_figure.ask("BG/", on_day(0), on_day(3)) == 6
 
     stories = news.collect_stories(news.NewsPeriod("BG/GH/", at_day_hour(0), at_day_hour(5)))
     (story,) = (candidate for candidate in stories if candidate.number == course.number)
@@ -73,21 +79,21 @@ def test_hours_are_confirmed_by_neither_the_helper_nor_the_attendance_taker(worl
     course.record_attendance([world.li], signed=True)
     for by in (world.worker, build_card_viewer(world.li)):
         with pytest.raises(Refusal, match="以外的人"):
-            attendance.confirm_helper_shifts(order=1, **course.build_arguments(4, by=by))
+            attendance.confirm_helper_shifts(order=1, **course.build_arguments(days=4, by=by))
 
     assert Help.objects.count() == 0
     assert list_task_kinds(world.worker, at_day_hour(4)) == []
     assert list_task_kinds(world.colleague, at_day_hour(4)) == ["culture.hours"]
 
     for _press in range(2):
-        attendance.confirm_helper_shifts(order=1, **course.build_arguments(4, by=world.colleague))
+        attendance.confirm_helper_shifts(order=1, **course.build_arguments(days=4, by=world.colleague))
     assert Help.objects.count() == 1
 
 
 def test_a_cancelled_day_earns_no_hours_and_a_day_with_a_roll_is_not_cancelled(world):
     course = Class(world.gh, dates=2, helpers=1)
     sign_ups.sign_up_helpers(order=1, people=[world.li], **course.build_arguments())
-    dates.cancel_activity_occasion(order=1, why="停电", **course.build_arguments(1))
+    dates.cancel_activity_occasion(order=1, why="停电", **course.build_arguments(days=1))
 
     assert "已取消" in Notification.objects.get(person=world.li).text
 
@@ -96,7 +102,7 @@ def test_a_cancelled_day_earns_no_hours_and_a_day_with_a_roll_is_not_cancelled(w
 
     course.record_attendance([world.wang], order=2)
     with pytest.raises(Refusal, match="不能取消"):
-        dates.cancel_activity_occasion(order=2, why="停电", **course.build_arguments(5))
+        dates.cancel_activity_occasion(order=2, why="停电", **course.build_arguments(days=5))
 
 
 def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who_is_busy(world):
@@ -111,7 +117,7 @@ def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who
         order=1,
         to=OccasionPlan(at_day_hour(8, 10), at_day_hour(8, 12), spot="三楼", helpers=1),
         why="老师有事",
-        **course.build_arguments(1),
+        **course.build_arguments(days=1),
     )
 
     assert list(Occasion.objects.filter(activity=course.row, order=2).values()) == second_before
@@ -119,12 +125,14 @@ def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who
     assert "另有安排" in Notification.objects.get(person=world.li).text
 
     with pytest.raises(Refusal, match=r"李志强.*已有服务安排"):
-        sign_ups.sign_up_helpers(order=1, people=[world.li], **course.build_arguments(1))
+        sign_ups.sign_up_helpers(order=1, people=[world.li], **course.build_arguments(days=1))
 
 
 def test_a_room_that_is_taken_says_who_has_it_and_what_is_free(world):
-    hall = get_or_create_room("礼堂", 50)
-    games_room = get_or_create_room("棋牌室", 60)
+    hall = get_or_create_room("礼堂", seats=50)
+    games_room = get_or_create_room("棋牌室", seats=60)
+
+    # Taken by another course.
     Class(world.gh, room=hall, words=ActivityDescription("书法课"))
     with pytest.raises(Refusal, match=r"礼堂.*已有安排：书法课.*空闲的场地：棋牌室"):
         Class(world.gh, room=hall)
@@ -132,46 +140,41 @@ def test_a_room_that_is_taken_says_who_has_it_and_what_is_free(world):
     with pytest.raises(Refusal, match="只能容纳 50 人"):
         Class(world.gh, day=1, room=hall, seats=51)
 
-    number = meetings.create_meeting(
-        kind="talk", title="停车", place=world.gh, by=world.clerk, now=at_day_hour(0)
-    ).thread.number
+    # Taken by a meeting on the fifth day, when a course announced on the second would meet.
+    meeting = meetings.create_meeting(kind="talk", title="停车", place=world.gh, by=world.clerk, now=at_day_hour(0))
     meetings.call_meeting(
-        number=number, starts_at=at_day_hour(5, 10), room="棋牌室", by=world.clerk, now=at_day_hour(0)
+        number=meeting.thread.number, starts_at=at_day_hour(5, 10), room="棋牌室", by=world.clerk, now=at_day_hour(0)
     )
     with pytest.raises(Refusal, match=r"已有安排：会议“停车”.*空闲的场地：礼堂"):
         Class(world.gh, day=2, room=games_room, seats=20)
 
+    # A shift books no room.
     Class(world.gh, kind="shift", room=hall)
-
-    assert len(bookings.group_bookings_by_room([hall.pk], at_day_hour(0), at_day_hour(9))[hall.pk]) == 1
+    bookings_by_room = bookings.group_bookings_by_room([hall.pk], at_day_hour(0), at_day_hour(9))
+    assert len(bookings_by_room[hall.pk]) == 1
 
 
 def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
-    ground = get_or_create_room("小游园", None)
-    hall = get_or_create_room("礼堂", 50)
+    ground = get_or_create_room("小游园", seats=None)
+    hall = get_or_create_room("礼堂", seats=50)
     festival = Class(world.gh, kind="festival", dates=2, room=ground)
     stalls = [Class(world.gh, kind="stall", dates=2, helpers=1, room=ground, parent=festival.row) for _ in range(2)]
     sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[0].build_arguments())
     with pytest.raises(Refusal, match="已有服务安排"):
         sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[1].build_arguments())
 
-    dates.move_or_cancel_activity_day(
-        day=to_local_date(at_day_hour(3)), room=hall, why="下雨", **festival.build_arguments(2)
-    )
-    dates.move_or_cancel_activity_day(day=to_local_date(at_day_hour(4)), why="还下雨", **festival.build_arguments(2))
+    dates.move_or_cancel_activity_day(day=on_day(3), room=hall, why="下雨", **festival.build_arguments(days=2))
+    dates.move_or_cancel_activity_day(day=on_day(4), why="还下雨", **festival.build_arguments(days=2))
 
     assert set(Occasion.objects.values_list("order", "room", "cancelled")) == {
         (1, hall.pk, False),
         (2, ground.pk, True),
     }
     assert "礼堂" in Notification.objects.get(person=world.li).text
-    assert [
-        occasion.cancelled
-        for occasion in calendar.list_occasions_between(at_day_hour(0), at_day_hour(9), now=at_day_hour(0))
-    ] == [
-        False,
-        True,
-    ]
+
+    first_day, second_day = calendar.list_occasions_between(at_day_hour(0), at_day_hour(9), now=at_day_hour(0))
+    assert not first_day.cancelled
+    assert second_day.cancelled
 
 
 def test_rain_at_noon_leaves_the_morning_and_sends_the_afternoon_to_another_day_of_the_festival(world):
@@ -180,7 +183,8 @@ def test_rain_at_noon_leaves_the_morning_and_sends_the_afternoon_to_another_day_
         when=[OccasionPlan(at_day_hour(day, 12), at_day_hour(day, 17), spot="广场") for day in (3, 4)],
         **festival.build_arguments(),
     )
-    morning, film = (Class(world.gh, kind="show", parent=festival.row) for _ in range(2))
+    morning = Class(world.gh, kind="show", parent=festival.row)
+    film = Class(world.gh, kind="show", parent=festival.row)
     dates.reschedule_activity_occasion(
         order=1,
         to=OccasionPlan(at_day_hour(3, 15), at_day_hour(3, 16), spot="草坪"),
@@ -188,29 +192,21 @@ def test_rain_at_noon_leaves_the_morning_and_sends_the_afternoon_to_another_day_
         **film.build_arguments(),
     )
     dates.move_or_cancel_activity_day(
-        day=to_local_date(at_day_hour(3)),
-        to=to_local_date(at_day_hour(4)),
-        why="下雨",
-        **festival.build_arguments(3, 11.5),
+        day=on_day(3), to=on_day(4), why="下雨", **festival.build_arguments(days=3, hour=11.5)
     )
 
-    assert [activity.row.occasions.get(cancelled=False).starts_at for activity in (morning, film)] == [
-        at_day_hour(3, 9),
-        at_day_hour(4, 15),
-    ]
+    assert morning.row.occasions.get(cancelled=False).starts_at == at_day_hour(3, 9)
+    assert film.row.occasions.get(cancelled=False).starts_at == at_day_hour(4, 15)
 
-    dates.move_or_cancel_activity_day(day=None, why="雨不停", **film.build_arguments(4))
-    assert [activity.row.thread.state for activity in (festival, film)] == ["planned", "cancelled"]
+    dates.move_or_cancel_activity_day(day=None, why="雨不停", **film.build_arguments(days=4))
+    assert festival.row.thread.state == "planned"
+    assert film.row.thread.state == "cancelled"
 
 
 def test_an_office_holder_runs_what_her_group_runs_and_nothing_else(world):
-    office = {
-        "title": "队长",
-        "person": world.wang,
-        "holder_name": "王桂芳",
-        "starts_on": to_local_date(at_day_hour(-9)),
-    }
-    Office.objects.create(group=world.property, **office)
+    Office.objects.create(
+        group=world.property, title="队长", person=world.wang, holder_name="王桂芳", starts_on=on_day(-9)
+    )
     practice = Class(world.gh, kind="practice", by=build_card_viewer(world.wang), group=world.property, dates=40)
     practice.record_attendance([world.li])
     committee_course = Class(world.gh, group=world.committee)
@@ -224,32 +220,30 @@ def test_an_office_holder_runs_what_her_group_runs_and_nothing_else(world):
         with pytest.raises(Http404):
             attempt()
 
-    practice_occasions = [
-        occasion
-        for occasion in calendar.list_occasions_between(at_day_hour(0), at_day_hour(60), now=at_day_hour(0))
-        if occasion.number == practice.number
-    ]
+    # The calendar lists the forty dates as one entry a month.
+    calendar_entries = calendar.list_occasions_between(at_day_hour(0), at_day_hour(60), now=at_day_hour(0))
+    practice_entries = [entry for entry in calendar_entries if entry.number == practice.number]
+    months = {to_local_date(entry.starts).month for entry in practice_entries}
 
-    assert sum(occasion.times for occasion in practice_occasions) == 40
-    assert len(practice_occasions) == len({to_local_date(occasion.starts).month for occasion in practice_occasions})
+    assert sum(entry.times for entry in practice_entries) == 40
+    assert len(practice_entries) == len(months)
 
 
 def test_a_certificate_is_counted_from_presence_and_follows_a_correction(world):
     course = Class(world.gh, dates=2)
     course.record_attendance([world.wang, world.li])
     with pytest.raises(Refusal, match="还有课程未结束"):
-        attendance.issue_course_certificates(**course.build_arguments(4))
+        attendance.issue_course_certificates(**course.build_arguments(days=4))
 
     course.record_attendance([world.wang], order=2)
-    wang_certificate, li_certificate = attendance.issue_course_certificates(**course.build_arguments(5))
+    wang_certificate, li_certificate = attendance.issue_course_certificates(**course.build_arguments(days=5))
 
-    assert [(certificate.times, certificate.minutes) for certificate in (wang_certificate, li_certificate)] == [
-        (2, 240),
-        (1, 120),
-    ]
-    assert attendance.issue_course_certificates(
-        person=world.wang, **course.build_arguments(6, by=build_card_viewer(world.wang))
-    ) == [wang_certificate]
+    assert (wang_certificate.times, wang_certificate.minutes) == (2, 240)
+    assert (li_certificate.times, li_certificate.minutes) == (1, 120)
+
+    as_wang = course.build_arguments(days=6, by=build_card_viewer(world.wang))
+    issued_again = attendance.issue_course_certificates(person=world.wang, **as_wang)
+    assert issued_again == [wang_certificate]
 
     course.record_attendance([world.li], order=2)
     assert certificates.recount_certificate_minutes(wang_certificate) == 120
@@ -261,7 +255,7 @@ def test_targets_are_frozen_after_attendance_and_verify_detects_changed_attendan
     course.record_attendance([world.wang, world.li])
     with pytest.raises(Refusal, match="不能再修改活动目标"):
         planning.update_activity(
-            words=ActivityDescription("手机课", hoped=2), leader=None, **course.build_arguments(4, by=SYSTEM)
+            words=ActivityDescription("手机课", hoped=2), leader=None, **course.build_arguments(days=4, by=SYSTEM)
         )
 
     Presence.objects.filter(person=world.li).delete()
@@ -270,7 +264,7 @@ def test_targets_are_frozen_after_attendance_and_verify_detects_changed_attendan
 
 
 def test_a_stall_outside_its_festivals_hours_needs_the_room_and_its_changes_reach_the_leader(world):
-    ground = get_or_create_room("小游园", None)
+    ground = get_or_create_room("小游园", seats=None)
     festival = Class(world.gh, kind="festival", room=ground, leader=world.li)
     stall = Class(world.gh, kind="stall", room=ground, parent=festival.row)
     Class(world.gh, day=1, room=ground)

@@ -24,8 +24,8 @@ def test_which_dates_can_be_announced(world: World) -> None:
 
     for plan in (
         build_occasion_plan("2027-03-01 00:00"),
-        build_occasion_plan("2027-03-02 09:00", 1),
-        build_occasion_plan("2027-03-02 22:00", 120),
+        build_occasion_plan("2027-03-02 09:00", minutes=1),
+        build_occasion_plan("2027-03-02 22:00", minutes=120),
         build_occasion_plan("2028-09-01 07:00"),
         build_occasion_plan("2027-03-02 09:00", helpers=200),
         build_occasion_plan("2027-04-01 00:00", room=hall),
@@ -35,8 +35,8 @@ def test_which_dates_can_be_announced(world: World) -> None:
 
     for plan, refusal in (
         (build_occasion_plan("2027-02-28 22:00"), past_refusal),
-        (build_occasion_plan("2027-03-02 09:00", 0), "结束时间不能早于开始时间。"),
-        (build_occasion_plan("2027-03-02 22:00", 121), "每个场次须在当天结束，跨天的请分成多场。"),
+        (build_occasion_plan("2027-03-02 09:00", minutes=0), "结束时间不能早于开始时间。"),
+        (build_occasion_plan("2027-03-02 22:00", minutes=121), "每个场次须在当天结束，跨天的请分成多场。"),
         (build_occasion_plan("2028-09-01 07:01"), too_far_refusal),
         (build_occasion_plan("2027-03-02 09:00", helpers=201), helpers_refusal),
         (build_occasion_plan("2027-03-02 09:00", helpers=-1), helpers_refusal),
@@ -52,12 +52,13 @@ def test_an_activity_has_at_most_400_dates_numbered_in_order_of_time(world: Worl
         OccasionPlan(first_plan.starts + timedelta(days=offset), first_plan.ends + timedelta(days=offset), spot="二楼")
         for offset in range(401)
     ]
-    practice = announce_on_dates(world, *plans[398::-1], kind="practice")
+    *first_399, plan_400, plan_401 = plans
+    practice = announce_on_dates(world, *reversed(first_399), kind="practice")
 
-    refusal = refusal_of(dates.add_occasions_to_activity, when=plans[399:], **build_action_arguments(practice))
+    refusal = refusal_of(dates.add_occasions_to_activity, when=[plan_400, plan_401], **build_action_arguments(practice))
     assert refusal == "每个活动最多安排 400 场，请另开一期。"
 
-    dates.add_occasions_to_activity(when=plans[399:400], **build_action_arguments(practice))
+    dates.add_occasions_to_activity(when=[plan_400], **build_action_arguments(practice))
     assert list(practice.occasions.order_by("starts_at").values_list("order", flat=True)) == list(range(1, 401))
 
 
@@ -86,17 +87,15 @@ def test_weekly_dates_are_seven_days_apart() -> None:
 
 def test_dates_at_one_spot_may_be_adjacent_but_not_overlap(world: World) -> None:
     course = announce_on_dates(world, "2027-03-10 09:00")
-    starts = ("07:01", "10:59", "07:00", "11:00")
-    refusals = [
-        refusal_of(
-            dates.add_occasions_to_activity,
-            when=[build_occasion_plan(f"2027-03-10 {start}")],
-            **build_action_arguments(course),
-        )
-        for start in starts
-    ]
 
-    assert [text[-8:] for text in refusals] == ["该时段已有场次。", "该时段已有场次。", "", ""]
+    def try_adding_two_hours_from(start: str) -> str:
+        plan = build_occasion_plan(f"2027-03-10 {start}")
+        return refusal_of(dates.add_occasions_to_activity, when=[plan], **build_action_arguments(course))
+
+    assert try_adding_two_hours_from("07:01").endswith("该时段已有场次。")
+    assert try_adding_two_hours_from("10:59").endswith("该时段已有场次。")
+    assert try_adding_two_hours_from("07:00") == ""
+    assert try_adding_two_hours_from("11:00") == ""
 
 
 def test_a_room_is_taken_to_the_minute_until_its_date_is_cancelled(world: World) -> None:
@@ -118,8 +117,8 @@ def test_a_room_is_taken_to_the_minute_until_its_date_is_cancelled(world: World)
 
 
 def test_places_and_closing_time_follow_from_the_smallest_room_and_the_first_date(world: World) -> None:
-    big_room = add_room("礼堂", 50)
-    small_room = add_room("小间", 12)
+    big_room = add_room("礼堂", seats=50)
+    small_room = add_room("小间", seats=12)
     course = announce_on_dates(
         world,
         build_occasion_plan("2027-03-17 09:00", room=small_room),
@@ -135,18 +134,25 @@ def test_places_and_closing_time_follow_from_the_smallest_room_and_the_first_dat
 
 
 def test_which_places_and_closing_times_can_be_announced(world: World) -> None:
-    plan = build_occasion_plan("2027-03-10 09:00", room=add_room("小间", 12))
+    plan = build_occasion_plan("2027-03-10 09:00", room=add_room("小间", seats=12))
 
-    def refusal(places: int = 12, kept: int = 0, closes: str = "2027-03-07 17:00") -> str:
-        text = refusal_of(announce_on_dates, world, plan, seats=PlaceSettings(places, kept, moment(closes)))
-        Occasion.objects.update(cancelled=True)
-        return text
+    def try_announcing(places: int = 12, kept: int = 0, closes: str = "2027-03-07 17:00") -> str:
+        refusal = refusal_of(announce_on_dates, world, plan, seats=PlaceSettings(places, kept, moment(closes)))
+        Occasion.objects.update(cancelled=True)  # frees the room for the next try
+        return refusal
 
-    assert [refusal(12), refusal(13)] == ["", "小间只能容纳 12 人，少于 13 个名额。"]
-    assert [refusal(kept=11), refusal(kept=12), refusal(kept=-1)] == ["", *["预留名额须少于总名额。"] * 2]
-    assert [refusal(closes="2027-03-01 08:00"), refusal(closes="2027-03-09 23:59")] == ["", ""]
-    assert "至少在一小时以后" in refusal(closes="2027-03-01 07:59")
-    assert "首场前一天截止" in refusal(closes="2027-03-10 00:00")
+    assert try_announcing(places=12) == ""
+    assert try_announcing(places=13) == "小间只能容纳 12 人，少于 13 个名额。"
+
+    assert try_announcing(kept=11) == ""
+    assert try_announcing(kept=12) == "预留名额须少于总名额。"
+    assert try_announcing(kept=-1) == "预留名额须少于总名额。"
+
+    # It is 07:00 on 1 March.
+    assert try_announcing(closes="2027-03-01 08:00") == ""
+    assert try_announcing(closes="2027-03-09 23:59") == ""
+    assert "至少在一小时以后" in try_announcing(closes="2027-03-01 07:59")
+    assert "首场前一天截止" in try_announcing(closes="2027-03-10 00:00")
 
 
 def test_a_whole_day_moves_from_midnight_to_midnight_and_keeps_its_hours(world: World) -> None:
@@ -164,6 +170,7 @@ def test_a_whole_day_moves_from_midnight_to_midnight_and_keeps_its_hours(world: 
         (plan.starts, plan.ends) for plan in expected_plans
     ]
 
+    # Cancelling the whole activity leaves the two dates that are over by then.
     dates.move_or_cancel_activity_day(day=None, why="不办了", **build_action_arguments(fair, "2027-03-11 02:00"))
     assert list(fair.occasions.order_by("order").values_list("cancelled", flat=True)) == [False, True, True, False]
 
@@ -171,10 +178,10 @@ def test_a_whole_day_moves_from_midnight_to_midnight_and_keeps_its_hours(world: 
 def test_the_outcome_is_written_once_the_last_date_has_ended(world: World) -> None:
     course = announce_on_dates(world, "2027-03-10 09:00", "2027-03-17 09:00")
     dates.cancel_activity_occasion(order=2, why="停电", **build_action_arguments(course))
-    early_refusal, timely_refusal = (
-        refusal_of(planning.report_activity_outcome, outcome="很好", **build_action_arguments(course, now))
-        for now in ("2027-03-10 10:59", "2027-03-10 11:00")
-    )
 
-    assert (early_refusal, timely_refusal) == ("还有场次未结束，请在全部结束后填写。", "")
+    def try_reporting(now: str) -> str:
+        return refusal_of(planning.report_activity_outcome, outcome="很好", **build_action_arguments(course, now))
+
+    assert try_reporting("2027-03-10 10:59") == "还有场次未结束，请在全部结束后填写。"
+    assert try_reporting("2027-03-10 11:00") == ""
     assert activities.get_activity_or_404(course.number, SYSTEM, moment(NOW)).row.thread.state == "reported"

@@ -16,24 +16,27 @@ from mulin.apps.culture.rules.recordings import (
 )
 
 NO_TRACKS = Mp4Codecs(frozenset(), frozenset())
-OVERSIZED_BOX = (1).to_bytes(4) + b"moov" + (2**56 + 16).to_bytes(8)
+# An MP4 box begins with its size and its name, of four bytes each. Two sizes have a meaning of their own:
+RUNS_TO_THE_END = (0).to_bytes(4)
+WIDE_SIZE_FOLLOWS = (1).to_bytes(4)  # in eight bytes after the name
+OVERSIZED_BOX = WIDE_SIZE_FOLLOWS + b"moov" + (2**56 + 16).to_bytes(8)
 
 
 def build_box(name: bytes, *contents: bytes) -> bytes:
-    return (8 + sum(map(len, contents))).to_bytes(4) + name + b"".join(contents)
+    body = b"".join(contents)
+    return (8 + len(body)).to_bytes(4) + name + body
 
 
 def build_wide_box(name: bytes, contents: bytes) -> bytes:
-    return (1).to_bytes(4) + name + (16 + len(contents)).to_bytes(8) + contents
+    return WIDE_SIZE_FOLLOWS + name + (16 + len(contents)).to_bytes(8) + contents
 
 
 def build_track(kind: bytes, codec: bytes) -> bytes:
-    table = build_box(
-        b"minf",
-        build_box(b"hdlr", bytes(8), b"alis"),
-        build_box(b"stbl", build_box(b"stsd", bytes(12), codec, b"more")),
-    )
-    return build_box(b"trak", build_box(b"mdia", build_box(b"hdlr", bytes(8), kind, b"more"), table))
+    media_handler = build_box(b"hdlr", bytes(8), kind, b"more")
+    data_handler = build_box(b"hdlr", bytes(8), b"alis")  # a second `hdlr`, which does not give the track's kind
+    sample_description = build_box(b"stsd", bytes(12), codec, b"more")
+    media_information = build_box(b"minf", data_handler, build_box(b"stbl", sample_description))
+    return build_box(b"trak", build_box(b"mdia", media_handler, media_information))
 
 
 def build_nested_boxes(depth: int) -> bytes:
@@ -41,27 +44,27 @@ def build_nested_boxes(depth: int) -> bytes:
 
 
 def test_the_container_is_read_from_the_first_bytes() -> None:
-    heads = {
+    image_heads = [b"1234ftyp" + brand + b"more" for brand in (b"heic", b"heix", b"mif1", b"avif")]
+    heads_by_format = {
         "mp4": [b"1234ftypisom", b"1234moov", b"1234mdat", b"1234wide"],
         "mp3": [b"ID3", b"\xff\xfb", b"\xff\xe2\x00", b"\xff\xf3\x00"],
         "other": [b"RIFF1234AVI LIST", b"RIFF1234WAVEfmt ", b"\x1aE\xdf\xa3", b"OggS", b"#!AMR", b"\xff\xf1"],
-        "": [
-            *(b"1234ftyp" + brand + b"more" for brand in (b"heic", b"heix", b"mif1", b"avif")),
-            *(b"", b"\xff", b"\xff\xd8\xff", b"\xfe\xfb", b"%PDF-1.7", b"RIFF1234WEBP", b"12345678WAVE"),
-        ],
+        "": [*image_heads, b"", b"\xff", b"\xff\xd8\xff", b"\xfe\xfb", b"%PDF-1.7", b"RIFF1234WEBP", b"12345678WAVE"],
     }
 
-    detected = {
-        kind: [head for head in samples if detect_container_format(head) == kind] for kind, samples in heads.items()
-    }
-    assert detected == heads
+    for container_format, heads in heads_by_format.items():
+        for head in heads:
+            assert detect_container_format(head) == container_format, head
 
 
 def test_the_codecs_of_film_and_sound_are_told_apart() -> None:
     index = build_box(
         b"moov", build_track(b"vide", b"avc1"), build_track(b"soun", b"mp4a"), build_track(b"text", b"tx3g")
     )
-    codecs = read_mp4_codecs(BytesIO(build_box(b"ftyp") + index + build_box(b"mdat", bytes(100))))
+    mp4_bytes = build_box(b"ftyp") + index + build_box(b"mdat", bytes(100))
+
+    codecs = read_mp4_codecs(BytesIO(mp4_bytes))
+
     assert codecs == Mp4Codecs(frozenset({b"avc1"}), frozenset({b"mp4a"}))
 
 
@@ -69,7 +72,7 @@ def test_a_box_may_have_a_wide_size_or_run_to_the_end() -> None:
     contents = build_track(b"vide", b"hvc1")
     for mp4_bytes in (
         build_wide_box(b"mdat", bytes(9)) + build_wide_box(b"moov", contents),
-        bytes(4) + b"moov" + contents,
+        RUNS_TO_THE_END + b"moov" + contents,
     ):
         assert read_mp4_codecs(BytesIO(mp4_bytes)).film == {b"hvc1"}
 
@@ -113,13 +116,15 @@ def test_metadata_is_overwritten_and_nothing_else_moves() -> None:
         + film
     )
 
-    assert (file.getvalue() == expected) is True  # a failure shall not print two megabytes
+    # Compared outside the assertion, so that a failure does not print two megabytes.
+    is_as_expected = file.getvalue() == expected
+    assert is_as_expected
 
 
 def test_metadata_that_runs_to_the_end_keeps_its_length() -> None:
-    file = BytesIO(bytes(4) + b"udtahere")
+    file = BytesIO(RUNS_TO_THE_END + b"udta" + b"here")
     blank_mp4_metadata(file)
-    assert file.getvalue() == bytes(4) + b"free" + bytes(4)
+    assert file.getvalue() == RUNS_TO_THE_END + b"free" + bytes(4)
 
 
 def test_a_range_includes_its_last_byte_and_ends_with_the_file() -> None:
@@ -140,4 +145,5 @@ def test_a_range_includes_its_last_byte_and_ends_with_the_file() -> None:
         "lines=1-2": None,
     }
 
-    assert {header: parse_range_header(100, header) for header in expected} == expected
+    file_size = 100
+    assert {header: parse_range_header(file_size, header) for header in expected} == expected

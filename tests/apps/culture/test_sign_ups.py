@@ -50,7 +50,8 @@ def sign_up_new_party(activity: Activity, size: int = 1, now: str = NOW, **optio
 
 
 def advance_lottery(activity: Activity, now: str) -> Activity:
-    record_missing_daily_checksums(day(now[:10]), now=moment(now))
+    today, _time = now.split()
+    record_missing_daily_checksums(day(today), now=moment(now))
     lottery.advance_due_lotteries(now=moment(now))
     return Activity.objects.get(pk=activity.pk)
 
@@ -60,50 +61,60 @@ def list_sign_up_states(activity: Activity) -> list[str]:
 
 
 def test_a_party_has_at_most_eight_people_and_no_more_than_the_open_places(world: World) -> None:
-    large_course = announce_with_seats(world, 20)
-    small_course = announce_with_seats(world, 5, kept=2)
+    large_course = announce_with_seats(world, seats=20)
+    small_course = announce_with_seats(world, seats=5, kept=2)
 
-    assert [sign_up_new_party(large_course, 9), sign_up_new_party(large_course, 8)] == [
-        "每次最多 8 人一起报名，请分开报名。",
-        "entered",
-    ]
-    assert [sign_up_new_party(small_course, 4), sign_up_new_party(small_course, 3)] == [
-        "本次报名共 4 人，但只有 3 个名额。",
-        "entered",
-    ]
-    assert [sign_up_new_party(small_course, size, kept=True) for size in (3, 1, 2, 1)] == [
-        "预留名额仅剩 2 个。",
-        "in",
-        "预留名额仅剩 1 个。",
-        "in",
-    ]
+    for course, size, kept, expected_outcome in (
+        (large_course, 9, False, "每次最多 8 人一起报名，请分开报名。"),
+        (large_course, 8, False, "entered"),
+        (small_course, 4, False, "本次报名共 4 人，但只有 3 个名额。"),
+        (small_course, 3, False, "entered"),
+        (small_course, 3, True, "预留名额仅剩 2 个。"),
+        (small_course, 1, True, "in"),
+        (small_course, 2, True, "预留名额仅剩 1 个。"),
+        (small_course, 1, True, "in"),
+    ):
+        outcome = sign_up_new_party(course, size, kept=kept)
+        assert outcome == expected_outcome
+
     assert sign_up_lists.compute_sign_up_totals(small_course) == sign_up_lists.SignUpTotals(
         all=5, placed=2, waiting=0, reserved=2
     )
 
 
 def test_without_a_draw_the_room_fills_to_its_last_seat(world: World) -> None:
-    outing = announce_on_dates(world, build_occasion_plan("2027-03-01 14:00", room=add_room("小间", 4)))
+    room = add_room("小间", seats=4)
+    outing = announce_on_dates(world, build_occasion_plan("2027-03-01 14:00", room=room))
     full_refusal = "场地最多容纳 4 人，报名已满。"
 
-    assert [sign_up_new_party(outing, size) for size in (3, 2, 1, 1)] == ["in", full_refusal, "in", full_refusal]
+    for size, expected_outcome in ((3, "in"), (2, full_refusal), (1, "in"), (1, full_refusal)):
+        outcome = sign_up_new_party(outing, size)
+        assert outcome == expected_outcome
 
+    # A seat that is given back can be taken until the outing ends.
     sign_ups.cancel_sign_up(code=outing.sign_ups.latest("pk").code, **build_action_arguments(outing))
-    assert [sign_up_new_party(outing, now=now) for now in ("2027-03-01 16:00", "2027-03-01 15:59")] == [
-        "该活动已结束或已取消。",
-        "in",
-    ]
+    outcome_at_the_end = sign_up_new_party(outing, now="2027-03-01 16:00")
+    outcome_a_minute_earlier = sign_up_new_party(outing, now="2027-03-01 15:59")
+
+    assert outcome_at_the_end == "该活动已结束或已取消。"
+    assert outcome_a_minute_earlier == "in"
 
 
 def test_the_list_closes_on_the_minute_and_needs_no_draw_if_all_just_fit(world: World) -> None:
-    course = announce_with_seats(world, 4, kept=1)
+    course = announce_with_seats(world, seats=4, kept=1)
+    early_outcome = sign_up_new_party(course, size=2)
+    last_minute_outcome = sign_up_new_party(course, now="2027-03-02 07:29")
+    open_course = advance_lottery(course, "2027-03-02 07:29")
 
-    assert [sign_up_new_party(course, 2), sign_up_new_party(course, now="2027-03-02 07:29")] == ["entered", "entered"]
-    assert advance_lottery(course, "2027-03-02 07:29").stage == "open"
+    assert early_outcome == "entered"
+    assert last_minute_outcome == "entered"
+    assert open_course.stage == "open"
 
     closed_course = advance_lottery(course, CLOSES)
+    late_outcome = sign_up_new_party(course, now=CLOSES)
+
     assert (closed_course.stage, closed_course.closed_on, closed_course.drawn_for) == ("fits", day("2027-03-02"), 3)
-    assert sign_up_new_party(course, now=CLOSES) == "waiting"
+    assert late_outcome == "waiting"
     assert list_sign_up_states(course) == ["in", "in", "in", "waiting"]
     assert sign_up_lists.compute_sign_up_totals(course) == sign_up_lists.SignUpTotals(
         all=4, placed=3, waiting=1, reserved=0
@@ -111,16 +122,20 @@ def test_the_list_closes_on_the_minute_and_needs_no_draw_if_all_just_fit(world: 
 
 
 def test_one_too_many_are_drawn_after_midnight_and_the_result_is_posted_that_day(world: World) -> None:
-    course = announce_with_seats(world, 4, kept=1)
+    course = announce_with_seats(world, seats=4, kept=1)
     for _person in range(4):
         sign_up_new_party(course)
 
     closed_course = advance_lottery(course, "2027-03-02 23:59")
+    late_outcome = sign_up_new_party(course, now="2027-03-02 23:59")
 
     assert (closed_course.stage, closed_course.look_at) == ("closed", moment("2027-03-03 00:00"))
-    assert sign_up_new_party(course, now="2027-03-02 23:59") == "waiting"
-    assert advance_lottery(course, "2027-03-03 00:00").stage == "drawn"
-    assert list(course.sign_ups.exclude(rank=None).order_by("rank").values_list("rank", "state", "slips", "lost")) == [
+    assert late_outcome == "waiting"
+
+    drawn_course = advance_lottery(course, "2027-03-03 00:00")
+    assert drawn_course.stage == "drawn"
+    ranked_sign_ups = course.sign_ups.exclude(rank=None).order_by("rank")
+    assert list(ranked_sign_ups.values_list("rank", "state", "slips", "lost")) == [
         (1, "in", 1, False),
         (2, "in", 1, False),
         (3, "in", 1, False),
@@ -147,41 +162,60 @@ def notify_offered_parties(course: Activity, now: str) -> None:
 
 
 def test_free_places_are_offered_for_a_working_day_to_as_many_parties_as_fit(world: World) -> None:
-    course = announce_with_seats(world, 3)
+    course = announce_with_seats(world, seats=3)
+    outcomes = [sign_up_new_party(course, size, now=CLOSES) for size in (3, 2, 2, 1)]
 
-    assert [sign_up_new_party(course, size, CLOSES) for size in (3, 2, 2, 1)] == ["in", "waiting", "waiting", "waiting"]
+    assert outcomes == ["in", "waiting", "waiting", "waiting"]
 
-    sign_ups.cancel_sign_up(
-        code=course.sign_ups.earliest("pk").code, **build_action_arguments(course, "2027-03-04 10:00")
-    )
+    def list_later_states() -> list[str]:
+        """The states of the five people who signed up after the first party of three."""
+        return list_sign_up_states(course)[3:]
+
+    # The party of three cancels on a Thursday. Its places go to the first pair and to the single person.
+    first_party_code = course.sign_ups.earliest("pk").code
+    sign_ups.cancel_sign_up(code=first_party_code, **build_action_arguments(course, "2027-03-04 10:00"))
     notify_offered_parties(course, "2027-03-04 10:00")
     advance_lottery(course, "2027-03-05 16:59")
-    assert list_sign_up_states(course)[3:] == ["offered", "offered", "waiting", "waiting", "offered"]
+    assert list_later_states() == ["offered", "offered", "waiting", "waiting", "offered"]
     assert sign_up_lists.count_free_seats(course) == 0
     assert sign_up_lists.compute_sign_up_totals(course) == sign_up_lists.SignUpTotals(
         all=5, placed=3, waiting=2, reserved=0
     )
 
+    # Their offers lapse on Friday, and the second pair has until Monday.
     advance_lottery(course, "2027-03-05 17:00")
     notify_offered_parties(course, "2027-03-05 17:00")
-    assert advance_lottery(course, "2027-03-05 17:00").look_at == moment("2027-03-08 17:00")
-    assert list_sign_up_states(course)[3:] == ["lapsed", "lapsed", "offered", "offered", "lapsed"]
-    assert [sign_up_new_party(course, size, "2027-03-05 18:00") for size in (2, 1)] == ["waiting", "in"]
+    advanced_course = advance_lottery(course, "2027-03-05 17:00")
+    assert advanced_course.look_at == moment("2027-03-08 17:00")
+    assert list_later_states() == ["lapsed", "lapsed", "offered", "offered", "lapsed"]
+
+    # One place is left for newcomers.
+    pairs_outcome = sign_up_new_party(course, size=2, now="2027-03-05 18:00")
+    singles_outcome = sign_up_new_party(course, size=1, now="2027-03-05 18:00")
+    assert pairs_outcome == "waiting"
+    assert singles_outcome == "in"
 
 
 def test_which_numbers_of_places_can_be_set(world: World) -> None:
-    course = announce_with_seats(world, 6, kept=3, room=add_room("小间", 8))
-    sign_up_new_party(course, 2, kept=True)
+    course = announce_with_seats(world, seats=6, kept=3, room=add_room("小间", seats=8))
+    sign_up_new_party(course, size=2, kept=True)
 
-    def change(total: int, kept: int, now: str = NOW) -> str:
+    def try_setting(*, places: int, kept: int, now: str = NOW) -> str:
         return refusal_of(
-            lottery.change_activity_seat_counts, places=total, kept=kept, **build_action_arguments(course, now)
+            lottery.change_activity_seat_counts, places=places, kept=kept, **build_action_arguments(course, now)
         )
 
-    assert [change(9, 3), change(8, 3)] == ["场地最多容纳 8 人。", ""]
-    assert [change(3, 3), change(4, 3)] == ["预留名额须少于总名额。", ""]
-    assert [change(6, 1), change(6, 2)] == ["预留名额已使用 2 个，不能少于此数。", ""]
-    assert [change(6, 3, CLOSES), change(7, 3, CLOSES)] == ["报名已截止，已公布的 4 个名额只能增加，不能减少。", ""]
+    assert try_setting(places=9, kept=3) == "场地最多容纳 8 人。"
+    assert try_setting(places=8, kept=3) == ""
+
+    assert try_setting(places=3, kept=3) == "预留名额须少于总名额。"
+    assert try_setting(places=4, kept=3) == ""
+
+    assert try_setting(places=6, kept=1) == "预留名额已使用 2 个，不能少于此数。"
+    assert try_setting(places=6, kept=2) == ""
+
+    assert try_setting(places=6, kept=3, now=CLOSES) == "报名已截止，已公布的 4 个名额只能增加，不能减少。"
+    assert try_setting(places=7, kept=3, now=CLOSES) == ""
 
 
 def test_absence_resets_only_the_losses_up_to_the_last_missed_day(world: World) -> None:
@@ -197,19 +231,19 @@ def test_absence_resets_only_the_losses_up_to_the_last_missed_day(world: World) 
         sign_up_wang(lost_course, state="waiting", lost=True)
     missed_course = announce_on_dates(world, "2027-03-10 06:00", "2027-03-17 05:00")
     sign_up_wang(missed_course, state="in")
+    afterwards = build_action_arguments(missed_course, "2027-03-19 09:00")
+    assert count_losses() == 4
 
-    loss_counts = [count_losses()]
-    for order in (1, 2):
-        attendance.record_attendance(
-            order=order, came=[world.li], **build_action_arguments(missed_course, "2027-03-19 09:00")
-        )
-        loss_counts.append(count_losses())
-    attendance.record_attendance(
-        order=1, came=[world.wang], **build_action_arguments(missed_course, "2027-03-19 09:00")
-    )
-    loss_counts.append(count_losses())
+    attendance.record_attendance(order=1, came=[world.li], **afterwards)
+    assert count_losses() == 4
 
-    assert loss_counts == [4, 4, 2, 4]
+    # She has now missed both dates, so the losses up to 17 March no longer count.
+    attendance.record_attendance(order=2, came=[world.li], **afterwards)
+    assert count_losses() == 2
+
+    # A correction: she came to the first date after all.
+    attendance.record_attendance(order=1, came=[world.wang], **afterwards)
+    assert count_losses() == 4
 
 
 def try_sign_up_helpers(activity: Activity, *people: object, now: str = NOW) -> str:
@@ -221,37 +255,35 @@ def test_a_shift_takes_as_many_helpers_as_are_wanted_until_it_ends(world: World)
 
     assert try_sign_up_helpers(stall, "赵春兰") == ""
     assert "志愿者已招满" in try_sign_up_helpers(stall, "钱春兰", "孙春兰", "周春兰")
-    assert activities.get_activity_or_404(stall.number, SYSTEM, moment(NOW)).slots[0].gap == 2
+    activity_view = activities.get_activity_or_404(stall.number, SYSTEM, moment(NOW))
+    assert activity_view.slots[0].gap == 2
     assert "该场次已结束" in try_sign_up_helpers(stall, "钱春兰", now="2027-03-10 11:00")
     assert try_sign_up_helpers(stall, "钱春兰", "孙春兰", now="2027-03-10 10:59") == ""
     assert not activities.list_understaffed_occasions(moment(NOW)).exists()
 
-    refusals = [
-        refusal_of(
-            dates.reschedule_activity_occasion,
-            order=1,
-            to=build_occasion_plan("2027-03-10 09:00", helpers=helper_count),
-            why="",
-            **build_action_arguments(stall),
-        )
-        for helper_count in (2, 3)
-    ]
-    assert ("已有 3 名志愿者报名" in refusals[0], refusals[1]) == (True, "")
+    def try_wanting(helpers: int) -> str:
+        plan = build_occasion_plan("2027-03-10 09:00", helpers=helpers)
+        return refusal_of(dates.reschedule_activity_occasion, order=1, to=plan, why="", **build_action_arguments(stall))
+
+    assert "已有 3 名志愿者报名" in try_wanting(helpers=2)
+    assert try_wanting(helpers=3) == ""
 
 
 def test_a_shift_is_given_back_until_it_ends(world: World) -> None:
     stall = announce_on_dates(world, build_occasion_plan("2027-03-10 09:00", helpers=1), kind="stall")
     try_sign_up_helpers(stall, world.wang)
     code = stall.sign_ups.get().code
-    times = ("2027-03-10 11:00", "2027-03-10 10:59")
+    wang = build_card_viewer(world.wang)
+    ended = "2027-03-10 11:00"
+    last_minute = "2027-03-10 10:59"
 
-    assert [
-        sign_up_lists.list_own_upcoming_sign_ups(build_card_viewer(world.wang), moment(now)).count() for now in times
-    ] == [0, 1]
-    assert [refusal_of(sign_ups.cancel_sign_up, code=code, **build_action_arguments(stall, now)) for now in times] == [
-        "活动已结束，无需取消报名。",
-        "",
-    ]
+    def try_giving_back(now: str) -> str:
+        return refusal_of(sign_ups.cancel_sign_up, code=code, **build_action_arguments(stall, now))
+
+    assert sign_up_lists.list_own_upcoming_sign_ups(wang, moment(ended)).count() == 0
+    assert sign_up_lists.list_own_upcoming_sign_ups(wang, moment(last_minute)).count() == 1
+    assert try_giving_back(ended) == "活动已结束，无需取消报名。"
+    assert try_giving_back(last_minute) == ""
     assert list_sign_up_states(stall) == ["gone"]
 
 
@@ -261,8 +293,11 @@ def test_a_helper_may_go_from_one_shift_straight_to_the_next(world: World) -> No
         for start in ("09:00", "10:59", "11:00")
     )
 
-    assert [bool(try_sign_up_helpers(stall, world.wang)) for stall in (first, second, third)] == [False, True, False]
+    assert try_sign_up_helpers(first, world.wang) == ""
+    assert try_sign_up_helpers(second, world.wang) != ""  # it begins a minute before the first ends
+    assert try_sign_up_helpers(third, world.wang) == ""
 
+    # She keeps a shift that is moved to just before the first, and loses one that overlaps it.
     for starts, state in (("2027-03-10 07:00", "in"), ("2027-03-10 07:01", "gone")):
         dates.reschedule_activity_occasion(
             order=1, to=build_occasion_plan(starts, helpers=1), why="提早", **build_action_arguments(third)
@@ -272,19 +307,17 @@ def test_a_helper_may_go_from_one_shift_straight_to_the_next(world: World) -> No
 
 def test_missing_helpers_are_a_task_from_three_days_before_until_the_end(world: World) -> None:
     announce_on_dates(world, build_occasion_plan("2027-03-10 09:00", helpers=1), kind="stall")
-    times = ("2027-03-07 09:00", "2027-03-07 09:01", "2027-03-10 10:59", "2027-03-10 11:00")
-    assert [list_task_due_days(world, "culture.helpers", now) for now in times] == [
-        [],
-        ["2027-03-10"],
-        ["2027-03-10"],
-        [],
-    ]
+
+    assert list_task_due_days(world, "culture.helpers", "2027-03-07 09:00") == []
+    assert list_task_due_days(world, "culture.helpers", "2027-03-07 09:01") == ["2027-03-10"]
+    assert list_task_due_days(world, "culture.helpers", "2027-03-10 10:59") == ["2027-03-10"]
+    assert list_task_due_days(world, "culture.helpers", "2027-03-10 11:00") == []
 
 
 def test_a_roll_is_taken_from_the_start_and_is_due_three_days_after_the_end(world: World) -> None:
     course = announce_on_dates(world, "2027-03-10 05:00")
 
-    def take(now: str, guests: int = 0) -> str:
+    def try_taking_roll(now: str, guests: int = 0) -> str:
         return refusal_of(
             attendance.record_attendance,
             order=1,
@@ -293,23 +326,22 @@ def test_a_roll_is_taken_from_the_start_and_is_due_three_days_after_the_end(worl
             **build_action_arguments(course, now),
         )
 
-    assert [list_task_due_days(world, "culture.roll", now) for now in ("2027-03-10 06:59", "2027-03-10 07:00")] == [
-        [],
-        ["2027-03-13"],
-    ]
-    assert [take("2027-03-10 04:59"), take("2027-03-10 05:00")] == ["该场次尚未开始，请在开始后点名。", ""]
+    assert list_task_due_days(world, "culture.roll", "2027-03-10 06:59") == []
+    assert list_task_due_days(world, "culture.roll", "2027-03-10 07:00") == ["2027-03-13"]
+    assert try_taking_roll("2027-03-10 04:59") == "该场次尚未开始，请在开始后点名。"
+    assert try_taking_roll("2027-03-10 05:00") == ""
 
     guests_refusal = "请核对未留名的人数。"
-    assert [take("2027-03-10 07:00", guests) for guests in (-1, 50_001, 50_000)] == [guests_refusal, guests_refusal, ""]
+    assert try_taking_roll("2027-03-10 07:00", guests=-1) == guests_refusal
+    assert try_taking_roll("2027-03-10 07:00", guests=50_001) == guests_refusal
+    assert try_taking_roll("2027-03-10 07:00", guests=50_000) == ""
     assert Occasion.objects.values_list("came", "guests").get() == (50_002, 50_000)
 
     Presence.objects.filter(person=world.wang).update(person=None)  # as erasure leaves it
-    assert (
-        attendance.record_attendance(
-            order=1, came=[world.li], guests=3, **build_action_arguments(course, "2027-03-11 07:00")
-        ).came
-        == 5
+    occasion = attendance.record_attendance(
+        order=1, came=[world.li], guests=3, **build_action_arguments(course, "2027-03-11 07:00")
     )
+    assert occasion.came == 5  # Li, three guests, and the erased person
 
 
 def test_hours_are_confirmed_from_the_end_within_a_week_and_count_from_signing_up(world: World) -> None:
@@ -321,15 +353,14 @@ def test_hours_are_confirmed_from_the_end_within_a_week_and_count_from_signing_u
     early = "2027-03-10 10:59"
     ended = "2027-03-10 11:00"
 
-    assert [list_task_due_days(world, "culture.hours", now) for now in (early, ended)] == [[], ["2027-03-17"]]
+    def try_confirming(now: str) -> str:
+        as_worker = build_action_arguments(stall, now) | {"by": world.worker}
+        return refusal_of(attendance.confirm_helper_shifts, order=1, **as_worker)
 
-    refusals = [
-        refusal_of(
-            attendance.confirm_helper_shifts, order=1, **build_action_arguments(stall, now) | {"by": world.worker}
-        )
-        for now in (early, ended)
-    ]
-    assert refusals == ["服务尚未结束，请在结束后登记。", ""]
+    assert list_task_due_days(world, "culture.hours", early) == []
+    assert list_task_due_days(world, "culture.hours", ended) == ["2027-03-17"]
+    assert try_confirming(early) == "服务尚未结束，请在结束后登记。"
+    assert try_confirming(ended) == ""
     assert Help.objects.values_list("began", "ended").get() == (moment("2027-03-10 09:30"), moment(ended))
 
 
@@ -337,24 +368,27 @@ def test_paper_sign_up_entered_after_the_shift_counts_the_whole_shift(world: Wor
     stall = announce_on_dates(world, build_occasion_plan("2027-03-10 09:00", helpers=2), kind="stall", leader=world.li)
     afterwards = build_action_arguments(stall, "2027-03-12 09:00") | {"by": world.worker}
 
-    def type_paper(day: str, **overrides: object) -> str:
-        signed_on = moment(f"{day} 09:00").date()
-        return refusal_of(
-            sign_ups.sign_up_helpers, order=1, people=[world.wang], signed_on=signed_on, **afterwards | overrides
-        )
+    def try_typing_paper(signed_on: str, **overrides: object) -> str:
+        arguments = afterwards | overrides
+        return refusal_of(sign_ups.sign_up_helpers, order=1, people=[world.wang], signed_on=day(signed_on), **arguments)
 
-    assert ["报名日期须在" in type_paper(day) for day in ("2026-01-01", "2027-03-11")] == [True, True]
-    assert "须由同事补录" in type_paper("2027-03-10", by=replace(world.worker, name=world.wang.name))
+    assert "报名日期须在" in try_typing_paper("2026-01-01")
+    assert "报名日期须在" in try_typing_paper("2027-03-11")
+
+    wang_as_worker = replace(world.worker, name=world.wang.name)
+    assert "须由同事补录" in try_typing_paper("2027-03-10", by=wang_as_worker)
 
     own_card = Viewer(ref="card:wang", person=str(world.wang.uuid))
-    assert "须由社区工作人员补录" in type_paper("2027-03-10", by=own_card)
+    assert "须由社区工作人员补录" in try_typing_paper("2027-03-10", by=own_card)
 
     time_machine.move_to(afterwards["now"])
     client = signed_in("gh-worker", "worker", world.gh)
     url = reverse("culture:occasion", args=[stall.number, 1])
     form_values = {"do": "help", "who": world.wang.name}
-    assert client.post(url, form_values).status_code == 422
-    assert client.post(url, form_values | {"signed_on": "2027-03-10"}).status_code == 302
+    undated_response = client.post(url, form_values)
+    dated_response = client.post(url, form_values | {"signed_on": "2027-03-10"})
+    assert undated_response.status_code == 422
+    assert dated_response.status_code == 302
 
     attendance.record_attendance(order=1, came=[world.wang], signed=True, **afterwards)
     assert Help.objects.values_list("began", "ended").get() == (moment("2027-03-10 09:00"), moment("2027-03-10 11:00"))

@@ -29,22 +29,30 @@ def worker(world):
     return signed_in("gh-worker", "worker", world.gh)
 
 
+def read_next_step(client, url):
+    """Return the label of the page's filled button."""
+    label, _href = read_filled_button(client.get(url).text)
+    return label
+
+
 def test_sign_ups_are_typed_one_after_another_and_one_of_a_party_cancels(world, worker):
     course = Class(world.gh)
     sign_ups_url = f"/desk/activities/{course.number}/sign-ups/"
 
-    assert read_filled_button(worker.get(f"/desk/activities/{course.number}/").text) == (
-        "登记报名",
-        f"{sign_ups_url}?do=come",
-    )
+    record_page = worker.get(f"/desk/activities/{course.number}/").text
+    assert read_filled_button(record_page) == ("登记报名", f"{sign_ups_url}?do=come")
 
     page = worker.post(sign_ups_url, {"do": "come", "who": "王桂芳", "others": "小宝，不在册"}, follow=True).text
     child = SignUp.objects.get(name="小宝")
-    assert (f"slip.pdf?code={child.code}" in page, 'name="who"' in page) == (True, True)
+    assert f"slip.pdf?code={child.code}" in page
+    assert 'name="who"' in page  # the form is open for the next
 
-    assert worker.post(f"{sign_ups_url}?code={child.code}", {"do": "give_back", "only": child.uuid}).status_code == 302
+    response = worker.post(f"{sign_ups_url}?code={child.code}", {"do": "give_back", "only": child.uuid})
+    assert response.status_code == 302
+
     table_rows = read_rows(worker.get(sign_ups_url).text)
-    assert [(cells[0], cells[2]) for cells in table_rows] == [("王桂芳", "已录取"), ("小宝 同行 来宾", "已退出")]
+    names_and_states = [(name, state) for name, _code, state, *_other_cells in table_rows]
+    assert names_and_states == [("王桂芳", "已录取"), ("小宝 同行 来宾", "已退出")]
     assert worker.get(sign_ups_url, {"code": "no such"}).status_code == 404
 
 
@@ -55,7 +63,8 @@ def test_the_page_that_withdraws_a_sign_up_names_the_person_and_the_activity(wor
 
     page = worker.get(sign_ups_url, {"code": SignUp.objects.get().code, "do": "give_back"}).text
 
-    form = page[page.index('name="do" value="give_back"') :].partition("</form>")[0]
+    form_start = page.index('name="do" value="give_back"')
+    form = page[form_start : page.index("</form>", form_start)]
     assert "<dd>手机课</dd>" in form
     assert "<dd>王桂芳</dd>" in form
     assert "退出报名</button>" in form
@@ -66,15 +75,20 @@ def test_a_freed_place_is_offered_and_accepted_on_the_record(world, worker):
     course = Class(world.gh, day=-2, seats=1)
     course.sign_up(*add_neighbours(world.door, 2))
     course.draw()
-    winner, waiting_sign_up = (SignUp.objects.get(state=state) for state in ("in", "waiting"))
+    winner = SignUp.objects.get(state="in")
+    waiting_sign_up = SignUp.objects.get(state="waiting")
     sign_ups_url = f"/desk/activities/{course.number}/sign-ups/"
 
-    assert read_filled_button(worker.get(f"/desk/activities/{course.number}/").text)[0] == "张贴抽签结果"
+    assert read_next_step(worker, f"/desk/activities/{course.number}/") == "张贴抽签结果"
 
     worker.post(f"{sign_ups_url}?code={winner.code}", {"do": "give_back"})
     label, href = read_filled_button(worker.get(sign_ups_url, {"code": waiting_sign_up.code}).text)
-    assert (label, worker.post(href, {"do": "accept"}).status_code) == ("确认递补", 302)
-    assert [row[0] for row in read_rows(worker.get(sign_ups_url, {"state": "in"}).text)] == [waiting_sign_up.who]
+    assert label == "确认递补"
+
+    response = worker.post(href, {"do": "accept"})
+    assert response.status_code == 302
+    admitted_rows = read_rows(worker.get(sign_ups_url, {"state": "in"}).text)
+    assert [name for name, *_other_cells in admitted_rows] == [waiting_sign_up.who]
 
 
 def test_staff_export_is_logged_and_a_resident_leader_cannot_export(world, worker):
@@ -82,7 +96,10 @@ def test_staff_export_is_logged_and_a_resident_leader_cannot_export(world, worke
     course.sign_up(world.wang)
     sign_ups_url = f"/desk/activities/{course.number}/sign-ups/"
 
-    assert worker.get(sign_ups_url, {"save": "csv"}).text.splitlines()[1].startswith("王桂芳,")
+    response = worker.get(sign_ups_url, {"save": "csv"})
+
+    _headings, line = response.text.splitlines()
+    assert line.startswith("王桂芳,")
     assert list(Look.objects.values_list("subject", flat=True)) == [world.wang.uuid]
 
     leader = sign_in_by_card(world.li)
@@ -98,10 +115,16 @@ def test_a_session_that_is_over_leads_straight_to_its_roll(world):
     with time_machine.travel(at_day_hour(30)):
         lottery.advance_due_lotteries(now=timezone.now())
         worker = signed_in("gh-worker", "worker", world.gh)
+
         assert read_rows(worker.get("/desk/activities/").text) == []
-        assert read_rows(worker.get("/desk/activities/?over=1&kind=course").text)[0][1] == "已结束"
+
+        (row,) = read_rows(worker.get("/desk/activities/?over=1&kind=course").text)
+        _title, state, *_other_cells = row
+        assert state == "已结束"
+
         label, href = read_filled_button(worker.get(f"/desk/activities/{course.number}/").text)
-        assert (label, f'name="m-{world.wang.uuid.hex}"' in worker.get(href).text) == ("录入点名册", True)
+        assert label == "录入点名册"
+        assert f'name="m-{world.wang.uuid.hex}"' in worker.get(href).text
 
 
 def test_no_page_of_an_activity_sends_a_query_per_row(world, worker):
@@ -111,48 +134,51 @@ def test_no_page_of_an_activity_sends_a_query_per_row(world, worker):
         with no_query_per_row():
             assert worker.get(f"/desk/activities/{path_suffix}").status_code == 200
 
-    assert len(read_rows(worker.get("/desk/activities/?only=helpers&from=2000-01-01").text)) == 1
+    understaffed_page = worker.get("/desk/activities/?only=helpers&from=2000-01-01").text
+    assert len(read_rows(understaffed_page)) == 1
 
 
 def test_an_association_names_its_next_step_for_each_role(world, worker):
     profile = {"name": "合唱队", "kind": "culture", "field": "leisure", "purpose": "唱歌", "founders": "neighbours"}
-    manage_url = worker.post(
-        "/desk/associations/", profile | {"place": "BG/GH/", "leader": "李志强", "key": uuid4().hex}
-    ).url
-    page = worker.get(manage_url).text
+    response = worker.post("/desk/associations/", profile | {"place": "BG/GH/", "leader": "李志强", "key": uuid4().hex})
+    manage_url = response.url
 
-    assert (read_filled_button(page)[0], "再增加 9 名成员" in page) == ("新增成员", True)
+    assert read_next_step(worker, manage_url) == "新增成员"
+    assert "再增加 9 名成员" in worker.get(manage_url).text
 
-    worker.post(
-        manage_url, {"do": "admit", "names": "、".join(person.name for person in add_neighbours(world.door, 9))}
-    )
-    assert read_filled_button(worker.get(manage_url).text)[0] == "申请备案"
+    new_members = add_neighbours(world.door, 9)
+    worker.post(manage_url, {"do": "admit", "names": "、".join(person.name for person in new_members)})
+    assert read_next_step(worker, manage_url) == "申请备案"
 
+    # Filing is left to the office.
     worker.post(manage_url, {"do": "apply"})
-    assert (read_filled_button(worker.get(manage_url).text), worker.get(manage_url, {"do": "file"}).status_code) == (
-        None,
-        404,
-    )
+    assert read_filled_button(worker.get(manage_url).text) is None
+    assert worker.get(manage_url, {"do": "file"}).status_code == 404
 
     office = signed_in("office-1", "office", world.street)
-    assert read_filled_button(office.get(manage_url).text)[0] == "审核备案"
+    assert read_next_step(office, manage_url) == "审核备案"
 
     (row,) = read_rows(office.get("/desk/associations/", {"state": "applied", "q": "合唱"}).text)
-    assert (row[0], row[1], row[4]) == (f"合唱队 {Association.objects.get().number}", "待审核", "10")
+    name, state, _kind, _community, member_count, *_other_cells = row
+    assert name == f"合唱队 {Association.objects.get().number}"
+    assert state == "待审核"
+    assert member_count == "10"
 
 
 def test_a_lesson_is_reviewed_by_somebody_else(world, worker):
     form_values = {"title": "怎么发语音", "text": "先开机。", "place": "BG/GH/", "key": uuid4().hex}
     manage_url = worker.post("/desk/lessons/", form_values).url
 
-    assert read_filled_button(worker.get(manage_url).text)[0] == "提交审核"
+    assert read_next_step(worker, manage_url) == "提交审核"
 
     worker.post(manage_url, {"do": "send"})
     assert read_filled_button(worker.get(manage_url).text) is None
 
     office = signed_in("office-1", "office", world.street)
     label, href = read_filled_button(office.get(manage_url).text)
-    assert (label, "先开机。" in office.get(href).text) == ("审核发布", True)
+    assert label == "审核发布"
+    assert "先开机。" in office.get(href).text
 
     office.post(href, {"do": "publish"})
-    assert [row[1] for row in read_rows(worker.get("/desk/lessons/").text)] == ["已发布"]
+    lesson_rows = read_rows(worker.get("/desk/lessons/").text)
+    assert [state for _title, state, *_other_cells in lesson_rows] == ["已发布"]

@@ -27,6 +27,7 @@ def test_person_signed_in_on_both_devices_has_one_seat_and_keeps_all_notes():
     def minute(minutes: int) -> str:
         return (evening.began + timedelta(minutes=minutes)).isoformat()
 
+    # She is signed in on both devices.
     evening.post_act("open", at=minute(0))
     seat_id = uuid4()
     first_response = evening.post_act("come", act=seat_id, who="陆春梅", at=minute(1))
@@ -36,27 +37,27 @@ def test_person_signed_in_on_both_devices_has_one_seat_and_keeps_all_notes():
     )
     assert "已签到" in second_response["said"]
 
+    # A remark is sent twice, because the answer to the first was lost.
     remark_act = uuid4()
-    for _time in range(2):  # the answer was lost
+    for _time in range(2):
         evening.post_act(
             "say", client=other_device, act=remark_act, seat=seat_id, item=1, words="灯坏了", how="remark", at=minute(9)
         )
     assert Attendance.objects.count() == Remark.objects.count() == Voice.objects.count() == 1
     assert Voice.objects.get().heard_at == evening.began + timedelta(minutes=9)
 
-    early_response = evening.post_act(
-        "say", seat=seat_id, item=1, words="还没来", usual="speech", at=evening.began.isoformat()
-    )
+    # A speech from before she came is refused; one from a device whose clock is fast is not.
+    early_response = evening.post_act("say", seat=seat_id, item=1, words="还没来", usual="speech", at=minute(0))
     assert "不在会场" in early_response["error"]
 
     future_time = (timezone.now() + timedelta(hours=1)).isoformat()
-    assert evening.post_act("say", seat=seat_id, item=1, words="钟快了", usual="speech", at=future_time)["said"]
+    future_response = evening.post_act("say", seat=seat_id, item=1, words="钟快了", usual="speech", at=future_time)
+    assert future_response["said"]
 
-    responses = [
-        evening.post_act("come", client=device, who="过路的周老师", pick="name")
-        for device in (evening.keeper, other_device)
-    ]
-    assert responses[0]["seat"] == responses[1]["seat"], "who is no more than a name sits there once too"
+    # A guest who is known only by name has one seat too.
+    first_guest_response = evening.post_act("come", client=evening.keeper, who="过路的周老师", pick="name")
+    second_guest_response = evening.post_act("come", client=other_device, who="过路的周老师", pick="name")
+    assert first_guest_response["seat"] == second_guest_response["seat"]
 
 
 @pytest.mark.django_db(transaction=True)
@@ -65,7 +66,9 @@ def test_two_devices_send_all_they_hold_at_the_same_moment():
     clients = [evening.keeper, signed_in("gh-worker", "secretary", evening.town.gh)]
     evening.post_act("open")
     barrier = threading.Barrier(4)
-    act_ids = [[uuid4() for _ in range(12)] for _ in clients]
+    # The ids of each device's acts, which both of its tabs send.
+    arrival_ids = [[uuid4() for _ in NAMES] for _ in clients]
+    remark_ids = [[uuid4() for _ in NAMES] for _ in clients]
 
     def send_with_retry(device: int, action: str, act: object, **form_values: object) -> dict[str, str]:
         while True:
@@ -77,16 +80,16 @@ def test_two_devices_send_all_they_hold_at_the_same_moment():
     def send_all_acts(device: int) -> None:
         """Sign in six people, then record a remark for each."""
         barrier.wait()
-        seats = [
-            send_with_retry(device, "come", act_ids[device][index], who=name)["seat"]
-            for index, name in enumerate(NAMES)
-        ]
-        for index, act in enumerate(act_ids[device][6:]):
+        seats = []
+        for act, name in zip(arrival_ids[device], NAMES, strict=True):
+            response = send_with_retry(device, "come", act, who=name)
+            seats.append(response["seat"])
+        for index, act in enumerate(remark_ids[device]):
             send_with_retry(device, "say", act, item=1, seat=seats[index], words=f"{device} 说 {index}", how="remark")
         connections.close_all()
 
     # Each of the two devices sends from two tabs at once.
-    threads = [threading.Thread(target=send_all_acts, args=(tab % 2,)) for tab in range(4)]
+    threads = [threading.Thread(target=send_all_acts, args=(device,)) for device in (0, 1, 0, 1)]
     for thread in threads:
         thread.start()
     for thread in threads:
@@ -94,8 +97,7 @@ def test_two_devices_send_all_they_hold_at_the_same_moment():
 
     assert sorted(Attendance.objects.values_list("name", flat=True)) == sorted(NAMES)
     assert Remark.objects.count() == Voice.objects.count() == 12
-    assert {remark.text.text for remark in Remark.objects.select_related("text")} == {
-        f"{device} 说 {index}" for device in (0, 1) for index in range(6)
-    }
+    expected_texts = {f"{device} 说 {index}" for device in (0, 1) for index in range(6)}
+    assert {remark.text.text for remark in Remark.objects.select_related("text")} == expected_texts
     assert not Speech.objects.exists()
     assert list(checks.run_integrity_checks()) == []
