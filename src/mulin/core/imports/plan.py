@@ -158,13 +158,16 @@ class ImportPlan:
         for code, value in row.values.items():
             if isinstance(value, int | date):
                 if code not in self.ranges:
-                    self.ranges[code] = ValueRange(value, row.line, value, row.line)
+                    self.ranges[code] = ValueRange(
+                        least=value, least_line=row.line, greatest=value, greatest_line=row.line
+                    )
                 self.ranges[code].add_value(value, row.line)
 
     def add_changes(self, changes: list[ValueChange]) -> None:
         """Count a row's changes, keeping only the first twenty of the list for the preview."""
         self.altered += len(changes)
-        self.changes += changes[: max(0, FIRST_CHANGES - len(self.changes))]
+        room_left = max(0, FIRST_CHANGES - len(self.changes))
+        self.changes += changes[:room_left]
 
 
 ProgressCallback = Callable[[int, int], None]
@@ -173,11 +176,12 @@ RowHandler = Callable[[ImportRow], str]
 
 def list_unmapped_required_fields(fields: tuple[ImportField, ...], mapped: Mapped) -> list[str]:
     """List the labels of required fields that have no column."""
-    return [
-        str(import_field.label)
-        for import_field in fields
-        if import_field.required and not {import_field.code, import_field.unless} & mapped.keys()
-    ]
+    labels = []
+    for import_field in fields:
+        has_column_or_substitute = import_field.code in mapped or import_field.unless in mapped
+        if import_field.required and not has_column_or_substitute:
+            labels.append(str(import_field.label))
+    return labels
 
 
 def _is_intact_phone_number(import_field: ImportField, row: ImportRow) -> bool:
@@ -191,7 +195,7 @@ def validate_import_rows(
     """Run a validator on each row, which says "new", "changed" or "same" or records errors; return the plan."""
     plan = ImportPlan()
     labels = {import_field.code: str(import_field.label) for import_field in fields}
-    field_order = list(labels)
+    field_order = ["", *labels]  # the empty field code stands for the row as a whole
     mapped_fields = [import_field for import_field in fields if import_field.code in mapped]
 
     for line in sheet.lines:
@@ -201,7 +205,7 @@ def validate_import_rows(
             for import_field in mapped_fields
         }
         row = ImportRow({code: cell.text for code, cell in cells.items()}, line.number)
-        row.texts.update(sheet.texts.get(line.number, ()))
+        row.texts.update(sheet.texts.get(line.number, ()))  # what the import's steps have set
 
         for import_field in mapped_fields:
             code = import_field.code
@@ -216,10 +220,9 @@ def validate_import_rows(
                 row.faults[code] = _("不能为空。")
 
         row.faults.update(sheet.faults.get(line.number, ()))
-        # The empty field code stands for the row as a whole.
-        outcome = row.parse_field("", "", take, row)
+        outcome = row.parse_field("", "", take, row)  # a refusal becomes a fault of the whole row, with the outcome ""
         if row.faults:
-            faulty_codes = sorted(row.faults, key=lambda code: field_order.index(code) if code else -1)
+            faulty_codes = sorted(row.faults, key=field_order.index)
             # Messages may quote a cell, so identity numbers in them are masked.
             plan.problems += [
                 RowProblem(line.number, labels.get(code, ""), mask_identity_numbers_in_text(row.faults[code]))

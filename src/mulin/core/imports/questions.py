@@ -33,6 +33,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum
+from itertools import chain
 from typing import TYPE_CHECKING, NamedTuple
 
 if TYPE_CHECKING:
@@ -148,18 +149,26 @@ class ImportDraft:
         self._texts: dict[int, dict[str, str]] = defaultdict(dict)
         self._faults: dict[int, dict[str, str]] = defaultdict(dict)
 
-    def ask_question(self, question: ImportQuestion) -> str:
-        """Record a question and return the value of its answer, or "" while it is open."""
+    def _find_answer(self, question: ImportQuestion) -> tuple[AnswerOrigin, str]:
+        """Return the first valid answer to a question and where it came from, or "" if there is none."""
+        given = self._given.get(question.key) or self._given.get(question.alias, "")
+        remembered = self._remembered.get(question.memory_key, "") if question.remember else ""
         candidates = (
-            (AnswerOrigin.GIVEN, self._given.get(question.key) or self._given.get(question.alias, "")),
+            (AnswerOrigin.GIVEN, given),
             (AnswerOrigin.RETURNED, self.sheet.returned.get(question.key, "")),
-            (AnswerOrigin.REMEMBERED, self._remembered.get(question.memory_key, "") if question.remember else ""),
+            (AnswerOrigin.REMEMBERED, remembered),
             (AnswerOrigin.PRESELECTED, question.preselected),
             (AnswerOrigin.DEFAULT, question.default),
         )
-        matches = ((origin, question.find_choice(text)) for origin, text in candidates)
-        valid_answers = ((origin, value) for origin, value in matches if value)
-        origin, answer = next(valid_answers, (AnswerOrigin.NONE, ""))
+        for origin, text in candidates:
+            answer = question.find_choice(text)
+            if answer:
+                return origin, answer
+        return AnswerOrigin.NONE, ""
+
+    def ask_question(self, question: ImportQuestion) -> str:
+        """Record a question and return the value of its answer, or "" while it is open."""
+        origin, answer = self._find_answer(question)
         if origin in {AnswerOrigin.RETURNED, AnswerOrigin.REMEMBERED} and answer == question.preselected:
             origin = AnswerOrigin.PRESELECTED
 
@@ -247,7 +256,8 @@ class ImportDraft:
     @property
     def fingerprint(self) -> str:
         """Return a hash of the answers, to detect whether they changed since the preview was rendered."""
-        return _hash_parts(*(part for pair in self.answers.items() for part in pair))
+        keys_and_answers = chain.from_iterable(self.answers.items())
+        return _hash_parts(*keys_and_answers)
 
 
 ImportStep = Callable[[ImportDraft], None]

@@ -67,15 +67,19 @@ class RememberedChoices:
 
     def with_returned_columns(self, sheet: Sheet) -> RememberedChoices:
         """Return the choices with the columns chosen for the list that these rejected rows came from."""
+        if not sheet.returned:
+            return self
+
         headings_by_code = {
             key.removeprefix(COLUMN): heading for key, heading in sheet.returned.items() if key.startswith(COLUMN)
         }
-        columns = {
-            code: sheet.head.index(heading) if heading else None
-            for code, heading in headings_by_code.items()
-            if heading in {"", *sheet.head}
-        }
-        return replace(self, columns=columns) if sheet.returned else self
+        columns: dict[str, int | None] = {}
+        for code, heading in headings_by_code.items():
+            if not heading:
+                columns[code] = None  # no column was chosen for this field
+            elif heading in sheet.head:
+                columns[code] = sheet.head.index(heading)
+        return replace(self, columns=columns)
 
     def export_column_headings(self, head: tuple[str, ...]) -> dict[str, str]:
         """Return the chosen columns by heading, to embed in a file of rejected rows."""

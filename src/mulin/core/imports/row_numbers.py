@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
-_NUMBER = re.compile(r"(\D{0,6})(\d{1,5})")
+_PREFIX_AND_NUMBER = re.compile(r"(\D{0,6})(\d{1,5})")
 LONGEST = 4  # a bare number of up to this many digits is always taken for a row number
 
 
@@ -18,16 +18,19 @@ def find_row_numbers(numbers: Iterable[str]) -> set[str]:
     """
     parts: dict[str, tuple[str, int]] = {}
     for text in numbers:
-        match = _NUMBER.fullmatch(text)
+        match = _PREFIX_AND_NUMBER.fullmatch(text)
         if match:
-            parts[text] = (match[1], int(match[2]))
+            prefix, digits = match.groups()
+            parts[text] = (prefix, int(digits))
 
     all_parts = set(parts.values())
-    return {
-        text
-        for text, (prefix, _count) in parts.items()
-        if (not prefix and len(text) <= LONGEST) or {(prefix, 1), (prefix, 2)} <= all_parts
-    }
+    row_numbers = set()
+    for text, (prefix, _count) in parts.items():
+        is_short_bare_number = not prefix and len(text) <= LONGEST
+        is_in_series = (prefix, 1) in all_parts and (prefix, 2) in all_parts
+        if is_short_bare_number or is_in_series:
+            row_numbers.add(text)
+    return row_numbers
 
 
 class NameAgreement(NamedTuple):
@@ -49,4 +52,5 @@ def compare_names_by_number(listed: Mapping[str, str], stored: Mapping[str, str]
     NameAgreement(same=1, different=1)
     """
     comparisons = [name == stored[number] for number, name in listed.items() if number in stored]
-    return NameAgreement(sum(comparisons), len(comparisons) - sum(comparisons))
+    same_count = sum(comparisons)
+    return NameAgreement(same=same_count, different=len(comparisons) - same_count)

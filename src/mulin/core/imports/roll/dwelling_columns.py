@@ -39,6 +39,7 @@ OWNER_PHONE_HEADINGS = tuple(
 _WORDS_FOR_NOBODY = frozenset(
     ("空置", "空", "空房", "空关", "空户", "闲置", "无人", "无人居住", "商铺", "店面", "出租")
 )
+_LONG_NUMBER_OR_MASK = re.compile(r"\d{6}|[*＊]")
 _NO_OWNER = EMPTY_WORDS | {"本人", "自己", "同上", "自住", "是", "否"}
 
 
@@ -112,15 +113,18 @@ def _read_owner_columns(draft: ImportDraft, finder: FactColumnFinder, column: in
 
 
 def _may_be_owner_name(text: str) -> bool:
-    return 0 < len(text) <= LONGEST_OWNER_NAME and text.isprintable() and not re.search(r"\d{6}|[*＊]", text)
+    return 0 < len(text) <= LONGEST_OWNER_NAME and text.isprintable() and not _LONG_NUMBER_OR_MASK.search(text)
 
 
 def read_dwelling_columns(draft: ImportDraft, finder: FactColumnFinder) -> None:
     """Give each row the use and the owner of its flat."""
-    for column in finder.claim_columns_named(DOOR_USE.headings)[:1]:
-        _read_use_column(draft, column)
-    for column in finder.claim_columns_named(OWNER_HEADINGS)[:1]:
-        _read_owner_columns(draft, finder, column)
+    use_columns = finder.claim_columns_named(DOOR_USE.headings)
+    if use_columns:
+        _read_use_column(draft, use_columns[0])
+
+    owner_columns = finder.claim_columns_named(OWNER_HEADINGS)
+    if owner_columns:
+        _read_owner_columns(draft, finder, owner_columns[0])
 
 
 def _has_personal_data(draft: ImportDraft, line: SheetRow) -> bool:

@@ -56,7 +56,8 @@ class DwellingChanges:
         if not is_door or not (row.text(USE) or row.text(OWNER)):
             return False
 
-        title = f"{home.place.title}{home.door.code if home.door else ''}"
+        door_code = home.door.code if home.door else ""
+        title = f"{home.place.title}{door_code}"
         stored_dwelling = self._stored.get(home.path) or Dwelling()
         listed_dwelling = self._changes.pop(home.path, None) or _ListedDwelling(home)
         values_before = (listed_dwelling.use, listed_dwelling.owner)
@@ -90,18 +91,16 @@ class DwellingChanges:
         self, row: ImportRow, title: str, stored_dwelling: Dwelling, listed_dwelling: _ListedDwelling
     ) -> None:
         owner = GuestDetails(row.text(OWNER), row.text(OWNER_PHONE))
-        if (
-            not owner.name
-            or (listed_dwelling.owner and listed_dwelling.owner.phone)
-            or _is_stored_owner(owner, stored_dwelling.owner)
-        ):
+        has_earlier_owner_with_phone = listed_dwelling.owner and listed_dwelling.owner.phone
+        if not owner.name or has_earlier_owner_with_phone or _is_stored_owner(owner, stored_dwelling.owner):
+            return
+        if self._keeps_stored_value(stored_dwelling, stored_dwelling.owner, title, _("房东")):
             return
 
-        if not self._keeps_stored_value(stored_dwelling, stored_dwelling.owner, title, _("房东")):
-            listed_dwelling.owner = owner
-            if stored_dwelling.owner:
-                old_owner = f"{stored_dwelling.owner.name} {mask_phone(stored_dwelling.owner.phone)}"
-                row.note_change(title, _("房东"), old_owner, f"{owner.name} {owner.phone}")
+        listed_dwelling.owner = owner
+        if stored_dwelling.owner:
+            old_owner = f"{stored_dwelling.owner.name} {mask_phone(stored_dwelling.owner.phone)}"
+            row.note_change(title, _("房东"), old_owner, f"{owner.name} {owner.phone}")
 
     def write(self, journal: ImportJournal, *, by: Viewer, now: datetime) -> None:
         """Save the uses and owners; the doors must already exist."""

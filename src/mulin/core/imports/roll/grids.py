@@ -35,7 +35,8 @@ def read_management_grid_column(draft: ImportDraft) -> None:
     finder = FactColumnFinder(draft)
     fact = facts.get_facts([GRID])[GRID]
     # A grid belongs to the row's door, so a plain heading is read whoever is named before it.
-    columns = finder.claim_columns_named(fact.headings)[:1] or finder.claim_fact_columns(fact)
+    named_columns = finder.claim_columns_named(fact.headings)
+    columns = [named_columns[0]] if named_columns else finder.claim_fact_columns(fact)
     for column in columns:
         names_by_word = _parse_grid_names(draft, column)
         for line in draft.sheet.lines:
@@ -81,7 +82,9 @@ def _clean_management_grid_name(word: str, community_names: list[str]) -> str:
             break
 
     key = normalize_grid_name(name)
-    return f"第{key}网格" if key.isdecimal() and "网格" not in name else name
+    if key.isdecimal() and "网格" not in name:
+        return f"第{key}网格"
+    return name
 
 
 class GridAssignments:
@@ -97,7 +100,8 @@ class GridAssignments:
         """Refuse a second management grid for one flat; only accepted rows of people who have not left count."""
         name = row.text(GRID)
         self._pending = None
-        if not name or gone or path == get_community_path(path):
+        has_no_home_in_community = path == get_community_path(path)
+        if not name or gone or has_no_home_in_community:
             return
 
         first_name, first_line = self._homes.get(path, (name, row.line))
@@ -124,7 +128,8 @@ class GridAssignments:
 
         self._news.add(get_community_path(path))
         if grid or outcome != "new":
-            row.note_change(who, _("网格"), grid and get_grid_title(grid), name)
+            old_title = get_grid_title(grid) if grid else None
+            row.note_change(who, _("网格"), old_title, name)
 
         return "changed" if outcome == "same" else outcome
 

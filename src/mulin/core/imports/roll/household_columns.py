@@ -63,16 +63,20 @@ def _ask_to_split_by_heads(draft: ImportDraft) -> None:
     def is_head(line: SheetRow) -> bool:
         return draft.get_row_text(line, "relation") == Relation.HEAD
 
-    shared_doors = [
-        lines for lines in _group_lines_by_door(draft) if is_head(lines[0]) and any(map(is_head, lines[1:]))
-    ]
+    shared_doors = []
+    for lines in _group_lines_by_door(draft):
+        first_line, *later_lines = lines
+        if is_head(first_line) and any(is_head(line) for line in later_lines):
+            shared_doors.append(lines)
     if not shared_doors:
         return
 
+    first_door_lines = shared_doors[0]
     text = _("%(n)s 个门牌有多位户主（首次出现在第 %(line)s 行）。是否将每位户主及其下方人员登记为一户？")
-    text %= {"n": len(shared_doors), "line": shared_doors[0][0].number}
+    text %= {"n": len(shared_doors), "line": first_door_lines[0].number}
     choices = ((SPLIT, _("是，分开登记")), ("together", _("不分户")))
-    if draft.ask_question(ImportQuestion("households:heads", text, choices, preselected=SPLIT)) != SPLIT:
+    answer = draft.ask_question(ImportQuestion("households:heads", text, choices, preselected=SPLIT))
+    if answer != SPLIT:
         return
 
     head_name = ""

@@ -28,6 +28,7 @@ def match_resident_by_identity_number(
         if person_id in residents.numbered
     ]
     if holders:
+        # Of several holders, prefer the one of the same name, then at the same door, then in the same community.
         best_holder = max(
             holders,
             key=lambda candidate: (
@@ -43,13 +44,14 @@ def match_resident_by_identity_number(
     match = residents.match_row(listed_person, has_left=has_left)
     # A resident registered under a different number is never the row's person, however well the rest fits.
     if match.person and stored_details.has_another_number(row, match.person.pk):
-        if listed_person.same is False or match.person.pk < 0:
+        is_from_earlier_row = match.person.pk < 0  # people whom this import will register have negative keys
+        if listed_person.same is False or is_from_earlier_row:
             return MatchResult()
         text = _("与%(name)s已登记的身份证号不一致。如为另一人，请在“同一位”列填“不是”；如登记有误，请在其档案中更正。")
         raise Wrong("id_card", text % {"name": residents.get_display_name(match.person)})
 
     candidates = tuple(candidate for candidate in match.ask if not stored_details.has_another_number(row, candidate.pk))
-    return MatchResult(match.person, candidates, match.why if candidates else None)
+    return MatchResult(match.person, ask=candidates, why=match.why if candidates else None)
 
 
 def _is_in_other_community(resident: RegisteredPerson, listed_person: PersonInRow) -> bool:
@@ -60,9 +62,15 @@ def _confirm_identity_number_match(
     holder: RegisteredPerson, name: str, listed_person: PersonInRow, *, has_left: bool
 ) -> MatchResult:
     """Accept a match by identity number, or ask first if the name differs or the person left or moved away."""
-    if listed_person.same is False or (holder.name != listed_person.name and not listed_person.same):
+    has_unconfirmed_other_name = holder.name != listed_person.name and not listed_person.same
+    if listed_person.same is False or has_unconfirmed_other_name:
         text = _("该身份证号已登记在%(name)s名下。如为同一人，请在“同一位”列填“是”，将按名单更新；否则请核对号码。")
         raise Wrong("id_card", text % {"name": name})
-    if listed_person.same or has_left or not (holder.left or _is_in_other_community(holder, listed_person)):
+
+    if listed_person.same or has_left:
         return MatchResult(holder)
-    return MatchResult(ask=(holder,), why=MatchDoubt.LEFT if holder.left else MatchDoubt.MOVED)
+    if holder.left:
+        return MatchResult(ask=(holder,), why=MatchDoubt.LEFT)
+    if _is_in_other_community(holder, listed_person):
+        return MatchResult(ask=(holder,), why=MatchDoubt.MOVED)
+    return MatchResult(holder)

@@ -25,13 +25,16 @@ from mulin.core.places.queries import get_community_path
 
 BRANCH = "branch"
 OWN_BRANCH = "own"
-_HEADINGS = re.compile("政治面貌|是否(?:为|是)?(?:中共)?党员|^党员$")
+_STATUS_HEADING = re.compile("政治面貌|是否(?:为|是)?(?:中共)?党员|^党员$")
 _MEMBER_WORDS = re.compile("(?:中共|中国共产党|共产)?(?:正式|预备)?党员|是|√")
 
 
 def find_political_status_column(head: Sequence[str]) -> int | None:
     """Return the position of the column that says who is a party member, or None."""
-    return next((column for column, heading in enumerate(head) if _HEADINGS.search(build_name_key(heading))), None)
+    for column, heading in enumerate(head):
+        if _STATUS_HEADING.search(build_name_key(heading)):
+            return column
+    return None
 
 
 def means_party_member(text: str) -> bool:

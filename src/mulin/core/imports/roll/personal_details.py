@@ -88,14 +88,17 @@ def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:
     field_name = fact.column
     max_length = get_column_length(field_name) if fact.type is facts.FactType.TEXT else LONGEST_CELL
     for word in list_distinct_values(draft, column):
+        if word in {"无", "暂无"}:
+            values[word] = ""
+            continue
+
         try:
-            values[word] = (
-                "" if word in {"无", "暂无"} else clean_unencrypted_text(str(fact.parse(word) or ""), max_length)
-            )
+            values[word] = clean_unencrypted_text(str(fact.parse(word) or ""), max_length)
         except Refusal:
             unknown_words.append(word)
 
-    choices = [(choice.code, str(choice.label)) for choice in fact.choices] if len(fact.choices) <= MOST_CHOICES else []
+    offered_choices = fact.choices if len(fact.choices) <= MOST_CHOICES else ()
+    choices = [(choice.code, str(choice.label)) for choice in offered_choices]
     values |= ask_about_unknown_values(draft, column, unknown_words, choices)
 
     for line in draft.sheet.lines:
@@ -127,7 +130,10 @@ def _read_birth_dates(draft: ImportDraft) -> None:
             days[word] = parsing.parse_typed_date(word)
 
     # A spreadsheet stores 1940年10月 as its first day.
-    only_months = all(day.day == 1 for day in days.values()) and (len(days) > 2 or not re.search("日|时间", heading))
+    # Under a heading that speaks of days, one or two such dates may be true.
+    all_on_first_day = all(day.day == 1 for day in days.values())
+    may_be_true_days = len(days) <= 2 and re.search("日|时间", heading)
+    only_months = all_on_first_day and not may_be_true_days
     if days and (only_months or _LUNAR.search(heading)):
         message = _("“%(column)s”为农历或只填到月份，仅导入出生年份。")
         draft.add_note(message % {"column": heading})
@@ -168,7 +174,7 @@ def _read_identity_numbers(draft: ImportDraft) -> dict[int, str]:
     numbers = dict[int, str]()
     masked_lines = []
     errors_by_line = dict[int, str]()
-    if not {"id_card", "source_key"} & draft.mapped.keys():
+    if "id_card" not in draft.mapped and "source_key" not in draft.mapped:
         return numbers
 
     for line in draft.sheet.lines:
@@ -195,9 +201,11 @@ def _read_identity_numbers(draft: ImportDraft) -> dict[int, str]:
 
 def _ask_about_invalid_identity_numbers(draft: ImportDraft, errors_by_line: dict[int, str]) -> None:
     message = _("%(n)s 行的身份证号无法登记，首次出现在第 %(line)s 行：%(why)s这些行如何处理？")
-    text = message % {"n": len(errors_by_line), "line": min(errors_by_line), "why": errors_by_line[min(errors_by_line)]}
+    first_line = min(errors_by_line)
+    text = message % {"n": len(errors_by_line), "line": first_line, "why": errors_by_line[first_line]}
     choices = ((WITHOUT, _("继续导入，不保存这些号码")), (BACK, _("退回这些行，修改后再导入")))
-    if draft.ask_question(ImportQuestion("id_card:wrong", text, choices, default=WITHOUT, remember=False)) == BACK:
+    answer = draft.ask_question(ImportQuestion("id_card:wrong", text, choices, default=WITHOUT, remember=False))
+    if answer == BACK:
         for line_number, error in errors_by_line.items():
             draft.reject_row(line_number, "id_card", error)
 

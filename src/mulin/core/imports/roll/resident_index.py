@@ -24,6 +24,9 @@ from mulin.core.people.registered_people import (
 )
 from mulin.core.people.sensitive_reads import split_into_batches
 
+_NAME_POSITION = COLUMNS.index("name")
+_MAX_CANDIDATES_SHOWN = 5
+
 
 class ResidentIndex:
     """An index of all registered residents, searched by the details in an import row."""
@@ -36,7 +39,7 @@ class ResidentIndex:
         self._names: dict[int, str] = {}  # where a name is written otherwise than it is compared
         self._records: dict[int, RegisteredPerson] = {}
 
-        names_by_phone: dict[str, list[str]] = defaultdict(list)  # names by telephone
+        names_by_phone: dict[str, list[str]] = defaultdict(list)
         for values in Person.objects.order_by("pk").values_list(*COLUMNS).iterator(chunk_size=5000):
             person = build_registered_person(values)
             self.add_resident(person)
@@ -45,7 +48,7 @@ class ResidentIndex:
                 self.numbered[person.pk] = person
             if person.phone:
                 names_by_phone[person.phone].append(person.name)
-            written_name = values[1]
+            written_name = values[_NAME_POSITION]
             if written_name != person.name:
                 self._names[person.pk] = written_name
 
@@ -73,6 +76,7 @@ class ResidentIndex:
             row = row._replace(shared_phone=True)
         candidates = self._candidates.list_candidates(row)
         if has_left:
+            # Match as if nobody had left, then give back the record as it is stored.
             candidates_as_present = {person._replace(left=False): person for person in candidates}
             match = match_row_to_person(row, candidates_as_present, self._listed)
             return replace(match, person=candidates_as_present[match.person]) if match.person else match
@@ -109,6 +113,7 @@ class ResidentIndex:
 
     def has_only_unlisted_residents(self, path: str) -> bool:
         """Return whether a door already had residents and none of them appears in the list."""
+        # People whom this import will register have negative keys.
         residents = [person for person in self._candidates.list_at_door(path) if person.pk > 0 and not person.left]
         return bool(residents) and not any(map(self._listed.has_name, residents))
 
@@ -118,7 +123,8 @@ class ResidentIndex:
 
     def format_match_question(self, answer: MatchResult, name: str, reader: PersonRowParser) -> str:
         """Format the message that asks the user to settle an uncertain match, and says how to answer."""
-        descriptions = _("；").join(self._describe_candidate(person, reader) for person in answer.ask[:5])
+        shown_candidates = answer.ask[:_MAX_CANDIDATES_SHOWN]
+        descriptions = _("；").join(self._describe_candidate(person, reader) for person in shown_candidates)
         params = {"name": name, "who": descriptions}
         if answer.why is MatchDoubt.UNASKED:
             message = _(
@@ -133,15 +139,16 @@ class ResidentIndex:
             )
             return text % params
 
-        is_own = reader.may_edit_at(self.get_surviving_record(answer.ask[0]).path)
-        deaths = Departure.objects.filter(person=answer.ask[0].pk, died=True)
-        if answer.why is MatchDoubt.LEFT and is_own and deaths.exists():
+        candidate = answer.ask[0]
+        may_edit_candidate = reader.may_edit_at(self.get_surviving_record(candidate).path)
+        deaths = Departure.objects.filter(person=candidate.pk, died=True)
+        if answer.why is MatchDoubt.LEFT and may_edit_candidate and deaths.exists():
             text = _(
                 "%(who)s已登记为去世，请删除此行。如为另一人，请在“同一位”列填“不是”；如登记有误，请在档案中撤销。"
             )
             return text % params
 
-        doubt_text = {
+        texts_by_doubt = {
             MatchDoubt.SEVERAL: _("已有%(who)s的档案。"),
             MatchDoubt.MOVED: _("已有%(who)s的档案，但门牌不同。"),
             MatchDoubt.PHONE: _("已有%(who)s的档案，但电话不同。"),
@@ -150,8 +157,10 @@ class ResidentIndex:
             MatchDoubt.NUMBER: _("该编号属于%(who)s。"),
             MatchDoubt.LEFT: _("%(who)s已登记为离开。"),
             MatchDoubt.ELSEWHERE: _("其他社区已登记%(who)s，电话或出生日期相同。"),
-        }[answer.why or MatchDoubt.MOVED]
-        if answer.ask[0].pk < 0:
+        }
+        is_from_earlier_row = candidate.pk < 0
+        doubt_text = texts_by_doubt[answer.why or MatchDoubt.MOVED]
+        if is_from_earlier_row:
             doubt_text = _("前面的行中已有%(who)s。")
 
         advice = _("%(asked)s如为同一人，请在“同一位”列填“是”，将按名单更新；如为另一人，请填“不是”。")
@@ -168,4 +177,5 @@ class ResidentIndex:
         place = reader.atlas.by_path.get(person.path)
         birth_text = _("%(year)s 年生") % {"year": person.year} if person.year else ""
         details = [place.title if place else "", birth_text, phones.mask_phone(person.phone)]
-        return f"{name}（{_('，').join(detail for detail in details if detail)}）"
+        details_text = _("，").join(detail for detail in details if detail)
+        return f"{name}（{details_text}）"

@@ -11,6 +11,8 @@ from mulin.core.imports.quantities import get_quantity_fields, list_quantity_col
 from mulin.core.imports.questions import ImportDraft
 from mulin.core.spreadsheet import SheetRow
 
+_MAX_QUOTED_LENGTH = 20
+
 
 def find_merged_row_groups(lines: Iterable[SheetRow], column: int) -> list[list[SheetRow]]:
     """Return the groups of two or more rows that share a merged cell in a column."""
@@ -34,6 +36,7 @@ def resolve_quantities_in_merged_cells(draft: ImportDraft) -> None:
 
         for group in groups:
             message = _("第 %(first)s 至 %(last)s 行共用合并单元格“%(text)s”，该数值为多行合计。请取消合并，逐行填写。")
-            details = {"first": group[0].number, "last": group[-1].number, "text": group[0].cells[column].text[:20]}
+            quoted_text = group[0].cells[column].text[:_MAX_QUOTED_LENGTH]
+            details = {"first": group[0].number, "last": group[-1].number, "text": quoted_text}
             for line in group:
                 draft.reject_row(line.number, code, message % details)

@@ -19,6 +19,8 @@ from mulin.core.spreadsheet.data_rows import is_labelled_total
 
 KEY = "total:"
 MAX_DIFFERENCES_SHOWN = 3
+_MAX_SKIPPED_LINES_SHOWN = 10
+_MAX_COUNT_DIGITS = 6
 _ROWS_COUNTED = re.compile(r"(?<![\d.,男女])(\d{1,6})\s*[人名条家项份处]")
 
 
@@ -29,7 +31,8 @@ def separate_total_rows(draft: ImportDraft) -> None:
         lines = tuple(line for line in draft.sheet.lines if line.number not in labelled_totals)
         totals = tuple(sorted([*draft.sheet.totals, *labelled_totals.values()], key=lambda line: line.number))
         draft.sheet = replace(draft.sheet, lines=lines, totals=totals)
-        line_labels = _("、").join(_("第 %(line)s 行") % {"line": number} for number in list(labelled_totals)[:10])
+        shown_numbers = list(labelled_totals)[:_MAX_SKIPPED_LINES_SHOWN]
+        line_labels = _("、").join(_("第 %(line)s 行") % {"line": number} for number in shown_numbers)
         draft.add_note(_("已跳过合计行：%(lines)s。") % {"lines": line_labels})
 
 
@@ -54,15 +57,17 @@ class CandidateSums:
         sum_above = self._above[total.number]
         if not written:
             return not self._part[total.number]
-        return (
-            abs(written - self.grand_total) <= self._slack
-            or self._is_section_boundary(sum_above - written)
-            or self._is_section_boundary(sum_above + written)
-        )
+        if abs(written - self.grand_total) <= self._slack:
+            return True
+
+        sums_rows_above = self._is_section_boundary(sum_above - written)
+        sums_rows_below = self._is_section_boundary(sum_above + written)
+        return sums_rows_above or sums_rows_below
 
     def get_expected_total(self, total: SheetRow) -> int:
         """Return the sum to quote against a total row: its section's for a subtotal, else the whole list's."""
-        return self._part[total.number] if any("小计" in cell.text for cell in total.cells) else self.grand_total
+        is_subtotal = any("小计" in cell.text for cell in total.cells)
+        return self._part[total.number] if is_subtotal else self.grand_total
 
     def _is_section_boundary(self, value: int) -> bool:
         index = bisect_left(self._marks, value - self._slack)
@@ -113,17 +118,19 @@ def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> I
         try:
             quantity = measure.read(text or empty_value, unit)
         except Refusal:
-            unreadable_count += bool(text)
+            if text:
+                unreadable_count += 1
             continue
 
         values[line.number] = quantity.hundredths
-        rounded_count = rounded_count + quantity.rounded
+        rounded_count += int(quantity.rounded)
 
     if unreadable_count and not values:  # each of these rows goes back with its reason
         return
 
     # Each rounded figure may be off by half a hundredth.
-    sums = CandidateSums(values, draft.sheet.totals, slack=rounded_count // 2 + bool(rounded_count))
+    slack = rounded_count // 2 + 1 if rounded_count else 0
+    sums = CandidateSums(values, draft.sheet.totals, slack=slack)
     for total in draft.sheet.totals:
         readings = _parse_possible_total_values(draft, total, code, measure)
         if readings and not any(sums.matches_total(total, written_total) for written_total in readings):
@@ -163,6 +170,19 @@ def _parse_possible_total_values(draft: ImportDraft, total: SheetRow, code: str,
     return values
 
 
+def _list_column_sums(lines: Sequence[SheetRow], column: int, totals: Sequence[SheetRow]) -> list[CandidateSums]:
+    """Return the two sums of a column that a count may stand for: of its numbers, and of its filled cells."""
+    cells = [(line.number, line.cells[column]) for line in lines]
+    # A merged cell counts only in its first row.
+    own_texts = {number: cell.text for number, cell in cells if cell.group in {0, number}}
+    figures = {number: text.rstrip("人名条家项份处") for number, text in own_texts.items()}
+    numbers = {
+        number: int(text) for number, text in figures.items() if text.isdecimal() and len(text) <= _MAX_COUNT_DIGITS
+    }
+    filled_cells = {number: 1 for number, text in own_texts.items() if text}
+    return [CandidateSums(numbers, totals), CandidateSums(filled_cells, totals)]
+
+
 def _compare_row_counts(draft: ImportDraft) -> Iterator[str]:
     """Yield a message for each count such as 共 35 人 that matches neither the row count nor a column's sum."""
     lines = draft.all_lines
@@ -177,19 +197,12 @@ def _compare_row_counts(draft: ImportDraft) -> Iterator[str]:
     row_counts = CandidateSums({line.number: 1 for line in lines}, totals)
     candidates = [row_counts]
     for column in range(len(draft.sheet.head)):
-        cells = [(line.number, line.cells[column]) for line in lines]
-        # A merged cell counts only in its first row.
-        own_texts = {number: cell.text for number, cell in cells if cell.group in {0, number}}
-        figures = {number: text.rstrip("人名条家项份处") for number, text in own_texts.items()}
-        numbers = {number: int(text) for number, text in figures.items() if text.isdecimal() and len(text) < 7}
-        candidates.append(CandidateSums(numbers, totals))
-        candidates.append(CandidateSums({number: 1 for number, text in own_texts.items() if text}, totals))
+        candidates += _list_column_sums(lines, column, totals)
 
     for total in totals:
         written_counts = counts[total.number]
-        if written_counts and not any(
-            sums.matches_total(total, count) for count in written_counts for sums in candidates
-        ):
+        is_matched = any(sums.matches_total(total, count) for count in written_counts for sums in candidates)
+        if written_counts and not is_matched:
             message = _("第 %(line)s 行的合计为 %(written)s，名单实有 %(added)s 行。")
             yield message % {
                 "line": total.number,
