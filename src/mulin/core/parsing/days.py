@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from contextlib import suppress
 from datetime import UTC, date, datetime, time, timedelta, timezone, tzinfo
 from functools import lru_cache
@@ -19,11 +20,12 @@ from mulin.core.refusals import Refusal
 YEARS = range(1850, 2150)  # any other year is a typing mistake
 
 _WEEKDAY = re.compile(r"[( ]*(?:星期|礼拜|周)([一二三四五六日天])[) ]*")
-_AROUND = re.compile(r"^(?:自|从|截至|截止到?)|(?<=[日号\d]) ?(?:起|止|为止)$|(?<=[日号])[之以]?前$")  # still that day
-_NOUGHT = re.compile("(?<=[一二九])o|o(?=[一二三四五六七八九年])")  # the letter, where 〇 is hard to type
-_ROUGHLY = re.compile("[年月][一二两三四五六七八九]{2}")  # 一二月 is not December
+# With these words around it, a date still means that day.
+_FROM_OR_UNTIL_WORDS = re.compile(r"^(?:自|从|截至|截止到?)|(?<=[日号\d]) ?(?:起|止|为止)$|(?<=[日号])[之以]?前$")
+_LETTER_O_AS_ZERO = re.compile("(?<=[一二九])o|o(?=[一二三四五六七八九年])")  # the letter, where 〇 is hard to type
+_ROUGH_DAY = re.compile("[年月][一二两三四五六七八九]{2}")  # 一二月 is not December
 _DAY_ENDS = r"(?:(?!\d)|(?<=\d\d)(?=\d\d:))"  # some exports leave no blank before the time
-_DAYS = (
+_DATE_FORMS = (
     re.compile(r"(?P<year>\d{4})(?P<month>\d\d)(?P<day>\d\d)"),
     re.compile(
         r"(?P<year>\d{4}) ?(?P<mark>[-./\\,、。 ]) ?(?P<month>\d{1,2})(?!\d)"
@@ -34,7 +36,7 @@ _DAYS = (
 )
 _MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
 _MONTH = rf"(?P<month>{'|'.join(_MONTHS)})(?:r?uary|ch|il|e|y|ust|t|tember|[eo]m?ber)?"
-_ENGLISH_DAYS = (
+_ENGLISH_DATE_FORMS = (
     re.compile(rf"(?P<day>\d\d?)[ -]{_MONTH}[ -](?P<year>\d{{4}})(?P<time> .*)?"),
     re.compile(rf"{_MONTH} (?P<day>\d\d?),? (?P<year>\d{{4}})(?P<time> .*)?"),
     re.compile(rf"[a-z]{{3}} {_MONTH} (?P<day>\d\d)(?P<time> [\d:]{{8}}) cst (?P<year>\d{{4}})"),  # as Java exports it
@@ -43,23 +45,29 @@ _YEAR_LAST = re.compile(r"\d{1,2} ?[-./ ] ?\d{1,2} ?[-./ ] ?\d{4}(?!\d).*")
 _YEAR_SHORT = re.compile(r"\d\d(?: ?[-./] ?\d{1,2} ?[-./] ?\d{1,2}| ?年.*)")
 _YEAR_MISSING = re.compile(r"\d{1,2} ?[-./月] ?\d{1,2} ?[日号]?(?: .*)?")
 
-_ZONED = re.compile(r"(?P<iso>t)?(?P<clock>.*?)(?: ?(?P<zone>z|utc|[+-]\d\d:?\d\d)|许)?")
-_REPUBLIC = re.compile(r"民国 ?([1-9]|[12]\d|3[0-8]) ?年")  # as old household registers count: its year 1 is 1912
-_YEAR = re.compile(r"(?P<year>\d{4})(?: ?年| ?[-./年] ?(?:0?[1-9]|1[0-2]) ?月?|(?:0[1-9]|1[0-2]))?")
-_LUNAR = re.compile(r"(\d{4})年(?:农历)?(?:[1-9正]|10)月初\d\d?")  # a later lunar month may lie in the next year
-_COUNTED_YEAR = re.compile(r"\d,?\d{3}(?:\.0+)?")
-_UNTIL = re.compile(r"起? ?(?:至|到|[-~〜]+|to) ?|起,?| ")
+_TIME_WITH_ZONE = re.compile(r"(?P<iso>t)?(?P<clock>.*?)(?: ?(?P<zone>z|utc|[+-]\d\d:?\d\d)|许)?")
+_REPUBLIC_YEAR = re.compile(r"民国 ?([1-9]|[12]\d|3[0-8]) ?年")  # as old household registers count: its year 1 is 1912
+_YEAR_AND_OPTIONAL_MONTH = re.compile(r"(?P<year>\d{4})(?: ?年| ?[-./年] ?(?:0?[1-9]|1[0-2]) ?月?|(?:0[1-9]|1[0-2]))?")
+_LUNAR_DATE = re.compile(r"(\d{4})年(?:农历)?(?:[1-9正]|10)月初\d\d?")  # a later lunar month may lie in the next year
+_YEAR_AS_AMOUNT = re.compile(r"\d,?\d{3}(?:\.0+)?")
+_START_OF_FULL_DATE = re.compile(r"\d{8}(?!\d)|\d{4}\D")
+_MALFORMED_DATE = re.compile(r"\d[-./年月]\d+[-./年月]|^\d{5,7}$")
+_RANGE_SEPARATOR = re.compile(r"起? ?(?:至|到|[-~〜]+|to) ?|起,?| ")
 
-_NO_DAY = (
+_MESSAGES_FOR_NEAR_MISSES = (
     (_YEAR_LAST, gettext_lazy("无法区分“%(text)s”的月和日。请将年份写在前面，例如 2026-11-03。")),
     (_YEAR_SHORT, gettext_lazy("“%(text)s”的年份须为四位数字，例如 2026-11-03。")),
     (_YEAR_MISSING, gettext_lazy("“%(text)s”缺少年份，请按 2026-11-03 的格式填写。")),
 )
 
 
+def _find_first_match(matches: Iterable[re.Match[str] | None]) -> re.Match[str] | None:
+    return next(filter(None, matches), None)
+
+
 def _normalize_english_date(text: str) -> str:
     """Rewrite a date with an English month name as 2026-11-03, leaving other text unchanged."""
-    match = next(filter(None, (pattern.fullmatch(text) for pattern in _ENGLISH_DAYS)), None)
+    match = _find_first_match(pattern.fullmatch(text) for pattern in _ENGLISH_DATE_FORMS)
     if match is None:
         return text
 
@@ -75,15 +83,18 @@ def _parse_leading_date(text: str) -> tuple[date, str]:
 
     weekday_match = _WEEKDAY.search(normalized_text)
     bare_text = _WEEKDAY.sub(" ", normalized_text).strip()
-    bare_text = _NOUGHT.sub("〇", bare_text)
-    bare_text = _AROUND.sub("", bare_text).replace("年元月", "年1月")
-    is_rough = _ROUGHLY.search(bare_text) or ROUGH_TIME.search(bare_text)
+    bare_text = _LETTER_O_AS_ZERO.sub("〇", bare_text)
+    bare_text = _FROM_OR_UNTIL_WORDS.sub("", bare_text).replace("年元月", "年1月")
+    is_rough = _ROUGH_DAY.search(bare_text) or ROUGH_TIME.search(bare_text)
+    # A rough date or time is blanked, so that it matches no form and is refused.
     normalized_text = "" if is_rough else convert_chinese_numerals(bare_text).strip()
 
-    match = next(filter(None, (pattern.match(normalized_text) for pattern in _DAYS)), None)
+    match = _find_first_match(pattern.match(normalized_text) for pattern in _DATE_FORMS)
     if match is None:
         general_message = _("无法识别日期“%(text)s”，请按 2026-11-03 的格式填写。")
-        specific_messages = (message for pattern, message in _NO_DAY if pattern.fullmatch(normalized_text))
+        specific_messages = (
+            message for pattern, message in _MESSAGES_FOR_NEAR_MISSES if pattern.fullmatch(normalized_text)
+        )
         raise build_invalid_input_refusal(next(specific_messages, general_message), text)
     if match["day"] is None:
         raise build_invalid_input_refusal(_("“%(text)s”缺少具体日期，请按 2026-11-03 的格式填写。"), text)
@@ -95,15 +106,17 @@ def _parse_leading_date(text: str) -> tuple[date, str]:
 
     if parsed_date.year not in YEARS:
         raise build_invalid_input_refusal(_("请核对“%(text)s”的年份。"), text)
-    if weekday_match and "一二三四五六日".index(weekday_match[1].replace("天", "日")) != parsed_date.weekday():
-        raise build_invalid_input_refusal(_("“%(text)s”的日期与星期不符，请核对。"), text)
+    if weekday_match:
+        named_weekday = "一二三四五六日".index(weekday_match[1].replace("天", "日"))
+        if named_weekday != parsed_date.weekday():
+            raise build_invalid_input_refusal(_("“%(text)s”的日期与星期不符，请核对。"), text)
 
     return parsed_date, normalized_text[match.end() :].strip()
 
 
 def _parse_time_and_zone(text: str) -> tuple[ParsedTime, tzinfo] | None:
     """Return the time of day and its time zone, or None if the text is no time."""
-    match = _ZONED.fullmatch(text)
+    match = _TIME_WITH_ZONE.fullmatch(text)
     parsed_time = match_time_of_day(match["clock"]) if match else None
     if match is None or parsed_time is None:
         return None
@@ -113,13 +126,18 @@ def _parse_time_and_zone(text: str) -> tuple[ParsedTime, tzinfo] | None:
         return parsed_time, ZONE
     if zone in {"z", "utc"}:
         return parsed_time, UTC
-    if zone[0] == "-" and not (match["iso"] or match["clock"].count(":") == 2):  # 9:00-10:00 is not a time in Hawaii
+
+    is_negative = zone.startswith("-")
+    is_machine_written = match["iso"] or match["clock"].count(":") == 2
+    if is_negative and not is_machine_written:  # 9:00-10:00 is not a time in Hawaii
         return None
 
-    offset = timedelta(hours=int(zone[1:3]), minutes=int(zone[-2:]))
+    offset = timedelta(hours=int(zone[1:3]), minutes=int(zone[-2:]))  # +08:00 or +0800
     if offset >= timedelta(days=1):
         return None
-    return parsed_time, timezone(-offset if zone[0] == "-" else offset)
+    if is_negative:
+        offset = -offset
+    return parsed_time, timezone(offset)
 
 
 def parse_typed_datetime(text: str, *, twenty_four: bool = False) -> datetime:
@@ -138,7 +156,8 @@ def parse_typed_datetime(text: str, *, twenty_four: bool = False) -> datetime:
         raise build_invalid_input_refusal(_("无法识别时间“%(text)s”，请按 2026-11-03 08:05 的格式填写。"), text)
 
     parsed_time, zone = time_and_zone
-    if parsed_time.doubtful and (parsed_time.spoken or not twenty_four):
+    is_known_24_hour = twenty_four and not parsed_time.spoken
+    if parsed_time.doubtful and not is_known_24_hour:
         raise build_am_pm_refusal(parsed_time, text)
 
     return (datetime.combine(day, time(), tzinfo=zone) + parsed_time.after_midnight).astimezone(ZONE)
@@ -159,10 +178,13 @@ def parse_typed_date(text: str) -> date:
     '2024-03-05'
     """
     day, rest = _parse_leading_date(text)
-    time_and_zone = _parse_time_and_zone(rest) if rest else None
-    if rest and time_and_zone is None and not re.fullmatch(DAY_PART_PATTERN, rest):
-        raise build_invalid_input_refusal(_("无法识别日期“%(text)s”，请按 2026-11-03 的格式填写。"), text)
+    if not rest:
+        return day
+
+    time_and_zone = _parse_time_and_zone(rest)
     if time_and_zone is None:
+        if not re.fullmatch(DAY_PART_PATTERN, rest):
+            raise build_invalid_input_refusal(_("无法识别日期“%(text)s”，请按 2026-11-03 的格式填写。"), text)
         return day
 
     _parsed_time, zone = time_and_zone
@@ -181,20 +203,23 @@ def parse_birth_year(text: str) -> int:
     normalized_text = convert_chinese_numerals(normalize_for_parsing(text))
     normalized_text = re.sub(r" ?(?:出生|生人|生)$", "", normalized_text)
 
-    republic_match = _REPUBLIC.fullmatch(normalized_text)
+    republic_match = _REPUBLIC_YEAR.fullmatch(normalized_text)
     if republic_match:
         return 1911 + int(republic_match[1])
 
-    normalized_text = _LUNAR.sub(r"\1", normalized_text)
-    if _COUNTED_YEAR.fullmatch(normalized_text):  # a spreadsheet took it for an amount: 1,944 or 1944.00
-        normalized_text = normalized_text.partition(".")[0].replace(",", "")
+    normalized_text = _LUNAR_DATE.sub(r"\1", normalized_text)
+    if _YEAR_AS_AMOUNT.fullmatch(normalized_text):  # a spreadsheet took it for an amount: 1,944 or 1944.00
+        whole_number, _point, _decimals = normalized_text.partition(".")
+        normalized_text = whole_number.replace(",", "")
 
-    match = _YEAR.fullmatch(normalized_text)
-    year = int(match["year"]) if match else 0
-    if not match and re.match(r"\d{8}(?!\d)|\d{4}\D", normalized_text):
+    if match := _YEAR_AND_OPTIONAL_MONTH.fullmatch(normalized_text):
+        year = int(match["year"])
+    elif _START_OF_FULL_DATE.match(normalized_text):
         year = parse_typed_date(normalized_text).year
-    if not match and not year and re.search(r"\d[-./年月]\d+[-./年月]|^\d{5,7}$", normalized_text):
+    elif _MALFORMED_DATE.search(normalized_text):
         raise build_invalid_input_refusal(_("无法识别出生日期“%(text)s”，请按 1944-03-05 的格式填写。"), text)
+    else:
+        year = 0  # refused below
 
     if year not in YEARS:
         raise build_invalid_input_refusal(
@@ -214,7 +239,8 @@ def parse_date_range(text: str) -> tuple[date, date]:
     """
     normalized_text = normalize_for_parsing(text)
     readings = set()
-    for separator in _UNTIL.finditer(normalized_text):  # a dash also stands inside a day, so every one is tried
+    # A dash also stands inside a day, so every one is tried.
+    for separator in _RANGE_SEPARATOR.finditer(normalized_text):
         with suppress(Refusal):
             start_text = normalized_text[: separator.start()]
             end_text = normalized_text[separator.end() :]

@@ -12,19 +12,20 @@ from mulin.core.parsing.text import LONGEST, build_invalid_input_refusal, normal
 from mulin.core.refusals import Refusal
 
 _MOBILE = re.compile(r"1[3-9][0-9]{9}")
-_NOTHING_ELSE = re.compile(r"\+?(?:[\s()-]*\d){7,}[\s()-]*")
-_WRITTEN = re.compile(r"\+?[0-9(][0-9()\- ]{1,23}[0-9](?:转[0-9]{1,6})?")
-_CHINA = re.compile(r"^\(?(?:\+|00)86[ )-]*")
-_TWO = re.compile(r"\d(?:[ ()-]*\d){6,}[ ()]*[-/,、;或和 ]\s*(?:[ ()-]*\d){7,}")
-_EXTENSION = re.compile(r"\s*(?:转?\s*分机|转|ext\.?|x)\s*", re.IGNORECASE)
+_ONLY_A_NUMBER = re.compile(r"\+?(?:[\s()-]*\d){7,}[\s()-]*")
+_ALLOWED_FORM = re.compile(r"\+?[0-9(][0-9()\- ]{1,23}[0-9](?:转[0-9]{1,6})?")
+_COUNTRY_CODE = re.compile(r"^\(?(?:\+|00)86[ )-]*")
+_TWO_NUMBERS = re.compile(r"\d(?:[ ()-]*\d){6,}[ ()]*[-/,、;或和 ]\s*(?:[ ()-]*\d){7,}")
+_EXTENSION_WORD = re.compile(r"\s*(?:转?\s*分机|转|ext\.?|x)\s*", re.IGNORECASE)
 _LABEL = re.compile(r"(?:联系)?(?:电话|手机|座机|tel|phone)(?:号码?)? ?[:.]? ?")
-_IDENTITY = re.compile(r"[1-9]\d{5} ?(?:19|20)\d{6} ?\d{3}[\dx]|[1-9]\d{7}[01]\d[0-3]\d{4}")
-_DIALLED = re.compile(r"(?:86[ -]?|0)(1[3-9]\d(?:[ -]?\d){8})")  # with the country code, or the 0 for long distance
-_SHORT = re.compile(r"\d{3,6}")  # a service, or a number within an office's own network
-_LOCAL = re.compile(r"[2-9]\d{6,7}")  # without its area code, which Mulin does not know
-_OF_A_CITY = re.compile(r"0\d{2,3}[ )-]+(\d{3,6})")  # 0571-12345
-_INVENTED = "000"  # no network has such numbers, so the demo and exercises use them
-_BORN = re.compile(r"(?:19\d|20[0-2])\d(?:[ -]\d{1,2}){0,2}|19\d\d(?:0[1-9]|1[0-2])[0-3]\d")
+_IDENTITY_NUMBER = re.compile(r"[1-9]\d{5} ?(?:19|20)\d{6} ?\d{3}[\dx]|[1-9]\d{7}[01]\d[0-3]\d{4}")
+_PREFIXED_MOBILE = re.compile(r"(?:86[ -]?|0)(1[3-9]\d(?:[ -]?\d){8})")  # the country code, or 0 for long distance
+_SHORT_NUMBER = re.compile(r"\d{3,6}")  # a service, or a number within an office's own network
+_LOCAL_LANDLINE = re.compile(r"[2-9]\d{6,7}")  # without its area code, which Mulin does not know
+_CITY_SERVICE_NUMBER = re.compile(r"0\d{2,3}[ )-]+(\d{3,6})")  # 0571-12345
+_INVENTED_PREFIX = "000"  # no network has such numbers, so the demo and exercises use them
+_DOT_BETWEEN_DIGITS = re.compile(r"(?<=\d)[.·](?=\d)")
+_BIRTH_DATE = re.compile(r"(?:19\d|20[0-2])\d(?:[ -]\d{1,2}){0,2}|19\d\d(?:0[1-9]|1[0-2])[0-3]\d")
 
 
 def _normalize_phone_text(text: str) -> str:
@@ -37,8 +38,9 @@ def _normalize_phone_text(text: str) -> str:
         phone = phone[label.end() :]
     refuse_identity_number(phone)
 
-    phone = _EXTENSION.sub("转", re.sub(r"(?<=\d)[.·](?=\d)", "-", phone))
-    prefixed_mobile = _DIALLED.fullmatch(phone)
+    phone = _DOT_BETWEEN_DIGITS.sub("-", phone)
+    phone = _EXTENSION_WORD.sub("转", phone)
+    prefixed_mobile = _PREFIXED_MOBILE.fullmatch(phone)
     return prefixed_mobile[1] if prefixed_mobile else phone
 
 
@@ -62,18 +64,20 @@ def clean_phone_number(text: str, stored: Container[str] = ()) -> str:
     if not phone:
         return ""
 
-    main_number = _CHINA.sub("", phone.partition("转")[0])
+    before_extension, _word, _extension = phone.partition("转")
+    main_number = _COUNTRY_CODE.sub("", before_extension)
     placeholders = {"text": phone[:40]}
-    if _TWO.search(main_number):
+    if _TWO_NUMBERS.search(main_number):
         raise Refusal(_("“%(text)s”似乎包含两个电话号码，请只填写一个。") % placeholders)
-    if _BORN.fullmatch(main_number):
+    if _BIRTH_DATE.fullmatch(main_number):
         raise Refusal(_("“%(text)s”似乎是出生年月，不是电话号码。") % placeholders)
-    if not _WRITTEN.fullmatch(phone) or len(extract_phone_digits(phone)) < 3:
+    if not _ALLOWED_FORM.fullmatch(phone) or len(extract_phone_digits(phone)) < 3:
         raise Refusal(_("电话号码只能填写数字，例如 13800001234 或 0571-88001234。"))
 
     digits = extract_phone_digits(main_number)
     # Up to six digits are a service number, not a mobile one.
-    if re.match(r"1[3-9]", digits) and len(digits) > 6 and len(digits) != 11:
+    starts_like_mobile = re.match(r"1[3-9]", digits) and len(digits) > 6
+    if starts_like_mobile and len(digits) != 11:
         raise Refusal(_("手机号码应为 11 位，“%(text)s”有 %(n)s 位，请核对。") % {**placeholders, "n": len(digits)})
 
     if not _is_possible_phone_number(main_number):
@@ -84,21 +88,22 @@ def clean_phone_number(text: str, stored: Container[str] = ()) -> str:
 
 def refuse_identity_number(text: str) -> None:
     """Refuse text that looks like an identity number, which must never be stored as a telephone number."""
-    if _IDENTITY.fullmatch(text.lower()):
+    if _IDENTITY_NUMBER.fullmatch(text.lower()):
         raise Refusal(_("填写的似乎是身份证号，请填写电话号码。"))
 
 
 def _is_possible_phone_number(number: str) -> bool:
     """Return whether a telephone number can exist; an extension may follow it after a dash."""
     digits = extract_phone_digits(number)
-    is_domestic = _LOCAL.fullmatch(digits) or _MOBILE.fullmatch(digits) or digits.startswith(_INVENTED)
-    if _SHORT.fullmatch(number) or (is_domestic and "+" not in number):
+    is_domestic = _LOCAL_LANDLINE.fullmatch(digits) or _MOBILE.fullmatch(digits) or digits.startswith(_INVENTED_PREFIX)
+    is_plain_domestic = is_domestic and "+" not in number
+    if _SHORT_NUMBER.fullmatch(number) or is_plain_domestic:
         return True
 
     import phonenumbers  # slow to load, and most numbers are mobile ones
 
     try:
-        city_service = _OF_A_CITY.fullmatch(number.lstrip("("))
+        city_service = _CITY_SERVICE_NUMBER.fullmatch(number.lstrip("("))
         if city_service:
             return phonenumbers.is_valid_short_number(phonenumbers.parse(city_service[1], "CN"))
         if phonenumbers.is_valid_number(phonenumbers.parse(number, "CN")):
@@ -107,16 +112,17 @@ def _is_possible_phone_number(number: str) -> bool:
         return False
 
     main_number, _dash, extension = number.rpartition("-")
-    return len(extract_phone_digits(main_number)) > 6 and len(extension) < 5 and _is_complete_landline(main_number)
+    may_have_extension = len(extract_phone_digits(main_number)) > 6 and len(extension) < 5
+    return may_have_extension and _is_complete_landline(main_number)
 
 
 def _is_complete_landline(number: str) -> bool:
     """Return whether the part before a supposed extension is a complete landline number."""
-    return (
-        not _MOBILE.fullmatch(extract_phone_digits(number))
-        and "-" not in number[5:]
-        and _is_possible_phone_number(number)
-    )
+    if _MOBILE.fullmatch(extract_phone_digits(number)):
+        return False
+
+    has_dash_after_area_code = "-" in number[5:]  # an area code with its dash has at most five characters
+    return not has_dash_after_area_code and _is_possible_phone_number(number)
 
 
 def looks_like_phone_number(text: str) -> bool:
@@ -125,7 +131,7 @@ def looks_like_phone_number(text: str) -> bool:
     >>> [looks_like_phone_number(text) for text in ("138 0000 1234", "（0571）88001234", "3-201", "３幢的老李")]
     [True, True, False, False]
     """
-    return len(text) <= LONGEST and _NOTHING_ELSE.fullmatch(normalize_input(text)) is not None
+    return len(text) <= LONGEST and _ONLY_A_NUMBER.fullmatch(normalize_input(text)) is not None
 
 
 def parse_phone_search(text: str) -> str:
@@ -140,14 +146,16 @@ def parse_phone_search(text: str) -> str:
     >>> parse_phone_search("王桂芳"), parse_phone_search("3-201"), parse_phone_search("0571-88001234转801")
     ('', '', '057188001234')
     """
-    normalized_text = convert_chinese_numerals(normalize_input(text[: LONGEST + 1]).replace("幺", "一"))
-    main_number = _EXTENSION.sub("转", normalized_text).partition("转")[0]
-    main_number = re.sub(r"(?<=\d)[.·](?=\d)", "-", main_number)
+    capped_text = text[: LONGEST + 1]  # one more, so that an overlong text is still seen to be too long
+    normalized_text = convert_chinese_numerals(normalize_input(capped_text).replace("幺", "一"))
+    main_number, _word, _extension = _EXTENSION_WORD.sub("转", normalized_text).partition("转")
+    main_number = _DOT_BETWEEN_DIGITS.sub("-", main_number)
     if not looks_like_phone_number(main_number):
         return ""
 
     digits = extract_phone_digits(main_number)
-    return digits[2:] if re.fullmatch(r"861[3-9]\d{9}", digits) else digits
+    is_mobile_with_country_code = re.fullmatch(r"861[3-9]\d{9}", digits)
+    return digits.removeprefix("86") if is_mobile_with_country_code else digits
 
 
 def extract_phone_digits(text: str) -> str:
@@ -156,4 +164,6 @@ def extract_phone_digits(text: str) -> str:
     >>> extract_phone_digits("+86 138-0000-1234")
     '13800001234'
     """
-    return text if _MOBILE.fullmatch(text) else re.sub(r"\D+", "", _CHINA.sub("", text))
+    if _MOBILE.fullmatch(text):
+        return text
+    return re.sub(r"\D+", "", _COUNTRY_CODE.sub("", text))

@@ -20,9 +20,9 @@ _PHONE = re.compile(
 )
 _GLUED_PHONE = re.compile(r"(?<=\d)(?=1[3-9]\d{9}(?!\d))")
 _BROKEN_PHONE = re.compile(r"\d{7,}[\dxX*….]*|1[3-9]\d[\d ]*[*xX…]+[\d*xX….]*|1[3-9]\d\.{3,}")
-_PART = rf"(?:[A-Za-z]?\d{{1,4}}|{SPOKEN}{{1,4}})"
+_DOOR_PART = rf"(?:[A-Za-z]?\d{{1,4}}|{SPOKEN}{{1,4}})"
 _DOOR = re.compile(
-    rf"(?:[A-Za-z]|{_PART}) ?(?:号楼|[幢栋棟座组队#])(?: ?-?{_PART} ?(?:单元|门))?"
+    rf"(?:[A-Za-z]|{_DOOR_PART}) ?(?:号楼|[幢栋棟座组队#])(?: ?-?{_DOOR_PART} ?(?:单元|门))?"
     rf"(?: ?-?\d{{1,4}}(?:-\d{{2,4}})?(?![\d人位个大岁])[室号]?"
     rf"|{SPOKEN}{{1,4}}[室号]|{SPOKEN}{{1,2}}[零〇][一二三四五六七八九])?"
     r"|[A-Za-z]?\d{1,3}(?:[-/~_.]\d{1,2})?[-/~_.]\d{3,4}室?"
@@ -40,6 +40,7 @@ _MEASURE = re.compile(
     rf"|第(?:\d{{1,2}}|{SPOKEN}{{1,2}})[场期批班次节轮个天]|{SPOKEN}{{1,2}}个(?:小时|月)"
     r"|(?<=[A-Za-z]{2})_?\d{1,6}(?![\d幢栋号#人位-])"
 )
+_LONE_DIGIT = re.compile(r"(?<![\w.:-])([1-9])(?![\w.:-])")
 _BARE_AGE = re.compile(r"(?<![\w.:+×*-])[3-9]\d(?![\w.:-])")  # no party is that large
 _ADULT = "(?:大人|成人|老人|家长)"
 _CHILD = "(?:小朋友|小孩子?|孩子|儿童|宝宝|娃)"
@@ -48,15 +49,15 @@ _ADULTS_AND_CHILDREN = re.compile(
     rf"|{_COUNT} ?[个位名]?{_CHILD}[\s,、+和加]*{_COUNT} ?[个位名]?{_ADULT}"
     rf"|{_ADULT} ?{_COUNT}[个位名人]?[ ,、+]*{_CHILD} ?{_COUNT}[个位名人]?"
 )
-_MORE = re.compile(
+_COMPANION_COUNT = re.compile(
     rf"(?:\+|{_NOT_IN_A_NAME}[加带]) ?{_COUNT} ?(?:[个位名]?(?:人|孩子|小孩|娃|朋友|家属)|[个位名]|(?![一-鿿\d]))"
 )
-_TOTAL = re.compile(
+_STATED_TOTAL = re.compile(
     rf"(?:一?共 ?|一家|报名? ?|(?=\d)|{_NOT_IN_A_NAME}){_COUNT} ?"
     r"(?:个?名额|个人|个?大人|[人位名口个]|张?票|张(?![一-鿿]))"
     r"|(?:[×xX*✖]|人数:?) ?(\d{1,2})(?!\d)"
 )
-_PAIR = re.compile(
+_ONE_COMPANION = re.compile(
     r"夫妻俩?|夫妇俩?|老?两口子?|(?:母女|母子|父女|父子|祖孙|姐妹)俩?|"
     r"(?:\+|[带和及与跟携]着?) ?"
     r"(?:小?外?孙[子女]?|孩子|小孩|娃|宝宝|老伴儿?|爱人|家属|老公|老婆|女儿|儿子|妈妈|爸爸|朋友)"
@@ -80,16 +81,16 @@ _FILLER = re.compile(
     r"(?<!\S)我[也要]?(?:报名|参加|[去来]?(?!\S))|报名|(?:准时)?参加|已报名?|已[缴交付]费?|收到|谢谢|本人|联系电话|电话|手机号?|姓名"
     r"|门牌号?|房号|[住地]址|人数|\[[^\]]{1,4}\]|[\u115f\u1160]"  # the last two make a nickname look empty
 )
-_WORD = re.compile(r"[^\W\d_]+(?:[·•][^\W\d_]+)*")
+_RUN_OF_LETTERS = re.compile(r"[^\W\d_]+(?:[·•][^\W\d_]+)*")
 _SPACED_NAME = re.compile(r"(?<!\S)([一-鿿]) ([一-鿿])(?: ([一-鿿]))?(?![一-鿿])")
 _PLACEHOLDER = re.compile(r"某某|(?<![\dA-Za-z×])[xX×]{2,}(?![A-Za-z\d])|同上|楼上")
 # The commonest family names, to tell a second person on a line from a nickname or a remark.
-_NAME = re.compile(f"(?:欧阳|司马|上官|诸葛|[{PLAIN_SURNAMES}{EVERYDAY_SURNAMES}])[一-鿿]{{1,2}}")
+_FULL_NAME = re.compile(f"(?:欧阳|司马|上官|诸葛|[{PLAIN_SURNAMES}{EVERYDAY_SURNAMES}])[一-鿿]{{1,2}}")
 _JOINED_WORDS = re.compile(r"([^\W\d_]+) ?([、&+]) ?(?=([^\W\d_]+))")
-_TITLED = re.compile(
+_FORM_OF_ADDRESS = re.compile(
     r"[老小阿].|.{1,3}(?:阿姨|大[妈爷叔伯姐哥]|奶奶|爷爷|师傅|老师|先生|女士|妈妈?|爸爸?|[叔伯姐哥姨婶])"
 )
-_AND = re.compile(r"[、,/&+]|(?<=[一-鿿]{2}) ?[和与跟及] ?(?=[一-鿿]{2})")
+_NAME_SEPARATOR = re.compile(r"[、,/&+]|(?<=[一-鿿]{2}) ?[和与跟及] ?(?=[一-鿿]{2})")
 
 
 @dataclass(frozen=True)
@@ -128,26 +129,30 @@ def _sum_matched_numbers(match: re.Match[str] | None) -> int:
 def _extract_party_size(text: str) -> tuple[int, str]:
     """Return the party's size and the remaining text; a stated total wins over the sum of its parts."""
     family_match, text = _split_off_first_regex_match(_ADULTS_AND_CHILDREN, text)
-    companions_match, text = _split_off_first_regex_match(_MORE, text)
-    pair_match, text = _split_off_first_regex_match(_PAIR, text)
-    total_match, text = _split_off_first_regex_match(_TOTAL, text)
+    companions_match, text = _split_off_first_regex_match(_COMPANION_COUNT, text)
+    pair_match, text = _split_off_first_regex_match(_ONE_COMPANION, text)
+    total_match, text = _split_off_first_regex_match(_STATED_TOTAL, text)
     if total_match is None:
-        total_match, text = _split_off_first_regex_match(re.compile(r"(?<![\w.:-])([1-9])(?![\w.:-])"), text)
+        total_match, text = _split_off_first_regex_match(_LONE_DIGIT, text)
 
-    stated_total = _sum_matched_numbers(total_match)
+    if stated_total := _sum_matched_numbers(total_match):
+        return stated_total, text
+
     family_size = _sum_matched_numbers(family_match) or 1
-    companion_count = _sum_matched_numbers(companions_match) + bool(pair_match)
-    return stated_total or family_size + companion_count, text
+    companion_count = _sum_matched_numbers(companions_match)
+    if pair_match:
+        companion_count += 1
+    return family_size + companion_count, text
 
 
 def looks_like_full_name(word: str) -> bool:
     """Return whether a word is a common Chinese surname followed by one or two characters."""
-    return _NAME.fullmatch(word) is not None
+    return _FULL_NAME.fullmatch(word) is not None
 
 
 def starts_with_surname(word: str) -> bool:
     """Return whether a word begins with a common Chinese surname and at least one more character."""
-    return _NAME.match(word) is not None
+    return _FULL_NAME.match(word) is not None
 
 
 def _list_numbers_in_text(text: str) -> list[str]:
@@ -170,17 +175,20 @@ def _extract_door_number(text: str) -> tuple[str, str]:
 def _split_name_words(text: str) -> tuple[tuple[str, ...], bool]:
     """Return a sign-up line's words, and whether they are several names joined by 、 or 和."""
     text = _SPACED_NAME.sub(r"\1\2\3", _FILLER.sub(" ", text))
-    parts = [part.strip() for part in _AND.split(text) if part.strip()]
-    words = tuple(dict.fromkeys(_WORD.findall(" ".join(parts))))
-    if len(parts) > 1 and sum(bool(_NAME.fullmatch(word)) for word in words) > 1:
+    parts = [part.strip() for part in _NAME_SEPARATOR.split(text) if part.strip()]
+    words = tuple(dict.fromkeys(_RUN_OF_LETTERS.findall(" ".join(parts))))
+    full_names = [word for word in words if _FULL_NAME.fullmatch(word)]
+    if len(parts) > 1 and len(full_names) > 1:
         return words, True
-    return tuple(dict.fromkeys(_WORD.findall(text))), False
+
+    unsplit_words = tuple(dict.fromkeys(_RUN_OF_LETTERS.findall(text)))
+    return unsplit_words, False
 
 
 def _find_joined_words(text: str, line: str, door: str) -> frozenset[str]:
     """Return the words that a sign ties together, unless it parts all the line's fields, as in 3-201+张三+上午."""
     door_match = re.search(rf"(\S?) ?{re.escape(door)} ?(\S?)", line) if door else None
-    separators = door_match.groups() if door_match else ()
+    separators = door_match.groups() if door_match else ()  # the signs before and after the door
     pairs = [(left, right) for left, sign, right in _JOINED_WORDS.findall(text) if sign not in separators]
     return frozenset(word for pair in pairs for word in pair)
 
@@ -197,8 +205,13 @@ def choose_written_name(party: SignUpParty, known_names: Sequence[str] = ()) -> 
         return " ".join(party.words)
 
     matching_names = [name for name in known_names if any(name in word for word in party.words)]
-    likely_names = [word for word in party.words if may_be_personal_name(word) or _TITLED.fullmatch(word)]
-    return "、".join(dict.fromkeys(matching_names or likely_names or party.words[:1]))
+    if matching_names:
+        return "、".join(dict.fromkeys(matching_names))
+
+    likely_names = [word for word in party.words if may_be_personal_name(word) or _FORM_OF_ADDRESS.fullmatch(word)]
+    if likely_names:
+        return "、".join(dict.fromkeys(likely_names))
+    return party.words[0] if party.words else ""
 
 
 def parse_sign_up_line(line: str) -> SignUpParty:
@@ -224,12 +237,14 @@ def parse_sign_up_line(line: str) -> SignUpParty:
 
     withdrawal_match, text = _split_off_first_regex_match(_WITHDRAWN, text)
     door, text = _extract_door_number(_MEASURE.sub(" ", text))
-    if re.search(r"\d{3}", door):
+    has_flat_number = re.search(r"\d{3}", door)
+    if has_flat_number:
         text = _BARE_AGE.sub(" ", text)
 
-    size, text = _extract_party_size(re.sub(r"(?<!\d)1[3-9]\d$", "", text))  # what is left of 138…
+    text = re.sub(r"(?<!\d)1[3-9]\d$", "", text)  # what is left of 138…
+    size, text = _extract_party_size(text)
     words, lists_several_names = _split_name_words(text)
-    names = tuple(word for word in words if _NAME.fullmatch(word) or may_be_personal_name(word))
+    names = tuple(word for word in words if _FULL_NAME.fullmatch(word) or may_be_personal_name(word))
     if lists_several_names:
         size = max(size, sum(map(may_be_personal_name, names)))
 
@@ -237,9 +252,10 @@ def parse_sign_up_line(line: str) -> SignUpParty:
     doubt_match = withdrawal_match or _PLACEHOLDER.search(text) or _HESITANT.search(text)
     if doubt_match:
         doubt = _("内容含“%(word)s”。") % {"word": doubt_match[0]}
-    elif re.search(r"(?<![A-Za-z\d])\d", text):
+    elif re.search(r"(?<![A-Za-z\d])\d", text):  # a number that no step has explained
         doubt = _("有数字无法识别，请核对门牌和人数。")
 
+    several_names = names if len(names) > 1 else ()
     return SignUpParty(
         words=words,
         door=door,
@@ -247,7 +263,7 @@ def parse_sign_up_line(line: str) -> SignUpParty:
         size=size,
         for_another=bool(_FOR_ANOTHER.search(" ".join(words))),
         doubt=doubt,
-        names=names if len(names) > 1 else (),
+        names=several_names,
         withdrawn=bool(withdrawal_match),
         joined=_find_joined_words(_FILLER.sub(" ", text), line, door),
     )

@@ -28,9 +28,11 @@ _GIVEN_NAME_ENDINGS = (
     "民林生龙海山江福贵祥德忠成良根发富财宝金才荣兴旺顺康庆喜寿松柏森东亮光文武志义仁礼智信新建立胜利永安清泉河洪源浩宇轩然"
     "博睿泽豪俊凯磊鑫毅锋健彬阳洋晨辰旭昊航翔帆瑞恒远达权全友元雄兵虎彪坤炳昌盛培贤学铭哲川栋威聪乐雨星"
 )
-_COMMON_SHAPE = re.compile(f"(?:欧阳|司马|上官|诸葛|[{PLAIN_SURNAMES}])[一-鿿]{{1,2}}")
-_LIKELY_SHAPE = re.compile(f"(?:[{EVERYDAY_SURNAMES}][一-鿿]?|[{_RARE_SURNAMES}][一-鿿])[{_GIVEN_NAME_ENDINGS}]")
-_COMPANY = re.compile(
+_NAME_WITH_PLAIN_SURNAME = re.compile(f"(?:欧阳|司马|上官|诸葛|[{PLAIN_SURNAMES}])[一-鿿]{{1,2}}")
+_NAME_WITH_TYPICAL_ENDING = re.compile(
+    f"(?:[{EVERYDAY_SURNAMES}][一-鿿]?|[{_RARE_SURNAMES}][一-鿿])[{_GIVEN_NAME_ENDINGS}]"
+)
+_ACCOMPANYING_WORDS = re.compile(
     r"^[和跟与及同带携陪领送加]|(?<![自已不])带|陪|一[起同块]|同[行去来]|还有|另|[们俩仨]|[全一]家|等人?$|^[的之]|^家$"
     r"|[两二三四五六七八九几多双][人位名口个张份]"
 )
@@ -47,11 +49,13 @@ def may_be_personal_name(word: str) -> bool:
     >>> [may_be_personal_name(word) for word in ("张小宝", "高明", "闻秀菊", "高血压", "楼道长", "周六")]
     [True, True, True, False, False, False]
     """
-    return bool(_COMMON_SHAPE.fullmatch(word) or _LIKELY_SHAPE.fullmatch(word)) or "·" in word or "•" in word
+    if _NAME_WITH_PLAIN_SURNAME.fullmatch(word) or _NAME_WITH_TYPICAL_ENDING.fullmatch(word):
+        return True
+    return "·" in word or "•" in word  # as in 阿依古丽·买买提
 
 
 def mentions_company(word: str, *, follows_name: bool) -> bool:
     """Return whether a word beside a name says that somebody else comes too, or instead."""
     if follows_name:
-        return bool(_COMPANY.search(word) or _PERSON_NOUN.search(word))
+        return bool(_ACCOMPANYING_WORDS.search(word) or _PERSON_NOUN.search(word))
     return bool(_LEADS_TO_A_NAME.search(word))

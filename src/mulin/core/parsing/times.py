@@ -65,7 +65,9 @@ class ParsedTime:
 
 def _parse_minutes(text: str) -> int:
     """Parse minutes written in digits or as 半, 1刻 or 3刻; no text means zero."""
-    return _QUARTERS.get(text) or int(text or 0)
+    if text in _QUARTERS:
+        return _QUARTERS[text]
+    return int(text) if text else 0
 
 
 def match_time_of_day(written: str) -> ParsedTime | None:
@@ -79,8 +81,10 @@ def match_time_of_day(written: str) -> ParsedTime | None:
         return None
 
     compact_text = in_digits.replace(" ", "")
-    match = next(filter(None, (pattern.fullmatch(compact_text) for pattern in _FORMS)), None)
-    if match is None:
+    for pattern in _FORMS:
+        if match := pattern.fullmatch(compact_text):
+            break
+    else:
         return None
 
     parts = {name: part for name, part in match.groupdict().items() if part}
@@ -96,7 +100,9 @@ def match_time_of_day(written: str) -> ParsedTime | None:
     if not timedelta() <= after_midnight <= WHOLE_DAY:
         return None
 
-    is_certain = bool({"half", "after", "second"} & parts.keys()) or parts["hour"][0] == "0" or hour > 12
+    has_day_part_or_seconds = bool({"half", "after", "second"} & parts.keys())
+    has_leading_zero = parts["hour"].startswith("0")
+    is_certain = has_day_part_or_seconds or has_leading_zero or hour > 12
     is_spoken = "spoken" in parts
     last_doubtful_hour = LAST_DOUBTFUL_SPOKEN if is_spoken else LAST_DOUBTFUL_WRITTEN
     is_doubtful = not is_certain and hour <= last_doubtful_hour
@@ -107,7 +113,8 @@ def _to_24_hour(parts: dict[str, str]) -> int | None:
     """Return the hour on a 24-hour clock, or None if the named part of the day has no such hour."""
     hour = int(parts["hour"])
     day_parts = [parts[name] for name in ("half", "after") if name in parts]
-    if hour == 12 and ("am" in day_parts or ("上午" in day_parts and "second" in parts)):  # programs write midnight so
+    is_program_morning = "am" in day_parts or ("上午" in day_parts and "second" in parts)
+    if hour == 12 and is_program_morning:  # programs write midnight as 12 am or 上午 12:00:00
         return 0
 
     may_be_afternoon = 0 < hour <= 12 or "pm" in day_parts or "下午" in day_parts
@@ -136,6 +143,8 @@ def parse_time_of_day(text: str, *, twenty_four: bool = False) -> time:
         raise build_invalid_input_refusal(_("无法识别时间“%(text)s”，请按 08:05 的格式填写。"), text)
     if parsed_time.after_midnight == WHOLE_DAY:
         raise build_invalid_input_refusal(_("“%(text)s”即次日零点，请填写 00:00。"), text)
-    if parsed_time.doubtful and (parsed_time.spoken or not twenty_four):
+
+    is_known_24_hour = twenty_four and not parsed_time.spoken
+    if parsed_time.doubtful and not is_known_24_hour:
         raise build_am_pm_refusal(parsed_time, text)
     return parsed_time.time

@@ -26,14 +26,25 @@ def compute_age(person: HasBirthDate, day: date) -> int | None:
     """Return a person's age on a day; with only a birth year, the age reached in that year."""
     if person.birth_date:
         born = person.birth_date
-        return day.year - born.year - ((day.month, day.day) < (born.month, born.day))
+        age = day.year - born.year
+        birthday_is_later = (day.month, day.day) < (born.month, born.day)
+        return age - 1 if birthday_is_later else age
     return None if person.birth_year is None else day.year - person.birth_year
+
+
+def _is_last_day_of_year(day: date) -> bool:
+    """Return whether everybody has had this year's birthday by a day."""
+    return (day.month, day.day) == (12, 31)
 
 
 def has_reached_age(person: HasBirthDate, age: int, day: date) -> bool | None:
     """Return whether a person has reached an age on a day; None if the known birth data cannot tell."""
     age_on_day = compute_age(person, day)
-    if age_on_day is None or (age_on_day == age and not person.birth_date and (day.month, day.day) != (12, 31)):
+    if age_on_day is None:
+        return None
+
+    is_age_exact = person.birth_date or _is_last_day_of_year(day)
+    if age_on_day == age and not is_age_exact:
         return None
     return age_on_day >= age
 
@@ -46,7 +57,7 @@ def compute_latest_birth_date(age: int, day: date) -> date:
 def build_min_age_filter(age: int, day: date) -> Q:
     """Return a `Q` for people who have certainly reached an age on a day."""
     latest_birth_date = compute_latest_birth_date(age, day)
-    latest_birth_year = latest_birth_date.year if (day.month, day.day) == (12, 31) else latest_birth_date.year - 1
+    latest_birth_year = latest_birth_date.year if _is_last_day_of_year(day) else latest_birth_date.year - 1
     return Q(birth_date__lte=latest_birth_date) | Q(birth_date=None, birth_year__lte=latest_birth_year)
 
 

@@ -39,19 +39,23 @@ def list_resident_badges(
     kinds = mark_kinds.list_visible_resident_mark_kinds(viewer) if people else []
     marks_by_person = read_resident_marks(people, viewer=viewer, purpose=PURPOSE, now=now, on=day) if kinds else {}
 
+    flag_kinds = [kind for kind in kinds if kind.is_flag]
     badges_by_code = {
         kind.code: Badge(rank, kind.title, TONES.get(kind.code, ""), Condition("mark", (kind.code,)))
-        for rank, kind in enumerate(kind for kind in kinds if kind.is_flag)
+        for rank, kind in enumerate(flag_kinds)
     }
-    very_old_badge = Badge(len(badges_by_code), _("高龄"), "gold", Condition("age", (str(VERY_OLD),)))
+    next_rank = len(badges_by_code)
+    very_old_badge = Badge(next_rank, _("高龄"), tone="gold", condition=Condition("age", (str(VERY_OLD),)))
     newcomer_badge = Badge(
-        len(badges_by_code) + 1, str(HukouKind.NEWCOMER.label), "", Condition("hukou", (HukouKind.NEWCOMER.value,))
+        next_rank + 1, str(HukouKind.NEWCOMER.label), tone="", condition=Condition("hukou", (HukouKind.NEWCOMER.value,))
     )
 
     badges_by_person = {}
     for person in people:
         badges = [badges_by_code[code] for code in marks_by_person.get(person.pk, {}) if code in badges_by_code]
-        if not person.left_on and (compute_age(person, day or to_local_date(now)) or 0) >= VERY_OLD:
+        age = compute_age(person, day or to_local_date(now))
+        is_very_old = age is not None and age >= VERY_OLD
+        if is_very_old and not person.left_on:
             badges.append(very_old_badge)
         if person.hukou_kind == HukouKind.NEWCOMER:
             badges.append(newcomer_badge)

@@ -23,7 +23,9 @@ from mulin.core.workbench import CellEditor
 
 def _get_editable_resident(person: Person, viewer: Viewer, verb: str) -> Person | None:
     may_edit = viewer.can("people.edit", person.place_path) and viewer.can(verb, person.place_path)
-    return person if may_edit and person.left_on is None else None
+    if may_edit and person.left_on is None:
+        return person
+    return None
 
 
 def build_detail_editor(fact: Fact, viewer: Viewer) -> CellEditor:
@@ -52,7 +54,8 @@ def build_mark_editor(kind: MarkKind, viewer: Viewer) -> CellEditor:
     def write_mark(person: Person, value: str) -> None:
         set_resident_column(person=person, kind=kind.code, value=value, by=viewer, now=timezone.now())
 
-    return CellEditor(get_subject, read_mark, write_mark, [(YES, _("是"))] if kind.is_flag else (), LONGEST_VALUE)
+    choices = [(YES, _("是"))] if kind.is_flag else ()
+    return CellEditor(get_subject, read_mark, write_mark, choices, LONGEST_VALUE)
 
 
 def build_door_use_editor(get_door: Callable[[Any], Place | None], viewer: Viewer) -> CellEditor:
@@ -60,7 +63,9 @@ def build_door_use_editor(get_door: Callable[[Any], Place | None], viewer: Viewe
 
     def get_subject(row: Any) -> Place | None:
         door = get_door(row)
-        return door if door and door.kind == Kind.DOOR and viewer.can("people.edit", door.path) else None
+        if not door or door.kind != Kind.DOOR:
+            return None
+        return door if viewer.can("people.edit", door.path) else None
 
     return CellEditor(
         subject=get_subject,

@@ -73,20 +73,21 @@ class Correction:
 
 def _require_identity_proof(person: Person, proof: str, delegate: Person | None, by: Viewer, now: datetime) -> None:
     is_self = bool(by.person) and by.person == str(person.uuid)
-    if proof not in Proof.values or (is_self and proof != Proof.CARD):
+    allowed_proofs = [Proof.CARD.value] if is_self else Proof.values
+    if proof not in allowed_proofs:
         raise Refusal(_("请选择身份核验方式。"))
 
     today = to_local_date(now)
     consent_facts = load_person_consent_data(person)
-    if (proof == Proof.DELEGATE) != (delegate is not None):
+    needs_delegate = proof == Proof.DELEGATE
+    has_delegate = delegate is not None
+    if needs_delegate != has_delegate:
         raise Refusal(_("由受托人办理的，请选择受托人；本人办理的，无需选择。"))
     if delegate is not None and not consent.may_act_as_delegate(consent_facts, str(delegate.uuid), RIGHTS, today):
         raise Refusal(_("%(name)s 目前未获委托办理此项，请先登记委托代办。") % {"name": delegate.name})
-    if (
-        delegate is None
-        and proof != Proof.KIN
-        and consent.may_be_under_14(consent_facts.birth_year, today, consent_facts.birth_date)
-    ):
+
+    asks_alone = not has_delegate and proof != Proof.KIN
+    if asks_alone and consent.may_be_under_14(consent_facts.birth_year, today, consent_facts.birth_date):
         raise Refusal(_("未满十四周岁须由监护人申请，请先将监护人登记为受托人。"))
 
 
@@ -113,22 +114,27 @@ def create_data_request(
     _require_self_or_editor(by, person)
     if kind not in Kind.values or channel not in Channel.values:
         raise Refusal(_("请选择申请类别：副本、更正或删除。"))
-    if (kind == Kind.CORRECTION) != (wrong is not None):
+    needs_correction = kind == Kind.CORRECTION
+    has_correction = wrong is not None
+    if needs_correction != has_correction:
         raise Refusal(_("请填写更正项目和正确内容。"))
     _require_identity_proof(person, proof, delegate, by, now)
 
     text = _clean_correction(wrong).to_json() if wrong else collapse_whitespace(note)[:LONGEST]
     is_self = by.person == str(person.uuid)
-    with write_to_register(by=by, now=now, on_behalf_of="" if is_self else str(person.uuid)) as writer:
+    on_behalf_of = "" if is_self else str(person.uuid)
+    with write_to_register(by=by, now=now, on_behalf_of=on_behalf_of) as writer:
         earlier_uuid = idempotency.claim_form_token(key, now=now)
         if earlier_uuid is not None:
             return DataRequest.objects.select_related("thread").get(uuid=earlier_uuid)
 
         community = find_community_of_path(person.place_path)
+        street_code, *_lower_codes = person.place_path.split("/")
+        place_code = community.code if community else street_code
         due_on = to_local_date(now) + timedelta(days=ANSWER_DAYS)
         thread = writer.open_thread(
             kind=KIND,
-            place_code=community.code if community else person.place_path.split("/")[0],
+            place_code=place_code,
             place_path=get_community_path(person.place_path) or person.place_path,
             state=State.OPEN,
             year=to_local_date(now).year,
@@ -150,6 +156,7 @@ def create_data_request(
             recorded_by=by.ref,
         )
 
+        delegate_uuid = str(delegate.uuid) if delegate else ""
         writer.add_entry(
             thread,
             "rights.asked",
@@ -157,7 +164,7 @@ def create_data_request(
                 "kind": kind,
                 "channel": channel,
                 "proof": proof,
-                "delegate": str(delegate.uuid) if delegate else "",
+                "delegate": delegate_uuid,
                 "due": due_on.isoformat(),
                 "words": reference,
             },
@@ -180,7 +187,7 @@ def _clean_correction(correction: Correction) -> Correction:
 def _answer_open_request(
     request: DataRequest, kind: str, verb: str, by: Viewer, now: datetime
 ) -> Iterator[tuple[RegisterWriter, DataRequest]]:
-    """Lock and yield an open data request of the given kind, and save it as answered when the block ends."""
+    """Lock and yield an open data request of the given kind ("" for any), and save it as answered afterwards."""
     require_permission_at(by, verb, request.place_path)
 
     with write_to_register(by=by, now=now) as writer:
@@ -188,7 +195,8 @@ def _answer_open_request(
         current = DataRequest.objects.select_related("thread", "words", "person__place").get(pk=request.pk)
         if current.state != State.OPEN:
             raise Refusal(_("该申请已答复。"))
-        if current.person is None or (kind and current.kind != kind):
+        is_other_kind = kind and current.kind != kind
+        if current.person is None or is_other_kind:
             raise Http404
 
         writer.on_behalf_of = str(current.person.uuid)
@@ -272,18 +280,12 @@ def grant_erasure_request(*, request: DataRequest, by: Viewer, now: datetime) ->
             current.words.refresh_from_db()
 
         current.state = State.DONE
-        current.result = json.dumps(
-            [
-                {
-                    "part": erasure.holding.name,
-                    "gone": erasure.done.gone,
-                    "kept": [list(pair) for pair in erasure.done.kept],
-                }
-                for erasure in erasures
-                if erasure.done.gone or erasure.done.kept
-            ],
-            ensure_ascii=False,
-        )
+        summaries = []
+        for erasure in erasures:
+            if erasure.done.gone or erasure.done.kept:
+                kept = [list(pair) for pair in erasure.done.kept]
+                summaries.append({"part": erasure.holding.name, "gone": erasure.done.gone, "kept": kept})
+        current.result = json.dumps(summaries, ensure_ascii=False)
 
         erased_count = sum(erasure.done.gone for erasure in erasures)
         kept_count = sum(count for erasure in erasures for count, _reason in erasure.done.kept)

@@ -80,13 +80,18 @@ def move_household_members(
         movers = _lock_current_residents(people, by)
         old_community = get_community_path(movers[0].place_path)
         old_households = {mover.household for mover in movers if mover.household}
-        hosts = list_current_residents().filter(household=joins).exclude(pk__in=[mover.pk for mover in movers])
-        require_single_head([*relations.values(), *(hosts.values_list("relation", flat=True) if joins else ())])
+
+        new_relations = list(relations.values())
+        if joins:
+            hosts = list_current_residents().filter(household=joins).exclude(pk__in=[mover.pk for mover in movers])
+            new_relations += hosts.values_list("relation", flat=True)
+        require_single_head(new_relations)
 
         household = joins or _get_or_create_empty_household(to)
         relocate_people(movers, to, household, relations, now)
+        successor = None if joins else household
         for old_household in old_households - {household}:
-            _close_emptied_household(old_household, None if joins else household)
+            _close_emptied_household(old_household, successor)
 
         if to.kind in COMMUNITIES and to.path != old_community:
             for mover in movers:
@@ -126,7 +131,8 @@ def update_household(
     require_single_head(relations.values())
     new_number = clean_unencrypted_text(number, LONGEST_NUMBER)
     neighbours = Household.objects.filter(door=household.door_id).exclude(pk=household.pk)
-    require(not new_number or not neighbours.filter(number=new_number).exists(), _("该门牌下已有其他家庭使用此户号。"))
+    is_number_taken = new_number and neighbours.filter(number=new_number).exists()
+    require(not is_number_taken, _("该门牌下已有其他家庭使用此户号。"))
 
     with transaction.atomic():
         members = _lock_current_residents(relations, by)
@@ -138,7 +144,8 @@ def update_household(
         for person, relation in relations.items():
             update_personal_details(person=person, values={"relation": relation}, by=by, now=now)
         for person, is_alone in lives_alone.items():
-            set_resident_column(person=person, kind=mark_kinds.ALONE, value=YES if is_alone else "", by=by, now=now)
+            value = YES if is_alone else ""
+            set_resident_column(person=person, kind=mark_kinds.ALONE, value=value, by=by, now=now)
         RecordReview.objects.filter(person__in=members, reason__in=reviews.HOUSEHOLD_REASONS).delete()
 
 

@@ -32,10 +32,11 @@ def _validate_resident_mark_kind_name(name: str, path: str, by: Viewer) -> None:
         for other_name, other_path in kinds_in_use
         if other_path.startswith(path) or path.startswith(other_path)
     }
-    taken = build_name_key(name) in names_in_use or facts.find_fact_by_heading(
-        name, facts.list_facts(by, path, internal=True)
-    )
-    require(not taken, _("“%(name)s”已存在，无需重复添加。") % {"name": name})
+    message = _("“%(name)s”已存在，无需重复添加。") % {"name": name}
+    require(build_name_key(name) not in names_in_use, message)
+
+    fact_with_heading = facts.find_fact_by_heading(name, facts.list_facts(by, path, internal=True))
+    require(not fact_with_heading, message)
 
 
 def propose_resident_mark_kind(
@@ -137,8 +138,10 @@ def retire_resident_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> i
     with transaction.atomic():
         current = _lock_resident_mark_kind(kind)
         is_own_proposal = not current.approved_by and current.proposed_by == by.ref
-        require_permission_at(by, SENSITIVE if is_own_proposal else APPROVE, current.place_path)
+        verb = SENSITIVE if is_own_proposal else APPROVE
+        require_permission_at(by, verb, current.place_path)
 
         current.retired_at = now
         current.save(update_fields=["retired_at"])
-        return Mark.objects.filter(kind=current.code).delete()[0]
+        deleted_count, _counts_by_model = Mark.objects.filter(kind=current.code).delete()
+        return deleted_count

@@ -41,14 +41,15 @@ def move_person(*, person: Person, to: Place, by: Viewer, now: datetime, based_o
         require_residential_place(to)
         old_community = get_community_path(resident.place_path)
         stays = resident.place_id == to.pk
-        household = resident.household if stays and resident.household else get_or_create_household(to)
+        keeps_household = stays and resident.household
+        household = resident.household if keeps_household else get_or_create_household(to)
 
         resident.left_on = None
         resident.left_noted_at = None
         resident.save(update_fields=["left_on", "left_noted_at"])
         departures.record_return_of_departed_people([resident], by=by, now=now)
 
-        relocate_people([resident], to, household, {}, now)
+        relocate_people([resident], to, household, relations={}, now=now)
         if stays:  # the apps must also learn of a return to the same door
             publish_event(PeopleMoved((str(resident.uuid),), now))
         if to.kind in COMMUNITIES and to.path != old_community:
@@ -66,7 +67,7 @@ def undo_departure(
     require_permission_at(by, "people.edit", person.place_path)
 
     with transaction.atomic():
-        resident = lock_unchanged_person(person, "")
+        resident = lock_unchanged_person(person, based_on="")
         require(resident.left_on is not None, _("该居民当前登记为在住。"))
 
         noted_at = resident.left_noted_at
@@ -79,8 +80,8 @@ def undo_departure(
         if noted_at is not None:
             publish_event(PersonStayed(str(resident.uuid), noted_at, now))
 
-    for sentence in dict.fromkeys(warnings):
-        if report is not None:
+    if report is not None:
+        for sentence in dict.fromkeys(warnings):
             report(sentence)
     return resident
 
@@ -111,7 +112,8 @@ def record_departure(
         )
 
         # A corrected day keeps the first moment, by which `undo_departure` finds what ended.
-        resident.left_noted_at = (resident.left_on and resident.left_noted_at) or now
+        if not is_correction or resident.left_noted_at is None:
+            resident.left_noted_at = now
         resident.left_on = day
         resident.left_day_unknown = day_unknown
         resident.save(update_fields=["left_on", "left_noted_at", "left_day_unknown"])

@@ -61,6 +61,18 @@ def _describe_identity_number_conflicts(number: str, born: date | int | None, se
     return conflicts
 
 
+def _require_agreement_with_number(resident: Person, changed: list[str], stored_number: IdentityNumber) -> None:
+    """Refuse a changed birth date or sex that contradicts the identity number, if that can be decrypted."""
+    number = encryption.decrypt_identity_number(stored_number)
+    if not number:
+        return
+
+    born = resident.birth_date if "birth_date" in changed else None
+    sex = resident.sex if "sex" in changed else ""
+    if _describe_identity_number_conflicts(number, born, sex):
+        raise Disagreement(_("出生日期或性别与已登记的身份证号不一致，请核对。"))
+
+
 def update_personal_details(
     *,
     person: Person,
@@ -92,17 +104,15 @@ def update_personal_details(
         before = former_values.read_tracked_values(resident)
         for name in changed:
             setattr(resident, name, values[name])
-        clean_birth_date(resident.birth_date if "birth_date" in changed else None, now)
+        if "birth_date" in changed:
+            clean_birth_date(resident.birth_date, now)
         clean_ethnicity(resident.ethnicity)
         for fact in detail_facts:
             setattr(resident, fact.column, clean_detail(fact, getattr(resident, fact.column)))
 
         stored_number = IdentityNumber.objects.filter(person=resident).first()
-        if stored_number and not despite_number and (number := encryption.decrypt_identity_number(stored_number)):
-            born = resident.birth_date if "birth_date" in changed else None
-            sex = resident.sex if "sex" in changed else ""
-            if _describe_identity_number_conflicts(number, born, sex):
-                raise Disagreement(_("出生日期或性别与已登记的身份证号不一致，请核对。"))
+        if stored_number and not despite_number:
+            _require_agreement_with_number(resident, changed, stored_number)
 
         resident.save(update_fields=changed)
         former_values.record_corrections(resident, before, now)
@@ -127,7 +137,8 @@ def set_identity_number(*, person: Person, number: str, by: Viewer, now: datetim
             for person_id in find_people_by_identity_numbers([clean_number], viewer=by).get(clean_number, [])
             if person_id != resident.pk
         ]
-        if other := Person.objects.filter(pk__in=other_ids).select_related("place").order_by("pk").first():
+        other = Person.objects.filter(pk__in=other_ids).select_related("place").order_by("pk").first()
+        if other:
             message = _("该身份证号已登记在%(name)s（%(home)s）名下。如为同一人，请合并档案；否则请核对号码。")
             raise Refusal(message % {"name": other.name, "home": format_full_address(other.place)})
 
@@ -137,12 +148,14 @@ def set_identity_number(*, person: Person, number: str, by: Viewer, now: datetim
             raise Disagreement(" ".join(conflicts))
 
         set_columns = []
-        if resident.birth_date != born and (
-            right == NUMBER or not _describe_identity_number_conflicts(clean_number, recorded_birth, "")
-        ):
+        trusts_number = right == NUMBER
+        birth_conflicts = _describe_identity_number_conflicts(clean_number, recorded_birth, sex="")
+        takes_birth_date = trusts_number or not birth_conflicts
+        takes_sex = trusts_number or not resident.sex
+        if takes_birth_date and resident.birth_date != born:
             resident.birth_date = born
             set_columns.append("birth_date")
-        if resident.sex != sex and (right == NUMBER or not resident.sex):
+        if takes_sex and resident.sex != sex:
             resident.sex = sex
             set_columns.append("sex")
         resident.save(update_fields=set_columns)
