@@ -15,22 +15,20 @@ from tests.laws import meeting_cases
 from tests.laws.rule import Rule
 from tests.markup import compact_markup
 
-CITY, VILLAGE, CODE, PROPERTY, LAND, DECISIONS, BRANCH, COLLECTIVE = (
-    f"《{law}》第 {{}} 条".format
-    for law in (
-        "城市居民委员会组织法",
-        "村民委员会组织法",
-        "民法典",
-        "物业管理条例",
-        "自然资源听证规定",
-        "重大行政决策程序暂行条例",
-        "中国共产党支部工作条例（试行）",
-        "农村集体经济组织法",
-    )
-)
+# Each takes the number of an article and returns its citation.
+CITY = "《城市居民委员会组织法》第 {} 条".format
+VILLAGE = "《村民委员会组织法》第 {} 条".format
+CODE = "《民法典》第 {} 条".format
+PROPERTY = "《物业管理条例》第 {} 条".format
+LAND = "《自然资源听证规定》第 {} 条".format
+DECISIONS = "《重大行政决策程序暂行条例》第 {} 条".format
+BRANCH = "《中国共产党支部工作条例（试行）》第 {} 条".format
+COLLECTIVE = "《农村集体经济组织法》第 {} 条".format
 LOCAL = "本地规定"
 UNREAD = "未核对原文"
 NANTANG = "罗伯特议事规则的做法（不是法规）"
+
+# Codes of procedures, separated by spaces.
 ASSEMBLY = "assembly household_assembly"
 VILLAGERS = "village_assembly village_households"
 DELEGATES = "delegates yearly_appraisal"
@@ -40,9 +38,12 @@ OWNERS = "owners owners_major"
 MAJOR = "major_hearing land_hearing"
 SMALL = f"talk appraisal party_talk party_council party_appraisal supervisors {DELEGATES} {VILLAGE_DELEGATES} {GROUP}"
 MEMBERS = "member_assembly member_delegates"
+
 PRESENT = "在场有表决权人员超过一半"
 ENTITLED = "应到人员超过一半"
 
+# By a procedure's field: the codes of procedures, the figure as shown, its source, a case that is accepted and one that
+# is refused. The function of the field's name in `meeting_cases` says what a case is.
 TABLE = {
     "notice_days": [
         ("member_assembly", "提前 10 天", COLLECTIVE(27), 10, 9),
@@ -180,12 +181,12 @@ TABLE = {
 @pytest.mark.parametrize("code", [procedure.code for procedure in DEFAULT_PROCEDURES if not procedure.steps])
 def test_a_procedure_applies_and_shows_the_figures_of_the_table(code, client):
     procedure = get_procedure_in_force(code, meeting_cases.DAY)
-    rules = [
-        Rule(name, figure, source, getattr(meeting_cases, name), accepted, refused)
-        for name, rows in TABLE.items()
-        for codes, figure, source, accepted, refused in rows
-        if code in codes.split()
-    ]
+    rules = []
+    for name, rows in TABLE.items():
+        allows = getattr(meeting_cases, name)
+        for codes, figure, source, accepted, refused in rows:
+            if code in codes.split():
+                rules.append(Rule(name, figure, source, allows, accepted, refused))
 
     assert {rule.name for rule in rules} == {name for name in TABLE if getattr(procedure, name)}
 

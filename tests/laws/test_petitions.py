@@ -56,11 +56,13 @@ class Complaint:
         petitions.receive_petition(number=self.number, aside=aside, by=world.worker, now=NOON)
 
     def write(self, verb: str, day: int, days: int = 0) -> None:
+        """Issue a letter on that `day`; `days` is the length of an extension."""
         petitions.issue_petition_letter(
             number=self.number, verb=verb, text=TEXT, authority="区人民政府", days=days, by=self.by, now=later(days=day)
         )
 
     def send(self, verb: str, day: int, days: int = 0) -> Complaint:
+        """Issue a letter and deliver it the same day."""
         self.write(verb, day, days)
         petitions.record_petition_letter_delivery(
             number=self.number, on=to_local_date(later(days=day)), way="hand", by=self.by, now=later(days=day)
@@ -68,9 +70,11 @@ class Complaint:
         return self
 
     def in_time(self) -> bool:
-        return not build_petition_letters(load_thread_entries(self.voice.thread))[-1].late
+        last_letter = build_petition_letters(load_thread_entries(self.voice.thread))[-1]
+        return not last_letter.late
 
     def due(self) -> list[int]:
+        """Return the day on which each of its open tasks is due."""
         return [
             (task.due - to_local_date(NOON)).days
             for task in tasks.list_open_tasks(self.by, now=NOON)
@@ -83,19 +87,22 @@ def is_accepted_in_time(day: int, world: World) -> bool:
 
 
 def is_answered_in_time(day: int, world: World) -> bool:
-    return Complaint(world).send(ACCEPTED, 5).send(ANSWERED, 5 + day).in_time()
+    """`day` is counted from the acceptance."""
+    return Complaint(world).send(ACCEPTED, day=5).send(ANSWERED, day=5 + day).in_time()
 
 
 def allows_extension_to(total: int, world: World) -> bool:
-    complaint = Complaint(world).send(ACCEPTED, 0).send(EXTENDED, 60, 20)
+    """The 60 days are extended to 80, and then to `total`."""
+    complaint = Complaint(world).send(ACCEPTED, day=0).send(EXTENDED, day=60, days=20)
     try:
-        return complaint.send(EXTENDED, 80, total - 80).send(ANSWERED, total).in_time()
+        return complaint.send(EXTENDED, day=80, days=total - 80).send(ANSWERED, day=total).in_time()
     except Refusal:
         return False
 
 
 def is_reviewable_after(day: int, world: World) -> bool:
-    complaint = Complaint(world).send(ACCEPTED, 0).send(ANSWERED, 10)
+    """`day` is counted from the answer."""
+    complaint = Complaint(world).send(ACCEPTED, day=0).send(ANSWERED, day=10)
     state = compute_petition_state_from_entries(load_thread_entries(complaint.voice.thread))
     return to_local_date(later(days=10 + day)) <= state.review_by
 
@@ -126,24 +133,28 @@ def test_rule_holds_and_is_shown(rule: Rule, world: World) -> None:
 def test_task_stays_open_until_the_last_letter_is_delivered(world: World) -> None:
     undelivered_petition = Complaint(world)
     delivered_petition = Complaint(world)
-    undelivered_petition.write(DECLINED, 1)
+    undelivered_petition.write(DECLINED, day=1)
 
     assert undelivered_petition.due() == [15]
 
     with pytest.raises(Refusal, match="尚未送达"):
-        undelivered_petition.write(ANSWERED, 2)
-    assert delivered_petition.send(ACCEPTED, 3).due() == [63]
+        undelivered_petition.write(ANSWERED, day=2)
+
+    delivered_petition.send(ACCEPTED, day=3)
+    assert delivered_petition.due() == [63]  # 60 days after the acceptance
 
     with pytest.raises(Refusal, match="不能再延期"):
-        delivered_petition.write(EXTENDED, 64, 10)
-    assert delivered_petition.send(ANSWERED, 64).due() == []
-    assert [
-        notification.place_path for notification in Notification.objects.filter(number=delivered_petition.number)
-    ] == ["BG/"] * 3
+        delivered_petition.write(EXTENDED, day=64, days=10)
+
+    delivered_petition.send(ANSWERED, day=64)
+    assert delivered_petition.due() == []
+
+    notifications = Notification.objects.filter(number=delivered_petition.number)
+    assert [notification.place_path for notification in notifications] == ["BG/"] * 3
 
 
 def test_the_printed_decision_tells_the_right_to_review(world: World) -> None:
-    complaint = Complaint(world).send(ACCEPTED, 0).send(ANSWERED, 9)
+    complaint = Complaint(world).send(ACCEPTED, day=0).send(ANSWERED, day=9)
     address = f"/slip/{complaint.number}/petition/2.pdf"
     pdf = signed_in("office-1", "office", world.street).get(address).content
     printed = "".join(extract_pdf_text(pdf).split())
@@ -156,11 +167,12 @@ def test_the_printed_decision_tells_the_right_to_review(world: World) -> None:
 def test_neither_the_speaker_nor_staff_with_an_interest_handle_it(world: World) -> None:
     complaint = Complaint(world, "login:accused")
     accused = replace(world.clerk, ref="login:accused")
-    for viewer in (accused, replace(world.clerk, person=str(world.wang.uuid))):
+    speaker = replace(world.clerk, person=str(world.wang.uuid))
+    for viewer in (accused, speaker):
         complaint.by = viewer
         assert complaint.due() == []
         with pytest.raises(Http404):
-            complaint.write(ACCEPTED, 1)
+            complaint.write(ACCEPTED, day=1)
 
     assert not gate.filter_visible(Voice.objects.all(), accused, "search")
 
@@ -178,19 +190,28 @@ def test_local_limits_are_shorter_and_leave_earlier_complaints_alone(world: Worl
     earlier_petition = Complaint(world)
     arguments = {"starts_on": to_local_date(NOON), "source": "省里的办法", "by": world.clerk, "now": NOON}
     with pytest.raises(Refusal, match="只能缩短"):
-        petitions.set_petition_time_limits(limits=PetitionLimits(15, 61, 30), **arguments)
-    petitions.set_petition_time_limits(limits=PetitionLimits(15, 45, 30), **arguments)
+        petitions.set_petition_time_limits(
+            limits=PetitionLimits(tell_days=15, answer_days=61, extra_days=30), **arguments
+        )
+    petitions.set_petition_time_limits(limits=PetitionLimits(tell_days=15, answer_days=45, extra_days=30), **arguments)
 
-    assert (earlier_petition.send(ACCEPTED, 0).due(), Complaint(world).send(ACCEPTED, 0).due()) == ([60], [45])
+    earlier_petition.send(ACCEPTED, day=0)
+    assert earlier_petition.due() == [60]
+
+    later_petition = Complaint(world).send(ACCEPTED, day=0)
+    assert later_petition.due() == [45]
 
 
 def test_erasure_takes_the_letters_and_ends_the_task(world: World) -> None:
-    by_slip, by_request = (Complaint(world).send(ACCEPTED, 0) for _n in range(2))
+    by_slip = Complaint(world).send(ACCEPTED, day=0)
+    by_request = Complaint(world).send(ACCEPTED, day=0)
     intake.withdraw_voice(number=by_slip.number, by=Viewer(slips=frozenset({by_slip.number})), now=NOON, forget=True)
     erase_voice(Voice.objects.get(pk=by_request.voice.pk), by=SYSTEM, now=NOON)
 
     assert not Sealed.objects.filter(text=TEXT).exists()
-    assert by_slip.due() == by_request.due() == list(checks.run_integrity_checks()) == []
+    assert by_slip.due() == []
+    assert by_request.due() == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_verify_finds_a_moved_deadline(world: World) -> None:
@@ -201,7 +222,10 @@ def test_verify_finds_a_moved_deadline(world: World) -> None:
 
 def test_a_step_that_is_not_open_keeps_the_typed_words(world: World) -> None:
     fields = {"step": ANSWERED, "text": TEXT, "authority": "区人民政府"}
-    response = signed_in("office-1", "office", world.street).post(f"/desk/petitions/{Complaint(world).number}/", fields)
+    office = signed_in("office-1", "office", world.street)
+    number = Complaint(world).number
+
+    response = office.post(f"/desk/petitions/{number}/", fields)
 
     assert response.status_code == 422
     assert TEXT in response.text
@@ -213,8 +237,9 @@ def test_the_speaker_reads_its_stage_and_that_no_unit_sees_it(world: World) -> N
     Login.objects.filter(username="gh-worker").update(person=world.wang)
     for page in ("/", f"/slip/{number}/"):
         text = speaker.get(page).text
-        phrases = ("待告知是否受理", "已转其他部门", "单位能看到")
-        assert [phrase for phrase in phrases if phrase in text] == ["待告知是否受理"]
+        assert "待告知是否受理" in text
+        assert "已转其他部门" not in text
+        assert "单位能看到" not in text
 
 
 def test_call_lists_hide_the_petition_from_recused_staff() -> None:
@@ -224,6 +249,10 @@ def test_call_lists_hide_the_petition_from_recused_staff() -> None:
     number = Complaint(world, f"login:{login.uuid}").number
 
     for address in ("/desk/told/", "/desk/told/?save=csv", f"/desk/people/{world.wang.uuid}/?topic=notices"):
-        assert [number in client.get(address).getvalue().decode() for client in (accused, colleague)] == [False, True]
-    assert accused.post(f"/desk/told/{number}/", {"outcome": "told"}).status_code == 404
-    assert colleague.post(f"/desk/told/{number}/", {"outcome": "told"}).status_code == 302
+        assert number not in accused.get(address).getvalue().decode()
+        assert number in colleague.get(address).getvalue().decode()
+
+    accused_response = accused.post(f"/desk/told/{number}/", {"outcome": "told"})
+    colleague_response = colleague.post(f"/desk/told/{number}/", {"outcome": "told"})
+    assert accused_response.status_code == 404
+    assert colleague_response.status_code == 302

@@ -34,13 +34,15 @@ pytestmark = pytest.mark.django_db
 NOW = later(days=3)
 
 
-def build_step_check(step: Callable[..., object], refusal: str, *first: object) -> Callable[[object, World], bool]:
+def build_step_check(
+    step: Callable[..., object], refusal: str, *leading_arguments: object
+) -> Callable[[object, World], bool]:
     """Build a check of whether the step is accepted. A refusal for another reason fails the test."""
 
     def allows(case: object, world: World) -> bool:
         try:
             with transaction.atomic():
-                step(*first, case, world)
+                step(*leading_arguments, case, world)
         except Refusal as error:
             if refusal not in str(error):
                 raise
@@ -110,6 +112,7 @@ def is_reported(table_saved_on: date, world: World) -> bool:
 MEASURES = "志愿服务记录与证明出具办法"
 BEIJING = "北京市养老服务时间银行"
 NANJING = "南京市养老服务时间银行"
+# Each rule: its name, the figure as shown, its source, the check, a case that is accepted and one that is refused.
 RULES = [
     Rule(
         "recorded in time",
@@ -167,5 +170,7 @@ def test_a_worker_records_late_help_with_a_reason() -> None:
 
     helping.record_help_given(by=world.worker, signed=True, **late_arguments)
 
-    assert claims.approve_help(row=help_session, by=world.colleague, now=now).minutes == 120
+    approved_help = claims.approve_help(row=help_session, by=world.colleague, now=now)
+
+    assert approved_help.minutes == 120
     assert not list_findings()

@@ -53,6 +53,7 @@ def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_
     site.sent_forms.clear()
     members = PARTY_MEMBERS[:6]
 
+    # A talk is written up, and a member's words become a matter and lead to a council.
     form = site.open_branch().follow("补记")
     words = {"note-0": "贺敏建议，办事很不方便，建一个服务中心。", "report-0": "on"}
     talk = form.submit(
@@ -64,6 +65,7 @@ def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_
     assert "服务中心议事会" in council.text
     assert "服务中心恳谈会" not in site.open(council.url.removeprefix("/desk"), PASSER_BY).text
 
+    # The council resolves to build the centre, and the office computes a site for it.
     site.move_to(time_machine, "2026-12-10T09:00")
     form = site.open(council.url, SECRETARY).follow("登记表决结果")
     motion = {"text": "建设社区服务中心", "mover": "贺敏", "seconder": "高立群", "yes": 6, "no": 0}
@@ -73,6 +75,7 @@ def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_
     job = site.open("/desk/nearby/sites/new/", OFFICE).press("开始测算", need="办事窗口", place="桂花社区")
     assert "已证明最优" in finish_job(job).follow("查看结果").text
 
+    # The resolution comes into force, and the office plans its milestones.
     site.move_to(time_machine, "2026-12-24T09:00")
     site.open(resolution.url, SECRETARY).open("?do=force").submit()
     form = site.open(matter.url, OFFICE).follow("列入计划")
@@ -82,12 +85,14 @@ def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_
 
     public_url = matter.follow("预览公开页面").url
 
+    # Half a year later the members appraise the progress.
     site.move_to(time_machine, "2027-07-01T09:00")
     appraisal = site.open(council.url, SECRETARY).follow("召开后续会议").submit(starts_at="2027-06-30T14:00")
     form = appraisal.follow("补记")
     record = form.submit(**form.choose(*members), **{"result-1": "立项已经完成。"})
     form = appraisal.open(appraisal.url).follow("登记评议结果")
-    form.submit(**{form.find_field(name): "一般" if name == "许志远" else "满意" for name in members})
+    ratings = dict.fromkeys(members, "满意") | {"许志远": "一般"}
+    form.submit(**{form.find_field(name): ratings[name] for name in members})
 
     rating = "“建设社区服务中心”的进展：6人参加评议，5人满意。"
     assert rating in read_word_text(record.follow("下载台账").content)
@@ -96,8 +101,8 @@ def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_
     assert len(site.sent_forms) == 11
 
 
-def count_papers(site: Installation, election_url: str, papers_label: str, *votes: int) -> None:
-    """Record seven returned papers, and have two counters type the same sums from their sheet."""
+def count_papers(site: Installation, election_url: str, papers_label: str, votes: list[int]) -> None:
+    """Record seven returned papers, and have two counters type the same `votes`, one for each candidate."""
     election = site.open(election_url, SECRETARY).follow(papers_label).submit(issued=7, left=2, returned=7)
     crew = {"caller": "甲一 不在册", "first": "乙二 不在册", "second": "丙三 不在册", "scrutineer": "丁四 不在册"}
     tables = election.follow("设置计票桌").submit(declared="on", **crew)
@@ -106,7 +111,9 @@ def count_papers(site: Installation, election_url: str, papers_label: str, *vote
     for seat in ("first", "second"):
         (code,) = tables.main.xpath(".//*[@data-code=$seat]/text()", seat=seat)
         Page(Client(), "/count/").submit(code=code).press("提交合计", papers=7, **sums)
-    site.open(election_url, SECRETARY).follow_main_button().submit(sheet1=SimpleUploadedFile("sheet.jpg", build_jpeg()))
+
+    signed_sheet = SimpleUploadedFile("sheet.jpg", build_jpeg())
+    site.open(election_url, SECRETARY).follow_main_button().submit(sheet1=signed_sheet)
 
 
 def test_the_branch_elects_its_secretary_after_an_open_recommendation(
@@ -122,7 +129,7 @@ def test_the_branch_elects_its_secretary_after_an_open_recommendation(
     sexes = {f"{line}_woman": "女" if name.endswith("敏") else "男" for line, name in nominees.items()}
     election.follow("候选人").follow("批量登记提名").submit(proposer="members", **nominees, **sexes)
     election.follow("确定推荐票").submit()
-    count_papers(site, election.url, "登记推荐票张数", 6, 1, 5, 5, 4)
+    count_papers(site, election.url, "登记推荐票张数", votes=[6, 1, 5, 5, 4])
 
     form = election.open(election.url).follow("确定正式候选人")
     form.submit(checker="街道党工委〔2026〕3号", **form.choose(*nominees.values()))
@@ -131,7 +138,7 @@ def test_the_branch_elects_its_secretary_after_an_open_recommendation(
 
     site.move_to(time_machine, "2027-01-20T09:00")
     site.open(election.url, SECRETARY).follow("确定选票").submit()
-    count_papers(site, election.url, "登记开箱票数", 6, 1, 6, 6, 2)
+    count_papers(site, election.url, "登记开箱票数", votes=[6, 1, 6, 6, 2])
     form = site.open(election.url, SECRETARY).follow_main_button()
     form.submit(where="公开栏", **{form.find_field("批准单位和文号"): "街道党工委〔2027〕1号"})
 

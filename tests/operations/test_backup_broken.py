@@ -45,7 +45,8 @@ def made(transactional_db: None, tmp_path_factory: pytest.TempPathFactory, tmp_p
         )
 
     first_backup = CACHED_BACKUPS[0]
-    shutil.copytree(first_backup.keys.parent.parent, tmp_path / "shelf")
+    cached_shelf = first_backup.keys.parent.parent
+    shutil.copytree(cached_shelf, tmp_path / "shelf")
     return replace(
         first_backup,
         folder=tmp_path / "shelf" / "sets" / first_backup.folder.name,
@@ -62,18 +63,25 @@ def open_backup(source: Path, tmp_path: Path, identity: Path | None = None) -> O
 
 def assert_bilingual(error: pytest.ExceptionInfo[Unusable]) -> None:
     text = str(error.value)
-    assert any("一" <= character <= "鿿" for character in text), text
-    assert sum(character.isascii() and character.isalpha() for character in text) > 10, text
+    has_chinese = any("一" <= character <= "鿿" for character in text)
+    latin_letter_count = sum(character.isascii() and character.isalpha() for character in text)
+    assert has_chinese, text
+    assert latin_letter_count > 10, text
 
 
 def truncate_file(path: Path) -> None:
     path.write_bytes(path.read_bytes()[:-5])
 
 
+def flip_bit_at(content: bytes, position: int) -> bytes:
+    flipped = bytearray(content)
+    flipped[position] ^= 1
+    return bytes(flipped)
+
+
 def flip_one_bit(path: Path) -> None:
-    content = bytearray(path.read_bytes())
-    content[len(content) // 2] ^= 1
-    path.write_bytes(bytes(content))
+    content = path.read_bytes()
+    path.write_bytes(flip_bit_at(content, len(content) // 2))
 
 
 def find_part(folder: Path, name: str) -> Path:
@@ -102,7 +110,7 @@ def test_a_harmed_part_is_named(
 def test_a_harmed_photo_is_left_out_and_fails_the_drill(
     made: creation.BackupResult, tmp_path: Path, harm: Callable[[Path], object]
 ) -> None:
-    path = find_part(made.folder / "files", "")
+    path = find_part(made.folder / "files", name="")  # the only photo
     harm(path)
     opened_backup = open_backup(made.folder, tmp_path)
 
@@ -124,15 +132,13 @@ def test_a_sealed_text_opens_only_unchanged_and_in_its_place() -> None:
             encryption.decrypt_sealed_text(ciphertext, **parameters | wrong_parameter)
 
     for position in range(len(ciphertext)):
-        for damaged in (
-            ciphertext[:position],
-            ciphertext[:position] + bytes([ciphertext[position] ^ 1]) + ciphertext[position + 1 :],
-        ):
+        for damaged in (ciphertext[:position], flip_bit_at(ciphertext, position)):
             with pytest.raises(Unusable):
                 encryption.decrypt_sealed_text(damaged, **parameters)
 
 
 def write_manifest(folder: Path, **changes: object) -> None:
+    """Change the set's manifest and give it a seal that fits."""
     body = json.loads((folder / "manifest.json").read_bytes())
     body.pop("seal")
     body |= changes
@@ -218,7 +224,7 @@ def test_a_keys_file_that_is_cut_or_touched_is_refused(made: creation.BackupResu
         original[: len(original) // 2],
         b"",
         b"no gzip",
-        original[:-1] + bytes([original[-1] ^ 1]),
+        flip_bit_at(original, -1),
     ):
         made.keys.write_bytes(damaged)
         with pytest.raises(Unusable, match="密钥文件") as error:
@@ -229,7 +235,8 @@ def test_a_keys_file_that_is_cut_or_touched_is_refused(made: creation.BackupResu
 
 
 def test_sealed_sets_want_their_own_identity(made: creation.BackupResult, tmp_path: Path) -> None:
-    sealed_set = made.folder.parent / CACHED_BACKUPS[1].folder.name
+    _plain_backup, sealed_backup = CACHED_BACKUPS
+    sealed_set = made.folder.parent / sealed_backup.folder.name
     own_identity = tmp_path / "own"
     other_identity = tmp_path / "other"
     invalid_identity = tmp_path / "none"
@@ -248,7 +255,7 @@ def test_sealed_sets_want_their_own_identity(made: creation.BackupResult, tmp_pa
 
     assert open_backup(sealed_set, tmp_path, own_identity).manifest.recipient == str(IDENTITY.to_public())
 
-    keys = made.keys.parent / CACHED_BACKUPS[1].keys.name
+    keys = made.keys.parent / sealed_backup.keys.name
     with pytest.raises(Unusable, match="无法解密"):
         read_keys(keys, tmp_path, pyrage.x25519.Identity.generate())
     assert len(read_keys(keys, tmp_path, IDENTITY).keys) == 2
@@ -278,7 +285,8 @@ def test_an_archive_is_opened_only_when_it_is_whole_and_stays_inside(
     with opening.opened(archive_path, None, scratch) as opened_backup:
         assert opened_backup.manifest == manifest.read_manifest(made.folder)
 
-    (tmp_path / "cut.tar").write_bytes(archive_path.read_bytes()[: archive_path.stat().st_size // 2])
+    archive_bytes = archive_path.read_bytes()
+    (tmp_path / "cut.tar").write_bytes(archive_bytes[: len(archive_bytes) // 2])
     (tmp_path / "text.tar").write_text("no archive")
     with tarfile.open(tmp_path / "out.tar", "w") as archive:
         info = tarfile.TarInfo("../out")
@@ -301,7 +309,10 @@ def test_an_archive_is_opened_only_when_it_is_whole_and_stays_inside(
 def test_a_file_name_that_leads_out_of_the_set_is_refused(made: creation.BackupResult, tmp_path: Path) -> None:
     (tmp_path / "shelf" / "outside").write_bytes(b"x")
     file_list = made.folder / "files.jsonl"
-    file_list.write_text(json.dumps(["../../../outside", 1, hashlib.sha256(b"x").hexdigest()]) + "\n")
+    name_size_and_hash = ["../../../outside", 1, hashlib.sha256(b"x").hexdigest()]
+    file_list.write_text(json.dumps(name_size_and_hash) + "\n")
+
+    # The manifest is made to fit the forged list.
     content = file_list.read_bytes()
     parts = [
         {"name": part.name, "size": part.size, "sha256": part.sha256}

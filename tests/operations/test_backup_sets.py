@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import calendar
 import gzip
 import json
 import subprocess
@@ -109,8 +110,8 @@ def test_files_that_are_there_already_are_linked(town: Town, shelf: BackupFolder
 
     assert first_photo.stat().st_ino == second_photo.stat().st_ino
 
-    (first.folder / "files" / town.photo.path).unlink()
-    (second.folder / "files" / town.photo.path).write_bytes(b"cut")
+    first_photo.unlink()
+    second_photo.write_bytes(b"cut")
     third = creation.create_backup_set(shelf, RULE, now=now + timedelta(seconds=2))
     assert (third.folder / "files" / town.photo.path).stat().st_size == town.photo.size
 
@@ -143,7 +144,8 @@ def test_a_set_is_whole_while_others_write(town: Town, shelf: BackupFolder) -> N
         writer.join()
 
     assert not errors
-    assert set_manifest.heads["register"][0] == set_manifest.counts["records_entry"] > entries_before
+    last_seq, _last_hash = set_manifest.heads["register"]
+    assert last_seq == set_manifest.counts["records_entry"] > entries_before
     assert (set_manifest.counts["records_entry"] - entries_before) % 3 == 0, "half a transaction was seen"
 
 
@@ -180,6 +182,8 @@ def test_plain_copies_of_a_killed_run_go_at_the_next(
 def test_one_backup_at_a_time(shelf: BackupFolder) -> None:
     with shelf.lock_folder(), pytest.raises(Unusable, match="另一个备份"), BackupFolder(shelf.root).lock_folder():
         pytest.fail("two at once")
+
+    # Afterwards the lock is free again.
     with shelf.lock_folder():
         pass
 
@@ -199,7 +203,6 @@ def test_sets_and_keys_go_when_the_rule_says(tmp_path: Path) -> None:
     shelf = BackupFolder(tmp_path)
     rule = BackupRetention(daily=5, weekly=4, keys=2)
     night = datetime(2026, 1, 1, 18, tzinfo=UTC)  # two in the morning in Shanghai
-    sets_by_day: dict[int, set[str]] = {}
     for day in range(70):
         now = night + timedelta(days=day)
         with shelf.lock_folder():
@@ -209,23 +212,26 @@ def test_sets_and_keys_go_when_the_rule_says(tmp_path: Path) -> None:
             (shelf.keys / f"{format_backup_set_name(now)}.keys").touch()
             shelf.prune_expired(rule, now)
 
-        sets_by_day[day] = {path.name for path in shelf.list_complete_sets()}
         oldest_keys = min(path.name for path in shelf.list_keys_files())
 
         assert oldest_keys >= format_backup_set_name(now - timedelta(days=2))
         assert len(shelf.list_keys_files()) == min(2, day + 1)
 
+    # The last five nights stay, and the Sundays of the three weeks before this one.
     last_night = night + timedelta(days=69)
-    daily_sets = {format_backup_set_name(last_night - timedelta(days=days_back)) for days_back in range(5)}
-    local_days = [(last_night - timedelta(days=days_back) + timedelta(hours=8)).date() for days_back in range(70)]
-    monday = local_days[0] - timedelta(days=local_days[0].weekday())
-    weekly_sets = {
-        format_backup_set_name(last_night - timedelta(days=days_back))
-        for days_back, day in enumerate(local_days)
-        if day.weekday() == 6 and day >= monday - timedelta(weeks=3)
-    }
+    nights = [last_night - timedelta(days=days_back) for days_back in range(70)]
+    daily_sets = {format_backup_set_name(made_at) for made_at in nights[:5]}
 
-    assert sets_by_day[69] == daily_sets | weekly_sets
+    shanghai = timedelta(hours=8)
+    last_day = (last_night + shanghai).date()
+    oldest_monday = last_day - timedelta(weeks=3, days=last_day.weekday())
+    weekly_sets = set()
+    for made_at in nights:
+        local_day = (made_at + shanghai).date()
+        if local_day.weekday() == calendar.SUNDAY and local_day >= oldest_monday:
+            weekly_sets.add(format_backup_set_name(made_at))
+
+    assert {path.name for path in shelf.list_complete_sets()} == daily_sets | weekly_sets
     assert len(weekly_sets) == 3
 
 
@@ -233,11 +239,8 @@ def test_the_newest_stays_whatever_the_rule_says() -> None:
     made_at = datetime(2026, 1, 1, tzinfo=UTC)
     later = made_at + timedelta(days=900)
 
-    assert (
-        select_backup_sets_to_keep([made_at], RULE, later)
-        == select_keys_files_to_keep([made_at], RULE, later)
-        == {made_at}
-    )
+    assert select_backup_sets_to_keep([made_at], RULE, later) == {made_at}
+    assert select_keys_files_to_keep([made_at], RULE, later) == {made_at}
     assert select_backup_sets_to_keep([], RULE, later) == set()
 
 
@@ -245,8 +248,10 @@ def test_everything_of_today_stays() -> None:
     noon = datetime(2026, 3, 2, 4, tzinfo=UTC)
     hours = [noon - timedelta(hours=back) for back in range(6)]  # from seven in the morning in Shanghai
 
-    assert select_backup_sets_to_keep(hours, BackupRetention(1, 0, 1), noon) == set(hours)
-    assert select_backup_sets_to_keep(hours, BackupRetention(1, 0, 1), noon + timedelta(days=1)) == {noon}
+    one_day = BackupRetention(daily=1, weekly=0, keys=1)
+
+    assert select_backup_sets_to_keep(hours, one_day, noon) == set(hours)
+    assert select_backup_sets_to_keep(hours, one_day, noon + timedelta(days=1)) == {noon}
 
 
 @pytest.mark.parametrize("text", ["", "14", "14,8", "0,8,3", "14,8,0", "a,b,c", "14,8,3,1", "-1,2,3"])

@@ -44,17 +44,18 @@ def _sound_installation(settings: Any, tmp_path: Path, monkeypatch: pytest.Monke
     settings.HTTPS = True
 
     now = timezone.now()
-    backup = status.BackupSummary("x", now, 1, 1, 1, 1, encrypted=False, keys_at=now)
+    backup = status.BackupSummary("x", at=now, seconds=1, size=1, files=1, sets=1, encrypted=False, keys_at=now)
+    drill = status.DrillResult("x", at=now, seconds=1, checked=(), wrong=())
     monkeypatch.setattr(status, "find_latest_backup", lambda _root=None: backup)
-    monkeypatch.setattr(status, "find_latest_restore_drill", lambda _root=None: status.DrillResult("x", now, 1, (), ()))
+    monkeypatch.setattr(status, "find_latest_restore_drill", lambda _root=None: drill)
     monkeypatch.setenv("MULIN_BACKUP_DIR", "/srv/backups")
     monkeypatch.delenv("MULIN_MODE")
     for name in ("MULIN_TEST_AHEAD", "MULIN_TEST_NOW"):  # the clock of the tests is no setting
         monkeypatch.delenv(name, raising=False)
 
-    monkeypatch.setattr(capacity, "check_machine_capacity", list)  # whatever machine runs the tests
+    monkeypatch.setattr(capacity, "check_machine_capacity", list)  # no findings, whatever machine runs the tests
     monkeypatch.setenv("MULIN_WORKERS", "1")
-    monkeypatch.setattr(migrating, "list_owned_tables", list)
+    monkeypatch.setattr(migrating, "list_owned_tables", list)  # owns none
     monkeypatch.setattr(shutil, "which", lambda name, **_options: f"/usr/bin/{name}")
 
 
@@ -129,7 +130,8 @@ def test_pending_migrations_and_unreachable_database_are_unsafe(monkeypatch: pyt
 
 @pytest.mark.django_db
 def test_demo_data_in_production_is_unsafe() -> None:
-    Once.objects.create(key=build.BUILT_KEY, result=build.DemoInfo(timezone.localdate(), 1, 3, 5).text, at=NOW)
+    demo = build.DemoInfo(timezone.localdate(), seed=1, residents=3, actions=5)
+    Once.objects.create(key=build.BUILT_KEY, result=demo.text, at=NOW)
     assert run_checks() == {"demo": UNSAFE}
 
 
@@ -148,10 +150,10 @@ def test_missing_append_only_trigger_is_unsafe() -> None:
 
 @pytest.mark.django_db
 def test_database_role_that_owns_the_tables_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.undo()
-    is_postgresql = connection.vendor == "postgresql"
+    monkeypatch.undo()  # the fixture says that the role owns no table
+    expected_codes = ["owner"] if connection.vendor == "postgresql" else []
 
-    assert [finding.code for finding in database._check_table_ownership()] == (["owner"] if is_postgresql else [])
+    assert [finding.code for finding in database._check_table_ownership()] == expected_codes
 
     monkeypatch.setattr(connection, "vendor", "postgresql")
     monkeypatch.setattr(migrating, "list_owned_tables", lambda: ["voice_voice"])
@@ -173,9 +175,10 @@ def test_data_folder_readable_by_others_is_reported(tmp_path: Path) -> None:
     assert [finding.code for finding in machine.check_data_folder_permissions(tmp_path)] == ["home"]
 
 
-def test_low_disk_space_is_a_warning_and_then_unsafe() -> None:
-    levels = [[finding.level for finding in machine.check_disk_space(mb * 2**20)] for mb in (3000, 1000, 100)]
-    assert levels == [[], [WARNING], [UNSAFE]]
+@pytest.mark.parametrize(("free_megabytes", "levels"), [(3000, []), (1000, [WARNING]), (100, [UNSAFE])])
+def test_low_disk_space_is_a_warning_and_then_unsafe(free_megabytes: int, levels: list[int]) -> None:
+    findings = machine.check_disk_space(free_megabytes * 2**20)
+    assert [finding.level for finding in findings] == levels
 
 
 def test_disabled_old_or_misplaced_backups_are_reported(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
@@ -234,14 +237,17 @@ def test_missing_postgres_tools_and_fonts_are_reported(monkeypatch: pytest.Monke
 def test_the_status_is_the_worst_level(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, settings: Any
 ) -> None:
-    assert main(["check"]) == 0
+    exit_code = main(["check"])
+    assert exit_code == 0
     assert "all is well" in capsys.readouterr().out
 
     settings.HTTPS = False
-    assert main(["check"]) == WARNING
+    exit_code = main(["check"])
+    assert exit_code == WARNING
 
     settings.SECRET_KEY = "short"
-    assert main(["check"]) == UNSAFE
+    exit_code = main(["check"])
+    assert exit_code == UNSAFE
     output = capsys.readouterr().out
     assert "太短" in output
     assert "is short" in output
@@ -250,21 +256,23 @@ def test_the_status_is_the_worst_level(
         raise ImproperlyConfigured("MULIN_SECRET_KEY is missing")
 
     monkeypatch.setattr("django.setup", raise_missing_setting)
-    assert main(["check"]) == UNSAFE
+    exit_code = main(["check"])
+    assert exit_code == UNSAFE
     assert "MULIN_SECRET_KEY" in capsys.readouterr().out
 
 
 def test_finding_prints_problem_and_remedy_in_both_languages() -> None:
-    text = str(Finding(WARNING, "x", "一", "one", "二", "two"))
+    text = str(Finding(WARNING, code="x", zh="一", en="one", do_zh="二", do_en="two"))
     assert text == "! [x] 一二\n    one two"
 
 
 def test_low_memory_and_unsynchronised_clock_are_reported() -> None:
-    assert [finding.code for finding in capacity.check_free_memory("MemFree: 9 kB\nMemAvailable:   200000 kB\n")] == [
-        "memory"
-    ]
+    memory_findings = capacity.check_free_memory("MemFree: 9 kB\nMemAvailable:   200000 kB\n")
+    assert [finding.code for finding in memory_findings] == ["memory"]
     assert not list(capacity.check_free_memory("MemFree: 9 kB\nMemAvailable:  2000000 kB\n"))
-    assert [finding.code for finding in capacity.check_clock_sync("NTP=yes\nNTPSynchronized=no\n")] == ["clock-sync"]
+
+    clock_findings = capacity.check_clock_sync("NTP=yes\nNTPSynchronized=no\n")
+    assert [finding.code for finding in clock_findings] == ["clock-sync"]
     assert not list(capacity.check_clock_sync("NTP=no\nNTPSynchronized=yes\n"))
 
 

@@ -28,7 +28,8 @@ class Page:
 
     @property
     def text(self) -> str:
-        return " ".join(" ".join(self.tree.xpath("//main//text()")).split())
+        words = " ".join(self.tree.xpath("//main//text()")).split()
+        return " ".join(words)
 
 
 def build_upload(name: str, data: bytes) -> io.BytesIO:
@@ -58,13 +59,16 @@ class Browser:
 
     def submit(self, **typed: object) -> Page:
         """Send the page's form that has the first of these fields, or with none given its first form."""
-        name, value = next(iter(typed.items()), ("csrfmiddlewaretoken", ""))
-        has_field = ".//*[@name=$name][not(self::button) or @value=$value]"
+        any_form = ("csrfmiddlewaretoken", "")  # a field that every POST form has
+        name, value = next(iter(typed.items()), any_form)
+        has_field = ".//*[@name=$name][not(self::button) or @value=$value]"  # a button must have the value too
         forms = self.page.tree.xpath(f"//main//form[@method='post'][{has_field}]", name=name, value=str(value))
 
         assert forms, self.page.text
 
-        return self.open(forms[0].get("action") or self.page.url, dict(forms[0].form_values()) | typed)
+        form = forms[0]
+        action = form.get("action") or self.page.url
+        return self.open(action, dict(form.form_values()) | typed)
 
     def read_token(self) -> dict[str, object]:
         """Return the fields of a form that is only a button."""
@@ -76,5 +80,6 @@ class Browser:
         while refresh := self.page.tree.xpath("//meta[@http-equiv='refresh']/@content"):
             assert time.monotonic() < deadline, self.page.text
             time.sleep(0.3)
-            self.open(refresh[0].partition("url=")[2] or self.page.url)
+            _delay, _separator, next_url = refresh[0].partition("url=")
+            self.open(next_url or self.page.url)
         return self.page
