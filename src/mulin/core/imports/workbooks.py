@@ -54,11 +54,13 @@ def find_community_by_worksheet_name(sheet: str, known: Sequence[Place] | None =
 def list_sheet_choices(names: Sequence[str], *, by: Viewer, verb: str) -> list[SheetChoice]:
     """List a workbook's sheets, each with its community and whether the user may import there."""
     communities = list(list_communities())
-    places = (find_community_by_worksheet_name(name, communities) for name in names)
-    return [
-        SheetChoice(name, place, place is None or by.can(verb, place.path))
-        for name, place in zip(names, places, strict=True)
-    ]
+
+    choices = []
+    for name in names:
+        place = find_community_by_worksheet_name(name, communities)
+        is_allowed = place is None or by.can(verb, place.path)
+        choices.append(SheetChoice(name, place, is_allowed))
+    return choices
 
 
 def queue_worksheets_for_import(upload: staging.StagedUpload, offers: Sequence[SheetChoice]) -> staging.StagedUpload:
@@ -91,7 +93,7 @@ def find_unfinished_workbook(digest: str, *, by: Viewer, now: datetime) -> stagi
     uploads = [
         upload
         for upload in list_pending_uploads()
-        if upload.waiting and (upload.digest, upload.owner) == (digest, by.ref)
+        if upload.waiting and upload.digest == digest and upload.owner == by.ref
     ]
     if not uploads:
         return None
@@ -102,8 +104,10 @@ def find_unfinished_workbook(digest: str, *, by: Viewer, now: datetime) -> stagi
 
 
 def choose_default_community(upload: staging.StagedUpload, own_codes: Sequence[str]) -> str:
-    """Return the default community's code for rows that name none, from `own`; "" if the user must choose."""
+    """Return the default community's code for rows that name none, from `own_codes`; "" if the user must choose."""
     place = find_community_by_worksheet_name(upload.sheet) if upload.sheet else None
     if place:
         return place.code if place.code in own_codes else ""
-    return own_codes[0] if len(own_codes) == 1 and not upload.by_community else ""
+    if len(own_codes) == 1 and not upload.by_community:
+        return own_codes[0]
+    return ""

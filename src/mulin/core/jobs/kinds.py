@@ -83,4 +83,6 @@ def list_job_counters(job: Job) -> list[tuple[Text, Any]]:
 def find_job_result_link(job: Job) -> tuple[str, Text] | None:
     """Return the URL and label of the page to go on to after a job, or None."""
     kind = find_job_type(job.kind)
-    return kind.leads_to(job) if kind and kind.leads_to else None
+    if kind is None or kind.leads_to is None:
+        return None
+    return kind.leads_to(job)

@@ -75,7 +75,10 @@ def retry_failed_job(job: Job, *, by: Viewer, now: datetime) -> None:
     """Queue a failed job again, to resume after its last finished step."""
     gate.require_permission(by, "retry", job)
     reset_fields = {"failures": 0, "lost": 0, "failure": "", "refused": False, "ended_at": None}
-    if not Job.objects.filter(pk=job.pk, state=State.FAILED).update(state=State.WAITING, due_at=now, **reset_fields):
+    updated_count = Job.objects.filter(pk=job.pk, state=State.FAILED).update(
+        state=State.WAITING, due_at=now, **reset_fields
+    )
+    if not updated_count:
         raise Refusal(_("该任务正在执行或已完成，无需重试。"))
 
 

@@ -19,16 +19,22 @@ def show_job_progress(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     job = queries.get_job_or_404(uuid, viewer=viewer)
     result_link = kinds.find_job_result_link(job) if job.is_over else None
-    is_bar_only = request.headers.get("HX-Request") == "true" and not job.is_over
+    if result_link:
+        url, _label = result_link
+        if not may_open_url(url, viewer):
+            result_link = None
 
+    is_polling = request.headers.get("HX-Request") == "true"
+    is_bar_only = is_polling and not job.is_over
+    template = "jobs/bar.html" if is_bar_only else "jobs/progress.html"
     context = {
         "job": job,
         "title": kinds.get_job_title(job),
         "figures": kinds.list_job_counters(job),
-        "onward": result_link if result_link and may_open_url(result_link[0], viewer) else None,
+        "onward": result_link,
     }
-    response = render(request, "jobs/bar.html" if is_bar_only else "jobs/progress.html", context)
-    if request.headers.get("HX-Request") == "true" and job.is_over:
+    response = render(request, template, context)
+    if is_polling and job.is_over:
         response["HX-Refresh"] = "true"
 
     return response

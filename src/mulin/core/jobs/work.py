@@ -64,7 +64,7 @@ class JobRun:
 
     def report_counters(self, **figures: Any) -> None:
         """Set the job's result counters; they are saved at the end of the next step or of the job."""
-        payloads.serialize_job_data(figures)
+        payloads.serialize_job_data(figures)  # only to refuse free text at once
         self._told.update(figures)
 
     @property
@@ -90,9 +90,9 @@ class JobRun:
             raise Stopped
 
         step = JobStep(
-            self.job.done if done is None else done,
-            self.job.size if size is None else size,
-            {**self.cursor, **cursor},
+            done=self.job.done if done is None else done,
+            size=self.job.size if size is None else size,
+            cursor={**self.cursor, **cursor},
         )
         started_at = time.monotonic()
         with transaction.atomic():

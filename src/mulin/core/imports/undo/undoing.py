@@ -146,15 +146,15 @@ def _revert_changed_row(row: Model, change: Changed, by: Viewer, now: datetime) 
 
 
 def _remove_batch_of_imported_rows(batch: Made, by: Viewer, now: datetime) -> None:
-    recorded_rows: dict[int, list[str]] = {
-        int(pk): checksum_and_reason for pk, checksum_and_reason in json.loads(batch.rows).items()
-    }
+    # By key, a row's checksum and the reason why it could not be removed.
+    recorded_rows = json.loads(batch.rows)
+    checksums_by_pk: dict[int, str] = {int(pk): checksum for pk, (checksum, _reason) in recorded_rows.items()}
     model = apps.get_model(batch.model)
-    rows = model._base_manager.in_bulk(list(recorded_rows))
+    rows = model._base_manager.in_bulk(list(checksums_by_pk))
 
-    reasons_by_pk = (
-        {} if get_undo_handler(batch.model).checks_itself else _find_rows_edited_since_import(rows, recorded_rows)
-    )
+    reasons_by_pk: dict[int, str] = {}
+    if not get_undo_handler(batch.model).checks_itself:
+        reasons_by_pk = _find_rows_edited_since_import(rows, checksums_by_pk)
     removable_rows = [row for pk, row in rows.items() if pk not in reasons_by_pk]
     reasons_by_pk |= _remove_permitted_rows(batch.model, removable_rows, by, now)
     if (batch.model, batch.source.kind) == DOORS_OF_RESIDENT_IMPORT:
@@ -164,10 +164,8 @@ def _remove_batch_of_imported_rows(batch: Made, by: Viewer, now: datetime) -> No
         batch.delete()
         return
 
-    batch.rows = json.dumps(
-        {pk: [recorded_rows[pk][0], reason[:MAX_REASON_LENGTH]] for pk, reason in reasons_by_pk.items()},
-        ensure_ascii=False,
-    )
+    remaining_rows = {pk: [checksums_by_pk[pk], reason[:MAX_REASON_LENGTH]] for pk, reason in reasons_by_pk.items()}
+    batch.rows = json.dumps(remaining_rows, ensure_ascii=False)
     batch.tried = True
     batch.save(update_fields=["rows", "tried"])
 
@@ -176,9 +174,9 @@ def _remove_batch_of_imported_rows(batch: Made, by: Viewer, now: datetime) -> No
 DOORS_OF_RESIDENT_IMPORT = ("places.Place", "people")
 
 
-def _find_rows_edited_since_import(rows: dict[int, Any], recorded_rows: dict[int, list[str]]) -> dict[int, str]:
+def _find_rows_edited_since_import(rows: dict[int, Any], checksums_by_pk: dict[int, str]) -> dict[int, str]:
     """Return the created rows that somebody has changed since the import, each with a message."""
-    return {pk: _("导入后已被修改") for pk, row in rows.items() if recorded_rows[pk][0] not in _list_row_checksums(row)}
+    return {pk: _("导入后已被修改") for pk, row in rows.items() if checksums_by_pk[pk] not in _list_row_checksums(row)}
 
 
 # The columns that the check of a person covered before the roll had more. Such imports can still be undone.
@@ -189,13 +187,20 @@ _FIRST_COLUMNS = (
 
 
 def _list_row_checksums(row: Model) -> Iterator[str]:
+    """Yield a row's checksum, and for a person also those that earlier releases would have computed."""
     names = list_tracked_columns(type(row))
     yield compute_row_checksum(getattr(row, name) for name in names)
-    if isinstance(row, Person) and not (row.hukou_kind and row.hukou_area):
+    if not isinstance(row, Person):
+        return
+
+    if not (row.hukou_kind and row.hukou_area):
         # Rural or urban was a value of `hukou_kind` before it had a column of its own.
         values = {name: getattr(row, name) for name in names if name != "hukou_area"}
-        yield compute_row_checksum((values | {"hukou_kind": row.hukou_kind or row.hukou_area}).values())
-    if isinstance(row, Person) and not any(getattr(row, name) for name in names if name not in _FIRST_COLUMNS):
+        values["hukou_kind"] = row.hukou_kind or row.hukou_area
+        yield compute_row_checksum(values.values())
+
+    uses_newer_columns = any(getattr(row, name) for name in names if name not in _FIRST_COLUMNS)
+    if not uses_newer_columns:
         yield compute_row_checksum(getattr(row, name) for name in _FIRST_COLUMNS)
 
 
@@ -231,5 +236,6 @@ def list_unreverted_rows(source: Import, most: int = 100) -> Iterator[Unreverted
         pks = list(reasons_by_pk)[:remaining_count]
         remaining_count -= len(pks)
         for pk, row in apps.get_model(label)._base_manager.in_bulk(pks).items():
+            # A row that belongs to a person or an account is shown under that name.
             subject = getattr(row, "person", None) or getattr(row, "login", row)
             yield UnrevertedRow(str(subject), reasons_by_pk[pk])

@@ -6,7 +6,6 @@ import uuid
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from datetime import datetime
-from typing import Any
 
 from django.db import transaction
 from django.http import Http404
@@ -95,9 +94,9 @@ def _record_attendance_sheet_line(batch: SignInBatch, line: SignInLine) -> Atten
         with _claim_idempotency_token(batch.locked, line.act) as is_replay:
             attendance = batch.assign_seat(line, again=is_replay)
             outcome = attendance
-    except AlreadyThere as error:
-        if isinstance(error, Namesake):
-            return error
+    except Namesake as error:
+        return error
+    except AlreadyThere as error:  # the line may still say when the person left
         outcome = error
         attendance = error.seat
     except Refusal as refusal:
@@ -124,7 +123,8 @@ def _claim_idempotency_token(locked: MeetingTransaction, act: uuid.UUID | None) 
         return
     # The savepoint rolls the claim back if the line is refused.
     with transaction.atomic():
-        yield idempotency.claim_form_token(format_action_token(act), now=locked.writer.now) is not None
+        earlier_result = idempotency.claim_form_token(format_action_token(act), now=locked.writer.now)
+        yield earlier_result is not None
         idempotency.store_form_token_result(format_action_token(act), locked.meeting.thread.number)
 
 
@@ -137,12 +137,9 @@ def reassign_meeting_sign_in(*, number: str, seat: uuid.UUID, person: Person, by
 
         seat_state = locked.state.seats[str(seat)]
         procedure = locked.state.procedure
-        if (
-            seat_state.office
-            or seat_state.unit
-            or seat_state.listed
-            or (procedure and procedure.eligible == "households")
-        ):
+        is_tied_to_role = seat_state.office or seat_state.unit or seat_state.listed
+        counts_households = procedure and procedure.eligible == "households"
+        if is_tied_to_role or counts_households:
             raise Refusal(_("该签到按职务、单位、名单或户登记，不能直接更正。请删除后重新签到。"))
         if attendance.person == person:
             raise Refusal(_("所选居民与原记录相同。"))
@@ -161,10 +158,17 @@ def reassign_meeting_sign_in(*, number: str, seat: uuid.UUID, person: Person, by
 
 
 def _record_attendance_event(
-    number: str, verb: str, seat: uuid.UUID, by: Viewer, now: datetime, **token: Any
+    number: str,
+    verb: str,
+    seat: uuid.UUID,
+    by: Viewer,
+    now: datetime,
+    *,
+    fact: dict[str, str],
+    act: uuid.UUID | None,
+    key: str,
 ) -> Attendance:
-    fact = token.pop("fact")
-    with meeting_transaction(number, by=by, now=now, **token) as locked:
+    with meeting_transaction(number, by=by, now=now, act=act, key=key) as locked:
         if not locked.is_replay:
             locked.apply_entry(verb, {"seat": str(seat), **fact})
         return require_attendance_row(locked.meeting.attendance.filter(uuid=seat).first())

@@ -10,6 +10,8 @@ from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.scheduling import clean_required_line
 from mulin.core.meetings.actions.transition import meeting_transaction
 
+_LONGEST_PARTY_RECORD = 120
+
 
 def classify_agenda_item(
     *,
@@ -31,7 +33,7 @@ def classify_agenda_item(
 
         record_source = ""
         if party_on:
-            record_source = clean_required_line(party_record, 120, _("请填写党组织研究记录的出处。"))
+            record_source = clean_required_line(party_record, _LONGEST_PARTY_RECORD, _("请填写党组织研究记录的出处。"))
 
         payload = {
             "order": order,

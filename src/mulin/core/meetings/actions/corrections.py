@@ -40,7 +40,9 @@ def _get_editable_agenda_item(locked: MeetingTransaction, order: int, *, droppin
         waiting_threads = Thread.objects.filter(number=item.about, state="meeting")
         # An item added together with the meeting's first entry is the reason why the meeting was requested.
         was_added_first = adding_entry.at == entries[0].at
-        is_mandatory = item.earlier or (item.about and (was_added_first or waiting_threads.exists()))
+        is_mandatory = bool(item.earlier)
+        if item.about and not is_mandatory:
+            is_mandatory = was_added_first or waiting_threads.exists()
         require(not is_mandatory, _("该事项必须上会，不能删除或更换编号。本次无法审议的，请在会上登记为“留待下次”。"))
 
     return item

@@ -14,7 +14,7 @@ from mulin.core.groups.models import GroupKind, Office
 from mulin.core.groups.office_holders import ServingMember, list_serving_members
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Attendance, Capacity, Listed
-from mulin.core.meetings.rules.procedure import ELIGIBLE
+from mulin.core.meetings.rules.procedure import ELIGIBLE, Procedure
 from mulin.core.people.ages import has_reached_age
 from mulin.core.people.models import Merge, Person
 from mulin.core.places.models import Kind as PlaceKind
@@ -64,14 +64,16 @@ def require_eligible_voter(person: Person, *, path: str, age: int, day: date, of
     second_homes = Merge.objects.filter(kept=person, two_homes=True, other__place_path__startswith=path)
     # Somebody registered without a door may live in any part of the community.
     lives_here = person.place_path.startswith(path) or path.startswith(person.place_path) or second_homes.exists()
-    if not lives_here or (person.left_on is not None and person.left_on <= day):
+    has_left = person.left_on is not None and person.left_on <= day
+    if not lives_here or has_left:
         raise NoVote(_("%(name)s 登记的住址不在本次会议范围内，没有表决权。") % placeholders)
 
     if person.birth_year is None:
         return
     if has_reached_age(person, age, day) is False:
         raise NoVote(_("%(name)s 未满 %(age)s 周岁，不能参加投票。") % placeholders)
-    if not person.birth_date and day.year - person.birth_year == age and not of_age:
+    comes_of_age_this_year = day.year - person.birth_year == age
+    if comes_of_age_this_year and not person.birth_date and not of_age:
         raise AgeUnclear(_("%(name)s 今年满 %(age)s 周岁，请核实是否已过生日。") % placeholders)
 
 
@@ -79,12 +81,16 @@ def _get_meeting_day(locked: MeetingTransaction) -> date:
     return to_local_date(locked.state.starts_at or locked.writer.now)
 
 
+def _get_procedure(locked: MeetingTransaction) -> Procedure:
+    return locked.state.procedure or rules.NO_PROCEDURE
+
+
 def require_voting_eligibility(
     locked: MeetingTransaction, person: Person | None, capacity: str, *, of_age: bool = False
 ) -> None:
     """Check the residence and age of a person who is listed or signed in with a vote."""
     state = locked.state
-    procedure = locked.state.procedure or rules.NO_PROCEDURE
+    procedure = _get_procedure(locked)
     if not person or not procedure.least_age:
         return
 
@@ -97,15 +103,17 @@ def require_voting_eligibility(
 def _list_ex_officio_members(locked: MeetingTransaction) -> tuple[list[ServingMember], str]:
     """Return the members who belong to a meeting by their office or membership, and the capacity they attend in."""
     state = locked.state
-    eligible = (state.procedure or rules.NO_PROCEDURE).eligible
+    eligible = _get_procedure(locked).eligible
     if eligible in _rolls:
         capacity, list_members = _rolls[eligible]
         members = list_members(state.convenor, _get_meeting_day(locked)) if state.convenor else []
         return members, capacity
 
-    group_kind, capacity = BY_OFFICE.get(eligible, ("", ""))
-    members = list_serving_members(group_kind, state.place, _get_meeting_day(locked)) if group_kind else []
-    return members, capacity
+    if eligible in BY_OFFICE:
+        group_kind, capacity = BY_OFFICE[eligible]
+        return list_serving_members(group_kind, state.place, _get_meeting_day(locked)), capacity
+
+    return [], ""
 
 
 def sync_ex_officio_roll(locked: MeetingTransaction) -> None:
@@ -145,7 +153,7 @@ def require_proxy_from_household(
     locked: MeetingTransaction, absent: Person | None, proxy: UUID, name: str = ""
 ) -> None:
     """Refuse a proxy for a rural collective's member unless an adult member of the same household (article 27)."""
-    if (locked.state.procedure or rules.NO_PROCEDURE).eligible != "stakeholders":
+    if _get_procedure(locked).eligible != "stakeholders":
         return
 
     seat = Attendance.objects.filter(meeting=locked.meeting, uuid=proxy, capacity=Capacity.STAKEHOLDER).first()
@@ -157,20 +165,21 @@ def require_proxy_from_household(
                 return
 
     proxy_person = seat.person if seat else None
-    is_same_household = (
-        absent
-        and proxy_person
-        and absent.place_id == proxy_person.place_id
-        and absent.household_id == proxy_person.household_id
-    )
-    require(is_same_household and absent and absent.place.kind == PlaceKind.DOOR, _("只能由同一户的成年成员代为参加。"))
+    require(_share_door_and_household(absent, proxy_person), _("只能由同一户的成年成员代为参加。"))
+
+
+def _share_door_and_household(person: Person | None, other: Person | None) -> bool:
+    if person is None or other is None:
+        return False
+    is_same_household = person.place_id == other.place_id and person.household_id == other.household_id
+    return is_same_household and person.place.kind == PlaceKind.DOOR
 
 
 def find_office_holder_roll_line(
     locked: MeetingTransaction, office: Office | None, roll: Iterable[Listed]
 ) -> Listed | None:
     """Find the roll line of a person signing in by office at a meeting made up of office holders."""
-    if office is None or (locked.state.procedure or rules.NO_PROCEDURE).eligible not in BY_OFFICE:
+    if office is None or _get_procedure(locked).eligible not in BY_OFFICE:
         return None
     if office.person_id:
         return next((line for line in roll if line.person_id == office.person_id), None)

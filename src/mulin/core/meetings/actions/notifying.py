@@ -60,32 +60,33 @@ def notify_meeting_changes(
     if after.phase is MeetingPhase.NOTICED and _has_announcement_changed(before, after):
         _notify_meeting_time_and_room(meeting, before, after, now)
 
-    if _list_thread_numbers_on_agenda(before) - _list_thread_numbers_on_agenda(after):
+    dropped_thread_numbers = _list_thread_numbers_on_agenda(before) - _list_thread_numbers_on_agenda(after)
+    if dropped_thread_numbers:
         _retract_needless_meeting_notices(meeting, before, after, now)
     if after.phase is not before.phase and after.phase is not MeetingPhase.NOTICED:
         _withdraw_meeting_notices(meeting, before, after, now)
 
     for order, item in after.items.items():
         if order in before.items and item.disposition != before.items[order].disposition:
-            news = "留待下次" if item.postponed else "已有结果"
-            text = f"会议议题“{shorten_title(item.title)}”{news}：{format_for_quoting(item.disposition)}。"
+            _notify_agenda_item_result(meeting, after, order, now)
 
-            # Followers of the matter already hear of a decision through the matter's own thread.
-            recipients = [
-                recipient
-                for recipient in audience.list_meeting_recipients(meeting, after, [order])
-                if item.postponed or not recipient.follows_matter
-            ]
 
-            short_message = ShortMessage(
-                f"会议议题{news}",
-                title=shorten_title(item.title),
-                event=news,
-                note=format_for_quoting(item.disposition),
-            )
-            audience.notify_recipients(
-                recipients, about=number, text=text, now=now, details=MessageDetails(short=short_message)
-            )
+def _notify_agenda_item_result(meeting: Meeting, state: rules.MeetingState, order: int, now: datetime) -> None:
+    item = state.items[order]
+    news = "留待下次" if item.postponed else "已有结果"
+    title = shorten_title(item.title)
+    result = format_for_quoting(item.disposition)
+
+    # Followers of the matter already hear of a decision through the matter's own thread.
+    recipients = [
+        recipient
+        for recipient in audience.list_meeting_recipients(meeting, state, [order])
+        if item.postponed or not recipient.follows_matter
+    ]
+
+    text = f"会议议题“{title}”{news}：{result}。"
+    details = MessageDetails(short=ShortMessage(f"会议议题{news}", title=title, event=news, note=result))
+    audience.notify_recipients(recipients, about=meeting.thread.number, text=text, now=now, details=details)
 
 
 def _has_announcement_changed(before: rules.MeetingState, after: rules.MeetingState) -> bool:
@@ -138,7 +139,7 @@ def _drop_outdated_roll_removal_notices(rows: Sequence[Notification], _now: date
 
     dropped_ids: list[int] = []
     for notice in rows:
-        opening = notice.text.partition("“")[0]  # what precedes the meeting's quoted title
+        opening, _quote, _title_onwards = notice.text.partition("“")
         if (notice.about, notice.person_id) in listed_people or (notice.about, opening) in listed_openings:
             dropped_ids.append(notice.pk)
     return dict.fromkeys(dropped_ids)
@@ -183,7 +184,8 @@ def retract_meeting_notice_by_name(meeting: Meeting, state: rules.MeetingState, 
         text = f"{_format_please_tell_prefix(line.name)}“{shorten_title(state.title)}”的参会名单已调整，本人无需到会。"
         # A namesake who stays on the roll must not count as this person being put back.
         has_namesake = meeting.roll.filter(name=line.name).exclude(uuid=line.uuid).exists()
-        details = MessageDetails(kind="" if has_namesake else STRUCK_OFF.name, until=state.starts_at)
+        kind = "" if has_namesake else STRUCK_OFF.name
+        details = MessageDetails(kind=kind, until=state.starts_at)
         notifications.queue_notifications(
             app=direct_recipients.APP, about=number, text=text, drafts=[draft], now=now, details=details
         )
@@ -205,7 +207,8 @@ def _announce_schedule_change(
         number, MEETING_WORDING, shorten_title(title), reverse("deliberation:meeting", args=[number])
     )
     notices = [DateChangeNotice(recipient.draft, subject, change, recipient.app) for recipient in recipients]
-    appointments.announce_date_changes(notices, now=now, bystanders=[(subject, change)] if change.before else [])
+    bystanders = [(subject, change)] if change.before else []
+    appointments.announce_date_changes(notices, now=now, bystanders=bystanders)
 
 
 def _notify_meeting_time_and_room(
@@ -219,34 +222,40 @@ def _notify_meeting_time_and_room(
     if new_slot.starts <= now and (old_slot is None or old_slot.starts <= now):
         return  # a past meeting that is being entered from paper
 
-    number = meeting.thread.number
     recipients = audience.list_meeting_date_recipients(meeting, after)
     if _get_phase_time_and_room(before) == _get_phase_time_and_room(after):
-        time_and_room = f"{CALL_PREFIX}{format_chinese_datetime(localtime(new_slot.starts, ZONE))}，在{after.room}"
-        opening = f"{time_and_room}召开"
-        legacy_opening = f"{time_and_room}开"  # in the notices of earlier releases
-        old_slot = None
-
-        notices = Notification.objects.filter(
-            Q(text__startswith=opening) | Q(text__startswith=legacy_opening) | Q(text__startswith=RETRACTION_PREFIX),
-            about=number,
-        )
-        notices = notices.exclude(outcome=Notification.Outcome.LAPSED).order_by("pk")
-        last_texts = {
-            person_id or recipient_number: text
-            for person_id, recipient_number, text in notices.values_list("person", "number", "text")
-        }
-        recipients = [
-            recipient
-            for recipient in recipients
-            if not last_texts.get(recipient.key, "").startswith((opening, legacy_opening))
-        ]
+        recipients = _drop_already_notified(recipients, meeting, new_slot.starts, after.room)
+        old_slot = None  # for those who are left, this is the first notice
     elif old_slot is not None:
         # Followers promised to come to the old time and place, so their promises are cleared.
         Follow.objects.filter(thread=meeting.thread).update(comes=False)
 
     reason = "" if new_slot.starts > now else "该会议已召开"
     _announce_schedule_change(meeting, after.title, recipients, DateChange("sitting", old_slot, new_slot, reason), now)
+
+
+def _drop_already_notified(
+    recipients: list[audience.Recipient], meeting: Meeting, starts_at: datetime, room: str
+) -> list[audience.Recipient]:
+    """Leave out the recipients who were told this time and room and have had no retraction since."""
+    time_and_room = f"{CALL_PREFIX}{format_chinese_datetime(localtime(starts_at, ZONE))}，在{room}"
+    opening = f"{time_and_room}召开"
+    legacy_opening = f"{time_and_room}开"  # in the notices of earlier releases
+
+    notices = Notification.objects.filter(
+        Q(text__startswith=opening) | Q(text__startswith=legacy_opening) | Q(text__startswith=RETRACTION_PREFIX),
+        about=meeting.thread.number,
+    )
+    notices = notices.exclude(outcome=Notification.Outcome.LAPSED).order_by("pk")
+    last_texts = {
+        person_id or recipient_number: text
+        for person_id, recipient_number, text in notices.values_list("person", "number", "text")
+    }
+    return [
+        recipient
+        for recipient in recipients
+        if not last_texts.get(recipient.key, "").startswith((opening, legacy_opening))
+    ]
 
 
 def _withdraw_meeting_notices(
@@ -266,16 +275,16 @@ def _withdraw_meeting_notices(
     if before.phase is MeetingPhase.NOTICED:
         appointments.cancel_pending_date_messages([number], now=now)
 
-    wording_by_phase = {
-        MeetingPhase.CANCELLED: (
-            f"已取消：{format_for_quoting(after.summary)}。",
-            "会议已取消",
-            format_for_quoting(after.summary),
-        ),
-        MeetingPhase.INQUORATE: ("因到会人数不足改期，时间确定后另行通知您。", "人数不足，会议改期，另行通知", ""),
-    }
-    if after.phase in wording_by_phase:
-        text, news, note = wording_by_phase[after.phase]
-        details = MessageDetails(short=ShortMessage(news, title=title, note=note))
-        recipients = audience.list_meeting_date_recipients(meeting, after)
-        audience.notify_recipients(recipients, about=number, text=f"“{title}”{text}", now=now, details=details)
+    if after.phase is MeetingPhase.CANCELLED:
+        reason = format_for_quoting(after.summary)
+        text = f"已取消：{reason}。"
+        short_message = ShortMessage("会议已取消", title=title, note=reason)
+    elif after.phase is MeetingPhase.INQUORATE:
+        text = "因到会人数不足改期，时间确定后另行通知您。"
+        short_message = ShortMessage("人数不足，会议改期，另行通知", title=title, note="")
+    else:
+        return
+
+    recipients = audience.list_meeting_date_recipients(meeting, after)
+    details = MessageDetails(short=short_message)
+    audience.notify_recipients(recipients, about=number, text=f"“{title}”{text}", now=now, details=details)

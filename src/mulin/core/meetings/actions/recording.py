@@ -47,13 +47,15 @@ def _apply_recorded_facts(locked: MeetingTransaction, past_meeting: PastMeeting)
     state = locked.state
     meeting = locked.meeting
     erased_count = meeting.attendance.filter(name=ERASED_NAME).count()
+    unnamed_count = max(past_meeting.headcount - len(past_meeting.attendees) - erased_count, 0)
+    kind = state.kind if meeting.thread.public else past_meeting.kind
     payload = {
-        "kind": state.kind if meeting.thread.public else past_meeting.kind,
+        "kind": kind,
         "title": past_meeting.title,
         "starts_at": past_meeting.starts_at.isoformat(),
         "room": past_meeting.room,
         "convenor": str(past_meeting.convenor.uuid) if past_meeting.convenor else "",
-        "unnamed": max(past_meeting.headcount - len(past_meeting.attendees) - erased_count, 0),
+        "unnamed": unnamed_count,
         "results": [[order, text] for order, text in sorted(past_meeting.results.items())],
         "minutes_by": compute_minutes_deadline(state.procedure, past_meeting.starts_at),
     }

@@ -74,9 +74,11 @@ class _MeetingBatch:
         """Return the meeting state the previous action left; None if it still runs or the entries have changed."""
         last_transaction = self.last
         self.last = None
-        if last_transaction is None or last_transaction.lines[self.stored :] != _list_unsaved_meeting_entries(
-            writer, last_transaction.meeting
-        ):
+        if last_transaction is None:
+            return None
+
+        entries_since_batch_began = last_transaction.lines[self.stored :]
+        if entries_since_batch_began != _list_unsaved_meeting_entries(writer, last_transaction.meeting):
             return None
         return MeetingTransaction(
             writer, last_transaction.state, last_transaction.meeting, lines=last_transaction.lines
@@ -92,7 +94,9 @@ def _list_unsaved_meeting_entries(writer: RegisterWriter, meeting: Meeting) -> l
 
 def _find_meeting_action_batch(number: str) -> _MeetingBatch | None:
     batch = _current_batch.get()
-    return batch if batch is not None and batch.number == number else None
+    if batch is not None and batch.number == number:
+        return batch
+    return None
 
 
 def _lock_meeting(writer: RegisterWriter, number: str) -> MeetingTransaction:
@@ -144,12 +148,14 @@ def meeting_transaction(
                 guard(locked.meeting, by)
 
     batch = _find_meeting_action_batch(number)
+    permission_check = require_meeting_permission if check_permission else None
+    token = format_action_token(act) if act else key
     with action_transaction(
         lambda writer: _lock_meeting(writer, number),
-        require_meeting_permission if check_permission else None,
+        permission_check,
         by=by,
         now=now,
-        key=format_action_token(act) if act else key,
+        key=token,
         default_result=number,
         savepoint=batch is None,
     ) as locked:
@@ -180,7 +186,7 @@ def batch_meeting_actions(number: str, *, by: Viewer, now: datetime) -> Iterator
         batch = outer_batch
         if batch is None:
             unsaved_entries = _list_unsaved_meeting_entries(locked.writer, locked.meeting)
-            batch = _MeetingBatch(number, len(locked.lines) - len(unsaved_entries))
+            batch = _MeetingBatch(number, stored=len(locked.lines) - len(unsaved_entries))
 
         token = _current_batch.set(batch)
         batch.last = locked
