@@ -64,11 +64,11 @@ def find_feature(code: str) -> Practice | None:
 @cache
 def find_owning_feature(name: str) -> Practice | None:
     """Return the feature to which a URL name, a task type or a search section belongs, or None."""
-    claims = [
-        (prefix, practice) for practice in _PRACTICES.values() for prefix in practice.names if name.startswith(prefix)
-    ]
-    if not claims:
-        return None
-
-    _longest_prefix, owner = max(claims, key=lambda claim: len(claim[0]))
+    owner = None
+    longest_length = -1
+    for practice in _PRACTICES.values():
+        for prefix in practice.names:
+            if name.startswith(prefix) and len(prefix) > longest_length:
+                owner = practice
+                longest_length = len(prefix)
     return owner

@@ -60,7 +60,10 @@ class FeatureSwitches:
 
     def is_enabled_for(self, name: str, viewer: Viewer, path: str = "") -> bool:
         """Return whether a page, task type or search section is on at a place, or else at any place of the viewer."""
-        owner = find_owning_feature(name) if self.settings else None
+        if not self.settings:
+            return True
+
+        owner = find_owning_feature(name)
         if owner is None:
             return True
         if path:
@@ -79,8 +82,11 @@ class FeatureSwitches:
         except Resolver404:
             return True
 
-        code = str(match.kwargs.get("code") or match.kwargs.get("number", "")).partition("-")[0]
-        if code.isalpha() and code.isupper() and f"{code}/" != self.street:
+        # A register number begins with its community's code, such as GH in GH-2026-000123-4.
+        code_or_number = str(match.kwargs.get("code") or match.kwargs.get("number", ""))
+        code, _dash, _rest = code_or_number.partition("-")
+        is_community_code = code.isalpha() and code.isupper() and f"{code}/" != self.street
+        if is_community_code:
             path = f"{self.street}{code}/"
 
         return self.is_enabled_for(match.view_name, viewer, path)
@@ -90,12 +96,18 @@ class FeatureSwitches:
         viewer = getattr(request, "viewer", ANONYMOUS)
         if self.is_url_enabled(href, viewer, path):
             return True
-        return bool(request and not self.is_url_enabled(request.path, viewer))
+        if not request:
+            return False
+        return not self.is_url_enabled(request.path, viewer)
 
     @property
     def street(self) -> str:
         """Return the sub-district's path, or "" if nothing was ever switched."""
-        return next((path.partition("/")[0] + "/" for places in self.settings.values() for path in places), "")
+        for settings in self.settings.values():
+            for path in settings:  # every path begins with the sub-district's code
+                street_code, _slash, _rest = path.partition("/")
+                return f"{street_code}/"
+        return ""
 
 
 @dataclass
@@ -116,6 +128,18 @@ class _SwitchCache:
 _memory = _SwitchCache()
 
 
+def _record_start_days(switches: FeatureSwitches, code: str, place_path: str, day: date) -> None:
+    """Note the day on which a feature comes on at a place and below; where it was on already, its day stays."""
+    known_paths = (*switches.settings.get(code, {}), *switches.begun.get(code, {}))
+    affected_paths = {place_path, *(path for path in known_paths if path.startswith(place_path))}
+
+    start_days = {}
+    for path in affected_paths:
+        was_on = switches.is_on(code, path)
+        start_days[path] = switches.get_enabled_since(code, path) if was_on else day
+    switches.begun.setdefault(code, {}).update(start_days)
+
+
 def load_feature_switches() -> FeatureSwitches:
     """Load feature on/off settings from the register; one for the sub-district replaces its communities'."""
     switches = FeatureSwitches()
@@ -126,16 +150,10 @@ def load_feature_switches() -> FeatureSwitches:
         last_seq = seq
         place_path = payload["place"]
         for code in payload["practices"]:
-            old_settings = switches.settings.get(code, {})
             if verb == ON:
-                known_paths = (*old_settings, *switches.begun.get(code, ()))
-                affected_paths = {place_path, *(path for path in known_paths if path.startswith(place_path))}
-                start_days = {
-                    path: switches.get_enabled_since(code, path) if switches.is_on(code, path) else to_local_date(at)
-                    for path in affected_paths
-                }
-                switches.begun.setdefault(code, {}).update(start_days)
+                _record_start_days(switches, code, place_path, to_local_date(at))
 
+            old_settings = switches.settings.get(code, {})
             kept_settings = {path: on for path, on in old_settings.items() if not path.startswith(place_path)}
             switches.settings[code] = kept_settings | {place_path: verb == ON}
 

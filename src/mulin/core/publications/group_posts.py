@@ -69,14 +69,19 @@ def build_public_posts(thread: Thread, now: datetime) -> list[GroupPost]:
 def add_group_only_posts(posts: Sequence[GroupPost], thread: Thread, viewer: Viewer, now: datetime) -> list[GroupPost]:
     """Return the posts that the viewer may fetch for the group alone, then the public ones they do not replace."""
     builder = _group_only_builders.get(thread.kind)
-    group_only = list(builder(thread, viewer, now)) if builder and viewer.ref else []
+    group_only = []
+    if builder and viewer.ref:
+        group_only = list(builder(thread, viewer, now))
+
     replaced_names = {post.name for post in group_only}
     return [*group_only, *(post for post in posts if post.name not in replaced_names)]
 
 
 def list_next_action_links(thread: Thread, viewer: Viewer, now: datetime) -> list[Link]:
     """Return links to the actions that the viewer may take next on the thread."""
-    return list(_next_steps[thread.kind](thread, viewer, now)) if thread.kind in _next_steps else []
+    if thread.kind not in _next_steps:
+        return []
+    return list(_next_steps[thread.kind](thread, viewer, now))
 
 
 def find_post_builder(thread_kind: str) -> Builder | None:
@@ -89,5 +94,8 @@ def shorten_text(text: str, most: int = LONGEST_TEXT) -> str:
     text = text.strip()
     if len(text) <= most:
         return text
-    end = max(text.rfind(mark, most // 2, most) for mark in "。！？\n") + 1  # half a sentence can say the opposite
-    return text[: end or most].rstrip() + _("……（未完，请看全文）")
+
+    # Half a sentence can say the opposite, so cut after the last full one in the second half, if there is any.
+    last_sentence_end = max(text.rfind(mark, most // 2, most) for mark in "。！？\n")
+    length = last_sentence_end + 1 if last_sentence_end >= 0 else most
+    return text[:length].rstrip() + _("……（未完，请看全文）")

@@ -143,7 +143,8 @@ def format_chinese_date(on: date, seen_from: date | None = None) -> str:
     >>> format_chinese_date(date(2026, 10, 9)), format_chinese_date(date(2027, 1, 9), date(2026, 12, 22))
     ('10月9日', '2027年1月9日')
     """
-    year = f"{on.year}年" if seen_from is not None and on.year != seen_from.year else ""
+    is_other_year = seen_from is not None and on.year != seen_from.year
+    year = f"{on.year}年" if is_other_year else ""
     return f"{year}{on.month}月{on.day}日"
 
 

@@ -78,7 +78,8 @@ class BudgetResult:
 
 
 def _join_sentences(sentences: Sequence[str]) -> str:
-    return (" " if is_english_active() else "").join(sentences)
+    separator = " " if is_english_active() else ""
+    return separator.join(sentences)
 
 
 def _describe_budget_option_shortfall(line: Line, unit: str) -> str:
@@ -88,7 +89,8 @@ def _describe_budget_option_shortfall(line: Line, unit: str) -> str:
         parts.append(message % {"n": line.ticks_missing})
 
     if line.shares_missing > 0:
-        rounded_up = -(-line.shares_missing // 100) * 100  # to a whole unit
+        whole_units = (line.shares_missing + 99) // 100  # amounts are in hundredths; round up
+        rounded_up = whole_units * 100
         parts.append(_("支持者的剩余份额合计还差 %(amount)s。") % {"amount": format_amount(rounded_up, unit)})
     elif line.shares_missing == HIDDEN:
         parts.append(_("支持者的剩余份额合计不足。"))
@@ -102,7 +104,11 @@ def _describe_budget_option_shortfall(line: Line, unit: str) -> str:
 
 
 def _describe_budget_outcome(outcome: Outcome, names: Sequence[str], unit: str) -> list[str]:
-    sums = {name: format_amount(getattr(outcome, name), unit) for name in ("money", "spent", "left")}
+    sums = {
+        "money": format_amount(outcome.money, unit),
+        "spent": format_amount(outcome.spent, unit),
+        "left": format_amount(outcome.left, unit),
+    }
     notes = [_("总额 %(money)s，入选项目共需 %(spent)s，结余 %(left)s。") % sums]
     for tie in outcome.ties:
         tied_names = [_("“%(option)s”") % {"option": names[int(key) - 1]} for key in tie]

@@ -30,7 +30,10 @@ LONGEST_REASON = 300
 
 def get_disposal_list_label(row: Any) -> str:
     """Return a row's label on a disposal list: its register number, that of its meeting, or else its uuid."""
-    thread = getattr(row, "thread", None) or getattr(getattr(row, "meeting", None), "thread", None)
+    thread = getattr(row, "thread", None)
+    if not thread:
+        meeting = getattr(row, "meeting", None)
+        thread = getattr(meeting, "thread", None)
     return str(thread.number if thread else row.uuid)
 
 
@@ -51,6 +54,7 @@ def record_archives_due_for_disposal(*, now: datetime) -> None:
         for category in retention.list_data_categories()
         if category.archive and category.name not in already_listed
     )
+    # One expired row is enough, so only one is fetched.
     due = [category.name for category in unlisted if retention.list_expired_rows(category, now=now)[:1]]
 
     ArchivesDue.objects.exclude(kind__in=due).delete()
@@ -120,7 +124,8 @@ def remove_from_disposal_list(*, row: Appraisal, names: Collection[str], by: Vie
         if not can_edit_disposal_list(appraisal):
             raise Refusal(_("该清单已审批。"))
 
-        if remaining := {key: name for key, name in json.loads(appraisal.listed).items() if name not in names}:
+        labels = json.loads(appraisal.listed)
+        if remaining := {key: label for key, label in labels.items() if label not in names}:
             appraisal.listed = json.dumps(remaining)
             appraisal.size = len(remaining)
         else:

@@ -33,6 +33,7 @@ from mulin.core.registry import Registry
 
 Text = str | Promise
 FIRST_YEAR = 1900
+_VERSION_LENGTH = 16
 
 
 @dataclass(frozen=True)
@@ -108,15 +109,18 @@ def list_entry_dates(
     for line in lines:
         nth = counts_by_type[line.verb]
         counts_by_type[line.verb] += 1
-        fact, label = wanted.get(line.verb, ("", ""))
+        if line.verb not in wanted:
+            continue
+
+        fact, label = wanted[line.verb]
         if fact in line.payload:
             label_text = label if isinstance(label, str | Promise) else label(line)
             yield CorrectableDate(
-                f"{line.verb}_{nth}",
-                label_text,
-                parse_iso_date_or_datetime(line.payload[fact]),
-                (line.verb, nth, fact),
-                line.at,
+                name=f"{line.verb}_{nth}",
+                label=label_text,
+                value=parse_iso_date_or_datetime(line.payload[fact]),
+                entry=(line.verb, nth, fact),
+                typed_at=line.at,
             )
 
 
@@ -128,18 +132,20 @@ def format_date_with_year(value: date) -> str:
     """Format a date or datetime, always with its year."""
     if isinstance(value, datetime):
         return f"{format_date_with_year(to_local_date(value))} {timezone.localtime(value):%H:%M}"
-    return format_short_date(value, date.min)
+    return format_short_date(value, seen_from=date.min)  # seen from the year 1, every date shows its year
 
 
 def compute_dates_version(days: Iterable[CorrectableDate]) -> str:
     """Return a hash of the dates, which a form sends back to detect a colleague's concurrent correction."""
-    return canon.compute_chain_hash(canon.GENESIS, " ".join(day.value.isoformat() for day in days))[:16]
+    dates_text = " ".join(day.value.isoformat() for day in days)
+    return canon.compute_chain_hash(canon.GENESIS, dates_text)[:_VERSION_LENGTH]
 
 
 def _build_corrected_record_key(row: Model) -> str:
     source = find_correctable_date_source(row)
-    shown = source.shown_on(row) if source and source.shown_on else row
-    return f"{shown._meta.label_lower}:{shown.pk}"
+    if source and source.shown_on:
+        row = source.shown_on(row)
+    return f"{row._meta.label_lower}:{row.pk}"
 
 
 def _translate_to_chinese(label: Text) -> str:
@@ -177,20 +183,18 @@ def write_date_correction_entry(writer: RegisterWriter, thread: Thread, day: Cor
 
 def _is_date_unchanged(day: CorrectableDate, value: date) -> bool:
     """Return whether a submitted value equals the stored one, to the minute that forms show."""
-    return value == day.value or (
-        isinstance(day.value, datetime) and value == day.value.replace(second=0, microsecond=0)
-    )
+    if value == day.value:
+        return True
+    return isinstance(day.value, datetime) and value == day.value.replace(second=0, microsecond=0)
 
 
 def _validate_corrected_date(day: CorrectableDate, value: date, now: datetime) -> None:
-    latest = day.typed_at or now
-    placeholders = {
-        "label": day.label,
-        "last": format_date_with_year(latest if isinstance(value, datetime) else to_local_date(latest)),
-    }
+    latest_moment = day.typed_at or now
+    latest = latest_moment if isinstance(value, datetime) else to_local_date(latest_moment)
+    placeholders = {"label": day.label, "last": format_date_with_year(latest)}
 
     require(value.year >= FIRST_YEAR, _("“%(label)s”过早，请核对年份。") % placeholders)
-    too_late = value > latest if isinstance(value, datetime) else value > to_local_date(latest)
+    too_late = value > latest
     require(day.planned or not too_late, _("“%(label)s”不能晚于 %(last)s。") % placeholders)
 
 
@@ -201,15 +205,19 @@ def correct_record_dates(
     source = _sources[type(row)]
     with write_to_register(by=by, now=now) as writer:
         # The parent is locked first, in the same order as in the app's own actions.
-        records = [source.parent(row), row] if source.parent else [row]
-        for record in records:
-            locked = lock_row_or_404(type(record), pk=record.pk)
+        if source.parent:
+            parent = source.parent(row)
+            lock_row_or_404(type(parent), pk=parent.pk)
+        locked = lock_row_or_404(type(row), pk=row.pk)
         if by.ref != SYSTEM.ref and not source.may_correct(locked, by):
             raise Http404
 
         stored_dates = {day.name: day for day in source.list_days(locked)}
-        if days.keys() - stored_dates.keys() or (based_on and based_on != compute_dates_version(stored_dates.values())):
+        has_unknown_name = bool(days.keys() - stored_dates.keys())
+        is_form_outdated = bool(based_on) and based_on != compute_dates_version(stored_dates.values())
+        if has_unknown_name or is_form_outdated:
             raise Changed(_("日期已被修改，请查看最新记录后再更正。"))
+
         corrections = [
             (stored_dates[name], value)
             for name, value in days.items()
@@ -241,11 +249,10 @@ def describe_date_correction(label: str, was: str, value: str) -> str:
     return _("%(label)s：原为 %(was)s，更正为 %(now)s") % placeholders
 
 
+def _describe_correction_entry(line: EntryData) -> tuple[str, str]:
+    payload = line.payload
+    return _("已更正日期"), describe_date_correction(payload["label"], payload["was"], payload["now"])
+
+
 def register_entry_text() -> None:
-    entry_text.register_entry_type(
-        DAY_CORRECTED,
-        lambda line: (
-            _("已更正日期"),
-            describe_date_correction(*(line.payload[name] for name in ("label", "was", "now"))),
-        ),
-    )
+    entry_text.register_entry_type(DAY_CORRECTED, _describe_correction_entry)

@@ -49,11 +49,9 @@ class RetentionRuleForm(forms.Form):
 def build_retention_basis_cell(period: retention.RetentionPeriod) -> Cell:
     """Return the table cell with the basis of a retention period and its legal minimum."""
     category = period.kept
-    floor = (
-        _("至少 %(days)s 天：%(law)s") % {"days": category.floor, "law": category.floor_source}
-        if category.floor
-        else ""
-    )
+    floor = ""
+    if category.floor:
+        floor = _("至少 %(days)s 天：%(law)s") % {"days": category.floor, "law": category.floor_source}
     return Cell(period.source, note=floor)
 
 
@@ -84,6 +82,11 @@ def list_retention_categories(request: Request) -> HttpResponse:
     return serve_list(request, listing, "workbench/list_with_provisions.html", {"provisions": retention_laws.RETENTION})
 
 
+def _build_rule_timeline_item(rule: RetentionRule) -> TimelineItem:
+    title = ngettext("保存 %(n)s 天", "保存 %(n)s 天", rule.days) % {"n": rule.days}
+    return TimelineItem(rule.starts_on, title, text=rule.source, icon="history")
+
+
 @declare_page_access(verb="system.run", post=True)
 def edit_retention_period(request: Request, name: str) -> HttpResponse:
     """Show a data category with what would be deleted tonight, and preview or change its retention period."""
@@ -94,7 +97,7 @@ def edit_retention_period(request: Request, name: str) -> HttpResponse:
     now = timezone.now()
     period = retention.RetentionPeriod(category, retention.find_retention_rule(name, on=to_local_date(now)))
     rules = RetentionRule.objects.filter(kind=category.name).order_by("-starts_on", "-pk")[:ROWS]
-    preview: dict[str, int] = {}
+    preview: dict[str, int] = {}  # filled below, before the page's context is built
 
     record = Record(
         title=category.title,
@@ -108,15 +111,7 @@ def edit_retention_period(request: Request, name: str) -> HttpResponse:
             "period": period,
             "provisions": retention_laws.ARCHIVES if category.archive else (),
             "tonight": retention.count_expired_rows(retention.list_expired_rows(category, now=now)),
-            "history": [
-                TimelineItem(
-                    rule.starts_on,
-                    ngettext("保存 %(n)s 天", "保存 %(n)s 天", rule.days) % {"n": rule.days},
-                    text=rule.source,
-                    icon="history",
-                )
-                for rule in rules
-            ],
+            "history": [_build_rule_timeline_item(rule) for rule in rules],
             "tried": preview,
         },
     )
@@ -130,10 +125,12 @@ def edit_retention_period(request: Request, name: str) -> HttpResponse:
         edits=True,
     )
 
-    if "try" in request.POST and (form := RetentionRuleForm(request.POST)).is_valid():
-        days = form.cleaned_data["days"]
-        preview.update(
-            days=days, count=retention.count_expired_rows(retention.list_expired_rows(category, now=now, days=days))
-        )
-        return render_action(request, record, action, "change", form)
+    if "try" in request.POST:
+        form = RetentionRuleForm(request.POST)
+        if form.is_valid():
+            days = form.cleaned_data["days"]
+            expired_rows = retention.list_expired_rows(category, now=now, days=days)
+            preview.update(days=days, count=retention.count_expired_rows(expired_rows))
+            return render_action(request, record, action, "change", form)
+
     return serve_record(request, record, {"change": action}, next_step="change")

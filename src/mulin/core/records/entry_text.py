@@ -39,7 +39,9 @@ def get_resident_label(line: EntryData, kind: str = "") -> str:
     """Return the anonymous label of the resident behind an entry, such as "reporter" or "receipt holder"."""
     if kind in _resident_labels:
         return str(_resident_labels[kind])
-    return _("回执持有人") if line.actor == ANONYMOUS_ACTOR and line.verb not in TYPES_BEFORE_RECEIPT else _("反映人")
+    if line.actor == ANONYMOUS_ACTOR and line.verb not in TYPES_BEFORE_RECEIPT:
+        return _("回执持有人")
+    return _("反映人")
 
 
 def describe_entry(kind: str, line: EntryData) -> tuple[str, str]:
@@ -50,4 +52,5 @@ def describe_entry(kind: str, line: EntryData) -> tuple[str, str]:
     LookupError
         No function is registered for that kind of thread.
     """
-    return (_describers_by_type.get(line.verb) or _describers_by_kind[kind])(line)
+    describe = _describers_by_type.get(line.verb) or _describers_by_kind[kind]
+    return describe(line)

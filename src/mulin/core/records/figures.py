@@ -45,7 +45,9 @@ class QuotableFigure:
     @property
     def caveats(self) -> tuple[QuotableFigure, ...]:
         """Return the companion statistics that are shown beside this one to put it in context."""
-        return (self.against,) if isinstance(self.against, QuotableFigure) else self.against or ()
+        if isinstance(self.against, QuotableFigure):
+            return (self.against,)
+        return self.against or ()
 
     def count_caveats(self, place: str, first: date, last: date) -> list[tuple[Text, int]]:
         """Return the title and value of each companion statistic shown beside this one, unless it is withheld."""

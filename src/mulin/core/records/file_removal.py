@@ -32,7 +32,8 @@ def delete_files_on_commit(*names: str, now: datetime) -> None:
 
     def try_deleting_files() -> None:
         backend = storage.get_storage_backend().describe()
-        if job and time.monotonic() - _failed_at.get(backend, -BACKOFF_SECONDS) < BACKOFF_SECONDS:
+        failed_recently = backend in _failed_at and time.monotonic() - _failed_at[backend] < BACKOFF_SECONDS
+        if job and failed_recently:
             return
 
         try:

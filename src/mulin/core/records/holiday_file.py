@@ -42,6 +42,8 @@ def parse_holiday_file(data: bytes | str) -> HolidayYear:
     )
     require(days, _("文件中暂无 %(year)s 年的安排，请在通知发布后重新下载。") % {"year": year})
 
-    return HolidayYear(
-        year, [EnteredDay(day, not is_off, name if is_off else "调休上班") for day, is_off, name in days], source
-    )
+    entered_days = []
+    for day, is_off, holiday_name in days:
+        name = holiday_name if is_off else "调休上班"
+        entered_days.append(EnteredDay(day, works=not is_off, name=name))
+    return HolidayYear(year, entered_days, source)

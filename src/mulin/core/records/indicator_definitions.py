@@ -170,11 +170,12 @@ def register(*definitions: IndicatorDefinition) -> None:
 
 def list_indicators_in_force(month: date) -> list[IndicatorDefinition]:
     """Return the version of each indicator that applies to a month, in order of registration."""
-    begun = (
-        [definition for definition in versions.values() if definition.starts_on <= month]
-        for versions in _versions.values()
-    )
-    return [max(candidates, key=lambda definition: definition.version) for candidates in begun if candidates]
+    in_force = []
+    for versions in _versions.values():
+        begun_versions = [definition for definition in versions.values() if definition.starts_on <= month]
+        if begun_versions:
+            in_force.append(max(begun_versions, key=lambda definition: definition.version))
+    return in_force
 
 
 def find_indicator_definition(key: str, version: int) -> IndicatorDefinition | None:

@@ -23,8 +23,11 @@ def lock_row(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel | No
     manager = model._base_manager
     if not connection.features.has_select_for_update:  # SQLite: the transaction holds the whole database
         return next(iter(manager.select_related(*joins).filter(**lookup)), None)
+
     locked_pks = list(manager.select_for_update(of=("self",)).filter(**lookup).values_list("pk", flat=True))
-    return manager.select_related(*joins).get(pk=locked_pks[0]) if locked_pks else None
+    if not locked_pks:
+        return None
+    return manager.select_related(*joins).get(pk=locked_pks[0])
 
 
 def lock_row_or_404(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel:

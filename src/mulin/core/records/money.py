@@ -171,9 +171,9 @@ def list_unreversed_money_lines(rows: Iterable[Money]) -> list[Money]:
 def compute_money_totals(rows: Iterable[Money], *, planned: bool = False) -> MoneyTotals:
     """Return total income and expenses of the actual lines, or of the planned ones."""
     counted = [row for row in rows if row.planned == planned]
-    return MoneyTotals(
-        sum(row.fen for row in counted if row.incoming), sum(row.fen for row in counted if not row.incoming)
-    )
+    income = sum(row.fen for row in counted if row.incoming)
+    expenses = sum(row.fen for row in counted if not row.incoming)
+    return MoneyTotals(came=income, went=expenses)
 
 
 def build_money_table(
@@ -191,7 +191,8 @@ def build_money_table(
 def describe_money_entry(line: EntryData) -> tuple[str, str]:
     """Return the public register's sentence for an entry that records money."""
     money_lines = line.payload["lines"]
-    if money_lines[0]["counters"]:
+    is_reversal = money_lines[0]["counters"]  # a reversal is alone in its entry
+    if is_reversal:
         return _("冲销 1 笔有误的收支"), ""
     if all(money_line["planned"] for money_line in money_lines):
         return ngettext("新增 %(n)s 笔预算", "新增 %(n)s 笔预算", len(money_lines)) % {"n": len(money_lines)}, ""
@@ -200,11 +201,12 @@ def describe_money_entry(line: EntryData) -> tuple[str, str]:
 
 def _verify_money_lines() -> Iterator[int | checks.Finding]:
     """Verify that money lines match their entries and none is missing; a redacted receipt may be absent."""
-    recorded = {
-        line["id"]: (number, line)
-        for number, payload in Entry.objects.filter(verb=VERB).values_list("thread__number", SHOWN_PAYLOAD).iterator()
-        for line in json.loads(payload)["lines"]
-    }
+    recorded = {}  # a line's thread number and facts in the register, by its id; matched ones are taken out
+    entries = Entry.objects.filter(verb=VERB).values_list("thread__number", SHOWN_PAYLOAD)
+    for number, payload in entries.iterator():
+        for line in json.loads(payload)["lines"]:
+            recorded[line["id"]] = (number, line)
+
     redactions = Entry.objects.filter(verb="redacted").values_list("payload", flat=True)
     removed_files = {file for payload in redactions.iterator() for file in json.loads(payload).get("files", ())}
 
@@ -214,7 +216,7 @@ def _verify_money_lines() -> Iterator[int | checks.Finding]:
             facts["receipt"] = ""
         if (number, facts) != (row.thread.number, _build_money_payload(row)):
             yield checks.Finding(row.thread.number, f"{row.day} 的一笔收支和台账对不上")
-        yield 1
+        yield 1  # one more row examined
 
     for number, facts in recorded.values():
         yield checks.Finding(number, f"台账记着 {facts['day']} 的一笔收支，如今不见了")

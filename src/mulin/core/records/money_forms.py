@@ -15,6 +15,11 @@ from mulin.core.records import money
 from mulin.core.records.models import Money
 
 
+def _format_money_choice(row: Money) -> tuple[str, str]:
+    when = _("预算") if row.planned else row.day
+    return str(row.uuid), f"{when} {amounts.format_amount(row.fen)} {row.what}"
+
+
 class MoneyForm(forms.Form):
     """A form for one line of income or expense; it takes a receipt file, so it needs `multipart/form-data`."""
 
@@ -33,10 +38,9 @@ class MoneyForm(forms.Form):
     def __init__(self, *args: Any, kinds: Mapping[str, money.MoneyCategory], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.kinds = kinds
-        groups = [
-            (title, [(code, kind.title) for code, kind in kinds.items() if kind.incoming == incoming])
-            for title, incoming in ((_("收入"), True), (_("支出"), False))
-        ]
+        income_choices = [(code, kind.title) for code, kind in kinds.items() if kind.incoming]
+        expense_choices = [(code, kind.title) for code, kind in kinds.items() if not kind.incoming]
+        groups = [(_("收入"), income_choices), (_("支出"), expense_choices)]
         filled_groups = [(title, choices) for title, choices in groups if choices]
         self.fields["kind"].choices = [("", _("请选择")), *filled_groups]  # type: ignore[attr-defined]
 
@@ -69,11 +73,5 @@ class MoneyReversalForm(forms.Form):
         lines = list(rows)
         # A repeated submission names a line that the first has reversed; the action handles that, not the form.
         offered = lines if self.is_bound else money.list_unreversed_money_lines(lines)
-        self.fields["line"].choices = [  # type: ignore[attr-defined]
-            ("", _("请选择")),
-            *(
-                (str(row.uuid), f"{_('预算') if row.planned else row.day} {amounts.format_amount(row.fen)} {row.what}")
-                for row in offered[::-1]
-                if row.fen > 0
-            ),
-        ]
+        line_choices = [_format_money_choice(row) for row in reversed(offered) if row.fen > 0]  # reversals are negative
+        self.fields["line"].choices = [("", _("请选择")), *line_choices]  # type: ignore[attr-defined]

@@ -21,7 +21,8 @@ def build_regex_filter(pattern: str, columns: Sequence[str]) -> Q:
 def _build_word_filter(spellings: Spellings, columns: Sequence[str]) -> Q:
     if pattern := build_numbered_word_regex(spellings):
         return build_regex_filter(pattern, columns)
-    return reduce(or_, (Q((f"{column}__icontains", spellings[0])) for column in columns))
+    typed_word = spellings[0]
+    return reduce(or_, (Q((f"{column}__icontains", typed_word)) for column in columns))
 
 
 def build_column_search_filter(text: str, columns: Sequence[str]) -> Q:
@@ -42,7 +43,9 @@ def build_column_search_filter(text: str, columns: Sequence[str]) -> Q:
 def contains_all_search_words(text: str, texts: Iterable[str]) -> bool:
     """Return whether every search word occurs in one of the texts."""
     searched = "\n".join(map(normal, texts))
-    return all(
-        re.search(build_numbered_word_regex(spellings) or re.escape(spellings[0]), searched)
-        for spellings in parse_search_question(text)
-    )
+    for spellings in parse_search_question(text):
+        typed_word = spellings[0]
+        pattern = build_numbered_word_regex(spellings) or re.escape(typed_word)
+        if not re.search(pattern, searched):
+            return False
+    return True
