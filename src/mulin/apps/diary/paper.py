@@ -21,6 +21,8 @@ from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_c
 from mulin.engines import typeset
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
+_LONGEST_LINE = 120  # characters of a heading or a place; the typesetter refuses more
+
 
 def render_diary_volume(
     entries: Sequence[DiaryEntry], *, writer: str, year: int, part: int, until: datetime | None
@@ -35,11 +37,14 @@ def render_diary_volume(
 
     community, phone = _get_community_and_phone(entries[-1])
     period = _("%(year)s年") % {"year": year}
+    if part:
+        period = _("%(period)s 第 %(part)s 册") % {"period": period, "part": part}
+
     piece = typeset.Volume(
         title=_("民情日记"),
         writer=writer,
         community=community,
-        period=_("%(period)s 第 %(part)s 册") % {"period": period, "part": part} if part else period,
+        period=period,
         phone=phone,
         notes=[_build_printed_diary_entry(entry) for entry in entries],
         about=cover_notes,
@@ -70,7 +75,7 @@ def render_diary_excerpts_for_person(
         ]
         heard_on = entry.heard_at.astimezone(ZONE).date()
         heading = f"{_format_full_date(heard_on)}　{_format_diary_entry_place(entry)}"
-        blocks.append(typeset.Heading(heading[:120]))
+        blocks.append(typeset.Heading(heading[:_LONGEST_LINE]))
         blocks.append(typeset.Paragraph(redact_names(entry.text, other_names)))
 
         for issue in entry.things.all():
@@ -121,10 +126,10 @@ def _build_printed_diary_entry(entry: DiaryEntry) -> typeset.Noted:
         *map(_describe_diary_issue_resolution, entry.things.all()),
         *(link.voice.thread.number for link in entry.drawn.all()),
     ]
-    if entry.follow_on:
-        margin.append(
-            _("已跟进") if entry.followed_at else _("%(day)s跟进") % {"day": format_short_date(entry.follow_on)}
-        )
+    if entry.follow_on and entry.followed_at:
+        margin.append(_("已跟进"))
+    elif entry.follow_on:
+        margin.append(_("%(day)s跟进") % {"day": format_short_date(entry.follow_on)})
 
     return typeset.Noted(
         day=heard_at.date(),
@@ -141,7 +146,7 @@ def _format_diary_entry_place(entry: DiaryEntry) -> str:
     place_name: str = entry.place.name
     if entry.place.kind == Kind.COMMUNITY and entry.door:
         place_name = entry.door
-    return place_name[:120]
+    return place_name[:_LONGEST_LINE]
 
 
 def _format_diary_addition_label(at: datetime) -> str:
@@ -161,4 +166,5 @@ def _get_community_and_phone(entry: DiaryEntry) -> tuple[str, str]:
     """Return the name and the duty phone of a diary entry's community."""
     subdistrict = find_subdistrict()
     community = list_communities().filter(path=get_community_path(entry.place.path)).first() or subdistrict
-    return community.title if community else "", choose_duty_phone(community, subdistrict)
+    name = community.title if community else ""
+    return name, choose_duty_phone(community, subdistrict)

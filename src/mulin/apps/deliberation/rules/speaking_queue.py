@@ -39,15 +39,14 @@ def order_speaking_queue(room: Room, item: int, procedure: Procedure | None) -> 
     last_side = _find_last_speaker_side(room, item, motion_id)
     alternates_sides = procedure is None or procedure.alternate
 
+    def get_priority(speech_id: str) -> tuple[int, bool, int]:
+        """Return a key that is lowest for the request whose turn it is."""
+        request = room.speeches[speech_id]
+        repeats_side = alternates_sides and request.side == last_side
+        return speech_counts[request.seat], repeats_side, waiting_ids.index(speech_id)
+
     while waiting_ids:
-        next_id = min(
-            waiting_ids,
-            key=lambda speech_id: (
-                speech_counts[room.speeches[speech_id].seat],
-                alternates_sides and room.speeches[speech_id].side == last_side,
-                waiting_ids.index(speech_id),
-            ),
-        )
+        next_id = min(waiting_ids, key=get_priority)
         waiting_ids.remove(next_id)
         ordered_ids.append(next_id)
 
@@ -95,11 +94,11 @@ def apply_floor_requested(room: Room, meeting: MeetingState, entry: MeetingEntry
     require_attendee_may_debate(meeting, payload["seat"], get_meeting_action_time(entry))
 
     speech = Speech(
-        payload["item"],
-        payload["seat"],
-        payload["side"],
-        get_meeting_action_time(entry),
-        room.find_pending_motion(payload["item"]),
+        item=payload["item"],
+        seat=payload["seat"],
+        side=payload["side"],
+        asked_at=get_meeting_action_time(entry),
+        motion=room.find_pending_motion(payload["item"]),
     )
 
     waiting_speeches = [room.speeches[speech_id] for speech_id in room.list_floor_requests(speech.item)]
@@ -154,7 +153,7 @@ def list_stale_floor_requests(room: Room, meeting: MeetingState) -> list[str]:
     ]
 
 
-def apply_speaking_queue_cleared(room: Room, meeting: MeetingState, _said: MeetingEntry) -> Room:
+def apply_speaking_queue_cleared(room: Room, meeting: MeetingState, _entry: MeetingEntry) -> Room:
     """Withdraw the floor requests left from a broken-off sitting, which would block every later vote."""
     withdrawn_speeches = {
         speech_id: replace(room.speeches[speech_id], state="waived")

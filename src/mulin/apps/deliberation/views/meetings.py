@@ -37,11 +37,9 @@ def list_public_meetings(request: Request) -> HttpResponse:
     state = request.GET.get("state", "")
     place_path = request.GET.get("place", "")
     places = list(list_communities())
-    meetings = queries.list_visible_meetings(
-        request.viewer,
-        state=state if state in Meeting.State.values else "",
-        within=place_path if place_path in {place.path for place in places} else "",
-    )
+    known_state = state if state in Meeting.State.values else ""
+    known_path = place_path if place_path in {place.path for place in places} else ""
+    meetings = queries.list_visible_meetings(request.viewer, state=known_state, within=known_path)
 
     context = {
         "page": Paginator(meetings, PAGE_SIZE).get_page(request.GET.get("page")),
@@ -94,13 +92,14 @@ def show_meeting_minutes(request: Request, number: str) -> HttpResponse:
         raise Http404
 
     viewer = request.viewer
+    text = minutes.text if minutes else meeting.summary
     objections = gate.filter_visible(meeting.objections.all(), viewer, "read").select_related("text").order_by("pk")
     context = {
         "meeting": meeting,
         "state": state,
         "minutes": minutes,
         "standing": describe_minutes_status(state),
-        "text": parse_minutes(minutes.text if minutes else meeting.summary),
+        "text": parse_minutes(text),
         "objections": objections,
     }
     return render(request, "deliberation/minutes.html", context)

@@ -37,6 +37,8 @@ from mulin.engines import typeset
 from mulin.engines.typeset.rendering import DocumentKind
 
 MAX_COPIES = 200  # slips or ballots in one run
+_MAX_COUNT_DIGITS = 5
+_DEFAULT_BALLOT_COUNT = 24  # when the meeting has no voters to count
 
 
 @dataclass(frozen=True)
@@ -52,7 +54,8 @@ class PrintoutRequest:
     def get_copy_count(self, default: int) -> int:
         """Return the number of copies in the query string, within limits, or the default if it is not a number."""
         text = self.query.get("n", "")
-        if not (text.isascii() and text.isdecimal() and len(text) < 6):
+        is_number = text.isascii() and text.isdecimal()
+        if not is_number or len(text) > _MAX_COUNT_DIGITS:
             return default
         return min(max(int(text), 1), MAX_COPIES)
 
@@ -120,7 +123,7 @@ def _build_requested_option_ballots(printout_request: PrintoutRequest) -> Printo
 
     last_poll = list(polls_by_item.values())[-1]
     poll = polls_by_item.get(printout_request.query.get("item"), last_poll)
-    default_count = min(MAX_COPIES, printout_request.count_voters() or 24)
+    default_count = min(MAX_COPIES, printout_request.count_voters() or _DEFAULT_BALLOT_COUNT)
     return room.build_option_ballots(
         printout_request.page, printout_request.frame, poll, count=printout_request.get_copy_count(default_count)
     )
@@ -154,7 +157,7 @@ PAPERS: dict[str, MeetingPrintoutType] = {
         _("发言条"),
         "small_form",
         lambda print_request: room.build_speaking_request_forms(
-            print_request.page, print_request.frame, count=print_request.get_copy_count(12)
+            print_request.page, print_request.frame, count=print_request.get_copy_count(default=12)
         ),
         staff_only=True,
     ),
@@ -165,7 +168,7 @@ PAPERS: dict[str, MeetingPrintoutType] = {
             print_request.page,
             print_request.frame,
             print_request.motion(),
-            count=print_request.get_copy_count(print_request.count_voters() or 24),
+            count=print_request.get_copy_count(default=print_request.count_voters() or _DEFAULT_BALLOT_COUNT),
         ),
         staff_only=True,
     ),
@@ -185,7 +188,7 @@ PAPERS: dict[str, MeetingPrintoutType] = {
         _("异议条"),
         "small_form",
         lambda print_request: post_meeting.build_objection_forms(
-            print_request.page, print_request.frame, count=print_request.get_copy_count(4)
+            print_request.page, print_request.frame, count=print_request.get_copy_count(default=4)
         ),
     ),
     "promises": MeetingPrintoutType(

@@ -29,12 +29,9 @@ def list_public_resolutions(request: Request) -> HttpResponse:
     places = list(list_communities())
     state = request.GET.get("state", "")
     place_path = request.GET.get("place", "")
-    resolutions = queries.list_visible_resolutions(
-        request.viewer,
-        now=now,
-        state=state if state in {*Resolution.State.values, queries.LATE} else "",
-        within=place_path if place_path in {place.path for place in places} else "",
-    )
+    known_state = state if state in {*Resolution.State.values, queries.LATE} else ""
+    known_path = place_path if place_path in {place.path for place in places} else ""
+    resolutions = queries.list_visible_resolutions(request.viewer, now=now, state=known_state, within=known_path)
 
     context = {
         "page": Paginator(resolutions, PAGE_SIZE).get_page(request.GET.get("page")),

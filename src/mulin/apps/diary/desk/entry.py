@@ -57,13 +57,14 @@ def _submit_voice_from_diary_entry(
         community = Place.objects.get(path=get_community_path(entry.place.path))
         place = get_or_create_door(community=community, text=data["door"], by=by, now=now)
 
+    speaker = next((person for person in people if str(person.uuid) == data["person"]), None)
     receipt = actions.create_voice_from_diary_entry(
         uuid=entry.uuid,
         words=data["words"],
         kind=data["kind"],
         place=place,
         where=location.parse_problem_location(data["where"], home=place),
-        person=next((person for person in people if str(person.uuid) == data["person"]), None),
+        person=speaker,
         with_photos=data.get("with_photos", False),
         with_recording=data.get("with_recording", False),
         key=data["key"],
@@ -89,7 +90,8 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
     likely_people = list(entry.people.all()) or queries.guess_mentioned_person(people, entry.text)
     likely_person_uuids = [str(person.uuid) for person in likely_people]
 
-    voice_initial = {"words": entry.text, "person": likely_person_uuids[0] if len(likely_person_uuids) == 1 else ""}
+    only_likely_uuid = likely_person_uuids[0] if len(likely_person_uuids) == 1 else ""
+    voice_initial = {"words": entry.text, "person": only_likely_uuid}
     address_field = "door" if extract_leading_address(entry.door) else "where"  # 北门车棚 is a location, not a door
     voice_initial[address_field] = entry.door
 
@@ -100,7 +102,8 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
         "heard_at": to_local_time(entry.heard_at),
         "seen": compute_text_digest(entry.text),
     }
-    tag_initial = {"person": likely_person_uuids, "household": str(entry.household.uuid) if entry.household else ""}
+    tagged_household_uuid = str(entry.household.uuid) if entry.household else ""
+    tag_initial = {"person": likely_person_uuids, "household": tagged_household_uuid}
 
     recordings = DiaryRecording.objects.filter(entry=entry)
 
@@ -243,7 +246,8 @@ def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpRespon
 
     entry_actions = _build_diary_entry_actions(request, entry, now) if is_own else {}
     if not what:
-        next_step = "draw" if entry.text and not entry.drawn.exists() else "add"
+        may_become_voice = entry.text and not entry.drawn.exists()
+        next_step = "draw" if may_become_voice else "add"
         return serve_record(request, record, entry_actions, next_step=next_step)
 
     if what not in entry_actions:

@@ -31,11 +31,11 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 SHELL = offline.OfflineShell(
-    "note",
-    "diary:note_shell",
-    "^/desk/diary/note/",
-    ("diary/note.js", "js/photos.js", "js/recorder.js"),
-    (
+    name="note",
+    address="diary:note_shell",
+    pages="^/desk/diary/note/",
+    files=("diary/note.js", "js/photos.js", "js/recorder.js"),
+    templates=(
         "diary/note_shell.html",
         "diary/note_form.html",
         "diary/outbox.html",
@@ -78,10 +78,11 @@ def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, st
     if not visit_result:
         visit_result = infer_visit_result(data["text"]) if is_visit else ""
     is_wordless = data["result"] and not data["text"].strip() and not data["recording"]
+    text = str(VisitResult(visit_result).label) if is_wordless else data["text"]
 
     note = DiaryInput(
         uuid=data["uuid"],
-        text=str(VisitResult(visit_result).label) if is_wordless else data["text"],
+        text=text,
         community=data["community"],
         door=data["door"],
         heard_at=heard_at,

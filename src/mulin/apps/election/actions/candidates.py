@@ -31,13 +31,17 @@ from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.refusals import require
 
 MAX_PLEDGES = 5
-_BY = Candidate.Proposer
-PROPOSERS = {"committee": (_BY.PARTY, _BY.VOTERS), "branch": (_BY.SELF, _BY.MEMBERS, _BY.RESIDENTS, _BY.PARTY)}
+_LONGEST_NOTE = 30  # the length of `Candidate.note`
+_Proposer = Candidate.Proposer
+PROPOSERS = {
+    "committee": (_Proposer.PARTY, _Proposer.VOTERS),
+    "branch": (_Proposer.SELF, _Proposer.MEMBERS, _Proposer.RESIDENTS, _Proposer.PARTY),
+}
 
 
 def list_allowed_nominator_types(rules: ElectionRules) -> tuple[Candidate.Proposer, ...]:
     """Return the kinds of proposer who may nominate a candidate under these rules."""
-    return (_BY.SELF,) if rules.nomination == "self" else PROPOSERS[rules.body]
+    return (_Proposer.SELF,) if rules.nomination == "self" else PROPOSERS[rules.body]
 
 
 def _get_candidate_or_404(locked: ElectionTransaction, order: int) -> Candidate:
@@ -66,8 +70,10 @@ def _record_eligibility_check(
     for name in ballot_marks.split_typed_names(candidate.checker):
         locked.require_no_conflict(name)
 
-    kin_payload = {"kin": list_candidates_in_same_family(locked, candidate, kin)} if kin else {}
-    locked.apply_entry("candidate_checked", {"key": str(candidate.order), **kin_payload})
+    payload: dict[str, str | list[str]] = {"key": str(candidate.order)}
+    if kin:
+        payload["kin"] = list_candidates_in_same_family(locked, candidate, kin)
+    locked.apply_entry("candidate_checked", payload)
 
 
 def _cancel_conflicted_eligibility_checks(locked: ElectionTransaction, candidate: Candidate) -> None:
@@ -127,7 +133,7 @@ def nominate_candidate(
         if locked.is_replay:
             return
 
-        (person, name) = get_person_record_and_name(who)
+        person, name = get_person_record_and_name(who)
         rules = locked.state.rules
         require(proposer in list_allowed_nominator_types(rules), _("请选择提名方式。"))
         if person:
@@ -148,7 +154,7 @@ def nominate_candidate(
             order=len(locked.candidates) + 1,
             person=person,
             name=name,
-            note=collapse_whitespace(note)[:30],
+            note=collapse_whitespace(note)[:_LONGEST_NOTE],
             proposer=proposer,
             proposers=proposers or 0,
         )
@@ -246,7 +252,7 @@ def update_candidate_profile(
             _("承诺的完成时限须在选举日之后、任期之内。"),
         )
 
-        candidate.note = collapse_whitespace(note)[:30]
+        candidate.note = collapse_whitespace(note)[:_LONGEST_NOTE]
         candidate.speech = clean_long_text(speech, 1000)
         candidate.save(update_fields=["note", "speech"])
         candidate.pledges.all().delete()
@@ -256,9 +262,9 @@ def update_candidate_profile(
 
         candidate_key = str(order)
         relatives = list_candidates_in_same_family(locked, candidate, kin)
-        old_relatives = {member for pair in state.relatives if candidate_key in pair for member in pair} - {
-            candidate_key
-        }
+        own_pairs = [pair for pair in state.relatives if candidate_key in pair]
+        old_relatives = {member for pair in own_pairs for member in pair}
+        old_relatives.discard(candidate_key)
         only_note_changed = (
             old_profile == (candidate.speech, cleaned_pledges)
             and woman == state.runners[candidate_key].woman
@@ -283,14 +289,13 @@ def confirm_candidate_eligible(
             return
 
         candidate = _get_candidate_or_404(locked, order)
-        ineligibility = (
-            describe_voter_ineligibility(candidate.person, locked.state.day, of_age=True) if candidate.person else ""
-        )
-        require(not ineligibility, ineligibility)
+        if candidate.person:
+            ineligibility = describe_voter_ineligibility(candidate.person, locked.state.day, of_age=True)
+            require(not ineligibility, ineligibility)
 
         _record_eligibility_check(locked, candidate, checker, kin)
         # A write-in was never nominated, so the checks made at nomination are made now.
-        if candidate.proposer == _BY.BALLOT:
+        if candidate.proposer == _Proposer.BALLOT:
             _enforce_candidate_conflict_rules(locked, candidate)
             _cancel_conflicted_eligibility_checks(locked, candidate)
 
@@ -306,7 +311,8 @@ def confirm_several_candidates(
             return
 
         def count_recommendations(order: int) -> int:
-            return preparation.count_best_recommendation_votes(locked.state, str(order))[0]
+            votes, _post = preparation.count_best_recommendation_votes(locked.state, str(order))
+            return votes
 
         for order in sorted(orders, key=count_recommendations, reverse=True):
             confirm_candidate_eligible(number=number, order=order, checker=checker, by=by, now=now)

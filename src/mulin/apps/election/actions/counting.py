@@ -55,8 +55,12 @@ def _create_counting_table_seat(locked: ElectionTransaction, table: Table, role:
         else:
             is_same_person = build_name_key(other_seat.name) == build_name_key(name)
 
+        if not is_same_person:
+            continue
+
         # A relieved member has already worked on this table's ballots, and may return only to the same seat.
-        if is_same_person and (not other_seat.relieved or (other_seat.table == table and other_seat.role != role)):
+        had_other_role_here = other_seat.table == table and other_seat.role != role
+        if not other_seat.relieved or had_other_role_here:
             message = _("%(name)s 已是第 %(table)s 桌的%(role)s，每人只能担任一个岗位。")
             raise Refusal(
                 message % {"name": name, "table": other_seat.table.order, "role": other_seat.get_role_display()}
@@ -91,8 +95,10 @@ def create_counting_table(
             _create_counting_table_seat(locked, table, role, who)
 
         require(declared, _("请逐一确认计票人员没有近亲属是候选人。"))
-        paper_payload = {"on_paper": True} if on_paper else {}
-        locked.apply_entry("table_seated", {"table": table.order, **paper_payload})
+        payload = {"table": table.order}
+        if on_paper:
+            payload["on_paper"] = True
+        locked.apply_entry("table_seated", payload)
 
 
 def replace_counting_table_member(
@@ -126,7 +132,8 @@ def _lock_election_for_counting_seat(
     ) as locked:
         if not Seat.objects.filter(pk=seat.pk, role__in=roles, relieved=False).exists():
             raise Http404
-        require(len(locked.state.votes) == seat.table.vote, _("本次计票已结束。"))
+        is_of_latest_vote = len(locked.state.votes) == seat.table.vote
+        require(is_of_latest_vote, _("本次计票已结束。"))
         yield locked
 
 
@@ -162,6 +169,7 @@ def release_typist_device(*, seat: Seat, role: str, now: datetime) -> None:
 
 def get_last_typed_ballot_number(seat: Seat) -> int:
     """Return the number of the last ballot that a typist entered, or 0."""
+    # A typist's role, `first` or `second`, is also the name of the column that holds what that typist entered.
     typed_sheets = Sheet.objects.filter(table=seat.table).exclude(**{seat.role: ""}).order_by("-number")
     return typed_sheets.values_list("number", flat=True).first() or 0
 
@@ -213,9 +221,8 @@ def record_typed_ballots(*, seat: Seat, readings: Mapping[int, tally.Reading], n
             changed_sheets.append(sheet)
             last_number = max(last_number, number)
 
-        bulk_save_locked_rows(
-            [sheet for sheet in changed_sheets if sheet.number in stored_sheets], [seat.role, "agreed"]
-        )
+        updated_sheets = [sheet for sheet in changed_sheets if sheet.number in stored_sheets]
+        bulk_save_locked_rows(updated_sheets, [seat.role, "agreed"])
         Sheet.objects.bulk_create(sheet for sheet in changed_sheets if sheet.number not in stored_sheets)
 
 
@@ -296,11 +303,11 @@ def enter_tally_sheet_totals(*, seat: Seat, sums: paper_tallies.PaperSums, now: 
 
         vote = voting.require_open_counting_table(locked.state, seat.table.order)
         require(seat.table.order in vote.on_paper, _("本桌采用逐张录入，无需录入合计。"))
-        uncounted_papers = vote.papers.returned - sum(
-            closed_table.papers for closed_table in vote.tables.values() if closed_table
-        )
+        counted_papers = sum(closed_table.papers for closed_table in vote.tables.values() if closed_table)
+        uncounted_papers = vote.papers.returned - counted_papers
         message = _("除去其他各桌已计的，收回的选票只剩 %(left)s 张，本桌填写了 %(papers)s 张，请核对。")
         require(sums.papers <= uncounted_papers, message % {"left": uncounted_papers, "papers": sums.papers})
+        # Called only to refuse totals that no set of ballots could produce.
         paper_tallies.convert_tally_sheet_to_sums(
             vote.ballot, sums, locked.build_write_in_resolver(vote), locked.get_candidate_name
         )
