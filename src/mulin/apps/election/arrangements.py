@@ -33,11 +33,9 @@ def _find_election_venue_facility(election: Election, facilities: Sequence[Facil
         for facility in facilities
         if facility.name == election.room and facility.place_path.startswith(election.place.path)
     ]
-    return min(
-        matches,
-        key=lambda facility: (is_permanently_closed(facility, to_local_date(election.starts_at)), facility.pk),
-        default=None,
-    )
+    day = to_local_date(election.starts_at)
+    usable_matches = [facility for facility in matches if not is_permanently_closed(facility, day)]
+    return min(usable_matches or matches, key=lambda facility: facility.pk, default=None)
 
 
 def list_election_arrangements(now: datetime) -> Iterator[Arrangement]:

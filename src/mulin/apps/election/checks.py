@@ -27,15 +27,19 @@ def _describe_vote_record_mismatches(file: ElectionFile, vote: Vote) -> Iterator
         yield f"第 {vote.number} 次投票的票箱交接记录和台账不一致"
 
     tables = {table.order: table for table in file.row.tables.filter(vote=vote.number)}
-    changed_orders = [
-        order
-        for order, closed_table in vote.tables.items()
-        if order not in tables or (closed_table and closed_table.digest != compute_counting_table_digest(tables[order]))
-    ]
-    yield from (f"第 {vote.number} 次投票第 {order} 桌录的票被改动过" for order in changed_orders)
-    if not changed_orders and any(
-        count.compute_vote_totals(file, vote, pile.tables) != pile.sums for pile in vote.piles
-    ):
+    changed_orders = []
+    for order, closed_table in vote.tables.items():
+        if order not in tables:
+            changed_orders.append(order)
+            continue
+        if closed_table and closed_table.digest != compute_counting_table_digest(tables[order]):
+            changed_orders.append(order)
+
+    if changed_orders:
+        yield from (f"第 {vote.number} 次投票第 {order} 桌录的票被改动过" for order in changed_orders)
+        return
+
+    if any(count.compute_vote_totals(file, vote, pile.tables) != pile.sums for pile in vote.piles):
         yield f"第 {vote.number} 次投票重新合计，与公布的票数不一致"
 
 
@@ -49,15 +53,17 @@ def _describe_election_faults(file: ElectionFile) -> Iterator[str]:
     if election.voters.exclude(holder=None).count() != state.proxies:
         yield "委托的件数和台账不一致"
 
-    seated_keys = {key for keys in state.seated.values() for key in keys if state.begun_on}
+    seated_keys = set()
+    if state.begun_on:
+        seated_keys = {key for keys in state.seated.values() for key in keys}
+
     stored_candidates = {
         key: (compute_candidate_digest(candidate, file.pledges.get(candidate.pk, [])), candidate.withdrawn)
         for key, candidate in file.candidates.items()
     }
     recorded_candidates = {key: (runner.digest, bool(runner.withdrawn)) for key, runner in state.runners.items()}
-    if stored_candidates != recorded_candidates or any(
-        candidate.office and key not in seated_keys for key, candidate in file.candidates.items()
-    ):
+    unseated_candidates = [candidate for key, candidate in file.candidates.items() if key not in seated_keys]
+    if stored_candidates != recorded_candidates or any(candidate.office for candidate in unseated_candidates):
         yield "候选人、承诺或当选人员与台账不一致"
         return
 

@@ -24,13 +24,11 @@ def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
     for file in map(load_election_with_state, finished_elections.distinct()):
         first_vote = file.state.decided[0]
         day = file.state.day
-        winners = [
-            f"{post.title}{row.name}（{row.line.yes}票）"
-            for report in count.list_vote_reports(file)
-            for post in report.posts
-            for row in post.rows
-            if row.elected and file.candidates[row.line.name].office
-        ]
+        winners = []
+        for report in count.list_vote_reports(file):
+            for post in report.posts:
+                seated_rows = [row for row in post.rows if row.elected and file.candidates[row.line.name].office]
+                winners += [f"{post.title}{row.name}（{row.line.yes}票）" for row in seated_rows]
 
         paragraphs = [
             f"{day.month}月{day.day}日，{file.row.group.name}换届，当众唱票计票。",

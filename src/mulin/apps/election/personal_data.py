@@ -34,12 +34,10 @@ TABLE_OVER = Q(table__election__phase__in=ENDED_PHASES)
 def erase_election_objections(rows: QuerySet[Objection], by: Viewer, now: datetime) -> int:
     """Erase the author, text and ruling of election objections."""
     objections = rows.select_related("election__thread", "text", "ruling")
-    texts = [
-        (objection.election.thread, text)
-        for objection in objections
-        for text in (objection.text, objection.ruling)
-        if text
-    ]
+    texts = []
+    for objection in objections:
+        texts += [(objection.election.thread, text) for text in (objection.text, objection.ruling) if text]
+
     redact_sealed_texts(texts, by=by, now=now)
     return rows.update(person=None)
 
@@ -58,7 +56,8 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     def build_data_row(
         election: Election, label: object, text: str, keep_reason: object = KEPT_WHILE_RUNNING
     ) -> PersonalDataRow:
-        shown_reason = "" if keep_reason is KEPT_WHILE_RUNNING and election.phase in ENDED_PHASES else str(keep_reason)
+        has_reason_lapsed = keep_reason is KEPT_WHILE_RUNNING and election.phase in ENDED_PHASES
+        shown_reason = "" if has_reason_lapsed else str(keep_reason)
         return PersonalDataRow(election.starts_at, str(label), text, election.thread.number, shown_reason)
 
     for voter in Voter.objects.filter(person=person):
@@ -102,9 +101,9 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
             erased_count += Custody.objects.filter(pk=custody.pk).update(keepers="、".join(names)[:400])
 
     # Only rows of running elections are left: they keep the name and lose the link to the person.
-    running_count = sum(
-        rows.filter(person=person).update(person=None) for rows in (Voter.objects, Objection.objects, Seat.objects)
-    )
+    running_count = 0
+    for rows in (Voter.objects, Objection.objects, Seat.objects):
+        running_count += rows.filter(person=person).update(person=None)
     candidacy_count = Candidate.objects.filter(person=person).update(person=None)
 
     kept_counts = ((running_count, KEPT_WHILE_RUNNING), (candidacy_count, KEPT_AS_PUBLIC_RECORD))

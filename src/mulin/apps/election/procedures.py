@@ -25,11 +25,13 @@ RANGES = {
 
 
 def _build_election_rule_form_fields(rules: ElectionRules) -> dict[str, forms.Field]:
-    fields: dict[str, forms.Field] = {
-        name: WholeNumberField(label=rules_text.LABELS[name], min_value=least, max_value=most)
-        for name, (least, most) in RANGES.items()
-        if getattr(SHIPPED[rules.code], "proxies" if name == "proxy_days" else name)
-    }
+    fields: dict[str, forms.Field] = {}
+    for name, (min_value, max_value) in RANGES.items():
+        # A figure is offered only where the shipped rules use it; `proxy_days` goes with `proxies`.
+        deciding_name = "proxies" if name == "proxy_days" else name
+        if getattr(SHIPPED[rules.code], deciding_name):
+            fields[name] = WholeNumberField(label=rules_text.LABELS[name], min_value=min_value, max_value=max_value)
+
     for name, choices in rules_text.CHOICES.items():
         fields[name] = forms.ChoiceField(label=rules_text.LABELS[name], choices=choices, widget=forms.RadioSelect)
 
@@ -54,7 +56,9 @@ def _is_laxer_than_mandatory_rule(above: ElectionRules, name: str, value: Any) -
     # More proxies are laxer; for the other figures, fewer is. Any change of a binding choice counts as laxer.
     if name not in RANGES:
         return True
-    return bool(value > binding_value if name == "proxies" else value < binding_value)
+    if name == "proxies":
+        return bool(value > binding_value)
+    return bool(value < binding_value)
 
 
 def _summarize_turnout_and_majority_rules(rules: ElectionRules) -> str:

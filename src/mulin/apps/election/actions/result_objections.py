@@ -65,7 +65,9 @@ def object_to_result(
 def _get_viewer_election_authority(locked: ElectionTransaction) -> str:
     """Return the authority for which the viewer acts: the supervising higher body or the election committee."""
     by = locked.writer.by
-    return HIGHER if by.ref == SYSTEM.ref or may_oversee_election(by, locked.row) else COMMITTEE
+    if by.ref == SYSTEM.ref or may_oversee_election(by, locked.row):
+        return HIGHER
+    return COMMITTEE
 
 
 def rule_on_result_objection(
@@ -93,7 +95,9 @@ def rule_on_result_objection(
             },
         )
         objection.save(update_fields=["ruling"])
-        locked.notify_people([objection.person], f"您对结果的异议{'成立' if upheld else '不成立'}：{cleaned_reason}")
+
+        verdict = "成立" if upheld else "不成立"
+        locked.notify_people([objection.person], f"您对结果的异议{verdict}：{cleaned_reason}")
 
 
 def _end_newly_elected_terms(locked: ElectionTransaction, today: date) -> list[int]:
@@ -151,7 +155,9 @@ def _reinstate_previous_office_holders(locked: ElectionTransaction, begun_on: da
         except Refusal:
             continue
 
-        Office.objects.filter(pk=office.pk).update(ends_on=previous_end if previous_end >= today.isoformat() else None)
+        is_term_unexpired = previous_end >= today.isoformat()  # ISO dates compare as text; "" is an open term
+        ends_on = previous_end if is_term_unexpired else None
+        Office.objects.filter(pk=office.pk).update(ends_on=ends_on)
         locked.notify_people([office.person], f"选举结果已撤销，新一届任职前，请您继续担任{office.title}。")
 
     if not locked.state.rules.party:

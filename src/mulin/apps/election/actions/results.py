@@ -58,11 +58,12 @@ def _create_write_in_candidate(locked: ElectionTransaction, name: str, *, woman:
     else:
         ineligibility = ""
 
+    note = ineligibility if is_name_shared else ""
     candidate = locked.row.candidates.create(
         order=len(locked.candidates) + 1,
         person=person,
         name=name,
-        note=ineligibility if is_name_shared else "",
+        note=note,
         proposer=Candidate.Proposer.BALLOT,
         withdrawn=bool(ineligibility),
     )
@@ -74,8 +75,9 @@ def _create_write_in_candidate(locked: ElectionTransaction, name: str, *, woman:
         "barred": ineligibility,
         "digest": compute_candidate_digest(candidate, []),
     }
-    kin = list_candidates_in_same_family(locked, candidate, ())
-    return payload | {"kin": kin} if kin else payload
+    if kin := list_candidates_in_same_family(locked, candidate, ()):
+        payload["kin"] = kin
+    return payload
 
 
 def _clean_write_in_spelling_merges(
@@ -133,7 +135,8 @@ def announce_vote_result(
         vote = voting.get_running_vote(locked.state, "counting")
         obstacle = voting.describe_obstacle_to_announcing_result(vote)
         require(not obstacle, obstacle)
-        vote = replace(vote, joined=_clean_write_in_spelling_merges(locked, vote, joins) if joins else {})
+        joined = _clean_write_in_spelling_merges(locked, vote, joins) if joins else {}
+        vote = replace(vote, joined=joined)
 
         # Each name that was written in becomes a candidate.
         total_lines = count.compute_vote_totals(locked, vote).lines
@@ -146,6 +149,7 @@ def announce_vote_result(
             for name in names
         ]
         new_keys = {WRITE_IN_PREFIX + name: write_in["key"] for name, write_in in zip(names, write_ins, strict=True)}
+        # A spelling that was merged into a write-in now points to that write-in's new candidate.
         vote = replace(vote, joined={digest: new_keys.get(target, target) for digest, target in vote.joined.items()})
 
         piles = []
@@ -189,9 +193,8 @@ def _end_previous_terms_of_office(locked: ElectionTransaction, today: date, now:
 
     if locked.state.rules.body == "committee":  # a branch keeps its members
         for membership in group.memberships.filter(ends_on=None).select_related("person"):
-            end_group_membership(
-                group=group, person=membership.person, on=max(today - ONE_DAY, membership.starts_on), by=SYSTEM, now=now
-            )
+            last_day = max(today - ONE_DAY, membership.starts_on)
+            end_group_membership(group=group, person=membership.person, on=last_day, by=SYSTEM, now=now)
 
 
 def _record_winners_in_meeting_agenda(locked: ElectionTransaction, now: datetime) -> None:
@@ -206,6 +209,19 @@ def _record_winners_in_meeting_agenda(locked: ElectionTransaction, now: datetime
         meetings.record_agenda_item_result(
             number=meeting.thread.number, order=item.order, text=text, by=locked.convenor, now=now
         )
+
+
+def _publish_dated_pledges(
+    locked: ElectionTransaction, candidate: Candidate, holder: str, by: Viewer, now: datetime
+) -> None:
+    """Publish each of a winner's pledges that has a deadline and is not a matter yet."""
+    group_uuid = str(locked.row.group.uuid)
+    for pledge in locked.pledges.get(candidate.pk, []):
+        if pledge.due_on and not pledge.number:
+            due = max(pledge.due_on, to_local_date(now))
+            publish_event(
+                PledgeMade(locked.number, str(pledge.uuid), group_uuid, holder, pledge.text, due, by.ref, now)
+            )
 
 
 def install_elected_officers(
@@ -252,8 +268,10 @@ def install_elected_officers(
         )
         for post, keys in locked.state.seated.items():
             title = rules_text.OFFICES[rules.body][post]
-            for candidate in (locked.candidates[candidate_key] for candidate_key in keys):
-                note = candidate.note if name_counts[build_name_key(candidate.name)] > 1 else ""
+            for candidate_key in keys:
+                candidate = locked.candidates[candidate_key]
+                has_elected_namesake = name_counts[build_name_key(candidate.name)] > 1
+                note = candidate.note if has_elected_namesake else ""
                 # The voter register proves the membership.
                 if rules.party and candidate.person and group.memberships.exists():
                     add_group_member(group=group, person=candidate.person, by=SYSTEM, now=now)
@@ -270,14 +288,7 @@ def install_elected_officers(
                 )
                 candidate.save(update_fields=["office"])
                 locked.notify_people([candidate.person], f"您已当选{title}，任期至 {term['ends_on']}。")
-
-                for pledge in locked.pledges.get(candidate.pk, []):
-                    if pledge.due_on and not pledge.number:
-                        holder = f"{title}{office.holder_name}"
-                        due = max(pledge.due_on, today)
-                        publish_event(
-                            PledgeMade(number, str(pledge.uuid), str(group.uuid), holder, pledge.text, due, by.ref, now)
-                        )
+                _publish_dated_pledges(locked, candidate, f"{title}{office.holder_name}", by, now)
 
         locked.notify_people(
             [candidate.person for candidate in locked.candidates.values() if candidate.stands and not candidate.office],

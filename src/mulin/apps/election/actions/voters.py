@@ -20,7 +20,7 @@ from mulin.apps.election.actions.election_transaction import (
     get_person_record_and_name,
     require_election_ongoing,
 )
-from mulin.apps.election.models import Election, Voter
+from mulin.apps.election.models import Candidate, Election, Voter
 from mulin.apps.election.rules import preparation, rules_text
 from mulin.apps.election.rules.defaults import ADULT
 from mulin.core.dates import to_local_date
@@ -32,10 +32,9 @@ from mulin.core.places.models import Kind
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Refusal, require
 
-_CITY = (Voter.Ground.HUKOU, Voter.Ground.RESIDENT, Voter.Ground.WORKER)
 GROUNDS = {
-    "residents": _CITY,
-    "households": _CITY[:2],
+    "residents": (Voter.Ground.HUKOU, Voter.Ground.RESIDENT, Voter.Ground.WORKER),
+    "households": (Voter.Ground.HUKOU, Voter.Ground.RESIDENT),
     "representatives": (),
     "villagers": (Voter.Ground.HUKOU, Voter.Ground.AWAY, Voter.Ground.ADMITTED),
     "party": (Voter.Ground.MEMBER,),
@@ -55,9 +54,12 @@ def describe_voter_ineligibility(person: Person, day: date, *, of_age: bool) -> 
         return _("档案显示，%(name)s 已迁出或去世。") % message_values
     if has_reached_age(person, ADULT, day) is False:
         return _("%(name)s 未满 %(age)s 周岁，不能参加投票。") % message_values
-    if not of_age and not person.birth_year:
+    if of_age:
+        return ""
+
+    if not person.birth_year:
         return _("%(name)s未登记出生年份。请核实其选举日是否年满 18 周岁，并勾选确认。") % message_values
-    if not of_age and not person.birth_date and day.year - (person.birth_year or 0) == ADULT:
+    if not person.birth_date and day.year - person.birth_year == ADULT:
         return _("%(name)s 今年满 18 周岁。请核实其选举日是否已过生日，并勾选确认。") % message_values
 
     return ""
@@ -74,6 +76,7 @@ def find_already_registered_voters(locked: ElectionTransaction, people: Sequence
         group__kind=election.group.kind,
         starts_at__range=(election.starts_at - SAME_ROUND, election.starts_at + SAME_ROUND),
     ).exclude(phase=Election.Phase.CANCELLED)
+    # The same body's other elections do not count.
     elections = elections.exclude(group=election.group) | elections.filter(pk=election.pk)
     voters = Voter.objects.filter(election__in=elections, person__in=person_ids).select_related(
         "election__thread", "election__group"
@@ -86,11 +89,12 @@ def find_already_registered_voters(locked: ElectionTransaction, people: Sequence
     }
 
 
-def _record_voter_register_change(locked: ElectionTransaction, by: int) -> None:
+def _record_voter_register_change(locked: ElectionTransaction, difference: int) -> None:
+    """Refuse if the register is closed; once the list is posted, record by how many voters it grows or shrinks."""
     require_election_ongoing(locked)
     preparation.require_open_voter_register(locked.state, locked.writer.now)
     if locked.state.find_first_posting_date("list"):
-        locked.apply_entry("voters_changed", {"by": by})
+        locked.apply_entry("voters_changed", {"by": difference})
 
 
 def register_voters(
@@ -165,9 +169,11 @@ def remove_voter(*, number: str, voter: UUID, by: Viewer, now: datetime, key: st
             return
 
         registered_voter = _get_registered_voter(locked, voter)
-        _record_voter_register_change(locked, -1)
+        _record_voter_register_change(locked, difference=-1)
         givers = list(registered_voter.held.select_related("person"))
-        ended_proxy_count = len(givers) + (registered_voter.holder_id is not None)
+        ended_proxy_count = len(givers)
+        if registered_voter.holder_id is not None:
+            ended_proxy_count += 1
         if ended_proxy_count:
             locked.apply_entry("proxy_changed", {"by": -ended_proxy_count})
 
@@ -176,14 +182,19 @@ def remove_voter(*, number: str, voter: UUID, by: Viewer, now: datetime, key: st
             locked.notify_people(
                 [registered_voter.holder.person], f"{registered_voter.name}已不在选民名单中，您无需再代为投票。"
             )
-        if (
-            locked.state.find_first_posting_date("list")
-            and registered_voter.person
-            and not registered_voter.person.left_on
-        ):
+
+        is_list_posted = locked.state.find_first_posting_date("list")
+        if is_list_posted and registered_voter.person and not registered_voter.person.left_on:
             locked.notify_people([registered_voter.person], "您已被移出选民名单。如有异议，请联系选举委员会。")
 
         registered_voter.delete()
+
+
+def _is_same_person(candidate: Candidate, voter: Voter) -> bool:
+    """Compare a candidate and a voter by their records, or by name if either has none."""
+    if candidate.person and voter.person:
+        return candidate.person == voter.person
+    return candidate.name == voter.name
 
 
 def record_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer, now: datetime, key: str = "") -> None:
@@ -205,10 +216,7 @@ def record_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer
         require(taker.holder_id is None, _("%(name)s 本人已委托他人，不能接受委托。") % message_values)
 
         candidates = [candidate for candidate in locked.candidates.values() if candidate.stands]
-        taker_is_candidate = any(
-            candidate.person == taker.person if candidate.person and taker.person else candidate.name == taker.name
-            for candidate in candidates
-        )
+        taker_is_candidate = any(_is_same_person(candidate, taker) for candidate in candidates)
         require(not taker_is_candidate, _("%(name)s 是候选人，不能接受委托。") % message_values + citation)
         require(taker.held.count() < rules.proxies, _("%(name)s 已接受 %(n)s 人委托。") % message_values + citation)
 
@@ -244,13 +252,16 @@ def assign_mobile_ballot_box(
         registered_voter = _get_registered_voter(locked, voter)
         require_election_ongoing(locked)
         preparation.require_open_voter_register(locked.state, now)
-        require(box is None or locked.state.boxes.get(box), _("请选择流动票箱。"))
-        require(box is None or registered_voter.holder_id is None, _("该选民已委托他人投票。"))
+        if box is not None:
+            require(locked.state.boxes.get(box), _("请选择流动票箱。"))
+            require(registered_voter.holder_id is None, _("该选民已委托他人投票。"))
 
         new_box = locked.boxes[box] if box else None
         locked.row.voters.filter(pk=registered_voter.pk).update(box=new_box)
-        if registered_voter.box_id != (new_box.pk if new_box else None):
-            locked.notify_people([registered_voter.person], MOBILE_BOX_NOTICE if box else MOBILE_BOX_CANCELLED_NOTICE)
+        new_box_id = new_box.pk if new_box else None
+        if registered_voter.box_id != new_box_id:
+            notice = MOBILE_BOX_NOTICE if box else MOBILE_BOX_CANCELLED_NOTICE
+            locked.notify_people([registered_voter.person], notice)
 
 
 def object_to_voter_list(
@@ -296,6 +307,6 @@ def rule_on_voter_list_objection(
         objection.ruling, sealed_payload = store_sealed_text(words)
         locked.apply_entry("list_ruled", {"order": order, "upheld": upheld, "text": sealed_payload})
         objection.save(update_fields=["ruling"])
-        locked.notify_people(
-            [objection.person], "您对名单的申诉成立。" if upheld else "您对名单的申诉不成立，理由详见公告栏。"
-        )
+
+        notice = "您对名单的申诉成立。" if upheld else "您对名单的申诉不成立，理由详见公告栏。"
+        locked.notify_people([objection.person], notice)

@@ -57,6 +57,8 @@ def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[Electi
         "请在空格内写上姓名并画 ○。每个职务的推荐人数不得多于名额。"
     )
     marking_rule = recommendation_rule if vote.recommending else _("候选人按姓氏笔画排列。") + describe_ballot_marking()
+    write_in_label = _("推荐他人") if vote.recommending else _("另选他人")
+    last = min(vote.printed, first + BALLOTS_PER_FILE - 1)
 
     return [
         ElectionBallot(
@@ -65,13 +67,13 @@ def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[Electi
             vote=result_text.format_vote_title(file.state, vote),
             contests=contests,
             rule=marking_rule + _("请勿签名。"),
-            write_in=_("推荐他人") if vote.recommending else _("另选他人"),
+            write_in=write_in_label,
             seal=_("盖章处"),
             stub=_("存根 第 %(n)s 号") % {"n": f"{stub_number:04}"},
             tear=_("发放时沿虚线撕下，存根由工作人员留存"),
             number=file.number,
         )
-        for stub_number in range(first, min(vote.printed + 1, first + BALLOTS_PER_FILE))
+        for stub_number in range(first, last + 1)
     ]
 
 
@@ -84,7 +86,7 @@ def build_voter_signature_sheets(frame: ElectionLetterhead) -> list[ListSheet]:
         voters_by_holder[voter.holder_id].append(voter)
 
     rows_by_box: dict[Box | None, list[list[str]]] = defaultdict(list)
-    for voter in voters_by_holder[None]:
+    for voter in voters_by_holder[None]:  # those who vote in person
         for signed_for in (voter, *voters_by_holder.get(voter.pk, ())):
             proxy_note = _("由%(name)s代投") % {"name": voter.name} if signed_for != voter else ""
             door = signed_for.person.place.title if signed_for.person else ""
@@ -121,11 +123,14 @@ def build_ballot_box_custody_forms(frame: ElectionLetterhead) -> list[Record]:
             [f"{timezone.localtime(handover.at):%m-%d %H:%M}", handover.seal, handover.keepers]
             for handover in box.custody.filter(vote=vote.number)
         ]
-        figures = [str(figure) for figure in vars(papers).values()] if papers else [""] * len(figure_labels)
+        blank_rows = [["", "", ""]] * 4
+        figures = [""] * len(figure_labels)
+        if papers:
+            figures = [str(figure) for figure in (papers.issued, papers.spoiled, papers.left, papers.returned)]
 
         blocks: list[Block] = [
             Paragraph(_("投票前当众查验空箱并加封。每次交接须查验封条，并登记一行。")),
-            Table(columns, [*rows, *[["", "", ""]] * 4], row_mm=13),
+            Table(columns, [*rows, *blank_rows], row_mm=13),
             Facts(list(zip(figure_labels, figures, strict=True))),
             Signing([_("监票人")]),
         ]
@@ -147,14 +152,15 @@ def build_counting_table_tally_sheets(frame: ElectionLetterhead) -> list[Record]
             rows.append(
                 [title, f"{line_numbers[post.key, key]}　{file.get_candidate_name(key)}", withdrawn_note, "", ""]
             )
-        rows += [[title, "", "", "", ""]] * (post.seats + 2 if vote.recommending else 1)
+        write_in_row_count = post.seats + 2 if vote.recommending else 1
+        rows += [[title, "", "", "", ""]] * write_in_row_count
 
     office_titles = [rules_text.get_elected_office_title(file.state.rules, post.key) for post in vote.posts]
-    spoiled_fields = [
-        (_("仅%(post)s一栏无效的张数") % {"post": office_title}, "")
-        for office_title in office_titles
-        if len(office_titles) > 1 and vote.on_paper
-    ]
+    spoiled_fields = []
+    if len(office_titles) > 1 and vote.on_paper:
+        spoiled_fields = [
+            (_("仅%(post)s一栏无效的张数") % {"post": office_title}, "") for office_title in office_titles
+        ]
 
     columns = [
         Column(_("职务"), 3),
@@ -172,7 +178,8 @@ def build_counting_table_tally_sheets(frame: ElectionLetterhead) -> list[Record]
 
     title = _("%(vote)s计票单 第 %(n)s 桌")
     vote_title = result_text.format_vote_title(file.state, vote)
-    return [frame.build_record_sheet(title % {"vote": vote_title, "n": order}, blocks) for order in vote.tables or [1]]
+    table_orders = list(vote.tables) or [1]  # one sheet even before any table is set up
+    return [frame.build_record_sheet(title % {"vote": vote_title, "n": order}, blocks) for order in table_orders]
 
 
 def list_active_counting_seats(file: ElectionFile) -> QuerySet[Seat]:

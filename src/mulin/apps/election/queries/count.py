@@ -103,7 +103,9 @@ class TableProgress:
 
 def list_counting_table_progress(file: ElectionFile, vote: Vote, order: int | None = None) -> list[TableProgress]:
     """Return the progress of every counting table of a vote, or of one."""
-    tables = Table.objects.filter(election=file.row, vote=vote.number, **({"order": order} if order else {}))
+    tables = Table.objects.filter(election=file.row, vote=vote.number)
+    if order:
+        tables = tables.filter(order=order)
 
     first_typed = Q(sheets__first__gt="")
     second_typed = Q(sheets__second__gt="")
@@ -127,7 +129,14 @@ def list_counting_table_progress(file: ElectionFile, vote: Vote, order: int | No
 
 def _adjust_progress_for_paper_tally(vote: Vote, progress: TableProgress) -> TableProgress:
     closed_table = vote.tables[progress.order]
-    return replace(progress, settled=closed_table.papers if closed_table else 0, on_paper=True)
+    settled = closed_table.papers if closed_table else 0
+    return replace(progress, settled=settled, on_paper=True)
+
+
+def _format_whole_ballot_mark(mark: str) -> str:
+    """Return the label for a typist's mark on the ballot as a whole, where `FOR` means that it is void."""
+    key = ballot_marks.VOID if mark == tally.FOR else ""
+    return str(ballot_marks.WHOLE[key])
 
 
 def list_typist_differences_on_ballot(file: ElectionFile, vote: Vote, sheet: Sheet) -> list[tuple[str, str, str]]:
@@ -141,18 +150,13 @@ def list_typist_differences_on_ballot(file: ElectionFile, vote: Vote, sheet: She
     rows = []
     for difference in differences:
         if difference.post:
-            name = (
-                file.get_candidate_name(difference.name)
-                if (difference.post, difference.name) in printed_lines
-                else difference.name
-            )
+            is_printed = (difference.post, difference.name) in printed_lines
+            name = file.get_candidate_name(difference.name) if is_printed else difference.name
             mark_labels = (str(ballot_marks.MARKS[difference.first]), str(ballot_marks.MARKS[difference.second]))
             rows.append((f"{rules_text.get_elected_office_title(rules, difference.post)} {name}", *mark_labels))
         else:
-            first_label, second_label = (
-                str(ballot_marks.WHOLE[ballot_marks.VOID if mark == tally.FOR else ""])
-                for mark in (difference.first, difference.second)
-            )
+            first_label = _format_whole_ballot_mark(difference.first)
+            second_label = _format_whole_ballot_mark(difference.second)
             rows.append((str(ballot_marks.PAPER), first_label, second_label))
 
     return rows
@@ -181,8 +185,9 @@ class CandidateResultRow:
         """Return an SVG path with one stroke of the tally mark 正 per vote, `stacked` marks to a column."""
         path = ""
         for vote in range(self.line.yes):
-            column, row = divmod(vote // 5, self.stacked)
-            x, y, stroke = STROKES[vote % 5]
+            glyph_index, stroke_index = divmod(vote, len(STROKES))
+            column, row = divmod(glyph_index, self.stacked)
+            x, y, stroke = STROKES[stroke_index]
             path += f"M{column * GLYPH + x} {row * GLYPH + y}{stroke}"
         return path
 
@@ -228,27 +233,37 @@ class VoteReport:
     @property
     def piles(self) -> list[tuple[TableGroupTotals, list[tuple[str, tally.Line]]]]:
         """Return each published group of counting tables with its vote totals per candidate."""
-        rows = [(f"{post.title} {row.name}", row) for post in self.posts for row in post.rows]
-        return [(pile, [(name, row.piles[index]) for name, row in rows]) for index, pile in enumerate(self.vote.piles)]
+        labelled_rows = [(f"{post.title} {row.name}", row) for post in self.posts for row in post.rows]
+        piles = []
+        for index, pile in enumerate(self.vote.piles):
+            lines = [(label, row.piles[index]) for label, row in labelled_rows]
+            piles.append((pile, lines))
+        return piles
 
 
 def _get_candidate_table_group_totals(sums: tally.Sums, line: tally.Line) -> tally.Line:
     """Return a name's totals in one group of counting tables, with no votes if it was written in only elsewhere."""
+    for pile_line in sums.lines:
+        if (pile_line.post, pile_line.name) == (line.post, line.name):
+            return pile_line
+
     void = sums.void_posts[line.post]
-    empty_line = tally.Line(line.post, line.name, 0, 0, sums.papers - void, void, written=True)
-    return next((other for other in sums.lines if (other.post, other.name) == (line.post, line.name)), empty_line)
+    return tally.Line(line.post, line.name, yes=0, no=0, blank=sums.papers - void, void=void, written=True)
 
 
 def build_vote_results_per_office(file: ElectionFile, vote: Vote, total: tally.Sums) -> list[PostResult]:
     """Group a vote's totals by post, in ballot order or, once there is a result, by votes."""
     outcomes = {(outcome.post, outcome.name): outcome for outcome in vote.result.outcomes} if vote.result else {}
     most_votes = max((line.yes for line in total.lines), default=0)
-    post_results = []
-    stacked = isqrt(max(0, most_votes - 1) // (5 * ACROSS)) + 1
+    # Stacking n high also shrinks the marks to 1/n, so the line holds n * n times as many votes.
+    votes_per_line = len(STROKES) * ACROSS
+    stacked = isqrt(max(0, most_votes - 1) // votes_per_line) + 1
 
+    post_results = []
     for post in vote.posts:
         rows = []
-        for line in (total_line for total_line in total.lines if total_line.post == post.key):
+        post_lines = [line for line in total.lines if line.post == post.key]
+        for line in post_lines:
             outcome = outcomes.get((line.post, line.name))
             piles = [_get_candidate_table_group_totals(pile.sums, line) for pile in vote.piles]
             outcome_text = (
@@ -265,17 +280,11 @@ def build_vote_results_per_office(file: ElectionFile, vote: Vote, total: tally.S
                 )
             )
 
-        if vote.piles:
+        if vote.piles:  # the result is announced: the elected first, then by votes
             rows.sort(key=lambda row: (not row.elected, -row.line.yes))
 
-        post_results.append(
-            PostResult(
-                rules_text.get_elected_office_title(file.state.rules, post.key),
-                post.seats,
-                total.void_posts[post.key],
-                rows,
-            )
-        )
+        title = rules_text.get_elected_office_title(file.state.rules, post.key)
+        post_results.append(PostResult(title, post.seats, total.void_posts[post.key], rows))
 
     return post_results
 
@@ -344,11 +353,12 @@ def list_tally_sheet_photos(file: ElectionFile) -> dict[int, list[tuple[int, Att
     votes = [vote for vote in file.state.votes if vote.photos]
     attachments = file.row.thread.attachments.filter(role="sheet", audience=Attachment.PUBLIC) if votes else ()
     attachments_by_digest = {attachment.sha256: attachment for attachment in attachments}
-    return {
-        vote.number: [
+
+    photos_by_vote = {}
+    for vote in votes:
+        photos_by_vote[vote.number] = [
             (table, attachments_by_digest[sha256])
             for table, sha256 in sorted(vote.photos.items())
             if sha256 in attachments_by_digest
         ]
-        for vote in votes
-    }
+    return photos_by_vote
