@@ -61,7 +61,10 @@ def worker(world: World) -> Client:
 
 
 class Preview:
-    """The page after the first press, as a browser would send it again."""
+    """The page after the first press, as a browser would send it again.
+
+    A field's name ends in the index of its pasted line or message, from 0: `who1` is the choice for the second line.
+    """
 
     def __init__(self, client: Client, url: str, text: str, **extra_fields: str) -> None:
         self.client = client
@@ -70,9 +73,11 @@ class Preview:
 
         assert response.status_code == 200, response.content.decode()
 
-        self.form = lxml.html.fromstring(response.content.decode()).xpath("//main//form[@method='post']")[0]
+        page = lxml.html.fromstring(response.content.decode())
+        self.form = page.xpath("//main//form[@method='post']")[0]
 
     def read_answers(self) -> list[str]:
+        """Return what each line's select shows: its selected option, or else its first."""
         return [
             select.xpath("(option[@selected] | option[1])[last()]/text()")[0]
             for select in self.form.xpath(".//li//select")
@@ -92,6 +97,16 @@ def build_paste_url(course: Class) -> str:
 
 def list_names(course: Class) -> list[str]:
     return [sign_up.who for sign_up in course.row.sign_ups.exclude(state="gone").order_by("pk")]
+
+
+def read_short_answers(preview: Preview) -> list[str]:
+    """Return the preselected answers without the details that follow a resident's name."""
+    return [answer.split(" · ")[0] for answer in preview.read_answers()]
+
+
+def list_remove_fields(preview: Preview) -> list[str]:
+    """Return the names of the boxes that offer to cancel a sign-up."""
+    return preview.form.xpath(".//input[starts-with(@name, 'remove')]/@name")
 
 
 @pytest.mark.parametrize(
@@ -127,7 +142,10 @@ def list_names(course: Class) -> list[str]:
     ],
 )
 def test_resident_is_preselected_only_for_an_unambiguous_line(world: World, worker: Client, line, answer):
-    (preselected,) = Preview(worker, build_paste_url(Class(world.gh)), f"#接龙\n1. {line}").read_answers()
+    course = Class(world.gh)
+    preview = Preview(worker, build_paste_url(course), f"#接龙\n1. {line}")
+
+    (preselected,) = preview.read_answers()
     assert preselected.startswith(answer)
 
 
@@ -135,23 +153,30 @@ def test_a_list_is_taken_in_its_order_and_a_grown_one_adds_only_new_lines(world:
     course = Class(world.gh, seats=20)
     preview = Preview(worker, build_paste_url(course), "#接龙\n1. 马兰 13700000009 2人\n2. 何阿姨 5幢302\n3. 高明")
     assert list_names(course) == []
-    assert preview.send().status_code == 422, "line 2 is a question"
+
+    response = preview.send()
+    assert response.status_code == 422, "line 2 is a question"
 
     for _press in range(2):
-        assert preview.send(who1=preview.find_option("who1", "何秀英")).status_code == 302
+        response = preview.send(who1=preview.find_option("who1", "何秀英"))
+        assert response.status_code == 302
     assert list_names(course) == ["马兰", "马兰的同行人1", "何秀英", "高明"]
     assert Person.with_guests.get(name="马兰", guest=True).phone == "13700000009"
 
+    # The list has gained two lines and lost 何秀英's.
     grown_text = "#接龙\n1. 马兰 13700000009 2人\n2. 高明\n3. 孙小梅\n4. 罗建国"
     preview = Preview(worker, build_paste_url(course), grown_text)
     assert len(preview.read_answers()) == 2
     assert "取消 何秀英 的报名" in preview.form.text_content()
-    assert preview.send(rest_as_guests="on").status_code == 302
+
+    response = preview.send(rest_as_guests="on")
+    assert response.status_code == 302
     assert list_names(course) == ["马兰", "马兰的同行人1", "何秀英", "高明", "孙小梅", "罗建国"]
     assert course.row.sign_ups.get(person__name="孙小梅").person.guest
 
+    # She is taken off only when the worker ticks her box.
     preview = Preview(worker, build_paste_url(course), grown_text)
-    (remove_field,) = preview.form.xpath(".//input[starts-with(@name, 'remove')]/@name")
+    (remove_field,) = list_remove_fields(preview)
     preview.send(**{remove_field: "on"})
     assert "何秀英" not in list_names(course)
     assert list(checks.run_integrity_checks()) == []
@@ -169,26 +194,26 @@ def test_cancelled_sign_up_is_not_restored_by_its_old_line(world: World, worker:
     assert list_names(course) == ["何秀英"]
 
 
-@pytest.mark.parametrize(("sex", "aunt"), [("female", "居民：何秀英"), ("", "请选择")])
-def test_a_title_must_fit_the_recorded_sex(world: World, worker: Client, sex: str, aunt: str) -> None:
+@pytest.mark.parametrize(("sex", "aunt_answer"), [("female", "居民：何秀英"), ("", "请选择")])
+def test_a_title_must_fit_the_recorded_sex(world: World, worker: Client, sex: str, aunt_answer: str) -> None:
     Person.objects.filter(name="何秀英").update(sex=sex)
     text = "1. 何叔叔 5幢302 13900000001\n2. 何阿姨 5幢302 13900000001"
-    answers = Preview(worker, build_paste_url(Class(world.gh)), text).read_answers()
+    preview = Preview(worker, build_paste_url(Class(world.gh)), text)
 
-    assert [answer[:6] for answer in answers] == ["请选择", aunt]
+    assert read_short_answers(preview) == ["请选择", aunt_answer]
 
 
 def test_everybody_on_a_shared_line_is_signed_up_by_name(world: World, worker: Client) -> None:
     course = Class(world.gh, seats=20)
     preview = Preview(worker, build_paste_url(course), "1. 高明 马兰\n2. 李四、王五\n3. 赵六和何秀英")
     choices = {"who0": preview.find_option("who0", "全部加入：高明、马兰"), "who2": preview.find_option("who2", "居民")}
+    response = preview.send(rest_as_guests="on", **choices)
 
-    assert preview.send(rest_as_guests="on", **choices).status_code == 302
+    assert response.status_code == 302
     assert list_names(course) == ["高明", "马兰", "李四", "王五", "何秀英", "赵六"]
-    assert [sign_up.who for sign_up in course.row.sign_ups.order_by("pk") if not sign_up.person.guest] == [
-        "高明",
-        "何秀英",
-    ]
+
+    resident_names = [sign_up.who for sign_up in course.row.sign_ups.order_by("pk") if not sign_up.person.guest]
+    assert resident_names == ["高明", "何秀英"]
 
 
 def test_an_edited_line_keeps_its_place_unless_it_means_other_people(world: World, worker: Client) -> None:
@@ -197,9 +222,9 @@ def test_an_edited_line_keeps_its_place_unless_it_means_other_people(world: Worl
     edited_text = "1. 马兰 13700000009\n2. 高明🌹 6-202\n3. 李四 2人\n4. 罗建国 5-302"
     preview = Preview(worker, build_paste_url(course), edited_text)
 
-    assert [answer[:6] for answer in preview.read_answers()] == ["请选择", "居民：罗建国"]
+    assert read_short_answers(preview) == ["请选择", "居民：罗建国"]
 
-    remove_fields = preview.form.xpath(".//input[starts-with(@name, 'remove')]/@name")
+    remove_fields = list_remove_fields(preview)
     assert len(remove_fields) == 2
 
     preview.send(who2="guest", **{remove_fields[0]: "on"})
@@ -210,7 +235,9 @@ def test_a_line_that_was_left_out_stays_out_of_that_list_until_the_worker_takes_
     course = Class(world.gh)
     Preview(worker, build_paste_url(course), "1. 马兰\n2. 高明").send(who0="skip")
 
-    assert Preview(worker, build_paste_url(Class(world.gh)), "1. 马兰").read_answers() == ["来宾：马兰"]
+    other_course = Class(world.gh)
+    other_preview = Preview(worker, build_paste_url(other_course), "1. 马兰")
+    assert other_preview.read_answers() == ["来宾：马兰"]
 
     grown_text = "1. 马兰\n2. 高明\n3. 何秀英"
     Preview(worker, build_paste_url(course), grown_text).send()
@@ -225,9 +252,10 @@ def test_line_with_an_excuse_offers_to_cancel_the_sign_up(world: World, worker: 
     text = "1. 何秀英\n2. 罗建国"
     Preview(worker, build_paste_url(course), text).send()
     preview = Preview(worker, build_paste_url(course), f"{text}\n3. 何秀英 5-302 请假")
-    (remove_field,) = preview.form.xpath(".//input[starts-with(@name, 'remove')]/@name")
+    (remove_field,) = list_remove_fields(preview)
+    response = preview.send(who2="skip", **{remove_field: "on"})
 
-    assert preview.send(who2="skip", **{remove_field: "on"}).status_code == 302
+    assert response.status_code == 302
     assert list_names(course) == ["罗建国"]
 
     Preview(worker, build_paste_url(course), f"{text}\n3. 何秀英 5-302 请假\n4. 高明").send()
@@ -237,12 +265,17 @@ def test_line_with_an_excuse_offers_to_cancel_the_sign_up(world: World, worker: 
 def test_a_second_list_in_the_paste_is_a_question(world: World, worker: Client) -> None:
     preview = Preview(worker, build_paste_url(Class(world.gh)), "手机课\n1. 高明\n\n书法课\n1. 何秀英")
     assert "序号从此处重新开始" in preview.form.text_content()
-    assert preview.send(rest_as_guests="on").status_code == 422
+
+    response = preview.send(rest_as_guests="on")
+    assert response.status_code == 422
 
 
 def test_answers_do_not_apply_to_a_text_that_was_edited_after_the_preview(world: World, worker: Client) -> None:
     course = Class(world.gh)
-    assert Preview(worker, build_paste_url(course), "1. 高明").send(text="1. 马兰").status_code == 200
+    preview = Preview(worker, build_paste_url(course), "1. 高明")
+    response = preview.send(text="1. 马兰")
+
+    assert response.status_code == 200
     assert list_names(course) == []
 
 
@@ -256,7 +289,10 @@ def test_helpers_beyond_those_wanted_are_named_and_the_others_stay(world: World,
 
 def test_another_communitys_worker_gets_no_page(world: World) -> None:
     stranger = signed_in("yx-worker", "worker", world.yx)
-    assert stranger.post(build_paste_url(Class(world.gh)), {"text": "1. 高明"}).status_code == 404
+    course = Class(world.gh)
+    response = stranger.post(build_paste_url(course), {"text": "1. 高明"})
+
+    assert response.status_code == 404
 
 
 def open_meeting(world: World, procedure: str) -> Meeting:
@@ -268,9 +304,8 @@ def test_a_talk_takes_a_list_and_an_assembly_without_a_roll_does_not(world: Worl
     worker = signed_in("gh-worker", "secretary", world.gh)
     talk = open_meeting(world, "talk")
     assembly = open_meeting(world, "assembly")
-    Preview(worker, f"/desk/meetings/{talk.thread.number}/roll/paste/", "1. 高明+1\n2. 孙小梅").send(
-        rest_as_guests="on"
-    )
+    preview = Preview(worker, f"/desk/meetings/{talk.thread.number}/roll/paste/", "1. 高明+1\n2. 孙小梅")
+    preview.send(rest_as_guests="on")
 
     assert [(attendee.name, attendee.capacity, attendee.person.guest) for attendee in talk.roll.order_by("pk")] == [
         ("高明", "resident", False),
@@ -293,12 +328,14 @@ def test_only_ticked_messages_are_stored_with_speaker_time_and_screenshot(world:
     ]
     text = "\n\n".join(f"{name}\n{day} {clock}\n{words}" for name, clock, words in chat_messages)
     preview = Preview(worker, "/desk/say/chat/", text, community=world.gh.path)
-    assert preview.send().status_code == 422, "nothing is ticked"
+    response = preview.send()
+    assert response.status_code == 422, "nothing is ticked"
 
     for _press in range(2):
         screenshot = io.BytesIO(build_jpeg())
         screenshot.name = "截图.jpg"
-        assert preview.send(take0="on", join1="on", take3="on", photos=screenshot).status_code == 302
+        response = preview.send(take0="on", join1="on", take3="on", photos=screenshot)
+        assert response.status_code == 302
 
     voices = list(Voice.objects.order_by("pk"))
     assert [(voice.speaker, voice.speaker_name, voice.words.text, voice.channel) for voice in voices] == [
@@ -309,6 +346,7 @@ def test_only_ticked_messages_are_stored_with_speaker_time_and_screenshot(world:
     assert Attachment.objects.filter(thread=voices[0].thread).count() == 1
     assert not Sealed.objects.filter(text__contains="早上好").exists()
 
+    # Pasted again, a stored message shows its number, and another can be given to a resident.
     second_preview = Preview(worker, "/desk/say/chat/", text, community=world.gh.path)
     assert f"已登记：{voices[0].thread.number}" in second_preview.form.text_content()
     second_preview.send(take1="on", person1=second_preview.find_option("person1", "何秀英"))

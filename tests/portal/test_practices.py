@@ -33,7 +33,7 @@ from tests.core.access.sign_in_steps import sign_in
 from tests.queries import record_statements
 
 pytestmark = pytest.mark.django_db
-READ_VERSION = state._read_feature_switch_version
+READ_VERSION = state._read_feature_switch_version  # tests/conftest.py replaces it
 
 
 @pytest.fixture
@@ -57,9 +57,8 @@ def test_every_menu_entry_task_kind_and_search_section_has_a_practice() -> None:
     names += [kind.name for kind in records_tasks.list_task_types()]
     names += [f"search.{source.code}" for source in (*FOR_ALL, *FOR_STAFF)]
 
-    assert [name for name in names if find_owning_feature(name) is None] == [], (
-        "name it in portal/practices/catalogue.py"
-    )
+    unowned_names = [name for name in names if find_owning_feature(name) is None]
+    assert unowned_names == [], "name it in portal/practices/catalogue.py"
 
 
 def test_a_community_overrides_the_street_until_the_street_is_switched(town: world.World) -> None:
@@ -67,14 +66,11 @@ def test_a_community_overrides_the_street_until_the_street_is_switched(town: wor
     switch_practice("election", town.gh, on=True)
     switches = state.get_feature_switches()
 
-    assert [feature.code for feature in list_switchable_features() if switches.is_on(feature.code, "BG/NEW/")] == [
-        "basics",
-        "notices",
-        "rounds",
-    ]
+    def list_enabled_codes(path: str) -> list[str]:
+        return [feature.code for feature in list_switchable_features() if switches.is_on(feature.code, path)]
 
-    enabled_codes = [feature.code for feature in list_switchable_features() if switches.is_on(feature.code, "BG/GH/3/")]
-    assert enabled_codes == ["basics", "notices", "rounds", "meetings", "election"]
+    assert list_enabled_codes("BG/NEW/") == ["basics", "notices", "rounds"]
+    assert list_enabled_codes("BG/GH/3/") == ["basics", "notices", "rounds", "meetings", "election"]
 
     switch_practice("meetings", town.street, on=False)
     assert not state.get_feature_switches().is_on_within("election", "")
@@ -118,14 +114,18 @@ def test_a_secretary_switches_her_own_community_only(town: world.World) -> None:
     assert "召开代表会议" in client.get("/desk/practices/?practice=meetings&do=off").text
     assert client.get("/desk/practices/?practice=sharing&do=off").status_code == 200
     for query in ("place=BG&practice=care", "place=YX&practice=care", "practice=basics", "practice=none"):
-        assert client.post(f"/desk/practices/?{query}", {"do": "off"}).status_code == 404
+        response = client.post(f"/desk/practices/?{query}", {"do": "off"})
+        assert response.status_code == 404
 
     for _press in range(2):
-        assert client.post("/desk/practices/?practice=care", {"do": "off"}).status_code == 302
+        response = client.post("/desk/practices/?practice=care", {"do": "off"})
+        assert response.status_code == 302
 
     assert Entry.objects.filter(verb="practices.off").count() == 1
     assert "“结对帮扶”未启用" in client.get("/desk/care/").text
-    assert "”未启用" not in sign_in_as("worker", town.yx).get("/desk/care/").text
+
+    other_community_worker = sign_in_as("worker", town.yx)
+    assert "”未启用" not in other_community_worker.get("/desk/care/").text
     assert "停用了功能：结对帮扶" in Client().get("/register/").text
 
 
@@ -164,13 +164,14 @@ def test_with_everything_off_no_page_links_into_a_practice(town: world.World, ro
         links = re.findall(r'(?:<a [^>]*href="|formaction="|<loc>http://testserver)(/[^"<?#]*)', html)
         return {link for link in links if link.endswith("/") and not link.startswith(("/size/", "/language/"))}
 
-    pages |= {link for page in pages for link in find_links(page)}
+    linked_pages = {link for page in pages for link in find_links(page)}
+    pages |= linked_pages
     is_enabled = state.get_feature_switches().is_url_enabled
     assert len(pages) > 10
 
-    stray_links = [
-        f"{page} {link}" for page in sorted(pages) for link in find_links(page) if not is_enabled(link, SYSTEM)
-    ]
+    stray_links = []
+    for page in sorted(pages):
+        stray_links += [f"{page} {link}" for link in find_links(page) if not is_enabled(link, SYSTEM)]
     assert not stray_links, "\n".join(stray_links)
 
 
@@ -201,10 +202,18 @@ def test_a_hidden_task_is_not_overdue_on_the_day_it_returns(town: world.World) -
     def build_kind(name: str) -> records_tasks.TaskType:
         places = Place.objects.filter(path__in=["BG/GH/", "BG/YX/"])
         return records_tasks.TaskType(
-            name, "", "", lambda *_: places, Value(date(2026, 1, 5)), "code", "code", str, place="path"
+            name=name,
+            title="",
+            verb="",
+            rows=lambda *_: places,
+            day=Value(date(2026, 1, 5)),
+            text="code",
+            key="code",
+            url=str,
+            place="path",
         )
 
-    def switch_on_day(place: Place, month: int, *, on: bool) -> None:
+    def switch_care(place: Place, *, month: int, on: bool) -> None:
         switch_feature(code="care", place=place, on=on, by=SYSTEM, now=datetime(2026, month, 1, tzinfo=UTC))
 
     def list_due() -> list[tuple[str, str, str]]:
@@ -214,19 +223,19 @@ def test_a_hidden_task_is_not_overdue_on_the_day_it_returns(town: world.World) -
     records_tasks.register(build_kind("care.assess"), build_kind("care.ask"))
     promised_tasks = [("care.ask", "GH", "2026-01-05"), ("care.ask", "YX", "2026-01-05")]
 
-    switch_on_day(town.street, 3, on=False)
+    switch_care(town.street, month=3, on=False)
     assert list_due() == promised_tasks
 
-    switch_on_day(town.gh, 4, on=True)
+    switch_care(town.gh, month=4, on=True)
     assert list_due() == [*promised_tasks, ("care.assess", "GH", "2026-04-01")]
 
-    switch_on_day(town.street, 6, on=True)
+    switch_care(town.street, month=6, on=True)
     assert list_due() == [*promised_tasks, ("care.assess", "GH", "2026-04-01"), ("care.assess", "YX", "2026-06-01")]
 
 
 def test_a_regular_meeting_is_not_owed_for_periods_before_the_switch() -> None:
-    last = date(2025, 2, 10)
+    last_meeting_on = date(2025, 2, 10)
     today = date(2027, 5, 20)
 
-    assert compute_next_meeting_deadline(last, 3, today) == date(2025, 6, 30)
-    assert compute_next_meeting_deadline(last, 3, today, since=today) == date(2027, 6, 30)
+    assert compute_next_meeting_deadline(last_meeting_on, months=3, today=today) == date(2025, 6, 30)
+    assert compute_next_meeting_deadline(last_meeting_on, months=3, today=today, since=today) == date(2027, 6, 30)

@@ -18,12 +18,10 @@ NO_PAPER = re.compile(r"meetings:posted|\?do=")  # the pages of actions that pri
 
 
 def test_every_link_that_prints_has_a_tab_of_its_own() -> None:
-    links = [
-        (path.name, link)
-        for path in (ROOT / "src").rglob("*.html")
-        for link in LINK.findall(path.read_text(encoding="utf-8"))
-        if PRINTS.search(link) and not NO_PAPER.search(link)
-    ]
+    links = []
+    for path in (ROOT / "src").rglob("*.html"):
+        template_links = LINK.findall(path.read_text(encoding="utf-8"))
+        links += [(path.name, link) for link in template_links if PRINTS.search(link) and not NO_PAPER.search(link)]
 
     assert len(links) > 50
     assert not [(name, link) for name, link in links if 'target="_blank"' not in link]
@@ -43,7 +41,9 @@ def test_every_link_of_a_staff_menu_that_gives_a_pdf_has_the_printer_icon() -> N
 
 def test_the_printer_icon_gives_a_link_of_a_staff_menu_its_own_tab() -> None:
     links = [Link("打印", "/slip.pdf", "printer"), Link("预览", "/public/", "eye")]
-    menu = build_action_menu("/", {}, Link("打印通知", "/notice.pdf", "printer"), links)
-    rendered_links = LINK.findall(render_to_string("cotton/ui/action_menu.html", {"menu": menu}))
+    menu = build_action_menu("/", actions={}, next_step=Link("打印通知", "/notice.pdf", "printer"), links=links)
+    slip_link, preview_link, notice_link = LINK.findall(render_to_string("cotton/ui/action_menu.html", {"menu": menu}))
 
-    assert ['target="_blank"' in link for link in rendered_links] == [True, False, True]
+    assert 'target="_blank"' in slip_link
+    assert 'target="_blank"' not in preview_link
+    assert 'target="_blank"' in notice_link

@@ -47,13 +47,15 @@ def add_resident(name: str, place: Place, **fields: object) -> Person:
 
 def record_visit(town: Street, person: Person, days_ago: int, *, outcome: str = "well", state: str = "ended") -> None:
     now = timezone.now()
-    helper = Helper.objects.first() or Helper.objects.create(
-        person=add_resident("贺敏", town.at("4-102"), phone="13900000001"),
-        kind="party",
-        capacity=3,
-        added_at=NOW,
-        trained_until=to_local_date(now) + timedelta(days=99),
-    )
+    helper = Helper.objects.first()
+    if helper is None:
+        helper = Helper.objects.create(
+            person=add_resident("贺敏", town.at("4-102"), phone="13900000001"),
+            kind="party",
+            capacity=3,
+            added_at=NOW,
+            trained_until=to_local_date(now) + timedelta(days=99),
+        )
 
     agreement = {"helper_yes_at": NOW, "home_yes_at": NOW, "began_at": NOW, "next_due": to_local_date(now)}
     pair, _created = Pair.objects.get_or_create(person=person, helper=helper, state="active", made_at=NOW, **agreement)
@@ -77,10 +79,12 @@ def write_diary_entry(place: Place, text: str, days_ago: int = 0, author: str = 
 
 def record_voice(town: Street, person: Person, words: str) -> str:
     fields = {"speaker": Speaker(person=person), "place": person.place, "channel": "counter", "words": words}
-    return intake.record_voice(by=town.worker, now=timezone.now(), **fields).voice.thread.number  # type: ignore[arg-type]
+    receipt = intake.record_voice(by=town.worker, now=timezone.now(), **fields)  # type: ignore[arg-type]
+    return receipt.voice.thread.number
 
 
 def read_doors(browser: Client, building: Place) -> list[tuple[str, str]]:
+    """Return the text and the colour of each door on the building's page."""
     page = lxml.html.fromstring(browser.get(f"/desk/buildings/{building.uuid}/").text)
     doors = []
     for door in page.find_class("door"):
@@ -92,7 +96,8 @@ def read_doors(browser: Client, building: Place) -> list[tuple[str, str]]:
 
 def test_doors_are_coloured_by_the_last_visit_and_say_so(town: Street, worker: Client) -> None:
     for door, name, days in (("101", "甲一", 30), ("102", "乙二", 31), ("301", "丙三", 90), ("302", "丁四", 91)):
-        record_visit(town, add_resident(name, town.at(f"3-{door}")), days)
+        resident = add_resident(name, town.at(f"3-{door}"))
+        record_visit(town, resident, days_ago=days)
 
     add_resident("甲妻", town.at("3-101"))
     add_resident("戊五", town.at("3-202"))
@@ -115,8 +120,8 @@ def test_doors_are_coloured_by_the_last_visit_and_say_so(town: Street, worker: C
 @pytest.mark.parametrize("failure", [{"outcome": "nobody"}, {"state": "denied"}])
 def test_a_visit_at_which_nobody_was_met_does_not_count(town: Street, worker: Client, failure: dict[str, str]) -> None:
     wang = add_resident("王桂芳", town.door)
-    record_visit(town, wang, 100)
-    record_visit(town, wang, 2, **failure)
+    record_visit(town, wang, days_ago=100)
+    record_visit(town, wang, days_ago=2, **failure)
 
     assert read_doors(worker, town.three) == [("201 王桂芳 100 天前 共 1 人", "warm")]
 
@@ -126,7 +131,8 @@ def test_a_diary_entry_shows_only_to_its_author(town: Street, worker: Client) ->
     colleague = sign_in_with_role("secretary", town.gh)
     write_diary_entry(town.door, "女儿春节不回来", days_ago=1)
     write_diary_entry(town.three, "楼道里碰到", days_ago=3).people.add(wang)
-    author_page, colleague_page = (browser.get(f"/desk/people/{wang.uuid}/").text for browser in (worker, colleague))
+    author_page = worker.get(f"/desk/people/{wang.uuid}/").text
+    colleague_page = colleague.get(f"/desk/people/{wang.uuid}/").text
 
     assert author_page.index("女儿春节不回来") < author_page.index("楼道里碰到")
     assert "仅自己可见" in author_page
@@ -152,12 +158,13 @@ def test_care_is_only_for_those_who_do_care_work(town: Street, worker: Client) -
     wang = add_resident("王桂芳", town.door)
     steward = sign_in_with_role("steward", town.street)
     today = to_local_date(timezone.now())
-    record_visit(town, wang, 6)
+    record_visit(town, wang, days_ago=6)
     terms = {"assessed_on": today, "expires_on": today + timedelta(days=9)}
     Assessment.objects.create(person=wang, needs="company", tips="ears", risk=1, every=7, **terms)
     care_details = ("贺敏", "耳朵背", "6 天前")
 
-    assert [text for text in care_details if text in steward.get(f"/desk/people/{wang.uuid}/").text] == []
+    steward_page = steward.get(f"/desk/people/{wang.uuid}/").text
+    assert [text for text in care_details if text in steward_page] == []
     assert read_doors(steward, town.three) == [("201 王桂芳 共 1 人", "")]
     assert not Look.objects.filter(field="care").exists()
 
@@ -187,11 +194,13 @@ def test_building_page_handles_departed_merged_and_doorless_residents(town: Stre
     ]
 
     page = worker.get(f"/desk/buildings/{town.three.uuid}/").text
-    assert "赵无门" in page.partition("门牌不详的居民")[2]
+    _doors, _heading, doorless_section = page.partition("门牌不详的居民")
+    assert "赵无门" in doorless_section
 
-    household = worker.get(f"/desk/households/{town.door.uuid}/").text
-    assert "孟秋月" in household.partition("本户记录")[2]
-    assert "孟秋月" not in household.partition("本户记录")[0]
+    household_page = worker.get(f"/desk/households/{town.door.uuid}/").text
+    members_section, _heading, history_section = household_page.partition("本户记录")
+    assert "孟秋月" in history_section
+    assert "孟秋月" not in members_section
 
 
 def test_a_village_group_has_houses_and_no_floors(town: Street) -> None:
@@ -209,7 +218,8 @@ def test_open_requests_are_flagged_and_listed(town: Street, worker: Client) -> N
     assert read_doors(worker, town.three) == [("201 王桂芳 无走访记录 共 1 人 有在办诉求", "none")]
 
     address = f"/desk/households/{town.door.uuid}/"
-    assert number not in sign_in_with_role("steward", town.street).get(address).text
+    steward = sign_in_with_role("steward", town.street)
+    assert number not in steward.get(address).text
     assert number in worker.get(address).text
 
 
@@ -227,15 +237,10 @@ def test_the_timeline_has_tabs_and_the_record_no_open_form(town: Street, worker:
     pages = {
         topic: worker.get(f"/desk/people/{wang.uuid}/", {"topic": topic}).text for topic in ("", "requests", "visits")
     }
-    presence_by_topic = {
-        topic: [text in page for text in ("灯不亮", "女儿春节", "建立档案")] for topic, page in pages.items()
-    }
+    texts = ("灯不亮", "女儿春节", "建立档案")
+    shown_by_topic = {topic: [text for text in texts if text in page] for topic, page in pages.items()}
 
-    assert presence_by_topic == {
-        "": [True, True, True],
-        "requests": [True, False, False],
-        "visits": [False, True, False],
-    }
+    assert shown_by_topic == {"": ["灯不亮", "女儿春节", "建立档案"], "requests": ["灯不亮"], "visits": ["女儿春节"]}
 
     main = lxml.html.fromstring(pages[""]).find(".//main")
     assert not main.xpath(".//input[@type!='hidden'] | .//textarea | .//select")
@@ -253,7 +258,8 @@ def test_every_link_of_the_record_opens(town: Street, worker: Client) -> None:
         for url in (f"people/{wang.uuid}", f"households/{town.door.uuid}", f"buildings/{town.three.uuid}"):
             page = lxml.html.fromstring(browser.get(f"/desk/{url}/").text)
             for href in set(page.xpath("//main//a/@href")):
-                assert href.endswith(".pdf") or browser.get(href).status_code == 200, href
+                if not href.endswith(".pdf"):
+                    assert browser.get(href).status_code == 200, href
 
 
 def test_the_list_filters_by_building_age_and_state(town: Street, worker: Client) -> None:
@@ -263,23 +269,29 @@ def test_the_list_filters_by_building_age_and_state(town: Street, worker: Client
     add_resident("不详", town.gh)
     actions.record_departure(person=add_resident("迁出", town.door, birth_year=year - 90), by=SYSTEM, now=NOW)
 
-    def names(query: str) -> list[str]:
-        return sorted(row[0].split()[0] for row in read_rows(worker.get(f"/desk/people/?{query}").text))
+    def list_names(query: str) -> list[str]:
+        rows = read_rows(worker.get(f"/desk/people/?{query}").text)
+        return sorted(name_cell.split()[0] for name_cell, *_other_cells in rows)
 
-    assert names("") == ["七九", "不详", "八十"]
-    assert names("age=80") == names("building=BG/GH/3/") == names("q=八十。") == ["八十"]
-    assert names("age=70&age=unknown") == names("lacks=phone") == ["七九", "不详"]
-    assert names("state=left") == names("state=left&q=迁出") == ["迁出"]
-    assert names("building=BG/YX/6/") == []
+    assert list_names("") == ["七九", "不详", "八十"]
+    assert list_names("age=80") == ["八十"]
+    assert list_names("building=BG/GH/3/") == ["八十"]
+    assert list_names("q=八十。") == ["八十"]
+    assert list_names("age=70&age=unknown") == ["七九", "不详"]
+    assert list_names("lacks=phone") == ["七九", "不详"]
+    assert list_names("state=left") == ["迁出"]
+    assert list_names("state=left&q=迁出") == ["迁出"]
+    assert list_names("building=BG/YX/6/") == []
 
 
 def test_the_number_of_queries_does_not_grow_with_the_residents(town: Street, worker: Client) -> None:
     for number in range(12):
-        record_visit(town, add_resident(f"住户{number}", town.at(f"3-{number + 1}01"), phone="13800001234"), number)
-        last = add_resident(f"家人{number}", town.door, phone="13800001234")
-        record_voice(town, last, "楼道的灯不亮")
+        resident = add_resident(f"住户{number}", town.at(f"3-{number + 1}01"), phone="13800001234")
+        record_visit(town, resident, days_ago=number)
+        relative = add_resident(f"家人{number}", town.door, phone="13800001234")
+        record_voice(town, relative, "楼道的灯不亮")
 
-    for url in (f"buildings/{town.three.uuid}", f"households/{town.door.uuid}", f"people/{last.uuid}", "people"):
+    for url in (f"buildings/{town.three.uuid}", f"households/{town.door.uuid}", f"people/{relative.uuid}", "people"):
         with no_query_per_row():
             assert worker.get(f"/desk/{url}/").status_code == 200
 
@@ -287,9 +299,13 @@ def test_the_number_of_queries_does_not_grow_with_the_residents(town: Street, wo
 def test_a_visit_noted_from_the_household_colours_its_door(town: Street) -> None:
     house = add_resident("村民", town.at("6组9号", town.yx)).place
     office = sign_in_with_role("office", town.street)
-    _label, href = read_filled_button(office.get(f"/desk/households/{house.uuid}/").text) or ("", "")
-    initial = office.get(href).context["form"].initial
+    button = read_filled_button(office.get(f"/desk/households/{house.uuid}/").text)
+    assert button
 
-    assert office.post(href, {**initial, "text": "一切都好", "keep_as": "diary"}).status_code == 302
+    _label, href = button
+    initial = office.get(href).context["form"].initial
+    response = office.post(href, {**initial, "text": "一切都好", "keep_as": "diary"})
+
+    assert response.status_code == 302
     assert house.parent
     assert read_doors(office, house.parent) == [("9号 村民 今天 共 1 人", "brand")]

@@ -44,10 +44,11 @@ def read_sizes(world: World, lines: list[str], person: Person) -> dict[str, int 
     """Return for each line the size of the person's party, or None where the worker is asked."""
     parties = [parse_sign_up_line(line) for line in lines]
     matches = match_signups_to_residents(parties, world.gh.path, world.worker)
-    return {
-        line: party.size if match.resident == person and not party.doubt else None
-        for line, party, match in zip(lines, parties, matches, strict=True)
-    }
+    sizes: dict[str, int | None] = {}
+    for line, party, match in zip(lines, parties, matches, strict=True):
+        is_certain = match.resident == person and not party.doubt
+        sizes[line] = party.size if is_certain else None
+    return sizes
 
 
 def test_a_remark_beside_name_and_door_raises_no_question(world: World, tao: Person) -> None:
@@ -60,7 +61,7 @@ def test_a_count_beside_name_and_door_is_read(world: World, tao: Person) -> None
 
 
 def test_another_person_or_a_change_of_mind_is_asked_about(world: World, tao: Person) -> None:
-    assert read_sizes(world, samples.DOUBTFUL, tao) == dict.fromkeys(samples.DOUBTFUL)
+    assert read_sizes(world, samples.DOUBTFUL, tao) == dict.fromkeys(samples.DOUBTFUL, None)
 
 
 @pytest.mark.usefixtures("tao")
@@ -77,14 +78,14 @@ def test_a_remark_does_not_become_a_companions_name(world: World, worker: Client
 def read_results(course: Class, client: Client) -> dict[str, list[str]]:
     """Return the lines of the first post under each of its labels."""
     results: dict[str, list[str]] = {}
-    lines: list[str] = []
+    current_label_lines: list[str] = []
     for line in read_posts(course.number, client)[0].splitlines():
         label, colon, value = line.partition("：")
         if colon:
-            lines = results.setdefault(label, [])
+            current_label_lines = results.setdefault(label, [])
         text = value if colon else line
         if text:
-            lines.append(text)
+            current_label_lines.append(text)
     return results
 
 
@@ -99,7 +100,8 @@ def test_the_draw_names_lines_as_they_were_written(world: World, worker: Client)
     results = read_results(course, worker)
     assert results["中签名单"] == sorted(labels[sign_up.who] for sign_up in course.list_sign_ups("in"))
     assert results["候补名单（按顺序）"] == [labels[sign_up.who] for sign_up in course.list_sign_ups("waiting")]
-    assert (len(results["中签名单"]), len(results["候补名单（按顺序）"])) == (2, 2)
+    assert len(results["中签名单"]) == 2
+    assert len(results["候补名单（按顺序）"]) == 2
 
     for outsider in (Client(), signed_in("yx-worker", "worker", world.yx)):
         public_text = "".join(read_posts(course.number, outsider))
@@ -111,8 +113,9 @@ def test_the_result_follows_the_latest_numbering(world: World, worker: Client) -
     course = Class(world.gh, seats=9)
     Preview(worker, build_paste_url(course), "1. 马兰\n2. 高明 2人\n3. 李四").send()
     Preview(worker, build_paste_url(course), "1. 高明 2人\n2. 李四 13700000009").send()
+    course.close()
 
-    assert read_results(course.close(), worker)["有名额"] == ["1. 高明（2 位）", "2. 李四", "马兰"]
+    assert read_results(course, worker)["有名额"] == ["1. 高明（2 位）", "2. 李四", "马兰"]
 
 
 def test_who_left_after_the_draw_gives_way_to_the_next(world: World, worker: Client, time_machine) -> None:
@@ -124,7 +127,8 @@ def test_who_left_after_the_draw_gives_way_to_the_next(world: World, worker: Cli
 
     results = read_results(course, signed_in("gh-colleague", "worker", world.gh))
     assert "中签名单" not in results
-    assert results["已轮到递补，请答复社区"] == ["2. 李四" if winner.who == "马兰" else "1. 马兰"]
+    runner_up_line = "2. 李四" if winner.who == "马兰" else "1. 马兰"
+    assert results["已轮到递补，请答复社区"] == [runner_up_line]
 
 
 def test_an_erased_name_leaves_the_line_that_it_shared(world: World, worker: Client) -> None:
@@ -134,13 +138,15 @@ def test_an_erased_name_leaves_the_line_that_it_shared(world: World, worker: Cli
 
     anonymize_participation(course.row.sign_ups.filter(person__name="李四"), Presence.objects.none())
     Preview(worker, build_paste_url(course), "1. 马兰、李四").send()
-    assert read_results(course.close(), worker)["有名额"] == ["接龙第 1 行（2 位）"]
+    course.close()
+    assert read_results(course, worker)["有名额"] == ["接龙第 1 行（2 位）"]
 
 
 def paste_report(world: World, client: Client, nickname: str, words: str, **choices: str) -> str:
     day = to_local_date(timezone.now() - timedelta(days=1))
     preview = Preview(client, "/desk/say/chat/", f"{nickname}\n{day} 09:12\n{words}", community=world.gh.path)
-    preview.send(take0="on", **{field: preview.find_option(field, name) for field, name in choices.items()})
+    chosen_options = {field: preview.find_option(field, name) for field, name in choices.items()}
+    preview.send(take0="on", **chosen_options)
     return Voice.objects.latest("pk").thread.number
 
 

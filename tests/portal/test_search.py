@@ -50,7 +50,8 @@ def fetch_search_page(client: Client, words: str, **parameters: object) -> str:
 
 def extract_results(page: str) -> str:
     """What a page found, without the words that were typed."""
-    main = compact_markup(page).partition("<main")[2].partition("</main>")[0]
+    _head, _tag, from_main = compact_markup(page).partition("<main")
+    main, _tag, _footer = from_main.partition("</main>")
     without_heading = re.sub(r"<h1>.*?</(header|div)>", "", main, count=1)
     return re.sub(r"<form.*?</form>", "", without_heading, flags=re.DOTALL)
 
@@ -99,16 +100,17 @@ def test_results_of_one_kind_are_paged_without_repeats(town: world.World, worker
     assert len(re.findall(r"<mark>井盖</mark>", overview)) == RESULTS_PER_SECTION
     assert "kind=voices" in overview
 
-    first = fetch_search_page(worker, "井盖", kind="voices")
-    second = fetch_search_page(worker, "井盖", kind="voices", page=2)
-    numbers = [re.findall(r"/desk/voice/([^/]+)/", page) for page in (first, second)]
-    assert numbers[0] + numbers[1] == voice_numbers[::-1]
-    assert len(numbers[0]) == RESULTS_PER_PAGE
-    assert "page=2" in first
-    assert "page=3" not in second
+    first_page = fetch_search_page(worker, "井盖", kind="voices")
+    second_page = fetch_search_page(worker, "井盖", kind="voices", page=2)
+    first_numbers = re.findall(r"/desk/voice/([^/]+)/", first_page)
+    second_numbers = re.findall(r"/desk/voice/([^/]+)/", second_page)
+    assert first_numbers + second_numbers == list(reversed(voice_numbers))
+    assert len(first_numbers) == RESULTS_PER_PAGE
+    assert "page=2" in first_page
+    assert "page=3" not in second_page
 
     for invalid_page in ("0", "-1", "x", "²", "99999", ""):
-        fetch_search_page(worker, "井盖", kind="voices", page=quote(invalid_page))
+        fetch_search_page(worker, "井盖", kind="voices", page=quote(invalid_page))  # asserts the status 200
     assert "kind=voices" in fetch_search_page(worker, "井盖", kind="no"), "an unknown kind is none"
 
 
@@ -124,17 +126,19 @@ def test_hidden_records_cannot_be_found_or_inferred(town: world.World, worker: C
         page = fetch_search_page(other_worker, words)
         assert voice.thread.number not in page
         assert extract_results(page) == empty_results
-    assert not re.search("/desk/(voice|matter)/", fetch_search_page(other_worker, "戊辰")), (
-        "the matter is public, the words are not"
-    )
+
+    matter_page = fetch_search_page(other_worker, "戊辰")
+    assert not re.search("/desk/(voice|matter)/", matter_page), "the matter is public, the words are not"
     assert voice.thread.number in fetch_search_page(worker, "丁卯")
 
     visitor_page = fetch_search_page(Client(), "丁卯")
     assert voice.thread.number not in visitor_page
-    assert extract_results(visitor_page) == extract_results(fetch_search_page(Client(), "壬申无此话"))
+    empty_visitor_page = fetch_search_page(Client(), "壬申无此话")
+    assert extract_results(visitor_page) == extract_results(empty_visitor_page)
 
     unit = signed_in("unit-gh-property", None, town.gh)
-    assert extract_results(fetch_search_page(unit, "丁卯")) == extract_results(visitor_page)
+    unit_page = fetch_search_page(unit, "丁卯")
+    assert extract_results(unit_page) == extract_results(visitor_page)
 
     public_list = Client().get("/matters/?q=丁卯").content.decode()
     assert "0 件事" in public_list
@@ -151,7 +155,8 @@ def test_the_public_list_is_narrowed_by_words_and_numbers(town: world.World) -> 
     assert list_numbers("要修") == [lamp, manhole]
     assert list_numbers("修 井") == [manhole]
     assert list_numbers(manhole) == [manhole]
-    assert list_numbers(f"{lamp[:9]} 路灯") == [lamp]
+    number_start = lamp[:9]
+    assert list_numbers(f"{number_start} 路灯") == [lamp]
     assert list_numbers("门") == []
 
 
@@ -176,6 +181,7 @@ def test_people_are_found_by_their_present_names(town: world.World, worker: Clie
 def test_search_accepts_full_width_characters_and_punctuation(town: world.World, worker: Client) -> None:
     voice = record_voice(town, "三幢门口的路灯不亮", speaker=Speaker(person=town.wang))
     number = voice.thread.number
+    # The full-width form of each printable ASCII character lies 0xFEE0 above it.
     full_width_number = number.translate({code: code + 0xFEE0 for code in range(0x21, 0x7F)})
 
     for typed in (full_width_number, f"{number}。", number.replace("-", " ").lower()):
@@ -196,15 +202,10 @@ def test_search_accepts_full_width_characters_and_punctuation(town: world.World,
 def test_what_somebody_said_is_found_by_the_name_and_the_door_she_gave(town: world.World, worker: Client) -> None:
     named_voice = record_voice(town, "铁门夜里响", speaker=Speaker(name="欧阳小雨", home="6-201"))
     unnamed_voice = record_voice(town, "水压低")
-    for typed, expected_voices in (
-        ("欧阳小雨", [named_voice]),
-        ("６－２０１。", [named_voice]),
-        ("3幢201", [named_voice, unnamed_voice]),
-    ):
+    for typed, finds_unnamed in (("欧阳小雨", False), ("６－２０１。", False), ("3幢201", True)):
         page = fetch_search_page(worker, typed)
-        assert [voice.thread.number in page for voice in (named_voice, unnamed_voice)] == [
-            voice in expected_voices for voice in (named_voice, unnamed_voice)
-        ]
+        assert named_voice.thread.number in page
+        assert (unnamed_voice.thread.number in page) is finds_unnamed
 
     record_voice(town, "欧阳小雨家门口灯不亮")
 
@@ -236,27 +237,32 @@ def test_errands_and_who_comes_are_found_by_word_and_telephone(town: world.World
         assert "身份证、租房合同" in fetch_search_page(client, "居住证")
         assert "理发7号" in fetch_search_page(client, "（0571）88001207")
         assert "kind=coming" in fetch_search_page(client, "理发")
-        assert re.findall(r"</mark>(\w+)</b>", fetch_search_page(client, "理发", kind="coming", page=2)) == ["0号"]
+
+        second_page = fetch_search_page(client, "理发", kind="coming", page=2)
+        assert re.findall(r"</mark>(\w+)</b>", second_page) == ["0号"]
 
 
 def test_colleagues_and_numbers_are_found_by_staff_alone(town: world.World, worker: Client) -> None:
     number = record_voice(town, "水压低", ticket="RX20260007").thread.number
+    _place_code, _year, serial, *_rest = number.split("-")
+    stranger = signed_in("yx-worker", "worker", town.yx)
 
-    for typed in ("RX20260007", number.split("-")[2]):
+    for typed in ("RX20260007", serial):
         assert number in fetch_search_page(worker, typed), typed
-        assert number not in fetch_search_page(signed_in("yx-worker", "worker", town.yx), typed)
+        assert number not in fetch_search_page(stranger, typed)
     assert "found-staff" in fetch_search_page(worker, town.callback.name)
     assert "found-staff" not in fetch_search_page(Client(), town.callback.name)
 
 
 @pytest.mark.parametrize("typed", ["电梯，加装", "7号楼", "7栋电梯", "加装电梯怎么办？", "电梯加装"])
 def test_a_matter_is_found_as_people_ask(town: world.World, worker: Client, typed: str) -> None:
+    is_split_into_words = typed == "电梯加装"
     number = open_matter(town, record_voice(town, "上楼太累"), "七号楼加装电梯").thread.number
     for visitor in (worker, Client(), signed_in("yx-worker", "worker", town.yx)):
         page = fetch_search_page(visitor, typed)
         assert number in page
         assert "<mark>" in page
-        assert ("以下是“电梯 加装”的搜索结果" in page) is (typed == "电梯加装")
+        assert ("以下是“电梯 加装”的搜索结果" in page) is is_split_into_words
 
 
 @pytest.mark.parametrize("typed", ["桂花新村物业", "桂花物业", "桂花新村物业有限公司"])
@@ -300,7 +306,7 @@ def test_a_building_is_not_found_in_a_longer_number(town: world.World, worker: C
         worker.get("/desk/matters/", {"q": typed}).text,
     ):
         assert {title: number in page for title, number in numbers.items()} == expected
-    assert [contains_all_search_words(typed, [title]) for title in expected] == list(expected.values())
+    assert {title: contains_all_search_words(typed, [title]) for title in expected} == expected
 
     in_columns = Matter.objects.filter(build_column_search_filter(typed, ["title"])).values_list("title", flat=True)
     assert set(in_columns) == {"七号楼漏水", "17幢和7幢漏水"}

@@ -30,23 +30,28 @@ CLASS_PLACES = (
 def read_names(source: str) -> tuple[set[str], set[str], set[str]]:
     """Every word, those that stand where classes are written, and the stems to which a value is appended."""
     words = set(re.findall(r"[\w-]+", source))
-    class_names = {
-        name for pattern in CLASS_PLACES for text in re.findall(pattern, source) for name in re.findall(NAME, text)
-    }
+    class_names = set()
+    for pattern in CLASS_PLACES:
+        for text in re.findall(pattern, source):
+            class_names.update(re.findall(NAME, text))
+
     stems = set(re.findall(rf"\b({NAME}[-_])\$?\{{", source))
     return words, class_names, stems
 
 
 def find_unused_classes(css: str, source: str) -> list[str]:
     """A plain word must stand where classes are written. A compound may stand anywhere, or be built from its stem."""
+    # Comments and declarations go, which leaves the selectors.
     selectors = re.sub(r"/\*.*?\*/|\{[^{}]*\}", " ", css, flags=re.DOTALL)
     words, class_names, stems = read_names(source)
 
     def is_used(name: str) -> bool:
         is_built_from_stem = any(name.startswith(stem) and name.removeprefix(stem) in words for stem in stems)
-        return name in class_names or is_built_from_stem or (not name.isalpha() and name in words)
+        is_compound_in_source = not name.isalpha() and name in words
+        return name in class_names or is_built_from_stem or is_compound_in_source
 
-    return sorted(name for name in set(re.findall(rf"\.({NAME})", selectors)) if not is_used(name))
+    styled_names = set(re.findall(rf"\.({NAME})", selectors))
+    return sorted(name for name in styled_names if not is_used(name))
 
 
 @pytest.mark.parametrize("sheet", SHEETS, ids=lambda sheet: sheet.name)
@@ -62,4 +67,6 @@ def test_an_unused_class_is_found() -> None:
 
 def test_every_component_is_used() -> None:
     used = {name.replace("-", "_") for name in re.findall(r"<c-ui\.([\w-]+)", SOURCE)}
-    assert sorted({file.stem for file in PACKAGE.glob("**/templates/cotton/ui/*.html")} - used) == []
+    components = {file.stem for file in PACKAGE.glob("**/templates/cotton/ui/*.html")}
+
+    assert sorted(components - used) == []
