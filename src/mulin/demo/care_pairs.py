@@ -58,7 +58,8 @@ def seed_care_pairs(stage: DemoContext, communities: set[str]) -> Iterator[Itera
     people_by_community: dict[str, list[Person]] = {}
     for (home, _name), person in stage.people.items():
         if person.birth_year:
-            people_by_community.setdefault(home.partition(" ")[0], []).append(person)
+            code, _space, _door = home.partition(" ")
+            people_by_community.setdefault(code, []).append(person)
 
     codes = sorted(people_by_community)
     sizes = [len(people_by_community[code]) for code in codes]
@@ -85,6 +86,7 @@ def apportion_total(total: int, sizes: Sequence[int]) -> list[int]:
 
     for size in sizes:
         cumulative_size += size
+        # total * cumulative_size / sum(sizes), rounded half up in whole numbers
         cumulative_share = (2 * total * cumulative_size + sum(sizes)) // (2 * sum(sizes))
         parts.append(cumulative_share - apportioned)
         apportioned = cumulative_share
@@ -142,7 +144,7 @@ class PairingSeeder(VisitScheduler):
         self.community = community
         self.wanted = wanted
         self.colleague = stage.cast.get_other_colleague(community, self.worker.ref)
-        self.free = self.chance.sample(people, len(people))
+        self.free = self.chance.sample(people, len(people))  # those who neither help nor are helped yet, shuffled
         self.schedule_on_day(NAMED, time(9, turn), self._appoint_resident_contact_staff)
         self.schedule_on_day(CONTACT_REQUEST_DAY + turn, time(10), self._seed_contact_request)
         if community in PILOT_COMMUNITIES:
@@ -185,7 +187,7 @@ class PairingSeeder(VisitScheduler):
         if person is None:  # a small town, where everybody old has a helper
             return
 
-        contact = contacts_queries.list_nearest_contacts(person.place_path)[person.pk % 2]
+        contact = contacts_queries.list_nearest_contacts(person.place_path)[person.pk % 2]  # either of the two
         contact_request = contacts.create_contact_request(contact=contact, person=person, by=self.worker, now=now)
         wait = timedelta(days=3) if self.community in SLOW_COMMUNITIES else timedelta(hours=5)
         self.stage.done += 2
@@ -199,10 +201,10 @@ class PairingSeeder(VisitScheduler):
     def _compute_age(self, person: Person) -> int:
         return self.stage.today.year - (person.birth_year or self.stage.today.year)
 
-    def _take_people_by_age(self, count: int, *wishes: Callable[[int], bool]) -> list[Person]:
-        """Take up to `wanted` unassigned people, trying the age conditions in order."""
+    def _take_people_by_age(self, count: int, *age_conditions: Callable[[int], bool]) -> list[Person]:
+        """Take up to `count` unassigned people, trying the age conditions in order."""
         taken: dict[int, Person] = {}
-        for age_condition in wishes:
+        for age_condition in age_conditions:
             candidates = [
                 person for person in self.free if person.pk not in taken and age_condition(self._compute_age(person))
             ]
@@ -215,20 +217,19 @@ class PairingSeeder(VisitScheduler):
         """Return the people who will help and the people who will be helped."""
         # The first pilot gets one party helper more than it has recipients, because one leaves in May.
         has_spare_helper = kind == "party" and self.community == PILOT_COMMUNITIES[0]
+        spare_count = 1 if has_spare_helper else 0
         card_holder_uuids = {
             viewer.person for (home, _name), viewer in self.stage.cards.items() if home == self.community
         }
-        self.free.sort(
-            key=lambda person: str(person.uuid) not in card_holder_uuids
-        )  # card holders first: they can see their pair online
+        # Card holders come first: they can see their pair online.
+        self.free.sort(key=lambda person: str(person.uuid) not in card_holder_uuids)
 
-        helpers = self._take_people_by_age(self.wanted[kind] + has_spare_helper, lambda age: age in ABLE)
-        recipient_count = len(helpers) - has_spare_helper
+        helpers = self._take_people_by_age(self.wanted[kind] + spare_count, lambda age: age in ABLE)
+        recipient_count = len(helpers) - spare_count
         if kind == "party":
             recipients = self._take_people_by_age(recipient_count, lambda age: age >= OLD, lambda age: age >= RETIRED)
-            card_holders = [
-                person for person in helpers if str(person.uuid) in card_holder_uuids
-            ]  # a card holder both helps and is helped
+            # A card holder both helps and is helped.
+            card_holders = [person for person in helpers if str(person.uuid) in card_holder_uuids]
             recipients[: len(card_holders)] = card_holders
         else:
             recipients = self._take_people_by_age(
@@ -285,7 +286,8 @@ class PairingSeeder(VisitScheduler):
 
     def _propose_care_pairs(self, now: datetime) -> None:
         """Propose the best pairs among everybody enrolled, and schedule the review."""
-        self._schedule_pairing_review(pairing.create_pairing_run(path=self.path, by=self.worker, now=now), now)
+        run = pairing.create_pairing_run(path=self.path, by=self.worker, now=now)
+        self._schedule_pairing_review(run, now)
 
     def _build_needs_assessment(self, person: Person, today: date) -> AssessmentInput:
         """Build random needs: company and daily help for older people, lessons and paperwork for others."""
@@ -294,9 +296,10 @@ class PairingSeeder(VisitScheduler):
         usual_needs = (
             ["company", "errands", "clinic", "phone", "cleaning", "washing"] if is_retired else ["lessons", "papers"]
         )
+        risk_levels = [2, 2, 3, 3, 4] if self._compute_age(person) >= OLD else [1, 1, 2]
         return AssessmentInput(
             needs=rng.sample(usual_needs, 2),
-            risk=rng.choice([2, 2, 3, 3, 4] if self._compute_age(person) >= OLD else [1, 1, 2]),
+            risk=rng.choice(risk_levels),
             every=30,
             expires_on=today + timedelta(days=rng.randint(350, 366)),
             tips=rng.sample(list(TIPS), rng.randint(0, 2)) if is_retired else (),
@@ -330,7 +333,8 @@ class PairingSeeder(VisitScheduler):
         card_holder_uuids = {viewer.person for viewer in self.stage.cards.values()}
         pairs = run.pairs.filter(PARTY_PAIRS, helper__photo=None).select_related("person", "helper__person")
         for index, pair in enumerate(pairs.order_by("pk")):
-            if index < FACES or card_holder_uuids & {str(pair.person.uuid), str(pair.helper.person.uuid)}:
+            has_card_holder = card_holder_uuids & {str(pair.person.uuid), str(pair.helper.person.uuid)}
+            if index < FACES or has_card_holder:
                 portraits.set_portrait(
                     row=pair.helper,
                     photo=render_portrait(pair.helper.person.name),

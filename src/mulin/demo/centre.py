@@ -63,7 +63,7 @@ def seed_community_centre(stage: DemoContext) -> Iterator[datetime]:
 
 def _seed_party_members_forum(stage: DemoContext) -> Iterator[datetime]:
     talk = MeetingSeeder(stage, XZ, get_demo_evening(stage, TALK_DAY))
-    members = sample_adult_residents(stage, XZ, 14, "members talk")
+    members = sample_adult_residents(stage, XZ, count=14, key="members talk")
     yield (now := talk.begins - timedelta(days=3, hours=1))
     talk.create_meeting("party_talk", "党员恳谈会：听见了什么，带来说", now, OFFICE)
     with talk.batch_writes(now):
@@ -75,10 +75,11 @@ def _seed_party_members_forum(stage: DemoContext) -> Iterator[datetime]:
     yield (now := talk.begins)
     talk.open_meeting_session(now)
     yield (now := now + timedelta(minutes=7))
+    opener, *later_speakers = seats
     deliberation.record_meeting_remark(
-        number=talk.number, words=OPENING_REMARK, item=1, seat=seats[0], by=talk.by, now=now
+        number=talk.number, words=OPENING_REMARK, item=1, seat=opener, by=talk.by, now=now
     )
-    for seat, (side, gist) in zip(seats[1:], TALK_SPEECHES, strict=False):
+    for seat, (side, gist) in zip(later_speakers, TALK_SPEECHES, strict=False):
         yield (now := now + timedelta(minutes=5))
         talk.record_speech(seat, side, gist, now)
 
@@ -119,16 +120,17 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
         *(SignInLine(office=office) for office in leaders),
     ]
     seats = council.enter_sign_in_sheet(lines, now)
-    meetings.record_meeting_chair(number=number, seat=seats[-1], by=by, now=now)
+    meetings.record_meeting_chair(number=number, seat=seats[-1], by=by, now=now)  # the leaders signed in last
+    mover, seconder, *debaters = seats
 
     yield (now := council.begins)
     council.open_meeting_session(now)
     yield (now := now + timedelta(minutes=10))
     with council.batch_writes(now):
-        motion = deliberation.propose_motion(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
-        deliberation.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
+        motion = deliberation.propose_motion(number=number, item=1, text=MOTION, mover=mover, by=by, now=now).uuid
+        deliberation.second_motion(number=number, motion=motion, seat=seconder, by=by, now=now)
 
-    for seat, (side, gist) in zip(seats[2:], DEBATE, strict=False):
+    for seat, (side, gist) in zip(debaters, DEBATE, strict=False):
         yield (now := now + timedelta(minutes=6))
         council.record_speech(seat, side, gist, now)
 
@@ -136,7 +138,7 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
     with council.batch_writes(now):
         deliberation.close_debate(number=number, motion=motion, by=by, now=now)
         deliberation.record_vote_count(
-            number=number, motion=motion, counts=[ChannelCount("hand", 19, 1, 1)], by=by, now=now
+            number=number, motion=motion, counts=[ChannelCount("hand", yes=19, no=1, abstain=1)], by=by, now=now
         )
         council.record_item_outcome(1, "定了：建一处服务中心，列入明年的计划。材料哪天报、谁来报，写在决议里。", now)
         council.close_meeting(now + timedelta(minutes=2))

@@ -58,7 +58,8 @@ class DiarySeeder:
     def seed_entries(self) -> Iterator[datetime]:
         """Write each diary entry and run its follow-up actions, in time order."""
         for index, raw in enumerate(load_diary_entries(self.community)):
-            self._schedule_action(self._get_diary_entry_datetime(raw, 0), partial(self._write_diary_entry, raw, index))
+            written_at = self._get_diary_entry_datetime(raw, days=0)
+            self._schedule_action(written_at, partial(self._write_diary_entry, raw, index))
         while self.agenda:
             due_at, _order, action = heapq.heappop(self.agenda)
             yield due_at
@@ -73,11 +74,14 @@ class DiarySeeder:
     def _get_diary_entry_datetime(self, raw: dict[str, Any], days: int) -> datetime:
         """Return the time of a diary entry, or 17:40 the given number of days later."""
         day = get_demo_date(self.stage.today, raw["day"] + days)
-        return datetime.combine(day, time(17, 40) if days else time.fromisoformat(raw["time"]), tzinfo=ZONE)
+        time_of_day = time(17, 40) if days else time.fromisoformat(raw["time"])
+        return datetime.combine(day, time_of_day, tzinfo=ZONE)
 
     def _write_diary_entry(self, raw: dict[str, Any], index: int, now: datetime) -> None:
         day = now.date()
         due = day + timedelta(days=raw["due"]) if "due" in raw else None
+        follow_on = day + timedelta(days=raw["look"]) if "look" in raw else None
+        resolution = Resolution(raw["way"], whom=raw.get("whom", ""), due_on=due) if "way" in raw else None
         note = DiaryInput(
             uuid=uuid.uuid5(uuid.NAMESPACE_OID, f"diary {self.community} {index}"),
             text=raw["words"],
@@ -85,8 +89,8 @@ class DiarySeeder:
             door=raw.get("door", ""),
             heard_at=now,
             written_at=now,
-            follow_on=day + timedelta(days=raw["look"]) if "look" in raw else None,
-            settled=Resolution(raw["way"], whom=raw.get("whom", ""), due_on=due) if "way" in raw else None,
+            follow_on=follow_on,
+            settled=resolution,
         )
         entry = diary.save_diary_entry(note=note, by=self.worker, now=now)
         person = self._tag_oldest_resident_in_diary(entry, now) if raw.get("tag") else None
@@ -140,16 +144,14 @@ class DiarySeeder:
         )
         number = receipt.voice.thread.number
         self.stage.done += 1
+
+        def answer_voice(later: datetime) -> None:
+            intake.answer_voice_directly(number=number, text=raw["answer"], by=self.worker, now=later)
+
         if "answer" in raw:
-            self._schedule_follow_up(
-                raw,
-                1,
-                lambda later: intake.answer_voice_directly(
-                    number=number, text=raw["answer"], by=self.worker, now=later
-                ),
-            )
+            self._schedule_follow_up(raw, days=1, action=answer_voice)
         elif "title" in raw:
-            self._schedule_follow_up(raw, 1, lambda later: self._open_matter_for_property_company(raw, number, later))
+            self._schedule_follow_up(raw, days=1, action=partial(self._open_matter_for_property_company, raw, number))
 
     def _open_matter_for_property_company(self, raw: dict[str, Any], number: str, now: datetime) -> None:
         company = self.stage.cast.groups[f"{self.community}:property"]

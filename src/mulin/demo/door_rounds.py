@@ -49,6 +49,7 @@ def seed_door_rounds(stage: DemoContext, code: str, now: datetime) -> None:
         return
 
     check = TEMPLATES[Round.Kind.CHECK]
+    # Each round's kind, title, purpose, questions, and the days until it is due.
     plans = (
         (Round.Kind.VISIT, "高龄老人居家情况", "居家养老服务", HOME_QUESTIONS, 6),
         (Round.Kind.CHECK, "高龄老人信息核对", check.purpose, check.questions[:3], 13),
@@ -87,7 +88,8 @@ def seed_household_round(stage: DemoContext, code: str) -> Iterator[datetime]:
 
     for turn, now in enumerate(evenings):
         yield now
-        if batch := stops[turn :: len(evenings)]:
+        batch = stops[turn :: len(evenings)]  # the stops are dealt out to the evenings in turn
+        if batch:
             visitor = stage.cast.get_worker(code, turn)
             record_stop_outcomes(stops=batch, outcome=Attempt.Outcome.REACHED, by=visitor, now=now)
 

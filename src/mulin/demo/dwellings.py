@@ -5,6 +5,7 @@ from __future__ import annotations
 import random
 from collections.abc import Sequence
 from datetime import datetime
+from itertools import chain
 
 from mulin.core.people import mark_kinds
 from mulin.core.people.actions.dwellings import update_dwelling
@@ -27,10 +28,11 @@ def seed_dwellings(
     stage: DemoContext, homes: Sequence[Sequence[Person]], *, showcase: str, seed: int, now: datetime
 ) -> None:
     """Give every flat its use, and the showcase community a few owners, contacts and remarks."""
-    uses = {
-        household[0].place_id: DoorUse.LET if household[0].hukou_kind == HukouKind.NEWCOMER else DoorUse.OWNER_OCCUPIED
-        for household in homes
-    }
+    uses = {}
+    for household in homes:
+        first_member = household[0]
+        is_newcomer = first_member.hukou_kind == HukouKind.NEWCOMER
+        uses[first_member.place_id] = DoorUse.LET if is_newcomer else DoorUse.OWNER_OCCUPIED
     Dwelling.objects.bulk_create(
         Dwelling(door=door, use=uses.get(door.pk, DoorUse.EMPTY)) for door in stage.ground.doors.values()
     )
@@ -43,9 +45,9 @@ def seed_dwellings(
 
     rng = random.Random(f"{seed} contacts")
     marks = []
-    showcase_residents = (person for household in homes for person in household if person.place_path.startswith(path))
-    for person in showcase_residents:
-        if (compute_age(person, stage.today) or 0) >= OLD_AGE:
+    for person in chain.from_iterable(homes):
+        is_old = (compute_age(person, stage.today) or 0) >= OLD_AGE
+        if is_old and person.place_path.startswith(path):
             marks += _build_contact_marks(person, rng)
 
     for mark in marks:
@@ -55,8 +57,9 @@ def seed_dwellings(
 
 def _build_contact_marks(person: Person, rng: random.Random) -> list[Mark]:
     given_name, relation = rng.choice(CONTACTS)
+    surname = person.name[0]
     values = {
-        mark_kinds.CONTACT: f"{person.name[0]}{given_name}（{relation}）",
+        mark_kinds.CONTACT: f"{surname}{given_name}（{relation}）",
         mark_kinds.CONTACT_PHONE: f"00000009{rng.randrange(1000):03}",
     }
     if rng.random() < 0.4:

@@ -26,6 +26,8 @@ COMMUNITY = "GH"
 SPARE_BALLOTS = 10  # ballots, all at the first station
 LATE_REPRESENTATIVES = 3  # representatives whom the visitor signs in
 FEWEST_DOORS = 24  # a demo with few residents has too few people for candidates, tables and boxes
+_MOBILE_BOX = 4  # the boxes before it stand at the polling stations
+_KEEPERS_PER_BOX = 3
 # The post, whether the candidate is a woman, the speech, the promise and its days, and the support in percent.
 CandidateSpec = tuple[str, bool, str, str, int, int]
 VILLAGE_CANDIDATES: Sequence[CandidateSpec] = (
@@ -70,6 +72,7 @@ def _nominate_candidates(
     """Nominate the candidates, taking from `people` the first person whose given name fits the sex."""
     for order, (post, woman, speech, pledge, days, _support) in enumerate(specs, 1):
         given_names = " ".join((names.WOMEN if woman else names.MEN).values()).split()
+        # A given name is what follows the one-character surname.
         person = next((adult for adult in people if adult.name[1:] in given_names), people[0])
         people.remove(person)
 
@@ -93,27 +96,32 @@ def _generate_ballots(election: Election, count: int) -> list[tally.Reading]:
     """Generate ballots on which each voter marks their favourite candidates, plus two spoiled ones."""
     rng = random.Random("ballots")
     ballot = load_election_with_state(election).state.votes[-1].ballot
+    support_by_order = {order: support for order, (*_details, support) in enumerate(VILLAGE_CANDIDATES, 1)}
+    spoiled_readings = [tally.Reading(void=True), tally.Reading("o" * len(ballot.lines))]
+
+    # The marks are "o" for, "x" against and "-" blank.
     readings = []
-    for _ in range(count - 2):
+    for _ in range(count - len(spoiled_readings)):
         marks = ""
         for post in ballot.posts:
-            liking = {order: VILLAGE_CANDIDATES[int(order) - 1][-1] - rng.randrange(80) for order in post.names}
+            liking = {order: support_by_order[int(order)] - rng.randrange(80) for order in post.names}
             favourites = sorted(post.names, key=liking.__getitem__, reverse=True)[: post.seats]
-            marks += "".join(
-                "o" if order in favourites and liking[order] > -25 else rng.choice("x--") for order in post.names
-            )
+            for order in post.names:
+                votes_for = order in favourites and liking[order] > -25
+                marks += "o" if votes_for else rng.choice("x--")
         readings.append(tally.Reading(marks))
 
-    return [*readings, tally.Reading(void=True), tally.Reading("o" * len(ballot.lines))]
+    return [*readings, *spoiled_readings]
 
 
 def _count_one_tables_ballots(seats: dict[str, Seat], papers: Sequence[tally.Reading], now: datetime) -> None:
     """Count one table's ballots by double entry, with one typing error that the scrutineer resolves."""
     readings = dict(enumerate(papers, 1))
     counting.record_typed_ballots(seat=seats["first"], readings=readings, now=now)
-    mistyped = tally.Reading("?" + papers[2].marks[1:])
+    third_paper = readings[3]
+    mistyped = tally.Reading("?" + third_paper.marks[1:])  # its first mark is typed as unclear
     counting.record_typed_ballots(seat=seats["second"], readings=readings | {3: mistyped}, now=now)
-    counting.rule_on_ballot(seat=seats["scrutineer"], number=3, reading=papers[2], now=now)
+    counting.rule_on_ballot(seat=seats["scrutineer"], number=3, reading=third_paper, now=now)
     counting.close_counting_table(seat=seats["scrutineer"], now=now)
 
 
@@ -123,14 +131,16 @@ def _seed_election_day(
     """Seed election day: three polling stations and a mobile box, mixed and counted at two tables."""
     keepers = [person.name for person in crew]
     yield (now := election.starts_at - timedelta(minutes=30))
-    for box in (1, 2, 3, 4):
+    for box in range(1, _MOBILE_BOX + 1):
+        box_keepers = keepers[(box - 1) * _KEEPERS_PER_BOX : box * _KEEPERS_PER_BOX]
         ballot_boxes.record_ballot_box_custody(
-            box=box, seal=f"ZW-0{box}", keepers="、".join(keepers[box * 3 - 3 : box * 3]), now=now, **action_kwargs
+            box=box, seal=f"ZW-0{box}", keepers="、".join(box_keepers), now=now, **action_kwargs
         )
 
+    # The mobile box is handed over to the keepers of the first station.
     yield (now := election.starts_at + timedelta(hours=7))
     ballot_boxes.record_ballot_box_custody(
-        box=4, seal="ZW-04", keepers="、".join(keepers[:3]), now=now, **action_kwargs
+        box=_MOBILE_BOX, seal="ZW-04", keepers="、".join(keepers[:_KEEPERS_PER_BOX]), now=now, **action_kwargs
     )
 
     file = load_election_with_state(election)
@@ -139,14 +149,14 @@ def _seed_election_day(
     returned = 0
     for order, station in file.boxes.items():
         voter_count = voter_boxes.count(station)
-        issued = voter_count - voter_count // 7
-        is_first = order == 1
-        figures: dict[str, Any] = {
-            "issued": issued,
-            "spoiled": int(is_first),
-            "left": voter_count - issued + (SPARE_BALLOTS - 1) * is_first,
-            "returned": issued - is_first,
-        }
+        issued = voter_count - voter_count // 7  # one voter in seven stays away
+        figures: dict[str, Any] = {"issued": issued, "spoiled": 0, "left": voter_count - issued, "returned": issued}
+        if order == 1:
+            # At the first station one spare ballot replaces a spoiled one, and one issued ballot does not come back.
+            figures["spoiled"] = 1
+            figures["left"] += SPARE_BALLOTS - 1
+            figures["returned"] -= 1
+
         ballot_boxes.record_ballot_box_opened(box=order, seal=f"ZW-0{order}", now=now, **figures, **action_kwargs)
         returned += figures["returned"]
 
@@ -158,7 +168,8 @@ def _seed_election_day(
     yield (now := now + timedelta(hours=1))
     papers = _generate_ballots(election, returned)
     for table in election.tables.all():
-        _count_one_tables_ballots({seat.role: seat for seat in table.seats.all()}, papers[table.order - 1 :: 2], now)
+        table_papers = papers[table.order - 1 :: 2]  # the two tables take the papers in turn
+        _count_one_tables_ballots({seat.role: seat for seat in table.seats.all()}, table_papers, now)
 
     results.announce_vote_result(now=now, **action_kwargs)
     if not load_election_with_state(election).state.open_seats:
@@ -176,7 +187,7 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
 
     by = stage.cast.viewers[f"{VILLAGE.lower()}-secretary"]
     place = stage.ground.communities[VILLAGE]
-    yield (now := starts_at - timedelta(days=31, hours=-2))
+    yield (now := starts_at - timedelta(days=31) + timedelta(hours=2))
     election = scheduling.open_election(
         group=stage.cast.groups[f"{VILLAGE}:committee"],
         code="villagers",
@@ -231,7 +242,7 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
     ballot_boxes.add_ballot_box(name="流动票箱", mobile=True, now=now, **action_kwargs)
 
     voter_uuids = dict(election.voters.values_list("person", "uuid"))
-    for giver, holder in ((-1, 0), (-2, 0), (-3, 1)):
+    for giver, holder in ((-1, 0), (-2, 0), (-3, 1)):  # positions in `people`: the last three name the first two
         voters.record_proxy(
             voter=voter_uuids[people[giver].pk],
             holder=voter_uuids[people[holder].pk],
@@ -240,12 +251,13 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
             **action_kwargs,
         )
     for oldest in election.voters.order_by("person__birth_year", "pk")[:4]:
-        voters.assign_mobile_ballot_box(voter=oldest.uuid, box=4, now=now, **action_kwargs)
+        voters.assign_mobile_ballot_box(voter=oldest.uuid, box=_MOBILE_BOX, now=now, **action_kwargs)
 
     post_notices("candidates", "proxies", "voting")
     ballot_boxes.record_ballots_printed(printed=len(voter_uuids) + SPARE_BALLOTS, now=now, **action_kwargs)
     stage.done += 24
-    yield from _seed_election_day(stage, election, people[:12], action_kwargs)
+    crew = people[: _MOBILE_BOX * _KEEPERS_PER_BOX]
+    yield from _seed_election_day(stage, election, crew, action_kwargs)
 
 
 def seed_election_today(stage: DemoContext, now: datetime) -> None:

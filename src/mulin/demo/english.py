@@ -38,7 +38,8 @@ CHINESE = re.compile(f"[{HAN}]")
 def _list_translation_pairs(raw: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield (Chinese, English) for every text of a story that has an `_en` counterpart."""
     for name, value in raw.items():
-        if isinstance(value, str) and isinstance(english := raw.get(f"{name}_en"), str):
+        english = raw.get(f"{name}_en")
+        if isinstance(value, str) and isinstance(english, str):
             yield value.strip(), english.strip()
     for step in raw.get("step", ()):
         yield from _list_translation_pairs(step)
@@ -58,14 +59,15 @@ def load_demo_translations() -> dict[str, str]:
             translations |= section
 
     for repairs in _read_toml(HERE / "everyday" / "routine.toml").values():
-        for title, english in (row[4:6] for row in repairs):
+        for _community, _day, _category, _course, title, english, *_texts in repairs:
             translations |= {title: english, f"居民反映：{title}。": f"{english}, a resident reports."}
 
     for question, question_en, answer, answer_en in _read_toml(HERE / "everyday" / "questions.toml")["questions"]:
         translations |= {question: question_en, answer: answer_en}
 
     for file in sorted((HERE / "stories").glob("*.toml")):
-        translations |= dict(pair for raw in _read_toml(file)["story"] for pair in _list_translation_pairs(raw))
+        for story in _read_toml(file)["story"]:
+            translations.update(_list_translation_pairs(story))
     return translations
 
 
@@ -91,11 +93,13 @@ def translate_demo_texts_in_html(page: str) -> str:
     def translate_truncated_text(match: re.Match[str]) -> str:
         beginning = unescape(match[1])
         full_text = next((en for zh, en in load_demo_translations().items() if zh.startswith(beginning)), "")
+        # About two Chinese characters make an English word.
         shortened = Truncator(full_text).words(len(match[1]) // 2, truncate="…")
-        return escape(shortened) or match[0]
+        return escape(shortened) if shortened else match[0]
 
     def translate_text_node(text: str) -> str:
-        text = SHORTENED.sub(translate_truncated_text, text) if "…" in text else text
+        if "…" in text:
+            text = SHORTENED.sub(translate_truncated_text, text)
         text = PLEDGE.sub(r"Commitment made by \g<name> in election \g<election>: ", text)
         return pattern.sub(lambda match: english[match[0]], text)
 
@@ -120,12 +124,10 @@ class SubtitleMiddleware:
     def __call__(self, request: HttpRequest) -> HttpResponse:
         response = self.get_response(request)
         is_page = not response.streaming and response.get("Content-Type", "").startswith("text/html")
-        if (
-            is_page
-            and is_english_active()
-            and not request.path.startswith(UNTRANSLATED)
-            and find_disclosure(response) is None  # no file, and no page to print
-        ):
+        if not is_page or not is_english_active() or request.path.startswith(UNTRANSLATED):
+            return response
+
+        if find_disclosure(response) is None:  # no file, and no page to print
             response.content = translate_demo_texts_in_html(response.content.decode(response.charset))
 
         return response

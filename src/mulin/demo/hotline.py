@@ -36,37 +36,42 @@ class TicketSpec(NamedTuple):
 
 CALLS = (
     TicketSpec(
-        9,
-        5,
-        "钟先生",
-        "市民反映小区东门外的窨井盖松动，车子压过去整夜响，要求尽快处理。",
-        "东门外",
+        ago=9,
+        days=5,
+        caller="钟先生",
+        words="市民反映小区东门外的窨井盖松动，车子压过去整夜响，要求尽快处理。",
+        where="东门外",
         title="东门外窨井盖松动有响声",
         promise="更换井盖并加胶垫",
         result="井盖已经换新，加了胶垫，车辆通过不再有响声。",
         assessed=True,
     ),
     TicketSpec(
-        3,
-        5,
-        "葛女士",
-        "市民反映小区中心花园的长凳断了一根木条，老人坐着不安全。",
-        "中心花园",
+        ago=3,
+        days=5,
+        caller="葛女士",
+        words="市民反映小区中心花园的长凳断了一根木条，老人坐着不安全。",
+        where="中心花园",
         title="中心花园长凳木条断裂",
         promise="更换长凳的木条",
         result="断的木条已经换掉，其余几张长凳也检查加固了。",
     ),
     TicketSpec(
-        2,
-        5,
-        "邬先生",
-        "市民反映小区西侧围墙的栏杆锈断，常有人从缺口钻进来。",
-        "西侧围墙",
+        ago=2,
+        days=5,
+        caller="邬先生",
+        words="市民反映小区西侧围墙的栏杆锈断，常有人从缺口钻进来。",
+        where="西侧围墙",
         title="西侧围墙栏杆锈断",
         promise="订做栏杆并焊接复原",
     ),
     TicketSpec(
-        1, 4, "祁女士", "市民反映楼顶有人搭棚养鸽子，气味很大，怕伤邻里和气，要求保密。", "6 幢楼顶", confidential=True
+        ago=1,
+        days=4,
+        caller="祁女士",
+        words="市民反映楼顶有人搭棚养鸽子，气味很大，怕伤邻里和气，要求保密。",
+        where="6 幢楼顶",
+        confidential=True,
     ),
 )
 MATTERS = sum(bool(call.title) for call in CALLS)
@@ -80,8 +85,9 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
     worker = stage.cast.get_worker(COMMUNITY, 0)
     unit = stage.cast.groups[UNIT]
     due = end_of_day(day + timedelta(days=call.days))
+    ticket_number = f"DH{day:%y%m%d}{417 + 38 * index:05}"
     number = tickets.record_hotline_ticket(
-        ticket=tickets.HotlineTicket(f"DH{day:%y%m%d}{417 + 38 * index:05}", due, now - HOUR, call.confidential),
+        ticket=tickets.HotlineTicket(ticket_number, due, now - HOUR, call.confidential),
         words=call.words,
         community=stage.ground.communities[COMMUNITY],
         where=call.where,
@@ -100,7 +106,8 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
 
     yield (now := now + 4 * HOUR)
     by = stage.cast.get_unit_responder(unit, 0)
-    promised_on = day + timedelta(days=2 if call.result else call.days + 4)
+    promised_days = 2 if call.result else call.days + 4  # unfinished work is promised past the ticket's deadline
+    promised_on = day + timedelta(days=promised_days)
     unit_actions.accept_matter(number=number, by=by, now=now)
     matter = unit_actions.make_commitment(number=number, what=call.promise, due=promised_on, by=by, now=now)
     stage.done += 3
@@ -125,4 +132,6 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
 
 def seed_hotline_tickets(stage: DemoContext, communities: set[str]) -> list[Iterator[datetime]]:
     """Return one timeline for each demo hotline ticket."""
-    return [_seed_ticket(stage, index, call) for index, call in enumerate(CALLS)] if COMMUNITY in communities else []
+    if COMMUNITY not in communities:
+        return []
+    return [_seed_ticket(stage, index, call) for index, call in enumerate(CALLS)]

@@ -6,6 +6,7 @@ round the canal, resettlement estates at the eastern edge. No town on earth has 
 
 from __future__ import annotations
 
+import math
 import random
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -16,6 +17,7 @@ Ring = tuple[Spot, ...]
 COLUMNS = (0, 950, 1600, 2250, 2900, 3850)
 ROWS = (0, 1050, 1800, 2650)
 CANAL_HALF = 18
+_CANAL_ROW = 1  # the canal runs along this line of ROWS
 CORNER_LAT_E7 = 300_000_000
 CORNER_LON_E7 = 1_200_000_000
 # units of 1e-7 degree for a kilometre, at 30 degrees north
@@ -195,37 +197,42 @@ def generate_town_layout(seed: int) -> Town:
     areas = []
     for row_index, row in enumerate(GRID):
         for column_index, plan in enumerate(row):
-            quad = tuple(
-                _move_corner_to_canal_bank(
-                    corners[(column_index + right, row_index + up)], row_index + up, above=row_index > 0
-                )
-                for right, up in ((0, 0), (1, 0), (1, 1), (0, 1))
-            )
+            quad = _build_block_outline(corners, column_index, row_index)
             areas.append(CommunityLayout(plan, quad, tuple(_generate_compounds(plan, quad, rng))))
+    areas.sort(key=lambda area: COMMUNITIES.index(area.plan))
 
-    south = [(x, y - CANAL_HALF) for x, y in (corners[(column_index, 1)] for column_index in range(len(COLUMNS)))]
-    north = [(x, y + CANAL_HALF) for x, y in (corners[(column_index, 1)] for column_index in range(len(COLUMNS)))]
+    canal_line = [corners[(column_index, _CANAL_ROW)] for column_index in range(len(COLUMNS))]
+    south_bank = [(x, y - CANAL_HALF) for x, y in canal_line]
+    north_bank = [(x, y + CANAL_HALF) for x, y in canal_line]
+
+    # The roads that run north begin at the canal, and no road runs along it.
     roads = [
-        (name, tuple(corners[(column_index, row_index)] for row_index in range(len(ROWS)) if row_index != 0))
+        (name, tuple(corners[(column_index, row_index)] for row_index in range(_CANAL_ROW, len(ROWS))))
         for column_index, name in enumerate(ROADS_UP)
     ]
     roads += [
         (name, tuple(corners[(column_index, row_index)] for column_index in range(len(COLUMNS))))
         for row_index, name in enumerate(ROADS_ACROSS)
-        if row_index != 1
+        if row_index != _CANAL_ROW
     ]
 
-    bridges = [
-        (name, ((x, y - 60), (x, y + 60)))
-        for name, (x, y) in (
-            ("荷塘桥", corners[(1, 1)]),
-            ("老石桥", _compute_midpoint(corners[(2, 1)], corners[(3, 1)])),
-            ("榆钱桥", _compute_midpoint(corners[(3, 1)], corners[(4, 1)])),
-            ("柳浦大桥", corners[(4, 1)]),
-        )
-    ]
-    areas.sort(key=lambda area: COMMUNITIES.index(area.plan))
-    return Town(tuple(areas), (*south, *reversed(north)), tuple(roads), tuple(bridges))
+    bridge_centres = {
+        "荷塘桥": canal_line[1],
+        "老石桥": _compute_midpoint(canal_line[2], canal_line[3]),
+        "榆钱桥": _compute_midpoint(canal_line[3], canal_line[4]),
+        "柳浦大桥": canal_line[4],
+    }
+    bridges = [(name, ((x, y - 60), (x, y + 60))) for name, (x, y) in bridge_centres.items()]
+    return Town(tuple(areas), canal=(*south_bank, *reversed(north_bank)), roads=tuple(roads), bridges=tuple(bridges))
+
+
+def _build_block_outline(corners: dict[tuple[int, int], Spot], column: int, row: int) -> Ring:
+    """Return the four corners of a community's block, anticlockwise from the south-west."""
+    outline = []
+    for right, up in ((0, 0), (1, 0), (1, 1), (0, 1)):
+        corner = corners[(column + right, row + up)]
+        outline.append(_move_corner_to_canal_bank(corner, row + up, above=row >= _CANAL_ROW))
+    return tuple(outline)
 
 
 def _randomly_shift_block_corner(column: int, row: int, rng: random.Random) -> Spot:
@@ -244,7 +251,7 @@ def _randomly_shift_block_corner(column: int, row: int, rng: random.Random) -> S
 
 def _move_corner_to_canal_bank(spot: Spot, row: int, *, above: bool) -> Spot:
     """Move a corner of a demo town block that lies on the canal back to the bank."""
-    if row != 1:
+    if row != _CANAL_ROW:
         return spot
     x, y = spot
     return x, y + (CANAL_HALF if above else -CANAL_HALF)
@@ -273,6 +280,7 @@ def interpolate_point(quad: Ring, across: int, up: int) -> Spot:
 
 
 def _generate_compounds(plan: CommunityPlan, quad: Ring, rng: random.Random) -> Iterator[CompoundLayout]:
+    """Yield a community's compounds side by side; positions are thousandths of its outline's width and height."""
     number = 0
     width = 940 // len(plan.parts)
     for index, (name, count) in enumerate(plan.parts):
@@ -285,12 +293,14 @@ def _generate_compounds(plan: CommunityPlan, quad: Ring, rng: random.Random) -> 
         )
 
         column_count = 2 if plan.village else 4
-        row_count = -(-count // column_count)
+        row_count = math.ceil(count / column_count)
         buildings = []
         for position in range(count):
             number += 1
-            x = left + (right - left) * (2 * (position % column_count) + 1) // (2 * column_count)
-            y = high - (high - low) * (2 * (position // column_count) + 1) // (2 * row_count)
+            # The building stands in the middle of its cell.
+            row, column = divmod(position, column_count)
+            x = left + (right - left) * (2 * column + 1) // (2 * column_count)
+            y = high - (high - low) * (2 * row + 1) // (2 * row_count)
             east, north = interpolate_point(quad, x, y)
             jitter = 25 if plan.village else 5
             spot = (east + rng.randint(-jitter, jitter), north + rng.randint(-jitter, jitter))

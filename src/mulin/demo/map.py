@@ -23,6 +23,13 @@ def _format_svg_points(town: Town, ring: Ring) -> str:
     return " ".join(_format_svg_point(town, spot) for spot in ring)
 
 
+def _format_building_path(town: Town) -> str:
+    """Return an SVG path with a small rectangle for each building."""
+    compounds = [compound for area in town.areas for compound in area.parts]
+    corners = [_format_svg_point(town, building.at) for compound in compounds for building in compound.buildings]
+    return "".join(f"M{corner.replace(',', ' ')}h6v4h-6z" for corner in corners)
+
+
 @cache
 def render_town_svg(seed: int, label: str, *, english: bool = False) -> SafeString:
     """Render the demo town as an SVG map, with `label` as its text for screen readers."""
@@ -32,15 +39,7 @@ def render_town_svg(seed: int, label: str, *, english: bool = False) -> SafeStri
         '<polygon points="{}" fill="{}" stroke="#fffdf8" stroke-width="4"/>',
         ((_format_svg_points(town, area.outline), COLOURS[area.plan.kind]) for area in town.areas),
     )
-    houses = format_html(
-        '<path d="{}" fill="#a5764d"/>',
-        "".join(
-            f"M{_format_svg_point(town, house.at).replace(',', ' ')}h6v4h-6z"
-            for area in town.areas
-            for part in area.parts
-            for house in part.buildings
-        ),
-    )
+    houses = format_html('<path d="{}" fill="#a5764d"/>', _format_building_path(town))
     roads = format_html_join(
         "",
         '<polyline points="{}" fill="none" stroke="#fffdf8" stroke-width="5"/>',
@@ -56,9 +55,12 @@ def render_town_svg(seed: int, label: str, *, english: bool = False) -> SafeStri
     for area in town.areas:
         x, y = _format_svg_point(town, area.middle).split(",")
         if english:
-            name_arguments.append((x, y, 17, area.plan.name_en.replace(" Community", "")))
+            font_size = 17
+            name = area.plan.name_en.replace(" Community", "")
         else:
-            name_arguments.append((x, y, 24, area.plan.name.replace("社区", "")))
+            font_size = 24
+            name = area.plan.name.replace("社区", "")
+        name_arguments.append((x, y, font_size, name))
     names = format_html_join(
         "",
         '<text x="{}" y="{}" text-anchor="middle" font-size="{}" fill="#21302d" stroke="#faf6ef" stroke-width="5" '

@@ -62,11 +62,12 @@ def format_geojson_polygon(ring: Ring) -> str:
 def _build_place(
     parent: Place | None, kind: Kind, code: str, name: str, at: Spot | None, *, name_en: str = "", shape: str = ""
 ) -> Place:
+    parent_path = parent.path if parent else ""
     return Place(
         parent=parent,
         kind=kind,
         code=code,
-        path=f"{parent.path if parent else ''}{code}/",
+        path=f"{parent_path}{code}/",
         name=name,
         name_key=build_name_key(name, 80),
         name_en=name_en,
@@ -133,7 +134,7 @@ def _build_compound_place(community: Place, area: CommunityLayout, index: int) -
     return _build_place(
         community,
         kind,
-        f"{'ABC'[index]}",
+        "ABC"[index],
         part.name,
         compute_centre(outline),
         name_en=PARTS_EN[part.name],
@@ -142,7 +143,8 @@ def _build_compound_place(community: Place, area: CommunityLayout, index: int) -
 
 
 def _build_building_place(part: Place, area: CommunityLayout, building: Building) -> Place:
-    name = f"{building.number}{'组' if area.plan.village else '幢'}"
+    unit = "组" if area.plan.village else "幢"
+    name = f"{building.number}{unit}"
     return _build_place(part, Kind.BUILDING, str(building.number), name, building.at)
 
 
@@ -152,9 +154,8 @@ def create_door_places(ground: DemoPlaces, doors: Iterable[tuple[str, str]]) -> 
     for community, text in dict.fromkeys(doors):
         number, _, code = text.partition("-")
         building = ground.buildings[(community, int(number))]
-        new_doors[(community, text)] = _build_place(
-            building, Kind.DOOR, code, format_door_name(building.name, "", code), None
-        )
+        name = format_door_name(building.name, "", code)
+        new_doors[(community, text)] = _build_place(building, Kind.DOOR, code, name, at=None)
 
     Place.objects.bulk_create(new_doors.values(), batch_size=2000)
     ground.doors |= new_doors
