@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sequence
 from typing import Any
 from uuid import UUID
@@ -40,7 +41,7 @@ class CreateResolutionForm(TokenForm):
 
     def clean_matters(self) -> list[str]:
         """Split the typed matter numbers at spaces and commas."""
-        return str(self.cleaned_data["matters"]).replace("，", " ").replace("、", " ").replace(",", " ").split()
+        return re.sub("[，、,]", " ", self.cleaned_data["matters"]).split()
 
 
 class DutyForm(TokenForm):
@@ -59,10 +60,11 @@ class DutyForm(TokenForm):
         owner_field: Any = self.fields["owner"]
         owner_field.queryset = Group.objects.filter(pk__in=[unit.pk for unit in units]).order_by("place_path", "name")
 
-        choices = [*matters]
+        choices = [*matters, ("", _("不关联事项"))]
+        first_value, _label = choices[0]
         matter_field: Any = self.fields["matter"]
-        matter_field.choices = [*choices, ("", _("不关联事项"))]
-        matter_field.initial = choices[0][0] if choices else ""
+        matter_field.choices = choices
+        matter_field.initial = first_value
 
 
 class DeleteDutyForm(TokenForm):

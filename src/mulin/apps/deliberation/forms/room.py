@@ -17,8 +17,8 @@ from mulin.core.meetings.rules import ChannelCount
 from mulin.core.meetings.rules.procedure import CHANNELS
 
 SIGNS = {"+": Side.FOR, "-": Side.AGAINST, "?": Side.ASK}
-_SIGN = re.compile(r"\s*([+＋\-－?？])\s*$")
-_WIDE = str.maketrans("＋－？", "+-?")
+_TRAILING_SIGN = re.compile(r"\s*([+＋\-－?？])\s*$")
+_TO_HALF_WIDTH = str.maketrans("＋－？", "+-?")
 MAX_VOTES = 1_000_000
 COUNT_FIELD_LABELS = {
     "issued": _("发出"),
@@ -60,7 +60,8 @@ class MeetingSignInForm(ActForm):
     def clean(self) -> dict[str, Any]:
         """Require a name unless a person was picked from a list."""
         data = super().clean() or {}
-        if not data.get("who") and ":" not in data.get("pick", "") and "who" not in self.errors:
+        has_picked_person = ":" in data.get("pick", "")  # a match's key, such as `person:<uuid>`
+        if not data.get("who") and not has_picked_person and "who" not in self.errors:
             self.add_error("who", _("请填写签到人。"))
         return data
 
@@ -101,10 +102,10 @@ class ContributionForm(AttendeeForm):
     def clean(self) -> dict[str, Any]:
         """Read the speaker's side from a trailing sign: `7+` is for, `7-` against, `7?` a question."""
         data = self.cleaned_data
-        sign = _SIGN.search(data.get("who") or "")
+        sign = _TRAILING_SIGN.search(data.get("who") or "")
         if sign:
             data["who"] = data["who"][: sign.start()]
-            data["side"] = data.get("side") or SIGNS[sign.group(1).translate(_WIDE)]
+            data["side"] = data.get("side") or SIGNS[sign.group(1).translate(_TO_HALF_WIDTH)]
         return data
 
 
@@ -150,21 +151,27 @@ class VoteCountForm(ActForm):
         def get_entered_vote_count(channel: str, name: str) -> int:
             return data.get(f"{channel}_{name}") or 0
 
-        data["counts"] = [
-            ChannelCount(
+        counts = []
+        for channel in CHANNELS:
+            has_figure = any(data.get(f"{channel}_{name}") is not None for name in COUNT_FIELD_LABELS)
+            if not has_figure:
+                continue
+
+            issued = None if channel == "hand" else get_entered_vote_count(channel, "issued")
+            count = ChannelCount(
                 channel,
                 yes=get_entered_vote_count(channel, "yes"),
                 no=get_entered_vote_count(channel, "no"),
                 abstain=get_entered_vote_count(channel, "abstain"),
                 invalid=get_entered_vote_count(channel, "invalid"),
-                issued=None if channel == "hand" else get_entered_vote_count(channel, "issued"),
+                issued=issued,
             )
-            for channel in CHANNELS
-            if any(data.get(f"{channel}_{name}") is not None for name in COUNT_FIELD_LABELS)
-        ]
+            counts.append(count)
+
         # Floor areas are entered once for the whole vote, so the first count carries them.
-        if data["counts"]:
-            data["counts"][0] = replace(data["counts"][0], area=data.get("area", 0), area_yes=data.get("area_yes", 0))
+        if counts:
+            counts[0] = replace(counts[0], area=data.get("area", 0), area_yes=data.get("area_yes", 0))
+        data["counts"] = counts
         return data
 
 

@@ -15,6 +15,7 @@ from mulin.engines import typeset
 # Anything longer was written as a paragraph, and is printed as one.
 LONGEST_TITLE = 120
 LONGEST_FACT = 2000
+PRINTED_HASH_LENGTH = 24
 
 
 def build_minutes_printout(
@@ -23,9 +24,10 @@ def build_minutes_printout(
     """Build the printout of one version of a meeting's minutes."""
     minutes = parse_minutes(text)
     blocks: list[typeset.Block] = []
-    title = minutes.title if len(minutes.title) <= LONGEST_TITLE else ""
-    if minutes.title and not title:
-        blocks.append(typeset.Paragraph(minutes.title))
+    title = minutes.title
+    if len(title) > LONGEST_TITLE:
+        blocks.append(typeset.Paragraph(title))
+        title = ""
 
     facts = [(name, value) for name, value in minutes.facts if len(value) <= LONGEST_FACT]
     if facts:
@@ -47,6 +49,11 @@ def build_minutes_printout(
         ]
 
     blocks.append(typeset.Signing([_("主持人"), _("记录人"), _("到会人员"), _("到会人员")]))
+
+    proof = ""
+    if state.minutes:
+        proof = _("本纪要校验值：%(sha256)s") % {"sha256": state.minutes.sha256[:PRINTED_HASH_LENGTH]}
+
     return typeset.Record(
         community=letterhead.community,
         title=title or meeting.title,
@@ -57,7 +64,7 @@ def build_minutes_printout(
         day=letterhead.day,
         link=letterhead.link,
         scan=_("扫码查看详情"),
-        proof=_("本纪要校验值：%(sha256)s") % {"sha256": state.minutes.sha256[:24]} if state.minutes else "",
+        proof=proof,
         english=is_english_active(),
     )
 

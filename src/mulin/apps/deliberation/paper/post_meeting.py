@@ -35,11 +35,10 @@ def _build_objection_or_revocation_blocks(resolution: Resolution) -> Iterator[ty
     if resolution.state == Resolution.State.REVOKED:
         yield typeset.Framed(_("本决议已撤销"), truncate_for_poster(resolution.revoked_why), tone="warm")
     elif resolution.state in {Resolution.State.PASSED, Resolution.State.POSTED}:
-        heading = (
-            _("公示至 %(day)s") % {"day": format_short_date(resolution.posted_until)}
-            if resolution.posted_until
-            else _("张贴公示")
-        )
+        if resolution.posted_until:
+            heading = _("公示至 %(day)s") % {"day": format_short_date(resolution.posted_until)}
+        else:
+            heading = _("张贴公示")
         yield typeset.Framed(
             heading, _("如有异议，您可到服务窗口当面或书面提出，也可在网上提出。异议全部答复后，决议才生效。")
         )
@@ -54,7 +53,7 @@ def build_objection_forms(page: MeetingPage, letterhead: MeetingLetterhead, *, c
         typeset.Blank(_("姓名、门牌")),
         typeset.Blank(_("电话")),
         typeset.Blank(_("针对的决议")),
-        typeset.Blank(_("异议内容和理由"), 4),
+        typeset.Blank(_("异议内容和理由"), lines=4),
     ]
     slip = typeset.SmallForm(
         title=_("异议条"),
@@ -74,16 +73,16 @@ def _build_agenda_item_result_blocks(topic: AgendaItemSummary, several: bool) ->
 
     main_votes = [vote for vote in topic.votes if not vote.amends]
     for vote in main_votes:
-        template = _("通过：%(text)s") if vote.passed else _("未通过：%(text)s")
         figures = _("应到 %(entitled)s 人。%(words)s") % {"entitled": vote.entitled, "words": vote.words}
-        yield typeset.Framed(
-            template % {"text": truncate_for_poster(vote.text)}, figures, tone="good" if vote.passed else "plain"
-        )
+        motion = {"text": truncate_for_poster(vote.text)}
+        if vote.passed:
+            yield typeset.Framed(_("通过：%(text)s") % motion, figures, tone="good")
+        else:
+            yield typeset.Framed(_("未通过：%(text)s") % motion, figures, tone="plain")
 
     if topic.item.disposition and not main_votes:  # after a vote, the motion's text already gives the result
-        yield typeset.Framed(
-            truncate_for_poster(topic.item.disposition), tone="warm" if topic.item.postponed else "good"
-        )
+        disposition = truncate_for_poster(topic.item.disposition)
+        yield typeset.Framed(disposition, tone="warm" if topic.item.postponed else "good")
 
     if topic.ticked and topic.ticked.state.returned:
         yield from topic.ticked.result.blocks()

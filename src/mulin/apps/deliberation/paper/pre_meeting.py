@@ -19,10 +19,12 @@ from mulin.engines import typeset
 FIRST_PAGE = 17  # rows to sign on
 PAGE = 20
 SPARE = 4  # blank rows for people who are not on the list
+LONGEST_NAME_LIST = 2000  # characters
 
 
 def describe_who_may_attend(procedure: Procedure | None) -> str:
     """Describe in everyday words who votes at a meeting and who may come to listen."""
+    has_vote = procedure is not None and procedure.majority
     descriptions = {
         "residents": _("本地居民均可参加，成年居民每人一票"),
         "delegates": _("代表和居（村）委会成员表决；欢迎居民旁听、发言"),
@@ -30,12 +32,13 @@ def describe_who_may_attend(procedure: Procedure | None) -> str:
         "stakeholders": _("集体经济组织的成年成员；不能到会的，可书面委托同一户的成年成员"),
         "member_delegates": _("成员代表表决；欢迎旁听"),
         "households": _("每户派一名代表，一户一票"),
-        "representatives": _("居民代表表决；欢迎旁听") if procedure and procedure.majority else _("代表发言；欢迎旁听"),
+        "representatives": _("居民代表表决；欢迎旁听") if has_vote else _("代表发言；欢迎旁听"),
         "members": _("议事会成员表决；欢迎居民旁听、发言"),
         "party": _("党员表决；欢迎旁听"),
         "affected": _("请与议题有关的居民参加；欢迎其他居民旁听"),
     }
-    return descriptions.get(procedure.eligible if procedure else "", _("本地居民均可参加，欢迎旁听、发言"))
+    eligible = procedure.eligible if procedure else ""
+    return descriptions.get(eligible, _("本地居民均可参加，欢迎旁听、发言"))
 
 
 def describe_speaking_rules(procedure: Procedure | None) -> str:
@@ -75,9 +78,9 @@ def build_meeting_notice(
 
     invited_names = [official.name for official in page.powers if official.asked]
     if invited_names:
-        facts.append((_("邀请到会"), truncate_for_poster("\n".join(invited_names), 2000)))
+        facts.append((_("邀请到会"), truncate_for_poster("\n".join(invited_names), LONGEST_NAME_LIST)))
     if page.delegates and page.delegates.names:
-        facts.append((_("代表名单"), truncate_for_poster(_("、").join(page.delegates.names), 2000)))
+        facts.append((_("代表名单"), truncate_for_poster(_("、").join(page.delegates.names), LONGEST_NAME_LIST)))
 
     blocks: list[typeset.Block] = [typeset.Paragraph(meeting.notice)] if meeting.notice else []
     blocks += [
@@ -166,7 +169,7 @@ def build_sign_in_sheet(page: MeetingPage, letterhead: MeetingLetterhead, roll: 
     """Build the sign-in sheet, with the names of those entitled to attend and blank rows for others."""
     meeting = page.meeting
     labels = dict(Capacity.choices)
-    rows = [(line.name, str(labels[line.capacity]), "", "") for line in roll]
+    rows = [(line.name, str(labels[line.capacity]), "", "") for line in roll]  # time and signature stay blank
     return typeset.ListSheet(
         title=_("%(title)s：签到表") % {"title": meeting.title},
         community=letterhead.community,

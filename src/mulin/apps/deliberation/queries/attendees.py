@@ -77,24 +77,28 @@ def _describe_attendee_affiliation(attendance: Attendance) -> str:
     return attendance.person.place.title if attendance.person else ""
 
 
+def _matches_name_or_initials(attendee: RoomAttendee, key: str) -> bool:
+    if key in build_name_key(attendee.name):
+        return True
+    return key.isascii() and matches_pinyin_initials(attendee.name, key)
+
+
 def get_attendee_by_name(people: Sequence[RoomAttendee], typed: str) -> RoomAttendee:
     """Return the one attendee matching a number, a name, part of one or initials, preferring those present."""
     text = typed.strip()
     if not text:
         raise Refusal(_("请填写签到号或姓名。"))
 
-    number, _blank, rest = text.partition(" ")
+    number, _blank, typed_name = text.partition(" ")
     if number.isdecimal():
-        attendee = next((attendee for attendee in people if attendee.n == int(number)), None)
-        if attendee is not None and (not rest.strip() or build_name_key(rest) == build_name_key(attendee.name)):
-            return attendee
+        numbered = next((attendee for attendee in people if attendee.n == int(number)), None)
+        if numbered and not typed_name.strip():
+            return numbered
+        if numbered and build_name_key(typed_name) == build_name_key(numbered.name):
+            return numbered
 
     key = build_name_key(text)
-    matches = [
-        attendee
-        for attendee in people
-        if key in build_name_key(attendee.name) or (key.isascii() and matches_pinyin_initials(attendee.name, key))
-    ]
+    matches = [attendee for attendee in people if _matches_name_or_initials(attendee, key)]
     # Narrow down to exact names, then to those present, unless that leaves nobody.
     matches = [attendee for attendee in matches if build_name_key(attendee.name) == key] or matches
     matches = [attendee for attendee in matches if attendee.is_present] or matches

@@ -29,11 +29,12 @@ RECORDER_EVENT_TYPES = frozenset({"signed_in", "opened", "disposed", "closed", *
 def _describe_meeting_chairperson(record: MeetingRecord) -> str:
     """Describe a meeting's chair: an office holder by name, a resident only by capacity."""
     chair = record.meeting_state.chair
-    seat = next((seat for seat in record.seats if seat.office and str(seat.uuid) == chair), None)
-    if seat is not None and seat.office is not None:
-        return _("%(name)s（%(title)s）") % {"name": seat.name, "title": seat.office.title}
     if not chair:
         return ""
+
+    for seat in record.seats:
+        if seat.office and str(seat.uuid) == chair:
+            return _("%(name)s（%(title)s）") % {"name": seat.name, "title": seat.office.title}
     return str(Capacity(record.meeting_state.seats[chair].capacity).label)
 
 
@@ -74,10 +75,8 @@ def _list_minutes_header_lines(record: MeetingRecord, page: MeetingPage) -> Iter
     for sitting in page.state.broken:
         yield _("前次会议"), _describe_inquorate_sitting(sitting.at, sitting.entitled, sitting.present)
 
-    yield (
-        _("议题"),
-        "\n" + "\n".join(f"{position}. {topic.item.title}" for position, topic in enumerate(page.topics, 1)),
-    )
+    agenda = "\n".join(f"{position}. {topic.item.title}" for position, topic in enumerate(page.topics, 1))
+    yield _("议题"), "\n" + agenda
 
 
 def _describe_inquorate_sitting(at: datetime, entitled: int, present: int) -> str:
@@ -93,7 +92,9 @@ def _describe_inquorate_sitting(at: datetime, entitled: int, present: int) -> st
 def _add_full_stop(text: str) -> str:
     """Return a sentence with collapsed whitespace, adding a full stop if it has no closing punctuation."""
     sentence = " ".join(text.split())
-    return sentence if sentence[-1:] in "。！？；…”）.!?" else f"{sentence}。"
+    if not sentence or sentence[-1] in "。！？；…”）.!?":
+        return sentence
+    return f"{sentence}。"
 
 
 def _list_agenda_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
@@ -112,9 +113,12 @@ def _list_agenda_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
         yield from (f"{row.name}（{row.cost}）：{row.ticked}，{row.label}。{row.why}" for row in result.rows)
 
     for vote in topic.votes:
-        kind = _("修正后的动议") if vote.changed else _("动议")
         if vote.amends:
             kind = _("修正案")
+        elif vote.changed:
+            kind = _("修正后的动议")
+        else:
+            kind = _("动议")
         yield _("%(kind)s：%(text)s") % {"kind": kind, "text": vote.text}
         yield _("表决：应到 %(entitled)s 人。%(words)s") % {"entitled": vote.entitled, "words": vote.words}
 
@@ -140,13 +144,13 @@ def draft_minutes(record: MeetingRecord, *, now: datetime) -> str:
 def _compose_minutes_text(record: MeetingRecord, now: datetime) -> str:
     # Minutes are published, so they are drafted from what an anonymous visitor may read.
     page = build_meeting_page(record, ANONYMOUS, now=now, alone=True)
-    sections = [
-        MinutesSection(
-            f"{format_chinese_numeral(position)}、{topic.item.title}",
-            tuple(_list_agenda_item_paragraphs(topic)) or (_("无发言记录。"),),
-        )
-        for position, topic in enumerate(page.topics, 1)
-    ]
+    sections = []
+    for position, topic in enumerate(page.topics, 1):
+        paragraphs = tuple(_list_agenda_item_paragraphs(topic))
+        if not paragraphs:
+            paragraphs = (_("无发言记录。"),)
+        sections.append(MinutesSection(f"{format_chinese_numeral(position)}、{topic.item.title}", paragraphs))
+
     if ratings := list_rating_sentences(record.meeting):
         sections.append(MinutesSection(f"{format_chinese_numeral(len(sections) + 1)}、评议情况", ratings))
 

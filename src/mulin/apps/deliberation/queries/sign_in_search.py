@@ -49,8 +49,8 @@ def find_people_to_sign_in(
     if card is not None:
         roll_entry = meetings.list_visible_meeting_roll(meeting, viewer).filter(person=card.person).first()
         if roll_entry:
-            return [SignInMatch(roll_entry.name, "", card.person, listed=roll_entry.uuid)]
-        return [SignInMatch(card.person.name, "", card.person)]
+            return [SignInMatch(roll_entry.name, note="", person=card.person, listed=roll_entry.uuid)]
+        return [SignInMatch(card.person.name, note="", person=card.person)]
 
     # This refuses a door where the named person does not live.
     person = find_resident_by_typed_name(f"{query} {door}", meeting, viewer) if door else None
@@ -68,11 +68,13 @@ def find_people_to_sign_in(
         if resident.pk not in matched_person_ids
     ]
     if person:
-        return [match for match in matches if match.person == person][:1]
+        own_matches = [match for match in matches if match.person == person]
+        return own_matches[:1]
 
     if door:
         ids_at_door = {resident.pk for resident in meetings.search_possible_attendees(door, meeting, viewer)}
         matches_at_door = [match for match in matches if match.person and match.person.pk in ids_at_door]
+        # If nobody at the door matches, keep only those without a resident's record, whose door is unknown.
         matches = matches_at_door or [match for match in matches if not match.person]
 
     name_key = build_name_key(query)

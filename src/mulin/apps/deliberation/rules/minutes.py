@@ -10,8 +10,8 @@ import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
-FACT = re.compile(r"([^\s：:，。]{1,10})[：:]\s*(.*)")
-HEADING = re.compile(r"[一二三四五六七八九十]{1,3}、.{1,60}|\d{1,2}\. .{1,80}")
+FACT = re.compile(r"([^\s：:，。]{1,10})[：:]\s*(.*)")  # 时间：19:00
+HEADING = re.compile(r"[一二三四五六七八九十]{1,3}、.{1,60}|\d{1,2}\. .{1,80}")  # 一、停车 or 1. 停车
 
 
 @dataclass(frozen=True)
@@ -46,13 +46,16 @@ def parse_minutes(text: str) -> ParsedMinutes:
     ((('时间', '19:00'),), '一、停车', ('划线。',))
     """
     lines = [line.strip() for line in text.splitlines() if line.strip()]
-    title = lines.pop(0) if lines and not FACT.fullmatch(lines[0]) else ""
+    title = ""
+    if lines and not FACT.fullmatch(lines[0]):
+        title = lines.pop(0)
 
     facts: list[tuple[str, str]] = []
     while lines and not _is_section_heading(lines[0], facts):
         match = FACT.fullmatch(lines[0])
         if match:
-            facts.append((match[1], match[2]))
+            name, value = match.groups()
+            facts.append((name, value))
         elif facts:
             # A line without a name continues the previous header line.
             name, value = facts[-1]
@@ -66,7 +69,8 @@ def parse_minutes(text: str) -> ParsedMinutes:
 
 def _is_section_heading(line: str, facts: Sequence[tuple[str, str]]) -> bool:
     """Return whether a line of the minutes starts a section, rather than being a numbered point of the header."""
-    return bool(HEADING.fullmatch(line)) and not (line[0].isdigit() and facts)
+    is_point_of_header = line[0].isdigit() and bool(facts)
+    return bool(HEADING.fullmatch(line)) and not is_point_of_header
 
 
 def _split_into_sections(lines: Iterable[str]) -> list[MinutesSection]:

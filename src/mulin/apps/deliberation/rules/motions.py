@@ -168,7 +168,12 @@ def apply_vote_count_corrected(room: Room, meeting: MeetingState, entry: Meeting
     # untouched.
     if motion.amends and vote.passed != motion.vote.passed:
         main_motion = _get_motion(room, motion.amends)
-        expected_text, new_text = (motion.replaces, motion.text) if vote.passed else (motion.text, motion.replaces)
+        if vote.passed:
+            expected_text = motion.replaces
+            new_text = motion.text
+        else:
+            expected_text = motion.text
+            new_text = motion.replaces
         require(
             main_motion.state in OPEN and main_motion.text == expected_text,
             _("原动议此后已修改或表决，该修正案的结果不能变更。请另行提出动议。"),
@@ -198,6 +203,7 @@ def apply_motion_reopened(room: Room, meeting: MeetingState, entry: MeetingEntry
         if main_motion.state not in OPEN:
             new_state = "void"
         elif motion.state == "passed" and main_motion.text == motion.text:
+            # The amendment no longer counts, so the main motion gets back the text that it replaced.
             room = _replace_motion(room, motion.amends, replace(main_motion, text=motion.replaces, state="moved"))
 
     return _replace_motion(room, motion_id, replace(_archive_superseded_motion_vote(motion), state=new_state))

@@ -77,12 +77,12 @@ def _apply_resolution_passed(_state: None, entry: MeetingEntry) -> Resolution:
     payload = entry.payload
     require(payload["text"], _("请填写决议原文。"))
     return Resolution(
-        "passed",
-        payload["text"],
-        payload["meeting"],
-        payload["motion"],
-        datetime.fromisoformat(payload["passed_at"]),
-        dict.fromkeys(payload["matters"], ""),
+        state="passed",
+        text=payload["text"],
+        meeting=payload["meeting"],
+        motion=payload["motion"],
+        passed_at=datetime.fromisoformat(payload["passed_at"]),
+        matters=dict.fromkeys(payload["matters"], ""),
     )
 
 
@@ -175,10 +175,8 @@ def _advance_resolution_if_complete(state: Resolution) -> Resolution:
     if state.state == "in_force" and not state.left:
         state = replace(state, state="delivered")
 
-    all_matters_closed = state.matters and all(
-        matter_state in {"closed", EXPLAINED} for matter_state in state.matters.values()
-    )
-    if state.state == "delivered" and all_matters_closed:
+    all_matters_closed = all(matter_state in {"closed", EXPLAINED} for matter_state in state.matters.values())
+    if state.state == "delivered" and state.matters and all_matters_closed:
         return replace(state, state="evaluated")
     return state
 
@@ -213,11 +211,11 @@ def _build_matter_state_recorder(reported_state: str) -> Callable[[Resolution, M
         require(state.state in {"in_force", "delivered", "evaluated"}, _("决议尚未生效。"))
 
         matter_state = EXPLAINED if entry.payload.get("explained") else reported_state
-        completes_duties = matter_state in {"delivered", "closed"}
-        duties = {
-            duty_id: replace(duty, done=True) if duty.number == number and completes_duties else duty
-            for duty_id, duty in state.duties.items()
-        }
+        duties = dict(state.duties)
+        if matter_state in {"delivered", "closed"}:
+            for duty_id, duty in state.duties.items():
+                if duty.number == number:
+                    duties[duty_id] = replace(duty, done=True)
 
         new_state = replace(state, duties=duties, matters={**state.matters, number: matter_state})
         if reported_state == "reopened":
@@ -292,8 +290,12 @@ def apply_resolution_entry(state: Resolution | None, entry: MeetingEntry) -> Res
     transition = _STEPS.get(entry.verb)
     if transition is None:
         raise Refusal(_("决议不支持该操作：%(verb)s。") % {"verb": entry.verb})
-    if (state is None) != (entry.verb == "resolution_passed"):
-        raise Refusal(_("该决议不存在。") if state is None else _("该决议已创建。"))
+
+    is_first_entry = entry.verb == "resolution_passed"
+    if state is None and not is_first_entry:
+        raise Refusal(_("该决议不存在。"))
+    if state is not None and is_first_entry:
+        raise Refusal(_("该决议已创建。"))
     return transition(state, entry)
 
 

@@ -12,22 +12,23 @@ from mulin.core.meetings.rules.pasted_lines import extract_name_and_door
 from mulin.core.places import address
 
 LONGEST_LINE = 200
-_WIDE = str.maketrans("０１２３４５６７８９：", "0123456789:")
-_SPOKEN = "[零一二两三四五六七八九十]{1,3}"
-_GONE = "走了|走|离开|离场|退场|早退|签退"
-_DAY = re.compile(r"(?<!\S)\d{4}[-/.年]\d{1,2}[-/.月]\d{1,2}日?(?!\d)")
+_TO_HALF_WIDTH = str.maketrans("０１２３４５６７８９：", "0123456789:")
+_CHINESE_NUMBER = "[零一二两三四五六七八九十]{1,3}"
+_LEAVING_WORDS = "走了|走|离开|离场|退场|早退|签退"
+_FULL_DATE = re.compile(r"(?<!\S)\d{4}[-/.年]\d{1,2}[-/.月]\d{1,2}日?(?!\d)")
 _TIME = re.compile(  # finds a possible time and the words around it; `parsing` reads the time
-    rf"(?P<leaves>(?<!\S)(?:{_GONE}):?(?=\S))?(?P<clock>(?:{parsing.DAY_PART_PATTERN})?"
+    rf"(?P<leaves>(?<!\S)(?:{_LEAVING_WORDS}):?(?=\S))?(?P<clock>(?:{parsing.DAY_PART_PATTERN})?"
     r"(?:(?<!\d)\d{1,2}:\d\d(?::\d\d|分)?"
-    rf"|(?:(?<!\d)\d{{1,2}}|(?<![^\s,，、;；午上晚早]){_SPOKEN})[点时](?:半|[13一三]刻|(?:\d{{1,2}}|{_SPOKEN})分?|钟|整)?"
+    rf"|(?:(?<!\d)\d{{1,2}}|(?<![^\s,，、;；午上晚早]){_CHINESE_NUMBER})"
+    rf"[点时](?:半|[13一三]刻|(?:\d{{1,2}}|{_CHINESE_NUMBER})分?|钟|整)?"
     # 18.55 and 1855 only behind a whole door; 1944 and 2005 may be years of birth
     r"|(?:(?<=\d{3} )|(?<=[号室] ))(?:\d{1,2}\.|(?!19|20[0-2])[012]\d)\d\d(?![-/幢栋室号]))"
-    rf"(?: ?[ap]m)?)(?!\d) ?(?:(?P<left>{_GONE})(?!:?\d)|签到|[来到至])?[-–—~～ ]*",
+    rf"(?: ?[ap]m)?)(?!\d) ?(?:(?P<left>{_LEAVING_WORDS})(?!:?\d)|签到|[来到至])?[-–—~～ ]*",
     re.IGNORECASE,
 )
 _DIGIT = re.compile(r"\d")
-_APART = re.compile(r"[\s,，、;；]+")
-_JOINED = re.compile(r"([^\x00-\x7f]{2,}?)(\d.*)")  # 王桂芳3-201
+_SEPARATORS = re.compile(r"[\s,，、;；]+")
+_NAME_JOINED_TO_DOOR = re.compile(r"([^\x00-\x7f]{2,}?)(\d.*)")  # 王桂芳3-201
 _ONE_NAME = re.compile(r"(?:[^\W\d]|[·•.])+|[A-Za-z .'-]+")
 
 
@@ -48,12 +49,13 @@ class ParsedSignInLine:
 
 
 def _split_name_and_door_number(words: str) -> tuple[str, str]:
-    parts = [part for part in _APART.split(extract_name_and_door(words) or words) if part]
-    joined_match = _JOINED.fullmatch(parts[0]) if len(parts) == 1 else None
-    if joined_match and address.parse_address(joined_match[2]):
-        return joined_match[1], joined_match[2]
+    parts = [part for part in _SEPARATORS.split(extract_name_and_door(words) or words) if part]
+    if len(parts) == 1 and (joined_match := _NAME_JOINED_TO_DOOR.fullmatch(parts[0])):
+        name, door = joined_match.groups()
+        if address.parse_address(door):
+            return name, door
 
-    # A part with a digit is a door or a card number.
+    # A part with a digit is a door or a card number; if all have one, the first stands for the name.
     names = [part for part in parts if not _DIGIT.search(part)] or parts[:1]
     return " ".join(names), " ".join(part for part in parts if part not in names)
 
@@ -70,15 +72,18 @@ def _extract_arrival_departure_times(line: str) -> tuple[str, list[tuple[time, b
         times.append((parsed_time.time.replace(second=0), is_departure))
         return " "
 
-    return _TIME.sub(collect_matched_clock_time, _DAY.sub(" ", line)), times
+    return _TIME.sub(collect_matched_clock_time, _FULL_DATE.sub(" ", line)), times
 
 
 def _is_line_fully_parsed(door: str, times: list[tuple[time, bool]]) -> bool:
     """Return whether a whole line was parsed: no time is left over and no text follows a complete door number."""
-    leading_address = address.parse_address(door.partition(" ")[0])
+    first_word, _blank, _rest = door.partition(" ")
+    leading_address = address.parse_address(first_word)
     if leading_address and leading_address.door and address.parse_address(door) is None:
         return False
-    return len(times) <= 2 and not re.search(r"[:点时]\d|\d[:点时]", door)
+
+    has_leftover_time = re.search(r"[:点时]\d|\d[:点时]", door) is not None
+    return len(times) <= 2 and not has_leftover_time  # an arrival and a departure at most
 
 
 def parse_sign_in_sheet(sheet: str) -> Iterator[ParsedSignInLine]:
@@ -89,7 +94,7 @@ def parse_sign_in_sheet(sheet: str) -> Iterator[ParsedSignInLine]:
     """
     latest_arrival: time | None = None
     for line in filter(None, map(str.strip, sheet.splitlines())):
-        normalized_line = " ".join(line.translate(_WIDE).split())
+        normalized_line = " ".join(line.translate(_TO_HALF_WIDTH).split())
         words, times = _extract_arrival_departure_times(normalized_line[:LONGEST_LINE])
         name, door = _split_name_and_door_number(words)
         if not name:
