@@ -45,7 +45,8 @@ def _list_draft_paragraphs(event: Event) -> list[str]:
     """Return the draft's text. A point that became a report, or that names an attendee, stays private."""
     names = [attendee.name for attendee in queries.load_event_details(event).attendees]
     points = [note.text for note in queries.list_notes(event) if not note.report_number]
-    points += event.writeup.agreed.splitlines() if event.writeup else []
+    if event.writeup:
+        points += event.writeup.agreed.splitlines()
 
     unnamed_points = [point for point in points if point and not any(name in point for name in names)]
     return [queries.compose_group_post(event), *unnamed_points]
@@ -69,8 +70,11 @@ def _create_draft(request: Request, event: Event, form: EventReportForm) -> str:
 
 
 def _build_report_action(request: Request, event: Event) -> dict[str, Action]:
-    may_write = request.viewer.can("press.write", event.place.path)
-    if not (may_write and get_feature_switches().should_show_link(reverse("press:write", args=["0"]), request)):
+    if not request.viewer.can("press.write", event.place.path):
+        return {}
+
+    any_article_url = reverse("press:write", args=["0"])  # only to ask whether the page is switched on
+    if not get_feature_switches().should_show_link(any_article_url, request):
         return {}
 
     action = Action(

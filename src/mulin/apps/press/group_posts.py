@@ -25,10 +25,11 @@ def build_article_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPos
     text_blocks = [block for block in article.parts if not isinstance(block, Picture)]
     text = "\n".join(list_article_text_lines(text_blocks))
     is_expired = article.expire_at and article.expire_at <= now
+    max_length = LONGEST_TEXT if article.kind == Kind.NOTICE else STORY_LEAD
     yield GroupPost(
         kind=str(article.get_kind_display()),
         title=article.heading,
-        text=shorten_text(text, LONGEST_TEXT if article.kind == Kind.NOTICE else STORY_LEAD),
+        text=shorten_text(text, max_length),
         facts=[(_("请注意"), _("已过期"))] if is_expired else [],
         call=_("阅读全文"),
     )

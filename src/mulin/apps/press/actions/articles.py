@@ -86,11 +86,15 @@ def _set_article_content(article: Article, content: ArticleContent) -> None:
 
     if not article.title:
         raise Refusal(_("请填写标题。"))
-    if sum(map(len, list_article_text_lines(content.blocks))) > MAX_ARTICLE_LENGTH:
+    text_length = sum(len(line) for line in list_article_text_lines(content.blocks))
+    if text_length > MAX_ARTICLE_LENGTH:
         raise Refusal(_("正文不能超过 %(n)s 字，请分篇发布。") % {"n": MAX_ARTICLE_LENGTH})
     if content.until and not FIRST_YEAR <= content.until.year < LAST_YEAR:
         raise Refusal(_("有效期不正确，请核对。"))
-    if article.pk and (article.kind == Kind.PRAISE) != (content.kind == Kind.PRAISE):
+
+    was_praise = article.kind == Kind.PRAISE
+    is_praise = content.kind == Kind.PRAISE
+    if article.pk and was_praise != is_praise:
         raise Refusal(_("好人好事须经本人同意才能刊登，不能与其他类别互相转换。"))
 
     article.kind = content.kind
@@ -119,10 +123,11 @@ def create_article(*, said: ArticleContent, place: Place, by: Viewer, now: datet
         if earlier_uuid is not None:
             return Article.objects.select_related("thread", "place").get(uuid=earlier_uuid)
 
-        path_codes = place.path.strip("/").split("/")
+        street_code, *lower_codes = place.path.strip("/").split("/")
+        place_code = lower_codes[0] if lower_codes else street_code  # the community's, if there is one
         article.thread = writer.open_thread(
             kind=THREAD,
-            place_code=path_codes[1] if len(path_codes) > 1 else path_codes[0],
+            place_code=place_code,
             place_path=place.path,
             state=State.DRAFT,
             year=to_local_date(now).year,
@@ -220,7 +225,8 @@ def _redact_article_json(article_json: str, photos: Collection[int], names: Coll
         if not (isinstance(block, Picture) and block.photo in photos)
     )
     masked_headings = {name: mask_names(fields[name], names) for name in ("title", "title_en", "deck", "byline")}
-    return fields | masked_headings | {"blocks": dump_article_blocks(mask_names(remaining_blocks, names))}
+    masked_blocks = dump_article_blocks(mask_names(remaining_blocks, names))
+    return fields | masked_headings | {"blocks": masked_blocks}
 
 
 def redact_article(*, uuid: UUID, photos: Collection[int], names: Collection[str], now: datetime) -> None:

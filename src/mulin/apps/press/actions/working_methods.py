@@ -88,7 +88,8 @@ def copy_working_method(*, number: str, place: Place, by: Viewer, now: datetime)
     original = gate.get_visible_or_404(
         Method.objects.select_related("thread", "place"), by, "list", thread__number=number
     )
-    require(original.home or original.place_id != place.pk, _("该工作法属于本单位，无需借鉴。"))
+    is_from_elsewhere = original.home or original.place_id != place.pk
+    require(is_from_elsewhere, _("该工作法属于本单位，无需借鉴。"))
 
     with write_to_register(by=by, now=now) as writer:
         # Lock the original's thread, so that two simultaneous requests cannot both create a copy.
@@ -174,17 +175,15 @@ def import_working_method_file(*, data: bytes, place: Place, by: Viewer, now: da
         stored_methods = {str(method.uuid): method for method in _lock_existing_working_methods(exported_methods)}
         newest = exported_methods[0]
         stored_newest = stored_methods.get(newest.uuid)
-        require(
-            stored_newest is None or (stored_newest.home and stored_newest.revision < newest.revision),
-            _("该工作法已存在：%(number)s。") % {"number": stored_newest.thread.number if stored_newest else ""},
-        )
+        if stored_newest is not None:
+            is_update_of_imported = stored_newest.home and stored_newest.revision < newest.revision
+            require(is_update_of_imported, _("该工作法已存在：%(number)s。") % {"number": stored_newest.thread.number})
 
         last_stored = None
         # Oldest ancestor first, so that each card can point to the one it was copied from.
         for exported in reversed(exported_methods):
-            last_stored = _store_imported_working_method(
-                writer, exported, stored_methods.get(exported.uuid), last_stored, place
-            )
+            stored = stored_methods.get(exported.uuid)
+            last_stored = _store_imported_working_method(writer, exported, stored, ancestor=last_stored, place=place)
 
     assert last_stored is not None  # noqa: S101  a file holds at least one card
     return last_stored
@@ -201,8 +200,10 @@ def _store_imported_working_method(
     writer: RegisterWriter, exported: ExportedMethod, stored: Method | None, ancestor: Method | None, place: Place
 ) -> Method:
     """Store an imported working method if it is new or a later revision; never overwrite a local one."""
-    if stored is not None and (not stored.home or stored.revision >= exported.revision):
-        return stored
+    if stored is not None:
+        is_local = not stored.home
+        if is_local or stored.revision >= exported.revision:
+            return stored
 
     method = stored or Method(uuid=exported.uuid, place=place, came_from=ancestor)
     method.content = canon.to_canonical_json(exported.card.to_dict())

@@ -74,6 +74,7 @@ def _build_article_timeline(article: Article, viewer: Viewer) -> list[TimelineIt
         article.thread, STEPS, keep=lambda line: line.verb in STEPS, describe=lambda line: line.payload.get("why", "")
     )
     items += reversed(register_items)
+    # Newest first; of items at the same moment, the one added last comes first.
     return sorted(items, key=attrgetter("at"))[::-1]
 
 
@@ -132,8 +133,9 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
     )
 
     def approve_and_report(form: PublishForm) -> None:
-        is_published = article_review.approve_article(**form.cleaned_data, **action_kwargs).state == State.PUBLISHED
-        messages.success(request, _("已发布。") if is_published else _("审核通过，将按设定时间自动发布。"))
+        approved = article_review.approve_article(**form.cleaned_data, **action_kwargs)
+        message = _("已发布。") if approved.state == State.PUBLISHED else _("审核通过，将按设定时间自动发布。")
+        messages.success(request, message)
 
     actions = _build_praise_actions(article, action_kwargs) | {
         "send": Action(
@@ -203,6 +205,14 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
     return actions
 
 
+def _choose_next_action(actions: dict[str, Action]) -> str:
+    """Return the name of the first offered action on the way to publication, or ""."""
+    for name in ("agree", "send", "publish", "confirm"):
+        if name in actions and actions[name].offered:
+            return name
+    return ""
+
+
 @declare_page_access(verb=WRITE, post=True)
 def show_article_record(request: Request, number: str) -> HttpResponse:
     """Show an article's staff page; a submitted form that names no action goes to the editor."""
@@ -225,19 +235,11 @@ def show_article_record(request: Request, number: str) -> HttpResponse:
             links.append(Link(_("更正"), reverse("press:correct", args=[number]), "pencil-line"))
         links.append(Link(_("预览公开页面"), reverse("press:article", args=[number]), "eye"))
 
-    next_action = next(
-        (name for name in ("agree", "send", "publish", "confirm") if name in actions and actions[name].offered), ""
-    )
     was_returned = (
         is_draft and article.reviews.filter(revision=article.version, verdict=Review.Verdict.RETURNED).exists()
     )
-    return serve_record(
-        request,
-        build_article_staff_page(request, article),
-        actions,
-        next_step=edit_link if was_returned else next_action,
-        links=links,
-    )
+    next_step = edit_link if was_returned else _choose_next_action(actions)
+    return serve_record(request, build_article_staff_page(request, article), actions, next_step=next_step, links=links)
 
 
 @declare_page_access(verb=WRITE, post=True)

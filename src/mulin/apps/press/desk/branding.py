@@ -111,7 +111,8 @@ def edit_community_logo(request: Request, code: str) -> HttpResponse:
     current_values = {name: getattr(current_face, name) for name in LOGO_FIELDS}
 
     is_preview = "motif" in request.GET or "look" in request.POST
-    build_form = partial(LogoForm, initial={**current_values, "based_on": logo.version if logo else 0})
+    based_on = logo.version if logo else 0
+    build_form = partial(LogoForm, initial={**current_values, "based_on": based_on})
     form = build_form(request.POST or request.GET) if is_preview else bind_edit_form(build_form, request)
 
     if request.method == "POST" and not is_preview:
@@ -124,17 +125,19 @@ def edit_community_logo(request: Request, code: str) -> HttpResponse:
 
     has_valid_input = form.is_bound and form.is_valid()
     shown_values = {name: form.cleaned_data[name] for name in LOGO_FIELDS} if has_valid_input else current_values
+    snapshot_form = form if request.method == "POST" else build_form()
     context = {
         "place": place,
         "form": form,
-        "snapshot": get_form_snapshot(form if request.method == "POST" else build_form()),
+        "snapshot": get_form_snapshot(snapshot_form),
         "row": logo,
         "seen": shown_values,
         "query": urlencode(shown_values),
         "trying": has_valid_input,
     }
     is_fragment = is_preview and request.method == "GET" and request.headers.get("HX-Request")
-    return render(request, "press/face_seen.html" if is_fragment else "press/face.html", context, status=status)
+    template = "press/face_seen.html" if is_fragment else "press/face.html"
+    return render(request, template, context, status=status)
 
 
 @declare_page_access(verb=PUBLISH_PERMISSION)
@@ -142,12 +145,14 @@ def download_style_guide(request: Request, code: str) -> HttpResponse:
     """Serve the one-sheet style guide, as SVG or PDF, of the chosen logo or the one being previewed."""
     place = _get_managed_community_or_404(request, code)
     now = timezone.now()
-    preview_form = LogoForm(request.GET) if "motif" in request.GET else None
-    if preview_form is not None and not preview_form.is_valid():
-        raise Http404
+    if "motif" in request.GET:
+        preview_form = LogoForm(request.GET)
+        if not preview_form.is_valid():
+            raise Http404
+        face = identity.Face(**{name: preview_form.cleaned_data[name] for name in LOGO_FIELDS})
+    else:
+        face = get_community_logo(place)
 
-    preview_values = {name: preview_form.cleaned_data[name] for name in LOGO_FIELDS} if preview_form else None
-    face = identity.Face(**preview_values) if preview_values else get_community_logo(place)
     try:
         style_guide = identity.guide(
             face,

@@ -80,7 +80,9 @@ def start_article(request: Request) -> HttpResponse:
     places = list_permitted_places(viewer, WRITE)
     requested_kind = request.GET.get("kind")
     initial = {"kind": requested_kind} if requested_kind in dict(SELECTABLE_KINDS) else {}
-    place_path = request.POST.get("place") or next(iter(places.values_list("path", flat=True)), "")
+    place_path = request.POST.get("place", "")
+    if not place_path:  # the first place is the one that the form preselects
+        place_path = next(iter(places.values_list("path", flat=True)), "")
     vocabulary = article_display.build_markup_vocabulary(place_path)
 
     form = NewArticleForm(request.POST or None, places=places, names=vocabulary, initial=initial)
@@ -97,14 +99,8 @@ def start_article(request: Request) -> HttpResponse:
             messages.success(request, _("草稿已保存。"), extra_tags="draft-article-new")
             return redirect("press:write", number=article.thread.number)
 
-    return _render_editor(
-        request,
-        None,
-        vocabulary,
-        form=form,
-        title=_("写公告") if initial.get("kind") == "notice" else _("写文章"),
-        draft="article-new",
-    )
+    title = _("写公告") if initial.get("kind") == "notice" else _("写文章")
+    return _render_editor(request, None, vocabulary, form=form, title=title, draft="article-new")
 
 
 def edit_article_draft(request: Request, article: Article) -> HttpResponse:
@@ -122,14 +118,19 @@ def edit_article_draft(request: Request, article: Article) -> HttpResponse:
             )
             if "send" in request.POST:
                 article_review.submit_article_for_review(uuid=article.uuid, by=by, now=now)
-            message = _("已提交，等待其他同事审核。") if "send" in request.POST else _("草稿已保存。")
+                message = _("已提交，等待其他同事审核。")
+            else:
+                message = _("草稿已保存。")
             messages.success(request, message, extra_tags=f"draft-article-{number}")
             return redirect("press:write", number=number)
 
         _prepare_to_save_again(form, article, vocabulary, caught)
 
     review = article.reviews.order_by("-pk").first()
-    return_note = review.note if review and review.verdict == Review.Verdict.RETURNED else ""
+    return_note = ""
+    if review and review.verdict == Review.Verdict.RETURNED:
+        return_note = review.note
+
     return _render_editor(
         request, article, vocabulary, form=form, returned=return_note, title=_("编辑稿件"), draft=f"article-{number}"
     )

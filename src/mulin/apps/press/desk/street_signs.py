@@ -91,12 +91,8 @@ def list_street_signs(request: Request) -> HttpResponse:
 
     def build_name_cell(sign: Sign) -> Cell:
         reasons = outdated_reasons.get(sign.pk, ())
-        return Cell(
-            sign.name,
-            reverse("press:sign", args=[sign.uuid]),
-            " ".join(reasons),
-            tags=((_("需更换"), "warm"),) if reasons else (),
-        )
+        tags = ((_("需更换"), "warm"),) if reasons else ()
+        return Cell(sign.name, href=reverse("press:sign", args=[sign.uuid]), note=" ".join(reasons), tags=tags)
 
     listing = Listing(
         title=gettext_lazy("指路牌和导览图"),
@@ -200,9 +196,10 @@ def _build_sign_record(sign: Sign) -> Record:
 def _build_sign_actions(viewer: Viewer, sign: Sign) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"sign": sign, "by": viewer, "now": timezone.now()}
     is_in_use = sign.state != SignState.GONE
+    installing_verb = "sign_renewed" if sign.state == SignState.STANDING else "sign_put_up"
     return {
         "up": Action(
-            STEPS["sign_renewed" if sign.state == SignState.STANDING else "sign_put_up"],
+            STEPS[installing_verb],
             lambda _form: street_signs.record_sign_installed(**action_kwargs),
             offered=is_in_use,
             icon="check",
@@ -222,8 +219,9 @@ def _build_sign_actions(viewer: Viewer, sign: Sign) -> dict[str, Action]:
 def show_street_sign(request: Request, uuid: UUID) -> HttpResponse:
     """Show a street sign as it would be made today, and what is outdated on the installed one."""
     sign = _get_sign_or_404(request, uuid)
-    links = [Link(_("下载印刷文件"), f"{reverse('press:sign_picture', args=[uuid])}?pdf=1", "printer")]
-    next_step: str | Link = "up" if sign.state == SignState.PLANNED else links[0]
+    download_link = Link(_("下载印刷文件"), f"{reverse('press:sign_picture', args=[uuid])}?pdf=1", "printer")
+    links = [download_link]
+    next_step: str | Link = "up" if sign.state == SignState.PLANNED else download_link
     if not has_walking_network():  # the map has been withdrawn
         links = []
         next_step = ""

@@ -66,6 +66,7 @@ class ArticleForm(forms.Form):
         copied_values = {
             name: getattr(article, name) for name in ("kind", "title", "title_en", "deck", "byline", "section")
         }
+        # `expire_at` is the end of the last day, so a minute earlier still lies within that day.
         last_day = to_local_date(article.expire_at - timedelta(minutes=1)) if article.expire_at else None
         return {
             **copied_values,
@@ -162,6 +163,7 @@ class PublishForm(forms.Form):
 
 
 FOCUS_PICKER_WIDTHS = (216, 432)  # the width of the clickable photo on a phone and on a desktop
+# The keys are "x-y", in percent from the left and from the top.
 FOCUS_CHOICES = {
     "": _("保持不变"),
     "50-40": _("居中"),
@@ -217,11 +219,16 @@ class PhotoCropForm(PhotoDescriptionForm):
         photo_width = photo.file.width or 1
         photo_height = photo.file.height or 1
         for picker_width in FOCUS_PICKER_WIDTHS:
-            x, y = (self.data.get(f"at{picker_width}.{axis}", "")[:5] for axis in "xy")
-            if x.isdecimal() and y.isdecimal() and int(x) + int(y):
+            x, y = (self.data.get(f"at{picker_width}.{axis}", "")[:5] for axis in "xy")  # pixels, five digits at most
+            is_click = x.isdecimal() and y.isdecimal() and (int(x), int(y)) != (0, 0)
+            if is_click:
                 x_percent = 100 * int(x) // picker_width
                 y_percent = 100 * int(y) * photo_width // (picker_width * photo_height)
                 return min(x_percent, 100), min(y_percent, 100)
 
-        x, _dash, y = self.cleaned_data["spot"].partition("-")
-        return (int(x), int(y)) if y else (photo.focus_x, photo.focus_y)
+        spot = self.cleaned_data["spot"]
+        if not spot:
+            return photo.focus_x, photo.focus_y
+
+        from_left, from_top = spot.split("-")
+        return int(from_left), int(from_top)

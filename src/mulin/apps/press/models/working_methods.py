@@ -68,5 +68,6 @@ class Method(models.Model):
         if self.home:
             return self.home
 
-        prefix = subdistrict.name if subdistrict and subdistrict.pk != self.place_id else ""
-        return prefix + self.place.name
+        if subdistrict and subdistrict.pk != self.place_id:
+            return subdistrict.name + self.place.name
+        return self.place.name

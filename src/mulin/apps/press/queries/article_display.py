@@ -55,26 +55,29 @@ def compute_article_live_statistic(block: LiveFigure) -> ComputedFigure:
     since, until = block.days
     cache_key = f"mulin.press.{block.figure}.{block.place}.{block.since}.{block.until}"
 
+    title = block.figure  # for a figure that is gone
     number = None
-    caveat_counts = None
+    caveats = []
     if figure:
+        title = str(figure.title)
         scope = block.place, since, until
         number = cache.get_or_set(cache_key, lambda: figure.ask(*scope), FIGURE_CACHE_SECONDS)
         # Only numbers are cached, because the titles depend on the reader's language.
         caveat_counts = cache.get_or_set(
             f"{cache_key}.caveats", lambda: [caveat.ask(*scope) for caveat in figure.caveats], FIGURE_CACHE_SECONDS
         )
+        caveats_with_counts = zip(figure.caveats, caveat_counts or (), strict=False)
+        caveats = [(caveat.title, count) for caveat, count in caveats_with_counts if count is not None]
 
-    caveats_with_counts = zip(figure.caveats if figure else (), caveat_counts or (), strict=False)
     return ComputedFigure(
         key=block.figure,
-        title=str(figure.title) if figure else block.figure,
+        title=title,
         number=number,
         place=get_community_title(block.place),
         path=block.place,
         since=since,
         until=until,
-        caveats=[(caveat.title, count) for caveat, count in caveats_with_counts if count is not None],
+        caveats=caveats,
     )
 
 
@@ -136,15 +139,15 @@ def build_text_only_blocks(article: Article) -> list[DisplayBlock]:
 
 def get_first_photo_per_article(articles: Sequence[Article]) -> dict[int, Photo]:
     """Return the first photo shown in each article, keyed by the article's id."""
-    first_numbers = {
-        article.pk: next((block.photo for block in article.parts if isinstance(block, Picture)), 0)
-        for article in articles
-    }
-    illustrated_ids = [article_id for article_id, number in first_numbers.items() if number]
+    first_numbers = {}
+    for article in articles:
+        photo_numbers = [block.photo for block in article.parts if isinstance(block, Picture)]
+        if photo_numbers:
+            first_numbers[article.pk] = photo_numbers[0]
 
     public_photos = Photo.objects.filter(file__audience=Attachment.PUBLIC).select_related("file")
     return {
         photo.article_id: photo
-        for photo in public_photos.filter(article__in=illustrated_ids)
+        for photo in public_photos.filter(article__in=list(first_numbers))
         if photo.article_id and photo.number == first_numbers[photo.article_id]
     }

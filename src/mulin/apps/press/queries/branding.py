@@ -49,7 +49,8 @@ def get_community_logo(place: Place) -> identity.Face:
 def build_contact_details(place: Place, link: str = "") -> identity.Contact:
     """Build a community's contact details for print: duty phone, sub-district and link."""
     subdistrict = find_subdistrict()
-    return identity.Contact(choose_duty_phone(place, subdistrict), subdistrict.name if subdistrict else "", link)
+    subdistrict_name = subdistrict.name if subdistrict else ""
+    return identity.Contact(choose_duty_phone(place, subdistrict), subdistrict_name, link)
 
 
 def get_notice_board_heading(place: Place) -> str:
@@ -62,16 +63,10 @@ def list_door_plates(place: Place, now: datetime) -> list[identity.Room]:
     facilities = Facility.objects.filter(
         build_in_force_filter(to_local_date(now)), place_path=place.path, need__in=INDOOR_NEEDS
     )
-    plated_facilities = sorted(facilities, key=lambda facility: (INDOOR_NEEDS.index(facility.need), facility.pk))[
-        :MAX_DOOR_PLATES
-    ]
-    return [
-        identity.Room(
-            facility.name,
-            facility.name_en,
-            facility.need,
-            describe_opening_hours(parse_opening_hours(facility.hours)) if facility.hours else "",
-            facility.phone,
-        )
-        for facility in plated_facilities
-    ]
+    sorted_facilities = sorted(facilities, key=lambda facility: (INDOOR_NEEDS.index(facility.need), facility.pk))
+
+    rooms = []
+    for facility in sorted_facilities[:MAX_DOOR_PLATES]:
+        hours = describe_opening_hours(parse_opening_hours(facility.hours)) if facility.hours else ""
+        rooms.append(identity.Room(facility.name, facility.name_en, facility.need, hours, facility.phone))
+    return rooms
