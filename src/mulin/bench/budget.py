@@ -31,11 +31,11 @@ def run(options: Options) -> Iterator[Figure]:
     for name in RULES:
         yield from _compare_with_pabutools(name, polls)
 
-    large_poll = generate_budget_poll(3000, 20)
+    large_poll = generate_budget_poll(voters=3000, options=20)
     count_large_poll = partial(budget.equal_shares, large_poll.costs, large_poll.ballots, large_poll.money)
-    timing = time_callables_in_alternation(3, ours=count_large_poll)["ours"]
+    timing = time_callables_in_alternation(ROUNDS, ours=count_large_poll)["ours"]
     yield Figure(
-        "survey3000.cpu_s", timing.cpu_s, "s", 3, note="made up: 20 options, steps of one percent, as in surveys"
+        "survey3000.cpu_s", timing.cpu_s, "s", ROUNDS, note="made up: 20 options, steps of one percent, as in surveys"
     )
 
 
@@ -92,7 +92,16 @@ def _compare_with_pabutools(rule: str, polls: list[Poll]) -> Iterator[Figure]:
 
     yield Figure(f"{rule}.ties", len(tie_notes), note="; ".join(tie_notes))
     peer_total = sum(peer_times) if has_peer else None
-    yield Figure(f"{rule}.cpu_s", sum(our_times), "s", ROUNDS, PEER, peer_total, peer_total, note=f"{len(polls)} polls")
+    yield Figure(
+        f"{rule}.cpu_s",
+        sum(our_times),
+        "s",
+        ROUNDS,
+        peer=PEER,
+        peer_value=peer_total,
+        target=peer_total,
+        note=f"{len(polls)} polls",
+    )
     if has_peer:
         same_count = len(polls) - len(differing_polls)
         yield Figure(

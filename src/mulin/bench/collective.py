@@ -32,7 +32,8 @@ def run(options: Options) -> Iterator[Figure]:
     yield from bench_money_apportionment(20 if options.quick else SUMS)
     with ExitStack() as stack:
         url = stack.enter_context(provide_database_url(options))
-        town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory())), url)
+        folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        town.set_up_django_in_folder(folder, url)
         # Django is only set up by the call above, so these imports cannot be at the top.
         from django.db import connection
 
@@ -45,8 +46,9 @@ def bench_money_apportionment(sums: int) -> Iterator[Figure]:
     """Time dividing a sum among 5,000 random stakes, and check on random sums that no cent (fen) is lost."""
     rng = random.Random(0)
     stakes = [rng.randint(1, 3000) for _ in range(MEMBERS)]
-    timing = time_callables_in_alternation(9, ours=lambda: apportion_by_stakes(123_456_789_01, stakes))["ours"]
-    yield Figure("share5000.cpu_s", timing.cpu_s, "s", 9, target=0.1)
+    rounds = 9
+    timing = time_callables_in_alternation(rounds, ours=lambda: apportion_by_stakes(123_456_789_01, stakes))["ours"]
+    yield Figure("share5000.cpu_s", timing.cpu_s, "s", rounds, target=0.1)
 
     amounts = [rng.randint(1, 10 ** rng.randint(0, 11)) for _ in range(sums)]
     fen_off = sum(abs(sum(apportion_by_stakes(fen, stakes)) - fen) for fen in amounts)
@@ -124,6 +126,7 @@ def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
     yield Figure("read_in.cpu_s", time.process_time() - cpu_start, "s", target=5, note=note)
 
     _import_spreadsheets(usual_village, _build_spreadsheets(ASSETS, LEASES, today.year), now)
+    # Each instalment older than two months is paid on its due day, with no other payer and no receipt.
     payments = [
         (contract, instalment.day, instalment.fen, instalment.day, "", None)
         for contract in usual_books.contracts.all()
@@ -140,13 +143,14 @@ def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
         assert response.status_code == 200  # noqa: S101
         return response.content
 
+    rounds = 15
     note = f"{ASSETS} assets, {LEASES} leases, {len(payments)} rents"
     with measuring.disable_page_caches():
         fetch_public_finances_page()
         query_count = len(measuring.capture_sql_queries(fetch_public_finances_page))
-        uncached_ms = time_callables_in_alternation(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3
+        uncached_ms = time_callables_in_alternation(rounds, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3
 
     yield Figure("board.queries", query_count, note=note)
-    yield Figure("board.anew_ms", uncached_ms, "ms", 15, note="for the first who asks after a change")
-    cached_ms = time_callables_in_alternation(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3
-    yield Figure("board.cpu_ms", cached_ms, "ms", 15)
+    yield Figure("board.anew_ms", uncached_ms, "ms", rounds, note="for the first who asks after a change")
+    cached_ms = time_callables_in_alternation(rounds, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3
+    yield Figure("board.cpu_ms", cached_ms, "ms", rounds)

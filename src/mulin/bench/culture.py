@@ -36,7 +36,8 @@ def run(options: Options) -> Iterator[Figure]:
     yield from bench_lottery_script(rounds)
     with ExitStack() as stack:
         url = stack.enter_context(provide_database_url(options, os.environ.get("DATABASE_URL", "")))
-        town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
+        folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
+        town.set_up_django_in_folder(folder, url)
         stack.callback(town.close_database_connections)
         # These modules import models, so they can only be loaded once Django is set up.
         from mulin.bench.pages import activities, streaming_load
@@ -50,14 +51,12 @@ def bench_lottery_script(rounds: int) -> Iterator[Figure]:
     """Time the published lottery script in its own process, start-up included, and compare its result."""
     rng = random.Random(0)
     tickets = [
-        sample.Ticket(str(code), rng.choice((1, 1, 1, 2, 4)), rng.choice((1, 1, 2, 3)))
+        sample.Ticket(str(code), people=rng.choice((1, 1, 1, 2, 4)), slips=rng.choice((1, 1, 2, 3)))
         for code in rng.sample(range(100_000, 1_000_000), CODES)
     ]
     lots = sample.draw_lots(tickets, PLACES, f"{WORDS}\n{DAY}")
-    expected_lines = [
-        f"list {sample.list_hash(tickets)}",
-        *(f"{ticket.code} {'in' if won else 'waits'}" for ticket, won in lots),
-    ]
+    expected_hash_line = f"list {sample.list_hash(tickets)}"
+    expected_results = [f"{ticket.code} in" if won else f"{ticket.code} waits" for ticket, won in lots]
 
     cpu_times = []
     script_output = ""
@@ -74,8 +73,7 @@ def bench_lottery_script(rounds: int) -> Iterator[Figure]:
     note = f"{sum(ticket.slips for ticket in tickets):,} slips"
     yield Figure("draw10000.script_cpu_s", round(statistics.median(cpu_times), 3), "s", rounds, target=0.2, note=note)
 
-    expected_hash_line, *expected_results = expected_lines
-    printed_results = script_output.splitlines()[1:]
+    _hash_line, *printed_results = script_output.splitlines()
     same_count = sum(expected == printed for expected, printed in zip(expected_results, printed_results, strict=True))
     is_same_list = script_output.startswith(expected_hash_line)
     yield Figure("draw10000.equal", same_count if is_same_list else 0, target=CODES, at_most=False)

@@ -23,8 +23,9 @@ TITLE = "pages: CPU and queries of a request at 50,000 residents and 20,000 matt
 def run(options: Options) -> Iterator[Figure]:
     """Build or reuse the benchmark town, then measure its pages."""
     size = QUICK if options.quick else FULL
+    rounds, times = (3, 5) if options.quick else (5, 10)
     with _use_benchmark_town(size, options):
-        yield from bench_all_pages(size, rounds=3 if options.quick else 5, times=5 if options.quick else 10)
+        yield from bench_all_pages(size, rounds=rounds, times=times)
 
 
 def bench_community_page(options: Options) -> Iterator[Figure]:

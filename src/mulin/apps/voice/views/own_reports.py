@@ -42,7 +42,7 @@ def build_verdict_forms(
     """Build a report's verdict forms with ids of their own, as a list shows several."""
     press = prefix_form_ids(TokenForm(), f"press_{number}")
     if recent_evaluation is None:
-        return VerdictForms(press, None, None)
+        return VerdictForms(press, recent_evaluation=None, after=None)
     after = prefix_form_ids(submitted or AfterEvaluationForm(), f"after_{number}")
     after.fit_to_evaluation(recent_evaluation.evaluation)
     return VerdictForms(press, recent_evaluation, after)
@@ -80,11 +80,13 @@ def render_report_progress(request: Request, voice: Voice, *, status: int = 200,
     else:
         report = own_reports.build_public_report(voice, now=now)
 
+    after_form = forms.pop("after_form", None)
     matter = report.matter
+    may_say_again = is_own and matter is not None and can_report_recurrence(matter, now=now)
     context = {
-        "card": _build_card(report, forms.pop("after_form", None)),
+        "card": _build_card(report, after_form),
         "is_own": is_own,
-        "may_say_again": is_own and matter is not None and can_report_recurrence(matter, now=now),
+        "may_say_again": may_say_again,
         "body": get_cached_matter_body(matter) if matter else "",
         "form": ReceiptForm(initial={"number": voice.thread.number}),
         **forms,

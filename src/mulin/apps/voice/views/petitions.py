@@ -21,6 +21,10 @@ from mulin.core.records.writing import load_thread_entries
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 
+# The typesetter takes lines of up to 120 characters.
+_LONGEST_NAME = 100
+_LONGEST_ADDRESS = 120
+
 
 def get_petition_or_404(viewer: Viewer, number: str, verb: str) -> Petition:
     """Return the petition with this number, or raise `Http404` unless the viewer has the permission."""
@@ -46,9 +50,8 @@ def build_petition_context(row: Petition) -> dict[str, Any]:
 @declare_page_access(everybody=True)
 def show_own_petition(request: Request, number: str) -> HttpResponse:
     """Show a petition's deadlines, letters and right to review to its speaker."""
-    return render(
-        request, "voice/petition.html", build_petition_context(get_petition_or_404(request.viewer, number, "read"))
-    )
+    petition = get_petition_or_404(request.viewer, number, "read")
+    return render(request, "voice/petition.html", build_petition_context(petition))
 
 
 @declare_page_access(everybody=True)
@@ -57,17 +60,22 @@ def download_petition_letter(request: Request, number: str, order: int) -> HttpR
     voice = get_petition_or_404(request.viewer, number, "read").voice
     with translation.override("zh-hans"):
         letters = build_petition_letters(load_thread_entries(voice.thread))
-        address = voice.address or format_full_address(voice.speaker.place if voice.speaker else voice.place)
+        address = voice.address
+        if not address:
+            home = voice.speaker.place if voice.speaker else voice.place
+            address = format_full_address(home)
+
     if not 1 <= order <= len(letters):
         raise Http404
 
     letter = letters[order - 1]
     speaker = voice.speaker or voice.speaker_group
-    name = (speaker.name if speaker else voice.speaker_name)[:100] or "信访人"
+    speaker_name = speaker.name if speaker else voice.speaker_name
+    name = speaker_name[:_LONGEST_NAME] or "信访人"
     sheet = typeset.Letter(
         sender=letter.sender,
         phone=choose_duty_phone(find_subdistrict()),
-        recipient=[name, address[:120]],
+        recipient=[name, address[:_LONGEST_ADDRESS]],
         day=letter.day,
         subject=letter.title,
         greeting=f"{name}：",

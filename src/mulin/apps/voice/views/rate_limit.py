@@ -16,6 +16,14 @@ DAILY_LIMIT_PER_IP = 300  # a telephone network, or the Wi-Fi of a hall, gives a
 DAY = timedelta(days=1)
 
 
+def _get_submitted_content(form: forms.Form) -> str:
+    """Return a form's text followed by the hash of its recording, by which a repeat is recognised."""
+    words: str = form.cleaned_data.get("words") or form.cleaned_data.get("text", "")
+    if recording := form.cleaned_data.get("recording"):
+        words += recording.sha256
+    return words
+
+
 def reject_over_daily_limit(request: Request, form: forms.Form, *, now: datetime) -> bool:
     """Count a submission and, if its sender is over the daily limit, add a form error and return True.
 
@@ -28,17 +36,16 @@ def reject_over_daily_limit(request: Request, form: forms.Form, *, now: datetime
 
     sender = viewer.person or viewer.ref
     address = rate_limits.get_client_ip(request)
-    words = "" if sender else form.cleaned_data.get("words") or form.cleaned_data.get("text", "")
-    if not sender and (recording := form.cleaned_data.get("recording")):
-        words += recording.sha256
+    words = "" if sender else _get_submitted_content(form)
 
     is_within_limit = rate_limits.consume_rate_limit_attempt(
         f"say:{sender or address} {words}", limit=DAILY_LIMIT, window=DAY, now=now
     )
-    if is_within_limit and (
-        sender
-        or rate_limits.consume_rate_limit_attempt(f"say-from:{address}", limit=DAILY_LIMIT_PER_IP, window=DAY, now=now)
-    ):
+    if is_within_limit and not sender:
+        is_within_limit = rate_limits.consume_rate_limit_attempt(
+            f"say-from:{address}", limit=DAILY_LIMIT_PER_IP, window=DAY, now=now
+        )
+    if is_within_limit:
         return False
 
     # A form that is sent again only shows its receipt and stores nothing.

@@ -36,17 +36,22 @@ from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code
 
+_LONGEST_SEARCH = 60  # characters
+
 
 def parse_matter_filters(request: Request) -> MatterFilters:
     """Return the matter list filters from a request's query string."""
     query = request.GET
+    place_path = clean_public_place_path(query.get("place", ""))
+    category = query.get("category", "")
+    if category not in categories.get_current_category_names():
+        category = ""
+
     return MatterFilters(
         state=query.get("state", ""),
-        place_path=clean_public_place_path(query.get("place", "")),
-        category=query.get("category", "")
-        if query.get("category", "") in categories.get_current_category_names()
-        else "",
-        words=query.get("q", "")[:60],
+        place_path=place_path,
+        category=category,
+        words=query.get("q", "")[:_LONGEST_SEARCH],
     )
 
 
@@ -58,13 +63,13 @@ def show_public_matter_list(request: Request) -> HttpResponse:
         now = timezone.now()
         filters = parse_matter_filters(request)
         page = DeepPaginator(list_visible_matters(ANONYMOUS, filters, now=now), ROWS).get_page(request.GET.get("page"))
+        community_titles = {community.path: community.title for community in list_cached_communities()}
+        category_name = categories.get_current_category_names().get(filters.category) if filters.category else ""
         filter_labels = (
             filters.words,
             STATES.get(filters.state),
-            next(
-                (community.title for community in list_cached_communities() if community.path == filters.place_path), ""
-            ),
-            categories.get_current_category_names().get(filters.category) if filters.category else "",
+            community_titles.get(filters.place_path),
+            category_name,
         )
         context = {
             "narrowed": [label for label in filter_labels if label],
@@ -79,11 +84,8 @@ def show_public_matter_list(request: Request) -> HttpResponse:
         }
         return render_to_string("voice/matters_found.html", context)
 
-    return render(
-        request,
-        "voice/matter_list.html",
-        {"found": get_cached_fragment(f"matters?{request.GET.urlencode()}", render_matter_list)},
-    )
+    matter_list = get_cached_fragment(f"matters?{request.GET.urlencode()}", render_matter_list)
+    return render(request, "voice/matter_list.html", {"found": matter_list})
 
 
 def _render_cached_matter_page(matter: Matter) -> SafeString:

@@ -44,4 +44,7 @@ def find_sender_community(sender: links.Sender, openid: str) -> Place | None:
         for path in map(get_community_path, paths):
             if path in communities_by_path:
                 return communities_by_path[path]
-    return next(iter(communities_by_path.values())) if len(communities_by_path) == 1 else None
+    if len(communities_by_path) == 1:
+        [only_community] = communities_by_path.values()
+        return only_community
+    return None

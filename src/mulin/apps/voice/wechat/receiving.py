@@ -17,7 +17,7 @@ from mulin.core import jobs
 from mulin.core.access import rate_limits, tokens
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.dates import to_local_date
-from mulin.core.gate import ANONYMOUS, SYSTEM, Grant
+from mulin.core.gate import ANONYMOUS, SYSTEM, Grant, Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.records import idempotency
@@ -54,9 +54,10 @@ def receive_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mes
     with transaction.atomic():
         result = idempotency.claim_form_token(key, now=now)
         if result is None:
-            if not rate_limits.consume_rate_limit_attempt(
+            is_within_limit = rate_limits.consume_rate_limit_attempt(
                 f"wechat:{message.openid}", limit=DAILY_LIMIT, window=timedelta(days=1), now=now
-            ):
+            )
+            if not is_within_limit:
                 raise Refusal(_("今日提交次数已达上限。请明天再试，或拨打值班电话，由我们为您登记。"))
             result = " ".join(_store_wechat_message(message, now))
             idempotency.store_form_token_result(key, result)
@@ -79,7 +80,25 @@ def _find_sender_recent_waiting_voice(sender: links.Sender, person: Person | Non
     recent = WeChatMessage.objects.filter(sender_mac__in=sender, at__gte=now - SUPPLEMENT_WINDOW).order_by("-pk")
     own_voices = Voice.objects.filter(speaker=person) if person else links.list_linked_receipts(sender)
     last_voice_pk = recent.values_list("voice", flat=True).first()
-    return own_voices.filter(pk=last_voice_pk, state=Voice.State.WAITING).first() if last_voice_pk else None
+    if not last_voice_pk:
+        return None
+    return own_voices.filter(pk=last_voice_pk, state=Voice.State.WAITING).first()
+
+
+def _add_message_to_voice(
+    message: IncomingMessage, voice: Voice, named_community: Place | None, by: Viewer, now: datetime
+) -> None:
+    """Add a message's text to a voice, and move a voice that has no community yet to the one it names."""
+    if not message.media_type:
+        number = voice.thread.number
+        receipt_holder = replace(by, slips=frozenset([number]))
+        intake.add_voice_supplement(number=number, words=message.text, by=receipt_holder, now=now)
+
+    if named_community and voice.place.kind == Kind.STREET:
+        sorter = replace(SYSTEM, grants=(Grant("matter.open", voice.place_path),))
+        location.transfer_voice_to_community(
+            number=voice.thread.number, community=named_community, text="", by=sorter, now=now
+        )
 
 
 def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[MessageOutcome, str]:
@@ -95,26 +114,21 @@ def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mess
         exact_community = communities.find_exact_community(text)
         named_community = exact_community or communities.find_mentioned_community(text)
     voice = None if text.startswith(NEW_SUBJECT) else _find_sender_recent_waiting_voice(sender, person, now)
-    stored_message = WeChatMessage(
-        sender_mac=sender[0], community_path=named_community.path if named_community else "", at=now
-    )
+    community_path = named_community.path if named_community else ""
+    current_mac, *_macs_under_old_keys = sender
+    stored_message = WeChatMessage(sender_mac=current_mac, community_path=community_path, at=now)
 
     if voice:
         outcome = MessageOutcome.ADDED
-        if not message.media_type:
-            number = voice.thread.number
-            intake.add_voice_supplement(number=number, words=text, by=replace(by, slips=frozenset([number])), now=now)
-        if named_community and voice.place.kind == Kind.STREET:
-            sorter = replace(SYSTEM, grants=(Grant("matter.open", voice.place_path),))
-            location.transfer_voice_to_community(
-                number=voice.thread.number, community=named_community, text="", by=sorter, now=now
-            )
+        _add_message_to_voice(message, voice, named_community, by, now)
     elif exact_community:
         stored_message.save()
         return MessageOutcome.COMMUNITY, exact_community.path
     else:
         outcome = MessageOutcome.RECORDED
-        place = person.place if person else named_community or communities.find_sender_community(sender, message.openid)
+        place = person.place if person else named_community
+        if place is None:
+            place = communities.find_sender_community(sender, message.openid)
         voice = intake.record_voice(
             by=by,
             now=now,

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import secrets
+from contextlib import suppress
 from datetime import datetime, timedelta
 
 from django.contrib import auth, messages
@@ -34,20 +35,23 @@ SESSION_LENGTH = timedelta(hours=2)  # signing in again takes one press, so a vi
 def _get_session_wechat_user(request: Request, now: datetime) -> links.Sender:
     """Return the hashed openid of the WeChat user identified in this session; empty once that has expired."""
     identified = request.session.get(SENDER)
-    return identified["macs"] if identified and now.timestamp() < identified["until"] else []
+    if identified and now.timestamp() < identified["until"]:
+        macs: links.Sender = identified["macs"]
+        return macs
+    return []
 
 
 def _sign_in_with_wechat_links(request: Request, sender: links.Sender) -> bool:
     """Sign in with a WeChat user's linked card and open their receipts; return whether anything was linked."""
     card = links.find_linked_card(sender)
     numbers = set(links.list_linked_receipts(sender).values_list("thread__number", flat=True))
-    signed_in = bool(request.viewer.ref)
+    was_signed_in = bool(request.viewer.ref)
 
     if card:
         sessions.start_session(request, card.person.login, method=sessions.CARD)
     if numbers:
         request.session[RECEIPTS_SESSION_KEY] = sorted({*request.session.get(RECEIPTS_SESSION_KEY, ()), *numbers})
-    if card or (numbers and not signed_in):
+    if card or (numbers and not was_signed_in):
         request.session.set_expiry(int(SESSION_LENGTH.total_seconds()))
     return bool(card or numbers)
 
@@ -74,19 +78,24 @@ def sign_in_with_wechat(request: Request) -> HttpResponse:
         and now.timestamp() < authorisation["until"]
         and constant_time_compare(authorisation["state"], request.GET["state"])
     )
-    try:
-        openid = account.openid(request.GET["code"]) if is_valid and request.GET.get("code") else ""
-    except OSError:
-        openid = ""
+    openid = ""
+    if is_valid and request.GET.get("code"):
+        with suppress(OSError):
+            openid = account.openid(request.GET["code"])
     if not openid:
         messages.error(request, _("微信授权失败，请重试。"))
         return redirect("voice:wechat")
 
     sender = links.hash_openid(openid)
     request.session.cycle_key()
-    signed_in = not authorisation["link"] and _sign_in_with_wechat_links(request, sender)
+    signed_in = False
+    if not authorisation["link"]:
+        signed_in = _sign_in_with_wechat_links(request, sender)
     request.session[SENDER] = {"macs": sender, "until": int((now + SESSION_LENGTH).timestamp())}
-    return redirect(authorisation["next"] if signed_in and authorisation["next"] else reverse("voice:wechat"))
+
+    if signed_in and authorisation["next"]:
+        return redirect(authorisation["next"])
+    return redirect(reverse("voice:wechat"))
 
 
 def _find_session_card(request: Request) -> Card | None:

@@ -44,8 +44,8 @@ SPECIFICATION = "http://wiki.open311.org/GeoReport_v2"
 SERVICES_CHANGED_AT = "2026-11-24T08:00:00+08:00"  # when the services or their questions last changed
 POSTS_PER_MINUTE = 60  # posts of one key
 TESTED = "TEST"
-_FORM = ("application/x-www-form-urlencoded", "multipart/form-data")
-_UNREADABLE = (BadRequest, SuspiciousOperation, MultiPartParserError)
+_FORM_CONTENT_TYPES = ("application/x-www-form-urlencoded", "multipart/form-data")
+_UNREADABLE_FORM_ERRORS = (BadRequest, SuspiciousOperation, MultiPartParserError)
 
 Method = Callable[..., HttpResponse]
 
@@ -58,9 +58,10 @@ def open311_view(*, post: bool = False) -> Callable[[Method], Method]:
         def serve_with_error_handling(request: Request, *, form: str = "", **url_kwargs: Any) -> HttpResponse:
             view_kwargs = {}
             for name, value in url_kwargs.items():
-                view_kwargs[name] = value
-                if name in {"code", "number"}:
+                if name in {"code", "number"}:  # these end the URL, so they carry its .xml or .json
                     view_kwargs[name], form = split_format_suffix(value)
+                else:
+                    view_kwargs[name] = value
             form = choose_response_format(request, form)
 
             try:
@@ -97,13 +98,14 @@ def _require_subdistrict() -> Place:
 @open311_view()
 def show_open311_discovery(request: Request, street: Place, form: str) -> HttpResponse:
     """Return the Open311 discovery document, which lists the production and test endpoints."""
+    media_types = [content_type.removesuffix("; charset=utf-8") for content_type in TYPES.values()]
     endpoints = [
         {
             "specification": SPECIFICATION,
             "url": request.build_absolute_uri(f"/open311/{api_path}"),
             "changeset": SERVICES_CHANGED_AT,
             "type": kind,
-            "formats": [kind.partition(";")[0] for kind in TYPES.values()],
+            "formats": media_types,
         }
         for api_path, kind in (("v2", "production"), ("test/v2", "test"))
     ]
@@ -197,14 +199,14 @@ def resolve_open311_token(request: Request, street: Place, form: str, *, number:
 
 def _read_posted_form(request: Request) -> QueryDict:
     """Return the posted form data, rejecting files and any other content type, above all XML."""
-    if request.content_type not in _FORM:
+    if request.content_type not in _FORM_CONTENT_TYPES:
         raise Wrong(400, _("请使用 application/x-www-form-urlencoded 格式提交。"))
     try:
         post = request.POST
         files = request.FILES
     except (RequestDataTooBig, TooManyFieldsSent) as error:
         raise Wrong(400, _("请求内容过大。")) from error
-    except _UNREADABLE as error:
+    except _UNREADABLE_FORM_ERRORS as error:
         raise Wrong(400, _("无法解析表单，请使用 UTF-8 编码。")) from error
     if files:
         raise Wrong(400, _("不支持上传文件，照片请提供网址（media_url）。"))
@@ -227,14 +229,14 @@ def _create_service_request(request: Request, subdistrict: Place, form: str, *, 
     now = timezone.now()
     post = _read_posted_form(request)
     key = _require_api_key(post, testing=testing)
-    if not rate_limits.consume_rate_limit_attempt(
+    is_within_limit = rate_limits.consume_rate_limit_attempt(
         f"open311:{key.uuid}", limit=POSTS_PER_MINUTE, window=timedelta(minutes=1), now=now
-    ):
+    )
+    if not is_within_limit:
         raise Wrong(429, _("请求过于频繁，请一分钟后重试。已接收的请求不受影响。"))
 
-    parsing.check_jurisdiction(
-        parsing.clean_parameter(post.get("jurisdiction_id", "")), subdistrict, request.get_host()
-    )
+    jurisdiction_id = parsing.clean_parameter(post.get("jurisdiction_id", ""))
+    parsing.check_jurisdiction(jurisdiction_id, subdistrict, request.get_host())
     submission, location_match = parsing.parse_open311_post(post, subdistrict)
     notice = {
         LocationMatch.PLACE: "",
@@ -273,15 +275,24 @@ def _build_xml_and_json_url_patterns(name: str, route: str, view: Method, **url_
     ]
 
 
-urlpatterns = _build_xml_and_json_url_patterns("open311", "open311/discovery", show_open311_discovery)
-for _way, _prefix in (("open311/v2", "open311"), ("open311/test/v2", "open311_test")):
-    _testing = {"testing": _prefix == "open311_test"}
-    urlpatterns += [
-        *_build_xml_and_json_url_patterns(f"{_prefix}_services", f"{_way}/services", list_open311_services, **_testing),
-        path(f"{_way}/services/<str:code>", show_open311_service, _testing, name=f"{_prefix}_service"),
+def _build_api_url_patterns(prefix: str, root: str, *, testing: bool) -> list[URLPattern]:
+    """Return the URL patterns of the production or the test API; `prefix` begins their names."""
+    url_kwargs = {"testing": testing}
+    return [
         *_build_xml_and_json_url_patterns(
-            f"{_prefix}_requests", f"{_way}/requests", list_or_create_open311_requests, **_testing
+            f"{prefix}_services", f"{root}/services", list_open311_services, **url_kwargs
         ),
-        path(f"{_way}/requests/<str:number>", show_open311_request, _testing, name=f"{_prefix}_request"),
-        path(f"{_way}/tokens/<str:number>", resolve_open311_token, _testing, name=f"{_prefix}_token"),
+        path(f"{root}/services/<str:code>", show_open311_service, url_kwargs, name=f"{prefix}_service"),
+        *_build_xml_and_json_url_patterns(
+            f"{prefix}_requests", f"{root}/requests", list_or_create_open311_requests, **url_kwargs
+        ),
+        path(f"{root}/requests/<str:number>", show_open311_request, url_kwargs, name=f"{prefix}_request"),
+        path(f"{root}/tokens/<str:number>", resolve_open311_token, url_kwargs, name=f"{prefix}_token"),
     ]
+
+
+urlpatterns = [
+    *_build_xml_and_json_url_patterns("open311", "open311/discovery", show_open311_discovery),
+    *_build_api_url_patterns("open311", "open311/v2", testing=False),
+    *_build_api_url_patterns("open311_test", "open311/test/v2", testing=True),
+]

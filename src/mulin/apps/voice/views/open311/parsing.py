@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import MAXYEAR, MINYEAR, datetime, timedelta
 
 from django.http import QueryDict
 from django.utils.translation import gettext as _
@@ -22,7 +22,7 @@ from mulin.core.refusals import Refusal
 
 MAX_DATE_RANGE = timedelta(days=90)
 MAX_PAGE_SIZE = 1000  # requests in one answer, by the specification
-_ATTRIBUTE = re.compile(r"attribute\[([^\[\]]{1,40})\](?:\[\d*\])?")
+_ATTRIBUTE = re.compile(r"attribute\[(?P<code>[^\[\]]{1,40})\](?:\[\d*\])?")  # attribute[code] or attribute[code][]
 
 
 def clean_parameter(text: str) -> str:
@@ -42,10 +42,9 @@ def check_jurisdiction(jurisdiction_id: str, street: Place, host: str) -> None:
     Wrong
         404: it names another jurisdiction.
     """
-    if jurisdiction_id and jurisdiction_id.casefold() not in {
-        street.code.casefold(),
-        host.partition(":")[0].casefold(),
-    }:
+    host_name, _colon, _port = host.partition(":")
+    own_ids = {street.code.casefold(), host_name.casefold()}
+    if jurisdiction_id and jurisdiction_id.casefold() not in own_ids:
         raise Wrong(404, _("jurisdiction_id 不存在：%(given)s") % {"given": jurisdiction_id[:80]})
 
 
@@ -59,7 +58,8 @@ def get_requested_service(code: str, *, ended: bool = False) -> Open311Service:
     """
     if not code:
         raise Wrong(400, _("缺少 service_code。"))
-    if code not in (categories.get_all_categories() if ended else categories.get_current_category_names()):
+    known_codes = categories.get_all_categories() if ended else categories.get_current_category_names()
+    if code not in known_codes:
         raise Wrong(404, _("service_code 不存在：%(given)s") % {"given": code[:80]})
     return get_open311_service(code)
 
@@ -78,7 +78,7 @@ def parse_aware_datetime(name: str, text: str) -> datetime | None:
         moment = datetime.fromisoformat(text.replace(" ", "+"))
     except ValueError:
         moment = None
-    if moment is None or moment.tzinfo is None or not 1 < moment.year < 9999:
+    if moment is None or moment.tzinfo is None or not MINYEAR < moment.year < MAXYEAR:
         raise Wrong(400, _("%(name)s 的格式应为 2026-11-24T08:00:00+08:00，须含时区。") % {"name": name})
     return moment
 
@@ -104,7 +104,8 @@ def parse_request_filters(get: QueryDict, *, now: datetime) -> ServiceRequestFil
 
     start = parse_aware_datetime("start_date", get.get("start_date", ""))
     end = parse_aware_datetime("end_date", get.get("end_date", ""))
-    after, before = (parse_aware_datetime(name, get.get(name, "")) for name in ("updated_after", "updated_before"))
+    after = parse_aware_datetime("updated_after", get.get("updated_after", ""))
+    before = parse_aware_datetime("updated_before", get.get("updated_before", ""))
     if numbers:  # they override everything else
         return ServiceRequestFilters(numbers=numbers)
 
@@ -129,14 +130,17 @@ def parse_page_range(get: QueryDict) -> tuple[int, int]:
     Wrong
         400: no number, or out of range.
     """
-    values = []
-    for name, default, maximum in (("page", 1, 100_000), ("page_size", MAX_PAGE_SIZE, MAX_PAGE_SIZE)):
-        text = (get.get(name, "") or str(default)).lstrip("0")[:9]  # nine digits are already out of range
-        if not (text.isascii() and text.isdigit() and int(text) <= maximum):
-            raise Wrong(400, _("%(name)s 须为 1 到 %(most)s 的整数。") % {"name": name, "most": maximum})
-        values.append(int(text))
-    page, size = values
+    page = _parse_positive_integer(get, "page", default=1, maximum=100_000)
+    size = _parse_positive_integer(get, "page_size", default=MAX_PAGE_SIZE, maximum=MAX_PAGE_SIZE)
     return (page - 1) * size, page * size
+
+
+def _parse_positive_integer(get: QueryDict, name: str, *, default: int, maximum: int) -> int:
+    text = get.get(name, "") or str(default)
+    digits = text.lstrip("0")[:9]  # zero becomes empty, and nine digits are already out of range
+    if not (digits.isascii() and digits.isdigit() and int(digits) <= maximum):
+        raise Wrong(400, _("%(name)s 须为 1 到 %(most)s 的整数。") % {"name": name, "most": maximum})
+    return int(digits)
 
 
 def _parse_posted_coordinates(post: QueryDict, errors: list[str]) -> Point | None:
@@ -148,7 +152,7 @@ def _parse_posted_coordinates(post: QueryDict, errors: list[str]) -> Point | Non
         errors.append(_("lat 和 long 须同时提供。"))
         return None
     try:
-        return parse_degrees(lon, 180), parse_degrees(lat, 90)
+        return parse_degrees(lon, limit=180), parse_degrees(lat, limit=90)
     except Refusal as refusal:
         errors.append(str(refusal))
         return None
@@ -159,7 +163,7 @@ def _parse_posted_attributes(post: QueryDict) -> Mapping[str, Sequence[str]]:
     for name, values in post.lists():
         match = _ATTRIBUTE.fullmatch(name)
         if match:
-            answers.setdefault(match[1], []).extend(clean_parameter(str(value)) for value in values)
+            answers.setdefault(match["code"], []).extend(clean_parameter(str(value)) for value in values)
     return answers
 
 
@@ -167,7 +171,9 @@ def _join_first_and_last_name(post: QueryDict) -> str:
     """Join the posted names, family name first unless they are written in Latin letters."""
     first = clean_parameter(post.get("first_name", ""))
     last = clean_parameter(post.get("last_name", ""))
-    return f"{first} {last}".strip() if f"{first}{last}".isascii() else f"{last}{first}"
+    if first.isascii() and last.isascii():
+        return f"{first} {last}".strip()
+    return f"{last}{first}"
 
 
 def parse_open311_post(post: QueryDict, street: Place) -> tuple[Open311Request, LocationMatch]:

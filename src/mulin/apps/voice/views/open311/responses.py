@@ -52,8 +52,10 @@ def split_format_suffix(name: str) -> tuple[str, str]:
     >>> split_format_suffix("GH-2026-000123-4.json"), split_format_suffix("shared"), split_format_suffix("shared.yaml")
     (('GH-2026-000123-4', 'json'), ('shared', ''), ('shared.yaml', ''))
     """
-    head, dot, tail = name.rpartition(".")
-    return (head, tail) if dot and tail in TYPES else (name, "")
+    stem, dot, suffix = name.rpartition(".")
+    if dot and suffix in TYPES:
+        return stem, suffix
+    return name, ""
 
 
 def _format_xml_text(value: Any) -> str:
