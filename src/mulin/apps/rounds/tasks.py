@@ -41,7 +41,13 @@ REPLY_COLUMNS: dict[str, Any] = {
 
 
 def _build_door_url(key: str) -> str:
-    return reverse("rounds:door", args=[UUID(key.partition("/")[2])])
+    _round_uuid, _slash, stop_uuid = key.partition("/")
+    return reverse("rounds:door", args=[UUID(stop_uuid)])
+
+
+def _build_round_url(key: str) -> str:
+    round_uuid, _slash, _stop_uuid = key.partition("/")
+    return reverse("rounds:round", args=[UUID(round_uuid)])
 
 
 def _select_replies(viewer: Viewer, _now: datetime, *, needs_help: bool) -> QuerySet[Reply]:
@@ -68,7 +74,7 @@ def register_tasks() -> None:
             ROUND_PERMISSION,
             lambda viewer, _now: select_open_stops(viewer).filter(round__kind=Round.Kind.PAIRING),
             day="round__due_on",
-            url=lambda key: reverse("rounds:round", args=[UUID(key.partition("/")[0])]),
+            url=_build_round_url,
             pile_url=partial(reverse, "rounds:list", query={"kind": Round.Kind.PAIRING.value, "state": "running"}),
             icon="hand-heart",
             **STOP_COLUMNS,

@@ -82,4 +82,6 @@ class StopProgress:
     def deciding_attempt(self) -> Attempt | None:
         """The latest attempt at which somebody was reached, or else the latest of all."""
         reached_attempts = [attempt for attempt in self.attempts if attempt.outcome == Attempt.Outcome.REACHED]
-        return next(reversed(reached_attempts or self.attempts), None)
+        if reached_attempts:
+            return reached_attempts[-1]
+        return self.attempts[-1] if self.attempts else None

@@ -27,10 +27,10 @@ KINDS = (ONE, MANY, NUMBER, TEXT)
 SEPARATOR = "、"
 LONGEST_ANSWER = 200
 _STORED_FIELDS = ("key", "kind", "label", "options", "fact", "optional", "column")
-_NEGATED = re.compile(r"^(?:不需?[要用]|无|没|未|暂不|暂无)")
-_HELP = re.compile("帮助|帮忙|不舒服")
-_FAULT = re.compile("隐患|故障|损坏|不合格")
-_SECRET_NUMBERS = re.compile("身份证|证件号|银行|卡号|账号|帐号|密码")
+_LEADING_NEGATION = re.compile(r"^(?:不需?[要用]|无|没|未|暂不|暂无)")
+_HELP_WORDS = re.compile("帮助|帮忙|不舒服")
+_FAULT_WORDS = re.compile("隐患|故障|损坏|不合格")
+_SECRET_NUMBER_WORDS = re.compile("身份证|证件号|银行|卡号|账号|帐号|密码")
 
 
 class Consequence(StrEnum):
@@ -49,11 +49,21 @@ def find_consequence(option: str) -> Consequence | None:
     """
     if option == RECEIVED:
         return Consequence.RECEIPT
-    if _NEGATED.match(option):
+    if _LEADING_NEGATION.match(option):
         return None
-    if _HELP.search(option):
+    if _HELP_WORDS.search(option):
         return Consequence.HELP
-    return Consequence.FAULT if _FAULT.search(option) else None
+    return Consequence.FAULT if _FAULT_WORDS.search(option) else None
+
+
+def _collect_consequences(options: Iterable[str]) -> set[Consequence]:
+    consequences = (find_consequence(option) for option in options)
+    return {consequence for consequence in consequences if consequence}
+
+
+def _lists_option(text: str, option: str) -> bool:
+    """Return whether a text of options joined by 、 holds this whole option, which may itself contain 、."""
+    return f"、{option}、" in f"、{text}、"
 
 
 def translate_wording(text: str) -> str:
@@ -80,7 +90,7 @@ class RoundQuestion(Question):
     @property
     def consequences(self) -> set[Consequence]:
         """All that the question's options may set off."""
-        return set(filter(None, map(find_consequence, self.options)))
+        return _collect_consequences(self.options)
 
     @property
     def other_answers(self) -> list[str]:
@@ -93,12 +103,12 @@ class RoundQuestion(Question):
     def list_consequences(self, value: str) -> set[Consequence]:
         """Return what an answer to this question sets off; typed text sets off nothing."""
         if self.kind == MANY:
-            chosen_options = [option for option in self.options if f"、{option}、" in f"、{value}、"]
+            chosen_options = [option for option in self.options if _lists_option(value, option)]
         elif self.kind == ONE and not self.fact:
             chosen_options = [value]
         else:
             chosen_options = []
-        return set(filter(None, map(find_consequence, chosen_options)))
+        return _collect_consequences(chosen_options)
 
 
 def dump_questions(questions: Iterable[RoundQuestion]) -> str:
@@ -118,7 +128,7 @@ def explain_refused_subject(question: RoundQuestion) -> str:
         return ""
     if subject := find_forbidden_topic_in_text("。".join(question.texts)):
         return _("上门任务不得询问%(subject)s。") % {"subject": subject}
-    if _SECRET_NUMBERS.search(question.label):
+    if _SECRET_NUMBER_WORDS.search(question.label):
         return _("证件号码和银行账号必须加密保存。")
     return ""
 
@@ -145,7 +155,8 @@ def split_options(text: str) -> tuple[str, ...]:
     """
     # The first kind of separator that occurs wins, so that an option may contain the later kinds.
     separator = next((signs for signs in (" / ", "[/／|]", "[、，,;；]") if re.search(signs, text)), r"\s")
-    return tuple(filter(None, map(collapse_whitespace, re.split(separator, text))))
+    options = [collapse_whitespace(part) for part in re.split(separator, text)]
+    return tuple(option for option in options if option)
 
 
 def parse_answer(question: RoundQuestion, typed: str) -> str:
@@ -158,11 +169,12 @@ def parse_answer(question: RoundQuestion, typed: str) -> str:
     if question.kind == NUMBER:
         return str(parse_question_answer(question, text)[0])
 
-    chosen_options = [
-        option for option in question.options if option in split_options(text) or f"、{option}、" in f"、{text}、"
-    ]
+    typed_options = split_options(text)
+    chosen_options = [option for option in question.options if option in typed_options or _lists_option(text, option)]
     # Some of the text is not an option's wording, so read it as option numbers.
-    if len(SEPARATOR.join(chosen_options)) < len(SEPARATOR.join(split_options(text))):
+    if len(SEPARATOR.join(chosen_options)) < len(SEPARATOR.join(typed_options)):
         chosen_options = [question.options[number - 1] for number in parse_question_answer(question, text)]
-    require(chosen_options and (question.kind == MANY or len(chosen_options) == 1), _("请从列表中选择。"))
+
+    is_allowed_count = question.kind == MANY or len(chosen_options) == 1
+    require(chosen_options and is_allowed_count, _("请从列表中选择。"))
     return SEPARATOR.join(chosen_options)

@@ -41,10 +41,10 @@ def _build_reservation_date_change(loan: Loan, remark: str) -> DateChange | None
     key = loan.uuid.hex[:12]
     slot = Slot(loan.starts_at, loan.ends_at, loan.station.facility.name)
     if loan.state == State.READY:
-        return DateChange(key, None, slot, _describe_pickup_and_return_days(loan) + remark)
+        return DateChange(key, before=None, after=slot, why=_describe_pickup_and_return_days(loan) + remark)
 
     reason = f"未预约成功：{loan.get_why_display()}。{ensure_full_stop(loan.answer)}" if loan.why else BY_KEEPER
-    return DateChange(key, slot, None, reason)
+    return DateChange(key, before=slot, after=None, why=reason)
 
 
 def notify_reservation_date_outcomes(
@@ -54,22 +54,24 @@ def notify_reservation_date_outcomes(
 
     Returns False if none of those days is still to come.
     """
-    just_changed = Q(state__in=[State.MISSED, State.DROPPED], closed_at=now) | Q(state=State.READY if agreed else None)
+    just_changed = Q(state__in=[State.MISSED, State.DROPPED], closed_at=now)
+    if agreed:
+        just_changed |= Q(state=State.READY)
+
+    remark = PARTLY if partly else ""
     changed_loans = Loan.objects.filter(just_changed, series=loan.series, ends_at__gt=now).select_related(
         "station__facility"
     )
     with override("zh-hans"):
         subject = AppointmentSubject(about, STYLE, str(loan.item), reverse("sharing:mine"))
         changes = [
-            _build_reservation_date_change(changed_loan, PARTLY if partly else "")
-            for changed_loan in changed_loans.order_by("starts_at")
+            _build_reservation_date_change(changed_loan, remark) for changed_loan in changed_loans.order_by("starts_at")
         ]
 
-    notices = [
-        notice
-        for change in changes
-        if change
-        for notice in appointments.build_notices_for_people([loan.person], subject, change)
-    ]
+    notices = []
+    for change in changes:
+        if change:
+            notices += appointments.build_notices_for_people([loan.person], subject, change)
+
     appointments.announce_date_changes(notices, now=now, by=by)
     return bool(notices)

@@ -44,16 +44,19 @@ def notify_borrower(loan: Loan, text: str | Promise, now: datetime, *, by: Viewe
         return
 
     agreed = text is AGREED or text is PARTLY
-    is_about_dates = (agreed or text is MISSED or text is DROPPED) and not loan.item.is_book
-    if is_about_dates and notify_reservation_date_outcomes(
-        loan, format_loan_reference(loan), now, by=by, agreed=agreed, partly=text is PARTLY
-    ):
-        return
+    is_about_dates = agreed or text is MISSED or text is DROPPED
+    if is_about_dates and not loan.item.is_book:
+        was_notified = notify_reservation_date_outcomes(
+            loan, format_loan_reference(loan), now, by=by, agreed=agreed, partly=text is PARTLY
+        )
+        if was_notified:
+            return
 
     with override("zh-hans"):
+        thing = _("图书") if loan.item.is_book else loan.item
         placeholders = {
             "station": loan.station.facility.name,
-            "thing": _("图书") if loan.item.is_book else loan.item,
+            "thing": thing,
             "day": format_short_date(to_local_date(loan.starts_at or loan.asked_at)),
             "due": format_short_date(loan.due_on),
             "why": loan.get_why_display(),

@@ -49,11 +49,12 @@ def _build_reminder_wording(loans: Sequence[Loan], today: date) -> MessageWordin
     due_on = loans[0].due_on
     station_name = loans[0].station.facility.name
     book_count = sum(loan.item.is_book for loan in loans)
-    thing_names = [
-        f"“{loan.item.title}”{'的钥匙' if loan.item.kind == ItemKind.ROOM else ''}"
-        for loan in loans
-        if not loan.item.is_book
-    ]
+    thing_names = []
+    for loan in loans:
+        if not loan.item.is_book:
+            key_suffix = "的钥匙" if loan.item.kind == ItemKind.ROOM else ""
+            thing_names.append(f"“{loan.item.title}”{key_suffix}")
+
     book_names = [f"{book_count}本书"] if book_count else []
     borrowed_text = "、".join([*book_names, *dict.fromkeys(thing_names)])
 
@@ -84,11 +85,12 @@ def _update_loan_reminder_texts(messages: Sequence[Notification], now: datetime)
     groups = _group_loans_by_reminder(
         loan for loan in reminded_loans if not is_permanently_closed(loan.station.facility, today)
     )
-    loans_by_message = {message.pk: groups.get((message.about, message.person_id)) for message in messages}
-    return {
-        message_id: _build_reminder_wording(loans, today) if loans else None
-        for message_id, loans in loans_by_message.items()
-    }
+
+    wordings = {}
+    for message in messages:
+        loans = groups.get((message.about, message.person_id))
+        wordings[message.pk] = _build_reminder_wording(loans, today) if loans else None
+    return wordings
 
 
 def _list_unsent_reminders(loan: Loan) -> QuerySet[Notification]:
@@ -99,14 +101,15 @@ def _list_unsent_reminders(loan: Loan) -> QuerySet[Notification]:
 
 def _queue_reminders(loans: Sequence[Loan], now: datetime) -> None:
     """Queue one reminder for each borrower, station and due day, replacing any that is still unsent."""
-    groups = _group_loans_by_reminder(_list_reminded_loans(loan.person_id for loan in loans))
+    # The text also names the borrower's other reminded loans of that station and day.
+    all_reminded_groups = _group_loans_by_reminder(_list_reminded_loans(loan.person_id for loan in loans))
     notes = []
     for group_key, (loan, *_others) in _group_loans_by_reminder(loans).items():
-        if loan.person and group_key in groups:
+        if loan.person and group_key in all_reminded_groups:
             delivery_records.expire_pending_notifications(_list_unsent_reminders(loan), now)
 
             reference, _person_id = group_key
-            wording = _build_reminder_wording(groups[group_key], to_local_date(now))
+            wording = _build_reminder_wording(all_reminded_groups[group_key], to_local_date(now))
             link = reverse("sharing:mine")
             is_overdue = loan.due_on < to_local_date(now)
             until = None if is_overdue else end_of_day(loan.due_on)
@@ -140,14 +143,16 @@ def delete_loan_reminders(loans: Sequence[Loan]) -> None:
 
 def _get_due_reminder_stage(loan: Loan, today: date, open_days: OpenDays) -> int:
     if loan.due_on < today:
-        return Reminder.AGAIN if loan.due_on + SECOND_REMINDER_AFTER < today else Reminder.AFTER
+        is_long_overdue = loan.due_on + SECOND_REMINDER_AFTER < today
+        return Reminder.AGAIN if is_long_overdue else Reminder.AFTER
 
     # A working day earlier, so that a worker can telephone the borrower.
     remind_from = open_days.calendar.subtract_working_days(loan.due_on, 1)
     if loan.item.is_book:
         remind_from = min(remind_from, loan.due_on - BOOK_NOTICE)
 
-    if remind_from <= today and loan.out_at and loan.out_at < start_of_day(today):
+    was_lent_before_today = loan.out_at and loan.out_at < start_of_day(today)
+    if remind_from <= today and was_lent_before_today:
         return Reminder.BEFORE
     return Reminder.NONE
 
@@ -169,7 +174,10 @@ def send_loan_reminders(now: datetime, open_days: OpenDays) -> None:
         return
 
     with transaction.atomic():
-        updated_loans = [loan for loan, stage in new_stages if _select_loan_if_unchanged(loan).update(reminder=stage)]
+        updated_loans = []
+        for loan, stage in new_stages:
+            if _select_loan_if_unchanged(loan).update(reminder=stage):
+                updated_loans.append(loan)
         _queue_reminders(updated_loans, now)
 
 
@@ -190,11 +198,11 @@ def _list_loans_on_closed_days(today: date, open_days: OpenDays) -> list[Loan]:
         return []
 
     facilities = {station.pk: station.facility for station in Station.objects.select_related("facility")}
-    station_days = {
-        (station_id, day) for station_id, due_on, fetch_on in loan_days for day in (due_on, fetch_on) if day
-    }
+    station_days: set[tuple[int, date]] = set()
+    for station_id, due_on, fetch_on in loan_days:
+        station_days.update((station_id, day) for day in (due_on, fetch_on) if day)
 
-    on_closed_day = DAILY_RESERVATIONS & Q(fetch_on=None)
+    on_closed_day = DAILY_RESERVATIONS & Q(fetch_on=None)  # these still need a collection day
     for station_id, day in station_days:
         if open_days.is_open_on(facilities[station_id], day):
             continue
@@ -213,8 +221,14 @@ def _compute_pickup_and_due_days(loan: Loan, today: date, open_days: OpenDays) -
         starts_at, _ends_at = get_requested_loan_period(loan)
         first_day = to_local_date(starts_at)
         if fetch_on is None or not open_days.is_open_on(facility, fetch_on):
-            fetch_on = open_days.find_last_open_day(facility, today, first_day) or fetch_on or first_day
-    return fetch_on, open_days.find_next_open_day(facility, loan.due_on) or loan.due_on
+            last_open_day = open_days.find_last_open_day(facility, today, first_day)
+            if last_open_day:
+                fetch_on = last_open_day
+            elif fetch_on is None:
+                fetch_on = first_day
+
+    due_on = open_days.find_next_open_day(facility, loan.due_on) or loan.due_on
+    return fetch_on, due_on
 
 
 def preview_loan_date_changes(now: datetime) -> Iterator[calendar.MovedDay]:
@@ -247,9 +261,11 @@ def move_loans_to_open_days(now: datetime, open_days: OpenDays) -> None:
         # Lock all the items first, in key order, to avoid deadlocks.
         list(locked_items.order_by("pk").values_list("pk"))
 
-        moved_loans = [
-            loan for loan, fetch_on, due_on in moves if _store_rescheduled_loan_dates(loan, fetch_on, due_on, now)
-        ]
+        moved_loans = []
+        for loan, fetch_on, due_on in moves:
+            must_tell_borrower = _store_rescheduled_loan_dates(loan, fetch_on, due_on, now)
+            if must_tell_borrower:
+                moved_loans.append(loan)
         _queue_reminders([loan for loan in moved_loans if loan.state == State.OUT], now)
 
         loans_by_series = defaultdict(list)
@@ -258,11 +274,9 @@ def move_loans_to_open_days(now: datetime, open_days: OpenDays) -> None:
             if loan.state == State.READY and can_fetch:  # otherwise it is a setback
                 loans_by_series[loan.series].append(loan)
 
-        notes = [
-            note
-            for series_loans in loans_by_series.values()
-            for note in _build_rescheduled_pickup_messages(series_loans)
-        ]
+        notes = []
+        for series_loans in loans_by_series.values():
+            notes += _build_rescheduled_pickup_messages(series_loans)
         private_notices.queue_personal_notes(notes, now=now)
 
 
@@ -293,7 +307,7 @@ def _store_rescheduled_loan_dates(loan: Loan, fetch_on: date | None, due_on: dat
 
 def _build_rescheduled_pickup_messages(loans: Sequence[Loan]) -> list[private_notices.PersonalNote]:
     first_loan = loans[0]
-    station_name = loans[0].station.facility.name
+    station_name = first_loan.station.facility.name
     if first_loan.person is None:
         return []
 

@@ -54,7 +54,8 @@ def open_lending_station(*, facility: Facility, group: Group, by: Viewer, now: d
 
         if station.group_id != group.pk:
             station.group = group
-            station.save(update_fields=["group"] if station.pk else None)
+            update_fields = ["group"] if station.pk else None  # a new station is saved whole
+            station.save(update_fields=update_fields)
             entries.add_entry("station_kept", name=facility.name, group=group.name)
 
     return station
@@ -87,8 +88,10 @@ def set_lending_rule(
     key: str = "",
 ) -> None:
     """Set a station's lending rule from a given day; `everywhere` sets it for the whole sub-district."""
-    path = station.place_path.partition("/")[0] + "/" if everywhere else station.place_path
+    path = station.place_path
     if everywhere:
+        street_code, _slash, _below = path.partition("/")
+        path = f"{street_code}/"
         require_permission_at(by, "rules.set", path)
 
     require_station_keeper(by, station, now)
@@ -96,12 +99,14 @@ def set_lending_rule(
     require(starts_on >= to_local_date(now), _("生效日期不能早于今天。"))
     require(collapse_whitespace(source), _("请填写依据（相关规定或决定）。"))
 
+    rule_kind = item.kind if item else kind
+    rule_station = None if everywhere else station
     figures = {"most": most, "days": days, "renewals": renewals, "least_age": least_age}
     with open_lending_register_transaction(path, by=by, now=now) as entries:
         if idempotency.claim_form_token(key, now=now) is None:
             rule = Rule.objects.create(
-                kind=item.kind if item else kind,
-                station=None if everywhere else station,
+                kind=rule_kind,
+                station=rule_station,
                 item=item,
                 starts_on=starts_on,
                 source=collapse_whitespace(source),

@@ -53,16 +53,17 @@ def record_stocktake_scans(*, station: Station, scans: Sequence[str], by: Viewer
 
             seen_ids |= set(stocktake.sightings.filter(copy__in=copies).values_list("copy", flat=True))
             lent_ids = set(Loan.objects.filter(copy__in=copies, state=Loan.State.OUT).values_list("copy", flat=True))
-            # Of several copies with one code, those that are lent cannot be the one on the shelf.
-            candidates = [
-                copy for copy in copies if copy.pk not in seen_ids and (len(copies) == 1 or copy.pk not in lent_ids)
-            ]
+            candidates = [copy for copy in copies if copy.pk not in seen_ids]
+            if len(copies) > 1:
+                # Of several copies with one code, those that are lent cannot be the one on the shelf.
+                candidates = [copy for copy in candidates if copy.pk not in lent_ids]
             if not candidates:
                 continue
 
             copy = candidates[0]
             can_return_here = copy.item.is_book or copy.home_id == station.pk
-            if can_return_here and (copy.pk in lent_ids or copy.state in ABSENT_STATES):
+            was_thought_away = copy.pk in lent_ids or copy.state in ABSENT_STATES
+            if can_return_here and was_thought_away:
                 returned_copies.append(return_copy(copy=copy, station=station, by=by, now=now).copy)
 
             stocktake.sightings.filter(barcode=code, copy=None).delete()  # scanned before it was catalogued

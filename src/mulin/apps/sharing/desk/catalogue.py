@@ -79,7 +79,7 @@ def _handle_isbn_scan(request: Request, station: Station, form: ScanForm, now: d
     text = next((scan for scan in scans if codes.parse_isbn(scan)), first_scan)
     isbn = codes.parse_isbn(text)
 
-    known_items = list(Item.objects.filter(isbn=isbn)[:2]) if isbn else []
+    known_items = list(Item.objects.filter(isbn=isbn)[:2]) if isbn else []  # two are enough to tell one from several
     if len(known_items) == 1:
         key = form.cleaned_data["key"]
         details = get_item_details(known_items[0])
@@ -164,13 +164,17 @@ def _list_item_history(request: Request, item: Item, copies: list[Copy]) -> list
                 TimelineItem(loan.closed_at, str(build_loan_state_cell(loan).text), text=barcode, href=href)
             )
 
-    return sorted(timeline, key=attrgetter("at"))[::-1][:HISTORY]
+    oldest_first = sorted(timeline, key=attrgetter("at"))
+    return list(reversed(oldest_first))[:HISTORY]
 
 
 def _submit_catalogue_copy_form(request: Request, item: Item, form: CopyForm) -> str:
     values = form.cleaned_data
-    copy = form.cleaned_data["copy"]
-    barcode = "" if values["relabel"] else (values["barcode"] or copy.barcode)
+    copy = values["copy"]
+    barcode = values["barcode"] or copy.barcode
+    if values["relabel"]:
+        barcode = ""
+
     cataloguing.update_copy_state_and_barcode(
         copy=copy, state=values["state"] or copy.state, barcode=barcode, by=request.viewer, now=timezone.now()
     )
@@ -258,7 +262,8 @@ def _build_copy_state_cell(copy: Any) -> Cell:
     """Build the table cell for a copy's state; the copy must carry the annotation `until`."""
     if copy.until:
         return Cell(_("借出中"), style="state state--doing")
-    return Cell(COPY_STATES[copy.state], style="state state--done" if copy.state == Copy.State.KEPT else "state")
+    style = "state state--done" if copy.state == Copy.State.KEPT else "state"
+    return Cell(COPY_STATES[copy.state], style=style)
 
 
 @declare_page_access(signed_in=True, post=True)

@@ -176,7 +176,8 @@ class LendingCounter:
             try:
                 self.handle_scan(text)
             except Refusal as refusal:
-                raise Refusal(f"{refusal} {unhandled_message}" if remaining_scans else str(refusal)) from refusal
+                message = f"{refusal} {unhandled_message}" if remaining_scans else str(refusal)
+                raise Refusal(message) from refusal
 
             if self.choices:
                 if remaining_scans:
@@ -201,12 +202,13 @@ def show_lending_counter(request: Request) -> HttpResponse:
     if not managed_stations and viewer.can_somewhere(stations.LEND_PERMISSION):
         return redirect("sharing:open")
 
-    chosen_uuid = request.GET.get("at")
-    candidates = (candidate for candidate in managed_stations if chosen_uuid in (None, str(candidate.uuid)))
-    station = next(candidates, None)
-    if station is None:
+    candidates = managed_stations
+    if "at" in request.GET:
+        candidates = [candidate for candidate in managed_stations if str(candidate.uuid) == request.GET["at"]]
+    if not candidates:
         raise Http404
 
+    station = candidates[0]
     counter = LendingCounter(request, station, now, find_scanned_reader(request, READER_TOKEN_LIFETIME))
     errors = []
     if request.method == "POST":
@@ -222,13 +224,17 @@ def show_lending_counter(request: Request) -> HttpResponse:
             return redirect(f"{request.path}?{counter.build_query_string()}")
 
     today = to_local_date(now)
-    reader_loans = Loan.objects.filter(person=counter.reader, station=station, state__in=OPEN_STATES)
-    reader_loans = reader_loans.select_related("item").order_by("-out_at", "due_on")
-    reader_rows = [
-        (loan, build_loan_state_cell(loan), build_due_cell(loan.due_on, today))
-        for loan, _count in loans.group_loans_by_request(reader_loans if counter.reader else [])
-    ]
+    reader_rows = []
+    if counter.reader:
+        reader_loans = Loan.objects.filter(person=counter.reader, station=station, state__in=OPEN_STATES)
+        reader_loans = reader_loans.select_related("item").order_by("-out_at", "due_on")
+        for loan, _count in loans.group_loans_by_request(reader_loans):
+            reader_rows.append((loan, build_loan_state_cell(loan), build_due_cell(loan.due_on, today)))
+
+    # The station's own business is shown only while no reader is being served.
     coming_boxes = Box.objects.filter(target=station, sent_at__isnull=False).select_related("station__facility")
+    shown_boxes = [] if counter.reader else coming_boxes
+    piles = [] if counter.reader else loans.count_loans_per_tab(station, today)
 
     context = {
         "station": station,
@@ -239,7 +245,7 @@ def show_lending_counter(request: Request) -> HttpResponse:
         "wrong": errors,
         "hers": reader_rows,
         "look": parse_uuid(request.GET.get("look", "")),
-        "piles": [] if counter.reader else loans.count_loans_per_tab(station, today),
-        "boxes": [] if counter.reader else coming_boxes,
+        "piles": piles,
+        "boxes": shown_boxes,
     }
     return render(request, "sharing/counter.html", context, status=get_form_status_code(request))

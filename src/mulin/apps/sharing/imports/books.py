@@ -48,14 +48,15 @@ class BooksImport:
         self._now = now
         self._community = community
         today = to_local_date(now)
-        self._stations = list(
+        usable_stations = (
             stations.list_stations() if by.ref == SYSTEM.ref else stations.list_managed_stations(by, today)
         )
+        self._stations = list(usable_stations)
         self._lines: list[NewCopy] = []
         # By station and barcode: the title, and its line in the sheet (0 if it is already in the catalogue).
         self._labelled: dict[tuple[int, str], tuple[str, int]] = {}
         # Catalogued copies that no row has matched yet, by station and item key.
-        self._there = Counter[tuple[int, str]]()
+        self._unmatched = Counter[tuple[int, str]]()
         self._ended = Counter[tuple[int, str, str]]()  # of these, the lost, withdrawn and broken ones, by state
         self._changing: list[tuple[Copy, str]] = []
 
@@ -67,7 +68,7 @@ class BooksImport:
         self._labelled = {(station_id, barcode): (title, 0) for station_id, barcode, title in stored_labels}
 
         copy_counts = copies.values_list("home", "item__key").annotate(Count("pk"))
-        self._there = Counter({(station_id, item_key): count for station_id, item_key, count in copy_counts})
+        self._unmatched = Counter({(station_id, item_key): count for station_id, item_key, count in copy_counts})
         ended_counts = (
             copies.filter(state__in=ENDED_STATES).values_list("home", "item__key", "state").annotate(Count("pk"))
         )
@@ -75,7 +76,7 @@ class BooksImport:
             {(station_id, item_key, state): count for station_id, item_key, state, count in ended_counts}
         )
 
-        self._listed_before = set(self._there)
+        self._catalogued_keys = set(self._unmatched)
         self._changing = []
         self._row_numbers = self._find_row_numbers_in_barcodes(sheet, mapped)
 
@@ -86,20 +87,27 @@ class BooksImport:
 
         return plan
 
+    def _list_community_stations(self) -> list[Station]:
+        """Return the stations of the chosen community, or all if none was chosen."""
+        if not self._community:
+            return self._stations
+        return [station for station in self._stations if station.place_path == self._community.path]
+
     def _find_row_numbers_in_barcodes(self, sheet: Sheet, mapped: Mapped) -> set[str]:
         """Return barcode values that are only row numbers from 1: too short, or already used by other books."""
-        lines = reversed(sheet.lines) if "barcode" in mapped else ()  # of two rows with one number, the first has it
-        cells = ((line.cells[mapped["barcode"]], line.cells[mapped["title"]]) for line in lines)
-        titles_by_number = {code.text: build_name_key(codes.normalize_book_title(title.text)) for code, title in cells}
+        if "barcode" not in mapped:
+            return set()
+
+        titles_by_number = {}
+        for line in reversed(sheet.lines):  # of two rows with one number, the first has it
+            title = codes.normalize_book_title(line.cells[mapped["title"]].text)
+            titles_by_number[line.cells[mapped["barcode"]].text] = build_name_key(title)
+
         numbers = {number for number in find_row_numbers(titles_by_number) if number.isdecimal()}
         if 1 not in map(int, numbers):
             return set()
 
-        station_ids = {
-            station.pk
-            for station in self._stations
-            if not self._community or station.place_path == self._community.path
-        }
+        station_ids = {station.pk for station in self._list_community_stations()}
         stored_titles = {
             code: build_name_key(title)
             for (station_id, code), (title, _line) in self._labelled.items()
@@ -115,12 +123,9 @@ class BooksImport:
                 station for station in self._stations if build_name_key(station.facility.name) == build_name_key(text)
             ]
         else:
-            matches = [
-                station
-                for station in self._stations
-                if not self._community or station.place_path == self._community.path
-            ]
-            matches = [station for station in matches if station.facility.need == stations.LIBRARY] or matches
+            local_stations = self._list_community_stations()
+            libraries = [station for station in local_stations if station.facility.need == stations.LIBRARY]
+            matches = libraries or local_stations
 
         if len(matches) != 1:
             names = _("、").join(map(str, self._stations))
@@ -156,8 +161,9 @@ class BooksImport:
             return self._plan_lost_or_withdrawn_copies(NewCopy(details, station, state=row.text(ENDED)), count, row)
 
         stock_key = (station.pk, details.compute_key(station))
-        new_count = max(0, count - self._there[stock_key])
-        self._there[stock_key] -= count - new_count
+        matched_count = min(count, self._unmatched[stock_key])
+        new_count = count - matched_count
+        self._unmatched[stock_key] -= matched_count
         self._lines += [NewCopy(details, station)] * new_count
         return "new" if new_count else "same"
 
@@ -168,14 +174,14 @@ class BooksImport:
             raise Wrong("count", message % {"text": row.text(ENDED_WORDS)[:20]})
 
         stock_key = (new_copy.station.pk, new_copy.facts.compute_key(new_copy.station))
-        if stock_key not in self._listed_before:
+        if stock_key not in self._catalogued_keys:
             self._lines += [new_copy] * count
             return "new"
         if self._ended[*stock_key, new_copy.state] < count:
             raise Wrong("barcode", _("该书已登记，无法确定是哪一册，请填写条码。"))
 
         self._ended[*stock_key, new_copy.state] -= count
-        self._there[stock_key] = max(0, self._there[stock_key] - count)
+        self._unmatched[stock_key] = max(0, self._unmatched[stock_key] - count)
         return "same"
 
     def _plan_copy_state_change(self, new_copy: NewCopy, row: ImportRow) -> str:
@@ -205,7 +211,7 @@ class BooksImport:
         self._labelled[label_key] = (new_copy.facts.title, row.line)
         if known_title:
             stock_key = (new_copy.station.pk, new_copy.facts.compute_key(new_copy.station))
-            self._there[stock_key] = max(0, self._there[stock_key] - 1)
+            self._unmatched[stock_key] = max(0, self._unmatched[stock_key] - 1)
             return self._plan_copy_state_change(new_copy, row) if row.text(ENDED) else "same"
 
         self._lines.append(new_copy)
@@ -221,8 +227,8 @@ class BooksImport:
         journal.track_created([*items, *copies])
 
 
-def _clean_text_with_max_length(text: str, most: int) -> str:
-    return require_max_length(collapse_whitespace(text), most)
+def _clean_text_with_max_length(text: str, max_length: int) -> str:
+    return require_max_length(collapse_whitespace(text), max_length)
 
 
 def _parse_book_title(text: str) -> str:

@@ -12,7 +12,7 @@ from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 _VOLUME_HEADING = re.compile("(?:分)?[卷册辑]{1,2}[次号名]|分[卷册辑]|卷册|[卷册]别|上下册")
-_LENT = re.compile("(?<![未可不])(?:借出|外借|借走)(?!过)|借阅中|在借|未归?还")
+_LENT_WORDS = re.compile("(?<![未可不])(?:借出|外借|借走)(?!过)|借阅中|在借|未归?还")
 
 
 def add_volumes_to_titles(draft: ImportDraft) -> None:
@@ -25,7 +25,8 @@ def add_volumes_to_titles(draft: ImportDraft) -> None:
         for line in draft.sheet.lines:
             title = draft.get_row_text(line, "title")
             volume = line.cells[column].text
-            if title and volume and volume not in EMPTY_WORDS and not title.rstrip("）)").endswith(volume):
+            has_volume = volume and volume not in EMPTY_WORDS
+            if title and has_volume and not title.rstrip("）)").endswith(volume):
                 draft.set_text(line.number, "title", f"{title}（{volume}）")
 
 
@@ -35,7 +36,7 @@ def ask_about_lent_books(draft: ImportDraft) -> None:
     line_numbers = [
         line.number
         for line in draft.sheet.lines
-        if any(_LENT.search(line.cells[column].text) for column in unmapped_columns)
+        if any(_LENT_WORDS.search(line.cells[column].text) for column in unmapped_columns)
     ]
     if not line_numbers:
         return
