@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from datetime import timedelta
 
@@ -61,13 +62,18 @@ def test_slips_that_came_back_begin_the_pairs_both_sides_signed(world: World) ->
 
     with pytest.raises(Http404):
         pairing.record_pair_agreements(willing=willing, by=world.stranger, now=NOON)
-    assert pairing.record_pair_agreements(willing=willing, by=world.worker, now=NOON) == 1
+    begun_count = pairing.record_pair_agreements(willing=willing, by=world.worker, now=NOON)
 
+    assert begun_count == 1
     first_pair.refresh_from_db()
     second_pair.refresh_from_db()
     assert (first_pair.state, first_pair.next_due) == ("active", TODAY + timedelta(days=7))
-    assert (second_pair.state, bool(second_pair.home_yes_at), second_pair.helper_yes_at) == ("proposed", True, None)
-    assert pairing.record_pair_agreements(willing=willing, by=world.worker, now=later(hours=1)) == 0, "typed in twice"
+    assert second_pair.state == "proposed"
+    assert second_pair.home_yes_at
+    assert second_pair.helper_yes_at is None
+
+    begun_again_count = pairing.record_pair_agreements(willing=willing, by=world.worker, now=later(hours=1))
+    assert begun_again_count == 0, "typed in twice"
 
 
 def test_suggested_visit_times_suit_the_helper_and_do_not_overlap(world: World) -> None:
@@ -75,22 +81,23 @@ def test_suggested_visit_times_suit_the_helper_and_do_not_overlap(world: World) 
     suggestions = weekly_visits_queries.suggest_visit_times(pairs, TODAY)
 
     assert len({suggestion.starts_at for suggestion in suggestions}) == 2
-    assert all(to_local_date(suggestion.starts_at) <= TODAY + timedelta(days=7) for suggestion in suggestions)
-    assert all(suggestion.starts_at.astimezone(weekly_visits_queries.ZONE).hour >= 14 for suggestion in suggestions), (
-        "she has time in the afternoon"
-    )
+    for suggestion in suggestions:
+        assert to_local_date(suggestion.starts_at) <= TODAY + timedelta(days=7)
+        local_start = suggestion.starts_at.astimezone(weekly_visits_queries.ZONE)
+        assert local_start.hour >= 14, "the helper has time in the afternoon"
 
     agreed_visits = [
         AgreedVisit(suggestion.pair, suggestion.starts_at, suggestion.service) for suggestion in suggestions
     ]
+    clashing_visit = AgreedVisit(pairs[1], suggestions[0].starts_at, "company")
     with pytest.raises(Refusal, match="已有服务安排"):
-        weekly_visits.plan_weekly_visits(
-            agreed=[agreed_visits[0], AgreedVisit(pairs[1], suggestions[0].starts_at, "company")],
-            by=world.worker,
-            now=NOON,
-        )
-    assert len(weekly_visits.plan_weekly_visits(agreed=agreed_visits, by=world.worker, now=NOON)) == 2
-    assert weekly_visits.plan_weekly_visits(agreed=agreed_visits, by=world.worker, now=NOON) == [], "pressed twice"
+        weekly_visits.plan_weekly_visits(agreed=[agreed_visits[0], clashing_visit], by=world.worker, now=NOON)
+
+    planned_visits = weekly_visits.plan_weekly_visits(agreed=agreed_visits, by=world.worker, now=NOON)
+    planned_again = weekly_visits.plan_weekly_visits(agreed=agreed_visits, by=world.worker, now=NOON)
+
+    assert len(planned_visits) == 2
+    assert planned_again == [], "pressed twice"
     assert not weekly_visits_queries.select_pairs_needing_visit_planned(world.worker, TODAY).exists()
 
 
@@ -104,10 +111,12 @@ def test_signed_slip_counts_at_once_and_unsigned_slip_needs_confirmation(
     entered_at = start + timedelta(days=2)
 
     def slip(visit: Visit, began: int, ended: int, *, signed: bool = True) -> VisitSlip:
+        """Fill in a slip; `began` and `ended` are minutes after `start`."""
         return VisitSlip(
             visit, start + timedelta(minutes=began), start + timedelta(minutes=ended), "well", signed=signed
         )
 
+    # Impossible times are refused.
     for wrong_slips, message in (
         ([slip(first_visit, 50, 10)], "早于到达时间"),
         ([slip(first_visit, 0, 13 * 60)], "走访时间过长"),
@@ -117,12 +126,17 @@ def test_signed_slip_counts_at_once_and_unsigned_slip_needs_confirmation(
         with pytest.raises(Refusal, match=message):
             weekly_visits.record_paper_visit_reports(slips=wrong_slips, by=world.worker, now=entered_at)
 
+    # Only the signed slip confirms its visit; the visited resident is the confirmer.
     slips = [slip(first_visit, 0, 55), slip(second_visit, 60, 100, signed=False)]
-    assert weekly_visits.record_paper_visit_reports(slips=slips, by=world.worker, now=entered_at) == 1
-    assert [(help_.served, help_.confirmer, help_.recorder) for help_ in confirmed_help] == [
-        (str(pairs[0].person.uuid), str(pairs[0].person.uuid), visits.get_actor_uuid(world.worker))
-    ]
+    confirmed_count = weekly_visits.record_paper_visit_reports(slips=slips, by=world.worker, now=entered_at)
 
+    assert confirmed_count == 1
+    (help_given,) = confirmed_help
+    assert help_given.served == str(pairs[0].person.uuid)
+    assert help_given.confirmer == str(pairs[0].person.uuid)
+    assert help_given.recorder == visits.get_actor_uuid(world.worker)
+
+    # The unsigned one is confirmed by somebody other than the worker who typed it in.
     second_visit.refresh_from_db()
     with pytest.raises(Refusal):
         visits.confirm_or_deny_visit(visit=second_visit, happened=True, by=world.worker, now=entered_at)
@@ -130,15 +144,15 @@ def test_signed_slip_counts_at_once_and_unsigned_slip_needs_confirmation(
     pairs[0].refresh_from_db()
     assert pairs[0].next_due == to_local_date(start) + timedelta(days=7)
 
-    assert not weekly_visits.record_paper_visit_reports(
-        slips=[slip(first_visit, 0, 55)], by=world.worker, now=entered_at
-    ), "the same slip at another desk"
+    repeated_slip = slip(first_visit, 0, 55)
+    repeated_count = weekly_visits.record_paper_visit_reports(slips=[repeated_slip], by=world.worker, now=entered_at)
+
+    assert not repeated_count, "the same slip at another desk"
     assert len(confirmed_help) == 2
     assert not list(checks.run_integrity_checks())
 
-    Visit.objects.filter(pk=first_visit.pk).update(
-        ended_at=start + timedelta(minutes=61)
-    )  # the other began a minute before
+    # The integrity check finds an overlap of one minute: the second visit began at minute 60.
+    Visit.objects.filter(pk=first_visit.pk).update(ended_at=start + timedelta(minutes=61))
     assert [finding.what for finding in checks.run_integrity_checks()] == ["同一帮扶人的走访时间重叠"]
 
 
@@ -148,25 +162,28 @@ def test_a_slip_may_take_a_week_to_the_counter(world: World) -> None:
         agreed=[AgreedVisit(pair, later(days=1), "company")], by=world.worker, now=NOON
     )
 
-    assert visits.cancel_lapsed_visits(now=later(days=7)) == 0
+    cancelled_on_day_7 = visits.cancel_lapsed_visits(now=later(days=7))
+    assert cancelled_on_day_7 == 0
     assert list(weekly_visits_queries.select_visits_awaiting_paper_reports(world.worker, later(days=7))) == [visit]
-    assert visits.cancel_lapsed_visits(now=later(days=9)) == 1
+
+    cancelled_on_day_9 = visits.cancel_lapsed_visits(now=later(days=9))
+    assert cancelled_on_day_9 == 1
     assert not weekly_visits_queries.select_visits_awaiting_paper_reports(world.worker, later(days=9)).exists()
 
 
 def test_the_slip_of_a_visit_before_the_pair_ended_still_counts(world: World) -> None:
     first_pair, second_pair = create_two_pairs(world)
-    hours = ((first_pair, 24), (second_pair, 27))
-    earlier_visit, later_visit = weekly_visits.plan_weekly_visits(
-        agreed=[AgreedVisit(pair, later(hours=hour), "company") for pair, hour in hours], by=world.worker, now=NOON
-    )
+    agreed_visits = [
+        AgreedVisit(first_pair, later(hours=24), "company"),
+        AgreedVisit(second_pair, later(hours=27), "company"),
+    ]
+    earlier_visit, later_visit = weekly_visits.plan_weekly_visits(agreed=agreed_visits, by=world.worker, now=NOON)
     ended_at = later(hours=26)
     for pair in (first_pair, second_pair):
         pair_ending.end_pair(pair=pair, side="home", by=world.worker, now=ended_at)
 
-    assert list(weekly_visits_queries.select_visits_awaiting_paper_reports(world.worker, later(days=3))) == [
-        earlier_visit
-    ]
+    awaited_visits = weekly_visits_queries.select_visits_awaiting_paper_reports(world.worker, later(days=3))
+    assert list(awaited_visits) == [earlier_visit]
     later_visit.refresh_from_db()
     assert later_visit.state == "cancelled"
 
@@ -177,27 +194,30 @@ def test_the_slip_of_a_visit_before_the_pair_ended_still_counts(world: World) ->
         weekly_visits.record_paper_visit_reports(slips=[slip(26.5)], by=world.worker, now=later(days=3))
     with pytest.raises(Refusal, match="目前未结对"):
         visits.begin_visit(visit=earlier_visit, how="phone", by=world.worker, now=ended_at)
-    assert weekly_visits.record_paper_visit_reports(slips=[slip(24)], by=world.worker, now=later(days=3)) == 1
+
+    confirmed_count = weekly_visits.record_paper_visit_reports(slips=[slip(24)], by=world.worker, now=later(days=3))
+    assert confirmed_count == 1
 
 
 def test_a_slip_that_comes_after_a_week_counts_unless_the_visit_was_called_off(world: World, time_machine) -> None:
+    first_pair, second_pair = create_two_pairs(world)
     agreed_visits = [
-        AgreedVisit(pair, later(hours=hour), "company")
-        for pair, hour in zip(create_two_pairs(world), (24, 27), strict=True)
+        AgreedVisit(first_pair, later(hours=24), "company"),
+        AgreedVisit(second_pair, later(hours=27), "company"),
     ]
     lapsed_visit, cancelled_visit = weekly_visits.plan_weekly_visits(agreed=agreed_visits, by=world.worker, now=NOON)
     visits.cancel_visit(visit=cancelled_visit, by=world.worker, now=NOON)
 
-    assert visits.cancel_lapsed_visits(now=later(days=9)) == 1
+    lapsed_count = visits.cancel_lapsed_visits(now=later(days=9))
+    assert lapsed_count == 1
 
     time_machine.move_to(later(days=20))
     client = signed_in("gh-worker", "worker", world.gh)
     url = reverse("care:slips")
     assert str(lapsed_visit.uuid) not in client.get(url).text
-    assert [str(visit.uuid) in client.get(f"{url}?late=1").text for visit in (lapsed_visit, cancelled_visit)] == [
-        True,
-        False,
-    ]
+    late_slips_page = client.get(f"{url}?late=1").text
+    assert str(lapsed_visit.uuid) in late_slips_page
+    assert str(cancelled_visit.uuid) not in late_slips_page
 
     slip_values = {"outcome": "well", "began": "12:05", "ended": "12:50", "signed": "on"}
     form_data = {
@@ -205,7 +225,9 @@ def test_a_slip_that_comes_after_a_week_counts_unless_the_visit_was_called_off(w
         for visit in (lapsed_visit, cancelled_visit)
         for name, value in slip_values.items()
     }
-    assert "已录入 1 张回条" in client.post(f"{url}?late=1", form_data, follow=True).text
+    response = client.post(f"{url}?late=1", form_data, follow=True)
+
+    assert "已录入 1 张回条" in response.text
     assert list(Visit.objects.order_by("pk").values_list("state", "lapsed")) == [
         ("confirmed", False),
         ("cancelled", False),
@@ -222,7 +244,9 @@ def test_household_with_lapsed_assessment_keeps_its_helper_and_is_counted(world:
     run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=later(days=200))
     summary = told_of(run, pairing.load_pairing_proposal(run))
 
-    assert (len(summary["new"]), summary["stays"], summary["lapsed"]) == (1, 1, 1)
+    assert len(summary["new"]) == 1
+    assert summary["stays"] == 1
+    assert summary["lapsed"] == 1
 
 
 def test_a_helper_is_at_one_door_at_a_time(world: World) -> None:
@@ -249,24 +273,29 @@ def test_answers_visits_and_slips_are_entered_through_the_pages(world: World) ->
     (pair,) = pairing.adopt_pairing_run(run=run, by=world.worker, now=NOON)
     pair_uuid = str(pair.uuid)
 
+    # Both sides agree.
     client.post(reverse("care:answers"), {"home": pair_uuid, "helper": pair_uuid})
     pair.refresh_from_db()
 
     assert pair.state == "active"
 
-    text = client.get(reverse("care:week")).content.decode()
-    value = text.partition('name="agreed" value="')[2].partition('"')[0]
-    assert value.startswith(pair_uuid)
+    # The suggested visit is planned; malformed values are ignored.
+    week_page = client.get(reverse("care:week")).content.decode()
+    suggested_visit = re.search(r'name="agreed" value="([^"]*)"', week_page).group(1)
+    assert suggested_visit.startswith(pair_uuid)
 
-    client.post(reverse("care:week"), {"agreed": [value, "nonsense", f"{pair_uuid} never company"]})
+    client.post(reverse("care:week"), {"agreed": [suggested_visit, "nonsense", f"{pair_uuid} never company"]})
     visit = pair.visits.get()
-    Visit.objects.update(  # two days later
+
+    # Once the visit lies in the past, its slip is awaited.
+    Visit.objects.update(
         planned_at=visit.planned_at - timedelta(days=9),
         starts_at=visit.starts_at - timedelta(days=8),
         ends_at=visit.ends_at - timedelta(days=8),
     )
     assert "未交回条" in client.get(reverse("care:slips")).content.decode()
 
+    # A slip that ends before it began is refused.
     slip_data = {f"outcome-{visit.uuid}": "well", f"began-{visit.uuid}": "14:05", f"ended-{visit.uuid}": "14:50"}
     refused_response = client.post(
         reverse("care:slips"), {**slip_data, f"ended-{visit.uuid}": "13:00", f"signed-{visit.uuid}": "on"}
@@ -280,6 +309,7 @@ def test_answers_visits_and_slips_are_entered_through_the_pages(world: World) ->
     visit.refresh_from_db()
     assert visit.state == "planned"
 
+    # The corrected slip confirms the visit.
     client.post(reverse("care:slips"), {**slip_data, f"signed-{visit.uuid}": "on"})
     visit.refresh_from_db()
     assert (visit.state, visit.how, visit.confirmer) == ("confirmed", "slip", str(world.wang.uuid))
@@ -294,7 +324,8 @@ def test_helper_moves_to_the_riskier_household_and_the_old_pair_ends(world: Worl
     (new_pair,) = pair_everybody(world)
     old_pair.refresh_from_db()
 
-    assert (new_pair.person.name, old_pair.state, old_pair.end) == ("周阿婆", "ended", "urgent")
+    assert new_pair.person.name == "周阿婆"
+    assert (old_pair.state, old_pair.end) == ("ended", "urgent")
     assert not list(checks.run_integrity_checks())
 
 
@@ -308,8 +339,11 @@ def test_a_whole_street_is_paired_in_the_background(world: World, monkeypatch: p
 
     assert not Run.objects.exists()
     assert client.get(response.url).status_code == 200
-    assert run_next_job(lambda: timezone.now() + timedelta(days=400)) is not None
+
+    job = run_next_job(lambda: timezone.now() + timedelta(days=400))
+    assert job is not None
 
     run = Run.objects.get()
     assert reverse("care:run", args=[run.uuid]) in client.get(response.url).content.decode()
+    # A row of `cover`: the risk, its households, and those covered as proposed, at present and nearest-first.
     assert pairing.load_pairing_proposal(run).cover == ((2, 1, 0, 0, 0),), "her assessment has lapsed by then"

@@ -52,8 +52,12 @@ def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, confir
 
     run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
     proposal = pairing.load_pairing_proposal(run)
-    assert (proposal.proven, proposal.cover, proposal.alone) == (True, ((2, 1, 1, 0, 1),), ())
+    assert proposal.proven is True
+    assert proposal.alone == ()
+    # A row of `cover`: the risk, its households, and those covered as proposed, at present and nearest-first.
+    assert proposal.cover == ((2, 1, 1, 0, 1),)
 
+    # The pair begins only when both sides have agreed.
     (pair,) = pairing.adopt_pairing_run(run=run, by=world.worker, now=NOON)
     assert my_care.list_own_helping_pairs(li) == []
     awaited_needs = [[str(need) for need in words] for _pair, words in my_care.list_pairs_awaiting_helper(li)]
@@ -65,15 +69,18 @@ def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, confir
     assert my_care.list_own_helping_pairs(li) == [pair]
     assert pair.next_due == TODAY + timedelta(days=7)
 
+    # The helper plans the visit and signs in with the door code.
     start = later(days=2)
     visit = visits.plan_visit(pair=pair, starts_at=start, minutes=60, service="company", by=li, now=NOON)
 
-    assert my_care.find_pair_by_door_code(li, my_care.derive_door_code(world.wang)) == pair
-    assert my_care.find_pair_by_door_code(build_card_viewer(world.wang), my_care.derive_door_code(world.wang)) is None
+    door_code = my_care.derive_door_code(world.wang)
+    assert my_care.find_pair_by_door_code(li, door_code) == pair
+    assert my_care.find_pair_by_door_code(build_card_viewer(world.wang), door_code) is None
 
     visit = visits.begin_visit(visit=visit, how="code", by=li, now=start)
     visit = visits.end_visit(visit=visit, outcome="well", by=li, now=start + timedelta(minutes=50))
 
+    # A third person confirms it, never the helper.
     with pytest.raises(Http404):
         visits.confirm_or_deny_visit(visit=visit, happened=True, by=li, now=later(days=3))
     visit = visits.confirm_or_deny_visit(visit=visit, happened=True, by=world.callback, now=later(days=3))
@@ -134,7 +141,8 @@ def test_visit_that_met_nobody_earns_nothing_and_is_due_again_the_next_day(
 
     pair.refresh_from_db()
 
-    assert (pair.next_due, confirmed_help) == (TODAY + timedelta(days=1), [])
+    assert pair.next_due == TODAY + timedelta(days=1)
+    assert confirmed_help == []
 
 
 def test_visit_must_be_planned_ahead_and_must_not_overlap_another(world: World) -> None:
@@ -150,10 +158,10 @@ def test_visit_must_be_planned_ahead_and_must_not_overlap_another(world: World) 
 
     plan(first_pair, hours=2)
     for pair, span in (
-        (second_pair, {"hours": 2.5}),
-        (first_pair, {"hours": 0}),
-        (first_pair, {"hours": -3}),
-        (first_pair, {"days": 300}),
+        (second_pair, {"hours": 2.5}),  # overlaps the first visit
+        (first_pair, {"hours": 0}),  # not planned ahead
+        (first_pair, {"hours": -3}),  # in the past
+        (first_pair, {"days": 300}),  # too far ahead
     ):
         with pytest.raises(Refusal):
             plan(pair, **span)
@@ -193,7 +201,7 @@ def test_reported_problem_is_listed_until_followed_up_or_a_later_visit_is_fine(w
             visit=planned_visit, outcome=outcome, by=world.worker, now=start + timedelta(minutes=20)
         )
 
-    worrying_visit = visit("worse", 1)
+    worrying_visit = visit("worse", days=1)
     assert filter_pairs_with_reported_problems(all_pairs).get() == pair
 
     with pytest.raises(Http404):
@@ -201,10 +209,10 @@ def test_reported_problem_is_listed_until_followed_up_or_a_later_visit_is_fine(w
     visits.mark_visit_followed_up(visit=worrying_visit, by=world.colleague, now=later(days=2))
     assert not filter_pairs_with_reported_problems(all_pairs).exists()
 
-    visit("thing", 3)
+    visit("thing", days=3)
     assert filter_pairs_with_reported_problems(all_pairs).get() == pair
 
-    visit("well", 5)
+    visit("well", days=5)
     assert not filter_pairs_with_reported_problems(all_pairs).exists(), "the next visit found nothing any more"
 
 
@@ -224,7 +232,8 @@ def test_a_forgotten_visit_did_not_take_place_and_earns_nothing(world: World, co
     assert (cancelled_after_12_hours, cancelled_after_13_hours) == (0, 1)
 
     pair.refresh_from_db()
-    assert (pair.next_due, confirmed_help) == (TODAY + timedelta(days=7), [])
+    assert pair.next_due == TODAY + timedelta(days=7)
+    assert confirmed_help == []
 
 
 def test_assessment_needs_consent_and_withdrawing_it_ends_the_pair(world: World) -> None:
@@ -238,11 +247,8 @@ def test_assessment_needs_consent_and_withdrawing_it_ends_the_pair(world: World)
     (pair,) = pair_everybody(world)
     withdraw_consent(person=world.wang, purpose="care", by=build_card_viewer(world.wang), now=later(days=1))
     pair.refresh_from_db()
-    assert (pair.state, pair.end, my_care.list_own_helping_pairs(build_card_viewer(world.li))) == (
-        "ended",
-        "consent",
-        [],
-    )
+    assert (pair.state, pair.end) == ("ended", "consent")
+    assert my_care.list_own_helping_pairs(build_card_viewer(world.li)) == []
 
     with pytest.raises(Refusal):
         pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=later(days=1))
@@ -251,29 +257,33 @@ def test_assessment_needs_consent_and_withdrawing_it_ends_the_pair(world: World)
 def test_a_lapsed_assessment_pairs_nobody_and_says_so(world: World) -> None:
     record_need(world.wang, world.worker, expires_on=TODAY + timedelta(days=5))
     enlist_as_helper(world.li, world.worker)
-    proposal = pairing.load_pairing_proposal(
-        pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=later(days=6))
-    )
+    run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=later(days=6))
+    proposal = pairing.load_pairing_proposal(run)
 
-    assert (proposal.lines, [unpaired.reason for unpaired in proposal.alone]) == ((), ["not_assessed"])
+    assert proposal.lines == ()
+    assert [unpaired.reason for unpaired in proposal.alone] == ["not_assessed"]
 
 
 def test_helper_who_needs_help_is_not_paired_with_themselves(world: World) -> None:
     Person.objects.update(household=None)
     record_need(world.li, world.worker)
     enlist_as_helper(world.li, world.worker)
-    proposal = pairing.load_pairing_proposal(pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
+    run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
+    proposal = pairing.load_pairing_proposal(run)
 
-    assert (proposal.lines, [unpaired.counts for unpaired in proposal.alone]) == ((), [{"banned": 1}])
+    assert proposal.lines == ()
+    assert [unpaired.counts for unpaired in proposal.alone] == [{"banned": 1}]
 
 
 def test_members_of_one_household_are_not_paired(world: World) -> None:
     Person.objects.filter(pk=world.li.pk).update(household=world.wang.household)
     record_need(world.wang, world.worker)
     enlist_as_helper(world.li, world.worker)
-    proposal = pairing.load_pairing_proposal(pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
+    run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
+    proposal = pairing.load_pairing_proposal(run)
 
-    assert (proposal.lines, [unpaired.counts for unpaired in proposal.alone]) == ((), [{"banned": 1}])
+    assert proposal.lines == ()
+    assert [unpaired.counts for unpaired in proposal.alone] == [{"banned": 1}]
 
 
 def test_every_proposed_pair_has_a_next_best_even_when_all_helpers_are_full(world: World) -> None:
@@ -285,6 +295,7 @@ def test_every_proposed_pair_has_a_next_best_even_when_all_helpers_are_full(worl
     proposal = pairing.load_pairing_proposal(run)
 
     assert len(proposal.lines) == 12
+    # `more` is the extra walk of the next-best helper, in seconds.
     assert all(line.more <= 3600 for line in proposal.lines), "no walk is that long"
     assert all(new_pair.next_best for new_pair in told_of(run, proposal)["new"])
 

@@ -34,7 +34,7 @@ from tests.access.town import HOUR, LONG_AGO, NOW, TODAY
     """,
     alone=pairs.select_unpaired_assessments,
 )
-def test_assessment(town):
+def test_an_assessment_is_read_by_its_resident_the_active_helper_and_staff(town):
     def assess(role, **more):
         return town.make(Assessment, person=town.people[role], assessed_on=LONG_AGO, **more)
 
@@ -59,12 +59,21 @@ def test_assessment(town):
         any                 STAFF
     """,
 )
-def test_helper(town):
+def test_a_helper_is_seen_by_staff_and_the_resident_they_help_or_are_proposed_to(town):
     return {
         "helps the resident": town.pairs["helper"].helper,
         "is proposed to her": town.add_pair(town.people["neighbour"], town.resident, "proposed").helper,
         "helped her once": town.pairs["former_helper"].helper,
     }
+
+
+def make_own_pairs_query(group):
+    return lambda viewer: my_care.group_own_pairs_by_state(viewer, NOW)[group] if viewer.person else []
+
+
+def is_found_by_door_code(viewer, pair):
+    door_code = my_care.derive_door_code(pair.person)
+    return my_care.find_pair_by_door_code(viewer, door_code) == pair
 
 
 @access_table(
@@ -97,11 +106,11 @@ def test_helper(town):
     """,
     arranged=pairs.select_managed_pairs,
     whom_i_help=my_care.list_own_helping_pairs,
-    at_door=lambda viewer, pair: my_care.find_pair_by_door_code(viewer, my_care.derive_door_code(pair.person)) == pair,
-    my_helpers=lambda viewer: my_care.group_own_pairs_by_state(viewer, NOW)["helpers"] if viewer.person else [],
-    my_ended_pairs=lambda viewer: my_care.group_own_pairs_by_state(viewer, NOW)["ended"] if viewer.person else [],
+    at_door=is_found_by_door_code,
+    my_helpers=make_own_pairs_query("helpers"),
+    my_ended_pairs=make_own_pairs_query("ended"),
 )
-def test_pair(town):
+def test_a_pair_is_read_by_both_its_sides_only_while_it_is_active(town):
     return {
         "active": town.pairs["helper"],
         "proposed": town.add_pair(town.people["neighbour"], town.resident, "proposed"),
@@ -156,11 +165,11 @@ def make_own_visits_query(part):
     mine_to_confirm=make_own_visits_query("to_confirm"),
     agreed=lambda viewer: weekly_visits.select_upcoming_visits(viewer, NOW),
 )
-def test_visit(town):
+def test_a_visit_is_read_by_resident_and_active_helper_but_not_confirmed_by_its_recorder(town):
     def plan(pair, start=NOW + HOUR, **more):
         return town.make(Visit, pair=pair, planned_at=start - HOUR, starts_at=start, ends_at=start + HOUR, **more)
 
-    def visit(role, state, recorder="somebody", began_by="somebody", **more):
+    def past_visit(role, state, recorder="somebody", began_by="somebody", **more):
         more |= {"began_at": NOW - 4 * HOUR, "ended_at": NOW - 3 * HOUR, "recorder": recorder, "began_by": began_by}
         return plan(town.pairs[role], NOW - 4 * HOUR, state=state, **more)
 
@@ -168,11 +177,11 @@ def test_visit(town):
     return {
         "planned": plan(town.pairs["helper"]),
         "planned there": plan(town.add_pair(town.people["helper"], town.add_person(at=town.there), "active")),
-        "ended": visit("helper", "ended"),
-        "written down by the worker": visit("helper", "ended", recorder=str(town.people["worker"].uuid)),
-        "begun by the secretary": visit("helper", "ended", began_by=str(town.people["secretary"].uuid)),
-        "by the former helper": visit("former_helper", "confirmed", **confirmed),
-        "by the helper who left": visit("moved_away", "confirmed", **confirmed),
+        "ended": past_visit("helper", "ended"),
+        "written down by the worker": past_visit("helper", "ended", recorder=str(town.people["worker"].uuid)),
+        "begun by the secretary": past_visit("helper", "ended", began_by=str(town.people["secretary"].uuid)),
+        "by the former helper": past_visit("former_helper", "confirmed", **confirmed),
+        "by the helper who left": past_visit("moved_away", "confirmed", **confirmed),
     }
 
 
@@ -187,7 +196,7 @@ def test_visit(town):
         any other                   secretary office
     """,
 )
-def test_follow_up_and_matching_run(town):
+def test_follow_ups_and_matching_runs_are_only_for_the_staff_of_their_place(town):
     return {
         "follow-up": town.make(FollowUp, pair=town.pairs["helper"]),
         "run": town.make(Run),
@@ -202,7 +211,7 @@ def test_follow_up_and_matching_run(town):
         any     secretary office
     """,
 )
-def test_ban(town):
+def test_a_ban_is_read_only_by_the_secretary_and_the_office(town):
     return {"ban": town.make(Ban, helper=town.pairs["former_helper"].helper, person=town.resident)}
 
 
@@ -215,7 +224,7 @@ def test_ban(town):
         any     STAFF
     """,
 )
-def test_contact(town):
+def test_a_contact_is_read_by_everybody_and_managed_by_staff(town):
     return {"contact": town.make(Contact, starts_on=TODAY)}
 
 
@@ -232,7 +241,7 @@ def test_contact(town):
     """,
     open_asks=contacts.select_open_contact_requests,
 )
-def test_request_to_a_contact(town):
+def test_a_request_to_a_contact_is_read_by_its_resident_and_staff(town):
     return {
         "open": town.make(Ask, person=town.resident),
         "answered": town.make(Ask, person=town.resident, answered_at=NOW),
@@ -255,14 +264,14 @@ def test_request_to_a_contact(town):
     opened=contacts.select_emergency_accesses,
     to_look_at=contacts.select_emergency_accesses_to_review,
 )
-def test_emergency(town):
-    def open_door(by, until, **more):
+def test_emergency_access_lasts_while_open_and_is_reviewed_by_somebody_else(town):
+    def open_access(by, until, **more):
         return town.make(Emergency, person=town.resident, opened_by=by, until=until, **more)
 
     return {
-        "open for another hour": open_door(town.ref("other_worker"), NOW + HOUR),
-        "closed just now": open_door(town.ref("other_worker"), NOW),
-        "opened by the office": open_door(town.ref("office"), NOW + HOUR),
-        "opener unknown": open_door("", NOW + HOUR),
-        "reviewed": open_door(town.ref("other_worker"), NOW - HOUR, seen_at=NOW),
+        "open for another hour": open_access(town.ref("other_worker"), NOW + HOUR),
+        "closed just now": open_access(town.ref("other_worker"), NOW),
+        "opened by the office": open_access(town.ref("office"), NOW + HOUR),
+        "opener unknown": open_access("", NOW + HOUR),
+        "reviewed": open_access(town.ref("other_worker"), NOW - HOUR, seen_at=NOW),
     }

@@ -17,46 +17,49 @@ TODAY = day("2026-03-02")
 
 def test_the_first_visit_is_due_by_the_rhythm_and_within_a_week() -> None:
     due_by_interval = {3: "2026-03-05", 7: "2026-03-09", 14: "2026-03-09", 30: "2026-03-09"}
-    assert {interval: str(compute_first_visit_due(TODAY, interval)) for interval in due_by_interval} == due_by_interval
+    for interval, expected_day in due_by_interval.items():
+        assert str(compute_first_visit_due(TODAY, interval)) == expected_day
 
 
 def test_the_next_visit_is_due_by_the_rhythm_or_tomorrow_if_nobody_was_met() -> None:
     due_by_interval = {3: "2026-03-05", 7: "2026-03-09", 14: "2026-03-16", 30: "2026-04-01"}
-    assert {
-        interval: str(compute_next_visit_due(TODAY, interval, "well")) for interval in due_by_interval
-    } == due_by_interval
+    for interval, expected_day in due_by_interval.items():
+        assert str(compute_next_visit_due(TODAY, interval, "well")) == expected_day
+
     assert compute_next_visit_due(TODAY, 30, "nobody") == day("2026-03-03")
 
 
 def test_pairs_begin_in_their_order_until_the_helper_is_full() -> None:
     ready_pairs = [ReadyPair(1, helper=7), ReadyPair(2, helper=7), ReadyPair(3, helper=7)]
-    assert [list_pairs_within_capacity(ready_pairs, {7: {10}}, {7: capacity}) for capacity in (1, 2, 3)] == [
-        [],
-        ready_pairs[:1],
-        ready_pairs[:2],
-    ]
-    assert list_pairs_within_capacity(ready_pairs, {}, {7: 3}) == ready_pairs
+    active = {7: {10}}  # helper 7 already has pair 10
+
+    assert list_pairs_within_capacity(ready_pairs, active, capacity={7: 1}) == []
+    assert list_pairs_within_capacity(ready_pairs, active, capacity={7: 2}) == ready_pairs[:1]
+    assert list_pairs_within_capacity(ready_pairs, active, capacity={7: 3}) == ready_pairs[:2]
+    assert list_pairs_within_capacity(ready_pairs, active={}, capacity={7: 3}) == ready_pairs
 
 
 def test_a_place_is_free_only_if_the_pair_that_frees_it_can_begin() -> None:
     freeing_pair = ReadyPair(1, helper=8, ends=frozenset({10}))
     waiting_pair = ReadyPair(2, helper=7)
+    ready_pairs = [freeing_pair, waiting_pair]
+    active = {7: {10}, 8: {20}}  # helper 7 has pair 10, and helper 8 has pair 20
 
-    assert list_pairs_within_capacity([freeing_pair, waiting_pair], {7: {10}, 8: {20}}, {7: 1, 8: 2}) == [
-        freeing_pair,
-        waiting_pair,
-    ]
-    assert list_pairs_within_capacity([freeing_pair, waiting_pair], {7: {10}, 8: {20}}, {7: 1, 8: 1}) == []
+    assert list_pairs_within_capacity(ready_pairs, active, capacity={7: 1, 8: 2}) == [freeing_pair, waiting_pair]
+    assert list_pairs_within_capacity(ready_pairs, active, capacity={7: 1, 8: 1}) == []
 
 
-def test_an_assessment_holds_from_tomorrow_for_at_most_366_days() -> None:
-    days = ("2026-03-02", "2026-03-03", "2027-03-03", "2027-03-04")
-    refused = [
-        bool(refusal_of(validate_assessment, Person(), AssessmentInput(["company"], 2, 7, day(expiry_day)), TODAY))
-        for expiry_day in days
-    ]
+@pytest.mark.parametrize(
+    ("expiry_day", "is_refused"),
+    [("2026-03-02", True), ("2026-03-03", False), ("2027-03-03", False), ("2027-03-04", True)],
+    ids=["today", "tomorrow", "in_366_days", "in_367_days"],
+)
+def test_an_assessment_holds_from_tomorrow_for_at_most_366_days(expiry_day: str, *, is_refused: bool) -> None:
+    assessment = AssessmentInput(needs=["company"], risk=2, every=7, expires_on=day(expiry_day))
 
-    assert refused == [True, False, False, True]
+    refusal = refusal_of(validate_assessment, Person(), assessment, TODAY)
+
+    assert bool(refusal) is is_refused
 
 
 def test_helper_takes_one_to_three_households_and_needs_valid_training() -> None:
@@ -66,7 +69,9 @@ def test_helper_takes_one_to_three_households_and_needs_valid_training() -> None
         if not refusal_of(validate_helper_offer, Person(), HelperOffer("party", TODAY, capacity), TODAY)
     ]
     assert accepted_capacities == [1, 2, 3]
-    assert "须完成培训" in refusal_of(validate_helper_offer, Person(), HelperOffer("party", day("2026-03-01")), TODAY)
+
+    untrained_offer = HelperOffer("party", trained_until=day("2026-03-01"))
+    assert "须完成培训" in refusal_of(validate_helper_offer, Person(), untrained_offer, TODAY)
 
 
 @pytest.mark.parametrize(
@@ -82,4 +87,7 @@ def test_helper_takes_one_to_three_households_and_needs_valid_training() -> None
 )
 def test_a_month_is_visited_in_time_if_no_due_day_passes_in_it(visited: list[str], *, in_time: bool) -> None:
     march = MonthRange(day("2026-03-01"), day("2026-03-31"))
-    assert distances._were_visits_on_time(TODAY, 14, map(day, visited), march) is in_time
+    visit_days = map(day, visited)
+
+    # The first visit is due on 9 March, and each later one 14 days after the last.
+    assert distances._were_visits_on_time(began_on=TODAY, interval=14, visit_days=visit_days, span=march) is in_time

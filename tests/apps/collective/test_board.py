@@ -25,24 +25,21 @@ def test_the_account_of_a_period_holds_its_first_and_last_day(coop, world):
         coop.record_money(kind, fen, day)
 
     coop.pay(coop.create_lease(), "2026-01-01", 300_00, on="2026-05-05")
-    books.reverse_money_line(
-        books=coop.books,
-        line=coop.record_money("wages", 99_00, "2026-05-06"),
-        why="记错了",
-        **as_system_on("2026-08-01"),
-    )
+    # Neither a reversed line nor another cooperative's money counts in the summary.
+    mistaken_line = coop.record_money("wages", 99_00, "2026-05-06")
+    books.reverse_money_line(books=coop.books, line=mistaken_line, why="记错了", **as_system_on("2026-08-01"))
     Cooperative(world.yx).record_money("subsidy", 77_00, "2026-05-01")
 
     assert board.compute_account_summary(coop.books, iso("2026-04-01"), iso("2026-06-30")) == {
-        "opening": 1480_00,
+        "opening": 1480_00,  # 500 - 20 before the period, and the opening balance of 1,000
         "came": [["rent", 300_00], ["subsidy", 40_00]],
         "went": [["repairs", 8_50]],
         "closing": 1811_50,
     }
 
     income = figures.find_quotable_figure("collective.income").ask
-    assert income(world.gh.path, iso("2026-04-01"), iso("2026-06-30")) == 340
-    assert income(world.street.path, iso("2026-03-31"), iso("2026-07-01")) == 9917
+    assert income(world.gh.path, iso("2026-04-01"), iso("2026-06-30")) == 340  # yuan: 300 + 40
+    assert income(world.street.path, iso("2026-03-31"), iso("2026-07-01")) == 9917  # 340 + 500 + 9,000 + 77
 
 
 def test_each_kind_of_money_counts_as_income_or_spending(coop):
@@ -51,27 +48,31 @@ def test_each_kind_of_money_counts_as_income_or_spending(coop):
     for kind in ("repairs", "welfare", "wages", "running", "tax", "other_out"):
         coop.record_money(kind, 1_00, "2026-02-01")
 
-    assert board.compute_account_summary(coop.books, iso("2026-02-01"), iso("2026-02-01"))["closing"] == 294_00
+    summary = board.compute_account_summary(coop.books, iso("2026-02-01"), iso("2026-02-01"))
+
+    assert summary["closing"] == 294_00  # 3 times 100 in, 6 times 1 out
 
 
 def test_arrears_are_on_the_board_from_a_month_after_their_due_day(coop):
-    contract = coop.create_lease()
+    contract = coop.create_lease()  # 3,000 yuan a quarter
     coop.pay(contract, "2026-01-01", 1000_00)
-    days = {"2026-01-31": 0, "2026-02-01": 2000_00, "2026-04-30": 2000_00, "2026-05-01": 5000_00}
+    owed_by_day = {"2026-01-31": 0, "2026-02-01": 2000_00, "2026-04-30": 2000_00, "2026-05-01": 5000_00}
 
-    assert {day: board.load_lease_summary(contract, iso(day))["owed"] for day in days} == days
+    for day, expected_owed in owed_by_day.items():
+        assert board.load_lease_summary(contract, iso(day))["owed"] == expected_owed, day
 
 
 def test_a_lease_is_shown_with_the_rent_and_price_of_the_day(coop):
-    contract = coop.create_lease(last="2035-12-31", rise=1000)
-    summaries = [board.load_lease_summary(contract, iso(day)) for day in ("2026-12-31", "2027-01-01")]
+    contract = coop.create_lease(last="2035-12-31", rise=1000)  # a rise of 10 %, on an area of 50
+    first_year = board.load_lease_summary(contract, iso("2026-12-31"))
+    second_year = board.load_lease_summary(contract, iso("2027-01-01"))
 
-    assert [(summary["yearly"], summary["price"]) for summary in summaries] == [
-        (12_000_00, 240_00),
-        (13_200_00, 264_00),
-    ]
-    assert (summaries[0]["long"], summaries[0]["too_long"]) == (True, False)
-    assert board.load_lease_summary(coop.create_lease(of=[coop.add_asset(area=0)]), iso("2026-06-01"))["price"] is None
+    assert (first_year["yearly"], first_year["price"]) == (12_000_00, 240_00)
+    assert (second_year["yearly"], second_year["price"]) == (13_200_00, 264_00)
+    assert (first_year["long"], first_year["too_long"]) == (True, False)
+
+    lease_without_area = coop.create_lease(of=[coop.add_asset(area=0)])
+    assert board.load_lease_summary(lease_without_area, iso("2026-06-01"))["price"] is None
 
 
 def test_an_ended_lease_stays_on_the_board_only_while_rent_is_owed(coop):
@@ -83,61 +84,63 @@ def test_an_ended_lease_stays_on_the_board_only_while_rent_is_owed(coop):
 
 
 def test_a_lease_dropped_after_more_than_a_week_stays_for_a_hundred_days(coop):
+    # The leases are listed on 10 January; each tenant is named after the day on which the lease is dropped.
     for tenant, day in (("第七天", "2026-01-17"), ("第八天", "2026-01-18")):
-        contracts.void_contract(contract=coop.create_lease(tenant=tenant), why="录错了", **as_system_on(day))
-    contracts.void_contract(
-        contract=coop.draft_lease("2026-03-01", "2027-02-28"), why="不租了", **as_system_on("2026-01-18")
-    )
+        contract = coop.create_lease(tenant=tenant)
+        contracts.void_contract(contract=contract, why="录错了", **as_system_on(day))
+    draft = coop.draft_lease("2026-03-01", "2027-02-28")
+    contracts.void_contract(contract=draft, why="不租了", **as_system_on("2026-01-18"))
 
-    assert [list_board_tenants(coop, day) for day in ("2026-01-18", "2026-04-28", "2026-04-29")] == [
-        ["第八天"],
-        ["第八天"],
-        [],
-    ]
+    assert list_board_tenants(coop, "2026-01-18") == ["第八天"]
+    assert list_board_tenants(coop, "2026-04-28") == ["第八天"]
+    assert list_board_tenants(coop, "2026-04-29") == []
 
 
 def test_prices_are_compared_within_the_community_once_it_has_two_other_leases(coop, world):
-    def compared():
+    def load_price_comparison():
         day = iso("2026-06-01")
         own_summary = board.load_lease_summary(contract, day)
         listed_summary = board.list_public_board_leases(coop.books, day)[0]
 
         assert own_summary == listed_summary
 
-        return own_summary["others"], own_summary["usual"]
+        return {"others": own_summary["others"], "usual": own_summary["usual"]}
 
+    # Every shop has an area of 50; the usual price is the median of the other leases' rent per unit of area.
     contract = coop.create_lease(yearly=50_00)
-    assert compared() == (0, 0)
+    assert load_price_comparison() == {"others": 0, "usual": 0}
 
     Cooperative(world.yx).create_lease(yearly=45_000_00)
     coop.create_lease(yearly=5000_00)
-    assert compared() == (2, 500_00)
+    assert load_price_comparison() == {"others": 2, "usual": 500_00}  # of 900 and 100
 
     coop.create_lease(yearly=10_000_00)
-    assert compared() == (2, 150_00)
+    assert load_price_comparison() == {"others": 2, "usual": 150_00}  # of 100 and 200
 
 
 def test_prices_are_compared_with_running_leases_of_the_same_kind(coop):
-    def land(first="2026-01-01", last="2026-12-31", **terms):
+    def lease_land(first="2026-01-01", last="2026-12-31", **terms):
         return coop.create_lease(first, last, of=[coop.add_asset("land")], **terms)
 
-    contract = land()
-    land("2026-03-01", "2026-05-31")
-    land(ground="households")
-    land(ground="resolution")
+    contract = lease_land()
+    lease_land("2026-03-01", "2026-05-31")
+    # None of the next four is ever compared.
+    lease_land(ground="households")
+    lease_land(ground="resolution")
     coop.create_lease()
     coop.create_lease(of=[coop.add_asset("land", area=0)])
-    days = {"2026-02-28": 0, "2026-03-01": 1, "2026-05-31": 1, "2026-06-01": 0}
-    assert {day: board.load_lease_summary(contract, iso(day))["others"] for day in days} == days
+
+    compared_count_by_day = {"2026-02-28": 0, "2026-03-01": 1, "2026-05-31": 1, "2026-06-01": 0}
+    for day, expected_count in compared_count_by_day.items():
+        assert board.load_lease_summary(contract, iso(day))["others"] == expected_count, day
 
 
 def test_an_asset_is_let_from_the_first_to_the_last_day_of_a_signed_lease(coop):
     shop = [coop.add_asset()]
     coop.create_lease("2026-03-01", "2026-05-31", of=shop)
     coop.draft_lease("2026-06-01", "2026-12-31", of=shop)
-    days = {"2026-02-28": False, "2026-03-01": True, "2026-05-31": True, "2026-06-01": False}
+    is_let_by_day = {"2026-02-28": False, "2026-03-01": True, "2026-05-31": True, "2026-06-01": False}
 
-    is_let_by_day = {
-        day: board.build_public_accounts_content(coop.books, *[iso(day)] * 3)["assets"][0]["let"] for day in days
-    }
-    assert is_let_by_day == days
+    for day, is_let in is_let_by_day.items():
+        content = board.build_public_accounts_content(coop.books, first=iso(day), last=iso(day), today=iso(day))
+        assert content["assets"][0]["let"] == is_let, day

@@ -50,10 +50,10 @@ def test_an_old_contract_is_followed_from_what_is_paid_or_from_today(months, pai
     ],
 )
 def test_paid_through_the_middle_of_a_period_is_refused_with_both_its_ends(months, paid_through, offered):
+    contract = build_unsaved_contract("2025-01-01", "2027-12-31", months=months)
+
     with pytest.raises(Refusal, match=offered):
-        contracts.compute_rent_tracking_start(
-            build_unsaved_contract("2025-01-01", "2027-12-31", months=months), iso(paid_through), iso("2026-08-20")
-        )
+        contracts.compute_rent_tracking_start(contract, iso(paid_through), iso("2026-08-20"))
 
 
 @pytest.mark.parametrize(
@@ -78,17 +78,22 @@ def test_term_must_be_positive_plausible_and_at_most_twenty_years_for_a_draft(co
     ):
         with pytest.raises(Refusal, match=message):
             coop.create_lease(*refused)
-        assert coop.create_lease(*accepted).state == "signed"
+        contract = coop.create_lease(*accepted)
+        assert contract.state == "signed"
 
     with pytest.raises(Refusal, match="最迟为2046年4月30日"):
         coop.draft_lease("2026-05-01", "2046-05-01")
-    assert coop.draft_lease("2026-05-01", "2046-04-30").state == "draft"
+    draft = coop.draft_lease("2026-05-01", "2046-04-30")
+    assert draft.state == "draft"
 
 
 def test_a_rise_that_leads_to_an_absurd_rent_is_refused(coop):
+    # A rise of 10,000 basis points doubles the rent, to 10**15 fen in the second year.
     with pytest.raises(Refusal, match="租金过高"):
         coop.create_lease("2026-01-01", "2027-12-31", yearly=5 * 10**14, rise=10_000)
-    assert coop.create_lease("2026-01-01", "2027-12-31", yearly=5 * 10**14 - 1, rise=10_000).state == "signed"
+
+    contract = coop.create_lease("2026-01-01", "2027-12-31", yearly=5 * 10**14 - 1, rise=10_000)
+    assert contract.state == "signed"
 
 
 def test_an_old_contract_was_signed_by_the_day_the_books_were_opened(coop):
@@ -96,7 +101,8 @@ def test_an_old_contract_was_signed_by_the_day_the_books_were_opened(coop):
         with pytest.raises(Refusal, match="建账日期为2026年1月10日"):
             coop.create_lease(first, signed_on=signed_on)
     for first, signed_on in (("2026-03-01", iso("2026-01-10")), ("2026-01-10", None)):
-        assert coop.create_lease(first, signed_on=signed_on).state == "signed"
+        contract = coop.create_lease(first, signed_on=signed_on)
+        assert contract.state == "signed"
 
 
 def test_two_leases_of_an_asset_share_only_the_day_of_handover(coop):
@@ -117,7 +123,8 @@ def test_a_lease_has_the_area_of_all_its_assets_only_if_each_has_one(coop):
         ([("shop", 50_00), ("land", 30_50)], ("", 80_50)),
         ([("shop", 50_00), ("shop", 0)], ("shop", 0)),
     ):
-        contract = coop.create_lease(of=[coop.add_asset(*kind_and_area) for kind_and_area in asset_specs])
+        leased_assets = [coop.add_asset(kind, area) for kind, area in asset_specs]
+        contract = coop.create_lease(of=leased_assets)
         assert (contract.kind, contract.area) == expected
 
 
@@ -147,8 +154,9 @@ def test_a_contract_is_signed_and_begins_no_earlier_than_it_was_allowed(coop):
     assert Contract.objects.get().next_due is None
 
     sign_draft(contract, "2026-03-10", "2026-03-10")
-    days = Contract.objects.values_list("signed_on", "starts_on", "next_due", "ends_on").get()
-    assert list(map(str, days)) == ["2026-03-10", "2026-03-10", "2026-03-10", "2027-03-04"]
+    stored = Contract.objects.get()
+    assert stored.signed_on == stored.starts_on == stored.next_due == iso("2026-03-10")
+    assert stored.ends_on == iso("2027-03-04")
 
 
 def test_the_boards_minutes_allow_a_small_contract_from_their_day(coop):
@@ -169,21 +177,20 @@ def test_the_boards_minutes_allow_a_small_contract_from_their_day(coop):
 
 
 def test_rent_is_owed_from_its_due_day_until_the_last_fen_has_come(coop):
-    contract = coop.create_lease()
+    contract = coop.create_lease()  # 3,000 yuan a quarter
 
     owed_by_day = [get_rent_owed(contract, day) for day in ("2025-12-31", "2026-01-01", "2026-03-31", "2026-04-01")]
     assert owed_by_day == [0, 3000_00, 3000_00, 6000_00]
 
     coop.pay(contract, "2026-01-01", 1000_00)
     coop.pay(contract, "2026-01-01", 1999_99)
-    assert (contract.next_due, get_rent_owed(contract, "2026-04-01")) == (iso("2026-01-01"), 3000_01)
+    assert contract.next_due == iso("2026-01-01")
+    assert get_rent_owed(contract, "2026-04-01") == 3000_01
 
     coop.pay(contract, "2026-01-01", 1)
-    assert (contract.next_due, get_rent_owed(contract, "2026-03-31"), get_rent_owed(contract, "2026-04-01")) == (
-        iso("2026-04-01"),
-        0,
-        3000_00,
-    )
+    assert contract.next_due == iso("2026-04-01")
+    assert get_rent_owed(contract, "2026-03-31") == 0
+    assert get_rent_owed(contract, "2026-04-01") == 3000_00
 
     with pytest.raises(Refusal, match="本期租金已交清"):
         coop.pay(contract, "2026-01-01", 1)
@@ -195,11 +202,10 @@ def test_rent_is_owed_from_its_due_day_until_the_last_fen_has_come(coop):
 def test_rent_paid_for_a_later_period_leaves_the_earlier_one_owed(coop):
     contract = coop.create_lease()
     coop.pay(contract, "2026-04-01", 3000_00)
-    assert (contract.next_due, get_rent_owed(contract, "2026-01-15"), get_rent_owed(contract, "2026-07-01")) == (
-        iso("2026-01-01"),
-        3000_00,
-        6000_00,
-    )
+
+    assert contract.next_due == iso("2026-01-01")
+    assert get_rent_owed(contract, "2026-01-15") == 3000_00
+    assert get_rent_owed(contract, "2026-07-01") == 6000_00
 
 
 def test_payments_written_together_count_against_each_other(coop):
@@ -208,6 +214,7 @@ def test_payments_written_together_count_against_each_other(coop):
     due = iso("2026-01-01")
 
     def pay(*sums):
+        # A payment is (contract, due day, fen, day paid, payer, receipt).
         payments = [(lease, due, fen, due, "", None) for lease, fen in sums]
         rent_payments.record_rent_payments(books=coop.books, payments=payments, **as_system_on(OPENED))
 
@@ -226,26 +233,27 @@ def test_cancelled_rent_is_owed_again(coop):
     contract = coop.create_lease(months=12)
     coop.pay(contract, "2026-01-01", 12_000_00)
 
-    assert (contract.next_due, get_rent_owed(contract, "2027-06-01")) == (None, 0)
+    assert contract.next_due is None
+    assert get_rent_owed(contract, "2027-06-01") == 0
 
-    rent_payments.reverse_rent_payment(
-        contract=contract, line=str(contract.thread.money.get().uuid), why="记错了", **as_system_on("2026-02-01")
-    )
+    payment_uuid = str(contract.thread.money.get().uuid)
+    rent_payments.reverse_rent_payment(contract=contract, line=payment_uuid, why="记错了", **as_system_on("2026-02-01"))
+
     contract.refresh_from_db()
-    assert (contract.next_due, get_rent_owed(contract, "2027-06-01")) == (iso("2026-01-01"), 12_000_00)
+    assert contract.next_due == iso("2026-01-01")
+    assert get_rent_owed(contract, "2027-06-01") == 12_000_00
 
 
 def test_only_rent_that_is_followed_here_is_owed(coop):
-    tracked_leases = [coop.create_lease(counts_from=iso(day)) for day in ("2026-04-01", "2026-04-02")]
+    followed_from_due_day = coop.create_lease(counts_from=iso("2026-04-01"))
+    followed_from_day_after = coop.create_lease(counts_from=iso("2026-04-02"))
     farmed_lease = coop.create_lease(of=[coop.add_asset("land")], ground="households")
     draft = coop.draft_lease("2026-01-01", "2026-12-31")
 
-    assert [get_rent_owed(contract, "2026-12-31") for contract in (*tracked_leases, farmed_lease, draft)] == [
-        9000_00,
-        6000_00,
-        0,
-        0,
-    ]
+    assert get_rent_owed(followed_from_due_day, "2026-12-31") == 9000_00  # three quarters
+    assert get_rent_owed(followed_from_day_after, "2026-12-31") == 6000_00  # two quarters
+    assert get_rent_owed(farmed_lease, "2026-12-31") == 0
+    assert get_rent_owed(draft, "2026-12-31") == 0
 
 
 def end_contract_early(contract, last, today):
@@ -259,12 +267,13 @@ def test_an_early_end_lies_within_the_term_and_at_most_a_month_back(coop):
     ):
         contract = coop.create_lease()
         with pytest.raises(Refusal, match=message):
-            end_contract_early(contract, refused, "2026-06-15")
-        end_contract_early(contract, accepted, "2026-06-15")
+            end_contract_early(contract, last=refused, today="2026-06-15")
+        end_contract_early(contract, last=accepted, today="2026-06-15")
         assert contract.ends_on == iso(accepted)
 
+    # A lease may end on its first day, and then costs one day's rent.
     contract = coop.create_lease(yearly=365_00, months=12)
-    end_contract_early(contract, "2026-01-01", "2026-01-15")
+    end_contract_early(contract, last="2026-01-01", today="2026-01-15")
 
     assert get_rent_owed(contract, "2027-01-01") == 1_00
 
@@ -272,18 +281,18 @@ def test_an_early_end_lies_within_the_term_and_at_most_a_month_back(coop):
 def test_an_early_end_charges_the_last_period_by_its_days(coop):
     contract = coop.create_lease()
     coop.pay(contract, "2026-01-01", 3000_00)
-    end_contract_early(contract, "2026-04-13", "2026-04-13")  # 13 of 91 days
+    end_contract_early(contract, last="2026-04-13", today="2026-04-13")
 
-    assert get_rent_owed(contract, "2027-01-01") == 428_57
+    assert get_rent_owed(contract, "2027-01-01") == 428_57  # 13 of the quarter's 91 days
 
-    end_contract_early(contract, "2026-03-31", "2026-04-13")
+    end_contract_early(contract, last="2026-03-31", today="2026-04-13")
     assert Contract.objects.get().next_due is None
 
 
 def test_what_an_early_end_leaves_overpaid_hides_no_arrears_on_the_board(coop):
     contract = coop.create_lease()
     coop.pay(contract, "2026-04-01", 3000_00)
-    end_contract_early(contract, "2026-04-13", "2026-04-13")
+    end_contract_early(contract, last="2026-04-13", today="2026-04-13")
     (summary,) = board.list_public_board_leases(coop.books, iso("2026-08-01"))
 
     assert (summary["owed"], summary["paid"]) == (3000_00, 3000_00)
@@ -329,4 +338,4 @@ def test_a_form_sent_twice_writes_its_money_once(coop):
             books=coop.books, sums=[MoneyLineInput("tax", 30_00, day, incoming=False)], key="b", **as_system_on(OPENED)
         )
 
-    assert board.compute_account_summary(coop.books, day, day)["closing"] == 970_00
+    assert board.compute_account_summary(coop.books, day, day)["closing"] == 970_00  # 1,000 of rent less 30 of tax
