@@ -64,7 +64,9 @@ def explain_database_error(error: BaseException) -> str:
 
     if re.search(r"too many (clients|connections)|connection slots", str(cause)):
         return DATABASE_BUSY
-    return REJECTED if not code and REJECTION.search(str(cause)) else UNREACHABLE
+    if not code and REJECTION.search(str(cause)):
+        return REJECTED
+    return UNREACHABLE
 
 
 def explain_storage_error(error: StorageUnavailable) -> str:
@@ -98,8 +100,10 @@ def describe_unexpected_error(fault: Exception) -> str:
     """Describe a program bug by exception type and source line, omitting the message, which may quote data."""
     package = Path(__file__).parents[1]
     frames = traceback.extract_tb(fault.__traceback__)
-    last_own_frame = [frame for frame in frames if Path(frame.filename).is_relative_to(package)][-1]
-    location = f"{type(fault).__name__}, {Path(last_own_frame.filename).relative_to(package)}:{last_own_frame.lineno}"
+    own_frames = [frame for frame in frames if Path(frame.filename).is_relative_to(package)]
+    last_own_frame = own_frames[-1]
+    file_name = Path(last_own_frame.filename).relative_to(package)
+    location = f"{type(fault).__name__}, {file_name}:{last_own_frame.lineno}"
     return (
         f"发生意外错误（{location}），命令未完成。请运行 mulin check，并将此信息告知运维人员。\n"
         "The command stopped on an unexpected error. Run `mulin check`; MULIN_TRACEBACK=1 shows the details."
@@ -111,7 +115,8 @@ def redact_secrets(text: str, arguments: Iterable[str] = ()) -> str:
     sources = " ".join([*arguments, os.environ.get("DATABASE_URL", ""), os.environ.get("MULIN_MIGRATE_URL", "")])
     secrets = {os.environ.get(name, "") for name in ("MULIN_SECRET_KEY", "MULIN_S3_SECRET_KEY", "MULIN_ROBOT_URL")}
     for pattern in PASSWORDS:
-        secrets |= {spelling for match in pattern.finditer(sources) for spelling in (match[2], unquote(match[2]))}
+        for _lead_in, password in pattern.findall(sources):
+            secrets |= {password, unquote(password)}
         text = pattern.sub(r"\1…", text)
 
     for secret in secrets:

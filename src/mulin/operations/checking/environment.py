@@ -84,6 +84,7 @@ KNOWN_VARIABLES = frozenset(
 MIN_KEY_LENGTH = 50
 MIN_DISTINCT_CHARACTERS = 12
 OLDEST_PYTHON = (3, 11)
+OLDEST_SQLITE = (3, 35)
 # Covered by Mulin's own findings, or irrelevant: the site is one host and not on a browser's preload list.
 IGNORED_DJANGO_CHECKS = frozenset(f"security.W{n:03}" for n in (4, 5, 8, 9, 10, 16, 18, 20, 21))
 
@@ -121,11 +122,9 @@ def _check_production_mode() -> Iterator[Finding]:
 
 
 def _check_secret_key(key: str, name: str) -> Iterator[Finding]:
-    if (
-        len(key) < MIN_KEY_LENGTH
-        or len(set(key)) < MIN_DISTINCT_CHARACTERS
-        or key.startswith(("only-for-the-demo", "django-insec"))
-    ):
+    is_simple = len(key) < MIN_KEY_LENGTH or len(set(key)) < MIN_DISTINCT_CHARACTERS
+    is_placeholder = key.startswith(("only-for-the-demo", "django-insec"))
+    if is_simple or is_placeholder:
         command = "python3 -c 'import secrets; print(secrets.token_urlsafe(64))'"
         yield Finding(
             UNSAFE, "key", f"{name} 太短或太简单，会危及回执和登录的安全。",
@@ -235,7 +234,7 @@ def _check_software_versions() -> Iterator[Finding]:
             UNSAFE, "python", "Python 版本过低。", "This Python is too old.", "请用 3.11 以上。", "Use 3.11 or newer."
         )
     uses_sqlite = settings.DATABASES["default"]["ENGINE"].endswith("sqlite3")
-    if uses_sqlite and sqlite3.sqlite_version_info < (3, 35):
+    if uses_sqlite and sqlite3.sqlite_version_info < OLDEST_SQLITE:
         yield Finding(
             UNSAFE, "sqlite", f"SQLite {sqlite3.sqlite_version} 过旧。", f"SQLite {sqlite3.sqlite_version} is too old.",
             "请用 3.35 以上（Debian 12 自带版本即可）。", "Use 3.35 or newer, as in Debian 12.",

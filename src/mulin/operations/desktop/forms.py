@@ -28,7 +28,8 @@ class CreateForm(forms.Form):
     def clean_name(self) -> str:
         """Require a name that says which of them it is, because that cannot be changed afterwards."""
         name = "".join(self.cleaned_data["name"].split())
-        if parse_community_name(name)[1] is None and not name.endswith(SUBDISTRICT_ENDINGS):
+        _community_name, community_kind = parse_community_name(name)
+        if community_kind is None and not name.endswith(SUBDISTRICT_ENDINGS):
             raise forms.ValidationError(_("无法判断是社区、村还是街道。请填写全称，以“社区”“村委会”或“街道”结尾。"))
         return name
 
@@ -48,7 +49,9 @@ def list_attached_backups() -> list[tuple[str, str]]:
 def _choose_language(bilingual: str) -> str:
     """Return the visitor's half of a message that has a Chinese line and an English one."""
     chinese, _newline, english = bilingual.partition("\n")
-    return english if english and get_language() == "en" else chinese
+    if english and get_language() == "en":
+        return english
+    return chinese
 
 
 class RestoreForm(forms.Form):
@@ -75,7 +78,9 @@ class RestoreForm(forms.Form):
             return
 
         self.fields["backup"].choices = backups  # type: ignore[attr-defined]
-        self.fields["backup"].initial = backups[0][0] if len(backups) == 1 else None
+        if len(backups) == 1:
+            only_folder, _label = backups[0]
+            self.fields["backup"].initial = only_folder
         self.fields["backup"].required = not self.data.get("folder")
         self.fields["folder"].required = False
         self.fields["folder"].label = _("或输入文件夹路径")

@@ -24,7 +24,8 @@ def set_sharing(*, shared: bool) -> None:
     from mulin.operations.serving import one_process  # Django is set up by now
 
     if shared != is_shared():
-        settings_file.update_settings_file(settings_file.get_settings_path(), {VARIABLE: str(int(shared))})
+        value = "1" if shared else "0"
+        settings_file.update_settings_file(settings_file.get_settings_path(), {VARIABLE: value})
         one_process.stop_server_soon()
 
 
@@ -33,10 +34,13 @@ def list_network_hosts() -> list[str]:
     name = socket.gethostname().lower()
     addresses = []
     with suppress(OSError, UnicodeError):
-        addresses = [ip_address(address) for address in socket.gethostbyname_ex(name)[2]]
+        _name, _aliases, address_texts = socket.gethostbyname_ex(name)
+        addresses = [ip_address(text) for text in address_texts]
 
     hosts = [str(address) for address in addresses if address.is_private and not address.is_loopback]
-    return [*hosts, name] if re.fullmatch("[a-z0-9-]+", name) else hosts
+    if re.fullmatch("[a-z0-9-]+", name):
+        hosts.append(name)
+    return hosts
 
 
 def apply_sharing(bind: str) -> str:
@@ -45,4 +49,5 @@ def apply_sharing(bind: str) -> str:
         return bind
 
     os.environ["MULIN_HOSTS"] = ",".join([os.environ.get("MULIN_HOSTS", ""), *list_network_hosts()])
-    return f"{ALL_INTERFACES}:{bind.rpartition(':')[2]}"
+    _host, _colon, port = bind.rpartition(":")
+    return f"{ALL_INTERFACES}:{port}"

@@ -25,6 +25,11 @@ if TYPE_CHECKING:
     from mulin.core.places.models import Place
     from mulin.core.spreadsheet import Sheet
 
+PROGRESS_BAR_WIDTH = 30
+ROWS_PER_REDRAW = 100
+MAX_PRINTED_PROBLEMS = 50
+MAX_LISTED_IMPORTS = 20
+
 
 def add_list_import_parsers(commands: Any) -> None:
     """Add a `mulin import` subcommand for each type of list, and `mulin import undo`."""
@@ -82,10 +87,10 @@ def add_answer_options(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def _print_progress_bar(done: int, of: int) -> None:
-    if sys.stderr.isatty() and (done == of or done % 100 == 0):
-        filled = 30 * done // max(of, 1)
-        sys.stderr.write(f"\r{'█' * filled}{'░' * (30 - filled)} {done}/{of} ")
+def _print_progress_bar(done: int, total: int) -> None:
+    if sys.stderr.isatty() and (done == total or done % ROWS_PER_REDRAW == 0):
+        filled = PROGRESS_BAR_WIDTH * done // max(total, 1)
+        sys.stderr.write(f"\r{'█' * filled}{'░' * (PROGRESS_BAR_WIDTH - filled)} {done}/{total} ")
         sys.stderr.flush()
 
 
@@ -124,13 +129,15 @@ def _resolve_column_mapping(
             continue
         if column not in head:
             raise BadTable(f"未找到“{column}”列。文件中的列：{'、'.join(filter(None, head))}")
-        mapping = {
-            code: index for code, index in mapping.items() if head[index] != column or code not in remembered.columns
-        }
+
+        # A field that had this column only by a remembered choice gives it up.
+        displaced = {code for code, index in mapping.items() if head[index] == column and code in remembered.columns}
+        mapping = {code: index for code, index in mapping.items() if code not in displaced}
         mapping[field_code] = head.index(column)
 
     for field_code, columns in find_ambiguous_fields(fields, head).items():
-        if field_code not in {*mapping, *remembered.columns} and f"{field_code}=" not in args.map:
+        is_decided = field_code in mapping or field_code in remembered.columns or f"{field_code}=" in args.map
+        if not is_decided:
             raise BadTable(
                 f"有几列都可能是“{field_code}”：{'、'.join(columns)}。请用 --map '{field_code}={columns[0]}' 指明。"
             )
@@ -208,9 +215,11 @@ def _import_list_file(args: argparse.Namespace) -> int:
     if not args.file.is_file():
         raise BadTable(f"文件不存在：{args.file}")
 
-    community = list_communities().filter(code=args.community).first() if args.community else None
-    if args.community and community is None:
-        raise BadTable(f"未找到代号为 {args.community} 的社区（村）。")
+    community = None
+    if args.community:
+        community = list_communities().filter(code=args.community).first()
+        if community is None:
+            raise BadTable(f"未找到代号为 {args.community} 的社区（村）。")
 
     data = convert_to_spreadsheet(args.file.read_bytes(), most_bytes=ALL_BYTES)
     original_sheet = read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES)
@@ -262,7 +271,8 @@ def _import_list_file(args: argparse.Namespace) -> int:
     build_rejects_file = partial(
         rejected_rows.build_rejected_rows_file, data, original_sheet, choices=choices, quantities=quantities
     )
-    return _print_import_result(args, plan, import_record, partial(_write_errors_file, args, plan, build_rejects_file))
+    write_errors = partial(_write_errors_file, args, plan, build_rejects_file)
+    return _print_import_result(args, plan, import_record, write_errors)
 
 
 def _print_import_result(
@@ -270,7 +280,7 @@ def _print_import_result(
 ) -> int:
     """Print the result of an import and return the exit status."""
     sys.stdout.writelines(f"{note}\n" for note in plan.notes)
-    for problem in plan.problems[:50]:
+    for problem in plan.problems[:MAX_PRINTED_PROBLEMS]:
         sys.stdout.write(f"第 {problem.line} 行 {problem.column}：{problem.what}\n")
 
     if plan.problems and args.errors:
@@ -318,7 +328,7 @@ def run_undo_import_command(args: argparse.Namespace) -> int:
     from mulin.core.refusals import Refusal
 
     if args.which is None:
-        for recent_import in Import.objects.order_by("-at")[:20]:
+        for recent_import in Import.objects.order_by("-at")[:MAX_LISTED_IMPORTS]:
             local_time = timezone.localtime(recent_import.at)
             figures = f"新增 {recent_import.new}，更新 {recent_import.changed}，{recent_import.get_state_display()}"
             sys.stdout.write(f"{recent_import.uuid}  {local_time:%Y-%m-%d %H:%M}  {recent_import}：{figures}\n")

@@ -11,6 +11,7 @@ from mulin.core.imports.remembered_choices import RememberedChoices
 from mulin.core.imports.value_descriptions import ParsedPreview
 from mulin.core.spreadsheet import BadTable
 
+MAX_CELL_LENGTH = 60  # characters of a cell that are printed
 ORIGIN_NOTES = {
     AnswerOrigin.GIVEN: "",
     AnswerOrigin.PRESELECTED: "",
@@ -22,23 +23,31 @@ ORIGIN_NOTES = {
 
 def parse_answer_options(options: Sequence[str]) -> dict[str, str]:
     """Parse `--answer KEY=VALUE` options into a dict."""
+    answers = {}
     for option in options:
-        if "=" not in option:
+        key, equals, value = option.rpartition("=")
+        if not equals:
             raise BadTable(f"--answer 要写成 问题=回答，不是“{option}”。")
-    return {key: value for key, _equals, value in (option.rpartition("=") for option in options)}
+        answers[key] = value
+    return answers
 
 
 def parse_measurement_unit_options(units: Sequence[str]) -> dict[str, str]:
     """Parse `--unit` options (units of measurement) into answers, keyed by the alias of each one's question."""
-    return {f"unit:{'money' if unit in parsing.MONEY_UNITS else 'area'}": unit for unit in units}
+    answers = {}
+    for unit in units:
+        measure = "money" if unit in parsing.MONEY_UNITS else "area"
+        answers[f"unit:{measure}"] = unit
+    return answers
 
 
 def _needs_explicit_answer(asked_question: AskedQuestion) -> bool:
     """Return whether a question needs `--answer`; with no preview, a remembered answer cannot override a default."""
-    return not asked_question.answer or (
-        asked_question.origin is AnswerOrigin.REMEMBERED
-        and asked_question.question.default not in {"", asked_question.answer}
-    )
+    if not asked_question.answer:
+        return True
+
+    overrides_default = asked_question.question.default not in {"", asked_question.answer}
+    return asked_question.origin is AnswerOrigin.REMEMBERED and overrides_default
 
 
 def validate_given_answers(draft: ImportDraft, typed_answers: Mapping[str, str], *, other_sheets: bool = False) -> None:
@@ -49,16 +58,20 @@ def validate_given_answers(draft: ImportDraft, typed_answers: Mapping[str, str],
             if not question.find_choice(value):
                 raise BadTable(f"“{key}”不能回答“{value}”；可以写：{'、'.join(dict(question.choices))}")
         elif not (draft.open_questions or other_sheets):  # these may still lead to this one
-            raise BadTable(f"这份表没有“{key}”这个问题。问到的有：{'、'.join(draft.asked_questions) or '无'}")
+            question_keys = "、".join(draft.asked_questions) or "无"
+            raise BadTable(f"这份表没有“{key}”这个问题。问到的有：{question_keys}")
 
 
 def describe_remembered_columns(last: RememberedChoices, head: tuple[str, ...]) -> Iterator[str]:
     """Yield a line naming the column choices reused from an earlier import, if there are any."""
-    if last.columns:
-        choices_text = "，".join(
-            f"{field_code}={'不读' if index is None else head[index]}" for field_code, index in last.columns.items()
-        )
-        yield f"沿用上次导入同类表格的设置：{choices_text}。如不沿用，请加 --afresh。"
+    if not last.columns:
+        return
+
+    choices = []
+    for field_code, index in last.columns.items():
+        heading = "不读" if index is None else head[index]
+        choices.append(f"{field_code}={heading}")
+    yield f"沿用上次导入同类表格的设置：{'，'.join(choices)}。如不沿用，请加 --afresh。"
 
 
 def describe_import_questions(draft: ImportDraft) -> Iterator[str]:
@@ -87,7 +100,11 @@ def require_all_answered(draft: ImportDraft) -> None:
 def describe_parsed_values(readings: ParsedPreview) -> Iterator[str]:
     """Yield how the first rows' cells were interpreted, and each numeric column's total, minimum and maximum."""
     for number, cells in readings.rows:
-        cell_texts = [f"{cell.label} {' '.join(cell.text[:60].split())} → {cell.value}" for cell in cells if cell.value]
+        cell_texts = []
+        for cell in cells:
+            if cell.value:
+                typed_text = " ".join(cell.text[:MAX_CELL_LENGTH].split())
+                cell_texts.append(f"{cell.label} {typed_text} → {cell.value}")
         if cell_texts:
             yield f"第 {number} 行读作：{'；'.join(cell_texts)}"
 

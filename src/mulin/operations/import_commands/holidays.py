@@ -33,11 +33,17 @@ def run_import_holidays_command(args: argparse.Namespace) -> int:
         year, days, source = holiday_file.parse_holiday_file(content)
 
         stored_days = {stored_day.day: stored_day for stored_day in calendar.list_calendar_days(year)}
-        differing_days = [day for day in days if day.day not in stored_days or stored_days[day.day].works != day.works]
-        local_days = [
-            day for day in differing_days if day.day in stored_days and stored_days[day.day].set_by != SYSTEM.ref
-        ]
-        new_days = [day for day in differing_days if day not in local_days]
+        new_days = []
+        local_days = []  # staff have set these differently
+        for day in days:
+            stored_day = stored_days.get(day.day)
+            if stored_day and stored_day.works == day.works:
+                continue
+            if stored_day and stored_day.set_by != SYSTEM.ref:
+                local_days.append(day)
+            else:
+                new_days.append(day)
+
         if new_days and not args.dry_run:
             calendar.record_calendar_days(year=year, days=new_days, source=source, by=SYSTEM, now=timezone.now())
     except (OSError, Refusal) as error:

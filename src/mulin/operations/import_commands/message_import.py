@@ -37,6 +37,7 @@ class MessageImportResult:
     read: int = 0
     new: int = 0
     known: int = 0
+    # Each rejected row's line number, its reasons, and its cells by heading.
     rejected: list[tuple[int, str, Mapping[str, str]]] = field(default_factory=list)
     unread: list[str] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
@@ -57,7 +58,8 @@ def resolve_message_columns(
     field_codes = {import_field.code for import_field in VOICES}
     headings = "、".join(filter(None, head))
     names = [name.strip().lower() for name in head]
-    mapping = (last or remembered_choices.RememberedChoices()).choose_columns(VOICES, head)
+    remembered = last or remembered_choices.RememberedChoices()
+    mapping = remembered.choose_columns(VOICES, head)
     for field_code, name in chosen.items():
         if field_code not in field_codes:
             raise BadTable(f"字段“{field_code}”不存在，可选：{'、'.join(sorted(field_codes))}")
@@ -66,6 +68,7 @@ def resolve_message_columns(
         if name.strip().lower() not in names:
             raise BadTable(f"未找到“{name}”列。文件中的列：{headings}")
         column = names.index(name.strip().lower())
+        # Other fields give up this column, unless they were chosen too.
         mapping = {code: index for code, index in mapping.items() if index != column or code in chosen}
         mapping[field_code] = column
 
@@ -144,7 +147,9 @@ def import_messages_file(
     rows_to_check = table if dry else table.slice_rows(0, FIRST_ROWS)
     plan = kind.make(by=by, now=now, community=place).check(rows_to_check, mapping)
     readings = build_parsed_preview(kind.code, draft, plan)
-    outcome.notes += console.describe_parsed_values(readings if dry else replace(readings, figures=[]))
+    if not dry:
+        readings = replace(readings, figures=[])  # totals of the first rows alone would mislead
+    outcome.notes += console.describe_parsed_values(readings)
     if dry:
         _add_batch_result(outcome, plan, table)
         return outcome
@@ -173,9 +178,8 @@ def _add_batch_result(outcome: MessageImportResult, plan: ImportPlan, batch: She
     outcome.known += plan.same
     reasons_by_line: dict[int, list[str]] = {}
     for problem in plan.problems:
-        reasons_by_line.setdefault(problem.line, []).append(
-            f"{problem.column}：{problem.what}" if problem.column else problem.what
-        )
+        reason = f"{problem.column}：{problem.what}" if problem.column else problem.what
+        reasons_by_line.setdefault(problem.line, []).append(reason)
 
     for line in batch.lines:
         if line.number in reasons_by_line:

@@ -11,6 +11,8 @@ from mulin.operations.django_setup import prepare
 from mulin.operations.import_commands import command as list_imports
 from mulin.operations.import_commands import holidays, sheet_options, streets
 
+MAX_PRINTED_REJECTS = 20
+
 
 def add_import_parser(commands: Any) -> None:
     """Add `mulin import` with all its subcommands."""
@@ -54,10 +56,12 @@ def run_import_messages_command(args: argparse.Namespace) -> int:
         sys.stdout.write("社区不存在，请先创建街道和社区（mulin demo，或导入楼栋房屋）。\n")
         return 2
 
+    chosen_columns = {}
+    for option in args.map:
+        field_code, _equals, column = option.partition("=")
+        chosen_columns[field_code] = column
+
     try:
-        chosen_columns = {
-            field_code: column for field_code, _equals, column in (option.partition("=") for option in args.map)
-        }
         outcome = message_import.import_messages_file(
             args.file,
             place=place,
@@ -84,7 +88,7 @@ def run_import_messages_command(args: argparse.Namespace) -> int:
         sys.stdout.write(f"{note}\n")
     if outcome.unread:
         sys.stdout.write(f"未读取的列：{'、'.join(outcome.unread)}\n")
-    for line, reason, _cells in outcome.rejected[:20]:
+    for line, reason, _cells in outcome.rejected[:MAX_PRINTED_REJECTS]:
         sys.stdout.write(f"  第 {line} 行：{reason}\n")
     if outcome.rejected and args.rejects:
         message_import.write_rejects_file(args.rejects, outcome)

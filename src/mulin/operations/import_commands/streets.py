@@ -94,7 +94,8 @@ def _create_initial_street(args: argparse.Namespace, now: datetime) -> Any:
     from mulin.core.places.models import Kind
     from mulin.core.practices.actions import disable_optional_features, switch_feature
 
-    name = args.name or args.file.name.partition(".")[0]
+    file_stem, _dot, _extensions = args.file.name.partition(".")
+    name = args.name or file_stem
     street = add_place(parent=None, kind=Kind.STREET, code=args.code, name=name, by=SYSTEM, now=now)
     add_place(parent=street, kind=Kind.COMMUNITY, code=f"{args.code}A", name=f"{name}社区", by=SYSTEM, now=now)
     disable_optional_features(street=street, now=now)
@@ -139,7 +140,7 @@ def _import_buildings(features: list[Any], now: datetime) -> int:
                 kind=Kind.BUILDING,
                 code=code,
                 path=f"{community.path}{code}/",
-                name=name[:80],
+                name=name[:80],  # the column's length
                 lat_e7=feature.lat7,
                 lon_e7=feature.lon7,
             )
@@ -166,6 +167,7 @@ def _import_facilities(features: list[Any], source: str, now: datetime) -> int:
             continue
 
         community = _find_nearest_community(communities, feature.lon7, feature.lat7)
+        # Texts from the map are cut to the lengths of their columns.
         facilities_by_path[community.path].append(
             Facility(
                 need=need,

@@ -45,15 +45,22 @@ def parse_site_address(typed: str) -> SiteAddress:
     except ValueError:
         ip = None
 
-    is_mistyped = ip.is_unspecified if ip else (host.replace(".", "").isdecimal() or host[0] in "*.")
+    if ip:
+        is_mistyped = ip.is_unspecified
+    else:
+        is_broken_ip = host.replace(".", "").isdecimal()
+        is_mistyped = is_broken_ip or host.startswith(("*", "."))
     if is_mistyped or port == 0 or parts.scheme not in {"", "http", "https"} or "@" in text:
         raise _build_address_error(typed)
 
     is_local = address_parsing.is_private_host(host)
-    if parts.scheme == "https" or not (parts.scheme or is_local):
+    defaults_to_https = not parts.scheme and not is_local
+    if parts.scheme == "https" or defaults_to_https:
         port_suffix = "" if port in {None, 443} else f":{port}"
         backend_port = PORT + 1 if port == PORT else PORT  # the proxy needs the typed port for itself
-        return SiteAddress(f"https://{host}{port_suffix}", f"127.0.0.1:{backend_port}", is_local or ip is not None)
+        return SiteAddress(
+            origin=f"https://{host}{port_suffix}", bind=f"127.0.0.1:{backend_port}", private=is_local or ip is not None
+        )
 
     if ip:
         listen_host = host
@@ -61,7 +68,8 @@ def parse_site_address(typed: str) -> SiteAddress:
         listen_host = "127.0.0.1"
     else:
         listen_host = "0.0.0.0"  # noqa: S104 - a name of the network
-    return SiteAddress(f"http://{host}:{port or PORT}", f"{listen_host}:{port or PORT}", is_local)
+    port = port or PORT
+    return SiteAddress(origin=f"http://{host}:{port}", bind=f"{listen_host}:{port}", private=is_local)
 
 
 def _build_address_error(typed: str) -> NotReady:

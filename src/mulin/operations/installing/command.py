@@ -88,20 +88,21 @@ def _prompt_operator(question: str) -> str:
 
 def _merge_settings(args: argparse.Namespace, path: Path, stored_settings: dict[str, str]) -> dict[str, str]:
     """Merge the settings: command options override the environment, which overrides the file."""
-    setting_prefixes = ("MULIN_", "DATABASE_URL")
-    values = stored_settings | {
-        key: text for key, text in os.environ.items() if key.startswith(setting_prefixes) and text
+    from_environment = {
+        key: text for key, text in os.environ.items() if key.startswith(("MULIN_", "DATABASE_URL")) and text
     }
-    values = {key: text for key, text in values.items() if not key.startswith(UNSAVED_VARIABLES)}
+    merged = stored_settings | from_environment
+    values = {key: text for key, text in merged.items() if not key.startswith(UNSAVED_VARIABLES)}
     if values.setdefault("MULIN_MODE", "production") != "production":
         raise NotReady("mulin init 用于正式安装，请先取消设置 MULIN_MODE。 Unset MULIN_MODE first.")
 
     data_folder = operating_system.get_data_folder()
     default_home = path.parent if path.parent.name == ".mulin" else data_folder
     home = Path(args.home or values.get("MULIN_HOME") or default_home)
-    if Path(stored_settings.get("MULIN_HOME") or home).resolve() != home.resolve():
+    stored_home = stored_settings.get("MULIN_HOME")
+    if stored_home and Path(stored_home).resolve() != home.resolve():
         raise NotReady(
-            f"{path} 是 {stored_settings['MULIN_HOME']} 的设置文件。如需另行安装，请用 --settings 指定新文件。\n"
+            f"{path} 是 {stored_home} 的设置文件。如需另行安装，请用 --settings 指定新文件。\n"
             "These settings belong to another folder. For a second installation name a new file with --settings."
         )
 
@@ -111,7 +112,7 @@ def _merge_settings(args: argparse.Namespace, path: Path, stored_settings: dict[
         # The former hosts stay, so that printed addresses remain valid.
         hosts = [address.origin, *address_parsing.split_setting_list(values.get("MULIN_HOSTS", ""))]
         values["MULIN_HOSTS"] = ",".join(dict.fromkeys(hosts))
-        values["MULIN_HTTPS"] = str(int(address.https))
+        values["MULIN_HTTPS"] = "1" if address.https else "0"
         values["MULIN_BIND"] = os.environ.get("MULIN_BIND") or address.bind
 
     if args.bind:
@@ -145,7 +146,8 @@ def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, st
         existing_name, _code = existing_street
         if args.street:
             typed_name = clean_place_name(args.street)
-            if existing_name not in {typed_name, parse_community_name(typed_name)[0]}:
+            community_name, _kind = parse_community_name(typed_name)
+            if existing_name not in {typed_name, community_name}:
                 raise NotReady(f"此处已安装{existing_name}，未作改动。 Another sub-district is installed here.")
         return existing_street
 
@@ -155,7 +157,8 @@ def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, st
         raise NotReady(NO_NAME)
 
     name = clean_place_name(args.street)
-    short_name = parse_community_name(name)[0].removesuffix("办事处")
+    community_name, _kind = parse_community_name(name)
+    short_name = community_name.removesuffix("办事处")
     return name, clean_place_code(Kind.STREET, args.code or suggest_place_code(short_name))
 
 
@@ -170,7 +173,10 @@ def _create_tables() -> None:
     sys.stderr.write("正在建表…… Creating the tables.\n")
     if connection.vendor == "sqlite":
         migrate_database()
-    elif subprocess.run([sys.executable, "-m", "mulin", "migrate"], check=False).returncode:  # as the tables' owner
+        return
+
+    migration = subprocess.run([sys.executable, "-m", "mulin", "migrate"], check=False)  # as the tables' owner
+    if migration.returncode:
         raise NotReady("建表失败，请排除问题后重新运行 mulin init。 The tables were not made; run `mulin init` again.")
 
 

@@ -53,7 +53,8 @@ def create_first_admin(request: Request) -> HttpResponse:
 
     macs = request.session.get(SESSION_KEY, [])
     now = timezone.now()
-    form = FirstAdminForm(request.POST or None) if macs and is_first_admin_link_valid(macs, now=now) else None
+    is_link_valid = bool(macs) and is_first_admin_link_valid(macs, now=now)
+    form = FirstAdminForm(request.POST or None) if is_link_valid else None
     if form is not None and form.is_valid():
         cleaned_data = form.cleaned_data
         with refusal_as_form_error(form), transaction.atomic():
