@@ -20,6 +20,7 @@ from mulin.engines.typeset.fonts import SANS
 EM = 1000
 ASCENT = 880
 DESCENT = -120
+# The first and last code point of each range that the typeface covers.
 BLOCKS = ((0x20, 0x7E), (0xA0, 0x17F), (0x2010, 0x2027), (0x2030, 0x205E), (0x2100, 0x27BF), (0x3000, 0x9FFF))
 BLOCKS += ((0xFF01, 0xFF5E), (0xFFE0, 0xFFE6), (0x20BB7, 0x20BB7))  # full-width forms, and the 𠮷 of some names
 SOURCE = Path(__file__)
@@ -35,12 +36,15 @@ def _draw_box(width: int) -> object:
     return pen.glyph()
 
 
+def _get_width(code_point: int) -> int:
+    # Wide, full-width or of ambiguous width; the accented Latin letters below U+2000 stay narrow.
+    is_wide = code_point > 0x2000 and unicodedata.east_asian_width(chr(code_point)) in "WFA"
+    return EM if is_wide else EM // 2
+
+
 def _write_font(path: Path) -> None:
     names = {code_point: f"u{code_point:05X}" for first, last in BLOCKS for code_point in range(first, last + 1)}
-    widths = {".notdef": EM} | {
-        name: EM if code_point > 0x2000 and unicodedata.east_asian_width(chr(code_point)) in "WFA" else EM // 2
-        for code_point, name in names.items()
-    }
+    widths = {".notdef": EM} | {name: _get_width(code_point) for code_point, name in names.items()}
     boxes = {width: _draw_box(width) for width in (EM, EM // 2)}
 
     font = FontBuilder(EM, isTTF=True)

@@ -23,10 +23,11 @@ NOON = datetime(2026, 3, 2, 4, 0, tzinfo=UTC)  # a Monday, 12:00 in Shanghai
 
 
 def _create_place(kind: str, code: str, name: str, parent: Place | None, **more: object) -> Place:
+    parent_path = parent.path if parent else ""
     return Place.objects.create(
         kind=kind,
         code=code,
-        path=f"{parent.path if parent else ''}{code}/",
+        path=f"{parent_path}{code}/",
         name=name,
         name_key=build_name_key(name),
         parent=parent,
@@ -71,6 +72,7 @@ class World:
 
 
 def _create_viewer(name: str, role: str | None, place: Place, group: Group | None) -> Viewer:
+    """Create a member of staff with the role or, without a role, a unit's login."""
     login = Login.objects.create(
         username=name,
         display_name=name,
@@ -79,11 +81,13 @@ def _create_viewer(name: str, role: str | None, place: Place, group: Group | Non
         created_at=NOON,
         password="!",
     )
+    groups = {str(group.uuid)} if group else set()
+    verbs = ROLES[role].verbs if role else ()
     return Viewer(
         ref=f"login:{login.uuid}",
         name=name,
-        groups=frozenset({str(group.uuid)} if group else ()),
-        grants=tuple(Grant(verb, place.path) for verb in ROLES[role].verbs) if role else (),
+        groups=frozenset(groups),
+        grants=tuple(Grant(verb, place.path) for verb in verbs),
     )
 
 

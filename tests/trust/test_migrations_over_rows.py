@@ -12,6 +12,7 @@ from django.db.migrations.loader import MigrationLoader
 from tests import schema_dump
 from tests.project.homes import new_home
 
+# Runs in a new installation; STAY is put in front of it and lists the migrations to go back to.
 BACK_AND_FORTH = """
 import json
 from django.apps import apps
@@ -21,23 +22,33 @@ from django.db.migrations.executor import MigrationExecutor
 from mulin.core.records import appendonly, checks
 from tests.project.homes import populate_town
 populate_town()
-tables = connection.introspection.table_names
-def counts():
+
+def count_rows_by_table():
     with connection.cursor() as cursor:
-        return {name: cursor.execute(f'SELECT COUNT(*) FROM "{name}"').fetchone()[0] for name in sorted(tables(cursor))}
-before, executor = counts(), MigrationExecutor(connection)
-first = [node for node in STAY if apps.get_app_config(node[0]).name.startswith("mulin.")]
-undone = {(step.app_label, step.name) for step, back in executor.migration_plan(first) if back}
-first = sorted(set(first) - undone)  # some first ones need later ones of other apps
+        names = sorted(connection.introspection.table_names(cursor))
+        return {name: cursor.execute(f'SELECT COUNT(*) FROM "{name}"').fetchone()[0] for name in names}
+
+counts_before = count_rows_by_table()
+executor = MigrationExecutor(connection)
+targets = [(app, name) for app, name in STAY if apps.get_app_config(app).name.startswith("mulin.")]
+undone = {(step.app_label, step.name) for step, is_backwards in executor.migration_plan(targets) if is_backwards}
+targets = sorted(set(targets) - undone)  # some first ones need later ones of other apps
+
 appendonly.remove_append_only_triggers()  # the locks of tables that go
-steps = executor.migration_plan(first)
-executor.migrate(first)
-early = counts()
+steps = executor.migration_plan(targets)
+executor.migrate(targets)
+counts_undone = count_rows_by_table()
+
 call_command("migrate", verbosity=0)
-after = counts()
-print(json.dumps([len(steps), {name: [number, early[name], after[name]] for name, number in before.items() if
-    name in early and name != "django_migrations"},
-    [str(one) for one in checks.run_integrity_checks()], appendonly.list_missing_triggers()]))
+counts_redone = count_rows_by_table()
+
+counts_by_table = {
+    name: [count, counts_undone[name], counts_redone[name]]
+    for name, count in counts_before.items()
+    if name in counts_undone and name != "django_migrations"
+}
+findings = [str(finding) for finding in checks.run_integrity_checks()]
+print(json.dumps([len(steps), counts_by_table, findings, appendonly.list_missing_triggers()]))
 """
 
 pytestmark = pytest.mark.django_db
@@ -48,13 +59,17 @@ def undo_and_redo_migrations(stay: list[tuple[str, str]], folder: Path) -> int:
     with new_home(folder) as home:
         schema_dump.create_home_tables(home.folder, home.url)
         output = home.ask(f"STAY = {stay}{BACK_AND_FORTH}")
-        steps, tables, findings, missing = json.loads(output.splitlines()[-1])
+        step_count, counts_by_table, findings, missing_triggers = json.loads(output.splitlines()[-1])
 
-    assert not {name: numbers for name, numbers in tables.items() if len(set(numbers)) > 1}
-    assert sum(numbers[0] > 0 for numbers in tables.values()) >= 20, "an empty database proves nothing"
-    assert (findings, missing) == ([], [])
+    changed_tables = {name: counts for name, counts in counts_by_table.items() if len(set(counts)) > 1}
+    filled_table_count = sum(before > 0 for before, _undone, _redone in counts_by_table.values())
 
-    return int(steps)
+    assert not changed_tables
+    assert filled_table_count >= 20, "an empty database proves nothing"
+    assert findings == []
+    assert missing_triggers == []
+
+    return int(step_count)
 
 
 def test_new_migrations_are_undone_and_done_again_over_rows(tmp_path: Path) -> None:
@@ -63,14 +78,20 @@ def test_new_migrations_are_undone_and_done_again_over_rows(tmp_path: Path) -> N
     The others cannot change. Django renders every model again for each migration that is planned after the undone
     one, and `voice` comes last.
     """
-    dumped = sorted(re.findall(r"""migrations" VALUES \(\d+, '(\w+)', '(\w+)'""", schema_dump.DUMP.read_text("utf-8")))
+    dump_text = schema_dump.DUMP.read_text("utf-8")
+    dumped = sorted(re.findall(r"""migrations" VALUES \(\d+, '(\w+)', '(\w+)'""", dump_text))
     last_change = max(name for app, name in dumped if app == "voice" and not name.endswith("reword_labels"))
-    dumped = [(app, name) for app, name in dumped if app != "voice" or name < last_change]
+    # The list is sorted, so each app ends up with its latest migration.
+    latest_kept_by_app = {app: name for app, name in dumped if app != "voice" or name < last_change}
 
-    assert undo_and_redo_migrations([*dict(dumped).items()], tmp_path) > 0
+    redone_count = undo_and_redo_migrations(list(latest_kept_by_app.items()), tmp_path)
+
+    assert redone_count > 0
 
 
 @pytest.mark.soak
 def test_every_later_migration_runs_over_rows(tmp_path: Path) -> None:
     first_migrations = [(app, name) for app, name in MigrationLoader(None).disk_migrations if name.startswith("0001")]
-    assert undo_and_redo_migrations(first_migrations, tmp_path) > 25
+    redone_count = undo_and_redo_migrations(first_migrations, tmp_path)
+
+    assert redone_count > 25

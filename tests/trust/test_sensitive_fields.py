@@ -41,18 +41,21 @@ DETAIL = "甲子二级"
 ETHNICITY = "珞巴族"
 HANDED = "乙丑补贴"
 WRONG_ROLES = ("steward", "accountant", "election", "callback", "deputy")
-QUERIES = ("", "?export=csv", "?export=xlsx", "?mark=disabled", "?mark.disabled=yes&export=csv", "?do=remove")
+QUERIES = ("?export=csv", "?export=xlsx", "?mark=disabled", "?mark.disabled=yes&export=csv", "?do=remove")
+GZIP_MAGIC = b"\x1f\x8b"
+POSTGRES_DUMP_MAGIC = b"PGDMP"
+ZIP_MAGIC = b"PK"
 
 
 def list_unpacked_contents(data: bytes) -> Iterator[bytes]:
     """The bytes, and whatever is packed in them."""
     yield data
-    if data.startswith(b"\x1f\x8b"):
+    if data.startswith(GZIP_MAGIC):
         yield from list_unpacked_contents(gzip.decompress(data))
-    elif data.startswith(b"PGDMP"):
+    elif data.startswith(POSTGRES_DUMP_MAGIC):
         command = [locate_postgres_tool("pg_restore"), "--file=-"]
         yield subprocess.run(command, input=data, capture_output=True, check=True).stdout
-    elif data.startswith(b"PK"):
+    elif data.startswith(ZIP_MAGIC):
         with zipfile.ZipFile(io.BytesIO(data)) as archive:
             for name in archive.namelist():
                 yield from list_unpacked_contents(archive.read(name))
@@ -79,6 +82,7 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
     Mark.objects.filter(pk=mark.pk).update(value=DETAIL, check_due_on=now.date() - timedelta(days=1))
     log_data_handover([wu], recipient="区残联", purpose=HANDED, columns=["姓名"], viewer=world.worker, now=now)
 
+    # A document is not typeset; the data that would go into it is searched instead.
     printed_texts: list[str] = []
 
     def keep_words(name: str, data: object, **_options: object) -> None:
@@ -106,7 +110,7 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
             page = browser.get(address)
             pages.append(page)
             if page.status_code == 200 and address.startswith(("/desk/people/", "/desk/buildings/")):
-                pages += [browser.get(address + query) for query in QUERIES[1:]]
+                pages += [browser.get(address + query) for query in QUERIES]
 
         for words in (number, DETAIL, "低保", ETHNICITY):
             for address in ("/desk/people/", "/search/"):
@@ -116,10 +120,11 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
         contents.append(" ".join(printed_texts).encode())
         return {secret for secret in secrets if any(secret.encode() in content for content in contents)}
 
-    assert find_secrets(sign_in_with_role("worker", world.gh)) >= secrets - {f",{ETHNICITY}"}, (
-        "the walk must be able to find them"
-    )
+    # Her own community's worker finds them.
+    worker_secrets = find_secrets(sign_in_with_role("worker", world.gh))
+    assert worker_secrets >= secrets - {f",{ETHNICITY}"}, "the walk must be able to find them"
 
+    # Nobody else does, and no look is logged.
     wrong_clients = {role: sign_in_with_role(role, world.street) for role in WRONG_ROLES}
     wrong_clients |= {
         "another community": sign_in_with_role("secretary", world.yx),
@@ -127,17 +132,20 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
         "her husband": Client(),
     }
     issued = access.issue_neighbour_card(roll["zhou"], by=SYSTEM, now=now)
-    assert (
-        wrong_clients["her husband"].post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code
-        == 302
-    )
+    response = wrong_clients["her husband"].post("/card/", {"number": issued.card.number, "pin": issued.pin})
+    assert response.status_code == 302
 
     look_count = Look.objects.filter(field__in=("identity", "marks", "ethnicity")).count()
-    assert {role: find_secrets(browser) for role, browser in wrong_clients.items()} == {
-        role: set() for role in wrong_clients
-    }
+    for role, browser in wrong_clients.items():
+        assert find_secrets(browser) == set(), role
     assert Look.objects.filter(field__in=("identity", "marks", "ethnicity")).count() == look_count
     assert "吴月娥" not in wrong_clients["steward"].get("/desk/people/?mark=disabled").text
+
+
+def encode_cell(value: object) -> bytes:
+    if isinstance(value, bytes | memoryview):
+        return bytes(value)
+    return str(value).encode()
 
 
 def dump_database() -> bytes:
@@ -145,11 +153,7 @@ def dump_database() -> bytes:
         cells = []
         for table in connection.introspection.table_names():
             cursor.execute(f'SELECT * FROM "{table}"')  # noqa: S608 - the database's own names
-            cells += [
-                bytes(value) if isinstance(value, bytes | memoryview) else str(value).encode()
-                for row in cursor.fetchall()
-                for value in row
-            ]
+            cells += [encode_cell(value) for row in cursor.fetchall() for value in row]
 
     return b"\n".join(cells)
 
@@ -167,6 +171,7 @@ def test_no_number_stands_in_clear_in_the_database_a_file_the_log_or_a_backup(
     imported_number = "99010119350308028X"
     refused_number = "990101195001010018"
 
+    # One number is typed in, shown, merged into another record and copied for its owner.
     worker.post(f"/desk/people/{roll['jiang'].uuid}/number/", {"number": typed_number}, follow=True)
     worker.post(f"/desk/people/{roll['jiang'].uuid}/number/show/")
     twin = actions.add_person(name="蒋宝林", place=world.door, by=SYSTEM, now=now)
@@ -174,34 +179,33 @@ def test_no_number_stands_in_clear_in_the_database_a_file_the_log_or_a_backup(
     copy_request = actions.create_data_request(person=twin, kind="copy", proof="identity", by=world.worker, now=now)
     actions.grant_copy_request(request=copy_request, by=world.worker, now=now)
 
+    # Another is imported, and a third stands in the wrong column of a refused row.
     actions.add_person(name="严阿娣", place=roll["shen91"].place, birth_year=1935, by=SYSTEM, now=now)
     rows = f"姓名,门牌,出生年份,身份证号,低保\n严阿娣,1-101,,{imported_number},是\n错一位,1-102,{refused_number},,\n"
-    import_url = worker.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", rows.encode())})[
-        "Location"
-    ]
+    upload_response = worker.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", rows.encode())})
+    import_url = upload_response["Location"]
     columns = {"mapped": "1", "name": "0", "door": "1", "birth_year": "2", "id_card": "3", "whose": "GH"}
     preview = worker.get(import_url, columns).content
     worker.post(import_url, columns)
     assert Person.objects.filter(name="严阿娣", marks__kind="dibao").exclude(identity_number=None).count() == 1
     assert IdentityNumber.objects.count() == 13
 
+    # Gather everything that was written, a backup included.
     creation.create_backup_set(BackupFolder(tmp_path / "backups"), BackupRetention(), now=now)
 
     files = [path for top in (tmp_path, Path(settings.MEDIA_ROOT)) for path in top.rglob("*") if path.is_file()]
     assert {".data", ".problems"} <= {path.suffix for path in files}
     contents = {"database": dump_database(), "log": caplog.text.encode(), "preview": preview}
     contents |= {str(path): b"\n".join(list_unpacked_contents(path.read_bytes())) for path in files}
-    assert any("严阿娣".encode() in content for name, content in contents.items() if "backups" in name), (
-        "the backup was read"
-    )
+    backup_contents = [content for name, content in contents.items() if "backups" in name]
+    assert any("严阿娣".encode() in content for content in backup_contents), "the backup was read"
 
-    numbers = [typed_number, imported_number, refused_number, *roll.numbers.values()]
-    assert [
-        (name, number) for name, content in contents.items() for number in numbers if number.encode() in content
-    ] == []
+    for number in (typed_number, imported_number, refused_number, *roll.numbers.values()):
+        leaking_sources = [name for name, content in contents.items() if number.encode() in content]
+        assert leaking_sources == [], number
 
 
-READ = """
+PRINT_NUMBERS_AND_MARK_COUNT = """
 from mulin.core.people import encryption
 from mulin.core.people.models import IdentityNumber, Mark
 rows = IdentityNumber.objects.filter(person__name__in=["陆阿根", "顾秀珍"])
@@ -223,4 +227,5 @@ def test_a_restore_brings_numbers_and_marks_back_but_not_those_deleted_since(
     new_backup = creation.create_backup_set(backup_folder, BackupRetention(), now=now)
     with new_home(tmp_path / "new") as home:
         home.succeeds("restore", str(old_backup.folder), "--keys", str(new_backup.keys), "--to-home", str(home.folder))
-        assert home.ask(READ) == "['990101194606300315'] 11"
+        # 陆阿根's number is back; 顾秀珍's and one mark stay deleted.
+        assert home.ask(PRINT_NUMBERS_AND_MARK_COUNT) == "['990101194606300315'] 11"
