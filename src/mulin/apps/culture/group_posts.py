@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from datetime import datetime
 
 from django.urls import reverse
@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture import policies
 from mulin.apps.culture.draw_posts import build_result_posts_for_group
-from mulin.apps.culture.models import Activity
+from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.apps.culture.rules import formatting
@@ -26,34 +26,36 @@ MOST_DATES = 4
 MOST_CODES = 120
 
 
+def _list_time_lines(occasions: Sequence[Occasion]) -> list[str]:
+    """Return a line for each of the first dates, with its room if the rooms differ, and how many more follow."""
+    shown_occasions = occasions[:MOST_DATES]
+    rooms = {occasion.where for occasion in occasions}
+    hours = {formatting.format_time_range(occasion.starts_at, occasion.ends_at) for occasion in occasions}
+
+    lines = []
+    if len(occasions) > 1 and len(hours) == 1 and len(rooms) == 1:
+        # State the hours once, so that each date fits one line of the picture.
+        lines.append(_("每次 %(hours)s") % {"hours": hours.pop()})
+        lines += [formatting.format_day_with_weekday(to_local_date(occasion.starts_at)) for occasion in shown_occasions]
+    else:
+        for occasion in shown_occasions:
+            location = occasion.where if len(rooms) > 1 else ""
+            lines.append(f"{formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at)} {location}")
+
+    if hidden_count := len(occasions) - len(shown_occasions):
+        lines.append(_("之后还有 %(n)s 次") % {"n": hidden_count})
+    return [line.strip() for line in lines]
+
+
 def _list_activity_date_lines(details: ActivityDetails) -> Iterator[tuple[str, str]]:
     """Yield the labelled lines for an activity's next dates, their rooms, and coming cancelled dates."""
     own_occasions = [slot.row for slot in details.slots if slot.activity == details.row]
     upcoming_occasions = [occasion for occasion in own_occasions if occasion.ends_at > details.now]
     live_occasions = [occasion for occasion in upcoming_occasions if not occasion.cancelled]
-    shown_occasions = live_occasions[:MOST_DATES]
     rooms = {occasion.where for occasion in live_occasions}
 
     if live_occasions:
-        time_lines = []
-        for occasion in shown_occasions:
-            location = occasion.where if len(rooms) > 1 else ""
-            time_lines.append(f"{formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at)} {location}")
-
-        hours = {formatting.format_time_range(occasion.starts_at, occasion.ends_at) for occasion in live_occasions}
-        # State the hours once, so that each date fits one line of the picture.
-        if len(live_occasions) > 1 and len(hours) == len(rooms) == 1:
-            time_lines = [
-                _("每次 %(hours)s") % {"hours": hours.pop()},
-                *(
-                    formatting.format_day_with_weekday(to_local_date(occasion.starts_at))
-                    for occasion in shown_occasions
-                ),
-            ]
-
-        if hidden_count := len(live_occasions) - len(shown_occasions):
-            time_lines.append(_("之后还有 %(n)s 次") % {"n": hidden_count})
-        yield _("时间"), "\n".join(line.strip() for line in time_lines)
+        yield _("时间"), "\n".join(_list_time_lines(live_occasions))
 
     if len(rooms) == 1 and live_occasions[0].where:
         yield _("地点"), live_occasions[0].where
@@ -88,21 +90,19 @@ def _describe_how_to_sign_up(details: ActivityDetails) -> str:
 def _build_activity_notice_chat_post(details: ActivityDetails) -> GroupPost:
     activity = details.row
     if not details.open:
-        text = (
-            _("本活动已取消。")
-            if activity.thread.state == "cancelled"
-            else _("本活动已结束。") + f"\n{activity.outcome}"
-        )
+        is_cancelled = activity.thread.state == "cancelled"
+        text = _("本活动已取消。") if is_cancelled else _("本活动已结束。") + f"\n{activity.outcome}"
         return GroupPost(
             kind=str(activity.traits.title), title=activity.title, text=shorten_text(text), call=_("查看详情")
         )
 
     facts = [*_list_activity_date_lines(details), (_("报名须知"), _describe_how_to_sign_up(details))]
     if activity.traits.signs_up or details.gaps:
-        online_instructions = _("扫码或点击链接，填写姓名、门牌和电话即可，无需邻里卡")
-        facts.append(
-            (_("报名方式"), online_instructions if has_public_address() else _("群内接龙、致电社区或到窗口报名"))
-        )
+        if has_public_address():
+            instructions = _("扫码或点击链接，填写姓名、门牌和电话即可，无需邻里卡")
+        else:
+            instructions = _("群内接龙、致电社区或到窗口报名")
+        facts.append((_("报名方式"), instructions))
     if activity.rain_plan:
         facts.append((_("雨天安排"), activity.rain_plan))
     if gap := sum(slot.gap for slot in details.gaps):

@@ -71,7 +71,9 @@ def _cancel_departing_person_sign_ups(work: DepartureContext) -> None:
             work.add_undo_note([sign_up.pk, sign_up.state, list(open_offer_ids)])
             SignUp.objects.filter(pk=sign_up.pk).update(state=State.GONE, untold=False)
             if sign_up.occasion:
-                leader = activity.leader or (activity.parent.leader if activity.parent else None)
+                leader = activity.leader
+                if leader is None and activity.parent:
+                    leader = activity.parent.leader
                 shift_text = f"“{activity.title}”：{format_spoken_time(sign_up.occasion.starts_at)}的场次"
                 text = f"{shift_text}有一名志愿者退出，需要补人。"
                 undo_text = f"{shift_text}，该志愿者仍会参加。"
@@ -123,20 +125,17 @@ def _report_restored_sign_up(
 ) -> None:
     """Tell the worker and the person if a restored sign-up differs from what it was before."""
     details = {"title": locked.activity.title}
+    missed_draw = former_state == State.ENTERED and sign_up.state not in (State.ENTERED, State.IN) and not sign_up.slips
     text = ""
     if sign_up.state == State.GONE:
         work.replaced.add(str(sign_up.uuid))
         work.add_warning(_("“%(title)s”的报名未恢复：活动已满员或已结束。") % details)
-        text = "很抱歉，因登记有误，您的报名被取消，目前名额已满。" if locked.list_upcoming_occasions().exists() else ""
+        if locked.list_upcoming_occasions().exists():
+            text = "很抱歉，因登记有误，您的报名被取消，目前名额已满。"
     elif sign_up.state == State.WAITING and sign_up.rank == SignUp.FIRST_IN_LINE and former_state != State.WAITING:
         work.add_warning(_("“%(title)s”的名额已给他人。该居民现排在候补第一位，将收到通知；也可以增加名额。") % details)
         text = "很抱歉，因登记有误，您的名额已给他人。您现排在候补第一位，有空位会立即通知您。"
-    elif (
-        former_state == State.ENTERED
-        and sign_up.state != State.ENTERED
-        and not sign_up.slips
-        and sign_up.state != State.IN
-    ):
+    elif missed_draw:
         work.add_warning(_("“%(title)s”已截止报名，该居民未能参加抽签，现列入候补，将收到通知。") % details)
         text = "很抱歉，因登记有误，您未能参加抽签。您已列入候补，如有名额空出会通知您。"
     elif former_state == State.ENTERED and sign_up.state in (State.IN, State.WAITING):
@@ -183,6 +182,7 @@ def _restore_leader(work: DepartureUndoContext) -> None:
 
 
 def _compute_sign_up_sort_key(sign_up: SignUp) -> tuple[int, bool, int, int]:
+    """Return a key that sorts by state, then the ranked before the unranked, then by rank and by age."""
     return STATES_BEST_FIRST.index(State(sign_up.state)), sign_up.rank is None, sign_up.rank or 0, sign_up.pk
 
 
@@ -222,7 +222,9 @@ def restore_sign_ups_after_unmerge(work: MergeContext) -> None:
             lottery.advance_lottery(locked)
             former_state = sign_up.state
             sign_up.refresh_from_db()
-            undo_context = DepartureUndoContext(work.now, [], [], work.by, work.now, work.said)
+            undo_context = DepartureUndoContext(
+                since=work.now, notes=[], steps=[], by=work.by, now=work.now, said=work.said
+            )
             _report_restored_sign_up(undo_context, locked, sign_up, former_state)
 
 
@@ -246,9 +248,8 @@ def _list_active_guest_ids(since: datetime) -> QuerySet[Any, Any]:
     recent_occasions = Occasion.objects.filter(ends_at__gte=since)
     is_active = Q(pk__in=SignUp.objects.filter(activity__in=recent_occasions.values("activity")).values("person"))
     is_active |= Q(pk__in=Presence.objects.filter(occasion__in=recent_occasions).values("person"))
-    is_active |= Q(pk__in=recent_occasions.values("activity__leader")) | Q(
-        pk__in=recent_occasions.values("activity__parent__leader")
-    )
+    is_active |= Q(pk__in=recent_occasions.values("activity__leader"))
+    is_active |= Q(pk__in=recent_occasions.values("activity__parent__leader"))
     return guests.list_guests().filter(is_active).values("pk")
 
 

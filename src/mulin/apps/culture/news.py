@@ -42,32 +42,37 @@ def _build_past_activity_news_story(details: ActivityDetails, span: news.NewsPer
     period_slots = [slot for slot in details.slots if span.since < slot.row.starts_at <= span.until]
     held_slots = [slot for slot in period_slots if slot.row.came]
 
-    days = dict.fromkeys(
-        news.format_chinese_date(to_local_date(slot.row.starts_at)) for slot in (held_slots[0], held_slots[-1])
-    )
+    first_day = news.format_chinese_date(to_local_date(held_slots[0].row.starts_at))
+    last_day = news.format_chinese_date(to_local_date(held_slots[-1].row.starts_at))
+    days = first_day if first_day == last_day else f"{first_day}到{last_day}"
     attendance = sum(slot.row.came for slot in held_slots)
     occasion_count = len(held_slots)
     attendance_text = f"到场{attendance}人" if occasion_count == 1 else f"举办{occasion_count}场，到场{attendance}人次"
     host = activity.group.name if activity.group else activity.place.name
-    paragraphs = [f"{'到'.join(days)}，{host}的“{activity.title}”{attendance_text}"]
+    paragraphs = [f"{days}，{host}的“{activity.title}”{attendance_text}"]
 
     is_complete = len(period_slots) == len(details.slots)
     if activity.hoped and is_complete:
         paragraphs[0] += f"，原计划{activity.hoped}人次"
-    if activity.day_code and held_slots[0] == next(slot for slot in details.slots if slot.row.came):
+    # The draw is reported once, in the period of the first date that was held.
+    first_slot_ever_held = next(slot for slot in details.slots if slot.row.came)
+    if activity.day_code and held_slots[0] == first_slot_ever_held:
         entrant_count = sum(ticket.people for ticket in sign_up_lists.list_lottery_tickets(activity))
         paragraphs.append(f"{entrant_count}人报名，{activity.drawn_for}个名额由抽签产生；未中签的居民下次可多得一支签")
     if helper_count := sum(slot.helped for slot in held_slots):
         minutes = sum(slot.helped * slot.row.minutes for slot in held_slots)
-        paragraphs.append(f"志愿者参与{helper_count}人次，共服务{formatting.format_duration(minutes).replace(' ', '')}")
+        duration = formatting.format_duration(minutes).replace(" ", "")
+        paragraphs.append(f"志愿者参与{helper_count}人次，共服务{duration}")
 
-    cancellations = {
-        (news.format_chinese_date(to_local_date(slot.row.starts_at)), slot.row.why): None
+    cancellations = [
+        (news.format_chinese_date(to_local_date(slot.row.starts_at)), slot.row.why)
         for slot in period_slots
         if slot.row.cancelled
-    }
-    paragraphs += [f"{day}的场次已取消：{why}" for day, why in cancellations]
-    if is_complete and (spent_fen := money.compute_money_totals(details.money).went):
+    ]
+    paragraphs += [f"{day}的场次已取消：{why}" for day, why in dict.fromkeys(cancellations)]  # each only once
+
+    spent_fen = money.compute_money_totals(details.money).went if is_complete else 0
+    if spent_fen:
         paragraphs.append(f"共支出{amounts.format_hundredths(spent_fen)}元，明细均可查询")
 
     outcome = activity.outcome if is_complete else ""
@@ -95,19 +100,19 @@ def _build_upcoming_activity_news_story(details: ActivityDetails) -> news.Story:
     if gap := sum(slot.gap for slot in details.gaps):
         paragraphs.append(f"还需志愿者{gap}人次")
 
-    return _build_activity_news_story(activity, "coming", f"邀您参加：{activity.title}", paragraphs, 5)
+    return _build_activity_news_story(activity, "coming", f"邀您参加：{activity.title}", paragraphs, weight=5)
 
 
 def _list_activity_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
-    is_local = Q(place_path__startswith=span.path) | Q(place_path=span.path.partition("/")[0] + "/")
+    street_code, _slash, _rest = span.path.partition("/")
+    is_local = Q(place_path__startswith=span.path) | Q(place_path=f"{street_code}/")
     activities = Activity.objects.filter(is_local, parent=None, thread__public=True)
     activities = activities.exclude(kind__in=kinds.list_kinds_with_trait("regular"))
     activities = activities.select_related("thread", "place", "group").order_by("pk")
 
     held_occasions = Occasion.objects.filter(came__gt=0, starts_at__gt=span.since, starts_at__lte=span.until)
-    for activity in activities.filter(
-        Q(pk__in=held_occasions.values("activity")) | Q(pk__in=held_occasions.values("activity__parent"))
-    ):
+    was_held = Q(pk__in=held_occasions.values("activity")) | Q(pk__in=held_occasions.values("activity__parent"))
+    for activity in activities.filter(was_held):
         yield _build_past_activity_news_story(ActivityDetails(activity, span.until), span)
 
     if span.past:

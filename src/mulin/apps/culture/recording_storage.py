@@ -63,7 +63,9 @@ def get_proxy_recordings_folder() -> Path | None:
 def get_recording_url(name: str) -> str:
     """Return the URL at which the proxy serves a recording, or an empty string if it does not."""
     proxy_folder = get_proxy_recordings_folder()
-    return f"{URL}{name}" if name and proxy_folder and (proxy_folder / name).is_file() else ""
+    if name and proxy_folder and (proxy_folder / name).is_file():
+        return f"{URL}{name}"
+    return ""
 
 
 def copy_recordings_to_proxy(names: Collection[str]) -> None:
@@ -88,7 +90,8 @@ def remove_stray_files(files: Iterable[storage.StoredFile], known: Collection[st
     """
     for file in files:
         with suppress(FileNotFoundError):
-            is_stray = file.name.removeprefix(get_recording_storage_name("")).partition("-")[0] not in known
+            recording_or_upload, _dash, _rest = file.name.removeprefix(f"{FOLDER}/").partition("-")
+            is_stray = recording_or_upload not in known
             if is_stray and storage.get_storage_backend().get_created_time(file.name) < before:
                 storage.delete_file(file.name)
 

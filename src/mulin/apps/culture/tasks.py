@@ -59,7 +59,8 @@ def _list_occasions_with_unconfirmed_shifts(viewer: Viewer, now: datetime) -> Qu
         ends_at__lte=now,
     )
     # Whoever recorded the attendance may not confirm the shifts, and so does not get this task.
-    return occasions.exclude(recorder=viewer.person or viewer.ref.rpartition(":")[2])
+    _kind, _colon, login_uuid = viewer.ref.rpartition(":")
+    return occasions.exclude(recorder=viewer.person or login_uuid)
 
 
 def _list_unnotified_seat_offers(viewer: Viewer, _now: datetime) -> QuerySet[SignUp]:

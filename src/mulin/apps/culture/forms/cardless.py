@@ -131,9 +131,12 @@ class CheckSignUpsForm(forms.Form):
         for proposal, field in self.list_rows():
             answer = self.cleaned_data[field.name]
             # Somebody who may be a resident is never made a guest by default.
-            if not answer:
-                answer = "" if default_answer == "guest" and proposal.candidates else default_answer
-            if answer and field.name in self.data:
+            is_guest_default_barred = default_answer == "guest" and proposal.candidates
+            if not answer and not is_guest_default_barred:
+                answer = default_answer
+
+            was_on_page = field.name in self.data
+            if answer and was_on_page:
                 people: dict[str, CheckDecision] = {str(person.uuid): person for person in proposal.candidates}
                 answers[proposal.row.uuid] = people.get(answer) or cast("CheckDecision", answer)
         return answers

@@ -28,6 +28,7 @@ from mulin.core.refusals import Refusal, require
 NAME_SEPARATORS = re.compile(r"[\n、，,；;]+")
 SPACED_NAMES = re.compile(r"[\u3400-\u9fff]{2,4}(?:\s+[\u3400-\u9fff]{2,4})+")
 BEFORE_PHONE = re.compile(r"(?<=[\u3400-\u9fff])[，,]\s*(?=1\d{2}[ -]?\d{4}[ -]?\d{4}(?!\d))")
+_MAX_QUOTED_LENGTH = 60  # of typed text in a refusal
 MOST_NAMES = 200
 
 
@@ -54,7 +55,8 @@ class NameResolver:
     @cached_property
     def _people_viewer_may_find(self) -> list[Person]:
         is_findable = Q(household__people__uuid=self.viewer.person) if self.viewer.person else Q(pk__in=[])
-        if self.runs and (activity := self.activity):
+        activity = self.activity
+        if self.runs and activity:
             family = [activity, activity.parent] if activity.parent else [activity]
             group_ids = [relative.group_id for relative in family if relative.group_id]
             leader_ids = [relative.leader_id for relative in family if relative.leader_id]
@@ -76,7 +78,9 @@ class NameResolver:
         name, phone = guests.split_name_and_phone(typed)
         if (guest_name := parse_unregistered_name(name)) is not None:
             return GuestDetails(guest_name, phone)
-        if self.runs and (card := person_lookup.find_scanned_or_typed_card(typed)):
+
+        card = person_lookup.find_scanned_or_typed_card(typed) if self.runs else None
+        if card:
             return card.person
 
         if self.searches:
@@ -88,16 +92,20 @@ class NameResolver:
             return GuestDetails(name, phone)
 
         namesakes = [person for person in self._people_viewer_may_find if person.name_key == build_name_key(typed)]
-        require(len(namesakes) < 2, _("有多位居民名叫%(name)s，请改填邻里卡卡号。") % {"name": typed[:60]})
+        require(
+            len(namesakes) < 2, _("有多位居民名叫%(name)s，请改填邻里卡卡号。") % {"name": typed[:_MAX_QUOTED_LENGTH]}
+        )
         if namesakes:
             return namesakes[0]
 
-        may_include_door = not (self.searches or self.runs or strangers or typed[:1].isascii())
+        # A resident who can search nobody may type a neighbour's name and door, which the action looks up.
+        is_plain_resident = not self.searches and not self.runs
+        may_include_door = is_plain_resident and not strangers and not typed[:1].isascii()
         has_stray_digits = any(character.isdigit() for character in typed) and not may_include_door
         should_have_been_found = self.searches and (typed.isascii() or not strangers)
         if has_stray_digits or should_have_been_found:
             message = _("未找到“%(text)s”。请核对姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”。")
-            raise Refusal(message % {"text": typed[:60]})
+            raise Refusal(message % {"text": typed[:_MAX_QUOTED_LENGTH]})
 
         return typed
 
@@ -130,12 +138,14 @@ class NameResolver:
 
             known_guests = guests.list_guests().filter(name_key=build_name_key(typed)).exclude(phone="")
             if not phone:
+                # Two are enough to see whether there is only one.
                 visible_guests = gate.filter_visible(known_guests, self.viewer, "search")[:2]
                 if len(visible_guests) == 1:
                     return visible_guests[0]
 
         typed_name, _typed_phone = guests.split_name_and_phone(typed)
-        bare_name = typed_name.partition(UNREGISTERED)[0].rstrip("，,")
+        before_marker, _marker, _rest = typed_name.partition(UNREGISTERED)
+        bare_name = before_marker.rstrip("，,")
         require(not NAME_SEPARATORS.search(bare_name), _("此处只能填写一人。"))
         if phone and not person_lookup.find_scanned_or_typed_card(typed):
             return GuestDetails(parse_unregistered_name(bare_name) or bare_name.rstrip(" （("), phone)
@@ -147,7 +157,7 @@ class NameResolver:
         leader = self.resolve_field(form, name) if form.cleaned_data[name] else None
         if isinstance(leader, str):
             message = _("未找到“%(text)s”的居民档案。请填写邻里卡卡号；外聘人员请在姓名后加电话。")
-            raise Refusal(message % {"text": leader[:60]})
+            raise Refusal(message % {"text": leader[:_MAX_QUOTED_LENGTH]})
         return leader
 
 
@@ -184,4 +194,7 @@ class ActivityActionForm(forms.Form):
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the cleaned data as keyword arguments for the action."""
-        return dict(self.cleaned_data) | ({"order": self.occasion.order} if self.occasion else {})
+        arguments = dict(self.cleaned_data)
+        if self.occasion:
+            arguments["order"] = self.occasion.order
+        return arguments

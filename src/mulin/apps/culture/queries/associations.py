@@ -137,6 +137,7 @@ def compute_annual_figures(association: Association, year: int, today: date) -> 
     occasions = list(held_occasions.annotate(helped=Count("presences", filter=Q(presences__helped=True))))
 
     memberships = Membership.objects.filter(group=group, starts_on__lte=last_day)
+    # A dissolved association is counted with the members it had on its last day.
     if group.ended_on and group.ended_on <= last_day:
         memberships = memberships.filter(ends_on=group.ended_on)
     else:

@@ -27,7 +27,9 @@ def get_attendee_key(row: SignUp | Presence) -> str:
     if row.person:
         return row.person.uuid.hex
     sign_up = row if isinstance(row, SignUp) else row.sign_up
-    return sign_up.uuid.hex if sign_up else build_name_key(row.name).encode().hex()
+    if sign_up:
+        return sign_up.uuid.hex
+    return build_name_key(row.name).encode().hex()
 
 
 def get_attendance_version(occasion: Occasion) -> str:
@@ -45,6 +47,7 @@ def list_expected_sign_ups(occasion: Occasion, *, names: bool = True) -> list[Si
     expected = [
         sign_up for sign_up in sign_ups if sign_up.signed_at <= occasion.ends_at and (sign_up.person_id or sign_up.name)
     ]
+    # A helper's sign-up names the occasion, and one for a seat does not.
     return sorted(expected, key=lambda sign_up: (sign_up.occasion_id is None, sign_up.pk))
 
 
@@ -169,10 +172,11 @@ def list_attended_activities(person: Person, first: datetime, last: datetime) ->
 
     totals_by_activity: dict[int, AttendedActivity] = {}
     for presence in presences.select_related("occasion__activity__thread").order_by("-occasion__starts_at"):
-        totals = totals_by_activity.get(presence.occasion.activity_id) or AttendedActivity(
-            presence.occasion.activity, 0, 0
-        )
-        totals_by_activity[totals.activity.pk] = AttendedActivity(
-            totals.activity, totals.times + 1, totals.minutes + presence.occasion.minutes
+        occasion = presence.occasion
+        totals = totals_by_activity.get(occasion.activity_id)
+        if totals is None:
+            totals = AttendedActivity(occasion.activity, times=0, minutes=0)
+        totals_by_activity[occasion.activity_id] = AttendedActivity(
+            totals.activity, times=totals.times + 1, minutes=totals.minutes + occasion.minutes
         )
     return list(totals_by_activity.values())

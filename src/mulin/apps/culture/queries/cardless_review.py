@@ -85,22 +85,19 @@ def match_sign_ups_to_residents(sign_ups: Sequence[SignUp], within: str, viewer:
 
     Name and address alone are not a clear match, because any neighbour knows both.
     """
-    typed_parties = [
-        SignUpParty(
-            (sign_up.who,), sign_up.door, phone.extract_phone_digits(sign_up.person.phone if sign_up.person else "")
-        )
-        for sign_up in sign_ups
-    ]
+    typed_parties = []
+    for sign_up in sign_ups:
+        typed_phone = sign_up.person.phone if sign_up.person else ""
+        typed_parties.append(SignUpParty((sign_up.who,), sign_up.door, phone.extract_phone_digits(typed_phone)))
+    matches = match_signups_to_residents(typed_parties, within, viewer)
 
     proposals = []
     seen_phones = set()
-    for sign_up, party, match in zip(
-        sign_ups, typed_parties, match_signups_to_residents(typed_parties, within, viewer), strict=True
-    ):
+    for sign_up, party, match in zip(sign_ups, typed_parties, matches, strict=True):
         clear_match = match.resident
         remark = match.question
         if sign_up.person and sign_up.is_resident:  # merged into a resident's record meanwhile
-            proposals.append(ResidentMatch(sign_up, sign_up.person, (sign_up.person,), ""))
+            proposals.append(ResidentMatch(sign_up, clear=sign_up.person, candidates=(sign_up.person,), remark=""))
             continue
 
         if clear_match and not clear_match.phone:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import MAXYEAR
 from typing import Any
 
 from django.core.paginator import Paginator
@@ -26,14 +27,16 @@ from mulin.engines.typeset import Facts, Paragraph, Poster
 
 ROWS = 20
 UPCOMING_SHOWN = 5
+_MAX_SEARCH_LENGTH = 40
 LINES = 20  # money lines on a page
 
 
 def parse_association_filters(request: Request) -> dict[str, str]:
     """Return the search words, kind and place given in the query string."""
+    words = request.GET.get("q", "").replace("\x00", "")
     kind = request.GET.get("kind", "")
     return {
-        "words": request.GET.get("q", "").replace("\x00", "")[:40],
+        "words": words[:_MAX_SEARCH_LENGTH],
         "kind": kind if kind in Association.Kind.values else "",
         "place": clean_public_place_path(request.GET.get("place", "")),
     }
@@ -51,7 +54,7 @@ def list_associations(request: Request) -> HttpResponse:
 
 def _get_contact_phone(association: Association) -> str:
     place = association.group.place
-    return association.group.phone or place.phone or choose_duty_phone(find_subdistrict())
+    return association.group.phone or place.phone or choose_duty_phone(find_subdistrict())  # the nearest that is set
 
 
 @declare_page_access(everybody=True)
@@ -75,7 +78,7 @@ def show_association(request: Request, number: str) -> HttpResponse:
         "ahead": upcoming_occasions.select_related("activity__thread", "room").order_by("starts_at")[:UPCOMING_SHOWN],
         "accounts": accounts,
         "account": account,
-        "year": account and queries.parse_posted_figures(account),
+        "year": queries.parse_posted_figures(account) if account else None,
         "page": Paginator(money_lines, LINES).get_page(request.GET.get("page")),
         "keeps": gate.has_permission(request.viewer, KEEP, association),
     }
@@ -88,20 +91,24 @@ def download_annual_account(request: Request, number: str, year: int) -> HttpRes
     association = gate.get_visible_or_404(
         queries.get_association_queryset(), request.viewer, "read", thread__number=number
     )
-    account = YearAccount.objects.filter(association=association, year=year).first() if year <= 9999 else None
+    if year > MAXYEAR:
+        raise Http404
+
+    account = YearAccount.objects.filter(association=association, year=year).first()
     if account is None:
         raise Http404
 
     place = association.group.place
     sealed_day = find_latest_day_with_checksum()
     partial_year_note = _("该年度尚未结束，数据截至公示当日。") if not account.whole else ""
+    separator = " " if is_english_active() else ""
     poster = Poster(
         community=place.title,
         kind=_("社团年报"),
         title=f"{association}\n" + _("%(year)s 年度账目") % {"year": year},
         blocks=[
             Facts(queries.parse_posted_figures(account).lines),
-            Paragraph(f"{_('数据根据签到表和收支记录统计。')}{' ' if is_english_active() else ''}{partial_year_note}"),
+            Paragraph(_("数据根据签到表和收支记录统计。") + separator + partial_year_note),
         ],
         signed=str(association),
         day=account.posted_on,

@@ -40,6 +40,7 @@ TRIES_PER_ADDRESS = 100  # wrong secrets in an hour, from one address
 def read_receipt_cookie(request: Request, number: str) -> list[SignUpReceipt]:
     """Return the sign-up receipts that this browser keeps for an activity, the latest first."""
     cookie = request.get_signed_cookie(f"{COOKIE}_{number}", default="") or ""
+    # The cookie holds "code.secret" for each receipt, joined by "_".
     return [SignUpReceipt(*serialized.split(".")) for serialized in cookie.split("_") if serialized]
 
 
@@ -63,33 +64,46 @@ def build_cardless_form_context(
     request: Request, details: ActivityDetails, *data: Any, helping: bool
 ) -> dict[str, Any]:
     """Return the context for `cardless_form.html`: the form, its URL, and the limit and consent texts."""
-    form_class, prefix = (CardlessHelpForm, "help") if helping else (CardlessForm, "come")
+    form_class: type[CardlessForm]
     if helping:
+        form_class = CardlessHelpForm
+        prefix = "help"
+        url_name = "culture:join_shift"
+        label = _("志愿者报名")
         limit_text = formatting.describe_unverified_helper_limit()
     else:
-        limit = cardless_review.find_unverified_sign_up_limit(details.row, None, details.now)
+        form_class = CardlessForm
+        prefix = "come"
+        url_name = "culture:join"
+        label = _("报名参加")
+        limit = cardless_review.find_unverified_sign_up_limit(details.row, shift=None, now=details.now)
         limit_text = formatting.describe_unverified_sign_up_limit(limit)
 
     return {
         "form": form_class(*data, auto_id=f"{prefix}-%s", file=details, viewer=request.viewer, runs=False),
-        "url": reverse("culture:join_shift" if helping else "culture:join", args=[details.row.number]),
-        "label": _("志愿者报名") if helping else _("报名参加"),
+        "url": reverse(url_name, args=[details.row.number]),
+        "label": label,
         "limit": limit_text,
         "consent": formatting.describe_sign_up_consent(),
     }
 
 
+def _is_open_for_sign_up(details: ActivityDetails, *, helping: bool) -> bool:
+    if helping:
+        return bool(details.gaps)
+    return details.row.traits.signs_up and details.open
+
+
 def _serve_cardless_form(request: Request, number: str, *, helping: bool) -> HttpResponse:
     details = activities.get_activity_or_404(number, request.viewer, timezone.now())
     is_posted = request.method == "POST"
-    if not is_posted:
-        is_open = details.gaps if helping else details.row.traits.signs_up and details.open
-        if not is_open:
-            return redirect("culture:activity", number)
+    if not is_posted and not _is_open_for_sign_up(details, helping=helping):
+        return redirect("culture:activity", number)
 
     form_args = [request.POST] if is_posted else []
     offer = build_cardless_form_context(request, details, *form_args, helping=helping)
-    if (form := offer["form"]).is_valid():
+    form = offer["form"]
+    if form.is_valid():
         with refusal_as_form_error(form):
             allowed = rate_limits.consume_rate_limit_attempt(
                 f"join:{rate_limits.get_client_ip(request)}", limit=SIGN_UPS_AN_HOUR, window=HOUR, now=details.now
