@@ -34,8 +34,9 @@ from tests.browsers import signed_in
 from tests.world import World, later
 
 SOURCES = Path(portal.__file__).parent.parent
-DRAFT = re.compile(r'<form[^>]*? data-draft="(?P<name>(?:\{[{%].+?[%}]\}|[^"{])+)"')
-ACTION_DRAFT = re.compile(r'\bdraft=f?"([^"]+)"')
+# The name may hold template tags, and these may hold quotation marks.
+DRAFT_NAME_IN_TEMPLATE = re.compile(r'<form[^>]*? data-draft="(?P<name>(?:\{[{%].+?[%}]\}|[^"{])+)"')
+DRAFT_NAME_IN_ACTION = re.compile(r'\bdraft=f?"([^"]+)"')
 TITLE = {"title": "楼道灯", "description": "三楼不亮"}
 
 
@@ -108,7 +109,7 @@ def type_paper_form(world: World) -> Typing:
 
 def create_survey(world: World) -> str:
     surveys.create_households(6)
-    number: str = surveys.open_street_survey(world, 6).thread.number
+    number: str = surveys.open_street_survey(world, total=6).thread.number
     return number
 
 
@@ -118,56 +119,77 @@ def type_survey_answer(world: World) -> Typing:
 
 
 def get_first_code(number: str) -> str:
-    return surveys.list_invitation_codes(surveys.Survey.objects.get(thread__number=number))[0]
+    survey = surveys.Survey.objects.get(thread__number=number)
+    return surveys.list_invitation_codes(survey)[0]
 
 
 def type_paper_answer(world: World) -> Typing:
     number = create_survey(world)
     page = f"/desk/survey/{number}/stack/7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c003/"
-    return Typing(
-        signed_in("office-1", "office", world.street), page, {"code": get_first_code(number), "age": "3", "q1": "1"}
-    )
+    office = signed_in("office-1", "office", world.street)
+    return Typing(office, page, {"code": get_first_code(number), "age": "3", "q1": "1"})
 
 
+def type_addition_for_speaker(world: World) -> Typing:
+    number = record_sample_voice(world, now=later()).voice.thread.number
+    return type_as_worker(world, f"/desk/hers/{number}/", what="more", text="夜里更暗")
+
+
+def type_new_matter(world: World) -> Typing:
+    number = record_sample_voice(world).voice.thread.number
+    return type_as_worker(world, f"/desk/voice/{number}/?do=open", category="shared", **TITLE)
+
+
+def type_units_voice(world: World) -> Typing:
+    unit = signed_in("unit-gh-property", None, world.gh)
+    return Typing(unit, "/unit/say/", {"text": "井盖松了"})
+
+
+def type_meeting_call(world: World) -> Typing:
+    number = create_meeting(world)
+    return type_as_secretary(world, f"/desk/meetings/{number}/call/", starts_at="2026-03-06T19:00", room="二楼")
+
+
+def type_meeting_material(world: World) -> Typing:
+    number = create_meeting_with_agenda(world)
+    return type_as_secretary(world, f"/desk/meetings/{number}/items/1/material/", text="两家的报价")
+
+
+def type_minutes(world: World) -> Typing:
+    number = create_closed_meeting(world)
+    return type_as_secretary(world, f"/desk/meetings/{number}/?do=minutes", text="说了路灯，定了换灯。")
+
+
+def type_article_edit(world: World) -> Typing:
+    number = articles.create_draft(world).thread.number
+    return type_as_worker(world, f"/desk/press/{number}/?do=edit", text="昨天换好了。")
+
+
+def type_article_correction(world: World) -> Typing:
+    number = articles.publish_article(world).thread.number
+    return type_as_secretary(world, f"/desk/press/{number}/correct/", text="前天换好了。", correction="是前天")
+
+
+# Keyed by the draft's name as it stands in the source, with its placeholders.
 CASES: dict[str, Callable[[World], Typing]] = {
     "{{ say_draft }}": type_voice,
     "judge-{{ number }}": type_evaluation,
-    "hers-{number}": lambda world: type_as_worker(
-        world,
-        f"/desk/hers/{record_sample_voice(world, now=later()).voice.thread.number}/",
-        what="more",
-        text="夜里更暗",
-    ),
+    "hers-{number}": type_addition_for_speaker,
     "{{ line_draft }}": lambda world: type_as_worker(world, "/desk/say/", words="石阶松了"),
-    "open-{self.number}": lambda world: type_as_worker(
-        world, f"/desk/voice/{record_sample_voice(world).voice.thread.number}/?do=open", category="shared", **TITLE
-    ),
+    "open-{self.number}": type_new_matter,
     "sheet-{{ sheet.code }}": type_paper_form,
     "diary-add-{entry.uuid}": type_diary_addition,
-    "unit-say": lambda world: Typing(signed_in("unit-gh-property", None, world.gh), "/unit/say/", {"text": "井盖松了"}),
+    "unit-say": type_units_voice,
     "survey-{{ survey.thread.number }}": type_survey_answer,
     "survey-stack-{{ survey.thread.number }}": type_paper_answer,
-    "meeting-{number}": lambda world: type_as_secretary(
-        world, f"/desk/meetings/{create_meeting(world)}/call/", starts_at="2026-03-06T19:00", room="二楼"
-    ),
-    "material-{number}-{order}": lambda world: type_as_secretary(
-        world, f"/desk/meetings/{create_meeting_with_agenda(world)}/items/1/material/", text="两家的报价"
-    ),
-    "minutes-{number}": lambda world: type_as_secretary(
-        world, f"/desk/meetings/{create_closed_meeting(world)}/?do=minutes", text="说了路灯，定了换灯。"
-    ),
+    "meeting-{number}": type_meeting_call,
+    "material-{number}-{order}": type_meeting_material,
+    "minutes-{number}": type_minutes,
     "article-new": lambda world: type_as_worker(
         world, "/desk/press/new/", title="楼道灯亮了", text="换好了。", place="BG/GH/"
     ),
-    "article-{number}": lambda world: type_as_worker(
-        world, f"/desk/press/{articles.create_draft(world).thread.number}/?do=edit", text="昨天换好了。"
-    ),
-    "correct-{number}": lambda world: type_as_secretary(
-        world,
-        f"/desk/press/{articles.publish_article(world).thread.number}/correct/",
-        text="前天换好了。",
-        correction="是前天",
-    ),
+    "article-{number}": type_article_edit,
+    "correct-{number}": type_article_correction,
     "{{ draft }}": lambda _world: Typing(
         Client(), "/gallery/", {"words": "灯", "door": "3-201", "about": "repair", "answer": "yes"}
     ),
@@ -179,42 +201,49 @@ class Form(HTMLParser):
 
     def __init__(self, page: str) -> None:
         super().__init__()
-        self.draft = self.action = self.choosing = self.writing = ""
+        self.draft = ""
+        self.action = ""
         self.sent: dict[str, str] = {}
-        self.inside = False
+        self.is_in_draft_form = False
+        self.select_name = ""
         self.feed(page)
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         attributes = {name: value or "" for name, value in attrs}
         if tag == "form":
-            self.inside = "data-draft" in attributes
-            if self.inside:
+            self.is_in_draft_form = "data-draft" in attributes
+            if self.is_in_draft_form:
                 self.draft = attributes["data-draft"]
                 self.action = attributes.get("action", "")
 
-        if not self.inside:
+        if not self.is_in_draft_form:
             return
 
         name = attributes.get("name", "")
-        kind = attributes.get("type", "text")
-        if tag == "input" and name and (kind not in {"radio", "checkbox", "file"} or "checked" in attributes):
-            self.sent[name] = attributes.get("value", "")
+        value = attributes.get("value", "")
+        if tag == "input" and name:
+            is_always_sent = attributes.get("type") not in {"radio", "checkbox", "file"}
+            if is_always_sent or "checked" in attributes:
+                self.sent[name] = value
         elif tag == "select":
-            self.choosing = name
-        elif tag == "option" and ("selected" in attributes or self.choosing not in self.sent):
-            self.sent[self.choosing] = attributes.get("value", "")
+            self.select_name = name
+        elif tag == "option":
+            is_first_option = self.select_name not in self.sent
+            if is_first_option or "selected" in attributes:
+                self.sent[self.select_name] = value
 
     def handle_endtag(self, tag: str) -> None:
-        self.inside = self.inside and tag != "form"
+        if tag == "form":
+            self.is_in_draft_form = False
 
 
 def list_drafts() -> set[str]:
     """The names of drafts as templates and actions write them."""
     names = set()
     for path in SOURCES.rglob("*.py"):
-        names |= set(ACTION_DRAFT.findall(path.read_text("utf-8")))
+        names |= set(DRAFT_NAME_IN_ACTION.findall(path.read_text("utf-8")))
     for path in SOURCES.rglob("templates/**/*.html"):
-        names |= {match["name"] for match in DRAFT.finditer(path.read_text("utf-8"))}
+        names |= {match["name"] for match in DRAFT_NAME_IN_TEMPLATE.finditer(path.read_text("utf-8"))}
     return {name for name in names if ".draft }}" not in name}  # those only pass the name of an action on
 
 
@@ -228,6 +257,7 @@ def test_draft_is_cleared_only_after_the_form_was_accepted(
     world: World, draft: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     cache.clear()
+    # The sample surveys and meetings have fixed dates.
     if "survey" in draft or "meeting" in draft:
         monkeypatch.setattr("django.utils.timezone.now", lambda: later(days=2))
 

@@ -38,20 +38,25 @@ def build_intake_fields(world: World, **more: str) -> dict[str, str]:
 
 
 def test_voice_goes_from_the_counter_to_an_evaluated_result(world: World) -> None:
+    # The worker takes it down at the counter.
     worker = signed_in("gh-worker", "worker", world.gh)
-    assert worker.post("/desk/say/", build_intake_fields(world)).status_code == 302
+    response = worker.post("/desk/say/", build_intake_fields(world))
+    assert response.status_code == 302
     voice = Voice.objects.select_related("thread").get()
     assert voice.speaker == world.wang
     number = voice.thread.number
 
+    # The slip keeps its secret when the same print run is sent again.
     print_response = worker.post("/desk/slips/", {"number": number, "key": "print-1", "as": "page"})
-    secret = re.search(r"number--secret\">([0-9A-Z]{4}-[0-9A-Z]{4})<", print_response.content.decode())
-    assert secret is not None
+    secret_match = re.search(r"number--secret\">([0-9A-Z]{4}-[0-9A-Z]{4})<", print_response.text)
+    assert secret_match is not None
+    secret = secret_match.group(1)
     reprint_response = worker.post("/desk/slips/", {"number": number, "key": "print-1", "as": "page"})
-    assert secret.group(1) in reprint_response.content.decode()
+    assert secret in reprint_response.text
     pdf = worker.post("/desk/slips/", {"number": number, "key": "print-1", "as": "pdf"})
     assert pdf.content.startswith(b"%PDF")
 
+    # The worker opens a matter and asks the property company.
     open_response = worker.post(
         f"/desk/voice/{number}/open/",
         {
@@ -64,18 +69,22 @@ def test_voice_goes_from_the_counter_to_an_evaluated_result(world: World) -> Non
             "key": "k2",
         },
     )
-    assert open_response.status_code == 302, open_response.content.decode()
+    assert open_response.status_code == 302, open_response.text
     assert Matter.objects.get().holder == world.property
 
+    # The company sees the matter but not the speaker; it accepts, promises and delivers.
     unit = signed_in("unit-gh-property", None, world.gh)
-    assert number in unit.get("/unit/").content.decode()
-    page = unit.get(f"/unit/matter/{number}/").content.decode()
+    assert number in unit.get("/unit/").text
+    page = unit.get(f"/unit/matter/{number}/").text
     assert "王桂芳" not in page
     assert "楼道灯不亮" in page
 
-    assert unit.post(f"/unit/matter/{number}/accept/").status_code == 302
+    response = unit.post(f"/unit/matter/{number}/accept/")
+    assert response.status_code == 302
+
     promise = {"text": "换一盏灯", "due": format_day_from_today(2), "key": "k3"}
-    assert unit.post(f"/unit/matter/{number}/promise/", promise).status_code == 302
+    response = unit.post(f"/unit/matter/{number}/promise/", promise)
+    assert response.status_code == 302
 
     commitment = Commitment.objects.get()
     delivery = {
@@ -84,22 +93,27 @@ def test_voice_goes_from_the_counter_to_an_evaluated_result(world: World) -> Non
         "key": "k4",
         "photos": SimpleUploadedFile("after.jpg", build_jpeg(), "image/jpeg"),
     }
-    assert unit.post(f"/unit/matter/{number}/deliver/", delivery).status_code == 302
+    response = unit.post(f"/unit/matter/{number}/deliver/", delivery)
+    assert response.status_code == 302
 
+    # The public sees the matter and its photo.
     resident = Client()
-    public_page = resident.get(f"/t/{number}/").content.decode()
+    public_page = resident.get(f"/t/{number}/").text
     assert "楼道灯不亮" in public_page
     assert "王桂芳" not in public_page
     picture = re.search(r"/photo/[0-9a-f-]{36}/", public_page)
     assert picture is not None
     assert resident.get(picture.group()).headers["Content-Type"] == "image/jpeg"
 
+    # The slip's page opens only with its secret, in either case of letters.
     assert resident.get(f"/slip/{number}/").status_code == 404
     wrong_secret_response = resident.post("/slip/", {"number": number, "secret": "AAAA-AAAA"})
     assert wrong_secret_response.status_code == 422
-    assert resident.post("/slip/", {"number": number.lower(), "secret": secret.group(1).lower()}).status_code == 302
-    assert "请您评价" in resident.get(f"/slip/{number}/").content.decode()
+    right_secret_response = resident.post("/slip/", {"number": number.lower(), "secret": secret.lower()})
+    assert right_secret_response.status_code == 302
+    assert "请您评价" in resident.get(f"/slip/{number}/").text
 
+    # "Not solved" reopens the matter one level up.
     evaluation_response = resident.post(
         f"/slip/{number}/judge/",
         {"solved": "no", "heard": "yes", "satisfied": "2", "comment": "够不着开关", "key": "k5"},
@@ -107,23 +121,25 @@ def test_voice_goes_from_the_counter_to_an_evaluated_result(world: World) -> Non
     assert evaluation_response.status_code == 302
     matter = Matter.objects.get()
     assert (matter.level, matter.holder) == (1, world.committee)
-    assert "未解决，重新办理" in resident.get(f"/t/{number}/").content.decode()
+    assert "未解决，重新办理" in resident.get(f"/t/{number}/").text
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_a_slip_by_phone_without_an_account(world: World) -> None:
+def test_reporting_without_an_account_gives_one_slip_that_only_that_browser_opens(world: World) -> None:
     resident = Client()
     form = {"community": str(world.gh.pk), "door": "3-201", "words": "水压小", "kind": "complaint", "key": "k"}
     response = resident.post("/say/", form)
+    repeated_response = resident.post("/say/", form)
 
     assert response.status_code == 302
-    assert resident.post("/say/", form).headers["Location"] == response.headers["Location"]
+    slip_url = response.headers["Location"]
+    assert repeated_response.headers["Location"] == slip_url
     assert Voice.objects.count() == 1
 
-    page = resident.get(response.headers["Location"]).content.decode()
-    assert re.search(r"[0-9A-Z]{4}-[0-9A-Z]{4}<", page)
-    assert resident.get(response.headers["Location"] + "slip.pdf").content.startswith(b"%PDF")
-    assert Client().get(response.headers["Location"]).status_code == 404
+    page = resident.get(slip_url).text
+    assert re.search(r"[0-9A-Z]{4}-[0-9A-Z]{4}<", page)  # the secret
+    assert resident.get(slip_url + "slip.pdf").content.startswith(b"%PDF")
+    assert Client().get(slip_url).status_code == 404
 
 
 def test_what_was_typed_is_kept_when_something_is_wrong(world: World) -> None:
@@ -147,11 +163,13 @@ def test_same_name_people_are_told_apart_by_door(world: World) -> None:
     assert "3 幢 201" in text
     assert "3 幢 202" in text
     assert Voice.objects.count() == 0
-    assert worker.post("/desk/say/", build_intake_fields(world, door="", person=str(namesake.uuid))).status_code == 302
+
+    response = worker.post("/desk/say/", build_intake_fields(world, door="", person=str(namesake.uuid)))
+    assert response.status_code == 302
     assert Voice.objects.get().speaker == namesake
 
 
-def test_forty_slips_an_interruption_and_one_print_run(world: World) -> None:
+def test_a_stack_of_forty_slips_survives_an_interruption_and_is_printed_in_one_run(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     stack_url = worker.post("/desk/stack/").headers["Location"]
     yesterday = format_day_from_today(-1)
@@ -159,8 +177,10 @@ def test_forty_slips_an_interruption_and_one_print_run(world: World) -> None:
         fields = build_intake_fields(
             world, name="", words=f"第 {index} 张纸条", key=f"s{index}", channel="paper", heard_on=yesterday
         )
-        assert worker.post(stack_url, fields).status_code == 302
-        if index == 20:
+        response = worker.post(stack_url, fields)
+        assert response.status_code == 302
+
+        if index == 20:  # she signs in anew, and finds the stack with its day and channel
             worker = signed_in("gh-worker", "worker", world.gh)
             assert stack_url in worker.get("/desk/say/").content.decode()
             page = worker.get(stack_url).content.decode()
@@ -198,7 +218,8 @@ def test_stale_edit_is_refused_and_can_be_sent_again(world: World) -> None:
     version = str(Matter.objects.get().version)
     edit = {"title": "楼道灯", "description": "二楼坏了", "based_on": version}
 
-    assert worker.post(f"/desk/matter/{number}/edit/", edit).status_code == 302
+    response = worker.post(f"/desk/matter/{number}/edit/", edit)
+    assert response.status_code == 302
 
     stale_response = worker.post(f"/desk/matter/{number}/edit/", {**edit, "description": "我写的另一段"})
     assert stale_response.status_code == 422
@@ -209,7 +230,8 @@ def test_stale_edit_is_refused_and_can_be_sent_again(world: World) -> None:
     retry_response = worker.post(
         f"/desk/matter/{number}/edit/", {**edit, "description": "我写的另一段", "based_on": current_version}
     )
-    assert (retry_response.status_code, Matter.objects.get().description) == (302, "我写的另一段")
+    assert retry_response.status_code == 302
+    assert Matter.objects.get().description == "我写的另一段"
 
 
 def test_pages_cost_the_same_for_any_number_of_rows(world: World) -> None:
@@ -218,6 +240,7 @@ def test_pages_cost_the_same_for_any_number_of_rows(world: World) -> None:
         worker.post("/desk/say/", build_intake_fields(world, words=f"话 {index}", key=f"n{index}"))
 
     numbers = [voice.thread.number for voice in Voice.objects.select_related("thread")]
+    # All but the last three voices become matters.
     for number in numbers[:22]:
         form = {"title": "灯", "description": "坏了", "category": "shared", "klass": "ordinary", "key": number}
         worker.post(f"/desk/voice/{number}/open/", form)
@@ -246,16 +269,24 @@ def test_viewing_a_phone_number_is_logged(world: World) -> None:
 
     assert world.wang.phone not in worker.get(f"/desk/voice/{number}/").content.decode()
     assert worker.get(f"/desk/phone/{number}/").status_code == 405
-    assert signed_in("callback", "callback", world.street).post(f"/desk/phone/{number}/").status_code == 404  # it waits
 
-    page = signed_in("gh-colleague", "worker", world.gh).post(f"/desk/phone/{number}/")
-    assert world.wang.phone in page.content.decode()
+    # A caller has no reason to ring yet: the voice is still waiting.
+    caller = signed_in("callback", "callback", world.street)
+    response = caller.post(f"/desk/phone/{number}/")
+    assert response.status_code == 404
+
+    colleague = signed_in("gh-colleague", "worker", world.gh)
+    response = colleague.post(f"/desk/phone/{number}/")
+    assert world.wang.phone in response.text
 
     look = Look.objects.get()
     assert (look.subject, look.field, look.purpose, look.viewer) == (
         world.wang.uuid, "phone", number, world.colleague.ref
     )  # fmt: skip
-    assert signed_in("yx-worker", "worker", world.yx).post(f"/desk/phone/{number}/").status_code == 404
+
+    other_communitys_worker = signed_in("yx-worker", "worker", world.yx)
+    response = other_communitys_worker.post(f"/desk/phone/{number}/")
+    assert response.status_code == 404
     assert Look.objects.count() == 1
     assert list(checks.run_integrity_checks()) == []
 
@@ -279,7 +310,7 @@ def test_unit_that_declines_returns_to_its_own_list(world: World) -> None:
     assert "已保存：退单" in page.content.decode()
 
 
-def test_nobody_is_offered_a_number_that_was_never_left(world: World) -> None:
+def test_call_list_offers_no_phone_number_where_none_was_left(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     worker.post("/desk/say/", build_intake_fields(world, door="", name=""))
     number = Voice.objects.get().thread.number

@@ -55,10 +55,12 @@ from tests.access.town import HOUR, NOW, SLIP
     own_page=lambda viewer, voice: voices.get_own_voice_or_404(viewer, voice.thread.number),
     waiting=voices.list_unhandled_voices,
 )
-def test_voice(town):
+def test_a_voice_is_for_its_speaker_and_the_staff_it_does_not_complain_about(town):
     def complain(state):
         voice = town.make(Voice, speaker=town.resident, state=state)
-        return town.make(Petition, voice=voice, aside=f"{town.ref('other_worker')} {town.ref('secretary')}").voice
+        set_aside_logins = f"{town.ref('other_worker')} {town.ref('secretary')}"
+        town.make(Petition, voice=voice, aside=set_aside_logins)
+        return voice
 
     return {
         "the resident's": town.make(Voice, speaker=town.resident),
@@ -100,11 +102,10 @@ def test_caller_sees_only_the_speakers_to_call(town):
 
     def judge(phase, role, at):
         voice_link = link(phase)
-        return town.make(
-            Evaluation, voice=voice_link.voice, matter=voice_link.matter, round=1, by=town.ref(role), at=at
-        ).voice
+        town.make(Evaluation, voice=voice_link.voice, matter=voice_link.matter, round=1, by=town.ref(role), at=at)
+        return voice_link.voice
 
-    midnight = NOW - 7 * HOUR
+    midnight = NOW - 7 * HOUR  # NOW is 07:00
     return {
         "waiting": town.make(Voice),
         "not delivered yet": link("promised").voice,
@@ -171,12 +172,16 @@ def test_staff_who_live_here_still_see_their_own_voices(town):
         any                             office
     """,
 )
-def test_matter(town):
+def test_everybody_reads_a_matter_and_only_staff_and_the_units_involved_act_on_it(town):
     def promise(owner=town.other_unit, **more):
-        return town.make(Commitment, matter=town.make(Matter, holder=town.unit), owner=owner, **more).matter
+        matter = town.make(Matter, holder=town.unit)
+        town.make(Commitment, matter=matter, owner=owner, **more)
+        return matter
 
     def ask(unit=town.other_unit, **more):
-        return town.make(Round, matter=town.make(Matter, holder=town.unit), unit=unit, **more).matter
+        matter = town.make(Matter, holder=town.unit)
+        town.make(Round, matter=matter, unit=unit, **more)
+        return matter
 
     return {
         "the unit's": town.make(Matter, holder=town.unit),
@@ -198,7 +203,7 @@ def test_matter(town):
         any     STAFF
     """,
 )
-def test_printed_form(town):
+def test_a_printed_form_is_only_for_staff(town):
     return {"form": town.make(Sheet)}
 
 
@@ -218,17 +223,18 @@ def test_printed_form(town):
     """,
     at_desk=petitions.list_petitions_viewer_handles,
 )
-def test_petition(town):
+def test_a_petition_is_handled_by_neither_its_speaker_nor_those_it_is_about(town):
     """Here the secretary also has the office's role, so that somebody who lives here handles petitions."""
     town.add_role("secretary", "office", town.street)
 
-    def complain(aside="", **voice):
-        return town.make(Petition, voice=town.make(Voice, state="referred", **voice), aside=aside)
+    def complain(aside="", **voice_fields):
+        voice = town.make(Voice, state="referred", **voice_fields)
+        return town.make(Petition, voice=voice, aside=aside)
 
     return {
         "the resident's": complain(speaker=town.resident),
         "with a slip": complain(thread=town.make(Thread, number=SLIP)),
-        "about the office": complain(f"{town.ref('worker')} {town.ref('office')}", speaker=town.resident),
+        "about the office": complain(aside=f"{town.ref('worker')} {town.ref('office')}", speaker=town.resident),
         "the secretary's own": complain(speaker=town.people["secretary"]),
     }
 
@@ -242,5 +248,5 @@ def test_petition(town):
     """,
     calls=voices.list_open_call_requests,
 )
-def test_call_that_a_unit_asks_for(town):
+def test_staff_see_a_units_call_request_until_it_is_done(town):
     return {"open": town.make(CallRequest, unit=town.unit), "done": town.make(CallRequest, unit=town.unit, done_at=NOW)}

@@ -9,7 +9,7 @@ import hashlib
 import json
 import os
 import random
-from collections import Counter
+from collections import Counter, defaultdict
 from contextlib import suppress
 from datetime import timedelta
 from typing import Any
@@ -47,6 +47,7 @@ from tests.apps.voice.verdict_auditor import People
 from tests.world import NOON, World, build_jpeg, build_world
 
 STEPS = int(os.environ.get("MULIN_STEPS", "2000"))
+UNKNOWN_NUMBER = "GH-0"
 PHOTO = Photo(build_jpeg())
 STRANGERS = (  # two of them share a telephone; one is registered but brings no card
     Speaker(),
@@ -67,10 +68,12 @@ class Street:
         self.done: Counter[str] = Counter()
 
     def choose_matter_number(self) -> str:
-        return self.dice.choice([*Matter.objects.order_by("-pk").values_list("thread__number", flat=True)[:12], "GH-0"])
+        latest_numbers = Matter.objects.order_by("-pk").values_list("thread__number", flat=True)[:12]
+        return self.dice.choice([*latest_numbers, UNKNOWN_NUMBER])
 
     def choose_voice_number(self) -> str:
-        return self.dice.choice([*Voice.objects.order_by("-pk").values_list("thread__number", flat=True)[:15], "GH-0"])
+        latest_numbers = Voice.objects.order_by("-pk").values_list("thread__number", flat=True)[:15]
+        return self.dice.choice([*latest_numbers, UNKNOWN_NUMBER])
 
     def choose_viewer(self) -> Viewer:
         world = self.world
@@ -81,7 +84,8 @@ class Street:
     def try_random_action(self) -> bool:
         """Try one random action and return whether it succeeded. A refused action writes nothing."""
         self.now += timedelta(minutes=self.dice.choice([1, 7, 60, 60 * 24]))
-        name = self.dice.choice([name for name in dir(self) if name.startswith("do_")])
+        action_names = [name for name in dir(self) if name.startswith("do_")]
+        name = self.dice.choice(action_names)
         self.tried[name] += 1
         try:
             getattr(self, name)()
@@ -108,8 +112,12 @@ class Street:
     def do_too(self) -> None:
         """我也是, on a phone that nobody knows or with a card."""
         person = self.dice.choice([None, None, self.choose_person()])
-        by = Viewer(ref="login:card", person=str(person.uuid)) if person else Viewer()
-        speaker = Speaker(person=person) if person else self.dice.choice(STRANGERS)
+        if person:
+            by = Viewer(ref="login:card", person=str(person.uuid))
+            speaker = Speaker(person=person)
+        else:
+            by = Viewer()
+            speaker = self.dice.choice(STRANGERS)
 
         def record() -> Receipt:
             return intake.record_voice(
@@ -131,23 +139,23 @@ class Street:
         """Move a person, record or undo a departure, merge or unmerge two records, or reassign a voice."""
         person = self.choose_person()
         worker = self.world.worker
-        move = self.dice.randrange(6)
-        if move == 5:
+        move = self.dice.choice(["move", "depart", "undo departure", "merge", "unmerge", "reassign"])
+        if move == "move":
+            destination = self.dice.choice([self.world.door, self.world.gh])
+            moves.move_person(person=person, to=destination, by=worker, now=self.now)
+        elif move == "depart":
+            moves.record_departure(person=person, by=worker, now=self.now)
+        elif move == "undo departure":
+            moves.undo_departure(person=person, by=worker, now=self.now)
+        elif move == "merge":
+            merging.merge_people(keep=person, other=self.choose_person(), by=worker, now=self.now)
+        elif move == "unmerge":
+            if merge := merging.find_undoable_merge(person):
+                merging.unmerge_people(merge=merge, by=worker, now=self.now)
+        else:
             speaker_corrections.reassign_voice_speaker(
                 number=self.choose_voice_number(), person=person, by=self.world.colleague, now=self.now
             )
-        elif move == 0:
-            moves.move_person(
-                person=person, to=self.dice.choice([self.world.door, self.world.gh]), by=worker, now=self.now
-            )
-        elif move == 1:
-            moves.record_departure(person=person, by=worker, now=self.now)
-        elif move == 2:
-            moves.undo_departure(person=person, by=worker, now=self.now)
-        elif move == 3:
-            merging.merge_people(keep=person, other=self.choose_person(), by=worker, now=self.now)
-        elif merge := merging.find_undoable_merge(person):
-            merging.unmerge_people(merge=merge, by=worker, now=self.now)
 
     def choose_person(self) -> Person:
         return self.dice.choice(list(Person.objects.order_by("pk")))
@@ -212,19 +220,22 @@ class Street:
 
     def do_promise(self) -> None:
         due = to_local_date(self.now) + timedelta(days=self.dice.choice([-1, 0, 1, 3, 8, 8, 40, 200]))
-        promise_text = self.dice.choice(
-            ["换灯", "补砖", "办"]
-        )  # the same words again: another day for the same promise
+        # The same words again give another day for the same promise.
+        promise_text = self.dice.choice(["换灯", "补砖", "办"])
         unit_actions.make_commitment(
             number=self.choose_matter_number(), what=promise_text, due=due, by=self.choose_viewer(), now=self.now
         )
 
     def do_propose(self) -> None:
         promised_matter = self.choose_recent_row(Matter.objects.filter(phase="promised"))
-        number = promised_matter.thread.number if promised_matter else self.choose_matter_number()
-        due = to_local_date(promised_matter.due_at if promised_matter else self.now) + timedelta(
-            days=self.dice.randrange(-1, 9)
-        )
+        if promised_matter:
+            number = promised_matter.thread.number
+            promised_day = to_local_date(promised_matter.due_at)
+        else:
+            number = self.choose_matter_number()
+            promised_day = to_local_date(self.now)
+
+        due = promised_day + timedelta(days=self.dice.randrange(-1, 9))
         by = self.dice.choice([self.world.unit, self.choose_viewer()])
         unit_actions.propose_commitment_date(number=number, due=due, text="忙", by=by, now=self.now)
         with suppress(Refusal, Http404):
@@ -289,7 +300,8 @@ class Street:
             links__undone_at__isnull=True, links__matter__phase__in=["done", "explained"]
         )
         voice = self.choose_recent_row(waiting_voices)
-        number = voice.thread.number if voice and self.dice.random() < 0.9 else self.choose_voice_number()
+        uses_waiting_voice = voice is not None and self.dice.random() < 0.9
+        number = voice.thread.number if uses_waiting_voice else self.choose_voice_number()
         by = Viewer(slips=frozenset({number}))
         channel = "slip"
         if self.dice.random() < 0.3:
@@ -336,13 +348,16 @@ class Street:
 
 def audit_register() -> None:
     """Recompute the hash chain and a few totals straight from the rows, without the product's code."""
-    head = "0" * 64
-    count = 0
-    judged_voices_by_number: dict[str, set[str]] = {}
-    for entry in Entry.objects.order_by("seq").select_related("thread"):
-        count += 1
+    entries = list(Entry.objects.order_by("seq").select_related("thread"))
+    audit_hash_chain(entries)
+    audit_verdicts(entries)
+    audit_tables()
 
-        assert entry.seq == count
+
+def audit_hash_chain(entries: list[Entry]) -> None:
+    head = "0" * 64
+    for position, entry in enumerate(entries, start=1):
+        assert entry.seq == position
 
         timestamp = entry.at.strftime("%Y-%m-%dT%H:%M:%S.%f") + "Z"
         text = json.dumps(
@@ -355,13 +370,20 @@ def audit_register() -> None:
         head = hashlib.sha256((head + "\n" + text).encode()).hexdigest()
         assert entry.hash == head
 
-        number = entry.thread.number
+    if entries:
+        chain = Chain.objects.get(name="register")
+        assert (chain.seq, chain.head) == (len(entries), head)
+
+
+def audit_verdicts(entries: list[Entry]) -> None:
+    judged_voices_by_number: defaultdict[str, set[str]] = defaultdict(set)
+    for entry in entries:
+        judged_voices = judged_voices_by_number[entry.thread.number]
         payload = json.loads(entry.payload)
         if entry.verb in {"explained", "reopened"}:
-            judged_voices_by_number.setdefault(number, set()).clear()
+            judged_voices.clear()
 
         if entry.verb == "judged":
-            judged_voices = judged_voices_by_number.setdefault(number, set())
             assert payload["voice"] not in judged_voices, "judged twice in a round"
             judged_voices.add(payload["voice"])
 
@@ -370,14 +392,12 @@ def audit_register() -> None:
             assert 2 * yes_count > judged_count > 0, "solved without a majority of those who spoke"
             assert judged_count <= voice_count
         if entry.verb == "settled" and payload["outcome"] == "unjudged":
-            assert payload["share"][1] == 0
+            _yes_count, judged_count, _voice_count = payload["share"]
+            assert judged_count == 0
 
-    if count:
-        chain = Chain.objects.get(name="register")
-        assert (chain.seq, chain.head) == (count, head)
 
+def audit_tables() -> None:
     states = Counter(Voice.objects.values_list("state", flat=True))
-
     assert sum(states.values()) == Entry.objects.filter(verb="heard").count(), "a voice is lost"
 
     marking_payloads = Entry.objects.filter(verb="speakers_marked").values_list("payload", flat=True)
@@ -388,12 +408,14 @@ def audit_register() -> None:
         live_link_count = matter.links.filter(undone_at__isnull=True).count()
         assert live_link_count == matter.voice_count
         if matter.phase == "done":
-            assert not matter.commitments.filter(
+            open_commitments = matter.commitments.filter(
                 round=matter.round, delivered_at__isnull=True, dropped_at__isnull=True
-            ).exists()
+            )
+            assert not open_commitments.exists()
         if matter.outcome == "solved":
             assert matter.judged_yes * 2 > matter.judged_count > 0
 
+    # A matter that is reopened at level 3 goes to a meeting.
     meeting_requests = Entry.objects.filter(verb="reopened", payload__contains='"level":3').count()
     assert Meeting.objects.count() <= meeting_requests
 
@@ -419,19 +441,22 @@ def simulate_street(seed: int, steps: int) -> tuple[Street, Days, People]:
 @pytest.mark.django_db
 @pytest.mark.full
 def test_whatever_is_tried_the_register_and_the_tables_agree() -> None:
-    street, days, people = simulate_street(20261124, STEPS)
+    street, days, people = simulate_street(seed=20261124, steps=STEPS)
     never_succeeded = [name for name in street.tried if not street.done[name]]
 
     assert never_succeeded == [], "moves that never succeeded are not tested"
     assert days.later, "no later day was ever agreed to"
-    assert min(people.met[situation] for situation in ("same", "gone", "judge", "follow", "said")), people.met
+    for situation in ("same", "gone", "judge", "follow", "said"):
+        assert people.met[situation] > 0, people.met
 
 
 @pytest.mark.postgresql
 @pytest.mark.django_db
 def test_short_random_sequence_runs_on_postgresql() -> None:
-    street, _days, _people = simulate_street(20261124, STEPS // 5)
-    assert sum(map(bool, street.done.values())) > len(street.tried) * 3 // 4
+    street, _days, _people = simulate_street(seed=20261124, steps=STEPS // 5)
+
+    succeeded_actions = [name for name in street.tried if street.done[name]]
+    assert len(succeeded_actions) > len(street.tried) * 3 // 4
 
 
 @pytest.mark.soak

@@ -47,6 +47,7 @@ def build_report_fields(world: World, **more: object) -> dict[str, object]:
 
 
 def list_sources(page: str) -> list[str]:
+    """Return the addresses of the page's recordings in order, each once."""
     return list(dict.fromkeys(re.findall(r'<audio[^>]* src="([^"]+)"', page)))
 
 
@@ -63,33 +64,36 @@ def test_a_recording_alone_is_a_report_that_a_worker_hears(world: World) -> None
     speaker_client = Client()
 
     for _press in range(2):
-        assert (
-            speaker_client.post(
-                "/say/", build_report_fields(world, recording=build_recording_upload(build_wav()), words_public="on")
-            ).status_code
-            == 302
-        )
+        fields = build_report_fields(world, recording=build_recording_upload(build_wav()), words_public="on")
+        response = speaker_client.post("/say/", fields)
+        assert response.status_code == 302
 
     run_jobs()
     voice = Voice.objects.get()
     number = voice.thread.number
-    assert (voice.words.text, voice.words_public, len(list_files())) == (f"（录音 {number}）", False, 1)
+    assert (voice.words.text, voice.words_public) == (f"（录音 {number}）", False)
+    assert len(list_files()) == 1
 
+    # The speaker can play it.
     (url,) = list_sources(speaker_client.get(f"/slip/{number}/").text)
-    assert (speaker_client.get(url).content, speaker_client.get(url)["Content-Type"]) == (build_wav(), "audio/wav")
+    response = speaker_client.get(url)
+    assert response.content == build_wav()
+    assert response["Content-Type"] == "audio/wav"
 
+    # So can a worker. Opening the page is not logged; playing is, and only once.
     worker = signed_in("gh-worker", "worker", world.gh)
     for path in (f"/desk/voice/{number}/", f"/desk/voice/{number}/?do=open"):
         assert list_sources(worker.get(path).text) == [url]
     assert not Look.objects.exists()
-    assert [worker.get(url, headers={"Range": byte_range}).status_code for byte_range in ("bytes=1-", "bytes=0-1")] == [
-        206,
-        206,
-    ]
+
+    for byte_range in ("bytes=1-", "bytes=0-1"):
+        response = worker.get(url, headers={"Range": byte_range})
+        assert response.status_code == 206
 
     look = Look.objects.get()
     assert (look.subject, look.field, look.purpose, look.viewer) == (voice.uuid, "words", "听录音", world.worker.ref)
 
+    # It cannot be made public afterwards either.
     speaker_client.post(f"/slip/{number}/show/")
     assert not Voice.objects.get().words_public
     assert list(checks.run_integrity_checks()) == []
@@ -99,14 +103,18 @@ def test_the_page_may_use_the_microphone_and_play_what_it_recorded(world: World)
     page = Client().get("/say/")
     assert page["Permissions-Policy"] == "microphone=(self)"
     assert "media-src 'self' blob:" in page["Content-Security-Policy"]
-    assert " required" not in re.findall(r'<textarea name="words"[^>]*>', page.text)[0]
-    assert list(Client().post("/say/", build_report_fields(world)).context["form"].errors) == ["words"]
+
+    # The browser does not insist on typed words, but the server refuses a report with neither words nor sound.
+    (words_field,) = re.findall(r'<textarea name="words"[^>]*>', page.text)
+    assert " required" not in words_field
+    response = Client().post("/say/", build_report_fields(world))
+    assert list(response.context["form"].errors) == ["words"]
 
 
 @pytest.mark.parametrize(
     ("data", "message"),
     [
-        (build_wav(75), "录音最长 60 秒"),
+        (build_wav(seconds=75), "录音最长 60 秒"),
         (build_wav(loud=0), "录音没有声音"),
         (build_jpeg(), "不是录音"),
         (b"", "不是录音"),
@@ -114,28 +122,35 @@ def test_the_page_may_use_the_microphone_and_play_what_it_recorded(world: World)
     ids=["long", "silent", "photo", "empty"],
 )
 def test_bad_sound_gets_a_sentence_and_what_was_typed_stays(world: World, data: bytes, message: str) -> None:
-    page = Client().post(
-        "/say/",
-        build_report_fields(world, words="楼道灯不亮", where="三幢二楼", recording=build_recording_upload(data)),
-    )
-    assert page.status_code == 422
-    assert [text for text in (message, "楼道灯不亮", "三幢二楼") if text not in page.text] == []
-    assert (Voice.objects.count(), list_files()) == (0, [])
+    fields = build_report_fields(world, words="楼道灯不亮", where="三幢二楼", recording=build_recording_upload(data))
+
+    response = Client().post("/say/", fields)
+
+    assert response.status_code == 422
+    assert message in response.text
+    assert "楼道灯不亮" in response.text
+    assert "三幢二楼" in response.text
+    assert Voice.objects.count() == 0
+    assert list_files() == []
 
 
 def test_a_recording_survives_another_error_of_the_form(world: World) -> None:
-    page = Client().post(
-        "/say/", build_report_fields(world, community="", recording=build_recording_upload(build_wav()))
-    )
-    (kept_recording,) = re.findall(r'name="recording_kept" value="([^"]+)"', page.text)
+    fields = build_report_fields(world, community="", recording=build_recording_upload(build_wav()))
+    response = Client().post("/say/", fields)
+    (kept_recording,) = re.findall(r'name="recording_kept" value="([^"]+)"', response.text)
 
-    assert "不是录音" in Client().post("/say/", build_report_fields(world, recording_kept="乱码")).text
-    assert Client().post("/say/", build_report_fields(world, recording_kept=kept_recording)).status_code == 302
+    garbled_response = Client().post("/say/", build_report_fields(world, recording_kept="乱码"))
+    assert "不是录音" in garbled_response.text
+
+    corrected_response = Client().post("/say/", build_report_fields(world, recording_kept=kept_recording))
+    assert corrected_response.status_code == 302
     assert [path.read_bytes() for path in list_files()] == [build_wav()]
 
 
 def test_two_recordings_are_not_taken_for_the_same_words(world: World) -> None:
-    voice, _other = (record_sample_voice(world, "", recording=build_amr()).voice for _time in range(2))
+    voice = record_sample_voice(world, words="", recording=build_amr()).voice
+    record_sample_voice(world, words="", recording=build_amr())
+
     assert not voices.list_identical_voices(voice, world.worker).exists()
     for text in (voice.words.text, "录音 GH-2026"):
         assert find_similar_items(text, viewer=world.worker, path=world.gh.path, now=later(hours=1)) == []
@@ -149,34 +164,40 @@ def test_unit_cannot_hear_any_of_the_speakers_recordings(world: World) -> None:
     speaker_client = Client()
     speaker_client.post("/slip/", {"number": number, "secret": slip.secret})
 
-    assert (
-        speaker_client.post(
-            f"/slip/{number}/more/", {"recording": build_recording_upload(build_wav(2)), "key": "m"}
-        ).status_code
-        == 302
-    )
+    # She adds a second recording, and a third with her evaluation; a refused evaluation stores none.
+    addition = {"recording": build_recording_upload(build_wav(seconds=2)), "key": "m"}
+    response = speaker_client.post(f"/slip/{number}/more/", addition)
+    assert response.status_code == 302
 
     verdict = {"heard": True, "solved": False, "satisfied": 2, "how": "slip", "for_unit": True}
     evaluations.record_evaluation(
-        voice=number, recording=build_wav(3), by=build_slip_holder(slip), now=later(hours=5), **verdict
+        voice=number, recording=build_wav(seconds=3), by=build_slip_holder(slip), now=later(hours=5), **verdict
     )
     with pytest.raises(Refusal):
         evaluations.record_evaluation(
-            voice=number, recording=build_wav(4), by=build_slip_holder(slip), now=later(hours=6), **verdict
+            voice=number, recording=build_wav(seconds=4), by=build_slip_holder(slip), now=later(hours=6), **verdict
         )
     assert len(list_files()) == 3
 
+    # The worker and the speaker hear all three.
     worker = signed_in("gh-worker", "worker", world.gh)
-    unit = signed_in("unit-gh-property", None, world.gh)
     urls = list_sources(worker.get(f"/desk/matter/{number}/").text)
-    assert sorted(worker.get(url).content for url in urls) == sorted(build_wav(seconds) for seconds in (1, 2, 3))
-    assert set(list_sources(speaker_client.get(f"/slip/{number}/").text)) == set(urls)
-    assert list_sources(unit.get(f"/unit/matter/{number}/").text + Client().get(f"/t/{number}/").text) == []
+    played_sounds = [worker.get(url).content for url in urls]
+    assert sorted(played_sounds) == sorted(build_wav(seconds) for seconds in (1, 2, 3))
+    speakers_urls = list_sources(speaker_client.get(f"/slip/{number}/").text)
+    assert set(speakers_urls) == set(urls)
+
+    # Nobody else is offered them, or gets them by their addresses, not even as photos.
+    unit = signed_in("unit-gh-property", None, world.gh)
+    assert list_sources(unit.get(f"/unit/matter/{number}/").text) == []
+    assert list_sources(Client().get(f"/t/{number}/").text) == []
 
     photo_urls = [url.replace("/say/recording/", prefix) for url in urls for prefix in ("/photo/", "/say/photo/")]
     for outsider in (unit, Client(), signed_in("yx-worker", "worker", world.yx)):
         assert {outsider.get(url).status_code for url in (*urls, *photo_urls)} == {404}
-    assert [row.what for row in personal_data._list_personal_data_rows(world.wang)].count("录音") == 3
+
+    personal_data_kinds = [row.what for row in personal_data._list_personal_data_rows(world.wang)]
+    assert personal_data_kinds.count("录音") == 3
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -188,17 +209,24 @@ def test_recurrence_can_be_reported_by_recording(world: World) -> None:
     promise_and_deliver(world, number)
     evaluations.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", **as_speaker)
 
-    assert evaluations.reopen_closed_matter(voice=number, text="", recording=build_wav(), **as_speaker).level == 1
-    assert len(list_sources(signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").text)) == 1
+    reopened_matter = evaluations.reopen_closed_matter(voice=number, text="", recording=build_wav(), **as_speaker)
+
+    assert reopened_matter.level == 1
+    worker = signed_in("gh-worker", "worker", world.gh)
+    page = worker.get(f"/desk/matter/{number}/").text
+    assert len(list_sources(page)) == 1
 
 
 def test_replaced_recording_fails_the_integrity_check(world: World) -> None:
     record_sample_voice(world, recording=build_wav())
-    list_files()[0].write_bytes(build_wav(2))
+    other_sound = build_wav(seconds=2)
+    (file,) = list_files()
+    file.write_bytes(other_sound)
 
     assert len(list(checks.run_integrity_checks())) == 1
 
-    Attachment.objects.update(sha256=audio.validate_audio_upload(build_wav(2)).sha256)
+    # Giving the row the new file's hash does not hide it.
+    Attachment.objects.update(sha256=audio.validate_audio_upload(other_sound).sha256)
     assert len(list(checks.run_integrity_checks())) == 1
 
 
@@ -217,13 +245,15 @@ def test_withdrawing_during_the_conversion_leaves_no_file(
     monkeypatch.setattr(audio, "convert_to_aac", withdraw_meanwhile)
     with django_capture_on_commit_callbacks(execute=True):
         run_jobs()
-    assert (list_files(), Attachment.objects.count()) == ([], 0)
+
+    assert list_files() == []
+    assert Attachment.objects.count() == 0
 
 
 @pytest.mark.full
 @pytest.mark.django_db(transaction=True)
 def test_recording_is_converted_backed_up_and_gone_after_erasure(world: World, tmp_path: Path) -> None:
-    slip = record_sample_voice(world, "", recording=build_amr(3))
+    slip = record_sample_voice(world, words="", recording=build_amr(seconds=3))
     number = slip.voice.thread.number
     attachment_uuid = Attachment.objects.get().uuid
     open_sample_matter(world, number)
@@ -231,10 +261,12 @@ def test_recording_is_converted_backed_up_and_gone_after_erasure(world: World, t
     attachment = Attachment.objects.get(role=REPORT_RECORDING)
     (file,) = list_files()
 
-    assert (attachment.uuid, attachment.content_type, file.read_bytes()[4:8]) == (attachment_uuid, "audio/mp4", b"ftyp")
+    assert (attachment.uuid, attachment.content_type) == (attachment_uuid, "audio/mp4")
+    assert file.read_bytes()[4:8] == b"ftyp"  # the name of an MP4 file's first box
     assert attachment.sha256 in Entry.objects.get(verb="recording_converted").payload
     assert list(checks.run_integrity_checks()) == []
-    assert [Client().get(path).status_code for path in (f"/t/{number}/", "/register/")] == [200, 200]
+    assert Client().get(f"/t/{number}/").status_code == 200
+    assert Client().get("/register/").status_code == 200
 
     backup_folder = BackupFolder(tmp_path / "backups")
     first_backup = creation.create_backup_set(backup_folder, BackupRetention(), now=later(hours=2))

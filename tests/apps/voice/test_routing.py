@@ -65,9 +65,10 @@ def test_nearest_place_wins_and_then_the_matching_category(candidates: list[Way]
 
     longest_path = max(len(way.place_path) for way in fitting_routes)
     assert len(chosen_route.place_path) == longest_path
-    assert chosen_route.category == "noise" or not any(
-        way.category == "noise" and len(way.place_path) == longest_path for way in fitting_routes
-    )
+
+    nearest_categories = {way.category for way in fitting_routes if len(way.place_path) == longest_path}
+    if "noise" in nearest_categories:
+        assert chosen_route.category == "noise"
 
 
 def suggest_unit(world: World, category: str, day: date = TODAY) -> routes.UnitSuggestion:
@@ -82,6 +83,12 @@ def add_route(world: World, place: Place, category: str, unit, *, day: date = TO
     return add_assignment_route(
         place=place, category=category, unit=unit, starts_on=day, source="街道会议", by=world.clerk, now=NOON
     )
+
+
+def record_counter_voice(world: World, words: str) -> str:
+    """Record a voice and return its number."""
+    receipt = intake.record_voice(by=world.worker, now=NOON, words=words, channel="counter", place=world.door)
+    return receipt.voice.thread.number
 
 
 def test_the_office_is_the_fallback_and_routes_come_and_go_by_day(world: World) -> None:
@@ -130,7 +137,8 @@ def test_gaps_are_named_place_by_place(world: World) -> None:
     assert [place.name for place in gaps["noise"].places] == ["银杏里社区"]
     assert gaps["clean"].everywhere
 
-    page = signed_in("office-1", "office", world.street).get("/desk/routes/").content.decode()
+    office = signed_in("office-1", "office", world.street)
+    page = office.get("/desk/routes/").text
     assert "银杏里社区未设置承办单位" in page
 
 
@@ -146,9 +154,7 @@ def test_opening_by_the_table_asks_its_unit_and_says_why(world: World) -> None:
         set_by="x",
         set_at=NOON,
     )
-    number = intake.record_voice(
-        by=world.worker, now=NOON, words="灯", channel="counter", place=world.door
-    ).voice.thread.number
+    number = record_counter_voice(world, "灯")
     client = signed_in("gh-worker", "worker", world.gh)
 
     assert "街道会议" in client.get(f"/desk/voice/{number}/?do=open").content.decode()
@@ -161,22 +167,30 @@ def test_opening_by_the_table_asks_its_unit_and_says_why(world: World) -> None:
         "ask": "routed",
         "key": "k",
     }
-    assert client.post(f"/desk/voice/{number}/open/", fields).status_code == 302
+    response = client.post(f"/desk/voice/{number}/open/", fields)
+    assert response.status_code == 302
 
     matter = Matter.objects.get()
     assert matter.holder == world.property
 
-    asked_line = next(line for line in build_thread_history(matter.thread) if line.verb == "asked")
-    assert "按分工表：桂花新村社区的楼道与公共设施由桂花新村物业负责" in asked_line.text
+    def read_asked_line() -> str:
+        return next(line.text for line in build_thread_history(matter.thread) if line.verb == "asked")
+
+    assert "按分工表：桂花新村社区的楼道与公共设施由桂花新村物业负责" in read_asked_line()
 
     with translation.override("en"):
-        english_text = next(line for line in build_thread_history(matter.thread) if line.verb == "asked").text
+        english_text = read_asked_line()
     assert "桂花新村社区" in english_text, "names without an English one stay"
     assert "按分工表" not in english_text
 
-    stored_reason = json.loads(Entry.objects.get(verb="asked").payload)["why"]
-    expected_reason = {"by": "table", "place": "桂花新村社区", "category": "shared", "unit": "桂花新村物业"}
-    assert stored_reason == expected_reason | {"source": "街道会议"}
+    payload = json.loads(Entry.objects.get(verb="asked").payload)
+    assert payload["why"] == {
+        "by": "table",
+        "place": "桂花新村社区",
+        "category": "shared",
+        "unit": "桂花新村物业",
+        "source": "街道会议",
+    }
 
 
 def test_stored_reason_does_not_depend_on_the_workers_language(world: World) -> None:
@@ -200,9 +214,7 @@ def test_reason_stored_as_text_by_an_earlier_version_is_shown_as_it_is() -> None
 
 
 def create_accepted_matter(world: World) -> str:
-    number = intake.record_voice(
-        by=world.worker, now=NOON, words="水", channel="counter", place=world.door
-    ).voice.thread.number
+    number = record_counter_voice(world, "水")
     matters.open_matter(
         number=number,
         title="水",
@@ -227,32 +239,34 @@ def test_who_received_it_first_stays_responsible_until_the_other_agrees(world: W
     with pytest.raises(Refusal, match="已有单位签收"):
         matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=later(hours=2))
 
+    # The property company proposes a handover, which neither it nor a stranger can accept.
     unit_actions.propose_matter_handover(
         number=number, unit=world.water, text="是总管", by=world.unit, now=later(hours=2)
     )
-
-    assert (load_matter(number).holder, load_matter(number).due_at) == (world.property, deadline)
-    assert "对方接单前仍由桂花新村物业负责" in build_thread_history(load_matter(number).thread)[-1].what
+    matter = load_matter(number)
+    assert (matter.holder, matter.due_at) == (world.property, deadline)
+    latest_line = build_thread_history(matter.thread)[-1]
+    assert "对方接单前仍由桂花新村物业负责" in latest_line.what
 
     for outsider in (world.unit, world.stranger):
         with pytest.raises((Refusal, Http404)):
             unit_actions.accept_or_refuse_handover(number=number, agreed=True, text="", by=outsider, now=later(hours=3))
     assert load_matter(number).holder == world.property
 
+    # The water works refuse.
     unit_actions.accept_or_refuse_handover(
         number=number, agreed=False, text="是户内的管", by=world.water_unit, now=later(hours=3)
     )
-    assert (load_matter(number).holder, load_matter(number).handover) == (world.property, "")
+    matter = load_matter(number)
+    assert (matter.holder, matter.handover) == (world.property, "")
 
+    # Asked again, they agree, and take over the same deadline.
     unit_actions.propose_matter_handover(
         number=number, unit=world.water, text="看过了，是总管", by=world.unit, now=later(hours=4)
     )
     unit_actions.accept_or_refuse_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=5))
-    assert (load_matter(number).holder, load_matter(number).phase, load_matter(number).due_at) == (
-        world.water,
-        "accepted",
-        deadline,
-    )
+    matter = load_matter(number)
+    assert (matter.holder, matter.phase, matter.due_at) == (world.water, "accepted", deadline)
 
     with pytest.raises(Http404):
         unit_actions.make_commitment(number=number, what="修", due=TODAY, by=world.unit, now=later(hours=6))
