@@ -77,7 +77,9 @@ def _forbid_merge_losing_commitment(source: MatterTransaction, target: MatterTra
         )
 
     is_due_first = target_state.own_due is None or due < target_state.own_due
-    if is_due_first and (target_state.phase in PHASES_WITH_DUE_DATE or due <= now):
+    would_delay_date = target_state.phase in PHASES_WITH_DUE_DATE
+    would_hide_missed_date = due <= now
+    if is_due_first and (would_delay_date or would_hide_missed_date):
         raise _build_merge_delays_deadline_refusal(due, into)
 
 
@@ -102,8 +104,11 @@ def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: 
 
     with write_to_register(by=by, now=now) as writer:
         # Lock in the order of the numbers, so that two opposite merges cannot deadlock.
-        first, second = (lock_matter(writer, matter_number) for matter_number in sorted((number, into)))
-        source, target = (first, second) if first.matter.thread.number == number else (second, first)
+        locked_by_number = {
+            matter_number: lock_matter(writer, matter_number) for matter_number in sorted((number, into))
+        }
+        source = locked_by_number[number]
+        target = locked_by_number[into]
         gate.require_permission(by, "matter.open", source.matter)
         gate.require_permission(by, "matter.open", target.matter)
         _forbid_merge_losing_commitment(source, target, now)
@@ -113,20 +118,18 @@ def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: 
 
         voices = _list_voices_by_number(source.state.voices)
         followers = source.state.following
-        repeat_speakers = find_repeat_speakers(
-            target, [voice for voice in voices if voice.thread.number not in followers]
-        )
+        judging_voices = [voice for voice in voices if voice.thread.number not in followers]
+        repeat_speakers = find_repeat_speakers(target, judging_voices)
         for voice in voices:
-            payload = build_voice_link_payload(
-                target, voice, reason.strip(), repeat_speakers, follows=voice.thread.number in followers
-            )
-            target.apply_entry(
-                "linked", payload | build_hotline_deadline_payload(source.state.limits.get(voice.thread.number))
-            )
+            follows = voice.thread.number in followers
+            hotline_deadline = source.state.limits.get(voice.thread.number)
+            payload = build_voice_link_payload(target, voice, reason.strip(), repeat_speakers, follows=follows)
+            target.apply_entry("linked", payload | build_hotline_deadline_payload(hotline_deadline))
 
         # Checked only after linking, because an older voice may just have brought the surviving matter's deadline
         # forward.
-        if due and target.state.due and target.state.phase in UNANSWERED and due < target.state.due:
+        target_due = target.state.due if target.state.phase in UNANSWERED else None
+        if due and target_due and due < target_due:
             raise _build_merge_delays_deadline_refusal(due, into)
 
         _move_voice_links(voices, away=source.matter, home=target.matter, by=by, now=now, reason=reason.strip())
@@ -158,21 +161,23 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
         voices = [
             voice for voice in _list_voices_by_number(source.state.voices) if voice.thread.number in target.state.voices
         ]
-        for voice_number in sorted(set(source.state.voices) - {voice.thread.number for voice in voices}):
+        numbers_unlinked_meanwhile = set(source.state.voices) - {voice.thread.number for voice in voices}
+        for voice_number in sorted(numbers_unlinked_meanwhile):
             source.apply_entry("unlinked", {"voice": voice_number, "reason": reason.strip()})
 
         counted_before = len(target.state.counted)
         for voice in voices:
-            target.apply_entry(
-                "unlinked", build_voice_unlink_payload(target, voice, reason.strip()) | {"back_to": number}
-            )
+            payload = build_voice_unlink_payload(target, voice, reason.strip())
+            target.apply_entry("unlinked", payload | {"back_to": number})
         _move_voice_links(voices, away=target.matter, home=source.matter, by=by, now=now, reason=reason.strip())
 
         # A hotline's deadline may have changed meanwhile.
-        for voice_number in (voice.thread.number for voice in voices):
+        for voice in voices:
+            voice_number = voice.thread.number
             end = target.state.limits.get(voice_number)
             if end != source.state.limits.get(voice_number):
-                source.apply_entry(TICKET_DUE_SET, {"voice": voice_number, "due": end.isoformat() if end else ""})
+                due_text = end.isoformat() if end else ""
+                source.apply_entry(TICKET_DUE_SET, {"voice": voice_number, "due": due_text})
 
         due = source.state.stood_due or compute_response_deadline(
             get_matter_response_class(source), source.state.clock_start
@@ -223,15 +228,15 @@ def split_matter(
         for voice in split_voices:
             source.apply_entry("unlinked", build_voice_unlink_payload(source, voice, reason))
 
-        first = split_voices[0]
+        oldest_voice, *later_voices = split_voices
         level = source.state.level
-        new_number = first.thread.number
+        new_number = oldest_voice.thread.number
         source.writer.add_entry(
             source.matter.thread, "split", {"into": new_number, "count": len(split_voices), "reason": reason}
         )
         undo_voice_links(source.matter, split_voices, now=now)
 
-        holder = source.matter.holder if level else get_community_committee(first.place_path)
+        holder = source.matter.holder if level else get_community_committee(oldest_voice.place_path)
         extra_payload: dict[str, Any] = {"follow": followers} if followers else {}
         extra_payload["limits"] = {
             voice_number: end for voice_number, end in source.state.limits.items() if voice_number in voices
@@ -239,7 +244,7 @@ def split_matter(
         locked = create_matter(
             source.writer, split_voices, text, holder=holder, level=level, out_of=number, reason=reason, **extra_payload
         )
-        for voice in split_voices[1:]:
+        for voice in later_voices:
             source.writer.add_entry(voice.thread, "linked_to", {"matter": new_number})
             source.writer.update_thread(voice.thread, continues_in=new_number)
         record_category_decision(locked.matter, category, by=by, now=now)

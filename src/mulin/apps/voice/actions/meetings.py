@@ -62,10 +62,12 @@ def on_meeting_decided(event: MeetingDecided) -> None:
 
 def _resolve_matter_number_after_merges(number: str) -> str:
     """Return the number under which a matter continues after any merges, or "" if there is no such matter."""
-    into = Matter.objects.filter(thread__number=number).values_list("merged_into", flat=True).first()
-    if into == "":
-        return number
-    return _resolve_matter_number_after_merges(into) if into else ""
+    merged_into = Matter.objects.filter(thread__number=number).values_list("merged_into", flat=True).first()
+    if merged_into is None:
+        return ""
+    if merged_into:
+        return _resolve_matter_number_after_merges(merged_into)
+    return number
 
 
 def on_meeting_remark_recorded(event: RemarkNoted) -> None:
@@ -74,12 +76,13 @@ def on_meeting_remark_recorded(event: RemarkNoted) -> None:
     keeper = Viewer(ref=event.by, grants=(Grant("voice.record", event.place_path),))
     with write_to_register(by=keeper, now=event.at) as writer:
         person = Person.objects.filter(uuid=event.person).first() if event.person else None
+        kind = event.kind if event.kind in VoiceKind.values else VoiceKind.COMPLAINT
         receipt = record_voice(
             by=keeper,
             now=event.at,
             words=event.words,
             channel=Channel.TALK,
-            kind=event.kind if event.kind in VoiceKind.values else VoiceKind.COMPLAINT,
+            kind=kind,
             place=Place.objects.get(path=event.place_path),
             speaker=Speaker(person=person, name=event.name),
             heard_at=event.heard_at,
@@ -130,7 +133,8 @@ def _redact_address_in_resolution_duty(event: ResolutionInForce, matter: Matter)
 
 def on_resolution_revoked(event: ResolutionRevoked) -> None:
     """Release the undelivered commitments of a revoked resolution and note the revocation on its matters."""
-    for number in sorted(set(map(_resolve_matter_number_after_merges, event.matters)) - {""}):
+    matter_numbers = {_resolve_matter_number_after_merges(number) for number in event.matters}
+    for number in sorted(filter(None, matter_numbers)):
         with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
             locked = lock_matter(writer, number)
             locked.apply_entry("discussed", {"meeting": event.meeting, "text": f"会议决议已撤销：{event.reason}"})
@@ -157,17 +161,14 @@ def list_reporters_of_agenda_matters(topics: AgendaTopics) -> Iterator[Recipient
     matters = [matter_number for matter_number in matter_numbers.values() if matter_number]
     if matters:
         linked_voices = notifying.ACTIVE_VOICES.filter(links__matter__thread__number__in=matters, links__undone_at=None)
-        yield from (
-            Recipient(draft, notifying.APP, follows_matter=True)
-            for draft in notifying.build_speaker_notification_drafts(linked_voices)
-        )
+        for draft in notifying.build_speaker_notification_drafts(linked_voices):
+            yield Recipient(draft, notifying.APP, follows_matter=True)
 
     voice_numbers = [number for number, matter_number in matter_numbers.items() if not matter_number]
     if voice_numbers:
         unlinked_voices = notifying.ACTIVE_VOICES.filter(thread__number__in=voice_numbers)
-        yield from (
-            Recipient(draft, notifying.APP) for draft in notifying.build_speaker_notification_drafts(unlinked_voices)
-        )
+        for draft in notifying.build_speaker_notification_drafts(unlinked_voices):
+            yield Recipient(draft, notifying.APP)
 
 
 def _assign_unit_named_in_resolution(locked: MatterTransaction, unit: Group, event: ResolutionInForce) -> None:
@@ -214,28 +215,33 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
             with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
                 locked = lock_matter(writer, matter_number)
 
-        state = locked.state
-        number = voice.thread.number
-        is_barred = voice.recorded_by == event.by or state.owners & set(event.groups)
-        is_window_over = state.window_ends is None or event.at >= state.window_ends
-        has_evaluated = number in state.judged or state.get_speaker_key(number) in state.counted
-        if (
-            state.phase not in JUDGING
-            or has_evaluated
-            or is_window_over
-            or is_barred
-            or is_speaker_in_responsible_unit(voice, locked.matter, state)
-        ):
+        if not _may_record_appraisal(event, voice, locked):
             continue
+
+        grant = Grant("voice.judge", voice.place_path)
         evaluations.record_evaluation(
-            voice=number,
+            voice=voice.thread.number,
             heard=event.heard,
             solved=event.solved,
             satisfied=event.satisfied,
             how=Evaluation.How.MEETING,
-            by=Viewer(ref=event.by, grants=(Grant("voice.judge", voice.place_path),), groups=frozenset(event.groups)),
+            by=Viewer(ref=event.by, grants=(grant,), groups=frozenset(event.groups)),
             now=event.at,
         )
+
+
+def _may_record_appraisal(event: CommitmentAppraised, voice: Voice, locked: MatterTransaction) -> bool:
+    state = locked.state
+    number = voice.thread.number
+    is_window_over = state.window_ends is None or event.at >= state.window_ends
+    has_evaluated = number in state.judged or state.get_speaker_key(number) in state.counted
+    if state.phase not in JUDGING or is_window_over or has_evaluated:
+        return False
+
+    is_recorder_barred = voice.recorded_by == event.by or state.owners & set(event.groups)
+    if is_recorder_barred:
+        return False
+    return not is_speaker_in_responsible_unit(voice, locked.matter, state)
 
 
 def subscribe_to_meeting_events() -> None:
@@ -275,13 +281,14 @@ def on_election_pledge_made(event: PledgeMade) -> None:
         )
 
         number = receipt.voice.thread.number
+        is_other_unit = owner.answers and owner != get_community_committee(group.place_path)
         open_matter(
             number=number,
             title=str(Truncator(event.what).chars(60)),
             description=f"{event.holder}在选举（{event.election}）时的承诺：{event.what}",
             category="other",
             klass="complex",
-            ask=owner if owner.answers and owner != get_community_committee(group.place_path) else None,
+            ask=owner if is_other_unit else None,
             by=by,
             now=event.at,
         )

@@ -17,6 +17,7 @@ from mulin.core.records.models import Attachment, Thread
 from mulin.core.refusals import Refusal
 
 MAX_PHOTOS = 3  # that a resident sends at a time
+_LONGEST_CAPTION = 200  # characters
 
 
 @dataclass(frozen=True)
@@ -66,7 +67,7 @@ def store_public_photos(matter: Matter, photos: Sequence[Photo], *, role: str, n
             photo.data,
             role=role,
             audience=Attachment.PUBLIC,
-            caption=photo.caption.strip()[:200],
+            caption=photo.caption.strip()[:_LONGEST_CAPTION],
             now=now,
         )
         for photo in photos

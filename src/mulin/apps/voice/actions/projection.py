@@ -47,6 +47,8 @@ def build_matter_db_values(state: rules.MatterState) -> dict[str, Any]:
 
 def build_matter_round_db_values(round_state: RoundState) -> dict[str, Any]:
     """Return the database values of one handling round of a matter, except the unit, which is a foreign key."""
+    due_month = to_month_number(to_deadline_day(round_state.answer_due)) if round_state.answer_due else 0
+    end_month = to_month_number(to_local_date(round_state.ended_at)) if round_state.ended_at else 0
     return {
         "started_at": round_state.started_at,
         "answer_due": round_state.answer_due,
@@ -58,8 +60,8 @@ def build_matter_round_db_values(round_state: RoundState) -> dict[str, Any]:
         "yes": round_state.yes,
         "pleased": round_state.pleased,
         "unrated": round_state.unrated,
-        "due_month": to_month_number(to_deadline_day(round_state.answer_due)) if round_state.answer_due else 0,
-        "end_month": to_month_number(to_local_date(round_state.ended_at)) if round_state.ended_at else 0,
+        "due_month": due_month,
+        "end_month": end_month,
     }
 
 
@@ -74,7 +76,8 @@ def save_matter_rounds(matter: Matter, round_states: Iterable[RoundState]) -> No
         is_holder = str(matter.holder.uuid) == round_state.unit
         unit = matter.holder if is_holder else Group.objects.get(uuid=round_state.unit)
         columns = build_matter_round_db_values(round_state) | {"unit": unit, "place_path": matter.place_path}
-        if not Round.objects.filter(matter_id=matter.pk, number=round_state.number).update(**columns):
+        updated_count = Round.objects.filter(matter_id=matter.pk, number=round_state.number).update(**columns)
+        if not updated_count:
             Round.objects.create(matter=matter, number=round_state.number, **columns)
 
 
@@ -122,11 +125,37 @@ def save_commitment_dates(matter: Matter, state: rules.MatterState) -> None:
             commitment.save(update_fields=["due_on", "first_on", "wanted_on"])
 
 
-def _round_row_matches_replayed_state(stored_round: Round, round_state: RoundState) -> bool:
-    expected = build_matter_round_db_values(round_state)
-    return str(stored_round.unit.uuid) == round_state.unit and all(
-        getattr(stored_round, name) == value for name, value in expected.items()
-    )
+def _round_rows_match_replayed_state(matter: Matter, state: rules.MatterState) -> bool:
+    stored_rounds = {stored_round.number: stored_round for stored_round in matter.rounds.all()}
+    round_states = {round_state.number: round_state for round_state in state.rounds}
+    if stored_rounds.keys() != round_states.keys():
+        return False
+
+    for number, round_state in round_states.items():
+        stored_round = stored_rounds[number]
+        expected = build_matter_round_db_values(round_state)
+        if str(stored_round.unit.uuid) != round_state.unit:
+            return False
+        if any(getattr(stored_round, name) != value for name, value in expected.items()):
+            return False
+    return True
+
+
+def _commitment_rows_match_replayed_state(matter: Matter, state: rules.MatterState) -> bool:
+    stored_promises = set()
+    for commitment in matter.commitments.all():
+        promise_id = str(commitment.uuid)
+        is_released = commitment.dropped_at and promise_id in state.released
+        if commitment.round == state.round and not is_released:
+            is_delivered = commitment.delivered_at is not None
+            stored_promises.add(
+                (promise_id, commitment.due_on, commitment.first_on, commitment.wanted_on, is_delivered)
+            )
+
+    replayed_promises = {
+        (promise.id, promise.due, promise.first, promise.wanted, promise.delivered) for promise in state.promises
+    }
+    return stored_promises == replayed_promises
 
 
 def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iterator[str]:
@@ -138,32 +167,9 @@ def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iter
     if str(matter.holder.uuid) != state.holder:
         yield f"holder 记着 {matter.holder.name}"
 
-    stored_rounds = {stored_round.number: stored_round for stored_round in matter.rounds.all()}
-    round_states = {round_state.number: round_state for round_state in state.rounds}
-    if stored_rounds.keys() != round_states.keys() or not all(
-        _round_row_matches_replayed_state(stored_rounds[number], round_state)
-        for number, round_state in round_states.items()
-    ):
+    if not _round_rows_match_replayed_state(matter, state):
         yield "各轮的答复、评价或日期"
-
-    current = (commitment for commitment in matter.commitments.all() if commitment.round == state.round)
-    current = (
-        commitment for commitment in current if not (commitment.dropped_at and str(commitment.uuid) in state.released)
-    )
-    stored_promises = {
-        (
-            str(commitment.uuid),
-            commitment.due_on,
-            commitment.first_on,
-            commitment.wanted_on,
-            commitment.delivered_at is not None,
-        )
-        for commitment in current
-    }
-    replayed_promises = {
-        (promise.id, promise.due, promise.first, promise.wanted, promise.delivered) for promise in state.promises
-    }
-    if stored_promises != replayed_promises:
+    if not _commitment_rows_match_replayed_state(matter, state):
         yield "承诺的条数、日期或办结记录"
 
     assisting = {str(assistance.unit.uuid): assistance.done for assistance in matter.assistance.all()}
@@ -184,6 +190,9 @@ def backfill_matter_rounds(*, using: str, **_kwargs: Any) -> None:
     new_rounds = []
     for thread_id, thread_entries in group_entries_by_thread(entries):
         state = rules.compute_matter_state_from_entries(thread_entries)
+        if state is None:
+            continue
+
         matter = matters_by_thread[thread_id]
         new_rounds += [
             Round(
@@ -193,6 +202,6 @@ def backfill_matter_rounds(*, using: str, **_kwargs: Any) -> None:
                 place_path=matter.place_path,
                 **build_matter_round_db_values(round_state),
             )
-            for round_state in (state.rounds if state else ())
+            for round_state in state.rounds
         ]
     Round.objects.using(using).bulk_create(new_rounds, batch_size=500)

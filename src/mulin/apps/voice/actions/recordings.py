@@ -86,8 +86,11 @@ def _convert_recording_to_aac(work: JobRun) -> None:
 def verify_recording_hashes() -> Iterator[Finding]:
     """Yield a finding for each recording whose hash differs from its row's or is in no register entry."""
     rows = list(Attachment.objects.filter(role__in=RECORDING_ROLES).values_list("thread__number", "path", "sha256"))
+    if not rows:
+        return
+
     payloads = Entry.objects.filter(payload__contains='"recording":"').values_list("payload", flat=True)
-    registered_hashes = {json.loads(payload).get("recording") for payload in payloads.iterator()} if rows else set()
+    registered_hashes = {json.loads(payload).get("recording") for payload in payloads.iterator()}
 
     for number, path, digest in rows:
         data = storage.read_file(path)

@@ -144,7 +144,9 @@ def complete_own_evaluation(
             evaluation = _get_own_evaluation(locked, locked_voice)
             _record_omitted_answers(locked, evaluation, heard=heard, satisfied=satisfied)
         if words or photos or recording:
-            text = words or (PHOTO_PLACEHOLDER if recording is None else "")
+            text = words
+            if not words and recording is None:
+                text = PHOTO_PLACEHOLDER
             intake.add_voice_supplement(
                 number=voice, words=text, photos=photos, recording=recording, for_unit=True, by=by, now=now
             )

@@ -38,7 +38,9 @@ STAFF_RECORDED_METHODS = (How.PHONE, How.COUNTER, How.PAPER)  # entered by a wor
 
 def is_evaluation_removable(judged: Evaluation | None, voice: Voice, hows: Collection[str]) -> bool:
     """Return whether a report's evaluation came by one of the given channels and can still be removed."""
-    return judged is not None and judged.voice_id == voice.pk and judged.how in hows and judged.matter.phase in JUDGING
+    if judged is None or judged.voice_id != voice.pk:
+        return False
+    return judged.how in hows and judged.matter.phase in JUDGING
 
 
 def _find_removable_evaluation(
@@ -54,11 +56,9 @@ def _find_removable_evaluation(
 
 
 def _forbid_unit_edits_during_evaluation(by: Viewer, locked: MatterTransaction | None) -> None:
-    if (
-        locked is not None
-        and locked.state.phase in JUDGING
-        and is_viewer_in_responsible_unit(by, locked.matter, locked.state)
-    ):
+    if locked is None or locked.state.phase not in JUDGING:
+        return
+    if is_viewer_in_responsible_unit(by, locked.matter, locked.state):
         raise Refusal(_("该事项正在回访，承办单位不能更正反映人或删除评价。"))
 
 
@@ -67,7 +67,6 @@ def _delete_evaluation(evaluation: Evaluation, voice: Voice, writer: RegisterWri
 
     Only its recorder or the sub-district office may do so, so that nobody else can remove a negative one.
     """
-    # Otherwise any worker could make a negative evaluation disappear.
     if writer.by.ref != evaluation.by and not writer.by.can("matter.steer", voice.place_path):
         raise Refusal(_("该评价不是您登记的，请由登记人或街道修改。"))
     delete_evaluation(evaluation, voice, writer)
@@ -78,8 +77,10 @@ def _move_voice_to_corrected_address(voice: Voice, person: Person) -> None:
     if voice.speaker is None or voice.place_id != voice.speaker.place_id:
         return
 
-    is_same_community = get_community_path(person.place_path) == get_community_path(voice.place_path)
-    home = person.place if is_same_community else find_community_of_path(voice.place_path) or voice.place
+    home = person.place
+    if get_community_path(person.place_path) != get_community_path(voice.place_path):
+        home = find_community_of_path(voice.place_path) or voice.place  # the voice stays in its community
+
     if voice.spot_id is not None and voice.spot_id == voice.place_id:
         voice.spot = person.place if person.place.kind == Kind.DOOR else None
     voice.place = home
@@ -133,7 +134,8 @@ def reassign_voice_speaker(
 
         if evaluation is not None:
             _delete_evaluation(evaluation, voice, writer)
-        speakers.refresh_matter_evaluators([voice], writer, unjudged=[number] if evaluation else ())
+        unjudged = [number] if evaluation else []
+        speakers.refresh_matter_evaluators([voice], writer, unjudged=unjudged)
         notifications.readdress_pending_notifications(
             Addressee(number, person, voice.place_path, phone=bool(voice.speaker_phone)), now=now
         )

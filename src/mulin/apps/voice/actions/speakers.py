@@ -46,7 +46,8 @@ def refresh_matter_evaluators(
     """
     for number in _list_unsettled_matter_numbers(voices):
         locked = lock_matter(writer, number)
-        if speaker_marks.update_matter_evaluator_flags(locked, judge=judge, unjudged=unjudged):
+        has_changed = speaker_marks.update_matter_evaluator_flags(locked, judge=judge, unjudged=unjudged)
+        if has_changed:
             if locked.state.phase in JUDGING:
                 evaluations.recompute_matter_outcome(locked)
             locked.save_and_notify()
@@ -70,6 +71,10 @@ def forbid_withdrawal_by_interested_staff(by: Viewer, voice: Voice, locked: Matt
         raise Refusal(_("该事项正在回访，承办单位和登记人不能代本人撤回，请由其他同事办理。"))
 
 
+def _is_signed_in_speaker(by: Viewer, voice: Voice) -> bool:
+    return bool(by.person) and gate.has_permission(by, "own", voice)
+
+
 def promote_follower_to_evaluator(*, number: str, by: Viewer, now: datetime) -> Voice:
     """Let a speaker who only followed a matter evaluate it, after a card sign-in or contact with a worker.
 
@@ -79,7 +84,7 @@ def promote_follower_to_evaluator(*, number: str, by: Viewer, now: datetime) -> 
         locked = lock_matter_of_voice(writer, number)
         voice = lock_voice(number)
         is_worker = gate.has_permission(by, "voice.record", voice) or gate.has_permission(by, "voice.judge", voice)
-        if not (is_worker or (by.person and gate.has_permission(by, "own", voice))):
+        if not is_worker and not _is_signed_in_speaker(by, voice):
             raise Http404
         require_active_voice(voice)
         if (
@@ -89,7 +94,8 @@ def promote_follower_to_evaluator(*, number: str, by: Viewer, now: datetime) -> 
         ):
             raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
 
-        if by.person and voice.speaker is None and number in by.slips and not voice.confidential:
+        is_card_holder_with_receipt = by.person and number in by.slips
+        if is_card_holder_with_receipt and voice.speaker is None and not voice.confidential:
             voice.speaker = Person.objects.get(uuid=by.person)
             voice.save(update_fields=["speaker"])
         refresh_matter_evaluators([voice], writer, judge=[number])

@@ -34,16 +34,17 @@ def forbid_publishing_speaker_addresses(payload: Mapping[str, Any], voices: Quer
     if not doors:
         return
 
-    paths = set()
+    door_paths = set()
     addresses = ""
     columns = ("place__kind", "place_path", "speaker__place__kind", "speaker__place_path", "address")
     for kind, path, home_kind, home_path, address in voices.values_list(*columns):
-        paths |= {
-            door_path for place_kind, door_path in ((kind, path), (home_kind, home_path)) if place_kind == Kind.DOOR
-        }
+        if kind == Kind.DOOR:
+            door_paths.add(path)
+        if home_kind == Kind.DOOR:
+            door_paths.add(home_path)
         addresses += f"{address}\n"
 
-    if find_mentioned_speaker_door(doors, paths) or {*doors} & {*find_door_numbers(addresses)}:
+    if find_mentioned_speaker_door(doors, door_paths) or set(doors) & set(find_door_numbers(addresses)):
         raise Refusal(_("此处内容将公开，不能包含反映人的门牌，写到楼栋即可。上门人员可另行查看详细位置。"))
 
 
@@ -115,10 +116,9 @@ def matter_transaction(
     number: str, permission: str | None, *, by: Viewer, now: datetime, key: str = ""
 ) -> AbstractContextManager[MatterTransaction]:
     """Lock a matter for somebody who has the permission on it; with None the caller checks who may act."""
-    return action_transaction(
-        lambda writer: lock_matter(writer, number),
-        None if permission is None else lambda locked: gate.require_permission(by, permission, locked.matter),
-        by=by,
-        now=now,
-        key=key,
-    )
+
+    def require_permission(locked: MatterTransaction) -> None:
+        if permission is not None:
+            gate.require_permission(by, permission, locked.matter)
+
+    return action_transaction(lambda writer: lock_matter(writer, number), require_permission, by=by, now=now, key=key)

@@ -78,14 +78,21 @@ def correct_voice_ending(
 
         what = Corrected.ANSWER if is_answer else Corrected.REFERRAL
         payload = correcting.build_correction_payload(what, reason, step=step, was=old_text) | {"undone": True}
-        correction = writer.add_entry(voice.thread, VOICE_CORRECTED, payload | ({"back": True} if back else {}))
+        if back:
+            payload["back"] = True
+        correction = writer.add_entry(voice.thread, VOICE_CORRECTED, payload)
         delivery_records.expire_pending_notifications(correcting.list_notifications_of_step(number, step, entries), now)
         if back:
             return_voice_to_waiting(writer, voice, payload={})
             notifying.notify_voice_speaker(voice, correction, writer)
             return voice
 
-        ending_payload: dict[str, Any] = {"text": store_sealed_text(new_text)[1]} if is_answer else {"where": new_text}
+        ending_payload: dict[str, Any]
+        if is_answer:
+            _sealed_row, text_reference = store_sealed_text(new_text)
+            ending_payload = {"text": text_reference}
+        else:
+            ending_payload = {"where": new_text}
         ending = writer.add_entry(voice.thread, step.entry.verb, ending_payload | {"anew": True})
         writer.update_thread(voice.thread)
         notifying.notify_voice_speaker(voice, ending, writer)
@@ -114,7 +121,8 @@ def _list_messages_for_new_phone(voice: Voice) -> list[Notification]:
     for thread in Thread.objects.filter(number__in={message.about for message in messages}):
         entries = load_thread_entries(thread)
         for step in corrections.list_steps(entries):
-            outdated |= {(thread.number, entries[position].at) for position in step.versions[:-1]}
+            replaced_versions = step.versions[:-1]
+            outdated |= {(thread.number, entries[position].at) for position in replaced_versions}
     return [message for message in messages if message.done_at is None or (message.about, message.at) not in outdated]
 
 

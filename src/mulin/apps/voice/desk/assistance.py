@@ -50,9 +50,8 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
         return form
 
     def save_report(form: AssistanceReportForm) -> None:
-        assistance.report_assistance(
-            **arguments, **form.cleaned_data | {"photos": read_uploaded_photos(form.cleaned_data)}
-        )
+        data = form.cleaned_data | {"photos": read_uploaded_photos(form.cleaned_data)}
+        assistance.report_assistance(**arguments, **data)
 
     actions = {}
     if assignments or is_worker:

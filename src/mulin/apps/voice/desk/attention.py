@@ -17,11 +17,15 @@ from mulin.core import gate
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_button
 
+_MAX_COUNT_DIGITS = 8
+
 
 def read_seen_additions(request: HttpRequest) -> int | None:
     """Return how many of the requester's additions the posting page showed, or None if it does not say."""
     seen = request.POST.get("seen", "")
-    return int(seen) if seen.isdecimal() and len(seen) < 9 else None
+    if seen.isdecimal() and len(seen) <= _MAX_COUNT_DIGITS:
+        return int(seen)
+    return None
 
 
 def warn_of_new_danger(request: HttpRequest, *numbers: str) -> None:

@@ -61,10 +61,11 @@ def render_ticked_rows_pdf(
     subdistrict = find_subdistrict()
     community_titles = {get_community_title(row.place_path) for row in rows}
     subdistrict_title = subdistrict.title if subdistrict else ""
+    community_title = community_titles.pop() if len(community_titles) == 1 else subdistrict_title
 
     sheet = typeset.ListSheet(
         title=title,
-        community=community_titles.pop() if len(community_titles) == 1 else subdistrict_title,
+        community=community_title,
         phone=choose_duty_phone(subdistrict),
         day=to_local_date(timezone.now()),
         columns=[typeset.Column(name, share) for name, share in columns.items()],
