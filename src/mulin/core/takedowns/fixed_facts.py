@@ -48,7 +48,8 @@ def find_hidden_fact(text: str, spans: Sequence[Span], *, is_decision: bool) -> 
         if fact_positions.isdisjoint(range(start, end)):
             continue
 
-        other_character_count = sum(text[position].isalnum() for position in set(range(start, end)) - fact_positions)
+        other_positions = set(range(start, end)) - fact_positions
+        other_character_count = sum(text[position].isalnum() for position in other_positions)
         if is_decision or other_character_count < FEWEST_OTHER_SIGNS:
             return text[start:end]
     return ""

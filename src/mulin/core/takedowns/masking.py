@@ -20,6 +20,7 @@ ELLIPSES = ("…", "...")
 _CLAUSE_END = re.compile(r"[，。；：！？,;!?\n]")
 _ISO_TIME = re.compile(r"\d{4}-\d\d-\d\d([T ][\d:.+Z-]+)?")
 _LONG_NUMBER = re.compile(r"\+?\d[\d -]{5,20}[\dXx]")
+# A lower-case code, a register number, a place path, or references such as `login:<uuid>`.
 _CODE = re.compile(r"[a-z0-9_.:+-]+|[A-Z0-9]+(-[A-Z0-9]+)+|([\w-]+/)+|(\w+:[0-9a-f-]{36} ?)+", re.ASCII)
 # Payload keys that say who answers for something and under which rules.
 _FIXED_KEY = re.compile(r".+_name|unit|procedure|terms|seal")
@@ -65,7 +66,9 @@ def is_typed_text(value: str) -> bool:
     """
     if not value.strip() or _ISO_TIME.fullmatch(value):
         return False
-    return bool(_LONG_NUMBER.fullmatch(value)) or not _CODE.fullmatch(value)
+    if _LONG_NUMBER.fullmatch(value):  # a phone or ID number would pass for a code
+        return True
+    return not _CODE.fullmatch(value)
 
 
 def _parse_json_container(value: str) -> list[Any] | dict[str, Any] | None:
@@ -74,7 +77,7 @@ def _parse_json_container(value: str) -> list[Any] | dict[str, Any] | None:
         return None
     try:
         container: list[Any] | dict[str, Any] = json.loads(value)
-        canon.to_canonical_json(container)
+        canon.to_canonical_json(container)  # raises for what could not be written back
     except (ValueError, RecursionError):
         return None
     return container
@@ -172,9 +175,10 @@ class Masker:
         self.limits = limits
         self.placeholders: dict[str, str] = {}
         self._masked_texts: dict[str, str] = {}
+        patterns = [f"(?:{_build_words_pattern(words)})" for words in self.words]
+        any_words = "|".join(patterns) if patterns else "(?!)"  # (?!) never matches
         # An earlier placeholder is matched too, only so that the search does not look inside it.
-        patterns = [f"(?:{_build_words_pattern(words)})" for words in self.words] or ["(?!)"]  # (?!) never matches
-        self._pattern = re.compile(f"({'|'.join(patterns)})|{PLACEHOLDER.pattern}", re.IGNORECASE)
+        self._pattern = re.compile(f"(?P<words>{any_words})|{PLACEHOLDER.pattern}", re.IGNORECASE)
 
     @property
     def words_by_placeholder(self) -> dict[str, str]:
@@ -198,7 +202,7 @@ class Masker:
         if text in self.whole_texts:
             return [(0, len(text))]
 
-        spans = [match.span() for match in self._pattern.finditer(text) if match[1]]
+        spans = [match.span() for match in self._pattern.finditer(text) if match["words"]]
         for words in self.words:
             spans += _find_shortened_copies(text, words)
         return _join_overlapping_spans(spans)
@@ -224,7 +228,8 @@ class Masker:
         position = 0
         for start, end in spans:
             next_placeholder = format_placeholder(self.number, len(self.placeholders) + 1)
-            parts += [text[position:start], self.placeholders.setdefault(text[start:end], next_placeholder)]
+            placeholder = self.placeholders.setdefault(text[start:end], next_placeholder)
+            parts += [text[position:start], placeholder]
             position = end
         return "".join([*parts, text[position:]])
 
@@ -237,7 +242,8 @@ def _find_shortened_copies(text: str, words: str) -> Iterator[tuple[int, int]]:
     for match in re.finditer(re.escape(words[:SHORTEST_EXCERPT]), text):
         start = match.start()
         end = match.end()
-        while end < len(text) and end - start < len(words) and text[end] == words[end - start]:
+        latest_end = min(len(text), start + len(words))
+        while end < latest_end and text[end] == words[end - start]:
             end += 1
         if end == len(text) or text.startswith(ELLIPSES, end):
             yield start, end

@@ -48,7 +48,9 @@ class Takedown(models.Model):
     @property
     def words_by_placeholder(self) -> dict[str, str]:
         """Return the hidden words by their placeholder; empty if only photos were hidden or the words are erased."""
-        return dict(json.loads(self.words.text)) if self.words and self.words.text else {}
+        if not self.words or not self.words.text:
+            return {}
+        return dict(json.loads(self.words.text))
 
     @property
     def is_erased(self) -> bool:

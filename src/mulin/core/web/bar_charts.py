@@ -9,7 +9,7 @@ from django.utils.safestring import SafeString, mark_safe
 
 WIDTH = 1000  # of the drawing, in its own units
 LEAST = 12  # the least width, so that every figure above zero is visible
-_BOX = '<svg viewBox="0 0 1000 24" preserveAspectRatio="none" aria-hidden="true" focusable="false">'
+_SVG_START = '<svg viewBox="0 0 1000 24" preserveAspectRatio="none" aria-hidden="true" focusable="false">'
 
 
 def compute_bar_widths(figures: list[int]) -> list[int]:
@@ -35,7 +35,7 @@ def render_bar_list(rows: Iterable[tuple[str, int, str]], unit: Callable[[int], 
 
     lines = []
     for (label, figure, link), width in zip(bar_rows, widths, strict=True):
-        bar = f'{_BOX}<rect class="chart__bar" x="0" y="3" width="{width}" height="18"/></svg>'
+        bar = f'{_SVG_START}<rect class="chart__bar" x="0" y="3" width="{width}" height="18"/></svg>'
         figure_html = f"<b>{figure} <small>{escape(unit(figure))}</small></b>" if unit else f"<b>{figure}</b>"
         content = f'<span class="bars__label">{escape(str(label))}</span>{bar}{figure_html}'
         lines.append(f'<li><a href="{escape(link)}">{content}</a></li>' if link else f"<li><span>{content}</span></li>")

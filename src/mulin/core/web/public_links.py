@@ -15,7 +15,9 @@ def has_public_address() -> bool:
 def to_public_url(url: str) -> str:
     """Return one of this installation's URLs as residents can open it, or "" if they cannot."""
     parts = urlsplit(url)
-    host = f"[{parts.hostname}]" if ":" in (parts.hostname or "") else parts.hostname  # IPv6 needs its brackets back
+    host = parts.hostname
+    if host and ":" in host:
+        host = f"[{host}]"  # IPv6 needs its brackets back
     if host not in settings.MULIN_PRIVATE_HOSTS:
         return url
     if not settings.MULIN_PUBLIC_ORIGIN:

@@ -121,7 +121,7 @@ def submit_action_form(
     with refusal_as_form_error(form, files=upload_field) as attempt:
         return run_action(request, action, form, back_url)
 
-    # Saving over a newer version is a choice only once the user has been told of it.
+    # Reached only after a refusal. Saving over a newer version is a choice only once the user has been told of it.
     if isinstance(attempt.refusal, Changed) and VERSION in form.initial:
         update_form_version(form, form.initial[VERSION])
     return None
@@ -158,5 +158,6 @@ def get_posted_action(request: HttpRequest) -> str:
 
 def get_requested_action(request: HttpRequest, default_post: str = "") -> str:
     """Return the name of the action that was posted, or whose page was asked for."""
-    name = get_posted_action(request) or request.GET.get(PARAMETER, "")
-    return name or (default_post if request.method == "POST" else "")
+    if name := get_posted_action(request) or request.GET.get(PARAMETER, ""):
+        return name
+    return default_post if request.method == "POST" else ""

@@ -75,8 +75,11 @@ def _write_cell(editor: CellEditor, subject: Model, value: str, expected_value: 
         old = editor.read(locked)
         if expected_value is not None and old not in {expected_value, value}:
             raise CellConflict(editor, old, value)
-        remark = editor.write(locked, value) if old != value else None
-        return CellWrite(old, editor.read(_lock_subject(subject)), remark if isinstance(remark, str) else "")
+
+        outcome = editor.write(locked, value) if old != value else None
+        remark = outcome if isinstance(outcome, str) else ""
+        stored = editor.read(_lock_subject(subject))
+        return CellWrite(old, stored, remark)
 
 
 def _parse_changes(text: str) -> list[CellChange]:
@@ -91,17 +94,26 @@ def _parse_changes(text: str) -> list[CellChange]:
     return changes
 
 
+def _find_editable_column(list_request: ListRequest, name: str | None) -> Column | None:
+    return next((column for column in list_request.editable_columns if column.name == name), None)
+
+
 def _apply_change(list_request: ListRequest, row: Any, change: CellChange) -> dict[str, str]:
     """Apply one change; return the cell's value and text as they now are, or an error."""
-    column = next((column for column in list_request.editable_columns if column.name == change.column), None)
-    editor = column.editor if column else None
-    subject = editor.subject(row) if editor and row is not None else None
-    if column is None or editor is None or subject is None:
-        return {"error": _("该单元格当前不可修改，请刷新页面。")}
+    not_editable = {"error": _("该单元格当前不可修改，请刷新页面。")}
+    column = _find_editable_column(list_request, change.column)
+    if column is None or column.editor is None or row is None:
+        return not_editable
+
+    editor = column.editor
+    subject = editor.subject(row)
+    if subject is None:
+        return not_editable
 
     try:
-        value = _build_value_field(column, editor).clean(change.value.encode("utf-8", "replace").decode())
-        _old, stored, remark = _write_cell(editor, subject, value, change.was)
+        storable_text = change.value.encode("utf-8", "replace").decode()  # JSON may hold lone surrogates
+        value = _build_value_field(column, editor).clean(storable_text)
+        _old, stored, remark = _write_cell(editor, subject, value, expected_value=change.was)
     except ValidationError as error:
         return {"error": " ".join(error.messages)}
     except CellConflict as conflict:
@@ -110,7 +122,9 @@ def _apply_change(list_request: ListRequest, row: Any, change: CellChange) -> di
         return {"error": str(refusal)}
 
     result = {"value": stored, "text": editor.describe(stored)}
-    return {**result, "remark": remark} if remark else result
+    if remark:
+        result["remark"] = remark
+    return result
 
 
 def save_posted_cells(list_request: ListRequest) -> HttpResponse:
@@ -131,7 +145,8 @@ def save_posted_cells(list_request: ListRequest) -> HttpResponse:
         messages.warning(request, _("%(n)s 项此后又被修改，未撤销。") % {"n": failed})
 
     back = request.POST.get("back", "")
-    is_this_list = back.partition("?")[0] == request.path and back.isprintable()
+    back_path, _question_mark, _query = back.partition("?")
+    is_this_list = back_path == request.path and back.isprintable()
     return redirect(back if is_this_list else list_request.build_url())
 
 
@@ -145,34 +160,35 @@ def pop_undo_changes(list_request: ListRequest) -> str:
 
 def find_fill_builder(list_request: ListRequest) -> Callable[[list[Any]], Action] | None:
     """Return what builds the action 批量修改 for the column that the request names; None if that cannot be edited."""
-    name = list_request.request.GET.get(FILL_COLUMN)
-    column = next((column for column in list_request.editable_columns if column.name == name), None)
-    return partial(_build_fill_action, list_request, column, column.editor) if column and column.editor else None
+    column = _find_editable_column(list_request, list_request.request.GET.get(FILL_COLUMN))
+    if column is None or column.editor is None:
+        return None
+    return partial(_build_fill_action, list_request, column, column.editor)
 
 
 def _build_fill_action(list_request: ListRequest, column: Column, editor: CellEditor, rows: list[Any]) -> Action:
     # Rows that share a subject, as the residents of a flat share its use, are changed once.
     subjects = [editor.subject(row) for row in rows]
-    keys = {subject: list_request.get_row_key(row) for subject, row in zip(subjects, rows, strict=True) if subject}
-    single = subjects[0] if len(rows) == 1 else None
+    row_keys = {subject: list_request.get_row_key(row) for subject, row in zip(subjects, rows, strict=True) if subject}
+    only_subject = subjects[0] if len(rows) == 1 else None
 
     def build_form(*args: Any) -> forms.Form:
         form = forms.Form(*args)
-        form.initial = {"value": editor.read(single)} if single else {}
+        form.initial = {"value": editor.read(only_subject)} if only_subject else {}
         form.fields["value"] = _build_value_field(column, editor)
         return form
 
     def fill_cells(form: forms.Form) -> None:
-        require(keys, _("所选记录均不可修改此项。"))
+        require(row_keys, _("所选记录均不可修改此项。"))
         undo = []
         remarks: list[str] = []
         with transaction.atomic():
-            for subject in sorted(keys, key=lambda subject: subject.pk):
-                old, stored, remark = _write_cell(editor, subject, form.cleaned_data["value"], None)
+            for subject in sorted(row_keys, key=lambda subject: subject.pk):
+                old, stored, remark = _write_cell(editor, subject, form.cleaned_data["value"], expected_value=None)
                 if remark:
                     remarks.append(remark)
                 if old != stored:
-                    undo.append(CellChange(keys[subject], column.name, old, stored))
+                    undo.append(CellChange(row_keys[subject], column.name, value=old, was=stored))
 
         messages.success(list_request.request, _("已修改 %(n)s 项。") % {"n": len(undo)})
         for remark in dict.fromkeys(remarks):
@@ -186,8 +202,8 @@ def _build_fill_action(list_request: ListRequest, column: Column, editor: CellEd
         _("修改%(column)s") % {"column": column.label},
         fill_cells,
         build_form,
-        note="" if single else _("所选记录将统一改为此值，留空则清空。保存后可立即撤销。"),
+        note="" if only_subject else _("所选记录将统一改为此值，留空则清空。保存后可立即撤销。"),
         button=_("保存"),
         success="",
-        edits=single is not None,
+        edits=only_subject is not None,
     )

@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 from functools import singledispatch
+from itertools import chain
 from typing import Any
 
 from django.db.models import Model, QuerySet
@@ -55,7 +56,9 @@ class Cell:
     @property
     def is_short(self) -> bool:
         """Return whether the cell holds only a few characters, such as "Grid 1", which must not wrap."""
-        return self.nowrap or (0 < len(str(self.text)) <= SHORT_TEXT and not self.note)
+        if self.nowrap:
+            return True
+        return 0 < len(str(self.text)) <= SHORT_TEXT and not self.note
 
     @property
     def is_button(self) -> bool:
@@ -104,7 +107,10 @@ class CellEditor:
 
     def find_value(self, text: object) -> str:
         """Return the value for which a cell shows this text."""
-        return next((value for value, label in self.choices if str(label) == str(text)), str(text))
+        for value, label in self.choices:
+            if str(label) == str(text):
+                return value
+        return str(text)
 
 
 @dataclass(frozen=True)
@@ -130,7 +136,9 @@ class Column:
     def build_cell(self, row: object) -> Cell:
         """Return this column's cell for a row."""
         value = self.cell(row) if callable(self.cell) else resolve_attribute_path(row, self.cell)
-        return value if isinstance(value, Cell) else Cell("" if value is None else value)
+        if isinstance(value, Cell):
+            return value
+        return Cell() if value is None else Cell(value)
 
 
 @singledispatch
@@ -142,13 +150,14 @@ def name_instances(_sample: Model, _instances: Sequence[Any]) -> Mapping[Any, st
 def name_instances_in_cells(rows: list[list[Cell]]) -> list[list[Cell]]:
     """Replace the model instances in a table's cells by their names, asking once for each model."""
     instances_by_model = defaultdict(list)
-    for part in (part for cells in rows for cell in cells for part in (cell.text, cell.note)):
-        if isinstance(part, Model):
-            instances_by_model[type(part)].append(part)
+    for cell in chain.from_iterable(rows):
+        for part in (cell.text, cell.note):
+            if isinstance(part, Model):
+                instances_by_model[type(part)].append(part)
 
     names: dict[Model, str] = {}
     for instances in instances_by_model.values():
-        names.update(name_instances(instances[0], instances))
+        names.update(name_instances(instances[0], instances))  # the first one selects the implementation
     if not names:
         return rows
 
@@ -204,5 +213,6 @@ def sort_rows(rows: Rows, order: str) -> Rows:
         value = resolve_attribute_path(row, lookup)
         return pad_numbers(value) if isinstance(value, str) else value
 
-    with_value = sorted((row for row in rows if read_sort_key(row) is not None), key=read_sort_key, reverse=descending)
-    return with_value + [row for row in rows if read_sort_key(row) is None]
+    with_value = [row for row in rows if read_sort_key(row) is not None]
+    without_value = [row for row in rows if read_sort_key(row) is None]
+    return sorted(with_value, key=read_sort_key, reverse=descending) + without_value

@@ -78,21 +78,24 @@ def _build_table_as_shown(list_request: ListRequest, rows: Rows) -> Iterator[lis
                 if cell.is_button:
                     button_columns.add(index)
 
-    table = []
+    table_columns = []  # each is a heading and its values
     for index, column in enumerate(columns):
         if index not in button_columns or any(values[index]):
-            table.append([str(column.label), *values[index]])
+            table_columns.append([str(column.label), *values[index]])
         if any(remarks[index]):
-            table.append([_("%(column)s（附注）") % {"column": column.label}, *remarks[index]])
-    yield from map(list, zip(*table, strict=True))
+            table_columns.append([_("%(column)s（附注）") % {"column": column.label}, *remarks[index]])
+
+    for table_row in zip(*table_columns, strict=True):
+        yield list(table_row)
 
 
 def _append_shown_columns(table: Iterable[Sequence[object]], shown: Iterable[list[object]]) -> Iterator[list[object]]:
-    added: list[int] | None = None
+    """Yield a table's rows, each with the columns of the screen whose headings the table lacks."""
+    added_indexes: list[int] | None = None
     for row, shown_row in zip(table, shown, strict=True):
-        if added is None:
-            added = [index for index, heading in enumerate(shown_row) if heading not in row]
-        yield [*row, *(shown_row[index] for index in added)]
+        if added_indexes is None:  # the first row holds the headings
+            added_indexes = [index for index, heading in enumerate(shown_row) if heading not in row]
+        yield [*row, *(shown_row[index] for index in added_indexes)]
 
 
 def _select_screen_rows(list_request: ListRequest, export: Export) -> Rows:
@@ -107,7 +110,8 @@ def select_export_rows(list_request: ListRequest, export: Export) -> Rows:
     """Return the filtered and sorted rows of the export that a request asks for."""
     if AS_SHOWN in list_request.request.GET or export.adds_columns:
         return _select_screen_rows(list_request, export)
-    return list_request.select_rows(list_request.listing.rows if export.rows is None else export.rows)
+    rows = list_request.listing.rows if export.rows is None else export.rows
+    return list_request.select_rows(rows)
 
 
 def build_export_table(list_request: ListRequest, export: Export, rows: Rows) -> Iterable[Sequence[object]]:
@@ -134,8 +138,10 @@ def export_rows(list_request: ListRequest, export: Export) -> HttpResponse | Non
     request = list_request.request
     rows = select_export_rows(list_request, export)
     only_ticked = request.GET["save"] == EXPORT_TICKED
-    if only_ticked and not (rows := list_request.filter_selected_rows(rows)):
-        return redirect_for_empty_selection(request, list_request.listing.tick_name)
+    if only_ticked:
+        rows = list_request.filter_selected_rows(rows)
+        if not rows:
+            return redirect_for_empty_selection(request, list_request.listing.tick_name)
 
     return build_spreadsheet_response(
         request,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from django.contrib import messages
@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.web.submit import get_form_status_code
 from mulin.core.workbench.action_pages import (
+    Action,
     ActionSubject,
     get_requested_action,
     serve_action,
@@ -41,8 +42,10 @@ def serve_list(
         return save_posted_cells(list_request)
     if name or request.method == "POST":
         return _serve_list_action(list_request, name, context)
-    if listing.export and "save" in request.GET and (response := export_rows(list_request, listing.export)):
-        return response
+    if listing.export and "save" in request.GET:
+        response = export_rows(list_request, listing.export)
+        if response:
+            return response
     return render_list(request, listing, template, context)
 
 
@@ -52,13 +55,16 @@ def render_list(request: HttpRequest, listing: Listing, template: str, context: 
     page = Paginator(list_request.select_rows(listing.rows), listing.per_page).get_page(request.GET.get("page"))
     rows = list_request.build_rows(page)
 
+    button_urls = (cell.post for row in rows for _column, cell in row.cells if cell.post)
+    first_button_url = next(button_urls, "")
+
     list_context = {
         "listing": listing,
         "asked": list_request,
         "page": page,
         "page_numbers": list(page.paginator.get_elided_page_range(page.number, on_each_side=1, on_ends=1)),
         "table_rows": rows,
-        "row_button_url": next((cell.post for row in rows for _column, cell in row.cells if cell.post), ""),
+        "row_button_url": first_button_url,
         "export_links": list_export_links(list_request, page.paginator.count),
         "undo_changes": pop_undo_changes(list_request),
     }
@@ -72,18 +78,21 @@ def _serve_list_action(list_request: ListRequest, name: str, context: Mapping[st
         return _serve_bulk_action(list_request, name, context)
     if not action.offered and list_request.request.method != "POST":
         return redirect(list_request.build_url())
-    return serve_action(list_request.request, _build_list_subject(list_request, context, []), action, name)
+    return serve_action(list_request.request, _build_list_subject(list_request, context, ticked=[]), action, name)
 
 
 def _serve_bulk_action(list_request: ListRequest, name: str, context: Mapping[str, Any]) -> HttpResponse:
     request = list_request.request
     bulk = list_request.listing.bulk.get(name)
-    build = bulk.build if bulk else None
-    if name == FILL and bulk is None:
+    build: Callable[[list[Any]], Action] | None = None
+    if bulk:
+        build = bulk.build
+    elif name == FILL:
         build = find_fill_builder(list_request)
     if build is None:
         raise Http404
 
+    # One more than the limit is fetched, to tell whether there are too many.
     ticked = list(list_request.filter_selected_rows(list_request.listing.rows)[: MAX_BULK_ROWS + 1])
     if not ticked:
         return redirect_for_empty_selection(request, list_request.listing.tick_name)

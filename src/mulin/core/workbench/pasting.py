@@ -12,6 +12,7 @@ from django.utils.crypto import salted_hmac
 from mulin.core.forms.fields import TokenForm
 
 LONGEST = 30_000
+HASH_LENGTH = 16
 
 
 def _strip_unstorable_characters(text: str) -> str:
@@ -20,7 +21,7 @@ def _strip_unstorable_characters(text: str) -> str:
 
 
 def _hash_pasted_text(text: str) -> str:
-    return salted_hmac("previewed paste", " ".join(text.split()), algorithm="sha256").hexdigest()[:16]
+    return salted_hmac("previewed paste", " ".join(text.split()), algorithm="sha256").hexdigest()[:HASH_LENGTH]
 
 
 class PasteField(forms.CharField):
@@ -42,11 +43,17 @@ class PasteForm(TokenForm):
     """
 
     text = PasteField(max_length=LONGEST, widget=forms.Textarea(attrs={"rows": 10}))
-    previewed = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
+    previewed = forms.CharField(required=False, max_length=HASH_LENGTH, widget=forms.HiddenInput)
 
     def __init__(self, data: QueryDict | None = None, *args: Any, pasted: str = "", **kwargs: Any) -> None:
         super().__init__(data, *args, **kwargs)
-        text = _strip_unstorable_characters(data.get("text", "")) if data else pasted
-        self.is_previewed = bool(data) and self.data.get("previewed") == _hash_pasted_text(text)
-        self.pasted = text if self.is_previewed or not data else ""
-        self.initial.update(text=pasted, previewed=_hash_pasted_text(pasted) if pasted else "")
+        if data:
+            text = _strip_unstorable_characters(data.get("text", ""))
+            self.is_previewed = self.data.get("previewed") == _hash_pasted_text(text)
+            self.pasted = text if self.is_previewed else ""
+        else:
+            self.is_previewed = False
+            self.pasted = pasted
+
+        pasted_hash = _hash_pasted_text(pasted) if pasted else ""
+        self.initial.update(text=pasted, previewed=pasted_hash)

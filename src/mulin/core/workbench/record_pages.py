@@ -70,7 +70,8 @@ def build_action_menu(
     url: str, actions: Mapping[str, Action], next_step: str | Link, links: Iterable[Link]
 ) -> ActionMenu:
     """Build a record's action menu, with the next step, if offered, as the primary button."""
-    url_prefix = f"{url}{'&' if '?' in url else '?'}{PARAMETER}="
+    separator = "&" if "?" in url else "?"
+    url_prefix = f"{url}{separator}{PARAMETER}="
     offered = {
         name: Link(action.label, url_prefix + name, action.icon, action.group, action.frequent)
         for name, action in actions.items()
@@ -99,8 +100,10 @@ def serve_record(
     """
     actions = actions or {}
     name = get_requested_action(request, record.default_post)
-    if record.dated and (correction := build_date_correction_action(record.dated, cast("Request", request).viewer)):
-        actions = {**actions, CORRECT_DAY: replace(correction, in_menu=CORRECT not in actions)}
+    if record.dated:
+        correction = build_date_correction_action(record.dated, cast("Request", request).viewer)
+        if correction:
+            actions = {**actions, CORRECT_DAY: replace(correction, in_menu=CORRECT not in actions)}
 
     if name or request.method == "POST":
         if name not in actions:

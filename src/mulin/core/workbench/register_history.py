@@ -42,15 +42,17 @@ def build_register_timeline(
     timeline = []
     for line in lines:
         if line.verb == money.VERB:
-            title = money.describe_money_entry(line)[0]
+            title, _detail = money.describe_money_entry(line)
             icon = "piggy-bank"
             text = _describe_money_sums(line)
         elif line.verb == DAY_CORRECTED:
-            (title, text) = entry_text.describe_entry(thread.kind, line)
+            title, text = entry_text.describe_entry(thread.kind, line)
             icon = "calendar-days"
         else:
             staff_title, icon = titles.get(line.verb, ("", "check"))
-            title = str(staff_title) or entry_text.describe_entry(thread.kind, line)[0]
+            title = str(staff_title)
+            if not title:
+                title, _detail = entry_text.describe_entry(thread.kind, line)
             text = describe(line) if describe else ""
-        timeline.append(TimelineItem(line.at, title, names.get(line.actor, ""), text, icon=icon))
+        timeline.append(TimelineItem(line.at, title, who=names.get(line.actor, ""), text=text, icon=icon))
     return timeline

@@ -54,6 +54,7 @@ def _require_possible_day(facts: EventFacts, notified_on: date | None, now: date
 def _lock_event(event_key: str, by: Viewer) -> Event:
     """Lock an event's write-up, if it has one, and return the event as it stands after that."""
     number, _slash, order = event_key.partition("/")
+    # Only the lock is wanted; `list` makes the query run.
     list(Writeup.objects.select_for_update(of=("self",)).filter(thread__number=number, order=order))
 
     event = queries.get_event_or_404(event_key, by)
@@ -98,11 +99,13 @@ def _announce_service_hours(thread: Thread, order: int, facts: EventFacts, write
     """Tell the time bank who volunteered and for how long; for any other event, that nobody did."""
     is_service = facts.category == Category.SERVICE and facts.minutes > 0
     residents = [attendee.person for attendee in facts.attendees if attendee.person and not attendee.person.guest]
+    helpers = tuple(str(person.uuid) for person in residents) if is_service else ()
+
     publish_event(
         events.ServiceRecorded(
             occasion=f"{thread.number}/{order}",
             place_path=facts.place.path,
-            helpers=tuple(str(person.uuid) for person in residents) if is_service else (),
+            helpers=helpers,
             began=facts.starts_at,
             ended=facts.starts_at + timedelta(minutes=facts.minutes),
             by=writer.by.ref,
