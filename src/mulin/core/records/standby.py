@@ -23,7 +23,8 @@ def close_read_only_connections(**_signal: Any) -> None:
     """
     for connection in connections.all(initialized_only=True):
         raw = connection.connection
-        if connection.vendor != "postgresql" or raw is None or raw.closed or connection.in_atomic_block:
+        is_open_postgresql = connection.vendor == "postgresql" and raw is not None and not raw.closed
+        if not is_open_postgresql or connection.in_atomic_block:
             continue
         if any(raw.info.parameter_status(parameter) == "on" for parameter in READ_ONLY_PARAMETERS):
             connection.close()

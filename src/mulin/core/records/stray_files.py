@@ -22,9 +22,15 @@ def delete_orphaned_duplicates(*, now: datetime) -> None:
     Other files without a row stay: with a wrong or an older database they would be the only copies.
     """
     old_files = [file for file in storage.list_files() if now - file.modified > MIN_AGE]
-    candidates = [(match[1], file.name) for file in old_files if (match := NAME.fullmatch(file.name))]
-    known_uuids = {uuid.hex for uuid in Attachment.objects.values_list("uuid", flat=True)} if candidates else set()
+    candidates = []
+    for file in old_files:
+        if match := NAME.fullmatch(file.name):
+            uuid_in_name = match[1]
+            candidates.append((uuid_in_name, file.name))
+    if not candidates:
+        return
 
+    known_uuids = {uuid.hex for uuid in Attachment.objects.values_list("uuid", flat=True)}
     for uuid, name in candidates:
         if uuid in known_uuids:
             continue

@@ -18,7 +18,11 @@ WINDOW = timedelta(minutes=10)
 
 def find_undo_deadline(done_at: datetime | None, now: datetime) -> datetime | None:
     """Return the moment until which an action can be undone; None if that has passed or nothing was done."""
-    return done_at + WINDOW if done_at and now < done_at + WINDOW else None
+    if not done_at:
+        return None
+
+    deadline = done_at + WINDOW
+    return deadline if now < deadline else None
 
 
 def require_undo_window(done_at: datetime | None, now: datetime) -> datetime:

@@ -50,9 +50,11 @@ def apply_date_corrections(lines: list[EntryData]) -> list[EntryData]:
         return lines
 
     entries = [entry for entry in lines if entry.verb != DAY_CORRECTED]
-    for correction in (entry.payload for entry in lines if entry.verb == DAY_CORRECTED and "set" in entry.payload):
+    corrections = [entry.payload for entry in lines if entry.verb == DAY_CORRECTED and "set" in entry.payload]
+    for correction in corrections:
         positions = [index for index, entry in enumerate(entries) if entry.verb == correction["verb"]]
-        for index in positions[correction["nth"] : correction["nth"] + 1]:  # a slice, because there may be none
+        if 0 <= correction["nth"] < len(positions):  # there may be no such entry
+            index = positions[correction["nth"]]
             entries[index] = replace(entries[index], payload=entries[index].payload | correction["set"])
     return entries
 
@@ -142,9 +144,8 @@ class RegisterWriter:
 
     def list_thread_entries(self, thread: Thread) -> list[EntryData]:
         """Return all entries of a thread, including those queued in this transaction."""
-        return apply_date_corrections(
-            load_thread_entries(thread) + [entry for other, entry in self.pending if other.pk == thread.pk]
-        )
+        queued_entries = [entry for entry_thread, entry in self.pending if entry_thread.pk == thread.pk]
+        return apply_date_corrections(load_thread_entries(thread) + queued_entries)
 
     def append(self) -> None:
         """Append the queued entries to the hash chain."""
@@ -188,8 +189,9 @@ class RegisterWriter:
 
 def _lock_last_register_hash() -> tuple[int, str]:
     """Return the number and hash of the register's last entry, locked until the transaction ends."""
-    for seq_and_hash in _LOCKED_HEAD.all():
-        return seq_and_hash
+    if heads := list(_LOCKED_HEAD.all()):
+        return heads[0]
+
     chain, _created = Chain.objects.select_for_update().get_or_create(name=REGISTER, defaults={"head": canon.GENESIS})
     return chain.seq, chain.head
 

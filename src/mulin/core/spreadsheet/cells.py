@@ -13,32 +13,32 @@ from mulin.core.spreadsheet.table import SheetCell
 
 EMPTY = SheetCell("")
 # blanks, and marks nobody sees that come along when a number is copied out of a phone's contacts
-_ENDS = (
+_INVISIBLE_CHARACTERS = (
     " \t\r\n\v\f\x00\x1c\x1d\x1e\x1f\x85\xa0\u2002\u2003\u2009\u3000"
     "\u200b\u200c\u200d\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2060\ufeff"
 )
-_ERROR = re.compile(r"#(N/A|REF!|VALUE!|DIV/0!|NAME\?|NUM!|NULL!|SPILL!|CALC!|GETTING_DATA)")
+_FORMULA_ERROR = re.compile(r"#(N/A|REF!|VALUE!|DIV/0!|NAME\?|NUM!|NULL!|SPILL!|CALC!|GETTING_DATA)")
 _COMBINING_MARKS = re.compile("[\u0300-\u036f]")
-_WIDTH = re.compile(r"#{4,}")
+_TOO_NARROW_MARKS = re.compile(r"#{4,}")
 _SCIENTIFIC = re.compile(r"([1-9])(?:\.(\d+))?E\+(\d{2,3})")
-_QUOTED = re.compile(r'="([^"]*)"')  # how exports keep a spreadsheet from reading a number
+_QUOTED_AS_FORMULA = re.compile(r'="([^"]*)"')  # how exports keep a spreadsheet from reading a number
 # An apostrophe, which Mulin and other programs put before a text that would begin a formula.
-_MARKED = re.compile(r"'[\d-]+|'[=+@＝＋－＠-].*", re.DOTALL)
+_APOSTROPHE_ESCAPED = re.compile(r"'[\d-]+|'[=+@＝＋－＠-].*", re.DOTALL)
 _MONTH_DAY = re.compile(r"(\d{1,2})月(\d{1,2})日")
-_LITERAL = re.compile(r'"[^"]*"|[\\_*!].|\[[^\]]*\]')  # the parts of a number format that are no placeholders
+_FORMAT_LITERAL = re.compile(r'"[^"]*"|[\\_*!].|\[[^\]]*\]')  # the parts of a number format that are no placeholders
 _UNIT_OR_SCALE = re.compile(r'[元万千亿亩㎡]|平[方米]|公顷|m[2²]|[!\\"]\.|0,(?![#0])')
 # formats that Chinese Excel and WPS know by number only (ECMA-376, 18.8.30)
-_DAY = 'yyyy"年"m"月"d"日"'
-_MONTH = 'yyyy"年"m"月"'
-_SHORT = 'm"月"d"日"'
-_HOUR = 'h"时"mm"分"'
-_SECOND = 'h"时"mm"分"ss"秒"'
+_DATE_FORMAT = 'yyyy"年"m"月"d"日"'
+_MONTH_FORMAT = 'yyyy"年"m"月"'
+_MONTH_DAY_FORMAT = 'm"月"d"日"'
+_MINUTE_FORMAT = 'h"时"mm"分"'
+_SECOND_FORMAT = 'h"时"mm"分"ss"秒"'
 CHINESE_FORMATS = (
-    dict.fromkeys((27, 36, 50, 52, 57), _MONTH)
-    | dict.fromkeys((28, 29, 51, 53, 54, 58), _SHORT)
-    | dict.fromkeys((32, 34, 55), _HOUR)
-    | dict.fromkeys((33, 35, 56), _SECOND)
-    | {30: "m-d-yy", 31: _DAY}
+    dict.fromkeys((27, 36, 50, 52, 57), _MONTH_FORMAT)
+    | dict.fromkeys((28, 29, 51, 53, 54, 58), _MONTH_DAY_FORMAT)
+    | dict.fromkeys((32, 34, 55), _MINUTE_FORMAT)
+    | dict.fromkeys((33, 35, 56), _SECOND_FORMAT)
+    | {30: "m-d-yy", 31: _DATE_FORMAT}
 )
 LONGEST_NUMBER = 10**15  # spreadsheets keep 15 digits
 
@@ -48,25 +48,26 @@ def resolve_number_format(number: int, custom_format: str = "") -> str:
     from openpyxl.styles.numbers import BUILTIN_FORMATS  # slow to load
 
     if custom_format.startswith("reserved-0x"):  # how Apache POI writes down the formats it has no words for
-        number = int(custom_format[11:] or "0", 16)
-        custom_format = ""
-    return custom_format or CHINESE_FORMATS.get(number) or BUILTIN_FORMATS.get(number, "General")
+        number = int(custom_format.removeprefix("reserved-0x") or "0", 16)
+    elif custom_format:
+        return custom_format
+    return CHINESE_FORMATS.get(number) or BUILTIN_FORMATS.get(number, "General")
 
 
 def build_text_cell(text: str) -> SheetCell:
     """Build a cell from text, trimming invisible characters and undoing export escapes."""
-    text = text.strip(_ENDS)
+    text = text.strip(_INVISIBLE_CHARACTERS)
     if not text:
         return EMPTY
     if _COMBINING_MARKS.search(text):  # a Mac writes é as two code points; other texts stay unchanged
         text = unicodedata.normalize("NFC", text)
 
     first_character = text[0]
-    if first_character == "#" and (_ERROR.fullmatch(text) or _WIDTH.fullmatch(text)):
+    if first_character == "#" and (_FORMULA_ERROR.fullmatch(text) or _TOO_NARROW_MARKS.fullmatch(text)):
         return build_error_cell(text)
-    if first_character == "=" and (quoted_match := _QUOTED.fullmatch(text)):
-        return SheetCell(quoted_match[1].strip(_ENDS))
-    if first_character == "'" and _MARKED.fullmatch(text):
+    if first_character == "=" and (quoted_match := _QUOTED_AS_FORMULA.fullmatch(text)):
+        return SheetCell(quoted_match[1].strip(_INVISIBLE_CHARACTERS))
+    if first_character == "'" and _APOSTROPHE_ESCAPED.fullmatch(text):
         return SheetCell(text[1:])
 
     match = _SCIENTIFIC.fullmatch(text) if "E+" in text else None
@@ -136,12 +137,13 @@ def _classify_number_format(number_format: str) -> str:
     if is_timedelta_format(number_format):
         return "duration"
     if not is_date_format(number_format):
-        if "%" in _LITERAL.sub("", number_format):
+        if "%" in _FORMAT_LITERAL.sub("", number_format):
             return "percent"
         return "unit" if _UNIT_OR_SCALE.search(number_format) else ""
 
     placeholders = re.sub(r'"[^"]*"|\\.|\[[^\]]*\]|;.*', "", number_format.lower())
-    lacks_year = "m" in placeholders and "d" in placeholders and not set(placeholders) & set("yhse")
+    shows_year_or_time = set(placeholders) & set("yhse")  # e is the year of an era
+    lacks_year = "m" in placeholders and "d" in placeholders and not shows_year_or_time
     return "short" if lacks_year else "date"
 
 
@@ -152,15 +154,19 @@ def build_number_cell(value: float, form: str, epoch: datetime) -> SheetCell:
         return SheetCell(f"{value * 100:.12g}%")
     if kind == "unit":
         return _build_plain_number_cell(value)._replace(format=form)
-    if kind and kind != "noughts":
+    if kind == "noughts":  # as in 0000, which pads to four digits
+        return _build_plain_number_cell(value, digits=len(form))
+    if kind:
         return _convert_serial_date(value, kind, epoch)
-    return _build_plain_number_cell(value, len(form) if kind else 0)
+    return _build_plain_number_cell(value)
 
 
 def _build_plain_number_cell(value: float, digits: int = 0) -> SheetCell:
     """Build a cell from a plain number, zero-padded to `digits` if given."""
     if value != int(value):
-        return SheetCell(f"{value:.15f}".rstrip("0").rstrip(".") if abs(value) < 1 else f"{value:.15g}")
+        # With `g`, a very small value would be written with an exponent.
+        text = f"{value:.15f}".rstrip("0").rstrip(".") if abs(value) < 1 else f"{value:.15g}"
+        return SheetCell(text)
 
     text = str(int(value))
     if abs(value) >= LONGEST_NUMBER:
@@ -176,7 +182,8 @@ def may_lack_leading_zero(text: str) -> bool:
     >>> may_lack_leading_zero("57188880001"), may_lack_leading_zero("13800001234"), may_lack_leading_zero("88880001")
     (True, False, False)
     """
-    return len(text) > 8 and not (len(text) == 11 and text[0] == "1")
+    is_mobile = len(text) == 11 and text[0] == "1"
+    return len(text) > 8 and not is_mobile
 
 
 def _convert_serial_date(value: float, kind: str, epoch: datetime) -> SheetCell:
@@ -191,7 +198,8 @@ def _convert_serial_date(value: float, kind: str, epoch: datetime) -> SheetCell:
         return build_error_cell("####")
 
     if isinstance(moment, time):
-        return SheetCell(moment.isoformat("seconds" if moment.second else "minutes"))
+        timespec = "seconds" if moment.second else "minutes"
+        return SheetCell(moment.isoformat(timespec))
     if not isinstance(moment, datetime):
         return build_error_cell("####")
     return build_date_cell(moment, short=kind == "short")
@@ -199,6 +207,8 @@ def _convert_serial_date(value: float, kind: str, epoch: datetime) -> SheetCell:
 
 def build_date_cell(moment: datetime, *, short: bool = False) -> SheetCell:
     """Build a date cell, with the time if there is one; `short` means it is displayed without its year."""
-    moment = (moment + timedelta(milliseconds=500)).replace(microsecond=0)
-    text = moment.date().isoformat() if moment.time() == time() else moment.isoformat(" ")
-    return SheetCell(text, date=True, typed=f"{moment.month}-{moment.day}" if short else "")
+    moment = (moment + timedelta(milliseconds=500)).replace(microsecond=0)  # rounded to the nearest second
+    is_midnight = moment.time() == time()
+    text = moment.date().isoformat() if is_midnight else moment.isoformat(" ")
+    typed = f"{moment.month}-{moment.day}" if short else ""
+    return SheetCell(text, date=True, typed=typed)

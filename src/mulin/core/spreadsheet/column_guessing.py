@@ -51,7 +51,8 @@ class SheetHeadings:
 
     def _rank_column_for_field(self, field: ImportField, column: int, owner: ColumnOwner) -> tuple[int, int]:
         key = self.keys[column]
-        return owner.value, field.keys.index(key) if key in field.keys else len(field.keys)
+        heading_rank = field.keys.index(key) if key in field.keys else len(field.keys)
+        return owner.value, heading_rank
 
     def find_personal_columns(self, field: ImportField, subject: int) -> list[int]:
         """Return the best column for a personal field of the people whom the rows are about; several if tied."""
@@ -114,6 +115,7 @@ class SheetHeadings:
                 columns_by_code[field.code] = columns
                 taken_columns.update(columns)
 
+        # Last-resort headings are tried only after every field has had its usual ones.
         for field in fields:
             if field.code in columns_by_code or field.instead in columns_by_code:
                 continue

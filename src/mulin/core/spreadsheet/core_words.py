@@ -10,9 +10,9 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 LONGEST_HEADING = 60
 
-_WHERE = "(?:所属|所在|隶属|归属|现?居住|现居|现住|常住|住宅)?的?"
-_CALLED = "(?:名称|全称|名)?"
-_NUMBERED = "(?:号码?|编号|名称|名)?"
+_LOCATION_PREFIX = "(?:所属|所在|隶属|归属|现?居住|现居|现住|常住|住宅)?的?"
+_NAME_SUFFIX = "(?:名称|全称|名)?"
+_NUMBER_OR_NAME_SUFFIX = "(?:号码?|编号|名称|名)?"
 _ADDRESS_WORDS = "家庭|现在|目前|当前|实际|经常|常住|详细|具体|通[讯信]|联系|住宅|[现居住地的门楼牌]"
 
 # Each pattern stands for the heading that names it in `vocabulary` or in the catalogue of facts.
@@ -30,14 +30,17 @@ _CORE_WORDS = {
         f"(?:{_ADDRESS_WORDS}){{0,6}}(?:住址|地址|详址|住所|住地|住处|居所|居住地)(?:及?门牌号?)?"
         "|(?:小区)?楼[栋幢号]号?[及和]?(?:单元)?(?:房间?号|门牌号?|室号)"
     ),
-    "街道": f"{_WHERE}(?:街道|办事处|[乡镇街]){{1,3}}{_CALLED}",
-    "社区": f"{_WHERE}(?:(?:行政)?村(?:委会)?|社区|居委会|[居村]民委员会)(?:或?(?:村|社区|居|居?委会))?{_CALLED}",
-    "网格": f"{_WHERE}网格{_CALLED}",
-    "小区": f"{_WHERE}(?:小区|自然村|院落){_CALLED}",
-    "楼栋": f"{_WHERE}(?:楼[栋幢宇座]?|[栋幢]|村民?小?组){_NUMBERED}",
-    "单元": f"{_WHERE}(?:单元|门洞|楼门|门栋|梯(?=号)){_NUMBERED}",
-    "房号": f"{_WHERE}(?:(?:房间?|户?室|房门)(?:号码?|编号)|房间(?:名称)?)",
-    "门牌号": f"{_WHERE}(?:门牌|门楼牌){_NUMBERED}",
+    "街道": f"{_LOCATION_PREFIX}(?:街道|办事处|[乡镇街]){{1,3}}{_NAME_SUFFIX}",
+    "社区": (
+        f"{_LOCATION_PREFIX}(?:(?:行政)?村(?:委会)?|社区|居委会|[居村]民委员会)"
+        f"(?:或?(?:村|社区|居|居?委会))?{_NAME_SUFFIX}"
+    ),
+    "网格": f"{_LOCATION_PREFIX}网格{_NAME_SUFFIX}",
+    "小区": f"{_LOCATION_PREFIX}(?:小区|自然村|院落){_NAME_SUFFIX}",
+    "楼栋": f"{_LOCATION_PREFIX}(?:楼[栋幢宇座]?|[栋幢]|村民?小?组){_NUMBER_OR_NAME_SUFFIX}",
+    "单元": f"{_LOCATION_PREFIX}(?:单元|门洞|楼门|门栋|梯(?=号)){_NUMBER_OR_NAME_SUFFIX}",
+    "房号": f"{_LOCATION_PREFIX}(?:(?:房间?|户?室|房门)(?:号码?|编号)|房间(?:名称)?)",
+    "门牌号": f"{_LOCATION_PREFIX}(?:门牌|门楼牌){_NUMBER_OR_NAME_SUFFIX}",
     "与户主关系": "[与和同跟]户主(?:之间)?的?关系",
     "家庭人口数": "(?:家庭|户内|全家|共同生活(?:家庭)?)(?:成员|常住|现有|总)?(?:人口数?|人数|数量?)",
 }
@@ -86,4 +89,6 @@ def list_heading_spellings(heading: str) -> tuple[str, ...]:
         return key, f"是否{question_match['name']}"
 
     core = find_core_heading(heading)
-    return (key, core.word) if core and not core.owner else (key,)
+    if core and not core.owner:
+        return key, core.word
+    return (key,)

@@ -47,7 +47,8 @@ def open_spreadsheet(data: bytes, most_unpacked: int) -> list[SheetSource]:
         if data.startswith((_OLD_EXCEL, _BARE_EXCEL)):
             return _open_legacy_workbook(data)
 
-        encoding = "utf-16" if data[:2] in {b"\xff\xfe", b"\xfe\xff"} else "latin-1"
+        has_utf16_mark = data.startswith((b"\xff\xfe", b"\xfe\xff"))
+        encoding = "utf-16" if has_utf16_mark else "latin-1"
         start = data[:3000].decode(encoding, "replace")
         start = start.removeprefix("ï»¿")  # the mark of UTF-8
         if markup.is_excel_2003_xml(start):
@@ -69,7 +70,7 @@ def get_damaged_file_message() -> str:
 
 def _detect_non_spreadsheet(data: bytes) -> str:
     """Name the type of a file that is not a spreadsheet, from its first bytes; return "" otherwise."""
-    if data[4:8] == b"ftyp":
+    if data[4:8] == b"ftyp":  # MP4 and HEIC files have it after four bytes of length
         return _("照片或视频")
 
     kinds_by_signature = {

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Sequence
+from itertools import pairwise
 
 from mulin.core.spreadsheet.table import SheetRow
 from mulin.core.spreadsheet.vocabulary import normalize_heading
@@ -16,7 +17,7 @@ _INSTRUCTION = re.compile(r"\(?(?:[必选]填|非必填|可不填)项?\b.*|\(?(?
 _NUMBER_HEAD = re.compile(r".{0,4}[序编]号|序|行[号次]|序列号|排序|no|id|#|")
 _ROW_NUMBER = re.compile(r"[A-Za-z-]{0,6}\d{1,5}(?:\.0|[.、])?")
 _PLACE_HEAD = re.compile(r"(?:所[属在])?(?:省|市|区县?|县|街道|乡镇|镇街?|社区|村居?|行政村|小区|网格)(?:名称)?")
-_COMPUTED = re.compile(r"0(?:\.0+)?|[-—/]+|#[A-Z/0!?]+")  # what the formulas of an empty row show
+_EMPTY_FORMULA_RESULT = re.compile(r"0(?:\.0+)?|[-—/]+|#[A-Z/0!?]+")  # what the formulas of an empty row show
 
 
 def is_column_legend_row(line: SheetRow) -> bool:
@@ -43,7 +44,9 @@ def is_column_legend_row(line: SheetRow) -> bool:
         return instruction_count == len(texts)
 
     required_count = 3 if are_bare_numbers else 2
-    return len(numbers) >= required_count and numbers == list(range(numbers[0], numbers[0] + len(numbers)))
+    if len(numbers) < required_count:
+        return False
+    return all(number == previous + 1 for previous, number in pairwise(numbers))
 
 
 class UnfilledRowDetector:
@@ -51,7 +54,8 @@ class UnfilledRowDetector:
 
     def __init__(self, heads: Sequence[SheetRow]) -> None:
         names = {column: cell.text for line in heads for column, cell in enumerate(line.cells) if cell.text}
-        keys = {column: normalize_heading(name) for column, name in {0: "", **names}.items()}
+        names.setdefault(0, "")  # the first column may number the rows without having a heading
+        keys = {column: normalize_heading(name) for column, name in names.items()}
         self._numbers = {column for column, key in keys.items() if _NUMBER_HEAD.fullmatch(key)}
         self._places = {column for column, key in keys.items() if _PLACE_HEAD.fullmatch(key)}
 
@@ -69,6 +73,6 @@ class UnfilledRowDetector:
         for column in other_columns:
             text = line.cells[column].text
             is_copied_place = column in self._places and text == texts_above.get(column)
-            if not _COMPUTED.fullmatch(text) and not is_copied_place:
+            if not _EMPTY_FORMULA_RESULT.fullmatch(text) and not is_copied_place:
                 return False
         return True

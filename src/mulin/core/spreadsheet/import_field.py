@@ -65,11 +65,16 @@ class ImportField:
 
     def normalize_cell(self, cell: SheetCell) -> SheetCell:
         """Normalise a cell for this field: blank words like 无, and restore a 3-12 that was turned into a date."""
-        if self.may_lack and not self.required and cell.text.lower() in EMPTY_WORDS:
+        may_be_blank = self.may_lack and not self.required
+        if may_be_blank and cell.text.lower() in EMPTY_WORDS:
             return cell._replace(text="", number=False, date=False)
-        if self.numbered and cell.text.endswith(".0") and cell.text[:-2].isdecimal():  # 88 among decimals
-            return cell._replace(text=cell.text[:-2])
-        if not (self.numbered and cell.date):
+        if not self.numbered:
+            return cell
+
+        whole_number = cell.text.removesuffix(".0")
+        if whole_number != cell.text and whole_number.isdecimal():  # 88 among decimals
+            return cell._replace(text=whole_number)
+        if not cell.date:
             return cell
         if cell.typed:
             return cell._replace(text=cell.typed)

@@ -16,25 +16,23 @@ from mulin.core.spreadsheet.encoding import decode_unknown_encoding
 from mulin.core.spreadsheet.grid import MAX_COLUMNS, MergedArea, RawGrid, SheetSource
 from mulin.core.spreadsheet.table import BadTable, SheetCell, SheetRow
 
-_HIDDEN = re.compile(r"display\s*:\s*none", re.IGNORECASE)
-_DECLARED = re.compile(r"^\s*<\?xml[^>]*\?>")
+_HIDDEN_STYLE = re.compile(r"display\s*:\s*none", re.IGNORECASE)
+_XML_DECLARATION = re.compile(r"^\s*<\?xml[^>]*\?>")
+_HTML_START = re.compile(
+    r"\s*(<\?xml[^>]*>\s*)?(<!--.*?-->\s*)?<(!doctype html|html|head|meta|body|table|div|style)\b",
+    re.IGNORECASE | re.DOTALL,
+)
 _OFFICE = "{urn:schemas-microsoft-com:office:spreadsheet}"
 
 
 def is_html_document(start: str) -> bool:
     """Return whether a text begins like an HTML page or fragment."""
-    return bool(
-        re.match(
-            r"\s*(<\?xml[^>]*>\s*)?(<!--.*?-->\s*)?<(!doctype html|html|head|meta|body|table|div|style)\b",
-            start,
-            re.IGNORECASE | re.DOTALL,
-        )
-    )
+    return bool(_HTML_START.match(start))
 
 
 def strip_xml_declaration(text: str) -> str:
     """Return a decoded page without the line that names its encoding, which the parser would refuse."""
-    return _DECLARED.sub("", text)
+    return _XML_DECLARATION.sub("", text)
 
 
 def open_html_tables(data: bytes) -> list[SheetSource]:
@@ -67,8 +65,10 @@ def _read_html_grid(root: Any, max_rows: int) -> RawGrid:
             row_span = _read_span_attribute(column_element, "rowspan")
             column_span = _read_span_attribute(column_element, "colspan")
             if row_span > 1 or column_span > 1:
-                grid.merged.append(MergedArea(row_number, column, row_number + row_span - 1, column + column_span - 1))
-                covered_until_row.update(dict.fromkeys(range(column, column + column_span), row_number + row_span - 1))
+                last_row = row_number + row_span - 1
+                last_column = column + column_span - 1
+                grid.merged.append(MergedArea(row_number, column, last_row, last_column))
+                covered_until_row.update(dict.fromkeys(range(column, last_column + 1), last_row))
 
             line[column] = cells.build_displayed_text_cell(_extract_html_cell_text(column_element))
             hidden_surplus[column] += 1 if _is_html_element_hidden(column_element) else -1
@@ -78,7 +78,7 @@ def _read_html_grid(root: Any, max_rows: int) -> RawGrid:
         if len(grid.lines) >= max_rows:
             break
 
-    grid.hidden_columns = set(+hidden_surplus)  # unary plus keeps the positive counts
+    grid.hidden_columns = {column for column, surplus in hidden_surplus.items() if surplus > 0}
 
     for table in root.iter("table"):
         column = 0
@@ -91,7 +91,7 @@ def _read_html_grid(root: Any, max_rows: int) -> RawGrid:
 
 
 def _is_html_element_hidden(element: Any) -> bool:
-    return _HIDDEN.search(element.get("style", "")) is not None
+    return _HIDDEN_STYLE.search(element.get("style", "")) is not None
 
 
 def _read_span_attribute(cell: Any, name: str) -> int:
@@ -110,7 +110,8 @@ def _extract_html_cell_text(cell: Any) -> str:
         if event == "start":
             if element.tag in {"br", "p", "div"} and element is not cell:
                 parts.append("\n")
-            parts.append(re.sub(r"\s+", " ", element.text or "") if isinstance(element.tag, str) else "")
+            if isinstance(element.tag, str):  # not a comment
+                parts.append(re.sub(r"\s+", " ", element.text or ""))
         elif element is not cell:
             parts.append(re.sub(r"\s+", " ", element.tail or ""))
 
@@ -152,15 +153,15 @@ def _build_xml_sheet_reader(sheet: Any) -> Any:
 
 def _read_xml_grid(sheet: Any, max_rows: int) -> RawGrid:
     grid = RawGrid()
-    row_number = 0
-    column = 0
-    for cell in sheet.iter(f"{_OFFICE}Column"):
-        column = int(cell.get(f"{_OFFICE}Index") or column + 1)
-        extra_columns = int(cell.get(f"{_OFFICE}Span", 0))
-        if cell.get(f"{_OFFICE}Hidden") == "1":
+    column = 0  # counted from 1, as in the file; the grid counts from 0
+    for column_element in sheet.iter(f"{_OFFICE}Column"):
+        column = int(column_element.get(f"{_OFFICE}Index") or column + 1)
+        extra_columns = int(column_element.get(f"{_OFFICE}Span", 0))
+        if column_element.get(f"{_OFFICE}Hidden") == "1":
             grid.hide_columns(column - 1, extra_columns + 1)
         column += extra_columns
 
+    row_number = 0
     for row in sheet.iter(f"{_OFFICE}Row"):
         row_number = int(row.get(f"{_OFFICE}Index") or row_number + 1)  # no Index unless rows were skipped
         line: dict[int, SheetCell] = {}

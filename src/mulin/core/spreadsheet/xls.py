@@ -42,7 +42,8 @@ def get_password_protected_message() -> str:
     )
 
 
-def _read_xls_grid(book: xlrd.Book, sheet: xlrd.sheet.Sheet, most: int) -> RawGrid:
+def _read_xls_grid(book: xlrd.Book, sheet: xlrd.sheet.Sheet, max_rows: int) -> RawGrid:
+    # xlrd counts from 0 and excludes the ends; an area includes them and counts its rows from 1.
     grid = RawGrid(
         merged=[MergedArea(top + 1, left, bottom, right - 1) for top, bottom, left, right in sheet.merged_cells]
     )
@@ -57,7 +58,7 @@ def _read_xls_grid(book: xlrd.Book, sheet: xlrd.sheet.Sheet, most: int) -> RawGr
             grid.far = grid.far or index + 1
         if not row:
             continue
-        if len(grid.lines) >= most:
+        if len(grid.lines) >= max_rows:
             break
 
         grid.lines.append(SheetRow(index + 1, tuple(row)))
@@ -82,9 +83,12 @@ def _convert_xls_value(book: xlrd.Book, sheet: xlrd.sheet.Sheet, row: int, colum
     if kind in {xlrd.XL_CELL_NUMBER, xlrd.XL_CELL_DATE}:
         format_key = book.xf_list[sheet.cell_xf_index(row, column)].format_key
         own_format = book.format_map[format_key].format_str if format_key in book.format_map else ""
-        # xlrd has no text for Chinese formats
-        number_format = cells.resolve_number_format(format_key, "" if own_format in {None, "General"} else own_format)
-        return cells.build_number_cell(value, number_format, MAC_EPOCH if book.datemode else WINDOWS_EPOCH)
+        if own_format in {None, "General"}:  # xlrd has no text for Chinese formats
+            own_format = ""
+
+        number_format = cells.resolve_number_format(format_key, own_format)
+        epoch = MAC_EPOCH if book.datemode else WINDOWS_EPOCH
+        return cells.build_number_cell(value, number_format, epoch)
 
     if kind == xlrd.XL_CELL_BOOLEAN:
         return cells.build_boolean_cell(bool(value))

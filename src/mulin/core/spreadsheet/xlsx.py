@@ -71,8 +71,11 @@ class XlsxReader:
         for element in self._stream_elements("xl/workbook.xml", "workbookPr", "sheet"):
             if element.tag.endswith("workbookPr"):
                 self._epoch = MAC_EPOCH if element.get("date1904") in {"1", "true"} else WINDOWS_EPOCH
-            elif target := targets.get(element.get(_REF) or element.get(_STRICT_REF)):
-                path = target[1:] if target.startswith("/") else posixpath.normpath(f"xl/{target}")
+                continue
+
+            relationship_id = element.get(_REF) or element.get(_STRICT_REF)
+            if target := targets.get(relationship_id):
+                path = target.removeprefix("/") if target.startswith("/") else posixpath.normpath(f"xl/{target}")
                 is_hidden = element.get("state", "visible") != "visible"
                 sources.append(SheetSource(element.get("name", ""), is_hidden, partial(self._read_sheet_grid, path)))
 
@@ -109,7 +112,7 @@ class XlsxReader:
 
         return self._formats
 
-    def _read_sheet_grid(self, path: str, most: int) -> RawGrid:
+    def _read_sheet_grid(self, path: str, max_rows: int) -> RawGrid:
         grid = RawGrid()
         row_number = 0
         texts = self._load_shared_strings()
@@ -125,7 +128,8 @@ class XlsxReader:
             column = -1
             for cell in element:
                 column = _parse_column_index(cell.get("r")) if cell.get("r") else column + 1
-                if not len(cell) or (sheet_cell := self._read_cell(cell, texts, formats)) is cells.EMPTY:
+                sheet_cell = self._read_cell(cell, texts, formats) if len(cell) else cells.EMPTY
+                if sheet_cell is cells.EMPTY:
                     continue
                 if column >= MAX_COLUMNS:
                     grid.far = grid.far or row_number
@@ -138,7 +142,7 @@ class XlsxReader:
                 row.append(cells.flag_struck_through(sheet_cell) if is_struck else sheet_cell)
 
             if row:
-                if len(grid.lines) >= most:
+                if len(grid.lines) >= max_rows:
                     break
                 grid.lines.append(SheetRow(row_number, tuple(row)))
                 if element.get("hidden") in {"1", "true"}:
@@ -147,7 +151,7 @@ class XlsxReader:
         return grid
 
     def _read_cell(self, cell: Any, texts: list[SheetCell], formats: list[str]) -> SheetCell:
-        kind = cell.get("t", "n")
+        kind = cell.get("t", "n")  # n is a number, s a shared string, str a formula's text
         value, formula = _read_value_and_formula(cell)
         if kind == "s":
             return texts[int(value)] if value else cells.EMPTY
@@ -172,7 +176,8 @@ class XlsxReader:
 
         cell = self._seen.get(value)
         if cell is None:
-            cell = cells.build_text_cell(unescape(value) if "_x" in value else value)
+            text = unescape(value) if "_x" in value else value  # _x000D_ stands for a control character
+            cell = cells.build_text_cell(text)
             if len(self._seen) < _CELL_CACHE_SIZE:
                 self._seen[value] = cell
 
@@ -185,7 +190,8 @@ def _record_sheet_layout(grid: RawGrid, element: Any) -> None:
         grid.merged.append(_parse_merged_range(element.get("ref")))
     elif element.get("hidden") in {"1", "true"} or element.get("width") in {"0", "0.0"}:
         first_column = int(element.get("min"))
-        grid.hide_columns(first_column - 1, int(element.get("max", first_column)) - first_column + 1)
+        last_column = int(element.get("max", first_column))
+        grid.hide_columns(first_column - 1, last_column - first_column + 1)
 
 
 def _is_struck_through(font: Any) -> bool:
@@ -217,20 +223,20 @@ def _extract_rich_text(element: Any) -> str:
     return unescape(text) if "_x" in text else text
 
 
-_COLUMNS: dict[str, int] = {}
+_COLUMN_INDEX_CACHE: dict[str, int] = {}
 
 
 def _parse_column_index(ref: str) -> int:
     letters = ref.rstrip("0123456789")
-    if letters not in _COLUMNS:
+    if letters not in _COLUMN_INDEX_CACHE:
         column = 0
         for letter in letters.upper():
             column = column * 26 + ord(letter) - 64  # A is 1
         if len(letters) > 3:
             raise ValueError(ref)
-        _COLUMNS[letters] = column - 1
+        _COLUMN_INDEX_CACHE[letters] = column - 1
 
-    return _COLUMNS[letters]
+    return _COLUMN_INDEX_CACHE[letters]
 
 
 def _parse_merged_range(ref: str) -> MergedArea:

@@ -55,7 +55,9 @@ class _ResponseBodyStream(io.BufferedIOBase):
 
     def read(self, size: int | None = -1) -> bytes:
         with _translate_boto_errors(self.where):
-            return bytes(self.body.read(None if size is None or size < 0 else size))
+            reads_all = size is None or size < 0
+            limit = None if reads_all else size
+            return bytes(self.body.read(limit))
 
     def close(self) -> None:
         self.body.close()
@@ -141,12 +143,12 @@ class ObjectStorage(Backend, S3Storage):  # type: ignore[misc]
         root = f"{self.location}/"
         with _translate_boto_errors(self.describe()):
             paginator = self.connection.meta.client.get_paginator("list_objects")
-            files = [
-                StoredFile(entry["Key"].removeprefix(root), entry["Size"], entry["LastModified"])
-                for page in paginator.paginate(Bucket=self.bucket_name, Prefix=root + prefix)
-                for entry in page.get("Contents", ())
-                if not entry["Key"].endswith("/")
-            ]
+            files = []
+            for page in paginator.paginate(Bucket=self.bucket_name, Prefix=root + prefix):
+                for entry in page.get("Contents", ()):
+                    is_folder = entry["Key"].endswith("/")
+                    if not is_folder:
+                        files.append(StoredFile(entry["Key"].removeprefix(root), entry["Size"], entry["LastModified"]))
 
         return sorted(files, key=lambda file: file.name)
 

@@ -43,8 +43,12 @@ class IndexMatch(Func):
     def as_sqlite(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # type: ignore[override]
         """Compile the match for SQLite, so that the full-text table drives the join."""
         key, parameters = compiler.compile(self.source_expressions[0])
-        marks = " OR ".join(f'"{term}"' for term in self.marks)
-        words = " AND ".join(part for part in (self.search_query.fts5, f"({marks})" if marks else "") if part)
+        parts = [self.search_query.fts5] if self.search_query.fts5 else []
+        if self.marks:
+            any_mark = " OR ".join(f'"{term}"' for term in self.marks)
+            parts.append(f"({any_mark})")
+
+        words = " AND ".join(parts)
         start = compute_search_key_offset(self.kind)
         return (
             f"({FTS_TABLE} MATCH %s AND {FTS_TABLE}.rowid BETWEEN %s AND %s AND {key} = {FTS_TABLE}.rowid - %s)",
@@ -55,11 +59,8 @@ class IndexMatch(Func):
         """Compile the match for PostgreSQL as a join with the index table."""
         key, parameters = compiler.compile(self.source_expressions[0])
         condition, condition_parameters = self._build_tsquery_sql()
-        return f"({key} = {ROWS}.id - %s AND {condition})", (
-            *parameters,
-            compute_search_key_offset(self.kind),
-            *condition_parameters,
-        )
+        start = compute_search_key_offset(self.kind)
+        return f"({key} = {ROWS}.id - %s AND {condition})", (*parameters, start, *condition_parameters)
 
     def _build_tsquery_sql(self) -> tuple[str, list[Any]]:
         """Return the tsquery condition: phrases where all positions are indexed, else character pairs and LIKE."""
@@ -69,15 +70,16 @@ class IndexMatch(Func):
         exact = f"{self.search_query.tsquery}{tagged}".lstrip(" &")
         loose = f"'{OVERFLOW_TERM}' & {self.search_query.tsquery_any_length}{tagged}"
 
-        patterns = self.search_query.like_any
-        like = " AND ".join(
-            "(" + " OR ".join([f"{ROWS}.text LIKE %s"] * len(spellings)) + ")" for spellings in patterns
-        )
-        overflow_sql = f" OR ({ROWS}.terms @@ %s::tsquery AND {like})" if like else ""
-        return (
-            f"{ROWS}.id BETWEEN %s AND %s AND ({ROWS}.terms @@ %s::tsquery{overflow_sql})",
-            [start, start + KEYS_PER_KIND - 1, exact, *([loose, *chain(*patterns)] if like else [])],
-        )
+        parameters: list[Any] = [start, start + KEYS_PER_KIND - 1, exact]
+
+        overflow_sql = ""
+        if patterns := self.search_query.like_any:
+            word_conditions = [" OR ".join([f"{ROWS}.text LIKE %s"] * len(spellings)) for spellings in patterns]
+            like = " AND ".join(f"({condition})" for condition in word_conditions)
+            overflow_sql = f" OR ({ROWS}.terms @@ %s::tsquery AND {like})"
+            parameters += [loose, *chain(*patterns)]
+
+        return f"{ROWS}.id BETWEEN %s AND %s AND ({ROWS}.terms @@ %s::tsquery{overflow_sql})", parameters
 
 
 class RareWordMatch(IndexMatch):
@@ -91,11 +93,8 @@ class RareWordMatch(IndexMatch):
         key, parameters = compiler.compile(self.source_expressions[0])
         condition, condition_parameters = self._build_tsquery_sql()
         subquery = f"SELECT {ROWS}.id - %s FROM {ROWS} WHERE {condition}"  # noqa: S608 - the table's own name
-        return f"({key} = ANY(ARRAY({subquery})))", (
-            *parameters,
-            compute_search_key_offset(self.kind),
-            *condition_parameters,
-        )
+        start = compute_search_key_offset(self.kind)
+        return f"({key} = ANY(ARRAY({subquery})))", (*parameters, start, *condition_parameters)
 
 
 class IndexOrder(Func):
@@ -121,8 +120,9 @@ def _exclude_partial_number_matches(rows: QuerySet[Row], search_query: Query, co
     for spellings in search_query.spellings:
         if whole_number_regex := build_numbered_word_regex(spellings):
             # The columns are not in normal form: a row in which they show no spelling at all stays.
-            spelled = Exists(same_row.filter(build_regex_filter("|".join(spellings), columns)))
-            rows = rows.filter(Exists(same_row.filter(build_regex_filter(whole_number_regex, columns))) | ~spelled)
+            shows_spelling = Exists(same_row.filter(build_regex_filter("|".join(spellings), columns)))
+            shows_whole_number = Exists(same_row.filter(build_regex_filter(whole_number_regex, columns)))
+            rows = rows.filter(shows_whole_number | ~shows_spelling)
     return rows
 
 
@@ -135,9 +135,8 @@ def filter_by_search(
     many rows of the kind, as with names. The words are parsed as people type them (`parse_search_question`);
     `exact` takes them literally.
     """
-    search_query = (
-        query(words[:LONGEST]) if exact else build_query_from_spellings(parse_search_question(words[:LONGEST]))
-    )
+    text = words[:LONGEST]
+    search_query = query(text) if exact else build_query_from_spellings(parse_search_question(text))
     if not search_query and not marks:
         return queryset.order_by("-pk")
 
@@ -147,5 +146,6 @@ def filter_by_search(
         return queryset.filter(RareWordMatch(F("pk"), kind, search_query, marks)).order_by("-pk")
 
     rows = queryset.filter(IndexMatch(F("pk"), kind, search_query, marks))
-    rows.query.extra_tables += (FTS_TABLE if is_sqlite else ROWS,)
+    index_table = FTS_TABLE if is_sqlite else ROWS
+    rows.query.extra_tables += (index_table,)  # `IndexMatch` needs it in FROM
     return rows.order_by(IndexOrder().desc())

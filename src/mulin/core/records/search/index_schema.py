@@ -57,9 +57,12 @@ def list_missing_index_objects(using: str = DEFAULT_DB_ALIAS) -> set[str]:
     with connection.cursor() as cursor:
         if connection.vendor == "sqlite":
             cursor.execute("SELECT name FROM sqlite_master WHERE type IN ('table', 'trigger')")
-            return {FTS_TABLE, *TRIGGERS} - {row[0] for row in cursor.fetchall()}
-        cursor.execute("SELECT to_regclass(%s) IS NOT NULL", [f"{ROWS}_terms"])
-        return set() if cursor.fetchone()[0] else {f"{ROWS}_terms"}
+            return {FTS_TABLE, *TRIGGERS} - {name for (name,) in cursor.fetchall()}
+
+        gin_index = f"{ROWS}_terms"
+        cursor.execute("SELECT to_regclass(%s) IS NOT NULL", [gin_index])
+        (exists,) = cursor.fetchone()
+        return set() if exists else {gin_index}
 
 
 def drop_search_index(using: str) -> None:
