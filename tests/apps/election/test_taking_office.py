@@ -30,7 +30,11 @@ ACTING = {"by": SYSTEM, "now": NOON}
 
 
 def build_write_in_ballot(marks, **names):
-    return Reading(marks, tuple((post, name) for post, post_names in names.items() for name in post_names.split()))
+    """`marks` has a character for each printed name, "o" for and "-" blank; `names` are written in, by post."""
+    written = []
+    for post, post_names in names.items():
+        written += [(post, name) for name in post_names.split()]
+    return Reading(marks, tuple(written))
 
 
 def nominate_slate(hall, head):
@@ -45,15 +49,15 @@ def test_a_wife_who_is_written_in_gives_way_to_her_husband(hall, world):
     nominate_slate(hall, world.li).vote([build_write_in_ballot("oooo--", member="赵秀英")] * 41)
 
     assert hall.elected == [world.li.name, "冯三", "刘四", "李五"]
-    assert str(hall.state.votes[0].result.outcomes[4].reason) == "relative"
+    wifes_outcome = hall.state.votes[0].result.outcomes[4]  # after the four who are elected
+    assert str(wifes_outcome.reason) == "relative"
 
 
 def test_a_child_who_is_written_in_is_not_elected(hall, world):
     add_person(name="赵小宝", place=world.gh, birth_year=hall.today.year - 17, **ACTING)
-    assert (
-        "赵小宝"
-        not in nominate_slate(hall, "丁一").vote([build_write_in_ballot("oooo--", member="赵小宝")] * 41).elected
-    )
+    nominate_slate(hall, "丁一").vote([build_write_in_ballot("oooo--", member="赵小宝")] * 41)
+
+    assert "赵小宝" not in hall.elected
 
 
 def test_a_name_written_in_is_checked_and_asked_for_relatives_before_she_takes_office(hall, world):
@@ -63,8 +67,10 @@ def test_a_name_written_in_is_checked_and_asked_for_relatives_before_she_takes_o
 
     office = signed_in("office-1", "office", world.street)
 
-    assert read_filled_button(office.get(f"/desk/elections/{hall.number}/").text)[0] == "确定候选人"
+    label, _address = read_filled_button(office.get(f"/desk/elections/{hall.number}/").text)
+    assert label == "确定候选人"
 
+    # She is the seventh candidate, and turns out to be a relative of the first.
     office.post(f"/desk/elections/{hall.number}/candidates/7/", {"do": "check", "checker": "选举委员会", "kin": 1})
     with pytest.raises(Refusal, match="近亲属"):
         hall.conclude()
@@ -82,7 +88,8 @@ def test_somebody_who_died_after_the_vote_takes_no_office(hall, world):
 def branch(world):
     group = create_group(key="GH:branch", kind="branch", name="桂花党支部", place=world.gh, **ACTING)
     for name in ("丁一", "王二", "冯三", "刘四", "李五"):
-        add_group_member(group=group, person=add_person(name=name, place=world.gh, birth_year=1970, **ACTING), **ACTING)
+        member = add_person(name=name, place=world.gh, birth_year=1970, **ACTING)
+        add_group_member(group=group, person=member, **ACTING)
     return group
 
 
@@ -91,9 +98,10 @@ def test_an_office_given_by_hand_meets_the_same_guards(world, branch):
     wife = add_person(name="赵秀英", place=world.li.place, birth_year=1960, **ACTING)
     wife.household = world.li.household
     appoint_unless_terms_overlap(group=world.committee, person=world.li, **term)
+    child = add_person(name="赵小宝", place=world.gh, birth_year=2009, **ACTING)
     for group, person, message in (
         (world.committee, wife, "近亲属不能同时"),
-        (world.committee, add_person(name="赵小宝", place=world.gh, birth_year=2009, **ACTING), "未满 18 周岁"),
+        (world.committee, child, "未满 18 周岁"),
         (branch, world.wang, "不在本支部的党员名单上"),
     ):
         with pytest.raises(Refusal, match=message):
@@ -105,13 +113,17 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
     office = signed_in("office-1", "office", world.street)
 
     def follow(label):
+        """Assert that the page's filled button has this label and opens; return its address."""
         button, href = read_filled_button(office.get(f"/desk/elections/{poll.number}/").text)
-        assert (button, office.get(href).status_code) == (label, 200)
+        assert button == label
+        assert office.get(href).status_code == 200
         return href
 
+    # The recommendation is made on papers without names.
     assert poll.row.voters.count() == 5
     office.post(follow("确定推荐票"), {"printed": 12})
-    ballot = voting.build_election_ballots(ElectionLetterhead(poll.file, "", "", poll.today, ""), 1)[0]
+    letterhead = ElectionLetterhead(poll.file, link="", door="", day=poll.today, day_code="")
+    ballot = voting.build_election_ballots(letterhead, first=1)[0]
     assert (ballot.title, ballot.write_in) == ("推荐票", "推荐他人")
     assert ballot.contests == [typeset.Contest("书记（推荐 1 名）", [], 1), typeset.Contest("委员（推荐 2 名）", [], 2)]
 
@@ -123,20 +135,25 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
     )
     office.post(follow("公布推荐结果"))
 
+    # Those recommended become the candidates of the vote.
     assert "丁一 · 书记 · 6 票" in office.get(follow("确定正式候选人")).text
     office.post(follow("确定正式候选人"), {"orders": [1, 2, 3, 4, 5], "checker": "街道党工委"})
     follow("确定选票")
     poll.vote(["o-oo-"] * 5)
 
-    assert office.post(follow("确认新班子上任"), {"where": "公告栏"}).status_code == 422
+    # They take office only with an approval.
+    unapproved_response = office.post(follow("确认新班子上任"), {"where": "公告栏"})
+    assert unapproved_response.status_code == 422
     office.post(follow("确认新班子上任"), {"where": "公告栏", "approved_by": "街道党工委 3 号"})
-    assert (poll.state.approved_by, list(checks.run_integrity_checks())) == ("街道党工委 3 号", [])
+    assert poll.state.approved_by == "街道党工委 3 号"
+    assert list(checks.run_integrity_checks()) == []
 
-    kind = next(task_type for task_type in tasks.list_task_types() if task_type.name == "election.login")
+    # For a while a steward is asked to make logins for those who have none.
+    login_task = next(task_type for task_type in tasks.list_task_types() if task_type.name == "election.login")
     steward = Viewer(ref="login:steward", grants=(Grant("access.manage", "BG/"),))
     Login.objects.create(username="ding", display_name="丁一", kind="staff", created_at=NOON)
-    assert sorted(officer.name for officer in kind.rows(steward, poll.now)) == ["冯三", "刘四"]
-    assert not kind.rows(steward, poll.now + timedelta(days=31)).exists()
+    assert sorted(officer.name for officer in login_task.rows(steward, poll.now)) == ["冯三", "刘四"]
+    assert not login_task.rows(steward, poll.now + timedelta(days=31)).exists()
     assert "为新当选人员开通账号" in signed_in("gh-colleague", "steward", world.street).get("/desk/").text
 
 
@@ -162,7 +179,8 @@ def nominating(world, monkeypatch):
 
 def test_nomination_by_vote_needs_its_turnout_and_passes_nobody_over(nominating):
     poll = nominating("vote")
-    ballot_boxes.begin_ballot_count(mixed=True, **poll.print_ballots().open(20).how)
+    poll.print_ballots().open(issued=20)
+    ballot_boxes.begin_ballot_count(mixed=True, **poll.how)
 
     assert poll.state.votes[0].phase == "void"
 
@@ -178,9 +196,9 @@ def test_with_self_nomination_the_vote_needs_no_full_slate(nominating):
     poll = nominating("self")
     with pytest.raises(Refusal, match="请选择提名方式"):
         poll.nominate("丁一", "head")
-    poll.nominate("丁一", "head", proposer="self").print_ballots().open(41).count(
-        [build_write_in_ballot("o", member="冯三")] * 41
-    )
+
+    poll.nominate("丁一", "head", proposer="self").print_ballots().open(issued=41)
+    poll.count([build_write_in_ballot("o", member="冯三")] * 41)
     results.announce_vote_result(women=["冯三"], **poll.how)
 
     assert poll.elected == ["丁一", "冯三"]
@@ -193,7 +211,9 @@ def test_the_office_sets_the_way_of_nomination_from_a_day_on(world):
     form = office.get(url).context["form"]
     fields = {field.name: field.value() for field in form if field.value() is not None}
 
-    assert office.post(url, fields | {"nomination": "vote", "starts_on": day, "source": "本省办法"}).status_code == 302
+    response = office.post(url, fields | {"nomination": "vote", "starts_on": day, "source": "本省办法"})
+
+    assert response.status_code == 302
 
     nomination_ways = [
         scheduling.get_rules_in_force("villagers", asked_day, world.gh.path).nomination

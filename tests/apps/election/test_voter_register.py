@@ -30,6 +30,7 @@ def as_resident(person):
 
 
 def record_proxy(poll, giver, holder):
+    """`giver` and `holder` are positions in the register."""
     voters.record_proxy(
         voter=poll.lines[giver], holder=poll.lines[holder], on=poll.today - timedelta(days=2), **poll.how
     )
@@ -48,37 +49,38 @@ def test_nobody_is_on_two_registers(town, world):
     assert "选民00" in omission_message
 
     scheduling.cancel_election(reason="改期", **town.how)
-    assert voters.register_voters(people=town.people[:1], ground="resident", **other_poll.how) == []
+    omissions = voters.register_voters(people=town.people[:1], ground="resident", **other_poll.how)
+    assert omissions == []
 
 
 def test_who_turns_eighteen_that_year_is_asked(town, world):
-    eighteen_year_old, child = (
-        add_person(name=name, place=world.gh, birth_year=town.today.year - age, by=SYSTEM, now=town.now)
-        for name, age in (("小十八", 18), ("小十七", 17))
+    eighteen_year_old = add_person(
+        name="小十八", place=world.gh, birth_year=town.today.year - 18, by=SYSTEM, now=town.now
     )
+    child = add_person(name="小十七", place=world.gh, birth_year=town.today.year - 17, by=SYSTEM, now=town.now)
     with pytest.raises(Refusal, match="今年满 18 周岁"):
         voters.register_voters(people=[eighteen_year_old], ground="hukou", **town.how)
-    assert voters.register_voters(people=[eighteen_year_old, child], ground="hukou", of_age=True, **town.how) == [
-        "小十七 未满 18 周岁，不能参加投票。"
-    ]
+
+    omissions = voters.register_voters(people=[eighteen_year_old, child], ground="hukou", of_age=True, **town.how)
+    assert omissions == ["小十七 未满 18 周岁，不能参加投票。"]
 
 
 def test_a_household_has_one_voter(world):
     poll = Poll(world.committee, "households")
     son = add_person(name="王小军", place=world.door, birth_year=1975, by=SYSTEM, now=poll.now)
 
-    assert voters.register_voters(people=[world.wang, son, world.li], ground="hukou", **poll.how) == [
-        "王小军 所在户的代表是王桂芳。"
-    ]
+    omissions = voters.register_voters(people=[world.wang, son, world.li], ground="hukou", **poll.how)
+
+    assert omissions == ["王小军 所在户的代表是王桂芳。"]
 
 
 def test_proxy_limits_are_enforced(town):
     town.nominate(town.people[11])
     with pytest.raises(Refusal, match=r"是候选人，不能接受委托.*第 19 条"):
-        record_proxy(town, 1, 11)
+        record_proxy(town, giver=1, holder=11)
 
     for giver in (1, 2, 3):
-        record_proxy(town, giver, 0)
+        record_proxy(town, giver, holder=0)
 
     for giver, holder, message in (
         (4, 0, "已接受 3 人委托.*第 19 条"),
@@ -117,7 +119,7 @@ def test_an_objection_holds_the_ballots_up_until_its_ruling_hangs(world):
     assert not gate.filter_visible(poll.row.thread.attachments.all(), ANONYMOUS, "read").exists()
 
     with pytest.raises(Refusal, match="尚未到选举日"):
-        poll.open(10)
+        poll.open(issued=10)
 
 
 def test_voter_names_are_visible_only_to_voters_and_election_staff(world):
@@ -128,9 +130,11 @@ def test_voter_names_are_visible_only_to_voters_and_election_staff(world):
 
     assert count_visible_voters(as_resident(poll.people[0])) == 1
 
-    poll.post_notice("list", 20)
-    viewers = (as_resident(poll.people[0]), as_resident(world.li), ANONYMOUS, world.worker, world.clerk)
-    assert list(map(count_visible_voters, viewers)) == [12, 0, 0, 0, 12]
+    poll.post_notice("list", days_ago=20)
+    assert count_visible_voters(as_resident(poll.people[0])) == 12
+    assert count_visible_voters(world.clerk) == 12
+    for outsider in (as_resident(world.li), ANONYMOUS, world.worker):
+        assert count_visible_voters(outsider) == 0
 
 
 def test_stations_and_a_mobile_box(town, world):
@@ -140,27 +144,29 @@ def test_stations_and_a_mobile_box(town, world):
     ballot_boxes.add_ballot_box(name="上门", mobile=True, **town.how)
     voters.assign_mobile_ballot_box(voter=town.lines[5], box=3, **town.how)
     town.lines.append(town.row.voters.get(person=world.wang).uuid)
-    record_proxy(town, 0, 12)
-    town.post_notice("list").post_notice("proxies").nominate_seven().print_ballots(15)
-    sheets = voting.build_voter_signature_sheets(ElectionLetterhead(town.file, "", "", town.today, ""))
+    record_proxy(town, giver=0, holder=12)  # to Wang, who votes at the second station
+    town.post_notice("list").post_notice("proxies").nominate_seven().print_ballots(printed=15)
+    letterhead = ElectionLetterhead(town.file, link="", door="", day=town.today, day_code="")
+    _hall_sheet, station_sheet, mobile_sheet = voting.build_voter_signature_sheets(letterhead)
 
-    assert [[row[0] for row in sheet.rows] for sheet in sheets[1:]] == [["王桂芳", "选民00"], ["选民05"]]
+    assert [name for name, *_cells in station_sheet.rows] == ["王桂芳", "选民00"]
+    assert [name for name, *_cells in mobile_sheet.rows] == ["选民05"]
 
     with pytest.raises(Refusal, match="不能再修改名单和委托"):
-        record_proxy(town, 1, 2)
+        record_proxy(town, giver=1, holder=2)
 
-    for facts, message in (
-        ({"keepers": "甲一、乙二"}, "仅填写了 2 人"),
-        ({"keepers": "甲一 乙二 丁一"}, "丁一 是候选人"),
-    ):
+    for keepers, message in (("甲一、乙二", "仅填写了 2 人"), ("甲一 乙二 丁一", "丁一 是候选人")):
         with pytest.raises(Refusal, match=message):
-            ballot_boxes.record_ballot_box_custody(box=3, seal="A3", **facts, **town.how)
+            ballot_boxes.record_ballot_box_custody(box=3, seal="A3", keepers=keepers, **town.how)
 
-    figures = {1: (9, 1, 2, 9), 2: (2, 0, 0, 2), 3: (1, 0, 0, 1)}
-    for box, papers in figures.items():
-        opening_args = (
-            dict(zip(("issued", "spoiled", "left", "returned"), papers, strict=True)) | {"box": box} | town.how
-        )
+    # Each box is opened only with the seal that was recorded, in whatever width and case it is typed.
+    papers_by_box = {
+        1: {"issued": 9, "spoiled": 1, "left": 2, "returned": 9},
+        2: {"issued": 2, "spoiled": 0, "left": 0, "returned": 2},
+        3: {"issued": 1, "spoiled": 0, "left": 0, "returned": 1},
+    }
+    for box, papers in papers_by_box.items():
+        opening_args = {"box": box, **papers, **town.how}
         with pytest.raises(Refusal, match="没有封箱记录"):
             ballot_boxes.record_ballot_box_opened(seal="", **opening_args)
         ballot_boxes.record_ballot_box_custody(box=box, seal=f"A{box}", keepers=THREE_KEEPERS, **town.how)
@@ -174,11 +180,13 @@ def test_stations_and_a_mobile_box(town, world):
     ballot_boxes.begin_ballot_count(mixed=True, **town.how)
     town.count(["o-oooo-"] * 12)
     results.announce_vote_result(**town.how)
-    assert len(town.conclude().elected) == 5
+    town.conclude()
+    assert len(town.elected) == 5
     assert list(checks.run_integrity_checks()) == []
 
     Custody.objects.filter(seal="A2").update(seal="A9")
-    assert ["票箱交接" in finding.what for finding in checks.run_integrity_checks()] == [True]
+    (finding,) = checks.run_integrity_checks()
+    assert "票箱交接" in finding.what
 
 
 def test_an_erasure_leaves_the_figures(world):
@@ -186,15 +194,14 @@ def test_an_erasure_leaves_the_figures(world):
     person = poll.people[0]
     voters.object_to_voter_list(person=person, text="名字写错了", **poll.how)
     scheduling.cancel_election(reason="改期", **poll.how)
-    (store,) = (
-        candidate_store
-        for candidate_store in personal_data.list_personal_data_stores()
-        if candidate_store.name == "election"
-    )
+    store = personal_data.find_personal_data_store("election")
 
     assert [line.text for line in store.lines(person)] == ["户籍在本社区（村）", "名字写错了"]
-    assert store.erase(person, SYSTEM, poll.now).gone == 2
-    assert (Voter.objects.filter(name=person.name).count(), Objection.objects.get().text.text) == (0, "")
+
+    erasure = store.erase(person, SYSTEM, poll.now)
+    assert erasure.gone == 2
+    assert Voter.objects.filter(name=person.name).count() == 0
+    assert Objection.objects.get().text.text == ""
     assert list(checks.run_integrity_checks()) == []
 
 

@@ -1,6 +1,11 @@
-"""One vote: ballots that add up, turnout, tables and the majority, each limit tested on both sides."""
+"""One vote: ballots that add up, turnout, tables and the majority, each limit tested on both sides.
+
+A paper is a character for each printed name, in the ballot's order: "o" for, "x" against, "-" blank.
+"""
 
 from __future__ import annotations
+
+from typing import NamedTuple
 
 import pytest
 
@@ -30,6 +35,15 @@ from tests.apps.election.states import (
 )
 
 
+class Papers(NamedTuple):
+    """The ballots of one box, as `open_box` takes them."""
+
+    issued: int
+    spoiled: int
+    left: int
+    returned: int
+
+
 def build_state_with_two_boxes():
     """A station and a mobile box, 25 ballots."""
     return print_ballots(apply_entry(build_ready_state(), "box_added", box=2, mobile=True))
@@ -43,15 +57,22 @@ def build_confirmed_branch():
 
 
 def test_ballots_are_printed_in_the_order_of_their_entry():
-    fact = {"printed": 25, "listed": 20}
-    vote = apply_entry(
-        build_ready_state(), "ballots_printed", names={"head": list("BA"), "member": list("DWC")}, **fact
-    ).running
+    def print_in_order(heads, members):
+        names = {"head": list(heads), "member": list(members)}
+        return apply_entry(build_ready_state(), "ballots_printed", names=names, printed=25, listed=20)
 
-    assert (vote.number, vote.printed, "".join(key for _post, key in vote.ballot.lines)) == (1, 25, "BADWC")
+    vote = print_in_order(heads="BA", members="DWC").running
+
+    assert (vote.number, vote.printed) == (1, 25)
+    assert [key for _post, key in vote.ballot.lines] == ["B", "A", "D", "W", "C"]
 
     with expect_refusal("候选人信息不一致"):
-        apply_entry(build_ready_state(), "ballots_printed", names={"head": list("AB"), "member": list("WC")}, **fact)
+        print_in_order(heads="AB", members="WC")
+
+
+def build_state_with_mobile_box_only():
+    state = apply_entry(build_ready_state(), "box_added", box=2, mobile=True)
+    return apply_entry(state, "box_removed", box=1)
 
 
 @pytest.mark.parametrize(
@@ -60,12 +81,7 @@ def test_ballots_are_printed_in_the_order_of_their_entry():
         (lambda: print_ballots(build_ready_state()), "上一次投票尚无结果"),
         (build_elected_state, "已选满"),
         (lambda: apply_entry(build_ready_state(), "box_removed", box=1), "先设置投票站"),
-        (
-            lambda: apply_entry(
-                apply_entry(build_ready_state(), "box_added", box=2, mobile=True), "box_removed", box=1
-            ),
-            "先设置投票站",
-        ),
+        (build_state_with_mobile_box_only, "先设置投票站"),
         (lambda: apply_entry(build_ready_state(), "voters_changed", by=0), "重新张贴"),
         (lambda: withdraw_candidates(build_ready_state(), "BD"), "至少需 4 名"),
     ],
@@ -78,8 +94,10 @@ def test_what_stops_the_printing(build_state, message):
 
 def test_a_mobile_box_has_three_keepers():
     with expect_refusal("仅填写了 2 人"):
-        seal_box(build_state_with_two_boxes(), 2, keepers=2)
-    vote = seal_box(seal_box(build_state_with_two_boxes(), 1, keepers=2), 2, keepers=3).running
+        seal_box(build_state_with_two_boxes(), box=2, keepers=2)
+
+    state = seal_box(build_state_with_two_boxes(), box=1, keepers=2)
+    vote = seal_box(state, box=2, keepers=3).running
 
     assert (vote.seals, vote.custody) == ({1: "S1", 2: "S2"}, ("D1", "D2"))
 
@@ -89,16 +107,17 @@ def test_a_box_keeps_its_own_seal_until_it_is_opened():
 
     assert seal_box(state).running.custody == ("D1", "D1")
 
+    papers = Papers(issued=1, spoiled=0, left=0, returned=1)
     for act, message in (
-        (lambda: seal_box(state, 1, number="S9"), "与封箱时登记的不一致"),
-        (lambda: seal_box(state, 2, number="S1"), "已用于其他票箱"),
-        (lambda: seal_box(state, 3), "已开启"),
-        (lambda: seal_box(open_box(state, (1, 0, 0, 1))), "已开启"),
-        (lambda: open_box(state, (1, 0, 0, 1), seal="S9"), "与封箱时登记的不一致"),
-        (lambda: open_box(state, (1, 0, 0, 1), box=2), "没有封箱记录"),
-        (lambda: open_box(state, (1, 0, 0, 1), box=3), "该票箱不存在"),
+        (lambda: seal_box(state, box=1, number="S9"), "与封箱时登记的不一致"),
+        (lambda: seal_box(state, box=2, number="S1"), "已用于其他票箱"),
+        (lambda: seal_box(state, box=3), "已开启"),
+        (lambda: seal_box(open_box(state, papers)), "已开启"),
+        (lambda: open_box(state, papers, seal="S9"), "与封箱时登记的不一致"),
+        (lambda: open_box(state, papers, box=2), "没有封箱记录"),
+        (lambda: open_box(state, papers, box=3), "该票箱不存在"),
         (lambda: seal_box(build_ready_state()), "没有进行中的投票"),
-        (lambda: seal_box(begin_count(build_ready_state(), 12)), "计票已开始"),
+        (lambda: seal_box(begin_count(build_ready_state(), issued=12)), "计票已开始"),
     ):
         with expect_refusal(message):
             act()
@@ -106,7 +125,7 @@ def test_a_box_keeps_its_own_seal_until_it_is_opened():
 
 def test_a_box_is_opened_on_election_day_at_the_earliest_but_a_recommendation_before():
     state = seal_box(print_ballots(build_ready_state()))
-    papers = (12, 1, 12, 11)
+    papers = Papers(issued=12, spoiled=1, left=12, returned=11)
     with expect_refusal("尚未到选举日"):
         open_box(state, papers, today="2026-12-19")
 
@@ -115,28 +134,33 @@ def test_a_box_is_opened_on_election_day_at_the_earliest_but_a_recommendation_be
         (state, "2026-12-21"),
         (print_ballots(build_ready_state("party")), "2026-12-01"),
     ):
-        assert open_box(state_before, papers, today=day).running.papers == BallotFigures(
-            issued=12, spoiled=1, left=12, returned=11
-        )
+        vote = open_box(state_before, papers, today=day).running
+        assert vote.papers == BallotFigures(issued=12, spoiled=1, left=12, returned=11)
 
 
 @pytest.mark.parametrize(("left", "total"), [(9, 24), (11, 26)])
 def test_issued_spoiled_and_left_make_what_was_printed(left, total):
+    state = seal_box(print_ballots(build_ready_state()))
     with expect_refusal(rf"发出 12 \+ 写错换回 3 \+ 剩余 {left} = {total} 张，与印制的 25 张不符"):
-        open_box(seal_box(print_ballots(build_ready_state())), (12, 3, left, 12))
+        open_box(state, Papers(issued=12, spoiled=3, left=left, returned=12))
 
 
 def test_the_papers_of_all_boxes_are_added_before_the_count():
     def count(state):
         return apply_entry(state, "count_begun", due=20, present=None).running
 
-    first_box_open = open_box(seal_box(seal_box(build_state_with_two_boxes()), 2), (9, 1, 5, 8))
+    state = seal_box(build_state_with_two_boxes(), box=1)
+    state = seal_box(state, box=2)
+    first_box_open = open_box(state, Papers(issued=9, spoiled=1, left=5, returned=8))
     with expect_refusal("还有票箱未开启"):
         count(first_box_open)
     with expect_refusal("= 24 张，与印制的 25 张不符"):
-        count(open_box(first_box_open, (4, 2, 3, 3), box=2))
-    vote = count(open_box(first_box_open, (4, 2, 4, 3), box=2))
-    assert (vote.phase, vote.papers, vote.turnout) == ("counting", BallotFigures(13, 3, 9, 11), Turnout(20, 13, 13, 11))
+        count(open_box(first_box_open, Papers(issued=4, spoiled=2, left=3, returned=3), box=2))
+
+    vote = count(open_box(first_box_open, Papers(issued=4, spoiled=2, left=4, returned=3), box=2))
+    assert vote.phase == "counting"
+    assert vote.papers == BallotFigures(issued=13, spoiled=3, left=9, returned=11)
+    assert vote.turnout == Turnout(due=20, present=13, issued=13, returned=11)
 
 
 @pytest.mark.parametrize(
@@ -166,40 +190,49 @@ def test_the_turnout_of_twenty_voters(build_state, issued, returned, present, fa
     vote = state.votes[-1]
 
     assert list(vote.faults) == faults
+    if faults:
+        assert (vote.phase, vote.ended_at) == ("void", moment(DAY))
+        assert state.stale == {"result"}
+    else:
+        assert (vote.phase, vote.ended_at) == ("counting", None)
+        assert state.stale == set()
 
-    expected = ("void", moment(DAY), {"result"}) if faults else ("counting", None, set())
-    assert (vote.phase, vote.ended_at, state.stale) == expected
 
-
-@pytest.mark.parametrize(("present", "most"), [(None, 20), (15, 15), (25, 20)])
-def test_no_more_ballots_are_issued_than_voters_are_listed_and_signed_in(present, most):
-    assert begin_count(build_ready_state(), most, present=present).phase == "counting"
-    with expect_refusal(f"发出 {most + 1} 张，但可领票的只有 {most} 人"):
-        begin_count(build_ready_state(), most + 1, present=present)
+@pytest.mark.parametrize(("present", "max_issued"), [(None, 20), (15, 15), (25, 20)])
+def test_no_more_ballots_are_issued_than_voters_are_listed_and_signed_in(present, max_issued):
+    assert begin_count(build_ready_state(), issued=max_issued, present=present).phase == "counting"
+    with expect_refusal(f"发出 {max_issued + 1} 张，但可领票的只有 {max_issued} 人"):
+        begin_count(build_ready_state(), issued=max_issued + 1, present=present)
 
 
 def test_the_count_does_not_begin_on_another_list_than_the_one_that_hangs():
+    state = seal_box(print_ballots(build_ready_state()))
+    state = open_box(state, Papers(issued=12, spoiled=0, left=13, returned=12))
     with expect_refusal("重新张贴"):
-        apply_entry(
-            open_box(seal_box(print_ballots(build_ready_state())), (12, 0, 13, 12)), "count_begun", due=19, present=None
-        )
+        apply_entry(state, "count_begun", due=19, present=None)  # the posted list has 20
 
 
 def test_figures_corrected_during_the_count_are_judged_again():
-    state = begin_count(build_ready_state(), 12)
-    assert open_box(state, (12, 0, 28, 11)).running.turnout == Turnout(20, 12, 12, 11)
-    assert open_box(state, (12, 0, 28, 10)).votes[0].phase == "void"
+    state = begin_count(build_ready_state(), issued=12)
+
+    still_enough = open_box(state, Papers(issued=12, spoiled=0, left=28, returned=11))
+    assert still_enough.running.turnout == Turnout(due=20, present=12, issued=12, returned=11)
+
+    too_few = open_box(state, Papers(issued=12, spoiled=0, left=28, returned=10))
+    assert too_few.votes[0].phase == "void"
 
 
 def test_a_void_vote_keeps_its_number_and_the_next_is_still_the_first_to_elect():
-    for running_state in (print_ballots(build_ready_state()), begin_count(build_ready_state(), 12)):
-        void_vote, next_vote = print_ballots(apply_entry(running_state, "ballots_voided", reason="印错了")).votes
+    for running_state in (print_ballots(build_ready_state()), begin_count(build_ready_state(), issued=12)):
+        voided_state = apply_entry(running_state, "ballots_voided", reason="印错了")
+        void_vote, next_vote = print_ballots(voided_state).votes
         assert (void_vote.phase, void_vote.reason, void_vote.ended_at) == ("void", "印错了", moment(DAY))
         assert (next_vote.number, next_vote.ballot.vote) == (2, 1)
 
 
 def test_thirty_tables_at_most():
-    state = add_tables(print_ballots(build_ready_state()), *[None] * 30)
+    open_tables = [None] * 30
+    state = add_tables(print_ballots(build_ready_state()), *open_tables)
     assert len(state.running.tables) == 30
 
     with expect_refusal("计票桌数量已达上限"):
@@ -210,15 +243,16 @@ def test_a_table_decides_ballots_only_while_it_is_open():
     def decide(state, number, *, struck=False):
         return apply_entry(state, "ballot_decided", table=1, number=number, struck=struck)
 
-    state = add_tables(begin_count(build_ready_state(), 12), None)
+    state = add_tables(begin_count(build_ready_state(), issued=12), None)  # one open table
     state = decide(state, 3)
     state = decide(state, 4)
     state = decide(state, 4, struck=True)
-    assert state.running.decided == {(1, 3)}
+    assert state.running.decided == {(1, 3)}  # table 1, ballot 3
 
     closed_state = apply_entry(state, "table_closed", table=1, papers=12, digest="d")
-    assert closed_state.running.tables == {1: ClosedTable(12, "d")}
-    assert apply_entry(closed_state, "table_reopened", table=1) == state == apply_entry(state, "seat_relieved")
+    assert closed_state.running.tables == {1: ClosedTable(papers=12, digest="d")}
+    assert apply_entry(closed_state, "table_reopened", table=1) == state
+    assert apply_entry(state, "seat_relieved") == state
 
     for act, message in (
         (lambda: decide(closed_state, 5), "已完成计票"),
@@ -240,18 +274,13 @@ def test_a_table_decides_ballots_only_while_it_is_open():
     ],
 )
 def test_the_tables_add_up_to_the_ballots_returned(sizes, message):
-    assert (
-        voting.describe_obstacle_to_announcing_result(
-            add_tables(begin_count(build_ready_state(), 14, 12), *sizes).running
-        )
-        == message
-    )
+    state = add_tables(begin_count(build_ready_state(), issued=14, returned=12), *sizes)
+    assert voting.describe_obstacle_to_announcing_result(state.running) == message
 
 
 def test_no_result_without_a_table_even_if_no_ballot_came_back():
-    assert "共计 0 张" in voting.describe_obstacle_to_announcing_result(
-        begin_count(build_ready_state("party"), 1, 0).running
-    )
+    state = begin_count(build_ready_state("party"), issued=1, returned=0)
+    assert "共计 0 张" in voting.describe_obstacle_to_announcing_result(state.running)
 
 
 @pytest.mark.parametrize(
@@ -268,16 +297,18 @@ def test_no_result_without_a_table_even_if_no_ballot_came_back():
     ],
 )
 def test_a_table_of_fewer_than_ten_ballots_is_published_with_the_next_smallest(sizes, pools):
-    assert voting.pool_small_counting_tables(add_tables(begin_count(build_ready_state(), 12), *sizes).running) == pools
+    state = add_tables(begin_count(build_ready_state(), issued=12), *sizes)
+    assert voting.pool_small_counting_tables(state.running) == pools
 
 
 def test_the_result_is_the_sum_of_the_published_piles():
-    state = add_tables(begin_count(build_ready_state(), 12), 7, 5)
+    state = add_tables(begin_count(build_ready_state(), issued=12), 7, 5)
     piles = [
-        build_pile(state, ["oxoo-"] * 6 + [Reading(void=True)]),
-        build_pile(state, ["o-o--"] * 3 + ["oo---", "xx-o-"], (2,)),
+        build_pile(state, ["oxoo-"] * 6 + [Reading(void=True)], numbers=(1,)),
+        build_pile(state, ["o-o--"] * 3 + ["oo---", "xx-o-"], numbers=(2,)),
     ]
 
+    # A line is the post, the name, the votes for, against, blank and void, and whether it is written in.
     assert piles[0]["lines"][:2] == [["head", "A", 6, 0, 0, 1, False], ["head", "B", 0, 6, 0, 1, False]]
 
     state = apply_entry(state, "result_announced", piles=piles, written=[])
@@ -285,13 +316,15 @@ def test_the_result_is_the_sum_of_the_published_piles():
     assert [table_group.tables for table_group in vote.piles] == [(1,), (2,)]
     assert (vote.sums.papers, vote.sums.void, vote.sums.void_posts) == (12, 1, {"head": 2, "member": 1})
     assert [line.yes for line in vote.sums.lines] == [9, 0, 9, 7, 0]
-    assert (vote.ended_at, vote.known, state.seated) == (moment(DAY), 5, {"head": ("A",), "member": ("W", "C")})
+    assert (vote.ended_at, vote.known) == (moment(DAY), 5)
+    assert state.seated == {"head": ("A",), "member": ("W", "C")}
 
 
 def test_published_sums_that_do_not_add_up_are_refused():
-    state = add_tables(begin_count(build_ready_state(), 12), 12)
+    state = add_tables(begin_count(build_ready_state(), issued=12), 12)
     pile_with_wrong_line = build_pile(state, ["o-oo-"] * 12)
-    pile_with_wrong_line["lines"][0][2] = 13
+    yes_column = 2
+    pile_with_wrong_line["lines"][0][yes_column] = 13
     for wrong_pile in (build_pile(state, ["o-oo-"] * 11), build_pile(state, ["o-oo-"] * 13), pile_with_wrong_line):
         with expect_refusal("票数合计不符"):
             apply_entry(state, "result_announced", piles=[wrong_pile], written=[])
@@ -302,32 +335,36 @@ def test_published_sums_that_do_not_add_up_are_refused():
 @pytest.mark.parametrize(("yes", "head"), [(7, ("A",)), (6, ())])
 def test_over_half_of_the_ballots_returned_elect_void_ones_included(yes, head):
     papers = ["o----"] * yes + [Reading(void=True)] * (12 - yes)
-    assert announce_result(begin_count(build_ready_state(), 20, 12), papers).seated["head"] == head
+    state = announce_result(begin_count(build_ready_state(), issued=20, returned=12), papers)
+
+    assert state.seated["head"] == head
 
 
 @pytest.mark.parametrize(("yes", "members"), [(4, ("W", "C")), (3, ("W",))])
 def test_a_third_of_the_ballots_elects_in_a_further_vote(yes, members):
-    assert hold_vote(build_state_with_open_seat(), ["o-"] * yes + ["--"] * (12 - yes)).seated["member"] == members
+    papers = ["o-"] * yes + ["--"] * (12 - yes)
+    state = hold_vote(build_state_with_open_seat(), papers)
+
+    assert state.seated["member"] == members
 
 
 def test_a_branch_asks_over_half_of_all_its_members_in_every_vote():
-    assert hold_vote(build_ready_state("party"), ["o-oo-"] * 20).seated == {
-        "head": (),
-        "member": (),
-    }  # a recommendation elects nobody
+    after_recommendation = hold_vote(build_ready_state("party"), ["o-oo-"] * 20)
+    assert after_recommendation.seated == {"head": (), "member": ()}  # a recommendation elects nobody
 
     after_first_vote = hold_vote(build_confirmed_branch(), ["o-oo-"] * 10 + ["o-o--"] + ["----o"] * 5)
     assert after_first_vote.seated == {"head": ("A",), "member": ("W",)}
 
-    seated_members = [
-        hold_vote(after_first_vote, ["o-"] * yes + ["--"] * (16 - yes)).seated["member"] for yes in (10, 11)
-    ]
-    assert seated_members == [("W",), ("W", "C")]
+    # 16 of the 20 members vote again for the open seat.
+    for yes, members in ((10, ("W",)), (11, ("W", "C"))):
+        after_second_vote = hold_vote(after_first_vote, ["o-"] * yes + ["--"] * (16 - yes))
+        assert after_second_vote.seated["member"] == members
 
 
 @pytest.mark.parametrize(("woman", "members"), [("reserved", ("C",)), ("free", ("C", "D"))])
 def test_the_last_seat_is_kept_for_a_woman(woman, members):
-    assert hold_vote(build_ready_state(woman=woman), ["o--oo"] * 11 + ["o--o-"]).seated["member"] == members
+    state = hold_vote(build_ready_state(woman=woman), ["o--oo"] * 11 + ["o--o-"])  # nobody votes for W, the woman
+    assert state.seated["member"] == members
 
 
 def test_one_woman_fills_the_kept_seat():
@@ -364,12 +401,16 @@ def test_a_province_says_how_two_posts_and_too_many_marks_count(figures, votes, 
 @pytest.mark.parametrize(("barred", "members"), [("", ("C", "Z")), ("没有被选举权", ("C",))])
 def test_a_name_written_in_is_elected_by_the_same_majority_unless_it_is_barred(barred, members):
     write_ins = [{"key": "Z", "digest": "d", "woman": True, "barred": barred}]
-    state = hold_vote(build_ready_state(), [Reading("o--o-", (("member", "Z"),))] * 7 + ["o--o-"] * 5, write_ins)
+    paper_with_write_in = Reading("o--o-", written=(("member", "Z"),))
+    state = hold_vote(build_ready_state(), [paper_with_write_in] * 7 + ["o--o-"] * 5, write_ins)
 
     assert state.runners["Z"] == CandidateState(("member",), "d", woman=True, written=True, withdrawn=barred)
-    assert (state.seated["member"], state.votes[0].known) == (members, 6)
+    assert state.seated["member"] == members
+    assert state.votes[0].known == 6
 
 
 def test_a_post_without_a_seat_is_left_out():
     assert build_opened_state().seats == {"head": 1, "member": 2}
-    assert [post.key for post in print_ballots(build_state_with_open_seat()).running.posts] == ["member"]
+
+    vote = print_ballots(build_state_with_open_seat()).running
+    assert [post.key for post in vote.posts] == ["member"]

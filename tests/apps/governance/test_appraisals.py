@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import date
+from typing import NamedTuple
 
 import pytest
 from django.urls import reverse
@@ -18,12 +19,20 @@ from tests.browsing import Page
 from tests.core.street_setup import NOW, TODAY, later, make_viewer, sign_in_with_role
 from tests.open_tasks import list_tasks_starting_with
 
-UNFIT = (2, 0, 4)
-HALF_UNFIT = (3, 0, 3)
+
+class Votes(NamedTuple):
+    fit: int = 0
+    fair: int = 0
+    unfit: int = 0
+
+
+UNFIT = Votes(fit=2, unfit=4)
+HALF_UNFIT = Votes(fit=3, unfit=3)
 
 
 def open_appraisal(town, chair, days=0):
-    return Sitting(town.gh, "yearly_appraisal", "representative", 5, later(days=days)).open(chair)
+    """Open a sitting at which six are present."""
+    return Sitting(town.gh, "yearly_appraisal", "representative", listed=5, start=later(days=days)).open(chair)
 
 
 def record_ratings(sitting, votes, **overrides):
@@ -62,10 +71,10 @@ def test_votes_are_typed_in_after_the_meeting_and_corrected(town):
     assert "appraisal" in get_task_due_dates(town.secretary)
 
     with pytest.raises(Refusal, match="1 至 6"):
-        record_ratings(sitting, (7, 0, 0))
+        record_ratings(sitting, Votes(fit=7))
 
     record_ratings(sitting, UNFIT)
-    record_ratings(sitting, (4, 0, 2))
+    record_ratings(sitting, Votes(fit=4, unfit=2))
     assert Rating.objects.get().grade == "fit"
     assert not get_task_due_dates(town.secretary)
 
@@ -74,7 +83,7 @@ def test_votes_that_a_colleague_corrected_survive_a_form_opened_before(town):
     sitting = open_appraisal(town, appoint_supervisor(town.gh))
     record_ratings(sitting, UNFIT)
     stale_form = Page(sign_in_with_role("secretary", town.gh), reverse("governance:rate", args=[sitting.how["number"]]))
-    record_ratings(sitting, (4, 0, 2))
+    record_ratings(sitting, Votes(fit=4, unfit=2))
 
     stale_form.submit()
 
@@ -83,8 +92,9 @@ def test_votes_that_a_colleague_corrected_survive_a_form_opened_before(town):
 
 def test_a_committee_member_neither_supervises_nor_chairs_nor_counts(town):
     chair = appoint_supervisor(town.gh)
-    sitting = Sitting(town.gh, "yearly_appraisal", "representative", 5)
-    meetings.record_meeting_chair(seat=meetings.sign_in_attendee(office=town.head, **sitting.how).uuid, **sitting.how)
+    sitting = Sitting(town.gh, "yearly_appraisal", "representative", listed=5)
+    heads_seat = meetings.sign_in_attendee(office=town.head, **sitting.how).uuid
+    meetings.record_meeting_chair(seat=heads_seat, **sitting.how)
     with pytest.raises(Refusal, match="监督委员会成员主持"):
         meetings.open_meeting_sitting(**sitting.how)
 
@@ -102,7 +112,7 @@ def test_a_committee_member_neither_supervises_nor_chairs_nor_counts(town):
 def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
     assert get_task_due_dates(town.secretary) == dict.fromkeys(("delegates", "appraisal"), date(2026, 12, 31))
 
-    Sitting(town.gh, "delegates", "representative", 4).open().close()
+    Sitting(town.gh, "delegates", "representative", listed=4).open().close()
     assert "delegates" not in get_task_due_dates(town.secretary, later(days=37))
     for days in (38, 250):
         assert get_task_due_dates(town.secretary, later(days=days))["delegates"] == date(2027, 6, 30)
@@ -110,6 +120,7 @@ def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
     village_due_dates = get_task_due_dates(make_viewer("secretary", town.yx), later(days=38))
     assert (village_due_dates["delegates"], village_due_dates["assembly"]) == (date(2027, 3, 31), date(2027, 12, 31))
 
+    # The office shortens the period, and then the community does so again.
     create_procedure_version(
         code="delegates",
         figures={"every_months": 2},
@@ -133,11 +144,16 @@ def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
 
 def test_the_three_grades_together_have_at_least_one_vote_and_no_more_than_are_present(town):
     sitting = open_appraisal(town, appoint_supervisor(town.gh))
-    for votes in ((0, 0, 0), (3, 2, 2), (1, 5, 1)):
+    for votes in (Votes(fit=0, fair=0, unfit=0), Votes(fit=3, fair=2, unfit=2), Votes(fit=1, fair=5, unfit=1)):
         with pytest.raises(Refusal, match="1 至 6"):
             record_ratings(sitting, votes)
 
-    for votes, grade in (((0, 1, 0), "fair"), ((3, 0, 0), "fair"), ((0, 0, 3), "fair"), ((1, 1, 4), "unfit")):
+    for votes, grade in (
+        (Votes(fair=1), "fair"),
+        (Votes(fit=3), "fair"),
+        (Votes(unfit=3), "fair"),
+        (Votes(fit=1, fair=1, unfit=4), "unfit"),
+    ):
         record_ratings(sitting, votes)
         assert Rating.objects.get().grade == grade
 
@@ -149,26 +165,27 @@ def test_an_appraisal_needs_two_thirds_present_and_is_graded_by_those(town):
         meetings.sign_out_attendee(seat=seat, **sitting.how)
 
     with pytest.raises(Refusal, match="应到 6 人，在场 3 人，至少需 4 人"):
-        record_ratings(sitting, (3, 0, 0))
+        record_ratings(sitting, Votes(fit=3))
 
     meetings.record_attendee_return(seat=sitting.seats[-1], **sitting.how)
-    record_ratings(sitting, (3, 0, 0))
+    record_ratings(sitting, Votes(fit=3))
 
-    assert (Rating.objects.get().review.present, Rating.objects.get().grade) == (4, "fit")
+    rating = Rating.objects.get()
+    assert rating.review.present == 4
+    assert rating.grade == "fit"
 
 
 def test_the_correction_form_keeps_votes_with_their_member_when_the_list_has_changed(town):
-    sitting = Sitting(town.gh, "yearly_appraisal", "representative", 15).open(appoint_supervisor(town.gh))
+    sitting = Sitting(town.gh, "yearly_appraisal", "representative", listed=15).open(appoint_supervisor(town.gh))
     meetings.add_to_meeting_roll(
         lines=[meetings.NewRollLine("committee", name=name) for name in ("王委员", "李委员")], **sitting.how
     )
     head, removed_member, remaining_member = sitting.row.roll.filter(capacity="committee").order_by("pk")
-    appraisals.record_committee_ratings(
-        votes={head: (6, 0, 0), removed_member: (1, 2, 3), remaining_member: (5, 1, 0)}, **sitting.how
-    )
+    votes = {head: Votes(fit=6), removed_member: Votes(fit=1, fair=2, unfit=3), remaining_member: Votes(fit=5, fair=1)}
+    appraisals.record_committee_ratings(votes=votes, **sitting.how)
     meetings.remove_from_meeting_roll(listed=removed_member.uuid, **sitting.how)
-    form = (
-        sign_in_with_role("secretary", town.gh).get(reverse("governance:rate", args=[sitting.number])).context["form"]
-    )
+
+    secretary = sign_in_with_role("secretary", town.gh)
+    form = secretary.get(reverse("governance:rate", args=[sitting.number])).context["form"]
 
     assert [form.initial[f"{remaining_member.uuid}-{grade}"] for grade in ("fit", "fair", "unfit")] == [5, 1, 0]

@@ -51,8 +51,11 @@ def has_demanded_meeting_task(town):
 def test_enough_signatures_bring_a_meeting_that_cancelling_does_not_remove(town, people):
     number = start_demand(town, people[0])
 
-    assert demands.sign_meeting_demand(number=number, people=[*people[:2], people[1]], **ACTING) == 1
-    assert (get_missing_signatures(), has_demanded_meeting_task(town)) == ({"adults": 1, "households": 1}, False)
+    new_count = demands.sign_meeting_demand(number=number, people=[people[0], people[1], people[1]], **ACTING)
+
+    assert new_count == 1  # the initiator has signed already
+    assert get_missing_signatures() == {"adults": 1, "households": 1}
+    assert not has_demanded_meeting_task(town)
 
     demands.sign_meeting_demand(number=number, people=[people[2]], **ACTING)
     assert has_demanded_meeting_task(town)
@@ -116,20 +119,27 @@ def test_a_sheet_is_taken_whole_and_the_public_sees_only_numbers(town, people):
     address = f"/demands/{start_demand(town, people[0])}/"
     worker = sign_in_with_role("worker", town.gh)
 
-    assert worker.post(address, {"do": "sheet", "names": "王乙\n查无此人"}).status_code == 422
+    response = worker.post(address, {"do": "sheet", "names": "王乙\n查无此人"})
+    assert response.status_code == 422
     assert get_missing_signatures()["adults"] == 2
-    assert "新登记 1 人" in worker.post(address, {"do": "sheet", "names": "1. 王乙 3-101\n\n王甲"}, follow=True).text
+
+    response = worker.post(address, {"do": "sheet", "names": "1. 王乙 3-101\n\n王甲"}, follow=True)
+    assert "新登记 1 人" in response.text
 
     public_page = Client().get(address).text
     assert "按成年居民计：还差 1 个签名" in public_page
     assert "王乙" not in public_page
-    assert Client().post(address, {"do": "sheet", "names": "王丙"}).status_code == 404
+
+    anonymous_response = Client().post(address, {"do": "sheet", "names": "王丙"})
+    assert anonymous_response.status_code == 404
 
 
 def test_verify_accepts_an_erased_signer_and_finds_a_changed_count(town, people):
     number = start_demand(town, people[0])
 
-    assert personal_data.find_personal_data_store("governance").erase(people[0], town.secretary, NOW).gone == 1
+    erasure = personal_data.find_personal_data_store("governance").erase(people[0], town.secretary, NOW)
+
+    assert erasure.gone == 1
 
     original_demand = Demand.objects.get()
     Demand.objects.update(counts=[])
@@ -140,35 +150,39 @@ def test_verify_accepts_an_erased_signer_and_finds_a_changed_count(town, people)
 
 def test_a_tenth_of_the_adults_or_of_the_households_is_enough_and_starts_thirty_days(town, people):
     number = start_demand(town, people[0])
-    assert Demand.objects.get().support == [DemandSupport("adults", 1, 21, 3), DemandSupport("households", 1, 11, 2)]
+    assert Demand.objects.get().support == [
+        DemandSupport("adults", signed=1, total=21, needed=3),
+        DemandSupport("households", signed=1, total=11, needed=2),
+    ]
 
     demands.sign_meeting_demand(number=number, people=[people[2]], by=SYSTEM, now=later(days=2))
     demand = Demand.objects.get()
-    assert (get_missing_signatures(), demand.state, demand.due_on) == (
-        {"adults": 1, "households": 0},
-        "reached",
-        date(2026, 12, 26),
-    )
+    assert get_missing_signatures() == {"adults": 1, "households": 0}
+    assert (demand.state, demand.due_on) == ("reached", date(2026, 12, 26))
 
 
 def test_a_village_counts_adults_only(town):
     villagers = [add_resident(f"村民{index:02}", town.at(f"6-{101 + index // 6}", town.yx)) for index in range(11)]
     demand = demands.start_meeting_demand(place=town.yx, body="assembly", topic="修路", person=villagers[0], **ACTING)
-    assert (demand.support, demand.state) == ([DemandSupport("adults", 1, 11, 2)], "open")
+    assert demand.support == [DemandSupport("adults", signed=1, total=11, needed=2)]
+    assert demand.state == "open"
 
 
 def test_signer_counts_until_leaving_and_for_no_household_without_a_door(town, people):
-    demands.sign_meeting_demand(
-        number=start_demand(town, people[20]), people=[add_resident("没有门牌", town.gh)], **ACTING
-    )
-    Person.objects.filter(pk=people[20].pk).update(left_on=date(2026, 12, 1))
-    before, after = (
-        list(queries.count_valid_demand_signatures(Demand.objects.get(), day))
-        for day in (date(2026, 11, 30), date(2026, 12, 1))
-    )
+    initiator = people[20]  # the only one behind her door
+    number = start_demand(town, initiator)
+    demands.sign_meeting_demand(number=number, people=[add_resident("没有门牌", town.gh)], **ACTING)
+    Person.objects.filter(pk=initiator.pk).update(left_on=date(2026, 12, 1))
 
-    assert before == [DemandSupport("adults", 2, 22, 3), DemandSupport("households", 1, 11, 2)]
-    assert after == [DemandSupport("adults", 1, 21, 3), DemandSupport("households", 0, 10, 1)]
+    demand = Demand.objects.get()
+    assert list(queries.count_valid_demand_signatures(demand, date(2026, 11, 30))) == [
+        DemandSupport("adults", signed=2, total=22, needed=3),
+        DemandSupport("households", signed=1, total=11, needed=2),
+    ]
+    assert list(queries.count_valid_demand_signatures(demand, date(2026, 12, 1))) == [
+        DemandSupport("adults", signed=1, total=21, needed=3),
+        DemandSupport("households", signed=0, total=10, needed=1),
+    ]
 
 
 def test_a_third_of_the_representatives_demand_an_assembly(town, people):
@@ -177,7 +191,7 @@ def test_a_third_of_the_representatives_demand_an_assembly(town, people):
         appoint_member(body, person=representative)
     demands.sign_meeting_demand(number=start_demand(town, people[0]), people=[people[1]], **ACTING)
 
-    assert Demand.objects.get().support[-1] == DemandSupport("representatives", 1, 4, 2)
+    assert Demand.objects.get().support[-1] == DemandSupport("representatives", signed=1, total=4, needed=2)
 
 
 def test_one_person_has_started_three_open_demands_at_most(town, people):

@@ -86,7 +86,10 @@ def test_the_file_closes_only_after_each_party_has_a_copy(case_args, wang):
     assert not list_due_dates(case_args)
     assert Notification.objects.filter(person=wang, text__contains="司法确认").count() == 1
     assert not Entry.objects.filter(payload__regex="王桂芳|漏水|防水|老和").exists()
-    assert personal_data.find_personal_data_store("mediation").erase(wang, case_args["by"], NOW).kept
+
+    # An erasure keeps the signed agreement.
+    erasure = personal_data.find_personal_data_store("mediation").erase(wang, case_args["by"], NOW)
+    assert erasure.kept
     assert queries.load_case_file(**case_args).get_latest_note("terms") == "重做防水"
 
 
@@ -126,7 +129,9 @@ def test_party_reads_and_answers_only_their_own_part(town, case_args, wang):
 
     actions.record_party_consent(party=1, answer="no", **as_party)
     assert list(paper.list_printable_documents(queries.load_case_file(**as_party))) == ["ending"]
-    assert personal_data.find_personal_data_store("mediation").erase(wang, case_args["by"], NOW).gone == 1
+
+    erasure = personal_data.find_personal_data_store("mediation").erase(wang, case_args["by"], NOW)
+    assert erasure.gone == 1
     assert not queries.load_case_file(**case_args).get_latest_note("dispute")
 
 
@@ -134,10 +139,10 @@ def test_party_or_household_member_neither_mediates_nor_keeps_the_file(town, cas
     for recused_person in (wang, add_resident("王家属", town.door)):
         with pytest.raises(Refusal, match="不能担任调解员"):
             actions.change_mediator(mediator=f"老和、{recused_person.name}", **case_args)
+
+        recused_worker = replace(town.worker, person=str(recused_person.uuid))
         with pytest.raises(Http404):
-            actions.end_mediation(
-                text="算了", **case_args | {"by": replace(town.worker, person=str(recused_person.uuid))}
-            )
+            actions.end_mediation(text="算了", **case_args | {"by": recused_worker})
 
 
 def test_a_public_sitting_needs_and_follows_everybodys_yes(case_args):
@@ -177,10 +182,9 @@ def test_when_a_party_is_gone_the_mediator_has_a_task_and_the_other_is_warned_of
     assert warning.endswith("的会议可能无法举行，出发前请先致电社区确认。")
 
     undo_departure(person=li, **acting)
-    assert (list_task_texts(), deliver_pending_notifications(wang, NOW)) == (
-        [],
-        ["此前“会议可能无法举行”的通知有误，请以会议通知为准。"],
-    )
+    assert list_task_texts() == []
+    (correction,) = deliver_pending_notifications(wang, NOW)
+    assert correction == "此前“会议可能无法举行”的通知有误，请以会议通知为准。"
 
     record_departure(person=li, **acting)
     assert list_task_texts() == [case_args["number"]]
@@ -200,7 +204,8 @@ def test_a_mediation_meeting_leads_to_its_file(town, wang):
     assert address in secretary.get(f"/desk/meetings/{number}/call/").text
 
     form_values = {"first": "王桂芳", "second": "王桂芳", "text": "漏水", "mediator": "老和", "place": town.gh.path}
-    assert secretary.post(address, form_values).status_code == 422
+    same_party_twice_response = secretary.post(address, form_values)
+    assert same_party_twice_response.status_code == 422
 
     case_url = secretary.post(address, form_values | {"second": "装修公司（不在册）"})["Location"]
     assert [(saved_party.person, saved_party.name) for saved_party in Party.objects.all()] == [
@@ -211,7 +216,7 @@ def test_a_mediation_meeting_leads_to_its_file(town, wang):
     for party in (1, 2):
         secretary.post(case_url, {"do": "party_answered", "party": party, "answer": "public"})
 
-    meetings.call_meeting(number=number, starts_at=later(days=2), room="二楼", **ACTING)
+    meetings.call_meeting(number=number, starts_at=later(days=2), room="二楼", **ACTING)  # no longer refused
 
 
 def test_a_party_is_led_to_her_case_while_it_runs(town, case_args, wang):
@@ -237,8 +242,11 @@ def test_a_worker_is_led_from_step_to_step(town, case_args):
     )
     for expected, form_values in steps:
         label, address = read_filled_button(secretary.get(url).text)
-        assert (label, secretary.get(address).status_code) == (expected, 200)
-        assert secretary.post(address, form_values).url == url
+        assert label == expected
+        assert secretary.get(address).status_code == 200
+
+        response = secretary.post(address, form_values)
+        assert response.url == url
 
     final_page = secretary.get(url).text
 
@@ -262,11 +270,13 @@ def test_a_new_deadline_keeps_a_colleagues_terms(town, case_args):
 
 def test_the_list_finds_a_party_and_its_export_names_none(town, case_args):
     secretary = sign_in_with_role("secretary", town.gh)
-    assert [row[1] for row in read_rows(secretary.get("/mediation/?q=装修").text)] == ["待各方同意"]
+    found_rows = read_rows(secretary.get("/mediation/?q=装修").text)
+    assert [status for _parties, status, *_rest in found_rows] == ["待各方同意"]
     assert read_rows(secretary.get("/mediation/?show=closed").text) == []
 
     table = secretary.get("/mediation/?save=csv").content.decode()
-    assert (case_args["number"] in table, "王桂芳" in table) == (True, False)
+    assert case_args["number"] in table
+    assert "王桂芳" not in table
 
 
 @pytest.mark.parametrize("typed_party", ["马兰 13800001234", "马兰（不在册）138 0000 1234"])
@@ -274,13 +284,16 @@ def test_an_outsider_with_a_telephone_is_asked_and_hears_of_a_moved_sitting(town
     secretary = sign_in_with_role("secretary", town.gh)
     form = {"first": "王桂芳", "second": typed_party, "text": "漏水", "mediator": "老和", "place": town.gh.path}
 
-    assert "<small>来宾</small>" in secretary.post("/desk/mediation/new/", form, follow=True).text
+    response = secretary.post("/desk/mediation/new/", form, follow=True)
+
+    assert "<small>来宾</small>" in response.text
 
     party = Party.objects.get(order=2)
     now = timezone.now()
     assert (str(party), party.person.guest) == ("马兰", True)
     assert "马兰" in secretary.get("/desk/told/").text
-    assert deliver_pending_notifications(party.person, now) == ["社区拟为您调解一起纠纷，请告知我们您是否同意。"]
+    delivered_texts = deliver_pending_notifications(party.person, now)
+    assert delivered_texts == ["社区拟为您调解一起纠纷，请告知我们您是否同意。"]
 
     arguments = {"number": party.case.thread.number, "by": town.secretary, "now": now}
     for order in (1, 2):
@@ -290,7 +303,8 @@ def test_an_outsider_with_a_telephone_is_asked_and_hears_of_a_moved_sitting(town
     arguments["number"] = Case.objects.get().meeting.thread.number
     for place in ("二楼", "三楼"):
         meetings.call_meeting(starts_at=now + timedelta(days=9), room=place, **arguments)
-        assert f"在{place}召开“协调会”" in deliver_pending_notifications(party.person, now)[-1]
+        delivered_texts = deliver_pending_notifications(party.person, now)
+        assert f"在{place}召开“协调会”" in delivered_texts[-1]
 
 
 def test_notifications_of_finished_steps_are_withdrawn(case_args, wang):
@@ -310,7 +324,9 @@ def test_notifications_of_finished_steps_are_withdrawn(case_args, wang):
 
 def test_a_party_is_not_asked_to_agree_after_the_other_has_refused(case_args, wang):
     actions.record_party_consent(party=2, answer="no", **case_args)
-    assert [text[:6] for text in list_pending_texts(wang, NOW)] == ["调解已终止。"]
+
+    (text,) = list_pending_texts(wang, NOW)
+    assert text.startswith("调解已终止。")
 
 
 def test_a_party_without_a_telephone_is_a_task_when_the_sitting_moves_and_becomes_no_guest(town, case_args):

@@ -75,14 +75,15 @@ def compute_study(world: World, question: SitingQuestion) -> Study:
 def test_plan_is_optimal_and_its_proof_is_valid(aim: str, count: int) -> None:
     rng = np.random.default_rng(count)
     for _trial in range(10):
-        seconds = rng.integers(60, 1500, (14, 9))
+        seconds = rng.integers(60, 1500, (14, 9))  # from 14 doors to 9 sites
         weight = rng.integers(1, 9, 14)
         problem = SitingProblem(aim, count, seconds, weight)
         plan = problem.solve()
-        objectives = [
-            int(problem.compute_objective(seconds[:, list(sites)].min(axis=1)[:, None])[0])
-            for sites in combinations(range(9), count)
-        ]
+        objectives = []
+        for sites in combinations(range(9), count):
+            to_nearest_site = seconds[:, list(sites)].min(axis=1, keepdims=True)
+            (objective,) = problem.compute_objective(to_nearest_site)
+            objectives.append(int(objective))
 
         assert plan.value == min(objectives)
 
@@ -91,14 +92,13 @@ def test_plan_is_optimal_and_its_proof_is_valid(aim: str, count: int) -> None:
 
 
 def test_proof_for_other_data_is_invalid() -> None:
-    problem = SitingProblem(STEPS, 1, np.array([[100, 300], [400, 100]]), np.array([1, 5]))
+    problem = SitingProblem(STEPS, count=1, seconds=np.array([[100, 300], [400, 100]]), weight=np.array([1, 5]))
     proof = pack_siting_proof(problem, problem.solve())
 
     assert not is_siting_proof_valid(proof, compute_proof_check_code(proof + b"x"))
 
-    mismatched_proof = pack_siting_proof(
-        SitingProblem(STEPS, 1, np.array([[100, 1], [400, 100]]), np.array([1, 5])), problem.solve()
-    )
+    other_problem = SitingProblem(STEPS, count=1, seconds=np.array([[100, 1], [400, 100]]), weight=np.array([1, 5]))
+    mismatched_proof = pack_siting_proof(other_problem, problem.solve())
     assert not is_siting_proof_valid(mismatched_proof, compute_proof_check_code(mismatched_proof))
 
 
@@ -109,7 +109,9 @@ def test_the_new_canteen_stands_in_the_middle_of_those_without_one(world: World,
 
     assert f'"near":"BG/GH/{best}/"' in study.answer
     assert '"proven":true' in study.answer
-    assert [entry_text.describe_map_or_facility_entry(entry)[0] for entry in load_thread_entries(study.thread)] == [
+
+    descriptions = [entry_text.describe_map_or_facility_entry(entry) for entry in load_thread_entries(study.thread)]
+    assert [sentence for sentence, _detail in descriptions] == [
         "已发起选址测算：新增 1 处设施",
         "选址测算完成，已证明为最优方案",
     ]
@@ -121,7 +123,7 @@ def test_excluded_required_and_only_sites_are_respected(world: World) -> None:
 
     assert '"key":"BG/GH/22/"' not in excluding_study.answer
 
-    requiring_study = compute_study(world, SitingQuestion("canteen", 2, must=("BG/GH/23/",)))
+    requiring_study = compute_study(world, SitingQuestion("canteen", count=2, must=("BG/GH/23/",)))
     assert '"key":"BG/GH/23/"' in requiring_study.answer
 
     spot = street_map.build_point(2500)
@@ -134,10 +136,10 @@ def test_excluded_required_and_only_sites_are_respected(world: World) -> None:
     "invalid_question",
     [
         SitingQuestion("nothing"),
-        SitingQuestion("canteen", 0),
+        SitingQuestion("canteen", count=0),
         SitingQuestion("canteen", aim="cheap"),
         SitingQuestion("canteen", must=("a",), never=("a",)),
-        SitingQuestion("canteen", 2, only=("1,1",)),
+        SitingQuestion("canteen", count=2, only=("1,1",)),
     ],
 )
 def test_invalid_question_is_refused_at_once(world: World, invalid_question: SitingQuestion) -> None:
@@ -173,7 +175,7 @@ def test_residents_see_a_study_once_it_is_published(world: World, client: Client
 
     for _twice in range(2):
         siting.publish_siting_study(number=number, by=world.clerk, now=later(days=1))
-    assert len(load_thread_entries(study.thread)) == 3
+    assert len(load_thread_entries(study.thread)) == 3  # requested, computed, and published once
 
     dossier_page = client.get(url, {"check": "1"}).content.decode()
     assert study.code in dossier_page
@@ -198,13 +200,13 @@ def test_repeated_request_makes_one_study_and_verify_finds_a_changed_proof(world
     assert study == repeated_study
 
     siting.compute_siting_study(number=study.thread.number, now=NOON)
-    assert siting.compute_siting_study(number=study.thread.number, now=later(days=1)).found_at == NOON
-    assert list(own_checks._verify_siting_studies()) == [1]
+    recomputed_study = siting.compute_siting_study(number=study.thread.number, now=later(days=1))
+    assert recomputed_study.found_at == NOON
+    assert list(own_checks._verify_siting_studies()) == [1]  # one study checked, and no finding
 
     Study.objects.update(proof=b"better")
-    assert [outcome.what for outcome in own_checks._verify_siting_studies() if not isinstance(outcome, int)] == [
-        "选址证明与台账中的校验码不一致"
-    ]
+    findings = [outcome for outcome in own_checks._verify_siting_studies() if not isinstance(outcome, int)]
+    assert [finding.what for finding in findings] == ["选址证明与台账中的校验码不一致"]
 
 
 @pytest.mark.django_db
@@ -223,19 +225,18 @@ def test_published_study_can_be_put_on_a_meetings_agenda(world: World) -> None:
 
     client.post(reverse("nearby:study_agenda", args=[number]), form_values)
     assert [agenda_item.about for agenda_item in meeting.agenda.all()] == [number]
-    assert (
-        reverse("nearby:dossier", args=[number])
-        in client.get(reverse("deliberation:meeting", args=[meeting.thread.number])).content.decode()
-    )
+
+    meeting_page = client.get(reverse("deliberation:meeting", args=[meeting.thread.number])).content.decode()
+    assert reverse("nearby:dossier", args=[number]) in meeting_page
 
 
 @pytest.mark.django_db
 def test_facility_that_moves_away_is_not_counted(world: World) -> None:
     canteen = Facility.objects.get(need="canteen")
-    with_canteen, without_canteen = (
-        json.loads(compute_study(world, SitingQuestion("canteen", who="old", gone=closed_facilities)).answer)
-        for closed_facilities in ((), (str(canteen.uuid),))
-    )
+    staying_study = compute_study(world, SitingQuestion("canteen", who="old"))
+    moving_study = compute_study(world, SitingQuestion("canteen", who="old", gone=(str(canteen.uuid),)))
+    with_canteen = json.loads(staying_study.answer)
+    without_canteen = json.loads(moving_study.answer)
 
     assert with_canteen["before"] == without_canteen["before"], "today it is still there"
     assert without_canteen["after"]["mean"] > with_canteen["after"]["mean"]
@@ -249,14 +250,21 @@ def test_manually_moved_site_matches_a_study_of_that_site(world: World) -> None:
 
     assert walking_map
 
-    position = street_map.build_point(1300)
-    spot = position["lon_e7"], position["lat_e7"]
-    fixed_site_study = compute_study(world, SitingQuestion("canteen", who="old", only=(f"{spot[0]},{spot[1]}",)))
-    assert evaluate_moved_site(walking_map, study, 0, spot, NOON) == json.loads(fixed_site_study.answer)["after"]
-    assert evaluate_moved_site(walking_map, study, 0, (1300000000, 300000000), NOON) is None
+    def move_first_site(to: tuple[int, int]) -> dict[str, int] | None:
+        return evaluate_moved_site(walking_map, study, number=0, to=to, now=NOON)
 
-    original_site = tuple(json.loads(study.answer)["sites"][0]["at"])
-    assert evaluate_moved_site(walking_map, study, 0, original_site, NOON) == json.loads(study.answer)["after"]
+    position = street_map.build_point(1300)
+    lon = position["lon_e7"]
+    lat = position["lat_e7"]
+    fixed_site_study = compute_study(world, SitingQuestion("canteen", who="old", only=(f"{lon},{lat}",)))
+    assert move_first_site(to=(lon, lat)) == json.loads(fixed_site_study.answer)["after"]
+
+    far_from_any_road = (1300000000, 300000000)
+    assert move_first_site(to=far_from_any_road) is None
+
+    answer = json.loads(study.answer)
+    original_site = tuple(answer["sites"][0]["at"])
+    assert move_first_site(to=original_site) == answer["after"]
 
 
 @pytest.mark.django_db
