@@ -60,8 +60,8 @@ def update_meeting_child_rows(meeting: Meeting, before: rules.MeetingState, afte
             AgendaItem.objects.filter(meeting=meeting, order=order).update(**columns)
 
     for row_uuid, seat in after.seats.items():
-        earlier_seat = before.seats.get(row_uuid, seat)
-        if (seat.came_at, seat.left_at) != (earlier_seat.came_at, earlier_seat.left_at):
+        earlier_seat = before.seats.get(row_uuid)
+        if earlier_seat is not None and (seat.came_at, seat.left_at) != (earlier_seat.came_at, earlier_seat.left_at):
             Attendance.objects.filter(meeting=meeting, uuid=row_uuid).update(came_at=seat.came_at, left_at=seat.left_at)
 
     for order in before.items.keys() - after.items.keys():
@@ -101,7 +101,8 @@ def _compute_preparation_deadline(state: rules.MeetingState) -> date | None:
     is_vote_affected = procedure.majority is not None and any(
         item.purpose not in ("inform", "hear") for item in unsent_items
     )
-    if state.material_by and (is_vote_affected or (procedure.material_first and unsent_items)):
+    is_opening_affected = procedure.material_first and unsent_items
+    if state.material_by and (is_vote_affected or is_opening_affected):
         deadlines.append(state.material_by)
 
     return min(deadlines, default=None)

@@ -28,7 +28,9 @@ def build_roll_export_rows(rows: QuerySet[Listed]) -> Iterator[tuple[object, ...
     """Yield a header and one spreadsheet row for each person on a meeting's roll."""
     yield "姓名", "哪里", "身份", "牵涉到自己", "公布姓名"
     for line in rows:
-        home = line.person.place.title if line.person and not line.person.guest else ""
+        home = ""
+        if line.person and not line.person.guest:
+            home = line.person.place.title
         affected_label = "是" if line.affected else "否"
         named_label = "是" if line.named else "否"
         yield line.name, home, line.get_capacity_display(), affected_label, named_label

@@ -22,6 +22,7 @@ from mulin.core.places.models import Kind, Place
 
 USUAL_PROCEDURES = ("talk", "council", "appraisal", "party_talk", "party_council", "party_appraisal")
 NO_PROCEDURE_PREFIX = "free:"  # before a kind of meeting that follows no procedure
+_KINDS_WITHOUT_PROCEDURE = (Meeting.Kind.TALK, Meeting.Kind.COUNCIL, Meeting.Kind.HEARING, Meeting.Kind.APPRAISAL)
 
 
 def format_office_choice(office: Office) -> str:
@@ -31,7 +32,9 @@ def format_office_choice(office: Office) -> str:
 
 def _format_subarea_choice(place: Place) -> str:
     """Return a place's choice label, with the compound for a building: two may each have a building 1."""
-    return f"{place.parent.title} {place.title}" if place.parent and place.kind == Kind.BUILDING else str(place.title)
+    if place.parent and place.kind == Kind.BUILDING:
+        return f"{place.parent.title} {place.title}"
+    return str(place.title)
 
 
 def group_procedure_choices(procedures: Iterable[Procedure]) -> list[tuple[str, list[tuple[str, str]]]]:
@@ -52,15 +55,15 @@ class ProcedureChoiceField(forms.ChoiceField):
     def set_procedure_choices(self, procedures: Iterable[Procedure]) -> None:
         """Fill the choices with the given procedures and the kinds of meeting that need none."""
         kind_choices = [
-            (NO_PROCEDURE_PREFIX + code, gettext("%(kind)s（不按规程）") % {"kind": name})
-            for code, name in Meeting.Kind.choices[:4]
+            (NO_PROCEDURE_PREFIX + kind.value, gettext("%(kind)s（不按规程）") % {"kind": kind.label})
+            for kind in _KINDS_WITHOUT_PROCEDURE
         ]
         self.choices = [*group_procedure_choices(procedures), (_("不按规程召开，不表决"), kind_choices)]
 
 
 def get_procedure_choice(meeting: Meeting) -> str:
     """Return the `ProcedureChoiceField` value that corresponds to a meeting."""
-    procedure_code = meeting.procedure.partition("@")[0]  # stored as code@day
+    procedure_code, _at, _day = meeting.procedure.partition("@")
     return procedure_code or NO_PROCEDURE_PREFIX + meeting.kind
 
 
@@ -143,9 +146,8 @@ class CallMeetingForm(ProcedureChoiceForm):
         self.fields["part"].queryset = parts.select_related("parent")  # type: ignore[attr-defined]
         self.fields["part"].label_from_instance = _format_subarea_choice  # type: ignore[attr-defined]
 
-        self.chosen = next(
-            (procedure for procedure in procedures if procedure.code == self["way"].value()), NO_PROCEDURE
-        )
+        chosen_code = self["way"].value()
+        self.chosen = next((procedure for procedure in procedures if procedure.code == chosen_code), NO_PROCEDURE)
         rules_by_field = {"part": "of_part", "area": "by_area", "women": "women_share", "urgent": "short_notice"}
         for name, rule_name in rules_by_field.items():
             if not getattr(self.chosen, rule_name):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection
+from itertools import chain
 
 from django.db.models import Q
 from django.utils.translation import gettext as _
@@ -21,12 +22,13 @@ from mulin.core.refusals import Refusal
 
 MOST_COLUMNS = 8
 UNREGISTERED = "不在册"  # typed after a name: this person is not the resident of that name
-_WORD = re.compile(r"[^\s,，、;；()（）]+")
+_MAX_DOORS_SHOWN = 8
+_WORD_BETWEEN_SEPARATORS = re.compile(r"[^\s,，、;；()（）]+")
 
 
 def _strip_remarks_from_name(line: str, viewer: Viewer) -> str:
     """Reduce a pasted line with extra words to name and flat, if exactly one of its words is a known name."""
-    words = _WORD.findall(line)
+    words = _WORD_BETWEEN_SEPARATORS.findall(line)
     door_words = [word for word in words if any(map(str.isdigit, word))]
     other_words = [word for word in words if word not in door_words]
     if not door_words or not 1 < len(other_words) <= MOST_COLUMNS:
@@ -45,7 +47,8 @@ def parse_unregistered_name(typed: str) -> str | None:
     """Return the name from a text marked "not registered" in either language, or None without the mark."""
     for mark in (UNREGISTERED, "not registered"):
         if mark in typed:
-            return typed.partition(mark)[0].rstrip(" （(，,“")
+            name, _mark, _rest = typed.partition(mark)
+            return name.rstrip(" （(，,“")
     return None
 
 
@@ -76,7 +79,7 @@ def find_resident_by_typed_name(line: str, meeting: Meeting, viewer: Viewer) -> 
         return candidates[0]
 
     if candidates:
-        doors = "、".join(candidate.place.title for candidate in candidates[:8])
+        doors = "、".join(candidate.place.title for candidate in candidates[:_MAX_DOORS_SHOWN])
         message = _("居民档案中%(name)s的住址为 %(doors)s，请核对门牌。如为另一人，请在姓名后注明“不在册”。")
         raise Refusal(message % {"name": name, "doors": doors})
     if filter_to_meeting_place(people.list_former_residents_by_name(name, viewer)):
@@ -91,9 +94,12 @@ def match_pasted_names(text: str, meeting: Meeting, viewer: Viewer) -> list[tupl
     for pasted_line in text.splitlines():
         without_phone, phone = split_name_and_phone(pasted_line)
         line = extract_name_and_door(without_phone if UNREGISTERED in without_phone else pasted_line)
+        is_heading = "姓名" in line.split()
+        if not line or is_heading:
+            continue
+
         try:
-            if line and "姓名" not in line.split():
-                matched_lines.append((line, find_resident_by_typed_name(line, meeting, viewer), phone))
+            matched_lines.append((line, find_resident_by_typed_name(line, meeting, viewer), phone))
         # Collect the doubtful lines, so that one refusal reports all of them.
         except Refusal as doubt:
             doubts.append(_("%(line)s：%(why)s") % {"line": line, "why": doubt})
@@ -126,4 +132,4 @@ def list_viewer_names(viewer: Viewer) -> set[str]:
     """Return the viewer's display name and the names on the viewer's resident records."""
     logins = Login.objects.filter(uuid__in=parse_ref_uuids([viewer.ref], "login:"))
     name_rows = logins.values_list("display_name", "person__name", "resident__name")
-    return {name for names in name_rows for name in names if name}
+    return {name for name in chain.from_iterable(name_rows) if name}

@@ -80,15 +80,18 @@ def describe_voter_roll_shortfall(state: rules.MeetingState) -> str:
     day = to_local_date(state.starts_at)
     listed_count = entitled
     registered_count = 0
-    figure_name = {"residents": "adults", "households": "households"}.get(procedure.eligible)
     if procedure.eligible == "delegates":
         registered_count = len(list_serving_members(GroupKind.DELEGATES, state.place, day))
         listed_count = sum(line.capacity == Capacity.REPRESENTATIVE for line in state.roll.values())
-    elif figure_name:
+    elif procedure.eligible in ("residents", "households"):
+        figure_name = "adults" if procedure.eligible == "residents" else "households"
         registered_count = count_electorate(state.part or state.place, day)[figure_name]
 
+    if not 0 < listed_count < registered_count:
+        return ""
+
     message = _("按居民档案应到 %(known)s，当前仅为 %(have)s。遗漏会导致法定人数偏低，请核对。")
-    return message % {"known": registered_count, "have": listed_count} if 0 < listed_count < registered_count else ""
+    return message % {"known": registered_count, "have": listed_count}
 
 
 def is_voter_roll_needed(procedure: Procedure | None) -> bool:
@@ -120,16 +123,19 @@ def _get_next_preparation_step(state: rules.MeetingState) -> str:
     if lacks_voters or any(list_representative_roll_violations(procedure, state)):
         return "roll"
 
-    return "room" if state.notices or not procedure.notice_days else "posted"
+    if procedure.notice_days and not state.notices:
+        return "posted"
+    return "room"
 
 
 def _list_obstacles_to_step(state: rules.MeetingState, step: str, now: datetime) -> tuple[ProcedureViolation, ...]:
-    action = {
+    actions_by_step = {
         "roll": "notice",
         "posted": "notice",
         "room": "open",
         "minutes": "confirm" if state.minutes else "post_minutes",
-    }.get(step)
+    }
+    action = actions_by_step.get(step)
     if not action or state.phase is MeetingPhase.OPEN:
         return ()
 
@@ -190,10 +196,12 @@ def compute_earliest_meeting_day(procedure: Procedure | None, *, now: datetime) 
 
 def list_previous_meeting_roll(meeting: Meeting) -> list[Listed]:
     """List the roll of the latest other meeting at the same place under the same procedure."""
-    code = meeting.procedure.partition("@")[0]
+    code, _at, _day = meeting.procedure.partition("@")
     similar_meetings = Meeting.objects.filter(place=meeting.place, procedure__startswith=f"{code}@", roll__isnull=False)
     last_meeting = similar_meetings.exclude(pk=meeting.pk).order_by("-starts_at", "-pk").first()
+    if last_meeting is None:
+        return []
 
     # Members by office are listed anew with each call, and whoever has left has no vote.
     lines = Listed.objects.exclude(capacity__in=(Capacity.COMMITTEE, Capacity.SUPERVISOR)).filter(person__left_on=None)
-    return list(lines.filter(meeting=last_meeting).select_related("person").order_by("pk")) if last_meeting else []
+    return list(lines.filter(meeting=last_meeting).select_related("person").order_by("pk"))

@@ -41,12 +41,13 @@ def apply_community_rule_overrides(street_rules: Any, override: LocalFigures | N
 
     kind = rule_kinds.get_rule_kind(street_rules.code)
     figures = json.loads(override.figures)
-    sources = json.loads(override.sources)
+    override_sources = json.loads(override.sources)
     overridden_rules = kind.read(street_rules.facts() | figures, {})
-    local_figures = {name: getattr(overridden_rules, name) for name in figures}
-    local_figures = {name: value for name, value in local_figures.items() if not kind.laxer(street_rules, name, value)}
+    # The figures are read back through the rules, which turns their JSON values into the rules' own types.
+    all_figures = {name: getattr(overridden_rules, name) for name in figures}
+    local_figures = {name: value for name, value in all_figures.items() if not kind.laxer(street_rules, name, value)}
 
-    sources = {**street_rules.sources, **{name: sources[name] for name in local_figures}}
+    sources = {**street_rules.sources, **{name: override_sources[name] for name in local_figures}}
     return replace(
         street_rules, starts_on=max(street_rules.starts_on, override.starts_on), sources=sources, **local_figures
     )
@@ -62,6 +63,7 @@ def _list_procedure_versions_in_force(day: date) -> QuerySet[ProcedureVersion]:
 
 
 def _pick_rule_version_for_day(versions: list[Any], day: date) -> Any:
+    """Return the first of the versions, given newest first, that has begun by a day; else the oldest."""
     return next((version for version in versions if version.starts_on <= day), versions[-1])
 
 

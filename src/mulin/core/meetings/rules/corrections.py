@@ -35,7 +35,10 @@ def apply_agenda_item_corrected(state: MeetingState, entry: MeetingEntry) -> Mee
     require(not about or about not in other_numbers, _("该事项已列入议题。"))
 
     was_posted = state.notices and not item.unannounced
-    posted_version = item.as_posted or (old_version if was_posted else None)
+    posted_version = item.as_posted
+    if was_posted and not posted_version:
+        posted_version = old_version
+
     corrected_item = replace(
         item,
         title=title,
@@ -76,9 +79,11 @@ def apply_sign_in_removed(state: MeetingState, entry: MeetingEntry) -> MeetingSt
 
     seats = {other_uuid: other_seat for other_uuid, other_seat in state.seats.items() if other_uuid != seat_uuid}
     household_uuids = [other_uuid for other_uuid, other_seat in seats.items() if other_seat.with_seat == seat_uuid]
-    for other_uuid in household_uuids:  # the next of the household now carries its one vote
-        voter_uuid = household_uuids[0]
-        seats[other_uuid] = replace(seats[other_uuid], with_seat="" if other_uuid == voter_uuid else voter_uuid)
+    if household_uuids:  # the next of the household now carries its one vote
+        voter_uuid, *companion_uuids = household_uuids
+        seats[voter_uuid] = replace(seats[voter_uuid], with_seat="")
+        for companion_uuid in companion_uuids:
+            seats[companion_uuid] = replace(seats[companion_uuid], with_seat=voter_uuid)
 
     struck_seat = (state.sitting, state.seat_numbers[seat_uuid])
     return replace(state, seats=seats, struck_seats=state.struck_seats | {struck_seat})

@@ -14,6 +14,7 @@ CEILINGS = frozenset({"summary_days", "every_months", "demand_share", "demand_re
 
 
 def _make_rule_value_comparable(value: int | Share) -> tuple[Fraction, bool]:
+    """Return a key under which "more than half" sorts above "at least half"."""
     if isinstance(value, Share):
         return Fraction(value.of, value.out_of), value.strictly
     return Fraction(value), False
@@ -23,7 +24,8 @@ def is_laxer_than_law(shipped: Procedure, name: str, value: object) -> bool:
     """Return whether a local rule's value is laxer than the legally binding one in the built-in procedure."""
     citation = parse_citation(shipped.source(name))
     lawful_value = getattr(shipped, name)
-    if citation is None or not citation.binds or not lawful_value or value == lawful_value:
+    is_bound_by_law = citation is not None and citation.binds and lawful_value
+    if not is_bound_by_law or value == lawful_value:
         return False
     if not value or not isinstance(value, int | Share):
         return True
@@ -36,7 +38,8 @@ def is_laxer_than_law(shipped: Procedure, name: str, value: object) -> bool:
 def is_laxer_than_subdistrict(street: Procedure, name: str, value: object) -> bool:
     """Return whether a community's value for a legally bound meeting rule is laxer than the sub-district's."""
     # Use the shipped sources: a figure that the sub-district changed no longer cites the law that binds it.
-    return is_laxer_than_law(replace(street, sources=SHIPPED.get(street.code, street).sources), name, value)
+    shipped_sources = SHIPPED.get(street.code, street).sources
+    return is_laxer_than_law(replace(street, sources=shipped_sources), name, value)
 
 
 def is_notice_period_statutory(procedure: Procedure) -> bool:

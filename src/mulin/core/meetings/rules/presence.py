@@ -56,7 +56,9 @@ def list_attendees_present(seats: Mapping[str, Seat], moment: datetime) -> tuple
 def _is_attendee_present(seats: Mapping[str, Seat], seat: Seat, moment: datetime) -> bool:
     if not seat.is_present_at(moment):
         return False
-    return not seat.proxy or (seat.proxy in seats and seats[seat.proxy].is_present_at(moment))
+    if not seat.proxy:
+        return True
+    return seat.proxy in seats and seats[seat.proxy].is_present_at(moment)
 
 
 def list_roll_lines_with_vote(procedure: Procedure, meeting: MeetingState) -> list[RollLineState]:
@@ -77,9 +79,12 @@ def has_voting_right(procedure: Procedure, meeting: MeetingState, seat: Seat) ->
     voting_capacities = ELIGIBLE[procedure.eligible]
     if not voting_capacities:
         return True
-    if procedure.edition and seat.office and seat.listed in meeting.roll:
+
+    # An office holder who is on the roll is judged by the roll's capacity; early entries have no edition.
+    is_on_roll = seat.listed in meeting.roll
+    if procedure.edition and seat.office and is_on_roll:
         return meeting.roll[seat.listed].capacity in voting_capacities
-    return seat.capacity in voting_capacities and (not meeting.roll or seat.listed in meeting.roll)
+    return seat.capacity in voting_capacities and (is_on_roll or not meeting.roll)
 
 
 def list_attendees_who_may_vote(
@@ -94,7 +99,7 @@ def _collect_present_and_recused_voters(
     procedure: Procedure, meeting: MeetingState, moment: datetime, item: int | None
 ) -> tuple[dict[str, None], set[str]]:
     seats = meeting.seats
-    present_voters: dict[str, None] = {}
+    present_voters: dict[str, None] = {}  # a set that keeps its order
     recused_voters: set[str] = set()
     for uuid in list_attendees_present(seats, moment):
         seat = seats[uuid]
@@ -103,7 +108,11 @@ def _collect_present_and_recused_voters(
         # Members of one household share the vote of the first to arrive.
         voter_uuid = seat.with_seat or uuid
         present_voters[voter_uuid] = None
-        if item is not None and (item in seat.conflicts or (seat.proxy and item in seats[seat.proxy].conflicts)):
+        if item is None:
+            continue
+
+        has_recused_proxy = seat.proxy and item in seats[seat.proxy].conflicts
+        if item in seat.conflicts or has_recused_proxy:
             recused_voters.add(voter_uuid)
 
     return present_voters, recused_voters
@@ -114,7 +123,12 @@ def compute_headcount_at(
 ) -> Headcount:
     """Return a meeting's headcount at a moment; with `item`, less the voters recused from that item."""
     present_voters, recused_voters = _collect_present_and_recused_voters(procedure, meeting, moment, item)
-    return Headcount(count_entitled_voters(meeting), len(present_voters), len(recused_voters), procedure.quorum)
+    return Headcount(
+        entitled=count_entitled_voters(meeting),
+        present=len(present_voters),
+        conflicted=len(recused_voters),
+        quorum=procedure.quorum,
+    )
 
 
 def _list_presence_change_times(meeting: MeetingState) -> set[datetime]:

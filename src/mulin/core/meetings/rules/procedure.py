@@ -110,7 +110,8 @@ class Procedure:
         return {name: _to_json_value(getattr(self, name)) for name in FACTS}
 
 
-NO_PROCEDURE = Procedure("plain", date(2000, 1, 1), "", "", "")  # what a meeting follows that was called without one
+# What a meeting follows that was called without a procedure.
+NO_PROCEDURE = Procedure(code="plain", starts_on=date(2000, 1, 1), title="", title_en="", kind="")
 FACTS = tuple(name for name in Procedure.__dataclass_fields__ if name != "sources")
 SHARES = (
     "quorum",

@@ -158,10 +158,12 @@ def _check_meeting_may_open(
     yield from _check_representatives_on_roll(procedure, meeting)
     if procedure.quorum is not None and not count_entitled_voters(meeting):
         yield ProcedureViolation("entitled", _("尚未填写应到人数，无法计算法定人数。"))
-    elif not is_early and (words := describe_missing_quorum(procedure, meeting, at)):
+    elif not is_early:
+        words = describe_missing_quorum(procedure, meeting, at)
         # A meeting that votes may open and wait for its quorum; hearings and representatives' meetings may not.
         is_blocking = procedure.majority is None or procedure.eligible == "delegates"
-        yield ProcedureViolation("quorum", words, blocks=is_blocking)
+        if words:
+            yield ProcedureViolation("quorum", words, blocks=is_blocking)
 
     if procedure.neutral_chair and not meeting.chair:
         yield ProcedureViolation("chair", _("请先确定主持人。"), blocks=False)
@@ -176,7 +178,9 @@ def _check_quorum(
 
 def _is_agenda_material_late(meeting: MeetingState, item: AgendaItemState) -> bool:
     deadline: date | None = meeting.material_by
-    return deadline is not None and (item.material_at is None or to_local_date(item.material_at) > deadline)
+    if deadline is None:
+        return False
+    return item.material_at is None or to_local_date(item.material_at) > deadline
 
 
 def _check_vote_may_be_held(

@@ -51,7 +51,8 @@ def add_meeting(request: Request) -> HttpResponse:
     places = list_permitted_places(viewer, "meeting.call")
     own_community = find_viewer_community(viewer)
     procedure_code = request.GET.get("way", "")
-    procedures = queries.list_procedures_in_force(to_local_date(now), own_community.path if own_community else "")
+    own_path = own_community.path if own_community else ""
+    procedures = queries.list_procedures_in_force(to_local_date(now), own_path)
     chosen_procedure = next((procedure for procedure in procedures if procedure.code == procedure_code), None)
 
     def create_meeting_from_form(form: NewMeetingForm) -> str:
@@ -123,11 +124,12 @@ def _build_schedule_form(
         *form_args, groups=list_groups_in_meeting_area(meeting), parts=parts, procedures=procedures, initial=initial
     )
 
-    if form.chosen.eligible in ("residents", "households") and (state.part or not form.chosen.of_part):
+    counts_residents = form.chosen.eligible in ("residents", "households")
+    is_area_known = state.part or not form.chosen.of_part
+    if counts_residents and is_area_known:
         hint = _("居民档案中有成年人 %(adults)s 人，共 %(households)s 户；有应到名单的，以名单为准")
-        form.fields["entitled"].help_text = hint % count_electorate(
-            state.part or meeting.place_path, to_local_date(now)
-        )
+        electorate = count_electorate(state.part or meeting.place_path, to_local_date(now))
+        form.fields["entitled"].help_text = hint % electorate
 
     return form
 
@@ -146,7 +148,8 @@ def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
 
         # An outdated form is refused by the action, and that refusal comes first.
         is_outdated = cleaned_data["based_on"] not in ("", compute_meeting_version(meeting))
-        if not cleaned_data.pop("posted", False) and not is_outdated:
+        was_posted_in_time = cleaned_data.pop("posted", False)  # the action does not take this field
+        if not was_posted_in_time and not is_outdated:
             _require_statutory_notice_period(cleaned_data, state, now)
 
         actions.call_meeting(number=number, by=request.viewer, now=now, **cleaned_data)
