@@ -71,10 +71,10 @@ def _measure_urgent_households_paired(span: MonthRange) -> Iterator[Observation]
     urgent_at_end = map_urgent_people_to_paths(span.end)
 
     for person_id, path in urgent_at_end.items():
-        yield Observation(path, int(person_id in paired_ids))
+        yield Observation(path, good=int(person_id in paired_ids))
     for person_id, path in urgent_at_start.items():
         if person_id not in urgent_at_end:
-            yield Observation(path, None, silent=True)
+            yield Observation(path, good=None, silent=True)
 
 
 def _were_visits_on_time(began_on: date, interval: int, visit_days: Iterable[date], span: MonthRange) -> bool:
@@ -117,7 +117,7 @@ def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
             _were_visits_on_time(began_on, interval, confirmed_days[person_id], span) and not is_all_unconfirmed
         )
         is_only_reported = not is_on_time and _were_visits_on_time(began_on, interval, reported_days[person_id], span)
-        yield Observation(path, int(is_on_time), silent=is_only_reported)
+        yield Observation(path, good=int(is_on_time), silent=is_only_reported)
 
 
 def _measure_walking_times(span: MonthRange) -> Iterator[Observation]:
@@ -148,9 +148,11 @@ def _remeasure_estimated_walking_times(span: MonthRange) -> Iterator[Observation
     for door, resident_building, helper_building in routes:
         if resident_building in index_by_building and helper_building in index_by_building:
             walk_seconds = int(seconds_table[index_by_building[resident_building], index_by_building[helper_building]])
-            yield Observation(door, round_up_to_minutes(walk_seconds if walk_seconds >= 0 else TOO_FAR_S))
+            if walk_seconds < 0:  # beyond the distance that is searched
+                walk_seconds = TOO_FAR_S
+            yield Observation(door, round_up_to_minutes(walk_seconds))
         else:
-            yield Observation(door, None, silent=True)
+            yield Observation(door, good=None, silent=True)
 
 
 def _map_households_to_timely_answer(span: MonthRange) -> dict[str, bool]:
@@ -180,19 +182,20 @@ def _count_households_by_answer_speed(span: MonthRange, covered_paths: tuple[str
             silent_count = len(other_doors)
         else:
             silent_count = sum(door.startswith(covered_paths) for door in other_doors)
-        counts[Observation(building, None, silent=True)] += silent_count
-        counts[Observation(building, 0)] += len(other_doors) - silent_count
+        counts[Observation(building, good=None, silent=True)] += silent_count
+        counts[Observation(building, good=0)] += len(other_doors) - silent_count
     return +counts  # unary plus drops the zero counts
 
 
 def _measure_contact_coverage(span: MonthRange) -> Counter[Observation]:
     """Count households for the indicator of timely answers from contacts; having no contact is a failure."""
     current_contacts = Contact.objects.filter(Q(ends_on=None) | Q(ends_on__gt=span.last), starts_on__lte=span.last)
-    return _count_households_by_answer_speed(span, tuple(set(current_contacts.values_list("place_path", flat=True))))
+    covered_paths = tuple(set(current_contacts.values_list("place_path", flat=True)))
+    return _count_households_by_answer_speed(span, covered_paths)
 
 
 def _measure_contact_requests_answered(span: MonthRange) -> Counter[Observation]:
-    return _count_households_by_answer_speed(span, ("",))
+    return _count_households_by_answer_speed(span, covered_paths=("",))  # every path begins with ""
 
 
 def _list_active_helper_ids(span: MonthRange) -> Iterable[int]:

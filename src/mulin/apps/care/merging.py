@@ -49,11 +49,12 @@ def _refuse_merging_different_people(work: MergeContext) -> None:
 
     timed_visits = visits.filter(began_at__isnull=False, ended_at__isnull=False).order_by("began_at", "pk")
     spans = timed_visits.values_list("pair__helper", "began_at", "ended_at")
-    has_overlap = any(
-        helper_id != next_helper_id and ended_at and next_began_at and next_began_at < ended_at
-        for (helper_id, _began_at, ended_at), (next_helper_id, next_began_at, _ended_at) in pairwise(spans)
-    )
-    require(not has_overlap, _("两份档案在同一时间走访了不同住户，无法合并。请核对是否为两个人，或走访登记有误。"))
+    for (helper_id, _began_at, ended_at), (next_helper_id, next_began_at, _ended_at) in pairwise(spans):
+        overlaps = ended_at and next_began_at and next_began_at < ended_at
+        require(
+            helper_id == next_helper_id or not overlaps,
+            _("两份档案在同一时间走访了不同住户，无法合并。请核对是否为两个人，或走访登记有误。"),
+        )
 
 
 def _keep_latest_assessment(work: MergeContext) -> None:
@@ -79,14 +80,14 @@ def _merge_helpers(work: MergeContext, kept_helper: Helper, other_helper: Helper
     if household_count > Helper.objects.get(pk=kept_helper.pk).capacity:
         work.update_rows(kept_helper_row, capacity=household_count)
 
-    _end_duplicate_pairs(work, Pair.objects.filter(helper__in=(kept_helper, other_helper)), "person")
+    _end_duplicate_pairs(work, Pair.objects.filter(helper__in=(kept_helper, other_helper)), side="person")
     work.update_rows(Pair.objects.filter(helper=other_helper), helper=kept_helper)
     work.update_rows(Ban.objects.filter(helper=other_helper), helper=kept_helper)
     work.update_rows(Helper.objects.filter(pk=other_helper.pk, left_at=None), left_at=work.now)
 
 
 def _merge_recipient_pairs(work: MergeContext) -> None:
-    _end_duplicate_pairs(work, Pair.objects.filter(person__in=(work.kept, work.other)), "helper")
+    _end_duplicate_pairs(work, Pair.objects.filter(person__in=(work.kept, work.other)), side="helper")
 
 
 def _end_duplicate_pairs(work: MergeContext, pairs: QuerySet[Pair], side: str) -> None:

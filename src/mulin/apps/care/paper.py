@@ -82,7 +82,9 @@ def render_pair_letters(pairs: Sequence[Pair], assessments: Mapping[int, Assessm
 def _build_letters_for_pair(pair: Pair, assessment: Assessment | None, today: date) -> list[typeset.Letter]:
     helper = pair.helper.person
     resident = pair.person
-    needs_text = _("、").join(str(label) for label in list_code_labels(assessment.needs if assessment else "", NEEDS))
+    need_codes = assessment.needs if assessment else ""
+    tip_codes = assessment.tips if assessment else ""
+    needs_text = _("、").join(str(label) for label in list_code_labels(need_codes, NEEDS))
 
     if pair.state == Pair.State.ACTIVE:
         resident_paragraphs = [
@@ -93,7 +95,7 @@ def _build_letters_for_pair(pair: Pair, assessment: Assessment | None, today: da
             _("感谢您为%(name)s提供以下帮助：%(what)s。联系电话：%(phone)s。")
             % _get_letter_placeholders(resident, needs_text),
             _("住址：%(door)s。") % {"door": format_full_address(resident.place)},
-            *(str(tip) for tip in list_code_labels(assessment.tips if assessment else "", TIPS)),
+            *(str(tip) for tip in list_code_labels(tip_codes, TIPS)),
         ]
     else:
         resident_paragraphs = [
@@ -172,12 +174,13 @@ def render_door_card(
         lines = [helper.person.phone or "—", _("、").join(map(str, helper.when))]
         faces.append(typeset.Face(helper.person.name, _("您的帮扶人"), lines, _crop_portrait(helper)))
 
+    face_blocks = [typeset.Faces(faces)] if faces else []
     card = typeset.Poster(
         community=community,
         kind=_("门卡"),
         title=_("有事找谁"),
         blocks=[
-            *([typeset.Faces(faces)] if faces else []),
+            *face_blocks,
             typeset.Facts([(_("社区值班"), phone)], large=True),
             typeset.Paragraph(_("帮扶人到达和离开时请各扫一次下方二维码。其他人扫码看不到任何信息。")),
         ],
@@ -193,12 +196,14 @@ def render_door_card(
 
 def _crop_portrait(subject: Contact | Helper) -> bytes:
     """Return a portrait cropped square for the door card, or empty bytes if there is no readable photo."""
-    if (
-        isinstance(subject, Contact) and subject.photo and subject.photo.audience != Attachment.PUBLIC
-    ):  # it was taken down
+    if not subject.photo:
         return b""
 
-    content = storage.read_file(subject.photo.path) if subject.photo else None
+    is_taken_down = isinstance(subject, Contact) and subject.photo.audience != Attachment.PUBLIC
+    if is_taken_down:
+        return b""
+
+    content = storage.read_file(subject.photo.path)
     if content is None:
         return b""
 

@@ -39,7 +39,8 @@ def _make_deadline_function(days: int) -> Callable[[date], date]:
 
 
 def _make_detail_url_builder(name: str, action: str = "") -> Callable[[str], str]:
-    return lambda key: reverse(f"care:{name}", args=[UUID(key)], query={"do": action} if action else None)
+    query = {"do": action} if action else None
+    return lambda key: reverse(f"care:{name}", args=[UUID(key)], query=query)
 
 
 def _label_task_with_helper(task: tasks.Task, _today: date) -> tasks.Task:
@@ -52,7 +53,8 @@ def _make_list_url_builder(name: str) -> Callable[[str], str]:
 
 def _select_follow_ups(condition: Q, viewer: Viewer, _now: datetime) -> QuerySet[FollowUp]:
     """Return the open follow-ups that the viewer may decide, which excludes those that involve the viewer."""
-    actor_uuids = {get_actor_uuid(viewer), viewer.ref.partition(":")[2]} - {""}
+    _kind, _colon, login_uuid = viewer.ref.partition(":")
+    actor_uuids = {get_actor_uuid(viewer), login_uuid} - {""}
     involved = Q(kind=FollowUp.Kind.DENIED) & (Q(visit__began_by__in=actor_uuids) | Q(visit__recorder__in=actor_uuids))
     if viewer.person:
         involved |= Q(pair__person__uuid=viewer.person) | Q(pair__helper__person__uuid=viewer.person)
@@ -71,6 +73,7 @@ def _select_visits_to_confirm(viewer: Viewer, _now: datetime) -> QuerySet[Visit]
 
 def _build_follow_up_task_type(name: str, title: str | Promise, kind_filter: Q, *, urgent: bool = False) -> TaskType:
     """Build a task type for follow-ups; colleagues see them too, so that none waits for an absent assignee."""
+    shortcuts = ((_("联系人"), "#contacts"), (_("登记结果"), "?do=finish")) if urgent else ()
     return TaskType(
         name,
         title,
@@ -84,7 +87,7 @@ def _build_follow_up_task_type(name: str, title: str | Promise, kind_filter: Q, 
         by="owner__uuid",
         whose="named",
         urgent=urgent,
-        shortcuts=((_("联系人"), "#contacts"), (_("登记结果"), "?do=finish")) if urgent else (),
+        shortcuts=shortcuts,
         place="resident_path",
         person="resident_uuid",
         sensitive="care",
@@ -136,7 +139,7 @@ def register_tasks() -> None:
             CARE_PERMISSION,
             lambda viewer, _now: pairs.select_unpaired_assessments(viewer),
             day=_build_unpaired_since_expression(),
-            due=_make_deadline_function(7),
+            due=_make_deadline_function(days=7),
             text=Value(""),
             key="uuid",
             url=lambda _key: f"{reverse('care:desk')}?show={pairs.ALONE}",
@@ -150,7 +153,7 @@ def register_tasks() -> None:
             CARE_PERMISSION,
             lambda viewer, _now: pairs.select_managed_pairs(viewer).filter(state=Pair.State.PROPOSED),
             day="made_at",
-            due=_make_deadline_function(7),
+            due=_make_deadline_function(days=7),
             text=HELPER_NAME_COLUMN,
             refine=_label_task_with_helper,
             key="uuid",
@@ -195,7 +198,7 @@ def register_tasks() -> None:
             CARE_PERMISSION,
             weekly_visits.select_visits_awaiting_paper_reports,
             day="starts_at",
-            due=_make_deadline_function(6),
+            due=_make_deadline_function(days=6),
             text=f"pair__{HELPER_NAME_COLUMN}",
             refine=_label_task_with_helper,
             key="uuid",
@@ -210,7 +213,7 @@ def register_tasks() -> None:
             CONFIRM,
             _select_visits_to_confirm,
             day="ended_at",
-            due=_make_deadline_function(3),
+            due=_make_deadline_function(days=3),
             text=f"pair__{HELPER_NAME_COLUMN}",
             refine=_label_task_with_helper,
             key="uuid",
@@ -264,7 +267,7 @@ def register_tasks() -> None:
             CARE_PERMISSION,
             lambda viewer, _now: contacts.select_open_contact_requests(viewer),
             day="asked_at",
-            due=_make_deadline_function(1),
+            due=_make_deadline_function(days=1),
             text="contact__name",
             key="uuid",
             url=_make_list_url_builder("asks"),

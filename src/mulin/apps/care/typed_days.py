@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from datetime import date, datetime
+from datetime import datetime
 from operator import attrgetter
 from typing import Any
 
@@ -36,10 +36,8 @@ def _validate_and_save_times(visit: Visit, now: datetime) -> None:
     require(began <= ended, _("离开时间不能早于到达时间。"))
     require(ended - began <= CHECK_OUT_LIMIT, _("%(name)s：走访时间过长，请核对回条。") % {"name": pair.person.name})
     for person in (pair.person, pair.helper.person):
-        require(
-            to_local_date(began) <= (person.left_on or date.max),
-            _("%(name)s当时已不在此居住。") % {"name": person.name},
-        )
+        had_left = person.left_on is not None and person.left_on < to_local_date(began)
+        require(not had_left, _("%(name)s当时已不在此居住。") % {"name": person.name})
 
     require_no_overlapping_visit(visit, pair.helper_id, began, ended)
     visit.save()

@@ -81,7 +81,9 @@ def list_pairing_runs(request: Request) -> HttpResponse:
         rows=gate.filter_visible(Run.objects.defer("found"), viewer, "list").order_by("-made_at", "-pk"),
         filters=[ChoiceFilter("state", _("状态"), Run.State.choices), DateFilter(_("日期"), "made_at__date")],
         columns=[
-            Column(_("生成时间"), lambda run: Cell(run.made_at, href=reverse("care:run", args=[run.uuid])), "made_at"),
+            Column(
+                _("生成时间"), lambda run: Cell(run.made_at, href=reverse("care:run", args=[run.uuid])), sort="made_at"
+            ),
             Column(_("范围"), lambda run: get_community_title(run.place_path), sort="place_path"),
             Column(_("状态"), lambda run: run.get_state_display(), sort="state"),
         ],

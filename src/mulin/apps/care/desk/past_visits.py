@@ -26,6 +26,7 @@ from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 
 LINE_COUNTS = (10, 20, 40)
+_LONGEST_NAME = 120  # characters
 
 
 class VisitLine:
@@ -35,8 +36,8 @@ class VisitLine:
         self.form = form
         self.index = index
         fields = {
-            "person": forms.CharField(label=_("走访对象"), required=False, max_length=120),
-            "helper": forms.CharField(label=_("帮扶人"), required=False, max_length=120),
+            "person": forms.CharField(label=_("走访对象"), required=False, max_length=_LONGEST_NAME),
+            "helper": forms.CharField(label=_("帮扶人"), required=False, max_length=_LONGEST_NAME),
             "day": DayField(label=_("日期"), required=False),
             "clock": ClockField(label=_("开始时间"), required=False),
             "minutes": WholeNumberField(label=_("分钟"), required=False, min_value=1, max_value=8 * 60),
@@ -52,12 +53,14 @@ class VisitLine:
         return f"{column}-{self.index}"
 
     def _ask_about(self, column: str, viewer: Viewer) -> NameQuestions:
-        typed_name = self.form.data.get(self.get_name(column), "")[:120].replace("\x00", "")
+        field_name = self.get_name(column)
+        typed_name = self.form.data.get(field_name, "")[:_LONGEST_NAME].replace("\x00", "")
         listed_names = match_name_list(typed_name, viewer, within="", on=self.day) if typed_name.strip() else []
+
         is_one_resident = len(listed_names) == 1 and listed_names[0].candidates
-        return NameQuestions(
-            self.form, listed_names if is_one_resident else [], self.get_name(column), residents_only=True
-        )
+        if not is_one_resident:
+            listed_names = []  # `add_errors` then reports the name
+        return NameQuestions(self.form, listed_names, field_name, residents_only=True)
 
     @property
     def questions(self) -> list[forms.BoundField]:
@@ -116,7 +119,8 @@ class PastVisitsForm(TokenForm):
     def clean(self) -> dict[str, Any]:
         """Check every line that has something in it."""
         for line in self.lines:
-            if any(cell.value() for cell in line.cells[:-1]):  # the last cell, the outcome, is preselected
+            *typed_cells, _preselected_outcome = line.cells
+            if any(cell.value() for cell in typed_cells):
                 line.add_errors()
                 if line.day:
                     self.filled_lines.append((line, line.day))

@@ -15,7 +15,7 @@ from mulin.core.spreadsheet import vocabulary
 from mulin.core.spreadsheet.import_field import ImportField
 
 _HOUSEHOLDS = build_count_measure("households", "户")
-_RESIDENT = tuple(
+_RESIDENT_FIELDS = tuple(
     replace(
         field,
         heads=tuple(head for head in field.heads if head not in VILLAGE_GROUP),  # here it may be a group of helpers
@@ -24,7 +24,7 @@ _RESIDENT = tuple(
     for field in PERSON_FIELDS
 )
 HELPERS: tuple[ImportField, ...] = (
-    *_RESIDENT,
+    *_RESIDENT_FIELDS,
     ImportField("kind", _("以什么身份"), ("身份", "以什么身份", "类别", "kind")),
     QuantityField(
         "capacity", _("最多结对几户"), ("最多结对几户", "几户", "户数", "capacity"), numbered=True, measure=_HOUSEHOLDS
@@ -36,7 +36,7 @@ HELPERS: tuple[ImportField, ...] = (
     ImportField("trained_until", _("培训管到哪天"), ("培训管到哪天", "培训有效期", "trained_until"), required=True),
 )
 HOMES: tuple[ImportField, ...] = (
-    *_RESIDENT,
+    *_RESIDENT_FIELDS,
     ImportField(
         "needs", _("需要帮什么"), ("需要帮什么", "需要", "需求", "needs", "What help is needed"), required=True
     ),
@@ -52,12 +52,12 @@ HOMES: tuple[ImportField, ...] = (
     ),
 )
 
-_STOPPED = "退出|退队|离队|除名|终止|停止|取消|解除|结案|不再(?:参加|服务|需要|帮扶|做)|暂停|停用"
+_STOPPED_WORDS = "退出|退队|离队|除名|终止|停止|取消|解除|结案|不再(?:参加|服务|需要|帮扶|做)|暂停|停用"
 
 
 def _build_care_import_status_words(label: str | Promise, harmless: str) -> StatusVocabulary:
     gone_status = replace(GONE, label=label)
-    stopped_status = replace(gone_status, words=f"{_STOPPED}|{MISSING}", default="", default_elsewhere="")
+    stopped_status = replace(gone_status, words=f"{_STOPPED_WORDS}|{MISSING}", default="", default_elsewhere="")
     return replace(RESIDENT_STATUSES, harmless=f"{PRESENT}|{harmless}", endings=(gone_status, stopped_status))
 
 

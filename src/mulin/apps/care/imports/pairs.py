@@ -30,8 +30,8 @@ from mulin.core.spreadsheet.fields import Mapped
 from mulin.core.spreadsheet.import_field import ImportField
 
 AGREED = "agreed"
-_HELPER = ("帮扶人", "结对党员", "党员", "志愿者", "义工", "帮扶责任人")
-_PERSON = ("帮扶对象", "结对对象", "被帮扶人", "服务对象", "结对老人", "老人", "关爱对象")
+_HELPER_WORDS = ("帮扶人", "结对党员", "党员", "志愿者", "义工", "帮扶责任人")
+_RECIPIENT_WORDS = ("帮扶对象", "结对对象", "被帮扶人", "服务对象", "结对老人", "老人", "关爱对象")
 
 
 def _list_headings(roles: Sequence[str], *suffixes: str) -> tuple[str, ...]:
@@ -39,20 +39,23 @@ def _list_headings(roles: Sequence[str], *suffixes: str) -> tuple[str, ...]:
 
 
 FIELDS = (
-    ImportField("helper", gettext_lazy("帮扶人"), _list_headings(_HELPER, "", "姓名"), required=True),
+    ImportField("helper", gettext_lazy("帮扶人"), _list_headings(_HELPER_WORDS, "", "姓名"), required=True),
     ImportField(
         "helper_door",
         gettext_lazy("帮扶人门牌"),
-        (*_list_headings(_HELPER, "门牌", "住址"), "Helper's door"),
+        (*_list_headings(_HELPER_WORDS, "门牌", "住址"), "Helper's door"),
         numbered=True,
     ),
     ImportField(
-        "name", gettext_lazy("帮扶对象"), (*_list_headings(_PERSON, "", "姓名"), "Care recipient"), required=True
+        "name",
+        gettext_lazy("帮扶对象"),
+        (*_list_headings(_RECIPIENT_WORDS, "", "姓名"), "Care recipient"),
+        required=True,
     ),
     ImportField(
         "door",
         gettext_lazy("帮扶对象门牌"),
-        (*_list_headings(_PERSON, "门牌", "住址"), "门牌", *vocabulary.ADDRESS, "Resident's door"),
+        (*_list_headings(_RECIPIENT_WORDS, "门牌", "住址"), "门牌", *vocabulary.ADDRESS, "Resident's door"),
         numbered=True,
     ),
     ImportField("kind", gettext_lazy("帮扶人身份"), ("帮扶人身份", "身份")),
@@ -107,7 +110,10 @@ class PairsImport:
         return residents[0]
 
     def _parse_optional(self, row: ImportRow, code: str, parse: Callable[[str], Any]) -> dict[str, Any]:
-        return {code: row.parse_field(code, None, parse, row.text(code))} if row.text(code) else {}
+        text = row.text(code)
+        if not text:
+            return {}
+        return {code: row.parse_field(code, None, parse, text)}
 
     def _plan_row(self, row: ImportRow) -> str:
         if row.text(ENDED):
@@ -143,12 +149,12 @@ class PairsImport:
     def write(self, journal: ImportJournal) -> None:
         """Save the validated pairs, with the helpers, assessments and consents that they need."""
         people = [person for pair in self._pairs for person in (pair.helper, pair.person)]
-        querysets = [model.objects.filter(person__in=people) for model in (Consent, Assessment, Helper)]
-        earlier_ids = [list(rows.values_list("pk", flat=True)) for rows in querysets]
-        journal.track_changes(Helper, earlier_ids[-1])  # the helpers' ids
+        rows_by_model = {model: model.objects.filter(person__in=people) for model in (Consent, Assessment, Helper)}
+        earlier_ids = {model: list(rows.values_list("pk", flat=True)) for model, rows in rows_by_model.items()}
+        journal.track_changes(Helper, earlier_ids[Helper])
 
         pairs = [existing_pairs.record_existing_pair(pair=pair, by=self._by, now=self._now) for pair in self._pairs]
 
-        for rows, ids in zip(querysets, earlier_ids, strict=True):
-            journal.track_created(rows.exclude(pk__in=ids))
+        for model, rows in rows_by_model.items():
+            journal.track_created(rows.exclude(pk__in=earlier_ids[model]))
         journal.track_created(pairs)

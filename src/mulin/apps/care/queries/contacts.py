@@ -43,7 +43,8 @@ def list_grid_workers_as_contacts(grids: Iterable[Grid]) -> list[Contact]:
     worker_names = get_grid_worker_names(grids, today)
     staffed_grids = [grid for grid in grids if grid.pk in worker_names]
     communities = Place.objects.defer("shape").in_bulk({grid.community_id for grid in staffed_grids})
-    subdistrict = find_subdistrict() if any(not community.phone for community in communities.values()) else None
+    needs_fallback_phone = any(not community.phone for community in communities.values())
+    subdistrict = find_subdistrict() if needs_fallback_phone else None
 
     contacts = []
     for grid in staffed_grids:
@@ -68,13 +69,13 @@ def find_grid_worker_as_contact(path: str) -> Contact | None:
     grid = GridMap().find_grid(path)
     if not grid:
         return None
-    return next(iter(list_grid_workers_as_contacts([grid])), None)
+    contacts = list_grid_workers_as_contacts([grid])
+    return contacts[0] if contacts else None
 
 
 def _pick_nearest_contact_per_role(contacts: Iterable[Any], path: str) -> list[Any]:
-    contact_by_role = {
-        contact.role: contact for contact in sorted(contacts, key=lambda contact: len(contact.place_path))
-    }
+    widest_first = sorted(contacts, key=lambda contact: len(contact.place_path))
+    contact_by_role = {contact.role: contact for contact in widest_first}  # the last of each role stays
     if worker := find_grid_worker_as_contact(path):
         stored_contact = contact_by_role.get(worker.role)
         # The same person's stored contact is preferred, because it has hours and a photo.
@@ -93,10 +94,13 @@ def list_contacts_with_deadlines(person: Person) -> list[tuple[Contact, datetime
     asks = Ask.objects.filter(person=person, answered_at=None).select_related("contact")
     deadline_by_contact = {ask.contact_id: ask.asked_at + ANSWER_DEADLINE for ask in asks}
     deadline_by_grid = {ask.contact.set_by: ask.asked_at + ANSWER_DEADLINE for ask in asks}
-    return [
-        (contact, deadline_by_contact.get(contact.pk) if contact.pk else deadline_by_grid.get(contact.set_by))
-        for contact in list_nearest_contacts(person.place_path)
-    ]
+
+    contacts_with_deadlines = []
+    for contact in list_nearest_contacts(person.place_path):
+        is_grid_worker = not contact.pk  # an unsaved contact, known by `set_by`
+        deadline = deadline_by_grid.get(contact.set_by) if is_grid_worker else deadline_by_contact.get(contact.pk)
+        contacts_with_deadlines.append((contact, deadline))
+    return contacts_with_deadlines
 
 
 def get_contact_or_404(uuid: UUID, person: Person, viewer: Viewer) -> Contact:
@@ -121,7 +125,8 @@ def list_grid_workers(community: Place, home: str) -> list[tuple[Contact, str, s
 
     workers = list_grid_workers_as_contacts(grids.values())
     rows = []
-    for worker in sorted(workers, key=lambda worker: grids[worker.uuid] != home_grid):
+    home_grid_first = sorted(workers, key=lambda worker: grids[worker.uuid] != home_grid)
+    for worker in home_grid_first:
         grid = grids[worker.uuid]
         rows.append((worker, get_grid_title(grid), describe_grid_area(places_by_grid[grid.pk]), grid == home_grid))
     return rows
@@ -138,8 +143,10 @@ def map_contacts_to_punctuality(now: datetime) -> dict[int, bool]:
     punctuality: dict[int, list[bool]] = defaultdict(list)
     asks = Ask.objects.filter(asked_at__range=(now - MEASURED_PERIOD, now))
     for contact_id, asked_at, answered_at in asks.values_list("contact", "asked_at", "answered_at"):
-        if answered_at is not None or now - asked_at > ANSWER_DEADLINE:  # a recent open request is not late yet
-            punctuality[contact_id].append(answered_at is not None and answered_at - asked_at <= ANSWER_DEADLINE)
+        if answered_at is not None:
+            punctuality[contact_id].append(answered_at - asked_at <= ANSWER_DEADLINE)
+        elif now - asked_at > ANSWER_DEADLINE:  # a recent open request is not late yet
+            punctuality[contact_id].append(False)
     return {contact_id: all(on_time_flags) for contact_id, on_time_flags in punctuality.items()}
 
 

@@ -21,11 +21,15 @@ TOO_FAR_S = FARTHEST_S + 1  # kept for a pair that lives farther apart since som
 SAME_BUILDING_S = 60
 SAME_PART_S = 300
 SAME_COMMUNITY_S = 900
+_OUT_OF_REACH = -1
 
 
 def get_building_path(place: Place) -> str:
     """Return the path of the building that contains a place; the pairing engine learns no more of an address."""
-    return place.path.rsplit("/", 2)[0] + "/" if place.kind == Kind.DOOR else place.path
+    if place.kind != Kind.DOOR:
+        return place.path
+    building, _slash, _door_code = place.path.removesuffix("/").rpartition("/")
+    return f"{building}/"
 
 
 def estimate_walk_seconds_between_places(path: str, other: str) -> int:
@@ -40,15 +44,20 @@ def estimate_walk_seconds_between_places(path: str, other: str) -> int:
     """
     if path == other:
         return SAME_BUILDING_S
-    if path.rsplit("/", 2)[0] == other.rsplit("/", 2)[0]:
+    has_same_parent = path.rsplit("/", 2)[0] == other.rsplit("/", 2)[0]  # BG/GH/3/ gives BG/GH
+    if has_same_parent:
         return SAME_PART_S
-    return SAME_COMMUNITY_S if get_community_path(path) == get_community_path(other) else -1
+    if get_community_path(path) == get_community_path(other):
+        return SAME_COMMUNITY_S
+    return _OUT_OF_REACH
 
 
 def list_unmapped_buildings(buildings: Iterable[str], now: datetime) -> frozenset[str]:
     """Return the buildings that are not on the map, for which `compute_walk_seconds` can only estimate."""
     walking_map = load_walking_map(now)
-    return frozenset(path for path in buildings if not (walking_map and walking_map.is_connected(path)))
+    if not walking_map:
+        return frozenset(buildings)
+    return frozenset(path for path in buildings if not walking_map.is_connected(path))
 
 
 def compute_walk_seconds(homes: Sequence[str], helpers: Sequence[str], now: datetime) -> NDArray[np.int64]:
@@ -60,14 +69,15 @@ def compute_walk_seconds(homes: Sequence[str], helpers: Sequence[str], now: date
             path: number for path, number in walking_map.number.items() if walking_map.doors.edge[number] >= 0
         }
 
-    table = np.full((len(homes), len(helpers)), -1, np.int64)
+    table = np.full((len(homes), len(helpers)), _OUT_OF_REACH, np.int64)
     rows = [index for index, path in enumerate(homes) if path in door_numbers]
     columns = [index for index, path in enumerate(helpers) if path in door_numbers]
     if walking_map and rows and columns:
         cost = walking_map.memoize("care", lambda: reach.costs(walking_map.net, reach.walkers()["adult"]))
         home_doors = walking_map.doors.take(np.array([door_numbers[homes[row]] for row in rows], np.int64))
         helper_doors = walking_map.doors.take(np.array([door_numbers[helpers[column]] for column in columns], np.int64))
-        table[np.ix_(rows, columns)] = reach.many_to_many(cost, helper_doors, home_doors, FARTHEST_S).dense().T
+        seconds_by_helper = reach.many_to_many(cost, helper_doors, home_doors, FARTHEST_S).dense()
+        table[np.ix_(rows, columns)] = seconds_by_helper.T  # fills the cells where both buildings are mapped
 
     for row, home in enumerate(homes):
         for column, helper in enumerate(helpers):

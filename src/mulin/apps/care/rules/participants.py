@@ -5,12 +5,20 @@ from __future__ import annotations
 from mulin.core.gate import Viewer
 
 
+def _get_login_uuid(by: Viewer) -> str:
+    """Return what follows the colon in a viewer's reference; "" if there is none, as for the system."""
+    _kind, _colon, login_uuid = by.ref.partition(":")
+    return login_uuid
+
+
 def get_actor_uuid(by: Viewer) -> str:
     """Return the actor's uuid: the person's, or the login's for a staff member who is not a resident."""
-    return by.person or by.ref.partition(":")[2] or by.ref
+    if by.person:
+        return by.person
+    return _get_login_uuid(by) or by.ref
 
 
 def is_actor_among_people(by: Viewer, *uuids: object) -> bool:
     """Return whether the actor is one of these people or logins."""
-    actor_uuids = {get_actor_uuid(by), by.ref.partition(":")[2]} - {""}
+    actor_uuids = {get_actor_uuid(by), _get_login_uuid(by)} - {""}
     return not actor_uuids.isdisjoint(str(uuid) for uuid in uuids)

@@ -68,7 +68,9 @@ class PairingProposal:
 
 
 def _convert_lists_to_tuples(value: Any) -> Any:
-    return tuple(_convert_lists_to_tuples(element) for element in value) if isinstance(value, list) else value
+    if isinstance(value, list):
+        return tuple(_convert_lists_to_tuples(element) for element in value)
+    return value
 
 
 def parse_pairing_proposal(stored: dict[str, Any]) -> PairingProposal:

@@ -35,7 +35,7 @@ def show_community_contacts(request: Request) -> HttpResponse:
 
     contacts = list(queries.select_community_contacts(community.path)) if community else []
     if resident:
-        contacts.sort(key=lambda contact: not home_path.startswith(contact.place_path))
+        contacts.sort(key=lambda contact: not home_path.startswith(contact.place_path))  # the resident's own first
 
     context = {
         "chosen": community,
