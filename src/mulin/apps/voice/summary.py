@@ -46,7 +46,8 @@ def _describe_change(scope: SummaryScope, total: int) -> str:
         return ""
     if earlier_total == total:
         return f"，与{name}持平"
-    return f"，比{name}{'增加' if total > earlier_total else '减少'}{abs(total - earlier_total)}件"
+    direction = "增加" if total > earlier_total else "减少"
+    return f"，比{name}{direction}{abs(total - earlier_total)}件"
 
 
 def _describe_top_categories(matters: Sequence[Matter]) -> str:
@@ -73,10 +74,11 @@ def _describe_problems(scope: SummaryScope, states: Counter[str], matters: Seque
     running = [matter for matter in matters if matter.phase in LIVE]
     overdue = sum(matter.due_at is not None and matter.due_at <= scope.now for matter in running)
     reopened = sum(matter.round > 1 for matter in running)
+    overdue_note = f"（其中{overdue}件已逾期）" if overdue else ""
 
     return join_counted_clauses(
         (states[Voice.State.WAITING], "{}件尚未受理"),
-        (len(running), "{}件正在办理" + (f"（其中{overdue}件已逾期）" if overdue else "")),
+        (len(running), "{}件正在办理" + overdue_note),
         (reopened, "{}件因反映人表示未解决而重新办理"),
         (sum(matter.phase in JUDGING for matter in matters), "{}件办结后有待回访"),
         opening=f"{scope.period_word}收到的诉求中，",

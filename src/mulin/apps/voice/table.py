@@ -62,9 +62,8 @@ def iter_commitment_export_rows(rows: QuerySet[Matter]) -> Iterator[tuple[object
     """Yield a header and one row per commitment of these matters, earliest due first."""
     yield "台账号", "事项", "在哪个社区", *COMMITMENT_HEADINGS, *DATE_CHANGE_HEADINGS
     promised = Commitment.objects.filter(matter__in=rows.order_by().values("pk"))
-    for commitment in (
-        promised.select_related("matter__thread", "owner").order_by("due_on", "pk").iterator(chunk_size=500)
-    ):
+    commitments = promised.select_related("matter__thread", "owner").order_by("due_on", "pk")
+    for commitment in commitments.iterator(chunk_size=500):
         if commitment.delivered_at:
             status = "已办结"
         elif commitment.dropped_at:
@@ -79,12 +78,12 @@ def iter_commitment_export_rows(rows: QuerySet[Matter]) -> Iterator[tuple[object
             get_community_title(commitment.matter.place_path),
         )
         promised_on = to_local_date(commitment.promised_at) if commitment.promised_at else ""
-        days = promised_on, commitment.due_on
         yield (
             *matter_cells,
             commitment.owner.name,
             commitment.what,
-            *days,
+            promised_on,
+            commitment.due_on,
             status,
             delivered_on,
             commitment.first_on or "",

@@ -65,9 +65,8 @@ def _list_reminders_to_unit(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
 
 def _list_reminders_at_viewer_places(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
     """Return unanswered reminders at the viewer's places; for the office, only on matters that it holds."""
-    is_addressed_to_viewer = ~viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP) | Q(
-        thread__matter__holder__kind=GroupKind.OFFICE
-    )
+    is_outside_office_scope = ~viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP)
+    is_addressed_to_viewer = is_outside_office_scope | Q(thread__matter__holder__kind=GroupKind.OFFICE)
     return (
         reminders.list_unanswered_reminders()
         .filter(RUNNING, viewer.build_scope_filter("matter.open", ENTRY_PLACE_LOOKUP), is_addressed_to_viewer)
@@ -79,9 +78,9 @@ def _list_overdue_reminders(viewer: Viewer, now: datetime) -> QuerySet[Entry]:
     unanswered = reminders.list_unanswered_reminders().filter(
         RUNNING, viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP)
     )
-    return unanswered.alias(day=Cast(reminders.select_payload_value("due"), TextField())).filter(
-        day__lt=to_local_date(now).isoformat()
-    )
+    # The day is stored as ISO text, which sorts as dates do.
+    due_text = Cast(reminders.select_payload_value("due"), TextField())
+    return unanswered.alias(day=due_text).filter(day__lt=to_local_date(now).isoformat())
 
 
 def _list_active_supervision_entries(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
@@ -91,7 +90,7 @@ def _list_active_supervision_entries(viewer: Viewer, _now: datetime) -> QuerySet
 def _build_reminder_task_type(
     name: str, title: str | Promise, verb: str, rows: Callable[[Viewer, datetime], QuerySet[Entry]]
 ) -> tasks.TaskType:
-    page = "voice:matter_desk" if verb else "voice:unit_matter"
+    page = "voice:matter_desk" if verb else "voice:unit_matter"  # a unit's task needs no staff permission
     return tasks.TaskType(
         name=f"voice.{name}",
         title=title,

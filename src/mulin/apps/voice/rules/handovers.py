@@ -21,11 +21,18 @@ def track_undoable_acceptance(
 ) -> UndoableAcceptance | None:
     """Return a unit's acceptance of a matter if it can still be undone after one more register entry, or None."""
     if before is not None and entry.verb in ACCEPTANCE_EVENT_TYPES:
-        relayed = entry.on_behalf_of.startswith("unit:")
         return UndoableAcceptance(
-            entry.at, relayed, before.phase, before.holder, before.level, before.owners, before.handover
+            at=entry.at,
+            relayed=entry.on_behalf_of.startswith("unit:"),
+            phase=before.phase,
+            holder=before.holder,
+            level=before.level,
+            owners=before.owners,
+            handover=before.handover,
         )
-    return after.acceptance if after.phase is Phase.ACCEPTED and entry.verb not in UNDO_BLOCKING_EVENT_TYPES else None
+    if after.phase is Phase.ACCEPTED and entry.verb not in UNDO_BLOCKING_EVENT_TYPES:
+        return after.acceptance
+    return None
 
 
 def apply_acceptance_undone(state: MatterState, _entry: EntryData) -> MatterState:
@@ -34,10 +41,15 @@ def apply_acceptance_undone(state: MatterState, _entry: EntryData) -> MatterStat
     if acceptance is None:
         raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
 
-    restored = replace(
-        state, phase=acceptance.phase, holder=acceptance.holder, level=acceptance.level, owners=acceptance.owners
+    return replace(
+        state,
+        phase=acceptance.phase,
+        holder=acceptance.holder,
+        level=acceptance.level,
+        owners=acceptance.owners,
+        handover=acceptance.handover,
+        acceptance=None,
     )
-    return replace(restored, handover=acceptance.handover, acceptance=None)
 
 
 def apply_handover_proposed(state: MatterState, entry: EntryData) -> MatterState:

@@ -61,7 +61,7 @@ __all__ = [
 ]
 
 UNANSWERED = frozenset({Phase.OPEN, Phase.ASKED, Phase.ACCEPTED, Phase.RETURNED})
-
+_MAX_MILESTONE_LENGTH = 300  # of `Matter.milestone`
 
 UNIT_ANSWER_EVENT_TYPES = frozenset(
     {"accepted", "handover_accepted", "promised", "milestone", "delivered", "explained"}
@@ -100,7 +100,8 @@ def _apply_voice_linked(state: MatterState, entry: EntryData) -> MatterState:
     start = min(state.clock_start, parse_entry_datetime(entry.payload["recorded_at"]))
     due = state.due  # the deadline runs from the oldest voice
     if "due" in entry.payload:
-        due = parse_entry_datetime(entry.payload["due"]) if entry.payload["due"] else due
+        if entry.payload["due"]:
+            due = parse_entry_datetime(entry.payload["due"])
         require(due is None or state.due is None or due <= state.due, _("合并诉求不能推迟办理时限。"))
     # Entries without a `due` of their own move the deadline by the difference in start times.
     elif due is not None and state.phase in UNANSWERED:
@@ -131,7 +132,8 @@ def _apply_voice_unlinked(state: MatterState, entry: EntryData) -> MatterState:
     due = state.due
     if "clock_start" in entry.payload:
         start = parse_entry_datetime(entry.payload["clock_start"])
-        due = parse_entry_datetime(entry.payload["due"]) if "due" in entry.payload else due
+        if "due" in entry.payload:
+            due = parse_entry_datetime(entry.payload["due"])
         require(start >= state.clock_start and state.round == 1, _("移出诉求不能使办理时限提前。"))
 
     remaining = tuple(other for other in state.voices if other != voice)
@@ -174,7 +176,8 @@ def _apply_milestone_set(state: MatterState, entry: EntryData) -> MatterState:
     if "under_resolution" in payload:  # a step on the way to a commitment, whose day stays the deadline
         require(state.phase is Phase.PROMISED, _("该事项不在办理中，不能列入计划。"))
         day = parse_entry_date(payload["due"])
-        return replace(state, milestone=f"{IN_THE_PLAN}{day.year}年{day.month}月{day.day}日前，{payload['text']}"[:300])
+        milestone = f"{IN_THE_PLAN}{day.year}年{day.month}月{day.day}日前，{payload['text']}"
+        return replace(state, milestone=milestone[:_MAX_MILESTONE_LENGTH])
 
     require(not state.open_promises, _("已有承诺在办，不能改为列入计划；如有需要请申请延期。"))
     owners = state.owners | {state.holder}
@@ -211,14 +214,14 @@ def _apply_evaluation(state: MatterState, entry: EntryData) -> MatterState:
     payload = entry.payload
     # Typed in after the window from paper that was in time, or given by a speaker who was told late or never.
     is_late = "filled_on" in payload or "told_late" in payload
-    require(
-        state.phase in JUDGING or (is_late and state.phase is Phase.CLOSED), _("现在还不能评价，请在办好后再评价。")
-    )
+    takes_evaluations = state.phase in JUDGING or (is_late and state.phase is Phase.CLOSED)
+    require(takes_evaluations, _("现在还不能评价，请在办好后再评价。"))
     require(payload["voice"] in state.voices, _("只有反映人可以评价。"))
     require(payload["voice"] not in state.following, _("反映人身份尚未核实，目前只能关注进展，不能评价。"))
     require(payload["voice"] not in state.judged, _("本轮已评价，无需重复评价。"))
     require(state.get_speaker_key(payload["voice"]) not in state.counted, _("该反映人本轮已评价，每人只能评价一次。"))
-    require(is_late or (state.window_ends and entry.at < state.window_ends), _("本轮评价已结束。"))
+    is_in_window = state.window_ends is not None and entry.at < state.window_ends
+    require(is_late or is_in_window, _("本轮评价已结束。"))
 
     evaluation = EvaluationAnswers(payload["heard"], payload["solved"], payload["satisfied"])
     return replace(state, judged={**state.judged, payload["voice"]: evaluation})
@@ -371,7 +374,19 @@ def _apply_entry_with_hotline_deadline(state: MatterState | None, entry: EntryDa
         is_postponed = after.due is None or uncapped.due is None or after.due > uncapped.due
         # A later deadline restarts the escalation of an overdue matter.
         after = replace(after, unpaused_due=None, told=0 if is_postponed else after.told)
-    return tickets.cap_with_hotline_deadline(state, after) if after.limits or uncapped is not state else after
+
+    was_capped = uncapped is not state
+    if after.limits or was_capped:
+        return tickets.cap_with_hotline_deadline(state, after)
+    return after
+
+
+def _require_entry_in_order(state: MatterState | None, entry: EntryData) -> None:
+    """Refuse an entry before the matter is opened, and a second opening."""
+    if state is None and entry.verb != "opened":
+        raise Refusal(_("该事项尚未受理。"))
+    if state is not None and entry.verb == "opened":
+        raise Refusal(_("该事项已受理。"))
 
 
 def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterState | None:
@@ -382,8 +397,7 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
     transition = _TRANSITIONS.get(entry.verb)
     if transition is None:
         return state
-    if (state is None) != (entry.verb == "opened"):
-        raise Refusal(_("该事项尚未受理。") if state is None else _("该事项已受理。"))
+    _require_entry_in_order(state, entry)
 
     if entry.verb in {second_thoughts.EVALUATION_UNDONE, second_thoughts.EVALUATION_COMPLETED}:
         return transition(state, entry)  # these bring their own rounds and move no clock
@@ -395,7 +409,8 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
     if after.handover and (after.phase not in HANDOVER_PHASES or holder_changed):
         after = replace(after, handover="")
 
-    if entry.verb in UNIT_ANSWER_EVENT_TYPES and entry.actor.startswith("login:") and "resolution" not in entry.payload:
+    is_answer_by_staff = entry.verb in UNIT_ANSWER_EVENT_TYPES and entry.actor.startswith("login:")
+    if is_answer_by_staff and "resolution" not in entry.payload:
         # Whoever records a unit's answer is barred from recording its evaluation.
         after = replace(after, writers=after.writers | {entry.actor})
 
@@ -405,7 +420,7 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
 
     new_rounds = rounds.update_matter_rounds_for_entry(state, after, entry)
     acceptance = handovers.track_undoable_acceptance(state, after, entry)
-    if (new_rounds, acceptance) != (after.rounds, after.acceptance):
+    if new_rounds != after.rounds or acceptance != after.acceptance:
         after = replace(after, rounds=new_rounds, acceptance=acceptance)
     return corrections.track_corrections(state, after, entry)
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from datetime import date, datetime
 
@@ -15,7 +16,7 @@ MONTHS = 12
 
 @dataclass(frozen=True)
 class Month:
-    """A calendar month, optionally restricted to one place."""
+    """A calendar month, optionally restricted to one place; `number` is written like 202610."""
 
     number: int
     place: str = ""
@@ -27,7 +28,8 @@ class Month:
         >>> Month(202610).first
         datetime.date(2026, 10, 1)
         """
-        return date(self.number // 100, self.number % 100, 1)
+        year, month = divmod(self.number, 100)
+        return date(year, month, 1)
 
     @property
     def following(self) -> int:
@@ -42,7 +44,8 @@ class Month:
     @property
     def before(self) -> int:
         """Return the number of the previous month."""
-        return list_months_backwards_from(self.number, 2)[1]
+        _this_month, previous_month = list_months_backwards_from(self.number, 2)
+        return previous_month
 
     @property
     def compared(self) -> tuple[Month, Month]:
@@ -79,8 +82,10 @@ def parse_month(text: str) -> int:
     >>> parse_month("2026-10"), parse_month("2026-13"), parse_month("x")
     (202610, 0, 0)
     """
-    year, dash, month = text.partition("-")
-    if not (dash and text.isascii() and year.isdecimal() and month.isdecimal() and len(year) == 4 and len(month) == 2):
+    match = re.fullmatch(r"([0-9]{4})-([0-9]{2})", text)
+    if match is None:
         return 0
+
+    year, month = match.groups()
     is_in_range = FIRST_YEAR <= int(year) <= LAST_YEAR and 1 <= int(month) <= MONTHS
     return int(year + month) if is_in_range else 0

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -40,10 +40,10 @@ def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
         days_left = state.pause_limit - state.paused_days
         require(days_left > 0, _("此类事项累计最多挂起 %(most)s 天，已达上限。") % {"most": state.pause_limit})
         text = _("此类事项累计最多挂起 %(most)s 天，剩余 %(left)s 天，最晚可挂起至 %(day)s。")
-        raise Refusal(
-            text % {"most": state.pause_limit, "left": days_left, "day": until - timedelta(days=days - days_left)}
-        )
+        latest_day = until - timedelta(days=days - days_left)
+        raise Refusal(text % {"most": state.pause_limit, "left": days_left, "day": latest_day})
 
+    new_due: datetime | None
     if "due" in entry.payload:
         new_due = parse_entry_datetime(entry.payload["due"])
         require(due and new_due >= due, _("挂起不能使办理时限提前。"))
@@ -51,13 +51,16 @@ def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
         new_due = deadlines.extend_legacy_deadline(due or entry.at, at=entry.at, until=until)
 
     shifted = _shift_commitment_dates(state, entry)
+    if "days" in entry.payload:  # the commitments have new dates, and the nearest is the deadline
+        new_due = shifted.nearest
+
     return replace(
         shifted,
         paused_until=until,
         paused_at=entry.at,
         paused_days=state.paused_days + days,
         unpaused_due=due,
-        due=shifted.nearest if "days" in entry.payload else new_due,
+        due=new_due,
         told=0,
     )
 
@@ -66,13 +69,15 @@ def _shift_commitment_dates(state: MatterState, entry: EntryData) -> MatterState
     """Give the commitments the dates set by a pause or resume entry; older entries leave the dates unchanged."""
     new_dates = {promise_id: parse_entry_date(day) for promise_id, day in entry.payload.get("days", {}).items()}
     is_pausing = entry.verb == "paused"
-    promises = tuple(
-        promise.with_due_date(new_dates[promise.id], unpaused=promise.due if is_pausing else None)
-        if promise.id in new_dates
-        else replace(promise, unpaused=None)
-        for promise in state.promises
-    )
-    return replace(state, promises=promises)
+
+    promises = []
+    for promise in state.promises:
+        if promise.id in new_dates:
+            unpaused = promise.due if is_pausing else None
+            promises.append(promise.with_due_date(new_dates[promise.id], unpaused=unpaused))
+        else:
+            promises.append(replace(promise, unpaused=None))
+    return replace(state, promises=tuple(promises))
 
 
 def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
@@ -94,7 +99,8 @@ def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
             paused_days -= planned_days - used_days
 
     shifted = _shift_commitment_dates(state, entry)
-    due = shifted.nearest if "days" in entry.payload else due
+    if "days" in entry.payload:
+        due = shifted.nearest
     return replace(shifted, paused_until=None, paused_at=None, unpaused_due=None, paused_days=paused_days, due=due)
 
 

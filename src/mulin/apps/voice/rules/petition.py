@@ -48,7 +48,7 @@ class PetitionLimits(NamedTuple):
     extra_days: int
 
 
-STATUTORY = PetitionLimits(15, 60, 30)
+STATUTORY = PetitionLimits(tell_days=15, answer_days=60, extra_days=30)
 PROVISIONS = (
     Provision(_("收到之日起 %(tell_days)s 天内，书面告知是否受理。"), laws.PETITIONS, (22, 23)),
     Provision(
@@ -100,12 +100,9 @@ def _apply_petition_letter_delivered(state: PetitionState, entry: EntryData) -> 
 
     # The period for requesting a review runs only from an answer that actually reached the speaker.
     is_answer_received = state.stage == ANSWERED and entry.payload["way"] != UNREACHABLE
-    return replace(
-        state,
-        unserved=False,
-        due_on=state.answer_by if state.stage in NEXT_STAGES else None,
-        review_by=day + timedelta(days=REVIEW_DAYS) if is_answer_received else None,
-    )
+    review_by = day + timedelta(days=REVIEW_DAYS) if is_answer_received else None
+    due_on = state.answer_by if state.stage in NEXT_STAGES else None
+    return replace(state, unserved=False, due_on=due_on, review_by=review_by)
 
 
 def _apply_petition_deadline_extension(state: PetitionState, days: int) -> PetitionState:
@@ -133,7 +130,9 @@ def apply_petition_entry(state: PetitionState, entry: EntryData) -> PetitionStat
     after = replace(state, stage=entry.verb, since=to_local_date(entry.at), unserved=True)
     if entry.verb == ACCEPTED:
         return replace(after, answer_by=after.since + timedelta(days=state.limits.answer_days))
-    return _apply_petition_deadline_extension(after, entry.payload["days"]) if entry.verb == EXTENDED else after
+    if entry.verb == EXTENDED:
+        return _apply_petition_deadline_extension(after, entry.payload["days"])
+    return after
 
 
 def compute_petition_state_from_entries(lines: Sequence[EntryData]) -> PetitionState:
@@ -144,7 +143,8 @@ def compute_petition_state_from_entries(lines: Sequence[EntryData]) -> PetitionS
 
     limits = PetitionLimits(*receipt["limits"])
     received_on = date.fromisoformat(receipt["on"])
-    state = PetitionState(limits, RECEIVED, received_on, received_on + timedelta(days=limits.tell_days))
+    due_on = received_on + timedelta(days=limits.tell_days)
+    state = PetitionState(limits, stage=RECEIVED, since=received_on, due_on=due_on)
     for entry in lines:
         state = apply_petition_entry(state, entry)
     return state

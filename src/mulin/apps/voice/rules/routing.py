@@ -25,5 +25,11 @@ AnyRoute = TypeVar("AnyRoute", bound=RouteLike)
 
 def choose_assignment_route(ways: Iterable[AnyRoute], path: str, category: str) -> AnyRoute | None:
     """Return the most specific routing rule for a category at a place, or None if the office is responsible."""
+
+    def rank_by_specificity(route: AnyRoute) -> tuple[int, bool]:
+        place_depth = len(route.place_path)
+        has_category = route.category != ""
+        return place_depth, has_category
+
     fitting = [route for route in ways if path.startswith(route.place_path) and route.category in {"", category}]
-    return max(fitting, key=lambda route: (len(route.place_path), route.category != ""), default=None)
+    return max(fitting, key=rank_by_specificity, default=None)

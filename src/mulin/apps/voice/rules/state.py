@@ -98,9 +98,11 @@ class CommitmentState:
 
     def with_due_date(self, day: date, *, unpaused: date | None = None) -> CommitmentState:
         """Return a copy of the commitment with another due date, remembering the original one."""
-        first = self.first or self.due
-        wanted = self.wanted if self.wanted and self.wanted > day else None
-        return replace(self, due=day, first=None if first == day else first, wanted=wanted, unpaused=unpaused)
+        original_day = self.first or self.due
+        first = None if original_day == day else original_day
+        is_still_wanted = self.wanted is not None and self.wanted > day
+        wanted = self.wanted if is_still_wanted else None
+        return replace(self, due=day, first=first, wanted=wanted, unpaused=unpaused)
 
 
 @dataclass(frozen=True)
@@ -237,7 +239,10 @@ class MatterState:
     @property
     def counted(self) -> dict[str, EvaluationAnswers]:
         """Return each speaker's evaluation of this round; if two voices share a speaker, the last one counts."""
-        speakers = {*self.speakers} if self.judged else set()
+        if not self.judged:
+            return {}
+
+        speakers = set(self.speakers)
         by_speaker = ((self.get_speaker_key(voice), evaluation) for voice, evaluation in self.judged.items())
         return {speaker: evaluation for speaker, evaluation in by_speaker if speaker in speakers}
 
@@ -249,7 +254,9 @@ class MatterState:
     @property
     def nearest(self) -> datetime | None:
         """Return the deadline of the open commitment that is due first, or else the matter's deadline."""
-        return end_of_day(min(promise.due for promise in self.open_promises)) if self.open_promises else self.due
+        if not self.open_promises:
+            return self.due
+        return end_of_day(min(promise.due for promise in self.open_promises))
 
     @property
     def asked_day(self) -> date | None:

@@ -18,8 +18,11 @@ from mulin.core.refusals import require
 
 TICKET_DUE_SET = "ticket_due_set"  # an entry of the matter
 TICKET_REPLY_SAVED = "ticket_reply_saved"  # an entry of the voice
-_TELEPHONE = re.compile(r"(?<!\d)(?:1[3-9]\d[ -]?\d{4}[ -]?\d{4}|0\d{2,3}[ -]?\d{7,8}|\d{17}[\dXx])(?!\d)")
+_PHONE_OR_ID_NUMBER = re.compile(r"(?<!\d)(?:1[3-9]\d[ -]?\d{4}[ -]?\d{4}|0\d{2,3}[ -]?\d{7,8}|\d{17}[\dXx])(?!\d)")
+# A name that tells nobody apart, such as 热心市民, an empty one, or a single character.
 _GENERIC_NAME = re.compile(r"(?:匿名|保密|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|先生|女士)?|.")
+_MOBILE_DIGITS = 11
+_FEWEST_PHONE_DIGITS = 7
 
 
 def normalise_ticket_number(number: str) -> str:
@@ -33,9 +36,12 @@ def redact_caller_details(text: str, name: str, phone: str) -> str:
     >>> redact_caller_details("甄女士139 0000 1234说车主电话是13800000001", "甄女士", "13900001234")
     '******说车主电话是13800000001'
     """
-    digits = re.sub(r"\D", "", phone)[-11:]
-    text = re.sub("[ -]?".join(digits), "***", text) if len(digits) > 6 else text
-    return text if _GENERIC_NAME.fullmatch(name) else text.replace(name, "***")
+    digits = re.sub(r"\D", "", phone)[-_MOBILE_DIGITS:]  # without a country code
+    if len(digits) >= _FEWEST_PHONE_DIGITS:
+        text = re.sub("[ -]?".join(digits), "***", text)
+    if not _GENERIC_NAME.fullmatch(name):
+        text = text.replace(name, "***")
+    return text
 
 
 def mask_caller_identity(text: str, name: str) -> str:
@@ -44,15 +50,18 @@ def mask_caller_identity(text: str, name: str) -> str:
     >>> mask_caller_identity("甄女士（13900001234）反映楼上搭建", "甄女士")
     '***（***）反映楼上搭建'
     """
-    return _TELEPHONE.sub("***", redact_caller_details(text, name, ""))
+    return _PHONE_OR_ID_NUMBER.sub("***", redact_caller_details(text, name, phone=""))
 
 
 def set_hotline_deadline(state: MatterState, voice: str, due: str) -> MatterState:
     """Return the state with one voice's hotline deadline set; an empty value removes it."""
     if not due and voice not in state.limits:
         return state
-    others = {number: end for number, end in state.limits.items() if number != voice}
-    return replace(state, limits=others | ({voice: parse_entry_datetime(due)} if due else {}))
+
+    limits = {number: end for number, end in state.limits.items() if number != voice}
+    if due:
+        limits[voice] = parse_entry_datetime(due)
+    return replace(state, limits=limits)
 
 
 def apply_hotline_deadline_changed(state: MatterState, entry: EntryData) -> MatterState:
@@ -63,7 +72,9 @@ def apply_hotline_deadline_changed(state: MatterState, entry: EntryData) -> Matt
 
 def restore_matter_own_deadline(state: MatterState | None) -> MatterState | None:
     """Return the state with the matter's own deadline in place of the hotline's."""
-    return replace(state, due=state.unlimited, unlimited=None) if state and state.unlimited else state
+    if state and state.unlimited:
+        return replace(state, due=state.unlimited, unlimited=None)
+    return state
 
 
 def cap_with_hotline_deadline(before: MatterState | None, after: MatterState) -> MatterState:

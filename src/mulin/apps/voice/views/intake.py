@@ -38,22 +38,36 @@ from mulin.core.records.models import Thread
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
+_MAX_DRAFT_SUBJECT_LENGTH = 40
+
+
+def _read_query_text(request: Request, name: str) -> str:
+    """Return a query parameter without NULs, which PostgreSQL rejects."""
+    return request.GET.get(name, "").replace("\x00", "")
+
 
 def _resolve_door_or_community(community: Place, door: str) -> Place:
-    return (find_place_by_address(community.path, door) if door.strip() else None) or community
+    if not door.strip():
+        return community
+    return find_place_by_address(community.path, door) or community
 
 
 def _find_matter_to_join(request: Request) -> Matter | None:
     """Return the live public matter on whose page the resident pressed "me too" (我也是), or None."""
-    number = request.GET.get("about", "").replace("\x00", "")
+    number = _read_query_text(request, "about")
+    if not number:
+        return None
+
     live_matters = Matter.objects.select_related("thread").filter(phase__in=[*LIVE], thread__public=True)
-    return live_matters.filter(thread__number=number).first() if number else None
+    return live_matters.filter(thread__number=number).first()
 
 
 def _find_thread_being_asked_about(request: Request) -> Thread | None:
     """Return the public thread, other than a matter, on whose page the resident pressed "ask" (我要问一问)."""
-    number = request.GET.get("about", "").replace("\x00", "")
-    return Thread.objects.filter(number=number, public=True).exclude(kind="matter").first() if number else None
+    number = _read_query_text(request, "about")
+    if not number:
+        return None
+    return Thread.objects.filter(number=number, public=True).exclude(kind="matter").first()
 
 
 def _find_meeting_for_submission(request: Request) -> Meeting | None:
@@ -61,7 +75,7 @@ def _find_meeting_for_submission(request: Request) -> Meeting | None:
     if request.GET.get("send") not in {ITEM, WORDS}:
         return None
     meetings = gate.filter_visible(Meeting.objects.select_related("thread"), request.viewer, "read")
-    return meetings.filter(thread__number=request.GET.get("about", "").replace("\x00", "")).first()
+    return meetings.filter(thread__number=_read_query_text(request, "about")).first()
 
 
 def _find_referring_map_facility(request: Request) -> Facility | None:
@@ -83,8 +97,14 @@ def _record_resident_voice(
 ) -> Receipt:
     """Record the form's voice; `to_meeting` is a meeting with what is sent to it, an agenda item or a statement."""
     data = form.cleaned_data
-    place = person.place if person else _resolve_door_or_community(data["community"], data["door"])
-    door = "" if person or place != data["community"] else data["door"]  # an unknown door is kept as typed
+    if person:
+        place = person.place
+        door = ""
+        speaker = Speaker(person=person)
+    else:
+        place = _resolve_door_or_community(data["community"], data["door"])
+        door = data["door"] if place == data["community"] else ""  # an unknown door is kept as typed
+        speaker = Speaker(name=data["name"], phone=data["phone"], home=door)
     location = parse_problem_location(data["where"], home=place, at_home=data["at_home"], door=door)
 
     source_key = ""
@@ -103,7 +123,7 @@ def _record_resident_voice(
         channel=Channel.WEB,
         place=place,
         kind=data["kind"],
-        speaker=Speaker(person=person) if person else Speaker(name=data["name"], phone=data["phone"], home=door),
+        speaker=speaker,
         where=location,
         photos=read_uploaded_photos(data),
         recording=data["recording"],
@@ -112,6 +132,30 @@ def _record_resident_voice(
         urgent=data["urgent"],
         key=data["key"],
     )
+
+
+def _build_initial_values(
+    request: Request, matter: Matter | None, meeting: Meeting | None, facility: Facility | None
+) -> dict[str, object]:
+    """Return the form's initial values for the page from which the resident came."""
+    if matter:
+        return {"community": find_community_of_path(matter.place_path), "words": _("我也遇到了同样的问题。")}
+    if meeting:
+        is_agenda_item = request.GET.get("send") == ITEM
+        words = _("我想为“%(title)s”提一个议题：") if is_agenda_item else _("我无法参加“%(title)s”，我的意见是：")
+        return {
+            "community": find_community_of_path(meeting.place_path),
+            "words": words % {"title": meeting.title},
+            "kind": VoiceKind.IDEA,
+        }
+    if thread := _find_thread_being_asked_about(request):
+        words = _("关于 %(number)s（%(title)s）：") % {"number": thread.number, "title": thread.title}
+        return {"community": find_community_of_path(thread.place_path), "words": words}
+    if facility:
+        return {"community": find_community_of_path(facility.place_path), "where": facility.title}
+    if question := _read_query_text(request, "question"):  # the search had no answer to it
+        return {"words": question, "kind": VoiceKind.NEED}
+    return {}
 
 
 @declare_page_access(everybody=True, post=True)
@@ -125,27 +169,12 @@ def submit_resident_voice(request: Request) -> HttpResponse:
     meeting = _find_meeting_for_submission(request)
     submission_kind = request.GET.get("send", "")
 
-    initial: dict[str, object] = {}
-    if matter:
-        initial = {"community": find_community_of_path(matter.place_path), "words": _("我也遇到了同样的问题。")}
-    elif meeting:
-        words = (
-            _("我想为“%(title)s”提一个议题：") if submission_kind == ITEM else _("我无法参加“%(title)s”，我的意见是：")
-        )
-        initial = {"community": find_community_of_path(meeting.place_path), "words": words % {"title": meeting.title}}
-        initial["kind"] = VoiceKind.IDEA
-    elif thread := _find_thread_being_asked_about(request):
-        words = _("关于 %(number)s（%(title)s）：") % {"number": thread.number, "title": thread.title}
-        initial = {"community": find_community_of_path(thread.place_path), "words": words}
-    elif facility:
-        initial = {"community": find_community_of_path(facility.place_path), "where": facility.title}
-    elif question := request.GET.get("question", "").replace("\x00", ""):  # the search had no answer to it
-        initial = {"words": question, "kind": VoiceKind.NEED}
+    initial = _build_initial_values(request, matter, meeting, facility)
     if person is None and not initial.get("community"):
         initial["community"] = find_known_community(request, list(list_communities()))
 
     subject = request.GET.get("about") or request.GET.get("at")
-    draft = f"say-{slugify(subject)[:40]}" if subject else "say"
+    draft = f"say-{slugify(subject)[:_MAX_DRAFT_SUBJECT_LENGTH]}" if subject else "say"
     files = request.FILES or None
     form = ResidentVoiceForm(
         request.POST or None, files, communities=list_communities(), known=person is not None, initial=initial
@@ -156,21 +185,15 @@ def submit_resident_voice(request: Request) -> HttpResponse:
             form.fields[name].widget = HiddenInput()
 
     if request.method == "POST" and form.is_valid() and not reject_over_daily_limit(request, form, now=now):
-        record = partial(
-            _record_resident_voice,
-            form,
-            person,
-            facility,
-            viewer,
-            now,
-            to_meeting=(meeting, submission_kind) if meeting else None,
-        )
+        to_meeting = (meeting, submission_kind) if meeting else None
+        record = partial(_record_resident_voice, form, person, facility, viewer, now, to_meeting=to_meeting)
         with refusal_as_form_error(form, "words", files="photos"):
-            receipt = (
-                linking.record_voice_about_matter(about=matter.thread.number, record=record, by=viewer, now=now)
-                if matter
-                else record()
-            )
+            if matter:
+                matter_number = matter.thread.number
+                receipt = linking.record_voice_about_matter(about=matter_number, record=record, by=viewer, now=now)
+            else:
+                receipt = record()
+
             number = receipt.voice.thread.number
             remember_receipt_in_session(request, number, key=form.cleaned_data["key"])
             messages.success(request, _("已收到，谢谢您。"), extra_tags=f"draft-{draft}")
