@@ -35,16 +35,16 @@ def run(options: Options) -> Iterator[Figure]:
     """Measure pairing on a generated town with enough and with too few helpers, and repairs after departures."""
     helpers, households = QUICK if options.quick else FULL
     rounds = 1 if options.quick else 3
-    problem, walk_metres = _generate_pairing_problem(7, helpers, households)
+    scarce_rounds = 1 if options.quick else 2
+    departures = 8 if options.quick else 20
+
+    problem, walk_metres = _generate_pairing_problem(seed=7, helpers=helpers, households=households)
     yield from _bench_helper_household_matching(problem, walk_metres, rounds, f"{len(problem.rows):,} edges")
-    yield from _bench_pairing_plan_repairs(problem, 8 if options.quick else 20)
+    yield from _bench_pairing_plan_repairs(problem, departures)
+
     scarce_problem = _make_helpers_scarce(problem)
     yield from _bench_helper_household_matching(
-        scarce_problem,
-        walk_metres,
-        1 if options.quick else 2,
-        "12 helpers for 20 households, one each",
-        prefix="scarce.",
+        scarce_problem, walk_metres, scarce_rounds, "12 helpers for 20 households, one each", prefix="scarce."
     )
     yield Figure("peak_mb", get_peak_memory_mb(), "MB")
 
@@ -52,7 +52,7 @@ def run(options: Options) -> Iterator[Figure]:
 def _generate_pairing_problem(seed: int, helpers: int, households: int) -> tuple[pairing.Problem, Ints]:
     """Generate clustered homes, linking each household to its 50 nearest helpers within half an hour's walk."""
     rng = np.random.default_rng(seed)
-    centres = rng.uniform(0, 6_000, (60, 2))
+    centres = rng.uniform(0, 6_000, (60, 2))  # 60 neighbourhoods in a square of 6 km
     helper_homes = centres[rng.integers(0, 60, helpers)] + rng.normal(0, 350, (helpers, 2))
     household_homes = centres[rng.integers(0, 60, households)] + rng.normal(0, 350, (households, 2))
 
@@ -60,7 +60,7 @@ def _generate_pairing_problem(seed: int, helpers: int, households: int) -> tuple
         household_homes, k=NEAREST_HELPERS, distance_upper_bound=1_800
     )
     edge_households = np.repeat(np.arange(households), NEAREST_HELPERS)
-    is_too_far = ~np.isfinite(distance.ravel())
+    is_too_far = ~np.isfinite(distance.ravel())  # the tree gives infinity where it finds too few within the bound
     rows = edge_households[~is_too_far]
     cols = nearest_helpers.ravel()[~is_too_far]
     walk_metres = distance.ravel()[~is_too_far]
@@ -72,13 +72,13 @@ def _generate_pairing_problem(seed: int, helpers: int, households: int) -> tuple
 
     mismatch_cost = 300 * (rng.random(len(rows)) < 0.25) + 120 * (rng.random(len(rows)) < 0.2)  # a skill, a dialect
     problem = pairing.Problem(
-        [f"h{index}" for index in range(helpers)],
-        [f"k{index}" for index in range(households)],
-        rows.astype(np.int64),
-        cols.astype(np.int64),
-        (walk_metres.astype(np.int64) + mismatch_cost).astype(np.int64),
-        rng.integers(1, 4, helpers).astype(np.int64),
-        rng.choice([1, 2, 3, 4], households, p=[0.5, 0.3, 0.15, 0.05]).astype(np.int64),
+        helpers=[f"h{index}" for index in range(helpers)],
+        households=[f"k{index}" for index in range(households)],
+        rows=rows.astype(np.int64),
+        cols=cols.astype(np.int64),
+        cost=(walk_metres.astype(np.int64) + mismatch_cost).astype(np.int64),
+        capacity=rng.integers(1, 4, helpers).astype(np.int64),
+        risk=rng.choice([1, 2, 3, 4], households, p=[0.5, 0.3, 0.15, 0.05]).astype(np.int64),
     )
     return problem, walk_metres.astype(np.int64)
 
@@ -86,7 +86,8 @@ def _generate_pairing_problem(seed: int, helpers: int, households: int) -> tuple
 def _make_helpers_scarce(problem: pairing.Problem) -> pairing.Problem:
     """Return the problem with too few helpers, of capacity one each, so that some households stay unpaired."""
     rng = np.random.default_rng(8)
-    is_available = rng.random(len(problem.helpers)) < 0.6 * len(problem.households) / len(problem.helpers)
+    available_share = 0.6 * len(problem.households) / len(problem.helpers)  # 12 helpers for 20 households
+    is_available = rng.random(len(problem.helpers)) < available_share
     return replace(problem, capacity=is_available.astype(np.int64))
 
 
@@ -97,15 +98,18 @@ class _ScipyBaseline:
         households = len(problem.households)
         # A helper gets one column for each household that they can take; every household gets one more for staying
         # unpaired.
-        first_slot = np.concatenate(([0], np.cumsum(problem.capacity)))
+        first_slot = np.concatenate(([0], np.cumsum(problem.capacity)))  # each helper's first column, then the total
+        # Each edge is repeated once for each of its helper's slots; `slot` counts 0, 1, 2 within these copies.
         copies = problem.capacity[problem.cols]
         slot_edges = np.repeat(np.arange(len(problem.rows)), copies)
-        slot = np.arange(len(slot_edges)) - np.repeat(np.cumsum(copies) - copies, copies)
+        first_copy = np.cumsum(copies) - copies
+        slot = np.arange(len(slot_edges)) - np.repeat(first_copy, copies)
         loads = np.array(problem.load_cost, np.int64)
 
         household_indices = np.arange(households)
         row = np.concatenate((problem.rows[slot_edges], household_indices))
         column = np.concatenate((first_slot[problem.cols[slot_edges]] + slot, first_slot[-1] + household_indices))
+        # SciPy takes a zero for a missing edge, so every weight is raised by 1; `__call__` takes that off again.
         weight = np.concatenate((problem.cost[slot_edges] + loads[slot] + 1, problem.risk * problem.unmet + 1))
         shape = (households, int(first_slot[-1]) + households)
         self.matrix = csr_array((weight.astype(np.float64), (row, column)), shape=shape)
@@ -127,6 +131,7 @@ def _solve_with_ortools(problem: pairing.Problem) -> int:
     household_nodes = np.arange(households)
     helper_indices = np.arange(helpers)
 
+    # One unit flows from each household to the sink, through a helper's slot or directly if it stays unpaired.
     tails = [problem.rows, household_nodes]
     heads = [households + problem.cols, np.full(households, sink)]
     costs: list[NDArray[np.int64]] = [problem.cost, problem.risk * problem.unmet]
@@ -147,11 +152,11 @@ def _solve_with_ortools(problem: pairing.Problem) -> int:
     return int(solver.optimal_cost())
 
 
-def _pair_households_greedily(problem: pairing.Problem, by: Ints) -> Ints:
-    """Pair households in order of risk, each with the available helper for whom `by` is lowest."""
+def _pair_households_greedily(problem: pairing.Problem, edge_costs: Ints) -> Ints:
+    """Pair households in order of risk, each with the available helper for whom `edge_costs` is lowest."""
     free_capacity = problem.capacity.tolist()
     chosen_edges = []
-    order = np.lexsort((by, problem.rows))
+    order = np.lexsort((edge_costs, problem.rows))  # by household, then by cost
     edges = order.tolist()
     cols = problem.cols[order].tolist()
     start = problem.start.tolist()
@@ -165,15 +170,21 @@ def _pair_households_greedily(problem: pairing.Problem, by: Ints) -> Ints:
     return np.array(sorted(chosen_edges), np.int64)
 
 
+def _count_paired_households_by_risk(proof: pairing.Certificate) -> list[int]:
+    """Return how many households of each risk class have a helper, the highest risk first."""
+    covers = [proof.cover[risk] for risk in (4, 3, 2, 1)]
+    return [paired_count for paired_count, _household_count in covers]
+
+
 def _bench_helper_household_matching(
     problem: pairing.Problem, walk_metres: Ints, rounds: int, note: str, prefix: str = "match."
 ) -> Iterator[Figure]:
     scipy_baseline = _ScipyBaseline(problem)
-    latest_result: list[tuple[pairing.Plan, pairing.Certificate]] = []
+    latest_result: list[tuple[pairing.Plan, pairing.Certificate]] = []  # filled by `run_mulin_solver`
     objectives: dict[str, int] = {}
 
     def run_mulin_solver() -> None:
-        plan = pairing.solve(replace(problem))
+        plan = pairing.solve(replace(problem))  # a copy, without the cached properties of an earlier round
         latest_result[:] = [(plan, pairing.verify(problem, plan))]
 
     def run_scipy_solver() -> None:
@@ -197,16 +208,17 @@ def _bench_helper_household_matching(
         our_cpu_s,
         "s",
         rounds,
-        "OR-Tools min-cost flow",
-        ortools_cpu_s,
+        peer="OR-Tools min-cost flow",
+        peer_value=ortools_cpu_s,
         note=f"model and proof included; {note}",
     )
+    scipy_target = 1.5 if is_main_case else None
     yield Figure(
         f"{prefix}ratio_scipy",
         our_cpu_s / scipy_cpu_s,
         "x",
         rounds,
-        target=1.5 if is_main_case else None,
+        target=scipy_target,
         note="bare SciPy call on a finished matrix",
     )
 
@@ -224,19 +236,21 @@ def _bench_helper_household_matching(
     )
 
     greedy_prefix = "greedy." if is_main_case else "scarce.greedy_"
-    for name, edge_order in (("", walk_metres), ("by_cost_", problem.cost)):
+    by_hand_target = 1.3 if is_main_case else None
+    for name, edge_order, target, greedy_note in (
+        ("", walk_metres, by_hand_target, "nearest first, as done by hand"),
+        ("by_cost_", problem.cost, None, "least cost first, which nobody does by hand"),
+    ):
         greedy_proof = pairing.verify(problem, replace(plan, edges=_pair_households_greedily(problem, edge_order)))
-        our_cover = [proof.cover[risk][0] for risk in (4, 3, 2, 1)]
-        greedy_cover = [greedy_proof.cover[risk][0] for risk in (4, 3, 2, 1)]
-        target = 1.3 if is_main_case and not name else None
-        note = "nearest first, as done by hand" if not name else "least cost first, which nobody does by hand"
+        our_cover = _count_paired_households_by_risk(proof)
+        greedy_cover = _count_paired_households_by_risk(greedy_proof)
         yield Figure(
             f"{greedy_prefix}{name}cost_ratio",
             greedy_proof.cost / max(1, proof.cost),
             "x",
             target=target,
             at_most=False,
-            note=note,
+            note=greedy_note,
         )
 
         note = f"by risk: ours {our_cover}, greedy {greedy_cover}"
@@ -264,7 +278,8 @@ def _bench_pairing_plan_repairs(problem: pairing.Problem, departures: int) -> It
         repaired = pairing.repair(problem, plan, leave=[leaver], price=300)
         repair_end = time.process_time()
         fresh_plan = pairing.solve(problem.without([leaver]))
-        time_ratios.append((repair_end - repair_start) / (time.process_time() - repair_end))
+        solve_end = time.process_time()
+        time_ratios.append((repair_end - repair_start) / (solve_end - repair_end))
 
         leaver_edges = {edge for edge in original_edges if problem.cols[edge] == helper}
         other_households = {
@@ -277,7 +292,8 @@ def _bench_pairing_plan_repairs(problem: pairing.Problem, departures: int) -> It
         gaps.append((repaired_proof.objective - fresh_proof.objective) / max(1, fresh_proof.cost))
 
         free_repair_proof = pairing.verify(problem, pairing.repair(problem, plan, leave=[leaver], price=0))
-        exact_count += free_repair_proof.optimal and free_repair_proof.objective == fresh_proof.objective
+        if free_repair_proof.optimal and free_repair_proof.objective == fresh_proof.objective:
+            exact_count += 1
 
     yield Figure(
         "repair.ratio_full", statistics.median(time_ratios), "x", departures, target=0.15, note="CPU, price 300"

@@ -43,19 +43,23 @@ def _build_trials(options: Options) -> dict[str, RepeatSet]:
     trials = {}
     for prefix, repeat_set in sets.items():
         unrelated = _take_evenly(repeat_set.unrelated, UNRELATED_MESSAGES)
-        trials[f"{prefix}few"] = RepeatSet(repeat_set.complaints, [], unrelated)
+        trials[f"{prefix}few"] = RepeatSet(repeat_set.complaints, other_matters=[], unrelated=unrelated)
         other_matters = _take_evenly(repeat_set.other_matters, other_count)
         trials[f"{prefix}many"] = RepeatSet(
             repeat_set.complaints, other_matters, repeat_data.drop_repeats_of(other_matters, unrelated)
         )
 
-    about_other_things = [text for complaint in everyday.complaints[::2] for text in complaint.repeats]
-    trials["short"] = RepeatSet(everyday.complaints[1::2], [], [*everyday.unrelated, *about_other_things])
+    # Every second complaint is open; the repeats of the others serve as unrelated messages.
+    unopened_complaints = everyday.complaints[::2]
+    open_complaints = everyday.complaints[1::2]
+    about_other_things = [text for complaint in unopened_complaints for text in complaint.repeats]
+    trials["short"] = RepeatSet(open_complaints, other_matters=[], unrelated=[*everyday.unrelated, *about_other_things])
     return trials
 
 
 def _take_evenly(rows: Sequence[Row], count: int) -> Sequence[Row]:
-    return rows[:: max(len(rows) // count, 1)][:count]
+    step = max(len(rows) // count, 1)
+    return rows[::step][:count]
 
 
 def run(options: Options) -> Iterator[Figure]:
@@ -63,7 +67,8 @@ def run(options: Options) -> Iterator[Figure]:
     trials = _build_trials(options)
     with ExitStack() as stack:
         url = stack.enter_context(provide_database_url(options, os.environ.get("DATABASE_URL", "")))
-        town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
+        folder = stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))
+        town.set_up_django_in_folder(Path(folder), url)
         stack.callback(town.close_database_connections)
         # These modules import models, so they can only be loaded once Django is set up.
         from mulin.bench.voice.repeat_offers import bench_repeat_offers

@@ -26,7 +26,8 @@ def run(options: Options) -> Iterator[Figure]:
     """Compare counted totals with official ones, and time a count of 5,000 ballots."""
     if official_polls := [poll for poll in load_budget_polls(options) if poll.votes]:
         differing_names = [poll.name for poll in official_polls if _count_poll_votes(poll) != poll.votes]
-        note = "; ".join([f"{sum(len(poll.ballots) for poll in official_polls):,} ballots", *differing_names])
+        ballot_count = sum(len(poll.ballots) for poll in official_polls)
+        note = "; ".join([f"{ballot_count:,} ballots", *differing_names])
         yield Figure(
             "polls.equal",
             len(official_polls) - len(differing_names),
@@ -46,11 +47,13 @@ def run(options: Options) -> Iterator[Figure]:
 
 def _count_poll_votes(poll: Poll) -> dict[str, int]:
     ballot = tally.Ballot((tally.Post("project", len(poll.costs), tuple(poll.costs)),))
-    papers = (
-        "".join(tally.FOR if project_id in ticks else tally.BLANK for project_id in poll.costs)
-        for ticks in poll.ballots
-    )
-    return {line.name: line.yes for line in tally.count(ballot, tally.Rules(), map(tally.Reading, papers)).lines}
+    readings = []
+    for ticks in poll.ballots:
+        marks = [tally.FOR if project_id in ticks else tally.BLANK for project_id in poll.costs]
+        readings.append(tally.Reading("".join(marks)))
+
+    sums = tally.count(ballot, tally.Rules(), readings)
+    return {line.name: line.yes for line in sums.lines}
 
 
 def _generate_two_typists_ballot_readings() -> tuple[dict[int, tally.Reading], ...]:
@@ -73,4 +76,5 @@ def _generate_two_typists_ballot_readings() -> tuple[dict[int, tally.Reading], .
 
 def _count_ballots_and_allocate_seats(*readings: dict[int, tally.Reading]) -> tally.Result:
     sums = tally.count(BALLOT, RULES, tally.reconcile(BALLOT, *readings).agreed.values())
-    return tally.decide(BALLOT, RULES, sums, tally.Turnout(*[SHEETS] * 4), women="DH", relatives=[("E", "F")])
+    turnout = tally.Turnout(due=SHEETS, present=SHEETS, issued=SHEETS, returned=SHEETS)
+    return tally.decide(BALLOT, RULES, sums, turnout, women="DH", relatives=[("E", "F")])

@@ -39,12 +39,13 @@ def load_training_data(options: Options) -> tuple[list[Example], dict[str, list[
             if (folder / name).exists():
                 examples += read_labelled_csv(folder / name)
         if (folder / "taxonomy_3_levels.xlsx").exists():
-            for label, second_level, third_level in list(_read_xlsx_rows(folder / "taxonomy_3_levels.xlsx"))[1:]:
+            for label, second_level, third_level in _read_xlsx_rows_below_heading(folder / "taxonomy_3_levels.xlsx"):
                 words.setdefault(str(label), []).append(f"{second_level}{third_level}")
 
     if "train" in options.files:
         examples += read_labelled_csv(options.files["train"])
-    if not examples and not {"train", "test"} & options.files.keys():
+    has_own_files = "train" in options.files or "test" in options.files
+    if not examples and not has_own_files:
         examples = _generate_labelled_examples(3000)
 
     distinct_examples = _drop_duplicate_texts(examples)
@@ -62,11 +63,9 @@ def _drop_duplicate_texts(examples: Sequence[Example]) -> list[Example]:
     for example in examples:
         title = normalize_without_spaces(example.title)
         detail = normalize_without_spaces(example.detail)
-        stripped = replace(
-            example,
-            title="" if title in seen_texts else example.title,
-            detail="" if detail in seen_texts else example.detail,
-        )
+        new_title = "" if title in seen_texts else example.title
+        new_detail = "" if detail in seen_texts else example.detail
+        stripped = replace(example, title=new_title, detail=new_detail)
         seen_texts |= {title, detail}
         if stripped.title or stripped.detail:
             distinct_examples.append(stripped)
@@ -78,7 +77,8 @@ def read_labelled_csv(path: Path) -> list[Example]:
     with path.open(encoding="utf-8-sig", newline="") as file:
         rows = list(csv.DictReader(file))
 
-    if not rows or "label" not in rows[0] or not {"title", "detail", "text"} & rows[0].keys():
+    headings = set(rows[0]) if rows else set()
+    if "label" not in headings or headings.isdisjoint({"title", "detail", "text"}):
         raise Missing(f"{path} 要有表头 label 和 title、detail、text 之一")
 
     texts_are_titles = statistics.median(len(row.get("text") or "") for row in rows) <= 40
@@ -86,10 +86,11 @@ def read_labelled_csv(path: Path) -> list[Example]:
     for row in rows:
         title = row.get("title") or ""
         detail = row.get("detail") or ""
+        text = row.get("text") or ""
         if texts_are_titles:
-            title = title or row.get("text") or ""
+            title = title or text
         else:
-            detail = detail or row.get("text") or ""
+            detail = detail or text
         examples.append(Example(row["label"], title, detail))
 
     return examples
@@ -101,10 +102,14 @@ def _read_xlsx_rows(path: Path) -> Iterator[tuple[Any, ...]]:
     yield from openpyxl.load_workbook(path, read_only=True).active.iter_rows(values_only=True)
 
 
+def _read_xlsx_rows_below_heading(path: Path) -> list[tuple[Any, ...]]:
+    return list(_read_xlsx_rows(path))[1:]
+
+
 def read_topic_test_messages_xlsx(path: Path) -> list[Message]:
     """Read messages from an XLSX file with the columns number, user, title, time and details."""
     messages = []
-    for _, user, title, time_cell, detail, *_ in list(_read_xlsx_rows(path))[1:]:
+    for _number, user, title, time_cell, detail, *_others in _read_xlsx_rows_below_heading(path):
         time_format = "%Y/%m/%d %H:%M:%S"
         moment = time_cell if isinstance(time_cell, datetime) else datetime.strptime(str(time_cell), time_format)  # noqa: DTZ007
         messages.append(Message(" ".join(str(detail).split()), str(user), moment, str(title).strip()))
@@ -114,10 +119,12 @@ def read_topic_test_messages_xlsx(path: Path) -> list[Message]:
 def generate_shuffled_messages(originals: Sequence[Message], count: int) -> list[Message]:
     """Generate `count` messages, each from an invented place name and five random sentences of the given ones."""
     rng = random.Random(3)
-    sentences = [
-        part for message in originals for part in re.split("[。!！?？;；]", message.text) if 8 < len(part) < 120
-    ]
+    sentences = []
+    for message in originals:
+        sentences += [part for part in re.split("[。!！?？;；]", message.text) if 8 < len(part) < 120]
+
     kinds = ("小区", "新村", "花园", "苑", "路")
+    # Two random Chinese characters and a kind
     places = [
         f"{chr(rng.randrange(0x4E00, 0x5A00))}{chr(rng.randrange(0x4E00, 0x5A00))}{rng.choice(kinds)}"
         for _ in range(4000)

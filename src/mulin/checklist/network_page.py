@@ -41,13 +41,21 @@ def share_with_other_computers(request: Request) -> HttpResponse:
         sharing.set_sharing(shared="understood" in request.POST)
         return reverse("checklist:network")
 
+    if is_shared:
+        form_class = forms.Form
+        button = _("停止共享")
+        addresses = [f"http://{host}:{request.get_port()}/" for host in sharing.list_network_hosts()]
+    else:
+        form_class = SharingForm
+        button = _("开始共享")
+        addresses = []
+
     action = Action(
         title,
         switch_sharing,
-        forms.Form if is_shared else SharingForm,
+        form_class,
         intro="checklist/network.html",
-        button=_("停止共享") if is_shared else _("开始共享"),
+        button=button,
         success=_("已保存。睦邻正在重启，请等待约半分钟。"),
     )
-    addresses = [f"http://{host}:{request.get_port()}/" for host in sharing.list_network_hosts()] if is_shared else []
     return serve_action(request, build_checklist_page_context(is_shared=is_shared, addresses=addresses), action)

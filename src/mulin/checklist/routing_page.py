@@ -40,18 +40,20 @@ class RoutingForm(PreviewedForm):
         self._places: dict[str, tuple[Place, dict[str, Group]]] = {}
         for home in table.homes:
             for place in table.list_served_places(home):
-                if firms := {str(firm.uuid): firm for firm in table.list_firms(place)}:
-                    name = f"firm_{place.uuid.hex}"
-                    firm = table.find_firm(place)
-                    self._places[name] = place, firms
-                    self.fields[name] = forms.ChoiceField(
-                        label=_format_place_label(place, home, table),
-                        choices=[
-                            (COMMITTEE, _("无物业")),
-                            *((firm_uuid, option.title) for firm_uuid, option in firms.items()),
-                        ],
-                        initial=str(firm.uuid) if firm else COMMITTEE,
-                    )
+                firms = {str(firm.uuid): firm for firm in table.list_firms(place)}
+                if not firms:
+                    continue
+
+                name = f"firm_{place.uuid.hex}"
+                self._places[name] = place, firms
+                current_firm = table.find_firm(place)
+                initial = str(current_firm.uuid) if current_firm else COMMITTEE
+                firm_choices = [(firm_uuid, firm.title) for firm_uuid, firm in firms.items()]
+                self.fields[name] = forms.ChoiceField(
+                    label=_format_place_label(place, home, table),
+                    choices=[(COMMITTEE, _("无物业")), *firm_choices],
+                    initial=initial,
+                )
 
         handlers = [(FIRM, _("小区物业")), (COMMITTEE, _("居（村）委会"))]
         handlers += [(unit_uuid, unit.title) for unit_uuid, unit in table.street_units.items()]
@@ -142,15 +144,13 @@ def _build_report_routing_preview(
             names_by_unit: dict[Group, list[str]] = defaultdict(list)
             for route_place, category, unit in routes:
                 if route_place == place:
-                    names_by_unit[unit].append(categories.get_category_name(category) if category else _("其他事项"))
+                    category_name = categories.get_category_name(category) if category else _("其他事项")
+                    names_by_unit[unit].append(category_name)
 
             label = home.title if place == home else f"{home.title} · {place.title}"
             rows += [[label, unit.title, _("、").join(names)] for unit, names in names_by_unit.items()]
-            if (
-                place.kind == Kind.COMPOUND
-                and not firms.get(place)
-                and not choose_assignment_route(table.own, place.path, "")
-            ):
+            lacks_firm = place.kind == Kind.COMPOUND and not firms.get(place)
+            if lacks_firm and not choose_assignment_route(table.own, place.path, category=""):
                 estates_without_firm.append(place)
 
     notes = []

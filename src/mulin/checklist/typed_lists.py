@@ -78,14 +78,14 @@ def add_communities(request: Request) -> HttpResponse:
     """Add communities and villages."""
     parser = SetupLineParser(get_managed_street_or_404(request.viewer))
     page = TypedListPage(
-        IMPORT_TYPES["places"],
-        _("社区和村"),
-        _("每行一个，可直接粘贴。名称后可加值班电话。"),
-        ("桂花社区 0571-88001234", "柳园社区 LYS", "荷塘村"),
-        _("代号用作编号前缀，保存后不可修改。如需自定义，请写在名称后。"),
-        ("name", "kind", "code", "phone"),
-        parser.parse_community_line,
-        Link(_("楼栋房屋"), reverse("places:list")),
+        kind=IMPORT_TYPES["places"],
+        title=_("社区和村"),
+        hint=_("每行一个，可直接粘贴。名称后可加值班电话。"),
+        example=("桂花社区 0571-88001234", "柳园社区 LYS", "荷塘村"),
+        note=_("代号用作编号前缀，保存后不可修改。如需自定义，请写在名称后。"),
+        columns=("name", "kind", "code", "phone"),
+        read=parser.parse_community_line,
+        registered=Link(_("楼栋房屋"), reverse("places:list")),
     )
     return _serve_typed_list_setup_page(request, page, parser)
 
@@ -104,14 +104,14 @@ def add_staff(request: Request) -> HttpResponse:
         example = ("王芳 书记", "李明 社工 liming")
 
     page = TypedListPage(
-        IMPORT_TYPES["logins"],
-        _("工作人员"),
-        hint,
-        example,
-        _("保存后请打印初始密码，当面交给本人。已登记单位的人员也可在此添加，格式为：姓名、单位。"),
-        ("name", "role", "community", "group", "username"),
-        parser.parse_staff_line,
-        Link(_("账号与权限"), reverse("access:logins")),
+        kind=IMPORT_TYPES["logins"],
+        title=_("工作人员"),
+        hint=hint,
+        example=example,
+        note=_("保存后请打印初始密码，当面交给本人。已登记单位的人员也可在此添加，格式为：姓名、单位。"),
+        columns=("name", "role", "community", "group", "username"),
+        read=parser.parse_staff_line,
+        registered=Link(_("账号与权限"), reverse("access:logins")),
         onward="access:slips",
     )
     return _serve_typed_list_setup_page(request, page, parser)
@@ -125,14 +125,14 @@ def add_units(request: Request) -> HttpResponse:
         return redirect_to_communities_step(request)
 
     page = TypedListPage(
-        IMPORT_TYPES["units"],
-        _("承办单位"),
-        _("每行一家：名称、电话。仅服务一个社区或小区的，请注明其名称。居（村）委会自动登记，无需填写。"),
-        ("安和物业 0571-88005678 桂花园", "城市管理科 0571-88002000", "自来水公司"),
-        _("名称和电话将对外公开。物业与小区的对应关系可在下一步调整。"),
-        ("name", "kind", "community", "phone"),
-        parser.parse_unit_line,
-        Link(_("单位与组织"), reverse("groups")),
+        kind=IMPORT_TYPES["units"],
+        title=_("承办单位"),
+        hint=_("每行一家：名称、电话。仅服务一个社区或小区的，请注明其名称。居（村）委会自动登记，无需填写。"),
+        example=("安和物业 0571-88005678 桂花园", "城市管理科 0571-88002000", "自来水公司"),
+        note=_("名称和电话将对外公开。物业与小区的对应关系可在下一步调整。"),
+        columns=("name", "kind", "community", "phone"),
+        read=parser.parse_unit_line,
+        registered=Link(_("单位与组织"), reverse("groups")),
         complete=parser.list_missing_units,
     )
     return _serve_typed_list_setup_page(request, page, parser)
@@ -151,14 +151,13 @@ def _serve_typed_list_setup_page(request: Request, page: TypedListPage, parser: 
         plan = page.kind.make(by=request.viewer, now=timezone.now()).check(sheet, mapping)
         errors += [(problem.line, problem.what) for problem in plan.problems]
         if errors:
-            *earlier_errors, last_error = (
-                _describe_line_error(lines, number, reason) for number, reason in sorted(errors)
-            )
+            sentences = [_describe_line_error(lines, number, reason) for number, reason in sorted(errors)]
+            *earlier_errors, last_error = sentences  # the refusal puts the last one on the form
             for sentence in earlier_errors:
                 form.add_error(None, sentence)
             raise Refusal(last_error)
 
-        if not plan.new + plan.changed:
+        if not plan.new and not plan.changed:
             raise Refusal(_("所填内容均已登记，没有新增。"))
 
         preview = _build_typed_rows_preview(page, parser, rows, plan)
@@ -193,7 +192,8 @@ def _parse_typed_lines(page: TypedListPage, lines: list[str]) -> tuple[list[tupl
             raise Refusal(_("每次最多 %(most)s 行，请分批保存。") % {"most": MAX_LINES})
 
     if page.complete:
-        rows += [(0, cells) for cells in page.complete([cells for _number, cells in rows])]
+        typed_cells = [cells for _number, cells in rows]
+        rows += [(0, cells) for cells in page.complete(typed_cells)]
 
     return rows, errors
 
@@ -205,7 +205,11 @@ def _describe_line_error(lines: list[str], number: int, reason: str) -> str:
 
 
 def _build_table_from_typed_rows(page: TypedListPage, rows: list[tuple[int, Cells]]) -> tuple[Sheet, dict[str, int]]:
-    lines = (SheetRow(number, tuple(SheetCell(cells.get(code, "")) for code in page.columns)) for number, cells in rows)
+    lines = []
+    for number, cells in rows:
+        row_cells = tuple(SheetCell(cells.get(code, "")) for code in page.columns)
+        lines.append(SheetRow(number, row_cells))
+
     mapping = {code: index for index, code in enumerate(page.columns)}
     return Sheet(page.columns, tuple(lines), answers={}), mapping
 

@@ -32,11 +32,12 @@ def show_setup_checklist(request: Request) -> HttpResponse:
     """Show every setup step with its progress."""
     street = get_managed_street_or_404(request.viewer)
     steps = list_setup_steps(street, request.viewer, timezone.now())
+    next_step = next((step for step in steps if not step.done), None)
     context = {
         "street": street,
         "steps": steps,
         "done": sum(step.done for step in steps),
-        "next_step": next((step for step in steps if not step.done), None),
+        "next_step": next_step,
         "lands_here": is_setup_in_progress(),
     }
     return render(request, "checklist/steps.html", context)
@@ -48,7 +49,10 @@ def grant_own_office_role(request: Request) -> HttpResponse:
     by = request.viewer
     next_page = request.GET.get("then", "")
     street = get_managed_street_or_404(by)
-    next_url = reverse(next_page if next_page in OFFICE_ROLE_PAGES else "checklist:steps")
+    if next_page not in OFFICE_ROLE_PAGES:
+        next_page = "checklist:steps"
+
+    next_url = reverse(next_page)
     if by.can("office.see", street.path):
         return redirect(next_url)
 

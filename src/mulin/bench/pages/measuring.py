@@ -28,9 +28,10 @@ def get_database_cpu_seconds() -> float:
         return 0.0
     with connection.cursor() as cursor:
         cursor.execute("SELECT pg_backend_pid()")
-        pid = cursor.fetchone()[0]
+        (pid,) = cursor.fetchone()
     with suppress(OSError, ValueError):
-        return int(Path(f"/proc/{pid}/schedstat").read_text(encoding="ascii").split()[0]) / 1e9
+        cpu_nanoseconds, *_others = Path(f"/proc/{pid}/schedstat").read_text(encoding="ascii").split()
+        return int(cpu_nanoseconds) / 1e9
     return 0.0
 
 
@@ -127,8 +128,8 @@ def bench_page(route: BenchmarkedPage, *, yardstick: BenchmarkedPage, rounds: in
         round(cost.total_cpu_ms, 2),
         "ms",
         rounds,
-        "bare Django view",
-        round(bare_cost.total_cpu_ms, 2),
+        peer="bare Django view",
+        peer_value=round(bare_cost.total_cpu_ms, 2),
         note=note,
     )
     yield Figure(
@@ -139,7 +140,7 @@ def bench_page(route: BenchmarkedPage, *, yardstick: BenchmarkedPage, rounds: in
         ratio = round(uncached_ms / yardstick_ms, 2)
         yield Figure(f"{route.name}.ratio_to_list", ratio, "×", rounds, target=route.most_ratio, note=note)
 
-    yield Figure(f"{route.name}.queries", query_count, "", 1, "bare Django view", bare_query_count)
+    yield Figure(f"{route.name}.queries", query_count, peer="bare Django view", peer_value=bare_query_count)
     yield Figure(f"{route.name}.ratio_to_bare", round(cost.total_cpu_ms / bare_cost.total_cpu_ms, 2), "×", rounds)
 
 

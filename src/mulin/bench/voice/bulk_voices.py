@@ -90,7 +90,8 @@ class VoiceGenerator:
         with write_to_register(by=SYSTEM, now=self.now) as writer:
             for index, text in enumerate(texts):
                 recorded_at = self.now - timedelta(seconds=len(texts) - index)
-                writer.pending += self._build_voice_rows(text, recorded_at, rows, opens=index % VOICES_PER_MATTER == 0)
+                opens_matter = index % VOICES_PER_MATTER == 0
+                writer.pending += self._build_voice_rows(text, recorded_at, rows, opens=opens_matter)
 
             for model, model_rows in rows.items():
                 model._default_manager.bulk_create(model_rows, batch_size=1000)
@@ -108,6 +109,7 @@ class VoiceGenerator:
         sealed = Sealed(text=text)
         key = secrets.token_bytes(32)
         state = Voice.State.LINKED if opens else Voice.State.WAITING
+        due_at = None if opens else at + FIRST_RESPONSE_TIME
 
         thread = Thread(
             number=number,
@@ -128,7 +130,7 @@ class VoiceGenerator:
             recorded_by=SYSTEM.ref,
             heard_at=at,
             recorded_at=at,
-            due_at=None if opens else at + FIRST_RESPONSE_TIME,
+            due_at=due_at,
             state=state,
         )
 
@@ -141,7 +143,7 @@ class VoiceGenerator:
             "unit": "",
             "words_public": False,
         }
-        entries = [EntryData("heard", SYSTEM.ref, "", at, heard_payload)]
+        entries = [EntryData("heard", SYSTEM.ref, on_behalf_of="", at=at, payload=heard_payload)]
 
         rows[Thread].append(thread)
         rows[Sealed].append(sealed)
@@ -158,8 +160,9 @@ class VoiceGenerator:
     def _build_matter_opened_entry(self, voice: Voice, text: str, source: VoiceSource) -> EntryData:
         opened_at = voice.recorded_at
         version = self.version
+        first_clause, _comma, _rest = text.partition("，")
         payload = {
-            "title": text.partition("，")[0][:60],
+            "title": first_clause[:60],
             "description": text[:400],
             "category": self.chance.choice([category.code for category in DEFAULT_CATEGORIES]),
             "class": version.code,
@@ -171,7 +174,7 @@ class VoiceGenerator:
             "level": 0,
             "voices": [voice.thread.number],
         }
-        return EntryData("opened", SYSTEM.ref, "", opened_at, payload)
+        return EntryData("opened", SYSTEM.ref, on_behalf_of="", at=opened_at, payload=payload)
 
     @staticmethod
     def _build_matter(voice: Voice, entries: list[EntryData], source: VoiceSource) -> Matter:

@@ -31,7 +31,7 @@ COUNTER = Viewer(ref="login:bench", name="窗口", grants=(Grant("voice.record")
 
 def bench_voice_intake(size_label: str, count: int) -> Figure:
     """Time recording voices with receipts one after another, each committed before the next."""
-    texts = generate_report_texts(2)
+    texts = generate_report_texts(seed=2)
     doors = list(Place.objects.filter(kind="door").order_by("pk")[:count])
     times_ms = []
     cpu_start = time.process_time()

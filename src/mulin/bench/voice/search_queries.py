@@ -37,17 +37,17 @@ def generate_search_queries(texts: Sequence[str], each: int, seed: int = 1) -> l
     rng = random.Random(f"questions {seed}")
     queries = [SearchQuery("one", character) for character in FREQUENT]
 
-    def pick_random_substring(least: int, most: int) -> str:
+    def pick_random_substring(min_length: int, max_length: int) -> str:
         while True:
             text = normal(rng.choice(texts))
-            length = rng.randint(least, most)
+            length = rng.randint(min_length, max_length)
             start = rng.randrange(max(1, len(text) - length))
             part = text[start : start + length]
             if part and " " not in part:
                 return part
 
-    for sort, (least, most) in LENGTHS.items():
-        queries += [SearchQuery(sort, pick_random_substring(least, most)) for _ in range(each)]
+    for sort, (min_length, max_length) in LENGTHS.items():
+        queries += [SearchQuery(sort, pick_random_substring(min_length, max_length)) for _ in range(each)]
     queries += [
         SearchQuery("several", f"{pick_random_substring(1, 3)} {pick_random_substring(1, 3)}") for _ in range(each)
     ]
@@ -110,13 +110,7 @@ def bench_search_accuracy(queries: Sequence[SearchQuery], texts: dict[int, str],
         correct_count += len(found_ids & expected_ids)
 
     note = f"{len(queries)} questions, {expected_count} answers by substring"
-    yield Figure(
-        f"search.recall@{size_label}",
-        correct_count / expected_count if expected_count else None,
-        target=1,
-        at_most=False,
-        note=note,
-    )
-    yield Figure(
-        f"search.precision@{size_label}", correct_count / found_count if found_count else None, target=1, at_most=False
-    )
+    recall = correct_count / expected_count if expected_count else None
+    precision = correct_count / found_count if found_count else None
+    yield Figure(f"search.recall@{size_label}", recall, target=1, at_most=False, note=note)
+    yield Figure(f"search.precision@{size_label}", precision, target=1, at_most=False)

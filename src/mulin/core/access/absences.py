@@ -47,10 +47,9 @@ def load_absences(today: date) -> Absences:
         *absences.values_list("login__uuid", "stand_in__uuid", "stand_in__is_active"),
     ]
 
-    stand_ins = {
-        f"login:{absent_uuid}": f"login:{stand_in_uuid}" if stand_in_is_active else ""
-        for absent_uuid, stand_in_uuid, stand_in_is_active in stand_in_rows
-    }
+    stand_ins = {}
+    for absent_uuid, stand_in_uuid, stand_in_is_active in stand_in_rows:
+        stand_ins[f"login:{absent_uuid}"] = f"login:{stand_in_uuid}" if stand_in_is_active else ""
     return Absences(stand_ins)
 
 

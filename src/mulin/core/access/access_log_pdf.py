@@ -31,28 +31,30 @@ def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = Tru
     own_log = Look.objects.filter(subject=person.uuid, at__gte=now - PRINTED_PERIOD)
     # Looks at marks and the purposes of handovers can tell that the resident has a mark.
     printable_log = own_log if complete else own_log.exclude(field__in=FIELDS)
-    recent_looks = list(printable_log.order_by("-pk")[: MOST * 4])
+    recent_looks = list(printable_log.order_by("-pk")[: MOST * 4])  # more than are printed, as repeats are merged
     actor_names = get_actor_names_for_data_subject(look.viewer for look in recent_looks)
     field_labels = get_access_log_field_labels()
 
     blocks: list[typeset.Heading | typeset.Paragraph] = []
-    handovers = list(list_data_handovers(person).filter(made_at__gte=now - PRINTED_PERIOD)[:MOST]) if complete else []
+    handovers = []
+    if complete:
+        handovers = list(list_data_handovers(person).filter(made_at__gte=now - PRINTED_PERIOD)[:MOST])
     if handovers:
         handover_lines = (f"{to_local_date(handover.made_at)} {describe_handover(handover)}" for handover in handovers)
         blocks += [typeset.Heading(_("向其他单位提供的记录")), *map(typeset.Paragraph, handover_lines)]
 
     for day, days_looks in groupby(recent_looks, key=lambda look: to_local_date(look.at)):
-        lines = dict.fromkeys(
-            _("%(who)s查看了%(field)s，用途：%(purpose)s")
-            % {
+        lines = []
+        for look in days_looks:
+            placeholders = {
                 "who": actor_names.get(look.viewer, _("已删除的账号")),
                 "field": field_labels.get(look.field, look.field),
                 "purpose": _(look.purpose),
             }
-            for look in days_looks
-        )
+            lines.append(_("%(who)s查看了%(field)s，用途：%(purpose)s") % placeholders)
+
         heading = format_english_date(day) if is_english_active() else format_chinese_date(day)
-        blocks += [typeset.Heading(heading), *map(typeset.Paragraph, lines)]
+        blocks += [typeset.Heading(heading), *map(typeset.Paragraph, dict.fromkeys(lines))]
 
     if not complete:
         notice = _("本记录不含身份证号、登记情况的查阅记录和对外提供记录。如有需要，请联系社工另行打印。")
@@ -63,10 +65,11 @@ def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = Tru
 
     community = find_community_of_path(person.place_path)
     subdistrict = find_subdistrict()
+    community_title = community.title if community else _("社区")
     document = typeset.LargePrint(
         title=_("%(name)s的资料查阅记录") % {"name": person.name},
         blocks=blocks[:MOST],
-        community=community.title if community else _("社区"),
+        community=community_title,
         phone=choose_duty_phone(community, subdistrict),
         printed=to_local_date(now),
         english=is_english_active(),

@@ -37,9 +37,8 @@ def create_first_admin_link(*, now: datetime) -> str:
 
 def is_first_admin_link_valid(macs: Sequence[str], *, now: datetime) -> bool:
     """Return whether the first administrator's link, given by its MACs, can still be used."""
-    return (
-        Once.objects.filter(key=KEY, result__in=macs, at__gt=now - LINK_LIFETIME).exists() and not _has_administrator()
-    )
+    unexpired_links = Once.objects.filter(key=KEY, result__in=macs, at__gt=now - LINK_LIFETIME)
+    return unexpired_links.exists() and not _has_administrator()
 
 
 def create_first_admin_login(macs: Sequence[str], *, name: str, username: str, password: str, now: datetime) -> Login:
@@ -49,13 +48,14 @@ def create_first_admin_login(macs: Sequence[str], *, name: str, username: str, p
     """
     with transaction.atomic():
         place = find_subdistrict()
+        message = _("链接已使用、已过期或不完整。")
+        if place is None or not is_first_admin_link_valid(macs, now=now):
+            raise BadLogin(message)
+
         # Deleting the row uses the link up; of two concurrent requests, only one finds a row to delete.
-        if (
-            place is None
-            or not is_first_admin_link_valid(macs, now=now)
-            or not Once.objects.filter(key=KEY).delete()[0]
-        ):
-            raise BadLogin(_("链接已使用、已过期或不完整。"))
+        deleted_count, _counts_by_model = Once.objects.filter(key=KEY).delete()
+        if not deleted_count:
+            raise BadLogin(message)
 
         login = create_staff_login(username=username, display_name=name, place=place, by=SYSTEM, now=now)
         grant_role(login, role="steward", place=place, by=SYSTEM, now=now)
