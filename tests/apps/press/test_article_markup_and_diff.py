@@ -21,7 +21,9 @@ from mulin.core.forms.text_diff import diff_texts
 from mulin.core.refusals import Refusal
 
 VOCABULARY = MarkupVocabulary(
-    {"反映人说解决了的事": "solved", "开过的会": "meetings"}, {"桂花新村社区": "BG/GH/", "百果街道": "BG/"}, "BG/GH/"
+    figures={"反映人说解决了的事": "solved", "开过的会": "meetings"},
+    places={"桂花新村社区": "BG/GH/", "百果街道": "BG/"},
+    default_place="BG/GH/",
 )
 MARKUP_FRAGMENTS = st.sampled_from(
     ["【", "】", "小标题", "引语", "照片1", "时间", "· ", "- ", "——", "灯亮了。", "𠮷", "　", " ", "\n", "a"]
@@ -71,7 +73,9 @@ def test_a_figure_may_span_one_day_but_not_run_backwards() -> None:
 @given(st.lists(MARKUP_FRAGMENTS, max_size=30).map("".join))
 def test_formatted_markup_parses_to_the_same_blocks(typed: str) -> None:
     blocks = parse_article_markup(typed, VOCABULARY)
-    assert parse_article_markup(format_article_markup(blocks, VOCABULARY), VOCABULARY) == blocks
+    formatted_markup = format_article_markup(blocks, VOCABULARY)
+
+    assert parse_article_markup(formatted_markup, VOCABULARY) == blocks
     assert load_article_blocks(dump_article_blocks(blocks)) == blocks
 
 
@@ -92,9 +96,9 @@ def test_a_figure_that_cannot_be_counted_is_refused_in_words(markup: str, messag
 
 @given(st.lists(MARKUP_FRAGMENTS, max_size=20).map("".join), st.lists(MARKUP_FRAGMENTS, max_size=20).map("".join))
 def test_a_comparison_holds_both_texts_whole(before: str, after: str) -> None:
-    lines = diff_texts(before, after)
-    for own_kind, text in (("gone", before), ("new", after)):
-        rebuilt_text = "".join(
-            piece.text for line in lines for piece in line.pieces if piece.kind in {"same", own_kind}
-        )
-        assert rebuilt_text == "".join(text.splitlines())
+    pieces = [piece for line in diff_texts(before, after) for piece in line.pieces]
+    rebuilt_before = "".join(piece.text for piece in pieces if piece.kind in {"same", "gone"})
+    rebuilt_after = "".join(piece.text for piece in pieces if piece.kind in {"same", "new"})
+
+    assert rebuilt_before == "".join(before.splitlines())
+    assert rebuilt_after == "".join(after.splitlines())

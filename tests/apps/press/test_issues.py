@@ -38,10 +38,12 @@ ARTICLE_TEXT = "三幢的灯坏了两个月，昨天换好了。物业的人爬�
 
 
 def publish_piece(world: World, title: str, text: str = ARTICLE_TEXT * 6, **content_fields: object) -> str:
+    """Publish an article and return the key that it has in an issue."""
     content = ArticleContent(title, (Paragraph(text), Heading("后来"), Paragraph(ARTICLE_TEXT)), **content_fields)
     article = articles.create_article(said=content, place=world.gh, by=world.worker, now=NOON)
     article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
-    return f"article:{article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON).thread.number}"
+    approved_article = article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON)
+    return f"article:{approved_article.thread.number}"
 
 
 def create_issue(world: World, shape: IssueSettings = SHAPE) -> Issue:
@@ -50,7 +52,8 @@ def create_issue(world: World, shape: IssueSettings = SHAPE) -> Issue:
 
 def lay_out_issue(issue: Issue) -> Issue:
     issue.refresh_from_db()
-    assert issues.lay_out_newspaper_issue(uuid=issue.uuid, version=issue.version, now=later(days=1))
+    is_laid_out = issues.lay_out_newspaper_issue(uuid=issue.uuid, version=issue.version, now=later(days=1))
+    assert is_laid_out
 
     issue.refresh_from_db()
     return issue
@@ -85,6 +88,7 @@ def test_what_was_published_stands_on_the_pages_and_is_printed_once(world: World
         edit_piece(world, issue, keys[0], PieceEdit(out=True))
     assert not [finding for finding in checks.run_integrity_checks() if "报纸" in finding.what]
 
+    # The check notices a file that was swapped afterwards.
     (Path(settings.MEDIA_ROOT) / paper_file.path).write_bytes(b"%PDF- other %%EOF")
     paper_file.sha256 = "0" * 64
     paper_file.save(update_fields=["sha256"])
@@ -99,7 +103,8 @@ def test_two_editors_on_one_issue_lose_nothing(world: World) -> None:
     edit_piece(world, issue, second_key, PieceEdit(weight=9))
     with pytest.raises(Changed, match="已被他人修改"):
         edit_piece(world, issue, first_key, PieceEdit(title="另一个标题"), version=1)
-    assert (get_slot(issue, first_key).title, get_slot(issue, second_key).weight) == ("灯亮了，夜里不怕了", 9)
+    assert get_slot(issue, first_key).title == "灯亮了，夜里不怕了"
+    assert get_slot(issue, second_key).weight == 9
 
     proof = lay_out_issue(issue)
     edit_piece(world, issue, second_key, PieceEdit(weight=8), version=2)
@@ -115,19 +120,24 @@ def test_outdated_layout_job_does_not_overwrite_a_newer_edit(world: World) -> No
     issue = create_issue(world)
     edit_piece(world, issue, key, PieceEdit(title="新标题"))
 
-    assert not issues.lay_out_newspaper_issue(uuid=issue.uuid, version=1, now=later(days=1))
-    assert lay_out_issue(issue).pieces[0].title == "新标题"
+    is_laid_out = issues.lay_out_newspaper_issue(uuid=issue.uuid, version=1, now=later(days=1))
+    assert not is_laid_out
+
+    lay_out_issue(issue)
+    assert issue.pieces[0].title == "新标题"
 
 
 def test_forty_pieces_for_two_pages_each_dropped_one_says_why(world: World) -> None:
     keys = [publish_piece(world, f"第{number}件事办好了") for number in range(40)]
     issue = create_issue(world)
-    edit_piece(world, issue, keys[7], PieceEdit(must=True, page=2))
-    edit_piece(world, issue, keys[8], PieceEdit(out=True))
+    pinned_key = keys[7]
+    excluded_key = keys[8]
+    edit_piece(world, issue, pinned_key, PieceEdit(must=True, page=2))
+    edit_piece(world, issue, excluded_key, PieceEdit(out=True))
     lay_out_issue(issue)
 
-    assert get_slot(issue, keys[7]).stands == 2
-    assert get_slot(issue, keys[8]).stands is None
+    assert get_slot(issue, pinned_key).stands == 2
+    assert get_slot(issue, excluded_key).stands is None
 
     dropped_slots = issue.slots.filter(stands=None, out=False)
     assert dropped_slots.count() > 15
@@ -177,7 +187,9 @@ def test_withdrawn_consent_removes_the_photo_from_every_issue(world: World) -> N
     article = articles.create_article(
         said=ArticleContent("楼道灯亮了", (Paragraph(ARTICLE_TEXT * 6),)), place=world.gh, by=world.worker, now=NOON
     )
-    photo_details = PhotoDetails("王桂芳站在亮着灯的楼道里", "李敏", Photo.People.AGREED, [world.wang])
+    photo_details = PhotoDetails(
+        alt="王桂芳站在亮着灯的楼道里", credit="李敏", people=Photo.People.AGREED, shown=[world.wang]
+    )
     saved_photo = photos.add_article_photo(
         uuid=article.uuid, data=build_jpeg("red", (900, 600)), taken=photo_details, by=world.worker, now=NOON
     )
@@ -205,11 +217,15 @@ def test_withdrawn_consent_removes_the_photo_from_every_issue(world: World) -> N
     assert photo_details.alt not in Client().get(url).content.decode()
     assert count_red_pixels(issue) == 0
     assert Client().get(f"/photo/{old_file.uuid}/").status_code == 404
-    assert remove_photo_from_pdf(pdf, Shown(data=build_jpeg("red", (900, 600)), alt="x", caption="x")) == pdf
+
+    red_photo = Shown(data=build_jpeg("red", (900, 600)), alt="x", caption="x")
+    assert remove_photo_from_pdf(pdf, red_photo) == pdf  # nothing is left to remove
 
     next_issue.refresh_from_db()
     assert not next_issue.fresh, "what was laid out with the photo is not printed"
-    assert "楼道灯亮了" in {piece.heading for piece in lay_out_issue(next_issue).pieces}
+
+    lay_out_issue(next_issue)
+    assert "楼道灯亮了" in {piece.heading for piece in next_issue.pieces}
     assert not [finding for finding in checks.run_integrity_checks() if "报纸" in finding.what]
 
 
@@ -218,9 +234,8 @@ def count_red_pixels(issue: Issue) -> int:
     red_pixels = 0
     for page in issue.pictures.all():
         with Image.open(io.BytesIO(page.picture)) as image:
-            red_pixels += sum(
-                pixel_count for pixel_count, (r, g, b) in image.getcolors(1 << 24) if r > 240 and g < 20 and b < 20
-            )
+            colours = image.getcolors(maxcolors=256**3)
+        red_pixels += sum(pixel_count for pixel_count, (r, g, b) in colours if r > 240 and g < 20 and b < 20)
     return red_pixels
 
 
@@ -232,9 +247,12 @@ def test_refused_correction_keeps_its_text(world: World) -> None:
     url = reverse("press:issue_act", args=[issue.uuid, "correct"])
     response = browser.post(url, {"piece": "", "text": "是四幢，不是三幢"})
 
-    assert (response.status_code, issue.corrections.count()) == (422, 0)
+    assert response.status_code == 422
+    assert issue.corrections.count() == 0
     assert "是四幢，不是三幢</textarea>" in response.content.decode()
-    assert browser.post(url, {"piece": key, "text": "是四幢，不是三幢"}).status_code == 302
+
+    response = browser.post(url, {"piece": key, "text": "是四幢，不是三幢"})
+    assert response.status_code == 302
     assert issue.corrections.get().text == "是四幢，不是三幢"
 
 
@@ -262,8 +280,9 @@ def test_only_those_who_publish_there_make_a_newspaper(world: World) -> None:
             issues.create_newspaper_issue(place=world.gh, shape=SHAPE, by=viewer, now=NOON)
 
     issue = create_issue(world)
+    resent_issue = create_issue(world)  # with the same key
 
-    assert create_issue(world) == issue
+    assert resent_issue == issue
 
     with pytest.raises(Refusal, match="上一期"):
         issues.create_newspaper_issue(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=1))

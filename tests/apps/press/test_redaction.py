@@ -47,22 +47,27 @@ def read_printed_texts(issue: Issue) -> list[str]:
 
 
 def publish_article_with_photo(world: World) -> str:
+    """Publish an article whose photo shows 王桂芳, and return its address."""
     content = ArticleContent("王桂芳家的灯", (Picture(1, "笑得真开心"), Paragraph(f"王桂芳说：{ARTICLE_TEXT * 6}")))
     article = articles.create_article(said=content, place=world.gh, by=world.worker, now=NOON)
     photo_args = {"uuid": article.uuid, "data": build_jpeg("red", (900, 600)), "by": world.worker, "now": NOON}
+    nobody_named = PhotoDetails(alt="笑得真开心", credit="李敏", people=Photo.People.AGREED)
     with pytest.raises(Refusal, match="可辨认人员的姓名"):
-        photos.add_article_photo(taken=PhotoDetails("笑得真开心", "李敏", Photo.People.AGREED), **photo_args)
+        photos.add_article_photo(taken=nobody_named, **photo_args)
 
-    photos.add_article_photo(taken=PhotoDetails("笑得真开心", "李敏", Photo.People.AGREED, [world.wang]), **photo_args)
+    wang_named = PhotoDetails(alt="笑得真开心", credit="李敏", people=Photo.People.AGREED, shown=[world.wang])
+    photos.add_article_photo(taken=wang_named, **photo_args)
     article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
-    return f"/news/{article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON).thread.number}/"
+    approved_article = article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON)
+    return f"/news/{approved_article.thread.number}/"
 
 
 def test_caption_and_name_leave_every_edition(world: World) -> None:
     article_url = publish_article_with_photo(world)
     issue = publish_issue(world)
 
-    assert "照片上：王桂芳" in read_printed_texts(issue)[0]
+    paper_text, _large_print_text = read_printed_texts(issue)
+    assert "照片上：王桂芳" in paper_text
     assert "照片上：王桂芳" in Client().get(article_url).text
 
     withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=later(days=4))
@@ -73,8 +78,11 @@ def test_caption_and_name_leave_every_edition(world: World) -> None:
         *(f"/newspaper/GH/1/{path_suffix}" for path_suffix in ("", "aloud.txt", "letter.txt")),
     ]
     revision_texts = Revision.objects.values_list("words", flat=True)
-    for text in (*read_printed_texts(issue), *(Client().get(url).text for url in urls), *revision_texts):
-        assert [words in text for words in ("王桂芳", "笑得真开心", "三幢的灯")] == [False, False, True]
+    web_texts = [Client().get(url).text for url in urls]
+    for text in (*read_printed_texts(issue), *web_texts, *revision_texts):
+        assert "王桂芳" not in text
+        assert "笑得真开心" not in text
+        assert "三幢的灯" in text
     assert not list(checks.run_integrity_checks())
 
 
@@ -84,14 +92,16 @@ def test_files_are_deleted_even_when_the_issue_cannot_be_typeset_again(world: Wo
     with patch.object(redaction, "fit_to_fewest_pages", side_effect=BadSheet("稿件", "排不下")):
         withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=later(days=4))
 
-    assert (issue.outputs.count(), issue.pictures.count()) == (0, 0)
+    assert issue.outputs.count() == 0
+    assert issue.pictures.count() == 0
     assert "某某家的灯" in Client().get("/newspaper/GH/1/").text
     assert not list(checks.run_integrity_checks())
 
     pages = Job.objects.get(kind=redaction.JOB).asked["pages"]
     for _again in range(2):
         redaction.reprint_newspaper_issue(uuid=issue.uuid, pages=pages, now=later(days=4))
-    assert (issue.outputs.count(), issue.pictures.count()) == (2, 2)
+    assert issue.outputs.count() == 2
+    assert issue.pictures.count() == 2
 
 
 def test_withdrawn_consent_removes_a_helpers_name_from_the_thanks(world: World) -> None:
@@ -136,22 +146,30 @@ def test_photo_of_a_matter_names_who_is_on_it_and_is_removed_when_consent_is_wit
 
     assert any("尚未登记人物" in remark for remark in issue.noted)
 
+    # The editor says who is on the photo.
     slot = issue.slots.get(key=f"matter:{number}")
     editor = signed_in("gh-worker", "secretary", world.gh)
     url = f"/desk/newspaper/{issue.uuid}/piece/{slot.uuid}/"
     form_values = {"version": slot.version, "shown": "王桂芳 3-201"}
-    assert "所有人同意才能使用" in editor.post(url, form_values).text
-    assert editor.post(url, form_values | {"people": "agreed"}).status_code == 302
+    response = editor.post(url, form_values)
+    assert "所有人同意才能使用" in response.text
+
+    response = editor.post(url, form_values | {"people": "agreed"})
+    assert response.status_code == 302
 
     issue.refresh_from_db()
     issue = lay_out_issue(issue)
     assert not any("尚未登记人物" in remark for remark in issue.noted)
 
     issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
-    assert "照片上：王桂芳" in read_printed_texts(issue)[0]
+    paper_text, _large_print_text = read_printed_texts(issue)
+    assert "照片上：王桂芳" in paper_text
 
+    # She withdraws her consent after printing.
     withdraw_consent(person=world.wang, purpose="photo", subject=number, by=world.worker, now=timezone.now())
     for text in (*read_printed_texts(issue), Client().get("/newspaper/GH/1/").text):
-        assert [words in text for words in ("王桂芳", "邻居在新灯下", "换好了")] == [False, False, True]
+        assert "王桂芳" not in text
+        assert "邻居在新灯下" not in text
+        assert "换好了" in text
     assert not Attachment.objects.filter(role="after").exists()
     assert not list(checks.run_integrity_checks())

@@ -37,15 +37,18 @@ COPY_UUID = "22222222-2222-4222-8222-222222222222"
 
 def build_exported_methods(**changes: Any) -> list[files.ExportedMethod]:
     copy = files.ExportedMethod(
-        COPY_UUID,
-        2,
-        ORIGINAL_UUID,
-        "百果街道银杏里社区",
-        THREE_MEETINGS,
-        HEARING,
-        (files.ExportedFigure("hearings", "听证会", "3 场", "2026-11-24"),),
+        uuid=COPY_UUID,
+        revision=2,
+        came_from=ORIGINAL_UUID,
+        home="百果街道银杏里社区",
+        card=THREE_MEETINGS,
+        copied=HEARING,
+        figures=(files.ExportedFigure(key="hearings", name="听证会", value="3 场", day="2026-11-24"),),
     )
-    return [replace(copy, **changes), files.ExportedMethod(ORIGINAL_UUID, 1, "", "百果街道桂花新村社区", HEARING)]
+    original = files.ExportedMethod(
+        uuid=ORIGINAL_UUID, revision=1, came_from="", home="百果街道桂花新村社区", card=HEARING
+    )
+    return [replace(copy, **changes), original]
 
 
 def test_a_card_says_everything_that_is_missing_at_once() -> None:
@@ -63,22 +66,26 @@ def test_a_copy_stands_beside_its_original_step_by_step() -> None:
 
 @given(st.lists(st.sampled_from("abcd"), max_size=6), st.lists(st.sampled_from("abcd"), max_size=6))
 def test_no_step_is_lost_beside_another(old: list[str], new: list[str]) -> None:
-    comparison = rules.compare_working_method_cards(
+    *steps, _people_row, _cost_row = rules.compare_working_method_cards(
         replace(HEARING, steps=tuple(old)), replace(HEARING, steps=tuple(new))
     )
-    steps = comparison[:-2]
 
     assert [step.before for step in steps if step.before] == old
     assert [step.after for step in steps if step.after] == new
 
 
 @given(st.lists(st.integers(-1, 6), max_size=8))
-def test_a_tree_shows_every_card_once_below_the_one_it_came_from(above: list[int]) -> None:
-    came_from = {str(index): str(parent) if 0 <= parent < index else "" for index, parent in enumerate(above)}
+def test_a_tree_shows_every_card_once_below_the_one_it_came_from(parents: list[int]) -> None:
+    came_from = {}
+    for index, parent in enumerate(parents):
+        is_copy_of_earlier_card = 0 <= parent < index
+        came_from[str(index)] = str(parent) if is_copy_of_earlier_card else ""
+
     tree = rules.flatten_working_method_tree(came_from)
 
     assert sorted(name for _depth, name in tree) == sorted(came_from)
-    assert all(depth == len(list_working_method_ancestry(name, came_from)) - 1 for depth, name in tree)
+    for depth, name in tree:
+        assert depth == len(list_working_method_ancestry(name, came_from)) - 1
 
 
 def test_a_card_is_withdrawn_and_shown_again_but_never_drafted_again() -> None:
@@ -88,10 +95,8 @@ def test_a_card_is_withdrawn_and_shown_again_but_never_drafted_again() -> None:
 
 
 def test_a_file_brings_back_what_was_sent() -> None:
-    assert (
-        files.parse_working_method_file(files.dump_working_method_file(build_exported_methods(), exported_on=DAY))
-        == build_exported_methods()
-    )
+    content = files.dump_working_method_file(build_exported_methods(), exported_on=DAY)
+    assert files.parse_working_method_file(content) == build_exported_methods()
 
 
 def build_altered_file(change: Any) -> bytes:
@@ -99,7 +104,8 @@ def build_altered_file(change: Any) -> bytes:
     document = json.loads(files.dump_working_method_file(build_exported_methods(), exported_on=DAY))
     del document["code"]
     change(document)
-    return json.dumps(document | {"code": canon.compute_check_code(canon.to_canonical_json(document))}).encode()
+    document["code"] = canon.compute_check_code(canon.to_canonical_json(document))
+    return json.dumps(document).encode()
 
 
 def change_first_card(**changes: Any) -> Any:
@@ -154,6 +160,6 @@ def list_working_method_ancestry(method_name: str, came_from: Mapping[str, str])
 def test_original_method_without_a_copied_key_is_read() -> None:
     content = build_altered_file(lambda document: document["cards"][1].pop("copied"))
 
-    methods = files.parse_working_method_file(content)
+    _copy, original = files.parse_working_method_file(content)
 
-    assert methods[1].copied is None
+    assert original.copied is None

@@ -59,6 +59,10 @@ def get_brief_page(published_brief: Brief) -> str:
     return Client().get(reverse("reports:brief", args=[published_brief.thread.number])).content.decode()
 
 
+def count_rows_on_page(url: str) -> int:
+    return Client().get(url).content.decode().count('<th scope="row">')
+
+
 def test_figures_are_counted_from_the_rows(world: World) -> None:
     published_brief, _numbers = create_published_brief(world)
     evidence = compute_brief_evidence(published_brief, now=later(days=8))
@@ -68,6 +72,7 @@ def test_figures_are_counted_from_the_rows(world: World) -> None:
         "solved": 1, "not_solved": 0, "unjudged": 0, "running": 1,
     }  # fmt: skip
     assert [event.what for event in evidence.events] == ["heard", "promised", "delivered", "judged"]
+    # Answered in time, solved, satisfied.
     assert [(rate.good, rate.n, rate.silent) for rate in evidence.three] == [(1, 2, 1), (1, 1, 0), (1, 1, 0)]
     assert [(name, count) for _path, name, count in evidence.places] == [("桂花新村社区", 2)]
 
@@ -102,17 +107,16 @@ def test_every_figure_is_as_many_rows_as_its_link_shows(world: World) -> None:
 
     for name in COUNTS:
         assert list_records_behind_brief_figure(published_brief, name).count() == evidence.figures[name], name
-        rows_page = (
-            Client().get(reverse("reports:brief_rows", args=[published_brief.thread.number, name])).content.decode()
-        )
-        assert rows_page.count('<th scope="row">') == evidence.figures[name], name
+        rows_url = reverse("reports:brief_rows", args=[published_brief.thread.number, name])
+        assert count_rows_on_page(rows_url) == evidence.figures[name], name
 
     for rate_kind, rate in evidence.three.list_rates_with_kinds():
         counts = {"good": rate.good, "all": rate.n, "silent": rate.silent, "rest": rate.n - rate.good}
-        assert {
+        row_counts = {
             part: list_rounds_behind_brief_rate(published_brief, rate_kind, part, now=later(days=9)).count()
             for part in PARTS
-        } == counts
+        }
+        assert row_counts == counts
 
 
 def test_the_page_says_when_later_entries_changed_a_figure(world: World) -> None:
@@ -127,11 +131,8 @@ def test_the_page_says_when_later_entries_changed_a_figure(world: World) -> None
     assert "共收到反映 3 次（公布时为 2）" in get_brief_page(published_brief)
     assert "身份未确认的反映 1 次（公布时为 0）" in get_brief_page(published_brief)
 
-    changed_figures = [
-        (row.name, row.then, row.now)
-        for row in compute_brief_evidence(published_brief, now=later(days=9)).compared
-        if row.changed
-    ]
+    evidence = compute_brief_evidence(published_brief, now=later(days=9))
+    changed_figures = [(row.name, row.then, row.now) for row in evidence.compared if row.changed]
     assert changed_figures == [("voices", 2, 3), ("nameless", 0, 1)]
 
 
@@ -144,9 +145,10 @@ def test_speaker_is_quoted_only_while_consenting(world: World) -> None:
     intake.set_voice_publication_consent(number=numbers[0], public=False, by=world.worker, now=later(days=9))
     assert QUOTED not in get_brief_page(published_brief)
     assert not compute_brief_evidence(published_brief, now=later(days=9)).quotes
-    assert QUOTED not in published_brief.figures + "".join(
-        Entry.objects.filter(thread=published_brief.thread).values_list("payload", flat=True)
-    )
+    assert QUOTED not in published_brief.figures
+
+    payloads = Entry.objects.filter(thread=published_brief.thread).values_list("payload", flat=True)
+    assert QUOTED not in "".join(payloads)
 
 
 def strip_markup(html: str) -> str:
@@ -166,10 +168,11 @@ def test_five_figures_stand_in_sentences_and_each_part_leads_to_as_many_rows(wor
     ]
 
     page = get_brief_page(published_brief)
-    for clause in (part for sentence in sentences for part in sentence.parts):
+    clauses = [part for sentence in sentences for part in sentence.parts]
+    for clause in clauses:
         address = reverse("reports:brief_rows", args=[published_brief.thread.number, clause.what])
         assert f'href="{address}"' in page
-        assert Client().get(address).content.decode().count('<th scope="row">') == clause.n, clause
+        assert count_rows_on_page(address) == clause.n, clause
 
 
 def test_places_months_and_categories_lead_to_exactly_theirs(world: World) -> None:
@@ -180,11 +183,10 @@ def test_places_months_and_categories_lead_to_exactly_theirs(world: World) -> No
     assert [(label, count) for _url, label, count in bars] == [("桂花新村社区", "2"), ("2026年3月", "2")]
 
     for url, _label, count in bars:
-        rows_page = Client().get(url.replace("&amp;", "&")).content.decode()
-        assert rows_page.count('<th scope="row">') == int(count), url
+        assert count_rows_on_page(url.replace("&amp;", "&")) == int(count), url
 
     matters_url = reverse("reports:brief_rows", args=[published_brief.thread.number, "matters"])
-    assert Client().get(f"{matters_url}?place=BG/YX/").content.decode().count('<th scope="row">') == 0
+    assert count_rows_on_page(f"{matters_url}?place=BG/YX/") == 0
     assert Client().get(f"{matters_url}?place=BG/GH/3/").status_code == 404
 
 
@@ -206,41 +208,35 @@ def test_paper_says_and_quotes_what_the_page_does_and_leads_back_to_it(
 
     intake.set_voice_publication_consent(number=numbers[0], public=False, by=world.worker, now=later(days=9))
     Client().get(address)
-    first_sections = {section.way: section.rows for section in sheets[0].sections}
-    assert [row[0] for row in first_sections["quotes"]] == [QUOTED]
-    assert "quotes" not in {section.way for section in sheets[1].sections}
-    assert len(first_sections["matters"]) == 2
+    sheet_with_consent, sheet_without_consent = sheets
+    rows_by_section = {section.way: section.rows for section in sheet_with_consent.sections}
+    assert [words for words, *_other_cells in rows_by_section["quotes"]] == [QUOTED]
+    assert "quotes" not in {section.way for section in sheet_without_consent.sections}
+    assert len(rows_by_section["matters"]) == 2
 
     page = strip_markup(get_brief_page(published_brief))
-    for figure, words in first_sections["figures"]:
+    for figure, words in rows_by_section["figures"]:
         assert strip_markup(figure + words) in page
-    assert sheets[0].link == f"http://testserver/briefs/{published_brief.thread.number}/"
+    assert sheet_with_consent.link == f"http://testserver/briefs/{published_brief.thread.number}/"
 
 
 def test_what_is_done_and_not_yet_judged_is_not_said_to_be_under_way(world: World) -> None:
     number = create_matter(world, QUOTED, Speaker(person=world.wang))
     deliver_matter(world, number)
-    brief_number = brief.create_brief(
-        asking=ASKING, place=world.street, by=build_deputy(world), now=later(days=7)
-    ).thread.number
+    draft = brief.create_brief(asking=ASKING, place=world.street, by=build_deputy(world), now=later(days=7))
+    brief_number = draft.thread.number
     brief.add_matters_to_brief(number=brief_number, matters=[number], by=build_deputy(world))
     published_brief = brief.publish_brief(number=brief_number, by=build_deputy(world), now=later(days=7))
-    sheet = build_brief_document(
-        published_brief,
-        compute_brief_evidence(published_brief, now=later(days=7)),
-        link="https://street.example/",
-        now=later(days=7),
-    )
-    [tried_rows] = [section.rows for section in sheet.sections if section.way == "tried"]
 
-    assert tried_rows[0][1].endswith("办结；待反映人评价。")
+    evidence = compute_brief_evidence(published_brief, now=later(days=7))
+    sheet = build_brief_document(published_brief, evidence, link="https://street.example/", now=later(days=7))
+    [tried_rows] = [section.rows for section in sheet.sections if section.way == "tried"]
+    _label, tried_text, *_other_cells = tried_rows[0]
+    sentences = build_brief_sentences(published_brief, evidence)
+
+    assert tried_text.endswith("办结；待反映人评价。")
     assert "<span>待反映人评价</span>" in get_brief_page(published_brief)
-    assert "满意" not in "".join(
-        sentence.words
-        for sentence in build_brief_sentences(
-            published_brief, compute_brief_evidence(published_brief, now=later(days=7))
-        )
-    )
+    assert "满意" not in "".join(sentence.words for sentence in sentences)
 
 
 def test_it_says_how_long_it_has_waited_for_an_answer(world: World) -> None:
@@ -369,8 +365,6 @@ def test_first_heard_names_the_matter_of_the_earliest_voice(world: World) -> Non
     )
     first_event = compute_brief_evidence(published_brief, now=later(days=9)).events[0]
 
-    assert (first_event.what, first_event.day, first_event.matter.thread.number) == (
-        "heard",
-        to_local_date(later(days=-2)),
-        second_matter,
-    )
+    assert first_event.what == "heard"
+    assert first_event.day == to_local_date(later(days=-2))
+    assert first_event.matter.thread.number == second_matter

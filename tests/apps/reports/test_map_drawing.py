@@ -10,17 +10,18 @@ import pytest
 from mulin.apps.reports.rules.map_drawing import RADIUS, WIDTH, MapCommunity, do_boxes_overlap, lay_out_community_map
 from mulin.demo import layout, neighbourhood
 
+# The number and place of each hot topic. The last lies in no community, so it gets no mark.
 MARKS = [(1, "BG/ZT/B/"), (2, "BG/YX/"), (3, "BG/HB/1/"), (4, "BG/GH/"), (5, "BG/")]
 
 
 def build_communities(seed: int, *, english: bool) -> list[MapCommunity]:
     return [
         MapCommunity(
-            f"BG/{area.plan.code}/",
-            area.plan.name_en if english else area.plan.name,
-            index,
-            "/rows/",
-            neighbourhood.format_geojson_polygon(area.outline),
+            path=f"BG/{area.plan.code}/",
+            name=area.plan.name_en if english else area.plan.name,
+            n=index,
+            link="/rows/",
+            shape=neighbourhood.format_geojson_polygon(area.outline),
         )
         for index, area in enumerate(layout.generate_town_layout(seed).areas)
     ]
@@ -42,17 +43,15 @@ def test_names_and_marks_do_not_lie_on_each_other(seed: int, *, english: bool) -
         assert not any(do_boxes_overlap(circle, area.box) for area in drawing.areas)
         assert 0 <= left < right <= WIDTH
         assert 0 <= top < bottom <= drawing.height
-    assert not any(
-        do_boxes_overlap(first_circle, second_circle) for first_circle, second_circle in combinations(circles, 2)
-    )
+    for first_circle, second_circle in combinations(circles, 2):
+        assert not do_boxes_overlap(first_circle, second_circle)
 
 
 def test_the_names_are_whole_and_the_darkest_has_the_most() -> None:
-    drawing = lay_out_community_map(build_communities(1, english=True))
+    drawing = lay_out_community_map(build_communities(seed=1, english=True))
+    drawn_names = {" ".join(text for text, _y in area.lines) for area in drawing.areas}
 
-    assert {" ".join(text for text, _y in area.lines) for area in drawing.areas} == {
-        area.name.removesuffix(" Community") for area in drawing.areas
-    }
+    assert drawn_names == {area.name.removesuffix(" Community") for area in drawing.areas}
 
     by_figure = sorted(drawing.areas, key=lambda area: area.n)
     assert by_figure[0].colour != by_figure[-1].colour
@@ -61,5 +60,11 @@ def test_the_names_are_whole_and_the_darkest_has_the_most() -> None:
 
 def test_without_shapes_nothing_is_drawn() -> None:
     point = json.dumps({"type": "Point", "coordinates": [1, 2]})
-    communities = [MapCommunity("BG/A/", "甲", 1, "", ""), MapCommunity("BG/B/", "乙", 1, "", point)]
-    assert lay_out_community_map(communities, MARKS) == ([], [], 0)
+    communities = [
+        MapCommunity(path="BG/A/", name="甲", n=1, link="", shape=""),
+        MapCommunity(path="BG/B/", name="乙", n=1, link="", shape=point),
+    ]
+
+    drawing = lay_out_community_map(communities, MARKS)
+
+    assert (drawing.areas, drawing.marks, drawing.height) == ([], [], 0)

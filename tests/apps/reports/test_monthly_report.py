@@ -39,7 +39,7 @@ from tests.world import World, later
 pytestmark = pytest.mark.django_db
 MARCH = Month(202603)
 W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
-LINK = re.compile(r'href="(/office/month/2026-03/rows/[^"]+)">(\d+)<')
+LINK = re.compile(r'href="(/office/month/2026-03/rows/[^"]+)">(\d+)<')  # the address of a figure's rows, and the figure
 
 
 @pytest.fixture
@@ -52,6 +52,21 @@ def office(world: World) -> Client:
     number = repeat_slip.voice.thread.number
     linking.link_voice_to_matter(voice=number, matter=second_matter, by=world.worker, now=later(days=1))
     return signed_in("office-1", "office", world.street)
+
+
+def count_rows_behind_link(client: Client, link: str) -> int:
+    page = client.get(link.replace("&amp;", "&")).text
+    return page.count('scope="row">')
+
+
+def fetch_document(client: Client, month: str = "2026-03"):
+    response = client.get(f"/office/month/{month}/month.docx")
+    return docx.Document(io.BytesIO(response.content))
+
+
+def list_table_cells(document) -> list:
+    rows = [row for table in document.tables for row in table.rows]
+    return [cell for row in rows for cell in row.cells]
 
 
 def test_what_happened_is_counted(world: World, office: Client) -> None:
@@ -74,17 +89,19 @@ def test_what_happened_is_counted(world: World, office: Client) -> None:
 def test_a_month_that_is_over_stays_when_a_voice_goes_to_another_community(world: World) -> None:
     slip = intake.record_voice(by=world.worker, now=later(), words="路灯", channel="box", place=world.gh)
 
-    def count_heard(place: str, days: int) -> tuple[int, int]:
+    def count_heard(place: str, days: int) -> dict[str, int]:
         month = Month(202603, place)
-        figure = counting.get_month_figures(month, "heard", now=later(days=days)).get_count("heard")
-        return figure, counting.list_records_counted_in_month("heard", month, "", now=later(days=days)).count()
+        figures = counting.get_month_figures(month, "heard", now=later(days=days))
+        rows = counting.list_records_counted_in_month("heard", month, key="", now=later(days=days))
+        return {"figure": figures.get_count("heard"), "rows": rows.count()}
 
-    assert count_heard("BG/GH/", 40) == (1, 1)
+    assert count_heard("BG/GH/", days=40) == {"figure": 1, "rows": 1}
 
     location.transfer_voice_to_community(
         number=slip.voice.thread.number, community=world.yx, text="那边的灯", by=world.worker, now=later(days=41)
     )
-    assert (count_heard("BG/GH/", 42), count_heard("BG/YX/", 42)) == ((1, 1), (0, 0))
+    assert count_heard("BG/GH/", days=42) == {"figure": 1, "rows": 1}
+    assert count_heard("BG/YX/", days=42) == {"figure": 0, "rows": 0}
 
 
 def test_every_figure_is_as_many_rows_as_its_link_leads_to(world: World, office: Client) -> None:
@@ -95,7 +112,8 @@ def test_every_figure_is_as_many_rows_as_its_link_leads_to(world: World, office:
             line.what, Month(MARCH.number, line.place), line.key, now=later(days=20)
         )
         assert rows.count() == line.n, line
-        nonzero_lines += line.n > 0
+        if line.n > 0:
+            nonzero_lines += 1
 
     assert nonzero_lines > 12
 
@@ -103,23 +121,22 @@ def test_every_figure_is_as_many_rows_as_its_link_leads_to(world: World, office:
     assert len(links) > 30
 
     for link, count in links:
-        rows_page = office.get(link.replace("&amp;", "&")).content.decode()
-        assert rows_page.count('scope="row">') == int(count), link
+        assert count_rows_behind_link(office, link) == int(count), link
 
 
 def test_a_voice_taken_out_of_its_matter_is_no_longer_counted_under_its_category(world: World, office: Client) -> None:
     figures = counting.get_month_figures(MARCH, now=later(days=20))
-    voice = counting.list_records_counted_in_month("about", MARCH, "", now=later(days=20)).get(channel="phone")
+    voice = counting.list_records_counted_in_month("about", MARCH, key="", now=later(days=20)).get(channel="phone")
     matter = voice.links.get().matter.thread.number
     count_before = figures.get_count("about")
     linking.unlink_voice_from_matter(
         voice=voice.thread.number, matter=matter, reason="别的灯", by=world.worker, now=later(days=2)
     )
 
-    assert counting.get_month_figures(MARCH, now=later(days=20)).get_count("about") == count_before - 1
-    assert (
-        counting.list_records_counted_in_month("about", MARCH, "shared", now=later(days=20)).count() == count_before - 1
-    )
+    figures_after = counting.get_month_figures(MARCH, now=later(days=20))
+    shared_rows = counting.list_records_counted_in_month("about", MARCH, key="shared", now=later(days=20))
+    assert figures_after.get_count("about") == count_before - 1
+    assert shared_rows.count() == count_before - 1
 
 
 def test_one_community_alone(world: World, office: Client) -> None:
@@ -143,6 +160,10 @@ def parse_docx_parts(document: bytes) -> dict[str, ET.Element]:
         }
 
 
+def read_docx_text(element: ET.Element) -> str:
+    return "".join(node.text or "" for node in element.iter(f"{W}t"))
+
+
 def test_the_document_opens_with_headings_tables_comments_and_chinese_fonts(world: World, office: Client) -> None:
     save_monthly_report_comment(
         month=MARCH, section="heard", text="<灯> & 路\n第二段", version=0, within="BG/", by=world.clerk, now=later()
@@ -153,15 +174,12 @@ def test_the_document_opens_with_headings_tables_comments_and_chinese_fonts(worl
     assert {"[Content_Types].xml", "_rels/.rels", "word/document.xml", "word/styles.xml"} <= set(xml_parts)
 
     body = xml_parts["word/document.xml"]
-    texts = ["".join(node.text or "" for node in paragraph.iter(f"{W}t")) for paragraph in body.iter(f"{W}p")]
+    texts = [read_docx_text(paragraph) for paragraph in body.iter(f"{W}p")]
     assert {"<灯> & 路", "第二段", "二、诉求情况", "四、回访评价"} <= set(texts)
 
-    cells = [
-        ["".join(text_node.text or "" for text_node in cell.iter(f"{W}t")) for cell in row.iter(f"{W}tc")]
-        for row in body.iter(f"{W}tr")
-    ]
-    assert ["收到诉求", "4", "—", "—"] in cells
-    assert ["来源 · 窗口", "2", "—", "—"] in cells
+    table_rows = [[read_docx_text(cell) for cell in row.iter(f"{W}tc")] for row in body.iter(f"{W}tr")]
+    assert ["收到诉求", "4", "—", "—"] in table_rows
+    assert ["来源 · 窗口", "2", "—", "—"] in table_rows
     assert len(list(body.iter(f"{W}tbl"))) >= 6
     assert len(list(body.iter(f"{W}drawing"))) == 2
     assert texts[1].startswith("数据来源：公开台账")
@@ -174,27 +192,34 @@ def test_the_document_opens_with_headings_tables_comments_and_chinese_fonts(worl
     footers = [part for name, part in xml_parts.items() if name.startswith("word/footer")]
     assert {alignment.get(f"{W}val") for part in footers for alignment in part.iter(f"{W}jc")} == {"left", "right"}
 
-    properties = {node.tag.rpartition("}")[2]: node.text or "" for node in xml_parts["docProps/core.xml"]}
-    assert (properties["title"], properties["creator"], properties["description"]) == (
-        "百果街道 2026年3月 月报",
-        "百果街道",
-        "",
-    )
+    properties = {}
+    for node in xml_parts["docProps/core.xml"]:
+        _namespace, _brace, name = node.tag.rpartition("}")
+        properties[name] = node.text or ""
+    assert properties["title"] == "百果街道 2026年3月 月报"
+    assert properties["creator"] == "百果街道"
+    assert properties["description"] == ""
     assert properties["created"] > "2026"
 
 
+def read_table_texts(table) -> list[list[str]]:
+    return [[cell.text for cell in row.cells] for row in table.rows]
+
+
 def test_the_document_holds_the_figures_of_the_page(world: World, office: Client) -> None:
-    document = docx.Document(io.BytesIO(office.get("/office/month/2026-03/month.docx").content))
-    figures = [
-        (f"{row.cells[0].text} 本月", int(row.cells[1].text))
-        for table in document.tables
-        if [cell.text for cell in table.rows[0].cells] == ["指标", "本月", "上月", "去年同月"]
-        for row in table.rows[1:]
-    ]
+    document = fetch_document(office)
+    figures = []
+    for table in document.tables:
+        headings, *rows = read_table_texts(table)
+        if headings == ["指标", "本月", "上月", "去年同月"]:
+            figures += [(f"{label} 本月", int(this_month)) for label, this_month, _last_month, _last_year in rows]
+
     community_table = next(table for table in document.tables if table.rows[0].cells[0].text == "社区")
-    for row in community_table.rows[1:]:
-        heads = [f"{row.cells[0].text} {cell.text}" for cell in community_table.rows[0].cells]
-        figures += [(head, int(cell.text.split()[0])) for head, cell in zip(heads[1:], row.cells[1:], strict=True)]
+    (_community_heading, *figure_names), *rows = read_table_texts(community_table)
+    for community, *cells in rows:
+        for figure_name, cell in zip(figure_names, cells, strict=True):
+            this_month, *_comparisons = cell.split()
+            figures.append((f"{community} {figure_name}", int(this_month)))
 
     page = office.get("/office/month/2026-03/").content.decode()
     page_figures = re.findall(r'rows/[^"]+">(\d+)<span class="visually-hidden"> ([^<]+)<', page)
@@ -202,27 +227,21 @@ def test_the_document_holds_the_figures_of_the_page(world: World, office: Client
     assert figures == [(label, int(count)) for count, label in page_figures]
     assert len(figures) > 30
 
-    headings = [
+    section_headings = [
         paragraph.text
         for paragraph in document.paragraphs
         if paragraph.style is not None and paragraph.style.name == "Heading 1"
     ]
-    assert headings == [
+    assert section_headings == [
         "一、本月概要", "二、诉求情况", "三、办理情况", "四、回访评价", "五、会议议定", "六、逾期事项",
         "七、催办和督办", "八、热点问题", "九、逾期上报", "十、会议召开", "十一、各社区",
     ]  # fmt: skip
 
 
 def test_each_figure_of_the_document_leads_to_its_rows(world: World, office: Client) -> None:
-    document = docx.Document(io.BytesIO(office.get("/office/month/2026-03/month.docx").content))
-    links = {
-        link.address: int(link.text)
-        for table in document.tables
-        for row in table.rows
-        for cell in row.cells
-        for link in cell.paragraphs[0].hyperlinks
-        if link.text.isdecimal()
-    }
+    cells = list_table_cells(fetch_document(office))
+    hyperlinks = [link for cell in cells for link in cell.paragraphs[0].hyperlinks]
+    links = {link.address: int(link.text) for link in hyperlinks if link.text.isdecimal()}
 
     assert len(links) > 40
 
@@ -232,11 +251,12 @@ def test_each_figure_of_the_document_leads_to_its_rows(world: World, office: Cli
 
 
 def test_the_document_is_an_a4_sheet_whose_tables_stand_apart(world: World, office: Client) -> None:
-    document = docx.Document(io.BytesIO(office.get("/office/month/2026-03/month.docx").content))
+    document = fetch_document(office)
     section = document.sections[0]
 
     assert (round(section.page_width.mm), round(section.page_height.mm)) == (210, 297)
-    assert round(Emu(section.page_width - section.left_margin - section.right_margin).mm) == 156
+    text_width = Emu(section.page_width - section.left_margin - section.right_margin)
+    assert round(text_width.mm) == 156
 
     body_tags = [child.tag for child in document.element.body]
     assert (f"{W}tbl", f"{W}tbl") not in set(pairwise(body_tags)), "Word makes one table of two that touch"
@@ -251,19 +271,19 @@ def test_what_is_late_is_late_from_the_day_after_its_last(world: World, office: 
 
     assert "2026年3月5日起逾期" in office.get("/office/month/2026-03/").content.decode()
 
-    document = docx.Document(io.BytesIO(office.get("/office/month/2026-03/month.docx").content))
-    assert "2026年3月5日" in [cell.text for table in document.tables for row in table.rows for cell in row.cells]
+    document = fetch_document(office)
+    assert "2026年3月5日" in [cell.text for cell in list_table_cells(document)]
 
 
 def test_files_hold_the_figures_of_the_page(world: World, office: Client) -> None:
-    csv_rows = list(
-        csv.DictReader(io.StringIO(office.get("/office/month/2026-03/month.csv").content.decode("utf-8-sig")))
-    )
+    def format_as_csv_row(row: dict[str, object]) -> dict[str, str]:
+        return {key: "" if value is None else str(value) for key, value in row.items()}
+
+    csv_text = office.get("/office/month/2026-03/month.csv").content.decode("utf-8-sig")
+    csv_rows = list(csv.DictReader(io.StringIO(csv_text)))
     json_report = json.loads(office.get("/office/month/2026-03/month.json").content)
 
-    assert [
-        {key: "" if value is None else str(value) for key, value in row.items()} for row in json_report["figures"]
-    ] == csv_rows
+    assert [format_as_csv_row(row) for row in json_report["figures"]] == csv_rows
 
     heard_rows = [row for row in json_report["figures"] if row["what"] == "heard" and row["section"] == "heard"]
     assert [(row["key"], row["n"]) for row in heard_rows] == [("", 4), ("counter", 2), ("box", 1), ("phone", 1)]
@@ -276,7 +296,10 @@ def test_the_map_and_its_table_say_the_same(world: World, office: Client) -> Non
     page = office.get("/office/map/?month=2026-03&category=shared").content.decode()
 
     assert '<polygon points="10,' in page
-    assert "style=" not in page.split("<main", 1)[1].split("</main", 1)[0]
+
+    _head, from_main = page.split("<main", 1)
+    main, _end_tag, _footer = from_main.partition("</main")
+    assert "style=" not in main
 
     map_counts = re.findall(r'aria-label="桂花新村社区 (\d+)"', page)
     table_counts = re.findall(
@@ -290,7 +313,8 @@ def test_a_comment_is_saved_and_never_overwritten_unseen(world: World, office: C
     address = "/office/month/2026-03/"
     comment_form = {"section": "late", "text": "电梯公司月底到", "version": "0"}
 
-    assert office.post(address, comment_form).status_code == 302
+    response = office.post(address, comment_form)
+    assert response.status_code == 302
     assert "电梯公司月底到" in office.get(address).content.decode()
 
     stale_response = office.post(address, {**comment_form, "text": "另一位写的"})
@@ -300,7 +324,9 @@ def test_a_comment_is_saved_and_never_overwritten_unseen(world: World, office: C
     assert "另一位写的" in page
     assert "电梯公司月底到" in page
     assert 'name="version" value="1"' in page, "she has seen it, so saving again is her choice"
-    assert office.post(address, {**comment_form, "text": "改好的", "version": "1"}).status_code == 302
+
+    response = office.post(address, {**comment_form, "text": "改好的", "version": "1"})
+    assert response.status_code == 302
     assert MonthNote.objects.get().text == "改好的"
 
     with pytest.raises(Changed):
@@ -336,7 +362,8 @@ def test_only_the_office_and_only_real_months(world: World, office: Client) -> N
         assert office.get(f"/office/month/{invalid_month}/").status_code == 404
     assert office.get("/office/month/2026-03/?place=XX/").status_code == 404
 
-    current_month = Month(int(f"{to_local_date(timezone.now()):%Y%m}"))
+    today = to_local_date(timezone.now())
+    current_month = Month(int(f"{today:%Y%m}"))
     page = office.get(f"/office/month/{current_month.text}/").content.decode()
     assert f"/office/month/{Month(current_month.following).text}/" not in page, "it has not begun"
     assert office.get("/office/month/2026-03/rows/nothing/").status_code == 404
@@ -354,7 +381,7 @@ def test_secretary_has_the_report_of_their_own_community_only(world: World, offi
     links = LINK.findall(page)
     assert len(links) > 10
     for link, count in links:
-        assert secretary.get(link.replace("&amp;", "&")).text.count('scope="row">') == int(count), link
+        assert count_rows_behind_link(secretary, link) == int(count), link
     assert secretary.get(f"{address}month.json").json()["place"] == "BG/YX/"
     assert secretary.get(f"{address}month.docx").status_code == 200
 
@@ -363,8 +390,11 @@ def test_secretary_has_the_report_of_their_own_community_only(world: World, offi
             assert secretary.get(f"{address}{ending}?place={other_place}").status_code == 404
 
     comment_form = {"section": "heard", "text": "意见箱新装的", "version": "0"}
-    assert secretary.post(f"{address}?place=BG/GH/", comment_form).status_code == 404
-    assert secretary.post(address, comment_form).status_code == 302
+    response = secretary.post(f"{address}?place=BG/GH/", comment_form)
+    assert response.status_code == 404
+
+    response = secretary.post(address, comment_form)
+    assert response.status_code == 302
     assert list(MonthNote.objects.values_list("place_path", "text")) == [("BG/YX/", "意见箱新装的")]
     assert "意见箱新装的" in secretary.get(f"{address}?do=note&section=heard").text
     assert "意见箱新装的" not in office.get(address).text
@@ -375,10 +405,13 @@ def test_the_offices_comment_on_hot_topics_is_kept_from_the_secretary(world: Wor
     address = "/office/month/2026-03/?place=BG/YX/"
     comment_form = {"section": "topics", "text": "五户反映同一位邻居", "version": "0"}
 
-    assert office.post(address, comment_form).status_code == 302
+    response = office.post(address, comment_form)
+    assert response.status_code == 302
     assert "五户反映同一位邻居" in office.get(f"{address}&do=note&section=topics").text
     assert secretary.get(f"{address}&do=note&section=topics").status_code == 404
-    assert secretary.post(address, comment_form | {"text": "没有的事", "version": "1"}).status_code == 404
+
+    response = secretary.post(address, comment_form | {"text": "没有的事", "version": "1"})
+    assert response.status_code == 404
     assert MonthNote.objects.get().text == "五户反映同一位邻居"
 
 
@@ -386,20 +419,24 @@ def test_a_comment_that_is_too_long_keeps_its_old_version(office: Client) -> Non
     address = "/office/month/2026-03/"
     comment_form = {"section": "late", "text": "电梯公司月底到", "version": "0"}
 
-    assert office.post(address, comment_form).status_code == 302
+    response = office.post(address, comment_form)
+    assert response.status_code == 302
 
     response = office.post(address, comment_form | {"text": "长" * (LONGEST_NOTE + 1)})
-    assert (response.status_code, response.context["form"]["version"].value()) == (422, "0")
+    assert response.status_code == 422
+    assert response.context["form"]["version"].value() == "0"
 
 
 def test_each_figure_of_a_community_is_compared(office: Client) -> None:
     page = office.get("/office/month/2026-04/").content.decode()
-    cell = page.partition("桂花新村社区 收到诉求</span></a>")[2].partition("</td>")[0]
+    _before, _link, after_link = page.partition("桂花新村社区 收到诉求</span></a>")
+    cell, _end_tag, _after = after_link.partition("</td>")
 
     assert re.findall(r"<i>(\S+) </i>([^<]+)", cell) == [("上月", "3"), ("去年同月", "—")]
 
-    document = docx.Document(io.BytesIO(office.get("/office/month/2026-04/month.docx").content))
-    assert [row.cells[1].text for row in document.tables[-1].rows if row.cells[0].text == "桂花新村社区"] == ["0\n3/—"]
+    community_rows = read_table_texts(fetch_document(office, "2026-04").tables[-1])
+    heard_cells = [heard for community, heard, *_other_cells in community_rows if community == "桂花新村社区"]
+    assert heard_cells == ["0\n3/—"]  # this month, then last month and a year ago
 
 
 def test_a_month_not_yet_counted_sends_no_query_per_row(office: Client) -> None:
