@@ -28,8 +28,11 @@ LEAST_COSINE = 0.1
 GAMMA = 0.02
 SAME_CENTRE = 0.4
 MAX_TOPIC_SIZE = 2000
-_READ = 20  # messages of a topic that are read for its words
-_OPENING = 60  # characters of each
+_MESSAGES_READ = 20  # messages of a topic that are read for its words
+_CHARACTERS_READ = 60  # characters of each
+_MIN_SIZE_TO_MERGE = 3
+_PHRASES_SOUGHT = 8
+_MAX_KEYWORDS = 5
 
 
 @dataclass(frozen=True)
@@ -118,14 +121,12 @@ def topics(
     if not messages:
         return []
 
-    distinct_indices: dict[tuple[str, str], int] = {}
     # Identical messages are clustered as one, and only afterwards mapped back to their senders.
-    distinct_index_of_message = np.array(
-        [distinct_indices.setdefault((message.title, message.text), len(distinct_indices)) for message in messages],
-        np.int64,
-    )
+    contents = [(message.title, message.text) for message in messages]
+    distinct_indices = {content: index for index, content in enumerate(dict.fromkeys(contents))}
+    distinct_index_of_message = np.array([distinct_indices[content] for content in contents], np.int64)
     distinct_vectors = build_message_vectors(
-        [title for title, _ in distinct_indices], [text for _, text in distinct_indices]
+        [title for title, _text in distinct_indices], [text for _title, text in distinct_indices]
     )
 
     clusters = _cluster_messages(distinct_vectors)[distinct_index_of_message]
@@ -135,6 +136,7 @@ def topics(
     order = np.argsort(clusters, kind="stable")
     candidates: list[tuple[float, list[int], int]] = []
 
+    # With the messages sorted by cluster, a cluster starts wherever the number changes.
     cluster_starts = np.flatnonzero(np.diff(clusters[order])) + 1
     for cluster_members in np.split(order, cluster_starts):
         members = cluster_members.tolist()
@@ -155,12 +157,13 @@ def _compute_topic_trending_score(
     """Return how many people wrote on a topic, both time-decayed and plain; future times count as now."""
     last_time_by_reporter: dict[str, datetime] = {}
     for message in messages:
-        last_time_by_reporter[message.reporter] = max(
-            message.time, last_time_by_reporter.get(message.reporter, message.time)
-        )
+        earlier_time = last_time_by_reporter.get(message.reporter)
+        if earlier_time is None or message.time > earlier_time:
+            last_time_by_reporter[message.reporter] = message.time
 
-    ages = (max((now - time) / half_life, 0.0) for time in last_time_by_reporter.values())
-    return round(sum(2.0**-age for age in ages), 6), len(last_time_by_reporter)
+    ages_in_half_lives = (max((now - time) / half_life, 0.0) for time in last_time_by_reporter.values())
+    heat = round(sum(2.0**-age for age in ages_in_half_lives), 6)
+    return heat, len(last_time_by_reporter)
 
 
 def _cluster_messages(vectors: scipy.sparse.csr_matrix) -> npt.NDArray[np.int64]:
@@ -173,10 +176,11 @@ def _cluster_messages(vectors: scipy.sparse.csr_matrix) -> npt.NDArray[np.int64]
 def _merge_similar_clusters(vectors: scipy.sparse.csr_matrix, clusters: npt.NDArray[np.int64]) -> npt.NDArray[np.int64]:
     """Merge clusters of three or more messages whose centroids are similar, most similar first, up to the cap."""
     sizes = np.bincount(clusters)
-    large_clusters = np.flatnonzero(sizes >= 3)
+    large_clusters = np.flatnonzero(sizes >= _MIN_SIZE_TO_MERGE)
     if len(large_clusters) < 2:
         return clusters
 
+    # `membership` has a row for each large cluster, with a 1 for each of its messages, so the product sums them.
     in_large_cluster = np.isin(clusters, large_clusters)
     rows = np.searchsorted(large_clusters, clusters[in_large_cluster])
     membership = scipy.sparse.csr_matrix(
@@ -187,12 +191,16 @@ def _merge_similar_clusters(vectors: scipy.sparse.csr_matrix, clusters: npt.NDAr
     similar_pairs = build_neighbour_graph(centroids, NEIGHBOURS, SAME_CENTRE).tocoo()
 
     merged_into = np.arange(len(sizes))
-    for edge in np.lexsort((similar_pairs.col, similar_pairs.row, -similar_pairs.data)).tolist():
+    # lexsort sorts by its last key first: the most similar pair leads, and row and column break ties.
+    edges = np.lexsort((similar_pairs.col, similar_pairs.row, -similar_pairs.data))
+    for edge in edges.tolist():
         first = merged_into[large_clusters[similar_pairs.row[edge]]]
         second = merged_into[large_clusters[similar_pairs.col[edge]]]
         if first != second and sizes[first] + sizes[second] <= MAX_TOPIC_SIZE:
-            merged_into[merged_into == max(first, second)] = min(first, second)
-            sizes[min(first, second)] += sizes[max(first, second)]
+            kept = min(first, second)
+            absorbed = max(first, second)
+            merged_into[merged_into == absorbed] = kept
+            sizes[kept] += sizes[absorbed]
 
     return merged_into[clusters]
 
@@ -206,19 +214,29 @@ def _summarise_message_cluster(
     people: int,
     gazetteer: Gazetteer | None,
 ) -> Topic:
+    # The centre is the sum of the members' vectors, kept only for the columns that occur in them.
     rows = vectors[members]
     columns, column_of_entry = np.unique(rows.indices.astype(np.int64), return_inverse=True)
-    centre = np.bincount(column_of_entry, rows.data, len(columns)).astype(np.float64)
+    centre = np.bincount(column_of_entry, weights=rows.data, minlength=len(columns)).astype(np.float64)
 
+    # Each member's dot product with the centre, summed over the stored entries of its row.
     row_of_entry = np.repeat(np.arange(len(members)), np.diff(rows.indptr))
-    similarities = np.bincount(row_of_entry, rows.data * centre[column_of_entry], len(members))
+    similarities = np.bincount(row_of_entry, weights=rows.data * centre[column_of_entry], minlength=len(members))
     nearest_members = [members[index] for index in np.argsort(-similarities.round(9), kind="stable").tolist()]
 
-    place, keywords = _find_topic_place_and_keywords(
-        [messages[index] for index in nearest_members[:_READ]], columns, centre, gazetteer
-    )
+    nearest_messages = [messages[index] for index in nearest_members[:_MESSAGES_READ]]
+    place, keywords = _find_topic_place_and_keywords(nearest_messages, columns, centre, gazetteer)
     times = [messages[index].time for index in members]
-    return Topic(tuple(members), nearest_members[0], place, keywords, people, min(times), max(times), heat)
+    return Topic(
+        members=tuple(members),
+        example=nearest_members[0],
+        place=place,
+        words=keywords,
+        people=people,
+        first=min(times),
+        last=max(times),
+        heat=heat,
+    )
 
 
 def _find_topic_place_and_keywords(
@@ -228,19 +246,27 @@ def _find_topic_place_and_keywords(
     gazetteer: Gazetteer | None,
 ) -> tuple[str, tuple[str, ...]]:
     """Return the place and the keywords of the messages nearest to a topic's centroid."""
-    texts = [normalize_without_spaces(message.title or message.text)[:_OPENING] for message in messages]
-    phrases = find_shared_phrases(texts, columns, centre, 8)
+    texts = [normalize_without_spaces(message.title or message.text)[:_CHARACTERS_READ] for message in messages]
+    phrases = find_shared_phrases(texts, columns, centre, _PHRASES_SOUGHT)
 
-    place = ""
     if gazetteer:
-        place_counts: Counter[str] = Counter()
-        for message in messages:
-            spans = places(f"{message.title}\n{message.text}", gazetteer)
-            place_counts.update({place for span in spans for place in span.places})
-        top_place, top_count = min(place_counts.items(), key=lambda pair: (-pair[1], pair[0]), default=("", 0))
-        # At least a third of the messages must name the place.
-        place = top_place if 3 * top_count >= len(messages) else ""
+        place = _find_most_named_place(messages, gazetteer)
     else:
-        place = next((name for name in map(guess_place_name, phrases) if name), "")
+        guessed_names = (guess_place_name(phrase) for phrase in phrases)
+        place = next((name for name in guessed_names if name), "")
 
-    return place, tuple(phrase for phrase in phrases if phrase != place)[:5]
+    keywords = [phrase for phrase in phrases if phrase != place]
+    return place, tuple(keywords[:_MAX_KEYWORDS])
+
+
+def _find_most_named_place(messages: Sequence[Message], gazetteer: Gazetteer) -> str:
+    """Return the place that most messages name, or "" if fewer than a third of them do."""
+    place_counts: Counter[str] = Counter()
+    for message in messages:
+        spans = places(f"{message.title}\n{message.text}", gazetteer)
+        place_counts.update({place for span in spans for place in span.places})
+    if not place_counts:
+        return ""
+
+    top_place = min(place_counts, key=lambda place: (-place_counts[place], place))  # the name breaks ties
+    return top_place if 3 * place_counts[top_place] >= len(messages) else ""

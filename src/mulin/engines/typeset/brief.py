@@ -17,6 +17,7 @@ CELLS_PER_ROW = {"figures": 2, "bars": 2, "events": 2, "tried": 2, "quotes": 2, 
 FIRST_CELL_WIDTHS = {"figures": 6, "bars": 18, "events": 14, "tried": 40, "quotes": 40, "matters": 12}
 MAX_ROWS = 400
 LONGEST = 20_000
+_MAX_COUNT_DIGITS = 9
 
 
 @dataclass(frozen=True)
@@ -56,7 +57,8 @@ class Section:
                 raise BadSheet("行", f"要有 {CELLS_PER_ROW[self.way]} 格，现在有 {len(row)} 格")
             if self.way == "bars":
                 _label, count = row
-                if not (count.isascii() and count.isdecimal() and len(count) < 10):
+                is_whole_number = count.isascii() and count.isdecimal() and len(count) <= _MAX_COUNT_DIGITS
+                if not is_whole_number:
                     raise BadSheet("行", "要是一个整数")
 
     def content(self) -> TemplateData:
@@ -68,13 +70,11 @@ class Section:
             shares = [count * 100 // largest_count if largest_count else 0 for count in counts]
 
         first_cell_width = FIRST_CELL_WIDTHS[self.way]
-        rows = [
-            [
-                NarrowText(join_lines_with_spaces(first_cell), first_cell_width),
-                *map(join_lines_with_spaces, other_cells),
-            ]
-            for first_cell, *other_cells in self.rows
-        ]
+        rows = []
+        for first_cell, *other_cells in self.rows:
+            narrow_cell = NarrowText(join_lines_with_spaces(first_cell), first_cell_width)
+            rows.append([narrow_cell, *map(join_lines_with_spaces, other_cells)])
+
         return {
             "title": join_lines_with_spaces(self.title),
             "way": self.way,

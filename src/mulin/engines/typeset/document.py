@@ -22,6 +22,7 @@ MANY = 2_000
 PHONE = re.compile(r"[0-9+()（） 、,，/转\-–]{3,40}")
 LINK = re.compile(r"https?://[\x21-\x7e]{1,190}")
 CODE = re.compile(r"[0-9A-Za-z]+(?:[-. ][0-9A-Za-z]+){0,15}")
+_LINE_BREAK = re.compile("[\n\r\v\f\x85\u2028\u2029]")
 
 
 class BadSheet(ValueError):  # noqa: N818 - a state of the data, as NoFont is a state of the machine
@@ -49,6 +50,7 @@ class Piece(Protocol):
 
 def is_blank(text: str) -> bool:
     """Return whether a string contains only whitespace and invisible characters."""
+    # "Cf" are format characters such as the zero-width space, and "Mn" combining marks.
     return all(char.isspace() or unicodedata.category(char) in {"Cf", "Mn"} for char in text)
 
 
@@ -127,9 +129,10 @@ def split_paragraphs(texts: Sequence[str]) -> list[str]:
     ['一。', '二。']
 
     """
-    return [
-        part.strip() for text in texts for part in re.split("[\n\r\v\f\x85\u2028\u2029]", text) if not is_blank(part)
-    ]
+    paragraphs = []
+    for text in texts:
+        paragraphs += [part.strip() for part in _LINE_BREAK.split(text) if not is_blank(part)]
+    return paragraphs
 
 
 def join_lines_with_spaces(text: str) -> str:

@@ -13,15 +13,18 @@ from typing import Final
 
 from mulin.engines.typeset.fonts import FontBook
 
+# Zero-width spaces and joiners, and the variation selectors, which choose a character's form.
 ALLOWED_INVISIBLE: Final = frozenset(
     "\u200b\u200c\u200d\u2060" + "".join(map(chr, [*range(0xFE00, 0xFE10), *range(0xE0100, 0xE01F0)]))
 )
 LINE_BREAKS: Final = re.compile("\r\n|[\n\r\v\f\x85\u2028\u2029]")
 ZERO_WIDTH_SPACE: Final = "\u200b"
 NARROW_CHARACTERS: Final = re.compile("[a-ln-vx-z.,]")  # two thirds of a full character at most, also in bold
+# White space, Chinese and Korean script and full-width forms, and a hyphen before a Latin letter.
 CAN_BREAK_ANYWHERE: Final = re.compile(
     r"[\s\u200b\u2e80-\u9fff\uac00-\ud7a3\uf900-\ufaff\uff00-\uff60\U00020000-\U0003ffff]+|-(?=[A-Za-z])"
 )
+_UNPRINTABLE_CATEGORIES: Final = frozenset({"Cc", "Co", "Cs"})  # controls, private use, surrogates
 
 
 def describe_character(char: str) -> str:
@@ -33,7 +36,8 @@ def describe_character(char: str) -> str:
     ('U+1F600 GRINNING FACE', 'U+20000', 'U+0000')
 
     """
-    name = "" if "\ud800" <= char <= "\udfff" else unicodedata.name(char, "")
+    is_surrogate = "\ud800" <= char <= "\udfff"
+    name = "" if is_surrogate else unicodedata.name(char, "")
     code_point = f"U+{ord(char):04X}"
     # The name of a CJK character only repeats its code point.
     if name and not name.startswith("CJK "):
@@ -81,11 +85,8 @@ class TextSanitizer:
     def _replace_undrawable_characters(self, text: str) -> str:
         parts = []
         for char, has_glyph in zip(text, self._book.covers(text), strict=True):
-            if (
-                char == "\n"
-                or char in ALLOWED_INVISIBLE
-                or (has_glyph and unicodedata.category(char) not in {"Cc", "Co", "Cs"})
-            ):
+            is_drawable = has_glyph and unicodedata.category(char) not in _UNPRINTABLE_CATEGORIES
+            if is_drawable or char == "\n" or char in ALLOWED_INVISIBLE:
                 parts.append(char)
             else:
                 self._missing[char] = None
@@ -103,7 +104,7 @@ def _insert_line_break_points(text: str, room: int) -> str:
     """Insert zero-width spaces into unbroken runs wider than `room`, so that a line can end anywhere in them."""
     position = 0
     parts = []
-    for gap in [*CAN_BREAK_ANYWHERE.finditer(text), None]:
+    for gap in [*CAN_BREAK_ANYWHERE.finditer(text), None]:  # None stands for the end, after the last run
         end = gap.start() if gap else len(text)
         run = text[position:end]
         parts.append(ZERO_WIDTH_SPACE.join(run) if _estimate_text_width(run) > room else run)

@@ -12,6 +12,8 @@ from mulin.engines.typeset import document
 from mulin.engines.typeset.document import BadSheet, TemplateData, join_lines_with_spaces
 from mulin.engines.typeset.qr import SvgImage
 
+_MAX_TITLE_LENGTH = 24
+
 
 def draw_barcode(code: str) -> SvgImage:
     """Draw a Code 128 barcode as transparent SVG, without quiet zones and with one unit per module.
@@ -24,11 +26,12 @@ def draw_barcode(code: str) -> SvgImage:
     """
     symbol = zxingcpp.create_barcode(code, zxingcpp.BarcodeFormat.Code128)
     image = memoryview(zxingcpp.write_barcode_to_image(symbol, scale=1, add_quiet_zones=False))  # type: ignore[arg-type]
-    total_width = (image.shape or (0, 0))[1]
+    _height, total_width, *_channels = image.shape or (0, 0)
+    first_pixel_row = image.tobytes()[:total_width]
 
     x = 0
     bars = []
-    for is_light, run in groupby(image.tobytes()[:total_width]):
+    for is_light, run in groupby(first_pixel_row):
         width = len(list(run))
         if not is_light:
             bars.append(f"M{x} 0h{width}v1h-{width}z")
@@ -76,8 +79,11 @@ class Label:
     def content(self) -> TemplateData:
         """Return the label's data for the typst template."""
         title = join_lines_with_spaces(self.title)
+        if len(title) > _MAX_TITLE_LENGTH:
+            title = f"{title[: _MAX_TITLE_LENGTH - 1]}…"
+
         return {
-            "title": title if len(title) <= 24 else f"{title[:23]}…",
+            "title": title,
             "owner": join_lines_with_spaces(self.owner),
             "code": self.code,
             "bars": draw_barcode(self.code),

@@ -95,13 +95,31 @@ def get_preferred_story_width(priority: int) -> int:
     [4, 3, 2, 1]
 
     """
-    if priority == 10:
+    if priority == LEAD_PRIORITY:
         return 4
     if priority >= 7:
         return 3
     if priority >= 4:
         return 2
     return 1
+
+
+def _count_headline_sizes_to_skip(story_part: StoryPart, columns: int) -> int:
+    """Return how many of the largest headline sizes are denied to a story, or to its continuation."""
+    priority = story_part.story.priority
+    if priority >= 8:
+        sizes_to_skip = 0
+    elif priority >= 5:
+        sizes_to_skip = 1
+    else:
+        sizes_to_skip = 2
+
+    if priority < LEAD_PRIORITY:
+        # A story that is wide only because the page has room gets no larger headline for it.
+        sizes_to_skip += max(0, columns - get_preferred_story_width(priority))
+    if story_part.part:
+        sizes_to_skip += 2
+    return sizes_to_skip
 
 
 class CellLayouts:
@@ -131,19 +149,7 @@ class CellLayouts:
         """Return a story's headline laid out over the given number of columns."""
         if (index, columns) not in self._heads:
             story_part = self.items[index]
-            priority = story_part.story.priority
-            if priority >= 8:
-                sizes_to_skip = 0
-            elif priority >= 5:
-                sizes_to_skip = 1
-            else:
-                sizes_to_skip = 2
-
-            if priority < LEAD_PRIORITY:
-                # A story that is wide only because the page has room gets no larger headline for it.
-                sizes_to_skip += max(0, columns - get_preferred_story_width(priority))
-            if story_part.part:
-                sizes_to_skip += 2
+            sizes_to_skip = _count_headline_sizes_to_skip(story_part, columns)
 
             story = replace(story_part.story, byline="") if story_part.part else story_part.story
             self._heads[index, columns] = lay_out_headline(
@@ -174,6 +180,7 @@ class CellLayouts:
     def get_costs_by_height(self, index: int, columns: int) -> CostsByHeight:
         """Return a story's layout penalty at every height, for the given width."""
         if (index, columns) not in self._costs:
+            # Heights run from 0 to rows + GAP, and one more entry stays impossible.
             costs = np.full(self.rows + GAP + 2, IMPOSSIBLE_COST, dtype=np.int64)
             for height, plan in self._get_plans_by_height(index, columns).items():
                 costs[height] = plan.cost
@@ -192,6 +199,7 @@ class CellLayouts:
             for height in range(headline_rows + GAP + LEAST_TEXT, self.rows + GAP + 1):
                 body_rows = height - GAP - headline_rows
                 sketches = []
+                # `air` is an optional extra row for the headline.
                 for air, photo_size in product((0, 1), photo_sizes):
                     sketch = self._allocate_rows_below_headline(
                         self.items[index], columns, body_rows - air, air, photo_size
@@ -225,7 +233,8 @@ class CellLayouts:
         pixel_width, pixel_height = photo
         # The lead's photo should be visible from across the street.
         min_span = 2 if priority == LEAD_PRIORITY and columns > 2 else 1
-        max_span = min(columns, 2 if priority < 8 else COLUMNS)
+        widest_photo = 2 if priority < 8 else COLUMNS
+        max_span = min(columns, widest_photo)
         for span in range(min_span, max_span + 1):
             photo_height = self.grid.get_span_width(span) * pixel_height / pixel_width
             caption_height = len(self.get_caption_lines(index, span)) * CAPTION + 9
@@ -257,11 +266,10 @@ class CellLayouts:
         if self._fillers and (spare_lines - story_part.headings) // columns >= min_filler_rows:
             filler_rows = (spare_lines - story_part.headings) // columns
             spare_lines -= filler_rows * columns
-        if (
-            filler_rows > max_filler_rows
-            or spare_lines > 3 * columns + story_part.headings
-            or body_rows - filler_rows - photo_rows < min_text_rows
-        ):
+
+        is_too_empty = filler_rows > max_filler_rows or spare_lines > 3 * columns + story_part.headings
+        leaves_too_little_text = body_rows - filler_rows - photo_rows < min_text_rows
+        if is_too_empty or leaves_too_little_text:
             return None
 
         cost = (
@@ -285,15 +293,17 @@ class CellLayouts:
         first_photo_column = columns - photo_columns
         column_heights = [text_rows - (photo_rows if column >= first_photo_column else 0) for column in range(columns)]
 
+        # Try a spare line above as many headings as possible, then above fewer.
         for spaced_headings in range(min(spare_lines, story_part.headings), -1, -1):
             balanced_heights = list(column_heights)
             for line in range(spare_lines - spaced_headings):
-                balanced_heights[-1 - line % columns] -= 1
+                balanced_heights[-1 - line % columns] -= 1  # from the last column leftwards, and round again
 
             for heights in (balanced_heights, column_heights):
                 placed_blocks = flow_into_columns(story_part.runs, heights, spaced_headings)
                 if placed_blocks is not None:
                     empty_lines = self._count_empty_lines(placed_blocks, column_heights)
+                    # The sketch's estimate of the empty lines gives way to their real number.
                     cost += EMPTY_LINE_COST * (empty_lines - max(0, spare_lines - story_part.headings))
                     return CellPlan(
                         cost, air, photo_columns, photo_rows, filler_rows, empty_lines, tuple(placed_blocks)
@@ -316,7 +326,9 @@ class CellLayouts:
         extra_columns = columns - get_preferred_story_width(priority)
         points_per_missing_column = 30 if priority >= 8 else 5
         points = 2 * extra_columns if extra_columns > 0 else -extra_columns * points_per_missing_column
-        points += max(0, body_rows - 34) + max(0, 2 + 2 * columns - body_rows)
+        rows_too_many = max(0, body_rows - 34)
+        rows_too_few = max(0, 2 + 2 * columns - body_rows)
+        points += rows_too_many + rows_too_few
 
         if photo_columns and not story_part.table:
             if photo_columns > 2 and priority < 9:  # the lead should have the largest photo

@@ -86,7 +86,7 @@ def fit_stories_to_pages(
         (story, measuring.break_story_into_lines(story, grid.measure, body_widths, headline_widths))
         for story in stories
     ]
-    rows_by_page = [grid.rows - (FOLIO_ROWS if page else MASTHEAD_ROWS) for page in range(pages)]
+    rows_by_page = [grid.rows - MASTHEAD_ROWS] + [grid.rows - FOLIO_ROWS] * (pages - 1)
 
     dropped: list[DroppedStory] = []
     while True:
@@ -122,18 +122,14 @@ def fit_stories_to_pages(
         ]
 
     dropped += refused_stories
-    dropped += [
-        DroppedStory(
-            story_part.story.key, _explain_why_story_was_dropped(story_part.story, search.estimate_story_area(index))
-        )
-        for index, story_part in enumerate(story_parts)
-        if (story_part.story.key, story_part.part) not in placed_parts
-    ]
+    for index, story_part in enumerate(story_parts):
+        story = story_part.story
+        if (story.key, story_part.part) not in placed_parts:
+            reason = _explain_why_story_was_dropped(story, search.estimate_story_area(index))
+            dropped.append(DroppedStory(story.key, reason))
 
     strips = [find_empty_rows_at_page_bottom(page, grid) for page in solved_pages]
-    empty_rows_by_page = [
-        strip.rows if strip and not _can_filler_text_fill_gap(strip, printable_fillers) else 0 for strip in strips
-    ]
+    empty_rows_by_page = [_count_unfilled_rows(strip, printable_fillers) for strip in strips]
     all_frames = [frame for page in frames for frame in page]
     return Layout(
         grid=grid,
@@ -165,7 +161,8 @@ def _split_stories_and_pin_pages(
 
         if len(parts) > 1 or story.key in pins:
             part_pages = [first_page + story_part.part for story_part in parts]
-            if any(list(pinned_pages.values()).count(page) >= MOST_ON_A_PAGE for page in part_pages):
+            taken_pages = list(pinned_pages.values())
+            if any(taken_pages.count(page) >= MOST_ON_A_PAGE for page in part_pages):
                 refused_stories.append(
                     DroppedStory(story.key, f"第 {first_page + 1} 版指定的稿件太多，一版最多 {MOST_ON_A_PAGE} 篇。")
                 )
@@ -194,6 +191,13 @@ def _validate_newspaper_issue_input(stories: Sequence[Story], pages: int, pins: 
 def _can_filler_text_fill_gap(strip: Box, fillers: Sequence[Filler]) -> bool:
     min_rows, max_rows = FILLER_ROW_RANGE
     return bool(fillers) and min_rows <= strip.rows + GAP <= max_rows
+
+
+def _count_unfilled_rows(strip: Box | None, fillers: Sequence[Filler]) -> int:
+    """Return how many rows at the foot of a page stay white."""
+    if not strip or _can_filler_text_fill_gap(strip, fillers):
+        return 0
+    return strip.rows
 
 
 def _explain_why_story_was_dropped(story: Story, area: int) -> str:

@@ -57,9 +57,11 @@ def fit_to_fewest_pages(
 
     last_pinned_page = max((pins or {}).values(), default=1)
     page_counts = [pages for pages in choices if pages >= last_pinned_page and pages * MOST_ON_A_PAGE >= len(items)]
+    if not page_counts:
+        page_counts = list(choices[-1:])  # none is enough, so try the most
 
     layouts = []
-    for pages in page_counts or choices[-1:]:
+    for pages in page_counts:
         layouts.append(try_newspaper_layout(pages, A3.measure))
         if len(layouts[-1].dropped) <= len(items) // DROP_ONE_IN:
             break

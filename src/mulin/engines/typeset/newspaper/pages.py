@@ -77,7 +77,7 @@ def list_possible_next_story_groups(count: int) -> tuple[tuple[tuple[int, tuple[
     """
     steps_by_set = []
     for placed in range(1 << count):
-        unplaced = [position for position in range(count) if not placed >> position & 1]
+        unplaced = [position for position in range(count) if not placed & (1 << position)]
         bands = [
             (unplaced[0], *companions)
             for companion_count in range(min(3, len(unplaced)))
@@ -85,6 +85,12 @@ def list_possible_next_story_groups(count: int) -> tuple[tuple[tuple[int, tuple[
         ]
         steps_by_set.append(tuple((placed | sum(1 << position for position in band), band) for band in bands))
     return tuple(steps_by_set)
+
+
+def _get_piece_added_by_step(pieces: tuple[int, ...], previous_placed: int, placed: int) -> int:
+    """Return the one piece in which two bitmasks differ."""
+    position = (placed ^ previous_placed).bit_length() - 1
+    return pieces[position]
 
 
 @dataclass(frozen=True)
@@ -111,9 +117,10 @@ class PageSolver:
     def __init__(self, cells: CellLayouts, *, fillers: bool) -> None:
         self._cells = cells
         split_story_keys = {story_part.story.key for story_part in cells.items if story_part.part}
-        self._whole = {
+        # The parts of a split story, of which all or none are printed.
+        self._split_pieces = {
             piece for piece, story_part in enumerate(cells.items) if story_part.story.key in split_story_keys
-        }  # all parts or none
+        }
 
         size = cells.rows + GAP + 2  # the last entry always holds IMPOSSIBLE_COST
         height_differences = np.arange(size)[:, None] - np.arange(size)[None, :]
@@ -124,6 +131,7 @@ class PageSolver:
         self._bands: dict[tuple[int, ...], tuple[CostsByHeight, tuple[CostsByHeight, ...]]] = {}
         self._stacks: dict[tuple[int, tuple[int, ...]], CostsByHeight] = {}
         self._solved: dict[tuple[int, tuple[int, ...]], SolvedPage] = {}
+        # The cost of the strip at the foot of a page, by its height: empty lines, or a filler box where one fits.
         self._strip = COLUMNS * EMPTY_LINE_COST * np.arange(size, dtype=np.int64)
         if fillers:
             min_filler_rows, max_filler_rows = FILLER_ROW_RANGE
@@ -139,9 +147,10 @@ class PageSolver:
         heights = np.flatnonzero(below < IMPOSSIBLE_COST)
         if not len(heights):
             return below
-        stacked_costs: CostsByHeight = np.minimum(
-            (above[self._shift[:, heights]] + below[heights]).min(axis=1), IMPOSSIBLE_COST
-        )
+
+        # One row for each total height and one column for each possible lower height; each row keeps its cheapest.
+        costs_by_split = above[self._shift[:, heights]] + below[heights]
+        stacked_costs: CostsByHeight = np.minimum(costs_by_split.min(axis=1), IMPOSSIBLE_COST)
         return stacked_costs
 
     def _get_column_layout_costs(self, width: int, pieces: tuple[int, ...]) -> CostsByHeight:
@@ -154,12 +163,11 @@ class PageSolver:
 
     def _get_story_row_layout_costs(self, band: tuple[int, ...]) -> tuple[CostsByHeight, tuple[CostsByHeight, ...]]:
         if band not in self._bands:
+            band_penalty = SINGLE_STORY_BAND_COST if len(band) == 1 else 0
             costs_by_arrangement = []
             for arrangement in list_band_arrangements(band):
-                total = np.minimum(
-                    sum(self._get_column_layout_costs(width, pieces) for width, pieces in arrangement), IMPOSSIBLE_COST
-                )
-                costs_by_arrangement.append(total + (SINGLE_STORY_BAND_COST if len(band) == 1 else 0))
+                column_costs = sum(self._get_column_layout_costs(width, pieces) for width, pieces in arrangement)
+                costs_by_arrangement.append(np.minimum(column_costs, IMPOSSIBLE_COST) + band_penalty)
             self._bands[band] = np.minimum.reduce(costs_by_arrangement), tuple(costs_by_arrangement)
 
         return self._bands[band]
@@ -167,7 +175,7 @@ class PageSolver:
     def get_omission_cost(self, piece: int) -> int:
         """Return the cost of leaving a story out of the issue."""
         story = self._cells.items[piece].story
-        if piece in self._whole:
+        if piece in self._split_pieces:
             return 10 * REQUIRED_STORY_COST
         return REQUIRED_STORY_COST if story.must else 300 + 120 * story.priority
 
@@ -178,6 +186,7 @@ class PageSolver:
         return self._solved[rows, pieces]
 
     def _solve_page_by_dynamic_programming(self, size: int, pieces: tuple[int, ...]) -> SolvedPage:
+        # `placed` is a bitmask of the pieces dealt with so far; `costs[placed]` is their least cost for each height.
         all_placed = (1 << len(pieces)) - 1
         start_costs = np.full(len(self._strip), IMPOSSIBLE_COST, dtype=np.int64)
         start_costs[0] = 0
@@ -203,29 +212,26 @@ class PageSolver:
             # Alternatively, leave out the first unplaced story; it is alone in the first step's band.
             _mask, first_band = next_steps[0]
             first_unplaced = first_band[0]
-            next_placed = placed | 1 << first_unplaced
+            next_placed = placed | (1 << first_unplaced)
             new_costs = np.minimum(current_costs + self.get_omission_cost(pieces[first_unplaced]), IMPOSSIBLE_COST)
             costs[next_placed] = np.minimum(costs[next_placed], new_costs) if next_placed in costs else new_costs
             predecessors.setdefault(next_placed, []).append((placed, ()))
 
+        # Read backwards from `size`, the costs are indexed by the rows that stay empty.
         costs_by_empty_rows = costs[all_placed][size::-1] + self._strip[: size + 1]
         empty_rows = int(costs_by_empty_rows.argmin())
-        return self._reconstruct_cheapest_page_layout(
-            costs,
-            predecessors,
-            pieces,
-            (int(costs_by_empty_rows[empty_rows]), all_placed, size - empty_rows, empty_rows),
-        )
+        bands, left_out = self._reconstruct_cheapest_page_layout(costs, predecessors, pieces, size - empty_rows)
+        return SolvedPage(cost=int(costs_by_empty_rows[empty_rows]), bands=bands, left_out=left_out, strip=empty_rows)
 
     def _reconstruct_cheapest_page_layout(
         self,
         costs: dict[int, CostsByHeight],
         predecessors: dict[int, list[tuple[int, tuple[int, ...]]]],
         pieces: tuple[int, ...],
-        end: tuple[int, int, int, int],
-    ) -> SolvedPage:
-        """Reconstruct the cheapest page by walking back through the dynamic programme's costs."""
-        total_cost, placed, row, empty_rows = end
+        row: int,
+    ) -> tuple[tuple[Band, ...], tuple[int, ...]]:
+        """Return the bands and the omitted stories of the cheapest page that ends at a row, by walking back."""
+        placed = (1 << len(pieces)) - 1
         bands: list[Band] = []
         left_out: list[int] = []
         while placed:
@@ -237,12 +243,12 @@ class PageSolver:
                 )
                 bands.append(Band(list_band_arrangements(band)[cheapest], height))
             else:
-                left_out.append(pieces[(placed ^ previous_placed).bit_length() - 1])
+                left_out.append(_get_piece_added_by_step(pieces, previous_placed, placed))
 
             placed = previous_placed
-            row = row - height
+            row -= height
 
-        return SolvedPage(total_cost, tuple(reversed(bands)), tuple(left_out), empty_rows)
+        return tuple(reversed(bands)), tuple(left_out)
 
     def _find_previous_layout_step(
         self,
@@ -252,14 +258,16 @@ class PageSolver:
         placed: int,
         row: int,
     ) -> tuple[int, tuple[int, ...], int]:
+        """Return the earlier bitmask, band and height of a step that led here; an empty band is an omitted story."""
         for previous_placed, band in predecessors[placed]:
             if not band:
-                omitted_piece = pieces[(placed ^ previous_placed).bit_length() - 1]
+                omitted_piece = _get_piece_added_by_step(pieces, previous_placed, placed)
                 if costs[previous_placed][row] + self.get_omission_cost(omitted_piece) == costs[placed][row]:
                     return previous_placed, band, 0
                 continue
 
             band_costs, _costs_by_arrangement = self._get_story_row_layout_costs(band)
+            # Read backwards from `row`, the earlier costs line up with the band's height that completes them.
             costs_by_band_height = costs[previous_placed][row::-1] + band_costs[: row + 1]
             height = int(costs_by_band_height.argmin())
             if costs_by_band_height[height] == costs[placed][row]:
@@ -272,5 +280,5 @@ class PageSolver:
         if len(pieces) == 1:
             return (height,)
         above, below = (self._cells.get_costs_by_height(piece, width) for piece in pieces)
-        upper_height = int((above[: height + 1] + below[height::-1]).argmin())
+        upper_height = int((above[: height + 1] + below[height::-1]).argmin())  # pairs h above with height - h below
         return upper_height, height - upper_height
