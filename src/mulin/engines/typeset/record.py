@@ -81,12 +81,13 @@ class Record:
 
     def content(self) -> TemplateData:
         """Return the meeting document's data for the typst template."""
+        table_width_chars = TABLE_WIDTH_CHARS * 12 // self.size  # the constant holds for 12 point
         return {
             "community": join_lines_with_spaces(self.community),
             "title": split_paragraphs([self.title]),
             "number": self.number,
             "standing": join_lines_with_spaces(self.standing),
-            "blocks": blocks.serialize_content_blocks(self.blocks, TABLE_WIDTH_CHARS * 12 // self.size),
+            "blocks": blocks.serialize_content_blocks(self.blocks, table_width_chars),
             "size": self.size,
             "proof": join_lines_with_spaces(self.proof),
             "phone": self.phone,

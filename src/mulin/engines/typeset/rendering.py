@@ -142,7 +142,8 @@ def sheet(
     compiler, missing = _build_typst_compiler(name, data, font_book, look)
     pdf = cast("bytes", compiler.compile(format="pdf", pdf_standards=PDF_STANDARD))
     pages = int(compiler.query("<end>", field="value", one=True))
-    if pages > LARGE_RUN or (isinstance(data, Sequence) and len(data) > LARGE_RUN):
+    piece_count = len(data) if isinstance(data, Sequence) else 1
+    if pages > LARGE_RUN or piece_count > LARGE_RUN:
         _flush_typst_cache(font_book)
     return Sheet(pdf=pdf, pages=pages, missing=missing)
 

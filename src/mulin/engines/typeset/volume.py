@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date
-from itertools import groupby
+from itertools import groupby, pairwise
 from typing import ClassVar
 
 from mulin.engines.typeset import document
@@ -100,7 +100,7 @@ class Volume:
         document.validate_text("给捡到的人", self.found, 300, needed=False)
         if not 1 <= len(self.notes) <= MAX_NOTES:
             raise BadSheet("内容", f"要有 1 到 {MAX_NOTES} 条")
-        if any(after.day < before.day for before, after in zip(self.notes, self.notes[1:], strict=False)):
+        if any(after.day < before.day for before, after in pairwise(self.notes)):
             raise BadSheet("内容", "要按日子先后排好")
 
     @property
@@ -129,11 +129,9 @@ class Volume:
         }
 
     def _format_month(self, first_day: date) -> str:
-        return (
-            f"{MONTHS[first_day.month - 1]} {first_day.year}"
-            if self.english
-            else f"{first_day.year}年{first_day.month}月"
-        )
+        if self.english:
+            return f"{MONTHS[first_day.month - 1]} {first_day.year}"
+        return f"{first_day.year}年{first_day.month}月"
 
     def _serialize_diary_day(self, day: date, notes: Iterable[Noted]) -> TemplateData:
         name = format_english_date(day) if self.english else f"{day.month}月{day.day}日　{format_chinese_weekday(day)}"
@@ -181,4 +179,6 @@ def natural_sort_key(name: str) -> list[tuple[int, str]]:
     ['2-101', '2-1001', '12-101', '凉亭']
 
     """
-    return [(int(part), "") if part.isdecimal() else (10**9, part) for part in re.findall(r"\d{1,9}|\D+", name)]
+    after_all_numbers = 10**9  # a run of digits has at most nine
+    parts = re.findall(r"\d{1,9}|\D+", name)
+    return [(int(part), "") if part.isdecimal() else (after_all_numbers, part) for part in parts]

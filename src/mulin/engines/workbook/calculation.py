@@ -18,7 +18,8 @@ Result = str | Decimal | bool
 
 def iter_existing_cells_in_range(sheet: Sheet, area: Area) -> Iterator[tuple[int, int]]:
     """Yield the cells of an area that exist in the file, without walking a whole empty column."""
-    copied_rows, copied_columns = (sheet.copies.values, sheet.copies.styles) if sheet.copies else ({}, {})
+    copied_rows = sheet.copies.values if sheet.copies else {}
+    copied_columns = sheet.copies.styles if sheet.copies else {}
     is_small_area = area.bottom - area.top < len(sheet.cells) + len(copied_rows)
     rows = range(area.top, area.bottom + 1) if is_small_area else sorted([*sheet.cells, *copied_rows])
 
@@ -85,7 +86,8 @@ class _Calculation:
                 row, _column = key
                 self.results[key] = compute(row - formula_row)
 
-        if (result := self.results[key]) is None:
+        result = self.results[key]
+        if result is None:
             raise NoResultError
 
         return result
@@ -114,5 +116,6 @@ def recompute_all_formulas(sheets: list[Sheet]) -> list[str]:
     """Replace every stored formula result, which may be stale, and return the cells left without one."""
     calculations: dict[str, _Calculation] = {}
     budget = [MOST_CELLS_READ]
-    calculations.update({sheet.name.casefold(): _Calculation(sheet, calculations, budget) for sheet in sheets})
+    for sheet in sheets:
+        calculations[sheet.name.casefold()] = _Calculation(sheet, others=calculations, budget=budget)
     return [cell for calculation in calculations.values() for cell in calculation.store_results()]

@@ -13,7 +13,7 @@ from mulin.engines.workbook.references import build_formula_copier, copy_formula
 RawValue = str | Decimal | bool | None
 NOT_XML = re.compile("[\x00-\x08\x0b-\x1f\ud800-\udfff\ufffe\uffff]")
 ESCAPE = re.compile(r"_x([0-9A-Fa-f]{4})_")  # how the format spells a character, so a text like it must be escaped
-_SPECIAL = re.compile("[\x00-\x1f &<>_\ud800-\udfff\ufffe\uffff]")
+_NEEDS_ESCAPING_OR_PRESERVING = re.compile("[\x00-\x1f &<>_\ud800-\udfff\ufffe\uffff]")
 
 
 def escape_cell_text(text: str) -> str:
@@ -23,7 +23,9 @@ def escape_cell_text(text: str) -> str:
 
 def unescape_cell_text(text: str) -> str:
     """Decode the `_xHHHH_` escapes in an XLSX cell's stored text."""
-    return ESCAPE.sub(lambda match: chr(int(match[1], 16)), text) if "_x" in text else text
+    if "_x" not in text:
+        return text
+    return ESCAPE.sub(lambda match: chr(int(match[1], 16)), text)
 
 
 def serialize_cell_value(value: str | Decimal | bool) -> tuple[str, str]:  # noqa: FBT001 - a cell's value, not a switch
@@ -48,13 +50,16 @@ class CopiedRows:
         self.values: dict[int, dict[int, RawValue]] = {row: {} for row in range(self.first, self.last + 1)}
         self.restyled: dict[int, dict[int, int]] = {}
         self.heights: dict[int, str] = {}
+        # A name with "{" belongs to another namespace.
         self.attributes = {
             name: value for name, value in model.attrib.items() if name not in {"r", "hidden"} and "{" not in name
         }
 
     def read_formula(self, row: int, column: int) -> str:
         """Return the formula of a cell in a copied row, or an empty string."""
-        return copy_formula(self.formulas[column].text or "", row - self.after) if column in self.formulas else ""
+        if column not in self.formulas:
+            return ""
+        return copy_formula(self.formulas[column].text or "", row - self.after)
 
     def _format_row_attributes(self, row: int) -> str:
         height = {"ht": self.heights[row], "customHeight": "1"} if row in self.heights else {}
@@ -63,15 +68,18 @@ class CopiedRows:
     def serialize(self) -> str:
         """Return the copied rows as XML, with the namespace prefix that the sheet uses."""
         text = "".join(self._serialize_rows())
-        return re.sub(r"<(/?)", rf"<\1{self.model.prefix}:", text) if self.model.prefix else text
+        if not self.model.prefix:
+            return text
+        return re.sub(r"<(/?)", rf"<\1{self.model.prefix}:", text)
 
     def _serialize_rows(self) -> Iterator[str]:
         formulas = {column: build_formula_copier(element.text or "") for column, element in self.formulas.items()}
+        # Each column's `style` closes the quotes of the cell's `r` attribute and adds the `s` attribute.
         default_columns = [
             (column, format_column_letters(column), f'" s="{style}"') for column, style in sorted(self.styles.items())
         ]
-        default_attributes = self._format_row_attributes(0)
-        is_special = _SPECIAL.search
+        default_attributes = self._format_row_attributes(row=0)  # no row has this number, so none has its height
+        is_special = _NEEDS_ESCAPING_OR_PRESERVING.search
 
         for row, values in self.values.items():
             number = str(row)
@@ -109,4 +117,6 @@ def _serialize_formula_result_xml(value: RawValue, formula: str) -> str:
     if value is None:
         return f">{formula}"
     kind, text = serialize_cell_value(value)
-    return f' t="{kind}">{formula}<v>{escape(text)}</v>' if kind else f">{formula}<v>{text}</v>"
+    if kind:
+        return f' t="{kind}">{formula}<v>{escape(text)}</v>'
+    return f">{formula}<v>{text}</v>"

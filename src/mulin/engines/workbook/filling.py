@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from mulin.engines.workbook.book import Workbook
 from mulin.engines.workbook.copies import NOT_XML
@@ -85,13 +85,16 @@ def fill_sheet(
     files: list[bytes] = []
     problems: list[Problem] = []
     uncomputed: list[str] = []
-    rows_added = rows_written = 0
+    rows_added = 0
+    rows_written = 0
     # A protected form cannot grow, so the rows that do not fit go into further copies of the file.
     while not files or rows_written < len(rows):
+        is_further_copy = bool(files)
         writer = TableWriter(data, layout)
         blank_locations = list_fillable_fields_outside_table(writer.grid, layout) if blanks else []
         writer.fill_blanks(blank_locations, blanks or {})
-        _prepare_table(writer, update, clear=replace or (bool(files) and layout.kind == "rows"))
+        must_clear = replace or (is_further_copy and layout.kind == "rows")
+        _prepare_table(writer, update, clear=must_clear)
 
         if rows:
             writer.split_merges()
@@ -101,7 +104,7 @@ def fill_sheet(
             writer.ensure_free_rows(len(rows) - rows_written)
         row_count = len(rows) if parts else writer.write_rows(rows, rows_written)
 
-        if not files:
+        if not is_further_copy:
             writer.write_cells(cells or {})
             writer.write_cells(update.changed, overwrite=True)
         elif not row_count:
@@ -109,18 +112,21 @@ def fill_sheet(
 
         saved = writer.save()
         files.append(saved.data)
-        problems = problems + writer.problems
+        problems += writer.problems
         uncomputed = uncomputed or saved.uncomputed
-        rows_added = rows_added + writer.added
+        rows_added += writer.added
         rows_written += row_count
 
-    problems += [
-        Problem("locked", "", column, index, value)
-        for index in range(rows_written, len(rows))
-        for column, value in rows[index].items()
-        if value is not None
-    ]
+    problems += _list_unwritten_values(rows, rows_written)
     return Filled(files, problems, uncomputed, rows_added)
+
+
+def _list_unwritten_values(rows: Sequence[Values], rows_written: int) -> Iterator[Problem]:
+    """Yield a problem for each value of the rows that a protected form had no room for."""
+    for index in range(rows_written, len(rows)):
+        for column, value in rows[index].items():
+            if value is not None:
+                yield Problem("locked", cell="", column=column, index=index, wanted=value)
 
 
 def _prepare_table(writer: TableWriter, update: ListUpdate, *, clear: bool) -> None:
@@ -139,7 +145,8 @@ def _prepare_table(writer: TableWriter, update: ListUpdate, *, clear: bool) -> N
 def empty_form(data: bytes, layout: Layout) -> bytes | None:
     """Return a form without the data it came with, or None if copies of that data may remain in the file."""
     if layout.extension == "docx":  # tracked changes and comments may hold the rows too
-        return None if layout.rows or len(layout.tables) > 1 else data
+        may_hold_data = layout.rows or len(layout.tables) > 1
+        return None if may_hold_data else data
 
     writer = TableWriter(data, layout)
     if not layout.rows:
@@ -158,8 +165,10 @@ def empty_form(data: bytes, layout: Layout) -> bytes | None:
 def _has_other_filled_tables(book: Workbook, layout: Layout) -> bool:
     """Return whether a second table or another worksheet, even a hidden one, may hold people's names."""
     for sheet in book.sheets:
+        if sheet.name == layout.sheet:
+            continue
         try:
-            other_layout = None if sheet.name == layout.sheet else detect_sheet_layout(book, sheet.name)
+            other_layout = detect_sheet_layout(book, sheet.name)
         except BadWorkbookError:
             continue
         if isinstance(other_layout, Layout) and other_layout.kind == "rows":
@@ -190,7 +199,12 @@ def fill_document(data: bytes, values: Mapping[str, Answer]) -> Filled:
     word_file = WordFile(package)
     edits, problems = plan_edits_to_fill_form(find_fillable_form_fields(word_file.fields), values)
     if word_file.protected:
-        return Filled([data], [Problem("locked", key, 0, None, str(value)) for key, value in values.items() if value])
+        locked_blanks = [
+            Problem("locked", cell=key, column=0, index=None, wanted=str(value))
+            for key, value in values.items()
+            if value
+        ]
+        return Filled([data], locked_blanks)
 
     expected_texts = {
         key: apply_text_edits(passage.plain, edits.get(key, [])) for key, passage in word_file.passages.items()

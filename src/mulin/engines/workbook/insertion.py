@@ -18,6 +18,9 @@ RULE_FORMULAS = (f"{MAIN}formula", f"{MAIN}formula1", f"{MAIN}formula2", f"{EXCE
 GROWING_RANGE_TAGS = (f"{MAIN}autoFilter", f"{MAIN}sortState", f"{MAIN}sortCondition", f"{MAIN}table")
 _VML_ROW = re.compile(rb"(<(?:\w+:)?Row>)\s*(\d+)")
 _VML_ANCHOR = re.compile(rb"(<(?:\w+:)?Anchor>)\s*(\d+(?:\s*,\s*\d+){7})")
+# Positions among the eight numbers of a VML anchor.
+_ANCHOR_TOP_ROW = 2
+_ANCHOR_BOTTOM_ROW = 6
 
 
 def apply_row_insertion(
@@ -36,7 +39,8 @@ def apply_row_insertion(
     _shift_cell_range_attributes(sheet.root, insertion)
     _shift_drawing_anchors(sheet.root, insertion)
     for page_break in sheet.root.iterfind(f"{MAIN}rowBreaks/{MAIN}brk"):  # it stands below the row that it names
-        page_break.set("id", str(insertion.move_row(int(page_break.get("id", 0)) + 1) - 1))
+        row_below = int(page_break.get("id", 0)) + 1
+        page_break.set("id", str(insertion.move_row(row_below) - 1))
 
     for kind in ("table", "comments", "threadedComment"):
         for part in package.list_related(sheet.part, kind).values():
@@ -102,7 +106,8 @@ def _shift_cell_range_attributes(root: Element, insertion: RowInsertion) -> None
         return " ".join(str(insertion.move_area(parse_cell_range(area), stretch=stretch)) for area in areas.split())
 
     parts = (part for part in root.iterchildren("*") if part.tag not in {f"{MAIN}sheetData", f"{MAIN}mergeCells"})
-    for element in (root, *(descendant for part in parts for descendant in part.iter("*"))):
+    descendants = (descendant for part in parts for descendant in part.iter("*"))
+    for element in (root, *descendants):
         if element.tag == f"{EXCEL_2006}sqref":
             element.text = shift_cell_range_list(element.text or "", stretch=True)
         elif element.get("sqref") and element.tag != f"{MAIN}selection":
@@ -122,13 +127,20 @@ def _shift_drawing_anchors(root: Element, insertion: RowInsertion) -> None:
 def move_comment_boxes(drawing: bytes, move_row: Callable[[int], int]) -> bytes:
     """Shift the boxes of comments and old controls by patching their VML as text, since it is often malformed."""
 
-    def move_comment_box_anchor(match: re.Match[bytes]) -> bytes:
-        numbers = [int(number) for number in match[2].split(b",")]
-        distance = move_row(numbers[2] + 1) - numbers[2] - 1  # drawings count rows from 0
-        # The third and seventh numbers of an anchor are its top and bottom row.
-        numbers[2] += distance
-        numbers[6] += distance
-        return match[1] + ", ".join(map(str, numbers)).encode()
+    def move_zero_based_row(row: int) -> int:  # drawings count rows from 0
+        return move_row(row + 1) - 1
 
-    with_moved_rows = _VML_ROW.sub(lambda match: match[1] + b"%d" % (move_row(int(match[2]) + 1) - 1), drawing)
+    def move_comment_row(match: re.Match[bytes]) -> bytes:
+        opening_tag, row = match.groups()
+        return opening_tag + b"%d" % move_zero_based_row(int(row))
+
+    def move_comment_box_anchor(match: re.Match[bytes]) -> bytes:
+        opening_tag, anchor = match.groups()
+        numbers = [int(number) for number in anchor.split(b",")]
+        distance = move_zero_based_row(numbers[_ANCHOR_TOP_ROW]) - numbers[_ANCHOR_TOP_ROW]
+        numbers[_ANCHOR_TOP_ROW] += distance
+        numbers[_ANCHOR_BOTTOM_ROW] += distance
+        return opening_tag + ", ".join(map(str, numbers)).encode()
+
+    with_moved_rows = _VML_ROW.sub(move_comment_row, drawing)
     return _VML_ANCHOR.sub(move_comment_box_anchor, with_moved_rows)

@@ -40,6 +40,11 @@ HAIRLINE_COLOUR: Final = "#b9b2a6"
 HAIRLINE: Final = 0.75  # points; a thinner one is lost on a screen
 INK: Final = "#1d2a27"
 TONES: Final = {"good": "#1f6b45", "late": "#a3201d", "": INK}
+_MOST_TEASERS: Final = 3
+_TEASER_SIZE: Final = 10.5  # points
+_FILLER_TITLE_HEIGHT: Final = 19  # points
+_FILLER_LINE_SPACING: Final = 1.5  # times the font size
+_FILLER_SIDE_PADDING: Final = 10  # points
 
 
 def render_issue_pdf(paper: Newspaper, layout: Layout, *, book: FontBook | None = None) -> Sheet:
@@ -73,44 +78,37 @@ def build_page_elements(paper: Newspaper, layout: Layout, ink: TextSanitizer) ->
     filler_queue = list(layout.fillers)
     pages = []
     for number, frames in enumerate(layout.pages):
-        header = _draw_page_header(paper, layout, number, ink) if number else _draw_masthead(paper, layout, ink)
+        is_front_page = number == 0
+        header = _draw_masthead(paper, layout, ink) if is_front_page else _draw_page_header(paper, layout, number, ink)
         elements = list(header)
-        elements += [element for frame in frames for element in _draw_story(layout.grid, frame, paper.colour)]
+        for frame in frames:
+            elements += _draw_story(layout.grid, frame, paper.colour)
         elements += _draw_story_separators(layout.grid, frames)
-        for box in [*(frame.filler for frame in frames), layout.strips[number]]:
+
+        filler_boxes = [*(frame.filler for frame in frames), layout.strips[number]]
+        for box in filler_boxes:
             if box:
                 elements += _draw_filler_panel(layout.grid, box, filler_queue, paper.colour)
 
-        grid = layout.grid
-        if paper.imprint and not number:
-            lines = [ink.make_printable(paper.imprint)]
-            elements.append(
-                _build_text_element(
-                    grid.get_column_left(0),
-                    grid.get_row_top(grid.rows) + 2,
-                    grid.get_span_width(COLUMNS),
-                    lines,
-                    7.5 / grid.times,
-                    align="center",
-                )
-            )
-        elif paper.proof and number == len(layout.pages) - 1:
-            lines = [ink.make_printable(paper.proof)]
-            elements.append(
-                _build_text_element(
-                    grid.get_column_left(0),
-                    grid.get_row_top(grid.rows) + 5,
-                    grid.get_span_width(COLUMNS),
-                    lines,
-                    8,
-                    align="center",
-                    colour=SOFT,
-                )
-            )
-
+        elements += _draw_page_foot(paper, layout, number, ink)
         pages.append(elements)
 
     return pages
+
+
+def _draw_page_foot(paper: Newspaper, layout: Layout, number: int, sanitizer: TextSanitizer) -> Iterator[PageElement]:
+    """Draw the imprint below the front page, or else the proof line below the last page."""
+    grid = layout.grid
+    left = grid.get_column_left(0)
+    bottom = grid.get_row_top(grid.rows)
+    width = grid.get_span_width(COLUMNS)
+
+    if paper.imprint and number == 0:
+        lines = [sanitizer.make_printable(paper.imprint)]
+        yield _build_text_element(left, bottom + 2, width, lines, size=7.5 / grid.times, align="center")
+    elif paper.proof and number == len(layout.pages) - 1:
+        lines = [sanitizer.make_printable(paper.proof)]
+        yield _build_text_element(left, bottom + 5, width, lines, size=8, align="center", colour=SOFT)
 
 
 def _build_typst_compiler(
@@ -118,9 +116,10 @@ def _build_typst_compiler(
 ) -> tuple[typst.Compiler, tuple[str, ...]]:
     sanitizer = TextSanitizer(book, ANY_LENGTH)
     grid = layout.grid
+    title = f"{paper.name} 第{paper.issue}期" if paper.numbered else paper.name
     content = {
         "fonts": book.chains,
-        "title": sanitizer.make_printable(f"{paper.name} 第{paper.issue}期" if paper.numbered else paper.name),
+        "title": sanitizer.make_printable(title),
         "pieces": [],
         "grid": {name: getattr(grid, name) for name in ("width", "height", "size", "pitch", "times")},
         "pages": build_page_elements(paper, layout, sanitizer),
@@ -152,23 +151,27 @@ def _draw_masthead(paper: Newspaper, layout: Layout, sanitizer: TextSanitizer) -
     left = grid.get_column_left(0)
     top = grid.get_row_top(0)
     width = grid.get_span_width(COLUMNS)
+    pitch = grid.pitch
+
+    # The logo and the name share the first three columns, and are centred in the same height.
     name = sanitizer.make_printable(paper.name)
     logo_inset = MARK_SIDE + 12 if paper.mark else 0
-    name_size = min(84, int((grid.get_span_width(3) - logo_inset) / max(4, len(name))))
-    pitch = grid.pitch
+    name_width = grid.get_span_width(3) - logo_inset
+    name_size = min(84, int(name_width / max(4, len(name))))
+    name_area_height = 6.2 * pitch
     if paper.licence:
-        yield _build_text_element(
-            left, top - 11, width, [sanitizer.make_printable(paper.licence)], 10 / grid.times, bold=True
-        )
+        licence = sanitizer.make_printable(paper.licence)
+        yield _build_text_element(left, top - 11, width, [licence], size=10 / grid.times, bold=True)
 
     if paper.mark:
-        logo_box = {"x": left, "y": top + (6.2 * pitch - MARK_SIDE) / 2, "w": MARK_SIDE, "h": MARK_SIDE}
+        logo_box = {"x": left, "y": top + (name_area_height - MARK_SIDE) / 2, "w": MARK_SIDE, "h": MARK_SIDE}
         yield {"kind": "photo", "svg": paper.mark, "alt": "社区标识"} | logo_box
 
+    name_top = top + (name_area_height - name_size) / 2
     yield _build_text_element(
         left + logo_inset,
-        top + (6.2 * pitch - name_size) / 2,
-        grid.get_span_width(3) - logo_inset,
+        name_top,
+        name_width,
         [name],
         name_size,
         face="serif",
@@ -177,12 +180,36 @@ def _draw_masthead(paper: Newspaper, layout: Layout, sanitizer: TextSanitizer) -
         level=1,
     )
 
+    yield from _draw_masthead_facts(paper, layout, sanitizer)
+
+    if paper.link:
+        qr_code = draw_qr_code(paper.link)
+        qr_box = {"x": left + width - QR_SIDE, "y": top + 4, "w": QR_SIDE, "h": QR_SIDE}
+        yield {"kind": "photo", "svg": qr_code.svg, "alt": "二维码：" + paper.link} | qr_box
+
+    double_rule_top = top + 6.6 * pitch
+    yield _build_ruled_line_element(left, double_rule_top, width, height=3, colour=paper.colour)
+    yield _build_ruled_line_element(left, double_rule_top + 5, width, height=0.6, colour=paper.colour)
+    yield from _draw_page_teasers(paper, layout)
+
+
+def _draw_masthead_facts(paper: Newspaper, layout: Layout, sanitizer: TextSanitizer) -> Iterator[PageElement]:
+    """Draw the date, issue, publisher, telephone and motto in the last two columns of the masthead."""
+    grid = layout.grid
+    top = grid.get_row_top(0)
+    pitch = grid.pitch
+
     info_left = grid.get_column_left(3) + grid.gutter
     info_width = grid.get_span_width(2) - grid.gutter
-    yield _build_ruled_line_element(info_left - grid.gutter, top + 4, 0.6, 5.4 * pitch, HAIRLINE_COLOUR)
-    text_width = info_width - (QR_SIDE + 8 if paper.link else 0)
+    yield _build_ruled_line_element(
+        info_left - grid.gutter, top + 4, width=0.6, height=5.4 * pitch, colour=HAIRLINE_COLOUR
+    )
+
+    qr_inset = QR_SIDE + 8 if paper.link else 0
+    text_width = info_width - qr_inset
     day = f"{format_chinese_date(paper.day)}　{format_chinese_weekday(paper.day)}"
-    yield _build_text_element(info_left, top + 0.35 * pitch, text_width, [day], min(13, text_width / 14), bold=True)
+    day_size = min(13, text_width / 14)
+    yield _build_text_element(info_left, top + 0.35 * pitch, text_width, [day], day_size, bold=True)
 
     page_count_prefix = f"第 {paper.issue} 期　本期" if paper.numbered else "共"
     phone_label = "政务服务热线" if paper.phone == "12345" else "电话"  # stands in while the publisher has no telephone
@@ -197,24 +224,10 @@ def _draw_masthead(paper: Newspaper, layout: Layout, sanitizer: TextSanitizer) -
         info_left, top + 1.6 * pitch, text_width, facts, facts_size, colour=SOFT, leading=0.5 * 10.5 / facts_size
     )
     if paper.motto:
+        motto = sanitizer.make_printable(paper.motto)
         yield _build_text_element(
-            info_left,
-            top + 5.2 * pitch,
-            info_width,
-            [sanitizer.make_printable(paper.motto)],
-            10.5,
-            face="serif",
-            colour=paper.colour,
+            info_left, top + 5.2 * pitch, info_width, [motto], size=10.5, face="serif", colour=paper.colour
         )
-
-    if paper.link:
-        qr_code = draw_qr_code(paper.link)
-        qr_box = {"x": left + width - QR_SIDE, "y": top + 4, "w": QR_SIDE, "h": QR_SIDE}
-        yield {"kind": "photo", "svg": qr_code.svg, "alt": "二维码：" + paper.link} | qr_box
-
-    yield _build_ruled_line_element(left, top + 6.6 * pitch, width, 3, paper.colour)
-    yield _build_ruled_line_element(left, top + 6.6 * pitch + 5, width, 0.6, paper.colour)
-    yield from _draw_page_teasers(paper, layout)
 
 
 def _draw_page_teasers(paper: Newspaper, layout: Layout) -> Iterator[PageElement]:
@@ -226,25 +239,29 @@ def _draw_page_teasers(paper: Newspaper, layout: Layout) -> Iterator[PageElement
 
     leads = []
     for number, frames in enumerate(layout.pages):
-        first_parts = [frame for frame in frames if not frame.part]
-        if number and first_parts:
+        first_parts = [frame for frame in frames if frame.part == 0]
+        is_inside_page = number > 0
+        if is_inside_page and first_parts:
             leads.append((number, max(first_parts, key=lambda frame: frame.story.priority)))
-    leads = leads[:3]
+    leads = leads[:_MOST_TEASERS]
     if not leads:
         return
 
     y = top + 7.6 * grid.pitch
     teaser_width = (width - (len(leads) - 1) * grid.gutter) / len(leads)
-    max_chars = int(teaser_width / 10.5) - 3
+    max_chars = int(teaser_width / _TEASER_SIZE) - 3  # the page number takes the room of three
     for position, (number, lead) in enumerate(leads):
         x = left + position * (teaser_width + grid.gutter)
         title = lead.story.title.replace("\n", "")
         if len(title) > max_chars:
             title = title[: max_chars - 1] + "…"
-        yield _build_text_element(x, y, 30, [f"{number + 1}版"], 10.5, bold=True, colour=paper.colour)
-        yield _build_text_element(x + 28, y, teaser_width - 28, [title], 10.5)
+        yield _build_text_element(
+            x, y, width=30, texts=[f"{number + 1}版"], size=_TEASER_SIZE, bold=True, colour=paper.colour
+        )
+        yield _build_text_element(x + 28, y, teaser_width - 28, [title], _TEASER_SIZE)
 
-    yield _build_ruled_line_element(left, top + (MASTHEAD_ROWS - 1.1) * grid.pitch, width, 0.6, HAIRLINE_COLOUR)
+    rule_top = top + (MASTHEAD_ROWS - 1.1) * grid.pitch
+    yield _build_ruled_line_element(left, rule_top, width, height=0.6, colour=HAIRLINE_COLOUR)
 
 
 def _draw_page_header(paper: Newspaper, layout: Layout, number: int, sanitizer: TextSanitizer) -> Iterator[PageElement]:
@@ -254,25 +271,16 @@ def _draw_page_header(paper: Newspaper, layout: Layout, number: int, sanitizer: 
     width = grid.get_span_width(COLUMNS)
 
     sections = [frame.story.section for frame in layout.pages[number] if frame.story.section]
-    main_section = max(dict.fromkeys(sections), key=sections.count, default="")
+    main_section = max(sections, key=sections.count, default="")  # the most frequent; of equals, the first
 
-    yield _build_text_element(
-        left, top, width / 3, [f"{number + 1} 版　{main_section}"], 14, bold=True, colour=paper.colour
-    )
-    yield _build_text_element(
-        left + width / 3,
-        top + 2,
-        width / 3,
-        [sanitizer.make_printable(paper.name)],
-        11,
-        face="serif",
-        bold=True,
-        align="center",
-    )
-    yield _build_text_element(
-        left + 2 * width / 3, top + 3, width / 3, [format_chinese_date(paper.day)], 10, align="right", colour=SOFT
-    )
-    yield _build_ruled_line_element(left, top + 20, width, 1.5, paper.colour)
+    page_label = f"{number + 1} 版　{main_section}"
+    name = sanitizer.make_printable(paper.name)
+    day = format_chinese_date(paper.day)
+    third = width / 3
+    yield _build_text_element(left, top, third, [page_label], size=14, bold=True, colour=paper.colour)
+    yield _build_text_element(left + third, top + 2, third, [name], size=11, face="serif", bold=True, align="center")
+    yield _build_text_element(left + 2 * third, top + 3, third, [day], size=10, align="right", colour=SOFT)
+    yield _build_ruled_line_element(left, top + 20, width, height=1.5, colour=paper.colour)
 
 
 def _draw_story(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
@@ -280,20 +288,14 @@ def _draw_story(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
     box = frame.box
     x = grid.get_column_left(box.column)
     width = grid.get_span_width(box.columns)
-    y = grid.get_row_top(box.row) + max(2.0, ((headline.rows + frame.air) * grid.pitch - headline.height - 5) * 0.55)
-    align = "center" if box.columns >= 3 else "left"
+    spare_height = (headline.rows + frame.air) * grid.pitch - headline.height - 5
+    y = grid.get_row_top(box.row) + max(2.0, spare_height * 0.55)
+    is_wide = box.columns >= 3
+    align = "center" if is_wide else "left"
+    face = "serif" if is_wide else "sans"
 
     yield _build_text_element(
-        x,
-        y,
-        width,
-        headline.lines,
-        headline.size,
-        bold=True,
-        align=align,
-        level=2,
-        leading=LEADING - 1,
-        face="serif" if box.columns >= 3 else "sans",
+        x, y, width, headline.lines, headline.size, bold=True, align=align, level=2, leading=LEADING - 1, face=face
     )
 
     y += len(headline.lines) * headline.size * LEADING
@@ -322,7 +324,8 @@ def _draw_story(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
         indent: float = 0
         if block.opens and block.kind == "text":
             # An opening mark brings half an em of white with it.
-            indent = 1.5 if block.lines[0][:1] in OPENING else 2
+            first_character = block.lines[0][:1]
+            indent = 1.5 if first_character in OPENING else 2
         yield {"kind": block.kind, "indent": indent, "closes": block.closes, "colour": colour} | placement
 
 
@@ -355,21 +358,24 @@ def _draw_table(
     y = grid.get_row_top(box.row) + 2
     width = grid.get_span_width(box.columns)
     extra_row_height = (box.rows * grid.pitch - PADDING - sum(table.heights)) / len(table.rows)
-    body_tones = source_table.tones if source_table and source_table.tones else [""] * len(table.rows)
+    body_tones: Sequence[str] = [""] * len(table.rows)
+    if source_table and source_table.tones:
+        body_tones = source_table.tones
     tones = ["", *body_tones]  # the heading row has none
 
-    yield _build_ruled_line_element(x, y - 2, width, 1.2, colour)
+    yield _build_ruled_line_element(x, y - 2, width, height=1.2, colour=colour)
     for row_index, (cells, height) in enumerate(zip(table.rows, table.heights, strict=True)):
+        is_heading_row = row_index == 0
         for column_index, (lines, (left, cell_width)) in enumerate(zip(cells, table.edges, strict=True)):
             is_last_column = column_index == len(cells) - 1
-            if row_index == 0:
+            if is_heading_row:
                 text_colour = SOFT
             elif is_last_column:
                 text_colour = TONES[tones[row_index]]
             else:
                 text_colour = INK
 
-            bold = not row_index or (is_last_column and bool(tones[row_index]))
+            bold = is_heading_row or (is_last_column and bool(tones[row_index]))
             align = source_table.columns[column_index].align if source_table else "left"
             top = y + (PADDING + extra_row_height) / 2
             yield _build_text_element(
@@ -385,7 +391,8 @@ def _draw_table(
             )
 
         y += height + extra_row_height
-        yield _build_ruled_line_element(x, y, width, HAIRLINE, HAIRLINE_COLOUR if row_index else colour)
+        rule_colour = colour if is_heading_row else HAIRLINE_COLOUR
+        yield _build_ruled_line_element(x, y, width, HAIRLINE, rule_colour)
 
 
 def _draw_story_qr_code(grid: Grid, column: int, row: int, block: LineBlock, link: str) -> Iterator[PageElement]:
@@ -397,7 +404,9 @@ def _draw_story_qr_code(grid: Grid, column: int, row: int, block: LineBlock, lin
     yield {"kind": "photo", "svg": draw_qr_code(link).svg, "alt": "二维码：" + link} | qr_box
 
     text_width = grid.get_span_width(1) - side - 8
-    lines = [part for line in block.lines if line for part in _split_register_number_into_lines(line, text_width)]
+    lines = []
+    for line in filter(None, block.lines):
+        lines += _split_register_number_into_lines(line, text_width)
     yield _build_text_element(
         x + side + 8, y + side / 2 - 5.5 * len(lines), text_width, lines, SMALL, colour=SOFT, leading=0.5
     )
@@ -405,7 +414,8 @@ def _draw_story_qr_code(grid: Grid, column: int, row: int, block: LineBlock, lin
 
 def _split_register_number_into_lines(number: str, room: float) -> list[str]:
     """Split a register number after its year if it does not fit on one line."""
-    if sum(DEFAULT_WIDTHS[char] for char in number) * SMALL <= room * EM or number.count("-") < 2:
+    fits_one_line = sum(DEFAULT_WIDTHS[char] for char in number) * SMALL <= room * EM
+    if fits_one_line or number.count("-") < 2:
         return [number]
     place, year, rest = number.split("-", 2)
     return [f"{place}-{year}-", rest]
@@ -434,12 +444,14 @@ def _draw_story_separators(grid: Grid, frames: Sequence[Frame]) -> Iterator[Page
 
 def _fit_filler_text(grid: Grid, box: Box, text: str) -> tuple[int, tuple[str, ...]] | None:
     """Return the largest font size at which a filler text fits its panel, with its lines; None if none does."""
+    text_width = grid.get_span_width(box.columns) - 2 * _FILLER_SIDE_PADDING
+    max_height = _compute_filler_panel_height(grid, box) - 8
+
     for size, max_lines in product((12, 11, 10, 9, 8), range(1, 7)):
-        line_width = (
-            int((grid.get_span_width(box.columns) - 20) * EM / size) - EM
-        )  # typst sets figures apart from the text
+        line_width = int(text_width * EM / size) - EM  # typst sets figures apart from the text
         breaks = break_headline_into_lines(text, line_width, max_lines, HeadlineBreakCosts(()), CharWidths())
-        if breaks and 19 + max_lines * size * 1.5 <= _compute_filler_panel_height(grid, box) - 8:
+        height = _FILLER_TITLE_HEIGHT + max_lines * size * _FILLER_LINE_SPACING
+        if breaks and height <= max_height:
             _break_cost, lines = breaks
             return size, lines
     return None
@@ -468,6 +480,9 @@ def _draw_filler_panel(grid: Grid, box: Box, filler_queue: list[Filler], colour:
     height = _compute_filler_panel_height(grid, box)
     yield {"kind": "panel", "x": x, "y": y, "w": width, "h": height, "colour": colour}
 
-    top = y + max(4, (height - 19 - len(lines) * size * 1.5) / 2)
-    yield _build_text_element(x + 10, top, width - 20, [filler.title], 12, bold=True, colour=colour, align="center")
-    yield _build_text_element(x + 10, top + 19, width - 20, lines, size, align="center", leading=0.5)
+    spare_height = height - _FILLER_TITLE_HEIGHT - len(lines) * size * _FILLER_LINE_SPACING
+    top = y + max(4, spare_height / 2)
+    left = x + _FILLER_SIDE_PADDING
+    text_width = width - 2 * _FILLER_SIDE_PADDING
+    yield _build_text_element(left, top, text_width, [filler.title], size=12, bold=True, colour=colour, align="center")
+    yield _build_text_element(left, top + _FILLER_TITLE_HEIGHT, text_width, lines, size, align="center", leading=0.5)
