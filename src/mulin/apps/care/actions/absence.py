@@ -72,8 +72,11 @@ def record_helper_absence(*, helper: Helper, first_on: date, last_on: date, by: 
 
 def _shorten_stand_in_period(stand_in_pair: Pair, first_on: date, last_on: date, now: datetime) -> None:
     """Shorten a substitute helper's period to the given days, or end it if no day is left."""
-    first_on = max(stand_in_pair.first_on or first_on, first_on)
-    last_on = min(stand_in_pair.last_on or last_on, last_on)
+    if stand_in_pair.first_on:
+        first_on = max(stand_in_pair.first_on, first_on)
+    if stand_in_pair.last_on:
+        last_on = min(stand_in_pair.last_on, last_on)
+
     if first_on > last_on:
         close_pair(stand_in_pair, Pair.End.COVERED, now)
     elif (first_on, last_on) != (stand_in_pair.first_on, stand_in_pair.last_on):
@@ -102,10 +105,12 @@ def propose_stand_in(*, pair: Pair, helper: Helper, by: Viewer, now: datetime, e
         locked_pair = lock_pair(pair)
         gate.require_permission(by, CARE_PERMISSION, locked_pair)
 
-        first_on = max(locked_pair.helper.away_from or today, today)
+        away_from = locked_pair.helper.away_from
+        first_on = max(away_from, today) if away_from else today
         last_on = locked_pair.helper.away_until
         is_regular_pair = locked_pair.state == Pair.State.ACTIVE and locked_pair.last_on is None
-        require(is_regular_pair and last_on and first_on <= last_on, _("该帮扶人未请假，无需替班。"))
+        has_days_left = last_on and first_on <= last_on
+        require(is_regular_pair and has_days_left, _("该帮扶人未请假，无需替班。"))
         require(
             not locked_pair.stand_ins.filter(state__in=OPEN).exists(), _("已安排替班。如需换人，请先结束当前替班。")
         )

@@ -58,7 +58,8 @@ def on_contacts_changed(event: ContactsChanged) -> None:
 def _update_search(search: FollowUp, reached_at: datetime | None, now: datetime) -> None:
     """End the search for somebody who was reached since, and reopen it if that contact was taken back."""
     is_corrected = search.contact is not None and search.contact.finding == Finding.REACHED
-    is_found = is_corrected or (reached_at is not None and reached_at >= search.missed_at)
+    was_reached_since = reached_at is not None and reached_at >= search.missed_at
+    is_found = is_corrected or was_reached_since
 
     if is_found and search.done_at is None:
         search.done_at = now
@@ -80,7 +81,10 @@ def _raise_search(
         return
 
     accounted_times = [search.done_at for search in searches if search.done_at and search.result != Result.REACHED]
-    last_known_at = max(filter(None, (reached_at, *accounted_times)), default=None)
+    if reached_at:
+        accounted_times.append(reached_at)
+    last_known_at = max(accounted_times, default=None)
+
     misses = [contact for contact in findings if contact.finding == Finding.MISSED]
     if last_known_at:
         misses = [contact for contact in misses if contact.at > last_known_at]
@@ -103,5 +107,7 @@ def _update_calls_for_help(findings: Sequence[ContactRecord], follow_ups: Sequen
 
     if corrected_ids := [follow_up.pk for follow_up in help_follow_ups if follow_up.contact_id not in calls]:
         close_obsolete_follow_ups(FollowUp.objects.filter(pk__in=corrected_ids), now)
-    for contact_id in sorted(calls.keys() - {follow_up.contact_id for follow_up in help_follow_ups}):
+
+    handled_ids = {follow_up.contact_id for follow_up in help_follow_ups}
+    for contact_id in sorted(calls.keys() - handled_ids):
         create_contact_follow_up(Kind.HELP, calls[contact_id], now)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
+from uuid import UUID
 
 from django.db import transaction
 from django.db.models import QuerySet
@@ -35,9 +36,12 @@ KIND_BY_OUTCOME = dict.fromkeys(FOLLOW_UP_OUTCOMES, Kind.FOUND) | {DANGER: Kind.
 def is_involved_in_follow_up(follow_up: FollowUp, by: Viewer) -> bool:
     """Return whether a follow-up concerns the actor's own pair, or a denied visit that the actor vouched for."""
     visit = follow_up.visit
-    vouchers = (visit.began_by, visit.recorder) if visit and follow_up.kind == Kind.DENIED else ()
-    helper_uuids = (follow_up.pair.helper.person.uuid,) if follow_up.pair else ()
-    return is_actor_among_people(by, follow_up.person.uuid, *helper_uuids, *vouchers)
+    involved: list[UUID | str] = [follow_up.person.uuid]
+    if follow_up.pair:
+        involved.append(follow_up.pair.helper.person.uuid)
+    if visit and follow_up.kind == Kind.DENIED:
+        involved += [visit.began_by, visit.recorder]
+    return is_actor_among_people(by, *involved)
 
 
 def _list_uninvolved_workers(follow_up: FollowUp, verb: str) -> list[Login]:
@@ -59,7 +63,8 @@ def _list_preferred_assignees(follow_up: FollowUp) -> list[str]:
     """Return the references of whoever assessed a pair's household, or of the grid's worker and whoever knocked."""
     if follow_up.contact:
         grid = GridMap().find_grid(follow_up.person.place_path)
-        return [grid.worker if grid else "", follow_up.contact.actor]
+        grid_worker = grid.worker if grid else ""
+        return [grid_worker, follow_up.contact.actor]
 
     assessors = Assessment.objects.filter(person=follow_up.person).order_by("pk").values_list("assessed_by", flat=True)
     return [assessors.last() or ""]
@@ -128,7 +133,8 @@ def take_over_follow_up(*, row: FollowUp, by: Viewer, now: datetime) -> None:
     """Reassign an open follow-up to the acting worker."""
     with transaction.atomic():
         row = _lock_open_follow_up(row, by)
-        row.owner = Login.objects.get(uuid=by.ref.partition(":")[2])
+        _prefix, _colon, login_uuid = by.ref.partition(":")
+        row.owner = Login.objects.get(uuid=login_uuid)
         row.save(update_fields=["owner"])
 
 
@@ -139,11 +145,10 @@ def close_follow_up(follow_up: FollowUp, result: str, by: Viewer, now: datetime)
     follow_up.done_by = get_actor_uuid(by)
     follow_up.result = result
     follow_up.save(update_fields=["done_at", "done_by", "result"])
-    if (
-        follow_up.visit
-        and follow_up.kind in {*KIND_BY_OUTCOME.values(), Kind.MISSING}
-        and result not in {Result.MISSING, Result.ESCALATED}
-    ):
+
+    follows_visit_outcome = follow_up.kind in {*KIND_BY_OUTCOME.values(), Kind.MISSING}
+    is_still_missing = result in {Result.MISSING, Result.ESCALATED}
+    if follow_up.visit and follows_visit_outcome and not is_still_missing:
         Visit.objects.filter(pk=follow_up.visit.pk).update(asked_at=now)
 
     return follow_up

@@ -43,7 +43,8 @@ def end_pair(*, pair: Pair, side: str, by: Viewer, now: datetime) -> None:
         locked_pair = lock_pair(pair)
         require_may_act_for_side(by, locked_pair, side)
         require(locked_pair.state in OPEN, _("该结对已结束。"))
-        close_pair(locked_pair, Pair.End.HELPER if side == "helper" else Pair.End.HOME, now, parted=True)
+        end = Pair.End.HELPER if side == "helper" else Pair.End.HOME
+        close_pair(locked_pair, end, now, parted=True)
 
 
 def withdraw_proposed_pair(*, pair: Pair, by: Viewer, now: datetime) -> None:
@@ -80,7 +81,8 @@ def retire_helper(*, helper: Helper, by: Viewer, now: datetime) -> Run | None:
         pairs = list(locked_helper.pairs.filter(state__in=OPEN).select_related("person"))
         community_paths = {get_community_path(pair.person.place_path) for pair in pairs}
         # Households in several communities need a run for the whole sub-district.
-        subdistrict_path = helper.person.place_path.partition("/")[0] + "/"
+        subdistrict_code, _slash, _below = helper.person.place_path.partition("/")
+        subdistrict_path = f"{subdistrict_code}/"
         path = community_paths.pop() if len(community_paths) == 1 else subdistrict_path
         run = None
         if pairs and by.can(CARE_PERMISSION, path):
@@ -123,13 +125,13 @@ def ban_pairing_between_people(
     require(one != other, _("不能选择同一个人。"))
     helpers = Helper.objects.filter(person__in=[one, other], left_at=None).select_related("person").order_by("pk")
     require(helpers, _("两人都不是帮扶人，无需设置回避。"))
+
+    bans = []
     with transaction.atomic():
-        return [
-            ban_pairing(
-                helper=helper, person=other if helper.person == one else one, side=side, reason=reason, by=by, now=now
-            )
-            for helper in helpers
-        ]
+        for helper in helpers:
+            resident = other if helper.person == one else one
+            bans.append(ban_pairing(helper=helper, person=resident, side=side, reason=reason, by=by, now=now))
+    return bans
 
 
 def end_care_for_person(*, person: Person, end: str, now: datetime) -> None:
@@ -151,7 +153,8 @@ def end_pairs_of_departed_people(*, now: datetime) -> int:
 
     with transaction.atomic():
         for pair in pairs:
-            close_pair(pair, Pair.End.HELPER if pair.person.left_on is None else Pair.End.HOME, now)
+            end = Pair.End.HELPER if pair.person.left_on is None else Pair.End.HOME
+            close_pair(pair, end, now)
     return len(pairs)
 
 
@@ -202,13 +205,15 @@ def _on_departure_undone(event: PersonStayed) -> None:
 def _can_restore_pair(pair: Pair, since: datetime) -> bool:
     """Return whether the resident still wants help, nobody has taken over, and the helper has capacity."""
     open_pairs = Pair.objects.filter(state__in=OPEN)
+    if open_pairs.filter(helper=pair.helper_id).count() >= pair.helper.capacity:
+        return False
+
     taken_over = Q(helper=pair.helper_id) | Q(began_at__gt=since)
-    return (
-        open_pairs.filter(helper=pair.helper_id).count() < pair.helper.capacity
-        and not open_pairs.filter(taken_over, person=pair.person_id).exists()
-        and Assessment.objects.filter(person=pair.person_id, ended_at=None).exists()
-        and (str(pair.helper.uuid), pair.person_id) not in list_barred_pairings([pair.person_id])
-    )
+    if open_pairs.filter(taken_over, person=pair.person_id).exists():
+        return False
+
+    still_wants_help = Assessment.objects.filter(person=pair.person_id, ended_at=None).exists()
+    return still_wants_help and (str(pair.helper.uuid), pair.person_id) not in list_barred_pairings([pair.person_id])
 
 
 def restore_cancelled_visits(pair: Pair, ended_at: datetime, now: datetime) -> list[Visit]:
@@ -233,7 +238,8 @@ def _on_people_moved(event: PeopleMoved) -> None:
     ):
         resident_building = get_building_path(pair.person.place)
         helper_building = get_building_path(pair.helper.person.place)
-        walk_seconds = int(compute_walk_seconds([resident_building], [helper_building], event.at)[0, 0])
+        walk_matrix = compute_walk_seconds([resident_building], [helper_building], event.at)
+        walk_seconds = int(walk_matrix[0, 0])
         pair.walk = walk_seconds if walk_seconds >= 0 else TOO_FAR_S
         pair.walk_guessed = bool(list_unmapped_buildings([resident_building, helper_building], event.at))
         pair.save(update_fields=["walk", "walk_guessed"])

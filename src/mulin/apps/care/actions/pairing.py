@@ -47,11 +47,13 @@ def store_pairing_run(
     """Store a computed pairing proposal for a worker to review; `name` is a uuid chosen in advance."""
     if not (found.lines or found.alone or leaves):
         has_pairs = Pair.objects.filter(state=Pair.State.ACTIVE, person__place_path__startswith=path).exists()
-        raise Refusal(_("需要帮扶的居民均已结对。") if has_pairs else _("暂无已登记的帮扶对象。"))
+        message = _("需要帮扶的居民均已结对。") if has_pairs else _("暂无已登记的帮扶对象。")
+        raise Refusal(message)
 
+    run_uuid = UUID(name) if name else uuid4()
     with care_transaction(path, by=by, now=now) as entries:
         run = Run.objects.create(
-            uuid=UUID(name) if name else uuid4(),
+            uuid=run_uuid,
             place_path=path,
             left=leaves,
             found=found.text,
@@ -107,6 +109,8 @@ def adopt_pairing_run(*, run: Run, by: Viewer, now: datetime, without: Collectio
             if pair.last_on is None:
                 pairs_to_replace[pair.person_id] = pair
 
+        current_lines = [line for line in chosen_lines if line.home in person_ids and line.helper in helper_ids]
+        allowed_lines = [line for line in current_lines if (line.helper, person_ids[line.home]) not in barred_pairings]
         new_pairs = Pair.objects.bulk_create(
             Pair(
                 helper_id=helper_ids[line.helper],
@@ -117,10 +121,7 @@ def adopt_pairing_run(*, run: Run, by: Viewer, now: datetime, without: Collectio
                 walk_guessed=line.guessed,
                 made_at=now,
             )
-            for line in chosen_lines
-            if line.home in person_ids
-            and line.helper in helper_ids
-            and (line.helper, person_ids[line.home]) not in barred_pairings
+            for line in allowed_lines
         )
         entries.add_entry("pairs_adopted", run=str(locked_run.uuid), asked=suppress_small_count(len(new_pairs)))
 
@@ -154,7 +155,8 @@ def answer_proposed_pair(*, pair: Pair, side: str, yes: bool, by: Viewer, now: d
         locked_pair = lock_pair(pair)
         require_may_act_for_side(by, locked_pair, side)
         require(locked_pair.state == Pair.State.PROPOSED, _("该结对已无需答复。"))
-        require(not (locked_pair.last_on and locked_pair.last_on < to_local_date(now)), _("替班日期已过，无需答复。"))
+        is_stand_in_over = locked_pair.last_on and locked_pair.last_on < to_local_date(now)
+        require(not is_stand_in_over, _("替班日期已过，无需答复。"))
 
         _apply_pair_answer(locked_pair, side, by, yes=yes, now=now)
         locked_pair.save(update_fields=ANSWER_FIELDS)
@@ -183,7 +185,8 @@ def record_pair_agreements(*, willing: Mapping[str, Collection[str]], by: Viewer
         for pair_id, pair_uuid, path, resident_uuid, helper_uuid in rows:
             require_permission_at(by, CARE_PERMISSION, path)
             for side in willing[str(pair_uuid)]:
-                _forbid_answering_for_partner(by, resident_uuid if side == HELPER else helper_uuid)
+                partner_uuid = resident_uuid if side == HELPER else helper_uuid
+                _forbid_answering_for_partner(by, partner_uuid)
                 column = "helper_yes_at" if side == HELPER else "home_yes_at"
                 pair_ids_by_column[column].append(pair_id)
 
@@ -204,7 +207,8 @@ def _apply_pair_answer(pair: Pair, side: str, by: Viewer, *, yes: bool, now: dat
 
     if not yes:
         # A helper who only declines to stand in may still be proposed to this household later.
-        close_pair(pair, Pair.End.DECLINED, now, parted=pair.last_on is None or side == HOME)
+        is_stand_in = pair.last_on is not None
+        close_pair(pair, Pair.End.DECLINED, now, parted=side == HOME or not is_stand_in)
     elif side == HELPER:
         pair.helper_yes_at = pair.helper_yes_at or now
     else:
@@ -263,31 +267,33 @@ def begin_agreed_pairs(*, now: datetime) -> int:
             for pair_id, ready_pair in ready_pairs.items()
         ]
         fitting_candidates = list_pairs_within_capacity(candidates, active_ids_by_helper, capacity_by_helper)
-        end_by_pair_id = {
-            pair_id: end for candidate in fitting_candidates for pair_id, end in ends_by_pair[candidate.pair].items()
-        }
+        end_by_pair_id: dict[int, str] = {}
+        for candidate in fitting_candidates:
+            end_by_pair_id |= ends_by_pair[candidate.pair]
         begun_pairs = [
             ready_pairs[candidate.pair] for candidate in fitting_candidates if candidate.pair not in end_by_pair_id
         ]
 
-        for ready_pair in begun_pairs:
-            ready_pair.state = Pair.State.ACTIVE
-            ready_pair.began_at = now
-            ready_pair.next_due = compute_first_visit_due(to_local_date(now), interval_by_person[ready_pair.person_id])
-            if ready_pair.covers and ready_pair.covers.next_due and ready_pair.first_on:
-                ready_pair.next_due = max(ready_pair.covers.next_due, ready_pair.first_on)
-
-        for day in {ready_pair.next_due for ready_pair in begun_pairs}:
-            due_pairs = Pair.objects.filter(
-                pk__in=[ready_pair.pk for ready_pair in begun_pairs if ready_pair.next_due == day]
-            )
-            due_pairs.update(state=Pair.State.ACTIVE, began_at=now, next_due=day)
-
+        _activate_pairs(begun_pairs, interval_by_person, now)
         notices.notify_pairs_begun(begun_pairs, now)
         for pair in Pair.objects.filter(pk__in=end_by_pair_id).order_by("pk"):
             close_pair(pair, end_by_pair_id[pair.pk], now)
 
     return len(begun_pairs)
+
+
+def _activate_pairs(pairs: list[Pair], interval_by_person: Mapping[int, int], now: datetime) -> None:
+    """Store pairs as begun, each with the day on which its first visit is due."""
+    for pair in pairs:
+        pair.state = Pair.State.ACTIVE
+        pair.began_at = now
+        pair.next_due = compute_first_visit_due(to_local_date(now), interval_by_person[pair.person_id])
+        if pair.covers and pair.covers.next_due and pair.first_on:  # a stand-in keeps the regular pair's rhythm
+            pair.next_due = max(pair.covers.next_due, pair.first_on)
+
+    for day in {pair.next_due for pair in pairs}:
+        due_pairs = Pair.objects.filter(pk__in=[pair.pk for pair in pairs if pair.next_due == day])
+        due_pairs.update(state=Pair.State.ACTIVE, began_at=now, next_due=day)
 
 
 def _compute_pairs_to_be_replaced(
@@ -310,11 +316,13 @@ def _compute_pairs_to_be_replaced(
         if not (new_pair.replaces_id or is_full):
             continue
 
-        unpaired_ids = unpaired_by_run.get(new_pair.run_id or 0, ())
+        unpaired_ids = unpaired_by_run.get(new_pair.run_id, ()) if new_pair.run_id else ()
         for old_pair in regular_pairs:
-            if new_pair.replaces_id and old_pair.person_id == new_pair.person_id and old_pair.pk < new_pair.pk:
+            is_households_earlier_pair = old_pair.person_id == new_pair.person_id and old_pair.pk < new_pair.pk
+            is_left_out_by_run = old_pair.helper_id == new_pair.helper_id and old_pair.person_id in unpaired_ids
+            if new_pair.replaces_id and is_households_earlier_pair:
                 ends_by_pair[new_pair.pk][old_pair.pk] = Pair.End.REPLACED
-            elif is_full and old_pair.helper_id == new_pair.helper_id and old_pair.person_id in unpaired_ids:
+            elif is_full and is_left_out_by_run:
                 ends_by_pair[new_pair.pk][old_pair.pk] = Pair.End.URGENT
 
     return ends_by_pair
@@ -332,9 +340,12 @@ def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False) -> 
     pair.save(update_fields=["state", "end", "ended_at", "parted"])
 
     # Give back the capacity that was added for an extra stand-in, once only.
-    if pair.extra and Pair.objects.filter(pk=pair.pk, extra=True).update(extra=False):
-        pair_count = Pair.objects.filter(helper=pair.helper_id, state=Pair.State.ACTIVE).count()
-        Helper.objects.filter(pk=pair.helper_id, capacity__gt=max(pair_count, 1)).update(capacity=F("capacity") - 1)
+    if pair.extra:
+        was_still_extra = Pair.objects.filter(pk=pair.pk, extra=True).update(extra=False)
+        if was_still_extra:
+            pair_count = Pair.objects.filter(helper=pair.helper_id, state=Pair.State.ACTIVE).count()
+            min_capacity = max(pair_count, 1)
+            Helper.objects.filter(pk=pair.helper_id, capacity__gt=min_capacity).update(capacity=F("capacity") - 1)
 
     upcoming_visits = pair.visits.filter(Q(state=Visit.State.BEGUN) | Q(state=Visit.State.PLANNED, starts_at__gt=now))
     notices.notify_visits_called_off(
@@ -344,7 +355,8 @@ def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False) -> 
     upcoming_visits.update(state=Visit.State.CANCELLED, pair_ended_at=now)
 
     # A stand-in's visits count for the regular pair, whose next visit is then due later.
-    if pair.covers_id and pair.first_on and pair.next_due and pair.next_due > pair.first_on:
+    is_due_after_first_day = pair.first_on and pair.next_due and pair.next_due > pair.first_on
+    if pair.covers_id and is_due_after_first_day:
         Pair.objects.filter(pk=pair.covers_id, next_due__lt=pair.next_due).update(next_due=pair.next_due)
 
     if pair.began_at and end == Pair.End.COVERED:

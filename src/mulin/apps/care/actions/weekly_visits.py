@@ -149,9 +149,8 @@ def record_paper_visit_reports(*, slips: Sequence[VisitSlip], by: Viewer, now: d
             person_id = visit.pair.person_id
             if visit.ended_at == last_ended_by_person[person_id]:  # a slip may come in after that of a later visit
                 day = to_local_date(visit.ended_at or now)
-                due_by_pair[visit.pair_id] = compute_next_visit_due(
-                    day, interval_by_person.get(person_id, 7), visit.outcome
-                )
+                interval_days = interval_by_person.get(person_id, 7)  # weekly, if the assessment has ended
+                due_by_pair[visit.pair_id] = compute_next_visit_due(day, interval_days, visit.outcome)
 
         for day in set(due_by_pair.values()):
             pair_ids = [pair_id for pair_id, due_on in due_by_pair.items() if due_on == day]
@@ -219,9 +218,10 @@ def _require_no_overlapping_visit_reports(reports: Sequence[tuple[Visit, VisitSl
         pair__helper__in=list(spans_by_helper), state__in=[State.ENDED, State.CONFIRMED]
     )
     earliest_start = min(began for times in spans_by_helper.values() for began, _ended in times)
-    for helper_id, began, ended in recorded_visits.filter(ended_at__gt=earliest_start).values_list(
+    recorded_spans = recorded_visits.filter(ended_at__gt=earliest_start).values_list(
         "pair__helper", "began_at", "ended_at"
-    ):
+    )
+    for helper_id, began, ended in recorded_spans:
         if began and ended:
             spans_by_helper[helper_id].append((began, ended))
 

@@ -32,9 +32,10 @@ def build_absence_actions(request: Request, helper: Helper) -> dict[str, Action]
     by = request.viewer
     now = timezone.now()
     initial_days = {"first_on": helper.away_from or to_local_date(now), "last_on": helper.away_until}
+    away_title = _("修改请假") if helper.away_until else _("登记请假")
     return {
         "away": Action(
-            _("修改请假") if helper.away_until else _("登记请假"),
+            away_title,
             lambda form: absence.record_helper_absence(helper=helper, by=by, now=now, **form.cleaned_data),
             partial(AbsenceForm, initial=initial_days),
             note=_("结对关系保留。请假期间的走访将取消并通知帮扶对象，请随后安排替班。"),
@@ -88,10 +89,8 @@ def choose_stand_in(request: Request, uuid: UUID) -> HttpResponse:
     candidates = list_stand_in_candidates(pair, now) if pair.helper.away_until else []
 
     def propose_chosen_helper(form: StandInForm) -> str:
-        helper = next(
-            (candidate.helper for candidate in candidates if str(candidate.helper.uuid) == form.cleaned_data["helper"]),
-            None,
-        )
+        helpers_by_uuid = {str(candidate.helper.uuid): candidate.helper for candidate in candidates}
+        helper = helpers_by_uuid.get(form.cleaned_data["helper"])
         if helper is None:
             raise Refusal(_("该帮扶人暂不能替班：户数已满、培训过期、正在请假或与该户不匹配。"))
         stand_in_pair = absence.propose_stand_in(
@@ -99,13 +98,20 @@ def choose_stand_in(request: Request, uuid: UUID) -> HttpResponse:
         )
         return reverse("care:pair", args=[stand_in_pair.uuid])
 
-    note = _("双方同意后开始替班。") if candidates else _("暂无空闲的帮扶人，请先登记新的帮扶人。")
-    choices = [(str(candidate.helper.uuid), _describe_stand_in_candidate(candidate)) for candidate in candidates[:ROWS]]
+    if not pair.helper.away_until:
+        note = _("该帮扶人未请假，无需替班。")
+    elif candidates:
+        note = _("双方同意后开始替班。")
+    else:
+        note = _("暂无空闲的帮扶人，请先登记新的帮扶人。")
+
+    shown_candidates = candidates[:ROWS]
+    choices = [(str(candidate.helper.uuid), _describe_stand_in_candidate(candidate)) for candidate in shown_candidates]
     action = Action(
         _("安排替班"),
         propose_chosen_helper,
-        partial(StandInForm, choices=choices, offers_extra=any(candidate.full for candidate in candidates[:ROWS])),
-        note=note if pair.helper.away_until else _("该帮扶人未请假，无需替班。"),
+        partial(StandInForm, choices=choices, offers_extra=any(candidate.full for candidate in shown_candidates)),
+        note=note,
         success=_("已保存。下一步：征求双方意见。"),
     )
     return serve_action(request, build_pair_action_page_header(pair, viewer), action)

@@ -55,13 +55,14 @@ def build_existing_pair_action(request: Request, helper: Person | None = None, p
 
     def save_pair(form: ExistingPairForm) -> str:
         cleaned_data = form.cleaned_data
+        consent_wording = str(CONSENT_WORDING) if cleaned_data.get("agreed") else ""
         pair = ExistingPair(
             helper=helper or resolve_person_field(form, "helper", viewer),
             person=person or resolve_person_field(form, "person", viewer),
             since=cleaned_data["since"],
             kind=cleaned_data.get("kind", Helper.Kind.VOLUNTEER),
             every=cleaned_data.get("every", DEFAULT_INTERVAL),
-            consent_wording=str(CONSENT_WORDING) if cleaned_data.get("agreed") else "",
+            consent_wording=consent_wording,
         )
         saved_pair = record_existing_pair(pair=pair, by=viewer, now=timezone.now())
         return reverse("care:pair", args=[saved_pair.uuid])

@@ -95,7 +95,10 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
         follow_up_outcomes.report_resident_death(row=follow_up, by=by, now=now, **form.cleaned_data)
         return reverse("people:person", args=[follow_up.person.uuid])
 
-    urgent_note = _("未找到人的，待办保持紧急，第二次未找到即上报。住院或去世的，下一步填写日期。")
+    finish_note = ""
+    if follow_up.kind in URGENT:
+        finish_note = _("未找到人的，待办保持紧急，第二次未找到即上报。住院或去世的，下一步填写日期。")
+
     is_owner = follow_up.owner and by.ref == f"login:{follow_up.owner.uuid}"
     actions = {
         "finish": Action(
@@ -103,7 +106,7 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
             partial(_save_follow_up_result, request, follow_up, now),
             partial(FollowUpResultForm, kind=follow_up.kind),
             offered=is_open,
-            note=urgent_note if follow_up.kind in URGENT else "",
+            note=finish_note,
             success="",
             button=_("保存结果"),
             icon="check",
@@ -188,17 +191,21 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
     person = follow_up.person
 
     def build_context() -> dict[str, Any]:
-        log_care_access([person, pair.helper.person] if pair else [person], viewer, "phone")
+        shown_people = [person, pair.helper.person] if pair else [person]
+        log_care_access(shown_people, viewer, "phone")
         related_follow_ups = FollowUp.objects.filter(pair=pair, visit=follow_up.visit, contact=follow_up.contact)
+        relative = _find_emergency_contact(person, viewer, now)
+        history = list(list_follow_up_history(related_follow_ups.select_related("owner").order_by("-pk")))
+        contacts = [] if pair else list_person_history(person, viewer, RECENT_CONTACTS, Topic.VISITS)
         return {
             "row": follow_up,
             "pair": pair,
             "person": person,
-            "relative": _find_emergency_contact(person, viewer, now),
+            "relative": relative,
             "urgent": follow_up.kind in URGENT,
             "involved": follow_ups.is_involved_in_follow_up(follow_up, viewer),
-            "history": list(list_follow_up_history(related_follow_ups.select_related("owner").order_by("-pk"))),
-            "contacts": [] if pair else list_person_history(person, viewer, RECENT_CONTACTS, Topic.VISITS),
+            "history": history,
+            "contacts": contacts,
         }
 
     record = Record(
@@ -227,10 +234,14 @@ def correct_visit_people(request: Request, uuid: UUID) -> HttpResponse:
     gate.require_permission(viewer, CARE_PERMISSION, visit)
 
     def save_reassignment(form: ReassignVisitForm) -> str:
-        person = resolve_person_field(form, "person", viewer) if form.cleaned_data["person"] else visit.pair.person
-        helper = (
-            resolve_person_field(form, "helper", viewer) if form.cleaned_data["helper"] else visit.pair.helper.person
-        )
+        person = visit.pair.person
+        if form.cleaned_data["person"]:
+            person = resolve_person_field(form, "person", viewer)
+
+        helper = visit.pair.helper.person
+        if form.cleaned_data["helper"]:
+            helper = resolve_person_field(form, "helper", viewer)
+
         reassigned_visit = reassign_visit(visit=visit, helper=helper, person=person, by=viewer, now=now)
         return reverse("care:pair", args=[reassigned_visit.pair.uuid])
 

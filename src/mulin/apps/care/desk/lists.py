@@ -78,6 +78,10 @@ def list_helpers(request: Request) -> HttpResponse:
         tags = ((_("请假"), "gold"),) if helper.away_until else ()
         return Cell(helper.person.name, href=reverse("care:person", args=[helper.person.uuid]), tags=tags)
 
+    def build_training_cell(helper: Helper) -> Cell:
+        style = "late" if helper.trained_until < today else ""
+        return Cell(helper.trained_until, style=style)
+
     listing = Listing(
         title=gettext_lazy("帮扶人名单"),
         parent=build_care_overview_link(),
@@ -97,11 +101,7 @@ def list_helpers(request: Request) -> HttpResponse:
             Column(_("门牌"), "person__place", sort="person__place_path"),
             Column(_("身份"), lambda helper: helper.get_kind_display()),
             Column(_("结对户数"), lambda helper: f"{helper.households} / {helper.capacity}", sort="households"),
-            Column(
-                _("培训有效期至"),
-                lambda helper: Cell(helper.trained_until, style="late" if helper.trained_until < today else ""),
-                sort="trained_until",
-            ),
+            Column(_("培训有效期至"), build_training_cell, sort="trained_until"),
         ],
         export=Export(
             lambda exported_helpers: Disclosure(
