@@ -16,20 +16,26 @@ class Page:
 
     def __init__(self, client: Client, url: str, data: Mapping[str, Any] | None = None) -> None:
         self.client = client
-        self.response = client.get(url, follow=True) if data is None else client.post(url, data, follow=True)
+        if data is None:
+            self.response = client.get(url, follow=True)
+        else:
+            self.response = client.post(url, data, follow=True)
         self.status = self.response.status_code
         self.url = url
         for step, _status in self.response.redirect_chain:
             self.url = urljoin(self.url, step)
 
         is_html = "html" in self.response["Content-Type"] and self.response.content
-        self.tree = lxml.html.fromstring(self.response.content.decode() if is_html else "<p></p>")
-        self.main = (self.tree.xpath("//main") or [self.tree])[0]
+        html = self.response.content.decode() if is_html else "<p></p>"
+        self.tree = lxml.html.fromstring(html)
+        main_elements = self.tree.xpath("//main")
+        self.main = main_elements[0] if main_elements else self.tree
 
     @property
     def text(self) -> str:
         """The text of the page's main part, with single blanks."""
-        return " ".join(" ".join(self.main.itertext()).split())
+        words = " ".join(self.main.itertext()).split()
+        return " ".join(words)
 
     @property
     def content(self) -> bytes:
@@ -71,7 +77,8 @@ class Page:
 
     def send(self, action: str = "", /, **typed: Any) -> Page:
         """Send the first form whose address contains `action`; an option of a list can be given by its text."""
-        form = next(form for form in self.main.xpath('.//form[@method="post"]') if action in form.get("action", ""))
+        post_forms = self.main.xpath('.//form[@method="post"]')
+        form = next(form for form in post_forms if action in form.get("action", ""))
         return self._send_form(form, form.get("action", ""), typed)
 
     def _send_form(self, form: lxml.html.FormElement, url: str, typed: Mapping[str, Any]) -> Page:
@@ -80,9 +87,10 @@ class Page:
             values[name].append(value)
 
         for name, value in typed.items():
-            path = ".//select[@name=$name]//option[starts-with(normalize-space(), $text)]/@value"
-            is_option_text = isinstance(value, str) and value and value.isprintable()
-            options = form.xpath(path, name=name, text=value) if is_option_text else []
+            option_path = ".//select[@name=$name]//option[starts-with(normalize-space(), $text)]/@value"
+            # lxml refuses control characters in an XPath variable.
+            may_be_option_text = isinstance(value, str) and value and value.isprintable()
+            options = form.xpath(option_path, name=name, text=value) if may_be_option_text else []
             values[name] = options[0] if options else value
         return Page(self.client, urljoin(self.url, url), values)
 
@@ -101,6 +109,7 @@ class Page:
         button = buttons[0]
         form = next(button.iterancestors("form"))
         button_value = {button.get("name"): button.get("value", "")} if button.get("name") else {}
-        page = self._send_form(form, button.get("formaction", form.get("action", "")), {**button_value, **typed})
+        url = button.get("formaction", form.get("action", ""))
+        page = self._send_form(form, url, {**button_value, **typed})
         assert page.status == 200, page.text
         return page

@@ -49,7 +49,9 @@ def world(db: None) -> Iterator[World]:
 
 
 def record_ticket(world: World, ticket: str = "DH01", due: datetime | None = None, **more: object) -> str:
-    hotline_ticket = HotlineTicket(ticket, due, build_march_time(2, 9), bool(more.pop("confidential", False)))
+    hotline_ticket = HotlineTicket(
+        ticket, due_at=due, handed_at=build_march_time(2, hour=9), confidential=bool(more.pop("confidential", False))
+    )
     arguments = {"words": "井盖半夜响", "community": world.gh, "by": world.worker, "now": NOON, **more}
     return tickets.record_hotline_ticket(ticket=hotline_ticket, **arguments).thread.number
 
@@ -82,9 +84,8 @@ def evaluate_by_slip(number: str, *, solved: bool, satisfied: int) -> None:
 
 
 def set_due(world: World, number: str, due: datetime | None, ticket: str = "DH01") -> None:
-    tickets.correct_hotline_ticket(
-        number=number, ticket=HotlineTicket(ticket, due, build_march_time(2, 9)), by=world.worker, now=NOON
-    )
+    hotline_ticket = HotlineTicket(ticket, due_at=due, handed_at=build_march_time(2, hour=9))
+    tickets.correct_hotline_ticket(number=number, ticket=hotline_ticket, by=world.worker, now=NOON)
 
 
 def read_rows(world: World, keys: list[str] | None = None, by: Viewer | None = None) -> list[dict]:
@@ -97,41 +98,42 @@ def list_tasks(viewer: Viewer, kind: str) -> list[date]:
 
 
 def test_earlier_deadline_applies_to_the_waiting_voice_and_to_the_matter(world: World) -> None:
-    urgent_number = record_ticket(world, due=build_march_time(2, 17))
-    slow_number = record_ticket(world, "DH02", build_march_time(30))
+    urgent_number = record_ticket(world, due=build_march_time(2, hour=17))
+    slow_number = record_ticket(world, "DH02", due=build_march_time(30))
 
-    assert list(Voice.objects.order_by("pk").values_list("due_at", flat=True)) == [
-        build_march_time(2, 17),
-        build_march_time(3, 12),
-    ]
+    urgent_voice, slow_voice = Voice.objects.order_by("pk")
+    assert urgent_voice.due_at == build_march_time(2, hour=17)
+    assert slow_voice.due_at == build_march_time(3, hour=12)  # the voice's own deadline, a day after it was recorded
 
-    regular_due = get_due(accept_ticket(world, record_ticket(world, "DH03")))
-    assert (get_due(accept_ticket(world, urgent_number)), get_due(accept_ticket(world, slow_number))) == (
-        build_march_time(2, 17),
-        regular_due,
-    )
-    assert Round.objects.get(matter__thread__number=urgent_number).answer_due == build_march_time(2, 17)
+    regular_number = accept_ticket(world, record_ticket(world, "DH03"))
+    regular_due = get_due(regular_number)
+    accept_ticket(world, urgent_number)
+    accept_ticket(world, slow_number)
+
+    assert get_due(urgent_number) == build_march_time(2, hour=17)
+    assert get_due(slow_number) == regular_due
+    assert Round.objects.get(matter__thread__number=urgent_number).answer_due == build_march_time(2, hour=17)
 
 
 def test_no_promise_extension_or_pause_outlasts_the_hotline_until_it_is_answered(world: World) -> None:
     number = accept_ticket(world, record_ticket(world, due=build_march_time(4)))
-    promise_repair(world, number, 10)
+    promise_repair(world, number, day=10)
     unit_actions.propose_commitment_date(number=number, due=date(2026, 3, 12), text="等井盖", by=world.unit, now=NOON)
     matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=NOON)
     deadlines.pause_matter_clock(
         number=number, reason="material", until=date(2026, 3, 3), text="", by=world.worker, now=NOON
     )
 
-    assert (get_due(number), list_tasks(world.unit, "voice.unit_deliver")) == (build_march_time(4), [date(2026, 3, 3)])
+    # A deadline at midnight makes the day before it the task's last day.
+    assert get_due(number) == build_march_time(4)
+    assert list_tasks(world.unit, "voice.unit_deliver") == [date(2026, 3, 3)]
 
     set_due(world, number, build_march_time(6))
     assert get_due(number) == build_march_time(6)
 
     tickets.mark_ticket_replied(number=number, by=world.worker, now=NOON)
-    assert (get_due(number), list_tasks(world.unit, "voice.unit_deliver")) == (
-        build_march_time(15),
-        [date(2026, 3, 14)],
-    )
+    assert get_due(number) == build_march_time(15)
+    assert list_tasks(world.unit, "voice.unit_deliver") == [date(2026, 3, 14)]
 
     tickets.mark_ticket_replied(number=number, replied=False, by=world.worker, now=NOON)
     assert get_due(number) == build_march_time(6)
@@ -141,15 +143,18 @@ def test_lateness_by_the_hotline_is_reported_once_whatever_the_own_clock_does(wo
     number = accept_ticket(world, record_ticket(world, due=build_march_time(3)))
     promise_repair(world, number)
 
-    assert deadlines.escalate_overdue_matters(now=build_march_time(4, 1)) == 1
+    after_deadline = build_march_time(4, hour=1)
+    escalated_count = deadlines.escalate_overdue_matters(now=after_deadline)
+    assert escalated_count == 1
 
     deadlines.pause_matter_clock(
-        number=number, reason="material", until=date(2026, 3, 5), text="", by=world.worker, now=build_march_time(4, 1)
+        number=number, reason="material", until=date(2026, 3, 5), text="", by=world.worker, now=after_deadline
     )
-    assert deadlines.escalate_overdue_matters(now=build_march_time(4, 2)) == 0
+    escalated_again_count = deadlines.escalate_overdue_matters(now=build_march_time(4, hour=2))
+    assert escalated_again_count == 0
 
 
-def test_the_deadline_goes_where_the_ticket_goes(world: World) -> None:
+def test_hotline_deadline_follows_its_ticket_through_links_splits_and_merges(world: World) -> None:
     matter_number = accept_ticket(world, record_ticket(world, "DH02"))
     ticket_number = record_ticket(world, due=build_march_time(3))
     regular_due = get_due(matter_number)
@@ -159,18 +164,21 @@ def test_the_deadline_goes_where_the_ticket_goes(world: World) -> None:
     assert get_due(matter_number) == build_march_time(3)
 
     linking.unlink_voice_from_matter(voice=ticket_number, matter=matter_number, **arguments)
-    assert (get_due(matter_number), Voice.objects.get(ticket="DH01").due_at) == (regular_due, build_march_time(3))
+    assert get_due(matter_number) == regular_due
+    assert Voice.objects.get(ticket="DH01").due_at == build_march_time(3)
 
     linking.link_voice_to_matter(voice=ticket_number, matter=matter_number, **arguments)
     matter_merging.split_matter(number=matter_number, voices=[ticket_number], **WORDING, **arguments)
-    assert (get_due(matter_number), get_due(ticket_number)) == (regular_due, build_march_time(3))
+    assert get_due(matter_number) == regular_due
+    assert get_due(ticket_number) == build_march_time(3)
 
     matter_merging.merge_matters(number=ticket_number, into=matter_number, **arguments)
-    set_due(world, ticket_number, build_march_time(3, 9))
-    assert get_due(matter_number) == build_march_time(3, 9)
+    set_due(world, ticket_number, build_march_time(3, hour=9))
+    assert get_due(matter_number) == build_march_time(3, hour=9)
 
     matter_merging.unmerge_matter(number=ticket_number, **arguments)
-    assert (get_due(matter_number), get_due(ticket_number)) == (regular_due, build_march_time(3, 9))
+    assert get_due(matter_number) == regular_due
+    assert get_due(ticket_number) == build_march_time(3, hour=9)
 
     matter_merging.merge_matters(number=ticket_number, into=matter_number, **arguments)
     intake.withdraw_voice(number=ticket_number, by=world.worker, now=NOON)
@@ -186,11 +194,12 @@ def test_a_second_round_keeps_only_a_deadline_that_is_still_ahead(
 
     assert list_tasks(world.worker, "voice.ticket_reply") == [date(2026, 3, day - 1)]
 
-    evaluate_by_slip(number, solved=False, satisfied=2)
-    assert (get_due(number) == build_march_time(day), list_tasks(world.worker, "voice.ticket_reply") == []) == (
-        still_applies,
-        still_applies,
-    )
+    evaluate_by_slip(number, solved=False, satisfied=2)  # begins the second round at noon on 4 March
+
+    has_hotline_deadline = get_due(number) == build_march_time(day)
+    is_reply_task_gone = list_tasks(world.worker, "voice.ticket_reply") == []
+    assert has_hotline_deadline is still_applies
+    assert is_reply_task_gone is still_applies
 
 
 @pytest.mark.parametrize(
@@ -198,9 +207,12 @@ def test_a_second_round_keeps_only_a_deadline_that_is_still_ahead(
     [
         (HotlineTicket("ＤＨ 01"), "已登记"),
         (HotlineTicket(" "), "工单号"),
-        (HotlineTicket("DH02", build_march_time(2, 8), build_march_time(2, 9)), "不能早于交办时间"),
+        (
+            HotlineTicket("DH02", due_at=build_march_time(2, hour=8), handed_at=build_march_time(2, hour=9)),
+            "不能早于交办时间",
+        ),
         (HotlineTicket("DH02", handed_at=build_march_time(3)), "不能晚于当前时间"),
-        (HotlineTicket("DH02", build_march_time(3).replace(year=2062)), "年份"),
+        (HotlineTicket("DH02", due_at=build_march_time(3).replace(year=2062)), "年份"),
     ],
 )
 def test_a_ticket_typed_wrong_or_twice_is_refused(world: World, ticket: HotlineTicket, message: str) -> None:
@@ -210,27 +222,25 @@ def test_a_ticket_typed_wrong_or_twice_is_refused(world: World, ticket: HotlineT
 
 
 def test_return_row_follows_the_record_and_marks_silence_as_not_evaluated(world: World) -> None:
-    number = accept_ticket(world, record_ticket(world, due=build_march_time(6), heard_at=build_march_time(1, 22)))
-    promise_repair(world, accept_ticket(world, record_ticket(world, "DH02")))
+    number = record_ticket(world, due=build_march_time(6), heard_at=build_march_time(1, hour=22))
+    accept_ticket(world, number)
+    running_number = accept_ticket(world, record_ticket(world, "DH02"))
+    promise_repair(world, running_number)
     deliver_repair(world, number)
     evaluations.close_evaluation_windows(now=later(days=30))
     finished_row, running_row = read_rows(world)
 
-    assert {
-        key: finished_row[key] for key in ("ticket", "heard", "due", "finished", "solved", "satisfaction", "handler")
-    } == {
-        "ticket": "DH01",
-        "heard": date(2026, 3, 1),
-        "due": date(2026, 3, 5),
-        "finished": date(2026, 3, 3),
-        "solved": None,
-        "satisfaction": "未评价",
-        "handler": "gh-worker",
-    }
+    assert finished_row["ticket"] == "DH01"
+    assert finished_row["heard"] == date(2026, 3, 1)
+    assert finished_row["due"] == date(2026, 3, 5)
+    assert finished_row["finished"] == date(2026, 3, 3)
+    assert finished_row["solved"] is None
+    assert finished_row["satisfaction"] == "未评价"
+    assert finished_row["handler"] == "gh-worker"
     assert finished_row["reply"] == "3月2日受理。3月2日交桂花新村物业办理。3月3日办结：井盖已更换。"
     assert running_row["reply"].endswith("3月2日桂花新村物业承诺3月20日前：换井盖。目前仍在办理。")
     assert (running_row["finished"], running_row["due"]) == (None, None)
-    assert [row["ticket"] for row in read_rows(world, ["dh 02", "DH99"])] == ["DH02"]
+    assert [row["ticket"] for row in read_rows(world, keys=["dh 02", "DH99"])] == ["DH02"]
     assert read_rows(world, by=world.stranger) == []
 
 
@@ -248,7 +258,7 @@ def test_solved_and_satisfied_are_the_callers_own(world: World, satisfied: int, 
     assert [(row["solved"], row["satisfaction"]) for row in read_rows(world)] == [(solved, word), (None, "未评价")]
 
 
-def test_a_yes_does_not_stand_once_it_is_broken_again(world: World) -> None:
+def test_reopening_clears_solved_and_finished_in_the_return_row(world: World) -> None:
     number = accept_ticket(world, record_ticket(world))
     deliver_repair(world, number)
     evaluate_by_slip(number, solved=True, satisfied=5)
@@ -275,14 +285,15 @@ def test_the_workers_wording_is_kept_whole_continued_and_erased(world: World) ->
 
 
 def test_more_rows_need_no_more_queries(world: World) -> None:
-    counts = []
-    for ticket in ("DH01", "DH02", "DH03"):
-        deliver_repair(world, accept_ticket(world, record_ticket(world, ticket)))
+    query_counts = {}
+    for row_count, ticket in enumerate(("DH01", "DH02", "DH03"), start=1):
+        number = accept_ticket(world, record_ticket(world, ticket))
+        deliver_repair(world, number)
         with CaptureQueriesContext(connection) as queries:
             read_rows(world)
-        counts.append(len(queries))
+        query_counts[row_count] = len(queries)
 
-    assert counts[1] == counts[2]
+    assert query_counts[2] == query_counts[3]
 
 
 def test_a_confidential_caller_is_named_in_nothing_public_and_on_no_sheet(world: World) -> None:
@@ -293,25 +304,25 @@ def test_a_confidential_caller_is_named_in_nothing_public_and_on_no_sheet(world:
     assert (row["words"], row["caller"], row["where"]) == ("***（***）反映楼上搭建", "保密来电人", None)
 
     arguments = {"number": number, "by": world.worker, "now": NOON}
-    for action in (
-        lambda: matters.open_matter(**{**WORDING, "description": "王桂芳反映搭建"}, **arguments),
-        lambda: intake.set_voice_publication_consent(public=True, **arguments),
-        lambda: speaker_corrections.reassign_voice_speaker(person=world.wang, **arguments),
-    ):
-        with pytest.raises(Refusal, match="保密"):
-            action()
+    with pytest.raises(Refusal, match="保密"):
+        matters.open_matter(**{**WORDING, "description": "王桂芳反映搭建"}, **arguments)
+    with pytest.raises(Refusal, match="保密"):
+        intake.set_voice_publication_consent(public=True, **arguments)
+    with pytest.raises(Refusal, match="保密"):
+        speaker_corrections.reassign_voice_speaker(person=world.wang, **arguments)
 
     accept_ticket(world, number)
     with pytest.raises(Refusal, match="保密"):
         unit_actions.reply_to_evaluation(text="已致电 0000-0001-001", **arguments)
-    assert list(Notification.objects.values_list("person", flat=True).distinct()) == [None]
+
+    notified_people = Notification.objects.values_list("person", flat=True).distinct()
+    assert list(notified_people) == [None]
 
 
 def test_marking_confidential_later_detaches_the_voice_from_person_and_door(world: World) -> None:
     fields = {"words": "王桂芳说楼上搭建", "channel": "phone", "place": world.door, "words_public": True}
-    number = intake.record_voice(
-        speaker=intake.Speaker(person=world.wang), by=world.worker, now=NOON, **fields
-    ).voice.thread.number
+    receipt = intake.record_voice(speaker=intake.Speaker(person=world.wang), by=world.worker, now=NOON, **fields)
+    number = receipt.voice.thread.number
     accept_ticket(world, number)
     ticket = replace(HotlineTicket("DH01"), confidential=True)
     voice = tickets.correct_hotline_ticket(number=number, ticket=ticket, by=world.worker, now=NOON)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from functools import partial
 from html import unescape
 from urllib.parse import parse_qs, urlsplit
 
@@ -83,24 +84,30 @@ def test_speaker_with_three_voices_evaluates_once_and_all_slips_show_it(world: W
     li = Speaker(person=world.li)
     numbers = create_matter_of_speakers(world, [wang, wang, li, wang])
 
-    assert (load_only_matter().voice_count, load_only_matter().speaker_count) == (4, 2)
+    matter = load_only_matter()
+    assert (matter.voice_count, matter.speaker_count) == (4, 2)
     awaiting_voices = voices.list_voices_awaiting_evaluation(world.callback)
     assert [voice.thread.number for voice in awaiting_voices] == [numbers[0], numbers[2]]
 
     all_voices = list(Voice.objects.order_by("pk"))
     assert voices.find_voice_ids_awaiting_evaluation(all_voices) == {voice.pk for voice in all_voices}
 
+    # Wang evaluates by her last slip; only Li is still awaited.
     evaluate_voice(numbers[3], solved=True)
     assert voices.find_voice_ids_awaiting_evaluation(all_voices) == {all_voices[2].pk}
-    assert (load_only_matter().judged_count, load_only_matter().outcome) == (1, "")
+    matter = load_only_matter()
+    assert (matter.judged_count, matter.outcome) == (1, "")
 
     for number in (numbers[0], numbers[1], numbers[3]):
         speaker_page = voices.build_speaker_page(Voice.objects.get(thread__number=number), now=later(hours=31))
-        assert (speaker_page.may_judge, speaker_page.judged is not None and speaker_page.judged.solved) == (False, True)
+        assert speaker_page.may_judge is False
+        assert speaker_page.judged is not None
+        assert speaker_page.judged.solved is True
         with pytest.raises(Refusal, match="本轮已评价"):
             evaluate_voice(number, solved=False)
     assert [voice.thread.number for voice in voices.list_voices_awaiting_evaluation(world.callback)] == [numbers[2]]
 
+    # Li says that it is not solved.
     evaluate_voice(numbers[2], solved=False)
     assert load_only_matter().round == 2, "one of two is not more than half"
 
@@ -150,7 +157,9 @@ def test_typing_a_residents_name_and_phone_online_does_not_use_up_the_evaluation
 
     speaker_page = voices.build_speaker_page(Voice.objects.get(thread__number=web_number), now=later(hours=31))
     assert (speaker_page.known_better, speaker_page.may_judge) == (True, False)
-    assert evaluate_voice(wang_number, solved=False).round == 2
+
+    matter = evaluate_voice(wang_number, solved=False)
+    assert matter.round == 2
 
 
 def test_another_name_on_the_same_phone_is_another_speaker(world: World) -> None:
@@ -165,14 +174,12 @@ def test_withdrawn_voice_stops_counting_and_the_remaining_speakers_decide(world:
     evaluate_voice(numbers[1], solved=False)
     intake.withdraw_voice(number=numbers[1], by=build_slip_viewer(numbers[1]), now=later(hours=31))
 
-    assert (load_only_matter().speaker_count, load_only_matter().judged_count, load_only_matter().outcome) == (2, 1, "")
+    matter = load_only_matter()
+    assert (matter.speaker_count, matter.judged_count, matter.outcome) == (2, 1, "")
 
     intake.withdraw_voice(number=numbers[2], by=build_slip_viewer(numbers[2]), now=later(hours=32))
-    assert (load_only_matter().outcome, load_only_matter().judged_yes, load_only_matter().judged_count) == (
-        "solved",
-        1,
-        1,
-    )
+    matter = load_only_matter()
+    assert (matter.outcome, matter.judged_yes, matter.judged_count) == ("solved", 1, 1)
     assert is_register_intact()
 
 
@@ -202,11 +209,8 @@ def test_unverified_joiners_only_follow_and_cannot_outvote_the_speaker(world: Wo
     (first_number,) = create_matter_of_speakers(world, [Speaker(person=world.wang)], done=False)
     follower_numbers = [join_anonymously(world, first_number).voice.thread.number for _ in range(5)]
 
-    assert (load_only_matter().speaker_count, load_only_matter().follower_count, load_only_matter().voice_count) == (
-        1,
-        5,
-        6,
-    )
+    matter = load_only_matter()
+    assert (matter.speaker_count, matter.follower_count, matter.voice_count) == (1, 5, 6)
 
     promise_and_deliver(world, first_number)
     for number in follower_numbers:
@@ -229,6 +233,8 @@ def test_a_follower_becomes_known_by_card_at_the_counter_and_by_a_call(world: Wo
     card_number, counter_number, called_number, _follower_number = (
         join_anonymously(world, first_number).voice.thread.number for _ in range(4)
     )
+
+    # By card; the slip alone is not enough.
     with pytest.raises(Http404):
         speakers.promote_follower_to_evaluator(
             number=card_number, by=build_slip_viewer(card_number), now=later(hours=3)
@@ -239,18 +245,18 @@ def test_a_follower_becomes_known_by_card_at_the_counter_and_by_a_call(world: Wo
 
     assert Voice.objects.get(thread__number=card_number).speaker == world.li
 
+    # At the counter, where the receipt is printed again.
     receipts.issue_receipts_for_printing(
         numbers=[counter_number], by=world.worker, now=later(hours=3), key="k", reason="补发"
     )
-    assert (load_only_matter().speaker_count, load_only_matter().follower_count) == (3, 2)
+    matter = load_only_matter()
+    assert (matter.speaker_count, matter.follower_count) == (3, 2)
 
+    # By a call that asks for the evaluation.
     promise_and_deliver(world, first_number)
     evaluate_voice(called_number, how="phone", by=world.callback)
-    assert (load_only_matter().speaker_count, load_only_matter().follower_count, load_only_matter().judged_count) == (
-        4,
-        1,
-        1,
-    )
+    matter = load_only_matter()
+    assert (matter.speaker_count, matter.follower_count, matter.judged_count) == (4, 1, 1)
 
     for number in (first_number, card_number, counter_number):
         evaluate_voice(number)
@@ -262,16 +268,12 @@ def test_join_by_card_counts_as_that_residents_voice(world: World) -> None:
     (first_number,) = create_matter_of_speakers(world, [Speaker(person=world.wang)], done=False)
     for person in (world.wang, world.li):
         viewer = build_card_viewer(person)
-        linking.record_voice_about_matter(
-            about=first_number,
-            record=lambda viewer=viewer, person=person: record_sample_voice(
-                world, "又说一次", by=viewer, channel="web", speaker=Speaker(person=person)
-            ),
-            by=viewer,
-            now=later(hours=2),
-        )
+        speaker = Speaker(person=person)
+        record_voice = partial(record_sample_voice, world, "又说一次", by=viewer, channel="web", speaker=speaker)
+        linking.record_voice_about_matter(about=first_number, record=record_voice, by=viewer, now=later(hours=2))
 
-    assert (load_only_matter().speaker_count, load_only_matter().follower_count) == (2, 0)
+    matter = load_only_matter()
+    assert (matter.speaker_count, matter.follower_count) == (2, 0)
     assert is_register_intact()
 
 
@@ -295,7 +297,8 @@ def test_staff_of_the_unit_cannot_evaluate_even_as_residents(world: World) -> No
 
     evaluate_voice(numbers[1], solved=True)
     evaluations.close_evaluation_windows(now=later(days=20))
-    assert (load_only_matter().outcome, load_only_matter().judged_count) == ("solved", 1)
+    matter = load_only_matter()
+    assert (matter.outcome, matter.judged_count) == ("solved", 1)
     assert is_register_intact()
 
 
@@ -314,7 +317,8 @@ def test_merged_records_count_as_one_speaker_until_they_are_unmerged(world: Worl
     evaluate_voice(numbers[0], solved=False)
     evaluate_voice(numbers[1], solved=True)
     merge_people(keep=world.wang, other=world.li, by=world.worker, now=later(hours=32))
-    assert (load_only_matter().judged_count, load_only_matter().judged_yes) == (1, 1), "her last word counts"
+    matter = load_only_matter()
+    assert (matter.judged_count, matter.judged_yes) == (1, 1), "the merged speaker's last evaluation counts"
 
     evaluate_voice(numbers[2], solved=True)
     assert load_only_matter().outcome == "solved"
@@ -329,11 +333,8 @@ def test_settled_verdict_survives_later_merges_and_withdrawals(world: World) -> 
     merge_people(keep=world.wang, other=world.li, by=world.worker, now=later(hours=40))
     intake.withdraw_voice(number=numbers[0], by=build_slip_viewer(numbers[0]), now=later(hours=41))
 
-    assert (load_only_matter().outcome, load_only_matter().judged_yes, load_only_matter().speaker_count) == (
-        "solved",
-        2,
-        2,
-    )
+    matter = load_only_matter()
+    assert (matter.outcome, matter.judged_yes, matter.speaker_count) == ("solved", 2, 2)
 
     evaluations.reopen_closed_matter(
         voice=numbers[1], text="又坏了", by=build_slip_viewer(numbers[1]), now=later(hours=42)
@@ -356,11 +357,13 @@ def test_followers_and_speakers_stay_what_they_are_when_matters_merge_and_split(
 
     assert (target_matter.speaker_count, target_matter.follower_count, target_matter.voice_count) == (1, 1, 4)
 
+    # A follower who is promoted while the matters are merged stays a speaker once they are unmerged.
     speakers.promote_follower_to_evaluator(number=follower_number, by=world.worker, now=later(hours=4))
     matter_merging.unmerge_matter(number=first_number, by=world.worker, now=later(hours=5), reason="两盏")
     unmerged_matter = Matter.objects.get(thread__number=first_number)
     assert (unmerged_matter.speaker_count, unmerged_matter.follower_count) == (2, 0)
 
+    # A split takes a speaker and a follower along as they are.
     late_follower_number = join_anonymously(world, first_number).voice.thread.number
     split_off_matter = matter_merging.split_matter(
         number=first_number,
@@ -405,35 +408,43 @@ def test_page_after_an_evaluation_reflects_the_speakers_own_answer(world: World)
         session[RECEIPTS_SESSION_KEY] = [number]
         session.save()
         answers = {"heard": "yes", "solved": solved, "satisfied": "4", "key": number}
-        pages.append(client.post(f"/slip/{number}/judge/", answers, follow=True).content.decode())
+        response = client.post(f"/slip/{number}/judge/", answers, follow=True)
+        pages.append(response.content.decode())
 
-    assert "正在等待其他反映人评价" in pages[0]
-    assert "这件事已解决" not in pages[0]
-    assert re.search("已反馈给社区，现由.*继续办理", pages[1])
+    page_after_yes, page_after_no = pages
+    assert "正在等待其他反映人评价" in page_after_yes
+    assert "这件事已解决" not in page_after_yes
+    assert re.search("已反馈给社区，现由.*继续办理", page_after_no)
 
 
 def test_follower_becomes_an_evaluator_by_signing_in_with_a_card(world: World) -> None:
     (first_number,) = create_matter_of_speakers(world, [Speaker(person=world.li)], done=False)
     number = join_anonymously(world, first_number).voice.thread.number
-    phone = Client()  # fmt: skip
-    wang_login = (Login.objects.create(
+    wang_login = Login.objects.create(
         username="person-wang", display_name="王桂芳", kind="resident", person=world.wang, created_at=later()
-    ))  # fmt: skip
+    )
 
+    # The slip's page links to the card sign-in, with an address that leads back.
+    phone = Client()
     session = phone.session
     session[RECEIPTS_SESSION_KEY] = [number]
     session.save()
     page = phone.get(f"/slip/{number}/").content.decode()
-    card_link = unescape(page.split('href="/card/')[1].split('"')[0])
+    card_link = unescape(re.search(r'href="/card/([^"]*)"', page).group(1))
     return_url = parse_qs(urlsplit(card_link).query)["next"][0]
-    stranger = Client()
 
+    # A made-up token only leads to the form that asks for the slip.
+    stranger = Client()
     assert stranger.get(f"/slip/{number}/mine/?t={number}:x:y")["Location"] == f"/slip/?number={number}"
 
     phone.logout()  # signing in forgets what was opened before
     phone.force_login(wang_login)
     assert phone.get(f"/slip/{number}/").status_code == 404
     assert phone.get(return_url)["Location"] == f"/slip/{number}/"
-    assert phone.post(f"/slip/{number}/mine/")["Location"] == f"/slip/{number}/"
-    assert (load_only_matter().speaker_count, load_only_matter().follower_count) == (2, 0)
+
+    response = phone.post(f"/slip/{number}/mine/")
+
+    assert response["Location"] == f"/slip/{number}/"
+    matter = load_only_matter()
+    assert (matter.speaker_count, matter.follower_count) == (2, 0)
     assert is_register_intact()

@@ -27,7 +27,7 @@ def log_look(now, subject=None, by=BY):
 
 
 def list_findings():
-    return [finding for finding in checks.run_integrity_checks() if finding.where != "台账号"]
+    return list(checks.run_integrity_checks())
 
 
 def test_the_look_is_kept_with_the_read_and_undone_with_it(now):
@@ -51,7 +51,7 @@ def test_the_look_is_kept_with_the_read_and_undone_with_it(now):
     )
 
 
-def test_looking_at_oneself_is_no_look(now):
+def test_reading_ones_own_data_is_not_logged(now):
     subject = uuid4()
     log_look(now, subject, Viewer(ref="login:w", person=str(subject)))
     assert not Look.objects.exists()
@@ -68,9 +68,11 @@ def test_subject_and_street_steward_may_read_the_log(town, now):
 
 def test_the_database_refuses_to_change_a_look(now):
     log_look(now)
-    for change in (lambda: Look.objects.update(viewer="login:y"), lambda: Look.objects.all().delete()):
-        with pytest.raises(DatabaseError), transaction.atomic():
-            change()
+
+    with pytest.raises(DatabaseError), transaction.atomic():
+        Look.objects.update(viewer="login:y")
+    with pytest.raises(DatabaseError), transaction.atomic():
+        Look.objects.all().delete()
 
 
 def test_hours_are_sealed_in_a_chain_without_gaps(now):
@@ -79,12 +81,17 @@ def test_hours_are_sealed_in_a_chain_without_gaps(now):
 
     seals = actions.seal_pending_access_log(now=now + timedelta(minutes=260))
 
+    # The third hour has no look and gets no seal; the look at minute 300 lies in an hour that is not over.
     assert [(seal.seq, seal.count) for seal in seals] == [(1, 2), (2, 1), (3, 1)]
     assert [seal.hour for seal in seals] == [now + timedelta(hours=hours) for hours in (0, 1, 3)]
     assert seals[1].previous == seals[0].hash
     assert Chain.objects.get(name="access").head == seals[-1].hash
-    assert actions.seal_pending_access_log(now=now + timedelta(minutes=260)) == []
-    assert actions.seal_access_log_hour(now, now=now + timedelta(days=1)) == seals[0]
+
+    # Sealing again adds nothing.
+    new_seals = actions.seal_pending_access_log(now=now + timedelta(minutes=260))
+    first_hour_seal = actions.seal_access_log_hour(now, now=now + timedelta(days=1))
+    assert new_seals == []
+    assert first_hour_seal == seals[0]
     assert list_findings() == []
 
 
@@ -92,8 +99,12 @@ def test_an_hour_that_is_not_over_is_not_sealed(now):
     log_look(now)
     with pytest.raises(ValueError, match="not over"):
         actions.seal_access_log_hour(now, now=now + timedelta(minutes=59))
-    assert actions.seal_pending_access_log(now=now + timedelta(minutes=59)) == []
-    assert actions.seal_access_log_hour(now - timedelta(hours=2), now=now) is None
+
+    seals = actions.seal_pending_access_log(now=now + timedelta(minutes=59))
+    empty_hour_seal = actions.seal_access_log_hour(now - timedelta(hours=2), now=now)
+
+    assert seals == []
+    assert empty_hour_seal is None
 
 
 def test_a_clock_that_runs_backwards_leaves_no_gap(now):
@@ -105,6 +116,7 @@ def test_a_clock_that_runs_backwards_leaves_no_gap(now):
     actions.seal_pending_access_log(now=now + timedelta(hours=2))
     actions.seal_pending_access_log(now=now + timedelta(days=1, hours=1))
 
+    # The two looks dated at or before the sealed hour go into the next seal.
     assert [seal.count for seal in LookSeal.objects.order_by("seq")] == [1, 2, 1]
     assert list_findings() == []
 
@@ -115,9 +127,10 @@ def test_verify_finds_an_altered_look(now, field):
         log_look(now + timedelta(minutes=minutes))
 
     actions.seal_pending_access_log(now=now + timedelta(hours=3))
-    altered_value = {"subject": uuid4(), "at": now + timedelta(seconds=1)}.get(field, "x")
+    altered_values = {"subject": uuid4(), "field": "x", "purpose": "x", "viewer": "x", "at": now + timedelta(seconds=1)}
+    second_look = Look.objects.order_by("pk")[1]
     appendonly.remove_append_only_triggers()
-    Look.objects.filter(pk=Look.objects.order_by("pk")[1].pk).update(**{field: altered_value})
+    Look.objects.filter(pk=second_look.pk).update(**{field: altered_values[field]})
     appendonly.install_append_only_triggers()
 
     assert [finding.what for finding in list_findings()] == ["这一小时的查阅记录被改动过"]
@@ -134,6 +147,7 @@ def test_verify_finds_a_removed_look_and_a_slipped_in_one(now):
 
     assert any("现在有 1 条" in finding.what for finding in list_findings())
 
+    # Another look takes the place of the second one, whose instance lost its pk in `delete`.
     Look.objects.create(pk=second_look.pk or 2, subject=uuid4(), field="phone", purpose="p", viewer="v", at=now)
     appendonly.install_append_only_triggers()
     assert list_findings()
@@ -144,16 +158,20 @@ def test_verify_finds_a_chain_cut_short_and_one_rewritten_whole(now):
         log_look(now + timedelta(hours=hours))
 
     actions.seal_pending_access_log(now=now + timedelta(hours=4))
+
+    # The last seal is removed.
     appendonly.remove_append_only_triggers()
     LookSeal.objects.order_by("-seq").first().delete()
     appendonly.install_append_only_triggers()
 
-    assert [finding.what for finding in list_findings()] == ["查看记录的末尾不对，可能被截短"]
+    assert [finding.what for finding in list_findings()] == ["查阅记录的末尾不对，可能被截短"]
 
+    # The chain's head is set back to match.
     last_seal = LookSeal.objects.order_by("-seq").first()
     Chain.objects.filter(name="access").update(seq=last_seal.seq, head=last_seal.hash)
     assert list_findings() == []  # nobody holds a printed head of it yet
 
+    # Once a daily checksum holds the head, a chain that is rewritten whole is found.
     record_daily_checksum(to_local_date(now), now=now + timedelta(days=1))
     appendonly.remove_append_only_triggers()
     LookSeal.objects.all().delete()

@@ -54,22 +54,31 @@ def test_resident_worker_is_one_person_but_the_card_has_no_roles(steward, town):
     phone = Client()
     card = {"number": issued_card.card.number, "pin": issued_card.pin}
     phone.post("/card/", card)
-    worker_url, steward_url = (f"/desk/logins/{login.uuid}/" for login in (town.worker, town.steward))
+    worker_url = f"/desk/logins/{town.worker.uuid}/"
+    steward_url = f"/desk/logins/{town.steward.uuid}/"
 
-    assert steward.post(worker_url, {"resident": "没有这个人"}).status_code == 422
+    response = steward.post(worker_url, {"resident": "没有这个人"})
+    assert response.status_code == 422
 
+    # A resident is linked to one staff login only.
     steward.post(worker_url, {"resident": town.wang.name})
     assert town.at_counter.person == str(town.wang.uuid)
-    assert "已有账号" in steward.post(steward_url, {"resident": town.wang.name}).content.decode()
+    response = steward.post(steward_url, {"resident": town.wang.name})
+    assert "已有账号" in response.content.decode()
 
+    # The card opens the resident's pages but not the desk, and outlasts the link.
     phone.post("/card/", card)
-    assert [phone.get(page).status_code for page in ("/hours/mine/", "/desk/hours/")] == [200, 404]
+    assert phone.get("/hours/mine/").status_code == 200
+    assert phone.get("/desk/hours/").status_code == 404
 
     steward.post(worker_url, {"resident": ""})
-    assert (town.at_counter.person, phone.get("/hours/mine/").status_code) == ("", 200)
+    assert town.at_counter.person == ""
+    assert phone.get("/hours/mine/").status_code == 200
 
+    # A steward cannot remove their own link.
     steward.post(steward_url, {"resident": town.wang.name})
-    assert "与您本人有关" in steward.post(steward_url, {"resident": ""}).content.decode()
+    response = steward.post(steward_url, {"resident": ""})
+    assert "与您本人有关" in response.content.decode()
 
 
 def test_card_login_is_not_named_in_the_register_and_outlasts_the_staff_login(town):
@@ -79,7 +88,8 @@ def test_card_login_is_not_named_in_the_register_and_outlasts_the_staff_login(to
     actions.link_login_to_resident(town.worker, person=town.wang, by=SYSTEM, now=now)
     actions.disable_login(town.worker, by=SYSTEM, now=now)
 
-    assert actions.sign_in_by_card(issued_card.card, pin=issued_card.pin, now=now) == card_login
+    later_card_login = actions.sign_in_by_card(issued_card.card, pin=issued_card.pin, now=now)
+    assert later_card_login == card_login
 
     references = list_login_actor_references([town.wang])
     assert references == {f"login:{card_login.uuid}", f"login:{town.worker.uuid}"}
@@ -94,19 +104,25 @@ def test_resident_worker_can_hand_over_roles(town):
 
 def test_a_unit_login_is_opened(steward, town):
     fields = {"key": "k", "display_name": "陈", "username": "wuye", "group": town.unit.uuid}
-    assert steward.post("/desk/logins/new/unit/", fields).status_code == 200
+    response = steward.post("/desk/logins/new/unit/", fields)
+
+    assert response.status_code == 200
     assert Login.objects.get(username="wuye").group == town.unit
 
 
 def test_roles_are_given_and_taken(steward, town):
     path = f"/desk/logins/{town.worker.uuid}/"
 
-    assert steward.post(path, {"key": "k", "role": "office", "place": town.street.uuid}).status_code == 302
+    response = steward.post(path, {"key": "k", "role": "office", "place": town.street.uuid})
+    assert response.status_code == 302
     assert "街道办" in steward.get(path).content.decode()
-    assert steward.post(path, {"key": "l", "role": "office", "place": town.street.uuid}).status_code == 422
+
+    same_role_response = steward.post(path, {"key": "l", "role": "office", "place": town.street.uuid})
+    assert same_role_response.status_code == 422
 
     grant = town.worker.role_grants.get(role="office")
-    assert steward.post(f"/desk/grants/{grant.uuid}/end/").url == path
+    response = steward.post(f"/desk/grants/{grant.uuid}/end/")
+    assert response.url == path
     assert not town.viewer(town.worker).can_somewhere("office.see")
 
 
@@ -128,9 +144,13 @@ def test_logins_are_closed_opened_and_reset(steward, town):
 
     page = steward.post(f"{path}first-password/", {"key": "k"})
     assert Login.objects.get(pk=town.worker.pk).check_password(page.context["first"])
-    assert steward.post(f"{path}first-password/", {"key": "k"}).status_code == 422
+
+    repeated_response = steward.post(f"{path}first-password/", {"key": "k"})
+    assert repeated_response.status_code == 422
     assert Login.objects.get(pk=town.worker.pk).check_password(page.context["first"])
-    assert steward.post(f"{path}first-password/", {}).status_code == 404
+
+    response_without_key = steward.post(f"{path}first-password/", {})
+    assert response_without_key.status_code == 404
 
 
 def test_last_steward_cannot_be_removed_and_is_told_why(steward, town):
@@ -138,7 +158,8 @@ def test_last_steward_cannot_be_removed_and_is_told_why(steward, town):
     assert "至少保留一位管理员" in response.content.decode()
 
     grant = town.steward.role_grants.get()
-    assert "至少保留一位管理员" in steward.post(f"/desk/grants/{grant.uuid}/end/", follow=True).content.decode()
+    response = steward.post(f"/desk/grants/{grant.uuid}/end/", follow=True)
+    assert "至少保留一位管理员" in response.content.decode()
 
 
 def test_login_list_is_paginated_filtered_and_has_a_constant_query_count(steward, town):
@@ -175,20 +196,21 @@ def test_local_steward_sees_and_manages_only_the_own_place(client, town):
     assert "小李" not in client.get("/desk/logins/").content.decode()
     assert client.get(f"/desk/logins/{town.worker.uuid}/").status_code == 404
     for action in ("disable", "enable", "reset-second", "first-password"):
-        assert client.post(f"/desk/logins/{town.worker.uuid}/{action}/", {"key": "k"}).status_code == 404
+        response = client.post(f"/desk/logins/{town.worker.uuid}/{action}/", {"key": "k"})
+        assert response.status_code == 404
 
     grant = town.worker.role_grants.get()
-    assert client.post(f"/desk/grants/{grant.uuid}/end/").status_code == 404
+    response = client.post(f"/desk/grants/{grant.uuid}/end/")
+    assert response.status_code == 404
 
     fields = {"key": "k", "display_name": "张", "username": "zh", "place": town.street.uuid, "role": "steward"}
-    assert client.post("/desk/logins/new/staff/", fields).status_code == 422
+    response = client.post("/desk/logins/new/staff/", fields)
+    assert response.status_code == 422
     assert not Login.objects.filter(username="zh").exists()
 
 
-# who is let in: passer-by, resident (by card), unit (by link), worker, steward; by page
-OPEN = 200
-GATE = 302
-NONE = 404
+# The status of each page for five visitors, in this order:
+# passer-by, resident (by card), unit (by link), worker, steward.
 ADMITTED = {
     "door": (200, 200, 200, 200, 200),
     "staff": (200, 200, 200, 200, 200),
@@ -258,13 +280,15 @@ POSTED = {  # what an empty POST answers, where it could do harm
 
 @pytest.fixture
 def visitors(town):
+    """Return a client for each of the five visitors of `ADMITTED`, and the uuids that fill the pages' addresses."""
     now = timezone.now()
     actions.set_password(town.worker, password=PASSWORD, by=town.at_counter)
     issued_card = actions.issue_neighbour_card(town.wang, by=town.at_counter, now=now)
     resident = Client()
     unit = Client()
     resident.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin})
-    unit.get("/in/link/", {"t": actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now).token})
+    unit_link = actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now)
+    unit.get("/in/link/", {"t": unit_link.token})
     unit.post("/in/link/")
     ids = {
         "person": town.wang.uuid,
@@ -275,7 +299,10 @@ def visitors(town):
         "key": actions.create_api_key(town.street, name="小程序", scope="open311.post", by=SYSTEM, now=now).row.uuid,
         "grant": town.worker.role_grants.get().uuid,
     }
-    return [Client(), resident, unit, sign_in(Client(), town.worker), sign_in(Client(), town.steward)], ids
+    passer_by = Client()
+    worker = sign_in(Client(), town.worker)
+    steward = sign_in(Client(), town.steward)
+    return [passer_by, resident, unit, worker, steward], ids
 
 
 def build_path(pattern: URLPattern, ids: dict[str, object]) -> str:
@@ -287,11 +314,11 @@ def build_path(pattern: URLPattern, ids: dict[str, object]) -> str:
 
 def test_every_page_admits_exactly_the_listed_visitors(visitors):
     clients, ids = visitors
-    statuses = {
-        pattern.name: tuple(client.get(build_path(pattern, ids)).status_code for client in clients)
-        for pattern in urls.urlpatterns
-        if pattern.name not in RIGHTS
-    }
+    statuses = {}
+    for pattern in urls.urlpatterns:
+        if pattern.name not in RIGHTS:
+            path = build_path(pattern, ids)
+            statuses[pattern.name] = tuple(client.get(path).status_code for client in clients)
 
     assert statuses == ADMITTED
 
@@ -300,4 +327,8 @@ def test_every_page_admits_exactly_the_listed_visitors(visitors):
 def test_every_post_is_accepted_from_exactly_the_listed_visitors(visitors, name):
     clients, ids = visitors
     pattern = next(pattern for pattern in urls.urlpatterns if pattern.name == name)
-    assert tuple(client.post(build_path(pattern, ids)).status_code for client in clients) == POSTED[name]
+    path = build_path(pattern, ids)
+
+    statuses = tuple(client.post(path).status_code for client in clients)
+
+    assert statuses == POSTED[name]

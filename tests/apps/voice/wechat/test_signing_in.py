@@ -22,11 +22,13 @@ PIN = "492817"
 
 
 def show_card(browser, card):
-    assert browser.post("/card/", {"number": card.number, "pin": PIN}).status_code == 302
+    response = browser.post("/card/", {"number": card.number, "pin": PIN})
+    assert response.status_code == 302
 
 
 def show_receipt(browser, slip):
-    assert browser.post("/slip/", {"number": slip.voice.thread.number, "secret": slip.secret}).status_code == 302
+    response = browser.post("/slip/", {"number": slip.voice.thread.number, "secret": slip.secret})
+    assert response.status_code == 302
 
 
 def issue_card(world, person=None):
@@ -61,36 +63,49 @@ def slip(world):
 def phone(api, card):
     linked_phone = Phone()
     show_card(linked_phone.browser, card)
+    response = linked_phone.link(api)
 
-    assert "绑定成功" in linked_phone.link(api).text
-
+    assert "绑定成功" in response.text
     return linked_phone
 
 
 def test_nobody_is_signed_in_before_the_link_is_confirmed(api, card):
     phone = Phone()
 
-    assert "该微信尚未绑定" in phone.sign_in(api).text
+    response = phone.sign_in(api)
+    assert "该微信尚未绑定" in response.text
 
+    # Pressing the button links nothing before WeChat's authorisation, with or without a card.
     phone.browser.post("/me/wechat/", {"do": "link"})
     show_card(phone.browser, card)
     phone.browser.post("/me/wechat/", {"do": "link"})
-    confirmation_page = phone.browser.get(phone.authorise(api, "/in/wechat/?link=1"), follow=True)
+    return_url = phone.authorise(api, "/in/wechat/?link=1")
+    confirmation_page = phone.browser.get(return_url, follow=True)
+
     assert "绑定当前微信" in confirmation_page.text
     assert not WeChatLink.objects.exists()
 
 
 def test_linked_card_signs_the_resident_in_and_identifies_the_speaker(world, api, phone):
     assert is_signed_in(phone)
-    assert "王桂芳" in phone.sign_in(api, "/in/wechat/?next=/me/").text
-    assert phone.browser.session["access.how"] == "card"
-    assert phone.sign_in(api, "/in/wechat/?next=//elsewhere.example/").redirect_chain == [("/me/wechat/", 302)]
 
+    own_page = phone.sign_in(api, "/in/wechat/?next=/me/")
+    assert "王桂芳" in own_page.text
+    assert phone.browser.session["access.how"] == "card"
+
+    response_to_foreign_next = phone.sign_in(api, "/in/wechat/?next=//elsewhere.example/")
+    assert response_to_foreign_next.redirect_chain == [("/me/wechat/", 302)]
+
+    # Messages count as the linked resident's.
     phone.write("银杏里社区的路灯坏了")
-    assert phone.write("在门口").startswith("已补充到")
+    reply = phone.write("在门口")
+    assert reply.startswith("已补充到")
     assert Voice.objects.values_list("speaker", "place").get() == (world.wang.pk, world.door.pk)
-    assert phone.openid not in str([*WeChatLink.objects.values(), *WeChatMessage.objects.values()])
-    assert "已绑定微信" in [row.text for part in personal_data.collect_personal_data(world.wang) for row in part.rows]
+
+    stored_rows = [*WeChatLink.objects.values(), *WeChatMessage.objects.values()]
+    assert phone.openid not in str(stored_rows)
+    personal_data_parts = personal_data.collect_personal_data(world.wang)
+    assert "已绑定微信" in [row.text for part in personal_data_parts for row in part.rows]
 
 
 def test_oauth_return_url_works_once_for_ten_minutes_in_one_browser(api, phone, monkeypatch):
@@ -98,16 +113,21 @@ def test_oauth_return_url_works_once_for_ten_minutes_in_one_browser(api, phone, 
     return_url = phone.authorise(api)
     other_phone = Phone("B")
 
-    assert "微信授权失败" in other_phone.browser.get(return_url, follow=True).text
+    # In another browser, also one that has begun an authorisation of its own.
+    response = other_phone.browser.get(return_url, follow=True)
+    assert "微信授权失败" in response.text
 
     other_phone.authorise(api)
     other_phone.browser.get(return_url)
     assert not is_signed_in(other_phone)
 
+    # With a code that WeChat no longer knows.
     return_url = phone.authorise(api)
     api.codes.clear()
-    assert "微信授权失败" in phone.browser.get(return_url, follow=True).text
+    response = phone.browser.get(return_url, follow=True)
+    assert "微信授权失败" in response.text
 
+    # After more than ten minutes.
     return_url = phone.authorise(api)
     later = timezone.now() + timedelta(minutes=11)
     monkeypatch.setattr(timezone, "now", lambda: later)
@@ -124,7 +144,8 @@ def test_a_receipt_opens_only_itself_until_it_is_reissued(world, api, slip):
     phone.link(api)
     phone.sign_in(api)
 
-    assert (can_open_slip(phone, slip), is_signed_in(phone)) == (True, False)
+    assert can_open_slip(phone, slip)
+    assert not is_signed_in(phone)
 
     later = timezone.now() + timedelta(minutes=1)
     receipts.issue_receipts_for_printing(numbers=[slip.voice.thread.number], by=world.worker, now=later, key="new")
@@ -148,11 +169,14 @@ def test_unknown_button_leaves_the_link_in_place(api, card, phone):
 @pytest.mark.parametrize("lost", [False, True])
 def test_resident_unlinks_in_wechat_or_by_card_elsewhere(api, card, phone, lost):
     phone.sign_in(api)
-    browser = Client() if lost else phone.browser
+    browser = phone.browser
     if lost:
+        browser = Client()
         show_card(browser, card)
 
-    assert "已解除绑定" in browser.post("/me/wechat/", {"do": "unlink"}, follow=True).text
+    response = browser.post("/me/wechat/", {"do": "unlink"}, follow=True)
+
+    assert "已解除绑定" in response.text
     assert not is_signed_in(phone)
 
     phone.sign_in(api)
@@ -174,7 +198,8 @@ def test_a_card_has_one_wechat_and_a_wechat_one_card(world, api, card, phone):
     show_card(new_phone.browser, card)
     new_phone.link(api)
 
-    assert (is_signed_in(new_phone), is_signed_in(phone)) == (True, False)
+    assert is_signed_in(new_phone)
+    assert not is_signed_in(phone)
 
     show_card(new_phone.browser, issue_card(world, world.li))
     new_phone.link(api)
@@ -206,16 +231,22 @@ def test_link_ends_with_the_card_or_the_persons_record(world, api, phone, slip, 
     phone.write("井盖松了")
     phone.sign_in(api)
 
-    assert (is_signed_in(phone), WeChatLink.objects.count()) == (True, 2)
+    assert is_signed_in(phone)
+    assert WeChatLink.objects.count() == 2  # the card and the receipt
 
     ENDINGS[ending](world, timezone.now())
     assert not is_signed_in(phone)
     if ending == "erased":
-        assert (WeChatLink.objects.count(), WeChatMessage.objects.count()) == (0, 0)
+        assert WeChatLink.objects.count() == 0
+        assert WeChatMessage.objects.count() == 0
 
     phone.sign_in(api)
-    assert (is_signed_in(phone), can_open_slip(phone, slip)) == (False, ending in {"revoked", "replaced"})
-    assert phone.write("树倒了").startswith("已收到")
+    only_card_ended = ending in {"revoked", "replaced"}
+    assert not is_signed_in(phone)
+    assert can_open_slip(phone, slip) is only_card_ended
+
+    reply = phone.write("树倒了")
+    assert reply.startswith("已收到")
     assert Voice.objects.latest("pk").speaker is None
 
 
