@@ -71,9 +71,11 @@ class Tracker:
         if many:
             params = list(params)
         if self.connection.vendor == "postgresql" and sql.startswith('INSERT INTO "'):
-            self._note_first_id(self.recording, sql.split('"')[1])
+            _insert_into, table, *_rest = sql.split('"')
+            self._note_first_id(self.recording, table)
         outcome = execute(sql, params, many, context)
-        self.recording.statements.append(Statement(sql, params if many else [params]))
+        rows_of_params = params if many else [params]
+        self.recording.statements.append(Statement(sql, rows_of_params))
         return outcome
 
     def _note_first_id(self, recording: Recording, table: str) -> None:
@@ -83,6 +85,7 @@ class Tracker:
         with self.connection.connection.cursor() as cursor:
             for sequence in self.connection.introspection.get_sequences(cursor, table):
                 name = self.connection.ops.quote_name(sequence["name"])
+                # Takes the next id and puts it back, so that the insert still gets it.
                 cursor.execute("SELECT setval(%s, nextval(%s), false)", [name, name])
                 recording.first_ids[name] = cursor.fetchone()[0]
 
@@ -122,9 +125,11 @@ def track_writes(test_file: str) -> Iterator[None]:
 
 def _find_tracker() -> Tracker | None:
     connection = connections["default"]  # each thread has its own
-    if _trackers and _trackers[-1].connection is connection and connection.in_atomic_block:
-        return _trackers[-1]
-    return None
+    if not _trackers or not connection.in_atomic_block:
+        return None
+
+    tracker = _trackers[-1]
+    return tracker if tracker.connection is connection else None
 
 
 def _describe_settings() -> str:

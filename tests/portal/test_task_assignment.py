@@ -73,17 +73,23 @@ def list_own_kinds(username: str) -> list[str]:
     return [item.task.kind.name for item in items if item.is_mine and item.task.kind.name.startswith("voice.")]
 
 
+def open_matter_for_new_voice(world: World, **options: Any) -> str:
+    voice = record_sample_voice(world).voice
+    return open_sample_matter(world, voice.thread.number, **options).thread.number
+
+
 def open_unassigned_matter(world: World) -> str:
     """Leave a task `voice.assign`, on which the worker acted last."""
-    return open_sample_matter(world, record_sample_voice(world).voice.thread.number, ask=None).thread.number
+    return open_matter_for_new_voice(world, ask=None)
 
 
 def deliver_matter(world: World, *, recorder: str = WORKER, writer: str = "") -> str:
     """Leave a call-back; `writer` is the worker who types the unit's answer, if it does not itself."""
     voice = record_sample_voice(world, by=get_viewer(recorder)).voice
     number = open_sample_matter(world, voice.thread.number).thread.number
+    answering_viewer = get_viewer(writer) if writer else None
     # The hour is also the form token of `delivered`, so each matter needs its own.
-    promise_and_deliver(world, number, by=get_viewer(writer) if writer else None, start=1 + Matter.objects.count())
+    promise_and_deliver(world, number, by=answering_viewer, start=1 + Matter.objects.count())
     return number
 
 
@@ -92,12 +98,13 @@ def post_assignment(world: World, token: str, username: str, by: str = SECRETARY
     return sign_in(world, by).post(f"/desk/tasks/?do=assign&id={token}", {"assignee": assignee})
 
 
-def record_absence(world: World, absent: str, stand_in: str, days: tuple[int, int], by: str = SECRETARY) -> Any:
+def record_absence(world: World, absent: str, stand_in: str, march_days: tuple[int, int], by: str = SECRETARY) -> Any:
+    first_day, last_day = march_days
     fields = {
         "login": Login.objects.get(username=absent).uuid,
         "stand_in": Login.objects.get(username=stand_in).uuid,
-        "starts_on": date(2026, 3, days[0]),
-        "ends_on": date(2026, 3, days[1]),
+        "starts_on": date(2026, 3, first_day),
+        "ends_on": date(2026, 3, last_day),
     }
     return sign_in(world, by).post("/in/away/?do=absence", fields, follow=True)
 
@@ -105,7 +112,8 @@ def record_absence(world: World, absent: str, stand_in: str, days: tuple[int, in
 @pytest.mark.parametrize("bar", ["recorded the report", "wrote the answer", "works for the unit", "unit's member"])
 def test_the_call_back_goes_past_a_worker_who_may_not_make_it(world: World, bar: str) -> None:
     recorder = WORKER if bar == "recorded the report" else COLLEAGUE
-    number = deliver_matter(world, recorder=recorder, writer=WORKER if bar == "wrote the answer" else "")
+    writer = WORKER if bar == "wrote the answer" else ""
+    number = deliver_matter(world, recorder=recorder, writer=writer)
     if bar == "works for the unit":
         Login.objects.filter(username=WORKER).update(group=world.property)
     if bar == "unit's member":
@@ -114,7 +122,7 @@ def test_the_call_back_goes_past_a_worker_who_may_not_make_it(world: World, bar:
 
     worker = sign_in(world, WORKER)
     assert 'name="solved"' not in worker.get(f"/desk/judge/{number}/").text
-    assert list_assignees("voice.judgement", WORKER) == []
+    assert list_assignees("voice.judgement", seen_by=WORKER) == []
     assert "您曾经办" in worker.get("/desk/calls/").text
 
     assert list_assignees("voice.judgement") == [SECRETARY]
@@ -134,39 +142,47 @@ def test_the_call_back_of_a_one_worker_community_reaches_the_office(world: World
 
 
 def test_an_extension_is_not_reviewed_by_the_worker_who_requested_it(world: World) -> None:
-    number = open_sample_matter(world, record_sample_voice(world).voice.thread.number).thread.number
+    number = open_matter_for_new_voice(world)
     unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
     unit_actions.propose_commitment_date(
         number=number, due=date(2026, 3, 9), text="没到货", by=world.worker, now=later(hours=3)
     )
 
-    assert list_assignees("voice.later_day", WORKER) == []
-    assert list_assignees("voice.later_day", COLLEAGUE) == [SECRETARY]
+    assert list_assignees("voice.later_day", seen_by=WORKER) == []
+    assert list_assignees("voice.later_day", seen_by=COLLEAGUE) == [SECRETARY]
 
 
 def test_not_solved_twice_makes_the_next_step_the_offices(world: World, time_machine: Any) -> None:
     slip = record_sample_voice(world)
     number = open_sample_matter(world, slip.voice.thread.number).thread.number
-    own_kinds = []
-    for index, unit in enumerate([world.unit, world.worker, world.clerk]):
-        promise_and_deliver(world, number, by=unit, start=2 + 3 * index)
-        verdict = {"heard": True, "solved": False, "satisfied": 2, "how": "slip"}
-        evaluations.record_evaluation(
-            voice=number, **verdict, by=build_slip_holder(slip), now=later(hours=4 + 3 * index)
-        )
-        own_kinds.append((list_own_kinds(WORKER), list_own_kinds(OFFICE)))
-        if index == 1:
-            assert "已提级到街道" in sign_in(world, WORKER).get(f"/desk/matter/{number}/").text
-    assert own_kinds == [(["voice.assign"], []), ([], ["voice.escalated"]), ([], [])]
 
+    def deliver_in_vain(by: Viewer, hour: int) -> None:
+        promise_and_deliver(world, number, by=by, start=hour)
+        verdict = {"heard": True, "solved": False, "satisfied": 2, "how": "slip"}
+        evaluations.record_evaluation(voice=number, **verdict, by=build_slip_holder(slip), now=later(hours=hour + 2))
+
+    deliver_in_vain(world.unit, hour=2)
+    assert list_own_kinds(WORKER) == ["voice.assign"]
+    assert list_own_kinds(OFFICE) == []
+
+    deliver_in_vain(world.worker, hour=5)
+    assert list_own_kinds(WORKER) == []
+    assert list_own_kinds(OFFICE) == ["voice.escalated"]
+    assert "已提级到街道" in sign_in(world, WORKER).get(f"/desk/matter/{number}/").text
+
+    # After the third time the secretary has to call a meeting.
+    deliver_in_vain(world.clerk, hour=8)
+    assert list_own_kinds(WORKER) == []
+    assert list_own_kinds(OFFICE) == []
     assert list_assignees("meetings.call") == [SECRETARY]
+
     time_machine.move_to(later(days=30))
-    assert list_assignees("voice.overdue", WORKER) == []
+    assert list_assignees("voice.overdue", seen_by=WORKER) == []
     assert list_assignees("voice.overdue") == [OFFICE]
 
 
 def test_a_returned_matter_is_the_offices_own_task(world: World) -> None:
-    number = open_sample_matter(world, record_sample_voice(world).voice.thread.number).thread.number
+    number = open_matter_for_new_voice(world)
     unit_actions.decline_matter(number=number, reason="不归我们管", by=world.unit, now=later(hours=2))
     assert list_own_kinds(OFFICE) == ["voice.returned"]
 
@@ -185,57 +201,68 @@ def test_only_colleagues_who_may_do_a_task_are_offered(world: World) -> None:
     form = sign_in(world, SECRETARY).get("/desk/tasks/", {"do": "assign", "id": token}).context["form"]
 
     assert [name for _ref, name in form.fields["assignee"].choices] == [SECRETARY, COLLEAGUE, OFFICE]
-    assert post_assignment(world, token, WORKER).status_code == 422
+
+    response = post_assignment(world, token, WORKER)
+    assert response.status_code == 422
 
 
 def test_an_assigned_task_is_announced_until_the_colleague_looks(world: World) -> None:
-    post_assignment(world, f"voice.assign {open_unassigned_matter(world)}", COLLEAGUE)
+    token = f"voice.assign {open_unassigned_matter(world)}"
+    post_assignment(world, token, COLLEAGUE)
     colleague = sign_in(world, COLLEAGUE)
     assert "gh-secretary指派给您：派单：3 幢楼道灯不亮" in colleague.get("/desk/").text
     assert "指派给您" not in sign_in(world, WORKER).get("/desk/").text
 
-    assert "gh-secretary指派" in colleague.post("/desk/tasks/", {"acknowledge": "1"}, follow=True).text
+    response = colleague.post("/desk/tasks/", {"acknowledge": "1"}, follow=True)
+    assert "gh-secretary指派" in response.text
     assert "指派给您" not in colleague.get("/desk/").text
     assert list_own_kinds(COLLEAGUE) == ["voice.assign"]
 
 
 def test_an_assignment_can_be_changed_or_taken_back(world: World) -> None:
     token = f"voice.assign {open_unassigned_matter(world)}"
-    assignees = []
-    for username in (COLLEAGUE, OFFICE, ""):
-        post_assignment(world, token, username)
-        assignees += list_assignees("voice.assign")
 
-    assert assignees == [COLLEAGUE, OFFICE, WORKER]
+    post_assignment(world, token, COLLEAGUE)
+    assert list_assignees("voice.assign") == [COLLEAGUE]
+
+    post_assignment(world, token, OFFICE)
+    assert list_assignees("voice.assign") == [OFFICE]
+
+    post_assignment(world, token, username="")  # taken back
+    assert list_assignees("voice.assign") == [WORKER]
 
 
 def test_a_worker_cannot_assign(world: World) -> None:
     token = f"voice.assign {open_unassigned_matter(world)}"
-    assert post_assignment(world, token, COLLEAGUE, by=WORKER).status_code == 404
+
+    response = post_assignment(world, token, COLLEAGUE, by=WORKER)
+
+    assert response.status_code == 404
     assert "do=assign" not in sign_in(world, WORKER).get("/desk/").text
     assert "do=assign" in sign_in(world, SECRETARY).get("/desk/").text
 
 
 def test_tasks_go_to_the_stand_in_from_the_first_day_to_the_last(world: World, time_machine: Any) -> None:
     open_unassigned_matter(world)
-    record_absence(world, WORKER, COLLEAGUE, (4, 5))
+    record_absence(world, absent=WORKER, stand_in=COLLEAGUE, march_days=(4, 5))
     assert "3月4日至3月5日，由您代办gh-worker的待办" in sign_in(world, COLLEAGUE).get("/desk/").text
 
-    assignees = []
-    for days in (1, 2, 3, 4):
-        time_machine.move_to(later(days=days))
-        assignees += list_assignees("voice.assign")
-    assert assignees == [WORKER, COLLEAGUE, COLLEAGUE, WORKER]
+    for march_day, assignee in ((3, WORKER), (4, COLLEAGUE), (5, COLLEAGUE), (6, WORKER)):
+        time_machine.move_to(NOON.replace(day=march_day))
+        assert list_assignees("voice.assign") == [assignee], march_day
 
 
 def test_an_absence_ended_early_gives_the_tasks_back(world: World) -> None:
-    record_absence(world, WORKER, COLLEAGUE, (2, 9), by=WORKER)
-    post_assignment(world, f"voice.assign {open_unassigned_matter(world)}", WORKER)
+    record_absence(world, absent=WORKER, stand_in=COLLEAGUE, march_days=(2, 9), by=WORKER)
+    token = f"voice.assign {open_unassigned_matter(world)}"
+    post_assignment(world, token, WORKER)
     assert list_own_kinds(COLLEAGUE) == ["voice.assign"]
     assert "代gh-worker" in sign_in(world, COLLEAGUE).get("/desk/?view=mine").text
 
     end_url = f"/in/away/{Absence.objects.get().uuid}/end/"
-    assert sign_in(world, COLLEAGUE).post(end_url).status_code == 404
+    stand_ins_response = sign_in(world, COLLEAGUE).post(end_url)
+    assert stand_ins_response.status_code == 404
+
     sign_in(world, SECRETARY).post(end_url)
     assert list_own_kinds(WORKER) == ["voice.assign"]
 
@@ -243,28 +270,31 @@ def test_an_absence_ended_early_gives_the_tasks_back(world: World) -> None:
 @pytest.mark.parametrize(("second_stand_in", "expected"), [(OFFICE, OFFICE), (WORKER, SECRETARY)])
 def test_tasks_pass_a_stand_in_who_is_away_herself(world: World, second_stand_in: str, expected: str) -> None:
     open_unassigned_matter(world)
-    record_absence(world, COLLEAGUE, second_stand_in, (3, 4))
+    record_absence(world, absent=COLLEAGUE, stand_in=second_stand_in, march_days=(3, 4))
 
-    assert "在此期间也有请假" in record_absence(world, WORKER, COLLEAGUE, (3, 9)).text
+    response = record_absence(world, absent=WORKER, stand_in=COLLEAGUE, march_days=(3, 9))
+
+    assert "在此期间也有请假" in response.text
     assert list_assignees("voice.assign") == [expected]
 
 
 def test_a_stand_in_gets_no_task_that_she_may_not_do(world: World) -> None:
     deliver_matter(world, recorder=COLLEAGUE)
-    record_absence(world, WORKER, COLLEAGUE, (3, 9))
+    record_absence(world, absent=WORKER, stand_in=COLLEAGUE, march_days=(3, 9))
     assert list_assignees("voice.judgement") == [SECRETARY]
 
 
 def test_standing_in_for_the_secretary_grants_no_permission(world: World) -> None:
-    before = get_viewer(WORKER)
-    record_absence(world, SECRETARY, WORKER, (3, 9))
+    worker_before = get_viewer(WORKER)
+    record_absence(world, absent=SECRETARY, stand_in=WORKER, march_days=(3, 9))
 
-    assert load_absences(date(2026, 3, 3)).find_colleague_at_work(get_viewer(SECRETARY).ref) == before.ref
-    assert get_viewer(WORKER) == before
+    absences = load_absences(date(2026, 3, 3))
+    assert absences.find_colleague_at_work(get_viewer(SECRETARY).ref) == worker_before.ref
+    assert get_viewer(WORKER) == worker_before
 
 
 @pytest.mark.parametrize(
-    ("stand_in", "days", "message"),
+    ("stand_in", "march_days", "message"),
     [
         (COLLEAGUE, (20, 19), "不能早于开始日期"),
         (COLLEAGUE, (1, 2), "所选日期已过"),
@@ -276,22 +306,28 @@ def test_standing_in_for_the_secretary_grants_no_permission(world: World) -> Non
     ids=["reversed", "past", "herself", "other_community", "overlap", "pressed_twice"],
 )
 def test_an_impossible_or_repeated_absence_adds_nothing(
-    world: World, stand_in: str, days: tuple[int, int], message: str
+    world: World, stand_in: str, march_days: tuple[int, int], message: str
 ) -> None:
-    record_absence(world, WORKER, COLLEAGUE, (3, 9))
-    assert message in record_absence(world, WORKER, stand_in, days, by=OFFICE).text
+    record_absence(world, absent=WORKER, stand_in=COLLEAGUE, march_days=(3, 9))
+
+    response = record_absence(world, absent=WORKER, stand_in=stand_in, march_days=march_days, by=OFFICE)
+
+    assert message in response.text
     assert Absence.objects.count() == 1
 
 
 def test_queries_do_not_grow_with_tasks_that_are_passed_on(world: World) -> None:
     office = sign_in(world, OFFICE)
-    counts = []
-    for writers in ([WORKER], [WORKER, COLLEAGUE, SECRETARY, COLLEAGUE]):
-        for writer in writers:
-            deliver_matter(world, writer=writer)
-        office.get("/desk/")
+
+    def count_desk_queries() -> int:
+        office.get("/desk/")  # fills the caches
         with record_statements() as queries:
             office.get("/desk/")
-        counts.append(len(queries))
+        return len(queries)
 
-    assert counts[0] == counts[1]
+    deliver_matter(world, writer=WORKER)
+    count_for_one_task = count_desk_queries()
+
+    for writer in (WORKER, COLLEAGUE, SECRETARY, COLLEAGUE):
+        deliver_matter(world, writer=writer)
+    assert count_desk_queries() == count_for_one_task

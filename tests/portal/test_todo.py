@@ -14,6 +14,7 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import linking, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.models import Voice
 from mulin.core.access.models import Look
 from mulin.core.gate import Viewer
 from tests.apps.care.town import (
@@ -43,8 +44,15 @@ def worker(world: World) -> Client:
     return signed_in("gh-worker", "worker", world.gh)
 
 
+def record_new_voice(world: World) -> str:
+    """Record a voice and return its number."""
+    return record_sample_voice(world).voice.thread.number
+
+
 def read_rows(browser: Client, query: str = "") -> list[tuple[str, int]]:
-    return [(row.kind.name, len(row.items)) for row, _href in browser.get(f"/desk/{query}").context["rows"]]
+    """Return the kind of each row of the to-do page, and how many tasks are folded into it."""
+    rows = browser.get(f"/desk/{query}").context["rows"]
+    return [(row.kind.name, len(row.items)) for row, _href in rows]
 
 
 def read_figures(browser: Client) -> dict[str, int]:
@@ -61,13 +69,17 @@ def test_menu_numbers_count_what_awaits_the_viewer(world: World, worker: Client)
 
     colleague.post("/desk/tasks/", {"take": claimed.token})
 
-    counts = [client.get("/desk/menu/counts/").json().get("voice:pile", 0) for client in (colleague, worker, office)]
-    assert counts == [2, 1, 0]
+    def read_menu_number(browser: Client) -> int:
+        return browser.get("/desk/menu/counts/").json().get("voice:pile", 0)
+
+    assert read_menu_number(colleague) == 2
+    assert read_menu_number(worker) == 1
+    assert read_menu_number(office) == 0
     assert (claimed.task.kind.name, 2) in read_rows(office)
 
 
 def test_each_number_links_to_as_many_rows(world: World, time_machine: Any) -> None:
-    late, promised, done, _waiting = (record_sample_voice(world).voice.thread.number for _ in range(4))
+    late, promised, done, _waiting = (record_new_voice(world) for _ in range(4))
     for number in (late, promised, done):
         open_sample_matter(world, number)
 
@@ -76,21 +88,25 @@ def test_each_number_links_to_as_many_rows(world: World, time_machine: Any) -> N
     time_machine.move_to(later(days=12))
     worker = signed_in("gh-worker", "worker", world.gh)
     figures = worker.get("/desk/").context["figures"]
+    linked_row_counts = [worker.get(figure.href).context["page"].paginator.count for figure in figures]
 
+    # Waiting to be accepted, in progress, overdue, awaiting a call-back, and solved this month.
     assert [figure.number for figure in figures] == [1, 2, 1, 1, 0]
-    assert [worker.get(figure.href).context["page"].paginator.count for figure in figures] == [1, 2, 1, 1, 0]
+    assert linked_row_counts == [1, 2, 1, 1, 0]
     assert read_rows(worker, "?view=late") == [
         ("notifications.tell", 1),
         ("voice.waiting", 1),
         ("voice.overdue", 1),
     ]
-    assert set(read_figures(signed_in("yx-worker", "worker", world.yx)).values()) == {0}
+
+    other_communitys_figures = read_figures(signed_in("yx-worker", "worker", world.yx))
+    assert set(other_communitys_figures.values()) == {0}
 
 
 def test_a_request_is_overdue_from_its_hour_on_both_pages(world: World, worker: Client) -> None:
     record_sample_voice(world)
     late_voice = record_sample_voice(world).voice
-    type(late_voice).objects.filter(pk=late_voice.pk).update(due_at=timezone.now() - timedelta(hours=1))
+    Voice.objects.filter(pk=late_voice.pk).update(due_at=timezone.now() - timedelta(hours=1))
 
     assert "逾期 1 小时" in worker.get(reverse("voice:pile")).text
     assert "逾期 1 小时" in worker.get("/desk/").text
@@ -100,16 +116,18 @@ def test_a_request_is_overdue_from_its_hour_on_both_pages(world: World, worker: 
 
 def test_the_list_and_its_export_name_the_source_alike(world: World, worker: Client) -> None:
     voice = record_sample_voice(world).voice
-    type(voice).objects.filter(pk=voice.pk).update(channel="open311")
+    Voice.objects.filter(pk=voice.pk).update(channel="open311")
     page = worker.get(reverse("voice:pile"))
 
     assert "系统对接" in [cell.text for _column, cell in page.context["table_rows"][0].cells]
     assert "别的程序" not in page.text
-    assert "系统对接" in worker.get(reverse("voice:pile"), {"save": "csv"}).getvalue().decode()
+
+    export = worker.get(reverse("voice:pile"), {"save": "csv"})
+    assert "系统对接" in export.getvalue().decode()
 
 
 def test_claiming_a_pile_leaves_a_colleague_what_she_has(world: World, worker: Client) -> None:
-    numbers = [record_sample_voice(world).voice.thread.number for _ in range(3)]
+    numbers = [record_new_voice(world) for _ in range(3)]
     colleague = signed_in("gh-colleague", "worker", world.gh)
     office = signed_in("office-1", "office", world.street)
 
@@ -118,13 +136,16 @@ def test_claiming_a_pile_leaves_a_colleague_what_she_has(world: World, worker: C
     office.post("/desk/tasks/", {"take": f"voice.waiting {numbers[0]}"})
     colleague.post("/desk/tasks/", {"do": "take", "id": [f"voice.waiting {number}" for number in numbers[1:]]})
     assert read_rows(colleague, "?view=mine") == [("voice.waiting", 2)]
-    assert "无法认领" in worker.post("/desk/tasks/", {"pile": "voice.waiting"}, follow=True).text
+
+    response = worker.post("/desk/tasks/", {"pile": "voice.waiting"}, follow=True)
+    assert "无法认领" in response.text
     assert read_rows(office, "?view=mine") == [("voice.waiting", 1)]
 
 
 def test_a_pile_without_a_handler_is_claimed_with_one_press(world: World, worker: Client) -> None:
     for name in ("赵阿婆", "钱阿婆"):
-        record_need(add_neighbour(world, name), replace(world.worker, ref="login:gone"))
+        departed_worker = replace(world.worker, ref="login:gone")
+        record_need(add_neighbour(world, name), departed_worker)
 
     assert read_rows(worker, "?view=mine") == []
 
@@ -132,21 +153,23 @@ def test_a_pile_without_a_handler_is_claimed_with_one_press(world: World, worker
     assert read_rows(worker, "?view=mine") == []  # the tab showed none of them
 
     response = worker.post("/desk/tasks/", {"pile": "care.alone", "back": "today"})
-    assert (response["Location"], read_rows(worker, "?view=mine")) == ("/desk/", [("care.alone", 2)])
+    assert response["Location"] == "/desk/"
+    assert read_rows(worker, "?view=mine") == [("care.alone", 2)]
 
 
 def test_urgent_rows_never_fold_and_name_the_person_with_a_logged_look(world: World, worker: Client) -> None:
+    # Nobody opens the door at Wang's or at Zhao's.
     zhao = add_neighbour(world, "赵阿婆")
     for resident, helper in ((world.wang, world.li), (zhao, add_neighbour(world, "钱义工"))):
         record_need(resident, world.worker)
         enlist_as_helper(helper, world.worker)
 
-    needs_nobody_yet = [add_neighbour(world, name) for name in ("孙阿婆", "周阿婆")]
     for pair in pair_everybody(world):
         complete_visit(pair, world.worker, "nobody")
 
-    for resident in needs_nobody_yet:
-        record_need(resident, world.worker)
+    # Two more need a helper, which is not urgent.
+    for name in ("孙阿婆", "周阿婆"):
+        record_need(add_neighbour(world, name), world.worker)
 
     text = worker.get("/desk/").text
 
@@ -155,39 +178,48 @@ def test_urgent_rows_never_fold_and_name_the_person_with_a_logged_look(world: Wo
         (zhao.uuid, "care"),
     }
     assert read_rows(worker)[:2] == [("care.danger", 1), ("care.danger", 1)]
-    assert [name in text for name in ("王桂芳", "赵阿婆", "孙阿婆", "周阿婆")] == [True, True, False, False]
+    assert "王桂芳" in text
+    assert "赵阿婆" in text
+    assert "孙阿婆" not in text
+    assert "周阿婆" not in text
     assert "赵阿婆" not in signed_in("yx-worker", "worker", world.yx).get("/desk/").text
 
 
 def test_an_urgent_row_leads_to_the_helper_and_to_the_result(world: World) -> None:
     record_need(world.wang, world.worker)
     enlist_as_helper(world.li, world.worker)
-    complete_visit(pair_everybody(world)[0], world.worker, "nobody")
+    (pair,) = pair_everybody(world)
+    complete_visit(pair, world.worker, "nobody")
     colleague = signed_in("gh-colleague", "worker", world.gh)
-    links = lxml.html.fromstring(colleague.get("/desk/").text).xpath("//tr[@class='is-urgent']//a[@class='button']")
-    contacts_page, result_page = (colleague.get(link.get("href")).text for link in links)
 
-    assert [link.text for link in links] == ["联系人", "登记结果"]
-    assert "李志强" in lxml.html.fromstring(contacts_page).get_element_by_id("contacts").text_content()
-    assert "保存结果" in result_page
+    todo_page = lxml.html.fromstring(colleague.get("/desk/").text)
+    contacts_link, result_link = todo_page.xpath("//tr[@class='is-urgent']//a[@class='button']")
+
+    assert contacts_link.text == "联系人"
+    contacts_page = lxml.html.fromstring(colleague.get(contacts_link.get("href")).text)
+    assert "李志强" in contacts_page.get_element_by_id("contacts").text_content()
+
+    assert result_link.text == "登记结果"
+    assert "保存结果" in colleague.get(result_link.get("href")).text
 
 
 def test_a_caller_reads_no_name_and_no_door_of_a_visit_to_confirm(world: World) -> None:
     record_need(world.wang, world.worker)
     enlist_as_helper(world.li, world.worker)
-    complete_visit(pair_everybody(world)[0], world.worker)
+    (pair,) = pair_everybody(world)
+    complete_visit(pair, world.worker)
     caller = signed_in("callback", "callback", world.street)
 
     assert read_rows(caller) == [("care.confirm", 1)]
 
     text = caller.get("/desk/").text
-    assert ["王桂芳" in text, world.door.name in text] == [False, False]
+    assert "王桂芳" not in text
+    assert world.door.name not in text
 
 
 def test_a_unit_sees_its_own_next_steps(world: World) -> None:
-    unaccepted, promised = (
-        open_sample_matter(world, record_sample_voice(world).voice.thread.number).thread.number for _ in range(2)
-    )
+    unaccepted = open_sample_matter(world, record_new_voice(world)).thread.number
+    promised = open_sample_matter(world, record_new_voice(world)).thread.number
     unit_actions.make_commitment(number=promised, what="刷墙", due=date(2026, 3, 3), by=world.unit, now=later(hours=2))
     unit = signed_in("unit-gh-property", None, world.gh)
 
@@ -195,7 +227,9 @@ def test_a_unit_sees_its_own_next_steps(world: World) -> None:
 
     links = [href for _row, href in unit.get("/desk/").context["rows"]]
     assert links == [f"/unit/matter/{promised}/", f"/unit/matter/{unaccepted}/"]
-    assert unit.post("/desk/tasks/", {"take": f"voice.unit_accept {unaccepted}"}).status_code == 404
+
+    response = unit.post("/desk/tasks/", {"take": f"voice.unit_accept {unaccepted}"})
+    assert response.status_code == 404
 
 
 def test_only_the_office_has_a_column_of_communities(world: World, worker: Client) -> None:
@@ -203,9 +237,12 @@ def test_only_the_office_has_a_column_of_communities(world: World, worker: Clien
     column = '<th scope="col">社区</th>'
     office = signed_in("office-1", "office", world.street)
 
-    assert [column in browser.get("/desk/").text for browser in (office, worker)] == [True, False]
+    assert column in office.get("/desk/").text
+    assert column not in worker.get("/desk/").text
+
     for place, count in ((world.gh, 1), (world.yx, 0)):
-        assert len(office.get(f"/desk/tasks/?kind=voice.waiting&place={place.path}").context["page"]) == count
+        response = office.get(f"/desk/tasks/?kind=voice.waiting&place={place.path}")
+        assert len(response.context["page"]) == count
 
 
 def test_todays_visits_are_appointments_and_tomorrows_are_not(world: World, worker: Client) -> None:
@@ -215,33 +252,40 @@ def test_todays_visits_are_appointments_and_tomorrows_are_not(world: World, work
     for days in (1, 2):
         plan_hour_visit(pair, world.worker, days)
 
-    assert [(appointment.at, appointment.note) for appointment in worker.get("/desk/").context["appointments"]] == [
-        (later(days=1), "李志强")
-    ]
-    assert signed_in("yx-worker", "worker", world.yx).get("/desk/").context["appointments"] == []
+    (appointment,) = worker.get("/desk/").context["appointments"]
+    assert (appointment.at, appointment.note) == (later(days=1), "李志强")
+
+    other_communitys_worker = signed_in("yx-worker", "worker", world.yx)
+    assert other_communitys_worker.get("/desk/").context["appointments"] == []
 
 
 def test_a_matter_raised_twice_is_a_topic_for_two_weeks(world: World, worker: Client, time_machine: Any) -> None:
-    first, second, other = (record_sample_voice(world).voice.thread.number for _ in range(3))
+    first, second, other = (record_new_voice(world) for _ in range(3))
     open_sample_matter(world, first)
     open_sample_matter(world, other)
     linking.link_voice_to_matter(voice=second, matter=first, by=world.worker, now=later(hours=2))
 
-    assert [(topic.number, topic.voices) for topic in worker.get("/desk/").context["topics"]] == [(first, 2)]
+    (topic,) = worker.get("/desk/").context["topics"]
+    assert (topic.number, topic.voices) == (first, 2)
 
     time_machine.move_to(later(days=15))
     assert signed_in("gh-worker", "worker", world.gh).get("/desk/").context["topics"] == []
 
 
 def test_the_page_sends_as_many_queries_for_many_tasks_as_for_few(world: World, worker: Client) -> None:
-    counts = []
-    for added_count in (2, 8):
-        for _ in range(added_count):
+    def add_voices_and_matters(count: int) -> None:
+        for _ in range(count):
             record_sample_voice(world)
-            open_sample_matter(world, record_sample_voice(world).voice.thread.number)
-        worker.get("/desk/")
+            open_sample_matter(world, record_new_voice(world))
+
+    def count_desk_queries() -> int:
+        worker.get("/desk/")  # fills the caches
         with no_query_per_row() as queries:
             worker.get("/desk/")
-        counts.append(len(queries))
+        return len(queries)
 
-    assert counts[0] == counts[1]
+    add_voices_and_matters(2)
+    count_for_few = count_desk_queries()
+
+    add_voices_and_matters(8)
+    assert count_desk_queries() == count_for_few

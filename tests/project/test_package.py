@@ -23,11 +23,8 @@ from tests.project.homes import populate_town
 
 pytestmark = pytest.mark.once
 PIP = [sys.executable, "-m", "pip", "--disable-pip-version-check", "--quiet"]
-OFFLINE_OPTIONS = [
-    "--no-index",
-    "--no-deps",
-    "--no-build-isolation",
-]  # everything it needs is in the environment of the tests
+# Everything that the package needs is in the environment of the tests.
+OFFLINE_OPTIONS = ["--no-index", "--no-deps", "--no-build-isolation"]
 
 ONE_COMMUNITY = """
 import functools, sys
@@ -47,9 +44,8 @@ ENVIRONMENT = {
 
 
 def run_command(*command: object, cwd: Path) -> str:
-    process = subprocess.run(
-        [*map(str, command)], cwd=cwd, env=ENVIRONMENT, capture_output=True, text=True, check=False
-    )
+    arguments = [str(part) for part in command]
+    process = subprocess.run(arguments, cwd=cwd, env=ENVIRONMENT, capture_output=True, text=True, check=False)
     assert process.returncode == 0, process.stdout[-2000:] + process.stderr[-4000:]
     return process.stdout
 
@@ -65,8 +61,9 @@ def source(tmp_path_factory: pytest.TempPathFactory) -> Path:
         shutil.copytree(ROOT / name, folder / name, ignore=shutil.ignore_patterns("__pycache__"))
 
     identity = ("-c", "user.name=test", "-c", "user.email=test@localhost")
-    for arguments in (["init", "-q"], ["add", "."], [*identity, "commit", "-q", "-m", "All of it"]):
-        run_command("git", *arguments, cwd=folder)
+    run_command("git", "init", "-q", cwd=folder)
+    run_command("git", "add", ".", cwd=folder)
+    run_command("git", *identity, "commit", "-q", "-m", "All of it", cwd=folder)
 
     return folder
 
@@ -101,29 +98,32 @@ def mulin(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 def test_the_wheel_holds_every_file_but_no_tests(source: Path, wheel: Path) -> None:
     wheel_files = {name for name in zipfile.ZipFile(wheel).namelist() if ".dist-info/" not in name}
+    compiled_files = {name for name in wheel_files if name.endswith(".so")}
     tracked_files = run_command("git", "ls-files", "src/mulin", cwd=source).splitlines()
-    tracked_files += ["mulin/deploy/Caddyfile", "mulin/deploy/mulin.service"]
+    package_files = {name.removeprefix("src/") for name in tracked_files}
+    deployment_files = {"mulin/deploy/Caddyfile", "mulin/deploy/mulin.service"}
 
-    assert {name for name in wheel_files if not name.endswith(".so")} == {
-        name.removeprefix("src/") for name in tracked_files
-    }
+    assert wheel_files - compiled_files == package_files | deployment_files
 
 
 def test_wheel_does_not_require_the_benchmark_dependencies(wheel: Path) -> None:
     def parse_names(requirements: list[str]) -> set[str]:
+        """Cut each requirement off where its extras, version or markers begin."""
         return {re.split(r"[^\w-]", requirement)[0] for requirement in requirements}
 
     [package] = metadata.distributions(path=[str(wheel)])
-    peers = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["dependency-groups"]["bench"]
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))
+    required_names = parse_names(package.requires)
+    benchmark_names = parse_names(project["dependency-groups"]["bench"])
 
-    assert "django" in parse_names(package.requires)
-    assert parse_names(package.requires).isdisjoint(parse_names(peers))
+    assert "django" in required_names
+    assert required_names.isdisjoint(benchmark_names)
 
 
 def test_siting_kernel_loads_without_a_compiler(mulin: Path, tmp_path: Path) -> None:
     script = "from mulin.engines.siting.kernel import load_siting_c_library; assert load_siting_c_library() is not None"
     run_command("env", "PATH=", f"MULIN_CACHE={tmp_path}", mulin.with_name("python"), "-c", script, cwd=tmp_path)
-    assert list(tmp_path.iterdir()) == []
+    assert list(tmp_path.iterdir()) == []  # nothing was compiled into the cache
 
 
 def test_the_installed_command_says_its_version(mulin: Path, tmp_path: Path) -> None:

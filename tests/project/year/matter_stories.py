@@ -30,6 +30,7 @@ CAPACITY = {
     "party": "party",
     "affected": "affected",
 }
+SEAT_HOLDERS = 4  # the first residents of each community, whom `Street` puts on its committee and its supervisors
 
 
 def _open_matter(street: Street, place: Place) -> str:
@@ -88,14 +89,16 @@ def _deliver_and_evaluate(street: Street, number: str, by: Viewer | None) -> Sto
 
 
 def _call_meeting(street: Street, procedure: Procedure, place: Place, about: str, days: int) -> str:
-    convenor = street.get_group("committee" if "committee" in procedure.convenes else procedure.convenes[0], place)
+    convening_kind = "committee" if "committee" in procedure.convenes else procedure.convenes[0]
+    convenor = street.get_group(convening_kind, place)
     new_meeting = street.do(
         meetings.create_meeting, title=procedure.title, procedure=procedure.code, place=place, convenor=convenor
     )
 
     do = partial(street.do, number=new_meeting.thread.number)
-    for order, (title, number) in enumerate((("楼道灯", about), (f"第{new_meeting.pk}处晾衣架", "")), start=1):
-        do(meetings.add_agenda_item, title=title, about=number)
+    agenda = (("楼道灯", about), (f"第{new_meeting.pk}处晾衣架", ""))  # each title, and the matter it is about
+    for order, (title, matter_number) in enumerate(agenda, start=1):
+        do(meetings.add_agenda_item, title=title, about=matter_number)
         do(meetings.publish_agenda_item_material, order=order, text="两种报价")
 
     if procedure.consent:
@@ -105,7 +108,9 @@ def _call_meeting(street: Street, procedure: Procedure, place: Place, about: str
 
     part = Place.objects.get(path=f"{place.path}3/") if procedure.of_part else None
     entitled = len(street.list_residents(place)) if procedure.eligible in {"residents", "households"} else None
-    details = CallDetails(part=part, women=4 if procedure.women_share else 0, area=800 if procedure.by_area else 0)
+    women = 4 if procedure.women_share else 0
+    area = 800 if procedure.by_area else 0
+    details = CallDetails(part=part, women=women, area=area)
     do(
         meetings.call_meeting,
         starts_at=street.now + timedelta(days=days),
@@ -115,7 +120,8 @@ def _call_meeting(street: Street, procedure: Procedure, place: Place, about: str
     )
 
     if capacity := CAPACITY.get(procedure.eligible):
-        people = street.dice.sample(street.list_residents(place)[4:], max(8, procedure.representatives_least))
+        ordinary_residents = street.list_residents(place)[SEAT_HOLDERS:]
+        people = street.dice.sample(ordinary_residents, max(8, procedure.representatives_least))
         do(
             meetings.add_to_meeting_roll,
             lines=[meetings.NewRollLine(capacity, person, affected=True) for person in people],
@@ -133,11 +139,13 @@ def _seat_attendees(street: Street, number: str, procedure: Procedure, place: Pl
     seats = [do(meetings.sign_in_attendee, listed=line.uuid).uuid for line in lines]
     if not seats:
         attendee_count = procedure.quorum.least(len(people) + 5) if procedure.quorum else 6
-        seats = [do(meetings.sign_in_attendee, person=person).uuid for person in people[4 : 4 + attendee_count]]
+        attendees = people[SEAT_HOLDERS : SEAT_HOLDERS + attendee_count]
+        seats = [do(meetings.sign_in_attendee, person=person).uuid for person in attendees]
 
     needs_outside_chair = procedure.supervisor_chairs or procedure.neutral_chair
     if needs_outside_chair:
-        chair_seat = do(meetings.sign_in_attendee, person=people[1], capacity="guest").uuid
+        supervisor = people[1]
+        chair_seat = do(meetings.sign_in_attendee, person=supervisor, capacity="guest").uuid
     else:
         chair_seat = seats[-1]
     do(meetings.record_meeting_chair, seat=chair_seat)
@@ -171,9 +179,11 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
         motion = do(room.propose_motion, item=1, text="全部换新灯。", mover=seats[0]).uuid
         do(room.second_motion, motion=motion, seat=seats[1])
         do(room.close_debate, motion=motion)
-        areas = {"area": 100 * len(seats), "area_yes": 100 * (len(seats) - 1)} if procedure.by_area else {}
-        do(room.record_vote_count, motion=motion, counts=[ChannelCount("hand", len(seats) - 1, 1, 0, **areas)])
-        street.begin(resolution(street, number, motion, about), 1)
+        yes_count = len(seats) - 1
+        areas = {"area": 100 * len(seats), "area_yes": 100 * yes_count} if procedure.by_area else {}
+        show_of_hands = ChannelCount("hand", yes=yes_count, no=1, abstain=0, **areas)
+        do(room.record_vote_count, motion=motion, counts=[show_of_hands])
+        street.begin(resolution(street, number, motion, about), later=1)
 
     do(meetings.record_agenda_item_result, order=1, text="照大家说的办。")
     do(meetings.record_agenda_item_result, order=2, text="再看看。", postponed=street.happens_by_chance(0.3))
@@ -215,7 +225,7 @@ def resolution(street: Street, meeting_number: str, motion: UUID, about: str) ->
         duty=new_resolution.duties.get(number="").uuid,
         text="数过了",
     )
-    yield from _deliver_and_evaluate(street, about, None)
+    yield from _deliver_and_evaluate(street, about, by=None)
 
 
 def article(street: Street, kind: str) -> Story:
@@ -230,7 +240,10 @@ def article(street: Street, kind: str) -> Story:
         do(article_review.publish_urgent_notice)
 
     yield 0
-    do(article_review.confirm_published_article if kind == "notice" else article_review.approve_article)
+    if kind == "notice":
+        do(article_review.confirm_published_article)
+    else:
+        do(article_review.approve_article)
 
 
 def issue(street: Street, place: Place) -> Story:

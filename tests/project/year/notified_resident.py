@@ -12,8 +12,9 @@ YEAR = 2026
 WEEK = timedelta(days=7)
 HOUR = r"(上午|中午|下午|晚上)?(\d+)点(半|\d+分)?"
 DAY = r"\d+月\d+日"
-ONE = rf"{DAY}(?:\d+:\d\d(?:-\d+:\d\d)?|-{DAY})?"
-MANY = rf"(?:{ONE}起每星期，到{DAY}为止|{ONE}(?:[、或]{ONE})*)"
+# A day with its time or times, or a span of days; and a weekly series of these, or a list.
+ONE_DATE = rf"{DAY}(?:\d+:\d\d(?:-\d+:\d\d)?|-{DAY})?"
+DATES = rf"(?:{ONE_DATE}起每星期，到{DAY}为止|{ONE_DATE}(?:[、或]{ONE_DATE})*)"
 PLACE = r"[^，。；]+"
 
 
@@ -25,9 +26,15 @@ class Date(NamedTuple):
     place: str
 
 
-def _format_clock(part: str, hour: str, minutes: str | None) -> str:
-    offset = 12 if part in {"下午", "晚上"} and hour != "12" else 0
-    minute = 30 if minutes == "半" else int((minutes or "0").rstrip("分"))
+def _format_clock(day_part: str, hour: str, minutes: str | None) -> str:
+    is_afternoon = day_part in {"下午", "晚上"} and hour != "12"
+    offset = 12 if is_afternoon else 0
+    if not minutes:
+        minute = 0
+    elif minutes == "半":
+        minute = 30
+    else:
+        minute = int(minutes.removesuffix("分"))
     return f"{int(hour) + offset}:{minute:02}"
 
 
@@ -37,7 +44,8 @@ def _write_times_in_digits(text: str) -> str:
         start = _format_clock(start_part, start_hour, start_minutes)
         if not end_hour:
             return start
-        return f"{start}-{_format_clock(end_part or start_part, end_hour, end_minutes)}"
+        end = _format_clock(end_part or start_part, end_hour, end_minutes)
+        return f"{start}-{end}"
 
     return re.sub(rf"（星期.）{HOUR}(?:到{HOUR})?", format_span, text)
 
@@ -51,17 +59,21 @@ def _read_date(text: str, place: str) -> Date:
     first_day = _read_day(text)
     clocks = [time(int(hour), int(minute)) for hour, minute in re.findall(r"(\d+):(\d\d)", text)]
     if clocks:
-        starts, *ends = (datetime.combine(first_day, clock) for clock in clocks)
-        return Date(starts, ends[0] if ends else None, place)
+        starts = datetime.combine(first_day, clocks[0])
+        ends = datetime.combine(first_day, clocks[1]) if len(clocks) > 1 else None
+        return Date(starts, ends, place)
 
+    # Whole days, from the first midnight to the last.
     last_day = _read_day(re.findall(DAY, text)[-1])
-    return Date(datetime.combine(first_day, time()), datetime.combine(last_day + timedelta(days=1), time()), place)
+    starts = datetime.combine(first_day, time())
+    ends = datetime.combine(last_day + timedelta(days=1), time())
+    return Date(starts, ends, place)
 
 
 def _read_dates_in(text: str, place: str = "") -> list[Date]:
     first_text, weekly, last_text = text.partition("起每星期，到")
     if not weekly:
-        return [_read_date(date_text, place) for date_text in re.findall(ONE, text)]
+        return [_read_date(date_text, place) for date_text in re.findall(ONE_DATE, text)]
 
     first = _read_date(first_text, place)
     week_count = (_read_day(last_text) - first.starts.date()) // WEEK + 1
@@ -74,18 +86,18 @@ def _read_dates_in(text: str, place: str = "") -> list[Date]:
 
 # In the long and in the short form. `was` is off, `when` is on in `place`, `only` replaces all, `since` ends a series.
 SENTENCES = {
-    "moved": rf"(?P<was>{MANY})(?:的场次)?改在(?P<when>{ONE})，(?P<place>{PLACE})",
-    "relocated": rf"(?P<when>{ONE})(?:的场次，地点改在|改到)(?P<place>{PLACE})",
-    "added": rf"(?:新增\w+?|加)场：(?P<when>{MANY})，(?P<place>{PLACE})",
-    "put back": rf"(?P<when>{MANY})(?:的\w+?场照常举办，地点在|照常，)(?P<place>{PLACE})",
-    "cancelled": rf"(?P<was>{MANY})(?:的\w+?场)?已取消",
-    "all cancelled": rf"(?P<since>{ONE})起(?:的\d+场)?全部取消",
-    "called": rf"(?P<only>{ONE})，?在(?P<place>[^，。；开]+?)召?开[“会]",
-    "called again": rf"：改在(?P<only>{ONE})，(?P<place>{PLACE})，请回复",
+    "moved": rf"(?P<was>{DATES})(?:的场次)?改在(?P<when>{ONE_DATE})，(?P<place>{PLACE})",
+    "relocated": rf"(?P<when>{ONE_DATE})(?:的场次，地点改在|改到)(?P<place>{PLACE})",
+    "added": rf"(?:新增\w+?|加)场：(?P<when>{DATES})，(?P<place>{PLACE})",
+    "put back": rf"(?P<when>{DATES})(?:的\w+?场照常举办，地点在|照常，)(?P<place>{PLACE})",
+    "cancelled": rf"(?P<was>{DATES})(?:的\w+?场)?已取消",
+    "all cancelled": rf"(?P<since>{ONE_DATE})起(?:的\d+场)?全部取消",
+    "called": rf"(?P<only>{ONE_DATE})，?在(?P<place>[^，。；开]+?)召?开[“会]",
+    "called again": rf"：改在(?P<only>{ONE_DATE})，(?P<place>{PLACE})，请回复",
     "called off": r"(?P<nothing>”已取消|会议已取消)",
-    "kept": rf"(?P<place>[^。：]+)已同意您的预约：(?P<when>{MANY})，",
-    "kept, short": rf"(?P<when>{MANY})预约成功，(?P<place>{PLACE})",
-    "not kept": rf"(?P<was>{MANY})(?:）|的)已取消",
+    "kept": rf"(?P<place>[^。：]+)已同意您的预约：(?P<when>{DATES})，",
+    "kept, short": rf"(?P<when>{DATES})预约成功，(?P<place>{PLACE})",
+    "not kept": rf"(?P<was>{DATES})(?:）|的)已取消",
 }
 
 
@@ -104,19 +116,23 @@ class Listener:
 
     def hear(self, messages: Iterable[str]) -> None:
         """Take in the messages of one call or one text, in order."""
-        warned: set[tuple[str, str]] = set()
+        warned: set[tuple[str, str]] = set()  # the titles and rooms that these very messages call closed
         for message in messages:
             self.log.append(message)
-            text = re.sub(rf"({DAY})到({DAY})(?!为止)", r"\1-\2", _write_times_in_digits(message))
+            text = _write_times_in_digits(message)
+            text = re.sub(rf"({DAY})到({DAY})(?!为止)", r"\1-\2", text)  # a span of days, not the end of a series
             if match := re.search(rf"书.*留好，请在?({DAY})前领取", text):
                 self.fetch_by = _read_day(match[1])
                 self.understood["book"] += 1
-            if title := next((known_title for known_title in self.titles if known_title in text), ""):
+
+            title = next((known_title for known_title in self.titles if known_title in text), "")
+            if title:
                 self._read_dates(title, text, warned)
                 self._read_rest(title, text, warned)
 
     def _read_dates(self, title: str, text: str, warned: set[tuple[str, str]]) -> None:
         known_dates = self.dates[title]
+        known_starts = {occasion.starts for occasion in known_dates}
         dropped_starts = set()
         announced_dates = set()
         for name, pattern in SENTENCES.items():
@@ -127,18 +143,17 @@ class Listener:
                 announced_dates |= set(_read_dates_in(announced_text, groups.get("place", "")))
                 dropped_starts |= {occasion.starts for occasion in _read_dates_in(groups.get("was", ""))}
                 if "since" in groups:
-                    dropped_starts |= {
-                        occasion.starts
-                        for occasion in known_dates
-                        if occasion.starts >= _read_date(groups["since"], "").starts
-                    }
+                    since = _read_date(groups["since"], place="").starts
+                    dropped_starts |= {starts for starts in known_starts if starts >= since}
                 if "only" in groups or "nothing" in groups:
-                    dropped_starts |= {occasion.starts for occasion in known_dates}
+                    dropped_starts |= known_starts
 
+        # An announced date replaces a known one that starts at the same time.
         dropped_starts |= {occasion.starts for occasion in announced_dates}
-        self.dates[title] = {
-            occasion for occasion in known_dates if occasion.starts not in dropped_starts
-        } | announced_dates
+        kept_dates = {occasion for occasion in known_dates if occasion.starts not in dropped_starts}
+        self.dates[title] = kept_dates | announced_dates
+
+        # She takes a room to be open when a date is announced in it, unless she has just heard that it is closed.
         self.closed[title] -= {occasion.place for occasion in announced_dates if (title, occasion.place) not in warned}
 
     def _read_rest(self, title: str, text: str, warned: set[tuple[str, str]]) -> None:
@@ -150,7 +165,7 @@ class Listener:
         if match := re.search(r"(?:：|^)(\w+)已恢复", text):
             self.closed[title].discard(match[1])
             self.understood["room open"] += 1
-        if match := re.search(rf"轮到您.*?({ONE})前(?:答复|致电)", text):
+        if match := re.search(rf"轮到您.*?({ONE_DATE})前(?:答复|致电)", text):
             self.answer_by[title] = _read_date(match[1], "").starts
             self.understood["offer"] += 1
         if "抱歉" in text:

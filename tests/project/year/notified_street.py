@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
-from datetime import date, datetime, time, timedelta
+from datetime import datetime, time, timedelta
 from itertools import cycle
 from typing import Any
 
@@ -29,6 +29,7 @@ from tests.project.year.table_auditor import rows
 
 LISTENERS = 14
 FRIDAY = 4
+# By which way and at which pace each listener in turn wants her messages.
 WISHES = (("call", "once"), ("sms", "once"), ("email", "once"), ("visit", "once"), ("sms", "day"), ("email", "week"))
 REASONS = ("老师有事", "修路", "场地那天另有用处，请大家互相转告一声，带好自己的东西，给各位添麻烦了，实在抱歉")
 
@@ -60,7 +61,9 @@ class ListeningStreet(Street):
         self._listeners: dict[str, Listener] = {}
         self._weekly: set[str] = set()
         self._people = [person.pk for person in self.list_residents(self.world.gh)[-LISTENERS:]]
-        for index, (person_id, (way, pace)) in enumerate(zip(self._people, cycle(WISHES))):
+        wishes = cycle(WISHES)
+        for index, person_id in enumerate(self._people):
+            way, pace = next(wishes)
             phone = f"139000000{index:02}"
             Person.objects.filter(pk=person_id).update(phone=phone)
             self._listeners[phone] = Listener(self.titles, self.understood)
@@ -94,9 +97,12 @@ class ListeningStreet(Street):
 
     def some_people(self, many: int, *, busy: bool = False) -> list[Person]:
         residents = list(Person.objects.filter(pk__in=self._people, left_on=None).order_by("pk"))
-        busy_phones = {phone for phone, _title in self._find_truth()} if busy else set()
-        busy_residents = [person for person in residents if person.phone in busy_phones]
-        return self.dice.sample(busy_residents or residents, many)
+        if busy:
+            busy_phones = {phone for phone, _title in self._find_truth()}
+            busy_residents = [person for person in residents if person.phone in busy_phones]
+            if busy_residents:
+                return self.dice.sample(busy_residents, many)
+        return self.dice.sample(residents, many)
 
     def listener(self, person: Person) -> Listener:
         return self._listeners[person.phone]
@@ -106,12 +112,12 @@ class ListeningStreet(Street):
 
     def add_thing(self, *, room: bool = False, kind: str = "tool") -> Copy:
         title = self.name("物")
-        details = (
-            {"kind": "room", "facility": create_facility(title, self.world.gh, "activity")} if room else {"kind": kind}
-        )
-        return self.do(
-            cataloguing.add_catalogue_item, facts=cataloguing.ItemDetails(title, **details), station=self.station
-        )
+        if room:
+            facility = create_facility(title, self.world.gh, "activity")
+            details = cataloguing.ItemDetails(title, kind="room", facility=facility)
+        else:
+            details = cataloguing.ItemDetails(title, kind=kind)
+        return self.do(cataloguing.add_catalogue_item, facts=details, station=self.station)
 
     @contextmanager
     def shown_to(self, person: Person, title: str) -> Iterator[None]:
@@ -136,7 +142,7 @@ class ListeningStreet(Street):
 
         called_meetings = rows("meetings.Meeting", state="noticed", starts_at__gt=self.now)
         for title, starts, room in called_meetings.values_list("title", "starts_at", "room"):
-            dates[title].add(Date(_to_naive_local(starts), None, room))
+            dates[title].add(Date(_to_naive_local(starts), ends=None, place=room))
 
         ready_loans = rows("sharing.Loan", state="ready", ends_at__gt=self.now)
         for title, starts, ends in ready_loans.values_list("item__title", "starts_at", "ends_at"):
@@ -151,6 +157,10 @@ class ListeningStreet(Street):
         ]
         return {(phone, title): set(dates[title]) for phone, title in phones_and_titles if phone}
 
+    def _list_last_messages(self, phone: str, title: str, count: int) -> list[str]:
+        messages = [message for message in self._listeners[phone].log if title in message]
+        return messages[-count:]
+
     def find_faults(self) -> Iterator[str]:
         """Yield each difference between a resident's belief and the truth. Weekly digests are checked on Fridays."""
         now = _to_naive_local(self.now)
@@ -161,20 +171,21 @@ class ListeningStreet(Street):
             listener = self._listeners[phone]
             places = {occasion.place for occasion in truth}
             belief = {occasion for occasion in listener.dates[title] if (occasion.ends or occasion.starts) > now}
-            if phone in checked_phones and (
-                belief != truth or listener.closed[title] & places != closed_rooms & places
-            ):
+            has_wrong_dates = belief != truth
+            has_wrong_closures = (listener.closed[title] & places) != (closed_rooms & places)
+            if phone in checked_phones and (has_wrong_dates or has_wrong_closures):
                 difference = (
                     f"{belief - truth} for {truth - belief}, closed {listener.closed[title]} for {closed_rooms}"
                 )
-                messages = [message for message in listener.log if title in message]
-                yield f"{now} {phone} {title}: {difference}; {messages[-5:]}"
+                messages = self._list_last_messages(phone, title, count=5)
+                yield f"{now} {phone} {title}: {difference}; {messages}"
 
         for person, title in self.owed_apologies:
             listener = self.listener(person)
-            if person.phone in checked_phones and title not in {*listener.apologies, *listener.answer_by}:
-                messages = [message for message in listener.log if title in message]
-                yield f"{now} {person.phone} lost {title} untold; {messages[-5:]}"
+            was_told = title in listener.apologies or title in listener.answer_by
+            if person.phone in checked_phones and not was_told:
+                messages = self._list_last_messages(person.phone, title, count=5)
+                yield f"{now} {person.phone} lost {title} untold; {messages}"
 
         self.owed_apologies = [
             (person, title) for person, title in self.owed_apologies if person.phone not in checked_phones
@@ -190,7 +201,7 @@ class ListeningStreet(Street):
             self._lost.add(("place", sign_up_id))
             deadline = self._listeners[phone].answer_by.pop(title, None)
             if deadline is None or deadline > _to_naive_local(self.now):
-                messages = [message for message in self._listeners[phone].log if title in message][-4:]
+                messages = self._list_last_messages(phone, title, count=4)
                 occasions = rows("culture.Occasion", activity__title=title, cancelled=False, starts_at__gt=self.now)
                 self.faults.append(
                     f"{self.now} {phone} lost her turn, {occasions.count()} dates left: {deadline} {messages}"
@@ -203,7 +214,7 @@ class ListeningStreet(Street):
 
             self._lost.add(("book", loan_id))
             listener = self._listeners[phone]
-            if (listener.fetch_by or date.max) >= self.day():
+            if listener.fetch_by is None or listener.fetch_by >= self.day():
                 self.faults.append(f"{self.now} {phone} lost her book untold")
             listener.fetch_by = None
 
@@ -211,7 +222,7 @@ class ListeningStreet(Street):
         return Counter(kind for kind, _key in self._lost)
 
     def _run_clock(self, hour: int, minute: int = 0) -> None:
-        self.now = self.at(0, hour, minute)
+        self.now = self.at(later=0, hour=hour, minute=minute)
         run_minute_tick(self.now)
         self._note_lost_turns()
 
@@ -223,14 +234,15 @@ class ListeningStreet(Street):
 
     def _ring(self) -> None:
         """The worker reads out her list; now and then a plan changes while she is on the telephone."""
-        worker = self.staff[2]
+        _resident_secretary, _secretary, worker, *_others = self.staff
         recipients = list(queries.list_recipients_to_call_or_visit(worker))
         lines = queries.build_recipient_rows(recipients, worker, self.now)
         for line in sorted(lines, key=self._order_calls):
             reached = self.clear or self.happens_by_chance(0.3)
             if reached:
                 self._listeners[line.contact.phone].hear(message.text for message in line.texts)
-                if self.meanwhile and not self.clear and self.happens_by_chance(0.5):
+                plans_may_change = bool(self.meanwhile) and not self.clear
+                if plans_may_change and self.happens_by_chance(0.5):
                     with suppress(StuckError):
                         change_plan = self.dice.choice(self.meanwhile)
                         change_plan()
@@ -258,25 +270,27 @@ class ListeningStreet(Street):
     def live_a_day(self) -> None:
         """Nothing is changed and nobody rings on a day off. Gateways send in the morning and in the evening."""
         is_working_day = calendar.get_cached_calendar().is_working_day(self.day())
-        self.clear = is_working_day and (self.day().weekday() == FRIDAY or self.happens_by_chance(0.2))
-        self._run_clock(8, 30)
+        is_friday = self.day().weekday() == FRIDAY
+        self.clear = is_working_day and (is_friday or self.happens_by_chance(0.2))
+        self._run_clock(hour=8, minute=30)
         if is_working_day:
             self.meanwhile.clear()
             self.tell_stories()
         else:
+            # Today's stories wait until tomorrow.
             self._calendar[self.day(1)] += self._calendar.pop(self.day(), [])
 
         if self.clear:
-            self._run_clock(17)  # what the tick finds is in time for the day's digest
+            self._run_clock(hour=17)  # what the tick finds is in time for the day's digest
 
-        self._run_clock(18)
+        self._run_clock(hour=18)
         if is_working_day:
             self._ring()
 
         self._read_own_page()
         if self.clear:
-            self._run_clock(19)
+            self._run_clock(hour=19)
             self._ring()
             self.faults += self.find_faults()
 
-        self.now = self.at(1, 8)
+        self.now = self.at(later=1, hour=8)
