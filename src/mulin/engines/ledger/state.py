@@ -110,10 +110,10 @@ class LedgerDraft:
         self.roles: dict[str, int] = {
             account.kind: account.id for account in self.accounts.values() if account.kind in {"issue", "debt"}
         }
-        self._undo: list[tuple[dict[Any, Any], Any, Any]] = []
+        self._undo: list[tuple[dict[Any, Any], Any, Any]] = []  # table, key, old value
 
     def create_savepoint(self) -> tuple[int, int, str]:
-        """Return a savepoint to which the draft can be rolled back."""
+        """Return a savepoint to roll back to: the undo log's length, and the last row's number and hash."""
         return len(self._undo), self.number, self.head
 
     def roll_back_to(self, savepoint: tuple[int, int, str]) -> None:
@@ -184,8 +184,16 @@ class LedgerDraft:
 
         if row.visit is not None:
             self.set_with_undo(self.visits, row.visit, VisitUsage(row.turn or 1, in_effect=True))
-            service = CreditedService(row.number, row.served or "", row.began or 0, row.ended or 0, row.minutes, row.at)
-            self.set_with_undo(self.services, row.helper, (*self.services.get(row.helper or "", ()), service))
+            service = CreditedService(
+                number=row.number,
+                recipient=row.served or "",
+                began=row.began or 0,
+                ended=row.ended or 0,
+                minutes=row.minutes,
+                at=row.at,
+            )
+            earlier_services = self.services.get(row.helper or "", ())
+            self.set_with_undo(self.services, row.helper, (*earlier_services, service))
 
     def _allow_visit_to_earn_again(self, row: Row) -> None:
         """Release the visit of a reversed, voided or expired row, so that the visit can earn again."""

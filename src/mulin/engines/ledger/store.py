@@ -57,30 +57,37 @@ def needs(commands: Iterable[Command | None], policies: tuple[Policy, ...]) -> N
     keys: set[str] = set()
     visits: set[str] = set()
     helpers: set[str] = set()
-    since = 2**62
+    earliest_moment = 2**62  # later than any real one
     needs_roles = False
     for command in commands:
         if command is None:
             continue
 
         accounts.update((command.src, command.dst))
-        keys.update((command.key, command.reverses or command.key, command.settles or command.key))
-        needs_roles = needs_roles or command.kind in {"open", "reversal", "writeoff"}
+        keys.add(command.key)
+        if command.reverses:
+            keys.add(command.reverses)
+        if command.settles:
+            keys.add(command.settles)
+
+        if command.kind in {"open", "reversal", "writeoff"}:
+            needs_roles = True
         if command.settings is not None and command.settings.pool is not None:
             accounts.add(command.settings.pool)
 
         if command.visit is not None:
             visits.add(command.visit.id)
             helpers |= {command.visit.helper, command.visit.beneficiary}
-            since = min(since, command.visit.checkin, command.at)
+            earliest_moment = min(earliest_moment, command.visit.checkin, command.at)
 
+    since = earliest_moment - compute_lookback_seconds(policies) if helpers else 0
     return Needs(
-        tuple(sorted(accounts - {0})),
-        tuple(sorted(keys)),
-        tuple(sorted(visits)),
-        tuple(sorted(helpers)),
-        since - compute_lookback_seconds(policies) if helpers else 0,
-        needs_roles,
+        accounts=tuple(sorted(accounts - {0})),  # 0 names no account
+        keys=tuple(sorted(keys)),
+        visits=tuple(sorted(visits)),
+        helpers=tuple(sorted(helpers)),
+        since=since,
+        roles=needs_roles,
     )
 
 
@@ -161,6 +168,7 @@ def post(store: Store, commands: Sequence[Command], linked: Sequence[tuple[int, 
             new_rows = draft.list_rows_between(last_old_row, draft.number)
             touched_ids = {row.src for row in new_rows} | {row.dst for row in new_rows if row.dst is not None}
             changed_accounts = [draft.accounts[number] for number in sorted(touched_ids)]
-            store.flush(new_rows[last_flushed_row - last_old_row :], changed_accounts, draft.texts)
+            unflushed_rows = new_rows[last_flushed_row - last_old_row :]
+            store.flush(unflushed_rows, changed_accounts, draft.texts)
 
     return results

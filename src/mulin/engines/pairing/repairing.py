@@ -23,7 +23,7 @@ def _convert_path_to_helper_changes(problem: Problem, cost: Ints, path: list[int
     for position, edge in enumerate(path):
         household = int(problem.rows[edge])
         helper = int(problem.cols[edge])
-        if position % 2:
+        if position % 2:  # the path's edges are in turn made and broken
             old_helper_of[household] = helper
             total -= int(cost[edge])
         else:
@@ -40,6 +40,14 @@ def _convert_path_to_helper_changes(problem: Problem, cost: Ints, path: list[int
         for household in households
     )
     return Chain(moves, total)
+
+
+def _sort_highest_risk_first(problem: Problem, pairs: list[tuple[int, int]]) -> list[tuple[int, int]]:
+    def rank_pair(pair: tuple[int, int]) -> tuple[int, int, int]:
+        household, helper = pair
+        return -int(problem.risk[household]), household, helper
+
+    return sorted(pairs, key=rank_pair)
 
 
 def repair(
@@ -83,7 +91,10 @@ def repair(
     helper_price = np.where(problem.capacity == 0, compute_prohibitive_helper_price(problem, cost), plan.helper_price)
     network = ResidualNetwork(problem, cost, plan.household_price, helper_price, toll=price)
 
-    changed_households = {index for index, name in enumerate(problem.households) if name in change} if change else set()
+    changed_households: set[int] = set()
+    if change:
+        changed_households = {index for index, name in enumerate(problem.households) if name in change}
+
     served = np.bincount(problem.rows[plan.edges], minlength=len(problem.households))
     network.unmet = np.maximum(0, problem.demand - served)
 
@@ -91,6 +102,7 @@ def repair(
     if changed_households:
         is_dissolved |= np.isin(problem.rows[plan.edges], list(changed_households))
 
+    # The (household, helper) of each dissolved pair.
     orphans = [(int(problem.rows[edge]), int(problem.cols[edge])) for edge in plan.edges[is_dissolved].tolist()]
     network.set_initial_pairs(plan.edges[~is_dissolved])
     freed_helpers = {helper for household, helper in orphans if household in changed_households}
@@ -98,8 +110,7 @@ def repair(
     joined_helpers = [index for index, name in enumerate(problem.helpers) if name in join] if join else []
 
     chains = []
-    highest_risk_first = sorted(orphans, key=lambda pair: (-int(problem.risk[pair[0]]), pair))
-    for household, helper in highest_risk_first:
+    for household, helper in _sort_highest_risk_first(problem, orphans):
         path = network.assign_helper_to(household)
         chain = _convert_path_to_helper_changes(problem, cost, path, {household: helper})
         if chain.moves:
@@ -117,8 +128,15 @@ def repair(
         while (saving_path := network.fill_free_slot(helper)) is not None:
             chains.append(_convert_path_to_helper_changes(problem, cost, saving_path, {}))
 
-    prices = (network.price[HOUSEHOLD], network.price[HELPER])
-    return Plan(network.list_paired_edges(), *prices, "repair", plan.stability, tuple(chains), departed_ids)
+    return Plan(
+        edges=network.list_paired_edges(),
+        household_price=network.price[HOUSEHOLD],
+        helper_price=network.price[HELPER],
+        backend="repair",
+        stability=plan.stability,
+        chains=tuple(chains),
+        left=departed_ids,
+    )
 
 
 def _reset_changed_households(network: ResidualNetwork, changed_households: set[int]) -> list[int]:

@@ -30,7 +30,8 @@ def _solve_by_augmenting_paths(problem: Problem, cost: Ints) -> tuple[Ints, Ints
     if prices is None:
         raise ArithmeticError("the paths are not shortest")
 
-    return edges, *prices
+    proven_household_price, proven_helper_price = prices
+    return edges, proven_household_price, proven_helper_price
 
 
 def solve(problem: Problem, *, backend: str = "auto", stability: int = 0) -> Plan:
@@ -80,9 +81,10 @@ def solve(problem: Problem, *, backend: str = "auto", stability: int = 0) -> Pla
     cost = discount_costs_of_current_pairs(problem, stability)
     # SciPy computes in float64.
     exceeds_float64 = 2 * RISK_CLASSES * problem.unmet * max(1, problem.units) >= FLOAT64_EXACT_LIMIT
-    if backend == "csgraph" and (has_other_demand or exceeds_float64):
+    is_beyond_csgraph = has_other_demand or exceeds_float64
+    if backend == "csgraph" and is_beyond_csgraph:
         raise ValueError("csgraph pairs each household with one helper, and sums below 2**53 seconds")
-    if backend == "pure" or has_other_demand or not problem.households or (backend == "auto" and exceeds_float64):
-        return Plan(*_solve_by_augmenting_paths(problem, cost), "pure", stability)
 
-    return Plan(*solve_matching(problem, cost), "csgraph", stability)
+    if backend == "pure" or is_beyond_csgraph or not problem.households:
+        return Plan(*_solve_by_augmenting_paths(problem, cost), backend="pure", stability=stability)
+    return Plan(*solve_matching(problem, cost), backend="csgraph", stability=stability)

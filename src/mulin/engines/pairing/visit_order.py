@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Sequence
 from dataclasses import dataclass
 
 MOST_STOPS = 12
 HeldKarpTable = dict[tuple[int, int], tuple[int, int, int]]  # set of stops, last -> end, beginning, stop before
+_ANY_TIME = (0, 2**62)  # the window of a visit that has none
+_NO_STOP = -1  # stands before the first stop
+_NOT_REACHED = (math.inf, 0, _NO_STOP)  # any entry of the table finishes earlier
 
 
 @dataclass(frozen=True)
@@ -72,10 +76,11 @@ def route(
     if windows is not None and len(windows) != count:
         raise ValueError("windows must have one entry for each stop")
     if count == 0:
-        return Route((), (), 0)
+        return Route(order=(), arrivals=(), end=0)
 
-    spans = windows if windows is not None else [(0, 2**62)] * count
-    table = _compute_earliest_finish_times(stops, walk, spans)
+    if windows is None:
+        windows = [_ANY_TIME] * count
+    table = _compute_earliest_finish_times(stops, walk, windows)
     all_stops = (1 << count) - 1
 
     endings = []
@@ -92,7 +97,7 @@ def route(
 
 
 def _compute_earliest_finish_times(
-    stops: Sequence[int], walk: Sequence[Sequence[int]], spans: Sequence[tuple[int, int]]
+    stops: Sequence[int], walk: Sequence[Sequence[int]], windows: Sequence[tuple[int, int]]
 ) -> HeldKarpTable:
     """Return the earliest finishing time for each set of stops and last stop."""
     home = len(stops)
@@ -103,27 +108,30 @@ def _compute_earliest_finish_times(
         if (visited >> stop) & 1 or walk[start][stop] < 0:
             return
 
-        earliest, latest = spans[stop]
+        earliest, latest = windows[stop]
         begin = max(leaves_at + walk[start][stop], earliest)
         finish = begin + stops[stop]
         key = (visited | (1 << stop), stop)
-        if begin <= latest and (key not in table or finish < table[key][0]):
-            table[key] = (finish, begin, start if start != home else -1)
+        best_finish, _begin, _previous = table.get(key, _NOT_REACHED)
+        if begin <= latest and finish < best_finish:
+            previous = _NO_STOP if start == home else start
+            table[key] = (finish, begin, previous)
 
     for stop in range(home):
-        try_next_stop(0, 0, home, stop)
+        try_next_stop(visited=0, leaves_at=0, start=home, stop=stop)
     for visited in range(1, 1 << home):
         for last in range(home):
             if (visited, last) in table:
+                leaves_at, _begin, _previous = table[visited, last]
                 for stop in range(home):
-                    try_next_stop(visited, table[visited, last][0], last, stop)
+                    try_next_stop(visited, leaves_at, last, stop)
     return table
 
 
 def _trace_route(table: HeldKarpTable, visited: int, end: int, last: int) -> Route:
     order: list[int] = []
     arrivals: list[int] = []
-    while last >= 0:
+    while last != _NO_STOP:
         _, begin, previous = table[visited, last]
         order.append(last)
         arrivals.append(begin)

@@ -77,7 +77,7 @@ def isochrone(cost: Costs, origin: Snap, limits_s: Sequence[int], width_m: float
     foot = compute_times_to_edge_ends(cost, origin)
     _, node, ms = find_network_entry_junctions(cost, origin, foot, towards=False)
     longest_ms = max(convert_limit_to_ms(limit) for limit in limits_s)
-    junction_times = compute_junction_times(cost, [(node, ms)], longest_ms, towards=False)[0]
+    [junction_times] = compute_junction_times(cost, [(node, ms)], longest_ms, towards=False)
     return [_build_reachable_area(cost, origin, junction_times, limit, width_m) for limit in limits_s]
 
 
@@ -95,12 +95,19 @@ def _build_reachable_area(cost: Costs, origin: Snap, time: NDArray[np.int32], li
     widened_ways = shapely.buffer(shapely.union_all(lines), width_m)
     origin_disc = shapely.buffer(shapely.Point(origin_xy[0]), width_m)
     shape = shapely.union_all([widened_ways, origin_disc])
-    east, north = metres_per_degree(np.array(net.origin[1] / 1e7))
+    origin_lon = net.origin[0] / 1e7
+    origin_lat = net.origin[1] / 1e7
+    east, north = metres_per_degree(np.array(origin_lat))
 
     def metres_to_degrees(xy: Floats) -> Floats:
-        return xy / [float(east), float(north)] + [net.origin[0] / 1e7, net.origin[1] / 1e7]
+        return xy / [float(east), float(north)] + [origin_lon, origin_lat]
 
-    return Area(limit_s, shapely.transform(shape, metres_to_degrees), int((high - low).sum()) // 1000, int(shape.area))
+    return Area(
+        limit_s=limit_s,
+        shape=shapely.transform(shape, metres_to_degrees),
+        metres=int((high - low).sum()) // 1000,
+        square_metres=int(shape.area),
+    )
 
 
 def _find_reachable_segment_parts(
@@ -112,12 +119,14 @@ def _find_reachable_segment_parts(
     size = len(net.seg_a)
     time64 = np.where(time < UNREACHED, time.astype(np.int64), BLOCKED)
 
+    # When each segment's two ends, a and b, are reached from the junctions at the ends of its edge.
     first = net.seg_start[edge]
     last = net.seg_start[edge + 1]
     segments = np.arange(size)
     from_a = time64[net.u[edge]] + cost.sum_ahead[segments] - cost.sum_ahead[first]
     from_b = time64[net.v[edge]] + cost.sum_back[last] - cost.sum_back[segments + 1]
 
+    # Each segment is walked from a and from b; where the two parts meet, the first covers it all.
     length = net.length_mm
     ahead = _compute_distance_walked(limit - from_a, cost.ahead, length)
     back = _compute_distance_walked(limit - from_b, cost.back, length)
@@ -129,7 +138,7 @@ def _find_reachable_segment_parts(
     if origin.edge[0] >= 0:
         pieces = _add_reachable_parts_of_start_edge(cost, origin, limit, pieces)
 
-    segment, low, high = (np.concatenate([piece[column] for piece in pieces]) for column in range(3))
+    segment, low, high = (np.concatenate(column) for column in zip(*pieces, strict=True))
     is_non_empty = high > low
     return segment[is_non_empty], low[is_non_empty], high[is_non_empty]
 
@@ -137,8 +146,16 @@ def _find_reachable_segment_parts(
 def _compute_distance_walked(remaining_ms: Ints, segment_ms: Ints, length: Ints) -> Ints:
     """Return the millimetres of each segment that can be walked in the remaining time."""
     passable = (remaining_ms > 0) & (segment_ms < BLOCKED)
-    share = np.minimum(np.where(passable, remaining_ms, 0), np.maximum(segment_ms, 1)) / np.maximum(segment_ms, 1)
+    duration_ms = np.maximum(segment_ms, 1)
+    usable_ms = np.where(passable, remaining_ms, 0)
+    share = np.minimum(usable_ms, duration_ms) / duration_ms
     return np.where(passable, np.floor(length * share).astype(np.int64), 0)
+
+
+def _compute_distance_walked_on_part(remaining_ms: int, part_ms: int, part_mm: int) -> int:
+    """Return the millimetres of one part of a segment that can be walked in the remaining time."""
+    [walked_mm] = _compute_distance_walked(np.array([remaining_ms]), np.array([part_ms]), np.array([part_mm]))
+    return int(walked_mm)
 
 
 def _add_reachable_parts_of_start_edge(
@@ -151,29 +168,30 @@ def _add_reachable_parts_of_start_edge(
     edge_segments = range(int(net.seg_start[edge]), int(net.seg_start[edge + 1]))
     offset_ms = int(compute_times_to_edge_ends(cost, origin).offset_ms[0])
 
+    # Forwards from the origin to the end of its edge.
     own_parts: list[tuple[int, int, int]] = []
     spent_ms = offset_ms
     begin_mm = int(origin.along_mm[0])
     for seg in range(origin_segment, edge_segments.stop):
         ahead_ms, _back_ms = cost.part(np.array([seg]), np.array([begin_mm]))
         rest_ms = int(cost.ahead[seg]) - int(ahead_ms[0])
-        rest_mm = net.length_mm[[seg]] - begin_mm
-        walked_mm = int(_compute_distance_walked(np.array([limit - spent_ms]), np.array([rest_ms]), rest_mm)[0])
+        rest_mm = int(net.length_mm[seg]) - begin_mm
+        walked_mm = _compute_distance_walked_on_part(limit - spent_ms, rest_ms, rest_mm)
         own_parts.append((seg, begin_mm, begin_mm + walked_mm))
         spent_ms += rest_ms
         begin_mm = 0
 
+    # Backwards from the origin to the start of its edge.
     spent_ms = offset_ms
     for seg in range(origin_segment, edge_segments.start - 1, -1):
         end_mm = int(origin.along_mm[0]) if seg == origin_segment else int(net.length_mm[seg])
         _ahead_ms, back_ms = cost.part(np.array([seg]), np.array([end_mm]))
         rest_ms = int(back_ms[0])
-        walked_mm = int(
-            _compute_distance_walked(np.array([limit - spent_ms]), np.array([rest_ms]), np.array([end_mm]))[0]
-        )
+        walked_mm = _compute_distance_walked_on_part(limit - spent_ms, rest_ms, end_mm)
         own_parts.append((seg, end_mm - walked_mm, end_mm))
         spent_ms += rest_ms
 
+    # Parts of this edge that were reached from its junctions are merged with these.
     other_pieces = []
     for segments, lows, highs in pieces:
         on_edge = net.seg_edge[segments] == edge
@@ -185,8 +203,7 @@ def _add_reachable_parts_of_start_edge(
         stretches = [(low, high) for part_seg, low, high in own_parts if part_seg == seg]
         merged_parts.extend((seg, low, high) for low, high in _merge_intervals(stretches))
 
-    columns = zip(*merged_parts, strict=True) if merged_parts else [(), (), ()]
-    segments, lows, highs = (np.array(column, np.int64) for column in columns)
+    segments, lows, highs = np.array(merged_parts, np.int64).reshape(-1, 3).T
     return [*other_pieces, (segments, lows, highs)]
 
 

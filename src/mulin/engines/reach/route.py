@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
+from itertools import groupby
 
 import numpy as np
 from numpy.typing import NDArray
@@ -15,6 +16,8 @@ from mulin.engines.reach.ways import NO_HEIGHT, Spot, Way
 Ints = NDArray[np.int64]
 SegmentSpan = tuple[int, int, int]  # segment, from mm, to mm (measured from its a; falling = walked backwards)
 CROSSINGS = Spot.SIGNALS | Spot.MARKED | Spot.UNMARKED
+_LEAST_STAIRS_MM = 1000  # less is not mentioned
+_LEAST_CLIMB_CM = 300
 
 
 @dataclass(frozen=True)
@@ -71,6 +74,10 @@ class Route:
     sentence: str
 
 
+def _divide_rounding_up(dividend: int, divisor: int) -> int:
+    return -(-dividend // divisor)
+
+
 def explain(reach: Reach, door: Snap, need: str, name: str = "", facility_name: str = "") -> Route:
     """Describe the route from a home to its nearest facility, or the reason why none is in reach.
 
@@ -120,24 +127,29 @@ def _describe_route(
         start_height = int(net.raw.height_cm[a])
         end_height = int(net.raw.height_cm[b])
         if NO_HEIGHT not in {start_height, end_height}:
-            climb_cm += max(end_height - start_height, 0) * abs(end - begin) // max(int(net.length_mm[seg]), 1)
+            rise_cm = max(end_height - start_height, 0)
+            climb_cm += rise_cm * abs(end - begin) // max(int(net.length_mm[seg]), 1)  # for the part that is walked
+
         # A crossing is passed where one piece ends in it and the next goes on, on foot on both sides.
-        on_foot = index + 1 < len(pieces) and flags[seg] & flags[pieces[index + 1][0]] & Way.FOOTPATH
-        crossings += bool(on_foot and net.raw.spot[b] & CROSSINGS)
+        if index + 1 < len(pieces):
+            next_seg, _begin, _end = pieces[index + 1]
+            is_on_foot = flags[seg] & flags[next_seg] & Way.FOOTPATH
+            if is_on_foot and net.raw.spot[b] & CROSSINGS:
+                crossings += 1
 
     metres = (length_mm + off_way_mm) // 1000
     details = []
-    if stairs_mm >= 1000:
+    if stairs_mm >= _LEAST_STAIRS_MM:
         details.append(f"其中台阶 {stairs_mm // 1000} 米")
     if crossings:
         details.append(f"过街 {crossings} 次")
-    if climb_cm >= 300:
+    if climb_cm >= _LEAST_CLIMB_CM:
         details.append(f"上坡 {climb_cm // 100} 米")
 
-    minutes = max(-(-ms // 60000), 1)  # rounded up
+    minutes = max(_divide_rounding_up(ms, 60000), 1)
     return Route(
         facility=facility,
-        seconds=-(-ms // 1000),
+        seconds=_divide_rounding_up(ms, 1000),
         metres=metres,
         stairs_m=stairs_mm // 1000,
         climb_m=climb_cm // 100,
@@ -160,7 +172,7 @@ def trace_route_segments(reach: Reach, number: int, door: Snap, goal: Snap, firs
     net = reach.cost.net
     door_position = int(door.segment[0]), int(door.along_mm[0])
     goal_position = int(goal.segment[0]), int(goal.along_mm[0])
-    if first < 0:
+    if first < 0:  # the walk passes no junction
         return _list_segment_spans_between(cost, door_position, goal_position)
 
     parent, _ = reach.tree(number)
@@ -170,6 +182,7 @@ def trace_route_segments(reach: Reach, number: int, door: Snap, goal: Snap, firs
     edge_count = len(net.u)
     while parent[node] >= 0:
         next_node = int(parent[node])
+        # Of the parallel arcs between the two junctions, take the fastest.
         slot = topology.get_arc_slot(next_node, node)
         low = int(topology.first[slot])
         high = int(topology.first[slot + 1]) if slot + 1 < len(topology.first) else len(topology.arcs)
@@ -252,7 +265,7 @@ def _build_route_polyline(
     for seg, begin, end in pieces:
         points += [_interpolate_position(cost, seg, begin), _interpolate_position(cost, seg, end)]
     points.append((int(goal.lon7[0]), int(goal.lat7[0])))
-    return tuple(point for index, point in enumerate(points) if index == 0 or point != points[index - 1])
+    return tuple(point for point, _repeats in groupby(points))  # without consecutive repeats
 
 
 @dataclass
@@ -268,7 +281,7 @@ class _Stretch:
 
 def _get_leg_kind(flags: int, *, wheels: bool) -> str:
     if flags & Way.STEPS:
-        return "ramp" if flags & Way.RAMP and wheels else "steps"
+        return "ramp" if wheels and flags & Way.RAMP else "steps"
     return "path" if flags & Way.FOOTPATH else "way"
 
 
@@ -284,7 +297,9 @@ def _group_spans_into_legs(cost: Costs, pieces: list[SegmentSpan]) -> tuple[Leg,
         name = raw.names[int(raw.name[way])]
         kind = _get_leg_kind(int(raw.flags[way]), wheels=cost.walker.wheels)
         dx, dy = net.xy[net.seg_b[seg]] - net.xy[net.seg_a[seg]]
-        bearing = float(np.degrees(np.arctan2(dx, dy))) + (180.0 if end < begin else 0.0)
+        bearing = float(np.degrees(np.arctan2(dx, dy)))
+        if end < begin:  # walked backwards
+            bearing += 180.0
 
         if stretches and (stretches[-1].name, stretches[-1].kind) == (name, kind):
             stretches[-1].length_mm += abs(end - begin)
@@ -295,14 +310,14 @@ def _group_spans_into_legs(cost: Costs, pieces: list[SegmentSpan]) -> tuple[Leg,
     legs = []
     for index, stretch in enumerate(stretches):
         turn = _describe_turn(stretch.first_bearing - stretches[index - 1].last_bearing) if index else ""
-        metres = -(-stretch.length_mm // 1000)  # rounded up
+        metres = _divide_rounding_up(stretch.length_mm, 1000)
         legs.append(Leg(stretch.name, stretch.kind, metres, turn))
 
     return tuple(legs)
 
 
 def _describe_turn(degrees: float) -> str:
-    angle = (degrees + 180) % 360 - 180
+    angle = (degrees + 180) % 360 - 180  # from -180 (left) to 180 (right)
     if abs(angle) < 45:
         return "直行"
     if abs(angle) > 150:
@@ -320,17 +335,31 @@ def _explain_unreachable(reach: Reach, number: int, door: Snap, name: str) -> Ro
         sentence = f"还没有登记{name}。"
     else:
         obstacle = _find_blocking_obstacle(reach, number, door)
-        sentence = f"{minutes} 分钟内走不到{name}" + (f"：路上{obstacle.sentence}。" if obstacle else "。")
+        ending = f"：路上{obstacle.sentence}。" if obstacle else "。"
+        sentence = f"{minutes} 分钟内走不到{name}{ending}"
 
-    return Route(-1, -1, -1, 0, 0, 0, 0, (), (), obstacle, sentence)
+    return Route(
+        facility=-1,
+        seconds=-1,
+        metres=-1,
+        stairs_m=0,
+        climb_m=0,
+        crossings=0,
+        off_m=0,
+        points=(),
+        legs=(),
+        obstacle=obstacle,
+        sentence=sentence,
+    )
 
 
 def _find_blocking_obstacle(reach: Reach, number: int, door: Snap) -> Obstacle | None:
     """Find the route that ignores all obstacles, and return the first one on it that stops this pedestrian."""
     cost = reach.cost
+    level_ms_per_m = 1_000_000 // cost.walker.speed_mm_s
     unhindered_walker = replace(
         cost.walker,
-        stairs_ms_per_m=cost.walker.stairs_ms_per_m or 1_000_000 // cost.walker.speed_mm_s,
+        stairs_ms_per_m=cost.walker.stairs_ms_per_m or level_ms_per_m,
         kerb_ms=cost.walker.kerb_ms or 0,
         max_grade_permille=None,
     )
@@ -349,14 +378,14 @@ def _find_blocking_obstacle(reach: Reach, number: int, door: Snap) -> Obstacle |
     # Only a way that would fit into the limit makes an obstacle the reason.
     limit_s = min(max(reach.limit_ms // 1000, 1), MAX_LIMIT_S)
     unhindered_reach = nearest(unhindered_cost, {"": reach.places[number]}, limit_s)
-    time, facilities, first_junctions = compute_home_to_facility_times(
-        unhindered_reach, 0, door, compute_times_to_edge_ends(unhindered_cost, door)
-    )
+    only_need = 0
+    access_costs = compute_times_to_edge_ends(unhindered_cost, door)
+    time, facilities, first_junctions = compute_home_to_facility_times(unhindered_reach, only_need, door, access_costs)
     if time[0] == UNREACHED:
         return None
 
     goal = reach.places[number].take([int(facilities[0])])
-    pieces = trace_route_segments(unhindered_reach, 0, door, goal, int(first_junctions[0]))
+    pieces = trace_route_segments(unhindered_reach, only_need, door, goal, int(first_junctions[0]))
     return _find_first_obstacle(cost, pieces)
 
 
@@ -374,7 +403,7 @@ def _find_first_obstacle(cost: Costs, pieces: list[SegmentSpan]) -> Obstacle | N
             elif flags & Way.NO_WHEELS and cost.walker.kerb_ms is None:
                 kind = "unfit"
                 sentence = "有一段轮椅、婴儿车无法通行"
-            elif flags & Way.CLOSED or cost.ahead[seg] == cost.back[seg]:
+            elif flags & Way.CLOSED or cost.ahead[seg] == cost.back[seg]:  # or blocked in both directions
                 kind = "works"
                 sentence = "有一段路封闭了"
             else:

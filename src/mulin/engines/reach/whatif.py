@@ -95,31 +95,34 @@ def what_if(
     if new_cost.net is not reach.cost.net and new_cost.net.links_from is None:
         raise BadQuestion("前后不是同一张路网，不能这样比较")
 
-    for key in {*(add or {}), *(remove or {})}:
+    add = add or {}
+    remove = remove or {}
+    for key in {*add, *remove}:
         reach.index(key)  # raises for an unknown need
 
-    slower, faster = _find_slower_and_faster_arcs(reach.cost, new_cost) if new_cost is not reach.cost else ([], [])
+    has_same_costs = new_cost is reach.cost
+    slower, faster = ([], []) if has_same_costs else _find_slower_and_faster_arcs(reach.cost, new_cost)
     places = []
     all_nodes = []
     all_times = []
     for number, need in enumerate(reach.needs):
-        added_points = (add or {}).get(need)
-        removed_numbers = (remove or {}).get(need, ())
+        added_points = add.get(need)
+        removed_numbers = remove.get(need, ())
         points = _add_and_remove_facilities(reach.places[number], added_points, removed_numbers)
         places.append(points)
-        if points is reach.places[number] and new_cost is reach.cost:
+        if points is reach.places[number] and has_same_costs:
             nodes = np.empty(0, np.int64)
             time = np.empty(0, np.int32)
-        elif new_cost is reach.cost:
-            # The costs are the same, so only junctions that led to a removed facility are stale.
-            stale_nodes = (
-                np.flatnonzero(np.isin(reach.tree(number)[1], removed_numbers))
-                if len(removed_numbers)
-                else np.empty(0, np.int64)
-            )
-            seeds = _find_facility_entry_junctions(
-                new_cost, points if added_points is None or len(removed_numbers) else added_points
-            )
+        elif has_same_costs:
+            # Only junctions that led to a removed facility are stale; with none, only added ones can change a time.
+            if len(removed_numbers):
+                _parent, nearest_facility = reach.tree(number)
+                stale_nodes = np.flatnonzero(np.isin(nearest_facility, removed_numbers))
+                seed_points = points
+            else:
+                stale_nodes = np.empty(0, np.int64)
+                seed_points = points if added_points is None else added_points
+            seeds = _find_facility_entry_junctions(new_cost, seed_points)
             nodes, time = _recompute_changed_walking_times(
                 new_cost, reach.time_ms[number], stale_nodes, seeds, reach.limit_ms
             )
@@ -158,7 +161,7 @@ def _find_slower_and_faster_arcs(before: Costs, after: Costs) -> tuple[list[tupl
     """Return the walking graph's arcs (row, column) that got slower and faster; new links count as faster."""
     topology = after.net.topology
     size = before.net.size
-    old_weights = after.to_goal * 0 + UNREACHED
+    old_weights = np.full_like(after.to_goal, UNREACHED)
     # A link only appends junctions: the old slots keep their order among themselves.
     old_weights[(topology.rows < size) & (topology.indices < size)] = before.to_goal
     slower = np.flatnonzero(after.to_goal > old_weights)
@@ -185,7 +188,9 @@ def _find_junctions_needing_new_route(
 
     # Start where a route entered a facility that is now gone or farther, or used a slower arc; then follow the tree.
     node, ms = _find_facility_entry_junctions(reach.cost, reach.places[number])
-    queue = node[(parent[node] < 0) & (ms == time[node]) & (new_entry_ms[node] > ms)].tolist()
+    is_route_end = (parent[node] < 0) & (ms == time[node])
+    is_now_farther = new_entry_ms[node] > ms
+    queue = node[is_route_end & is_now_farther].tolist()
     queue += [column for row, column in slower if column < len(parent) and parent[column] == row]
 
     stale_nodes: set[int] = set()
@@ -207,20 +212,24 @@ def _find_dijkstra_starts_at_faster_arcs(
     is_valid = np.concatenate([time < UNREACHED, np.zeros(after.net.size - len(time), bool)])
     is_valid[stale_nodes] = False
     arcs = [(row, column, after.net.topology.get_arc_slot(row, column)) for row, column in faster if is_valid[row]]
-    parts = zip(*arcs, strict=True) if arcs else [()] * 3
-    row, column, slot = (np.array(part, np.int64) for part in parts)
+    row, column, slot = np.array(arcs, np.int64).reshape(-1, 3).T
     return column, time[row].astype(np.int64) + after.to_goal[slot]
 
 
 def _concatenate_dijkstra_starts(first_starts: SearchStarts, second_starts: SearchStarts) -> SearchStarts:
-    return np.concatenate([first_starts[0], second_starts[0]]), np.concatenate([first_starts[1], second_starts[1]])
+    first_nodes, first_ms = first_starts
+    second_nodes, second_ms = second_starts
+    return np.concatenate([first_nodes, second_nodes]), np.concatenate([first_ms, second_ms])
 
 
 def _find_dijkstra_starts_at_stale_border(time: Times, after: Costs, stale_nodes: Ints) -> SearchStarts:
     """Return as Dijkstra start points the junctions with a stale walking time that adjoin an up-to-date one."""
     topology = after.net.topology
+    # The slots of all stale junctions in one array: each junction has `count` of them in a row, from its `indptr`.
     count = np.diff(topology.indptr)[stale_nodes]
-    slot = np.repeat(topology.indptr[stale_nodes] - (np.cumsum(count) - count), count) + np.arange(int(count.sum()))
+    slots_before = np.cumsum(count) - count
+    slot = np.repeat(topology.indptr[stale_nodes] - slots_before, count) + np.arange(int(count.sum()))
+
     # The arc into a lost junction is the reverse of its slot's: the same walk, seen from the other end.
     ms = time[topology.indices[slot]].astype(np.int64) + after.from_start[slot]
     return np.repeat(stale_nodes, count), ms

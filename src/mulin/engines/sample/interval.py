@@ -54,19 +54,21 @@ def share(weights: Sequence[int], chosen: Sequence[bool], unseen: Sequence[int] 
     """
     total = sum(weights)
     if not total:
-        return Share(0, 0, 1000, 100, sure=False)
+        return Share(permille=0, low=0, high=1000, points=100, sure=False)
 
     chosen_weight = sum(weight for weight, is_chosen in zip(weights, chosen, strict=True) if is_chosen)
-    permille = (2000 * chosen_weight + total) // (2 * total)
-    corrected_squares = (
-        sum(weight * weight * unseen_part for weight, unseen_part in zip(weights, unseen, strict=True)) / MILLION
-        if unseen
-        else 0
-    )
-    if unseen and not corrected_squares:
-        return Share(permille, permille, permille, 0, sure=True)
+    permille = (2000 * chosen_weight + total) // (2 * total)  # rounded half up
 
-    effective_size = total * total / (corrected_squares or sum(weight * weight for weight in weights))
+    squared_weights: float
+    if unseen:
+        pairs = zip(weights, unseen, strict=True)
+        squared_weights = sum(weight * weight * unseen_part for weight, unseen_part in pairs) / MILLION
+        if not squared_weights:  # everybody answered
+            return Share(permille, low=permille, high=permille, points=0, sure=True)
+    else:
+        squared_weights = sum(weight * weight for weight in weights)
+
+    effective_size = total * total / squared_weights
     proportion = chosen_weight / total
     spread = Z * Z / effective_size
     middle = (proportion + spread / 2) / (1 + spread)
@@ -76,12 +78,13 @@ def share(weights: Sequence[int], chosen: Sequence[bool], unseen: Sequence[int] 
     low = max(0.0, middle - half_width)
     high = min(1.0, middle + half_width)
 
-    points = math.ceil(round(max(proportion - low, high - proportion) * 100, 6))
-    # the ends never lie inside the share by rounding
+    farther_distance = max(proportion - low, high - proportion)
+    points = math.ceil(round(farther_distance * 100, 6))  # rounded first, so that float noise adds no point
+    # Rounding must not put an end on the wrong side of the share.
     return Share(
         permille,
-        min(permille, math.floor(low * 1000)),
-        max(permille, math.ceil(high * 1000)),
-        points,
+        low=min(permille, math.floor(low * 1000)),
+        high=max(permille, math.ceil(high * 1000)),
+        points=points,
         sure=effective_size >= MIN_EFFECTIVE_ANSWERS,
     )

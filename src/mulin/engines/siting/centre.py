@@ -15,6 +15,18 @@ from mulin.engines.siting.median import MAX_ALTERNATIVES, Alternative, Siting, c
 from mulin.engines.siting.problem import MedianProblem, build_median_problem
 
 Ints = NDArray[np.int64]
+_PRICE_SCALE = 1024
+_MAX_NODES_WITHOUT_KERNEL = 100
+
+
+def _measure_longest_walk(problem: MedianProblem, columns: Ints) -> int:
+    """Return the longest walk of any demand to the nearest of some sites."""
+    return int(problem.cost[:, columns].min(axis=1).max())
+
+
+def _compute_trivial_bound(problem: MedianProblem) -> int:
+    """Return the longest walk if every site were open; no plan has a shorter one."""
+    return int(problem.cost.min(axis=1).max())
 
 
 def p_centre(
@@ -55,11 +67,12 @@ def p_centre(
     ((1,), 5, True)
 
     """
-    problem = build_median_problem(cost, p, None, fixed, forbidden)
+    problem = build_median_problem(cost, p, weight=None, fixed=fixed, forbidden=forbidden)
+    trivial_bound = _compute_trivial_bound(problem)
     radii = np.unique(problem.cost)
-    radii = radii[radii >= problem.cost.min(axis=1).max()]
+    radii = radii[radii >= trivial_bound]
     chosen = _choose_sites_farthest_first(problem)
-    high = int(np.searchsorted(radii, problem.cost[:, chosen].min(axis=1).max()))
+    high = int(np.searchsorted(radii, _measure_longest_walk(problem, chosen)))
     low = 0
     while low < high:
         middle = (low + high) // 2
@@ -68,20 +81,20 @@ def p_centre(
             low = middle + 1
         else:
             chosen = covering_sites
-            high = int(np.searchsorted(radii, problem.cost[:, chosen].min(axis=1).max()))
+            high = int(np.searchsorted(radii, _measure_longest_walk(problem, chosen)))
 
-    value = int(problem.cost[:, chosen].min(axis=1).max())
+    value = _measure_longest_walk(problem, chosen)
     use_kernel = kernel and load_siting_c_library() is not None
     certificate, nodes = _prove_covering_radius_minimal(problem, value, max_nodes, kernel=use_kernel)
 
     nearest = np.argmin(problem.cost[:, chosen], axis=1)
-    trivial_bound = int(problem.cost.min(axis=1).max())
+    is_proven = certificate is not None or value == trivial_bound
     return Siting(
         sites=tuple(problem.sites[chosen].tolist()),
         assign=problem.sites[chosen][nearest],
         value=value,
-        lower_bound=value if certificate is not None or value == trivial_bound else trivial_bound,
-        proven=certificate is not None or value == trivial_bound,
+        lower_bound=value if is_proven else trivial_bound,
+        proven=is_proven,
         certificate=certificate,
         nodes=nodes,
         alternatives=_list_alternative_p_centre_plans(problem, chosen, value + value * within_permille // 1000),
@@ -108,7 +121,7 @@ def verify_centre(
     cost: ArrayLike, p: int, siting: Siting, *, fixed: Iterable[int] = (), forbidden: Iterable[int] = ()
 ) -> bool:
     """Check a p-centre plan without a solver: its longest walk, and that no plan has a shorter one."""
-    problem = build_median_problem(cost, p, None, fixed, forbidden)
+    problem = build_median_problem(cost, p, weight=None, fixed=fixed, forbidden=forbidden)
     sites = np.array(siting.sites, np.int64)
     if len(np.unique(sites)) != p or not np.isin(sites, problem.sites).all():
         return False
@@ -116,16 +129,16 @@ def verify_centre(
         return False
 
     columns = np.searchsorted(problem.sites, np.sort(sites))
-    if int(problem.cost[:, columns].min(axis=1).max()) != siting.value:
+    if _measure_longest_walk(problem, columns) != siting.value:
         return False
     # Somebody is that far from every site there is: nothing to prove.
-    if siting.lower_bound <= int(problem.cost.min(axis=1).max()):
+    if siting.lower_bound <= _compute_trivial_bound(problem):
         return True
     if siting.certificate is None:
         return False
 
     coverage_problem = _build_radius_coverage_problem(problem, siting.lower_bound)
-    return compute_certified_lower_bound(coverage_problem, siting.certificate, 1) >= 1
+    return compute_certified_lower_bound(coverage_problem, siting.certificate, upper=1) >= 1
 
 
 def _build_radius_coverage_problem(problem: MedianProblem, value: int) -> MedianProblem:
@@ -136,13 +149,16 @@ def _build_radius_coverage_problem(problem: MedianProblem, value: int) -> Median
 def _prove_covering_radius_minimal(
     problem: MedianProblem, value: int, max_nodes: int, *, kernel: bool
 ) -> tuple[Certificate | None, int]:
-    if value == int(problem.cost.min(axis=1).max()):
+    """Return the proof that any shorter radius leaves somebody uncovered, if one is found, and the cases looked at."""
+    if value == _compute_trivial_bound(problem):
         return None, 0
 
     coverage_problem = _build_radius_coverage_problem(problem, value)
-    root = compute_root_lagrange_multipliers(coverage_problem, 1, 1024, kernel=kernel)
-    proof = run_branch_and_bound(coverage_problem, root, 1024, max_nodes if kernel else 100, None, kernel=kernel)
-    return (proof.certificate if proof.lower >= 1 else None), proof.nodes
+    root = compute_root_lagrange_multipliers(coverage_problem, upper=1, scale=_PRICE_SCALE, kernel=kernel)
+    node_limit = max_nodes if kernel else _MAX_NODES_WITHOUT_KERNEL
+    proof = run_branch_and_bound(coverage_problem, root, _PRICE_SCALE, node_limit, deadline=None, kernel=kernel)
+    certificate = proof.certificate if proof.lower >= 1 else None
+    return certificate, proof.nodes
 
 
 def _choose_sites_farthest_first(problem: MedianProblem) -> Ints:
@@ -164,27 +180,30 @@ def _find_covering_sites(problem: MedianProblem, radius: int) -> Ints | None:
     covers = problem.cost <= radius
     # A demand whose sites include another one's is served with it.
     covers = covers[_drop_redundant_coverage_rows(covers)]
-    m = covers.shape[1]
+    site_count = covers.shape[1]
     solution = scipy.optimize.milp(
-        np.ones(m),
+        np.ones(site_count),
         constraints=scipy.optimize.LinearConstraint(scipy.sparse.csr_array(covers.astype(np.float64)), 1, np.inf),
         bounds=scipy.optimize.Bounds(problem.fixed.astype(float), 1),
-        integrality=np.ones(m),
+        integrality=np.ones(site_count),
     )
     if solution.x is None or round(solution.fun) > problem.p:
         return None
 
     chosen = np.flatnonzero(solution.x > 0.5)
-    spare_sites = np.setdiff1d(np.arange(m), chosen)[: problem.p - len(chosen)]
+    spare_sites = np.setdiff1d(np.arange(site_count), chosen)[: problem.p - len(chosen)]
     return np.sort(np.concatenate([chosen, spare_sites]))
 
 
 def _drop_redundant_coverage_rows(covers: NDArray[np.bool_]) -> Ints:
     """Return the coverage rows that are not a superset of another row, keeping the first of equal rows."""
-    _, first = np.unique(covers, axis=0, return_index=True)
-    rows = covers[np.sort(first)].astype(np.float32)
+    _, first_indexes = np.unique(covers, axis=0, return_index=True)
+    distinct_indexes = np.sort(first_indexes)
+    rows = covers[distinct_indexes].astype(np.float32)
+
+    # Row i contains row j if they share as many sites as j has.
     size = rows.sum(axis=1)
     contains_row = rows @ rows.T >= size[None, :]
     np.fill_diagonal(contains_row, val=False)
-    needed_rows: Ints = np.sort(first)[~contains_row.any(axis=1)]
+    needed_rows: Ints = distinct_indexes[~contains_row.any(axis=1)]
     return needed_rows
