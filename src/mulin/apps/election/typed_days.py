@@ -55,11 +55,11 @@ def _save_corrected_custody_times(election: Election, entries: list[EntryData]) 
         if "at" in entry.payload:  # only a correction puts the time into an entry
             handover.at = datetime.fromisoformat(entry.payload["at"])
             handover.save(update_fields=["at"])
-        require(
-            previous_times.get((handover.box_id, handover.vote), handover.at) <= handover.at,
-            _("时间不能早于上一次交接时间。"),
-        )
-        previous_times[handover.box_id, handover.vote] = handover.at.replace(second=0, microsecond=0)
+
+        box_and_vote = (handover.box_id, handover.vote)
+        previous_time = previous_times.get(box_and_vote)
+        require(previous_time is None or previous_time <= handover.at, _("时间不能早于上一次交接时间。"))
+        previous_times[box_and_vote] = handover.at.replace(second=0, microsecond=0)
 
 
 def _list_correctable_days(election: Election) -> Iterator[CorrectableDate]:

@@ -41,6 +41,7 @@ def _list_communities_with_meeting_intervals(body: str, viewer: Viewer, now: dat
 
     The sub-district office gets no such tasks; it has one overview instead.
     """
+    # The sub-district's own path has a single slash.
     paths = [grant.path for grant in viewer.grants if grant.verb == PERMISSION and grant.path.count("/") > 1]
     if not paths:
         return Place.objects.none()
@@ -74,7 +75,9 @@ def _compute_regular_meeting_task_deadline(task: tasks.Task, today: date) -> tas
     since = get_feature_switches().get_enabled_since("governance", task.place)
     last_meeting_day = None if task.due == NEVER.date() else task.due
     due = rules.compute_next_meeting_deadline(last_meeting_day, months, today, since=since)
-    return replace(task, key=code, due=due) if due <= rules.compute_period_end(today, months) else None
+    if due > rules.compute_period_end(today, months):
+        return None
+    return replace(task, key=code, due=due)
 
 
 def register_tasks() -> None:

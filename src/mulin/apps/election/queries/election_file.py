@@ -46,7 +46,9 @@ class ElectionFile:
 
     def get_candidate_name(self, key: str) -> str:
         """Return a candidate's name as the ballot shows it, or the name in a write-in key."""
-        return key.removeprefix(WRITE_IN_PREFIX) if key.startswith(WRITE_IN_PREFIX) else str(self.candidates[key])
+        if key.startswith(WRITE_IN_PREFIX):
+            return key.removeprefix(WRITE_IN_PREFIX)
+        return str(self.candidates[key])
 
     def sort_by_stroke_order(self, keys: Iterable[str]) -> list[str]:
         """Sort candidate keys into ballot order, by the strokes of their names."""
@@ -64,14 +66,15 @@ class ElectionFile:
         printed_keys = {key for earlier in self.state.votes[: vote.number] for _post, key in earlier.ballot.lines}
         printed_names = {build_name_key(self.candidates[key].name) for key in printed_keys}
 
-        known_candidates = list(self.candidates.items())[: vote.known or None]
-        candidates = {
-            key: candidate
-            for key, candidate in known_candidates
-            if key in printed_keys
-            or candidate.proposer == Candidate.Proposer.BALLOT
-            or build_name_key(candidate.name) not in printed_names
-        }
+        known_candidates = list(self.candidates.items())
+        if vote.known:  # once the result is announced, later nominations no longer count for this vote
+            known_candidates = known_candidates[: vote.known]
+
+        candidates = {}
+        for key, candidate in known_candidates:
+            reached_ballot = key in printed_keys or candidate.proposer == Candidate.Proposer.BALLOT
+            if reached_ballot or build_name_key(candidate.name) not in printed_names:
+                candidates[key] = candidate
 
         name_counts = Counter(build_name_key(candidate.name) for candidate in candidates.values())
         keys_by_name = {
@@ -86,7 +89,11 @@ class ElectionFile:
 
         def find_candidate_key_for_write_in(name: str) -> str:
             merge_target = vote.joined.get(compute_write_in_spelling_digest(name)) if vote.joined else None
-            return merge_target or keys_by_name.get(build_name_key(name), WRITE_IN_PREFIX + build_name_key(name))
+            if merge_target:
+                return merge_target
+
+            name_key = build_name_key(name)
+            return keys_by_name.get(name_key, WRITE_IN_PREFIX + name_key)
 
         return find_candidate_key_for_write_in
 

@@ -20,8 +20,8 @@ PAPER = _("整票情况")
 WHOLE = {"": _("有效票"), "blank": _("整张空白"), VOID: _("整张无效")}
 NOTHING = _("未选择任何符号。如确为空白票，请选择“整张空白”。")
 NOT_BLANK = _("已选择“整张空白”，但上方仍有符号，请核对。")
-_BETWEEN = re.compile(r"[、，,;；/\n]+")
-_SHORT_NAMES = re.compile(r"[\u3400-\U0003ffff]{2,4}(?: [\u3400-\U0003ffff]{2,4})+")
+_NAME_SEPARATORS = re.compile(r"[、，,;；/\n]+")
+_SPACED_CHINESE_NAMES = re.compile(r"[\u3400-\U0003ffff]{2,4}(?: [\u3400-\U0003ffff]{2,4})+")
 
 
 def split_typed_names(typed: str) -> list[str]:
@@ -31,9 +31,9 @@ def split_typed_names(typed: str) -> list[str]:
     ['王五', '李四', '张小三', 'Li Ming']
     """
     names = []
-    for typed_part in _BETWEEN.split(typed):
+    for typed_part in _NAME_SEPARATORS.split(typed):
         part = clean_typed_name(typed_part)
-        if _SHORT_NAMES.fullmatch(part):
+        if _SPACED_CHINESE_NAMES.fullmatch(part):
             names += part.split()  # several Chinese names, separated by spaces
         elif part:
             names.append(part)
@@ -51,7 +51,10 @@ def serialize_ballot_reading(reading: tally.Reading) -> str:
     """
     if reading.void:
         return VOID
-    return "\n".join([reading.marks, *(f"{post} {name}" for post, name in sorted(set(reading.written)))]) or EMPTY
+
+    write_in_lines = [f"{post} {name}" for post, name in sorted(set(reading.written))]
+    text = "\n".join([reading.marks, *write_in_lines])
+    return text or EMPTY
 
 
 def parse_ballot_reading(text: str, key_of: Callable[[str], str] = str) -> tally.Reading:

@@ -47,19 +47,23 @@ def build_initial_election_state(fact: Fact) -> ElectionState:
     """Build an election's state from its first entry, which holds the rules."""
     rules = parse_election_rules(fact["rules"])
     seats = {post: fact["seats"][post] for post in rules_text.POSTS if fact["seats"].get(post)}
-    if not rules.least_seats <= sum(seats.values()) <= rules.most_seats:
-        raise Refusal(
-            _("所填名额共 %(n)s 个。") % {"n": sum(seats.values())} + rules_text.format_rule_citation(rules, "seats")
-        )
+    seat_count = sum(seats.values())
+    if not rules.least_seats <= seat_count <= rules.most_seats:
+        raise Refusal(_("所填名额共 %(n)s 个。") % {"n": seat_count} + rules_text.format_rule_citation(rules, "seats"))
 
     starts_at = datetime.fromisoformat(fact["starts_at"])
     return ElectionState(rules, starts_at, fact["room"], seats, blank_lines=fact.get("blank_lines", False))
 
 
+def _is_any_box_open(state: ElectionState) -> bool:
+    return state.running is not None and bool(state.running.boxes)
+
+
 def apply_election_rescheduled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Change an election's time or room, marking the posted notices that state them as outdated."""
-    require(not (state.running and state.running.boxes), _("票箱已开启，不能变更日期。"))
-    stale = state.stale | ({"day", "voting"} & {notice.kind for notice in state.notices})
+    require(not _is_any_box_open(state), _("票箱已开启，不能变更日期。"))
+    posted_kinds = {notice.kind for notice in state.notices}
+    stale = state.stale | (posted_kinds & {"day", "voting"})
     return replace(state, starts_at=datetime.fromisoformat(fact["starts_at"]), room=fact["room"], stale=stale)
 
 
@@ -106,7 +110,9 @@ def apply_voters_changed(state: ElectionState, fact: Fact, at: datetime) -> Elec
 def apply_proxy_changed(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Adjust the number of proxies, refusing one that was given after the deadline."""
     require_open_voter_register(state, at)
-    if fact["by"] > 0 and _parse_past_date(fact, at) > state.day - timedelta(days=state.rules.proxy_days):
+    is_proxy_given = fact["by"] > 0  # "by" is the change in the number of proxies
+    last_day = state.day - timedelta(days=state.rules.proxy_days)
+    if is_proxy_given and _parse_past_date(fact, at) > last_day:
         raise Refusal(_("已超过委托办理期限。") + rules_text.format_rule_citation(state.rules, "proxy_days"))
 
     proxies = state.proxies + fact["by"]
@@ -151,7 +157,8 @@ def _replace_candidate(state: ElectionState, key: str, runner: CandidateState) -
 def apply_candidate_nominated(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a nominated candidate to an election's state."""
     require(not state.running, BALLOTS_PRINTED_MESSAGE)
-    require(sum(not other.written for other in state.runners.values()) < MAX_CANDIDATES, _("候选人数量已达上限。"))
+    nominated_count = sum(not other.written for other in state.runners.values())
+    require(nominated_count < MAX_CANDIDATES, _("候选人数量已达上限。"))
     unfilled_posts = {post for post, seated_keys in state.seated.items() if len(seated_keys) < state.seats[post]}
     require(fact["posts"] and unfilled_posts.issuperset(fact["posts"]), _("请选择尚有名额的职务。"))
     if fact["proposer"] == "voters" and fact["proposers"] < state.rules.proposers:
@@ -171,6 +178,7 @@ def apply_candidate_profile_changed(state: ElectionState, fact: Fact, _at: datet
     was_voted_on = any(key == fact["key"] for vote in state.decided for _post, key in vote.ballot.lines)
     require(not was_voted_on or fact["note_only"], _("选民已据此投票，不能再修改。"))
 
+    # The profile lists the candidate's relatives anew, so the others' mentions of this candidate are dropped.
     runners = {key: replace(other, kin=other.kin - {fact["key"]}) for key, other in state.runners.items()}
     runner = replace(runner, digest=fact["digest"], woman=fact["woman"], kin=frozenset(fact["kin"]))
     return _replace_candidate(replace(state, runners=runners), fact["key"], runner)
@@ -178,7 +186,10 @@ def apply_candidate_profile_changed(state: ElectionState, fact: Fact, _at: datet
 
 def count_best_recommendation_votes(state: ElectionState, key: str) -> tuple[int, str]:
     """Return a candidate's highest number of votes for one post in the recommendation round, and that post."""
-    lines = [line for vote in state.counted if vote.recommending for line in vote.sums.lines if line.name == key]
+    lines = []
+    for vote in state.counted:
+        if vote.recommending:
+            lines += [line for line in vote.sums.lines if line.name == key]
     return max(((line.yes, line.post) for line in lines), default=(0, ""))
 
 
@@ -187,7 +198,9 @@ def _require_most_recommended_nominee_first(state: ElectionState, key: str) -> N
     votes, post = count_best_recommendation_votes(state, key)
     for other_key, runner in state.runners.items():
         other_votes, other_post = count_best_recommendation_votes(state, other_key)
-        is_passed_over = other_votes > votes and post in {"", other_post} and not (runner.checked or runner.withdrawn)
+        is_undecided = not runner.checked and not runner.withdrawn
+        is_for_same_post = not post or post == other_post  # a nominee without votes has no post yet
+        is_passed_over = other_votes > votes and is_for_same_post and is_undecided
         require(not is_passed_over, _("还有得票更多的人选未审查。请按得票顺序确定；不符合条件的，请先取消资格。"))
 
 
@@ -235,7 +248,7 @@ def apply_candidate_withdrawn(state: ElectionState, fact: Fact, at: datetime) ->
 
 def apply_ballot_box_added(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a polling station or a mobile box to an election's state."""
-    require(not (state.running and state.running.boxes), _("票箱已开启，不能再新增。"))
+    require(not _is_any_box_open(state), _("票箱已开启，不能再新增。"))
     require(len(state.boxes) < MAX_BOXES, _("票箱数量已达上限。"))
     return replace(state, boxes={**state.boxes, fact["box"]: fact["mobile"]})
 
@@ -244,7 +257,8 @@ def apply_ballot_box_removed(state: ElectionState, fact: Fact, _at: datetime) ->
     """Remove a ballot box from future votes, unless it is sealed or a box is already open."""
     vote = state.running
     require(fact["box"] in state.boxes, _("该票箱不存在。"))
-    require(not (vote and (vote.boxes or fact["box"] in vote.seals)), _("已封箱的票箱须开箱计票，不能撤销。"))
+    is_sealed = vote is not None and fact["box"] in vote.seals
+    require(not is_sealed and not _is_any_box_open(state), _("已封箱的票箱须开箱计票，不能撤销。"))
     return replace(state, boxes={order: is_mobile for order, is_mobile in state.boxes.items() if order != fact["box"]})
 
 
@@ -257,9 +271,8 @@ def apply_winners_took_office(state: ElectionState, fact: Fact, at: datetime) ->
         require(fact["vacant"], _("尚有缺额，请另行选举，或勾选“缺额以后补选”。"))
 
     seated_keys = {key for keys in state.seated.values() for key in keys}
-    require(
-        not any(seated_keys.issuperset(pair) for pair in state.relatives), _("当选人员中有近亲属，任职前须有一人退出。")
-    )
+    are_relatives_seated = any(seated_keys.issuperset(pair) for pair in state.relatives)
+    require(not are_relatives_seated, _("当选人员中有近亲属，任职前须有一人退出。"))
     require(not state.contested, _("对结果的异议尚未答复。"))
     return replace(state, begun_on=to_local_date(at), approved_by=fact.get("approved_by", ""))
 
@@ -267,5 +280,6 @@ def apply_winners_took_office(state: ElectionState, fact: Fact, at: datetime) ->
 def apply_committee_handover(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record the date on which the outgoing body handed over its work."""
     require(state.begun_on and not state.handed_on, _("当前没有待移交的工作。"))
-    require(_parse_past_date(fact, at) >= state.day, _("移交日期不能早于选举日。"))
-    return replace(state, handed_on=_parse_past_date(fact, at))
+    day = _parse_past_date(fact, at)
+    require(day >= state.day, _("移交日期不能早于选举日。"))
+    return replace(state, handed_on=day)

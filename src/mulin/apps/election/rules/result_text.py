@@ -20,7 +20,8 @@ def get_recommendation_round_title(state: ElectionState) -> str:
 def format_vote_title(state: ElectionState, vote: Vote) -> str:
     """Return a vote's title; void votes keep their number, because their ballots bear it."""
     if vote.recounts:
-        return _("%(vote)s（重新计票）") % {"vote": format_vote_title(state, state.votes[vote.recounts - 1])}
+        recounted_vote = state.votes[vote.recounts - 1]  # `recounts` is its number, from 1
+        return _("%(vote)s（重新计票）") % {"vote": format_vote_title(state, recounted_vote)}
     if vote.recommending:
         return get_recommendation_round_title(state)
     ordinal = sum(
@@ -31,12 +32,12 @@ def format_vote_title(state: ElectionState, vote: Vote) -> str:
 
 def describe_result_invalidation(state: ElectionState, set_aside: SetAside) -> str:
     """Describe who set a result aside, when and why."""
-    template = {
+    templates = {
         "recount": _("%(day)s，%(body)s决定重新计票，以下票数作废。原因：%(reason)s"),
         "follows": _("%(day)s，%(body)s决定对此前的投票重新计票，本次结果一并撤销。原因：%(reason)s"),
         "annulled": _("%(day)s，%(body)s认定选举无效，以下票数作废。原因：%(reason)s"),
-    }[set_aside.kind]
-    return template % {
+    }
+    return templates[set_aside.kind] % {
         "day": format_short_date(set_aside.on),
         "body": rules_text.get_deciding_body_name(state.rules, set_aside.body),
         "reason": set_aside.reason,
@@ -98,7 +99,8 @@ def describe_valid_vote(state: ElectionState, vote: Vote) -> list[str]:
 
     counts = {"due": vote.due, "least": rules.turnout.least(vote.due), "needed": vote.result.needed}
     turnout_rule = rules_text.get_election_rule_description(rules, "turnout")
-    majority_rule = rules_text.get_election_rule_description(rules, "second" if vote.ballot.vote > 1 else "majority")
+    majority_name = "second" if vote.ballot.vote > 1 else "majority"  # later votes have their own majority
+    majority_rule = rules_text.get_election_rule_description(rules, majority_name)
     return [
         _("本次投票有效：%(due)s 人中至少需 %(least)s 人参加，即%(words)s（%(ground)s）。")
         % {**counts, "words": turnout_rule.words, "ground": turnout_rule.ground},
@@ -114,7 +116,7 @@ def describe_candidate_outcome(state: ElectionState, outcome: Outcome, name_of: 
     elif outcome.reason == Reason.HOLDS_POST:
         description = _("已当选%(post)s") % {"post": rules_text.get_elected_office_title(state.rules, outcome.because)}
     else:
-        description = {
+        descriptions = {
             Reason.ELECTED: _("当选"),
             Reason.WOMANS_SEAT: _("当选：妇女专设名额"),
             Reason.TIED: _("票数相同，须再次投票"),
@@ -125,7 +127,8 @@ def describe_candidate_outcome(state: ElectionState, outcome: Outcome, name_of: 
             Reason.WITHDRAWN: _("已退出"),
             Reason.NOT_ELIGIBLE: _("不能当选"),
             Reason.VOTE_VOID: _("投票无效"),
-        }[outcome.reason]
+        }
+        description = descriptions[outcome.reason]
 
     if outcome.carried:
         description += _("（计入较高职务的 %(carried)s 票，共 %(votes)s 票）") % {

@@ -82,11 +82,10 @@ def apply_ballot_box_custody_changed(state: ElectionState, fact: Fact, _at: date
     else:
         require(fact["seal"] not in vote.seals.values(), _("该封条号已用于其他票箱。"))
 
-    if state.boxes[box] and fact["keepers"] < state.rules.mobile_keepers:
-        raise Refusal(
-            _("仅填写了 %(n)s 人。") % {"n": fact["keepers"]}
-            + rules_text.format_rule_citation(state.rules, "mobile_keepers")
-        )
+    is_mobile = state.boxes[box]
+    if is_mobile and fact["keepers"] < state.rules.mobile_keepers:
+        message = _("仅填写了 %(n)s 人。") % {"n": fact["keepers"]}
+        raise Refusal(message + rules_text.format_rule_citation(state.rules, "mobile_keepers"))
 
     return _replace_last_vote(
         state, vote, seals={**vote.seals, box: fact["seal"]}, custody=(*vote.custody, fact["digest"])
@@ -108,7 +107,8 @@ def apply_ballot_box_opened(state: ElectionState, fact: Fact, at: datetime) -> E
     """Record how many ballots an opened box holds, before they are read; correctable until there is a result."""
     vote = get_running_vote(state, "voting", "counting")
     box = fact["box"]
-    require(box in (vote.boxes if vote.recounts else state.boxes), _("该票箱不存在。"))
+    known_boxes = vote.boxes if vote.recounts else state.boxes  # a recount has the boxes of the original vote
+    require(box in known_boxes, _("该票箱不存在。"))
     require(vote.recommending or to_local_date(at) >= state.day, _("尚未到选举日。"))
     if not state.rules.in_hall:
         require(box in vote.seals, _("该票箱没有封箱记录，请先登记封条号和保管人员。"))
@@ -132,8 +132,10 @@ def compute_turnout_and_faults(state: ElectionState, vote: Vote, due: int, prese
     if open_to_all:  # residents take part too, and they are on no list
         due = issued
         present = issued
+    elif present is None:
+        present = issued
 
-    vote = replace(vote, due=due, present=issued if present is None else present)
+    vote = replace(vote, due=due, present=present)
     rules = replace(state.rules.counting, turnout=None) if open_to_all else state.rules.counting
     return replace(vote, faults=tally.faults(rules, vote.turnout))
 
@@ -144,7 +146,8 @@ def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> 
     require(vote.recounts or vote.boxes.keys() == state.boxes.keys(), _("还有票箱未开启。"))
     _require_ballots_accounted_for(vote)
     if vote.recounts:  # a recount keeps the number of voters of the original vote
-        vote = compute_turnout_and_faults(state, vote, vote.due, None if fact["present"] is None else vote.present)
+        present = None if fact["present"] is None else vote.present
+        vote = compute_turnout_and_faults(state, vote, vote.due, present)
     else:
         obstacles = list(ballots.list_voter_list_obstacles(state, fact["due"]))
         require(not obstacles, "".join(obstacles))
@@ -229,9 +232,13 @@ def pool_small_counting_tables(vote: Vote) -> list[tuple[int, ...]]:
         (closed_table.papers, (order,)) for order, closed_table in vote.tables.items() if closed_table
     )
     # The totals of a very small table would come close to revealing single ballots.
-    while len(piles) > 1 and piles[0][0] < SMALLEST_PILE:
+    while len(piles) > 1:
         (size, tables), (next_size, next_tables), *larger_piles = piles
-        piles = sorted([(size + next_size, tuple(sorted(tables + next_tables))), *larger_piles])
+        if size >= SMALLEST_PILE:
+            break
+
+        pooled_tables = tuple(sorted(tables + next_tables))
+        piles = sorted([(size + next_size, pooled_tables), *larger_piles])
     return sorted(tables for _size, tables in piles)
 
 

@@ -52,6 +52,7 @@ SHELL = offline.OfflineShell(
     ("election/election.css", "election/live.js", "election/typing.js"),
     ("election/shell.html",),
 )
+_MAX_BALLOT_NUMBER = 1_000_000
 
 
 def _list_counting_seats_on_device(request: Request) -> QuerySet[Seat]:
@@ -74,7 +75,9 @@ def has_counting_seat(request: Request, file: ElectionFile) -> bool:
 def _find_vote_of_counting_seat(seat: Seat, file: ElectionFile) -> Vote | None:
     """Return the vote that a counting seat belongs to, or None if that vote is no longer running."""
     vote = file.state.running
-    return vote if vote and vote.number == seat.table.vote else None
+    if vote is None or vote.number != seat.table.vote:
+        return None
+    return vote
 
 
 def _claim_counting_seat_with_code(request: Request, code: str) -> Seat:
@@ -92,12 +95,14 @@ def _claim_counting_seat_with_code(request: Request, code: str) -> Seat:
 
     # Only wrong codes count against the rate limit.
     rate_limits.refund_rate_limit_attempt(bucket)
-    require(_find_vote_of_counting_seat(seat, load_election_with_state(seat.table.election)), _("本次计票已结束。"))
+    file = load_election_with_state(seat.table.election)
+    require(_find_vote_of_counting_seat(seat, file), _("本次计票已结束。"))
 
     # The two readings must be independent, so one device may not serve both typists of a table.
     roles_by_table = request.session.get(TYPED, {})
     if seat.role in counting.TYPISTS:
-        is_same_typist = roles_by_table.get(str(seat.table_id), seat.role) == seat.role
+        earlier_role = roles_by_table.get(str(seat.table_id))
+        is_same_typist = earlier_role is None or earlier_role == seat.role
         require(is_same_typist, _("本桌另一名计票人已在此设备上登录。两人须使用各自的设备。"))
 
     device = request.session.setdefault(DEVICE_KEY, secrets.token_hex(16))
@@ -106,7 +111,8 @@ def _claim_counting_seat_with_code(request: Request, code: str) -> Seat:
         request.session[TYPED] = {**roles_by_table, str(seat.table_id): seat.role}
 
     request.session.cycle_key()
-    request.session[SEATS] = [*request.session.get(SEATS, [])[-SHOWN:], str(seat.uuid)]
+    recent_seats = request.session.get(SEATS, [])[-SHOWN:]  # the session keeps only the last few
+    request.session[SEATS] = [*recent_seats, str(seat.uuid)]
     return seat
 
 
@@ -132,7 +138,7 @@ def _find_counting_seat_on_device(request: Request, uuid: UUID) -> Seat | None:
 
 def _parse_ballot_number(text: str) -> int:
     try:
-        return min(max(parsing.parse_int(text), 0), 1_000_000)
+        return min(max(parsing.parse_int(text), 0), _MAX_BALLOT_NUMBER)
     except Refusal:
         return 0
 
@@ -142,10 +148,13 @@ def _build_counting_page_refresh_context(seat: Seat, file: ElectionFile, vote: V
     (progress,) = count.list_counting_table_progress(file, vote, seat.table.order)
     disputed_sheets = count.list_disputed_ballots(table=seat.table)[:SHOWN] if progress.disputed else []
     is_scrutineer = seat.role == Seat.Role.SCRUTINEER
-    disputed = [
-        (sheet.number, count.list_typist_differences_on_ballot(file, vote, sheet) if is_scrutineer else [])
-        for sheet in disputed_sheets
-    ]
+    disputed = []
+    for sheet in disputed_sheets:
+        differences = count.list_typist_differences_on_ballot(file, vote, sheet) if is_scrutineer else []
+        disputed.append((sheet.number, differences))
+
+    # A typist's role, "first" or "second", names the attribute that holds the typist's progress.
+    last_number = max(progress.first, progress.second) if is_scrutineer else getattr(progress, seat.role)
 
     return {
         "seat": seat,
@@ -153,7 +162,7 @@ def _build_counting_page_refresh_context(seat: Seat, file: ElectionFile, vote: V
         "vote": vote,
         "judges": is_scrutineer,
         "progress": progress,
-        "last": max(progress.first, progress.second) if is_scrutineer else getattr(progress, seat.role),
+        "last": last_number,
         "disputed": disputed,
         "layout": f"{vote.phase} {progress.closed} {sorted(vote.ballot.struck)}",
         "version": canon.compute_check_code(f"{progress} {disputed}"),
@@ -250,7 +259,7 @@ def _render_ballot_entry_form(form: BallotEntryForm) -> SafeString:
     return render_to_string("election/seat_ballot.html", {"form": form})
 
 
-def _serve_ballot_form(request: Request, row: Seat, file: ElectionFile, vote: Vote) -> HttpResponse:
+def _serve_ballot_form(request: Request, seat: Seat, file: ElectionFile, vote: Vote) -> HttpResponse:
     """Show or process the form for one ballot, answering a device's queued submission in JSON."""
     form = BallotEntryForm(request.POST, file=file, vote=vote) if request.method == "POST" else None
     if form is None:  # a blank ballot is the same at every seat
@@ -259,15 +268,15 @@ def _serve_ballot_form(request: Request, row: Seat, file: ElectionFile, vote: Vo
             lambda: _render_ballot_entry_form(BallotEntryForm(file=file, vote=vote)),
         )
     else:
-        is_saved = _save_ballot_form(row, form)
+        is_saved = _save_ballot_form(seat, form)
         if request.headers.get("Accept") == "application/json":
             error_text = "".join(str(error) for errors in form.errors.values() for error in errors)
             return JsonResponse({"error": error_text}, status=200 if is_saved else 422)
         if is_saved:
-            return redirect("election:seat", row.uuid)
+            return redirect("election:seat", seat.uuid)
         ballot_html = _render_ballot_entry_form(form)
 
-    context = _build_counting_page_refresh_context(row, file, vote)
+    context = _build_counting_page_refresh_context(seat, file, vote)
     requested_number = _parse_ballot_number(request.POST.get("number") or request.GET.get("number", ""))
     next_number = 0 if context["judges"] else context["last"] + 1
     number = requested_number or next_number
@@ -278,8 +287,8 @@ def _serve_ballot_form(request: Request, row: Seat, file: ElectionFile, vote: Vo
         "asked": requested_number,
         "title": result_text.format_vote_title(file.state, vote),
         "marks": ballot_marks,
+        "tabs": "",  # a phone needs the room for the ballot
     }
-    context["tabs"] = ""  # a phone needs the room for the ballot
     return render(request, "election/seat.html", context, status=get_form_status_code(request))
 
 

@@ -59,7 +59,8 @@ def serve_tally_sheet_totals_form(request: Request, seat: Seat, file: ElectionFi
             return redirect("election:seat", seat.uuid)
 
     closed_table = vote.tables[seat.table.order]
-    shows_form = is_typist and (form.is_bound or (vote.phase == "counting" and not closed_table))
+    is_table_counting = vote.phase == "counting" and not closed_table
+    shows_form = is_typist and (form.is_bound or is_table_counting)
     context = {
         "seat": seat,
         "file": file,

@@ -29,12 +29,12 @@ from mulin.core.records.numbering import parse_register_number
 from mulin.core.records.writing import load_thread_entries, write_to_register
 from mulin.core.refusals import require
 
-_NUMBER = re.compile(r"[A-Za-z0-9]+-\d{4}-\d+-\w", re.ASCII)
+_REGISTER_NUMBER = re.compile(r"[A-Za-z0-9]+-\d{4}-\d+-\w", re.ASCII)
 
 
 def _clean_mandate_authorising_record(text: str, place: Place, starts_on: date) -> str:
     """Validate what authorised a mandate: a paper record (free text) or this community's assembly resolution."""
-    number_match = _NUMBER.search(parsing.normalize_input(text))
+    number_match = _REGISTER_NUMBER.search(parsing.normalize_input(text))
     if number_match is None:
         return clean_required_line(text, 120, _("请填写授权依据。"))
 
@@ -43,7 +43,8 @@ def _clean_mandate_authorising_record(text: str, place: Place, starts_on: date) 
     assemblies = Meeting.objects.filter(place=place, kind=Meeting.Kind.ASSEMBLY, starts_at__date__lte=starts_on)
     is_assembly_resolution = False
     if thread:
-        meeting_number = load_thread_entries(thread)[0].payload["meeting"]
+        opening_entry = load_thread_entries(thread)[0]
+        meeting_number = opening_entry.payload["meeting"]
         is_assembly_resolution = assemblies.filter(thread__number=meeting_number).exists()
 
     require(
@@ -71,7 +72,7 @@ def record_mandate(
     # A tuple, not a date, because 29 February may not exist in that year.
     latest_end = (starts_on.year + rules.TERM_YEARS, starts_on.month, starts_on.day)
     require(
-        starts_on <= ends_on and ends_on.timetuple()[:3] <= latest_end,
+        starts_on <= ends_on and (ends_on.year, ends_on.month, ends_on.day) <= latest_end,
         _("截止日期须晚于授权日期，且授权期限不超过五年。"),
     )
 
@@ -156,8 +157,12 @@ def _refresh_agenda_item_mandates(place: Place, by: Viewer, now: datetime) -> No
     meetings = Meeting.objects.filter(place=place, kind=Meeting.Kind.DELEGATES).order_by("pk")
     for meeting in meetings.exclude(state__in=[*queries.HELD_STATES, Meeting.State.CANCELLED]):
         for order, item in queries.load_meeting_state(meeting).items.items():
+            if item.disposition:
+                continue
+
             mandate = _find_mandate_covering_agenda_item(meeting, item.subject, now)
-            if not item.disposition and item.mandate != (mandate.thread.number if mandate else ""):
+            mandate_number = mandate.thread.number if mandate else ""
+            if item.mandate != mandate_number:
                 set_agenda_item_topic_category(
                     number=meeting.thread.number,
                     order=order,

@@ -113,6 +113,10 @@ def _build_meeting_demand_staff_actions(request: Request, demand: Demand) -> dic
         message = _("新登记 %(new)s 人，重复的 %(again)s 人未计入。")
         messages.success(request, message % {"new": new_count, "again": len(people) - new_count})
 
+    def convene_meeting(_form: object) -> str:
+        meeting = demands.convene_demanded_meeting(**action_arguments)
+        return reverse("meetings:keep", args=[meeting.thread.number])
+
     actions = {
         "sheet": Action(
             _("登记签名"),
@@ -143,9 +147,7 @@ def _build_meeting_demand_staff_actions(request: Request, demand: Demand) -> dic
         ),
         "convene": Action(
             _("安排会议"),
-            lambda _form: reverse(
-                "meetings:keep", args=[demands.convene_demanded_meeting(**action_arguments).thread.number]
-            ),
+            convene_meeting,
             offered=demand.state == Demand.State.REACHED,
             note=_("联名的议题会列入会议议程。下一步确定时间和地点。"),
             success="",
@@ -163,9 +165,8 @@ def serve_demand_staff_page(
     links = [build_public_page_link(request)]
     meeting = context["meeting"]
 
-    awaits_meeting = demand.state == Demand.State.REACHED and (
-        meeting is None or meeting.state in {"wanted", "inquorate"}
-    )
+    is_meeting_called = meeting is not None and meeting.state not in {"wanted", "inquorate"}
+    awaits_meeting = demand.state == Demand.State.REACHED and not is_meeting_called
     next_step: str | Link = "convene" if awaits_meeting else "sheet"
     if demand.state == Demand.State.OPEN:
         links.append(Link(_("打印联名表"), reverse("governance:demand_pdf", args=[demand.thread.number]), "printer"))

@@ -14,7 +14,10 @@ STAFF_PERMISSIONS = ("voice.record", "meeting.call", "office.see")
 def wants_staff_page(request: Request, place: Place | None = None) -> bool:
     """Return whether the viewer works at the place (anywhere, if None) and has not asked for `?view=public`."""
     viewer = request.viewer
-    is_staff = any(viewer.can(verb, place.path) if place else viewer.can_somewhere(verb) for verb in STAFF_PERMISSIONS)
+    if place:
+        is_staff = any(viewer.can(verb, place.path) for verb in STAFF_PERMISSIONS)
+    else:
+        is_staff = any(viewer.can_somewhere(verb) for verb in STAFF_PERMISSIONS)
     return is_staff and request.GET.get("view") != "public"
 
 
