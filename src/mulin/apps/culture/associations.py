@@ -43,9 +43,8 @@ class AssociationPolicy:
         if purpose == "desk":
             return rows.filter(workers)
 
-        # An empty filter means that the viewer has the permission everywhere.
         if purpose == KEEP:
-            if not workers:
+            if not workers:  # an empty filter: the viewer has the permission everywhere
                 return rows
             managed_groups = list_groups_managed_by(viewer, timezone.localdate())
             return rows.filter(workers | Q(group__in=managed_groups))
@@ -67,7 +66,8 @@ def _describe_legal_basis(fact: dict[str, Any]) -> str:
 
 def _describe_annual_account(fact: dict[str, Any]) -> tuple[str, str]:
     lines = AnnualFigures(**fact["figures"]).lines
-    return _("社团已公示 %(year)s 年度账目") % fact, " · ".join(f"{name} {value}" for name, value in lines)
+    detail = " · ".join(f"{name} {value}" for name, value in lines)
+    return _("社团已公示 %(year)s 年度账目") % fact, detail
 
 
 ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
@@ -97,7 +97,7 @@ def _verify_associations() -> Iterator[int | checks.Finding]:
         try:
             state = associations.compute_association_state(entry.verb for entry in entries)
         except Refusal:
-            state = ""
+            state = ""  # an impossible history, which matches no stored state
 
         if state != association.state:
             yield checks.Finding(association.number, "社团的当前信息与台账不一致")

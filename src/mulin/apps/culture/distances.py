@@ -35,7 +35,8 @@ def _count_doors_near_activities(span: MonthRange) -> Counter[Observation]:
         **span.build_range_lookups("starts_at"), cancelled=False, came__gt=0, room__isnull=False
     )
     used_rooms = set(held_occasions.values_list("room__lon_e7", "room__lat_e7", "room__place_path"))
-    room_points = np.array(sorted({(lon, lat) for lon, lat, _path in used_rooms if lon is not None}), np.int64)
+    mapped_rooms = sorted({(lon, lat) for lon, lat, _path in used_rooms if lon is not None})
+    room_points = np.array(mapped_rooms, np.int64)
     # A room that is not on the map may be next door, so buildings out of reach in its community count as unknown.
     unsure_communities = tuple(get_community_path(path) for lon, _lat, path in used_rooms if lon is None)
 
@@ -45,17 +46,18 @@ def _count_doors_near_activities(span: MonthRange) -> Counter[Observation]:
         is_reached = np.zeros(len(walking_map.buildings), bool)
         if len(room_points):
             cost = walking_map.memoize("culture", lambda: reach.costs(walking_map.net, reach.walkers()["old"]))
+            longitudes = room_points[:, 0]
+            latitudes = room_points[:, 1]
             nearest_rooms = reach.nearest(
-                cost, {"on": reach.snap(walking_map.net, room_points[:, 0], room_points[:, 1])}, WALK_LIMIT_S
+                cost, {"on": reach.snap(walking_map.net, longitudes, latitudes)}, WALK_LIMIT_S
             )
             _milliseconds, room_indexes = nearest_rooms.at(walking_map.doors)
-            is_reached = room_indexes[:, 0] >= 0
+            is_reached = room_indexes[:, 0] >= 0  # a negative index means that no room is within the limit
 
-        is_near_by_path = {
-            path: int(is_reached[index])
-            for path, index in walking_map.number.items()
-            if walking_map.is_connected(path) and (is_reached[index] or not path.startswith(unsure_communities))
-        }
+        for path, index in walking_map.number.items():
+            is_certain = is_reached[index] or not path.startswith(unsure_communities)
+            if walking_map.is_connected(path) and is_certain:
+                is_near_by_path[path] = int(is_reached[index])
 
     return Counter(
         {

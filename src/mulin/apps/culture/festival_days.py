@@ -21,6 +21,11 @@ SCHEDULE_EVENTS = ("activity_announced", "occasions_added", "occasion_moved", "o
 Span = tuple[datetime, datetime]
 
 
+def _get_start_day(span: Span) -> date:
+    starts, _ends = span
+    return to_local_date(starts)
+
+
 def _is_time_span_within_hours(span: Span, hours: Iterable[Span]) -> bool:
     """Return whether a time span lies wholly within the given time ranges; true for an empty span."""
     covered_until, end = span
@@ -45,12 +50,12 @@ class _OccasionHistory:
         old_span = self.spans.pop(order, None)
         if span:
             self.spans[order] = span
-            self.given_up.pop(to_local_date(span[0]), None)
+            self.given_up.pop(_get_start_day(span), None)
         self.versions[seq] = dict(self.spans)
         self.arranged[order] = seq
 
         if old_span:
-            old_day = to_local_date(old_span[0])
+            old_day = _get_start_day(old_span)
             if not _select_time_spans_on_day(self.spans, old_day):
                 self.given_up[old_day] = seq, order
 
@@ -58,13 +63,15 @@ class _OccasionHistory:
         """Return a day's scheduled hours as of register entry `seq` or, if it had none, as first scheduled later."""
         first_seq = max((version_seq for version_seq in self.versions if version_seq < seq), default=0)
         for version_seq, spans in self.versions.items():
-            if version_seq >= first_seq and (hours := _select_time_spans_on_day(spans, day)):
+            if version_seq < first_seq:
+                continue
+            if hours := _select_time_spans_on_day(spans, day):
                 return hours
         return {}
 
 
 def _select_time_spans_on_day(spans: Mapping[int, Span], day: date) -> dict[int, Span]:
-    return {order: span for order, span in spans.items() if to_local_date(span[0]) == day}
+    return {order: span for order, span in spans.items() if _get_start_day(span) == day}
 
 
 def _load_occasion_histories(thread_ids: set[int]) -> dict[int, _OccasionHistory]:
@@ -143,7 +150,8 @@ class FestivalDays:
 
     def list_arrangements(self, whole: Arrangement, part: Activity, now: datetime) -> Iterator[Arrangement]:
         """Yield, for each coming day of a festival's sub-activity, its dependence on the festival; else nothing."""
-        if (festival := part.parent) is None:
+        festival = part.parent
+        if festival is None:
             return
 
         for day in dict.fromkeys(to_local_date(occasion.starts_at) for occasion in self.dates[part.pk]):

@@ -99,7 +99,8 @@ def create_lesson(*, words: LessonContent, place: Place, by: Viewer, now: dateti
     _set_lesson_content(lesson, words)
 
     with write_to_register(by=by, now=now) as writer:
-        if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
+        earlier_number = idempotency.claim_form_token(key, now=now)
+        if earlier_number is not None:
             return Lesson.objects.select_related("thread").get(thread__number=earlier_number)
 
         lesson.thread = writer.open_thread(
@@ -145,7 +146,10 @@ def discard_lesson_uploads(lesson: Lesson) -> None:
 def _clear_recordings(lesson: Lesson) -> None:
     # Files go only after the commit, because a rollback could not bring them back.
     transaction.on_commit(partial(delete_unused_recordings, lesson.film, lesson.sound), robust=True)
-    lesson.film = lesson.sound = lesson.captions = lesson.problem = ""
+    lesson.film = ""
+    lesson.sound = ""
+    lesson.captions = ""
+    lesson.problem = ""
     lesson.shown.clear()
     discard_lesson_uploads(lesson)
 
@@ -174,7 +178,8 @@ def submit_lesson_for_review(*, number: str, by: Viewer, now: datetime, shown: S
                 record_consent(person=person, purpose=Purpose.PHOTO, subject=number, wording=wording, by=by, now=now)
 
         lesson.shown.add(*shown)
-        lesson.note = lesson.problem = ""
+        lesson.note = ""
+        lesson.problem = ""
         _apply_lesson_transition(writer, lesson, "lesson_sent")
 
 
@@ -235,7 +240,10 @@ def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
 def list_recording_names(*, published: bool) -> set[str]:
     """Return the file names of the recordings of all lessons, or only of the published ones."""
     lessons = Lesson.objects.filter(state=State.PUBLISHED) if published else Lesson.objects.all()
-    return {name for names in lessons.values_list("film", "sound") for name in names if name}
+    names: set[str] = set()
+    for film, sound in lessons.values_list("film", "sound"):
+        names.update((film, sound))
+    return names - {""}
 
 
 def withdraw_unpublished_recordings() -> None:

@@ -28,8 +28,11 @@ def get_or_create_participant(participant: Participant, place_path: str, now: da
     """Return a participant's person record, creating one for a new guest."""
     if isinstance(participant, Person):
         return participant
-    name, phone = (participant.name, participant.phone) if isinstance(participant, GuestDetails) else (participant, "")
-    return guests.get_or_create_guest(name=name, phone=phone, place_path=place_path, now=now)
+    if isinstance(participant, GuestDetails):
+        return guests.get_or_create_guest(
+            name=participant.name, phone=participant.phone, place_path=place_path, now=now
+        )
+    return guests.get_or_create_guest(name=participant, phone="", place_path=place_path, now=now)
 
 
 def resolve_sign_up_companion(companion: Participant, first: Person, now: datetime) -> tuple[Person, str]:
@@ -39,14 +42,18 @@ def resolve_sign_up_companion(companion: Participant, first: Person, now: dateti
     and if several residents share it a worker is asked. The neighbour who typed the name learns nothing
     about who lives there.
     """
+    if isinstance(companion, Person):
+        return companion, ""
+
     if isinstance(companion, str):
-        name, resident = guests.find_named_resident(companion, get_community_path(first.place_path) or first.place_path)
+        community_path = get_community_path(first.place_path) or first.place_path
+        name, resident = guests.find_named_resident(companion, community_path)
         if resident is not None:
             return resident, resident.name
         companion = GuestDetails(name)
 
-    person = get_or_create_participant(companion, first.place_path, now)
-    return person, "" if isinstance(companion, Person) else person.name
+    guest = get_or_create_participant(companion, first.place_path, now)
+    return guest, guest.name
 
 
 def link_sign_up_to_resident(locked: ActivityTransaction, person: Person, *, is_confirmed: bool) -> str:
@@ -63,14 +70,18 @@ def link_sign_up_to_resident(locked: ActivityTransaction, person: Person, *, is_
         for sign_up in unlinked_sign_ups.filter(unchecked=False).select_related("person")
         if build_name_key(sign_up.who) == person.name_key
     ]
-    if len(matches) != 1 or locked.activity.sign_ups.filter(person=person, occasion=None, state__in=ACTIVE).exists():
+    if len(matches) != 1:
+        return ""
+    if locked.activity.sign_ups.filter(person=person, occasion=None, state__in=ACTIVE).exists():
         return ""
 
     sign_up = matches[0]
     guest = sign_up.person
-    namesakes = people.list_residents_by_name(person.name, get_community_path(person.place_path))
-    if not is_confirmed and (sign_up.first or (guest and guest.phone) or namesakes.count() != 1):
-        return ""
+    if not is_confirmed:
+        is_bare_companion = not sign_up.first and not (guest and guest.phone)
+        namesakes = people.list_residents_by_name(person.name, get_community_path(person.place_path))
+        if not is_bare_companion or namesakes.count() != 1:
+            return ""
 
     SignUp.objects.filter(pk=sign_up.pk).update(person=person)
     _reassign_attendance(sign_up, person)

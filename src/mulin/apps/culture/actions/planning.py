@@ -95,7 +95,9 @@ def _open_sign_up_period(
     first_start = min(plan.starts for plan in plans)
     closes_at = seats.closes_at or sign_up_period.compute_default_sign_up_deadline(first_start, now)
     capacity = min((plan.room.capacity for plan in plans if plan.room and plan.room.capacity), default=None)
-    places = seats.places or (capacity if closes_at else None)
+    places = seats.places
+    if not places:
+        places = capacity if closes_at else None  # a room limits the places only if there is time to sign up
     if places is None:
         require(seats == PlaceSettings(), _("请填写名额总数。"))
         return
@@ -150,15 +152,15 @@ def announce_activity(
     require(kind in kinds.KINDS, _("请选择活动类别。"))
     require(when, _("请填写日期和起止时间。"))
     require(group is None or group.ended_on is None, _("该组织已终止，不能再举办活动。"))
-    require(
-        parent is None or (parent.traits.whole and not kinds.KINDS[kind].whole),
-        _("只有睦邻节和公益行动可以下设项目，且项目不能再细分。"),
-    )
+    if parent is not None:
+        may_be_part = parent.traits.whole and not kinds.KINDS[kind].whole
+        require(may_be_part, _("只有睦邻节和公益行动可以下设项目，且项目不能再细分。"))
 
     activity = Activity(kind=kind, place=place, place_path=place.path, group=group, parent=parent)
     words.copy_to_activity(activity)
     with write_to_register(by=by, now=now) as writer:
-        if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
+        earlier_number = idempotency.claim_form_token(key, now=now)
+        if earlier_number is not None:
             return Activity.objects.select_related("thread").get(thread__number=earlier_number)
 
         _open_sign_up_period(activity, seats or PlaceSettings(), when, now)
@@ -175,15 +177,17 @@ def announce_activity(
         activity.leader = get_or_create_participant(leader, place.path, now) if leader else None
         activity.save()
 
+        closes = format_chain_timestamp(activity.closes_at) if activity.closes_at else ""
+        occasions = dates.create_activity_occasions(ActivityTransaction(writer, activity), when, first=1)
         facts = {
             "kind": kind,
             "part_of": parent.number if parent else "",
             "hoped": activity.hoped,
             "places": activity.places,
             "kept": activity.kept,
-            "closes": format_chain_timestamp(activity.closes_at) if activity.closes_at else "",
+            "closes": closes,
             "words": activity.words,
-            "occasions": dates.create_activity_occasions(ActivityTransaction(writer, activity), when, first=1),
+            "occasions": occasions,
         }
         writer.add_entry(activity.thread, "activity_announced", facts)
         idempotency.store_form_token_result(key, activity.number)
@@ -214,12 +218,15 @@ def update_activity(
         former_leader = activity.leader
         words.copy_to_activity(activity)
         activity.leader = get_or_create_participant(leader, activity.place_path, now) if leader else None
-        fills_vacancy = leader is not None and fill_vacancy(format_leader_vacancy_key(activity))
+        fills_vacancy = False
+        if leader is not None:
+            fills_vacancy = fill_vacancy(format_leader_vacancy_key(activity))
         activity.save()
 
         # Compare names, because a guest without a telephone gets a new record each time the name is typed.
         leader_name = activity.leader.name if activity.leader else ""
-        if fills_vacancy or (former_leader and former_leader.name != leader_name):
+        is_leader_replaced = former_leader and former_leader.name != leader_name
+        if fills_vacancy or is_leader_replaced:
             notify_leader_changed(locked, former_title)
 
         locked.writer.update_thread(activity.thread, title=activity.title)
@@ -239,9 +246,8 @@ def report_activity_outcome(*, number: str, outcome: str, by: Viewer, now: datet
         activity.outcome = clean_long_text(outcome, MAX_TEXT_LENGTH)
         require(activity.outcome, _("请填写内容。"))
         activity.save(update_fields=["outcome"])
-        locked.writer.update_thread(
-            activity.thread, state=CANCELLED if activity.thread.state == CANCELLED else REPORTED
-        )
+        state = CANCELLED if activity.thread.state == CANCELLED else REPORTED
+        locked.writer.update_thread(activity.thread, state=state)
         locked.writer.add_entry(activity.thread, "activity_reported", {})
 
 

@@ -88,11 +88,12 @@ def _store_without_conversion(source: Path) -> dict[str, str]:
         if kind == recordings.MP4:
             codecs = recordings.read_mp4_codecs(file)
         else:
-            codecs = recordings.Mp4Codecs(frozenset(), frozenset())
+            codecs = recordings.Mp4Codecs(film=frozenset(), sound=frozenset())
 
         if codecs.film & recordings.HEVC:
             return {"problem": Problem.HEVC}
-        if not codecs.film & recordings.PLAYABLE or (codecs.sound and b"mp4a" not in codecs.sound):
+        has_unplayable_sound = codecs.sound and b"mp4a" not in codecs.sound
+        if not codecs.film & recordings.PLAYABLE or has_unplayable_sound:
             return {"problem": Problem.FORMAT}
 
         recordings.blank_mp4_metadata(file)
@@ -113,7 +114,7 @@ def _run_conversion_step(upload: Upload, step: int) -> dict[str, str] | None:
     temp_path = partial(upload_parts.get_upload_temp_file_path, upload.uuid)
     probe = ffmpeg.probe_recording(temp_path())
     upload.done = step + 1
-    upload.steps = probe.spans + 2
+    upload.steps = probe.spans + 2  # the video segments, the audio and the join
     if step < probe.spans:
         ffmpeg.convert_video_segment(temp_path(), temp_path(str(step)), step, last=step == probe.spans - 1)
         upload_parts.store_conversion_step_output(upload.uuid, str(step))
@@ -179,7 +180,9 @@ def _run_proxy_copy_job(work: JobRun) -> None:
     Each server fills its own folder. A job meant for another server is left to it for an hour and then
     dropped; that server asks again itself.
     """
-    if work.facts.get("server", servers.get_server_id()) != servers.get_server_id():
+    this_server = servers.get_server_id()
+    target_server = work.facts.get("server", this_server)  # a job that names none is for any server
+    if target_server != this_server:
         if work.now() - work.job.asked_at < timedelta(hours=1):
             raise ForAnotherServer
         return
@@ -191,9 +194,10 @@ def _run_proxy_copy_job(work: JobRun) -> None:
 
 def sweep_recordings(*, now: datetime) -> None:
     """Delete abandoned uploads and stray files, and bring the proxy's folder up to date, also after a restore."""
-    published_names = (
-        lessons.list_recording_names(published=True) if recording_storage.get_proxy_recordings_folder() else set()
-    )
+    published_names: set[str] = set()
+    if recording_storage.get_proxy_recordings_folder():
+        published_names = lessons.list_recording_names(published=True)
+
     # First, because it works even if the file store is unavailable.
     recording_storage.prune_proxy_folder(published_names)
 
@@ -212,6 +216,7 @@ def sweep_recordings(*, now: datetime) -> None:
     ]
     if missing_from_proxy:
         server = servers.get_server_id()
+        # The key allows one job an hour for each server and first missing file.
         key = f"{lessons.OFFER}:{now:%Y-%m-%dT%H}:{server}:{min(missing_from_proxy)[:16]}"
         jobs.enqueue_job(lessons.OFFER, by=SYSTEM, now=now, key=key, facts={"server": server})
 

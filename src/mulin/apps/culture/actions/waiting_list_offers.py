@@ -88,14 +88,20 @@ def _reword_seat_offer_messages(messages: Sequence[Notification], now: datetime)
     wordings: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
     for message in messages:
         sign_up = offers.get(message.about)
-        if sign_up and (last_start := vars(sign_up)["last_start"]):
-            by_worker = deadlines.is_delivered_by_worker(message)
-            until = deadlines.compute_response_deadline(
-                ANSWER_ALLOWANCE, now, rung=by_worker, latest=last_start, open_days=open_days
-            )
-            if sign_up.offer_until and not sign_up.untold:
-                until = min(sign_up.offer_until, last_start)
-            wordings[message.pk] = _build_seat_offer_message(sign_up.activity, until) if until > now else None
+        if sign_up is None:
+            continue
+        last_start = vars(sign_up)["last_start"]  # annotated by `_list_open_seat_offers`
+        if not last_start:
+            continue
+
+        by_worker = deadlines.is_delivered_by_worker(message)
+        until = deadlines.compute_response_deadline(
+            ANSWER_ALLOWANCE, now, rung=by_worker, latest=last_start, open_days=open_days
+        )
+        if sign_up.offer_until and not sign_up.untold:
+            until = min(sign_up.offer_until, last_start)
+        if until > now:
+            wordings[message.pk] = _build_seat_offer_message(sign_up.activity, until)
 
     return wordings
 
@@ -143,6 +149,11 @@ def _withdraw_seat_offers(sign_ups: Sequence[SignUp], now: datetime) -> None:
         )
 
 
+def _has_undelivered_offer_message(sign_up: SignUp) -> bool:
+    recipient = (format_sign_up_reference(sign_up), sign_up.person_id)
+    return recipient in deadlines.list_undelivered_recipients(KIND)
+
+
 def _expire_or_renew_seat_offer(
     locked: ActivityTransaction, party: list[SignUp], last_start: datetime, new_deadline: datetime
 ) -> None:
@@ -156,10 +167,7 @@ def _expire_or_renew_seat_offer(
             _withdraw_seat_offers(party, now)
             return
         update_sign_ups(party, offer_until=new_deadline)
-        if contact and (
-            format_sign_up_reference(contact),
-            contact.person_id,
-        ) not in deadlines.list_undelivered_recipients(KIND):
+        if contact and not _has_undelivered_offer_message(contact):
             _notify_of_seat_offer(locked, [contact], new_deadline)
     elif last_start <= now < until:  # the last dates were cancelled, and may be put back
         _withdraw_seat_offers(party, now)
@@ -173,7 +181,7 @@ def _expire_or_renew_seat_offer(
                 (sign_up.person, format_sign_up_reference(sign_up), "因未按时收到您的答复，名额已顺延给下一位。")
                 for sign_up in party
             )
-    elif last_start < until:
+    elif last_start < until:  # the last date now begins before the time to answer ends
         update_sign_ups(party, untold=True, offer_until=new_deadline)
         _notify_of_seat_offer(locked, party, new_deadline)
 
@@ -182,7 +190,8 @@ def _compute_reserved_seats_release_time(locked: ActivityTransaction) -> datetim
     """Return when unused reserved seats go to the waiting list: noon on the working day before the start."""
     activity = locked.activity
     first_start: datetime = activity.occasions.filter(cancelled=False).aggregate(at=Min("starts_at"))["at"]
-    noon = start_of_day(OpenDays().calendar.subtract_working_days(to_local_date(first_start), 1)) + NOON
+    working_day_before = OpenDays().calendar.subtract_working_days(to_local_date(first_start), 1)
+    noon = start_of_day(working_day_before) + NOON
     if activity.closed_on:
         noon = max(noon, end_of_day(activity.closed_on) + NOON)
 
@@ -190,7 +199,8 @@ def _compute_reserved_seats_release_time(locked: ActivityTransaction) -> datetim
     grace_ends = [
         entry.at + KEPT_PLACE_GRACE for entry in entries if entry.verb == "places_changed" and entry.actor != SYSTEM.ref
     ]
-    return max([min(noon, first_start - BEFORE_START), *grace_ends])
+    usual_release_at = min(noon, first_start - BEFORE_START)
+    return max([usual_release_at, *grace_ends])
 
 
 def _offer_free_seats(locked: ActivityTransaction, until: datetime) -> datetime | None:
@@ -201,8 +211,12 @@ def _offer_free_seats(locked: ActivityTransaction, until: datetime) -> datetime 
     if not parties:
         return None
 
-    free_seats = seats_left = sign_up_lists.count_free_seats(activity)
-    unused_kept = activity.kept and activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
+    free_seats = sign_up_lists.count_free_seats(activity)
+    seats_left = free_seats
+    unused_kept = 0
+    if activity.kept:
+        unused_kept = activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
+
     release_at = _compute_reserved_seats_release_time(locked) if unused_kept else None
     if release_at and release_at <= locked.writer.now:
         seats_left += unused_kept
@@ -246,11 +260,12 @@ def advance_waiting_list(locked: ActivityTransaction) -> datetime | None:
 
     release_at = _offer_free_seats(locked, new_deadline) if last_start > now else None
     tonight = end_of_day(to_local_date(now))
-    offer_ends = (
-        min(until, tonight) if untold else until  # type: ignore[type-var]
-        for until, untold in open_offers.values_list("offer_until", "untold")
-    )
-    return min(filter(None, (release_at, *offer_ends)), default=None)
+    next_times = [release_at] if release_at else []
+    for until, untold in open_offers.values_list("offer_until", "untold"):
+        if until:
+            # An offer that has not been passed on yet is looked at again by tonight.
+            next_times.append(min(until, tonight) if untold else until)
+    return min(next_times, default=None)
 
 
 def register_seat_offer_notifications() -> None:

@@ -126,10 +126,12 @@ class RemoveMemberForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.members = {str(member.uuid): member for member in members}
         name_counts = Counter(member.name for member in members)
-        choices = [
-            (member_uuid, f"{member.name} {member.birth_year or ''}" if name_counts[member.name] > 1 else member.name)
-            for member_uuid, member in self.members.items()
-        ]
+        choices = []
+        for member_uuid, member in self.members.items():
+            label = member.name
+            if name_counts[member.name] > 1:
+                label = f"{member.name} {member.birth_year or ''}"
+            choices.append((member_uuid, label))
         self.fields["member"].choices = [("", _("请选择")), *choices]  # type: ignore[attr-defined]
 
 
@@ -157,13 +159,14 @@ class FilingForm(forms.Form):
         super().__init__(*args, **kwargs)
         typed_day = self["on"].value()
         day = typed_day if isinstance(typed_day, date) else timezone.localdate()
-        self.terms = terms = queries.get_filing_requirements(step, day, rules)
+        terms = queries.get_filing_requirements(step, day, rules)
+        self.terms = terms
 
-        # The blank form offered today's documents, so a submitted form accepts those too.
-        offered_papers = (
-            queries.get_filing_requirements(step, timezone.localdate(), rules).papers if self.is_bound else ()
-        )
-        papers = dict.fromkeys([*terms.papers, *offered_papers])
+        papers = dict.fromkeys(terms.papers)
+        if self.is_bound:
+            # The blank form offered today's documents, so a submitted form accepts those too.
+            todays_terms = queries.get_filing_requirements(step, timezone.localdate(), rules)
+            papers |= dict.fromkeys(todays_terms.papers)
         self.fields["papers"].choices = [(paper, translate_stored_text(paper)) for paper in papers]  # type: ignore[attr-defined]
         self.fields["papers"].required = bool(terms.papers)
 
