@@ -7,6 +7,7 @@ import io
 import json
 import re
 from datetime import date
+from typing import NamedTuple
 
 import lxml.html
 import pytest
@@ -24,7 +25,7 @@ from tests.queries import no_query_per_row
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
-LISTS = ("/desk/matters/?", "/desk/voices/", "/office/rows/", "/office/month/2026-03/rows/")
+LIST_URL_PREFIXES = ("/desk/matters/?", "/desk/voices/", "/office/rows/", "/office/month/2026-03/rows/")
 
 
 @pytest.fixture
@@ -32,9 +33,8 @@ def office(world: World, monkeypatch: pytest.MonkeyPatch) -> Client:
     now = later(days=4)
     monkeypatch.setattr("django.utils.timezone.now", lambda: now)
     create_two_matters(world)
-    late_matter, due_soon_matter = (
-        create_matter(world, words, intake.ANONYMOUS) for words in ("灯一直不亮", "灯快不亮了")
-    )
+    late_matter = create_matter(world, "灯一直不亮", intake.ANONYMOUS)
+    due_soon_matter = create_matter(world, "灯快不亮了", intake.ANONYMOUS)
     Matter.objects.filter(thread__number=late_matter).update(due_at=later(days=1))
     Matter.objects.filter(thread__number=due_soon_matter).update(due_at=compute_week_end(now))
     intake.record_voice(by=world.worker, now=later(days=1), words="路灯", channel="box", place=world.yx)
@@ -46,16 +46,22 @@ def get_uncached_page(client: Client, address: str = "/office/") -> str:
     return client.get(address).content.decode()
 
 
-def read_headline(page: str) -> dict[str, tuple[str, str]]:
+class HeadlineFigure(NamedTuple):
+    figure: str
+    note: str
+
+
+def read_headline(page: str) -> dict[str, HeadlineFigure]:
+    """The figures at the top of the page, by their labels."""
     links = lxml.html.fromstring(page).xpath("//ul[contains(@class, 'figures')]//a")
-    return {link.findtext("span"): (link.findtext("b"), link.findtext("small")) for link in links}
+    return {link.findtext("span"): HeadlineFigure(link.findtext("b"), link.findtext("small")) for link in links}
 
 
 def read_figures(page: str) -> list[tuple[str, str]]:
     """Each link from a figure to a list, with the figure as it is shown."""
     links = lxml.html.fromstring(page).xpath("//main//a[b or parent::td]")
     figures = [(link.get("href"), link.findtext("b") or "".join(link.xpath("text()"))) for link in links]
-    return [(address, figure) for address, figure in figures if address.startswith(LISTS)]
+    return [(address, figure) for address, figure in figures if address.startswith(LIST_URL_PREFIXES)]
 
 
 def count_rows(client: Client, address: str) -> int:
@@ -67,11 +73,13 @@ def count_rows(client: Client, address: str) -> int:
 
 
 def check_figures(client: Client, address: str) -> dict[str, str]:
+    """Assert that each figure of the page equals the number of rows it links to; return the figures by link."""
     figures = read_figures(get_uncached_page(client, address))
+    figure_by_link = dict(figures)
 
-    assert len(dict(figures)) == len(set(figures)), "the same rows show the same figure everywhere"
+    assert len(figure_by_link) == len(set(figures)), "the same rows show the same figure everywhere"
 
-    for link, figure_text in dict(figures).items():
+    for link, figure_text in figure_by_link.items():
         # A figure is a count ("3") or a share ("1/3"); a dash stands for 0/0.
         numerator, slash, total = figure_text.replace("—", "0/0").rpartition("/")
         assert count_rows(client, link) == int(total), link
@@ -79,7 +87,7 @@ def check_figures(client: Client, address: str) -> dict[str, str]:
             numerator_link = link.replace("/due/", "/on-time/").replace("/judged/", "/solved/")
             assert count_rows(client, numerator_link) == int(numerator), numerator_link
 
-    return dict(figures)
+    return figure_by_link
 
 
 def test_every_figure_of_the_office_leads_to_exactly_its_rows(office: Client) -> None:
@@ -102,8 +110,10 @@ def test_secretary_sees_their_own_community_by_category(world: World, office: Cl
     assert figures["/desk/matters/?state=running&place=BG%2FGH%2F&category=shared"] == "3"
     assert figures["/desk/voices/?place=BG%2FGH%2F"] == "0"
 
+    # The secretary of another community sees none of these matters.
     other_secretary = sign_in_secretary(world.yx)
-    assert read_headline(get_uncached_page(other_secretary, "/office/community/"))["在办"][0] == "0"
+    other_page = get_uncached_page(other_secretary, "/office/community/")
+    assert read_headline(other_page)["在办"].figure == "0"
     assert count_rows(other_secretary, "/office/rows/delivered/") == 0
     for forbidden_url in (
         "/office/",
@@ -112,7 +122,10 @@ def test_secretary_sees_their_own_community_by_category(world: World, office: Cl
         "/office/rows/x/",
     ):
         assert other_secretary.get(forbidden_url).status_code == 404
-    assert read_headline(get_uncached_page(office, "/office/community/?place=BG/GH/"))["在办"][0] == "3"
+
+    # The office may open a community's overview.
+    office_page = get_uncached_page(office, "/office/community/?place=BG/GH/")
+    assert read_headline(office_page)["在办"].figure == "3"
 
 
 def test_done_in_time_and_solved_are_counted_apart(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -133,23 +146,30 @@ def test_done_in_time_and_solved_are_counted_apart(world: World, monkeypatch: py
     assert headline["按时办结率"] == ("1/3", "单位报告 1/3")
     assert headline["解决率"] == ("1/2", "居民确认 1/2")
 
-    rows_page = office.get("/office/rows/missed/").text
-    assert [number in rows_page for number in (on_time, done_late, not_done, not_due)] == [False, True, True, False]
+    missed_page = office.get("/office/rows/missed/").text
+    assert on_time not in missed_page
+    assert done_late in missed_page
+    assert not_done in missed_page
+    assert not_due not in missed_page
 
-    rows_page = office.get("/office/rows/solved/").text
-    assert [number in rows_page for number in (on_time, done_late)] == [False, True]
+    solved_page = office.get("/office/rows/solved/").text
+    assert on_time not in solved_page
+    assert done_late in solved_page
 
     check_figures(office, "/office/?span=3")
 
 
 def test_a_month_begins_at_local_midnight(world: World, office: Client) -> None:
     first, second, *_rest = Matter.objects.order_by("pk")
+    # 16:00 UTC is midnight in China: the first matter falls in February, the second in January.
     Matter.objects.filter(pk=first.pk).update(opened_at="2026-01-31T16:00:00Z")
     Matter.objects.filter(pk=second.pk).update(opened_at="2026-01-31T15:59:59Z")
     figures = dict(read_figures(get_uncached_page(office)))
 
     for days in ("from=2026-01-01&to=2026-01-31", "from=2026-02-01&to=2026-02-28"):
-        assert (figures[f"/desk/matters/?{days}"], count_rows(office, f"/desk/matters/?{days}")) == ("1", 1)
+        address = f"/desk/matters/?{days}"
+        assert figures[address] == "1"
+        assert count_rows(office, address) == 1
 
 
 def test_pins_stand_on_buildings_and_personal_matters_have_none(world: World, office: Client) -> None:
@@ -161,9 +181,9 @@ def test_pins_stand_on_buildings_and_personal_matters_have_none(world: World, of
 
     Place.objects.filter(path="BG/GH/3/").update(lon_e7=1_201_000_000, lat_e7=301_000_000)
     Place.objects.filter(pk=world.door.pk).update(lon_e7=1_202_000_000, lat_e7=302_000_000)
-    assert re.findall(r'points="([^"]+)"><title>([^<]+)', get_uncached_page(office)) == [
-        ("250,140 258,154 242,154", "桂花新村社区 3 幢：在办 3，逾期 1")
-    ]
+    page = get_uncached_page(office)
+    pin_corners_and_titles = re.findall(r'points="([^"]+)"><title>([^<]+)', page)
+    assert pin_corners_and_titles == [("250,140 258,154 242,154", "桂花新村社区 3 幢：在办 3，逾期 1")]
 
     Matter.objects.update(category="care")
     page = get_uncached_page(office)
@@ -174,8 +194,8 @@ def test_pins_stand_on_buildings_and_personal_matters_have_none(world: World, of
 def test_an_installation_without_any_matter_has_an_overview(world: World) -> None:
     office = signed_in("office-1", "office", world.street)
     for address in ("/office/", "/office/community/"):
-        figures = [figure for figure, _note in read_headline(get_uncached_page(office, address)).values()]
-        assert figures == ["0", "0", "0", "—", "—"]
+        headline = read_headline(get_uncached_page(office, address))
+        assert [entry.figure for entry in headline.values()] == ["0", "0", "0", "—", "—"]
 
 
 def test_the_former_list_leads_to_the_list_of_matters(office: Client) -> None:
@@ -183,36 +203,53 @@ def test_the_former_list_leads_to_the_list_of_matters(office: Client) -> None:
     assert {query: count_rows(office, f"/office/list/{query}") for query in expected} == expected
 
 
-def test_the_export_has_the_counts_behind_each_rate(office: Client) -> None:
-    rows = list(csv.DictReader(io.StringIO(office.get("/office/?save=csv").content.decode("utf-8-sig"))))
-    heads = ("社区 / 村", "受理", "在办", "逾期", "应办结", "按时办结", "有评价", "居民确认解决", "2026-03 受理")
+def download_csv_rows(client: Client, address: str) -> list[dict[str, str]]:
+    text = client.get(address).content.decode("utf-8-sig")
+    return list(csv.DictReader(io.StringIO(text)))
 
-    assert [rows[-1][head] for head in heads] == ["全街道", "4", "3", "1", "1", "0", "1", "1", "4"]
+
+def test_the_export_has_the_counts_behind_each_rate(office: Client) -> None:
+    rows = download_csv_rows(office, "/office/?save=csv")
+
+    street_row = rows[-1]
+    expected = {
+        "社区 / 村": "全街道",
+        "受理": "4",
+        "在办": "3",
+        "逾期": "1",
+        "应办结": "1",
+        "按时办结": "0",
+        "有评价": "1",
+        "居民确认解决": "1",
+        "2026-03 受理": "4",
+    }
+    assert {head: street_row[head] for head in expected} == expected
     assert rows[0]["社区 / 村"] == "桂花新村社区"
 
 
 def test_the_files_hold_the_figures_of_the_page(office: Client) -> None:
     page = get_uncached_page(office)
     json_report = json.loads(office.get("/office/office.json").content)
-    rows = list(csv.DictReader(io.StringIO(office.get("/office/office.csv").content.decode("utf-8-sig"))))
+    csv_rows = download_csv_rows(office, "/office/office.csv")
 
-    assert [{key: str(value) for key, value in row.items()} for row in json_report["figures"]] == rows
+    json_rows_as_text = [{key: str(value) for key, value in row.items()} for row in json_report["figures"]]
+    assert json_rows_as_text == csv_rows
 
-    late_counts = [row["n"] for row in json_report["figures"] if row["what"] == "late" and not row["place"]]
-    assert read_headline(page)["逾期"][0] == str(late_counts[0])
+    street_rows = [row for row in json_report["figures"] if not row["place"]]
+    late_counts = [row["n"] for row in street_rows if row["what"] == "late"]
+    assert read_headline(page)["逾期"].figure == str(late_counts[0])
 
-    channels = {row["key"]: row["n"] for row in json_report["figures"] if row["what"] == "heard" and not row["place"]}
+    channels = {row["key"]: row["n"] for row in street_rows if row["what"] == "heard"}
     assert channels == {"counter": 4, "box": 1}
     assert sum(channels.values()) == Voice.objects.count()
     assert json_report["window"] == ["2026-01", "2026-02", "2026-03"]
-    assert {row["what"] for row in json_report["figures"] if row["section"] == "rates"} == {
-        "answered",
-        "solved",
-        "satisfied",
-    }
+
+    rate_names = {row["what"] for row in json_report["figures"] if row["section"] == "rates"}
+    assert rate_names == {"answered", "solved", "satisfied"}
 
 
 def test_overview_query_count_does_not_grow(world: World, office: Client) -> None:
+    # The second round counts the queries again with six more matters.
     for _round in range(2):
         office.get("/office/")
         rules_cache_key = "mulin.rate-rules"

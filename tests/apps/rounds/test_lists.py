@@ -50,7 +50,8 @@ def worker(world: World, roll: Roll) -> Client:
 
 def create_round(browser: Client, kind: str, query: str, **changes: str) -> str:
     url = f"/desk/rounds/new/{kind}/?{query}"
-    response = browser.post(url, browser.get(url).context["form"].initial | changes)
+    initial_values = browser.get(url).context["form"].initial
+    response = browser.post(url, initial_values | changes)
 
     assert response.status_code == 302
 
@@ -58,11 +59,15 @@ def create_round(browser: Client, kind: str, query: str, **changes: str) -> str:
 
 
 def post_outcome(browser: Client, url: str, person: Person, outcome: str) -> None:
-    stop = Stop.objects.get(person=person, round__uuid=url.split("/")[-2])
-    assert browser.post(f"{url}?stop={stop.uuid}&outcome={outcome}")["Location"] == url
+    round_uuid = url.split("/")[-2]
+    stop = Stop.objects.get(person=person, round__uuid=round_uuid)
+    response = browser.post(f"{url}?stop={stop.uuid}&outcome={outcome}")
+
+    assert response["Location"] == url
 
 
 def list_tasks() -> list[tuple[str, bool]]:
+    """Each open task of a round as the worker sees it: whom it is about, and whether it is the worker's own."""
     viewer = build_login_viewer(Login.objects.get(username="worker-gh"), today=to_local_date(timezone.now()))
     items = [item for item in list_task_items(viewer, timezone.now()) if item.task.kind.name.startswith("rounds.")]
     return sorted((Person.objects.get(uuid=item.task.person).name, item.is_mine) for item in items)
@@ -75,8 +80,9 @@ def list_names(browser: Client, url: str) -> list[str]:
 def test_a_round_of_visits_goes_to_the_grids_and_ends_with_its_last_stop(
     world: World, roll: Roll, worker: Client
 ) -> None:
-    _first, second = build_grids(world.gh, roll)
-    Grid.objects.filter(pk=second.pk).update(worker=f"login:{Login.objects.get(username='worker-gh').uuid}")
+    _first_grid, second_grid = build_grids(world.gh, roll)
+    worker_login = Login.objects.get(username="worker-gh")
+    Grid.objects.filter(pk=second_grid.pk).update(worker=f"login:{worker_login.uuid}")
     url = create_round(worker, "visit", "age=85..&on=2026-06-30")
     with no_query_per_row():
         assert list_names(worker, url) == ["周德明", "沈桂英", "蒋宝林"]
@@ -92,10 +98,13 @@ def test_a_round_of_visits_goes_to_the_grids_and_ends_with_its_last_stop(
     assert "已全部完成" in worker.get(url).text
     assert list_names(worker, "/desk/rounds/?state=running") == []
 
+    # An empty outcome takes the result back.
     post_outcome(worker, url, roll["zhou"], "")
     assert list_tasks() == [("周德明", False)]
     assert list_names(worker, "/desk/people/?last_visit=within-30") == ["沈桂英"]
-    assert "已有登记结果" in worker.post(url, {"do": "remove"}).text
+
+    removal = worker.post(url, {"do": "remove"})
+    assert "已有登记结果" in removal.text
 
 
 def test_those_not_reached_by_telephone_are_visited(roll: Roll, worker: Client) -> None:
@@ -110,7 +119,8 @@ def test_those_not_reached_by_telephone_are_visited(roll: Roll, worker: Client) 
     assert [row[0] for row in sheet] == ["102 顾秀珍 13800000003"]
 
     form_values = worker.get(f"{url}?do=visit").context["form"].initial | {"do": "visit"}
-    assert list_names(worker, worker.post(url, form_values)["Location"] + "?state=open") == ["顾秀珍"]
+    visit_url = worker.post(url, form_values)["Location"]
+    assert list_names(worker, visit_url + "?state=open") == ["顾秀珍"]
     assert Round.objects.get().kind == "visit"
     assert list_tasks() == [("顾秀珍", True)]
 
@@ -119,11 +129,14 @@ def test_results_are_typed_from_paper_with_their_day(roll: Roll, worker: Client)
     url = create_round(worker, "visit", "mark=dibao")
     today = to_local_date(timezone.now())
     selection_query = "&".join(f"id={stop.uuid}" for stop in Stop.objects.all())
-    for days, status in ((-1, 422), (400, 422), (3, 302)):
-        form_values = {"do": "note", "outcome": "reached", "day": today - timedelta(days=days)}
-        assert worker.post(f"{url}?{selection_query}", form_values).status_code == status
+    for days_ago, status in ((-1, 422), (400, 422), (3, 302)):
+        form_values = {"do": "note", "outcome": "reached", "day": today - timedelta(days=days_ago)}
+        response = worker.post(f"{url}?{selection_query}", form_values)
+        assert response.status_code == status
 
-    assert ["3 天前" in row for row in read_rows(worker.get("/desk/people/?mark=dibao&cols=visit").text)] == [True] * 4
+    rows = read_rows(worker.get("/desk/people/?mark=dibao&cols=visit").text)
+    assert len(rows) == 4
+    assert all("3 天前" in row for row in rows)
 
 
 def test_a_candidate_is_done_when_assessed_from_the_list(roll: Roll, worker: Client) -> None:
@@ -132,9 +145,13 @@ def test_a_candidate_is_done_when_assessed_from_the_list(roll: Roll, worker: Cli
     expires_on = to_local_date(timezone.now()) + timedelta(days=90)
     need = {"needs": "company", "risk": 3, "every": 7, "expires_on": expires_on}
 
-    assert worker.post(assess_url, need, follow=True).status_code == 422  # not without her consent
-    assert worker.post(assess_url, need | {"agreed": "on"}, follow=True).redirect_chain[-1] == (url, 302)
-    assert [row[2] for row in read_rows(worker.get(url).text)] == ["已评估", "待评估"]
+    without_consent = worker.post(assess_url, need, follow=True)
+    assert without_consent.status_code == 422
+
+    with_consent = worker.post(assess_url, need | {"agreed": "on"}, follow=True)
+    assert with_consent.redirect_chain[-1] == (url, 302)
+    stop_states = [row[2] for row in read_rows(worker.get(url).text)]
+    assert stop_states == ["已评估", "待评估"]
 
     post_outcome(worker, url, roll["shen68"], "reached")
     assert list_tasks() == [("沈桂英", True)]
@@ -166,10 +183,12 @@ def test_who_leaves_moves_is_merged_or_erased_no_longer_waits(world: World, roll
 
 def test_the_office_makes_one_round_for_each_community(world: World, roll: Roll, worker: Client) -> None:
     office = sign_in_with_role("office", world.street)
-    assert create_round(office, "visit", "mark=alone&on=2026-06-30") == "/desk/rounds/"
+    next_url = create_round(office, "visit", "mark=alone&on=2026-06-30")
+    assert next_url == "/desk/rounds/"
 
     other_community_round = Round.objects.get(place_path=roll.hb.path)
-    assert (len(list_names(office, "/desk/rounds/")), len(list_names(worker, "/desk/rounds/"))) == (2, 1)
+    assert len(list_names(office, "/desk/rounds/")) == 2
+    assert len(list_names(worker, "/desk/rounds/")) == 1
     assert worker.get(f"/desk/rounds/{other_community_round.uuid}/").status_code == 404
 
 
@@ -179,11 +198,13 @@ def test_no_round_is_made_of_nobody(worker: Client, query: str) -> None:
 
 
 def test_a_round_is_made_once_and_not_too_long(roll: Roll, worker: Client, monkeypatch: pytest.MonkeyPatch) -> None:
-    assert create_round(worker, "call", "mark=dibao", key="k" * 22) == create_round(
-        worker, "call", "mark=dibao", key="k" * 22
-    )
+    first_url = create_round(worker, "call", "mark=dibao", key="k" * 22)
+    repeated_url = create_round(worker, "call", "mark=dibao", key="k" * 22)
+    assert first_url == repeated_url
 
     monkeypatch.setattr(rounds, "MOST_STOPS", 3)
     url = "/desk/rounds/new/call/?mark=dibao"
-    assert "最多 3 个对象" in worker.post(url, worker.get(url).context["form"].initial).text
+    initial_values = worker.get(url).context["form"].initial
+    response = worker.post(url, initial_values)
+    assert "最多 3 个对象" in response.text
     assert Round.objects.count() == 1

@@ -30,9 +30,8 @@ def import_book_list(town: Town):
     kind = IMPORT_TYPES["books"]
     as_worker = {"by": town.world.worker, "now": town.now}
     source = history.create_import_record(kind="books", name="书.csv", data=BOOK_LIST, **as_worker)
-    plan = import_list(
-        kind, sheet, guess_column_mapping(kind.fields, sheet.head), leave_out=True, source=source, **as_worker
-    )
+    column_mapping = guess_column_mapping(kind.fields, sheet.head)
+    plan = import_list(kind, sheet, column_mapping, leave_out=True, source=source, **as_worker)
     history.mark_import_done(source)
     return plan, source
 
@@ -43,13 +42,18 @@ def test_import_names_broken_rows_adds_nothing_twice_and_undo_keeps_lent_copies(
     assert [(problem.line, problem.column) for problem in plan.problems] == [
         (6, "书名"), (7, "书号（ISBN）"), (8, "书号（ISBN）"), (9, "条码"),
     ]  # fmt: skip
-    assert (Item.objects.count(), Copy.objects.count()) == (2, 5)
-    assert (import_book_list(town)[0].same, Copy.objects.count()) == (4, 5)
+    assert Item.objects.count() == 2
+    assert Copy.objects.count() == 5
+
+    repeated_plan, _repeated_source = import_book_list(town)
+    assert repeated_plan.same == 4
+    assert Copy.objects.count() == 5
 
     lent_copy = Copy.objects.get(barcode="0002")
     town.lend(lent_copy, town.world.wang)
     undoing.undo_whole_import(source, by=town.world.worker, now=town.now)
-    assert (list(Copy.objects.all()), list(Item.objects.all())) == ([lent_copy], [lent_copy.item])
+    assert list(Copy.objects.all()) == [lent_copy]
+    assert list(Item.objects.all()) == [lent_copy.item]
     assert is_register_consistent()
 
 
@@ -61,19 +65,22 @@ def test_lost_and_withdrawn_copies_come_in_as_such_once_and_are_taken_back(town:
     rows = "老街,B101,,丢失\n新街,B102,,丢失\n小巷,,1,丢失\n河边,,2,剔旧\n河边,,1,在馆\n山上,,3,丢失1本\n"
     answers = {"state:馆藏状态:丢失": "lost", "state:馆藏状态:剔旧": "withdrawn"}
     ended_copies = Copy.objects.exclude(state="kept").order_by("pk").values_list("item__title", "state")
-    *counts, lent_problem, ambiguous_problem, partial_problem = import_runner.import_rows(
+    new, changed, unchanged, lent_problem, ambiguous_problem, partial_problem = import_runner.import_rows(
         "books", head + rows, answers, by=by
     )
 
-    assert counts == [2, 1, 0]
+    assert (new, changed, unchanged) == (2, 1, 0)
     assert "该册已借出" in lent_problem
     assert "哪一册" in ambiguous_problem
     assert "仅涉及部分册数" in partial_problem
     assert list(ended_copies.all()) == [("老街", "lost"), ("河边", "withdrawn"), ("河边", "withdrawn")]
-    assert import_runner.import_rows("books", head + rows, answers, by=by)[:3] == (0, 0, 3)
+
+    new, changed, unchanged, *_problems = import_runner.import_rows("books", head + rows, answers, by=by)
+    assert (new, changed, unchanged) == (0, 0, 3)
 
     undoing.undo_whole_import(Import.objects.get(changed=1), by=by, now=town.now)
-    assert (list(ended_copies.all()), Copy.objects.count()) == ([], 4)
+    assert list(ended_copies.all()) == []
+    assert Copy.objects.count() == 4
     assert is_register_consistent()
 
 
@@ -82,7 +89,13 @@ def test_a_second_list_that_counts_from_one_gets_new_labels(town: Town) -> None:
     by = town.world.worker
     import_runner.import_rows("books", "登录号,书名\n001,老街\n002,新街\n", by=by)
 
-    assert import_runner.import_rows("books", second_list, by=by) == (2, 0, 0)
-    assert import_runner.import_rows("books", second_list, by=by) == (0, 0, 2)
-    assert (Copy.objects.get(barcode="001").item.title, Copy.objects.count()) == ("老街", 4)
-    assert import_runner.import_rows("books", "登录号,书名\n1,湖心\n2,桥头\n", by=by) == (2, 0, 0)
+    new, changed, unchanged = import_runner.import_rows("books", second_list, by=by)
+    assert (new, changed, unchanged) == (2, 0, 0)
+
+    new, changed, unchanged = import_runner.import_rows("books", second_list, by=by)
+    assert (new, changed, unchanged) == (0, 0, 2)
+    assert Copy.objects.get(barcode="001").item.title == "老街"
+    assert Copy.objects.count() == 4
+
+    new, changed, unchanged = import_runner.import_rows("books", "登录号,书名\n1,湖心\n2,桥头\n", by=by)
+    assert (new, changed, unchanged) == (2, 0, 0)

@@ -42,32 +42,46 @@ def test_a_returned_book_goes_to_who_asked_first_then_to_the_next(town: Town) ->
     li = town.world.li
     town.lend(book, town.keeper)
     first_request = request_book(town, book, wang)
-    _second_request = request_book(town, book, li)
+    request_book(town, book, li)
 
-    assert request_book(town.advance_clock(hours=1), book, wang) == first_request
+    # Asking again keeps the first request.
+    town.advance_clock(hours=1)
+    repeated_request = request_book(town, book, wang)
+    assert repeated_request == first_request
 
+    # While readers wait, the loan is not renewed.
+    town.advance_clock(days=20)
     with pytest.raises(Refusal, match="已有其他读者预约"):
-        lending.renew_loan(
-            loan=Loan.objects.get(state="out"), by=as_resident(town.keeper), now=town.advance_clock(days=20).now
-        )
-    assert town.return_copy(book).reserved_for == first_request
-    assert "老街" not in Notification.objects.get(person=wang).text
-    assert town.lend(book, li).objections == ["此书已为排队在前的读者预留。"]
+        lending.renew_loan(loan=Loan.objects.get(state="out"), by=as_resident(town.keeper), now=town.now)
 
+    # The returned book is held for Wang.
+    return_result = town.return_copy(book)
+    assert return_result.reserved_for == first_request
+    assert "老街" not in Notification.objects.get(person=wang).text
+    out_of_turn = town.lend(book, li)
+    assert out_of_turn.objections == ["此书已为排队在前的读者预留。"]
+
+    # Wang does not fetch it, so it is held for Li.
     deliver_all_notifications(town.now)
-    request_expiry.expire_loan_requests(now=town.advance_clock(days=11).now)
+    town.advance_clock(days=11)
+    request_expiry.expire_loan_requests(now=town.now)
     assert list_loan_states() == [("周守书", "back"), ("王桂芳", "dropped"), ("李志强", "ready")]
 
+    # It is lent to Wang all the same, and Li waits again.
     town.lend(book, wang, override=True)
-    assert list_loan_states()[2:] == [("李志强", "asked"), ("王桂芳", "out")]
+    _keepers_loan, _dropped_request, *later_loans = list_loan_states()
+    assert later_loans == [("李志强", "asked"), ("王桂芳", "out")]
     assert is_register_consistent()
 
 
 def test_lending_a_book_that_is_still_out_returns_it_first(town: Town) -> None:
     book = town.add_item("老街")
     town.lend(book, town.world.wang)
+    town.advance_clock(days=3)
 
-    assert town.advance_clock(days=3).lend(book, town.world.li).was_returned_first
+    lend_result = town.lend(book, town.world.li)
+
+    assert lend_result.was_returned_first
     assert list_loan_states() == [("王桂芳", "back"), ("李志强", "out")]
 
 
@@ -95,13 +109,18 @@ def test_the_most_specific_rule_holds_alone_from_its_day(town: Town) -> None:
             station=town.city, kind="book", days=days, starts_on=starts_on, **figures, **options, **town.how
         )
 
-    set_rule(3, item=atlas)
-    set_rule(10, today + DAY)
-    set_rule(20, everywhere=True)
+    set_rule(days=3, item=atlas)
+    set_rule(days=10, starts_on=today + DAY)
+    set_rule(days=20, everywhere=True)
 
-    cases = ((atlas, town.city, 1), (book, town.city, 0), (book, town.city, 1), (book, town.village, 1))
-    loan_days = [stations.get_lending_terms(item, station, today + days * DAY).days for item, station, days in cases]
-    assert loan_days == [3, 20, 10, 20]
+    def get_loan_days(item, station, on: date) -> int:
+        return stations.get_lending_terms(item, station, on).days
+
+    tomorrow = today + DAY
+    assert get_loan_days(atlas, town.city, tomorrow) == 3
+    assert get_loan_days(book, town.city, today) == 20
+    assert get_loan_days(book, town.city, tomorrow) == 10
+    assert get_loan_days(book, town.village, tomorrow) == 20
     assert stations.get_lending_terms(atlas, town.city, today).source_label == "单件物品规则：定了3"
 
 
@@ -110,23 +129,30 @@ def test_fifty_books_travel_with_one_scan_and_what_is_lent_stays(town: Town) -> 
         lines=[NewCopy(ItemDetails(f"书{index}"), town.city) for index in range(60)], **town.how
     )
     box = boxes.create_book_box(station=town.city, target=town.village, fill=50, **town.how)
-    town.lend(copies[0], town.world.wang)
+    lent_copy = copies[0]
+    spare_copy = copies[55]  # not among the 50 that filled the box
+    town.lend(lent_copy, town.world.wang)
 
-    assert boxes.pack_book_box(box=box, copies=[copies[0], copies[55]], **town.how) == [copies[0]]
-    for station in (town.city, town.city):
-        assert boxes.send_or_receive_book_box(box=box, station=station, **town.how)[1] == 50
+    refused_copies = boxes.pack_book_box(box=box, copies=[lent_copy, spare_copy], **town.how)
+    assert refused_copies == [lent_copy]
+
+    # A second scan at the same station moves nothing.
+    for _scan in range(2):
+        _box, book_count = boxes.send_or_receive_book_box(box=box, station=town.city, **town.how)
+        assert book_count == 50
     assert Copy.objects.filter(state="travelling").count() == 50
 
     with pytest.raises(Http404):
         boxes.send_or_receive_book_box(box=box, station=town.city, by=as_resident(town.keeper), now=town.now)
 
-    for station in (town.village, town.village):
-        boxes.send_or_receive_book_box(box=box, station=station, by=as_resident(town.keeper), now=town.now)
+    for _scan in range(2):
+        boxes.send_or_receive_book_box(box=box, station=town.village, by=as_resident(town.keeper), now=town.now)
     assert Copy.objects.filter(station=town.village, home=town.city, state="kept").count() == 50
     assert is_register_consistent()
 
 
 def test_stocktake_over_two_days_finds_missing_foreign_and_misshelved_copies(town: Town) -> None:
+    # The second book belongs on shelf R, all others on shelf I.
     first_copy, misshelved, third_copy, missing, lent_copy, lent_but_on_shelf, returned_later = (
         town.add_item(f"书{index}", call_number=call_number) for index, call_number in enumerate("IRIIIII")
     )
@@ -134,23 +160,26 @@ def test_stocktake_over_two_days_finds_missing_foreign_and_misshelved_copies(tow
     for copy in (lent_copy, lent_but_on_shelf, returned_later):
         town.lend(copy, town.world.wang)
 
-    stocktaking.record_stocktake_scans(
-        station=town.city, scans=[first_copy.barcode, misshelved.barcode, "4711"], **town.advance_clock(hours=1).how
-    )
-    town.advance_clock(days=1).return_copy(returned_later)
-    scans = [third_copy.barcode, third_copy.barcode, foreign_copy.barcode, lent_but_on_shelf.barcode]
+    town.advance_clock(hours=1)
+    first_day_scans = [first_copy.barcode, misshelved.barcode, "4711"]
+    stocktaking.record_stocktake_scans(station=town.city, scans=first_day_scans, **town.how)
 
-    assert stocktaking.record_stocktake_scans(station=town.city, scans=scans, **town.how) == [lent_but_on_shelf]
+    town.advance_clock(days=1).return_copy(returned_later)
+    second_day_scans = [third_copy.barcode, third_copy.barcode, foreign_copy.barcode, lent_but_on_shelf.barcode]
+    taken_back_copies = stocktaking.record_stocktake_scans(station=town.city, scans=second_day_scans, **town.how)
+    assert taken_back_copies == [lent_but_on_shelf]
 
     stocktake = stocktaking_queries.find_running_stocktake(town.city)
     assert stocktaking_queries.compute_stocktake_findings(stocktake) == stocktaking_queries.StocktakeFindings(
-        5, lent_but_on_shelf, [foreign_copy], [misshelved], ["4711"]
+        seen=5, last=lent_but_on_shelf, elsewhere=[foreign_copy], misshelved=[misshelved], unknown=["4711"]
     )
     assert list(stocktaking_queries.list_missing_copies(stocktake)) == [missing]
 
     stocktaking.finish_stocktake(station=town.city, write_off=True, **town.how)
     assert list(Copy.objects.filter(state="lost")) == [missing]
-    assert town.return_copy(missing).was_lost
+
+    return_result = town.return_copy(missing)
+    assert return_result.was_lost
     assert is_register_consistent()
 
 
@@ -166,9 +195,13 @@ def test_books_for_one_door_are_one_errand_without_titles(town: Town) -> None:
         "送书上门：到桂花图书室拿书",
     )
 
-    for loan, state in zip(loans, ("asked", "dropped"), strict=True):
-        waiting_list.cancel_loan_request(loan=loan, by=as_resident(wang), now=town.now)
-        assert Help.objects.get().state == state
+    # The errand is dropped only with the last of its books.
+    first_loan, second_loan = loans
+    waiting_list.cancel_loan_request(loan=first_loan, by=as_resident(wang), now=town.now)
+    assert Help.objects.get().state == "asked"
+
+    waiting_list.cancel_loan_request(loan=second_loan, by=as_resident(wang), now=town.now)
+    assert Help.objects.get().state == "dropped"
 
 
 def test_borrower_is_forgotten_thirty_days_after_the_return(town: Town) -> None:
@@ -184,8 +217,11 @@ def test_borrower_is_forgotten_thirty_days_after_the_return(town: Town) -> None:
     town.return_copy(ladder)
     category = retention.find_retention_category("sharing.borrowers")
 
-    assert retention.delete_expired_batch(category, now=town.now + 29 * DAY) == 0
-    assert retention.delete_expired_batch(category, now=town.now + 31 * DAY) == 2
+    forgotten_after_29_days = retention.delete_expired_batch(category, now=town.now + 29 * DAY)
+    assert forgotten_after_29_days == 0
+
+    forgotten_after_31_days = retention.delete_expired_batch(category, now=town.now + 31 * DAY)
+    assert forgotten_after_31_days == 2
     assert list_loan_states() == [(None, "back"), (None, "back"), ("王桂芳", "out")]
     assert [turn.item for turn in Turn.objects.all()] == [ladder.item]
 
@@ -204,5 +240,7 @@ def test_yearly_totals_show_only_sums_of_ten_and_more(town: Town) -> None:
 
     totals = yearly_totals.compute_annual_lending_totals(to_local_date(town.now).year)
 
+    # The columns are own, lent, borrowed and missed. Wang's nine loans at home are too few to show.
     assert totals.homes == [("桂花新村社区", [None, 10, None, None]), ("银杏里社区", [None, None, 10, None])]
+    # The columns are "to village" and "to city".
     assert totals.kinds[0] == ("图书", [10, None])

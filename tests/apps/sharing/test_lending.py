@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 import pytest
 
 from mulin.apps.sharing.actions import lending
@@ -20,16 +22,25 @@ def town(town: Town) -> Town:
     return town.set_clock("2027-03-01 10:00")
 
 
-def try_renew(town: Town, loan: Loan, when: str, **options: bool) -> tuple[str, str, int]:
+class RenewalOutcome(NamedTuple):
+    refusal: str
+    due_on: str
+    renewals: int
+
+
+def try_renew(town: Town, loan: Loan, when: str, **options: bool) -> RenewalOutcome:
     """Try to renew; return the refusal, and the due day and number of renewals afterwards."""
-    refusal = refusal_of(lending.renew_loan, loan=loan, **town.set_clock(when).how, **options)
-    return refusal, str(reload_loan(loan).due_on), reload_loan(loan).renewals
+    town.set_clock(when)
+    refusal = refusal_of(lending.renew_loan, loan=loan, **town.how, **options)
+    loan = reload_loan(loan)
+    return RenewalOutcome(refusal, str(loan.due_on), loan.renewals)
 
 
 @pytest.mark.parametrize("when", ["2027-03-01 00:00", "2027-03-01 23:59"])
 def test_a_book_is_lent_for_30_days_a_tool_for_7_and_a_vehicle_for_2(town: Town, when: str) -> None:
+    town.set_clock(when)
     for kind in ("book", "tool", "vehicle"):
-        town.set_clock(when).lend(town.add_item(kind, kind=kind), town.world.wang)
+        town.lend(town.add_item(kind, kind=kind), town.world.wang)
 
     assert list(Loan.objects.order_by("pk").values_list("due_on", "out_at", "ends_at", "overruled")) == [
         (day("2027-03-30"), moment(when), None, False),
@@ -40,36 +51,43 @@ def test_a_book_is_lent_for_30_days_a_tool_for_7_and_a_vehicle_for_2(town: Town,
 
 def test_sixth_book_is_refused_and_only_the_borrowers_open_book_loans_count(town: Town) -> None:
     wang = town.world.wang
-    books = [town.add_item(f"书{index}") for index in range(7)]
+    *first_five_books, sixth_book, seventh_book = [town.add_item(f"书{index}") for index in range(7)]
     town.lend(town.add_item("梯子", kind="tool"), wang)
     town.request_book(town.add_item("等的书"), wang)
     town.lend(town.add_item("书4"), town.world.li)
 
-    assert [town.lend(book, wang).objections for book in books[:5]] == [[]] * 5
+    for book in first_five_books:
+        lend_result = town.lend(book, wang)
+        assert lend_result.objections == []
 
-    refused_result = town.lend(books[5], wang)
-    assert (refused_result.loan, refused_result.objections, refused_result.cannot_override) == (
-        None,
-        [f"同类已借 5 件，每次限借 5 件{DEFAULT_RULE_SUFFIX}"],
-        False,
-    )
+    refused_result = town.lend(sixth_book, wang)
+    assert refused_result.loan is None
+    assert refused_result.objections == [f"同类已借 5 件，每次限借 5 件{DEFAULT_RULE_SUFFIX}"]
+    assert refused_result.cannot_override is False
 
-    town.return_copy(books[0])
-    assert town.lend(books[5], wang).loan.overruled is False
-    assert town.lend(books[6], wang, override=True).loan.overruled is True
+    town.return_copy(first_five_books[0])
+    loan_within_limit = town.lend(sixth_book, wang).loan
+    assert loan_within_limit.overruled is False
+
+    loan_over_limit = town.lend(seventh_book, wang, override=True).loan
+    assert loan_over_limit.overruled is True
 
 
 def test_a_tool_is_lent_from_14_and_a_vehicle_from_18(town: Town) -> None:
     ladder = town.add_item("梯子", kind="tool")
     tricycle = town.add_item("三轮车", kind="vehicle")
-    underage_result = town.lend(ladder, town.add_resident("小满", 2014))
 
-    assert (underage_result.loan, underage_result.cannot_override) == (None, False)
-    assert town.lend(ladder, town.add_resident("小雪", 2013)).loan.state == "out"
+    tool_at_13 = town.lend(ladder, town.add_resident("小满", born=2014))
+    assert (tool_at_13.loan, tool_at_13.cannot_override) == (None, False)
 
-    underage_result = town.lend(tricycle, town.add_resident("立夏", 2010), override=True)
-    assert (underage_result.loan, underage_result.cannot_override) == (None, True)
-    assert town.lend(tricycle, town.add_resident("立秋", 2009)).loan.state == "out"
+    tool_at_14 = town.lend(ladder, town.add_resident("小雪", born=2013))
+    assert tool_at_14.loan.state == "out"
+
+    vehicle_at_17 = town.lend(tricycle, town.add_resident("立夏", born=2010), override=True)
+    assert (vehicle_at_17.loan, vehicle_at_17.cannot_override) == (None, True)
+
+    vehicle_at_18 = town.lend(tricycle, town.add_resident("立秋", born=2009))
+    assert vehicle_at_18.loan.state == "out"
 
 
 def test_a_second_scan_within_five_seconds_is_no_return(town: Town) -> None:
@@ -79,30 +97,46 @@ def test_a_second_scan_within_five_seconds_is_no_return(town: Town) -> None:
         town.lend(copy, town.world.wang)
 
     town.set_clock("2027-03-01 10:00:04.999")
-
-    assert town.lend(book, town.world.li).loan.state == "asked"
+    queued_result = town.lend(book, town.world.li)
+    assert queued_result.loan.state == "asked"
 
     refused_result = town.lend(ladder, town.world.li, override=True)
     assert (refused_result.objections, refused_result.cannot_override) == (["刚被他人借走。"], True)
 
     lend_result = town.set_clock("2027-03-01 10:00:05").lend(book, town.world.li)
-    assert (lend_result.was_returned_first, lend_result.loan.state) == (True, "out")
+    assert lend_result.was_returned_first
+    assert lend_result.loan.state == "out"
 
 
 def test_a_book_is_renewed_twice_for_30_days_from_that_day(town: Town) -> None:
     loan = town.lend(town.add_item("老街"), town.world.wang).loan
 
-    assert try_renew(town, loan, "2027-03-01 23:59") == ("", "2027-03-30", 0)
-    assert try_renew(town, loan, "2027-03-02 00:00") == ("", "2027-03-31", 1)
-    assert try_renew(town, loan, "2027-03-02 18:00") == ("", "2027-03-31", 1)
-    assert try_renew(town, loan, "2027-04-05 10:00") == ("", "2027-05-04", 2)
-    assert try_renew(town, loan, "2027-05-01 10:00") == (f"最多续借 2 次{DEFAULT_RULE_SUFFIX}", "2027-05-04", 2)
-    assert (reload_loan(loan).overruled, reload_loan(loan).ends_at) == (False, None)
-    assert try_renew(town, loan, "2027-05-01 10:00", override=True) == ("", "2027-05-30", 3)
+    # Neither the day of lending nor a second try on one day counts as a renewal.
+    on_the_first_day = try_renew(town, loan, "2027-03-01 23:59")
+    assert on_the_first_day == RenewalOutcome(refusal="", due_on="2027-03-30", renewals=0)
+
+    first_renewal = try_renew(town, loan, "2027-03-02 00:00")
+    assert first_renewal == RenewalOutcome(refusal="", due_on="2027-03-31", renewals=1)
+
+    again_that_day = try_renew(town, loan, "2027-03-02 18:00")
+    assert again_that_day == RenewalOutcome(refusal="", due_on="2027-03-31", renewals=1)
+
+    second_renewal = try_renew(town, loan, "2027-04-05 10:00")
+    assert second_renewal == RenewalOutcome(refusal="", due_on="2027-05-04", renewals=2)
+
+    # A third renewal needs an override.
+    third_try = try_renew(town, loan, "2027-05-01 10:00")
+    assert third_try == RenewalOutcome(refusal=f"最多续借 2 次{DEFAULT_RULE_SUFFIX}", due_on="2027-05-04", renewals=2)
+    assert reload_loan(loan).overruled is False
+    assert reload_loan(loan).ends_at is None
+
+    overridden = try_renew(town, loan, "2027-05-01 10:00", override=True)
+    assert overridden == RenewalOutcome(refusal="", due_on="2027-05-30", renewals=3)
     assert reload_loan(loan).overruled
 
     town.return_copy(loan.copy)
-    assert try_renew(town, loan, "2027-05-02 10:00") == ("当前未借出，无需续借。", "2027-05-30", 3)
+    after_return = try_renew(town, loan, "2027-05-02 10:00")
+    assert after_return == RenewalOutcome(refusal="当前未借出，无需续借。", due_on="2027-05-30", renewals=3)
 
 
 def test_scanning_a_book_for_its_borrower_renews_it(town: Town) -> None:
@@ -110,18 +144,24 @@ def test_scanning_a_book_for_its_borrower_renews_it(town: Town) -> None:
     town.lend(book, town.world.wang)
     lend_result = town.set_clock("2027-03-20 10:00").lend(book, town.world.wang)
 
-    assert (lend_result.already_borrowed, lend_result.loan.due_on, Loan.objects.count()) == (True, day("2027-04-18"), 1)
+    assert lend_result.already_borrowed
+    assert lend_result.loan.due_on == day("2027-04-18")
+    assert Loan.objects.count() == 1
 
 
 def test_renewing_never_shortens_a_loan_and_does_nothing_on_its_first_day(town: Town) -> None:
     loan = town.lend(town.add_item("老街"), town.world.wang).loan
     town.set_rule("2027-03-01", days=40)
 
-    assert try_renew(town, loan, "2027-03-01 18:00") == ("", "2027-03-30", 0)
+    on_the_first_day = try_renew(town, loan, "2027-03-01 18:00")
+    assert on_the_first_day == RenewalOutcome(refusal="", due_on="2027-03-30", renewals=0)
 
     town.set_rule("2027-03-02", days=10)
-    assert try_renew(town, loan, "2027-03-10 10:00") == ("", "2027-03-30", 0)
-    assert try_renew(town, loan, "2027-03-22 10:00") == ("", "2027-03-31", 1)
+    would_shorten = try_renew(town, loan, "2027-03-10 10:00")
+    assert would_shorten == RenewalOutcome(refusal="", due_on="2027-03-30", renewals=0)
+
+    adds_a_day = try_renew(town, loan, "2027-03-22 10:00")
+    assert adds_a_day == RenewalOutcome(refusal="", due_on="2027-03-31", renewals=1)
 
 
 def test_only_a_reader_who_waits_at_the_same_station_stops_a_renewal(town: Town) -> None:
@@ -131,10 +171,12 @@ def test_only_a_reader_who_waits_at_the_same_station_stops_a_renewal(town: Town)
     town.lend(village_copy, town.keeper)
     town.request_book(village_copy, town.world.li)
 
-    assert try_renew(town, loan, "2027-03-02 10:00") == ("", "2027-03-31", 1)
+    wanted_elsewhere = try_renew(town, loan, "2027-03-02 10:00")
+    assert wanted_elsewhere == RenewalOutcome(refusal="", due_on="2027-03-31", renewals=1)
 
     town.request_book(city_copy, town.add_resident("小满"))
-    assert try_renew(town, loan, "2027-03-03 10:00") == ("已有其他读者预约此书。", "2027-03-31", 1)
+    wanted_here = try_renew(town, loan, "2027-03-03 10:00")
+    assert wanted_here == RenewalOutcome(refusal="已有其他读者预约此书。", due_on="2027-03-31", renewals=1)
 
 
 @pytest.mark.parametrize(
@@ -152,22 +194,31 @@ def test_a_tool_is_renewed_up_to_the_eve_of_a_promised_day(
     loan = town.lend(ladder, town.world.wang).loan
     town.reserve_and_approve(ladder, town.world.li, promised)
 
-    assert try_renew(town, loan, "2027-03-05 10:00")[:2] == (refusal, due)
+    outcome = try_renew(town, loan, "2027-03-05 10:00")
+
+    assert (outcome.refusal, outcome.due_on) == (refusal, due)
     assert reload_loan(loan).ends_at == moment(ends)
 
 
 def test_a_tool_is_lent_up_to_the_eve_of_a_promised_day(town: Town) -> None:
     def lend_before(promised: str, **options: bool) -> lending.LendResult:
+        """Lend Wang a new ladder that is promised to a new neighbour for that day, and take it back."""
         ladder = town.add_item(f"梯子 {promised} {options}", kind="tool")
-        town.reserve_and_approve(ladder, town.add_resident(f"邻居{Loan.objects.count()}"), promised)
+        neighbour = town.add_resident(f"邻居{Loan.objects.count()}")
+        town.reserve_and_approve(ladder, neighbour, promised)
         lend_result = town.lend(ladder, town.world.wang, **options)
         town.return_copy(ladder)
         return lend_result
 
-    due_dates = [str(lend_before(promised).loan.due_on) for promised in ("2027-03-02", "2027-03-07", "2027-03-08")]
-    assert due_dates == ["2027-03-01", "2027-03-06", "2027-03-07"]
-    assert lend_before("2027-03-01").objections == ["今天已被他人预约。"]
-    assert lend_before("2027-03-01", override=True).loan.due_on == day("2027-03-01")
+    for promised, due in (("2027-03-02", "2027-03-01"), ("2027-03-07", "2027-03-06"), ("2027-03-08", "2027-03-07")):
+        lend_result = lend_before(promised)
+        assert lend_result.loan.due_on == day(due)
+
+    promised_for_today = lend_before("2027-03-01")
+    assert promised_for_today.objections == ["今天已被他人预约。"]
+
+    overridden = lend_before("2027-03-01", override=True)
+    assert overridden.loan.due_on == day("2027-03-01")
 
 
 def test_a_promised_thing_is_handed_over_from_the_day_before_until_its_end(town: Town) -> None:
@@ -175,11 +226,12 @@ def test_a_promised_thing_is_handed_over_from_the_day_before_until_its_end(town:
     (loan,) = town.reserve_and_approve(ladder, town.world.wang, "2027-03-10", "2027-03-11")
 
     for when in ("2027-03-08 23:59", "2027-03-12 00:00"):
-        assert "最早可提前一天" in refusal_of(
-            lending.hand_over_reservation, loan=loan, copy=ladder, **town.set_clock(when).how
-        )
+        town.set_clock(when)
+        refusal = refusal_of(lending.hand_over_reservation, loan=loan, copy=ladder, **town.how)
+        assert "最早可提前一天" in refusal
 
-    lending.hand_over_reservation(loan=loan, copy=ladder, **town.set_clock("2027-03-09 00:00").how)
+    town.set_clock("2027-03-09 00:00")
+    lending.hand_over_reservation(loan=loan, copy=ladder, **town.how)
     assert Loan.objects.values_list("state", "due_on", "starts_at", "ends_at").get() == (
         "out",
         day("2027-03-11"),
@@ -189,7 +241,8 @@ def test_a_promised_thing_is_handed_over_from_the_day_before_until_its_end(town:
 
 
 def test_the_limit_does_not_hold_back_what_was_promised(town: Town) -> None:
-    promised_vehicle, other_vehicle = (town.add_item(title, kind="vehicle") for title in ("三轮车", "板车"))
+    promised_vehicle = town.add_item("三轮车", kind="vehicle")
+    other_vehicle = town.add_item("板车", kind="vehicle")
     town.reserve_and_approve(promised_vehicle, town.world.wang, "2027-03-01")
     town.lend(other_vehicle, town.world.wang)
     loan = town.lend(promised_vehicle, town.world.wang).loan
@@ -200,7 +253,8 @@ def test_the_limit_does_not_hold_back_what_was_promised(town: Town) -> None:
 def test_a_key_that_is_back_before_the_hour_leaves_the_room_promised(town: Town) -> None:
     hall = town.add_room("礼堂")
 
-    assert town.lend(hall, town.world.wang, override=True).objections == ["场地须先预约，再领取钥匙。"]
+    without_reservation = town.lend(hall, town.world.wang, override=True)
+    assert without_reservation.objections == ["场地须先预约，再领取钥匙。"]
 
     (loan,) = town.reserve_and_approve(hall, town.world.wang, "2027-03-01", hours=(14, 16))
     town.lend(hall, town.world.wang)
@@ -213,14 +267,17 @@ def test_a_key_that_is_back_before_the_hour_leaves_the_room_promised(town: Town)
 
 
 def test_a_return_ends_only_the_loan_of_that_copy(town: Town) -> None:
-    copies = town.add_item("老街"), town.add_item("老街")
-    wang_loan, li_loan = (
-        town.lend(copy, person).loan for copy, person in zip(copies, (town.world.wang, town.world.li), strict=True)
-    )
-    town.return_copy(copies[1])
+    wang_copy = town.add_item("老街")
+    li_copy = town.add_item("老街")
+    wang_loan = town.lend(wang_copy, town.world.wang).loan
+    li_loan = town.lend(li_copy, town.world.li).loan
+    town.return_copy(li_copy)
 
-    assert town.return_copy(copies[1]).loan is None
-    assert [reload_loan(wang_loan).state, reload_loan(li_loan).state] == ["out", "back"]
+    repeated_return = town.return_copy(li_copy)
+
+    assert repeated_return.loan is None
+    assert reload_loan(wang_loan).state == "out"
+    assert reload_loan(li_loan).state == "back"
 
 
 def test_only_an_agreed_request_is_handed_over_and_only_its_own_thing(town: Town) -> None:
@@ -242,18 +299,23 @@ def test_return_condition_needs_a_lent_copy_and_damage_needs_a_note(town: Town) 
     assert "损坏情况" in refusal_of(lending.record_return_condition, loan=loan, broken=True, **town.how)
 
     lending.record_return_condition(loan=loan, **town.how)
-    assert (reload_loan(loan).state, reload_loan(loan).copy.state, reload_loan(loan).photo) == ("back", "kept", None)
+    returned = reload_loan(loan)
+    assert (returned.state, returned.copy.state, returned.photo) == ("back", "kept", None)
 
     lending.record_return_condition(loan=loan, broken=True, condition_note="断了一档", **town.how)
-    assert (reload_loan(loan).look_back, reload_loan(loan).copy.state) == ("断了一档", "broken")
+    damaged = reload_loan(loan)
+    assert (damaged.look_back, damaged.copy.state) == ("断了一档", "broken")
 
 
 def test_a_book_is_returned_anywhere_and_a_tool_only_at_home(town: Town) -> None:
     book = town.add_item("老街")
     ladder = town.add_item("梯子", kind="tool")
 
-    assert town.return_copy(book, town.village).copy.station == town.village
-    assert refusal_of(town.return_copy, ladder, town.village) == "“梯子”属于桂花图书室，请到该借用点办理借还。"
+    return_result = town.return_copy(book, town.village)
+    assert return_result.copy.station == town.village
+
+    refusal = refusal_of(town.return_copy, ladder, town.village)
+    assert refusal == "“梯子”属于桂花图书室，请到该借用点办理借还。"
 
 
 def test_nothing_withdrawn_is_lent_and_nothing_to_somebody_who_left(town: Town) -> None:
@@ -261,7 +323,8 @@ def test_nothing_withdrawn_is_lent_and_nothing_to_somebody_who_left(town: Town) 
     departed_person = town.world.li
     departed_person.left_on = day("2027-02-01")
 
-    assert town.lend(book, departed_person).objections == ["档案显示李志强已不在本地居住。"]
+    lend_result = town.lend(book, departed_person)
+    assert lend_result.objections == ["档案显示李志强已不在本地居住。"]
 
     Copy.objects.update(state="withdrawn")
     assert refusal_of(town.lend, book, town.world.wang).startswith("《老街》已剔除")
@@ -270,20 +333,17 @@ def test_nothing_withdrawn_is_lent_and_nothing_to_somebody_who_left(town: Town) 
 def test_a_loss_counts_until_the_thing_turns_up(town: Town) -> None:
     book = town.add_item("老街")
     loan = town.lend(book, town.world.wang).loan
-    lending.mark_loan_lost(loan=loan, **town.set_clock("2027-04-10 10:00").how)
+    town.set_clock("2027-04-10 10:00")
 
-    assert (reload_loan(loan).state, reload_loan(loan).closed_at, loans.count_lendable_copies(book.item)) == (
-        "lost",
-        town.now,
-        0,
-    )
+    lending.mark_loan_lost(loan=loan, **town.how)
+    assert reload_loan(loan).state == "lost"
+    assert reload_loan(loan).closed_at == town.now
+    assert loans.count_lendable_copies(book.item) == 0
 
     town.return_copy(book)
-    assert (reload_loan(loan).state, Copy.objects.get().state, loans.count_lendable_copies(book.item)) == (
-        "back",
-        "kept",
-        1,
-    )
+    assert reload_loan(loan).state == "back"
+    assert Copy.objects.get().state == "kept"
+    assert loans.count_lendable_copies(book.item) == 1
 
 
 def test_a_loan_is_late_from_the_day_after_its_due_day_and_is_followed_up_within_14_days(town: Town) -> None:
@@ -291,13 +351,16 @@ def test_a_loan_is_late_from_the_day_after_its_due_day_and_is_followed_up_within
     town.set_clock("2027-03-03 10:00").lend(town.add_item("渡口"), town.world.li)
 
     def list_late_borrowers(on: str) -> list[str]:
-        return sorted(Loan.objects.filter(loans.build_overdue_filter(day(on))).values_list("person__name", flat=True))
+        late_loans = Loan.objects.filter(loans.build_overdue_filter(day(on)))
+        return sorted(late_loans.values_list("person__name", flat=True))
 
-    assert [list_late_borrowers("2027-03-30"), list_late_borrowers("2027-03-31")] == [[], ["王桂芳"]]
+    assert list_late_borrowers("2027-03-30") == []
+    assert list_late_borrowers("2027-03-31") == ["王桂芳"]
     assert town.set_clock("2027-03-30 23:59").due_days("sharing.late") == []
     assert town.set_clock("2027-03-31 00:00").due_days("sharing.late") == ["2027-04-13"]
     assert town.set_clock("2027-04-20 10:00").due_days("sharing.late") == ["2027-04-13"]
 
+    # The loan of somebody who has left is late at once.
     Person.objects.filter(name="李志强").update(left_on=day("2027-03-04"))
     assert list_late_borrowers("2027-03-04") == ["李志强"]
 
@@ -308,13 +371,18 @@ def test_a_rule_holds_from_its_day_for_its_kind_and_is_never_backdated(town: Tow
     town.set_rule("2027-03-01", days=20)
     town.set_rule("2027-03-05", days=10, most=4, renewals=3, least_age=6)
     town.set_rule("2027-03-01", days=1, item=town.add_item("地图册").item)
-    days = [stations.get_terms_by_kind(town.city, day(on))["book"].days for on in ("2027-02-28", "2027-03-04")]
+
+    assert stations.get_terms_by_kind(town.city, day("2027-02-28"))["book"].days == 30
+    assert stations.get_terms_by_kind(town.city, day("2027-03-04"))["book"].days == 20
+
     terms = stations.get_terms_by_kind(town.city, day("2027-03-05"))
-    assert (days, terms["tool"].days) == ([30, 20], 7)
-    assert (terms["book"].most, terms["book"].days, terms["book"].renewals, terms["book"].least_age) == (4, 10, 3, 6)
-    assert town.set_clock("2027-03-05 00:00").lend(town.add_item("老街"), town.world.wang).loan.due_on == day(
-        "2027-03-14"
-    )
+    book_terms = terms["book"]
+    assert terms["tool"].days == 7
+    assert (book_terms.most, book_terms.days, book_terms.renewals, book_terms.least_age) == (4, 10, 3, 6)
+
+    town.set_clock("2027-03-05 00:00")
+    loan = town.lend(town.add_item("老街"), town.world.wang).loan
+    assert loan.due_on == day("2027-03-14")
 
 
 def test_a_station_serves_on_the_last_day_of_its_facility(town: Town) -> None:

@@ -34,8 +34,11 @@ def set_facility(station: Station, **columns: object) -> None:
     station.facility.refresh_from_db()
 
 
-def tick_and_ring(town: Town, person, when: str = "") -> list[str]:
-    run_minute_tick(town.set_clock(when).now if when else town.now)
+def tick_and_deliver(town: Town, person, when: str = "") -> list[str]:
+    """Run the minute's jobs, at `when` if given; deliver the person's notifications and return their texts."""
+    if when:
+        town.set_clock(when)
+    run_minute_tick(town.now)
     return deliver_pending_notifications(person, town.now)
 
 
@@ -51,20 +54,26 @@ def set_state(town: Town, copy: Copy, state: str) -> None:
 def test_what_is_lent_or_renewed_is_due_on_an_open_day(town: Town) -> None:
     set_facility(town.city, hours=TWICE_A_WEEK)
     town.set_clock("2027-03-06 14:00")
-    book_loan, ladder_loan = (
-        town.lend(town.add_item(kind, kind=kind), town.world.wang).loan for kind in ("book", "tool")
-    )
+    book_loan = town.lend(town.add_item("book", kind="book"), town.world.wang).loan
+    ladder_loan = town.lend(town.add_item("tool", kind="tool"), town.world.wang).loan
 
-    assert (book_loan.due_on, ladder_loan.due_on) == (date(2027, 4, 7), date(2027, 3, 13))
-    assert lending.renew_loan(loan=ladder_loan, **town.set_clock("2027-03-11 10:00").how).due_on == date(2027, 3, 17)
+    assert book_loan.due_on == date(2027, 4, 7)
+    assert ladder_loan.due_on == date(2027, 3, 13)
+
+    town.set_clock("2027-03-11 10:00")
+    renewed_loan = lending.renew_loan(loan=ladder_loan, **town.how)
+    assert renewed_loan.due_on == date(2027, 3, 17)
 
 
 def test_a_thing_that_is_promised_to_the_next_is_due_on_an_open_day_before(town: Town) -> None:
     set_facility(town.city, hours=TWICE_A_WEEK)
     ladder = town.add_item("梯子", kind="tool")
     town.reserve_and_approve(ladder, town.world.li, "2027-03-11")
+    town.set_clock("2027-03-06 14:00")
 
-    assert town.set_clock("2027-03-06 14:00").lend(ladder, town.world.wang).loan.due_on == date(2027, 3, 10)
+    loan = town.lend(ladder, town.world.wang).loan
+
+    assert loan.due_on == date(2027, 3, 10)
     assert list_setback_tasks(town) == []
 
 
@@ -77,12 +86,15 @@ def test_a_thing_wanted_on_a_shut_day_is_fetched_before_and_returned_after(town:
 
     (loan,) = town.reserve_and_approve(ladder, wang, "2027-03-09")
     assert "请于3月6日领取，3月10日归还" in deliver_pending_notifications(wang, town.now)[0]
-    assert [town.reserve(ladder, town.world.li, on)[0].state for on in ("2027-03-08", "2027-03-11")] == [
-        "missed",
-        "asked",
-    ]
 
-    lending.hand_over_reservation(loan=loan, copy=ladder, **town.set_clock("2027-03-06 14:00").how)
+    # The ladder is away from the 6th to the 10th.
+    (overlapping_request,) = town.reserve(ladder, town.world.li, "2027-03-08")
+    (later_request,) = town.reserve(ladder, town.world.li, "2027-03-11")
+    assert overlapping_request.state == "missed"
+    assert later_request.state == "asked"
+
+    town.set_clock("2027-03-06 14:00")
+    lending.hand_over_reservation(loan=loan, copy=ladder, **town.how)
     assert (reload_loan(loan).state, reload_loan(loan).due_on) == ("out", date(2027, 3, 10))
 
 
@@ -95,9 +107,12 @@ def test_the_holidays_form_names_the_loans_that_it_moves_before_and_after_saving
     form_values = {"year": 2027, "days": f"{due}，放假，庙会", "source": "街道的通知"}
     expected_move = "桂花图书室 3月30日 → 3月31日 × 2"
 
-    assert expected_move in client.post("/desk/calendar/", form_values | {"trial": "on"}).text
+    trial = client.post("/desk/calendar/", form_values | {"trial": "on"})
+    assert expected_move in trial.text
     assert due not in calendar.load_working_calendar().days
-    assert expected_move in client.post("/desk/calendar/", form_values, follow=True).text
+
+    saved = client.post("/desk/calendar/", form_values, follow=True)
+    assert expected_move in saved.text
 
     run_minute_tick(town.now)
     assert [reload_loan(loan).due_on for loan in open_loans] == [date(2027, 3, 31)] * 2
@@ -112,23 +127,20 @@ def test_new_hours_and_a_new_holiday_move_the_dates_and_notify_borrowers(town: T
     deliver_pending_notifications(li, town.now)
     set_facility(town.city, hours=TWICE_A_WEEK)
 
-    assert tick_and_ring(town, wang) == [
+    assert tick_and_deliver(town, wang) == [
         "您在桂花图书室借的2本书，因原定日期不开放，改为3月31日到期，请在当天关门前归还。"
     ]
-    assert tick_and_ring(town, town.keeper) == ["开放时间有调整。您预约的书已在桂花图书室留好，请在3月13日前领取。"]
-    assert tick_and_ring(town, li) == ["开放时间有调整。您在桂花图书室预约的“梯子”，请于3月6日领取，3月10日归还。"]
+    assert tick_and_deliver(town, town.keeper) == ["开放时间有调整。您预约的书已在桂花图书室留好，请在3月13日前领取。"]
+    assert tick_and_deliver(town, li) == ["开放时间有调整。您在桂花图书室预约的“梯子”，请于3月6日领取，3月10日归还。"]
 
     calendar.record_calendar_days(
         year=2027, days=[calendar.EnteredDay(date(2027, 3, 31), works=False)], source="庙会", by=SYSTEM, now=town.now
     )
-    assert "改为4月7日到期" in tick_and_ring(town, wang)[0]  # the 3rd is a holiday too
-    assert [str(reload_loan(loan).due_on) for loan in (*open_loans, held_request, ladder_reservation)] == [
-        "2027-04-07",
-        "2027-04-07",
-        "2027-03-13",
-        "2027-03-10",
-    ]
-    assert tick_and_ring(town, wang) == []
+    assert "改为4月7日到期" in tick_and_deliver(town, wang)[0]  # the 3rd is a holiday too
+    assert [reload_loan(loan).due_on for loan in open_loans] == [date(2027, 4, 7)] * 2
+    assert reload_loan(held_request).due_on == date(2027, 3, 13)
+    assert reload_loan(ladder_reservation).due_on == date(2027, 3, 10)
+    assert tick_and_deliver(town, wang) == []
 
 
 def test_task_is_raised_when_no_open_day_is_left_for_fetching(town: Town) -> None:
@@ -136,7 +148,9 @@ def test_task_is_raised_when_no_open_day_is_left_for_fetching(town: Town) -> Non
     set_facility(town.city, hours=TWICE_A_WEEK)
 
     assert list_setback_tasks(town) == ["梯子 · 交接当天借用点不开放"]
-    assert [text for text in tick_and_ring(town, town.world.li) if "请于" in text] == []
+
+    texts = tick_and_deliver(town, town.world.li)
+    assert not any("请于" in text for text in texts)
 
 
 def test_borrower_is_reminded_before_and_after_the_due_day_and_again_after_a_renewal(town: Town) -> None:
@@ -144,26 +158,28 @@ def test_borrower_is_reminded_before_and_after_the_due_day_and_again_after_a_ren
     book = town.add_item("老街")
     loan = town.lend(book, wang).loan
 
-    assert tick_and_ring(town, wang, "2027-03-26 23:59") == []
-    assert tick_and_ring(town, wang, "2027-03-27 00:00") == [
+    assert tick_and_deliver(town, wang, "2027-03-26 23:59") == []
+    assert tick_and_deliver(town, wang, "2027-03-27 00:00") == [
         "您在桂花图书室借的1本书，3月30日到期，请在当天关门前归还。"
     ]
-    assert tick_and_ring(town, wang, "2027-03-30 23:59") == []
+    assert tick_and_deliver(town, wang, "2027-03-30 23:59") == []
 
     lending.renew_loan(loan=loan, **town.how)
-    assert "4月28日到期，请" in tick_and_ring(town, wang, "2027-04-25 09:00")[0]
-    assert "已于4月28日到期，请尽快归还" in tick_and_ring(town, wang, "2027-04-29 09:00")[0]
-    assert tick_and_ring(town, wang, "2027-05-12 09:00") == []
+    assert "4月28日到期，请" in tick_and_deliver(town, wang, "2027-04-25 09:00")[0]
+    assert "已于4月28日到期，请尽快归还" in tick_and_deliver(town, wang, "2027-04-29 09:00")[0]
+    assert tick_and_deliver(town, wang, "2027-05-12 09:00") == []
 
-    run_minute_tick(town.set_clock("2027-05-13 09:00").now)
+    # A reminder that is still undelivered is withdrawn by the return.
+    town.set_clock("2027-05-13 09:00")
+    run_minute_tick(town.now)
     assert len(list_pending_texts(wang, town.now)) == 1
 
     town.return_copy(book)
     assert not Notification.objects.filter(done_at=None).exists()
 
-    retention.delete_expired_batch(
-        retention.find_retention_category("sharing.borrowers"), now=town.advance_clock(days=31).now
-    )
+    # The reminders are forgotten with the borrower.
+    town.advance_clock(days=31)
+    retention.delete_expired_batch(retention.find_retention_category("sharing.borrowers"), now=town.now)
     assert not Notification.objects.exists()
 
 
@@ -174,11 +190,11 @@ def test_held_book_waits_until_the_reader_has_been_told(town: Town) -> None:
     loan = town.request_book(book, wang)
     town.return_copy(book)
 
-    assert tick_and_ring(town, wang, "2027-04-12 09:00") == ["您预约的书已在桂花图书室留好，请在4月22日前领取。"]
+    assert tick_and_deliver(town, wang, "2027-04-12 09:00") == ["您预约的书已在桂花图书室留好，请在4月22日前领取。"]
 
     run_minute_tick(town.set_clock("2027-04-22 23:59").now)
     assert reload_loan(loan).state == "ready"
-    assert "4月22日仍未领取，已不再保留" in tick_and_ring(town, wang, "2027-04-23 00:00")[0]
+    assert "4月22日仍未领取，已不再保留" in tick_and_deliver(town, wang, "2027-04-23 00:00")[0]
     assert reload_loan(loan).state == "dropped"
 
 
@@ -188,8 +204,9 @@ def test_undelivered_book_stays_held_and_raises_a_task(town: Town) -> None:
     loan = waiting_list.request_book(
         item=book.item, person=wang, station=town.city, to_door=True, by=as_resident(wang), now=town.now
     )
+    town.set_clock("2027-03-12 09:00")
 
-    assert list_setback_tasks(town.set_clock("2027-03-12 09:00")) == ["桂花图书室 · 暂无人送书上门"]
+    assert list_setback_tasks(town) == ["桂花图书室 · 暂无人送书上门"]
     assert reload_loan(loan).state == "ready"
 
 
@@ -199,15 +216,20 @@ def test_requested_book_returned_at_another_station_is_sent_back(town: Town) -> 
     town.lend(book, town.world.li)
     loan = town.request_book(book, wang)
 
-    assert town.return_copy(book, town.village).home_station_request == loan
+    returned_elsewhere = town.return_copy(book, town.village)
+    assert returned_elsewhere.home_station_request == loan
     assert "您预约的书目前在银杏书屋" in deliver_pending_notifications(wang, town.now)[0]
     assert list_setback_tasks(town) == ["桂花图书室 · 图书在其他借用点，需调回"]
 
     book.refresh_from_db()
-    assert town.lend(book, town.keeper).objections == ["桂花图书室有读者预约了此书，请送回。"]
-    assert town.return_copy(book, town.city).reserved_for == loan
-    assert tick_and_ring(town, wang) == ["您预约的书已在桂花图书室留好，请在3月11日前领取。"]
-    assert (list_setback_tasks(town), is_register_consistent()) == ([], True)
+    lend_result = town.lend(book, town.keeper)
+    assert lend_result.objections == ["桂花图书室有读者预约了此书，请送回。"]
+
+    returned_home = town.return_copy(book, town.city)
+    assert returned_home.reserved_for == loan
+    assert tick_and_deliver(town, wang) == ["您预约的书已在桂花图书室留好，请在3月11日前领取。"]
+    assert list_setback_tasks(town) == []
+    assert is_register_consistent()
 
 
 def test_who_waits_for_a_book_hears_that_it_is_late_and_then_that_it_is_lost(town: Town) -> None:
@@ -216,8 +238,8 @@ def test_who_waits_for_a_book_hears_that_it_is_late_and_then_that_it_is_lost(tow
     open_loan = town.lend(book, town.world.li).loan
     town.request_book(book, wang)
 
-    assert tick_and_ring(town, wang, "2027-04-02 09:00") == []
-    assert "上一位读者逾期未还" in tick_and_ring(town, wang, "2027-04-03 09:00")[0]
+    assert tick_and_deliver(town, wang, "2027-04-02 09:00") == []
+    assert "上一位读者逾期未还" in tick_and_deliver(town, wang, "2027-04-03 09:00")[0]
 
     lending.mark_loan_lost(loan=open_loan, **town.how)
     assert "暂时无法借阅" in deliver_pending_notifications(wang, town.now)[0]
@@ -234,7 +256,9 @@ def test_of_two_ladders_one_breaks_and_who_asked_last_is_warned_until_it_is_mend
 
     set_state(town, ladder, "broken")
 
-    assert [len(tick_and_ring(town, person)) for person in (wang, li, li)] == [0, 1, 0]
+    assert tick_and_deliver(town, wang) == []
+    assert len(tick_and_deliver(town, li)) == 1
+    assert tick_and_deliver(town, li) == [], "the warning is not repeated"
 
     set_state(town, ladder, "kept")
     assert deliver_pending_notifications(li, town.now) == ["您预约的“梯子”已可借用，请按预约日期领取。"]
@@ -247,10 +271,10 @@ def test_next_borrower_is_warned_when_the_previous_one_is_late(town: Town) -> No
     town.reserve_and_approve(ladder, li, "2027-03-15")
     deliver_pending_notifications(li, town.now)
 
-    assert tick_and_ring(town, li, "2027-03-10 09:00") == []
-    assert (
-        "3月15日使用的“梯子”仍被他人借用，可能无法按时还回桂花图书室" in tick_and_ring(town, li, "2027-03-11 09:00")[0]
-    )
+    assert tick_and_deliver(town, li, "2027-03-10 09:00") == []
+
+    texts = tick_and_deliver(town, li, "2027-03-11 09:00")
+    assert "3月15日使用的“梯子”仍被他人借用，可能无法按时还回桂花图书室" in texts[0]
     assert list_setback_tasks(town) == ["梯子 · 上一位借用人尚未归还"]
 
     town.return_copy(ladder)
@@ -267,7 +291,8 @@ def test_keeper_sees_the_next_reservation_before_renewing_over_it(town: Town) ->
 
     assert "相关安排（1）" in client.get(f"/desk/lend/loan/{loan.uuid}/?do=renew").text
 
-    lending.renew_loan(loan=loan, override=True, **town.set_clock("2027-03-05 10:00").how)
+    town.set_clock("2027-03-05 10:00")
+    lending.renew_loan(loan=loan, override=True, **town.how)
     assert "前来领取前请先" in deliver_pending_notifications(li, town.now)[0]
 
 
@@ -281,11 +306,16 @@ def test_a_closed_station_warns_its_borrowers_and_keeps_their_turns(town: Town) 
 
     assert "已停用" in refusal_of(town.request_book, book, town.keeper)
     assert list_setback_tasks(town) == ["桂花图书室 · 借用点已停用"]
-    assert [len(tick_and_ring(town, person)) for person in (wang, li)] == [1, 1]
-    assert tick_and_ring(town, wang, "2027-04-12 09:00") == tick_and_ring(town, li) == []
+    assert len(tick_and_deliver(town, wang)) == 1
+    assert len(tick_and_deliver(town, li)) == 1
+
+    # While the station is closed, nothing is due and nothing lapses.
+    town.set_clock("2027-04-12 09:00")
+    assert tick_and_deliver(town, wang) == []
+    assert tick_and_deliver(town, li) == []
 
     set_facility(town.city, ends_on=None)
-    assert tick_and_ring(town, li) == [
+    assert tick_and_deliver(town, li) == [
         "您预约的书已在桂花图书室留好，请在4月22日前领取。",
         "桂花图书室已恢复开放，可正常借还。",
     ]
@@ -297,7 +327,7 @@ def test_station_without_a_keeper_raises_a_task_and_warns_borrowers(town: Town) 
     end_office_term(office=Office.objects.get(person=town.keeper), by=SYSTEM, now=town.now)
 
     assert list_setback_tasks(town) == ["银杏书屋 · 借用点没有管理员"]
-    assert "无人值守" in tick_and_ring(town, town.world.wang)[0]
+    assert "无人值守" in tick_and_deliver(town, town.world.wang)[0]
 
     appoint_to_office(
         group=town.village.group,
@@ -307,10 +337,8 @@ def test_station_without_a_keeper_raises_a_task_and_warns_borrowers(town: Town) 
         by=SYSTEM,
         now=town.now,
     )
-    assert (list_setback_tasks(town), tick_and_ring(town, town.world.wang)) == (
-        [],
-        ["银杏书屋已恢复开放，可正常借还。"],
-    )
+    assert list_setback_tasks(town) == []
+    assert tick_and_deliver(town, town.world.wang) == ["银杏书屋已恢复开放，可正常借还。"]
 
 
 def test_weekly_reservation_lapses_only_after_the_borrower_was_asked(town: Town) -> None:
@@ -319,11 +347,11 @@ def test_weekly_reservation_lapses_only_after_the_borrower_was_asked(town: Town)
     deliver_pending_notifications(wang, town.now)
     run_minute_tick(town.set_clock("2027-05-17 09:00").now)
 
-    assert "请在7月19日前告知桂花图书室" in tick_and_ring(town, wang, "2027-07-05 09:00")[0]
+    assert "请在7月19日前告知桂花图书室" in tick_and_deliver(town, wang, "2027-07-05 09:00")[0]
     assert not Loan.objects.filter(why="silent").exists()
 
     run_minute_tick(town.set_clock("2027-07-20 00:00").now)
-    assert Loan.objects.filter(why="silent").count() == 10
+    assert Loan.objects.filter(why="silent").count() == 10  # the Saturdays from 24 July to 25 September
 
 
 def test_the_dates_of_a_room_that_was_closed_by_mistake_are_asked_for_again(town: Town) -> None:
@@ -333,15 +361,18 @@ def test_the_dates_of_a_room_that_was_closed_by_mistake_are_asked_for_again(town
     deliver_pending_notifications(wang, town.now)
     Facility.objects.filter(name="活动室").update(ends_on=date(2027, 2, 28))
 
-    assert "届时已停用" in tick_and_ring(town, wang)[0]
+    assert "届时已停用" in tick_and_deliver(town, wang)[0]
 
     Facility.objects.filter(name="活动室").update(ends_on=None)
-    assert "“活动室”已恢复使用" in tick_and_ring(town, wang, "2027-03-08 09:00")[0]
-    assert ([reload_loan(loan).state for loan in weekly_loans], tick_and_ring(town, wang)) == (["missed", "asked"], [])
+    assert "“活动室”已恢复使用" in tick_and_deliver(town, wang, "2027-03-08 09:00")[0]
+    assert [reload_loan(loan).state for loan in weekly_loans] == ["missed", "asked"]
+    assert tick_and_deliver(town, wang) == []
 
 
 def test_a_request_is_not_agreed_to_once_its_hours_are_over(town: Town) -> None:
     (loan,) = town.reserve(town.add_room("活动室"), town.world.wang, "2027-03-01", hours=(14, 16))
-    assert "时间已过" in refusal_of(
-        reservations.approve_reservation, loan=loan, **town.set_clock("2027-03-01 16:00").how
-    )
+    town.set_clock("2027-03-01 16:00")
+
+    refusal = refusal_of(reservations.approve_reservation, loan=loan, **town.how)
+
+    assert "时间已过" in refusal
