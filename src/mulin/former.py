@@ -55,7 +55,8 @@ class _FormerMethod:
 
     def __get__(self, instance: object, owner: type) -> Any:
         _warn_renamed(self.old, self.new)
-        return getattr(owner if instance is None else instance, self.new)
+        target = owner if instance is None else instance
+        return getattr(target, self.new)
 
 
 def _get_attribute_by_former_name(module: ModuleType, old: str) -> Any:
@@ -63,7 +64,8 @@ def _get_attribute_by_former_name(module: ModuleType, old: str) -> Any:
     if new is None:
         raise AttributeError(f"module {module.__name__!r} has no attribute {old!r}")
     _warn_renamed(f"{module.__name__}.{old}", new)
-    return resolve_name(new) if ":" in new else getattr(module, new)
+    is_in_other_module = ":" in new
+    return resolve_name(new) if is_in_other_module else getattr(module, new)
 
 
 class _FormerNamesLoader(SourceFileLoader):
@@ -89,10 +91,14 @@ class FormerPaths(MetaPathFinder, Loader):
     ) -> ModuleSpec | None:
         if fullname in MODULES or fullname in REMOVED:
             return ModuleSpec(fullname, self)
-        if fullname in NAMES and (spec := PathFinder.find_spec(fullname, path)) and spec.origin:
-            spec.loader = _FormerNamesLoader(fullname, spec.origin)
-            return spec
-        return None
+        if fullname not in NAMES:
+            return None
+
+        spec = PathFinder.find_spec(fullname, path)
+        if not spec or not spec.origin:
+            return None
+        spec.loader = _FormerNamesLoader(fullname, spec.origin)
+        return spec
 
     def exec_module(self, module: ModuleType) -> None:
         """Fill or replace the empty module; the import system returns what it then finds in `sys.modules`."""

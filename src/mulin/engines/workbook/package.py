@@ -57,7 +57,8 @@ class OfficePackage:
     @property
     def main(self) -> str:
         """Return the name of the package's main part: the workbook or the document."""
-        return next(iter(self.list_related("", "officeDocument").values()), "")
+        main_parts = self.list_related("", "officeDocument")  # "" stands for the package itself
+        return next(iter(main_parts.values()), "")
 
     def parse(self, name: str) -> Element:
         """Return the root element of an XML part; changes to it are included when the package is saved."""
@@ -102,13 +103,13 @@ class OfficePackage:
     def remove_link(self, name: str, link: Element) -> None:
         """Delete the outside address that a part's hyperlink stood for, unless another link of the part has it."""
         relationship_id = link.get(RELATIONSHIP_ID)
-        if relationship_id and not any(
-            other.get(RELATIONSHIP_ID) == relationship_id for other in self.parse(name).iter(link.tag)
-        ):
-            relationships = self.parse(_get_ooxml_relationships_path(name))
-            relationships[:] = [
-                relationship for relationship in relationships if relationship.get("Id") != relationship_id
-            ]
+        if not relationship_id:
+            return
+        if any(other.get(RELATIONSHIP_ID) == relationship_id for other in self.parse(name).iter(link.tag)):
+            return
+
+        relationships = self.parse(_get_ooxml_relationships_path(name))
+        relationships[:] = [relationship for relationship in relationships if relationship.get("Id") != relationship_id]
 
     def save(self, gaps: Mapping[str, str] | None = None) -> bytes:
         """Return the package as deterministic ZIP bytes; `gaps` holds the XML for each part's `ADDED_ROWS_MARKER`."""
@@ -133,11 +134,9 @@ def detect_non_zip_format(data: bytes) -> RefusalReason:
     first_bytes = data[:4096].lower()
     if any(marker in first_bytes for marker in (b"{\\rtf", b"word.document", b"wordml", b"office:word")):
         return "doc"
-    return (
-        "xls"
-        if any(marker in first_bytes for marker in (b"office:spreadsheet", b"office:excel", b"<table"))
-        else "not-xlsx"
-    )
+    if any(marker in first_bytes for marker in (b"office:spreadsheet", b"office:excel", b"<table")):
+        return "xls"
+    return "not-xlsx"
 
 
 def _get_ooxml_relationships_path(name: str) -> str:

@@ -32,11 +32,13 @@ Line = WordPassage | WordRow
 ORIGIN = "origin"  # an attribute of each row of a sheet, which inserted rows inherit: the line that it came from
 _TITLE = re.compile(r"(?:[一二三四五六七八九十]、|附[件表]).{0,30}|[^:：。]{2,40}[表册单账](?:[(（].*[)）])?")
 _FIGURE = re.compile(r"(?:0|[1-9][0-9]{0,8})(?:\.[0-9]{1,4})?")
-_RELATIONSHIPS = RELATIONSHIP_ID[1:].partition("}")[0]
+_MAIN_NAMESPACE = MAIN.strip("{}")
+_RELATIONSHIPS = RELATIONSHIP_ID.removeprefix("{").removesuffix("}id")  # the namespace alone
 _SIDES = "".join(f'<{side} style="thin"/>' for side in ("left", "right", "top", "bottom"))
 # Format 1 is that of a table's cells: ruled, and text, so that a day is written out.
 _STYLES = (
-    f'<styleSheet xmlns="{MAIN[1:-1]}"><fonts><font/></fonts><borders><border/><border>{_SIDES}</border></borders>'
+    f'<styleSheet xmlns="{_MAIN_NAMESPACE}"><fonts><font/></fonts>'
+    f"<borders><border/><border>{_SIDES}</border></borders>"
     '<cellXfs><xf numFmtId="49"/><xf numFmtId="49" borderId="1"/></cellXfs></styleSheet>'
 )
 
@@ -68,9 +70,10 @@ class WordSheet:
                 )
             rows.append(f'<row r="{number}" {ORIGIN}="{number}">{cells}</row>')
 
-        merges_xml = "".join(f'<mergeCell ref="{area}"/>' for area in merges if area[:2] != area[2:])
+        real_merges = [area for area in merges if (area.top, area.left) != (area.bottom, area.right)]
+        merges_xml = "".join(f'<mergeCell ref="{area}"/>' for area in real_merges)
         return (
-            f'<worksheet xmlns="{MAIN[1:-1]}"><sheetData>{"".join(rows)}</sheetData>'
+            f'<worksheet xmlns="{_MAIN_NAMESPACE}"><sheetData>{"".join(rows)}</sheetData>'
             f"<mergeCells>{merges_xml}</mergeCells></worksheet>"
         )
 
@@ -110,11 +113,12 @@ def list_word_sheets(package: OfficePackage) -> dict[str, WordSheet]:
 def build_workbook_of_tables(sheets: dict[str, WordSheet]) -> bytes:
     """Return the workbook that stands for a document's tables. Only this engine reads it."""
     entries = "".join(f'<sheet name="{name}" r:id="{number}"/>' for number, name in enumerate(sheets))
+    book_xml = f'<workbook xmlns="{_MAIN_NAMESPACE}" xmlns:r="{_RELATIONSHIPS}"><sheets>{entries}</sheets></workbook>'
     targets = [("worksheet", f"sheet{number}.xml") for number in range(len(sheets))]
     parts = {
         "_rels/.rels": _serialize_relationships([("officeDocument", "book.xml")]),
         "_rels/book.xml.rels": _serialize_relationships([*targets, ("styles", "styles.xml")]),
-        "book.xml": f'<workbook xmlns="{MAIN[1:-1]}" xmlns:r="{_RELATIONSHIPS}"><sheets>{entries}</sheets></workbook>',
+        "book.xml": book_xml,
         "styles.xml": _STYLES,
     }
     parts |= {f"sheet{number}.xml": sheet.serialize() for number, sheet in enumerate(sheets.values())}
@@ -156,7 +160,8 @@ def copy_sheet_into_document(data: bytes, name: str, workbook: bytes) -> bytes:
     previous_origin = 0
     for number, row in sheet.rows.items():
         origin = int(row.get(ORIGIN, previous_origin))
-        line = _append_row_copy(previous_line) if origin == previous_origin else lines[origin - 1]
+        is_inserted_row = origin == previous_origin
+        line = _append_row_copy(previous_line) if is_inserted_row else lines[origin - 1]
         previous_line = line
         previous_origin = origin
 
@@ -227,14 +232,12 @@ def _set_vertical_merge(cell: Element, state: str) -> None:
 def _edit_passage(passage: WordPassage, text: str) -> None:
     """Change only what differs, so that the rest of a passage keeps its formats."""
     old_text = passage.text
-    opcodes = (
-        SequenceMatcher(None, old_text, text, autojunk=False).get_opcodes() if old_text.strip() != text.strip() else ()
-    )
-    edits = [
-        TextEdit(start, end, text[new_start:new_end])
-        for kind, start, end, new_start, new_end in opcodes
-        if kind != "equal"
-    ]
+    edits = []
+    if old_text.strip() != text.strip():
+        for kind, start, end, new_start, new_end in SequenceMatcher(None, old_text, text, autojunk=False).get_opcodes():
+            if kind != "equal":
+                edits.append(TextEdit(start, end, text[new_start:new_end]))
+
     if any(re.search("[\n\t]", old_text[edit.start : edit.end]) for edit in edits):
         passage.replace_text(text)
     else:

@@ -48,12 +48,14 @@ class WordTable(NamedTuple):
         for number, row in enumerate(self.rows, 1):
             for cell in row.cells:
                 index = area_index_by_column.get(cell.left)
-                if cell.continues and index is not None and areas[index][0].bottom == number - 1:
+                if cell.continues and index is not None:
                     area, first_cell = areas[index]
-                    areas[index] = area._replace(bottom=number), first_cell
-                else:
-                    area_index_by_column[cell.left] = len(areas)
-                    areas.append((Area(number, cell.left, number, cell.right), cell))
+                    if area.bottom == number - 1:
+                        areas[index] = area._replace(bottom=number), first_cell
+                        continue
+
+                area_index_by_column[cell.left] = len(areas)
+                areas.append((Area(number, cell.left, number, cell.right), cell))
 
         return areas
 
@@ -104,7 +106,9 @@ def _align_columns(rows: Sequence[WordRow]) -> list[WordRow]:
         cells = []
         left = 1
         for index, cell in enumerate(row.cells):
-            last_possible = len(reference_cells) - (len(row.cells) - index - 1)
+            # Each later cell needs a column too. Of the columns left, the cell ends in the one whose border is nearest.
+            later_cell_count = len(row.cells) - index - 1
+            last_possible = len(reference_cells) - later_cell_count
             distances = {
                 column: abs(reference_cells[column - 1].right - cell.right) for column in range(left, last_possible + 1)
             }

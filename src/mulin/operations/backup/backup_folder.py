@@ -49,7 +49,8 @@ class BackupRetention:
             raise Unusable(
                 f"MULIN_BACKUP_KEEP={text!r}：应为三个数，如 14,8,3。 Three numbers: days, weeks, days of keys."
             )
-        return cls(*(int(part) for part in parts.groups()))
+        daily, weekly, keys = map(int, parts.groups())
+        return cls(daily, weekly, keys)
 
 
 def format_backup_set_name(moment: datetime) -> str:
@@ -60,6 +61,12 @@ def format_backup_set_name(moment: datetime) -> str:
 def parse_backup_set_name(name: str) -> datetime:
     """Parse the folder name of a backup set into its creation time."""
     return datetime.strptime(name, NAME_FORMAT).replace(tzinfo=UTC)
+
+
+def _get_keys_file_stem(path: Path) -> str:
+    """Return a keys file's name without `.keys` or `.keys.age`, which is the name of a backup set."""
+    stem, _dot, _suffixes = path.name.partition(".")
+    return stem
 
 
 def select_backup_sets_to_keep(moments: Iterable[datetime], rule: BackupRetention, now: datetime) -> set[datetime]:
@@ -83,17 +90,19 @@ def select_backup_sets_to_keep(moments: Iterable[datetime], rule: BackupRetentio
     retained_moments |= {
         moment for week, moment in last_of_week.items() if monday - week < timedelta(weeks=rule.weekly)
     }
-    return (
-        retained_moments
-        | {moment for moment in sorted_moments if to_local_date(moment) >= today}
-        | set(sorted_moments[-1:])
-    )
+    retained_moments |= {moment for moment in sorted_moments if to_local_date(moment) >= today}
+    if sorted_moments:
+        retained_moments.add(sorted_moments[-1])
+    return retained_moments
 
 
 def select_keys_files_to_keep(moments: Iterable[datetime], rule: BackupRetention, now: datetime) -> set[datetime]:
     """Select the keys files to keep: those within the retention period, and always the newest."""
     sorted_moments = sorted(moments)
-    return {moment for moment in sorted_moments if now - moment < timedelta(days=rule.keys)} | set(sorted_moments[-1:])
+    retained_moments = {moment for moment in sorted_moments if now - moment < timedelta(days=rule.keys)}
+    if sorted_moments:
+        retained_moments.add(sorted_moments[-1])
+    return retained_moments
 
 
 @dataclass(frozen=True)
@@ -119,7 +128,9 @@ class BackupFolder:
             return []
 
         # The current installation is the one that made the last set.
-        current_installation, _rank = max(ranked_sets.values(), key=lambda entry: entry[1].sequence)
+        sequences = {path: rank.sequence for path, (_installation, rank) in ranked_sets.items()}
+        last_made_set = max(sequences, key=lambda path: sequences[path])
+        current_installation, _rank = ranked_sets[last_made_set]
 
         def get_sort_key(path: Path) -> tuple[bool, order.BackupRank, str]:
             installation, rank = ranked_sets[path]
@@ -149,7 +160,7 @@ class BackupFolder:
     def list_keys_files(self) -> list[Path]:
         """List the folder's keys files, sorted by name."""
         paths = self.keys.glob("*.keys*") if self.keys.is_dir() else ()
-        return sorted(path for path in paths if NAME.fullmatch(path.name.split(".")[0]))
+        return sorted(path for path in paths if NAME.fullmatch(_get_keys_file_stem(path)))
 
     @contextmanager
     def lock_folder(self) -> Iterator[None]:
@@ -195,8 +206,12 @@ class BackupFolder:
         """
         deleted_names: list[str] = []
         complete_sets = self.list_complete_sets()
-        protected_names = [spare, *(path.name for path in [*complete_sets[-1:], self.find_last_made_set()] if path)]
-        protected_moments = {parse_backup_set_name(name) for name in protected_names if name}
+        protected_names = [spare] if spare else []
+        if complete_sets:
+            protected_names.append(complete_sets[-1].name)
+        if last_made_set := self.find_last_made_set():
+            protected_names.append(last_made_set.name)
+        protected_moments = {parse_backup_set_name(name) for name in protected_names}
 
         sets = {parse_backup_set_name(path.name): path for path in complete_sets}
         for moment in sorted(sets.keys() - select_backup_sets_to_keep(sets, rule, now) - protected_moments):
@@ -206,13 +221,12 @@ class BackupFolder:
             shutil.rmtree(doomed_path)
             deleted_names.append(sets[moment].name)
 
-        keys_files = {parse_backup_set_name(path.name.split(".")[0]): path for path in self.list_keys_files()}
+        keys_files = {parse_backup_set_name(_get_keys_file_stem(path)): path for path in self.list_keys_files()}
         retained_moments = select_keys_files_to_keep(keys_files, rule, now)
         if newer_keys:
-            protected_moments = {parse_backup_set_name(newer_keys.name.split(".")[0])}
-        if (
-            protected_moments & keys_files.keys()
-        ):  # keys dated ahead by a wrong clock would keep erased texts readable until that day
+            protected_moments = {parse_backup_set_name(_get_keys_file_stem(newer_keys))}
+        if protected_moments & keys_files.keys():
+            # Keys dated ahead by a wrong clock would keep erased texts readable until that day.
             retained_moments = {moment for moment in retained_moments if moment - now < timedelta(days=1)}
 
         for moment in sorted(keys_files.keys() - retained_moments - protected_moments):

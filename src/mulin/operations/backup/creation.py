@@ -6,7 +6,7 @@ import json
 import os
 import secrets
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
@@ -68,7 +68,8 @@ def count_table_rows(snapshot: Snapshot, tables: Sequence[str]) -> dict[str, int
 
 def read_first_register_entry_hash(snapshot: Snapshot) -> str:
     """Read the hash of the register's first entry, which identifies the installation."""
-    return next((str(row[0]) for row in snapshot.rows("SELECT hash FROM records_entry WHERE seq = 1")), "")
+    rows = snapshot.rows("SELECT hash FROM records_entry WHERE seq = 1")
+    return next((str(entry_hash) for (entry_hash,) in rows), "")
 
 
 def create_backup_set(
@@ -116,7 +117,8 @@ def create_backup_set(
 def create_keys_file(shelf: BackupFolder, rule: BackupRetention, *, now: datetime, recipient: str = "") -> Path:
     """Write a current keys file without a backup set, then prune expired sets and keys files."""
     sealed_to = parse_age_encryption_public_key(recipient)
-    keys_path = shelf.keys / f"{format_backup_set_name(now)}.keys{'.age' if sealed_to else ''}"
+    suffix = ".age" if sealed_to else ""
+    keys_path = shelf.keys / f"{format_backup_set_name(now)}.keys{suffix}"
     partial_path = keys_path.with_name(f".making-{keys_path.name}")
     with shelf.lock_folder(), open_scratch_folder(settings.HOME) as scratch_folder:
         with take_database_snapshot(scratch_folder) as snapshot:
@@ -134,6 +136,13 @@ def create_keys_file(shelf: BackupFolder, rule: BackupRetention, *, now: datetim
         shelf.prune_expired(rule, now, newer_keys=keys_path)
 
     return keys_path
+
+
+def _write_part(
+    folder: Path, name: str, chunks: Iterable[bytes], sealed_to: pyrage.x25519.Recipient | None
+) -> BackupPart:
+    size, sha256 = write_backup_part(folder / name, chunks, sealed_to)
+    return BackupPart(name, size, sha256)
 
 
 def _write_backup_set(
@@ -164,23 +173,20 @@ def _write_backup_set(
     header = {"made_at": now.isoformat(), "first": first_entry_hash, "heads": chain_heads, "sequence": sequence}
     write_backup_part(partial_keys_path, keys_file.stream_keys_file(snapshot, text_keys, header), sealed_to)
 
-    attachment_paths = {str(row[0]) for row in snapshot.rows("SELECT path FROM records_attachment")}
+    attachment_paths = {str(path) for (path,) in snapshot.rows("SELECT path FROM records_attachment")}
     columns = snapshot.columns(SEALED)
-    parts = []
     sealed_texts = gzip_chunks(encryption.export_encrypted_personal_texts(snapshot, columns, text_keys, nonce))
     sources = [(f"sealed.jsonl.gz{suffix}", sealed_texts), (f"{snapshot.suffix}{suffix}", snapshot.data())]
+    parts = []
     for part_name, chunks in sources:
-        size, sha256 = write_backup_part(partial_folder / part_name, chunks, sealed_to)
-        parts.append(BackupPart(part_name, size, sha256))
+        parts.append(_write_part(partial_folder, part_name, chunks, sealed_to))
 
     secret_keys = recovery_key.encrypt_secret_keys([settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS)])
-    parts.append(
-        BackupPart(recovery_key.PART, *write_backup_part(partial_folder / recovery_key.PART, [secret_keys], None))
-    )
+    parts.append(_write_part(partial_folder, recovery_key.PART, [secret_keys], sealed_to=None))
 
     files = list(_back_up_files(partial_folder, shelf, sealed_to))
     file_list = "".join(f"{json.dumps(file)}\n" for file in files).encode()
-    parts.append(BackupPart("files.jsonl", *write_backup_part(partial_folder / "files.jsonl", [file_list], None)))
+    parts.append(_write_part(partial_folder, "files.jsonl", [file_list], sealed_to=None))
 
     set_manifest = Manifest(
         version=__version__,
@@ -220,11 +226,14 @@ def _back_up_files(
         if file.name.startswith("/") or ".." in file.name.split("/"):
             continue  # a store takes any name, and this one would lead out of the set
 
-        target = partial_folder / FILES / f"{file.name}{suffix}"
-        for folder in (partial_folder / FILES, *reversed(target.relative_to(partial_folder / FILES).parents[:-1])):
-            (partial_folder / FILES / folder).mkdir(mode=0o700, exist_ok=True)
+        files_folder = partial_folder / FILES
+        target = files_folder / f"{file.name}{suffix}"
+        relative_path = target.relative_to(files_folder)
+        # One folder at a time, from `files_folder` down: `parents=True` would not make the upper ones private.
+        for folder in reversed(relative_path.parents):
+            (files_folder / folder).mkdir(mode=0o700, exist_ok=True)
 
-        name = target.relative_to(partial_folder / FILES).as_posix()
+        name = relative_path.as_posix()
         if name in previous_files:
             previous_path, size, sha256 = previous_files[name]
             # The size of an encrypted copy cannot be compared with that of the file.

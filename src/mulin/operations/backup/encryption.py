@@ -30,7 +30,8 @@ def _build_cipher(key: bytes, salt: bytes, name: UUID) -> ChaCha20Poly1305:
     from cryptography.hazmat.primitives.hashes import SHA256
     from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 
-    return ChaCha20Poly1305(HKDF(SHA256(), 32, salt, b"mulin backup\0" + name.bytes).derive(key))
+    derivation = HKDF(SHA256(), length=32, salt=salt, info=b"mulin backup\0" + name.bytes)
+    return ChaCha20Poly1305(derivation.derive(key))
 
 
 def encrypt_sealed_text(text: bytes, *, key: bytes, salt: bytes, name: UUID) -> bytes:
@@ -63,7 +64,9 @@ def _decrypt_legacy_backup_format(data: bytes, *, key: bytes, salt: bytes, name:
 
 
 def _to_json_value(value: Any) -> Any:
-    return value if value is None or isinstance(value, str | int) else str(value)
+    if value is None or isinstance(value, str | int):
+        return value
+    return str(value)
 
 
 def export_encrypted_personal_texts(
@@ -98,7 +101,6 @@ def decrypt_backed_up_personal_texts(
         text_uuid = UUID(values[uuid_index])
         key = keys.get(text_uuid)
         ciphertext = base64.b64decode(values[text_index])
-        values[text_index] = (
-            decrypt(ciphertext, key=key, salt=salt, name=text_uuid).decode(errors="replace") if key else ""
-        )
+        text = decrypt(ciphertext, key=key, salt=salt, name=text_uuid) if key else b""
+        values[text_index] = text.decode(errors="replace")
         yield columns, text_uuid, key, values

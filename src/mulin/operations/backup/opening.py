@@ -48,10 +48,11 @@ def opened(source: Path, identity: Path | None, scratch: Path) -> Iterator[Opene
     folder = locate_backup_set_folder(source, scratch)
     set_manifest = manifest.read_manifest(folder)
     private_key = read_age_encryption_private_key(identity) if identity else None
-    if set_manifest.recipient and private_key is None:
-        raise Unusable("备份已加密，请提供私钥：--identity FILE。 The backup is encrypted: give --identity FILE.")
-    if set_manifest.recipient and private_key is not None and str(private_key.to_public()) != set_manifest.recipient:
-        raise Unusable("该私钥无法解密此备份。 This identity does not open this backup.")
+    if set_manifest.recipient:
+        if private_key is None:
+            raise Unusable("备份已加密，请提供私钥：--identity FILE。 The backup is encrypted: give --identity FILE.")
+        if str(private_key.to_public()) != set_manifest.recipient:
+            raise Unusable("该私钥无法解密此备份。 This identity does not open this backup.")
 
     files, damaged = check_backup_set_integrity(folder, set_manifest)
     yield OpenedBackup(folder, set_manifest, files, private_key, damaged)
@@ -115,7 +116,10 @@ def list_backup_folders(disk: Path) -> list[Path]:
 
 
 def _find_backup_folder_on_disk(source: Path) -> Path:
-    folders = [] if BackupFolder(source).sets.is_dir() else list_backup_folders(source)
+    if BackupFolder(source).sets.is_dir():
+        return source
+
+    folders = list_backup_folders(source)
     if len(folders) > 1:
         names = "、".join(folder.name for folder in folders)
         raise Unusable(f"该位置有多套睦邻的备份，请指定一个：{names}。 Name one of these folders.")
@@ -129,7 +133,10 @@ def locate_backup_set_folder(source: Path, scratch: Path, only: Container[str] |
     """
     if source.is_dir():
         sets = BackupFolder(_find_backup_folder_on_disk(source)).list_complete_sets()
-        return get_newest_backup_set(sets) if sets and not (source / MANIFEST).exists() else source
+        is_set_itself = (source / MANIFEST).exists()
+        if is_set_itself or not sets:
+            return source
+        return get_newest_backup_set(sets)
     if not source.is_file():
         raise Unusable(f"备份不存在：{source}。 There is no such backup.")
 

@@ -18,19 +18,24 @@ def refresh_local_backup_keys(now: datetime) -> None:
     backup_settings = status.read_backup_settings()
     backup_folder = BackupFolder(backup_settings.root)
     latest_backup = status.find_latest_backup()
-    if (
-        not backup_settings.on
-        or latest_backup is None
-        or not latest_backup.server
-        or not backup_folder.list_complete_sets()
-    ):
+    if not backup_settings.on or latest_backup is None:
         return
 
-    keys_file_times = [parse_backup_set_name(path.name.split(".")[0]) for path in backup_folder.list_keys_files()]
-    if latest_backup.at <= now and all(
-        moment < parse_backup_set_name(latest_backup.name) for moment in keys_file_times
-    ):
-        keys_path = creation.create_keys_file(
-            backup_folder, backup_settings.rule, now=now, recipient=backup_settings.recipient
-        )
-        copy_keys_file_to_mirror(keys_path, backup_settings, now=now)
+    was_made_by_other_server = bool(latest_backup.server)
+    if not was_made_by_other_server or not backup_folder.list_complete_sets():
+        return
+
+    keys_file_times = []
+    for path in backup_folder.list_keys_files():
+        set_name, _dot, _suffixes = path.name.partition(".")
+        keys_file_times.append(parse_backup_set_name(set_name))
+
+    if latest_backup.at > now:
+        return
+    if any(moment >= parse_backup_set_name(latest_backup.name) for moment in keys_file_times):
+        return  # the keys were refreshed since that backup
+
+    keys_path = creation.create_keys_file(
+        backup_folder, backup_settings.rule, now=now, recipient=backup_settings.recipient
+    )
+    copy_keys_file_to_mirror(keys_path, backup_settings, now=now)

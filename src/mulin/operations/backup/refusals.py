@@ -24,9 +24,11 @@ class Unusable(Exception):  # noqa: N818 - named by what it is
 
 def describe_system_error(error: Exception) -> str:
     """Describe a disk or OS error, in Chinese for common ones; return "" for any other exception."""
-    description = (
-        ERRNO_MESSAGES.get(error.errno or 0, error.strerror or str(error)) if isinstance(error, OSError) else ""
-    )
+    description = ""
+    if isinstance(error, OSError):
+        system_text = error.strerror or str(error)
+        description = ERRNO_MESSAGES.get(error.errno or 0, system_text)
+
     if not apps.ready:  # a key is made, and a new home prepared, before Django starts
         return description
 

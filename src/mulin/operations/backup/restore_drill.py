@@ -40,7 +40,9 @@ def run_restore_drill(
     Unusable
         There is no set yet.
     """
-    sets = [folder for folder in shelf.list_complete_sets() if name in {"", folder.name}]
+    sets = shelf.list_complete_sets()
+    if name:
+        sets = [folder for folder in sets if folder.name == name]
     if name and not sets:
         raise Unusable(f"{shelf.sets} 中没有名为 {name} 的备份。 There is no set of that name.")
     if not sets:
@@ -61,7 +63,8 @@ def _restore_and_smoke_test_backup(folder: Path, identity: Path | None) -> tuple
     except Unusable as error:
         return [], [str(error)]
 
-    if damaged or (set_manifest.recipient and identity is None):  # the server has no private key to decrypt it with
+    cannot_decrypt = set_manifest.recipient and identity is None  # the server has no private key
+    if damaged or cannot_decrypt:
         return [PARTS], damaged[:20]
 
     with (
@@ -69,6 +72,7 @@ def _restore_and_smoke_test_backup(folder: Path, identity: Path | None) -> tuple
         _create_scratch_database(set_manifest.schema) as database_variables,
     ):
         home = scratch_folder / "home"
+        # The proxy's folder and the object store belong to the live installation.
         env = {
             **os.environ,
             "MULIN_HOME": str(home),
@@ -76,7 +80,7 @@ def _restore_and_smoke_test_backup(folder: Path, identity: Path | None) -> tuple
             "MULIN_DESKTOP": "",
             **dict.fromkeys(storage_settings.S3_VARIABLES, ""),
             **database_variables,
-        }  # the proxy's folder and the object store belong to the live installation
+        }
         command = [sys.executable, "-m", "mulin", "restore", str(folder), "--to-home", str(home), "--without-films"]
         if identity:
             command += ["--identity", str(identity)]
@@ -118,9 +122,11 @@ def _create_scratch_database(schema: str) -> Iterator[dict[str, str]]:
                 )
                 # Drop the scratch databases that killed drills left behind.
                 for (old_name,) in cursor.fetchall():
-                    pid = int(old_name.rpartition("_")[2])
+                    pid = int(old_name.removeprefix("mulin_drill_"))
                     cursor.execute("SELECT pg_try_advisory_xact_lock(0, %s)", [pid])
-                    if cursor.fetchone()[0] and (not _is_process_alive(pid) or old_name == name):
+                    (got_lock,) = cursor.fetchone()
+                    is_abandoned = old_name == name or not _is_process_alive(pid)
+                    if got_lock and is_abandoned:
                         cursor.execute(f'DROP DATABASE IF EXISTS "{old_name}" WITH (FORCE)')
 
                 cursor.execute(f'CREATE DATABASE "{name}" TEMPLATE template0')

@@ -85,15 +85,18 @@ def newest_keys(backup: OpenedBackup, paths: list[Path], plain: Path) -> KeysFil
 
     def rank_keys_file(path: Path) -> tuple[bool, bool, order.BackupRank]:
         keys = readable_files[path]
+        is_same_installation = manifest.first in {"", keys.first}
         return (
-            manifest.first in {"", keys.first},
+            is_same_installation,
             _is_keys_file_recent_enough(keys, manifest),
             order.compute_backup_sort_key(keys.heads, keys.sequence),
         )
 
     ranked_paths = sorted(readable_files, key=rank_keys_file)
-    if errors_by_path and (not ranked_paths or max(errors_by_path) > ranked_paths[-1]):
-        raise errors_by_path[max(errors_by_path)]
+    if errors_by_path:
+        latest_unreadable_path = max(errors_by_path)  # the names are timestamps
+        if not ranked_paths or latest_unreadable_path > ranked_paths[-1]:
+            raise errors_by_path[latest_unreadable_path]
     return readable_files[ranked_paths[-1]]
 
 
@@ -169,7 +172,8 @@ def restore_backup_set(
     call_command("migrate", verbosity=0, interactive=False)
     with connection.cursor() as cursor:
         cursor.execute("SELECT COUNT(*) FROM django_migrations")
-        outcome.migrated = cursor.fetchone()[0] - migrations_in_backup
+        (migration_count,) = cursor.fetchone()
+        outcome.migrated = migration_count - migrations_in_backup
 
     step("重新执行删除 · erasing again")
     outcome.erased = erasure_replay.reapply_erasures_after_restore(keys, now=now, wrong=outcome.wrong)
@@ -314,8 +318,9 @@ def _restore_files(backup: OpenedBackup, *, films: bool) -> None:
     """Unpack the files into the working folder; an object store gets them only after checks and erasures."""
     root = Path(settings.MEDIA_ROOT)
     root.mkdir(mode=0o700, parents=True, exist_ok=True)
+    encryption_suffix = ".age" if backup.manifest.recipient else ""
     for name, _size, _sha in backup.files:
-        target = root / name.removesuffix(".age" if backup.manifest.recipient else "")
+        target = root / name.removesuffix(encryption_suffix)
         if not films and target.suffix == ".mp4":
             continue
         target.parent.mkdir(parents=True, exist_ok=True)
