@@ -66,10 +66,11 @@ def _build_outcome_post(voice: Voice, now: datetime) -> GroupPost:
         return GroupPost(kind=_("答复"), title="", facts=facts, call=_("查看办理进度"))
 
     link = voice.links.filter(undone_at=None).select_related("matter__thread").order_by("-pk").first()
-    (post,) = group_posts.build_public_posts(link.matter.thread if link else voice.thread, now)
+    thread = link.matter.thread if link else voice.thread
+    (post,) = group_posts.build_public_posts(thread, now)
     if link:
         return replace(post, facts=[(_("办理事项"), post.title), *post.facts])
-    return replace(post, facts=[fact for fact in post.facts if fact[0] != _("您的反映")])
+    return replace(post, facts=[(label, value) for label, value in post.facts if label != _("您的反映")])
 
 
 def list_links_after_reply(thread: Thread, viewer: Viewer, _now: datetime) -> Iterator[Link]:
@@ -87,11 +88,15 @@ def build_replies_for_group(thread: Thread, viewer: Viewer, now: datetime) -> It
             "when": format_heard_time(voice),
             "words": Truncator(" ".join(voice.words.text.split())).chars(QUOTED_LENGTH),
         }
+        # Under the name "notice" the reply replaces the public post of the report's own thread.
         is_own_receipt = voice.thread == thread and thread.kind == "voice"
+        post_name = "notice" if is_own_receipt else f"reply-{voice.thread.number}"
+        title = _("回复 @%(name)s") % {"name": nickname} if nickname else _("回复群里的邻居")
+        speaker_uuid = voice.speaker.uuid if voice.speaker else None
         yield replace(
             _build_outcome_post(voice, now),
-            name="notice" if is_own_receipt else f"reply-{voice.thread.number}",
-            title=_("回复 @%(name)s") % {"name": nickname} if nickname else _("回复群里的邻居"),
+            name=post_name,
+            title=title,
             text=_("您 %(when)s 在群里说：“%(words)s”") % quote,
-            people=[voice.speaker.uuid if voice.speaker else None],
+            people=[speaker_uuid],
         )

@@ -34,9 +34,12 @@ def _describe_category_suggestions(suggested: Sequence[CategorySuggestion]) -> s
         return ""
     parts = [_describe_category_suggestion(suggestion) for suggestion in suggested]
     text = gettext("根据原话推荐：%(list)s。") % {"list": gettext("；").join(parts)}
-    if suggested[0].sure:
+    best = suggested[0]
+    if best.sure:
         return text + gettext("已自动选择第一项（可信度高），请核对。")
-    return text + (gettext("已自动选择第一项（可信度较低），请核对。") if suggested[0].words else "")
+    if best.words:
+        return text + gettext("已自动选择第一项（可信度较低），请核对。")
+    return text
 
 
 def _describe_route(category: str, routes: Mapping[str, UnitSuggestion]) -> str:
@@ -52,7 +55,9 @@ def _group_category_choices(suggested: Sequence[CategorySuggestion]) -> list[tup
     all_names = get_current_category_names()
     suggested_names = {suggestion.code: suggestion.name for suggestion in suggested}
     rest = [(code, name) for code, name in all_names.items() if code not in suggested_names]
-    return [(_("推荐类别"), list(suggested_names.items())), (_("其他"), rest)] if suggested_names else rest
+    if not suggested_names:
+        return rest
+    return [(_("推荐类别"), list(suggested_names.items())), (_("其他"), rest)]
 
 
 def build_public_location_field() -> LocationField:
@@ -124,8 +129,14 @@ class OpenMatterForm(TokenForm):
     def clean(self) -> dict[str, Any]:
         """Fill in the routed unit and its reason if routing was chosen."""
         data = super().clean() or {}
-        suggested = self.routes.get(data.get("category", "")) if self.data.get("ask") == self.ROUTED else None
-        data["ask"], data["why"] = suggested or (data.get("ask"), None)
+        is_routed = self.data.get("ask") == self.ROUTED
+        suggested = self.routes.get(data.get("category", "")) if is_routed else None
+        if suggested:
+            data["ask"] = suggested.unit
+            data["why"] = suggested.why
+        else:
+            data.setdefault("ask", None)
+            data["why"] = None
         return data
 
 
@@ -167,7 +178,9 @@ class AssignUnitForm(TokenForm):
     def clean(self) -> dict[str, Any]:
         """Add the routing reason only if the suggested unit was chosen."""
         data = super().clean() or {}
-        data["why"] = self.suggested.why if self.suggested and data.get("unit") == self.suggested.unit else None
+        data["why"] = None
+        if self.suggested and data.get("unit") == self.suggested.unit:
+            data["why"] = self.suggested.why
         return data
 
 
@@ -300,7 +313,8 @@ class DeliverForm(TokenForm):
         field = self.fields["commitment"]
         field.choices = commitments  # type: ignore[attr-defined]
         field.initial = list(own)
-        if len(commitments) == len(own) <= 1:
+        is_unambiguous = len(commitments) == len(own) and len(own) <= 1  # none at all, or only one of its own
+        if is_unambiguous:
             field.widget = forms.MultipleHiddenInput()
         elif own:
             field.required = True
@@ -367,7 +381,7 @@ class ChooseMatterForm(LinkVoiceForm):
         """Return the number of the chosen matter or the typed one; both at once is a mistake."""
         chosen: str = self.cleaned_data.get("matter", "")
         typed: str = self.cleaned_data["number"]
-        if bool(chosen) == bool(typed):
+        if (chosen and typed) or not (chosen or typed):
             raise forms.ValidationError(_("请选择事项或填写编号。"), code="required")
         return chosen or typed
 

@@ -50,12 +50,18 @@ class TicketForm(TokenForm):
 def build_ticket_initial(voice: Voice) -> dict[str, Any]:
     """Return a voice's ticket as the initial values of `TicketForm`."""
     due = voice.ticket_due_at
-    has_time = due is not None and due != end_of_day(to_deadline_day(due))
+    due_on = None
+    due_time = None
+    if due:
+        due_on = to_deadline_day(due)
+        if due != end_of_day(due_on):
+            due_time = due.astimezone(ZONE).time()
+
     return {
         "ticket": voice.ticket,
         "handed_at": voice.handed_at,
-        "due_on": to_deadline_day(due) if due else None,
-        "due_time": due.astimezone(ZONE).time() if due and has_time else None,
+        "due_on": due_on,
+        "due_time": due_time,
         "confidential": voice.confidential,
     }
 

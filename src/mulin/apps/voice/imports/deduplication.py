@@ -34,10 +34,13 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.records.numbering import BadNumber, parse_register_number
 
 LEGACY_KEY_PREFIX = "message:"  # of voices imported before tickets had a column of their own
-_HASH = re.compile(r"[0-9a-f]{24}")
+_KEY_HASH_LENGTH = 32
+_LEGACY_HASH_LENGTH = 24
+_LEGACY_KEY_LENGTH = 80
+_LEGACY_HASH = re.compile(r"[0-9a-f]{24}")
 # Names that identify nobody.
 _ANYBODY = re.compile(r"(?:匿名|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|先生|女士)?|无名氏")
-_WHOLE = re.compile(r"(\d+|\d{1,3}(?:,\d{3})+)(?:\.0+)?")
+_WHOLE_NUMBER = re.compile(r"(\d+|\d{1,3}(?:,\d{3})+)(?:\.0+)?")  # 2025110011, 2,025,110,011 or 2025110011.0
 MINUTE = timedelta(minutes=1)
 # Values that match no voice, for a message without a time or a ticket.
 LONG_AGO = datetime(1900, 1, 1, tzinfo=ZONE)
@@ -65,10 +68,12 @@ def normalize_ticket_number(number: str) -> str:
     '2025110011'
     """
     number = normalize_for_comparison(number)
-    if whole_number := _WHOLE.fullmatch(number):
+    if whole_number := _WHOLE_NUMBER.fullmatch(number):
         number = whole_number[1].replace(",", "")
     significant_digits = re.sub(r"\D", "", number).lstrip("0")
-    return number if len(significant_digits) >= SHORTEST_TICKET and len(number) <= LONGEST_TICKET else ""
+    if len(significant_digits) < SHORTEST_TICKET or len(number) > LONGEST_TICKET:
+        return ""
+    return number
 
 
 def normalize_for_comparison(text: str) -> str:
@@ -108,7 +113,9 @@ class ImportedMessage:
     @cached_property
     def minute(self) -> datetime | None:
         """Return the message's time without seconds, which a spreadsheet drops when it saves a file again."""
-        return self.heard and self.heard.replace(second=0, microsecond=0)
+        if self.heard is None:
+            return None
+        return self.heard.replace(second=0, microsecond=0)
 
     @cached_property
     def said(self) -> str:
@@ -123,8 +130,10 @@ class ImportedMessage:
     @property
     def sure(self) -> bool:
         """Return whether both the caller and the time of day are known."""
-        timed = self.heard is not None and self.heard.astimezone(ZONE).time() != time()
-        return timed and bool(self.phone or not _ANYBODY.fullmatch(normalize_for_comparison(self.name)))
+        has_time_of_day = self.heard is not None and self.heard.astimezone(ZONE).time() != time()
+        if not has_time_of_day:
+            return False
+        return bool(self.phone) or not _ANYBODY.fullmatch(normalize_for_comparison(self.name))
 
     @property
     def numbered(self) -> bool:
@@ -138,27 +147,31 @@ class ImportedMessage:
             self.minute.isoformat() if self.minute else "",
             normalize_for_comparison(self.name),
             extract_phone_digits(self.phone),
+            self.said,
         ]
-        parts += [self.said]
         if not self.sure:
             parts += [get_community_path(self.place.path), normalize_for_comparison(self.where)]
         if self.numbered:
             parts += [normalize_for_comparison(self.number)]
 
-        digest = hashlib.sha256("\n".join(parts).encode()).hexdigest()[:32]
+        digest = hashlib.sha256("\n".join(parts).encode()).hexdigest()[:_KEY_HASH_LENGTH]
         return f"said:{digest}" if self.nth == 1 else f"said:{digest}:{self.nth}"
 
     @property
     def old_keys(self) -> tuple[str, str]:
         """Return the keys that earlier versions gave this message: by its number, and by caller and text."""
-        by_words = hashlib.sha256(f"{self.name}\n{self.words}".encode()).hexdigest()[:24]
-        return f"{LEGACY_KEY_PREFIX}{self.number or by_words}"[:80], f"{LEGACY_KEY_PREFIX}{by_words}"
+        words_hash = hashlib.sha256(f"{self.name}\n{self.words}".encode()).hexdigest()[:_LEGACY_HASH_LENGTH]
+        key_by_number = f"{LEGACY_KEY_PREFIX}{self.number or words_hash}"[:_LEGACY_KEY_LENGTH]
+        key_by_words = f"{LEGACY_KEY_PREFIX}{words_hash}"
+        return key_by_number, key_by_words
 
 
 class MatchResult(Enum):
     """The result of comparing an imported message with an earlier one."""
 
-    OTHER, SAME, CHANGED = range(3)
+    OTHER = 0
+    SAME = 1
+    CHANGED = 2
 
 
 class KnownMessage(NamedTuple):
@@ -177,11 +190,11 @@ class KnownMessage(NamedTuple):
     def from_import_row(cls, message: ImportedMessage, called: str) -> KnownMessage:
         """Build a known message from an earlier row of the same import."""
         return cls(
-            called,
-            normalize_ticket_number(message.number),
-            message.key,
-            message.minute,
-            message.said,
+            called=called,
+            ticket=normalize_ticket_number(message.number),
+            key=message.key,
+            heard=message.minute,
+            words=message.said,
             due=message.due,
             confidential=message.confidential,
         )
@@ -189,18 +202,25 @@ class KnownMessage(NamedTuple):
     @classmethod
     def from_voice(cls, voice: Voice) -> KnownMessage:
         """Build a message for duplicate checks from a stored report; undated if made at its recording time."""
-        legacy_key = (
-            voice.source_key.removeprefix(LEGACY_KEY_PREFIX) if voice.source_key.startswith(LEGACY_KEY_PREFIX) else ""
-        )
-        number = voice.ticket
-        if not number and not _HASH.fullmatch(legacy_key):
-            number = normalize_ticket_number(legacy_key)
+        ticket = voice.ticket
+        if not ticket and voice.source_key.startswith(LEGACY_KEY_PREFIX):
+            number_or_hash = voice.source_key.removeprefix(LEGACY_KEY_PREFIX)
+            if not _LEGACY_HASH.fullmatch(number_or_hash):
+                ticket = normalize_ticket_number(number_or_hash)
 
         heard = None if voice.heard_at == voice.recorded_at else voice.heard_at.replace(second=0, microsecond=0)
         words = None if voice.words.shredded_at else normalize_for_comparison(voice.words.text)
 
-        message = cls(voice.thread.number, number, voice.source_key, heard, words, voice.state == Voice.State.WAITING)
-        return message._replace(due=voice.ticket_due_at, confidential=voice.confidential)
+        return cls(
+            called=voice.thread.number,
+            ticket=ticket,
+            key=voice.source_key,
+            heard=heard,
+            words=words,
+            waiting=voice.state == Voice.State.WAITING,
+            due=voice.ticket_due_at,
+            confidential=voice.confidential,
+        )
 
     def compare_message(self, message: ImportedMessage) -> MatchResult:
         """Return whether an imported message is this one, this one with changed text, or a different one."""
@@ -208,23 +228,20 @@ class KnownMessage(NamedTuple):
         ticket = normalize_ticket_number(message.number)
         is_undated = self.heard is None or message.minute is None
 
-        if (
-            ticket
-            and self.ticket == ticket
-            and (is_undated or to_optional_local_date(self.heard) == to_optional_local_date(message.minute))
-        ):
-            return MatchResult.SAME if has_same_words else MatchResult.CHANGED
         if ticket and self.ticket:
-            return MatchResult.OTHER
+            may_be_same_day = is_undated or to_optional_local_date(self.heard) == to_optional_local_date(message.minute)
+            if self.ticket != ticket or not may_be_same_day:
+                return MatchResult.OTHER
+            return MatchResult.SAME if has_same_words else MatchResult.CHANGED
 
         if self.key == message.key:
             return MatchResult.SAME
+
         matches_legacy_import = self.key.startswith(LEGACY_KEY_PREFIX) and message.nth == 1 and has_same_words
-        return (
-            MatchResult.SAME
-            if matches_legacy_import and (is_undated or self.heard == message.minute)
-            else MatchResult.OTHER
-        )
+        may_be_same_minute = is_undated or self.heard == message.minute
+        if matches_legacy_import and may_be_same_minute:
+            return MatchResult.SAME
+        return MatchResult.OTHER
 
 
 def find_by_register_number(number: str) -> KnownMessage | None:
@@ -242,9 +259,8 @@ def find_duplicate_candidates(message: ImportedMessage) -> Iterable[KnownMessage
     """Return the stored reports that may be the same message, except those entered by mistake."""
     since = message.minute or LONG_AGO
     until = since + MINUTE if message.minute else since
-    may_match = Q(source_key__in=[message.key, *message.old_keys]) | Q(
-        ticket=normalize_ticket_number(message.number) or NOTHING
-    )
+    ticket = normalize_ticket_number(message.number) or NOTHING
+    may_match = Q(source_key__in=[message.key, *message.old_keys]) | Q(ticket=ticket)
     # An earlier version keyed a message by its row number even beside a ticket, so only time and words can match it.
     may_match |= Q(
         heard_at__gte=since, heard_at__lt=until, channel=Channel.IMPORT, source_key__startswith=LEGACY_KEY_PREFIX

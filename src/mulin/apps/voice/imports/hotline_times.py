@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from contextlib import suppress
 from datetime import datetime, time
 
 from mulin.apps.voice.hotline_headings import PASSED_ON
@@ -15,15 +14,18 @@ from mulin.core.records.calendar import load_working_calendar
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
-_HANDOVER = [f"{word}{kind}" for kind in ("时间", "日期") for word in (*PASSED_ON, "派发", "下派")]
-_SPAN = re.compile(r"(\d{1,3})\s*个?(工作日|自然日|小时|天|日)内?")
-_UNITS = {"工作日": "working_days", "小时": "hours"}
+_HANDOVER_HEADINGS = [f"{word}{kind}" for kind in ("时间", "日期") for word in (*PASSED_ON, "派发", "下派")]
+_TIME_SPAN = re.compile(r"(\d{1,3})\s*个?(工作日|自然日|小时|天|日)内?")
+_ALLOWANCE_FIELDS = {"工作日": "working_days", "小时": "hours"}
 
 
 def find_ticket_handover_time_column(head: tuple[str, ...]) -> int | None:
     """Return the index of the column of hotline tickets' hand-over times, which may also be the call times."""
     keys = [normalize_heading(heading) for heading in head]
-    return next((keys.index(name) for name in _HANDOVER if name in keys), None)
+    for heading in _HANDOVER_HEADINGS:
+        if heading in keys:
+            return keys.index(heading)
+    return None
 
 
 def mark_handover_column_read(draft: ImportDraft) -> None:
@@ -34,18 +36,26 @@ def mark_handover_column_read(draft: ImportDraft) -> None:
 
 def parse_handover_time(text: str) -> datetime | None:
     """Parse a ticket's hand-over time; return None if it is empty or unreadable."""
-    with suppress(Refusal):
-        return parsing.parse_typed_datetime(text, twenty_four=True) if text else None
-    return None
+    if not text:
+        return None
+    try:
+        return parsing.parse_typed_datetime(text, twenty_four=True)
+    except Refusal:
+        return None
 
 
 def parse_ticket_deadline(text: str, start: datetime | None) -> datetime | None:
     """Parse a deadline given as a time, a day, or a span such as 5个工作日 from `start`; None if unreadable."""
     text = parsing.normalize_input(text).strip()
-    if span := _SPAN.fullmatch(text):
-        allowance = deadlines.TimeAllowance(**{_UNITS.get(span[2], "days"): int(span[1])})
+    if span := _TIME_SPAN.fullmatch(text):
+        count, unit = span.groups()
+        field_name = _ALLOWANCE_FIELDS.get(unit, "days")
+        allowance = deadlines.TimeAllowance(**{field_name: int(count)})
         return deadlines.add_time_allowance(start, allowance, load_working_calendar()) if start else None
 
     moment = parse_handover_time(re.sub("(?:之前|以前|前)$", "", text))
-    is_whole_day = moment is not None and moment.time() in {time(), time(23, 59), time(23, 59, 59)}
-    return end_of_day(moment.date()) if moment and is_whole_day else moment
+    if moment is None:
+        return None
+
+    is_whole_day = moment.time() in {time(), time(23, 59), time(23, 59, 59)}
+    return end_of_day(moment.date()) if is_whole_day else moment

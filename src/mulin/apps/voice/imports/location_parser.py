@@ -24,12 +24,12 @@ class LocationResolver:
 
     def __init__(self, *, by: Viewer, community: Place | None) -> None:
         self._by = by
-        self._otherwise = community
+        self._fallback_place = community
         self._doors: dict[tuple[str, str], Place | None] = {}
         self._atlas = PlaceIndex(doors=False)
         places = self._atlas.by_path.values()
-        self._whole = next((place for place in places if place.kind == Kind.STREET), None)
-        self._street = self._whole.name if self._whole else ""
+        self._street = next((place for place in places if place.kind == Kind.STREET), None)
+        self._street_name = self._street.name if self._street else ""
         self._communities = [place for place in places if place.kind in COMMUNITIES]
 
     def resolve_location(self, named: str, spot: str, home: str) -> tuple[Place, str]:
@@ -58,7 +58,8 @@ class LocationResolver:
             except Refusal as refusal:
                 raise Wrong(column, str(refusal)) from refusal
 
-        location_text = address if spot or door is None else ""
+        is_known_home = not spot and door is not None  # the place itself says it all
+        location_text = "" if is_known_home else address
         return door or community, clean_limited_text(location_text, MAX_LOCATION_LENGTH)
 
     def _get_community_by_name(self, name: str) -> Place:
@@ -66,12 +67,13 @@ class LocationResolver:
 
         A sub-district's lists name the sub-district itself when no community is meant.
         """
-        if self._whole and self._atlas.find_place_by_name(name, (Kind.STREET,)):
-            return self._whole
+        if self._street and self._atlas.find_place_by_name(name, (Kind.STREET,)):
+            return self._street
 
         short_name = name
-        if self._street:
-            short_name = name.rpartition(self._street)[2] or name
+        if self._street_name:
+            _before, _street_name, after_street = name.rpartition(self._street_name)
+            short_name = after_street or name
         return (
             self._atlas.find_place_by_name(name, tuple(COMMUNITIES))
             or self._atlas.find_place_by_name(short_name, tuple(COMMUNITIES))
@@ -80,33 +82,34 @@ class LocationResolver:
 
     def _infer_community_from_address(self, text: str) -> Place:
         """Return the community named in full in an address, else the list's chosen one, else one named in short."""
-        named_in_full = [place for place in self._communities if place.name in text]
+        mentioned = [place for place in self._communities if place.name in text]
+        # A name that is part of another mentioned one does not count.
         named_in_full = [
-            place
-            for place in named_in_full
-            if not any(place.name in other.name for other in named_in_full if other != place)
+            place for place in mentioned if not any(place.name in other.name for other in mentioned if other != place)
         ]
         if len(named_in_full) == 1:
             return named_in_full[0]
 
-        if self._otherwise is not None and self._otherwise.kind in COMMUNITIES:
-            return self._otherwise
+        if self._fallback_place is not None and self._fallback_place.kind in COMMUNITIES:
+            return self._fallback_place
 
         named_in_short = [place for place in self._communities if _mentions_community(_get_short_name(place), text)]
         if len(named_in_short) == 1:
             return named_in_short[0]
-        if self._otherwise is not None:
-            return self._otherwise
+        if self._fallback_place is not None:
+            return self._fallback_place
         raise Wrong("community", _("请填写所属社区（村）。"))
 
     def _find_address_place(self, community: Place, text: str) -> Place | None:
         """Find the building or door of an address, ignoring the text before and after it."""
         if community.kind not in COMMUNITIES:
             return None
+
         rest = text
-        for name in (self._street, community.name, _get_short_name(community)):
+        for name in (self._street_name, community.name, _get_short_name(community)):
             if name:
-                rest = rest.partition(name)[2] or rest
+                _before, _name, after_name = rest.partition(name)
+                rest = after_name or rest
         return find_place_by_description(community.path, text) or find_place_by_description(community.path, rest)
 
 

@@ -72,7 +72,9 @@ class Matter(models.Model):
     def next_milestone(self) -> str:
         """Return the milestone that the matter is working towards, or ""."""
         is_under_resolution = self.phase == "promised" and self.milestone.startswith(IN_THE_PLAN)
-        return self.milestone if self.phase == "planned" or is_under_resolution else ""
+        if self.phase == "planned" or is_under_resolution:
+            return self.milestone
+        return ""
 
     def __str__(self) -> str:
         return f"{self.thread.number} {self.title}"
@@ -172,7 +174,8 @@ class Commitment(models.Model):
     @property
     def days(self) -> str:
         """Return the due date, with any earlier ones, as public text such as "答应 12月12日，现在 2027年1月20日"."""
-        dates = [self.first_on, self.due_on, self.wanted_on if self.asks else None]
+        requested_on = self.wanted_on if self.asks else None
+        dates = [self.first_on, self.due_on, requested_on]
         days = [format_short_date(day) for day in dates if day]
         if len(days) == 1:
             return _("%(day)s前") % {"day": days[0]}

@@ -196,8 +196,13 @@ class Voice(models.Model):
     @property
     def telephone(self) -> str:
         """Return the number to call: the one given with the voice, else the speaker's, else the representative's."""
-        own_phone = self.speaker_phone or (self.speaker.phone if self.speaker else "")
-        return own_phone or (self.spoken_by.phone if self.spoken_by_id and self.spoken_by else "")
+        if self.speaker_phone:
+            return self.speaker_phone
+        if self.speaker and self.speaker.phone:
+            return self.speaker.phone
+        if self.spoken_by_id and self.spoken_by:
+            return self.spoken_by.phone
+        return ""
 
     @property
     def by_another_hand(self) -> bool:
