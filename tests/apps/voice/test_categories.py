@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Iterator
 from datetime import date, datetime, timedelta
 
@@ -48,7 +47,8 @@ def create_training_matters(world: World, count: int = 24) -> list[Matter]:
     """Matters that this street files in its own way: what is said of cats is culture here."""
     examples = [("猫在车库里叫", "culture"), ("河边的树倒了", "green"), ("电梯里按键不灵", "shared")]
     opened_matters = []
-    for index, (words, category) in zip(range(count), itertools.cycle(examples), strict=False):
+    for index in range(count):
+        words, category = examples[index % len(examples)]
         slip = intake.record_voice(
             by=world.worker, now=NOON, words=f"{words}，第{index}回", channel="counter", place=world.gh, with_slip=False
         )
@@ -130,28 +130,28 @@ def test_what_workers_decide_is_learnt_at_night_and_the_earlier_version_is_kept(
     create_training_matters(world)
     run_training_job()
     first_version = Learnt.objects.get()
-    assert (first_version.version, first_version.examples, first_version.in_use, first_version.measured) == (
-        1,
-        24,
-        True,
-        0,
-    )
+    assert (first_version.version, first_version.examples, first_version.measured) == (1, 24, 0)
+    assert first_version.in_use is True
     assert category_queries.suggest_categories("车库里有猫在叫")[0].code == "culture"
 
     run_training_job()
     assert Learnt.objects.count() == 1, "nobody decided anything since"
 
-    create_training_matters(world, 3)
+    # New decisions make a second version, and the first is kept.
+    create_training_matters(world, count=3)
     run_training_job(later(days=1))
     first_version.refresh_from_db()
     second_version = Learnt.objects.get(version=2)
-    assert (first_version.in_use, second_version.in_use, bool(first_version.data)) == (False, True, True)
+    assert first_version.in_use is False
+    assert second_version.in_use is True
+    assert first_version.data
 
+    # The steward goes back to the first version, and later on to the newest.
     with pytest.raises(Http404):
         categories.activate_classifier_version(version=1, by=world.clerk, now=later(days=2))
 
     categories.activate_classifier_version(version=1, by=STEWARD, now=later(days=2))
-    create_training_matters(world, 3)
+    create_training_matters(world, count=3)
     run_training_job(later(days=3))
     assert Learnt.objects.get(in_use=True).version == 1, "the steward's choice holds"
 
@@ -162,7 +162,7 @@ def test_what_workers_decide_is_learnt_at_night_and_the_earlier_version_is_kept(
 def test_words_that_are_erased_go_from_every_version_the_next_night(world: World) -> None:
     training_matters = create_training_matters(world)
     run_training_job()
-    create_training_matters(world, 3)
+    create_training_matters(world, count=3)
     run_training_job(later(days=1))
     intake.withdraw_voice(number=training_matters[0].thread.number, by=world.worker, now=later(days=2), forget=True)
     run_training_job(later(days=3))
@@ -192,7 +192,7 @@ def test_words_that_are_erased_go_from_every_version_the_next_night(world: World
 def test_old_versions_lose_their_model_data_but_keep_their_figures(world: World) -> None:
     create_training_matters(world)
     for day in range(classifier_training.VERSIONS_KEPT + 3):
-        create_training_matters(world, 1)
+        create_training_matters(world, count=1)
         run_training_job(later(days=day))
     versions = Learnt.objects.order_by("version").values_list("version", "forgotten_at")
 
@@ -215,7 +215,7 @@ def test_figures_of_a_measured_version_are_on_the_page(world: World, monkeypatch
 
     assert classifier.measured == sum(confusion_matrix.values()) == 24
     right_count = sum(count for (truth, prediction), count in confusion_matrix.items() if truth == prediction)
-    assert classifier.right == round(1000 * right_count / 24)
+    assert classifier.right == round(1000 * right_count / 24)  # per mille
 
     page = signed_in("office-1", "office", world.street).get("/desk/categories/").content.decode()
     assert classifier.right_share in page
@@ -242,14 +242,16 @@ def test_the_office_changes_categories_from_today_on_and_old_matters_stay_readab
     with pytest.raises(Refusal, match="不能早于今天"):
         categories.create_or_reword_category(by=world.clerk, **arguments, ends_on=date(2026, 3, 1))
 
+    # An old category is renamed and ends on 3 March.
     ending_arguments = {**arguments, "code": "culture", "name": "文体", "now": NOON + timedelta(days=1)}
     categories.create_or_reword_category(by=world.clerk, **ending_arguments, ends_on=date(2026, 3, 3))
-    assert [category.code for category in category_queries.list_categories_on_date(date(2026, 3, 3))][:2] == [
-        "shared",
-        "utilities",
-    ]
-    assert "pets" in {category.code for category in category_queries.list_categories_on_date(date(2026, 3, 2))}
-    assert "culture" not in {category.code for category in category_queries.list_categories_on_date(date(2026, 3, 4))}
+
+    def list_codes_on(day: date) -> list[str]:
+        return [listed.code for listed in category_queries.list_categories_on_date(day)]
+
+    assert list_codes_on(date(2026, 3, 3))[:2] == ["shared", "utilities"]
+    assert "pets" in list_codes_on(date(2026, 3, 2))
+    assert "culture" not in list_codes_on(date(2026, 3, 4))
     assert category_queries.get_category_name("culture") == "文体"
     assert "culture" not in category_queries.get_current_category_names()
 
@@ -261,14 +263,19 @@ def test_the_office_changes_categories_from_today_on_and_old_matters_stay_readab
 def test_category_pages_validate_input_and_are_only_for_the_office(world: World) -> None:
     office = signed_in("office-1", "office", world.street)
 
-    assert office.post("/desk/categories/new/", {"code": "pets", "name": "猫狗", "order": 3}).status_code == 302
+    response = office.post("/desk/categories/new/", {"code": "pets", "name": "猫狗", "order": 3})
+    assert response.status_code == 302
 
     response = office.post("/desk/categories/pets/", {"name": "", "order": 3, "words": "猫 狗"})
     assert response.status_code == 422
     assert "猫 狗" in response.content.decode()
     assert office.get("/desk/categories/nothing/").status_code == 404
-    assert office.post("/desk/categories/version/1/").status_code == 404
+
+    response = office.post("/desk/categories/version/1/")
+    assert response.status_code == 404
 
     worker = signed_in("gh-worker", "worker", world.gh)
     assert worker.get("/desk/categories/").status_code == 404
-    assert worker.post("/desk/categories/new/", {"code": "x1", "name": "y"}).status_code == 404
+
+    response = worker.post("/desk/categories/new/", {"code": "x1", "name": "y"})
+    assert response.status_code == 404

@@ -61,19 +61,20 @@ def open_matter_at(world: World, now: datetime) -> str:
 @pytest.fixture
 def two_promises(world: World, number: str) -> str:
     """The number of a matter with two promises: a fence by tomorrow, a new flower bed in forty days."""
-    make_promise(world, number, FENCE, 1)
-    make_promise(world, number, BED, 40)
+    make_promise(world, number, FENCE, due_day=1)
+    make_promise(world, number, BED, due_day=40)
     return number
 
 
-def make_promise(world: World, number: str, what: str, days: int, at: datetime = NOON) -> Matter:
-    return unit_actions.make_commitment(number=number, what=what, due=get_day(days), by=world.unit, now=at)
+def make_promise(world: World, number: str, what: str, *, due_day: int, at: datetime = NOON) -> Matter:
+    """Promise something for `get_day(due_day)`."""
+    return unit_actions.make_commitment(number=number, what=what, due=get_day(due_day), by=world.unit, now=at)
 
 
-def propose_day(world: World, number: str, days: int, at: datetime = NOON, what: str = "") -> Matter:
+def propose_day(world: World, number: str, *, due_day: int, at: datetime = NOON, what: str = "") -> Matter:
     commitment_uuid = Commitment.objects.get(what=what).uuid if what else None
     return unit_actions.propose_commitment_date(
-        number=number, due=get_day(days), text="砖没有到", by=world.unit, now=at, commitment=commitment_uuid
+        number=number, due=get_day(due_day), text="砖没有到", by=world.unit, now=at, commitment=commitment_uuid
     )
 
 
@@ -85,6 +86,24 @@ def decide_extension(
     )
 
 
+def give_duty_to_water_unit(world: World, number: str, *, due_day: int) -> UUID:
+    """Let a resolution bind a second unit to the matter, and return the uuid of its commitment."""
+    duty = "7b0e51f6-37a5-4d3c-8e0d-2f5a4c8b7a10"
+    publish_event(
+        ResolutionInForce(
+            number="R",
+            duty=duty,
+            matter=number,
+            unit=str(world.water.uuid),
+            what="接水管",
+            due=get_day(due_day),
+            by=world.clerk.ref,
+            at=NOON,
+        )
+    )
+    return UUID(duty)
+
+
 def read_due_days() -> dict[str, date]:
     return dict(Commitment.objects.values_list("what", "due_on"))
 
@@ -94,7 +113,7 @@ def is_late(number: str, now: datetime) -> bool:
 
 
 def test_a_later_day_for_one_promise_moves_no_other(world: World, two_promises: str) -> None:
-    propose_day(world, two_promises, 55)
+    propose_day(world, two_promises, due_day=55)
     decide_extension(world, two_promises)
 
     assert read_due_days() == {FENCE: get_day(1), BED: get_day(55)}
@@ -104,7 +123,9 @@ def test_a_later_day_for_one_promise_moves_no_other(world: World, two_promises: 
 def test_nearest_open_promise_sets_the_deadline(world: World, two_promises: str) -> None:
     assert to_deadline_day(Matter.objects.get().due_at) == get_day(1)
     assert is_late(two_promises, later(days=2))
-    assert deadlines.escalate_overdue_matters(now=later(days=3)) == 1
+
+    escalated_count = deadlines.escalate_overdue_matters(now=later(days=3))
+    assert escalated_count == 1
 
     fence = Commitment.objects.get(what=FENCE).uuid
     unit_actions.deliver_commitment(
@@ -118,11 +139,11 @@ def test_nearest_open_promise_sets_the_deadline(world: World, two_promises: str)
 def test_an_earlier_day_counts_at_once_and_a_later_one_when_the_community_agreed(
     world: World, two_promises: str
 ) -> None:
-    propose_day(world, two_promises, 20)
+    propose_day(world, two_promises, due_day=20)
 
     assert read_due_days()[BED] == get_day(20)
 
-    propose_day(world, two_promises, 45)
+    propose_day(world, two_promises, due_day=45)
     assert read_due_days()[BED] == get_day(20)
 
     with pytest.raises(Refusal, match="不能审核自己的延期申请"):
@@ -136,8 +157,8 @@ def test_an_earlier_day_counts_at_once_and_a_later_one_when_the_community_agreed
 
 
 def test_repeating_a_promise_asks_for_a_new_due_day(world: World, number: str) -> None:
-    make_promise(world, number, "换灯", 3)
-    make_promise(world, number, " 换 灯", 40, later(days=5))
+    make_promise(world, number, "换灯", due_day=3)
+    make_promise(world, number, " 换 灯", due_day=40, at=later(days=5))
 
     assert read_due_days() == {"换灯": get_day(3)}
     assert is_late(number, later(days=5))
@@ -148,10 +169,10 @@ def test_repeating_a_promise_asks_for_a_new_due_day(world: World, number: str) -
 
 
 def test_further_ahead_than_the_class_allows_counts_only_when_agreed(world: World, number: str) -> None:
-    make_promise(world, number, BED, 100)
+    make_promise(world, number, BED, due_day=100)
     commitment = Commitment.objects.get()
 
-    assert (commitment.due_on, commitment.wanted_on) == (get_day(60), get_day(100))
+    assert (commitment.due_on, commitment.wanted_on) == (get_day(60), get_day(100))  # the class allows 60 days
     assert is_late(number, later(days=61))
 
     decide_extension(world, number, later(days=62))
@@ -160,20 +181,20 @@ def test_further_ahead_than_the_class_allows_counts_only_when_agreed(world: Worl
 
 
 def test_a_milestone_that_was_missed_is_late_until_the_next_is_agreed_to(world: World, number: str) -> None:
-    def plan(text: str, days: int, at: datetime) -> None:
-        unit_actions.set_next_milestone(number=number, text=text, due=get_day(days), by=world.unit, now=at)
+    def set_milestone(text: str, due_day: int, at: datetime) -> None:
+        unit_actions.set_next_milestone(number=number, text=text, due=get_day(due_day), by=world.unit, now=at)
 
-    plan("定方案", 10, NOON)
-    plan("招标", 20, later(days=9))
+    set_milestone("定方案", due_day=10, at=NOON)
+    set_milestone("招标", due_day=20, at=later(days=9))
     assert not is_late(number, later(days=12))
 
-    plan("再招一次", 50, later(days=25))
+    set_milestone("再招一次", due_day=50, at=later(days=25))
     assert is_late(number, later(days=25))
 
     decide_extension(world, number, later(days=26))
     assert not is_late(number, later(days=26))
 
-    make_promise(world, number, BED, 90, later(days=55))
+    make_promise(world, number, BED, due_day=90, at=later(days=55))
     assert is_late(number, later(days=55))
 
     decide_extension(world, number, later(days=56))
@@ -195,7 +216,7 @@ def test_a_pause_moves_every_open_promise_and_its_early_end_moves_them_back(worl
         number=two_promises, reason="season", until=get_day(9), text="", by=world.worker, now=NOON
     )
 
-    assert read_due_days() == {FENCE: get_day(11), BED: get_day(50)}
+    assert read_due_days() == {FENCE: get_day(11), BED: get_day(50)}  # ten days later: the pause includes day 9
 
     fence = Commitment.objects.get(what=FENCE).uuid
     unit_actions.deliver_commitment(
@@ -208,39 +229,34 @@ def test_a_pause_moves_every_open_promise_and_its_early_end_moves_them_back(worl
 
 
 def test_another_units_promise_is_not_moved(world: World, two_promises: str) -> None:
-    duty = "7b0e51f6-37a5-4d3c-8e0d-2f5a4c8b7a10"
-    publish_event(
-        ResolutionInForce("R", duty, two_promises, str(world.water.uuid), "接水管", get_day(70), world.clerk.ref, NOON)
-    )
+    duty_uuid = give_duty_to_water_unit(world, two_promises, due_day=70)
     with pytest.raises(Refusal, match="该承诺由自来水营业所作出"):
         unit_actions.propose_commitment_date(
-            number=two_promises, due=get_day(80), text="忙", by=world.unit, now=NOON, commitment=UUID(duty)
+            number=two_promises, due=get_day(80), text="忙", by=world.unit, now=NOON, commitment=duty_uuid
         )
 
     unit_actions.propose_commitment_date(
         number=two_promises, due=get_day(80), text="缺管子", by=world.water_unit, now=NOON
     )
-    decide_extension(world, two_promises, commitment_uuid=UUID(duty))
+    decide_extension(world, two_promises, commitment_uuid=duty_uuid)
 
     assert read_due_days() == {FENCE: get_day(1), BED: get_day(40), "接水管": get_day(80)}
 
 
 def test_a_unit_is_late_by_what_it_promised_itself(world: World, two_promises: str) -> None:
-    duty = "7b0e51f6-37a5-4d3c-8e0d-2f5a4c8b7a10"
-    publish_event(
-        ResolutionInForce("R", duty, two_promises, str(world.water.uuid), "接水管", get_day(50), world.clerk.ref, NOON)
-    )
+    give_duty_to_water_unit(world, two_promises, due_day=50)
     now = later(days=3)
     holder_units = (world.property.pk,)
     other_units = (world.water.pk,)
 
-    assert [count_unit_matters(units, now=now)["late"] for units in (holder_units, other_units)] == [1, 0]
+    assert count_unit_matters(holder_units, now=now)["late"] == 1
+    assert count_unit_matters(other_units, now=now)["late"] == 0
 
-    column = build_matter_list_columns(now)[-1]
-    assert [column.build_cell(list_unit_matters(units).get()).value for units in (holder_units, other_units)] == [
-        get_day(1),
-        get_day(50),
-    ]
+    *_other_columns, due_column = build_matter_list_columns(now)
+    holder_cell = due_column.build_cell(list_unit_matters(holder_units).get())
+    other_cell = due_column.build_cell(list_unit_matters(other_units).get())
+    assert holder_cell.value == get_day(1)
+    assert other_cell.value == get_day(50)
     assert count_unit_matters(other_units, now=later(days=51))["late"] == 1
 
 
@@ -271,7 +287,8 @@ def test_everybody_reads_both_days_with_their_years(world: World, monkeypatch: p
     slip = intake.record_voice(by=world.worker, now=start, words="灯还是不亮", channel="counter", place=world.door)
     speaker_number = slip.voice.thread.number
     linking.link_voice_to_matter(voice=speaker_number, matter=number, by=world.worker, now=start)
-    assert speaker.post("/slip/", {"number": speaker_number, "secret": slip.secret}).status_code == 302
+    response = speaker.post("/slip/", {"number": speaker_number, "secret": slip.secret})
+    assert response.status_code == 302
 
     pages = [
         (anybody, f"/t/{number}/"),
@@ -288,24 +305,26 @@ def test_everybody_reads_both_days_with_their_years(world: World, monkeypatch: p
 
     def check_days(for_staff: str) -> None:
         for client, path in pages:
-            assert (for_staff if client in {unit, worker} else both_days) in read(client, path), path
+            expected_text = for_staff if client in {unit, worker} else both_days
+            assert expected_text in read(client, path), path
 
-    check_days("12月12日前；申请延期到 2027年1月20日")
-    assert "逾期 3 天" in read(*pages[0])
+    # The later day has been asked for.
+    check_days(for_staff="12月12日前；申请延期到 2027年1月20日")
+    assert "逾期 3 天" in read(anybody, f"/t/{number}/")
 
     api_promise = anybody.get(f"/api/v1/matters/{number}").json()["promises"][0]
     assert (api_promise["due_on"], api_promise["asked_due_on"]) == ("2026-12-12", "2027-01-20")
 
+    # The community agrees to it.
     matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=start + timedelta(days=5))
-    check_days("2027年1月20日前；原定 12月12日")
-    assert "逾期" not in read(*pages[0]).split("办理记录", maxsplit=1)[0]
+    check_days(for_staff="2027年1月20日前；原定 12月12日")
+    above_history, _heading, _history = read(anybody, f"/t/{number}/").partition("办理记录")
+    assert "逾期" not in above_history
 
     api_promise = anybody.get(f"/api/v1/matters/{number}").json()["promises"][0]
-    assert (api_promise["first_due_on"], api_promise["due_on"], api_promise["asked_due_on"]) == (
-        "2026-12-12",
-        "2027-01-20",
-        None,
-    )
+    assert api_promise["first_due_on"] == "2026-12-12"
+    assert api_promise["due_on"] == "2027-01-20"
+    assert api_promise["asked_due_on"] is None
 
 
 def test_a_promise_of_an_earlier_version_is_late_from_its_own_day(
@@ -313,29 +332,31 @@ def test_a_promise_of_an_earlier_version_is_late_from_its_own_day(
 ) -> None:
     with monkeypatch.context() as earlier:
         earlier.setattr("mulin.apps.voice.actions.commitments.NEAREST", {})
-        make_promise(world, number, FENCE, 1)
-        make_promise(world, number, BED, 40)
+        make_promise(world, number, FENCE, due_day=1)
+        make_promise(world, number, BED, due_day=40)
     assert to_deadline_day(Matter.objects.get().due_at) == get_day(40)
 
     deadlines.escalate_overdue_matters(now=later(days=1))
     assert not is_late(number, later(days=1))
-    assert deadlines.escalate_overdue_matters(now=later(days=4)) == 1
+
+    escalated_count = deadlines.escalate_overdue_matters(now=later(days=4))
+    assert escalated_count == 1
     assert to_deadline_day(Matter.objects.get().due_at) == get_day(1)
     assert not list(checks.run_integrity_checks())
 
 
 def test_entries_of_earlier_versions_mean_what_they_meant() -> None:
-    def line(verb: str, **payload: object) -> EntryData:
+    def build_entry(verb: str, **payload: object) -> EntryData:
         return EntryData(verb, "login:x", "", NOON, payload)
 
-    opened_entry = line(
+    opened_entry = build_entry(
         "opened", title="灯", holder="u", level=0, due=NOON.isoformat(), clock_start=NOON.isoformat(), voices=["V"],
         category="shared", **{"class": "ordinary"},
     )  # fmt: skip
-    first_promise = line("promised", id="1", owner="u", what="围", due="2026-03-03")
-    second_promise = line("promised", id="2", owner="u", what="砌", due="2026-04-11")
-    proposal = line("date_proposed", due="2026-05-01", text="")
-    approval = line("date_agreed", text="")
+    first_promise = build_entry("promised", id="1", owner="u", what="围", due="2026-03-03")
+    second_promise = build_entry("promised", id="2", owner="u", what="砌", due="2026-04-11")
+    proposal = build_entry("date_proposed", due="2026-05-01", text="")
+    approval = build_entry("date_agreed", text="")
 
     state_before = compute_matter_state_from_entries([opened_entry, first_promise, second_promise])
     assert state_before is not None
@@ -347,7 +368,13 @@ def test_entries_of_earlier_versions_mean_what_they_meant() -> None:
     assert {promise.first for promise in state_after.promises} == {None}
 
     current_state = compute_matter_state_from_entries(
-        [opened_entry, first_promise, second_promise, proposal, line("date_agreed", text="", id="2", clock="nearest")]
+        [
+            opened_entry,
+            first_promise,
+            second_promise,
+            proposal,
+            build_entry("date_agreed", text="", id="2", clock="nearest"),
+        ]
     )
     assert current_state is not None
     assert [promise.due for promise in current_state.promises] == [date(2026, 3, 3), date(2026, 5, 1)]
@@ -362,8 +389,8 @@ def test_successive_milestones_cannot_postpone_the_result_for_ever(world: World,
 
     assert (to_deadline_day(matter.due_at), matter.proposal) == (get_day(60), get_day(99))
 
-    make_promise(world, number, FENCE, 59, later(days=55))
-    make_promise(world, number, BED, 110, later(days=58))
+    make_promise(world, number, FENCE, due_day=59, at=later(days=55))
+    make_promise(world, number, BED, due_day=110, at=later(days=58))
     assert Commitment.objects.values_list("due_on", "wanted_on").get(what=BED) == (get_day(60), get_day(110))
     assert not list(checks.run_integrity_checks())
 
@@ -376,8 +403,8 @@ def test_same_promise_in_other_punctuation_counts_as_a_postponement(world: World
 
     assert (to_deadline_day(matter.due_at), matter.proposal) == (get_day(10), get_day(20))
 
-    make_promise(world, number, BED, 12, later(days=9))
-    make_promise(world, number, f"{BED}！", 30, later(days=11))
+    make_promise(world, number, BED, due_day=12, at=later(days=9))
+    make_promise(world, number, f"{BED}！", due_day=30, at=later(days=11))
     assert Commitment.objects.values_list("due_on", "wanted_on").get() == (get_day(12), get_day(30))
 
 
@@ -397,9 +424,9 @@ def test_a_merge_neither_hides_a_missed_day_nor_puts_one_off(world: World, two_p
 
     fresh_number = open_matter_at(world, later(days=4))
     promised_number = open_matter_at(world, later(days=4))
-    make_promise(world, promised_number, "换长凳", 20, later(days=4))
+    make_promise(world, promised_number, "换长凳", due_day=20, at=later(days=4))
     sooner_number = open_matter_at(world, later(days=4))
-    make_promise(world, sooner_number, "换长凳", 9, later(days=4))
+    make_promise(world, sooner_number, "换长凳", due_day=9, at=later(days=4))
 
     for source, target in ((two_promises, fresh_number), (sooner_number, promised_number)):
         with pytest.raises(Refusal, match="请改为将"):

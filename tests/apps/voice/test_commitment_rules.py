@@ -1,4 +1,8 @@
-"""Which day is a matter's deadline while promises are made, moved and kept, and while voices join it."""
+"""Which day is a matter's deadline while promises are made, moved and kept, and while voices join it.
+
+`build_promised_state(20, 6)` has promises for 20 and 6 March, with the ids "20" and "6". A deadline is the midnight
+after its day, so that of 6 March is "07T00:00".
+"""
 
 from __future__ import annotations
 
@@ -18,73 +22,76 @@ def deliver_promise(state, promise_id):
 
 def test_nearest_open_promise_sets_the_deadline():
     state = build_promised_state(20, 6, 12)
-    assert (state.due, deliver_promise(state, "6").due) == (
-        build_march_moment("07T00:00"),
-        build_march_moment("13T00:00"),
-    )
-    assert apply_entry(state, "released", id="6", due=build_march_moment("30T00:00")).due == build_march_moment(
-        "13T00:00"
-    )
-    assert apply_entry(
-        build_promised_state(6), "released", id="6", due=build_march_moment("30T00:00")
-    ).due == build_march_moment("30T00:00")
+    assert state.due == build_march_moment("07T00:00")
+    assert deliver_promise(state, "6").due == build_march_moment("13T00:00")
+
+    released_state = apply_entry(state, "released", id="6", due=build_march_moment("30T00:00"))
+    assert released_state.due == build_march_moment("13T00:00")
+
+
+def test_releasing_the_only_promise_sets_the_given_deadline():
+    state = apply_entry(build_promised_state(6), "released", id="6", due=build_march_moment("30T00:00"))
+    assert state.due == build_march_moment("30T00:00")
 
 
 def test_earlier_entries_went_by_the_farthest_promise_until_one_was_missed():
     state = build_promised_state(20, 6, clock="")
-    assert (state.due, apply_entry(state, "missed", **NEAREST).due) == (
-        build_march_moment("21T00:00"),
-        build_march_moment("07T00:00"),
-    )
+    missed_state = apply_entry(state, "missed", **NEAREST)
+
+    assert state.due == build_march_moment("21T00:00")
+    assert missed_state.due == build_march_moment("07T00:00")
 
 
 def test_a_day_is_brought_forward_by_at_least_one():
     state = apply_entry(build_promised_state(6), "brought_forward", id="6", due="2026-03-05", **NEAREST)
-    assert (state.due, state.promises[0].first) == (build_march_moment("06T00:00"), date(2026, 3, 6))
+    assert state.due == build_march_moment("06T00:00")
+    assert state.promises[0].first == date(2026, 3, 6)
 
     with pytest.raises(Refusal, match="须早于原承诺日期"):
         apply_entry(build_promised_state(6), "brought_forward", id="6", due="2026-03-06")
 
 
-@pytest.mark.parametrize(("promise_fields", "unchanged_day", "days"), [({"id": "6"}, 6, [7, 20]), ({}, 20, [21, 21])])
-def test_a_later_day_counts_only_once_it_is_agreed(promise_fields, unchanged_day, days):
+@pytest.mark.parametrize(
+    ("promise_fields", "unchanged_day", "asked_day", "agreed_days", "agreed_due"),
+    [({"id": "6"}, 6, 7, [7, 20], "08T00:00"), ({}, 20, 21, [21, 21], "22T00:00")],
+    ids=["one_promise", "all_promises"],
+)
+def test_a_later_day_counts_only_once_it_is_agreed(promise_fields, unchanged_day, asked_day, agreed_days, agreed_due):
+    state = build_promised_state(6, 20)
     with pytest.raises(Refusal, match="须晚于原承诺日期"):
-        apply_entry(build_promised_state(6, 20), "date_proposed", due=f"2026-03-{unchanged_day:02}", **promise_fields)
+        apply_entry(state, "date_proposed", due=f"2026-03-{unchanged_day:02}", **promise_fields)
 
-    proposed_state = apply_entry(
-        build_promised_state(6, 20), "date_proposed", due=f"2026-03-{days[0]:02}", **promise_fields
-    )
-
-    assert (proposed_state.due, proposed_state.asked_day) == (build_march_moment("07T00:00"), date(2026, 3, days[0]))
+    proposed_state = apply_entry(state, "date_proposed", due=f"2026-03-{asked_day:02}", **promise_fields)
+    assert proposed_state.due == build_march_moment("07T00:00")
+    assert proposed_state.asked_day == date(2026, 3, asked_day)
 
     agreed_state = apply_entry(proposed_state, "date_agreed", **promise_fields, **NEAREST)
+    assert [promise.due.day for promise in agreed_state.promises] == agreed_days
+    assert agreed_state.due == build_march_moment(agreed_due)
+    assert agreed_state.asked_day is None
+
     refused_state = apply_entry(proposed_state, "date_refused", **promise_fields, **NEAREST)
-    assert ([promise.due.day for promise in agreed_state.promises], agreed_state.due) == (
-        days,
-        build_march_moment(f"{days[0] + 1:02}T00:00"),
-    )
-    assert (agreed_state.asked_day, refused_state.asked_day, refused_state.due) == (
-        None,
-        None,
-        build_march_moment("07T00:00"),
-    )
+    assert refused_state.asked_day is None
+    assert refused_state.due == build_march_moment("07T00:00")
 
 
 def test_a_day_that_was_asked_for_lapses_when_a_pause_reaches_it():
     (promise,) = apply_entry(build_promised_state(6), "date_proposed", id="6", due="2026-03-09").promises
-    assert [promise.with_due_date(date(2026, 3, day)).wanted for day in (8, 9)] == [date(2026, 3, 9), None]
+
+    assert promise.with_due_date(date(2026, 3, 8)).wanted == date(2026, 3, 9)
+    assert promise.with_due_date(date(2026, 3, 9)).wanted is None
     assert promise.with_due_date(date(2026, 3, 8)).with_due_date(date(2026, 3, 6)).first is None
 
 
 def test_milestone_beyond_the_units_own_limit_waits_for_approval():
-    assert apply_entry(build_opened_state(), "milestone", text="立项", due="2026-03-25").due == build_march_moment(
-        "26T00:00"
-    )
+    unlimited_state = apply_entry(build_opened_state(), "milestone", text="立项", due="2026-03-25")
+    assert unlimited_state.due == build_march_moment("26T00:00")
+
     proposed_state = apply_entry(build_opened_state(), "milestone", text="立项", due="2026-03-25", until="2026-03-15")
-    assert (proposed_state.due, apply_entry(proposed_state, "date_agreed").due) == (
-        build_march_moment("16T00:00"),
-        build_march_moment("26T00:00"),
-    )
+    assert proposed_state.due == build_march_moment("16T00:00")
+
+    agreed_state = apply_entry(proposed_state, "date_agreed")
+    assert agreed_state.due == build_march_moment("26T00:00")
 
 
 def test_postponing_resets_the_escalation_but_bringing_forward_does_not():
@@ -94,34 +101,35 @@ def test_postponing_resets_the_escalation_but_bringing_forward_does_not():
     postponed_state = apply_entry(proposed_state, "date_agreed", id="6", **NEAREST)
     advanced_state = apply_entry(escalated_state, "brought_forward", id="6", due="2026-03-05", **NEAREST)
 
-    assert (postponed_state.told, advanced_state.told) == (0, 1)
+    assert postponed_state.told == 0
+    assert advanced_state.told == 1
 
 
 def test_the_result_is_judged_until_the_window_ends():
     state = deliver_promise(build_promised_state(6), "6")
     payload = {"voice": "a", "heard": True, "solved": True, "satisfied": 4}
+    judged_state = apply_entry(state, "judged", at="10T23:59:59", **payload)
 
-    assert (state.due, list(apply_entry(state, "judged", "10T23:59:59", **payload).judged)) == (None, ["a"])
+    assert state.due is None
+    assert list(judged_state.judged) == ["a"]
 
     with pytest.raises(Refusal, match="本轮评价已结束"):
-        apply_entry(state, "judged", "11T00:00", **payload)
+        apply_entry(state, "judged", at="11T00:00", **payload)
 
 
 @pytest.mark.parametrize(("satisfied", "pleased"), [(3, 0), (4, 1)])
 def test_four_of_five_count_as_pleased(satisfied, pleased):
-    state = apply_entry(
-        deliver_promise(build_promised_state(6), "6"), "judged", voice="a", heard=True, solved=True, satisfied=satisfied
-    )
+    delivered_state = deliver_promise(build_promised_state(6), "6")
+    state = apply_entry(delivered_state, "judged", voice="a", heard=True, solved=True, satisfied=satisfied)
     (settled_round,) = apply_entry(state, "settled", outcome="solved").rounds
     assert (settled_round.asked, settled_round.judged, settled_round.yes, settled_round.pleased) == (1, 1, 1, pleased)
 
 
 def test_the_first_answer_is_measured_against_the_end_that_held_before_it():
-    (running_round,) = apply_entry(build_promised_state(20), "progress", "05T12:00").rounds
-    assert (running_round.answered_at, running_round.answer_due) == (
-        build_march_moment("03T12:00"),
-        build_march_moment("10T00:00"),
-    )
+    (running_round,) = apply_entry(build_promised_state(20), "progress", at="05T12:00").rounds
+
+    assert running_round.answered_at == build_march_moment("03T12:00")  # when the promise was made
+    assert running_round.answer_due == build_march_moment("10T00:00")
 
 
 def link_voice(state, recorded_at, **payload):
@@ -132,17 +140,17 @@ def test_the_oldest_voice_starts_the_clock_and_never_makes_it_later():
     with_older_voice = link_voice(build_opened_state(), "01T12:00")
     with_newer_voice = link_voice(build_opened_state(), "03T09:00")
 
-    assert (with_older_voice.clock_start, with_older_voice.due) == (
-        build_march_moment("01T12:00"),
-        build_march_moment("09T00:00"),
-    )
-    assert (with_newer_voice.clock_start, with_newer_voice.due) == (
-        build_march_moment("02T12:00"),
-        build_march_moment("10T00:00"),
-    )
-    assert link_voice(build_promised_state(6), "01T12:00").due == build_march_moment("07T00:00")
-    for due in ("08T00:00", "10T00:00"):
-        assert link_voice(build_opened_state(), "01T12:00", due=build_march_moment(due)).due == build_march_moment(due)
+    assert with_older_voice.clock_start == build_march_moment("01T12:00")
+    assert with_older_voice.due == build_march_moment("09T00:00")
+    assert with_newer_voice.clock_start == build_march_moment("02T12:00")
+    assert with_newer_voice.due == build_march_moment("10T00:00")
+
+    promised_state = link_voice(build_promised_state(6), "01T12:00")
+    assert promised_state.due == build_march_moment("07T00:00")
+
+    for due in (build_march_moment("08T00:00"), build_march_moment("10T00:00")):
+        linked_state = link_voice(build_opened_state(), "01T12:00", due=due)
+        assert linked_state.due == due
 
     with pytest.raises(Refusal, match="不能推迟办理时限"):
         link_voice(build_opened_state(), "01T12:00", due=build_march_moment("10T00:00:01"))
@@ -159,10 +167,10 @@ def test_taking_a_voice_out_never_starts_the_clock_earlier():
         )
 
     for start in ("01T12:00", "02T12:00"):
-        assert (unlink(start).clock_start, unlink(start).due) == (
-            build_march_moment(start),
-            build_march_moment("10T00:00"),
-        )
+        state = unlink(start)
+        assert state.clock_start == build_march_moment(start)
+        assert state.due == build_march_moment("10T00:00")
+
     with pytest.raises(Refusal, match="不能使办理时限提前"):
         unlink("01T11:59:59")
 
@@ -179,12 +187,12 @@ def test_a_reopened_matter_has_a_new_clock_and_all_its_days_of_pause_again():
         due=build_march_moment("16T00:00"),
     )
 
-    assert (state.paused_days, reopened_state.paused_days, reopened_state.round) == (3, 0, 2)
-    assert (reopened_state.clock_start, reopened_state.due, reopened_state.window_ends) == (
-        build_march_moment("08T09:00"),
-        build_march_moment("16T00:00"),
-        None,
-    )
+    assert state.paused_days == 3
+    assert reopened_state.paused_days == 0
+    assert reopened_state.round == 2
+    assert reopened_state.clock_start == build_march_moment("08T09:00")
+    assert reopened_state.due == build_march_moment("16T00:00")
+    assert reopened_state.window_ends is None
 
 
 def test_due_day_cannot_be_changed_after_the_matter_was_explained_as_unsolvable():

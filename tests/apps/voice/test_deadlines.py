@@ -4,6 +4,7 @@ escalated.
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
 
 import pytest
@@ -30,6 +31,7 @@ from mulin.core.refusals import Refusal
 from tests.world import NOON, World, build_jpeg, later
 
 FIRST = datetime(1986, 1, 1, tzinfo=UTC)
+# Any minute in the 42 years from FIRST.
 moments = st.integers(0, 42 * 365 * 24 * 60).map(lambda minute: FIRST + timedelta(minutes=minute))
 CALENDAR = WorkingCalendar({day: works for notice in NOTICES for day, works, _name in notice.days()})
 
@@ -52,17 +54,24 @@ def test_working_days_end_at_the_midnight_of_a_worked_day(start: datetime, days:
     end = deadlines_rules.add_time_allowance(start, TimeAllowance(working_days=days), CALENDAR)
     assert is_midnight(end)
     assert CALENDAR.is_working_day(to_deadline_day(end))
-    assert CALENDAR.count_working_days(to_local_date(start) + timedelta(days=1), to_deadline_day(end)) == days
+
+    first_counted_day = to_local_date(start) + timedelta(days=1)
+    assert CALENDAR.count_working_days(first_counted_day, to_deadline_day(end)) == days
     assert end >= deadlines_rules.add_time_allowance(start, TimeAllowance(days=days))
 
 
-@given(start=moments, minutes=st.integers(0, 5000), span=st.integers(0, 90), early=st.integers(0, 100_000))
+@given(
+    start=moments,
+    minutes_until_pause=st.integers(0, 5000),
+    pause_days=st.integers(0, 90),
+    minutes_until_resumed=st.integers(0, 100_000),
+)
 def test_a_pause_moves_days_by_days_and_breaking_it_off_never_gives_more(
-    start: datetime, minutes: int, span: int, early: int
+    start: datetime, minutes_until_pause: int, pause_days: int, minutes_until_resumed: int
 ) -> None:
-    paused_at = start + timedelta(minutes=minutes)
-    until = to_local_date(paused_at) + timedelta(days=span)
-    resumed_at = min(paused_at + timedelta(minutes=early), end_of_day(until))
+    paused_at = start + timedelta(minutes=minutes_until_pause)
+    until = to_local_date(paused_at) + timedelta(days=pause_days)
+    resumed_at = min(paused_at + timedelta(minutes=minutes_until_resumed), end_of_day(until))
     for allowance, working in (
         (TimeAllowance(days=7), None),
         (TimeAllowance(working_days=5), CALENDAR),
@@ -74,12 +83,12 @@ def test_a_pause_moves_days_by_days_and_breaking_it_off_never_gives_more(
             end, paused_at=paused_at, at=resumed_at, working=working
         )
         assert end <= resumed_deadline <= paused_deadline
-        assert is_midnight(paused_deadline) or allowance.hours
-        assert is_midnight(resumed_deadline) or allowance.hours
-        if not allowance.hours and working is None:
-            assert (to_deadline_day(paused_deadline) - to_deadline_day(end)).days == deadlines_rules.count_pause_days(
-                paused_at, until
-            )
+        if not allowance.hours:
+            assert is_midnight(paused_deadline)
+            assert is_midnight(resumed_deadline)
+        if allowance.days:
+            extension = to_deadline_day(paused_deadline) - to_deadline_day(end)
+            assert extension.days == deadlines_rules.count_pause_days(paused_at, until)
 
 
 def open_matter(world: World, klass: str = "ordinary", now: datetime = NOON) -> str:
@@ -102,7 +111,21 @@ def load_matter(number: str) -> Matter:
     return Matter.objects.select_related("thread", "holder").get(thread__number=number)
 
 
-FIVE_WORKING_DAYS = ResponseClassValues("一般的事", "ordinary", 0, 0, 5, 10, 24, 48, 72)
+def load_deadline_day(number: str) -> date:
+    return to_deadline_day(load_matter(number).due_at)
+
+
+FIVE_WORKING_DAYS = ResponseClassValues(
+    name="一般的事",
+    name_en="ordinary",
+    hours=0,
+    days=0,
+    working_days=5,
+    pause_days=10,
+    tell_community=24,
+    tell_office=48,
+    tell_leaders=72,
+)
 
 
 def test_a_new_version_holds_from_its_day_and_old_matters_keep_theirs(world: World) -> None:
@@ -118,17 +141,14 @@ def test_a_new_version_holds_from_its_day_and_old_matters_keep_theirs(world: Wor
     same_day_number = open_matter(world)
     new_number = open_matter(world, now=later(days=1))
 
-    assert (
-        to_deadline_day(load_matter(old_number).due_at)
-        == to_deadline_day(load_matter(same_day_number).due_at)
-        == date(2026, 3, 9)
-    )
-    assert to_deadline_day(load_matter(new_number).due_at) == date(2026, 3, 10)  # Tuesday, and five working days
-    assert (
-        response_classes.describe_response_class(load_matter(old_number)).source
-        == ResponseClass.objects.get(code="ordinary", ends_on__isnull=False).source
-    )
+    assert load_deadline_day(old_number) == date(2026, 3, 9)
+    assert load_deadline_day(same_day_number) == date(2026, 3, 9)
+    assert load_deadline_day(new_number) == date(2026, 3, 10)  # Tuesday, and five working days
 
+    ended_version = ResponseClass.objects.get(code="ordinary", ends_on__isnull=False)
+    assert response_classes.describe_response_class(load_matter(old_number)).source == ended_version.source
+
+    # The old matter goes into a second round.
     unit_actions.explain_why_matter_unsolvable(
         number=old_number, text="办不了", ground="没钱", by=world.unit, now=later(days=2)
     )
@@ -143,9 +163,7 @@ def test_a_new_version_holds_from_its_day_and_old_matters_keep_theirs(world: Wor
         now=later(days=2),
     )
     assert load_matter(old_number).round == 2
-    assert to_deadline_day(load_matter(old_number).due_at) == date(
-        2026, 3, 11
-    )  # seven days as when it was opened, not five
+    assert load_deadline_day(old_number) == date(2026, 3, 11)  # seven days as when it was opened, not five
     assert not list(checks.run_integrity_checks())
 
 
@@ -177,34 +195,31 @@ def test_the_newspaper_calls_a_promise_late_only_after_its_day(world: World) -> 
 
 
 def test_a_version_is_refused_when_it_makes_no_sense(world: World) -> None:
-    def change(**more: object) -> ResponseClassValues:
-        return ResponseClassValues(
-            **{**{name: getattr(FIVE_WORKING_DAYS, name) for name in FIVE_WORKING_DAYS.__dataclass_fields__}, **more}
-        )
-
-    def put(version: ResponseClassValues, day: date = date(2026, 4, 1), source: str = "通知", by=world.clerk) -> None:
+    def add_version(
+        version: ResponseClassValues, day: date = date(2026, 4, 1), source: str = "通知", by=world.clerk
+    ) -> None:
         add_response_class_version(code="ordinary", version=version, starts_on=day, source=source, by=by, now=NOON)
 
     for invalid_version in (
-        change(hours=2),
-        change(working_days=0),
-        change(tell_office=1),
-        change(name=" "),
-        change(working_days=999),
+        replace(FIVE_WORKING_DAYS, hours=2),
+        replace(FIVE_WORKING_DAYS, working_days=0),
+        replace(FIVE_WORKING_DAYS, tell_office=1),
+        replace(FIVE_WORKING_DAYS, name=" "),
+        replace(FIVE_WORKING_DAYS, working_days=999),
     ):
         with pytest.raises(Refusal):
-            put(invalid_version)
+            add_version(invalid_version)
 
     with pytest.raises(Refusal):
-        put(FIVE_WORKING_DAYS, source=" ")
+        add_version(FIVE_WORKING_DAYS, source=" ")
     with pytest.raises(Refusal, match="今天"):
-        put(FIVE_WORKING_DAYS, day=date(2026, 3, 1))
+        add_version(FIVE_WORKING_DAYS, day=date(2026, 3, 1))
     with pytest.raises(Http404):
-        put(FIVE_WORKING_DAYS, by=world.worker)
+        add_version(FIVE_WORKING_DAYS, by=world.worker)
 
-    put(FIVE_WORKING_DAYS)
+    add_version(FIVE_WORKING_DAYS)
     with pytest.raises(Refusal, match="2026-04-01"):
-        put(FIVE_WORKING_DAYS)
+        add_version(FIVE_WORKING_DAYS)
 
 
 def test_an_older_voice_moves_the_end_by_whole_days(world: World) -> None:
@@ -233,10 +248,11 @@ def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(wo
     deadlines.pause_matter_clock(
         number=number, reason="party", until=date(2026, 3, 8), text="出差", by=world.worker, now=NOON
     )
-    assert load_matter(number).due_at == later(hours=24) + (end_of_day(date(2026, 3, 8)) - NOON)
+    pause_length = end_of_day(date(2026, 3, 8)) - NOON
+    assert load_matter(number).due_at == later(hours=24) + pause_length
 
     deadlines.resume_matter_clock(number=number, by=world.worker, now=later(days=2))
-    assert load_matter(number).due_at == later(days=3)
+    assert load_matter(number).due_at == later(days=3)  # 24 hours, and two days of pause
 
     with pytest.raises(Refusal, match="剩余 5 天"):
         deadlines.pause_matter_clock(
@@ -246,9 +262,9 @@ def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(wo
     deadlines.pause_matter_clock(
         number=number, reason="party", until=date(2026, 3, 8), text="", by=world.worker, now=later(days=2)
     )
-    assert deadlines.resume_expired_pauses(now=later(days=6)) == 0
-    assert deadlines.resume_expired_pauses(now=later(days=7)) == 1
-    assert deadlines.resume_expired_pauses(now=later(days=7)) == 0
+    for day, expected_count in ((6, 0), (7, 1), (7, 0)):
+        resumed_count = deadlines.resume_expired_pauses(now=later(days=day))
+        assert resumed_count == expected_count, day
 
     with pytest.raises(Refusal, match="已达上限"):
         deadlines.pause_matter_clock(
@@ -266,7 +282,7 @@ def test_a_promise_during_a_pause_keeps_its_day(world: World) -> None:
     unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 25), by=world.unit, now=later(days=1))
     deadlines.resume_matter_clock(number=number, by=world.worker, now=later(days=2))
 
-    assert to_deadline_day(load_matter(number).due_at) == date(2026, 3, 25)
+    assert load_deadline_day(number) == date(2026, 3, 25)
     assert not list(checks.run_integrity_checks())
 
 
@@ -278,12 +294,17 @@ def test_late_matter_is_escalated_one_step_at_a_time_and_never_twice(world: Worl
     number = open_matter(world)
     end = load_matter(number).due_at
 
-    assert deadlines.escalate_overdue_matters(now=end + timedelta(hours=23, minutes=59)) == 0
-    assert deadlines.escalate_overdue_matters(now=end + timedelta(hours=24)) == 1
-    assert deadlines.escalate_overdue_matters(now=end + timedelta(hours=24)) == 0
+    too_early_count = deadlines.escalate_overdue_matters(now=end + timedelta(hours=23, minutes=59))
+    first_count = deadlines.escalate_overdue_matters(now=end + timedelta(hours=24))
+    repeated_count = deadlines.escalate_overdue_matters(now=end + timedelta(hours=24))
+    assert too_early_count == 0
+    assert first_count == 1
+    assert repeated_count == 0
 
+    # Both remaining steps are due, but a run takes only one.
     after_a_week = end + timedelta(days=7)
-    assert [deadlines.escalate_overdue_matters(now=after_a_week) for _ in range(4)] == [1, 1, 0, 0]
+    counts_by_run = [deadlines.escalate_overdue_matters(now=after_a_week) for _ in range(4)]
+    assert counts_by_run == [1, 1, 0, 0]
     assert list_escalations(number) == [
         "已逾期，已上报桂花新村居委会",
         "已逾期，已上报街道办事处",
@@ -292,20 +313,26 @@ def test_late_matter_is_escalated_one_step_at_a_time_and_never_twice(world: Worl
     assert load_matter(number).holder == world.property  # escalating does not change who is responsible
 
     unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 20), by=world.unit, now=after_a_week)
-    assert (load_matter(number).told, load_matter(number).due_at) == (3, end), "a promise alone does not end being late"
-    assert "超过期限（3月9日）后才作出承诺" in [line.what for line in build_thread_history(load_matter(number).thread)]
+    matter = load_matter(number)
+    assert (matter.told, matter.due_at) == (3, end), "a promise alone does not end being late"
+    assert "超过期限（3月9日）后才作出承诺" in [line.what for line in build_thread_history(matter.thread)]
 
     matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=after_a_week)
     assert load_matter(number).told == 0
-    assert deadlines.escalate_overdue_matters(now=end_of_day(date(2026, 3, 20)) + timedelta(hours=25)) == 1
+
+    escalated_count = deadlines.escalate_overdue_matters(now=end_of_day(date(2026, 3, 20)) + timedelta(hours=25))
+    assert escalated_count == 1
     assert len(list_escalations(number)) == 4
     assert not list(checks.run_integrity_checks())
 
 
 def test_dangerous_matter_is_escalated_the_minute_it_is_late(world: World) -> None:
     number = open_matter(world, "danger")
-    assert deadlines.escalate_overdue_matters(now=later(hours=1, minutes=59)) == 0
-    assert deadlines.escalate_overdue_matters(now=later(hours=2)) == 1
+    count_before_deadline = deadlines.escalate_overdue_matters(now=later(hours=1, minutes=59))
+    count_at_deadline = deadlines.escalate_overdue_matters(now=later(hours=2))
+
+    assert count_before_deadline == 0
+    assert count_at_deadline == 1
     assert list_escalations(number) == ["已逾期，已上报桂花新村居委会"]
 
 
@@ -326,12 +353,17 @@ def test_result_can_be_evaluated_for_seven_days_and_reopened_for_ninety_more(wor
     last_moment = end_of_day(date(2026, 6, 7))
     second = timedelta(seconds=1)
 
-    assert [evaluations.close_evaluation_windows(now=moment) for moment in (end - second, end)] == [0, 1]
-    assert [
-        can_report_recurrence(load_matter(number), now=moment) for moment in (last_moment, last_moment + second)
-    ] == [True, False]
+    closed_before_end = evaluations.close_evaluation_windows(now=end - second)
+    closed_at_end = evaluations.close_evaluation_windows(now=end)
+
+    assert closed_before_end == 0
+    assert closed_at_end == 1
+    assert can_report_recurrence(load_matter(number), now=last_moment) is True
+    assert can_report_recurrence(load_matter(number), now=last_moment + second) is False
 
     recurrence = {"voice": number, "text": "又坏了", "by": world.worker}
     with pytest.raises(Refusal, match="超过 90 天"):
         evaluations.reopen_closed_matter(**recurrence, now=last_moment + second)
-    assert evaluations.reopen_closed_matter(**recurrence, now=last_moment).round == 2
+
+    reopened_matter = evaluations.reopen_closed_matter(**recurrence, now=last_moment)
+    assert reopened_matter.round == 2

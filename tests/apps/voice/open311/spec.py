@@ -16,11 +16,11 @@ from xml.etree import ElementTree as ET
 
 import jsonschema_rs
 
-W3 = r"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(Z|[+-]\d\d:\d\d)$"
+W3 = r"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(Z|[+-]\d\d:\d\d)$"  # a date and time in the W3C format
 CONTAINERS = {"services", "attributes", "values", "service_requests", "errors", "endpoints", "formats"}
 _TEXT = {"type": "string", "minLength": 1}
-_MAYBE = {"type": ["string", "null"]}
-_YES = {"type": "boolean"}
+_OPTIONAL_TEXT = {"type": ["string", "null"]}
+_BOOLEAN = {"type": "boolean"}
 
 
 def _build_object_schema(**fields: Any) -> dict[str, Any]:
@@ -39,21 +39,21 @@ SCHEMAS: dict[str, dict[str, Any]] = {
             service_code=_TEXT,
             service_name=_TEXT,
             description=_TEXT,
-            metadata=_YES,
+            metadata=_BOOLEAN,
             type={"enum": ["realtime", "batch", "blackbox"]},
-            keywords=_MAYBE,
-            group=_MAYBE,
+            keywords=_OPTIONAL_TEXT,
+            group=_OPTIONAL_TEXT,
         )
     ),
     "service_definition": _build_object_schema(
         service_code=_TEXT,
         attributes=_build_list_schema(
             _build_object_schema(
-                variable=_YES,
+                variable=_BOOLEAN,
                 code=_TEXT,
                 datatype={"enum": ["string", "number", "datetime", "text", "singlevaluelist", "multivaluelist"]},
-                required=_YES,
-                datatype_description=_MAYBE,
+                required=_BOOLEAN,
+                datatype_description=_OPTIONAL_TEXT,
                 order={"type": "integer", "minimum": 1},
                 description=_TEXT,
                 values=_build_list_schema(_build_object_schema(key=_TEXT, name=_TEXT)),
@@ -64,25 +64,25 @@ SCHEMAS: dict[str, dict[str, Any]] = {
         _build_object_schema(
             service_request_id=_TEXT,
             status={"enum": ["open", "closed"]},
-            status_notes=_MAYBE,
+            status_notes=_OPTIONAL_TEXT,
             service_name=_TEXT,
             service_code=_TEXT,
             description={"type": ["string", "null"], "maxLength": 4000},
-            agency_responsible=_MAYBE,
-            service_notice=_MAYBE,
+            agency_responsible=_OPTIONAL_TEXT,
+            service_notice=_OPTIONAL_TEXT,
             requested_datetime=_MOMENT,
             updated_datetime=_MOMENT,
             expected_datetime={"anyOf": [_MOMENT, {"type": "null"}]},
-            address=_MAYBE,
-            address_id=_MAYBE,
-            zipcode=_MAYBE,
+            address=_OPTIONAL_TEXT,
+            address_id=_OPTIONAL_TEXT,
+            zipcode=_OPTIONAL_TEXT,
             lat={"type": ["number", "null"], "minimum": -90, "maximum": 90},
             long={"type": ["number", "null"], "minimum": -180, "maximum": 180},
-            media_url=_MAYBE,
+            media_url=_OPTIONAL_TEXT,
         )
     ),
     "posted": _build_list_schema(
-        _build_object_schema(service_request_id=_TEXT, service_notice=_MAYBE, account_id=_MAYBE)
+        _build_object_schema(service_request_id=_TEXT, service_notice=_OPTIONAL_TEXT, account_id=_OPTIONAL_TEXT)
     ),
     "token": _build_list_schema(_build_object_schema(service_request_id=_TEXT, token=_TEXT)),
     "errors": {**_build_list_schema(_build_object_schema(code={"type": "integer"}, description=_TEXT)), "minItems": 1},
@@ -102,7 +102,7 @@ SCHEMAS: dict[str, dict[str, Any]] = {
     ),
 }
 _NUMBERS = {"lat", "long"}
-_INTEGERS = {"code": {"errors"}, "order": {"attributes"}}
+_INTEGERS = {"code": {"errors"}, "order": {"attributes"}}  # a tag, and the containers in which it is an integer
 _BOOLEANS = {"metadata", "variable", "required"}
 
 
@@ -120,14 +120,15 @@ def convert_xml_to_json(element: ET.Element, container: str = "") -> Any:
         return {child.tag: convert_xml_to_json(child, container) for child in element}
 
     text = element.text
-    if text is None or element.tag not in _BOOLEANS | _NUMBERS | set(_INTEGERS):
-        return text
+    if text is None:
+        return None
     if element.tag in _BOOLEANS:
         return {"true": True, "false": False}[text]
     if element.tag in _NUMBERS:
         return float(text)
 
-    return int(text) if container in _INTEGERS[element.tag] else text
+    is_integer = container in _INTEGERS.get(element.tag, ())
+    return int(text) if is_integer else text
 
 
 @dataclass(frozen=True)
@@ -176,7 +177,7 @@ class Client:
             return Reply(status, content_type, response_headers, body, element.tag, convert_xml_to_json(element))
 
         if content_type == "application/json; charset=utf-8":
-            return Reply(status, content_type, response_headers, body, "", json.loads(body.decode("utf-8")))
+            return Reply(status, content_type, response_headers, body, root="", value=json.loads(body.decode("utf-8")))
 
         raise AssertionError(f"{content_type} is neither of the two formats")
 

@@ -23,6 +23,7 @@ from tests.world import NOON, World
 
 pytestmark = pytest.mark.django_db(transaction=True)
 MakeClient = Callable[..., Client]
+# Each XML entity expands to the one before it, twice.
 BOMB = (
     b'<?xml version="1.0"?><!DOCTYPE a [<!ENTITY a "aaaaaaaaaa">'
     + b"".join(b'<!ENTITY b%d "&b%d;&b%d;">' % (n, n - 1, n - 1) for n in range(1, 60))
@@ -52,7 +53,8 @@ def test_invalid_field_is_named_in_the_error(
     answer = client_of(create_api_token()).post(**fields)
     errors = answer.get_valid_body("errors")
 
-    assert (answer.status, {error["code"] for error in errors}) == (status, {status})
+    assert answer.status == status
+    assert {error["code"] for error in errors} == {status}
     assert any(error_text in error["description"] for error in errors), errors
     assert Voice.objects.count() == 0
 
@@ -65,16 +67,21 @@ def test_all_errors_are_reported_at_once(client_of: MakeClient) -> None:
 @pytest.mark.parametrize("api_key", ["", "wrong", "\x00", "桂花" * 500])
 def test_without_a_good_key_nothing_is_taken(client_of: MakeClient, api_key: str) -> None:
     answer = client_of(api_key).post(service_code="clean", description="x", **INSIDE)
-    assert (answer.status, answer.get_valid_body("errors")[0]["code"]) == (403, 403)
+
+    assert answer.status == 403
+    assert answer.get_valid_body("errors")[0]["code"] == 403
     assert Voice.objects.count() == 0
 
 
 def test_a_revoked_key_is_refused_and_what_it_brought_stays(client_of: MakeClient, town: World) -> None:
     client = client_of(create_api_token())
-    number = client.post(service_code="clean", description="x", **INSIDE).value[0]["service_request_id"]
+    accepted_answer = client.post(service_code="clean", description="x", **INSIDE)
+    number = accepted_answer.value[0]["service_request_id"]
     revoke_api_key(ApiKey.objects.get(), town.street, by=SYSTEM, now=NOON)
 
-    assert client.post(service_code="clean", description="y", **INSIDE).status == 403
+    refused_answer = client.post(service_code="clean", description="y", **INSIDE)
+
+    assert refused_answer.status == 403
     assert client.get(f"requests/{number}").status == 200
     assert not ApiKey.objects.filter(token_mac__contains=client.api_key).exists()
 
@@ -124,7 +131,9 @@ def test_attributes_without_a_description_become_a_voice(client_of: MakeClient) 
 def test_query_parameters_are_validated(client_of: MakeClient, query: dict[str, str], status: int) -> None:
     answer = client_of().get("requests", **query)
     assert answer.status == status
-    answer.get_valid_body("errors" if status >= 400 else "service_requests")
+
+    schema = "errors" if status >= 400 else "service_requests"
+    answer.get_valid_body(schema)
 
 
 @pytest.mark.parametrize(
@@ -132,7 +141,9 @@ def test_query_parameters_are_validated(client_of: MakeClient, query: dict[str, 
 )
 def test_unknown_resource_answers_404(client_of: MakeClient, path: str) -> None:
     answer = client_of().get(path)
-    assert (answer.status, answer.get_valid_body("errors")[0]["code"]) == (404, 404)
+
+    assert answer.status == 404
+    assert answer.get_valid_body("errors")[0]["code"] == 404
 
 
 @pytest.mark.parametrize(
@@ -145,7 +156,8 @@ def test_unknown_resource_answers_404(client_of: MakeClient, path: str) -> None:
     ],
 )
 def test_a_broken_accept_gets_xml(client_of: MakeClient, accept: str, kind: str) -> None:
-    assert client_of().get_without_format("services", accept).kind == f"{kind}; charset=utf-8"
+    answer = client_of().get_without_format("services", accept)
+    assert answer.kind == f"{kind}; charset=utf-8"
 
 
 @pytest.mark.once
@@ -179,12 +191,8 @@ def test_only_lists_and_wechat_messages_are_read_from_xml_and_entities_never() -
     xml_readers = {path: text for path, text in files.items() if reader.search(text)}
     assert {path.parent.name for path in xml_readers} == {"spreadsheet", "workbook", "notifications"}
 
-    parser_lines = [
-        line
-        for text in xml_readers.values()
-        for line in text.splitlines()
-        if re.search(r"iterparse\(|XMLParser\(", line)
-    ]
+    reader_lines = [line for text in xml_readers.values() for line in text.splitlines()]
+    parser_lines = [line for line in reader_lines if re.search(r"iterparse\(|XMLParser\(", line)]
     assert parser_lines
     assert all("resolve_entities=False" in line for line in parser_lines)
 
@@ -200,13 +208,16 @@ def test_too_many_a_minute_are_told_to_wait_and_nothing_accepted_is_lost(
     accepted_numbers = [answer.value[0]["service_request_id"] for answer in answers if answer.status == 201]
     throttled_answers = [answer for answer in answers if answer.status == 429]
 
-    assert (len(accepted_numbers), len(throttled_answers)) == (12, 18)
+    assert len(accepted_numbers) == 12
+    assert len(throttled_answers) == 18
     assert {answer.headers["Retry-After"] for answer in throttled_answers} == {"60"}
 
     throttled_answers[0].get_valid_body("errors")
     assert {*Voice.objects.values_list("thread__number", flat=True)} == {*accepted_numbers}
     assert Posted.objects.count() == 12
-    assert other_client.post(service_code="clean", description="我没有多递", **INSIDE).status == 201  # each key its own
+
+    other_answer = other_client.post(service_code="clean", description="我没有多递", **INSIDE)
+    assert other_answer.status == 201  # each key has its own limit
 
 
 def test_browser_session_cannot_post_without_a_key(live_server: LiveServer, town: World) -> None:
@@ -214,6 +225,9 @@ def test_browser_session_cannot_post_without_a_key(live_server: LiveServer, town
     cache.clear()
     browser = Browser(enforce_csrf_checks=True)
 
-    assert browser.post("/open311/v2/requests.json", {"service_code": "clean"}).status_code == 403
-    assert "Access-Control-Allow-Origin" not in browser.post("/open311/v2/requests.json", {}).headers
+    response = browser.post("/open311/v2/requests.json", {"service_code": "clean"})
+    assert response.status_code == 403
+
+    response = browser.post("/open311/v2/requests.json", {})
+    assert "Access-Control-Allow-Origin" not in response.headers
     assert browser.get("/open311/v2/services.json").headers["Access-Control-Allow-Origin"] == "*"
