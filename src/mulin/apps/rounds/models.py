@@ -133,7 +133,8 @@ class Stop(models.Model):
     @property
     def door_key(self) -> tuple[int, int | None]:
         """The key that the stops at one door share; a person whose door is unknown counts as a separate door."""
-        return self.home.pk, None if self.home.kind == PlaceKind.DOOR else self.person_id
+        doorless_person_id = None if self.home.kind == PlaceKind.DOOR else self.person_id
+        return self.home.pk, doorless_person_id
 
     @property
     def asked_questions(self) -> list[RoundQuestion]:

@@ -41,11 +41,11 @@ from mulin.core.web.submit import INVALID_FORM_STATUS
 MOST_KEPT_DOORS = 1000
 STOP_PLACEHOLDER = "__stop__"
 SHELL = offline.OfflineShell(
-    "doors",
-    "rounds:shell",
-    "^/desk/rounds/doors/",
-    ("rounds/rounds.css", "rounds/outbox.js", "rounds/doors.js", "js/photos.js"),
-    ("rounds/shell.html", "rounds/outbox.html", "rounds/offline.html"),
+    name="doors",
+    address="rounds:shell",
+    pages="^/desk/rounds/doors/",
+    files=("rounds/rounds.css", "rounds/outbox.js", "rounds/doors.js", "js/photos.js"),
+    templates=("rounds/shell.html", "rounds/outbox.html", "rounds/offline.html"),
 )
 
 
@@ -81,16 +81,22 @@ def _name_person_without_name(stop: Stop, door_stops: Sequence[Stop]) -> str:
     return _("第 %(n)s 位（按年龄从大到小）") % {"n": people.index(stop.person_id) + 1}
 
 
+def _has_known_door(stop: Stop) -> bool:
+    _door_id, doorless_person_id = stop.door_key
+    return not doorless_person_id
+
+
 @declare_page_access(verb=ROUND_PERMISSION)
 def download_pack(request: Request) -> HttpResponse:
     """Return the open doors of a walk for the phone to keep; a resident without a door is left out."""
     viewer = request.viewer
     walk = Walk(viewer, request.GET)
-    doors = [door for door in walk.list_doors() if door.state != DONE and not door.person_id][:MOST_KEPT_DOORS]
+    open_doors = [door for door in walk.list_doors() if door.state != DONE and not door.person_id]
+    doors = open_doors[:MOST_KEPT_DOORS]
     states = {door.path: door.state for door in doors}
 
     open_stops = select_open_stops(viewer).exclude(round__kind=Round.Kind.PAIRING).filter(Q(path__in=states))
-    stops = [stop for stop in open_stops.select_related(*RELATED) if not stop.door_key[1]]
+    stops = [stop for stop in open_stops.select_related(*RELATED) if _has_known_door(stop)]
     roll = load_roll_values(stops, viewer, timezone.now(), log=False)
     names = name_places(stop.home for stop in stops)
     templates = _SectionTemplates()
@@ -138,7 +144,8 @@ class EnvelopeForm(forms.Form):
         """Return when the answers were given, by the server's clock."""
         waited_ms = self.cleaned_data["sent_at"] - self.cleaned_data["heard_at"]
         max_ms = MAX_AGE // timedelta(milliseconds=1)
-        return now - timedelta(milliseconds=min(max(waited_ms, 0), max_ms))
+        plausible_ms = min(max(waited_ms, 0), max_ms)
+        return now - timedelta(milliseconds=plausible_ms)
 
 
 def _open_envelope(parts: MultiValueDict[str, UploadedFile], phone_key: str) -> SentDoor:

@@ -53,15 +53,19 @@ def resolve_target(round_: Round, form: TargetForm, viewer: Viewer) -> Target:
 
     person = resolve_person_field(form, "target", viewer)
     if round_.target == Round.Target.PEOPLE:
-        return Target(person.place_path, person.pk)
+        return Target(person.place_path, person_id=person.pk)
     require(person.place.kind == Kind.DOOR, _("请先登记门牌。"))
-    return Target(person.place_path, None, person.place_id, person.household_id)
+    return Target(person.place_path, place_id=person.place_id, household_id=person.household_id)
 
 
 def _build_edit_form(round_: Round, viewer: Viewer, now: datetime, *form_data: Any) -> RoundForm:
+    offers = None
+    if round_.kind != Round.Kind.PAIRING:
+        offers = [OfferedQuestion(question) for question in round_.questions]
+
     choices = RoundChoices(
         handlers=list_grid_worker_candidates([round_.place_path], to_local_date(now))[round_.place_path],
-        offers=None if round_.kind == Round.Kind.PAIRING else list(map(OfferedQuestion, round_.questions)),
+        offers=offers,
         facts=list_facts(viewer, round_.place_path, internal=True),
     )
     initial = {name: getattr(round_, name) for name in ("title", "due_on", "handler", "keep_months")}

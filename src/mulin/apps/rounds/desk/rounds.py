@@ -54,7 +54,12 @@ def _build_round_rows(viewer: Viewer, rounds: list[Round]) -> list[RoundRow]:
     count_rows = stops.annotate(done=Count("pk", filter=Q(is_open=False)), total=Count("pk"))
     counts = {round_id: (done, total) for round_id, done, total in count_rows}
     names = get_public_actor_names(round_.handler for round_ in rounds)
-    return [RoundRow(round_, *counts.get(round_.pk, (0, 0)), names.get(round_.handler, "")) for round_ in rounds]
+
+    rows = []
+    for round_ in rounds:
+        done, total = counts.get(round_.pk, (0, 0))
+        rows.append(RoundRow(round_, done, total, handler=names.get(round_.handler, "")))
+    return rows
 
 
 def _build_state_cell(row: RoundRow) -> Cell:

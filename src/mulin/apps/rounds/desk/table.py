@@ -102,20 +102,27 @@ class RoundPage:
     def counts_by_grid(self) -> dict[str, Counter[str]]:
         """The number of stops in each state, by the grid's value; "" counts all states."""
         grid_values = {grid.pk: str(grid.uuid) for grid in self.grids.grids}
-        columns: Any = ("path" if grid_values else Value(""), "is_open", "outcome", "has_conflict", "receipt_count")
+        path_column = "path" if grid_values else Value("")  # without grids, stops need not be told apart by place
+        columns: Any = (path_column, "is_open", "outcome", "has_conflict", "receipt_count")
 
         counts = defaultdict[str, Counter[str]](Counter)
         stop_groups = self.stops.values_list(*columns).annotate(stop_count=Count("pk"))
         for path, is_open, outcome, has_conflict, receipt_count, stop_count in stop_groups:
             grid = self.grids.map.find_grid(path) if path else None
-            grid_counts = counts[grid_values.get(grid.pk, NO_GRID) if grid else NO_GRID]
+            grid_value = grid_values.get(grid.pk, NO_GRID) if grid else NO_GRID
+            grid_counts = counts[grid_value]
             grid_counts[""] += stop_count
             grid_counts["open" if is_open else "done"] += stop_count
-            if outcome:
-                grid_counts["tried"] += stop_count
-                grid_counts["missed"] += stop_count * (is_open and outcome != Stop.Outcome.PARTIAL)
-                grid_counts["review"] += stop_count * (has_conflict or receipt_count > 1)
-                grid_counts["received"] += stop_count * (receipt_count > 0)
+            if not outcome:
+                continue
+
+            grid_counts["tried"] += stop_count
+            if is_open and outcome != Stop.Outcome.PARTIAL:
+                grid_counts["missed"] += stop_count
+            if has_conflict or receipt_count > 1:
+                grid_counts["review"] += stop_count
+            if receipt_count > 0:
+                grid_counts["received"] += stop_count
         return counts
 
     def count_stops(self, grid_values: Sequence[str] = ()) -> Counter[str]:
@@ -141,7 +148,7 @@ class RoundPage:
         for value, title in (titles | {NO_GRID: _("未划入网格")}).items():
             if grid_counts := self.counts_by_grid.get(value):
                 is_current = self.request.GET.getlist("grid") == [value]
-                url = self._build_url(grid="" if is_current else value)
+                url = self._build_url(grid="" if is_current else value)  # the current grid's link clears the filter
                 progress.append(GridProgress(title, grid_counts["done"], grid_counts[""], url, is_current))
         return progress if len(progress) > 1 else []
 
@@ -184,13 +191,13 @@ class RoundPage:
         """Return the table."""
         columns = RoundColumns(self.request, self.round, self.now)
         total_counts = self.count_stops()
-        counts = self.count_stops(list(filter(None, self.request.GET.getlist("grid"))))
+        chosen_grids = [value for value in self.request.GET.getlist("grid") if value]
+        counts = self.count_stops(chosen_grids)
         states = {"open": _("待完成"), "missed": _("未联系上"), "done": _("已完成"), "review": _("待核实")}
-        tabs = [
-            ListTab(label, self._build_url(state=state), counts[state])
-            for state, label in {"": _("全部"), **states}.items()
-            if counts[state] or state != "review"
-        ]
+        tab_labels = {"": _("全部"), **states}
+        if not counts["review"]:
+            del tab_labels["review"]
+        tabs = [ListTab(label, self._build_url(state=state), counts[state]) for state, label in tab_labels.items()]
 
         stops = self.stops.select_related("person__place", "place").defer("person__place__shape", "place__shape")
         return Listing(
@@ -202,7 +209,9 @@ class RoundPage:
             views=tabs,
             filters=[
                 SearchFilter(_("姓名或门牌"), ["person__name", "person__place__name", "place__name"]),
-                ChoiceFilter("state", _("状态"), states.items(), apply=build_any_choice_filter(STATES.__getitem__)),
+                ChoiceFilter(
+                    "state", _("状态"), states.items(), apply=build_any_choice_filter(lambda state: STATES[state])
+                ),
                 self.grids.build_filter(counts=False),
             ],
             columns=columns.list_columns(),
@@ -220,6 +229,7 @@ class RoundPage:
         """Return what stands above the table."""
         round_ = self.round
         menu = [(f"?do={name}", action.label) for name, action in listing.actions.items() if action.offered]
+        # Both links go right after the first action.
         if round_.takes_replies or round_.link_code:
             menu.insert(1, (reverse("rounds:link", args=[round_.uuid]), _("请居民自填")))
         if round_.kind != Round.Kind.FORM:
@@ -240,6 +250,7 @@ class RoundPage:
         """Note the result that a row's button names, or with an empty one take the row's last result back."""
         request = self.request
         query = request.GET.copy()
+        # `pop` returns all values of a parameter, and keeps it out of the URL that is redirected to.
         stop_uuid = parsing.parse_uuid(query.pop("stop")[-1])
         outcome = query.pop("outcome", [""])[-1]
 

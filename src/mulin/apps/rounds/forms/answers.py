@@ -142,7 +142,7 @@ class AnswersForm(forms.Form):
             )
         elif choices:
             self.fields[key] = _build_radio_field(question.title, [*choices, *other_choices])
-            other_choices = []
+            other_choices = []  # they are among the buttons, and need no field of their own
         else:
             self.fields[key] = self._build_text_field(question, fact)
 
@@ -181,19 +181,22 @@ class AnswersForm(forms.Form):
         return self[name] if name in self.fields else None
 
     def _list_question_fields(self, *, known: bool) -> list[QuestionFields]:
-        return [
-            QuestionFields(
-                question,
-                self[question.key],
-                self._find_field(f"{question.key}-other"),
-                self._find_field(f"{question.key}-note"),
-                self._find_field(f"{question.key}-photo"),
-                self.sheet.known.get(question.key, ""),
-                self.sheet.earlier.get(question.key, ""),
-            )
-            for question in self.sheet.questions
-            if (question.key in self.sheet.known) == known
-        ]
+        question_fields = []
+        for question in self.sheet.questions:
+            key = question.key
+            is_known = key in self.sheet.known
+            if is_known == known:
+                fields = QuestionFields(
+                    question,
+                    answer=self[key],
+                    other=self._find_field(f"{key}-other"),
+                    note=self._find_field(f"{key}-note"),
+                    photo=self._find_field(f"{key}-photo"),
+                    known=self.sheet.known.get(key, ""),
+                    earlier=self.sheet.earlier.get(key, ""),
+                )
+                question_fields.append(fields)
+        return question_fields
 
     @property
     def listed_questions(self) -> list[QuestionFields]:
@@ -242,9 +245,9 @@ class AnswersForm(forms.Form):
         return {
             key: AnswerInput(
                 value,
-                self.read_text(f"{key}-note"),
-                self.read_text(f"{key}-shown"),
-                self._read_photo(key),
+                note=self.read_text(f"{key}-note"),
+                shown=self.read_text(f"{key}-shown"),
+                photo=self._read_photo(key),
             )
             for key, value in typed_answers.items()
             if value

@@ -22,6 +22,7 @@ from mulin.core.questions import LONGEST_LABEL, MANY, NUMBER, ONE, TEXT
 from mulin.core.workbench.action_pages import Text
 
 BLANK_ROWS = 3
+_MOST_LISTED_CHOICES = 4  # of a fact; with more, the form only says that the roll is updated
 OPTION_SEPARATOR = " / "
 KINDS = {
     ONE: gettext_lazy("单选"),
@@ -93,15 +94,17 @@ class RoundForm(TokenForm):
         self._set_choices("areas", choices.areas)
 
         for name in ("targets", "purpose", "keep_months"):
-            if data is not None and name in self.fields and name not in data:
+            is_left_out = data is not None and name not in data
+            if is_left_out and name in self.fields:
                 self.fields[name].disabled = True
 
         for offer in self.offers:
-            if not offer.refusal:
-                self.fields[f"ask_{offer.question.key}"] = forms.BooleanField(
-                    label=offer.question.title, required=False, initial=offer.ticked
-                )
-            if not (offer.refusal or offer.question.fact):
+            if offer.refusal:
+                continue
+            self.fields[f"ask_{offer.question.key}"] = forms.BooleanField(
+                label=offer.question.title, required=False, initial=offer.ticked
+            )
+            if not offer.question.fact:
                 self._add_question_fields(offer.question)
         for question in self.blank_questions:
             self._add_question_fields(question)
@@ -116,7 +119,7 @@ class RoundForm(TokenForm):
     def blank_questions(self) -> list[RoundQuestion]:
         """The rows in which further questions are typed."""
         row_count = 0 if self.choices.offers is None else BLANK_ROWS
-        return [RoundQuestion(f"new{number}", ONE, "") for number in range(1, row_count + 1)]
+        return [RoundQuestion(f"new{number}", kind=ONE, label="") for number in range(1, row_count + 1)]
 
     def _add_question_fields(self, question: RoundQuestion) -> None:
         key = question.key
@@ -142,21 +145,20 @@ class RoundForm(TokenForm):
         fact = next((fact for fact in self.choices.facts if fact.key == question.fact), None)
         if fact:
             labels = [str(label) for _text, label in list_fact_choices(fact)]
-            return OPTION_SEPARATOR.join(labels) if 0 < len(labels) <= BLANK_ROWS + 1 else _("更新档案")
+            if 0 < len(labels) <= _MOST_LISTED_CHOICES:
+                return OPTION_SEPARATOR.join(labels)
+            return _("更新档案")
         return OPTION_SEPARATOR.join(map(translate_wording, question.options)) or str(KINDS[question.kind])
 
     @property
     def question_rows(self) -> list[QuestionRow]:
         """The offered questions."""
-        return [
-            QuestionRow(
-                offer,
-                offer.refusal or self._describe_answers(offer.question),
-                None if offer.refusal else self[f"ask_{offer.question.key}"],
-                self._list_edit_fields(offer.question),
-            )
-            for offer in self.offers
-        ]
+        rows = []
+        for offer in self.offers:
+            answers = offer.refusal or self._describe_answers(offer.question)
+            tick = None if offer.refusal else self[f"ask_{offer.question.key}"]
+            rows.append(QuestionRow(offer, answers, tick, edits=self._list_edit_fields(offer.question)))
+        return rows
 
     @property
     def blank_rows(self) -> list[list[forms.BoundField]]:

@@ -6,8 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import date
-from functools import cached_property, reduce
-from operator import or_
+from functools import cached_property
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -67,7 +66,8 @@ class Door:
     @property
     def first_stop(self) -> DoorStop:
         """The stop whose uuid stands for the door in URLs."""
-        return (self.open_stops or self.stops)[0]
+        stops = self.open_stops or self.stops
+        return stops[0]
 
     @property
     def walking_key(self) -> tuple[list[str], int]:
@@ -94,7 +94,8 @@ class Walk:
         self.viewer = viewer
         self.query = query
         self.grid_map = GridMap()
-        self.state = query["state"] if query.get("state") in {MISSED, DONE} else WAITING
+        requested_state = query.get("state", "")
+        self.state = requested_state if requested_state in {MISSED, DONE} else WAITING
 
     def _select_door_stops(self, stops: QuerySet[Stop]) -> QuerySet[Stop]:
         stops = stops.exclude(round__kind=Round.Kind.PAIRING)
@@ -108,7 +109,9 @@ class Walk:
     @cached_property
     def _own_filter(self) -> Q:
         own_grids = {str(grid.uuid) for grid in self.grid_map.by_path.values() if grid.worker == self.viewer.ref}
-        in_grids = reduce(or_, (self.grid_map.build_condition(grid, "path") for grid in own_grids), Q(pk__in=[]))
+        in_grids = Q(pk__in=[])
+        for grid in own_grids:
+            in_grids |= self.grid_map.build_condition(grid, "path")
         return Q(round__handler=self.viewer.ref) | (Q(round__handler="") & in_grids)
 
     @cached_property
@@ -136,8 +139,8 @@ class Walk:
 
         doors: dict[tuple[str, int | None], Door] = {}
         for *stop_values, path, person_id, place_kind in stops.order_by("pk").values_list(*columns):
-            door_key = (path, None if place_kind == Kind.DOOR else person_id)
-            door = doors.setdefault(door_key, Door(*door_key))
+            doorless_person_id = None if place_kind == Kind.DOOR else person_id
+            door = doors.setdefault((path, doorless_person_id), Door(path, doorless_person_id))
             door.stops.append(DoorStop(*stop_values))
         return sorted(doors.values(), key=lambda door: door.walking_key)
 
@@ -186,8 +189,11 @@ def sort_stops_at_door(stops: Iterable[Stop]) -> list[Stop]:
     """Sort one door's stops: the eldest person first, then the door itself, each by the round's deadline."""
 
     def get_position(stop: Stop) -> tuple[object, ...]:
-        age_order = (stop.person.birth_year or date.max.year, stop.person.pk) if stop.person else ()
-        return stop.person is None, age_order, stop.round.due_on, stop.pk
+        is_of_place = stop.person is None
+        age_order: tuple[int, ...] = ()
+        if stop.person:
+            age_order = (stop.person.birth_year or date.max.year, stop.person.pk)  # an unknown year last
+        return is_of_place, age_order, stop.round.due_on, stop.pk
 
     return sorted(stops, key=get_position)
 

@@ -21,6 +21,7 @@ from mulin.core.people.residence_models import Dwelling
 from mulin.core.questions import MANY, ONE
 
 SALT_LENGTH = 8
+_MAC_LENGTH = 12
 
 
 def get_asked_facts(questions: Iterable[RoundQuestion]) -> dict[str, Fact]:
@@ -30,8 +31,9 @@ def get_asked_facts(questions: Iterable[RoundQuestion]) -> dict[str, Fact]:
 
 def compute_value_digest(fact_key: str, text: str, salt: str = "") -> str:
     """Return the digest by which a page reports the value it showed; it is salted to hide equal values."""
-    salt = salt or secrets.token_hex(SALT_LENGTH // 2)
-    return salt + salted_hmac("rounds.shown", f"{salt} {fact_key} {text}", algorithm="sha256").hexdigest()[:12]
+    salt = salt or secrets.token_hex(SALT_LENGTH // 2)  # two hexadecimal digits a byte
+    mac = salted_hmac("rounds.shown", f"{salt} {fact_key} {text}", algorithm="sha256")
+    return salt + mac.hexdigest()[:_MAC_LENGTH]
 
 
 def is_shown_value(digest: str, fact_key: str, text: str) -> bool:
@@ -101,13 +103,15 @@ def load_roll_values(stops: Sequence[Stop], viewer: Viewer, now: datetime, *, lo
     facts = get_asked_facts(question for stop in stops_with_facts for question in stop.round.questions)
     texts = {}
 
-    if people := {stop.person.pk: stop.person for stop in stops_with_facts if stop.person}:
+    people = {stop.person.pk: stop.person for stop in stops_with_facts if stop.person}
+    if people:
         values = load_fact_values(people.values(), facts, viewer=viewer, now=now, purpose=PURPOSE, log=log)
         for stop in stops_with_facts:
             if stop.person_id:
                 texts[stop.pk] = {key: format_fact_text(value) for key, value in values[stop.person_id].items()}
 
-    if door_ids := {stop.pk: stop.place_id for stop in stops_with_facts if stop.place_id}:
+    door_ids = {stop.pk: stop.place_id for stop in stops_with_facts if stop.place_id}
+    if door_ids:
         door_uses = dict(Dwelling.objects.filter(door__in=door_ids.values()).values_list("door", "use"))
         texts |= {stop_id: {DOOR_USE.key: door_uses.get(door_id, "")} for stop_id, door_id in door_ids.items()}
 

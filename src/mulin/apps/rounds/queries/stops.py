@@ -91,16 +91,20 @@ def load_people_at_stops(stops: Sequence[Stop]) -> dict[int, list[Person]]:
     """Return by stop its person, or those who live in its household or at its door, the eldest first."""
     door_ids = {stop.place_id for stop in stops if stop.place and stop.place.kind == PlaceKind.DOOR}
     residents_by_door = defaultdict[int, list[Person]](list)
-    for person in (
-        list_current_residents().filter(place__in=door_ids).order_by(F("birth_year").asc(nulls_last=True), "pk")
-    ):
+    residents = list_current_residents().filter(place__in=door_ids)
+    for person in residents.order_by(F("birth_year").asc(nulls_last=True), "pk"):
         residents_by_door[person.place_id].append(person)
 
     people_by_stop = {}
     for stop in stops:
-        door_residents = residents_by_door[stop.place_id] if stop.place_id else []
-        members = [person for person in door_residents if stop.household_id in {None, person.household_id}]
-        people_by_stop[stop.pk] = [stop.person] if stop.person else members
+        if stop.person:
+            people_by_stop[stop.pk] = [stop.person]
+            continue
+
+        members = list(residents_by_door[stop.place_id]) if stop.place_id else []
+        if stop.household_id is not None:
+            members = [person for person in members if person.household_id == stop.household_id]
+        people_by_stop[stop.pk] = members
     return people_by_stop
 
 

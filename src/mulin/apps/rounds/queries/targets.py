@@ -6,8 +6,6 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from functools import reduce
-from operator import or_
 from typing import Any, NamedTuple
 
 from django.db.models import Q, QuerySet
@@ -59,15 +57,24 @@ def require_permitted_selection(selection: Selection) -> None:
     keys = {condition.key for condition in selection.conditions}
     require("ethnicity" not in keys, _("上门任务不得按民族筛选对象。"))
 
-    codes = {key.split(".")[1] for key in keys if key.startswith(f"{PREFIX}.")}
-    codes |= {code for condition in selection.conditions if condition.key == PREFIX for code in condition.values}
+    # A condition names a kind of tag either in its key, after the prefix, or in its values.
+    codes = set()
+    for condition in selection.conditions:
+        prefix, *key_parts = condition.key.split(".")
+        if prefix == PREFIX and key_parts:
+            codes.add(key_parts[0])
+        elif prefix == PREFIX:
+            codes.update(condition.values)
+
     if codes - BUILTIN_KINDS.keys():
         mark_kinds = get_resident_mark_kinds_by_code()
         require_no_ethnic_group(*(kind.name for code, kind in mark_kinds.items() if code in codes))
 
 
 def _build_area_filter(viewer: Viewer, areas: Sequence[str], column: str) -> Q:
-    within_areas = reduce(or_, (Q((f"{column}__below", path)) for path in areas), Q())
+    within_areas = Q()
+    for path in areas:
+        within_areas |= Q((f"{column}__below", path))
     return viewer.build_scope_filter(ROUND_PERMISSION, column) & within_areas
 
 
@@ -94,9 +101,9 @@ def _select_households(people: QuerySet[Person]) -> QuerySet[Any, Any]:
 def count_targets(target: str, selection: str, viewer: Viewer, now: datetime) -> int:
     """Count the targets in all of the viewer's places; this names nobody, so no look is logged."""
     if target not in {Round.Target.PEOPLE, Round.Target.HOUSEHOLDS}:
-        return _select_places(target, selection, (), viewer).count()
+        return _select_places(target, use=selection, areas=(), viewer=viewer).count()
 
-    people = _run_selection(selection, (), viewer, now).unlogged_people
+    people = _run_selection(selection, areas=(), viewer=viewer, now=now).unlogged_people
     if target == Round.Target.PEOPLE:
         return people.count()
     return _select_households(people).count()
@@ -113,7 +120,9 @@ def find_targets(target: str, selection: str, areas: Sequence[str], viewer: View
         targets = list_person_targets(_run_selection(selection, areas, viewer, now).people)
     elif target == Round.Target.HOUSEHOLDS:
         households = _select_households(_run_selection(selection, areas, viewer, now).people)
-        targets = [Target(path, None, door_id, household_id) for path, door_id, household_id in households]
+        targets = [
+            Target(path, place_id=door_id, household_id=household_id) for path, door_id, household_id in households
+        ]
     else:
         places = _select_places(target, selection, areas, viewer).values_list("path", "pk")
         targets = [Target(path, place_id=place_id) for path, place_id in places]
