@@ -36,10 +36,10 @@ MAX_RANKS_SHOWN = 5  # places one is asked for on a screen, however many options
 
 def _build_question_hint(question: Question, earlier_questions: Sequence[Question]) -> str:
     parts = describe_question_conditions(question, earlier_questions)
-    if question.kind == NUMBER:
-        parts.append(
-            gettext("请填整数，单位：%(unit)s") % {"unit": question.unit} if question.unit else gettext("请填整数")
-        )
+    if question.kind == NUMBER and question.unit:
+        parts.append(gettext("请填整数，单位：%(unit)s") % {"unit": question.unit})
+    elif question.kind == NUMBER:
+        parts.append(gettext("请填整数"))
 
     if question.kind == AGREE:
         parts.append(
@@ -79,6 +79,19 @@ class RankField(forms.MultiValueField):
         return [number for number in data_list if number]
 
 
+def _build_number_input() -> forms.TextInput:
+    return forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"})
+
+
+def _build_typist_help_text(question: Question, choices: Sequence[tuple[str, str]], hint: str) -> str:
+    """Return the legend that tells staff which numbers to type for a question, or else its hint."""
+    if question.kind == SCALE:
+        return " · ".join(part for part in (hint, question.span) if part)
+    if question.kind == AGREE or not choices:
+        return hint
+    return " · ".join(f"{number} {option}" for number, option in choices)
+
+
 def _build_question_field(question: Question, label: str, hint: str, *, typed: bool) -> forms.Field:
     choices = [(str(number), option) for number, option in enumerate(question.offered, 1)]
     if question.kind == TEXT:
@@ -86,12 +99,9 @@ def _build_question_field(question: Question, label: str, hint: str, *, typed: b
         return WordsField(label=label, help_text=hint, required=False, widget=text_widget, fit=rules.clean_free_text)
 
     if typed:
-        legend = " · ".join(f"{number} {option}" for number, option in choices if question.kind != AGREE)
-        if question.kind == SCALE:
-            legend = " · ".join(filter(None, (hint, question.span)))
-        number_input = forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"})
+        help_text = _build_typist_help_text(question, choices, hint)
         return forms.CharField(
-            label=label, help_text=legend or hint, required=False, widget=number_input, max_length=100
+            label=label, help_text=help_text, required=False, widget=_build_number_input(), max_length=100
         )
 
     if question.kind in MULTI_SELECT_KINDS:
@@ -108,8 +118,7 @@ def _build_question_field(question: Question, label: str, hint: str, *, typed: b
             label=label, help_text=hint, required=False, choices=choices or steps, widget=forms.RadioSelect
         )
 
-    number_input = forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"})
-    return forms.CharField(label=label, help_text=hint, required=False, widget=number_input, max_length=100)
+    return forms.CharField(label=label, help_text=hint, required=False, widget=_build_number_input(), max_length=100)
 
 
 def _build_question_fields(
@@ -129,9 +138,8 @@ def _build_question_fields(
             for position, text in enumerate(question.options, 1)
         }
 
-    field = _build_question_field(
-        question, f"{number}. {question.label}", _build_question_hint(question, earlier_questions), typed=typed
-    )
+    hint = _build_question_hint(question, earlier_questions)
+    field = _build_question_field(question, f"{number}. {question.label}", hint, typed=typed)
     if question.when and not typed:
         field.widget.attrs |= {"data-when": question.when, "data-among": " ".join(map(str, question.among))}
 
@@ -181,8 +189,9 @@ class AnswerForm(TokenForm):
                 ],
             )
             legend = " · ".join(f"{number} {label}" for number, label in labels)
-            number_input = forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"})
-            self.fields["age"] = forms.CharField(label=_("年龄"), help_text=legend, widget=number_input, max_length=10)
+            self.fields["age"] = forms.CharField(
+                label=_("年龄"), help_text=legend, widget=_build_number_input(), max_length=10
+            )
         else:
             self.fields["age"] = forms.ChoiceField(label=_("您的年龄"), choices=labels, widget=forms.RadioSelect)
 
@@ -191,15 +200,15 @@ class AnswerForm(TokenForm):
                 label=rules.format_household_size_question(survey.youngest, survey.oldest),
                 help_text=gettext("包括作答人本人。%(who)s")
                 % {"who": rules.describe_who_should_answer(survey.youngest, survey.oldest)},
-                widget=forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"}),
+                widget=_build_number_input(),
                 max_length=10,
             )
 
         if survey.named:
             self.fields["name"] = NameField(label=_("您的称呼"), required=False, max_length=120)
 
-        for number, question in enumerate(questions, 1):
-            self.fields |= _build_question_fields(question, questions[: number - 1], typed=typed)
+        for index, question in enumerate(questions):
+            self.fields |= _build_question_fields(question, earlier_questions=questions[:index], typed=typed)
 
         if any(question.kind == TEXT for question in questions):
             label = (
@@ -232,9 +241,8 @@ class AnswerForm(TokenForm):
                 values["age"] = str(age)
 
         if "adults" in values:
-            adults = parse_natural_number(
-                values["adults"].strip().removesuffix("位").removesuffix("人").removesuffix("个")
-            )
+            adults_text = values["adults"].strip().removesuffix("位").removesuffix("人").removesuffix("个")
+            adults = parse_natural_number(adults_text)
             if adults is None or not 1 <= adults <= MOST_ADULTS:
                 self.add_error("adults", gettext("家庭人数请填 1 至 %(n)s。") % {"n": MOST_ADULTS})
             else:
@@ -242,6 +250,7 @@ class AnswerForm(TokenForm):
 
         for question in self.questions:
             if question.kind == AGREE and not self.typed:
+                # Collect the fields of its statements; "0" stands for no answer.
                 values[question.key] = [
                     values.get(f"{question.key}_{position}") or "0" for position in range(1, question.top + 1)
                 ]

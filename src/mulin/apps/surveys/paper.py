@@ -152,7 +152,7 @@ def render_questionnaires_pdf(
     for invitation in rows:
         place: Place | None = community_by_path.get(get_community_path(invitation.place_path)) or subdistrict
         place_name = place.title if place else ""
-        phone = (place.phone if place else "") or duty_phone
+        phone = place.phone if place and place.phone else duty_phone
         code = get_invitation_code(invitation)
         coded_link = f"{link}#{code}"
         door_title = invitation.household.door.title if invitation.household else ""
@@ -192,7 +192,8 @@ def render_questionnaires_pdf(
 def _build_results_poster_content(survey: Survey) -> list[typeset.Block]:
     """Build the results poster's content: each question with its bars, then the methodology."""
     blocks: list[typeset.Block] = [typeset.Paragraph(survey.purpose)]
-    part = "questions" if survey.published_results["n"] else "others"
+    has_sample = bool(survey.published_results["n"])
+    part = "questions" if has_sample else "others"
     for question in results.list_question_results(survey, part):
         note_parts = [_("本题 %(n)s 份作答") % {"n": question.n} if question.n else _("作答人数过少，不予显示。")]
         if question.note:

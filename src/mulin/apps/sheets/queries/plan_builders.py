@@ -37,21 +37,21 @@ def compute_form_fill_values(
     the people that a community submitted.
     """
     plan = FillPlan()
-    speller = CellFormatter(opened, plan)
-    plan.blanks = speller.get_blank_values()
+    formatter = CellFormatter(opened, plan)
+    plan.blanks = formatter.get_blank_values()
     with catch_refusal() as attempt:
         if opened.setup.mode == RowMode.ONE:
-            plan_forms_for_residents(speller, log=log)
+            plan_forms_for_residents(formatter, log=log)
         elif opened.setup.mode == RowMode.COUNTS:
-            plan_count_table(speller)
+            plan_count_table(formatter)
         elif opened.setup.mode == RowMode.SOURCE and opened.layout is None:
-            plan_form_for_one_record(speller)
+            plan_form_for_one_record(formatter)
         elif opened.setup.mode == RowMode.SOURCE:
-            _compute_record_list_values(speller)
+            _compute_record_list_values(formatter)
         elif opened.has_rows:
-            _compute_prefilled_row_values(speller, log=log)
+            _compute_prefilled_row_values(formatter, log=log)
         else:
-            _compute_resident_list_values(speller, reported, log=log)
+            _compute_resident_list_values(formatter, reported, log=log)
 
         check_plan_for_sense(opened, plan)
 
@@ -59,16 +59,15 @@ def compute_form_fill_values(
     return plan
 
 
-def _compute_resident_list_values(speller: CellFormatter, reported: Sequence[Person] | None, *, log: bool) -> None:
-    opened = speller.opened
-    plan = speller.plan
-    selection = speller.opened.selection
+def _compute_resident_list_values(formatter: CellFormatter, reported: Sequence[Person] | None, *, log: bool) -> None:
+    opened = formatter.opened
+    plan = formatter.plan
+    selection = opened.selection
     if selection is None:
         raise Refusal(_("无法从标题判断填报对象，请先选择人员。"))
 
-    reads_roll = any(
-        assignment.fact or assignment.source == MARKS for assignment in map(opened.setup.get, opened.slots)
-    )
+    assignments = (opened.setup.get(slot) for slot in opened.slots)
+    reads_roll = any(assignment.fact or assignment.source == MARKS for assignment in assignments)
     require(reads_roll, _("没有可从档案填写的列。请在“调整各列”中指定，或在“调整表头”中更正列名所在行。"))
     people = reported
     if people is None:
@@ -82,41 +81,41 @@ def _compute_resident_list_values(speller: CellFormatter, reported: Sequence[Per
         opened, people, log=log, one_row_per_household=reported is not None
     )
     placements = assign_rows_to_sections(opened, plan, subjects)
-    plan.lines = [speller.build_planned_row(item, columns, part) for part, item in placements]
+    plan.lines = [formatter.build_planned_row(item, columns, part) for part, item in placements]
 
 
-def _complete_existing_row(speller: CellFormatter, row: Row, item: RowSubject, *, known: bool) -> None:
+def _complete_existing_row(formatter: CellFormatter, row: Row, item: RowSubject, *, known: bool) -> None:
     """Fill a row's empty cells and note differing ones; an unmatched row gets only the worker's answers."""
-    opened = speller.opened
+    opened = formatter.opened
     line = PlannedRow(item, row=row.number)
     for slot in list_writable_columns(opened):
         column_number = slot.column.number if slot.column else 0
         assignment = opened.setup.get(slot)
-        if column_number in row.open and assignment.source == BY_ROW:
+        is_open = column_number in row.open
+        sheet_value = row.values.get(column_number)
+        is_filled = sheet_value not in {None, "", formatter.nothing}
+
+        if is_open and assignment.source == BY_ROW:
             answer = opened.answers.get(f"cell:{row.number}:{column_number}")
-            line.cells[slot.key] = answer if answer in slot.choices else speller.format_slot_value(item, slot)
-        elif column_number in row.open and known:
-            line.cells[slot.key] = speller.format_slot_value(item, slot)
-        elif (
-            known
-            and assignment.fact
-            and (sheet_value := row.values.get(column_number)) not in {None, "", speller.nothing}
-        ):
-            roll_value = speller.format_slot_value(item, slot, report=False)
+            line.cells[slot.key] = answer if answer in slot.choices else formatter.format_slot_value(item, slot)
+        elif is_open and known:
+            line.cells[slot.key] = formatter.format_slot_value(item, slot)
+        elif known and assignment.fact and is_filled:
+            roll_value = formatter.format_slot_value(item, slot, report=False)
             coded_value = slot.column.codes.get(str(roll_value), roll_value) if slot.column else roll_value
             is_same = any(
                 value_formats.matches_resident_roll_value(sheet_value, value, assignment.fact)
                 for value in (roll_value, coded_value)
             )
-            if roll_value not in (None, speller.nothing) and not is_same:
-                speller.plan.differences.append(CellDifference(line, slot, sheet_value, roll_value))
+            if roll_value not in (None, formatter.nothing) and not is_same:
+                formatter.plan.differences.append(CellDifference(line, slot, sheet_value, roll_value))
 
-    speller.plan.lines.append(line)
+    formatter.plan.lines.append(line)
 
 
-def _compute_prefilled_row_values(speller: CellFormatter, *, log: bool) -> None:
-    opened = speller.opened
-    plan = speller.plan
+def _compute_prefilled_row_values(formatter: CellFormatter, *, log: bool) -> None:
+    opened = formatter.opened
+    plan = formatter.plan
     name_slot = opened.find_column_by_source(FACT + "name", FACT + "head_name", FACT + "id_number")
     rows = opened.layout.rows if opened.layout else ()
     if opened.setup.is_submission and not name_slot:
@@ -133,34 +132,38 @@ def _compute_prefilled_row_values(speller: CellFormatter, *, log: bool) -> None:
     plan.matches = matching.match_rows_to_residents(opened)
     plan.who = _("表中已有人员，仅补全空白")
 
-    present_people = list({match.person: None for match in plan.matches if match.person and match.reason != "left"})
-    subject_by_person = dict(
-        zip(present_people, row_subjects.load_person_rows(opened, present_people, log=log), strict=True)
-    )
+    present_matches = (match for match in plan.matches if match.reason != "left")
+    present_people = list(dict.fromkeys(match.person for match in present_matches if match.person))
+    subjects = row_subjects.load_person_rows(opened, present_people, log=log)
+    subject_by_person = dict(zip(present_people, subjects, strict=True))
+
     for match in plan.matches:
-        item = subject_by_person.get(match.person) if match.person else None
-        empty_subject = (
-            row_subjects.build_empty_row_for_person(match.person) if match.person else RowSubject(match.name, "")
-        )
-        _complete_existing_row(speller, match.row, item or empty_subject, known=item is not None)
+        if match.person:
+            item = subject_by_person.get(match.person)
+            empty_subject = row_subjects.build_empty_row_for_person(match.person)
+        else:
+            item = None
+            empty_subject = RowSubject(match.name, "")
+        _complete_existing_row(formatter, match.row, item or empty_subject, known=item is not None)
 
     if opened.setup.update_rows:
-        plan_list_update(speller, log=log)
+        plan_list_update(formatter, log=log)
 
 
-def _compute_record_list_values(speller: CellFormatter) -> None:
-    opened = speller.opened
-    plan = speller.plan
-    source = speller.opened.source
+def _compute_record_list_values(formatter: CellFormatter) -> None:
+    opened = formatter.opened
+    plan = formatter.plan
+    source = opened.source
     if source is None:
         raise Refusal(_("您没有填写此类表格的权限。"))
 
     if not opened.has_rows or opened.layout is None:
-        require(not (opened.layout and opened.layout.parts), describe_ambiguous_form_sections(opened))
+        has_sections = opened.layout and opened.layout.parts
+        require(not has_sections, describe_ambiguous_form_sections(opened))
         placeholders = {"what": source.title, "first": row_subjects.get_form_period_start(opened), "last": opened.day}
         plan.who = _("%(what)s，%(first)s 至 %(last)s") % placeholders
         plan.lines = [
-            speller.build_planned_row(item, list_writable_columns(opened))
+            formatter.build_planned_row(item, list_writable_columns(opened))
             for item in row_subjects.load_non_resident_record_rows(opened)
         ]
         return
@@ -175,7 +178,7 @@ def _compute_record_list_values(speller: CellFormatter) -> None:
         item = record_by_key.get(_normalize_record_key(key))
         if not item:
             plan.not_found.append((row.number, key))
-        _complete_existing_row(speller, row, item or RowSubject(key, ""), known=item is not None)
+        _complete_existing_row(formatter, row, item or RowSubject(key, ""), known=item is not None)
 
 
 def _normalize_record_key(key: object) -> str:

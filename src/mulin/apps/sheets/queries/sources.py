@@ -13,17 +13,30 @@ from mulin.core.access.saved_lists import list_saved_resident_lists
 from mulin.core.people.facts import Condition, FactType, Selection
 
 Choices = list[tuple[str, str]]
-_OF_HEADS = ("id_number", "phone", "sex", "birth_date", "age")
-_BANDS = ((None, 17), (18, 59), (60, None), (60, 69), (60, 79), (65, None), (70, 79), (80, None), (80, 89), (90, None))
+_HOUSEHOLD_HEAD_FACTS = ("id_number", "phone", "sex", "birth_date", "age")
+_AGE_BANDS = (
+    (None, 17),
+    (18, 59),
+    (60, None),
+    (60, 69),
+    (60, 79),
+    (65, None),
+    (70, 79),
+    (80, None),
+    (80, 89),
+    (90, None),
+)
 
 
 def _list_resident_count_choices(opened: OpenForm) -> Choices:
     counter = ResidentCounter(opened)
     flags = [Condition(key, ("yes",)) for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO]
     other_conditions = [Condition("sex", (choice.code,)) for choice in opened.catalogue["sex"].choices]
-    other_conditions += [Condition.between("age", *band) for band in _BANDS]
-    measures = [Measure(), *(Measure((condition,)) for condition in (*flags, *other_conditions))]
-    measures += [Measure((), households=True), *(Measure((condition,), households=True) for condition in flags)]
+    other_conditions += [Condition.between("age", *band) for band in _AGE_BANDS]
+    measures = [Measure()]
+    measures += [Measure((condition,)) for condition in (*flags, *other_conditions)]
+    measures.append(Measure((), households=True))
+    measures += [Measure((condition,), households=True) for condition in flags]
 
     choices = []
     for measure in measures:
@@ -43,29 +56,31 @@ def _list_resident_count_choices(opened: OpenForm) -> Choices:
     return list(labels.items())
 
 
+def _list_count_table_choices(opened: OpenForm) -> Choices:
+    catalogue = opened.catalogue
+    choices = [(sources.AS_LABELLED, _("按栏目名称统计"))]
+    has_named_rows = any(slot.row for slot in opened.slots)
+    if not has_named_rows:
+        area_keys = [key for key in ("street", "community", "grid") if key in catalogue]
+        choices += [(sources.FACT + key, str(catalogue[key].label)) for key in area_keys]
+    return choices + _list_resident_count_choices(opened)
+
+
 def list_data_source_choices(opened: OpenForm) -> Choices:
     """Return the data fields on offer for a form, from the resident roll or from the form's type of record."""
     if opened.setup.mode == RowMode.SOURCE:
         columns = opened.source.columns if opened.source else ()
         return [(sources.FACT + column.key, str(column.title)) for column in columns]
 
-    catalogue = opened.catalogue
     if opened.setup.mode == RowMode.COUNTS:
-        areas = [
-            (sources.FACT + key, str(catalogue[key].label))
-            for key in ("street", "community", "grid")
-            if key in catalogue
-        ]
-        has_named_rows = any(slot.row for slot in opened.slots)
-        return [
-            (sources.AS_LABELLED, _("按栏目名称统计")),
-            *([] if has_named_rows else areas),
-            *_list_resident_count_choices(opened),
-        ]
+        return _list_count_table_choices(opened)
 
-    choices = [
-        (sources.MARKS if key == "mark" else sources.FACT + key, str(fact.label)) for key, fact in catalogue.items()
-    ]
+    catalogue = opened.catalogue
+    choices = []
+    for key, fact in catalogue.items():
+        source = sources.MARKS if key == "mark" else sources.FACT + key
+        choices.append((source, str(fact.label)))
+
     choices += [
         (sources.OR_NO + key, _("%(fact)s（未登记的填“否”）") % {"fact": fact.label})
         for key, fact in catalogue.items()
@@ -73,7 +88,7 @@ def list_data_source_choices(opened: OpenForm) -> Choices:
     ]
     choices += [
         (sources.HEAD + key, _("户主的%(fact)s") % {"fact": catalogue[key].label})
-        for key in _OF_HEADS
+        for key in _HOUSEHOLD_HEAD_FACTS
         if key in catalogue
     ]
     return choices
@@ -89,11 +104,8 @@ def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choic
     if slot.column:
         choices.append((sources.SERIAL, _("序号")))
 
-    if (
-        slot.column
-        and opened.setup.mode in {RowMode.PEOPLE, RowMode.MEMBERS, RowMode.HOUSEHOLDS}
-        and not opened.has_rows
-    ):
+    lists_residents = opened.setup.mode in {RowMode.PEOPLE, RowMode.MEMBERS, RowMode.HOUSEHOLDS}
+    if slot.column and lists_residents and not opened.has_rows:
         choices.append((sources.HOUSEHOLD_SERIAL, _("户序号")))
 
     if opened.has_rows and slot.choices:

@@ -10,13 +10,14 @@ from mulin.core.parsing.numerals import convert_chinese_numerals
 
 _NUMERALS = ("一", "二", "三", "四", "五", "六", "七", "八", "九", "十", "十一", "十二")
 _YEAR = r"(?:(?P<year>20\d\d) ?年度? ?)?"
+# One month, perhaps with its year and day. The lookarounds leave out ranges such as 1-9月.
 _MONTH = re.compile(
     rf"(?<![-~至—\d十]){_YEAR}(?<![-~至—\d十])(?P<month>1[0-2]|0?[1-9]|十[一二]?|[一二三四五六七八九]) ?月(?![-~至—])"
     r"(?:(?P<day>\d{1,2})日)?"
 )
-_FIGURES = re.compile(r"(?<!\d)(?P<year>20\d\d)[-._]?(?P<month>1[0-2]|0[1-9])(?![-.]?\d)")
+_YEAR_MONTH_IN_DIGITS = re.compile(r"(?<!\d)(?P<year>20\d\d)[-._]?(?P<month>1[0-2]|0[1-9])(?![-.]?\d)")
 _QUARTER = re.compile(rf"{_YEAR}第?(?P<quarter>[1-4一二三四])季度")
-_PERIODS = (_MONTH, _FIGURES, _QUARTER)
+_PERIODS = (_MONTH, _YEAR_MONTH_IN_DIGITS, _QUARTER)
 
 
 def count_months_between(first: date, last: date) -> int:
@@ -25,7 +26,11 @@ def count_months_between(first: date, last: date) -> int:
 
 
 def _find_period(title: str) -> re.Match[str] | None:
-    return next(filter(None, (pattern.search(title) for pattern in _PERIODS)), None)
+    for pattern in _PERIODS:
+        period = pattern.search(title)
+        if period:
+            return period
+    return None
 
 
 def find_title_month(title: str, near: date) -> date | None:
@@ -42,7 +47,7 @@ def find_title_month(title: str, near: date) -> date | None:
 
     parts = period.groupdict()
     number = int(convert_chinese_numerals(parts.get("month") or parts["quarter"]))
-    month = 3 * number - 2 if "quarter" in parts else number
+    month = 3 * number - 2 if "quarter" in parts else number  # a quarter stands for its first month
     if parts["year"]:
         return date(int(parts["year"]), month, 1)
 
@@ -68,13 +73,19 @@ def move_title_to_month(title: str, month: date) -> str:
     parts = {name: text for name, text in period.groupdict().items() if text}
     numbers = {"year": month.year, "month": month.month, "quarter": (month.month + 2) // 3}
     if "day" in parts:
-        last_day = last_day_of_month(month).day
-        numbers["day"] = last_day if int(parts["day"]) >= 28 else int(parts["day"])
+        old_day = int(parts["day"])
+        means_end_of_month = old_day >= 28
+        numbers["day"] = last_day_of_month(month).day if means_end_of_month else old_day
 
     # From right to left, so that the positions of the remaining parts stay valid.
     for name in sorted(parts, key=period.start, reverse=True):
-        width = 2 if period.re is _FIGURES or parts[name].startswith("0") else 1
-        number_text = f"{numbers[name]:0{width}}" if parts[name].isdecimal() else _NUMERALS[numbers[name] - 1]
+        is_zero_padded = period.re is _YEAR_MONTH_IN_DIGITS or parts[name].startswith("0")
+        if not parts[name].isdecimal():
+            number_text = _NUMERALS[numbers[name] - 1]
+        elif is_zero_padded:
+            number_text = f"{numbers[name]:02}"
+        else:
+            number_text = str(numbers[name])
         title = title[: period.start(name)] + number_text + title[period.end(name) :]
     return title
 

@@ -67,10 +67,11 @@ def move_question_up(*, number: str, question: str, by: Viewer) -> Survey:
         require_survey_state(survey, Survey.State.DRAFT)
         require_editable_questions(survey)
         questions = survey_queries.list_survey_questions(survey)
-        index = next((index for index, candidate in enumerate(questions) if candidate.key == question), 0)
-        if not index:
+        keys = [candidate.key for candidate in questions]
+        if question not in keys or question == keys[0]:
             raise Http404
 
+        index = keys.index(question)
         previous_question, moved_question = questions[index - 1 : index + 1]
         if moved_question.when == previous_question.key:
             raise Refusal(_("本题的显示取决于上一题的答案，不能移到其前面。"))
@@ -127,9 +128,9 @@ def correct_question_typos(*, number: str, question: str, texts: Sequence[str], 
         ]
         if not changed_texts:
             raise Refusal(_("内容没有变化。"))
-        if len({*options}) < len(options) or not all(
-            rules.is_typo_correction(old_text, text) for old_text, text in changed_texts
-        ):
+        has_duplicate_options = len(set(options)) < len(options)
+        are_typos = all(rules.is_typo_correction(old_text, text) for old_text, text in changed_texts)
+        if has_duplicate_options or not are_typos:
             raise Refusal(_("调查开始后只能更正少量错别字。如需修改题意，请新建问卷。"))
 
         if old_question.ends:

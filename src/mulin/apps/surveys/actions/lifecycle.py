@@ -94,10 +94,11 @@ def create_survey(*, plan: SurveyPlan, by: Viewer, now: datetime, key: str = "")
         if earlier_number is not None:
             return Survey.objects.select_related("thread", "place").get(thread__number=earlier_number)
 
-        place_codes = plan.place.path.strip("/").split("/")
+        street_code, *lower_codes = plan.place.path.strip("/").split("/")
+        place_code = lower_codes[0] if lower_codes else street_code  # the community's, if there is one
         thread = writer.open_thread(
             kind=KIND,
-            place_code=place_codes[1] if len(place_codes) > 1 else place_codes[0],
+            place_code=place_code,
             place_path=plan.place.path,
             state=Survey.State.DRAFT,
             year=to_local_date(now).year,
@@ -138,7 +139,7 @@ def add_survey_question(*, number: str, asked: Question, by: Viewer) -> Survey:
 
         questions = survey_queries.list_survey_questions(survey)
         require_valid_question(asked, questions)
-        last_number = max((int(question.key[1:]) for question in questions), default=0)
+        last_number = max((int(question.key.removeprefix("q")) for question in questions), default=0)
         save_survey_questions(survey, [*questions, replace(asked, key=f"q{last_number + 1}")])
 
     return survey
@@ -264,7 +265,8 @@ def finalize_closed_surveys(*, now: datetime) -> None:
     for survey_id in list(due_surveys.values_list("pk", flat=True)):
         with transaction.atomic():
             # The filter is evaluated again under the lock, in case the survey was reopened meanwhile.
-            for survey in due_surveys.select_for_update().filter(pk=survey_id):
+            survey = due_surveys.select_for_update().filter(pk=survey_id).first()
+            if survey is not None:
                 _unlink_answers_from_households(survey)
 
 

@@ -21,6 +21,7 @@ from mulin.core.refusals import Refusal
 
 FIELDS_PER_LINE = 3
 HOUSEHOLDS = "户"
+_MAX_QUOTED_LENGTH = 40  # of a faulty line in a refusal
 
 
 def set_population_figures(
@@ -43,7 +44,7 @@ def set_population_figures(
         if not parts:
             continue
 
-        message = _("第 %(n)s 行格式有误：%(line)s") % {"n": line_number, "line": line.strip()[:40]}
+        message = _("第 %(n)s 行格式有误：%(line)s") % {"n": line_number, "line": line.strip()[:_MAX_QUOTED_LENGTH]}
         if len(parts) != FIELDS_PER_LINE:
             raise Refusal(message)
 
@@ -67,7 +68,7 @@ def set_population_figures(
 
     with transaction.atomic():
         stored_figures = PopulationFigure.objects.filter(
-            starts_on=starts_on, place_path__in=[path for path, _age in figures]
+            starts_on=starts_on, place_path__in=[path for path, _group in figures]
         )
         if any((figure.place_path, figure.age or HOUSEHOLDS) in figures for figure in stored_figures):
             raise Refusal(_("已有 %(day)s 的数据。如需更新，请填写其他日期。") % {"day": starts_on})

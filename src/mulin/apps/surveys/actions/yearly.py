@@ -34,13 +34,15 @@ def prepare_yearly_survey(*, by: Viewer, now: datetime) -> Survey:
         # Lock the sub-district's row, so that two requests cannot both create this year's survey.
         lock_row(Place, pk=place.pk)
         last_survey = Survey.objects.filter(yearly__gt=0).order_by("pk").last()
-        if last_survey and (
-            last_survey.opened_at is None or (last_survey.state == Survey.State.OPEN and today <= last_survey.closes_on)
-        ):
-            return last_survey
-        if last_survey and last_survey.opened_at and now < last_survey.opened_at + MIN_INTERVAL:
-            day = format_short_date(to_local_date(last_survey.opened_at + MIN_INTERVAL), today)
-            raise Refusal(_("本问卷每年一次，%(day)s以后才能再次发起。") % {"day": day})
+        if last_survey is not None:
+            is_running = last_survey.state == Survey.State.OPEN and today <= last_survey.closes_on
+            if last_survey.opened_at is None or is_running:
+                return last_survey
+
+            earliest_start = last_survey.opened_at + MIN_INTERVAL
+            if now < earliest_start:
+                day = format_short_date(to_local_date(earliest_start), today)
+                raise Refusal(_("本问卷每年一次，%(day)s以后才能再次发起。") % {"day": day})
 
         opens_on = today + timedelta(days=1)
         plan = lifecycle.SurveyPlan(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -75,8 +76,11 @@ class QuestionResult:
     @property
     def bars(self) -> list[tuple[str, ChartBar]]:
         """Return a chart bar for each option that may be shown."""
-        shown_lines = [(line, line.percent) for line in self.lines if line.percent is not None]
-        return [(line.label, ChartBar(10 * percent, percent, line.says)) for line, percent in shown_lines]
+        return [
+            (line.label, ChartBar(width=10 * line.percent, value=line.percent, says=line.says))
+            for line in self.lines
+            if line.percent is not None
+        ]
 
 
 def round_permille_to_percent(permille: int) -> int:
@@ -98,7 +102,7 @@ def describe_margin_of_error(row: dict[str, Any]) -> str:
         return _("误差 ±%(points)s 个百分点") % {"points": row["points"]}
 
     # The lower end is rounded down and the upper end up.
-    interval = {"low": row["low"] // 10, "high": -(-row["high"] // 10)}
+    interval = {"low": row["low"] // 10, "high": math.ceil(row["high"] / 10)}
     return _("在 %(low)s%% 到 %(high)s%% 之间") % interval
 
 
@@ -107,7 +111,13 @@ def format_number_band(label: str, unit: str) -> str:
     low, _dash, high = label.partition("-")
     if high:
         return _("%(low)s 到 %(high)s %(unit)s") % {"low": low, "high": high, "unit": unit}
-    pattern = {"≤": _("%(n)s %(unit)s及以下"), "≥": _("%(n)s %(unit)s及以上")}.get(label[0], "%(n)s %(unit)s")
+
+    if label.startswith("≤"):
+        pattern = _("%(n)s %(unit)s及以下")
+    elif label.startswith("≥"):
+        pattern = _("%(n)s %(unit)s及以上")
+    else:
+        pattern = "%(n)s %(unit)s"
     return (pattern % {"n": label.lstrip("≤≥"), "unit": unit}).strip()
 
 
@@ -122,7 +132,7 @@ def _format_option_label(label: str, question: Question) -> str:
 
 def _build_option_result(row: dict[str, Any], question: Question) -> OptionResult:
     label = _format_option_label(row["label"], question)
-    if row["count"] < 0:
+    if row["count"] < 0:  # a suppressed figure is stored as a negative one
         return OptionResult(label, None, _("人数过少，不予显示"))
     return OptionResult(label, round_permille_to_percent(row["permille"]), describe_margin_of_error(row))
 
@@ -133,6 +143,7 @@ def _build_cross_tables(
     table_names = {"age": _("按年龄"), "place": _("按社区")}
     cross_tables = []
     for key, table in sorted(tabulated.get("by", {}).items()):
+        # A suppressed cell is negative. Options and groups without any positive cell are left out.
         lines = [(label, cells) for label, cells in zip(table["labels"], table["cells"], strict=True) if max(cells) > 0]
         columns = [
             column for column in range(len(table["groups"])) if any(cells[column] > 0 for _label, cells in lines)
@@ -143,8 +154,13 @@ def _build_cross_tables(
         heads = []
         for column in columns:
             group = table["groups"][column]
-            group_label = rules.format_age_group(group) if key == "age" else place_titles.get(group, group)
-            heads.append((_("人数较少的组合并") if group == MERGED_GROUP else group_label, table["n"][column]))
+            if group == MERGED_GROUP:
+                group_label = _("人数较少的组合并")
+            elif key == "age":
+                group_label = rules.format_age_group(group)
+            else:
+                group_label = place_titles.get(group, group)
+            heads.append((group_label, table["n"][column]))
 
         rows = []
         for label, cells in lines:
@@ -195,11 +211,9 @@ def _build_budget_priorities(tabulated: dict[str, Any], question: Question) -> B
 def list_survey_budget_results(number: str, viewer: Viewer) -> list[BudgetResult]:
     """Return the published results of a survey's budget questions, for other apps."""
     survey = gate.filter_visible(Survey.objects.filter(thread__number=number), viewer, "read").first()
-    return (
-        [question_result.first for question_result in list_question_results(survey) if question_result.first]
-        if survey
-        else []
-    )
+    if survey is None:
+        return []
+    return [question_result.first for question_result in list_question_results(survey) if question_result.first]
 
 
 def list_question_results(survey: Survey, part: str = "questions") -> list[QuestionResult]:
