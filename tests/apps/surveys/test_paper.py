@@ -25,7 +25,7 @@ from tests.world import World
 @pytest.mark.parametrize("paper", ["", "large"])
 def test_forms_of_the_drawn_households_are_printed_uncached(world: World, paper: str) -> None:
     surveys.create_households(20)
-    survey = surveys.open_street_survey(world, 24)
+    survey = surveys.open_street_survey(world, total=24)
     client = signed_in("gh-worker", "worker", world.gh)
     response = client.post(f"/desk/survey/{survey.thread.number}/forms/", {"page": "1", "paper": paper})
 
@@ -39,7 +39,7 @@ def test_each_form_says_on_its_strip_to_which_door_it_is_brought(
     world: World, paper: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     surveys.create_households(3)
-    survey = surveys.open_street_survey(world, 6)
+    survey = surveys.open_street_survey(world, total=6)
     first_invitation = sampling_frame.list_sample_invitations(world.worker, survey)[0]
     Invitation.objects.filter(pk=first_invitation.pk).update(outcome="answered")
     printed_forms: list[Any] = []
@@ -54,22 +54,26 @@ def test_each_form_says_on_its_strip_to_which_door_it_is_brought(
     client.post(f"/desk/survey/{survey.thread.number}/forms/", {"page": "1", "paper": paper})
     waiting_invitations = sampling_frame.list_sample_invitations(world.worker, survey).filter(outcome="waiting")
 
-    assert [(form.to, form.code) for form in printed_forms] == [
+    expected_forms = [
         (invitation.household.door.title, get_invitation_code(invitation)) for invitation in waiting_invitations
     ]
-    assert len(printed_forms) == sampling_frame.list_sample_invitations(world.worker, survey).count() - 1, (
-        "who has answered gets no second form"
-    )
+    assert [(form.to, form.code) for form in printed_forms] == expected_forms
+
+    invited_count = sampling_frame.list_sample_invitations(world.worker, survey).count()
+    assert len(printed_forms) == invited_count - 1, "who has answered gets no second form"
 
 
 def test_a_form_for_whoever_comes_to_the_counter_belongs_to_that_counters_community(world: World) -> None:
     surveys.create_households(20)
-    survey = surveys.open_street_survey(world, 24)
+    survey = surveys.open_street_survey(world, total=24)
     client = signed_in("gh-worker", "worker", world.gh)
     address = f"/desk/survey/{survey.thread.number}/forms/"
 
-    assert client.post(address, {"what": "counter", "place": "BG/YX/"}).status_code == 404
-    assert client.post(address, {"what": "counter", "place": "BG/GH/"}).content.startswith(b"%PDF-")
+    other_community_response = client.post(address, {"what": "counter", "place": "BG/YX/"})
+    own_community_response = client.post(address, {"what": "counter", "place": "BG/GH/"})
+
+    assert other_community_response.status_code == 404
+    assert own_community_response.content.startswith(b"%PDF-")
     assert Invitation.objects.filter(survey=survey).latest("pk").place_path == "BG/GH/"
 
 
@@ -84,18 +88,20 @@ def test_the_published_results_for_the_wall_are_bars_one_question_below_the_othe
         return original_sheet(name, piece)
 
     monkeypatch.setattr(typeset, "sheet", record_sheet)
-    survey = surveys.publish_answered_survey(world.street, world.clerk, 20)
+    survey = surveys.publish_answered_survey(world.street, world.clerk, total=20)
     response = signed_in("gh-worker", "worker", world.gh).get(f"/survey/{survey.thread.number}/results.pdf")
 
     assert response.content.startswith(b"%PDF-")
 
     [poster] = pieces
     question_results = results.list_question_results(survey)
-    headings = [f"{question.number}. {question.label}" for question in question_results]
-    assert [block.text for block in poster.blocks if isinstance(block, typeset.Heading)][:-1] == headings
+    *question_headings, _method_heading = [block.text for block in poster.blocks if isinstance(block, typeset.Heading)]
+    assert question_headings == [f"{question.number}. {question.label}" for question in question_results]
 
-    bars = [row for block in poster.blocks if isinstance(block, typeset.Bars) for row in block.rows]
-    assert bars == [(label, bar.value, bar.says) for question in question_results for label, bar in question.bars]
+    bar_blocks = [block for block in poster.blocks if isinstance(block, typeset.Bars)]
+    printed_bars = [row for block in bar_blocks for row in block.rows]
+    expected_bars = [(label, bar.value, bar.says) for question in question_results for label, bar in question.bars]
+    assert printed_bars == expected_bars
 
 
 def photograph_first_page(pdf: bytes, folder: Path, *, turned: float) -> bytes:
@@ -103,11 +109,12 @@ def photograph_first_page(pdf: bytes, folder: Path, *, turned: float) -> bytes:
     source = '#set page(width: auto, height: auto, margin: 0pt)\n#image("form.pdf", page: 1)'
     (folder / "main.typ").write_text(source, encoding="utf-8")
     (folder / "form.pdf").write_bytes(pdf)
-    page = Image.open(io.BytesIO(typst.compile(str(folder / "main.typ"), format="png", ppi=150))).convert("RGB")
+    png = typst.compile(str(folder / "main.typ"), format="png", ppi=150)
+
+    page = Image.open(io.BytesIO(png)).convert("RGB")
+    turned_page = page.rotate(turned, expand=True, fillcolor="white", resample=Image.Resampling.BICUBIC)
     buffer = io.BytesIO()
-    page.rotate(turned, expand=True, fillcolor="white", resample=Image.Resampling.BICUBIC).save(
-        buffer, "JPEG", quality=80
-    )
+    turned_page.save(buffer, "JPEG", quality=80)
     return buffer.getvalue()
 
 
@@ -118,7 +125,7 @@ def test_a_photo_of_a_form_leads_to_the_stack_with_its_code(
     world: World, paper: str, turned: float, tmp_path: Path
 ) -> None:
     surveys.create_households(4)
-    survey = surveys.open_street_survey(world, 4)
+    survey = surveys.open_street_survey(world, total=4)
     number = survey.thread.number
     client = signed_in("gh-worker", "worker", world.gh)
     pdf = client.post(f"/desk/survey/{number}/forms/", {"page": "1", "paper": paper}).content

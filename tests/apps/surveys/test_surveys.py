@@ -41,18 +41,24 @@ def record_answer(survey: Survey, code: str, door: str = Door.WEB, **more: objec
     )
 
 
+def list_codes_in_place(survey: Survey, path: str) -> list[str]:
+    """Return the invitation codes of the households at or below a place."""
+    codes_and_invitations = zip(surveys.list_invitation_codes(survey), survey.invitations.order_by("pk"), strict=True)
+    return [code for code, invitation in codes_and_invitations if invitation.place_path.startswith(path)]
+
+
 @pytest.fixture
 def survey(world: World) -> Survey:
     surveys.create_households(20)
-    return surveys.open_street_survey(world, 24)
+    return surveys.open_street_survey(world, total=24)
 
 
 def test_web_paper_and_phone_answers_are_counted_together(world: World, survey: Survey) -> None:
-    codes = surveys.list_invitation_codes(survey)
-    in_community = [invitation.place_path.startswith("BG/GH/") for invitation in survey.invitations.order_by("pk")]
-    community_codes = [code for code, is_inside in zip(codes, in_community, strict=True) if is_inside]
+    last_code = surveys.list_invitation_codes(survey)[-1]
+    carelessly_typed_code = last_code.lower().replace("-", " ")
+    community_codes = list_codes_in_place(survey, "BG/GH/")
 
-    record_answer(survey, codes[-1].lower().replace("-", " "))
+    record_answer(survey, carelessly_typed_code)
     record_answer(survey, community_codes[0], Door.PAPER, by=world.worker)
     record_answer(survey, community_codes[1], Door.PHONE, by=world.worker, proxy=True)
 
@@ -91,9 +97,10 @@ def test_own_answer_replaces_a_proxy_answer_but_not_the_reverse(world: World, su
 
 
 def test_answer_to_a_skipped_question_is_not_stored(survey: Survey) -> None:
-    answer = record_answer(
-        survey, surveys.list_invitation_codes(survey)[0], filled=FilledForm("18-34", {"q1": [2], "q6": [1]})
-    )
+    code = surveys.list_invitation_codes(survey)[0]
+
+    answer = record_answer(survey, code, filled=FilledForm(age="18-34", values={"q1": [2], "q6": [1]}))
+
     assert answer is not None
     assert json.loads(answer.values) == {"q1": [2]}
 
@@ -125,11 +132,13 @@ def test_entries_hold_counts_and_no_words(world: World, survey: Survey) -> None:
         "survey_opened",
         "survey_closed",
     ]
-    assert json.loads(entries[4].payload)["answers"] == {"web": 1}
-    assert "食堂" not in "".join(entry.payload for entry in entries[3:])
+    *_earlier_entries, opening_entry, closing_entry = entries
+    assert json.loads(closing_entry.payload)["answers"] == {"web": 1}
+    assert "食堂" not in opening_entry.payload + closing_entry.payload
 
 
 def correct_first_question(number: str, *texts: str, by: Viewer) -> None:
+    """Correct the first question; `texts` are its label and then its options."""
     editing.correct_question_typos(number=number, question="q1", texts=texts, by=by, now=later(days=2))
 
 
@@ -183,13 +192,7 @@ def test_unauthorised_worker_gets_not_found(world: World, survey: Survey) -> Non
     with pytest.raises(Http404):
         lifecycle.close_survey(number=survey.thread.number, by=world.worker, now=later(days=3))
 
-    other_community_code = next(
-        code
-        for code, invitation in zip(
-            surveys.list_invitation_codes(survey), survey.invitations.order_by("pk"), strict=True
-        )
-        if invitation.place_path.startswith("BG/YX/")
-    )
+    other_community_code = list_codes_in_place(survey, "BG/YX/")[0]
     with pytest.raises(Http404):
         record_answer(survey, other_community_code, Door.PAPER, by=world.worker)
 
@@ -228,7 +231,9 @@ def test_comment_that_wants_a_reply_gets_a_number_and_a_slip_and_stays_anonymous
     voice = Voice.objects.get()
 
     assert response.headers["Location"] == f"/said/{voice.thread.number}/"
-    assert client.post(f"/survey/{number}/answer/", fields).headers["Location"] == response.headers["Location"]
+
+    repeated_response = client.post(f"/survey/{number}/answer/", fields)
+    assert repeated_response.headers["Location"] == response.headers["Location"]
 
     slip_page = client.get(response.headers["Location"]).content.decode()
     assert re.search(r"number--secret\">[0-9A-Z]{4}-[0-9A-Z]{4}<", slip_page)
@@ -238,13 +243,14 @@ def test_comment_that_wants_a_reply_gets_a_number_and_a_slip_and_stays_anonymous
 
 def test_paper_answer_that_wants_a_reply_becomes_a_voice(world: World, survey: Survey) -> None:
     Survey.objects.update(closes_on=to_local_date(timezone.now()) + timedelta(days=3))
-    codes_and_invitations = zip(surveys.list_invitation_codes(survey), survey.invitations.order_by("pk"), strict=True)
-    code = next(code for code, invitation in codes_and_invitations if invitation.place_path.startswith("BG/GH/"))
+    code = list_codes_in_place(survey, "BG/GH/")[0]
     worker = signed_in("gh-worker", "worker", world.gh)
     address = f"/desk/survey/{survey.thread.number}/stack/{uuid4()}/"
     fields = {"door": "paper", "code": code, "age": "2", "q1": "1", "q7": "想有个食堂", "reply": "on", "key": "k"}
 
-    assert worker.post(address, fields).status_code == 302
+    response = worker.post(address, fields)
+
+    assert response.status_code == 302
     assert f"/desk/voice/{Voice.objects.get().thread.number}/" in worker.get(address).content.decode()
 
 
@@ -277,13 +283,21 @@ def test_a_survey_that_was_never_published_expires_too(
     categories = {category.name: category for category in retention.list_data_categories()}
     office = signed_in("office-1", "office", world.street)
 
-    def left_after(days: int) -> tuple[int, int]:
+    def delete_expired_data(days: int) -> None:
+        now = later(days=days)
         for category in (categories["survey.answers"], categories["survey.doors"]):
-            category.remove(list(category.due(later(days=days), category.days)), later(days=days))
+            expired_rows = list(category.due(now, category.days))
+            category.remove(expired_rows, now)
         assert office.get(f"/desk/survey/{survey.thread.number}/").status_code == 200
 
-        return SurveyAnswer.objects.count(), Invitation.objects.count()
+    delete_expired_data(days=360)
+    assert SurveyAnswer.objects.count() == answered
+    assert Invitation.objects.count() == 24
 
-    assert left_after(360) == (answered, 24)
-    assert left_after(370) == (answered, doors_after_a_year)
-    assert left_after(1110) == (0, 0)
+    delete_expired_data(days=370)
+    assert SurveyAnswer.objects.count() == answered
+    assert Invitation.objects.count() == doors_after_a_year
+
+    delete_expired_data(days=1110)
+    assert SurveyAnswer.objects.count() == 0
+    assert Invitation.objects.count() == 0

@@ -43,6 +43,7 @@ def create_third_worker(world: World) -> Viewer:
 
 
 def create_planned_help(world: World, hours: int = 2, start: int = 24) -> Help:
+    """Plan Li's visit to Wang, which lasts `hours` and begins `start` hours after `NOON`."""
     plan = HelpPlan("visit", world.li, world.wang, later(hours=start), later(hours=start + hours))
     return helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOON)
 
@@ -60,6 +61,7 @@ def create_confirmed_help(world: World, hours: int = 2, start: int = 24, early: 
 
 
 def list_findings() -> list[str]:
+    # A check yields its findings and, between them, numbers that report its progress.
     steps = [*checks._verify_ledger(), *checks._verify_each_day_has_rules(), *checks._verify_credited_help()]
     return [step.what for step in steps if not isinstance(step, int)]
 
@@ -73,22 +75,24 @@ def test_help_between_neighbours_becomes_minutes_on_the_card(world: World) -> No
     assert (help_session.state, help_session.minutes) == (State.CREDITED, 120)
 
     card = build_card_statement(Holder.objects.get(person=world.li).account)
-    assert (card.balance, [line.minutes for line in card.lines]) == (120, [120])
+    assert card.balance == 120
+    assert [line.minutes for line in card.lines] == [120]
     assert "上门看望" in card.lines[0].what
 
     approved_again = claims.approve_help(row=help_session, by=world.worker, now=later(hours=31))
-    assert (approved_again.approver, Account.objects.get(pk=ledger_store.ISSUE).posted) == (help_session.approver, -120)
+    assert approved_again.approver == help_session.approver
+    assert Account.objects.get(pk=ledger_store.ISSUE).posted == -120
     assert not list_findings()
 
 
 def test_batch_approval_judges_each_help_separately(world: World) -> None:
     valid_help = create_confirmed_help(world)
-    overlapping_help = create_confirmed_help(world, 1, 26, early=30)
-    full_day_help = create_confirmed_help(world, 8, 48)
-    unrecorded_help = create_planned_help(world, 1, 90)
-    own_help = create_planned_help(world, 1, 72)
+    overlapping_help = create_confirmed_help(world, hours=1, start=26, early=30)
+    full_day_help = create_confirmed_help(world, hours=8, start=48)
+    unrecorded_help = create_planned_help(world, hours=1, start=90)
+    own_help = create_planned_help(world, hours=1, start=72)
     approval_time = later(days=4)
-    over_limit_help = create_confirmed_help(world, 1, 57)
+    over_limit_help = create_confirmed_help(world, hours=1, start=57)
     batch = [
         help_session.uuid
         for help_session in (valid_help, overlapping_help, full_day_help, over_limit_help, unrecorded_help, own_help)
@@ -101,27 +105,27 @@ def test_batch_approval_judges_each_help_separately(world: World) -> None:
         now=approval_time,
         signed=True,
     )
-    refusals = {
-        help_session.uuid: reason
-        for help_session, reason in claims.approve_help_batch(uuids=batch, by=world.colleague, now=approval_time)
-    }
 
+    refused_help = claims.approve_help_batch(uuids=batch, by=world.colleague, now=approval_time)
+
+    refusals = {help_session.uuid: reason for help_session, reason in refused_help}
     assert refusals.keys() == {overlapping_help.uuid, over_limit_help.uuid, own_help.uuid}
     assert "其他同事" in refusals[own_help.uuid]
     assert "同一时段" in refusals[overlapping_help.uuid]
     assert "每天最多计 8 小时" in refusals[over_limit_help.uuid]
-    assert build_card_statement(Holder.objects.get(person=world.li).account).balance == 600
+    card = build_card_statement(Holder.objects.get(person=world.li).account)
+    assert card.balance == 600  # 2 hours and 8 hours
 
     states = dict(Help.objects.values_list("uuid", "state"))
-    assert [states[help_uuid] for help_uuid in batch] == [
-        "credited",
-        "confirmed",
-        "credited",
-        "confirmed",
-        "planned",
-        "confirmed",
-    ]
-    assert len(claims.approve_help_batch(uuids=batch, by=world.colleague, now=approval_time)) == 3
+    assert states[valid_help.uuid] == "credited"
+    assert states[overlapping_help.uuid] == "confirmed"
+    assert states[full_day_help.uuid] == "credited"
+    assert states[over_limit_help.uuid] == "confirmed"
+    assert states[unrecorded_help.uuid] == "planned"
+    assert states[own_help.uuid] == "confirmed"
+
+    refused_again = claims.approve_help_batch(uuids=batch, by=world.colleague, now=approval_time)
+    assert len(refused_again) == 3
     assert not list_findings()
 
 
@@ -147,9 +151,9 @@ def test_nobody_who_had_a_part_approves(world: World) -> None:
             claims.approve_help(row=help_session, by=outsider, now=later(days=3))
 
     assert not Holder.objects.exists()
-    assert (
-        claims.approve_help(row=help_session, by=create_third_worker(world), now=later(days=3)).state == State.CREDITED
-    )
+
+    approved_help = claims.approve_help(row=help_session, by=create_third_worker(world), now=later(days=3))
+    assert approved_help.state == State.CREDITED
 
 
 def test_help_that_is_over_cannot_be_booked(world: World) -> None:
@@ -165,9 +169,9 @@ def test_help_that_is_over_cannot_be_booked(world: World) -> None:
 def test_helper_cannot_be_scheduled_twice_at_the_same_time(world: World) -> None:
     help_session = create_planned_help(world)
     with pytest.raises(Refusal, match="李志强在 3月3日 12:00 至 14:00 已有服务安排"):
-        create_planned_help(world, 1, 25)
+        create_planned_help(world, hours=1, start=25)
 
-    create_planned_help(world, 1, 26)
+    create_planned_help(world, hours=1, start=26)
 
     assert help_session.planned_from
     assert help_session.planned_until
@@ -199,7 +203,7 @@ def test_a_visit_and_a_favour_are_not_arranged_for_the_same_hour(world: World) -
     with pytest.raises(Refusal, match="已有服务安排"):
         create_planned_help(world)
 
-    create_planned_help(world, 1, 30)
+    create_planned_help(world, hours=1, start=30)
     with pytest.raises(Refusal, match="已有服务安排"):
         visits.plan_visit(
             pair=pair, starts_at=later(hours=30), minutes=30, service="company", by=world.worker, now=NOON
@@ -207,14 +211,16 @@ def test_a_visit_and_a_favour_are_not_arranged_for_the_same_hour(world: World) -
 
 
 def test_day_without_rules_is_reported_when_help_is_scheduled(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    day = later(days=2).date()
+    # The last rules end on 7 March.
+    first_day = later(days=2).date()
     rule_sets.adopt_time_bank_rule_pack(
-        pack="nanjing", starts_on=day, ends_on=day + timedelta(days=3), by=world.clerk, now=NOON
+        pack="nanjing", starts_on=first_day, ends_on=first_day + timedelta(days=3), by=world.clerk, now=NOON
     )
     create_planned_help(world, start=24 * 5)
     with pytest.raises(Refusal, match="3月8日尚无适用的时长规则"):
         create_planned_help(world, start=24 * 6)
 
+    # A home visit on such a day is planned all the same, with a warning.
     record_need(world.wang, world.worker)
     enlist_as_helper(world.li, world.worker)
     (pair,) = pair_everybody(world)
@@ -222,8 +228,9 @@ def test_day_without_rules_is_reported_when_help_is_scheduled(world: World, monk
     fields = {"minutes": 30, "service": "company"}
     address = f"/desk/care/pairs/{pair.uuid}/"
     desk = signed_in("gh-worker", "worker", world.gh)
-    for day, warned in ((5, False), (8, True)):  # somebody is visited all the same
-        page = desk.post(address, {**fields, "starts_at": f"2026-03-{day:02}T18:00"}, follow=True).content.decode()
+    for day, warned in ((5, False), (8, True)):
+        response = desk.post(address, {**fields, "starts_at": f"2026-03-{day:02}T18:00"}, follow=True)
+        page = response.content.decode()
         assert "已预约走访。" in page
         assert ("3月8日尚无适用的时长规则" in page) == warned
 
@@ -232,8 +239,12 @@ def test_scheduling_takes_over_the_matching_open_request(world: World) -> None:
     help_request = helping.request_or_offer_help(
         person=world.wang, service="visit", words="", is_offer=False, by=world.worker, now=NOON
     )
-    assert create_planned_help(world) == help_request
-    assert create_planned_help(world, start=30) != help_request
+
+    first_help = create_planned_help(world)
+    second_help = create_planned_help(world, start=30)
+
+    assert first_help == help_request
+    assert second_help != help_request
 
 
 def test_impossible_times_are_refused_when_recorded_or_corrected(world: World) -> None:
@@ -303,27 +314,35 @@ def test_a_slip_entered_twice_counts_once(world: World) -> None:
 
 
 def test_ledger_refusals_state_their_reason(world: World) -> None:
-    claims.approve_help(row=create_confirmed_help(world, 8), by=world.colleague, now=later(days=2))
+    # The daily limit.
+    claims.approve_help(row=create_confirmed_help(world, hours=8), by=world.colleague, now=later(days=2))
+    ninth_hour = create_confirmed_help(world, hours=1, start=33)
     with pytest.raises(Refusal, match="每天最多计 8 小时，当天已计 8 小时"):
-        claims.approve_help(row=create_confirmed_help(world, 1, 33), by=world.colleague, now=later(days=2))
+        claims.approve_help(row=ninth_hour, by=world.colleague, now=later(days=2))
 
-    overlapping_help = create_confirmed_help(world, 2, 51, early=30)
-    claims.approve_help(row=create_confirmed_help(world, 2, 49), by=world.colleague, now=later(days=3))
+    # An overlap with credited help.
+    overlapping_help = create_confirmed_help(world, hours=2, start=51, early=30)
+    earlier_help = create_confirmed_help(world, hours=2, start=49)
+    claims.approve_help(row=earlier_help, by=world.colleague, now=later(days=3))
     with pytest.raises(Refusal, match="同一时段"):
         claims.approve_help(row=overlapping_help, by=world.colleague, now=later(days=3))
 
+    # An approval that comes too late.
+    old_help = create_confirmed_help(world, hours=1, start=80)
     with pytest.raises(Refusal, match="已超过 31 天"):
-        claims.approve_help(row=create_confirmed_help(world, 1, 80), by=world.colleague, now=later(days=60))
+        claims.approve_help(row=old_help, by=world.colleague, now=later(days=60))
     assert not list_findings()
 
 
 def test_mutual_help_is_held_for_review(world: World) -> None:
     claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
-    world.li, world.wang = world.wang, world.li
-    help_session = claims.approve_help(row=create_confirmed_help(world, 1, 60), by=world.colleague, now=later(days=4))
+    world.li, world.wang = world.wang, world.li  # from here on the help goes the other way
+    returned_help = create_confirmed_help(world, hours=1, start=60)
+    help_session = claims.approve_help(row=returned_help, by=world.colleague, now=later(days=4))
     account = Holder.objects.get(person=world.li).account
 
-    assert (help_session.state, help_session.why, build_card_statement(account).balance) == (State.HELD, "circle", 0)
+    assert (help_session.state, help_session.why) == (State.HELD, "circle")
+    assert build_card_statement(account).balance == 0
 
     for involved in (world.colleague, world.worker):
         with pytest.raises(Refusal, match="其他同事"):
@@ -332,7 +351,8 @@ def test_mutual_help_is_held_for_review(world: World) -> None:
     help_session = claims.review_help_on_hold(
         row=help_session, accept=True, by=create_third_worker(world), now=later(days=5)
     )
-    assert (help_session.state, build_card_statement(account).balance) == (State.CREDITED, 60)
+    assert help_session.state == State.CREDITED
+    assert build_card_statement(account).balance == 60
     assert not list_findings()
 
 
@@ -344,7 +364,8 @@ def test_corrected_help_is_reversed_in_full_and_credited_again(world: World) -> 
         row=help_session, began=began, ended=help_session.ended, by=world.worker, now=later(days=3)
     )
 
-    assert (help_session.state, build_card_statement(account).balance) == (State.GIVEN, 0)
+    assert help_session.state == State.GIVEN
+    assert build_card_statement(account).balance == 0
 
     helping.confirm_help(row=help_session, by=as_resident(world.wang), now=later(days=3))
     claims.approve_help(row=help_session, by=world.colleague, now=later(days=3))
@@ -370,8 +391,9 @@ def test_street_adopts_its_own_figures_and_names_the_deciding_meeting(world: Wor
     assert "存满 2 年" in summary.note
     assert "1500 小时" in summary.note  # what was not typed is Nanjing's
 
+    two_hours_of_help = create_confirmed_help(world, start=24 * 11)
     with pytest.raises(Refusal, match="每天最多计 1 小时"):
-        claims.approve_help(row=create_confirmed_help(world, start=24 * 11), by=world.colleague, now=later(days=12))
+        claims.approve_help(row=two_hours_of_help, by=world.colleague, now=later(days=12))
 
 
 def test_rule_packs_leave_no_gap_and_apply_from_their_start_day(world: World) -> None:
@@ -394,14 +416,12 @@ def test_rule_packs_leave_no_gap_and_apply_from_their_start_day(world: World) ->
             pack="nanjing", starts_on=day + timedelta(days=10), by=world.worker, now=NOON
         )
 
-    long_help = create_confirmed_help(world, 3, 24 * 11)
+    # Changning's rules, in force from the tenth day, credit two hours a day.
+    long_help = create_confirmed_help(world, hours=3, start=24 * 11)
+    short_help = create_confirmed_help(world, hours=2, start=24 * 12)
 
-    assert (
-        claims.approve_help(
-            row=create_confirmed_help(world, 2, 24 * 12), by=world.colleague, now=later(days=15)
-        ).minutes
-        == 120
-    )
+    credited_help = claims.approve_help(row=short_help, by=world.colleague, now=later(days=15))
+    assert credited_help.minutes == 120
 
     with pytest.raises(Refusal, match="每天最多计 2 小时"):
         claims.approve_help(row=long_help, by=world.colleague, now=later(days=15))
@@ -410,8 +430,8 @@ def test_rule_packs_leave_no_gap_and_apply_from_their_start_day(world: World) ->
 def test_batch_approval_reports_how_many_went_to_review(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(timezone, "now", lambda: later(days=4))
     claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
-    world.li, world.wang = world.wang, world.li
-    batch = [str(create_confirmed_help(world, 1, start).uuid) for start in (60, 70)]
+    world.li, world.wang = world.wang, world.li  # from here on the help goes the other way
+    batch = [str(create_confirmed_help(world, hours=1, start=start).uuid) for start in (60, 70)]
     colleague = signed_in("gh-colleague", "worker", world.gh)
     page = colleague.post("/desk/hours/", {"row": batch}, follow=True).content.decode()
 

@@ -14,7 +14,7 @@ from mulin.apps.voice.queries.matters import build_state_condition
 from mulin.core.dates import ZONE
 from mulin.core.records.models import Entry
 
-AHEAD = {"danger": 7, "utility": 15, "ordinary": 60, "complex": 180}
+AHEAD = {"danger": 7, "utility": 15, "ordinary": 60, "complex": 180}  # how many days ahead a promise may lie
 MOVES = {
     "promised",
     "brought_forward",
@@ -60,89 +60,80 @@ class Days:
             if entry.verb == "reopened":
                 self.owed[number] = {}
             if entry.verb in MOVES:
-                self._read(entry, number, payload)
+                self._apply_entry(entry, number, payload)
                 touched_numbers.add(number)
 
         for number in touched_numbers:
-            self._compare(number)
+            self._check_stored_promises(number)
 
         if touched_numbers:
-            self._late(now)
+            self._check_late_matters(now)
 
-    def _read(self, row: Entry, number: str, fact: dict[str, object]) -> None:
+    def _apply_entry(self, entry: Entry, number: str, payload: dict[str, object]) -> None:
         promises = self.owed.setdefault(number, {})
-        entry_day = row.at.astimezone(ZONE).date()
-        if row.verb == "promised":
-            day = date.fromisoformat(str(fact["due"]))
+        entry_day = entry.at.astimezone(ZONE).date()
+        if entry.verb == "promised":
+            day = date.fromisoformat(str(payload["due"]))
             assert day <= entry_day + timedelta(days=AHEAD[self.klass[number]]), "further ahead than the class allows"
-            promises[str(fact["id"])] = Owed(day, day)
+            promises[str(payload["id"])] = Owed(first=day, day=day)
+        elif entry.verb in {"paused", "resumed"}:
+            for promise_id, day in dict(payload.get("days", {})).items():  # type: ignore[call-overload]
+                promise = promises[promise_id]
+                promise.day = date.fromisoformat(day)
+                if promise.asked and promise.asked <= promise.day:
+                    promise.asked = None
+        elif "id" in payload:
+            self._update_promise(promises[str(payload["id"])], entry, payload)
 
-        if row.verb in {"paused", "resumed"}:
-            for promise_id, day in dict(fact.get("days", {})).items():  # type: ignore[call-overload]
-                promises[promise_id].day = date.fromisoformat(day)
-                promises[promise_id].asked = self._still(promises[promise_id])
-
-        if row.verb in {"paused", "resumed", "promised"} or "id" not in fact:
-            return
-
-        promise = promises[str(fact["id"])]
-        day = date.fromisoformat(str(fact.get("due", promise.day)))
-        if row.verb == "brought_forward":
+    def _update_promise(self, promise: Owed, entry: Entry, payload: dict[str, object]) -> None:
+        day = date.fromisoformat(str(payload.get("due", promise.day)))
+        if entry.verb == "brought_forward":
             assert day < promise.day, "a unit put its own day off"
             promise.day = day
             promise.asked = None
-        elif row.verb == "date_proposed":
+        elif entry.verb == "date_proposed":
             assert day > promise.day
             promise.asked = day
-        elif row.verb == "date_agreed":
+        elif entry.verb == "date_agreed":
             assert promise.asked == day, "agreed to a day that nobody asked for"
-            assert not row.on_behalf_of, "somebody agreed in the name of a unit"
+            assert not entry.on_behalf_of, "somebody agreed in the name of a unit"
             promise.day = day
             promise.asked = None
-            self.later = self.later + 1
-        elif row.verb == "date_refused":
+            self.later += 1
+        elif entry.verb == "date_refused":
             promise.asked = None
-        elif row.verb == "delivered":
+        elif entry.verb == "delivered":
             promise.kept = True
-
-    @staticmethod
-    def _still(promise: Owed) -> date | None:
-        return promise.asked if promise.asked and promise.asked > promise.day else None
 
     def open(self, number: str) -> Iterator[Owed]:
         """The matter's promises that are not kept yet."""
         return (promise for promise in self.owed.get(number, {}).values() if not promise.kept)
 
-    def _compare(self, number: str) -> None:
+    def _check_stored_promises(self, number: str) -> None:
         matter = Matter.objects.get(thread__number=number)
         stored_promises = {
-            str(commitment.uuid): (
-                commitment.first_on or commitment.due_on,
-                commitment.due_on,
-                commitment.wanted_on,
-                commitment.delivered_at is not None,
+            str(commitment.uuid): Owed(
+                first=commitment.first_on or commitment.due_on,
+                day=commitment.due_on,
+                asked=commitment.wanted_on,
+                kept=commitment.delivered_at is not None,
             )
             for commitment in Commitment.objects.filter(matter=matter, round=matter.round)
         }
 
-        assert stored_promises == {
-            promise_id: (promise.first, promise.day, promise.asked, promise.kept)
-            for promise_id, promise in self.owed[number].items()
-        }
+        assert stored_promises == self.owed[number]
 
         if matter.phase == "promised":
             nearest_day = min(promise.day for promise in self.open(number))
             deadline = datetime.combine(nearest_day + timedelta(days=1), datetime.min.time(), ZONE)
             assert matter.due_at.astimezone(ZONE) == deadline
 
-    def _late(self, now: datetime) -> None:
+    def _check_late_matters(self, now: datetime) -> None:
         today = now.astimezone(ZONE).date()
         promised_matters = Matter.objects.filter(phase="promised")
         numbers = set(promised_matters.values_list("thread__number", flat=True))
-        late_numbers = set(
-            promised_matters.filter(build_state_condition("late", now)).values_list("thread__number", flat=True)
-        )
+        late_matters = promised_matters.filter(build_state_condition("late", now))
+        late_numbers = set(late_matters.values_list("thread__number", flat=True))
+        expected_numbers = {number for number in numbers if any(promise.day < today for promise in self.open(number))}
 
-        assert late_numbers == {
-            number for number in numbers if any(promise.day < today for promise in self.open(number))
-        }
+        assert late_numbers == expected_numbers

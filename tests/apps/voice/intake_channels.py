@@ -131,8 +131,10 @@ class PastedChat(Line):
     def say(self, words: str, name: str = "") -> Answer:
         text = f"{name}:\n{words}" if name else words
         preview = self.send(self.client, self.address, {"community": "BG/GH/", "text": text})
-        fields = dict(lxml.html.fromstring(preview.said).xpath("//main//form")[0].form_values())
-        if "name0" not in preview.said:
+        form = lxml.html.fromstring(preview.said).xpath("//main//form")[0]
+        fields = dict(form.form_values())
+        has_first_message = "name0" in preview.said
+        if not has_first_message:
             return preview
         return self.send(self.client, self.address, fields | {"take0": "on"})
 
@@ -257,13 +259,10 @@ class FreeWords(Door):
 
     def prepare(self) -> None:
         surveys.create_households(12)
-        self.survey = surveys.open_street_survey(self.world, 24, named=True)
+        self.survey = surveys.open_street_survey(self.world, total=24, named=True)
         Survey.objects.update(closes_on=timezone.localdate() + timedelta(days=3))
-        self.codes = [
-            code
-            for code, path in zip(surveys.list_invitation_codes(self.survey), self.paths(), strict=True)
-            if "/GH/" in path
-        ]
+        codes_and_paths = zip(surveys.list_invitation_codes(self.survey), self.paths(), strict=True)
+        self.codes = [code for code, path in codes_and_paths if "/GH/" in path]
         self.worker = signed_in("gh-worker", "worker", self.world.gh)
 
     def paths(self) -> list[str]:
@@ -365,5 +364,10 @@ DOORS: tuple[type[Door], ...] = (
 
 def find_recording_modules(source: Path) -> set[str]:
     """The modules that record a voice, except those of demo and bench."""
-    paths = {path.relative_to(source) for path in source.rglob("*.py") if CALLS.search(path.read_text("utf-8"))}
-    return {".".join(path.with_suffix("").parts) for path in paths if not {"demo", "bench"} & {*path.parts}}
+    modules = set()
+    for path in source.rglob("*.py"):
+        relative_path = path.relative_to(source)
+        is_demo_or_bench = "demo" in relative_path.parts or "bench" in relative_path.parts
+        if CALLS.search(path.read_text("utf-8")) and not is_demo_or_bench:
+            modules.add(".".join(relative_path.with_suffix("").parts))
+    return modules
