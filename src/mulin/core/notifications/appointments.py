@@ -64,7 +64,8 @@ class DateChangeNotice:
     @property
     def account(self) -> tuple[str, object]:
         """Return the key shared by all date notices to one person about one meeting, activity or visit."""
-        return self.subject.about, self.draft.person.pk if self.draft.person else self.draft.number
+        recipient = self.draft.person.pk if self.draft.person else self.draft.number
+        return self.subject.about, recipient
 
 
 def build_notices_for_people(
@@ -94,7 +95,8 @@ def register(*styles: DateWordingStyle) -> None:
 def _serialize_time_slot(slot: Slot | None) -> list[str] | None:
     if not slot:
         return None
-    return [slot.starts.isoformat(), slot.ends.isoformat() if slot.ends else "", slot.place]
+    ends = slot.ends.isoformat() if slot.ends else ""
+    return [slot.starts.isoformat(), ends, slot.place]
 
 
 def _deserialize_time_slot(stored: list[str] | None) -> Slot | None:
@@ -124,7 +126,11 @@ def _load_dates_known_to_recipient(message: Notification) -> dict[str, DateBelie
 
 def _load_notified_appointment(message: Notification) -> AppointmentSubject:
     return AppointmentSubject(
-        message.about, _styles[message.kind], message.dates["title"], message.link, message.dates["nothing_left"]
+        about=message.about,
+        style=_styles[message.kind],
+        title=message.dates["title"],
+        link=message.link,
+        nothing_left=message.dates["nothing_left"],
     )
 
 
@@ -174,12 +180,15 @@ class _RecipientDates:
                 # After two person records are merged, two pending messages can cover the same date.
                 earlier_slots = self.dates[key].known if key in self.dates else ()
                 belief = _add_slots_known_to_recipient(stored_belief, earlier_slots)
-                self.dates[key] = _add_slots_known_to_recipient(belief, [belief.holds]) if may_have_arrived else belief
+                if may_have_arrived:
+                    belief = _add_slots_known_to_recipient(belief, [belief.holds])
+                self.dates[key] = belief
 
     def apply_date_change(self, change: DateChange, now: datetime) -> None:
         """Apply a date change, remembering every earlier time that the recipient may still think is valid."""
-        belief = self.dates.get(change.key) or DateBelief((change.before,), change.before)
-        if self.subject.style.agreed and not any(slot and slot.over_at > now for slot in belief.known):
+        belief = self.dates.get(change.key) or DateBelief(known=(change.before,), holds=change.before)
+        knows_upcoming_slot = any(slot and slot.over_at > now for slot in belief.known)
+        if self.subject.style.agreed and not knows_upcoming_slot:
             belief = _add_slots_known_to_recipient(belief, [belief.holds])
         if change.key in self.heard:
             belief = _add_slots_known_to_recipient(belief, [self.heard[change.key]])
@@ -194,7 +203,8 @@ class _RecipientDates:
         """Build the recipient's new notification; with nothing to say it is created expired, to store the dates."""
         wording = _compose_appointment_date_message(self.subject, self.dates, now)
         subject = self.subject
-        upcoming_slots = [slot for belief in self.dates.values() for slot in belief.slots if slot.over_at > now]
+        slots = [slot for belief in self.dates.values() for slot in belief.slots]
+        upcoming_slots = [slot for slot in slots if slot.over_at > now]
         details = MessageDetails(
             kind=DATE_KIND_PREFIX + subject.style.name,
             short=wording.short if wording else None,
@@ -202,9 +212,8 @@ class _RecipientDates:
             until=max((slot.over_at for slot in upcoming_slots), default=now),
         )
 
-        message = actions.build_notification(
-            self.app, self.draft, subject.about, wording.text if wording else "", details
-        )
+        text = wording.text if wording else ""
+        message = actions.build_notification(self.app, self.draft, subject.about, text, details)
         message.dates = {
             "title": subject.title,
             "nothing_left": subject.nothing_left,
@@ -285,7 +294,8 @@ def announce_date_changes(
     for subject, change in bystanders:
         for key, account in accounts.items():
             about, _recipient = key
-            if about == subject.about and change.key in account.dates and (key, change) not in applied_changes:
+            is_concerned = about == subject.about and change.key in account.dates
+            if is_concerned and (key, change) not in applied_changes:
                 account.subject = subject
                 account.apply_date_change(change, now)
 

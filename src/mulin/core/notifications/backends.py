@@ -151,7 +151,8 @@ def find_gateway_setting_error(way: str) -> tuple[str, str] | None:
         if (way, get_backend_setting(way)) in BUILT_IN:
             _instantiate_backend(way, get_backend_setting(way))
     except SettingError as fault:
-        return fault.args[0], fault.args[1]
+        chinese, english = fault.args
+        return chinese, english
     return None
 
 

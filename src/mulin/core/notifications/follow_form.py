@@ -77,7 +77,8 @@ def handle_follow_form(request: Request, thread: Thread, *, going_on: bool) -> F
 
             return FollowButtonState(form, is_meeting, going_on, done=True)
 
-    if is_worker or not viewer.person or not (going_on or "followed" in request.GET):
+    offers_unfollow = going_on or "followed" in request.GET
+    if is_worker or not viewer.person or not offers_unfollow:
         return FollowButtonState(form, is_meeting, going_on)
 
     own_follow = following.list_thread_subscriptions([thread.number]).filter(person__uuid=viewer.person).first()

@@ -18,6 +18,7 @@ CONTENT = ("title", "news", "note", "event", "when", "was", "place")
 VARIABLES = ("community", "phone", "count", "number", "time", *CONTENT)
 TITLED = re.compile(r"“(.+?)”：(.+)", re.DOTALL)
 WILL_CALL = "有新消息，社区会联系您"
+_KEY_LENGTH = 32  # hexadecimal digits
 
 
 class RefusedError(OSError):
@@ -76,13 +77,20 @@ def _merge_short_message_versions(notifications: Sequence[Notification]) -> dict
     if len(short_versions) == 1:
         return short_versions[0]
 
+    # The latest title heads the message; any other stands before its own news.
     title = short_versions[-1].get("title", "")
     parts = []
     for version in short_versions:
-        own_title = version.get("title", "") if version.get("title") != title else ""
-        parts += [f"{own_title}{version.get('news', '')}", version.get("note", "")]
+        own_title = version.get("title", "")
+        prefix = own_title if own_title != title else ""
+        parts += [prefix + version.get("news", ""), version.get("note", "")]
 
-    return {"title": title, "news": "".join(f"{part.removesuffix('。')}。" for part in parts if part)}
+    sentences = [f"{part.removesuffix('。')}。" for part in parts if part]
+    return {"title": title, "news": "".join(sentences)}
+
+
+def _format_text_with_reference(notification: Notification) -> str:
+    return f"{notification.text}（{notification.about}）" if notification.about else notification.text
 
 
 def compose_gateway_message(notifications: Sequence[Notification], to: str) -> Message:
@@ -98,12 +106,10 @@ def compose_gateway_message(notifications: Sequence[Notification], to: str) -> M
         "time": _format_time_to_minute(latest_notification.at),
     }
 
-    text = "\n".join(
-        f"{notification.text}（{notification.about}）" if notification.about else notification.text
-        for notification in notifications
-    )
+    text = "\n".join(_format_text_with_reference(notification) for notification in notifications)
     # The key covers exactly these rows: a gateway drops a key that it has seen, so added news needs a new key.
-    key = hashlib.sha256(b"".join(notification.uuid.bytes for notification in notifications)).hexdigest()[:32]
+    uuid_bytes = b"".join(notification.uuid.bytes for notification in notifications)
+    key = hashlib.sha256(uuid_bytes).hexdigest()[:_KEY_LENGTH]
 
     return Message(
         to,

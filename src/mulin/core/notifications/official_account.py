@@ -32,7 +32,9 @@ class TwoWayAccount(Protocol):
 def find_official_account() -> TwoWayAccount | None:
     """Return the WeChat official account, or None if the settings do not enable receiving."""
     backend = backends.load_backend(Channel.WECHAT)
-    return backend if isinstance(backend, TwoWayAccount) and backend.envelope else None
+    if isinstance(backend, TwoWayAccount) and backend.envelope:
+        return backend
+    return None
 
 
 def get_official_account_or_404() -> TwoWayAccount:

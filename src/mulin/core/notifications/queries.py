@@ -49,14 +49,16 @@ class RecipientRow:
     @property
     def reach(self) -> str:
         """Return "no" if the recipient must be reached some other way, else "yes"."""
-        return "no" if self.tries >= rules.MAX_FAILED_CONTACTS or self.nowhere else "yes"
+        needs_other_way = self.tries >= rules.MAX_FAILED_CONTACTS or self.nowhere
+        return "no" if needs_other_way else "yes"
 
     @property
     def shown_number(self) -> str:
         """Return a register number to display: the recipient's own, or that of the thread the message is about."""
-        return next(
-            (message.number for message in self.texts if message.app != direct_recipients.APP), self.texts[0].about
-        )
+        for message in self.texts:
+            if message.app != direct_recipients.APP:
+                return message.number
+        return self.texts[0].about
 
 
 def list_recipients_to_call_or_visit(viewer: Viewer, way: str = "") -> QuerySet[Notification, dict[str, Any]]:
@@ -87,6 +89,7 @@ def build_recipient_rows(
     With `now`, the messages are worded as of that moment and stale ones are left out.
     """
     numbers = [row["first"] for row in rows]
+    # `who` is a person's key, or for somebody without a record the register number.
     person_ids = [row["who"] for row in rows if row["who"] != row["first"]]
     is_to_recipients = Q(number__in=numbers) | Q(person__in=person_ids)
     if viewer is not None:  # a sub-district's unit can have pending messages in several communities
@@ -98,7 +101,8 @@ def build_recipient_rows(
     )
     current_messages = kinds.refresh_notification_wording(pending_messages, now) if now else pending_messages
     for message in current_messages:
-        messages_by_recipient.setdefault((str(message.person_id or message.number), message.way), []).append(message)
+        who = str(message.person_id or message.number)
+        messages_by_recipient.setdefault((who, message.way), []).append(message)
 
     contacts: dict[str, Contact] = {}
     apps_by_number = {message.number: message.app for message in pending_messages if message.number in numbers}

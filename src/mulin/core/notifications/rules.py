@@ -32,7 +32,9 @@ def skip_quiet_hours(moment: datetime) -> datetime:
     local_time = moment.astimezone(ZONE)
     if MORNING <= local_time.time() < NIGHT:
         return moment
-    day = local_time.date() + timedelta(days=1 if local_time.time() >= NIGHT else 0)
+    day = local_time.date()
+    if local_time.time() >= NIGHT:
+        day += timedelta(days=1)
     return datetime.combine(day, MORNING, ZONE).astimezone(moment.tzinfo)
 
 
@@ -44,7 +46,7 @@ def compute_retry_time(now: datetime, tries: int) -> datetime:
     >>> [(compute_retry_time(noon, tries) - noon).seconds // 60 for tries in (1, 2, 3, 4)]
     [2, 10, 50, 240]
     """
-    delay = RETRY_DELAYS[min(tries, len(RETRY_DELAYS)) - 1]
+    delay = RETRY_DELAYS[min(tries, len(RETRY_DELAYS)) - 1]  # the last pause is repeated
     return skip_quiet_hours(now + delay)
 
 
@@ -65,4 +67,5 @@ def compute_send_time(at: datetime, pace: str, needed_by: datetime | None = None
         day += timedelta(days=(FRIDAY - day.weekday()) % 7)
 
     digest_at = datetime.combine(day, DIGEST, ZONE).astimezone(at.tzinfo)
-    return skip_quiet_hours(at) if needed_by and digest_at + DIGEST_MARGIN > needed_by else digest_at
+    is_digest_too_late = needed_by is not None and digest_at + DIGEST_MARGIN > needed_by
+    return skip_quiet_hours(at) if is_digest_too_late else digest_at

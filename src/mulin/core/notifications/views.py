@@ -32,17 +32,16 @@ PAGE_SIZE = 20
 def build_preference_form_context(request: Request, person: Person) -> tuple[dict[str, Any], dict[str, Any]]:
     """Return the initial values of a person's preference form, and the context for the WeChat QR code."""
     preference = Wish.objects.filter(person=person).first()
-    initial = (
-        {"way": preference.way, "address": preference.address, "pace": preference.pace}
-        if preference
-        else {"way": Channel.CALL}
-    )
+    initial: dict[str, Any] = {"way": Channel.CALL}
+    has_openid = False
+    if preference:
+        initial = {"way": preference.way, "address": preference.address, "pace": preference.pace}
+        has_openid = preference.way == Channel.WECHAT and bool(backends.OPENID.fullmatch(preference.address))
 
     link = wechat_linking.build_wechat_link(request, person)
-    is_linked = bool(
-        link and preference and preference.way == Channel.WECHAT and backends.OPENID.fullmatch(preference.address)
-    )
-    context = {"link": link, "linked": is_linked, "qr": qr.render_qr_svg(link, _("绑定微信")) if link else ""}
+    is_linked = bool(link) and has_openid
+    qr_code = qr.render_qr_svg(link, _("绑定微信")) if link else ""
+    context = {"link": link, "linked": is_linked, "qr": qr_code}
     if is_linked:
         initial["address"] = ""  # do not show the openid
     return initial, context

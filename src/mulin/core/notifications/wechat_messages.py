@@ -20,6 +20,9 @@ CLOCK_SKEW = 300  # seconds for which a signature holds; in plain mode it does n
 PADDING_BITS = 256  # WeChat pads to the length of the key, not to that of a block
 AES_KEY = re.compile(r"[A-Za-z0-9]{43}")
 _NOT_XML = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]")  # a pasted text may hold them
+# An encrypted frame is random bytes, the message's length, the message and the AppID.
+_RANDOM_BYTES = 16
+_LENGTH_BYTES = 4
 
 
 class BadSignatureError(ValueError):
@@ -52,7 +55,7 @@ def build_wechat_xml(**fields: str | int) -> bytes:
     """Return a flat XML message with its texts in CDATA, as WeChat's examples have them."""
     root = etree.Element("xml")
     for name, value in fields.items():
-        is_plain = isinstance(value, int) or "]]>" in value
+        is_plain = isinstance(value, int) or "]]>" in value  # that sequence would end a CDATA section
         etree.SubElement(root, name).text = str(value) if is_plain else etree.CDATA(value)
     return bytes(etree.tostring(root, encoding="utf-8"))
 
@@ -69,7 +72,8 @@ class WeChatEnvelope:
         """Raise BadSignatureError unless WeChat recently signed the URL or the encrypted body."""
         timestamp = query.get("timestamp", "")
         nonce = query.get("nonce", "")
-        given_signature = query.get("signature" if encrypted is None else "msg_signature", "")
+        signature_name = "signature" if encrypted is None else "msg_signature"
+        given_signature = query.get(signature_name, "")
 
         is_fresh = re.fullmatch(r"[0-9]{1,12}", timestamp) and abs(now.timestamp() - int(timestamp)) <= CLOCK_SKEW
         if not is_fresh:
@@ -110,12 +114,14 @@ class WeChatEnvelope:
         return build_wechat_xml(Encrypt=encrypted, MsgSignature=signature, TimeStamp=timestamp, Nonce=nonce)
 
     def _build_cipher(self) -> Cipher[modes.CBC]:
-        key = base64.b64decode(f"{self.aes_key}=")
-        return Cipher(algorithms.AES(key), modes.CBC(key[:16]))
+        key = base64.b64decode(f"{self.aes_key}=")  # WeChat gives the key without its Base64 padding
+        initialization_vector = key[:16]
+        return Cipher(algorithms.AES(key), modes.CBC(initialization_vector))
 
     def encrypt(self, message: bytes) -> str:
         """Encrypt a WeChat message, framed by 16 random bytes, its length and the AppID."""
-        frame = secrets.token_hex(8).encode() + len(message).to_bytes(4, "big") + message + self.app_id.encode()
+        random_bytes = secrets.token_hex(_RANDOM_BYTES // 2).encode()  # two hexadecimal digits for each byte drawn
+        frame = random_bytes + len(message).to_bytes(_LENGTH_BYTES, "big") + message + self.app_id.encode()
         padder = padding.PKCS7(PADDING_BITS).padder()
         encryptor = self._build_cipher().encryptor()
         padded = padder.update(frame) + padder.finalize()
@@ -131,9 +137,9 @@ class WeChatEnvelope:
         except ValueError as error:
             raise BadMessageError from error
 
-        # The frame is 16 random bytes, the message's length in 4 bytes, the message and the AppID.
-        end = 20 + int.from_bytes(frame[16:20], "big")
+        start = _RANDOM_BYTES + _LENGTH_BYTES
+        end = start + int.from_bytes(frame[_RANDOM_BYTES:start], "big")
         if frame[end:] != self.app_id.encode():
             raise BadSignatureError
 
-        return frame[20:end]
+        return frame[start:end]

@@ -95,7 +95,9 @@ def _read_message_template_settings(prefix: str, suffix: str) -> Template:
     for pair in re.findall(r"[^,，\s]+", get_required_gateway_setting(setting_name)):
         # "thing1:news" maps the provider's name to Mulin's; a single name stands for both.
         names = re.split("[:：]", pair)
-        variables[names[0]] = names[-1]
+        providers_name = names[0]
+        our_name = names[-1]
+        variables[providers_name] = our_name
 
     if not set(variables.values()) <= set(VARIABLES):
         known_names = ", ".join(VARIABLES)
@@ -141,7 +143,8 @@ class FittingGateway(TemplateGateway):
             pieces = template_filling.split_text_to_fit(text, lambda piece: build_message(piece).whole)
 
         for index, piece in enumerate(pieces):
-            self.send_template(build_message(piece, f"-{index}" if index else ""))
+            key_suffix = f"-{index}" if index else ""  # a gateway sends each key only once
+            self.send_template(build_message(piece, key_suffix))
 
 
 def request_provider_json(
@@ -163,7 +166,7 @@ def download_from_provider(url: str, largest: int) -> bytes:
     """Return a response body; raise OSError if it is cut off, UndeliverableError if over `largest` bytes."""
     try:
         with urlopen(url, timeout=TIMEOUT) as response:  # noqa: S310 - fixed hosts
-            content: bytes = response.read(largest + 1)
+            content: bytes = response.read(largest + 1)  # one byte more shows that it is too large
             announced_length = int(response.headers.get("Content-Length", 0))
     except (HTTPException, ValueError) as error:
         raise OSError("the provider's answer cannot be read") from error

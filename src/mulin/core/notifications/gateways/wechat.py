@@ -96,13 +96,14 @@ class OfficialAccount(FittingGateway):
             raise UndeliverableError("not an openid")
 
         template_id, values = self.fill(message)
-        body = {
+        body: dict[str, Any] = {
             "touser": message.to,
             "template_id": template_id,
             "client_msg_id": message.key,
             "data": {name: {"value": value} for name, value in values.items()},
-            **({"url": message.link} if message.link else {}),
         }
+        if message.link:
+            body["url"] = message.link
 
         # The cached access token may have expired: try once more with a new one.
         for fresh in (False, True):
@@ -130,6 +131,7 @@ class OfficialAccount(FittingGateway):
 
     def fetch_media(self, media_id: str) -> bytes:
         """Download a WeChat message's photo or audio; raise OSError on a JSON response, which is a refusal."""
+        # The cached access token may have expired: try once more with a new one.
         for fresh in (False, True):
             query = urlencode({"access_token": self._get_access_token(renew=fresh), "media_id": media_id})
             content = download_from_provider(f"{API}/cgi-bin/media/get?{query}", LARGEST_MEDIA)
