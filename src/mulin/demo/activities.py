@@ -51,7 +51,7 @@ class ActivitySeeder:
     def __init__(self, stage: DemoContext, code: str = HOME) -> None:
         self.stage = stage
         self.place = stage.ground.communities[code]
-        self.worker = stage.cast.get_worker(code, 0)
+        self.worker = stage.cast.get_worker(code, turn=0)
         self.chance = random.Random("activities")
 
         residents = [
@@ -69,8 +69,8 @@ class ActivitySeeder:
             facility.name: facility
             for facility in Facility.objects.filter(name__in=(READING_ROOM, PARK)).order_by("-pk")
         }
-        self.turn = 0
-        self.free = dict[datetime, list[Person]]()
+        self.turn = 0  # the position of the next helper among the young residents
+        self.free = dict[datetime, list[Person]]()  # the young residents who may help, by the time of asking
 
     def get_demo_datetime(self, day: int, hour: float = 0) -> datetime:
         """Return the datetime of an hour on a numbered day of the demo year."""
@@ -87,11 +87,11 @@ class ActivitySeeder:
         """Build an activity's session in a facility on the map, or at a named spot if there is no such facility."""
         facility = self.rooms.get(room)
         return OccasionPlan(
-            self.get_demo_datetime(day, starts),
-            self.get_demo_datetime(day, ends),
-            facility,
-            spot if facility else f"{room}{spot}",
-            helpers,
+            starts=self.get_demo_datetime(day, starts),
+            ends=self.get_demo_datetime(day, ends),
+            room=facility,
+            spot=spot if facility else f"{room}{spot}",
+            helpers=helpers,
         )
 
     def announce_activity(
@@ -141,11 +141,12 @@ class ActivitySeeder:
         lesson_days = [day + 10 + 7 * week for week in range(weeks)]
 
         yield (now := self.get_demo_datetime(day, 9))
-        sessions = [
-            self.build_session(lesson_day, hour, hour + 2, READING_ROOM, helpers=int(lesson_day == lesson_days[0]))
-            for lesson_day in lesson_days
-        ]
-        place_settings = PlaceSettings(seats + 2, 2, self.get_demo_datetime(day + 7, 17), "活到老学到老")
+        sessions = []
+        for lesson_day in lesson_days:
+            helper_count = 1 if lesson_day == lesson_days[0] else 0
+            sessions.append(self.build_session(lesson_day, hour, hour + 2, READING_ROOM, helper_count))
+        closes_at = self.get_demo_datetime(day + 7, 17)
+        place_settings = PlaceSettings(places=seats + 2, kept=2, closes_at=closes_at, words="活到老学到老")
         course = self.announce_activity("course", words, sessions, now, leader=teacher, seats=place_settings)
 
         yield (now := self.get_demo_datetime(day + 2, 10))
@@ -153,7 +154,9 @@ class ActivitySeeder:
             parties=[[person] for person in self.filter_current_residents(applicants) if person != teacher],
             **self.build_action_kwargs(course, now),
         )
-        helpers_by_lesson = {1: self.assign_helpers(course, 1, 1, now)} if day + 10 < YEAR else {}
+        helpers_by_lesson = {}
+        if day + 10 < YEAR:  # the first lesson takes place before today
+            helpers_by_lesson[1] = self.assign_helpers(course, order=1, count=1, now=now)
 
         yield (now := self.get_demo_datetime(day + 7, 17))
         lottery.advance_due_lotteries(now=now)
@@ -179,7 +182,7 @@ class ActivitySeeder:
         yield (now := self.get_demo_datetime(first_day - 8, 10))
         spot = room.name if room else self.place.name
         sessions = [self.build_session(first_day + 7 * week, hour, hour + 1.5, spot) for week in range(4)]
-        course = self.announce_activity("course", words, sessions, now, seats=PlaceSettings(16))
+        course = self.announce_activity("course", words, sessions, now, seats=PlaceSettings(places=16))
         sign_ups.sign_up_parties(
             parties=[[person] for person in self.filter_current_residents(self.old[: 6 + ahead])],
             **self.build_action_kwargs(course, now),
@@ -189,7 +192,8 @@ class ActivitySeeder:
 
         yield (now := self.get_demo_datetime(first_day, hour + 2))
         lottery.advance_due_lotteries(now=now)  # most nights of the demo only seal the day
-        attendees = list(course.sign_ups.filter(state=SignUp.State.IN).order_by("pk"))[1:]
+        enrolled = list(course.sign_ups.filter(state=SignUp.State.IN).order_by("pk"))
+        attendees = enrolled[1:]  # one person stays away
         attendance.record_attendance(order=1, came=attendees, signed=True, **self.build_action_kwargs(course, now))
 
     def seed_smartphone_course(self) -> Timeline:
@@ -206,13 +210,11 @@ class ActivitySeeder:
             rotation = [*rotation[newcomer_count:], *rotation[:newcomer_count]]
             applicants = list(dict.fromkeys(applicants))
 
-            yield from self.seed_course(
-                ActivityDescription(name, SMARTPHONE_COURSE_TEXT),
-                day,
-                2 if day < 200 else 4,
-                min(seats, len(applicants) * 3 // 4),
-                applicants,
-            )
+            weeks = 2 if day < 200 else 4
+            oversubscribed_seats = min(seats, len(applicants) * 3 // 4)
+            description = ActivityDescription(name, SMARTPHONE_COURSE_TEXT)
+            yield from self.seed_course(description, day, weeks, oversubscribed_seats, applicants)
+
             lost_sign_ups = (
                 SignUp.objects.filter(activity__title=name, lost=True).select_related("person").order_by("pk")
             )
@@ -222,17 +224,15 @@ class ActivitySeeder:
         self, row: Activity, lines: Sequence[Sequence[Any]], now: datetime, *, planned: bool
     ) -> None:
         """Record an activity's planned or actual sums from rows of (kind, text, planned, actual) in yuan."""
-        sums = [
-            money.MoneyLineInput(
-                kind,
-                100 * (planned_yuan if planned else actual_yuan),
-                now.astimezone(ZONE).date(),
-                KINDS[kind].incoming,
-                description,
-                planned,
+        today = now.astimezone(ZONE).date()
+        sums = []
+        for kind, description, planned_yuan, actual_yuan in lines:
+            yuan = planned_yuan if planned else actual_yuan
+            sums.append(
+                money.MoneyLineInput(
+                    kind, fen=100 * yuan, day=today, incoming=KINDS[kind].incoming, what=description, planned=planned
+                )
             )
-            for kind, description, planned_yuan, actual_yuan in lines
-        ]
         planning.record_activity_money(sums=sums, **self.build_action_kwargs(row, now))
 
     def seed_flower_campaign(self) -> Timeline:
@@ -243,9 +243,10 @@ class ActivitySeeder:
         words = ActivityDescription(
             "阳光+鲜花", "一起把花苗装盆，送到不大出门的邻居家里。", hope="每位独居老人窗台上有一盆花", hoped=60
         )
-        campaign = self.announce_activity("campaign", words, [self.build_session(120, 9, 11, PARK, 4)], now)
+        session = self.build_session(day=120, starts=9, ends=11, room=PARK, helpers=4)
+        campaign = self.announce_activity("campaign", words, [session], now)
         self.record_activity_money(campaign, lines, now, planned=True)
-        helpers = self.assign_helpers(campaign, 1, 4, now)
+        helpers = self.assign_helpers(campaign, order=1, count=4, now=now)
 
         yield (now := self.get_demo_datetime(120, 14))
         attendance.record_attendance(
@@ -254,7 +255,8 @@ class ActivitySeeder:
             guests=31,
             **self.build_action_kwargs(campaign, now),
         )
-        second_worker_kwargs = self.build_action_kwargs(campaign, now) | {"by": self.stage.cast.get_worker(HOME, 1)}
+        second_worker = self.stage.cast.get_worker(HOME, turn=1)
+        second_worker_kwargs = self.build_action_kwargs(campaign, now) | {"by": second_worker}
         attendance.confirm_helper_shifts(order=1, **second_worker_kwargs)
         self.record_activity_money(campaign, lines, now, planned=False)
         planning.report_activity_outcome(
@@ -275,7 +277,7 @@ class ActivitySeeder:
             hope="让新搬来的和老住户搭上话",
             hoped=900,
         )
-        sessions = [self.build_session(first_day + offset, 9, 17, PARK) for offset in range(3)]
+        sessions = [self.build_session(first_day + offset, starts=9, ends=17, room=PARK) for offset in range(3)]
         festival = self.announce_activity("festival", words, sessions, now, leader=self.holder)
 
         items = []
@@ -296,11 +298,14 @@ class ActivitySeeder:
         for _day, helper_count, activity in items:
             if helper_count:
                 recruited_count = helper_count - 1 if helper_count > 2 else helper_count  # larger items stay one short
-                helpers_by_activity[activity.pk] = self.assign_helpers(activity, 1, recruited_count, now)
+                helpers_by_activity[activity.pk] = self.assign_helpers(
+                    activity, order=1, count=recruited_count, now=now
+                )
 
         yield (now := self.get_demo_datetime(first_day, 18))
+        first_day_activities = [activity for day, _helper_count, activity in items if day == 0]
         with write_to_register(by=self.worker, now=now):
-            for activity in (activity for day, _helper_count, activity in items if day == 0):
+            for activity in first_day_activities:
                 guests = self.chance.randint(18, 70)
                 attendance.record_attendance(
                     order=1,
@@ -309,9 +314,9 @@ class ActivitySeeder:
                     **self.build_action_kwargs(activity, now),
                 )
                 if helpers_by_activity.get(activity.pk):
-                    attendance.confirm_helper_shifts(
-                        order=1, **self.build_action_kwargs(activity, now) | {"by": self.stage.cast.get_worker(HOME, 1)}
-                    )
+                    second_worker = self.stage.cast.get_worker(HOME, turn=1)
+                    second_worker_kwargs = self.build_action_kwargs(activity, now) | {"by": second_worker}
+                    attendance.confirm_helper_shifts(order=1, **second_worker_kwargs)
 
             self.record_activity_money(festival, plan["money"], now, planned=False)
 
@@ -340,10 +345,10 @@ def seed_activities(stage: DemoContext, communities: set[str]) -> Iterator[Timel
 
     yield home_seeder.seed_smartphone_course()
     fraud = ActivityDescription("骗子是怎么说话的", "片警讲本街道遇到过的骗法，大家一起练怎么挂电话。")
-    yield home_seeder.seed_course(fraud, 280, 2, 20, home_seeder.old[5:21], hour=14)
+    yield home_seeder.seed_course(fraud, day=280, weeks=2, seats=20, applicants=home_seeder.old[5:21], hour=14)
     pills = ActivityDescription("血压和吃药", "社区医院的医生来讲。把家里正在吃的药带来，一盒一盒看。")
-    yield home_seeder.seed_course(pills, YEAR - 18, 6, 20, home_seeder.old[10:28], hour=14)
+    yield home_seeder.seed_course(pills, day=YEAR - 18, weeks=6, seats=20, applicants=home_seeder.old[10:28], hour=14)
     brush = ActivityDescription("从头学写毛笔字", "没拿过毛笔也能来，纸和墨这里有。")
-    yield home_seeder.seed_course(brush, YEAR - 4, 6, 12, home_seeder.old[-15:-1])
+    yield home_seeder.seed_course(brush, day=YEAR - 4, weeks=6, seats=12, applicants=home_seeder.old[-15:-1])
     yield home_seeder.seed_flower_campaign()
     yield home_seeder.seed_festival()

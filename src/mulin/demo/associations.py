@@ -56,7 +56,8 @@ def _group_adults_by_community(stage: DemoContext) -> dict[str, list[Person]]:
     adults: dict[str, list[Person]] = {"": []}
     for (home, _name), person in stage.people.items():
         if person.birth_year and 30 < stage.today.year - person.birth_year < 80:
-            adults.setdefault(home.partition(" ")[0], []).append(person)
+            community_code, _space, _door = home.partition(" ")
+            adults.setdefault(community_code, []).append(person)
             adults[""].append(person)
     return adults
 
@@ -69,9 +70,10 @@ def seed_associations(stage: DemoContext, communities: set[str], now: datetime) 
 
 def _create_associations(stage: DemoContext, communities: set[str], now: datetime) -> None:
     adults = _group_adults_by_community(stage)
-    office = stage.cast.get_office_member(2)
+    office = stage.cast.get_office_member(turn=2)
     for kind in Association.Kind.values:
-        for code, name, purpose, meets, *field in _load_association_data()[kind]:
+        # An empty code stands for the whole sub-district; a row may end with a field other than its kind's default.
+        for code, name, purpose, meets, *own_field in _load_association_data()[kind]:
             if code and code not in communities:
                 continue
 
@@ -91,14 +93,13 @@ def _create_associations(stage: DemoContext, communities: set[str], now: datetim
                 ]
 
             default_field = "leisure" if kind == "culture" else "service"
+            field = own_field[0] if own_field else default_field
             association = associations.found_association(
-                about=AssociationProfile(
-                    name, kind, next(iter(field), default_field), purpose, meets, "住在附近的都可以，不收钱"
-                ),
+                about=AssociationProfile(name, kind, field, purpose, meets, open_to="住在附近的都可以，不收钱"),
                 place=stage.ground.communities[code] if code else stage.ground.street,
                 leader=members[0],
                 members=members,
-                by=stage.cast.get_worker(code, 0) if code else office,
+                by=stage.cast.get_worker(code, turn=0) if code else office,
                 now=now,
             )
 
@@ -136,11 +137,11 @@ def _seed_association_events(stage: DemoContext) -> Timeline:
     yield (now := start_of_day(get_demo_date(stage.today, 120)) + TEN_AM)
     day = to_local_date(now)
     sums = [
-        (association.thread, money.MoneyLineInput("grant", 1000_00, day, True, "街道的社团扶持金"))
+        (association.thread, money.MoneyLineInput("grant", 1000_00, day, incoming=True, what="街道的社团扶持金"))
         for association, _description, _fen in purchases
     ]
     sums += [
-        (association.thread, money.MoneyLineInput("goods", fen, day, False, description))
+        (association.thread, money.MoneyLineInput("goods", fen, day, incoming=False, what=description))
         for association, description, fen in purchases
     ]
     money.record_money_for_threads(sums, by=office, now=now)
@@ -175,14 +176,15 @@ def _seed_choir_rehearsals(stage: DemoContext) -> Timeline:
     if choir is None:
         return
 
-    first_tuesday = stage.today - timedelta(days=(stage.today.weekday() - 2) % 7 + 1 + 49)
+    days_since_tuesday = (stage.today.weekday() - 2) % 7 + 1  # from 1 to 7, so never today
+    first_tuesday = stage.today - timedelta(days=days_since_tuesday, weeks=7)
     mornings = [start_of_day(first_tuesday + timedelta(weeks=week)) + timedelta(hours=9) for week in range(12)]
     worker = stage.cast.get_worker("GH", 1)
     rng = random.Random(CHOIR)
 
     yield (now := mornings[0] - timedelta(days=5))
     sessions = [
-        planning.OccasionPlan(morning, morning + timedelta(minutes=90), None, "社区活动室", 0) for morning in mornings
+        planning.OccasionPlan(morning, morning + timedelta(minutes=90), spot="社区活动室") for morning in mornings
     ]
     rehearsals = planning.announce_activity(
         kind="practice",
@@ -235,7 +237,7 @@ def _seed_published_lessons(stage: DemoContext) -> Timeline:
 def _seed_praise_article(stage: DemoContext, raw: dict[str, Any]) -> Timeline:
     code = raw["community"]
     worker = stage.cast.get_worker(code, 0)
-    (speaker, *_others, person) = _group_adults_by_community(stage)[code]
+    speaker, *_others, person = _group_adults_by_community(stage)[code]
 
     yield (now := start_of_day(get_demo_date(stage.today, raw["day"])) + TEN_AM)
     receipt = intake.record_voice(
@@ -261,8 +263,6 @@ def seed_year_of_association_events(stage: DemoContext, communities: set[str]) -
         _seed_annual_financial_reports(stage),
         _seed_published_lessons(stage),
     )
-    yield from (
-        _seed_praise_article(stage, raw)
-        for raw in _load_association_data()["praise"]
-        if raw["community"] in communities
-    )
+    for raw in _load_association_data()["praise"]:
+        if raw["community"] in communities:
+            yield _seed_praise_article(stage, raw)

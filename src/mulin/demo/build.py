@@ -97,8 +97,8 @@ def find_demo_info() -> DemoInfo | None:
     text = Once.objects.filter(key=BUILT_KEY).values_list("result", flat=True).first()
     if not text:
         return None
-    day, *numbers = json.loads(text)
-    return DemoInfo(date.fromisoformat(day), *numbers)
+    day, seed, residents, actions = json.loads(text)
+    return DemoInfo(date.fromisoformat(day), seed, residents, actions)
 
 
 def is_database_empty() -> bool:
@@ -112,12 +112,13 @@ def _ignore_progress(_what: str, _hundredths: int) -> None:
 
 def list_selected_demo_stories(options: DemoOptions) -> list[stories.Story]:
     """Return the demo's scripted cases (stories) to seed, limited to the communities chosen in the options."""
-    all_stories = (
+    all_stories = [
         *stories.load_all_demo_stories(),
         *year.load_open_matter_stories(),
         *routine_repairs.load_routine_repair_stories(),
-        *(routine_repairs.load_showcase_repair_stories() if options.showcase else ()),
-    )
+    ]
+    if options.showcase:
+        all_stories += routine_repairs.load_showcase_repair_stories()
 
     communities = options.communities
     return [story for story in all_stories if communities is None or story.first.community in communities]

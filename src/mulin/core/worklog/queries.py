@@ -56,15 +56,21 @@ def list_events(query: EventQuery) -> list[Event]:
 
 def list_events_by_key(keys: Collection[str], viewer: Viewer) -> list[Event]:
     """Return those of the events with these keys that the viewer may see."""
-    query = EventQuery(viewer=viewer, numbers={key.partition("/")[0] for key in keys}, unfinished=True)
+    numbers = set()
+    for key in keys:
+        number, _slash, _order = key.partition("/")
+        numbers.add(number)
+
+    query = EventQuery(viewer=viewer, numbers=numbers, unfinished=True)
     return [event for event in list_events(query) if event.key in keys]
 
 
 def get_event_or_404(key: str, viewer: Viewer) -> Event:
     """Return the event with this key, held or still to be finished, if the viewer may see it."""
-    for event in list_events_by_key({key}, viewer):
-        return event
-    raise Http404
+    events = list_events_by_key({key}, viewer)
+    if not events:
+        raise Http404
+    return events[0]
 
 
 def load_event_details(event: Event) -> EventDetails:

@@ -15,33 +15,37 @@ from mulin.core.records.sealed_texts import register_erasure_listener
 from mulin.core.worklog.models import Note
 from mulin.core.worklog.sources import Attendee, EventFacts
 
-_SPEAKER = re.compile(r"(?:居民|党员)?(.{2,6}?)\s*(?:反映|建议|提出|提议|认为|表示|希望|说|[：:])")
+_SPEAKER = re.compile(r"(?:居民|党员)?(?P<name>.{2,6}?)\s*(?:反映|建议|提出|提议|认为|表示|希望|说|[：:])")
+_OPENING_LENGTH = 12  # characters at the start of a point in which 建议 marks it as an idea
 
 
 def _find_speaker(text: str, facts: EventFacts) -> Attendee:
     """Return the person whose name begins a point, as in 贺敏反映…; nobody if that is uncertain."""
     opening = _SPEAKER.match(text)
     if opening is None:
-        return Attendee("")
+        return Attendee(name="")
 
-    name = opening[1]
+    name = opening["name"]
     namesakes = [attendee for attendee in facts.attendees if attendee.name == name]
     if namesakes:
         return namesakes[0] if len(namesakes) == 1 else Attendee(name)
 
     _name, resident = find_named_resident(name, facts.place.path)
-    return Attendee(name, resident) if resident or may_be_personal_name(name) else Attendee("")
+    if resident or may_be_personal_name(name):
+        return Attendee(name, resident)
+    return Attendee(name="")
 
 
 def register_note_as_report(note: Note, facts: EventFacts, by: Viewer, now: datetime) -> None:
     """Have a point registered as a report, whose deadline runs from now."""
     speaker = _find_speaker(note.text, facts)
+    kind = "idea" if "建议" in note.text[:_OPENING_LENGTH] else "complaint"
     publish_event(
         events.RemarkNoted(
             meeting=note.writeup.thread.number,
             act=str(note.uuid),
             words=note.text,
-            kind="idea" if "建议" in note.text[:12] else "complaint",
+            kind=kind,
             place_path=facts.place.path,
             person=str(speaker.person.uuid) if speaker.person else "",
             name=speaker.name,

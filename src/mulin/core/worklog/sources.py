@@ -89,7 +89,7 @@ class Event:
     def clock(self) -> time | None:
         """Return the time at which the event began, if it was recorded."""
         local_time = to_local_time(self.starts_at).time()
-        return None if local_time == time() else local_time
+        return None if local_time == time.min else local_time
 
     @property
     def category(self) -> Category:
@@ -131,7 +131,8 @@ class Event:
     @property
     def version(self) -> str:
         """Return a value that changes with every edit, to detect concurrent ones."""
-        return f"{self.writeup.version if self.writeup else 0}-{self.headcount}"
+        writeup_version = self.writeup.version if self.writeup else 0
+        return f"{writeup_version}-{self.headcount}"
 
 
 def format_file_role(kind: str, order: int) -> str:
@@ -191,14 +192,18 @@ class EventQuery:
 
     def build_filter(self, *, number: str, path: str, group: str) -> Q:
         """Return the conditions for rows with a column `starts_at` and these further columns."""
-        lookups = {
-            "starts_at__gte": self.first_day and start_of_day(self.first_day),
-            "starts_at__lt": self.last_day and end_of_day(self.last_day),
-            f"{path}__startswith": self.path or None,
-            group: self.group,
-            f"{number}__in": self.numbers,
-        }
-        return Q(**{lookup: value for lookup, value in lookups.items() if value is not None})
+        lookups: dict[str, Any] = {}
+        if self.first_day:
+            lookups["starts_at__gte"] = start_of_day(self.first_day)
+        if self.last_day:
+            lookups["starts_at__lt"] = end_of_day(self.last_day)
+        if self.path:
+            lookups[f"{path}__startswith"] = self.path
+        if self.group is not None:
+            lookups[group] = self.group
+        if self.numbers is not None:
+            lookups[f"{number}__in"] = self.numbers
+        return Q(**lookups)
 
 
 @dataclass(frozen=True, kw_only=True)

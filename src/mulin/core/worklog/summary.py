@@ -22,14 +22,15 @@ def _list_summary_events(scope: SummaryScope) -> list[Event]:
 
     # An event is the work of whoever first closed it or took its roll, or else of whoever wrote it up.
     entries = Entry.objects.filter(thread__in={event.thread for event in events}, verb__in=("closed", "roll_taken"))
-    recorders = {
-        (thread_id, json.loads(payload).get("order", 0)): actor
-        for thread_id, payload, actor in entries.order_by("-seq").values_list("thread", "payload", "actor")
-    }
+    first_recorders = {}
+    for thread_id, payload, actor in entries.order_by("-seq").values_list("thread", "payload", "actor"):
+        order = json.loads(payload).get("order", 0)
+        first_recorders[thread_id, order] = actor  # latest first, so that the earliest stays
 
     def get_recorder(event: Event) -> str:
-        first_recorder = recorders.get((event.thread.pk, event.order))
-        return first_recorder or (event.writeup.recorded_by if event.writeup else "")
+        if first_recorder := first_recorders.get((event.thread.pk, event.order)):
+            return first_recorder
+        return event.writeup.recorded_by if event.writeup else ""
 
     return [event for event in events if get_recorder(event) == scope.viewer.ref]
 
@@ -46,12 +47,13 @@ def _describe_events(events: Sequence[Event], verb: str, noun: str) -> list[str]
     largest_event = max(events, key=lambda event: event.headcount)
     attendance = _count_attendance(events)
     if len(events) == 1:
-        clauses = [f"{verb}{noun}1场，主题为“{largest_event.title}”", f"{attendance}人参加"]
+        event_clause = f"{verb}{noun}1场，主题为“{largest_event.title}”"
+        attendance_clause = f"{attendance}人参加"
     else:
-        clauses = [f"{verb}“{largest_event.title}”等{noun}{len(events)}场", f"{attendance}人次参加"]
+        event_clause = f"{verb}“{largest_event.title}”等{noun}{len(events)}场"
+        attendance_clause = f"{attendance}人次参加"
 
-    if not attendance:
-        clauses.pop()
+    clauses = [event_clause, attendance_clause] if attendance else [event_clause]
     return ["，".join(clauses) + "。"]
 
 
@@ -63,7 +65,7 @@ def _describe_party_work(events: Sequence[Event]) -> SummaryPart:
     other_meeting_count = sum(not event.counts_as for event in events)
     sentences = join_counted_clauses(
         (counts[PARTY_DAY], "开展主题党日活动{}场"),
-        (len(meetings), f"召开{meetings}"),
+        (len(meetings), f"召开{meetings}"),  # the length only decides whether the clause appears
         (counts[PartyForm.LECTURE], "讲党课{}次"),
         (other_meeting_count, "召开其他党内会议{}次"),
         (_count_attendance(events), "共{}人次参加"),

@@ -48,7 +48,9 @@ def _build_file_cell(event: Event, *, present: str, lacking: str, is_lacking: bo
 
 def _build_photos_cell(event: Event) -> Cell:
     count = len(event.photos)
-    present_text = ngettext("%(n)s 张照片", "%(n)s 张照片", count) % {"n": count} if count else ""
+    present_text = ""
+    if count:
+        present_text = ngettext("%(n)s 张照片", "%(n)s 张照片", count) % {"n": count}
     return _build_file_cell(event, present=present_text, lacking=_("缺照片"), is_lacking=event.lacks_photos)
 
 
@@ -152,6 +154,7 @@ def list_work_log(request: Request) -> HttpResponse:
     list_request = ListRequest(request, listing)
     selected_events = list(list_request.select_rows(events))
     incomplete_events = _filter_lacking_files(selected_events)
+    # The positional arguments of `build_url` are the parameters that it drops.
     tabs = [
         ListTab(_("全部"), list_request.build_url("lacking", "sort")),
         ListTab(_("材料待补"), list_request.build_url("sort", lacking="1"), len(incomplete_events)),

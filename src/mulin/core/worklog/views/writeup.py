@@ -73,8 +73,9 @@ def serve_writeup_form(request: Request, subject: ActionSubject, *, name: str = 
     """Show or save the form; its button for listing a group's members only shows it again."""
     event: Event | None = form_kwargs.get("event")
     build_form = partial(WriteupForm, viewer=request.viewer, today=timezone.localdate(), **form_kwargs)
+    label = _("编辑") if event and event.is_held else _("补记")
     action = Action(
-        _("编辑") if event and event.is_held else _("补记"),
+        label,
         partial(_save_writeup_form, request),
         build_form,
         button=_("保存记录"),
