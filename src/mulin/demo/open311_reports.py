@@ -35,22 +35,35 @@ class Open311ReportSpec(NamedTuple):
 
 REPORTS = (
     Open311ReportSpec(
-        96, "GH", "clean", "菜场后门的泔水桶没有盖，苍蝇一团一团。", {}, "当天盖好了，环卫所以后每天傍晚来收一次。"
+        days=96,
+        community="GH",
+        service_code="clean",
+        words="菜场后门的泔水桶没有盖，苍蝇一团一团。",
+        answers={},
+        answer="当天盖好了，环卫所以后每天傍晚来收一次。",
     ),
     Open311ReportSpec(
-        31,
-        "XZ",
-        "utilities",
-        "二期单元门口闻得到一股煤气味。",
-        {"supply": ["gas"]},
-        "燃气公司一小时内到了，换了调压箱的垫圈。",
+        days=31,
+        community="XZ",
+        service_code="utilities",
+        words="二期单元门口闻得到一股煤气味。",
+        answers={"supply": ["gas"]},
+        answer="燃气公司一小时内到了，换了调压箱的垫圈。",
     ),
-    Open311ReportSpec(0, "GH", "shared", "新村北门进来第二盏路灯一闪一闪。", {"parts": ["lamp"]}),
+    Open311ReportSpec(
+        days=0,
+        community="GH",
+        service_code="shared",
+        words="新村北门进来第二盏路灯一闪一闪。",
+        answers={"parts": ["lamp"]},
+    ),
 )
 
 
 def _get_place_point(place: Place) -> Point | None:
-    return None if place.lat_e7 is None or place.lon_e7 is None else (place.lon_e7, place.lat_e7)
+    if place.lat_e7 is None or place.lon_e7 is None:
+        return None
+    return place.lon_e7, place.lat_e7
 
 
 def seed_open311_reports(stage: DemoContext, start: datetime, communities: set[str]) -> Iterator[datetime]:
@@ -63,7 +76,8 @@ def seed_open311_reports(stage: DemoContext, start: datetime, communities: set[s
     hotline = create_api_key(subdistrict, name=HOTLINE, scope=ApiKey.Scope.POST, by=steward, now=start)
     trial = create_api_key(subdistrict, name=REVOKED_KEY_NAME, scope=ApiKey.Scope.TEST, by=steward, now=start)
     revoke_api_key(trial.row, subdistrict, by=steward, now=start)
-    stage.done += 3
+    stage.done += 3  # two keys issued, one revoked
+
     for report in REPORTS:
         if report.community not in communities:
             continue
@@ -89,10 +103,9 @@ def seed_open311_reports(stage: DemoContext, start: datetime, communities: set[s
         )
         stage.done += 1
         if report.answer:
-            yield sent_at + timedelta(minutes=50)
+            answered_at = sent_at + timedelta(minutes=50)
+            yield answered_at
             worker = stage.cast.get_worker(report.community, 0)
             number = receipt.voice.thread.number
-            intake.answer_voice_directly(
-                number=number, text=report.answer, by=worker, now=sent_at + timedelta(minutes=50)
-            )
+            intake.answer_voice_directly(number=number, text=report.answer, by=worker, now=answered_at)
             stage.done += 1

@@ -17,6 +17,7 @@ from mulin.demo import things_outdoors as outdoors
 from mulin.demo.drawing import GLOW, Brush, ObjectPainter
 
 SIZE = (1600, 1200)  # drawn twice as large as it is kept
+MAX_OBJECTS = 3
 _pending_photos: dict[tuple[str, str], Future[bytes]] = {}
 
 # what a caption names, and what is drawn for it; longer words first where one contains the other
@@ -88,6 +89,10 @@ def _find_first_keyword(words: str, caption: str) -> int:
     return min(positions) if positions else len(caption)
 
 
+def _mentions_any_keyword(words: str, caption: str) -> bool:
+    return any(word in caption for word in words.split())
+
+
 def choose_drawing_functions_for_caption(caption: str) -> list[ObjectPainter]:
     """Return the drawing functions for at most three objects named in a caption, in order of mention."""
     mentions = []
@@ -97,23 +102,27 @@ def choose_drawing_functions_for_caption(caption: str) -> list[ObjectPainter]:
             mentions.append((position, painter))
     painters = [painter for _position, painter in sorted(mentions, key=itemgetter(0))]
 
+    # An object that already shows others comes first, and those are not drawn again.
     for composite, parts in INCLUDED_PAINTERS.items():
         if composite in painters:
             others = [painter for painter in painters if painter not in parts and painter is not composite]
             painters = [composite, *others]
-    return list(dict.fromkeys(painters))[:3] or [indoors.draw_door, outdoors.draw_people]
+
+    if not painters:
+        return [indoors.draw_door, outdoors.draw_people]
+    return list(dict.fromkeys(painters))[:MAX_OBJECTS]
 
 
 def _draw_background(brush: Brush, caption: str) -> float:
     """Draw the background that suits a caption, and return the y coordinate on which objects stand."""
     width, height = SIZE
-    is_dark = _find_first_keyword(DARK, caption) < len(caption)
-    if _find_first_keyword(INDOORS, caption) < len(caption):
+    is_dark = _mentions_any_keyword(DARK, caption)
+    if _mentions_any_keyword(INDOORS, caption):
         wall, floor = ("#d9c9a8", "#a98d6c") if is_dark else ("#f1e7d3", "#d2bd9b")
         brush.draw_box(0, 0, width, 880, wall)
         brush.draw_box(0, 880, width, height, floor)
-        brush.draw_box(0, 610, width, 622, "#cdbb98")
-        brush.draw_box(0, 868, width, 884, "#9b7f5e")
+        brush.draw_box(0, 610, width, 622, "#cdbb98")  # a rail along the wall
+        brush.draw_box(0, 868, width, 884, "#9b7f5e")  # the skirting board
         return 960
 
     if is_dark:
@@ -124,8 +133,11 @@ def _draw_background(brush: Brush, caption: str) -> float:
         )
     brush.draw_box(0, 0, width, 375, upper_sky)
     brush.draw_box(0, 375, width, 860, lower_sky)
-    brush.draw_disc(brush.chance.choice((260, 1320)), 210, 74, "#f3e3b0" if is_dark else "#f6d9a8")
+    sun_x = brush.chance.choice((260, 1320))
+    sun_colour = "#f3e3b0" if is_dark else "#f6d9a8"
+    brush.draw_disc(sun_x, 210, 74, sun_colour)
 
+    # A row of houses, each with three by three windows.
     for step in range(7):
         left = step * 240 - brush.chance.randint(0, 120)
         top = brush.chance.randint(430, 620)
@@ -137,19 +149,13 @@ def _draw_background(brush: Brush, caption: str) -> float:
                 pane_colour = "#b9aa94"
                 if is_dark:
                     pane_colour = GLOW if brush.chance.random() < 0.4 else "#42555c"
-                brush.draw_box(
-                    left + 28 + column * 54,
-                    top + 40 + row * 78,
-                    left + 58 + column * 54,
-                    top + 84 + row * 78,
-                    pane_colour,
-                    4,
-                )
+                pane_left = left + 28 + column * 54
+                pane_top = top + 40 + row * 78
+                brush.draw_box(pane_left, pane_top, pane_left + 30, pane_top + 44, pane_colour, radius=4)
 
-    brush.draw_box(
-        0, 860, width, height, "#5d6a60" if is_dark else brush.chance.choice(("#c9c0ab", "#bfc4a9", "#d3c3a4"))
-    )
-    if _find_first_keyword(WET, caption) < len(caption):
+    ground_colour = "#5d6a60" if is_dark else brush.chance.choice(("#c9c0ab", "#bfc4a9", "#d3c3a4"))
+    brush.draw_box(0, 860, width, height, ground_colour)
+    if _mentions_any_keyword(WET, caption):
         outdoors.draw_water(brush, width / 2, 1010, 420)
         return 1040
 
@@ -178,22 +184,26 @@ def _render_photo(caption: str, salt: str) -> bytes:
     brush = Brush(image, ImageDraw.Draw(image), rng)
     floor = _draw_background(brush, caption)
 
+    # Water belongs to the background.
     painters = [
         painter for painter in choose_drawing_functions_for_caption(caption) if painter is not outdoors.draw_water
     ]
     painters = painters or [outdoors.draw_bamboo]
-    middle = SIZE[0] / 2
-    spots = {
+
+    width, _height = SIZE
+    middle = width / 2
+    spots_by_count = {  # the x, y and size of each object
         1: ((middle, floor, 430.0),),
         2: ((middle - 330, floor - 10, 350.0), (middle + 400, floor + 30, 290.0)),
         3: ((middle, floor - 30, 360.0), (middle - 560, floor + 40, 230.0), (middle + 570, floor + 50, 230.0)),
-    }[len(painters)]
+    }
+    objects = list(zip(painters, spots_by_count[len(painters)], strict=True))
 
-    flat_painters = {outdoors.draw_lane, outdoors.draw_manhole_cover, indoors.draw_stairs, indoors.draw_lit_stairwell}
     # Roads, covers and stairs are drawn first, so that the other objects stand in front of them.
-    for painter, (x, y, size) in sorted(
-        zip(painters, spots, strict=True), key=lambda pair: pair[0] not in flat_painters
-    ):
+    flat_painters = {outdoors.draw_lane, outdoors.draw_manhole_cover, indoors.draw_stairs, indoors.draw_lit_stairwell}
+    flat_objects = [(painter, spot) for painter, spot in objects if painter in flat_painters]
+    upright_objects = [(painter, spot) for painter, spot in objects if painter not in flat_painters]
+    for painter, (x, y, size) in flat_objects + upright_objects:
         painter(brush, x + rng.randint(-30, 30), y, size)
 
     reduced = image.reduce(2)

@@ -43,7 +43,8 @@ def list_visit_times(today: date) -> list[tuple[str, datetime]]:
         day = today + timedelta(days=days_ahead)
         is_weekend = day.weekday() >= SATURDAY
         for code in SLOTS:
-            if code == "evening" or (code == "weekend") == is_weekend:
+            is_weekend_slot = code == "weekend"
+            if code == "evening" or is_weekend_slot == is_weekend:  # evenings suit every day
                 visit_times += [(code, datetime.combine(day, time(hour), ZONE)) for hour in HOURS[code]]
     return visit_times
 
@@ -109,7 +110,8 @@ class VisitScheduler:
         for pair in pairs:
             needs, slots = needs_and_slots[pair.person_id]
             common_slots = set(split_codes(slots) or SLOTS) & set(split_codes(pair.helper.slots) or SLOTS)
-            choices.append((pair, [starts_at for code, starts_at in times if code in common_slots], split_codes(needs)))
+            start_times = [starts_at for code, starts_at in times if code in common_slots]
+            choices.append((pair, start_times, split_codes(needs)))
 
         self.stage.done += 1
         for _attempt in range(MAX_PLANNING_ATTEMPTS):
@@ -125,6 +127,7 @@ class VisitScheduler:
     def _enter_visit_receipts(self, planned_visits: Sequence[Visit], now: datetime, *, last: bool) -> None:
         """Enter a round's signed visit receipts, and schedule another visit where nobody was at home."""
         rng = self.chance
+        # At most one visit finds something and one finds nobody; the last round leaves neither to chance.
         outcomes = dict[int, str]()
         for outcome, probability in (("thing", FINDING_PROBABILITY), (NOT_MET, ABSENCE_PROBABILITY)):
             candidates = [visit for visit in planned_visits if visit.pk not in outcomes]
@@ -151,14 +154,14 @@ class VisitScheduler:
 
     def finish_follow_ups(self, now: datetime) -> None:
         """Complete all open follow-ups of visits and ended pairs, as the worker."""
-        for follow_up in FollowUp.objects.filter(done_at=None, pair__person__place_path__below=self.path).order_by(
-            "pk"
-        ):
+        open_follow_ups = FollowUp.objects.filter(done_at=None, pair__person__place_path__below=self.path)
+        for follow_up in open_follow_ups.order_by("pk"):
             follow_ups.record_follow_up_result(row=follow_up, result=FollowUp.Result.SPOKE, by=self.worker, now=now)
             self.stage.done += 1
 
-    def _reschedule_missed_visit(self, pair: int, now: datetime) -> None:
-        active_pairs = Pair.objects.filter(pk=pair, state=Pair.State.ACTIVE).select_related("person", "helper__person")
+    def _reschedule_missed_visit(self, pair_id: int, now: datetime) -> None:
+        active_pairs = Pair.objects.filter(pk=pair_id, state=Pair.State.ACTIVE)
+        active_pairs = active_pairs.select_related("person", "helper__person")
         for visit in self._plan_visits(list(active_pairs), list_visit_times(to_local_date(now)), now):
             self.schedule_at(visit.starts_at + timedelta(minutes=3), partial(self._record_visit_by_phone, visit))
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from collections import defaultdict
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime, timedelta
 from typing import Literal
 
@@ -23,7 +23,7 @@ class StoryEvent:
 
     at: datetime
     what: Literal["voice", "open", "join", "step"]
-    voice: int = 0
+    voice: int = 0  # 0 is the story's first voice; those of `also` count from 1
     step: StoryStep | None = None
     meeting_at: datetime | None = None
 
@@ -45,7 +45,7 @@ def schedule_story_events(story: Story, today: date) -> list[StoryEvent]:
         minute = rng.randint(495, 615)  # a quarter past eight to a quarter past ten
         for event in events_by_day[day]:
             at = start_of_day(get_demo_date(today, day)) + timedelta(minutes=minute, seconds=rng.randint(0, 59))
-            timed_events.append(StoryEvent(at, event.what, event.voice, event.step))
+            timed_events.append(replace(event, at=at))
             minute += _pick_minutes_between_story_events(story, event, rng)
 
     # Each "meeting" step learns its time from the "meeting_done" step that follows it.
@@ -54,7 +54,7 @@ def schedule_story_events(story: Story, today: date) -> list[StoryEvent]:
     )
     for index, event in enumerate(timed_events):
         if event.step and event.step.do == "meeting":
-            timed_events[index] = StoryEvent(event.at, event.what, event.voice, event.step, next(meeting_times))
+            timed_events[index] = replace(event, meeting_at=next(meeting_times))
     return timed_events
 
 
@@ -66,7 +66,8 @@ def _compute_meeting_time(minuted_at: datetime) -> datetime:
 def _pick_minutes_between_story_events(story: Story, event: StoryEvent, rng: random.Random) -> int:
     if story.klass in URGENT_CLASSES:
         return rng.randint(3, 11)
-    if event.what != "step" or (event.step and event.step.do == "judge"):
+    is_evaluation = event.step is not None and event.step.do == "judge"
+    if event.what != "step" or is_evaluation:
         return rng.randint(4, 14)
     return rng.randint(25, 65)
 
@@ -89,8 +90,9 @@ def _order_story_events(story: Story) -> Iterator[tuple[int, StoryEvent]]:
     day = start
     for step in story.steps:
         day += step.after
-        while later_voices and later_voices[0][0] <= day:
-            spoken_day, index = later_voices.pop(0)
+        due_voices = [(spoken_day, index) for spoken_day, index in later_voices if spoken_day <= day]
+        later_voices = later_voices[len(due_voices) :]
+        for spoken_day, index in due_voices:
             yield spoken_day, StoryEvent(no_time, "voice", index)
             yield spoken_day, StoryEvent(no_time, "join", index)
         yield day, StoryEvent(no_time, "step", step=step)
@@ -102,11 +104,14 @@ def _order_story_events(story: Story) -> Iterator[tuple[int, StoryEvent]]:
 
 def pick_time_report_was_made(voice: StoryVoice, recorded_at: datetime, rng: random.Random) -> datetime:
     """Return when a resident made a demo report: at or before its recording, depending on the channel."""
-    morning = start_of_day(recorded_at.date())
+    midnight = start_of_day(recorded_at.date())
     if voice.channel in {"talk", "diary"}:
-        return morning - timedelta(hours=24 - rng.randint(15, 20))
+        hour = rng.randint(15, 20)
+        return midnight - timedelta(days=1) + timedelta(hours=hour)
     if voice.channel in {"box", "paper"}:
-        return morning - timedelta(hours=24 * rng.randint(1, 2) - rng.randint(9, 16))
+        days_ago = rng.randint(1, 2)
+        hour = rng.randint(9, 16)
+        return midnight - timedelta(days=days_ago) + timedelta(hours=hour)
     if voice.channel == "visit":
         return recorded_at - timedelta(minutes=rng.randint(25, 90))
     return recorded_at

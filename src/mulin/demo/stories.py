@@ -69,9 +69,14 @@ _VOICE_FIELDS = {item.name for item in fields(StoryVoice)}
 
 
 def _parse_demo_story_voice(raw: dict[str, Any], community: str) -> StoryVoice:
-    return StoryVoice(
-        community=community, **{name: value for name, value in raw.items() if name in _VOICE_FIELDS - {"community"}}
-    )
+    values = {name: value for name, value in raw.items() if name in _VOICE_FIELDS}
+    values["community"] = community
+    return StoryVoice(**values)
+
+
+def _parse_demo_story_step(raw: dict[str, Any]) -> StoryStep:
+    arguments = {name: value for name, value in raw.items() if name not in {"do", "after"}}
+    return StoryStep(do=raw["do"], after=raw["after"], fact=arguments)
 
 
 def _parse_demo_story(raw: dict[str, Any]) -> Story:
@@ -81,12 +86,7 @@ def _parse_demo_story(raw: dict[str, Any]) -> Story:
     if unknown_keys:
         raise BadStory(f"{raw.get('key')}: {', '.join(sorted(unknown_keys))}")
 
-    steps = tuple(
-        StoryStep(
-            step["do"], step["after"], {name: value for name, value in step.items() if name not in {"do", "after"}}
-        )
-        for step in raw["step"]
-    )
+    steps = tuple(_parse_demo_story_step(raw_step) for raw_step in raw["step"])
     return Story(
         key=raw["key"],
         first=_parse_demo_story_voice(raw, raw["community"]),

@@ -24,14 +24,18 @@ class StoryPlayer(StorySteps):
     def run_story(self) -> Iterator[datetime]:
         """Yield the time of each story event, and perform the event when resumed."""
         for event in schedule_story_events(self.story, self.stage.today):
-            at = self._delay_past_rating_period(event.at) if event.step and event.step.do == "silence" else event.at
+            at = event.at
+            if event.step and event.step.do == "silence":
+                at = self._delay_past_rating_period(at)
             yield at
             self.now = at
             self._perform_story_event(event)
 
     def _delay_past_rating_period(self, planned: datetime) -> datetime:
         """Delay a demo event until a day after residents' time to rate a matter ends; holidays can extend it."""
-        return max(planned, self.held.window_ends + timedelta(days=1)) if self.held.window_ends else planned
+        if not self.held.window_ends:
+            return planned
+        return max(planned, self.held.window_ends + timedelta(days=1))
 
     def _perform_story_event(self, event: StoryEvent) -> None:
         if event.what == "voice":
@@ -56,7 +60,7 @@ class StoryPlayer(StorySteps):
             handler(step, event)
 
     def _record_voice(self, index: int) -> None:
-        voice = self.story.also[index - 1] if index else self.story.first
+        voice = (self.story.first, *self.story.also)[index]
         place = self.stage.ground.get_place(voice.community, voice.door)
         by, speaker = self._choose_recorder_and_speaker(voice, index)
         receipt = intake.record_voice(

@@ -8,6 +8,7 @@ in `circle.py`.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import pairwise
@@ -32,10 +33,20 @@ WALL = 32  # thousandths inside the edge of a block
 # thousandths from the edge of a block
 PAVEMENT = 9
 FAR = 991
+MIDDLE = 500
 LANE_OFFSET = 16  # thousandths between a row of houses and its lane
-BRIDGES = ((1, PAVEMENT, 0), (2, 500, Way.STEPS), (3, 500, 0), (4, PAVEMENT, 0))  # column, how far across, steps
+BRIDGES = (  # column, how far across, steps
+    (1, PAVEMENT, 0),
+    (2, MIDDLE, Way.STEPS),
+    (3, MIDDLE, 0),
+    (4, PAVEMENT, 0),
+)
 SOUTH_BANK = "运河南岸"
-MAIN_GATE = {"XZ": (2, 0)}  # the estate with one gate: the part it is in, and the side (0 south, 1 north)
+# the sides of a block
+SOUTH = 0
+NORTH = 1
+MAIN_GATE = {"XZ": (2, SOUTH)}  # the estate with one gate: the part it is in, and the side
+FLAT_HEIGHT_CM = 300
 UNMAPPED = {("LJ", "南圩")}  # nobody has drawn the lane of this hamlet yet
 HILL = "CP"
 
@@ -56,7 +67,9 @@ class NetworkBuilder:
 
     def add_crossing(self, start: Spot, end: Spot, kind: Point) -> None:
         """Add a street crossing between two points, with a waiting point in the middle."""
-        middle = ((start[0] + end[0]) // 2, (start[1] + end[1]) // 2)
+        start_x, start_y = start
+        end_x, end_y = end
+        middle = ((start_x + end_x) // 2, (start_y + end_y) // 2)
         self.spots[middle] = int(kind)
         self.add_way([start, middle, end])
 
@@ -74,14 +87,14 @@ def build_walking_network(town: Town) -> reach.RawWays:
 
             if plan.code in ALLEY:
                 stops = (PAVEMENT, *(part.middle for part in _compute_house_rows(area)), FAR)
-                network.add_way([_get_point_in_town_block(area, stop, 500) for stop in stops], ALLEY[plan.code])
+                network.add_way([_get_point_in_town_block(area, stop, MIDDLE) for stop in stops], ALLEY[plan.code])
 
             for wall in _generate_walls(area):
                 network.add_way(wall, flags=int(Way.WALL))
 
             if column_index + 1 < len(row):
                 _add_crossings_between_blocks(network, area, blocks[row[column_index + 1].code], east=True)
-            if 0 < row_index < len(GRID) - 1:
+            if 0 < row_index < len(GRID) - 1:  # north of the first row lies the canal
                 _add_crossings_between_blocks(network, area, blocks[GRID[row_index + 1][column_index].code], east=False)
 
     for (name, _line), (column, across, steps) in zip(town.bridges, BRIDGES, strict=True):
@@ -115,14 +128,14 @@ def _compute_height_cm(hill: CommunityLayout, spot: Spot) -> int:
     (west, south), _, (east, north), _ = hill.outline
     x, y = spot
     if not (west <= x <= east and south <= y <= north):
-        return 300
-    return 300 + 2 * min(y - south, north - y, east - x)
+        return FLAT_HEIGHT_CM
+    return FLAT_HEIGHT_CM + 2 * min(y - south, north - y, east - x)
 
 
 def _list_gate_positions(area: CommunityLayout) -> Iterator[tuple[int, int]]:
-    """Yield each compound gate's position across its block and its side (0 south, 1 north)."""
+    """Yield each compound gate's position across its block and its side, `SOUTH` or `NORTH`."""
     for index, part in enumerate(_compute_house_rows(area)):
-        for side in (0, 1):
+        for side in (SOUTH, NORTH):
             main_gate = MAIN_GATE.get(area.plan.code)
             if main_gate is None or main_gate == (index, side):
                 yield part.middle, side
@@ -139,11 +152,11 @@ def _add_pavement(network: NetworkBuilder, area: CommunityLayout, column: int, r
     """Add the pavement round a block, with a point wherever another way joins it."""
     village = area.plan.village
     flags = Way.ROUGH if village else Way.FOOTPATH
-    common_stops = {PAVEMENT, 500, FAR}
+    common_stops = {PAVEMENT, MIDDLE, FAR}
 
     gates = list(_list_gate_positions(area))
-    south_stops = common_stops | {across for across, side in gates if side == 0}
-    north_stops = common_stops | {across for across, side in gates if side == 1}
+    south_stops = common_stops | {across for across, side in gates if side == SOUTH}
+    north_stops = common_stops | {across for across, side in gates if side == NORTH}
     south_road = ROADS_ACROSS[row]
     north_road = SOUTH_BANK if row == 0 else ROADS_ACROSS[row + 1]
     for up, stops, name in ((PAVEMENT, south_stops, south_road), (FAR, north_stops, north_road)):
@@ -158,10 +171,10 @@ def _add_crossings_between_blocks(
 ) -> None:
     """Add street crossings between two blocks: corner lights and a zebra, or unmarked ones beside a village."""
     beside_village = block.plan.village or next_block.plan.village
-    for stop in (PAVEMENT, 500, FAR):
+    for stop in (PAVEMENT, MIDDLE, FAR):
         if beside_village:
             kind = Point.UNMARKED
-        elif stop == 500:
+        elif stop == MIDDLE:
             kind = Point.MARKED
         else:
             kind = Point.SIGNALS
@@ -198,9 +211,11 @@ def _compute_house_rows(area: CommunityLayout) -> Iterator[HouseRows]:
     columns = 2 if village else 4
 
     for index, (_name, count) in enumerate(area.plan.parts):
-        rows = -(-count // columns)  # rounded up
-        lanes = tuple(high - (high - low) * (2 * row + 1) // (2 * rows) - LANE_OFFSET for row in reversed(range(rows)))
-        yield HouseRows(40 + index * width, 30 + (index + 1) * width, columns, lanes)
+        rows = math.ceil(count / columns)
+        # Rows are counted from the north; each lies in the middle of its share of the height.
+        row_middles = [high - (high - low) * (2 * row + 1) // (2 * rows) for row in reversed(range(rows))]
+        lanes = tuple(row_middle - LANE_OFFSET for row_middle in row_middles)
+        yield HouseRows(left=40 + index * width, right=30 + (index + 1) * width, columns=columns, lanes=lanes)
 
 
 def _generate_walls(area: CommunityLayout) -> Iterator[list[Spot]]:
@@ -210,14 +225,15 @@ def _generate_walls(area: CommunityLayout) -> Iterator[list[Spot]]:
 
     compounds = list(_compute_house_rows(area))
     if area.plan.kind == "estate":
-        compounds = [HouseRows(compounds[0].left, compounds[-1].right, 0, ())]
+        compounds = [HouseRows(compounds[0].left, compounds[-1].right, columns=0, lanes=())]
 
     gates = sorted(_list_gate_positions(area))
-    alley_gap = (494, 506) if area.plan.code in ALLEY else ()
+    alley_gap = (MIDDLE - 6, MIDDLE + 6) if area.plan.code in ALLEY else ()
     for compound in compounds:
         left = compound.left - 4
         right = compound.right + 2
-        for side, up in ((0, WALL), (1, 1000 - WALL)):
+        # In `ends`, the start and the end of each stretch of wall alternate.
+        for side, up in ((SOUTH, WALL), (NORTH, 1000 - WALL)):
             gate_middles = [middle for middle, gate_side in gates if gate_side == side and left < middle < right]
             gate_posts = [middle + offset for middle in gate_middles for offset in (-6, 6)]
             ends = [left, *gate_posts, right]
@@ -234,13 +250,13 @@ def _list_central_lane_stops(area: CommunityLayout, compound: HouseRows) -> list
     """Return the positions, south to north, at which a compound's central lane meets another way."""
     stops = list(compound.lanes)
     if area.plan.code in ALLEY:
-        stops.append(500)
+        stops.append(MIDDLE)
     stops.sort()
 
     gate_sides = {side for middle, side in _list_gate_positions(area) if middle == compound.middle}
-    if 0 in gate_sides:
+    if SOUTH in gate_sides:
         stops.insert(0, PAVEMENT)
-    if 1 in gate_sides:
+    if NORTH in gate_sides:
         stops.append(FAR)
     return stops
 

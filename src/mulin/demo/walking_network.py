@@ -33,6 +33,7 @@ def seed_network_and_facilities(ground: DemoPlaces, *, now: datetime) -> None:
         outline = town.get_community_layout(code).outline
         for need, name, name_en, across, up, hours, step_free, capacity in table["facilities"]:
             spot = interpolate_point(outline, across, up)
+            checked_on = now.date() if len(facilities) % 9 else None  # every ninth has never been checked
             facilities.append(
                 Facility(
                     need=need,
@@ -46,7 +47,7 @@ def seed_network_and_facilities(ground: DemoPlaces, *, now: datetime) -> None:
                     step_free=step_free,
                     capacity=capacity or None,
                     source="去看过",
-                    checked_on=now.date() if len(facilities) % 9 else None,
+                    checked_on=checked_on,
                     starts_on=date(2000, 1, 1),
                 )
             )

@@ -48,9 +48,11 @@ def _fetch_street_identity(address: str, token: str) -> dict[str, Any]:
 
 
 def _require_unused_street_url(address: str, street: Street | None) -> None:
-    other_street = (
-        Street.objects.filter(address=address, removed_at=None).exclude(pk=street.pk if street else 0).first()
-    )
+    streets_at_address = Street.objects.filter(address=address, removed_at=None)
+    if street:
+        streets_at_address = streets_at_address.exclude(pk=street.pk)
+
+    other_street = streets_at_address.first()
     require(other_street is None, _("该地址已登记给%(name)s。请先更改其地址或将其移除。") % {"name": other_street})
 
 
@@ -198,7 +200,7 @@ def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -
 
     with district_transaction(by, now) as acts:
         alarm = Alarm.objects.get(pk=alarm.pk)
-        if (alarm.acknowledged_by, alarm.reason) == (by.ref, reason):
+        if alarm.acknowledged_by == by.ref and alarm.reason == reason:  # the same form, sent again
             return
 
         require(alarm.acknowledged_at is None, _("该告警已确认，核查结果不可修改。"))

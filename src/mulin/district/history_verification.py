@@ -29,8 +29,8 @@ def compare_daily_check_codes(
     Each day is compared with its last row, so one change is reported once, and a change back is reported too. A day
     that turns up before the last witnessed one was put in afterwards.
     """
-    last_answers = dict[date, str]()
-    last_codes = dict[date, str]()
+    last_answers = dict[date, str]()  # "" where the day was last reported missing
+    last_codes = dict[date, str]()  # the last code that was not empty
     for day, code in witnessed:
         last_answers[day] = code
         last_codes[day] = code or last_codes.get(day, "")

@@ -19,9 +19,10 @@ PUBLISH_PERMISSION = "press.publish"
 
 def has_sitewide_permission(viewer: Viewer, *verbs: str) -> bool:
     """Return whether the viewer has one of the permissions for the whole installation, not just a community."""
-    return viewer.ref == SYSTEM.ref or any(
-        grant.verb in verbs and grant.path.count("/") <= 1 for grant in viewer.grants
-    )
+    if viewer.ref == SYSTEM.ref:
+        return True
+    # The top place's path, such as "BG/", has one slash; a community's has two.
+    return any(grant.verb in verbs and grant.path.count("/") <= 1 for grant in viewer.grants)
 
 
 def require_sitewide_permission(viewer: Viewer, *verbs: str) -> None:

@@ -31,7 +31,8 @@ district_endpoint = partial(api_endpoint, scope=ApiKey.Scope.DISTRICT)
 
 def _parse_month_parameter(params: Mapping[str, Any], name: str, now: datetime) -> months.Month:
     """Parse a month query parameter, defaulting to the current month."""
-    return months.Month(months.parse_month(params.get(name, f"{to_local_date(now):%Y-%m}")[:7]))
+    text = params.get(name, f"{to_local_date(now):%Y-%m}")
+    return months.Month(months.parse_month(text[: len("YYYY-MM")]))
 
 
 def _find_entry_hash(seq: int) -> str | None:
@@ -48,9 +49,18 @@ def serve_street_status(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the sub-district's identity, version and last backup, restore drill and verification."""
     subdistrict = get_top_place()
     system_status = collect_system_status(now)
-    backup = system_status.backup
-    drill = system_status.drill
-    verification = system_status.verified
+
+    backup = None
+    if last_backup := system_status.backup:
+        backup = {"at": format_local_timestamp(last_backup.at), "missing_files": last_backup.missing}
+
+    drill = None
+    if last_drill := system_status.drill:
+        drill = {"at": format_local_timestamp(last_drill.at), "passed": last_drill.good}
+
+    verification = None
+    if last_verification := system_status.verified:
+        verification = {"at": format_local_timestamp(last_verification.at), "findings": last_verification.found}
 
     return ApiResult(
         {
@@ -62,10 +72,9 @@ def serve_street_status(params: Mapping[str, Any], now: datetime) -> ApiResult:
             "name_en": subdistrict.name_en,
             "version": system_status.mulin,
             "backups_on": system_status.backups_on,
-            "backup": backup and {"at": format_local_timestamp(backup.at), "missing_files": backup.missing},
-            "drill": drill and {"at": format_local_timestamp(drill.at), "passed": drill.good},
-            "verification": verification
-            and {"at": format_local_timestamp(verification.at), "findings": verification.found},
+            "backup": backup,
+            "drill": drill,
+            "verification": verification,
         }
     )
 

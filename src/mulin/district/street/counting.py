@@ -32,15 +32,20 @@ CountQuery = tuple[QuerySet[Any], str, Mapping[str, Q]]
 
 
 def _annotate_month(rows: QuerySet[Any], column: str, period: Period, *, days: bool = False) -> QuerySet[Any]:
-    edges = [*period.months, Month(period.months[-1].following)]
-    starts = {month.number: month.first if days else month.start for month in edges}
+    """Limit rows to a period and annotate each with its month's number; `days` says that the column holds dates."""
+
+    def get_month_start(month: Month) -> date:
+        return month.first if days else month.start
+
+    period_start = get_month_start(period.months[0])
+    period_end = get_month_start(Month(period.months[-1].following))
+    rows_in_period = rows.filter(**{f"{column}__gte": period_start, f"{column}__lt": period_end})
+
+    # Latest month first, since a row gets the first case that it matches.
     whens = (
-        When(Q(**{f"{column}__gte": starts[month.number]}), then=month.number) for month in reversed(period.months)
+        When(Q(**{f"{column}__gte": get_month_start(month)}), then=month.number) for month in reversed(period.months)
     )
-    period_filter = {f"{column}__gte": starts[edges[0].number], f"{column}__lt": starts[edges[-1].number]}
-    annotated_rows: QuerySet[Any] = rows.filter(**period_filter).annotate(
-        month=Case(*whens, output_field=IntegerField())
-    )
+    annotated_rows: QuerySet[Any] = rows_in_period.annotate(month=Case(*whens, output_field=IntegerField()))
     return annotated_rows
 
 
@@ -146,7 +151,11 @@ def collect_resident_closeness_indicators(latest_month: date, now: datetime) -> 
             continue
 
         top_path = history.top.path
-        recount = count.again[top_path] if count.again and count.again[top_path] != count[top_path] else None
+        kept = count[top_path]
+        recounted = None
+        if count.again and count.again[top_path] != kept:
+            recounted = _serialize_indicator_sum(count.again[top_path])
+
         has_amounts = definition.shape is Aggregation.MEDIAN and count.version == definition.version
         amounts = _build_value_histogram(definition, MonthRange(count.first, count.last)) if has_amounts else []
         figures.append(
@@ -156,8 +165,8 @@ def collect_resident_closeness_indicators(latest_month: date, now: datetime) -> 
                 "distance": definition.heading,
                 "first": count.first.isoformat(),
                 "last": count.last.isoformat(),
-                "kept": _serialize_indicator_sum(count[top_path]),
-                "recounted": recount and _serialize_indicator_sum(recount),
+                "kept": _serialize_indicator_sum(kept),
+                "recounted": recounted,
                 "amounts": amounts,
             }
         )

@@ -25,12 +25,16 @@ MAX_WAITING_OFFERS = 50
 def _find_local_working_method_card(card: object, revision: int) -> Method | None:
     """Return the local working-method card if it originated here or this revision is already imported."""
     method = Method.objects.select_related("thread").filter(uuid=str(card)).first()
-    return method if method and (not method.home or method.revision >= revision) else None
+    if method is None:
+        return None
+
+    originated_here = not method.home
+    return method if originated_here or method.revision >= revision else None
 
 
 def store_working_method_card_offer(*, file: str, now: datetime) -> Offer:
     """Store an offered working-method card; a newer revision replaces the offer, even a decided one."""
-    sent_card = working_method_file.parse_working_method_file(file.encode())[0]
+    sent_card = working_method_file.parse_working_method_file(file.encode())[0]  # the exported one comes first
     with transaction.atomic():
         lock_district()
         offer = Offer.objects.filter(card=sent_card.uuid).first() or Offer(card=sent_card.uuid, revision=0)
@@ -61,9 +65,8 @@ def accept_working_method_card_offer(*, offer: Offer, based_on: int, place: Plac
             raise Changed(_("区级刚发来该工作法的新版本，请返回查看后再导入。"))
 
         method = _find_local_working_method_card(offer.card, offer.revision)
-        method = method or working_methods.import_working_method_file(
-            data=offer.file.encode(), place=place, by=by, now=now
-        )
+        if method is None:
+            method = working_methods.import_working_method_file(data=offer.file.encode(), place=place, by=by, now=now)
         offer.state = OfferState.TAKEN
         offer.save(update_fields=["state"])
 
