@@ -41,7 +41,8 @@ def passes_checks(
 
         path = reverse(name, args=arguments)
         response = send_request(viewer, f"{path}?{query}", post, keep=False)
-        return not response.get("Location", "").startswith("/in/")
+        is_sent_to_sign_in = response.get("Location", "").startswith("/in/")
+        return not is_sent_to_sign_in
 
     return passes
 
@@ -51,7 +52,8 @@ def send_request(
 ) -> HttpResponse:
     """Call the view of an address as the viewer. Without `keep`, what it writes is rolled back."""
     request = RequestFactory().get(address) if post is None else RequestFactory().post(address, post)
-    match = request.resolver_match = resolve(request.path)
+    match = resolve(request.path)
+    request.resolver_match = match
     request.viewer = viewer
     request.user = AnonymousUser()
     request.session = {}

@@ -27,7 +27,8 @@ def test_only_staff_of_the_place_record_an_arrival(rf):
 
         visit.refresh_from_db()
 
-        assert (visit.state, visit.how) == (("begun", "phone") if role in recording_roles else ("planned", ""))
+        expected = ("begun", "phone") if role in recording_roles else ("planned", "")
+        assert (visit.state, visit.how) == expected
 
         visit.delete()
 

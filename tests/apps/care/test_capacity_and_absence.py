@@ -37,6 +37,7 @@ def propose_pairs(world: World) -> list[Pair]:
 
 
 def record_agreement(world: World, pair: Pair) -> int:
+    """Record that both sides agree, and return how many pairs begin."""
     return pairing.record_pair_agreements(willing={str(pair.uuid): ["helper", "home"]}, by=world.worker, now=NOON)
 
 
@@ -54,8 +55,11 @@ def test_a_helper_changes_households_only_when_the_old_one_is_taken_over(world: 
     record_need(add_neighbour(world, "赵阿公"), world.worker, risk=4, only_sex="m")
     proposed_by_name = {proposed_pair.person.name: proposed_pair for proposed_pair in propose_pairs(world)}
 
-    assert record_agreement(world, proposed_by_name["赵阿公"]) == 0
-    assert record_agreement(world, proposed_by_name["王桂芳"]) == 2
+    begun_before_takeover = record_agreement(world, proposed_by_name["赵阿公"])
+    begun_with_takeover = record_agreement(world, proposed_by_name["王桂芳"])
+
+    assert begun_before_takeover == 0
+    assert begun_with_takeover == 2
     assert pair.helper.pairs.get(state="active") == proposed_by_name["赵阿公"]
     assert not list(checks.run_integrity_checks())
 
@@ -65,17 +69,20 @@ def test_two_who_parted_are_not_proposed_again(world: World, pair: Pair, side: s
     pair_ending.end_pair(pair=pair, side=side, by=world.worker, now=NOON)
 
     assert list_tasks_of_kind(world.worker, "care.alone")
-    assert not propose_pairs(world)
+
+    proposed_pairs = propose_pairs(world)
+    assert not proposed_pairs
 
     pair_ending.allow_pairing_again(pair=pair, by=world.worker, now=NOON)
     (new_pair,) = propose_pairs(world)
     pairing.answer_proposed_pair(pair=new_pair, side=side, yes=False, by=world.worker, now=NOON)
-    assert not propose_pairs(world)
+    proposed_pairs = propose_pairs(world)
+    assert not proposed_pairs
 
 
 def test_a_month_away_with_a_stand_in(world: World, pair: Pair) -> None:
-    visit_before = plan_hour_visit(pair, world.worker, 1)
-    _during = plan_hour_visit(pair, world.worker, 5)
+    visit_before = plan_hour_visit(pair, world.worker, days=1)
+    plan_hour_visit(pair, world.worker, days=5)  # during the absence
     absence.record_helper_absence(
         helper=pair.helper, first_on=FIRST, last_on=LAST, by=build_card_viewer(world.li), now=NOON
     )
@@ -84,19 +91,20 @@ def test_a_month_away_with_a_stand_in(world: World, pair: Pair) -> None:
     assert [task.due for task in list_tasks_of_kind(world.worker, "care.stand_in")] == [FIRST]
 
     with pytest.raises(Refusal, match="请假"):
-        plan_hour_visit(pair, world.worker, 6)
+        plan_hour_visit(pair, world.worker, days=6)
 
-    stand_in_pair = absence.propose_stand_in(
-        pair=pair, helper=enlist_as_helper(add_neighbour(world, "钱阿姨"), world.worker), by=world.worker, now=NOON
-    )
+    # A stand-in takes over.
+    stand_in = enlist_as_helper(add_neighbour(world, "钱阿姨"), world.worker)
+    stand_in_pair = absence.propose_stand_in(pair=pair, helper=stand_in, by=world.worker, now=NOON)
     record_agreement(world, stand_in_pair)
     assert "钱阿姨替班" in read_pending_news(world.wang)
     assert not list_tasks_of_kind(world.worker, "care.stand_in")
     assert filter_overdue_pairs(Pair.objects.all(), LAST).get() == stand_in_pair
 
     with pytest.raises(Refusal, match="不在替班"):
-        plan_hour_visit(stand_in_pair, world.worker, 40)
+        plan_hour_visit(stand_in_pair, world.worker, days=40)
 
+    # The absence lasts through day 32, which is LAST.
     complete_visit(stand_in_pair, world.worker, days=30)
     absence.end_expired_absences(now=later(days=32))
     assert Pair.objects.filter(state="active").count() == 2
@@ -133,19 +141,20 @@ def test_full_helper_takes_an_extra_household_only_while_standing_in(world: Worl
         absence.propose_stand_in(pair=pair, helper=full_helper, by=world.worker, now=NOON)
 
     stand_in_pair = absence.propose_stand_in(pair=pair, helper=full_helper, extra=True, by=world.worker, now=NOON)
-    assert record_agreement(world, stand_in_pair) == 1
+    begun_count = record_agreement(world, stand_in_pair)
+    assert begun_count == 1
     assert not list(checks.run_integrity_checks())
 
     absence.cancel_helper_absence(helper=pair.helper, by=world.worker, now=later(days=5))
     full_helper.refresh_from_db()
-    assert (full_helper.capacity, full_helper.pairs.filter(state="active").count()) == (1, 1)
+    assert full_helper.capacity == 1
+    assert full_helper.pairs.filter(state="active").count() == 1
 
 
 def test_nobody_agrees_to_stand_in_after_the_last_day(world: World, pair: Pair) -> None:
     absence.record_helper_absence(helper=pair.helper, first_on=FIRST, last_on=LAST, by=world.worker, now=NOON)
-    stand_in_pair = absence.propose_stand_in(
-        pair=pair, helper=enlist_as_helper(add_neighbour(world, "钱阿姨"), world.worker), by=world.worker, now=NOON
-    )
+    stand_in = enlist_as_helper(add_neighbour(world, "钱阿姨"), world.worker)
+    stand_in_pair = absence.propose_stand_in(pair=pair, helper=stand_in, by=world.worker, now=NOON)
     pairing.answer_proposed_pair(pair=stand_in_pair, side="home", yes=True, by=world.worker, now=later(days=32))
 
     with pytest.raises(Refusal, match="替班日期已过"):

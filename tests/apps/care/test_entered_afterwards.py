@@ -27,7 +27,9 @@ def enter_pair(street: NewStreet, helper: str = "高立群", person: str = "钱�
 
 
 def enter_visits(street: NewStreet, *lines: dict[str, Any]) -> Page:
-    values = {f"{column}-{index}": value for index, line in enumerate(lines) for column, value in line.items()}
+    values = {}
+    for index, line in enumerate(lines):
+        values |= {f"{column}-{index}": value for column, value in line.items()}
     return street.open("/desk/care/visits/", "worker").follow("补记走访").send(**values)
 
 
@@ -40,8 +42,13 @@ def confirm_and_approve(street: NewStreet, help_record: Help) -> Help:
 
 
 def test_existing_pair_is_entered_in_one_form_and_kept_by_later_proposals(street: NewStreet) -> None:
-    assert "须经本人同意才能登记" in enter_pair(street, agreed=[]).text
-    assert enter_pair(street, since="2019-03-01").status == 200
+    refused_page = enter_pair(street, agreed=[])
+    assert "须经本人同意才能登记" in refused_page.text
+
+    accepted_page = enter_pair(street, since="2019-03-01")
+    assert accepted_page.status == 200
+
+    # Another household and another helper make a later proposal.
     for name, action, form_values in (
         ("孙国平", "assess", {"needs": "company", "risk": "4", "agreed": "on"}),
         ("贺敏", "enlist", {"kind": "party", "capacity": 3, "skills": "company", "trained_until": "2027-06-01"}),
@@ -51,15 +58,16 @@ def test_existing_pair_is_entered_in_one_form_and_kept_by_later_proposals(street
     proposal = compute_pairing_proposal("BG/GH/", timezone.now())
 
     pair = Pair.objects.get()
-    assert (pair.state, timezone.localdate(pair.began_at), pair.next_due) == (
-        "active",
-        date(2019, 3, 1),
-        date(2027, 1, 27),
-    )
+    assert pair.state == "active"
+    assert timezone.localdate(pair.began_at) == date(2019, 3, 1)
+    assert pair.next_due == date(2027, 1, 27)
+
     assessment = Assessment.objects.get(person=street.people["孙国平"])
     helper = Helper.objects.get(person=street.people["贺敏"])
     assert [(line.home, line.helper) for line in proposal.lines] == [(str(assessment.uuid), str(helper.uuid))]
-    assert "钱美芳已与高立群结对" in enter_pair(street, "贺敏").text
+
+    second_helper_page = enter_pair(street, helper="贺敏")
+    assert "钱美芳已与高立群结对" in second_helper_page.text
     assert list_verify_findings() == []
 
 
@@ -75,7 +83,8 @@ def test_pairs_are_imported_and_the_import_is_undone(street: NewStreet) -> None:
     assert Helper.objects.get().capacity == 2
 
     undo_import(finished)
-    assert [model.objects.count() for model in (Pair, Helper, Assessment)] == [0, 0, 0]
+    for model in (Pair, Helper, Assessment):
+        assert model.objects.count() == 0, model
 
 
 def test_an_unbooked_visit_earns_hours_only_after_two_others_have_seen_it(street: NewStreet) -> None:
@@ -83,7 +92,8 @@ def test_an_unbooked_visit_earns_hours_only_after_two_others_have_seen_it(street
 
     enter_visits(street, {"person": "钱美芳", "helper": "高立群", "day": "2026-11-02", "clock": "14:00", "minutes": 90})
     visit = Visit.objects.get()
-    assert (visit.state, Help.objects.count()) == ("ended", 0)
+    assert visit.state == "ended"
+    assert Help.objects.count() == 0
 
     with pytest.raises(Refusal, match="不能自行核实"):
         confirm_visit(street, "worker", visit)
@@ -105,7 +115,8 @@ def test_a_line_typed_twice_is_named_and_nothing_is_saved(street: NewStreet) -> 
     page = enter_visits(street, line, {"person": "孙国平"}, line)
 
     assert "第 3 行：当天已登记过这次走访。" in page.text
-    assert (Visit.objects.count(), DiaryEntry.objects.count()) == (0, 0)
+    assert Visit.objects.count() == 0
+    assert DiaryEntry.objects.count() == 0
 
 
 def test_workers_own_visit_goes_to_the_diary_after_choosing_among_namesakes(street: NewStreet) -> None:
@@ -125,12 +136,17 @@ def test_hours_of_many_helpers_are_one_form(street: NewStreet) -> None:
     form = street.open("/desk/hours/", "worker").follow("补记时长")
     form_values = {"day": "2026-12-19", "began": "09:00", "ended": "11:00"}
 
-    assert "档案中没有：林晓舟" in form.send(helpers="贺敏 林晓舟", **form_values).text
-    form.submit(helpers="贺敏、高立群、段建军", **form_values)
+    unknown_name_page = form.send(helpers="贺敏 林晓舟", **form_values)
+    assert "档案中没有：林晓舟" in unknown_name_page.text
 
+    form.submit(helpers="贺敏、高立群、段建军", **form_values)
     assert list(Help.objects.values_list("state", flat=True)) == ["given"] * 3
-    assert "贺敏在该时段已有服务记录" in form.open(form.url).send(helpers="贺敏", **form_values).text
-    assert confirm_and_approve(street, Help.objects.earliest("pk")).minutes == 120
+
+    repeated_page = form.open(form.url).send(helpers="贺敏", **form_values)
+    assert "贺敏在该时段已有服务记录" in repeated_page.text
+
+    credited_help = confirm_and_approve(street, Help.objects.earliest("pk"))
+    assert credited_help.minutes == 120
 
 
 def test_a_day_of_service_keeps_its_helpers_hours_in_step(street: NewStreet) -> None:
@@ -143,5 +159,6 @@ def test_a_day_of_service_keeps_its_helpers_hours_in_step(street: NewStreet) -> 
     assert sorted(Help.objects.filter(state="given").values_list("helper__name", flat=True)) == ["段建军", "贺敏"]
 
     confirm_and_approve(street, Help.objects.get(helper=street.people["贺敏"]))
-    assert "贺敏的时长已审核入账" in page.follow("删除").send().text
+    deletion_page = page.follow("删除").send()
+    assert "贺敏的时长已审核入账" in deletion_page.text
     assert "1名志愿者经审核计入服务时长2小时。" in street.open("/desk/worklog/summary/").text

@@ -34,7 +34,7 @@ pytestmark = pytest.mark.django_db
 def desk(world: World, pair: Pair, time_machine: Any) -> Client:
     """A worker on the afternoon of 3 March, after a visit at which nobody opened; the next is on the 7th."""
     complete_visit(pair, world.worker, "nobody")
-    plan_hour_visit(pair, world.worker, 5)
+    plan_hour_visit(pair, world.worker, days=5)
     time_machine.move_to(later(days=1, hours=2))
     return signed_in("gh-worker", "worker", world.gh)
 
@@ -49,11 +49,9 @@ def test_not_found_stays_urgent_and_goes_up_a_level_with_each_further_try(world:
         grant_role(Login.objects.get(username=name), role=role, place=place, by=SYSTEM, now=NOON)
 
     handovers = []
-    for _ in range(3):
-        result = "escalated" if len(handovers) == 2 else "missing"
-        assert desk.post(get_urgent_task_url(world), {"do": "finish", "result": result})[
-            "Location"
-        ] == get_urgent_task_url(world)
+    for result in ("missing", "missing", "escalated"):
+        response = desk.post(get_urgent_task_url(world), {"do": "finish", "result": result})
+        assert response["Location"] == get_urgent_task_url(world)  # that of the next try
         handovers.append(FollowUp.objects.values_list("kind", "owner__username").get(done_at=None))
 
     assert handovers == [("nobody", "gh-worker"), ("missing", "gh-colleague"), ("missing", "office-1")]
@@ -66,8 +64,11 @@ def test_not_found_stays_urgent_and_goes_up_a_level_with_each_further_try(world:
 
 def test_a_stay_in_hospital_pauses_visits_until_a_worker_resumes_them(world: World, pair: Pair, desk: Client) -> None:
     url = get_urgent_task_url(world)
-    assert desk.post(url, {"do": "finish", "result": "hospital"})["Location"] == f"{url}?do=hospital"
-    assert desk.post(url, {"do": "hospital", "until": "2026-03-03"}).status_code == 422
+    response = desk.post(url, {"do": "finish", "result": "hospital"})
+    assert response["Location"] == f"{url}?do=hospital"
+
+    response = desk.post(url, {"do": "hospital", "until": "2026-03-03"})
+    assert response.status_code == 422
     assert get_urgent_task_url(world) == url
 
     desk.post(url, {"do": "hospital", "until": "2026-03-10"})
@@ -82,8 +83,9 @@ def test_a_stay_in_hospital_pauses_visits_until_a_worker_resumes_them(world: Wor
     assert not filter_overdue_pairs(Pair.objects.all(), date(2026, 4, 1)).exists()
 
     with pytest.raises(Refusal, match="暂停"):
-        plan_hour_visit(pair, world.worker, 6)
-    assert [len(list_tasks_of_kind(world.worker, "care.paused", later(days=days))) for days in (7, 8)] == [0, 1]
+        plan_hour_visit(pair, world.worker, days=6)
+    assert len(list_tasks_of_kind(world.worker, "care.paused", later(days=7))) == 0
+    assert len(list_tasks_of_kind(world.worker, "care.paused", later(days=8))) == 1  # 10 March
 
     follow_up_outcomes.resume_visits(person=world.wang, by=world.worker, now=later(days=8))
     assert [task.due for task in list_tasks_of_kind(world.worker, "care.visit", later(days=8))] == [date(2026, 3, 13)]
@@ -94,11 +96,13 @@ def test_a_stay_in_hospital_pauses_visits_until_a_worker_resumes_them(world: Wor
 def test_a_death_ends_the_pair_and_taking_it_back_reopens_the_search(world: World, desk: Client) -> None:
     url = get_urgent_task_url(world)
 
-    assert "不能晚于今天" in desk.post(url, {"do": "died", "on": "2026-03-04"}).text
+    response = desk.post(url, {"do": "died", "on": "2026-03-04"})
+    assert "不能晚于今天" in response.text
 
     desk.post(url, {"do": "died", "on": "2026-03-02"})
     world.wang.refresh_from_db()
-    assert (world.wang.left_on, Pair.objects.get().state) == (date(2026, 3, 2), "ended")
+    assert world.wang.left_on == date(2026, 3, 2)
+    assert Pair.objects.get().state == "ended"
     assert [follow_up.kind for follow_up in FollowUp.objects.filter(done_at=None)] == ["ended"]
 
     undo_departure(person=world.wang, by=world.worker, now=later(days=1, hours=3))
@@ -110,7 +114,8 @@ def test_a_death_that_a_colleague_registered_keeps_its_day(world: World, desk: C
     desk.post(get_urgent_task_url(world), {"do": "died", "on": "2026-03-03"})
     world.wang.refresh_from_db()
 
-    assert (world.wang.left_on, list_tasks_of_kind(world.worker, "care.danger")) == (date(2026, 3, 1), [])
+    assert world.wang.left_on == date(2026, 3, 1)
+    assert list_tasks_of_kind(world.worker, "care.danger") == []
 
 
 @pytest.mark.usefixtures("desk")

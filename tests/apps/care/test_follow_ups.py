@@ -58,10 +58,12 @@ def test_danger_task_stays_open_until_somebody_finishes_it(world: World, pair: P
     assert signed_in("yx-worker", "worker", world.yx).get(task.url).status_code == 404
 
     desk = signed_in("gh-colleague", "worker", world.gh)
-    assert desk.post(task.url, {"do": "finish"}).status_code == 422
+    response = desk.post(task.url, {"do": "finish"})
+    assert response.status_code == 422
 
     desk.post(task.url, {"do": "take"})
-    assert get_task_owner(list_tasks_of_kind(world.worker, "care.danger")[0], world) == "gh-colleague"
+    taken_task = list_tasks_of_kind(world.worker, "care.danger")[0]
+    assert get_task_owner(taken_task, world) == "gh-colleague"
 
     desk.post(task.url, {"do": "finish", "result": "went"})
     assert not list_tasks_of_kind(world.worker, "care.danger")
@@ -82,10 +84,10 @@ def test_a_denied_visit_goes_to_somebody_who_did_not_record_it(world: World, pai
         visits.undo_visit_denial(visit=visit, by=world.worker, now=now)
 
     visits.undo_visit_denial(visit=visit, by=world.colleague, now=now)
-    assert (
-        visits.confirm_or_deny_visit(visit=visit, happened=True, by=build_card_viewer(world.wang), now=now).state
-        == "confirmed"
+    confirmed_visit = visits.confirm_or_deny_visit(
+        visit=visit, happened=True, by=build_card_viewer(world.wang), now=now
     )
+    assert confirmed_visit.state == "confirmed"
 
 
 def test_visit_that_is_never_ended_creates_an_urgent_task(world: World, pair: Pair) -> None:
@@ -101,14 +103,16 @@ def test_visit_that_is_never_ended_creates_an_urgent_task(world: World, pair: Pa
 
     with pytest.raises(Refusal, match="八小时"):
         visits.end_visit_retroactively(left_at=later(days=2), by=world.worker, **arguments)
-    assert visits.end_visit_retroactively(left_at=visit.ends_at, by=world.worker, **arguments).state == "ended"
+
+    ended_visit = visits.end_visit_retroactively(left_at=visit.ends_at, by=world.worker, **arguments)
+    assert ended_visit.state == "ended"
     assert not list_tasks_of_kind(world.worker, "care.danger")
 
 
 @pytest.mark.parametrize("passed_on", [False, True])
 def test_undoing_a_death_restores_only_the_visits_it_cancelled(world: World, pair: Pair, *, passed_on: bool) -> None:
-    cancelled_visit = plan_hour_visit(pair, world.worker, 2)
-    restored_visit = plan_hour_visit(pair, world.worker, 3)
+    cancelled_visit = plan_hour_visit(pair, world.worker, days=2)
+    restored_visit = plan_hour_visit(pair, world.worker, days=3)
     visits.cancel_visit(visit=cancelled_visit, by=world.worker, now=NOON)
     record_departure(person=world.wang, by=world.worker, now=NOON)
 
@@ -122,7 +126,9 @@ def test_undoing_a_death_restores_only_the_visits_it_cancelled(world: World, pai
     assert Visit.objects.get(state="planned") == restored_visit
     assert "不用再去" not in read_pending_news(world.li)
     assert "结对已恢复" in read_pending_news(world.li)
-    assert [follow_up.kind for follow_up in FollowUp.objects.filter(done_at=None)] == (["resumed"] if passed_on else [])
+
+    expected_kinds = ["resumed"] if passed_on else []
+    assert [follow_up.kind for follow_up in FollowUp.objects.filter(done_at=None)] == expected_kinds
 
 
 def test_worker_who_is_also_the_helper_cannot_check_their_own_work(world: World) -> None:
@@ -165,13 +171,13 @@ def test_undone_death_is_announced_even_if_the_helper_has_another_household(worl
 
 def test_a_week_to_find_another_helper_counts_from_the_loss_of_the_last(world: World, pair: Pair) -> None:
     record_departure(person=pair.helper.person, by=world.worker, now=later(days=40))
-    assert [task.due for task in list_tasks_of_kind(world.worker, "care.alone", later(days=40))] == [
-        later(days=47).date()
-    ]
+
+    (task,) = list_tasks_of_kind(world.worker, "care.alone", later(days=40))
+    assert task.due == later(days=47).date()
 
 
 def test_undone_death_tells_the_household_of_the_helpers_absence(world: World, pair: Pair) -> None:
-    plan_hour_visit(pair, world.worker, 3)
+    plan_hour_visit(pair, world.worker, days=3)
     record_departure(person=world.wang, by=world.worker, now=NOON)
     days = {"first_on": later(days=2).date(), "last_on": later(days=30).date()}
     absence.record_helper_absence(helper=pair.helper, by=world.worker, now=NOON, **days)

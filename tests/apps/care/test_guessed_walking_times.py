@@ -31,13 +31,13 @@ def world() -> World:
     new_world = build_world()
     walking_network.invalidate_walking_map()
     record_need(new_world.wang, new_world.worker)
-    enlist_as_helper(add_neighbour(new_world, "周阿姨", "5"), new_world.worker)
+    enlist_as_helper(add_neighbour(new_world, "周阿姨", building="5"), new_world.worker)
     return new_world
 
 
 def put_on_the_map(world: World) -> None:
     street_map.build_street_map(world.gh)
-    street_map.add_building(world.gh, "5", 1000)
+    street_map.add_building(world.gh, "5", east=1000)
     walking_network.invalidate_walking_map()
 
 
@@ -46,7 +46,8 @@ def read_run_page(world: World, run: Run) -> str:
 
 
 def count_walks() -> list[tuple[int | None, bool]]:
-    figure = indicator_definitions.find_indicator_definition("walk", 2)
+    """Return for each walk that the indicator counts its minutes, and whether they are unknown."""
+    figure = indicator_definitions.find_indicator_definition("walk", version=2)
     assert figure
     return [
         (observation.good, observation.silent)
@@ -58,17 +59,24 @@ def count_walks() -> list[tuple[int | None, bool]]:
 def test_guessed_walk_is_not_shown_as_a_time_or_called_optimal(world: World, mapped: bool) -> None:  # noqa: FBT001
     if mapped:
         street_map.build_street_map(world.gh)  # building 5 stays without a point
-    page = read_run_page(world, pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
+    run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
+    page = read_run_page(world, run)
 
-    assert ("步行 5 分钟" in page, "最优方案" in page) == (False, False)
-    assert ("步行时间未知" in page, "标注楼栋" in page) == (True, True)
+    assert "步行 5 分钟" not in page
+    assert "最优方案" not in page
+    assert "步行时间未知" in page
+    assert "标注楼栋" in page
     assert json.loads(Entry.objects.get(verb="pairs_proposed").payload)["proven"] is False
 
 
 def test_measured_walk_is_shown_as_a_time_and_called_optimal(world: World) -> None:
     put_on_the_map(world)
-    page = read_run_page(world, pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
-    assert ("步行 7 分钟" in page, "最优方案" in page, "步行时间未知" in page) == (True, True, False)
+    run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
+    page = read_run_page(world, run)
+
+    assert "步行 7 分钟" in page
+    assert "最优方案" in page
+    assert "步行时间未知" not in page
 
 
 def test_median_walk_is_counted_only_once_there_is_a_map(world: World) -> None:
@@ -89,7 +97,8 @@ def test_guesses_stored_by_earlier_versions_are_marked(world: World) -> None:
 
     migration = import_module("mulin.apps.care.migrations.0012_guessed_walks")
     migration.mark_guesses(apps, SimpleNamespace(connection=connection))
-    assert (Run.objects.get().found, Pair.objects.get().walk_guessed) == (run.found, True)
+    assert Run.objects.get().found == run.found
+    assert Pair.objects.get().walk_guessed is True
 
     street_map.build_street_map(world.gh)
     Pair.objects.update(walk_guessed=False)

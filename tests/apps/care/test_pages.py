@@ -41,21 +41,28 @@ def test_assessment_enlisting_and_pairing_work_through_the_pages(world: World) -
         "tips": ["ears"],
     }
 
-    assert desk.post(f"{wang_url}assess/", assessment_data).status_code == 422
+    response = desk.post(f"{wang_url}assess/", assessment_data)
+    assert response.status_code == 422
 
     today = desk.get(wang_url).context["today"]
     assessment_data |= {"expires_on": today + timedelta(days=365), "agreed": "on"}
-    assert desk.post(f"{wang_url}assess/", assessment_data).status_code == 302
+    response = desk.post(f"{wang_url}assess/", assessment_data)
+    assert response.status_code == 302
 
     offer = {"kind": "party", "capacity": 1, "skills": ["company"], "trained_until": date(2098, 1, 1)}
-    assert desk.post(f"{li_url}enlist/", offer).status_code == 302
+    response = desk.post(f"{li_url}enlist/", offer)
+    assert response.status_code == 302
 
+    # The worker has a pair proposed, and adopts it.
     run_response = desk.post(reverse("care:runs"), {"place": "GH"})
     page = read_page(desk, run_response.url)
     assert "王桂芳" in page
     assert "可提供：有人说说话；暂不能提供：买菜买药" in page
-    assert desk.post(run_response.url, {"do": "adopt"}).url.endswith("?show=asked")
 
+    response = desk.post(run_response.url, {"do": "adopt"})
+    assert response.url.endswith("?show=asked")
+
+    # The helper learns who it is only when both have agreed.
     pair = Pair.objects.get()
     helper = sign_in_by_card(world.li)
     home = sign_in_by_card(world.wang)
@@ -63,7 +70,8 @@ def test_assessment_enlisting_and_pairing_work_through_the_pages(world: World) -
     assert "王桂芳" not in page_before
     assert "有人说说话" in page_before
     for client in (helper, home):
-        assert client.post(reverse("care:act", args=[pair.uuid]), {"do": "yes"}).status_code == 302
+        response = client.post(reverse("care:act", args=[pair.uuid]), {"do": "yes"})
+        assert response.status_code == 302
 
     page_after = read_page(helper, "/help/")
     for expected_text in ("王桂芳", "3 幢 201", "00000001001", "耳朵背"):
@@ -90,7 +98,9 @@ def test_former_helper_loses_access_at_once(world: World, trained_until: date) -
     assert "王桂芳" not in read_page(helper, "/help/")
     for path in (door_code_url, reverse("care:plan", args=[pair.uuid])):
         assert helper.get(path).status_code == 404
-    assert helper.post(reverse("care:act", args=[pair.uuid]), {"do": "stop"}).status_code == 404
+
+    response = helper.post(reverse("care:act", args=[pair.uuid]), {"do": "stop"})
+    assert response.status_code == 404
 
 
 def test_letters_slip_and_door_card_are_pdfs(world: World) -> None:

@@ -32,9 +32,12 @@ def test_two_who_were_never_proposed_are_kept_apart_from_either_side(world: Worl
     form_data = {"name": other_person.name, "side": "home", "reason": "两家为了晒台吵过。"}
 
     for wrong_values in ({"name": "没有人"}, {"name": subject.name}, {"reason": " "}, {"door": "99-1"}):
-        assert desk.post(url, {**form_data, **wrong_values}).status_code == 422
+        response = desk.post(url, {**form_data, **wrong_values})
+        assert response.status_code == 422
     assert not Ban.objects.exists()
-    assert desk.post(url, form_data).status_code == 302
+
+    response = desk.post(url, form_data)
+    assert response.status_code == 302
 
     ban = Ban.objects.get()
     assert (ban.helper.person, ban.person) == (world.li, world.wang)

@@ -22,4 +22,6 @@ def test_assessments_wait_thirty_years_and_then_for_appraisal(world: World) -> N
     assert Assessment.objects.count() == 2
 
     category = retention.find_retention_category("care.assessments")
-    assert [len(retention.list_expired_rows(category, now=later(days=days))) for days in (10_958, 10_959)] == [0, 2]
+    thirty_years_in_days = 10_958
+    assert len(retention.list_expired_rows(category, now=later(days=thirty_years_in_days))) == 0
+    assert len(retention.list_expired_rows(category, now=later(days=thirty_years_in_days + 1))) == 2

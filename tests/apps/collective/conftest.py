@@ -41,4 +41,5 @@ def keeper(village: Village) -> Client:
 def _verified(village: Village) -> Iterator[None]:
     yield
     own_checks = (check for check in checks.list_integrity_checks() if check.name in {"集体资产", "收支", "台账链"})
-    assert [outcome for check in own_checks for outcome in check.run() if isinstance(outcome, checks.Finding)] == []
+    outcomes = [outcome for check in own_checks for outcome in check.run()]
+    assert [outcome for outcome in outcomes if isinstance(outcome, checks.Finding)] == []

@@ -51,9 +51,8 @@ class Cooperative:
             "signed_on": iso(OPENED),
         }
         contract = Contract(starts_on=iso(first), ends_on=iso(last), **usual_terms | terms)
-        contracts.create_contracts(
-            books=self.books, contracts=[(contract, of or [self.add_asset()])], **as_system_on(on)
-        )
+        leased_assets = of or [self.add_asset()]
+        contracts.create_contracts(books=self.books, contracts=[(contract, leased_assets)], **as_system_on(on))
         return contract
 
     def draft_lease(self, first: str, last: str, **more: Any) -> Contract:

@@ -49,7 +49,7 @@ def open_books(s: Scene) -> Books:
         statements.record_statement_posting: KEEPER,
     }
 )
-def test_books_and_assets(s: Scene) -> None:
+def test_who_may_keep_books_and_assets(s: Scene) -> None:
     open_here = partial(
         s.do, books.open_account_books, place=s.world.gh, kind="collective", name="桂花合作社", by=s.secretary
     )
@@ -94,7 +94,7 @@ def test_books_and_assets(s: Scene) -> None:
         settlements.refund_rent: NOT_THE_TENANT,
     }
 )
-def test_contracts(s: Scene) -> None:
+def test_who_may_handle_contracts_and_rent(s: Scene) -> None:
     do = partial(s.do, by=s.secretary)
     account_books = open_books(s)
     today = s.today
@@ -106,6 +106,7 @@ def test_contracts(s: Scene) -> None:
     ponds = [Asset(name=name, kind=Asset.Kind.POND) for name in ("东塘", "西塘", "南塘")]
     assets.save_assets(books=account_books, rows=ponds, **s.system)
 
+    _east_pond, west_pond, _south_pond = ponds
     terms = {"tenant": "李志强", "starts_on": today, "ends_on": today + timedelta(days=700), "yearly": 120000}
     new_contracts = [
         (Contract(ground=ground, months=3, **terms), [pond]) for ground, pond in zip(GROUNDS, ponds, strict=True)
@@ -131,7 +132,7 @@ def test_contracts(s: Scene) -> None:
     do(
         rent_payments.record_rent_payments,
         books=account_books,
-        payments=[(small_contract, today, 100, today, "", None)],
+        payments=[(small_contract, today, 100, today, "", None)],  # contract, due, fen, paid on, payer, receipt
     )
     do(
         rent_payments.reverse_rent_payment,
@@ -146,7 +147,7 @@ def test_contracts(s: Scene) -> None:
 
     do(settlements.set_carried_over_arrears, contract=old_contract, fen=500, why="旧账第 3 页")
     future_contract = Contract(ground="before", signed_on=today, **terms | {"starts_on": today + timedelta(days=9)})
-    contracts.create_contracts(books=account_books, contracts=[(future_contract, [ponds[1]])], **s.system)
+    contracts.create_contracts(books=account_books, contracts=[(future_contract, [west_pond])], **s.system)
     rent_payments.record_rent_payment(
         contract=future_contract, due=future_contract.starts_on, fen=100, on=today, **s.system
     )
@@ -174,14 +175,15 @@ def test_contracts(s: Scene) -> None:
         payouts.withdraw_payout: KEEPER,
     }
 )
-def test_members_and_payouts(s: Scene) -> None:
+def test_who_may_handle_members_and_payouts(s: Scene) -> None:
     do = partial(s.do, by=s.secretary)
     account_books = open_books(s)
     s.party("member", s.world.wang)
-    own_stake, deceased_stake, duplicate_stake, mistaken_stake = stakes = [
+    stakes = [
         Stake(person=person, name=person.name, shares=100, starts_on=s.today, why="股改")
         for person in (s.world.wang, s.world.li, s.person("荷大"), s.person("荷二"))
     ]
+    own_stake, deceased_stake, duplicate_stake, mistaken_stake = stakes
 
     do(members.admit_members, books=account_books, rows=stakes)
     do(members.set_bank_account, stake=own_stake, account="62220000111122")

@@ -1,4 +1,7 @@
-"""The sums that are worked out when the board is put into words."""
+"""The sums that are worked out when the board is put into words.
+
+Money is in fen, so 12_000_00 is 12,000 yuan. Areas, shares and rises in per cent are in hundredths.
+"""
 
 from __future__ import annotations
 

@@ -16,20 +16,23 @@ from tests.apps.collective.cooperative import OPENED, as_system_on, iso, moment
 def due_days(world):
     """The due days of the tasks of one kind, as they stand on a day."""
 
-    def days(kind, day):
+    def list_due_days(kind, day):
         tasks = records_tasks.list_open_tasks(world.clerk, now=moment(day), only=f"collective.{kind}")
         return sorted(str(task.due) for task in tasks)
 
-    return days
+    return list_due_days
 
 
 def test_rent_is_a_task_from_its_due_day(coop, due_days):
-    coop.pay(coop.create_lease(), "2026-01-01", 3000_00)
-    assert (due_days("rent", "2026-03-31"), due_days("rent", "2026-04-01")) == ([], ["2026-04-01"])
+    coop.pay(coop.create_lease(), due="2026-01-01", fen=3000_00)
+
+    assert due_days("rent", "2026-03-31") == []
+    assert due_days("rent", "2026-04-01") == ["2026-04-01"]
 
 
 def test_a_quarters_account_is_a_task_once_it_is_over_and_due_fifteen_days_later(coop, due_days):
-    assert (due_days("account", "2026-03-31"), due_days("account", "2026-04-01")) == ([], ["2026-04-15"])
+    assert due_days("account", "2026-03-31") == []
+    assert due_days("account", "2026-04-01") == ["2026-04-15"]
 
 
 def test_a_missing_asset_is_explained_within_a_week(coop, due_days):
@@ -41,12 +44,8 @@ def test_a_missing_asset_is_explained_within_a_week(coop, due_days):
 def test_fifty_thousand_yuan_are_posted_within_five_days(coop, due_days):
     coop.record_money("opening", 900_000_00, OPENED)
     coop.record_money("repairs", 49_999_99, "2026-02-01")
-    books.reverse_money_line(
-        books=coop.books,
-        line=coop.record_money("tax", 60_000_00, "2026-02-02"),
-        why="记错了",
-        **as_system_on("2026-02-02"),
-    )
+    mistaken_line = coop.record_money("tax", 60_000_00, "2026-02-02")
+    books.reverse_money_line(books=coop.books, line=mistaken_line, why="记错了", **as_system_on("2026-02-02"))
     coop.record_money("repairs", 50_000_00, "2026-02-10")
 
     assert due_days("large", "2026-02-10") == ["2026-02-15"]
@@ -63,13 +62,15 @@ def test_a_large_sum_is_measured_by_the_rule_of_its_day(coop, due_days):
 
 
 def test_a_large_sum_is_posted_only_by_a_statement_that_holds_it(coop, due_days):
-    coop.post_statement(
-        coop.create_statement("2026-02-01", "2026-02-20", on="2026-02-20"), "2026-02-20"
-    )  # before it was written
+    def create_statement(first, last):
+        return coop.create_statement(first, last, on="2026-02-20")
+
+    # One statement is posted before the sum is written, and two leave its day out.
+    coop.post_statement(create_statement("2026-02-01", "2026-02-20"), "2026-02-20")
     coop.record_money("repairs", 50_000_00, "2026-02-10")
     for first, last in (("2026-02-01", "2026-02-09"), ("2026-02-11", "2026-02-20")):
-        coop.post_statement(coop.create_statement(first, last, on="2026-02-20"), "2026-02-20")
-    statement = coop.create_statement("2026-02-10", "2026-02-10", on="2026-02-20")
+        coop.post_statement(create_statement(first, last), "2026-02-20")
+    statement = create_statement("2026-02-10", "2026-02-10")
 
     assert due_days("large", "2026-02-20") == ["2026-02-15"]
 
@@ -80,9 +81,11 @@ def test_a_large_sum_is_posted_only_by_a_statement_that_holds_it(coop, due_days)
 def test_a_lease_is_ending_from_ninety_days_before_until_its_last_day(coop, due_days):
     coop.create_lease()
     coop.create_lease(of=[coop.add_asset("land")], ground="households")
-    days = {"2026-10-01": [], "2026-10-02": ["2026-12-31"], "2026-12-31": ["2026-12-31"], "2027-01-01": []}
 
-    assert {day: due_days("ending", day) for day in days} == days
+    assert due_days("ending", "2026-10-01") == []
+    assert due_days("ending", "2026-10-02") == ["2026-12-31"]
+    assert due_days("ending", "2026-12-31") == ["2026-12-31"]
+    assert due_days("ending", "2027-01-01") == []
 
 
 def test_a_lease_is_not_ending_while_a_draft_follows_it(coop, due_days):
@@ -102,9 +105,11 @@ def test_the_tick_puts_a_lease_on_the_agenda_from_ninety_days_before_until_its_l
     )
     resolutions.put_expiring_contracts_on_agenda(now=moment("2026-10-02"))
     agenda_numbers = set(AgendaItem.objects.values_list("about", flat=True))
-    on_agenda = [contract.thread.number in agenda_numbers for contract in (ended, last_day, in_ninety, in_ninety_one)]
 
-    assert on_agenda == [False, True, True, False]
+    assert ended.thread.number not in agenda_numbers
+    assert last_day.thread.number in agenda_numbers
+    assert in_ninety.thread.number in agenda_numbers
+    assert in_ninety_one.thread.number not in agenda_numbers
 
 
 def test_a_draft_joins_a_meeting_only_if_its_material_lies_open_for_ten_days(coop):
@@ -116,8 +121,11 @@ def test_a_draft_joins_a_meeting_only_if_its_material_lies_open_for_ten_days(coo
     meetings.call_meeting(
         number=meeting.thread.number, starts_at=moment("2026-03-21"), room="礼堂", **as_system_on("2026-03-01")
     )
-    assert propose("2026-03-11") == meeting
-    assert propose("2026-03-12") != meeting
+    meeting_of_timely_draft = propose("2026-03-11")
+    meeting_of_late_draft = propose("2026-03-12")
+
+    assert meeting_of_timely_draft == meeting
+    assert meeting_of_late_draft != meeting
 
 
 def test_the_material_of_a_plan_holds_last_years_account_and_this_years(coop):

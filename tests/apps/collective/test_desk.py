@@ -1,7 +1,12 @@
-"""The keeper's forms, sent as a browser sends them."""
+"""The keeper's forms, sent as a browser sends them.
+
+`day(30)` is 30 days ago and `day(-30)` is 30 days ahead.
+from datetime import timedelta
+"""
 
 from __future__ import annotations
 
+from datetime import timedelta
 from uuid import uuid4
 
 import pytest
@@ -41,6 +46,7 @@ def test_the_keeper_gets_through_every_form(village, keeper):
 
     assert Books.objects.count() == 1
 
+    # Assets and money.
     send_form(keeper, desk_url, "asset", name="晒场", kind="land", area="1.5亩")
     yard = Asset.objects.get(name="晒场", area=1000_00)
     send_form(keeper, desk_url, "state", assets=[yard.uuid], state="idle")
@@ -55,43 +61,50 @@ def test_the_keeper_gets_through_every_form(village, keeper):
         what="补助",
         receipt=build_named_file(PAPER, "a.pdf"),
     )
+
+    # An earlier lease is entered and ended; a new one is drafted, proposed and dropped.
     terms = {"assets": [yard.uuid], "tenant": "晒谷队", "yearly": "3650", "months": 12, "found": "agreed"}
     old_contract_url = send_form(
         keeper, desk_url, "earlier", ground="before", starts_on=day(300), ends_on=day(-400), **terms
     )
     send_form(keeper, old_contract_url, "paper", paper=build_named_file(PAPER, "a.pdf"))
     send_form(keeper, old_contract_url, "end", on=day(), why="退租")
-    copy_page = keeper.get(desk_url, {"do": "draft", "like": old_contract_url.split("/")[2]})
-    assert (copy_page.context["form"].initial["starts_on"], "checked" in copy_page.text) == (day(-1), True)
+    old_contract_number = old_contract_url.split("/")[2]
+    copy_page = keeper.get(desk_url, {"do": "draft", "like": old_contract_number})
+    assert copy_page.context["form"].initial["starts_on"] == day(-1)
+    assert "checked" in copy_page.text
 
     new_contract_url = send_form(
         keeper, desk_url, "draft", starts_on=day(-40), ends_on=day(-400), rise="每年3%", **terms
     )
-    assert "每年递增 3%" in read_meeting_material(
-        send_form(keeper, new_contract_url, "propose", procedure="member_delegates")
-    )
+    meeting_url = send_form(keeper, new_contract_url, "propose", procedure="member_delegates")
+    assert "每年递增 3%" in read_meeting_material(meeting_url)
 
     send_form(keeper, new_contract_url, "drop", why="不租了")
     assert list(Contract.objects.order_by("pk").values_list("state", flat=True)) == ["signed", "dropped"]
 
+    # A payout plan.
     plan_url = send_form(keeper, desk_url, "plan", title="分配", fen="1万", pay_on=day(-60))
-    assert "112,000.00" in read_meeting_material(send_form(keeper, plan_url, "propose", procedure="member_delegates"))
+    meeting_url = send_form(keeper, plan_url, "propose", procedure="member_delegates")
+    assert "112,000.00" in read_meeting_material(meeting_url)
 
+    # A new member.
     add_person(name="荷新", place=village.doors[0], **as_system())
     send_form(keeper, f"{desk_url}members/", "admit", who="荷新", shares="5", starts_on=day(), why="出生")
     stake_url = f"{desk_url}members/?stake={Stake.objects.get(name='荷新').uuid}"
     send_form(keeper, stake_url, "account", account="6200 0000 0000 1234")
     send_form(keeper, stake_url, "change", shares="6", why="继承")
     assert list(Stake.objects.filter(name="荷新").values_list("account", flat=True)) == ["6200000000001234"] * 2
-    assert figures.find_quotable_figure("collective.income").ask(village.place.path, day(300), day()) == 12_000
+
+    # The subsidy reaches the figures and the news.
+    income_figure = figures.find_quotable_figure("collective.income")
+    assert income_figure.ask(village.place.path, day(300), day()) == 12_000
 
     statement = statements.create_account_statement(books=village.books, first=day(), last=day(), **as_system())
     statements.record_statement_posting(statement=statement, on=day(), where="公开栏", photo=PAPER, **as_system())
-    (story,) = (
-        candidate
-        for candidate in news.collect_stories(news.NewsPeriod("BG/", as_system(1)["now"], as_system()["now"]))
-        if "account" in candidate.key
-    )
+    now = timezone.now()
+    stories = news.collect_stories(news.NewsPeriod("BG/", now - timedelta(days=1), now))
+    (story,) = (candidate for candidate in stories if "account" in candidate.key)
     assert "收入 12,000.00 元" in story.text[0]
 
 
