@@ -50,7 +50,8 @@ def answer_door(door: Page, answers: dict[str, str], **more: Any) -> Page:
 
 def type_cell(table: Page, name: str, column: str, value: str, was: str = "") -> dict[str, str]:
     """Send one cell of a round's table as its script does, and return the result."""
-    stop = Stop.objects.get(person__name=name, round__uuid=table.url.split("/")[3])
+    round_uuid = table.url.split("/")[3]  # /desk/rounds/<uuid>/
+    stop = Stop.objects.get(person__name=name, round__uuid=round_uuid)
     data = {"do": "cells", "changes": json.dumps([[str(stop.uuid), column, value, was]])}
     response = table.client.post(table.url, data, headers={"Accept": "application/json"})
     return response.json()["results"][0]
@@ -64,8 +65,9 @@ def read_table(table: Page) -> dict[str, str]:
 
     texts_by_first_cell = {}
     for row in page.main.xpath(".//tbody/tr"):
-        first, *others = [" ".join(cell.text_content().split()) for cell in row.xpath("./*[not(.//input)]")]
-        texts_by_first_cell[first] = " ".join(filter(None, others))
+        cells_without_inputs = row.xpath("./*[not(.//input)]")
+        first_text, *other_texts = [" ".join(cell.text_content().split()) for cell in cells_without_inputs]
+        texts_by_first_cell[first_text] = " ".join(text for text in other_texts if text)
     return texts_by_first_cell
 
 

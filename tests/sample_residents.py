@@ -52,7 +52,8 @@ class Roll:
 
 def _get_or_create_place(kind: str, code: str, name: str, parent: Place) -> Place:
     defaults = {"kind": kind, "code": code, "name": name, "name_key": build_name_key(name), "parent": parent}
-    return Place.objects.get_or_create(path=f"{parent.path}{code}/", defaults=defaults)[0]
+    place, _created = Place.objects.get_or_create(path=f"{parent.path}{code}/", defaults=defaults)
+    return place
 
 
 def _add_marks(person: Person, marks: str) -> None:
@@ -75,7 +76,7 @@ def build_roll(world: World) -> Roll:
     """Add the twelve to a world, whose own residents stay. `lu` is a member of the party branch."""
     hb = _get_or_create_place("community", "HB", "河埠头社区", world.street)
     qs = _get_or_create_place("community", "QS", "青石桥社区", world.street)
-    roll = Roll({}, {}, {}, hb, qs)
+    roll = Roll(people={}, numbers={}, buildings={}, hb=hb, qs=qs)
 
     for position, line in enumerate(PEOPLE.strip().splitlines(), 1):
         key, name, sex, born, serial, home, relation, marks = line.split()
@@ -86,7 +87,7 @@ def build_roll(world: World) -> Roll:
             compound = _get_or_create_place("compound", ESTATES[estate], estate, world.gh)
             roll.buildings[building] = _get_or_create_place("building", building, f"{building}幢", compound)
             place = _get_or_create_place("door", door, door, roll.buildings[building])
-            household = Household.objects.get_or_create(door=place, label="")[0]
+            household, _created = Household.objects.get_or_create(door=place, label="")
 
         person = roll.people[key] = Person.objects.create(
             name=name,
@@ -112,12 +113,12 @@ def build_roll(world: World) -> Roll:
         if marks != "-":
             _add_marks(person, marks)
 
-    name = "桂花新村社区党支部"
+    branch_name = "桂花新村社区党支部"
     branch = Group.objects.create(
         key="gh-branch",
         kind="branch",
-        name=name,
-        name_key=build_name_key(name),
+        name=branch_name,
+        name_key=build_name_key(branch_name),
         place=world.gh,
         place_path=world.gh.path,
     )

@@ -39,7 +39,7 @@ class _Rows:
     """PostgreSQL: the rows of every table that has some. Sequences count on; the triggers are put back."""
 
     def __init__(self) -> None:
-        self.kept = {name: self._copied(name) for name in self._with_rows()}
+        self.kept = {name: self._read_table(name) for name in self._list_tables_with_rows()}
 
     def restore(self) -> None:
         appendonly.remove_append_only_triggers()
@@ -49,11 +49,11 @@ class _Rows:
                     names = [sql.Identifier(row[0]) for row in cursor.execute(EVER_WRITTEN)]
                     cursor.execute(sql.SQL("TRUNCATE {} CASCADE").format(sql.SQL(", ").join(names)))
                 else:
-                    for name in self._with_rows():
+                    for name in self._list_tables_with_rows():
                         cursor.execute(sql.SQL("DELETE FROM {}").format(sql.Identifier(name)))
 
                 for name, (columns, rows) in self.kept.items():
-                    with cursor.copy(self._copy(name, columns, "FROM STDIN")) as stream:
+                    with cursor.copy(self._build_copy_statement(name, columns, "FROM STDIN")) as stream:
                         stream.write(rows)
         finally:
             appendonly.install_append_only_triggers()
@@ -61,9 +61,10 @@ class _Rows:
     def is_bloated(self) -> bool:
         """Whether dead rows slow down every query by now. Only TRUNCATE, which takes a second, removes them."""
         with self._cursor() as cursor:
-            return cursor.execute(SIZE_OF_TABLES).fetchone()[0] > BLOATED_BYTES
+            (total_bytes,) = cursor.execute(SIZE_OF_TABLES).fetchone()
+        return total_bytes > BLOATED_BYTES
 
-    def _with_rows(self) -> list[str]:
+    def _list_tables_with_rows(self) -> list[str]:
         with self._cursor() as cursor:  # planning a look at all tables costs more than the rest of a restore
             names = [row[0] for row in cursor.execute(EVER_WRITTEN)]
         tables_with_rows_query = sql.SQL(" UNION ALL ").join(
@@ -73,15 +74,16 @@ class _Rows:
         with self._cursor() as cursor:
             return [row[0] for row in cursor.execute(tables_with_rows_query)]
 
-    def _copied(self, name: str) -> tuple[list[str], bytes]:
+    def _read_table(self, name: str) -> tuple[list[str], bytes]:
+        """Return a table's column names, and its rows in COPY's text format."""
         with self._cursor() as cursor:
             cursor.execute(sql.SQL("SELECT * FROM {} LIMIT 0").format(sql.Identifier(name)))
             columns = [column.name for column in cursor.description]
-            with cursor.copy(self._copy(name, columns, "TO STDOUT")) as stream:
+            with cursor.copy(self._build_copy_statement(name, columns, "TO STDOUT")) as stream:
                 return columns, b"".join(bytes(part) for part in stream)
 
     @staticmethod
-    def _copy(name: str, columns: list[str], direction: str) -> sql.Composed:
+    def _build_copy_statement(name: str, columns: list[str], direction: str) -> sql.Composed:
         column_list = sql.SQL(", ").join(map(sql.Identifier, columns))
         return sql.SQL("COPY {} ({}) ").format(sql.Identifier(name), column_list) + sql.SQL(direction)
 

@@ -9,7 +9,7 @@ from django.db.models import DateField
 
 from mulin.core.records import tasks
 
-DUE = re.compile(r"due|until|deadline|expir|ends|closes|next_|follow_on|_by$")
+DUE_FIELD_NAME = re.compile(r"due|until|deadline|expir|ends|closes|next_|follow_on|_by$")
 UNWATCHED = {
     "copies of a day that is watched": {"election.Pledge.due_on", "records.Thread.due", "voice.Round.answer_due"},
     "the tick or the job queue acts on it": {
@@ -47,16 +47,20 @@ def list_due_day_fields() -> set[str]:
         names = {field.name for field in model._meta.fields if isinstance(field, DateField)}
         if "starts_on" in names:
             names.discard("ends_on")
-        due_fields |= {f"{model._meta.label}.{name}" for name in names if DUE.search(name)}
+        due_fields |= {f"{model._meta.label}.{name}" for name in names if DUE_FIELD_NAME.search(name)}
     return due_fields
 
 
+def list_covered_fields() -> set[str]:
+    return {name for kind in tasks.list_task_types() for name in kind.covers}
+
+
 def test_every_due_day_field_has_a_task_type_or_a_reason() -> None:
-    covered_fields = {name for kind in tasks.list_task_types() for name in kind.covers}
-    assert list_due_day_fields() - covered_fields == set().union(*UNWATCHED.values())
+    fields_with_a_reason = set().union(*UNWATCHED.values())
+    assert list_due_day_fields() - list_covered_fields() == fields_with_a_reason
 
 
 def test_task_types_cover_only_existing_date_fields() -> None:
-    for name in (name for kind in tasks.list_task_types() for name in kind.covers):
+    for name in sorted(list_covered_fields()):
         model, _dot, field = name.rpartition(".")
         assert isinstance(apps.get_model(model)._meta.get_field(field), DateField), name

@@ -9,7 +9,9 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parent.parent
-ROWS = [line for line in (ROOT / "docs/safeguards.md").read_text(encoding="utf-8").splitlines() if line[:2] == "| "][1:]
+LINES = (ROOT / "docs/safeguards.md").read_text(encoding="utf-8").splitlines()
+_HEADING_ROW, *ROWS = [line for line in LINES if line.startswith("| ")]
+MARKS_THAT_LIMIT_RUNS = {"once", "browser", "soak", "postgresql"}
 ON_POSTGRESQL = (
     "tests/core/",
     "tests/apps/",
@@ -26,7 +28,8 @@ ON_POSTGRESQL = (
 
 def get_mark_names(test_or_module: object) -> set[str]:
     pytestmark = getattr(test_or_module, "pytestmark", [])
-    return {mark.name for mark in (pytestmark if isinstance(pytestmark, list) else [pytestmark])}
+    marks = pytestmark if isinstance(pytestmark, list) else [pytestmark]
+    return {mark.name for mark in marks}
 
 
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: row.split("|")[1].strip())
@@ -38,9 +41,5 @@ def test_a_safeguard_has_its_test(row: str) -> None:
     for path, name in named_tests:
         assert path.startswith(ON_POSTGRESQL)
         module = import_module(path.replace("/", "."))
-        assert not (get_mark_names(module) | get_mark_names(getattr(module, name))) & {
-            "once",
-            "browser",
-            "soak",
-            "postgresql",
-        }
+        mark_names = get_mark_names(module) | get_mark_names(getattr(module, name))
+        assert not mark_names & MARKS_THAT_LIMIT_RUNS

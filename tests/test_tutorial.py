@@ -20,9 +20,9 @@ def write_files(folder: Path) -> None:
     (folder / "lostfound").mkdir()
     (folder / "lostfound" / "__init__.py").touch()
     for block in re.findall(r"(?s)```python\n(.*?)```", PAGE):
-        name = re.match(r"# ([\w/]+\.py)\n", block)
-        assert name, f"a block does not begin with its file's name: {block[:60]}"
-        (folder / name[1]).write_text(block, encoding="utf-8")
+        first_line = re.match(r"# (?P<file_name>[\w/]+\.py)\n", block)
+        assert first_line, f"a block does not begin with its file's name: {block[:60]}"
+        (folder / first_line["file_name"]).write_text(block, encoding="utf-8")
 
 
 @pytest.mark.full
@@ -39,11 +39,12 @@ def test_the_tutorial_builds_an_app_whose_tests_pass(tmp_path: Path) -> None:
 
     output = {}
     for line in re.findall(r"(?m)^python -m django (.*)", PAGE):
-        command = [sys.executable, "-W", "always::DeprecationWarning", "-m", "django", *line.split()]
+        subcommand, *arguments = line.split()
+        command = [sys.executable, "-W", "always::DeprecationWarning", "-m", "django", subcommand, *arguments]
         process = subprocess.run(command, cwd=tmp_path, env=env, capture_output=True, text=True, check=False)
         assert process.returncode == 0, process.stdout + process.stderr
         assert "DeprecationWarning" not in process.stderr, process.stderr
-        output[line.split()[0]] = process.stdout + process.stderr
+        output[subcommand] = process.stdout + process.stderr
 
     assert "Applying lostfound.0001_initial... OK" in output["migrate"]
     assert "Ran 3 tests" in output["test"]

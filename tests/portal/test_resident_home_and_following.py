@@ -47,9 +47,12 @@ def world(db: None, monkeypatch: pytest.MonkeyPatch) -> World:
 
 
 def read_main(client: Client, name: str, *args: str, **query: str) -> str:
+    """Open a named page and return its HTML from `<main` on, the footer included."""
     response = client.get(reverse(name, args=args), query)
     assert response.status_code == 200
-    return response.content.decode().partition("<main")[2]
+
+    _header, _tag, main = response.content.decode().partition("<main")
+    return main
 
 
 def create_matter(world: World, title: str) -> str:
@@ -76,7 +79,9 @@ def test_home_page_of_a_signed_in_resident_shows_her_community(world: World) -> 
     assert home_page.index("食堂营业时间") < home_page.index("谁看过我的资料") < home_page.index("停车怎么停")
     assert "您所在的社区" not in home_page
     assert "您所在的社区" in read_main(Client(), "home")
-    assert "停车怎么停" not in read_main(sign_in_by_card(add_neighbour(world, "邻村的", community="YX")), "home")
+
+    outsider = sign_in_by_card(add_neighbour(world, "邻村的", community="YX"))
+    assert "停车怎么停" not in read_main(outsider, "home")
 
 
 def test_footer_offers_sign_in_only_to_visitors(world: World) -> None:
@@ -85,13 +90,12 @@ def test_footer_offers_sign_in_only_to_visitors(world: World) -> None:
 
 
 def test_hours_and_papers_are_listed_with_the_residents_own_community_first(world: World) -> None:
-    add_map_facility("canteen", "银杏食堂", 1, place_path="BG/YX/", hours="Mo-Su 10:45-12:30")
-    add_map_facility("canteen", "桂花食堂", 2)
-    add_map_facility("canteen", "关了的食堂", 3, ends_on=to_local_date(NOON) - timedelta(days=1))
+    add_map_facility("canteen", "银杏食堂", east=1, place_path="BG/YX/", hours="Mo-Su 10:45-12:30")
+    add_map_facility("canteen", "桂花食堂", east=2)
+    add_map_facility("canteen", "关了的食堂", east=3, ends_on=to_local_date(NOON) - timedelta(days=1))
     for path, papers in (("BG/GH/", "身份证"), ("BG/GH/", "身份证"), ("BG/YX/", "户口簿")):
-        Errand.objects.create(
-            facility=add_map_facility("service", "窗口", 4, place_path=path), name="办居住证", papers=papers
-        )
+        counter = add_map_facility("service", "窗口", east=4, place_path=path)
+        Errand.objects.create(facility=counter, name="办居住证", papers=papers)
 
     hours_page = read_main(Client(), "nearby:everyday", need="canteen", community="YX")
 
@@ -106,7 +110,8 @@ def test_hours_and_papers_are_listed_with_the_residents_own_community_first(worl
 def test_resident_sees_her_helper_and_the_helper_sees_his_visit(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     record_need(world.wang, world.worker)
     enlist_as_helper(world.li, world.worker)
-    visit = complete_visit(pair_everybody(world)[0], world.worker, "thing")
+    pair = pair_everybody(world)[0]
+    visit = complete_visit(pair, world.worker, "thing")
     monkeypatch.setattr(timezone, "now", lambda: later(days=2))
     resident = sign_in_by_card(world.wang)
 
@@ -125,13 +130,18 @@ def test_follower_is_notified_after_a_merge_and_can_unfollow(world: World) -> No
     resident = sign_in_by_card(world.wang)
     address = reverse("voice:thread", args=[second])
 
-    assert Client().post(address, {"do": "follow"}).status_code == 404
-    assert [resident.post(address, {"do": "follow"}).status_code for _press in range(2)] == [302, 302]
+    anonymous_response = Client().post(address, {"do": "follow"})
+    assert anonymous_response.status_code == 404
+
+    for _press in range(2):
+        response = resident.post(address, {"do": "follow"})
+        assert response.status_code == 302
 
     matter_merging.merge_matters(number=second, into=first, reason="同一盏", by=world.worker, now=NOON)
     unit_actions.make_commitment(number=first, what="换灯泡", due=to_local_date(later(days=2)), by=world.unit, now=NOON)
     assert read_pending_news(world.wang).count("换灯泡") == 1
-    assert "三楼的灯" in read_main(resident, "notifications:mine").partition("我的通知")[0]
+    above_notifications, _heading, _notifications = read_main(resident, "notifications:mine").partition("我的通知")
+    assert "三楼的灯" in above_notifications
     assert "桂花新村社区</span>" in read_main(Client(), "voice:matters")
 
     resident.post(reverse("voice:thread", args=[first]), {"do": "unfollow"})
@@ -143,8 +153,11 @@ def test_worker_follows_for_a_resident_and_erasure_ends_it(world: World) -> None
     worker = signed_in("gh-worker", "worker", world.gh)
     address = reverse("voice:thread", args=[number])
 
-    assert worker.post(address, {"do": "follow", "who": "没有这个人"}).status_code == 422
-    assert worker.post(address, {"do": "follow", "who": "王桂芳 3-201"}).status_code == 302
+    for_nobody = worker.post(address, {"do": "follow", "who": "没有这个人"})
+    assert for_nobody.status_code == 422
+
+    for_wang = worker.post(address, {"do": "follow", "who": "王桂芳 3-201"})
+    assert for_wang.status_code == 302
     assert Follow.objects.get().person == world.wang
 
     with pytest.raises(Http404):
@@ -166,7 +179,8 @@ def test_desk_sees_attendees_and_suggestions_and_rescheduling_resets_attendance(
     fields = {"words": "先说电动车", "kind": "idea", "key": "k" * 32}
     guest = sign_in_by_card(add_neighbour(world, "邻村的", community="YX"))
 
-    assert guest.post(f"{reverse('voice:say')}?about={number}&send=item", fields).status_code == 302
+    suggestion = guest.post(f"{reverse('voice:say')}?about={number}&send=item", fields)
+    assert suggestion.status_code == 302
 
     secretary = signed_in("gh-worker", "secretary", world.gh)
     desk_page = read_main(secretary, "meetings:keep", number)
@@ -180,7 +194,9 @@ def test_desk_sees_attendees_and_suggestions_and_rescheduling_resets_attendance(
 
     meetings.cancel_meeting(number=number, reason="下雪", by=CALLER, now=NOON)
     assert "下雪" in read_pending_news(world.wang)
-    assert resident.post(address, {"do": "follow"}).status_code == 422
+
+    too_late = resident.post(address, {"do": "follow"})
+    assert too_late.status_code == 422
 
 
 def test_help_wanted_names_nobody_and_the_offer_goes_where_it_is_wanted(world: World) -> None:
@@ -195,6 +211,10 @@ def test_help_wanted_names_nobody_and_the_offer_goes_where_it_is_wanted(world: W
     assert "王桂芳" not in skills_page
     assert "白内障" not in skills_page
 
+    # A repeated offer, and one of a service that nobody wants, add nothing.
     for key in ("BG/GH/clinic", "BG/GH/clinic", "BG/GH/hair"):
-        assert outsider.post(address, {"wanted": key}, follow=True).status_code == 200
-    assert list(Help.objects.filter(state="offered").values_list("place_path", "service")) == [("BG/GH/", "clinic")]
+        response = outsider.post(address, {"wanted": key}, follow=True)
+        assert response.status_code == 200
+
+    offers = Help.objects.filter(state="offered")
+    assert list(offers.values_list("place_path", "service")) == [("BG/GH/", "clinic")]

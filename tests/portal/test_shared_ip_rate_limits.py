@@ -29,19 +29,33 @@ def post_slip(slip: Receipt, secret: str = "") -> int:
 
 
 def test_correct_slip_is_not_counted_and_wrong_secrets_lock_its_number(world: World) -> None:
-    slip = record_voice(world, "a")
+    slip = record_voice(world, key="a")
 
-    assert [post_slip(slip) for _time in range(3 * MAX_TRIES_PER_NUMBER)] == [302] * 3 * MAX_TRIES_PER_NUMBER
-    assert [post_slip(slip, "AAAA-AAAA") for _time in range(MAX_TRIES_PER_NUMBER)] == [422] * MAX_TRIES_PER_NUMBER
-    assert post_slip(slip) == 422  # too many wrong ones for this number
-    assert post_slip(record_voice(world, "b")) == 302  # another slip from the same address still opens
+    correct_statuses = {post_slip(slip) for _time in range(3 * MAX_TRIES_PER_NUMBER)}
+    assert correct_statuses == {302}
+
+    wrong_statuses = {post_slip(slip, "AAAA-AAAA") for _time in range(MAX_TRIES_PER_NUMBER)}
+    assert wrong_statuses == {422}
+
+    locked_slip_status = post_slip(slip)
+    assert locked_slip_status == 422
+
+    # Another slip from the same address still opens.
+    other_slip_status = post_slip(record_voice(world, key="b"))
+    assert other_slip_status == 302
     assert receipts.is_receipt_secret_valid(slip.voice, slip.secret)
 
 
 def test_wrong_secrets_for_many_slips_lock_the_address(world: World) -> None:
-    slips = [record_voice(world, str(number)) for number in range(MAX_TRIES_PER_IP // MAX_TRIES_PER_NUMBER + 1)]
-    assert {post_slip(slip, "AAAA-AAAA") for slip in slips for _time in range(MAX_TRIES_PER_NUMBER)} == {422}
-    assert post_slip(record_voice(world, "new")) == 422
+    slips_to_pass_limit = MAX_TRIES_PER_IP // MAX_TRIES_PER_NUMBER + 1
+    slips = [record_voice(world, key=str(number)) for number in range(slips_to_pass_limit)]
+    for slip in slips:
+        wrong_statuses = {post_slip(slip, "AAAA-AAAA") for _time in range(MAX_TRIES_PER_NUMBER)}
+        assert wrong_statuses == {422}
+
+    new_slip_status = post_slip(record_voice(world, key="new"))
+
+    assert new_slip_status == 422
 
 
 def test_correct_card_is_not_counted_and_wrong_pins_lock_it(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -49,8 +63,12 @@ def test_correct_card_is_not_counted_and_wrong_pins_lock_it(world: World, monkey
     issued = issue_neighbour_card(world.wang, by=SYSTEM, now=NOON, pin="", key="k")
     fields = {"number": issued.card.number, "pin": issued.pin}
 
-    assert {Client().post("/card/", fields).status_code for _time in range(9)} == {302}
+    correct_statuses = {Client().post("/card/", fields).status_code for _time in range(9)}
+    assert correct_statuses == {302}
 
     wrong_fields = {**fields, "pin": "000001"}
-    assert {Client().post("/card/", wrong_fields).status_code for _time in range(3)} == {422}
-    assert Client().post("/card/", fields).status_code == 422
+    wrong_statuses = {Client().post("/card/", wrong_fields).status_code for _time in range(3)}
+    assert wrong_statuses == {422}
+
+    locked_response = Client().post("/card/", fields)
+    assert locked_response.status_code == 422

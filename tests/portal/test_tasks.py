@@ -48,7 +48,9 @@ def test_a_pile_shows_its_earliest_task_and_leads_to_the_rest() -> None:
 
     pile_page = worker.get(pile_url).text
     assert pile_page.index("换&lt;灯&gt;") < pile_page.index("修扶手") < pile_page.index("刷墙")
-    assert "没有符合条件的记录" in signed_in("yx-worker", "worker", world.yx).get(pile_url).text
+
+    worker_elsewhere = signed_in("yx-worker", "worker", world.yx)
+    assert "没有符合条件的记录" in worker_elsewhere.get(pile_url).text
 
 
 def test_a_task_names_its_community_in_english() -> None:
@@ -83,11 +85,14 @@ def test_news_to_pass_on_is_one_task_until_it_is_told() -> None:
 def test_a_survey_whose_time_is_over_asks_for_its_results() -> None:
     world = build_world()
     surveys.create_households(6)
-    survey = surveys.open_street_survey(world, 4)
+    survey = surveys.open_street_survey(world, total=4)
     last_day = start_of_day(survey.closes_on)
 
-    for now, is_listed in ((last_day, False), (last_day + timedelta(days=1), True)):
-        assert (survey.thread.number in {task.key for task in tasks.list_open_tasks(world.clerk, now=now)}) is is_listed
+    def list_task_keys(now) -> set[str]:
+        return {task.key for task in tasks.list_open_tasks(world.clerk, now=now)}
+
+    assert survey.thread.number not in list_task_keys(last_day)
+    assert survey.thread.number in list_task_keys(last_day + timedelta(days=1))
 
 
 def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
@@ -110,8 +115,10 @@ def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
     clerk_name = response.wsgi_request.viewer.name
     assert f"</i>{clerk_name}</span>" in worker.get("/desk/").text
 
+    # The worker cannot give up the clerk's task, and the caller cannot take it.
     worker.post("/desk/tasks/", {"leave": task})
-    assert "无法认领" in caller.post("/desk/tasks/", {"take": task}, follow=True).text
+    refused = caller.post("/desk/tasks/", {"take": task}, follow=True)
+    assert "无法认领" in refused.text
     assert read_assignee() == Assignee(clerk_name, taken=True)
 
     worker.post("/desk/tasks/", {"take": task})
@@ -134,12 +141,13 @@ def test_the_head_of_its_community_answers_for_a_task_nobody_touched() -> None:
     for name, place in (("yx-worker", world.yx), ("gh-colleague", world.gh)):
         grant_role(Login.objects.get(username=name), role="secretary", place=place, by=SYSTEM, now=NOON)
 
-    head = world.colleague.name
-    for browser, supervised in ((office, True), (signed_in("gh-worker", "worker", world.gh), False)):
+    head_name = world.colleague.name
+    worker = signed_in("gh-worker", "worker", world.gh)
+    for browser, supervised in ((office, True), (worker, False)):
         (item,) = browser.get("/desk/tasks/?kind=notifications.tell").context["page"]
-        assert item.hand == Assignee(head, head=True, supervised=supervised)
+        assert item.hand == Assignee(head_name, head=True, supervised=supervised)
 
-    assert f"{head}负责" in office.get("/desk/tasks/").text
+    assert f"{head_name}负责" in office.get("/desk/tasks/").text
 
 
 def test_task_type_with_the_deprecated_sign_is_still_listed() -> None:
@@ -172,4 +180,5 @@ def test_today_sends_as_many_queries_for_nine_tasks_as_for_one() -> None:
         counts.append((page.count("刷墙"), len(queries)))
 
     (mentions_of_one, queries_for_one), (mentions_of_nine, queries_for_nine) = counts
-    assert (mentions_of_nine, queries_for_nine) == (9 * mentions_of_one, queries_for_one)
+    assert mentions_of_nine == 9 * mentions_of_one
+    assert queries_for_nine == queries_for_one

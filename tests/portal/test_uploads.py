@@ -31,6 +31,7 @@ def client() -> Client:
 
 @pytest.fixture
 def form(db: None, client: Client, monkeypatch: pytest.MonkeyPatch) -> dict[str, object]:
+    """The values of a form whose two photos together are too large."""
     build_world()
     monkeypatch.setattr(uploads, "FORM_BYTES", 5000)
     return {
@@ -50,10 +51,13 @@ def test_a_form_holds_as_many_of_the_largest_photos_as_it_asks_for() -> None:
 def test_what_was_typed_can_be_sent_again(client: Client, form: dict[str, object]) -> None:
     refusal = client.post("/say/", form)
 
-    assert (refusal.status_code, Voice.objects.count()) == (413, 0)
+    assert refusal.status_code == 413
+    assert Voice.objects.count() == 0
     assert 'type="file" name="photos" multiple' in refusal.text
     assert "no-store" in refusal["Cache-Control"]
-    assert client.post("/say/", read_hidden_fields(refusal.text)).status_code == 302
+
+    second_try = client.post("/say/", read_hidden_fields(refusal.text))
+    assert second_try.status_code == 302
 
     voice = Voice.objects.get()
     assert (voice.words.text, voice.speaker_name) == (WORDS, form["name"])
@@ -67,4 +71,6 @@ def test_without_its_token_the_text_is_only_shown(client: Client, form: dict[str
 
 def test_an_endless_body_is_not_read(client: Client, form: dict[str, object]) -> None:
     refusal = client.post("/say/", form, CONTENT_LENGTH=str(uploads.READ_BYTES + 1))
-    assert (refusal.status_code, "三楼" in refusal.text) == (413, False)
+
+    assert refusal.status_code == 413
+    assert "三楼" not in refusal.text

@@ -105,6 +105,7 @@ def test_every_address_declares_who_may_see_it() -> None:
 
 
 def build_url(route: str, pattern: URLPattern, world: World, number: str) -> str:
+    """Fill a route's arguments with sample values; an argument without one gets a uuid that matches nothing."""
     values = {
         "number": number,
         "uuid": str(world.wang.uuid),
@@ -119,6 +120,7 @@ def build_url(route: str, pattern: URLPattern, world: World, number: str) -> str
         "kind": "staff",
         "role": "worker",
     }
+    # A `path()` names its arguments in its converters, a `re_path()` in its groups.
     names = list(pattern.pattern.converters) or list(getattr(pattern.pattern.regex, "groupindex", {}))
 
     path = route.lstrip("^").rstrip("$")
@@ -144,17 +146,16 @@ def may_enter(rule: PageAccess, visitor: str, world: World) -> bool:
     return viewer is not None and rule.admits(viewer)
 
 
-def check_response(response: HttpResponse, *, rule: PageAccess, visitor: str, enters: bool, label: str) -> None:
-    """Assert that a response is no server error and shows no more than the visitor may see.
-
-    `label` begins with the request's method and URL.
-    """
+def check_response(
+    response: HttpResponse, *, method: str, url: str, rule: PageAccess, visitor: str, enters: bool
+) -> None:
+    """Assert that a response is no server error and shows no more than the visitor may see."""
+    label = f"{method} {url} as {visitor}: {response.status_code}"
     assert response.status_code < 500, label
-    if label.startswith("get"):  # a program without its key may be told so
+    if method == "get":  # a program without its key may be told so
         assert response.status_code != 403, f"{label}: it would tell that there is something"
 
-    method = label.split(maxsplit=1)[0].upper()
-    if method not in rule.methods:
+    if method.upper() not in rule.methods:
         assert response.status_code in {405, 404, 302}, label
     elif not enters:
         assert response.status_code in {302, 404}, label
@@ -167,7 +168,7 @@ def check_response(response: HttpResponse, *, rule: PageAccess, visitor: str, en
         assert NAME.encode() not in body, label
 
     # These pages show a telephone number, and log that they did.
-    shows_phone = "/phone/" in label or (label.startswith("post") and "/call/" in label)
+    shows_phone = "/phone/" in url or (method == "post" and "/call/" in url)
     if not (enters and shows_phone):
         assert PHONE.encode() not in body, label
 
@@ -191,16 +192,17 @@ def choose_visitors(method: str, pattern: URLPattern, url: str, world: World, *,
         return [VISITORS[turn % len(VISITORS)]]
 
     admitted = [visitor for visitor in VISITORS if may_enter(rule, visitor, world)]
-    refused = [
-        visitor for visitor in VISITORS if visitor not in admitted
-    ]  # `page` refuses them all before the view runs
-    if method == "get" and not pattern.pattern.regex.groups:
-        # an address without arguments: other visitors read it in tests/trust/test_every_private_word.py
+    refused = [visitor for visitor in VISITORS if visitor not in admitted]  # by `page`, before the view runs
+    argument_count = pattern.pattern.regex.groups
+    names_no_row = argument_count > 0 and url.count(NOBODYS) == argument_count
+    if method == "get" and argument_count == 0:
+        # Other visitors read such an address in tests/trust/test_every_private_word.py.
         admitted = ["office"] if "office" in admitted else admitted[:1]
-    elif 0 < url.count(NOBODYS) == pattern.pattern.regex.groups:  # no row is there that only some may see
+    elif names_no_row:  # no row is there that only some may see
         admitted = pick_by_turn(admitted, turn)
 
-    return [*admitted, *pick_by_turn(refused, turn + (method == "post"))]
+    refused_turn = turn + 1 if method == "post" else turn
+    return [*admitted, *pick_by_turn(refused, refused_turn)]
 
 
 def pick_by_turn(visitors: list[str], turn: int) -> list[str]:
@@ -222,13 +224,13 @@ def test_the_whole_map_for_every_visitor(
 
         enters = may_enter(rule, visitor, world)
         thread_numbers = numbers.values() if enters else [numbers["running"]]
-        for url in dict.fromkeys(build_url(route, pattern, world, number) for number in thread_numbers):
+        urls = [build_url(route, pattern, world, number) for number in thread_numbers]
+        for url in dict.fromkeys(urls):
             methods = ["get"] if url.startswith(("/in/out/", "/tour", "/demo")) else ["get", "post"]
             for method in methods:
                 if visitor in choose_visitors(method, pattern, url, world, turn=turn):
                     response = getattr(visitors[visitor], method)(url)
-                    label = f"{method} {url} as {visitor}: {response.status_code}"
-                    check_response(response, rule=rule, visitor=visitor, enters=enters, label=label)
+                    check_response(response, method=method, url=url, rule=rule, visitor=visitor, enters=enters)
                     request_count += 1
 
     assert request_count > 200
@@ -241,7 +243,9 @@ def test_post_without_a_token_is_refused(world: World, numbers: dict[str, str]) 
         assert rule is not None
         if "POST" in rule.methods:
             url = build_url(route, pattern, world, numbers["running"])
-            assert client.post(url).status_code in ({401, 403, 404} if rule.program else {403, 404}), url
+            refusal_statuses = {401, 403, 404} if rule.program else {403, 404}
+            response = client.post(url)
+            assert response.status_code in refusal_statuses, url
 
 
 def test_a_slip_opens_only_its_own_voice(world: World, numbers: dict[str, str]) -> None:
@@ -252,4 +256,6 @@ def test_a_slip_opens_only_its_own_voice(world: World, numbers: dict[str, str]) 
 
     assert CANARY in client.get(f"/slip/{numbers['waiting']}/").content.decode()
     assert client.get(f"/slip/{numbers['running']}/").status_code == 404
-    assert client.post(f"/slip/{numbers['running']}/withdraw/").status_code == 404
+
+    withdrawal = client.post(f"/slip/{numbers['running']}/withdraw/")
+    assert withdrawal.status_code == 404

@@ -49,12 +49,13 @@ class Visit:
             http_connection.request(method, path, body, headers)
             response = http_connection.getresponse()
             for name, value in response.getheaders():
-                if name.lower() == "set-cookie" and (cookie_match := re.match(r"([\w-]+)=([^;]*)", value)):
-                    self.cookies[cookie_match[1]] = cookie_match[2]
+                if name.lower() != "set-cookie":
+                    continue
+                if cookie := re.match(r"(?P<name>[\w-]+)=(?P<value>[^;]*)", value):
+                    self.cookies[cookie["name"]] = cookie["value"]
 
-            return Answer(
-                response.status, response.read().decode(errors="replace"), response.headers.get("Location", "")
-            )
+            text = response.read().decode(errors="replace")
+            return Answer(response.status, text, location=response.headers.get("Location", ""))
         finally:
             http_connection.close()
 
@@ -76,11 +77,9 @@ def free_port() -> int:
 def server(env: dict[str, str], *, threads: int = 4) -> Iterator[Visit]:
     """One gunicorn process with one worker; gives a visit to it."""
     port = free_port()
-    command = [sys.executable, "-m", "gunicorn", "--bind", f"127.0.0.1:{port}", "--workers", "1", "--threads"]
-    process = subprocess.Popen(
-        [*command, str(threads), "--log-level", "error", "mulin.project.wsgi"], env=env, cwd=ROOT,
-        stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
-    )  # fmt: skip
+    command = [sys.executable, "-m", "gunicorn", "--bind", f"127.0.0.1:{port}", "--log-level", "error"]
+    command += ["--workers", "1", "--threads", str(threads), "mulin.project.wsgi"]
+    process = subprocess.Popen(command, env=env, cwd=ROOT, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     visit = Visit(port)
     try:
         for _try in range(2400):  # a slow machine needs its time

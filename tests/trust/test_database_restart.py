@@ -48,7 +48,7 @@ class Neighbours:
 
     def __init__(self, port: int, community: str, *, pause: float = 0.05, outages: bool = False) -> None:
         self.pause = pause
-        self.borne = (OSError, HTTPException) if outages else ()  # tolerated when the server is killed too
+        self.tolerated_errors = (OSError, HTTPException) if outages else ()  # when the server is killed too
         self.port = port
         self.community = community
         self.answers = list[Answer]()
@@ -61,11 +61,13 @@ class Neighbours:
         for turn in count():
             if self.stop.is_set():
                 return
-            if turn % 25 == 0:  # an address may speak thirty times a day
-                visit = Visit(self.port, source=f"127.{net}.{turn // 6000}.{turn // 25 % 240 + 1}")
+            # An address may speak thirty times a day, so every 25 turns take the next loopback address.
+            if turn % 25 == 0:
+                subnet, host = divmod(turn // 25, 240)
+                visit = Visit(self.port, source=f"127.{net}.{subnet}.{host + 1}")
 
             fields = {"community": self.community, "words": f"灯不亮{net}", "kind": "complaint"}
-            with suppress(*self.borne):
+            with suppress(*self.tolerated_errors):
                 self.answers.append(visit.send("/say/", fields))
                 self.answers.append(visit.ask("GET", "/matters/"))
 
@@ -73,7 +75,8 @@ class Neighbours:
 
     def list_register_numbers(self) -> set[str]:
         """Return the register numbers that the residents were given."""
-        return {answer.location.split("/")[2] for answer in self.answers if answer.location.startswith("/said/")}
+        said_urls = [answer.location for answer in self.answers if answer.location.startswith("/said/")]
+        return {url.split("/")[2] for url in said_urls}  # /said/<number>/
 
     def wait_for_another(self) -> None:
         """Wait until one more report is acknowledged."""
@@ -128,8 +131,8 @@ def kill_one_connection(url: str) -> None:
 
 def kill_and_restart_database(folder: Path) -> None:
     """As when the power goes; then it is started again."""
-    pid = int((folder / "data" / "postmaster.pid").read_text().split()[0])
-    os.kill(pid, signal.SIGKILL)
+    pid, *_other_lines = (folder / "data" / "postmaster.pid").read_text().split()
+    os.kill(int(pid), signal.SIGKILL)
 
     for _try in range(100):
         try:
@@ -167,7 +170,7 @@ def check_database_crashes(times: int) -> None:
             try:
                 for turn in range(times):
                     people.wait_for_another()
-                    time.sleep(0.007 * (turn % 11))
+                    time.sleep(0.007 * (turn % 11))  # vary the moment of the crash by up to 70 ms
                     if turn % 3 == 2:
                         kill_and_restart_database(folder)
                     else:
@@ -181,9 +184,8 @@ def check_database_crashes(times: int) -> None:
                 assert down_answer.status == 503
                 assert "无法连接" in down_answer.text
 
-                slip_answer = Visit(visit.port, dict(visit.cookies)).send(
-                    "/slip/", {"number": "GH-2026-000001-2", "secret": "x"}
-                )
+                slip_visit = Visit(visit.port, dict(visit.cookies))
+                slip_answer = slip_visit.send("/slip/", {"number": "GH-2026-000001-2", "secret": "x"})
                 assert slip_answer.status in {403, 503}
                 assert "GH-2026-000001-2" in slip_answer.text
 
@@ -193,7 +195,8 @@ def check_database_crashes(times: int) -> None:
             finally:
                 answers = people.end()
 
-        assert not [f"{answer.status} {answer.text[:200]}" for answer in answers if not is_clear_answer(answer)]
+        unclear_answers = [f"{answer.status} {answer.text[:200]}" for answer in answers if not is_clear_answer(answer)]
+        assert not unclear_answers
         assert len(people.list_register_numbers()) >= times
 
         findings, _newline, numbers = run(VERIFY).partition("\n")

@@ -1,4 +1,4 @@
-"""Stories of pairs, visits, favours, and of people who leave."""
+"""Stories of pairs, visits, favours, and of people who leave. A story yields the days until it goes on."""
 
 from __future__ import annotations
 
@@ -21,7 +21,8 @@ def enrol(street: Street) -> None:
     """Fourteen helpers, the secretary among them, and twelve households."""
     people = street.list_residents(street.world.gh)
     until = street.day(360)
-    for person in (people[0], *people[10:23]):
+    secretary = people[0]
+    for person in (secretary, *people[10:23]):
         street.do(
             assessments.enlist_helper,
             person=person,
@@ -32,7 +33,7 @@ def enrol(street: Street) -> None:
         street.do(
             assessments.record_assessment,
             person=person,
-            said=assessments.AssessmentInput(["company"], 2, 7, until),
+            said=assessments.AssessmentInput(needs=["company"], risk=2, every=7, expires_on=until),
             wording=town.YES,
         )
 
@@ -92,7 +93,8 @@ def holiday(street: Street) -> Story:
     yield 1
     busy_helpers = Pair.objects.exclude(state="ended").values("helper")
     local_helpers = Helper.objects.filter(left_at=None, person__place_path__startswith=street.world.gh.path)
-    for helper in local_helpers.exclude(pk__in=busy_helpers).order_by("-pk")[:1]:
+    helper = local_helpers.exclude(pk__in=busy_helpers).order_by("-pk").first()
+    if helper is not None:
         stand_in_pair = street.do(absence.propose_stand_in, pair=pair, helper=helper)
         yield from _answer_proposal(street, stand_in_pair)
 
@@ -104,7 +106,8 @@ def parting(street: Street, how: str) -> Story:
     if how == "enough" or person == street.world.wang:
         street.do(pair_ending.end_pair, pair=pair, side=street.dice.choice([pairing.HELPER, pairing.HOME]))
     elif how == "moves":
-        street.do(moves.move_person, person=person, to=street.list_residents(street.world.yx)[-1].place)
+        new_home = street.list_residents(street.world.yx)[-1].place
+        street.do(moves.move_person, person=person, to=new_home)
     else:
         street.do(moves.record_departure, person=person)
         yield 2
@@ -115,13 +118,12 @@ def parting(street: Street, how: str) -> Story:
 def favour(street: Street, service: str, row: Help | None = None) -> Story:
     """Asked for, arranged, given, approved; or nobody is found, or the record is objected to."""
     people = street.list_residents(street.world.gh)
-    row = row or street.do(
-        helping.request_or_offer_help,
-        person=street.dice.choice(people[50:]),
-        service=service,
-        words="麻烦",
-        is_offer=False,
-    )
+    if row is None:
+        asking_person = street.dice.choice(people[50:])
+        row = street.do(
+            helping.request_or_offer_help, person=asking_person, service=service, words="麻烦", is_offer=False
+        )
+
     do = partial(street.do, row=row)
     yield 2
     if street.happens_by_chance(0.15):
