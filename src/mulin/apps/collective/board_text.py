@@ -20,8 +20,8 @@ Pairs = list[tuple[str, str]]
 Ground = Contract.Ground
 MONTHS = dict(Contract.MONTHS)
 FOUND = {choice.value: choice.label for choice in Contract.Found}
-_ENGLISH = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
-_PAYOUTS = {
+_ENGLISH_MONTH_NAMES = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
+_PAYOUT_SENTENCES = {
     "draft": gettext_lazy("%(title)s：拟于%(day)s向成员分配 %(sum)s，待会议表决。"),
     "decided": gettext_lazy("%(title)s：已通过，定于%(day)s向成员发放 %(sum)s。"),
     "partly": gettext_lazy("%(title)s：已向成员发放 %(sum)s，尚有 %(unpaid)s 待发放。"),
@@ -32,11 +32,9 @@ _PAYOUTS = {
 @lru_cache(maxsize=1024)
 def _format_date_in_language(value: date | str, language: str) -> str:
     day = date.fromisoformat(value) if isinstance(value, str) else value
-    return (
-        f"{day.day} {_ENGLISH[day.month - 1]} {day.year}"
-        if language == "en"
-        else f"{day.year}年{day.month}月{day.day}日"
-    )
+    if language == "en":
+        return f"{day.day} {_ENGLISH_MONTH_NAMES[day.month - 1]} {day.year}"
+    return f"{day.year}年{day.month}月{day.day}日"
 
 
 def format_full_date(value: date | str) -> str:
@@ -50,7 +48,9 @@ def format_date_range(first: date | str, last: date | str) -> str:
 
 def format_yuan(fen: int) -> str:
     """Format an amount of fen as yuan, always with two decimals."""
-    return _("%(n)s 元") % {"n": f"{'−' if fen < 0 else ''}{abs(fen) // 100:,}.{abs(fen) % 100:02d}"}
+    sign = "−" if fen < 0 else ""
+    yuan, odd_fen = divmod(abs(fen), 100)
+    return _("%(n)s 元") % {"n": f"{sign}{yuan:,}.{odd_fen:02d}"}
 
 
 def format_shares(hundredths: int) -> str:
@@ -137,7 +137,9 @@ def _describe_payment_status(lease: BoardData) -> str:
     else:
         status = _("暂无收款，也没有逾期满一个月的租金")
 
-    return _("%(one)s；%(other)s") % {"one": status, "other": untracked_text} if untracked_text else status
+    if untracked_text:
+        return _("%(one)s；%(other)s") % {"one": status, "other": untracked_text}
+    return status
 
 
 def _describe_legal_basis(lease: BoardData) -> str:
@@ -145,7 +147,9 @@ def _describe_legal_basis(lease: BoardData) -> str:
         return _("小额合同，依据纪要：%(minutes)s") % lease
     if lease["ground"] != Ground.RESOLUTION:
         return str(Ground(lease["ground"]).label)
-    return _("会议 %(meeting)s，决议 %(resolution)s") % lease if lease["resolution"] else _("暂无生效决议")
+    if not lease["resolution"]:
+        return _("暂无生效决议")
+    return _("会议 %(meeting)s，决议 %(resolution)s") % lease
 
 
 def _describe_contract_state(lease: BoardData) -> str:
@@ -175,30 +179,36 @@ def _list_lease_warnings(lease: BoardData) -> Iterator[str]:
     if lease["insider"]:
         has_recused = lease["state"] == Contract.State.SIGNED and lease["ground"] != Ground.BEFORE
         warning = _("承租方为本组织任职人员%(insider)s或其家人、公司。") % lease
-        yield warning + (_("表决时本人已回避。") if has_recused else "")
+        if has_recused:
+            warning += _("表决时本人已回避。")
+        yield warning
 
 
 def build_lease_description(lease: BoardData) -> LeaseDescription:
     """Turn a lease's data for the public notice board into display text."""
-    number_and_title = (lease["number"], lease["what"])
-    tenant = (
-        _("%(tenant)s（%(found)s）") % {**lease, "found": FOUND[lease["found"]]} if lease["found"] else lease["tenant"]
-    )
-    term = format_date_range(lease["starts_on"], lease["ends_on"])
-    if lease["ground"] == Ground.HOUSEHOLDS:
-        warnings = [_describe_contract_state(lease)] if lease["state"] == Contract.State.DROPPED else []
-        return LeaseDescription(*number_and_title, tenant, term, "", "", "", _describe_legal_basis(lease), warnings)
+    tenant = lease["tenant"]
+    if lease["found"]:
+        tenant = _("%(tenant)s（%(found)s）") % {**lease, "found": FOUND[lease["found"]]}
 
-    payment_status = _describe_payment_status(lease) if lease["state"] == Contract.State.SIGNED else ""
+    if lease["ground"] == Ground.HOUSEHOLDS:
+        rent_terms = price = payment_status = ""
+        warnings = [_describe_contract_state(lease)] if lease["state"] == Contract.State.DROPPED else []
+    else:
+        rent_terms = _describe_rent(lease)
+        price = _describe_price_comparison(lease)
+        payment_status = _describe_payment_status(lease) if lease["state"] == Contract.State.SIGNED else ""
+        warnings = list(_list_lease_warnings(lease))
+
     return LeaseDescription(
-        *number_and_title,
-        tenant,
-        term,
-        _describe_rent(lease),
-        _describe_price_comparison(lease),
-        payment_status,
-        _describe_legal_basis(lease),
-        list(_list_lease_warnings(lease)),
+        number=lease["number"],
+        what=lease["what"],
+        tenant=tenant,
+        term=format_date_range(lease["starts_on"], lease["ends_on"]),
+        rent=rent_terms,
+        price=price,
+        paid=payment_status,
+        ground=_describe_legal_basis(lease),
+        warnings=warnings,
     )
 
 
@@ -255,7 +265,8 @@ def describe_recent_payouts(board: BoardData) -> Pairs:
             "sum": format_yuan(payout["fen"] - unpaid),
             "unpaid": format_yuan(unpaid),
         }
-        lines.append((payout["number"], _PAYOUTS["partly" if unpaid else payout["state"]] % message_values))
+        state = "partly" if unpaid else payout["state"]
+        lines.append((payout["number"], _PAYOUT_SENTENCES[state] % message_values))
 
     return lines
 
@@ -278,16 +289,20 @@ def describe_payout_plan(payout: Payout) -> Pairs:
 
 def _format_unrounded_payout_amount(fen: int, part: int, total: int) -> str:
     """Format a proportional amount in yuan to six places, truncated as a pocket calculator would."""
-    millionths, rest = divmod(fen * part * 10_000, total)
-    return _("%(n)s 元") % {"n": f"{millionths // 10**6:,}.{millionths % 10**6:06d}{'…' if rest else ''}"}
+    millionths_per_fen = 10_000
+    millionths, remainder = divmod(fen * part * millionths_per_fen, total)
+    yuan, decimals = divmod(millionths, 10**6)
+    ellipsis = "…" if remainder else ""
+    return _("%(n)s 元") % {"n": f"{yuan:,}.{decimals:06d}{ellipsis}"}
 
 
 def describe_payout_arithmetic(payout: Payout) -> Pairs:
     """Return labelled lines showing how a payout's portions add up, without any individual's portion."""
+    one_share = 100  # shares are counted in hundredths
     figures = {
         "sum": format_yuan(payout.shared),
         "shares": format_shares(payout.shares),
-        "each": _format_unrounded_payout_amount(payout.shared, 100, payout.shares),
+        "each": _format_unrounded_payout_amount(payout.shared, one_share, payout.shares),
     }
     return [
         (_("份额基准日"), format_full_date(payout.decided_on or payout.pay_on)),

@@ -33,6 +33,7 @@ from mulin.core.records.numbering import parse_register_number
 from mulin.core.refusals import require
 
 DUES_OFFERED = 24
+_NO_RENT_INCREASE = (0, 1, 0)  # as RentIncreaseField reads it: 0%, every year, 0 fen
 
 
 class RentIncreaseField(ParsedTextField):
@@ -93,12 +94,13 @@ class ContractTermsForm(AssetSelectionForm):
     def build_contract(self) -> Contract:
         """Build an unsaved contract from the cleaned data."""
         cleaned_data = self.cleaned_data
-        rise, years, rise_fen = cleaned_data["rise"] or (0, 1, 0)
+        rise, years, rise_fen = cleaned_data["rise"] or _NO_RENT_INCREASE
         names = ("tenant", "insider", "starts_on", "ends_on", "yearly", "months", "found", "because", "ground")
         filled_values = {
             name: cleaned_data[name] for name in (*names, "signed_on") if cleaned_data.get(name) not in (None, "")
         }
-        return Contract(**{"yearly": 0, **filled_values}, rise=rise, rise_years=years, rise_fen=rise_fen)
+        filled_values.setdefault("yearly", 0)  # a household land contract may have no rent
+        return Contract(**filled_values, rise=rise, rise_years=years, rise_fen=rise_fen)
 
 
 class DraftContractForm(ContractTermsForm):
@@ -110,7 +112,10 @@ class DraftContractForm(ContractTermsForm):
 class ExistingContractForm(ContractTermsForm):
     """A form for a contract signed before the books were opened, or a household land contract."""
 
-    ground = forms.ChoiceField(label=_("合同类型"), choices=Contract.Ground.choices[2:])
+    ground = forms.ChoiceField(
+        label=_("合同类型"),
+        choices=[(ground.value, ground.label) for ground in (Contract.Ground.BEFORE, Contract.Ground.HOUSEHOLDS)],
+    )
     signed_on = DayField(label=_("签订日期"), required=False)
     paid_through = DayField(label=_("租金已交至"), required=False, help_text=_("留空则只跟踪今天以后到期的租金"))
     arrears = AmountField(label=_("历史欠租（元）"), required=False, help_text=_("截至今天的欠租总额，不清楚可留空"))
@@ -122,11 +127,8 @@ class ExistingContractForm(ContractTermsForm):
     def clean(self) -> dict[str, Any]:
         """Require a rent, except for household land contracts."""
         cleaned_data = self.cleaned_data
-        if (
-            cleaned_data.get("ground") == Contract.Ground.BEFORE
-            and not cleaned_data.get("yearly")
-            and "yearly" not in self.errors
-        ):
+        needs_rent = cleaned_data.get("ground") == Contract.Ground.BEFORE
+        if needs_rent and not cleaned_data.get("yearly") and "yearly" not in self.errors:
             self.add_error("yearly", self.fields["yearly"].error_messages["required"])
         return cleaned_data
 
@@ -171,7 +173,8 @@ class RentForm(PaymentForm):
         due_labels = {
             day.isoformat(): format_rent_due_choice_label(contract, instalment) for day, instalment in self.left.items()
         }
-        set_field_choices(self, "through", [("", _("仅本期")), *islice(due_labels.items(), 1, None)])
+        later_periods = islice(due_labels.items(), 1, None)
+        set_field_choices(self, "through", [("", _("仅本期")), *later_periods])
 
         # A period that was paid since the page was opened stays valid here, so that the action can say so.
         sent_due = self.data.get("due")
@@ -184,11 +187,11 @@ class RentForm(PaymentForm):
         """Default an empty amount to the unpaid rent of the chosen periods."""
         cleaned_data = self.cleaned_data
         if "due" in cleaned_data and "fen" in cleaned_data and cleaned_data["fen"] is None:
-            last_due = cleaned_data.get("through") or cleaned_data["due"]
-            cleaned_data["fen"] = (
-                sum(instalment.fen for day, instalment in self.left.items() if cleaned_data["due"] <= day <= last_due)
-                or 1
-            )
+            first_due = cleaned_data["due"]
+            last_due = cleaned_data.get("through") or first_due
+            unpaid_fen = sum(instalment.fen for day, instalment in self.left.items() if first_due <= day <= last_due)
+            # With nothing left to pay, a token fen goes on to the action, which says what is wrong.
+            cleaned_data["fen"] = unpaid_fen or 1
         return cleaned_data
 
 

@@ -30,8 +30,17 @@ State = Amendment.State
 
 
 def _build_amendment_payload(amendment: Amendment) -> dict[str, Any]:
-    days = {name: value.isoformat() for name in ("first", "ends_on") if (value := getattr(amendment, name))}
-    return {"order": amendment.order, "kind": amendment.kind, "fen": amendment.fen, "why": amendment.why, **days}
+    payload: dict[str, Any] = {
+        "order": amendment.order,
+        "kind": amendment.kind,
+        "fen": amendment.fen,
+        "why": amendment.why,
+    }
+    if amendment.first:
+        payload["first"] = amendment.first.isoformat()
+    if amendment.ends_on:
+        payload["ends_on"] = amendment.ends_on.isoformat()
+    return payload
 
 
 def validate_amendment(amendment: Amendment) -> None:
@@ -156,16 +165,18 @@ def revert_amendment(locked: BooksTransaction, amendment: Amendment) -> None:
     amendment.in_force_on = None
     amendment.save()
 
-    if amendment.was and (next_amendment := later_amendments.exclude(ends_on=None).order_by("order").first()):
-        # A later amendment also set the end date and stays in force; it inherits the date to fall back to.
-        next_amendment.was = amendment.was
-        next_amendment.save()
-        changed_amendments = [next_amendment]
-    elif amendment.was and lease.agreed_until:  # it has been ended early since
-        lease.agreed_until = amendment.was
-        lease.ends_on = min(lease.ends_on, amendment.was)
-    elif amendment.was and not find_overlapping_lease(lease, amendment.was):
-        lease.ends_on = amendment.was
+    if previous_end := amendment.was:
+        next_amendment = later_amendments.exclude(ends_on=None).order_by("order").first()
+        if next_amendment:
+            # A later amendment also set the end date and stays in force; it inherits the date to fall back to.
+            next_amendment.was = previous_end
+            next_amendment.save()
+            changed_amendments = [next_amendment]
+        elif lease.agreed_until:  # it has been ended early since
+            lease.agreed_until = previous_end
+            lease.ends_on = min(lease.ends_on, previous_end)
+        elif not find_overlapping_lease(lease, previous_end):
+            lease.ends_on = previous_end
 
     _rebuild_rent_adjustments(lease)
     facts: dict[str, Any] = {

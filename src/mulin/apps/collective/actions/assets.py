@@ -31,7 +31,8 @@ class AssetIndex:
 
     def list_by_code(self, code: str) -> list[Asset]:
         """Return the assets with this code; an empty code matches none."""
-        return self._coded.get(build_name_key(code), []) if build_name_key(code) else []
+        code_key = build_name_key(code)
+        return self._coded.get(code_key, []) if code_key else []
 
     def list_by_name(self, name: str) -> list[Asset]:
         """Return the assets with this name."""
@@ -40,9 +41,10 @@ class AssetIndex:
     def find_matching_asset(self, code: str, name: str, location: str) -> Asset | None:
         """Return the asset matching a code, else a name and optional location; refuse an ambiguous match."""
         if coded_assets := self.list_by_code(code):
-            coded_assets = [
-                asset for asset in coded_assets if build_name_key(asset.name) == build_name_key(name)
-            ] or coded_assets
+            namesakes = [asset for asset in coded_assets if build_name_key(asset.name) == build_name_key(name)]
+            if namesakes:
+                coded_assets = namesakes
+
             names = _("、").join(asset.name for asset in coded_assets[:5])
             require(
                 len(coded_assets) == 1,
@@ -50,7 +52,10 @@ class AssetIndex:
             )
             return coded_assets[0]
 
-        named_assets = [asset for asset in self.list_by_name(name) if not (code and asset.code)]
+        named_assets = self.list_by_name(name)
+        if code:
+            # No asset has this code, so a namesake that has a code is a different asset.
+            named_assets = [asset for asset in named_assets if not asset.code]
         if location:
             located_assets = [
                 asset for asset in named_assets if build_name_key(asset.where) == build_name_key(location)
@@ -63,7 +68,8 @@ class AssetIndex:
 
     def get_by_code_or_name(self, text: str) -> Asset:
         """Return the asset with this code or name, or refuse if there is none."""
-        asset = self.find_matching_asset(text if self.list_by_code(text) else "", text, "")
+        code = text if self.list_by_code(text) else ""
+        asset = self.find_matching_asset(code=code, name=text, location="")
         if asset is None:
             raise Refusal(
                 _("资产清单中没有“%(text)s”。请先导入资产，再按清单中的编号或名称填写。") % {"text": text[:40]}

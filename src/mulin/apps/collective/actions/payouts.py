@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Collection, Iterable, Sequence
 from datetime import date, datetime
+from typing import Any
 
 from django.db.models import QuerySet
 from django.utils.translation import gettext as _
@@ -26,7 +27,8 @@ State = Payout.State
 
 def hash_payout_portions(portions: Iterable[Portion]) -> str:
     """Return one SHA-256 hash over the shareholding and amount of every member's portion of a payout."""
-    return hashlib.sha256(" ".join(f"{portion.stake.uuid}:{portion.fen}" for portion in portions).encode()).hexdigest()
+    text = " ".join(f"{portion.stake.uuid}:{portion.fen}" for portion in portions)
+    return hashlib.sha256(text.encode()).hexdigest()
 
 
 def _list_member_stakes_with_shares(books: Books) -> QuerySet[Stake]:
@@ -136,7 +138,8 @@ def stop_revoked_payout(locked: BooksTransaction, payout: Payout) -> None:
     payout.shares = 0
     payout.odd = 0
     payout.proof = ""
-    payout.retained = payout.unpaid = 0
+    payout.retained = 0
+    payout.unpaid = 0
 
 
 def _set_unpaid_households(payout: Payout, payments: Sequence[households.HouseholdPayment]) -> None:
@@ -188,7 +191,8 @@ def record_payout_payment(
         )
         money.record_money_lines(payout.thread, [line], by=by, now=now)
         payout.pay_on = on
-        locked.save_with_entry(payout, "payout_paid", **({"unpaid": payout.unpaid} if skipped_payments else {}))
+        facts: dict[str, Any] = {"unpaid": payout.unpaid} if skipped_payments else {}
+        locked.save_with_entry(payout, "payout_paid", **facts)
 
 
 def record_returned_payments(
@@ -200,9 +204,10 @@ def record_returned_payments(
             return
 
         all_payments = households.list_household_payments(payout) if payout.paid else []
-        returned_payments = [
-            payment for payment in all_payments if payment.key in payments and not payment.portions[0].unpaid
-        ]
+        # A household's portions are marked unpaid together, so its first one stands for all.
+        unpaid_payments = [payment for payment in all_payments if payment.portions[0].unpaid]
+        made_payments = [payment for payment in all_payments if not payment.portions[0].unpaid]
+        returned_payments = [payment for payment in made_payments if payment.key in payments]
         require(returned_payments and len(returned_payments) == len(set(payments)), _("只有已发放的款项才能登记退回。"))
         paid_lines = money.list_unreversed_money_lines(money.list_money_lines(payout.thread))
         require(on >= min(line.day for line in paid_lines), _("退回日期不能早于发放日期。"))
@@ -211,7 +216,6 @@ def record_returned_payments(
         line = money.MoneyLineInput(RETURNED, returned_fen, on, incoming=True, what=why)
         money.record_money_lines(payout.thread, [line], by=by, now=now)
 
-        unpaid_payments = [payment for payment in all_payments if payment.portions[0].unpaid]
         _set_unpaid_households(payout, [*returned_payments, *unpaid_payments])
         if payout.revoked:
             stop_revoked_payout(locked, payout)

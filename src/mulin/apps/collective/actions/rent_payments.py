@@ -43,9 +43,8 @@ def record_rent_payment(
 
         instalments = queries.list_contract_instalments(contract, due)
         unpaid_instalments = list(rent.list_unpaid_instalments(instalments, queries.get_rent_paid(contract)))
-        chosen_instalments = [
-            instalment for instalment in unpaid_instalments if instalment.day <= (through or date.max)
-        ]
+        last_due = through or date.max
+        chosen_instalments = [instalment for instalment in unpaid_instalments if instalment.day <= last_due]
         parts = rent.allocate_to_instalments(chosen_instalments, fen)
         max_fen = sum(instalment.fen for instalment in chosen_instalments)
         if through:
@@ -53,15 +52,18 @@ def record_rent_payment(
             require(fen <= max_fen, _("所选期次的未收租金合计仅 %(left)s。") % {"left": format_yuan(max_fen)})
 
         pays_whole_periods = fen <= max_fen and parts == chosen_instalments[: len(parts)]
-        if not (parts and parts[0].day == due and (through or pays_whole_periods)):
+        starts_at_due_date = bool(parts) and parts[0].day == due
+        may_spread = starts_at_due_date and (through or pays_whole_periods)
+        if not may_spread:
             # Book the whole sum on the chosen due date; an overpayment is then refused with the amount left.
-            parts = [rent.Instalment(due, due, fen)]
+            parts = [rent.Instalment(day=due, until=due, fen=fen)]
 
         payments = [(contract, instalment.day, instalment.fen, on, payer, receipt) for instalment in parts]
         record_rent_payments(books=contract.books, payments=payments, by=by, now=now)
         contract.refresh_from_db(fields=["next_due"])
 
 
+# The contract, the due date, the amount in fen, the day of payment, the payer (or "") and the receipt.
 RentPayment = tuple[Contract, date, int, date, str, bytes | None]
 
 
@@ -85,9 +87,8 @@ def record_rent_payments(
             _require_within_amount_due(locked_contract, paid_by_due, due, fen)
             paid_by_due[due] = paid_by_due.get(due, 0) + fen
 
-            payer_note = (
-                f"，由{payer}代交" if payer and build_name_key(payer) != build_name_key(locked_contract.tenant) else ""
-            )
+            is_paid_by_other = payer and build_name_key(payer) != build_name_key(locked_contract.tenant)
+            payer_note = f"，由{payer}代交" if is_paid_by_other else ""
             is_arrears = due == queries.get_arrears_due_date(locked_contract)
             period = "旧账转来的欠租" if is_arrears else f"{due.year}年{due.month}月{due.day}日起的租金"
             description = f"{truncate_text(locked_contract.what, 50)}，{period}{payer_note}"
@@ -103,9 +104,8 @@ def record_rent_payments(
 
 
 def _require_within_amount_due(contract: Contract, paid: dict[date, int], due: date, fen: int) -> None:
-    due_fen = next(
-        (instalment.fen for instalment in queries.list_contract_instalments(contract) if instalment.day == due), None
-    )
+    instalments = queries.list_contract_instalments(contract)
+    due_fen = next((instalment.fen for instalment in instalments if instalment.day == due), None)
     if due_fen is None:
         raise Refusal(_("该合同在所选日期没有应收租金。"))
 

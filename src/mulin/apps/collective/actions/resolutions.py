@@ -38,12 +38,16 @@ def list_voting_members(group: str, day: date) -> list[ServingMember]:
     )
 
     cutoff_year = day.year - ADULT
-    adult_stakes = stakes.exclude(person__birth_date=None, person__birth_year__gte=cutoff_year).exclude(
-        birth_year__gte=cutoff_year
-    )
+    adult_stakes = stakes.exclude(person__birth_date=None, person__birth_year__gte=cutoff_year)
+    adult_stakes = adult_stakes.exclude(birth_year__gte=cutoff_year)  # members who are not registered residents
     adult_stakes = adult_stakes.exclude(person__birth_date__gt=compute_latest_birth_date(ADULT, day))
     adult_stakes = adult_stakes.select_related("person").order_by("pk")
     return [ServingMember(stake.person, stake.name) for stake in adult_stakes]
+
+
+def _get_procedure_code(meeting: Meeting) -> str:
+    code, _at, _version = meeting.procedure.partition("@")
+    return code
 
 
 def _get_or_open_next_meeting(locked: BooksTransaction, codes: tuple[str, ...]) -> Meeting:
@@ -53,7 +57,7 @@ def _get_or_open_next_meeting(locked: BooksTransaction, codes: tuple[str, ...]) 
     coming_meetings = group.meetings.filter(state__in=[Meeting.State.WANTED, Meeting.State.NOTICED])
     timely_meetings = coming_meetings.exclude(starts_at__lt=writer.now + MATERIAL_READING_PERIOD)
     for meeting in timely_meetings.select_related("thread").order_by("pk"):
-        if meeting.procedure.partition("@")[0] in codes and not meeting_queries.load_meeting_state(meeting).notices:
+        if _get_procedure_code(meeting) in codes and not meeting_queries.load_meeting_state(meeting).notices:
             return meeting
 
     place = find_community_of_path(group.place_path)
@@ -77,7 +81,7 @@ def _put_draft_on_agenda(
     if agenda_item is None:
         agenda_item = meetings.add_agenda_item(**item_fields, **action_kwargs)
     elif motion in meeting_queries.load_meeting_state(meeting).items[agenda_item.order].material:
-        return meeting
+        return meeting  # on the agenda already; an item that is only heard has the empty motion, which always matches
     elif (agenda_item.title, agenda_item.purpose) != (item_fields["title"], purpose):
         meetings.correct_agenda_item(order=agenda_item.order, **item_fields, **action_kwargs)
 
@@ -123,7 +127,7 @@ def propose_draft_to_meeting(*, row: Draft, procedure: str, by: Viewer, now: dat
         if isinstance(row, Amendment):
             title += "：减免租金" if row.kind == Amendment.Kind.REMISSION else "：变更"
 
-        meeting = _put_draft_on_agenda(locked, row, (procedure,), title, "decide")
+        meeting = _put_draft_on_agenda(locked, row, codes=(procedure,), title=title, purpose="decide")
         locked.store_result(meeting.thread.number)
 
     return meeting
@@ -138,24 +142,23 @@ def put_expiring_contracts_on_agenda(*, now: datetime) -> None:
     if not expiring_contracts.exists():  # as in nearly every tick
         return
 
-    for contract in queries.filter_expiring_leases(
-        expiring_contracts.filter(books__group__ended_on=None), today
-    ).order_by("pk"):
+    leases = queries.filter_expiring_leases(expiring_contracts.filter(books__group__ended_on=None), today)
+    for contract in leases.order_by("pk"):
         with books_transaction(contract.books, contract, by=SYSTEM, now=now) as locked:
             if contract.proposed_on is None:
                 _put_draft_on_agenda(
                     locked,
                     contract,
-                    motions.list_deciding_procedures(contract),
-                    f"{contract.what}合同即将到期，商议后续安排",
-                    "hear",
+                    codes=motions.list_deciding_procedures(contract),
+                    title=f"{contract.what}合同即将到期，商议后续安排",
+                    purpose="hear",
                 )
                 contract.proposed_on = locked.today
                 locked.save_with_entry(contract, "contract_ending")
 
 
 def _may_meeting_decide_draft(meeting: Meeting, draft: Draft) -> bool:
-    if meeting.procedure.partition("@")[0] not in motions.list_deciding_procedures(draft):
+    if _get_procedure_code(meeting) not in motions.list_deciding_procedures(draft):
         return False
     if draft.books.has_members:
         return meeting.convenor_id == draft.books.group_id
@@ -173,7 +176,10 @@ def _find_why_resolution_not_binding(draft: Draft, event: ResolutionTookEffect) 
     agenda_item = meeting_queries.load_meeting_state(meeting).items[event.item]
     # The number of an amendment is its contract's, so only the material shows that it was announced.
     was_announced = not isinstance(draft, Amendment) or motions.format_draft_motion(draft) in agenda_item.material
-    return "" if agenda_item.about == draft.thread.number and was_announced else "agenda"
+    if agenda_item.about != draft.thread.number or not was_announced:
+        return "agenda"
+
+    return ""
 
 
 def _apply_resolution_to_draft(locked: BooksTransaction, draft: Draft, event: ResolutionTookEffect) -> str:

@@ -121,11 +121,10 @@ def build_form_action(
 
     def submit_and_redirect(submitted_form: BaseForm) -> str:
         actor_kwargs = {"by": request.viewer, "now": timezone.now()}
-        changed_row = (
-            change(submitted_form, **actor_kwargs)
-            if takes_form
-            else change(**submitted_form.cleaned_data, **actor_kwargs)
-        )
+        if takes_form:
+            changed_row = change(submitted_form, **actor_kwargs)
+        else:
+            changed_row = change(**submitted_form.cleaned_data, **actor_kwargs)
         return get_staff_url(changed_row) if changed_row else ""
 
     return Action(label, submit_and_redirect, form, **options)
@@ -167,7 +166,9 @@ def build_books_timeline(thread: Thread, limit: int | None = None) -> list[Timel
 
 def build_money_cell(fen: int, style: str = "") -> Cell:
     """Return a table cell for an amount that exports as a number; zero gives an empty cell."""
-    return Cell(board_text.format_yuan(fen), style=style, value=Decimal(fen) / 100) if fen else Cell()
+    if not fen:
+        return Cell()
+    return Cell(board_text.format_yuan(fen), style=style, value=Decimal(fen) / 100)
 
 
 def build_contract_state_cell(row: Contract) -> Cell:

@@ -60,7 +60,11 @@ def _submit_statement_form(books: Books, form: forms.PeriodForm, **actor_kwargs:
 
 def _build_initial_from_contract(books: Books, number: str) -> dict[str, Any]:
     """Return initial form data copied from another contract; a renewal starts after a signed one ends."""
-    contract = books.contracts.filter(thread__number=number.replace("\x00", "")).first() if number else None
+    if not number:
+        return {}
+
+    storable_number = number.replace("\x00", "")  # PostgreSQL refuses a NUL in a query
+    contract = books.contracts.filter(thread__number=storable_number).first()
     if contract is None:
         return {}
 
@@ -183,7 +187,9 @@ def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Actio
             group=assets_group,
         ),
     }
-    return {name: action for name, action in actions.items() if name != "plan" or books.has_members}
+    if not books.has_members:
+        del actions["plan"]
+    return actions
 
 
 def _suggest_next_bookkeeping_step(books: Books, unposted: Statement | None) -> tuple[str, str | Link]:
@@ -228,15 +234,22 @@ def _build_books_context(books: Books) -> dict[str, Any]:
     }
 
 
+def _find_unposted_statement(books: Books) -> Statement | None:
+    # A statement that was made again before it was posted is superseded by the later one.
+    latest_statements = books.statements.select_related("thread").defer("content").order_by("-pk")
+    for kind in Statement.Kind.values:
+        statement = latest_statements.filter(kind=kind).first()
+        if statement and not statement.posted_on:
+            return statement
+
+    return None
+
+
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def show_bookkeeping_desk(request: Request, number: str) -> HttpResponse:
     """Show the pending tasks in a group's account books, or the action named by `?do=`."""
     books = components.get_managed_books_or_404(request, number)
-    # A statement that was made again before it was posted is superseded by the later one.
-    latest_statements = books.statements.select_related("thread").defer("content").order_by("-pk")
-    newest_of_each_kind = (latest_statements.filter(kind=kind).first() for kind in Statement.Kind.values)
-    unposted = next((statement for statement in newest_of_each_kind if statement and not statement.posted_on), None)
-    hint, next_step = _suggest_next_bookkeeping_step(books, unposted)
+    hint, next_step = _suggest_next_bookkeeping_step(books, _find_unposted_statement(books))
 
     context = {"books": books, "turn": hint, "sections": components.list_account_books_tabs(books, "desk")}
     record = Record(
