@@ -50,6 +50,7 @@ def describe_member_home(stake: Stake) -> str:
 def get_household_payees(books: Books) -> dict[str, Stake]:
     """Return each household's payee; one who died or left is replaced by the next member with an account."""
     stakes = books.stakes.filter(ends_on=None, kind=Stake.Kind.MEMBER).exclude(household="")
+    # The named payee ranks first, then members with an account, then the earliest listed.
     ranked_stakes = sorted(
         stakes.select_related("person__place"), key=lambda stake: (not stake.payee, not stake.account, stake.pk)
     )
@@ -62,7 +63,8 @@ def group_payout_portions_by_household(payout: Payout, portions: Iterable[Portio
     groups: dict[tuple[str, bool], list[Portion]] = defaultdict(list)
     for portion in portions:
         if portion.stake.kind != Stake.Kind.COLLECTIVE and portion.fen:
-            groups[portion.stake.household or str(portion.stake.uuid), portion.unpaid].append(portion)
+            household_key = portion.stake.household or str(portion.stake.uuid)
+            groups[household_key, portion.unpaid].append(portion)
 
     has_households = any(group[0].stake.household for group in groups.values())
     payees = get_household_payees(payout.books) if has_households else {}
@@ -85,13 +87,16 @@ def filter_outstanding_payments(payout: Payout, payments: Sequence[HouseholdPaym
     """Return the payments of a plan that are still to be made."""
     if payout.state != Payout.State.DECIDED:
         return []
-    return [payment for payment in payments if payment.portions[0].unpaid or not payout.unpaid]
+    if not payout.unpaid:  # a decided plan has an unpaid rest only once some households have been paid
+        return list(payments)
+    return [payment for payment in payments if payment.portions[0].unpaid]
 
 
 def list_members_excluded_from_payout(books: Books, day: date) -> list[tuple[Stake, str]]:
     """Return the current or recent members who would get no payout on a day, each with the reason."""
     stakes = list(books.stakes.exclude(kind=Stake.Kind.COLLECTIVE).select_related("person__place").order_by("pk"))
-    current_stakes = [stake for stake in stakes if stake.starts_on <= day <= (stake.ends_on or day)]
+    started_stakes = [stake for stake in stakes if stake.starts_on <= day]
+    current_stakes = [stake for stake in started_stakes if stake.ends_on is None or day <= stake.ends_on]
     current_members = {(stake.person_id, stake.name, stake.household) for stake in current_stakes}
 
     exclusions = [(stake, _("股数为零")) for stake in current_stakes if not stake.shares]
@@ -99,13 +104,11 @@ def list_members_excluded_from_payout(books: Books, day: date) -> list[tuple[Sta
         if (stake.person_id, stake.name, stake.household) in current_members or stake.ended == law.CHANGED:
             continue
         if stake.starts_on > day:
-            exclusions.append(
-                (stake, _("%(day)s起取得成员身份") % {"day": board_text.format_full_date(stake.starts_on)})
-            )
+            reason = _("%(day)s起取得成员身份") % {"day": board_text.format_full_date(stake.starts_on)}
+            exclusions.append((stake, reason))
         elif stake.ends_on and stake.ends_on.year >= day.year - 1:  # the gain of last year is shared in this one
-            exclusions.append(
-                (stake, _("成员身份已于%(day)s终止") % {"day": board_text.format_full_date(stake.ends_on)})
-            )
+            reason = _("成员身份已于%(day)s终止") % {"day": board_text.format_full_date(stake.ends_on)}
+            exclusions.append((stake, reason))
 
     return exclusions
 

@@ -40,9 +40,8 @@ def _list_books_with_missing_assets(viewer: Viewer, _now: datetime) -> QuerySet[
 def _build_local_threshold_subquery(name: str) -> Coalesce:
     """Return an SQL expression for a local finance threshold as it stood on a transaction's date."""
     started_rules = LocalRule.objects.filter(starts_on__lte=OuterRef("day")).order_by("-starts_on", "-pk")
-    return Coalesce(
-        Subquery(started_rules.values(name)[:1]), getattr(LocalRule(), name), output_field=BigIntegerField()
-    )
+    default_threshold = getattr(LocalRule(), name)
+    return Coalesce(Subquery(started_rules.values(name)[:1]), default_threshold, output_field=BigIntegerField())
 
 
 def _list_unpublished_large_transactions(viewer: Viewer, _now: datetime) -> QuerySet[Money]:

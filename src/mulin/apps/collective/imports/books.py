@@ -32,7 +32,10 @@ def clean_cell_text(text: str, most: int) -> str:
 
 def parse_optional_cell(row: ImportRow, code: str, otherwise: Any, read: Callable[..., Any], *more: object) -> Any:
     """Parse a cell with the given parser; return the given fallback if the cell is empty or invalid."""
-    return row.parse_field(code, otherwise, read, row.text(code), *more) if row.text(code) else otherwise
+    text = row.text(code)
+    if not text:
+        return otherwise
+    return row.parse_field(code, otherwise, read, text, *more)
 
 
 class OwnerResolver:
@@ -57,22 +60,34 @@ class OwnerResolver:
             self._found[text] = self._find_owning_collectives_accounts(collapse_whitespace(text))
         return self._found[text]
 
-    def _find_owning_collectives_accounts(self, text: str) -> Books:
-        candidates = [books for books in self._all if text and books.group.name_key == build_name_key(text)]
-        if not candidates:
-            place = self._atlas.find_place_by_name(text) if text else self._community
-            candidates = [books for books in self._all if place and books.place_path.startswith(place.path)]
-            if not text and place is None:
-                candidates = [books for books in self._all if self._by.can(KEEPER_PERMISSION, books.place_path)]
+    def _list_candidate_books(self, text: str) -> list[Books]:
+        """Return the accounts of that name, else those of the named or chosen village, else those the user keeps."""
+        if text:
+            named_books = [books for books in self._all if books.group.name_key == build_name_key(text)]
+            if named_books:
+                return named_books
+            place = self._atlas.find_place_by_name(text)
+        elif self._community is None:
+            return [books for books in self._all if self._by.can(KEEPER_PERMISSION, books.place_path)]
+        else:
+            place = self._community
 
+        if not place:
+            return []
+        return [books for books in self._all if books.place_path.startswith(place.path)]
+
+    def _find_owning_collectives_accounts(self, text: str) -> Books:
+        candidates = self._list_candidate_books(text)
         if not candidates:
             raise Wrong("owner", _("该组织尚未建账。请先在“集体资产”中建账，并确保名称一致。"))
         if len(candidates) > 1:
             raise Wrong("owner", _("无法确定所属组织。请增加“所属组织”列并填写全称，或在下方选择村。"))
-        if self._by.ref != SYSTEM.ref and not self._by.can(KEEPER_PERMISSION, candidates[0].place_path):
-            raise Wrong("owner", _("您没有%(name)s的登记权限。") % {"name": candidates[0].group.title})
 
-        return candidates[0]
+        (books,) = candidates
+        if self._by.ref != SYSTEM.ref and not self._by.can(KEEPER_PERMISSION, books.place_path):
+            raise Wrong("owner", _("您没有%(name)s的登记权限。") % {"name": books.group.title})
+
+        return books
 
 
 class CollectiveImport:

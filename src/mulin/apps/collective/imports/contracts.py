@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable
 from datetime import date
 from typing import Any
 
@@ -30,8 +29,10 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 ENDED = "导入时已经结束"  # stored as the contract's reason; the sheet's own remark may be private
 _COUNT = r"(?:\d{1,2}|[一二两三四五六七八九十]{1,3})"
-_YEARS = re.compile(rf"({_COUNT})\s?年")
-_YEARS_BESIDE = re.compile(rf"(?P<before>.+?) ?[(,] ?共?{_COUNT}年\)?|{_COUNT}年 ?[(,](?P<behind>[^)]+)\)?")
+_NUMBER_OF_YEARS = re.compile(rf"({_COUNT})\s?年")
+# A range of dates with its number of years after it or before it; the range is in "before" or "behind".
+_RANGE_WITH_YEARS = re.compile(rf"(?P<before>.+?) ?[(,] ?共?{_COUNT}年\)?|{_COUNT}年 ?[(,](?P<behind>[^)]+)\)?")
+_NO_RISE = (0, 1, 0)  # rise, rise_years, rise_fen
 
 
 def read_contract_asset_names(draft: ImportDraft) -> None:
@@ -59,21 +60,25 @@ class ContractsImport(CollectiveImport):
 
     def _read_contract_dates(self, row: ImportRow) -> tuple[date, date]:
         """Read a contract's first and last day, from separate columns or from one cell that holds both."""
-        if row.text("term") and not (row.text("starts_on") and row.text("ends_on")):
+        has_both_dates = row.text("starts_on") and row.text("ends_on")
+        if row.text("term") and not has_both_dates:
             first, last = row.parse_field(
                 "term", (date.min, date.min), _parse_lease_term, row.text("term"), row.text("starts_on")
             )
             if "term" not in row.faults:
                 row.values["term"] = board_text.format_date_range(first, last)
                 for code, day in (("starts_on", first), ("ends_on", last)):
-                    if parse_optional_cell(row, code, day, self.day) != day:
+                    own_cell_day = parse_optional_cell(row, code, otherwise=day, read=self.day)
+                    if own_cell_day != day:
                         row.faults[code] = _("与“租期”中的日期不一致。")
 
             return first, last
 
         for code in ("starts_on", "ends_on"):
             if not row.text(code):
-                row.faults.setdefault(code if code in self.heads else "term", _("不能为空。"))
+                # A list without that column has the dates in "term".
+                faulty_code = code if code in self.heads else "term"
+                row.faults.setdefault(faulty_code, _("不能为空。"))
 
         starts_on = parse_optional_cell(row, "starts_on", date.min, self.day)
         ends_on = parse_optional_cell(row, "ends_on", date.min, self.day)
@@ -94,8 +99,8 @@ class ContractsImport(CollectiveImport):
         if row.text("ground"):
             row.values["ground"] = Contract.Ground.HOUSEHOLDS if is_household_contract else _("租赁")
 
-        rise, years, rise_fen = parse_optional_cell(
-            row, "rise", (0, 1, 0), _parse_rent_increase, self.heads.get("rise", "")
+        rise, rise_years, rise_fen = parse_optional_cell(
+            row, "rise", _NO_RISE, _parse_rent_increase, self.heads.get("rise", "")
         )
         starts_on, ends_on = self._read_contract_dates(row)
         if not (is_household_contract or row.text("yearly")):
@@ -119,7 +124,7 @@ class ContractsImport(CollectiveImport):
             months=parse_optional_cell(row, "months", 12, terms.parse_payment_interval),
             found=parse_optional_cell(row, "found", "", terms.parse_tenant_selection),
             rise=rise,
-            rise_years=years,
+            rise_years=rise_years,
             rise_fen=rise_fen,
         )
 
@@ -205,21 +210,26 @@ class ContractsImport(CollectiveImport):
 def _parse_lease_term(text: str, starts_on: str) -> tuple[date, date]:
     """Parse a lease's first and last day from a date range, or from a number of years and a start date."""
     normalized_text = parsing.normalize_for_parsing(text)
-    if starts_on and (years_match := _YEARS.fullmatch(normalized_text)):
+    years_match = _NUMBER_OF_YEARS.fullmatch(normalized_text)
+    if starts_on and years_match:
         first = parsing.parse_typed_date(starts_on)
         years = parsing.parse_int(years_match[1])
         if 0 < years <= contracts.LONGEST_LISTED:
             return first, rent.compute_term_end(first, years)
 
-    range_match = _YEARS_BESIDE.fullmatch(normalized_text)
-    return parsing.parse_date_range((range_match["before"] or range_match["behind"]) if range_match else text)
+    range_match = _RANGE_WITH_YEARS.fullmatch(normalized_text)
+    if range_match is None:
+        return parsing.parse_date_range(text)
+    return parsing.parse_date_range(range_match["before"] or range_match["behind"])
 
 
 def _parse_rent_increase(text: str, head: str) -> tuple[int, int, int]:
     """Parse a rent increase; under a heading with a percent sign a bare 5 means 5%, but 0.05 stays ambiguous."""
-    is_bare_percentage = re.search("[%％]", head) and re.fullmatch(r"[1-9]\d?(\.\d+)?", text)
-    if "元" in head and "万" not in head and text.isdecimal():
+    is_headed_in_yuan = "元" in head and "万" not in head
+    if is_headed_in_yuan and text.isdecimal():
         return measures.parse_rent_increase(f"每年{text}元")
+
+    is_bare_percentage = re.search("[%％]", head) and re.fullmatch(r"[1-9]\d?(\.\d+)?", text)
     return measures.parse_rent_increase(f"{text}%" if is_bare_percentage else text)
 
 
@@ -248,7 +258,8 @@ def _parse_asset_list(text: str, inventory: assets.AssetIndex) -> list[Asset]:
     try:
         return [inventory.get_by_code_or_name(collapse_whitespace(text))]  # a name may have a comma in it
     except Refusal:
-        parts: Iterable[str] = filter(None, map(collapse_whitespace, re.split(r"[、,，;；+\n]", text)))
-        if listed_assets := list(dict.fromkeys(map(inventory.get_by_code_or_name, parts))):
-            return listed_assets
-        raise
+        parts = [collapse_whitespace(part) for part in re.split(r"[、,，;；+\n]", text)]
+        listed_assets = [inventory.get_by_code_or_name(part) for part in parts if part]
+        if not listed_assets:
+            raise
+        return list(dict.fromkeys(listed_assets))

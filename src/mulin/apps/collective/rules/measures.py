@@ -13,20 +13,20 @@ from mulin.core.refusals import catch_refusal
 TIMES_A_YEAR = {"半年": 2, "季": 4, "月": 12, "年": 1, "month": 12, "year": 1}
 _PERIOD = re.compile("|".join(TIMES_A_YEAR))
 # A payment interval or a calendar year is not the period that the amount covers: 年租金（按季支付）, 2026年月租金.
-_ASIDE = re.compile(r"[每按]?(?:半年|[季月年])度?(?:支付|缴纳|[交付缴结])|\d{4}年(?=月)")
-_SEVERAL = re.compile(r"(?<![\d第])(?:[2-9]|[1-9]\d) ?(?:个?[月季]|年|months|years)|half")
+_NOT_THE_COVERED_PERIOD = re.compile(r"[每按]?(?:半年|[季月年])度?(?:支付|缴纳|[交付缴结])|\d{4}年(?=月)")
+_SEVERAL_PERIODS = re.compile(r"(?<![\d第])(?:[2-9]|[1-9]\d) ?(?:个?[月季]|年|months|years)|half")
 MOST_RISE = 100 * 100  # 100 %, in hundredths of a percent
 _NO_RISE = {"", "0", "无", "否", "不递增", "无递增", "不涨", "不变", "none"}
-_ROUGHLY = re.compile("(?<!点)[一二两三四五六七八九]{2}")  # approximate numbers such as 每两三年
-_RISES = "(?:递增|上涨|上浮|上调|增加|增长|涨|增)"
-_RISE = re.compile(  # 每隔一年 is refused: it means every year to some people, every other year to others
-    rf"(?P<before>(?:每隔(?=\d)(?!1年)|每|逐)?(?P<years>[1-9]\d?)?年)?(?:1?{_RISES}(?:1次,?)?|按)?"
-    rf"(?P<percent>百分之[\d.点]+|[\d.]+%){_RISES}?"
+_APPROXIMATE_NUMBER = re.compile("(?<!点)[一二两三四五六七八九]{2}")  # such as 每两三年
+_RISE_VERB = "(?:递增|上涨|上浮|上调|增加|增长|涨|增)"
+_RISE_BY_PERCENT = re.compile(  # 每隔一年 is refused: it means every year to some people, every other year to others
+    rf"(?P<before>(?:每隔(?=\d)(?!1年)|每|逐)?(?P<years>[1-9]\d?)?年)?(?:1?{_RISE_VERB}(?:1次,?)?|按)?"
+    rf"(?P<percent>百分之[\d.点]+|[\d.]+%){_RISE_VERB}?"
     r"(?P<behind>(?:/|每|every)(?P<every>[1-9]\d?)?(?:年|years?))?"
 )
 _RISE_BY_SUM = re.compile(
-    rf"(?:每|逐)(?P<years>[1-9]\d?)?年,?{_RISES}?加?(?P<sum>[\d.,]+[万千]?[元块]){_RISES}?"
-    rf"|{_RISES}?(?P<ahead>[\d.,]+[万千]?(?:元|yuan))(?:/|every)(?P<every>[1-9]\d?)?(?:年|years?)"
+    rf"(?:每|逐)(?P<years>[1-9]\d?)?年,?{_RISE_VERB}?加?(?P<sum>[\d.,]+[万千]?[元块]){_RISE_VERB}?"
+    rf"|{_RISE_VERB}?(?P<ahead>[\d.,]+[万千]?(?:元|yuan))(?:/|every)(?P<every>[1-9]\d?)?(?:年|years?)"
 )
 
 
@@ -49,8 +49,9 @@ def parse_yearly_rent(text: str, head: str, unit: str | None = None) -> int:
     if "/" in after_slash or parsing.find_area_unit(period_text):
         raise parsing.build_invalid_input_refusal(_("“%(text)s”可能是单价，请填写该合同的年租金总额。"), text)
 
-    periods = {TIMES_A_YEAR[word] for word in _PERIOD.findall(_ASIDE.sub("", period_text))}
-    if len(periods) != 1 or _SEVERAL.search(parsing.convert_chinese_numerals(period_text)):
+    covered_period = _NOT_THE_COVERED_PERIOD.sub("", period_text)
+    periods = {TIMES_A_YEAR[word] for word in _PERIOD.findall(covered_period)}
+    if len(periods) != 1 or _SEVERAL_PERIODS.search(parsing.convert_chinese_numerals(period_text)):
         message = _("无法判断“%(text)s”是年租金还是月租金。请将列名改为“年租金”，或按“1500元/月”的格式填写。")
         raise parsing.build_invalid_input_refusal(message, text)
 
@@ -75,8 +76,9 @@ def parse_percent_increase(text: str) -> tuple[int, int]:
     if normalized in _NO_RISE:
         return 0, 1
 
-    match = _RISE.fullmatch(normalized)
-    if match and not (match["before"] and match["behind"]) and not _ROUGHLY.search(text):
+    match = _RISE_BY_PERCENT.fullmatch(normalized)
+    has_two_intervals = match and match["before"] and match["behind"]
+    if match and not has_two_intervals and not _APPROXIMATE_NUMBER.search(text):
         with catch_refusal():
             percent = parsing.parse_percent(match["percent"])
             if percent.hundredths <= MOST_RISE and not percent.rounded:
@@ -92,7 +94,7 @@ def parse_fixed_increase(text: str) -> tuple[int, int] | None:
     ((50000, 2), None)
     """
     match = _RISE_BY_SUM.fullmatch(_normalize_increase_text(text))
-    if match is None or _ROUGHLY.search(text):
+    if match is None or _APPROXIMATE_NUMBER.search(text):
         return None
 
     amount_text = (match["sum"] or match["ahead"]).replace("yuan", "元")

@@ -67,7 +67,8 @@ class RentBalance:
 
 def get_accounting_period(day: date, months: int) -> tuple[date, date]:
     """Return the first and last day of the month or quarter that contains a day."""
-    first = date(day.year, (day.month - 1) // months * months + 1, 1)
+    first_month = (day.month - 1) // months * months + 1
+    first = date(day.year, first_month, 1)
     return first, add_months(first, months) - DAY
 
 
@@ -88,7 +89,8 @@ def _compute_rent_for_year(terms: RentTerms, year: int, day: date) -> int:
     for adjustment in terms.adjustments:
         if adjustment.kind == NEW_RENT and adjustment.first <= day:
             fen = adjustment.fen
-            rises_included = _count_months_since_lease_start(terms, adjustment.first) // 12 // terms.rise_years
+            lease_year = _count_months_since_lease_start(terms, adjustment.first) // 12
+            rises_included = lease_year // terms.rise_years
 
     rises = max(0, year // terms.rise_years - rises_included)
     if terms.rise:
@@ -171,11 +173,12 @@ def allocate_to_instalments(instalments: Iterable[Instalment], fen: int) -> list
 def list_overpayments(instalments: Iterable[Instalment], paid: Mapping[date, int]) -> list[Instalment]:
     """Return the amount paid beyond the rent due, for each overpaid due date."""
     due_by_day = {instalment.day: instalment.fen for instalment in instalments}
-    return [
-        Instalment(day, day, excess)
-        for day, fen in sorted(paid.items())
-        if (excess := fen - due_by_day.get(day, 0)) > 0
-    ]
+    overpayments = []
+    for day, fen in sorted(paid.items()):
+        excess = fen - due_by_day.get(day, 0)
+        if excess > 0:
+            overpayments.append(Instalment(day=day, until=day, fen=excess))
+    return overpayments
 
 
 def compute_rent_balance(instalments: Iterable[Instalment], paid: Mapping[date, int], day: date) -> RentBalance:
@@ -186,16 +189,15 @@ def compute_rent_balance(instalments: Iterable[Instalment], paid: Mapping[date, 
         due += instalment.fen
         settled += min(received, instalment.fen)
         owed += max(0, instalment.fen - received)
-    return RentBalance(due, settled, owed, sum(paid.values()) - settled)
+    return RentBalance(due=due, paid=settled, owed=owed, ahead=sum(paid.values()) - settled)
 
 
 def list_unpaid_instalments(instalments: Iterable[Instalment], paid: Mapping[date, int]) -> Iterator[Instalment]:
-    """Return the unpaid remainder of each instalment that is not paid in full."""
-    return (
-        Instalment(instalment.day, instalment.until, unpaid_fen)
-        for instalment in instalments
-        if (unpaid_fen := instalment.fen - paid.get(instalment.day, 0)) > 0
-    )
+    """Yield the unpaid remainder of each instalment that is not paid in full."""
+    for instalment in instalments:
+        unpaid_fen = instalment.fen - paid.get(instalment.day, 0)
+        if unpaid_fen > 0:
+            yield Instalment(instalment.day, instalment.until, unpaid_fen)
 
 
 def get_public_arrears_cutoff(today: date) -> date:

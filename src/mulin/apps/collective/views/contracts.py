@@ -37,6 +37,7 @@ def _build_instalment_rows(contract: Contract, paid: dict[date, int], today: dat
     instalments = list(queries.list_contract_instalments(contract))
     arrears_cutoff = today if keeps else rent.get_public_arrears_cutoff(today)
     past_instalments = [instalment for instalment in instalments if instalment.day <= today]
+    recent_instalments = past_instalments[-PAST:]
     upcoming_instalments = instalments[len(past_instalments) : len(past_instalments) + AHEAD]
 
     rows = []
@@ -45,7 +46,7 @@ def _build_instalment_rows(contract: Contract, paid: dict[date, int], today: dat
         unpaid_fen = instalment.fen - paid_fen
         if unpaid_fen > 0 and instalment.day <= arrears_cutoff:
             status = _("欠租 %(owed)s") % {"owed": board_text.format_yuan(unpaid_fen)}
-        elif instalment.day <= today and instalment not in past_instalments[-PAST:]:
+        elif instalment.day <= today and instalment not in recent_instalments:
             continue
         elif unpaid_fen > 0:
             status = _("待收")
@@ -72,7 +73,8 @@ def show_contract(request: Request, number: str) -> HttpResponse:
     paid: dict[date, int] = {}
     for line in lines:
         due_date = date.fromisoformat(line.about)
-        paid[due_date] = paid.get(due_date, 0) + (line.fen if line.incoming else -line.fen)
+        signed_fen = line.fen if line.incoming else -line.fen
+        paid[due_date] = paid.get(due_date, 0) + signed_fen
 
     comparison_prices = board.load_comparison_prices([contract], today)
     nearby_prices = {

@@ -90,7 +90,8 @@ def show_public_accounts_board(request: Request, number: str) -> HttpResponse:
     today = timezone.localdate()
     annotated_books = annotate_latest_register_hash(_annotate_viewer_shares(by, today))
     books = gate.get_visible_or_404(annotated_books, by, "read", thread__number=number)
-    years = range(today.year, max(books.opened_on.year - 1, today.year - YEARS), -1)
+    first_year = max(books.opened_on.year, today.year - YEARS + 1)
+    years = range(today.year, first_year - 1, -1)
     year = next((candidate for candidate in years if str(candidate) == request.GET.get("year")), today.year)
 
     def render_board() -> SafeString:
@@ -186,13 +187,13 @@ def download_statement_pdf(request: Request, number: str) -> HttpResponse:
     """Return a statement as a PDF for posting. Only the bookkeeper gets member lists, which stay off the web."""
     statement = _get_statement_or_404(request, number)
     link = request.build_absolute_uri(reverse("collective:statement", args=[number]))
+    is_member_list = statement.kind == Statement.Kind.MEMBERS
     discloses = NOBODY
-    if statement.kind == Statement.Kind.MEMBERS:
+    if is_member_list:
         gate.require_permission(request.viewer, "keep", statement)
         people = (stake.person.uuid for stake in paper.list_frozen_member_list_stakes(statement) if stake.person)
         discloses = Disclosure(people, "address", gettext_noop("打印集体成员名单"))
 
-    is_member_list = statement.kind == Statement.Kind.MEMBERS
     build_notice = paper.build_member_list_notice if is_member_list else paper.build_account_notice
     notice = build_notice(statement, timezone.localdate(), link)
     return render_pdf_response(

@@ -63,7 +63,8 @@ def choose_sign_up_state(locked: ActivityTransaction, shift: Occasion | None) ->
     if shift or activity.places is None:
         seat_count = cardless_review.count_public_seats(activity, shift, locked.writer.now)
         taken_count = activity.sign_ups.filter(occasion=shift, state__in=ACTIVE).count()
-        return State.FULL if seat_count is not None and taken_count >= seat_count else State.IN
+        is_full = seat_count is not None and taken_count >= seat_count
+        return State.FULL if is_full else State.IN
 
     if activity.stage == Stage.OPEN:
         return State.ENTERED
@@ -135,7 +136,7 @@ def sign_up_without_card(
     # The name is part of the token, because going back a page to sign up a spouse sends the same form key.
     token = tokens.compute_mac("sign-up-form", f"{key or secrets.token_hex()}\n{number}\n{order}\n{name}\n{phone}")
     # Derived from the token, so a repeated submission gets the same receipt although only its MAC is stored.
-    secret = canon.compute_check_code(tokens.compute_mac("sign-up-secret", token), 8, 4)
+    secret = canon.compute_check_code(tokens.compute_mac("sign-up-secret", token), 8, 4)  # two groups of four
 
     with activity_transaction(number, by=by, now=now, key=token, check_permission=False) as locked:
         if locked.earlier_result is not None:
@@ -165,6 +166,9 @@ def sign_up_without_card(
 
         used_codes = set(activity.sign_ups.values_list("code", flat=True))
         receipt = SignUpReceipt(sign_ups.pick_sign_up_code(used_codes), secret)
+        if not _is_below_unverified_sign_up_limit(locked, shift):
+            state = State.PENDING
+
         SignUp.objects.create(
             activity=activity,
             occasion=shift,
@@ -172,7 +176,7 @@ def sign_up_without_card(
             person=guest,
             name=guest.name,
             door=door.strip(),
-            state=state if _is_below_unverified_sign_up_limit(locked, shift) else State.PENDING,
+            state=state,
             unchecked=True,
             secret_mac=tokens.compute_mac(_MAC, _serialize_receipt(number, receipt)),
             signed_at=now,

@@ -87,8 +87,14 @@ def list_participants_and_helpers(activity: Activity, dates: Sequence[Occasion],
 def _list_closed_rooms(activity: Activity) -> tuple[str, ...]:
     """Return the names of the activity's rooms that people were warned are closed."""
     closures = Setback.objects.filter(key__startswith=f"{activity.number}/", cause=Setback.Cause.ROOM_CLOSED)
-    room_uuids = [key.partition("/")[2] for key in closures.values_list("key", flat=True)]
-    return tuple(Facility.objects.filter(uuid__in=room_uuids).values_list("name", flat=True)) if room_uuids else ()
+    room_uuids = []
+    for key in closures.values_list("key", flat=True):
+        _number, _slash, room_uuid = key.partition("/")
+        room_uuids.append(room_uuid)
+
+    if not room_uuids:
+        return ()
+    return tuple(Facility.objects.filter(uuid__in=room_uuids).values_list("name", flat=True))
 
 
 def notify_date_changes(locked: ActivityTransaction, changed: Sequence[tuple[Occasion, Slot | None]]) -> None:
@@ -105,15 +111,15 @@ def notify_date_changes(locked: ActivityTransaction, changed: Sequence[tuple[Occ
     for occasion, old_slot in changed:
         was_in_closed_room = bool(old_slot and old_slot.place.startswith(closed_rooms))
         new_slot = get_occasion_time_and_location(occasion)
-        changes[occasion.pk] = DateChange(str(occasion.order), old_slot, new_slot, occasion.why, was_in_closed_room)
-
-    notices = [
-        notice
-        for occasion_id, change in changes.items()
-        for notice in appointments.build_notices_for_people(
-            [*everybody, *helpers.get(occasion_id, ())], subject, change
+        changes[occasion.pk] = DateChange(
+            str(occasion.order), before=old_slot, after=new_slot, why=occasion.why, in_doubt=was_in_closed_room
         )
-    ]
+
+    notices = []
+    for occasion_id, change in changes.items():
+        recipients = [*everybody, *helpers.get(occasion_id, ())]
+        notices += appointments.build_notices_for_people(recipients, subject, change)
+
     bystanders = [(subject, change) for change in changes.values()]
     appointments.announce_date_changes(notices, now=locked.writer.now, by=locked.writer.by, bystanders=bystanders)
 
