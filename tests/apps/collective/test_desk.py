@@ -1,7 +1,6 @@
 """The keeper's forms, sent as a browser sends them.
 
 `day(30)` is 30 days ago and `day(-30)` is 30 days ahead.
-from datetime import timedelta
 """
 
 from __future__ import annotations
