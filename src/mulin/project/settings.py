@@ -62,12 +62,12 @@ MULIN_GATEWAYS = {
 EMAIL_HOST = MULIN_GATEWAYS.get("MULIN_EMAIL_HOST", "")
 EMAIL_HOST_USER = MULIN_GATEWAYS.get("MULIN_EMAIL_USER", "")
 EMAIL_HOST_PASSWORD = MULIN_GATEWAYS.get("MULIN_EMAIL_PASSWORD", "")
-_port = MULIN_GATEWAYS.get("MULIN_EMAIL_PORT", "")
-_security = MULIN_GATEWAYS.get("MULIN_EMAIL_SECURITY", "")
-EMAIL_USE_SSL = _security.lower() in ("", "ssl")
-EMAIL_USE_TLS = _security.lower() == "starttls"
-if _port.isdecimal():
-    EMAIL_PORT = int(_port)
+_email_port = MULIN_GATEWAYS.get("MULIN_EMAIL_PORT", "")
+_email_security = MULIN_GATEWAYS.get("MULIN_EMAIL_SECURITY", "").lower()
+EMAIL_USE_SSL = _email_security in ("", "ssl")
+EMAIL_USE_TLS = _email_security == "starttls"
+if _email_port.isdecimal():
+    EMAIL_PORT = int(_email_port)
 elif EMAIL_USE_SSL:
     EMAIL_PORT = 465
 elif EMAIL_USE_TLS:
@@ -231,10 +231,11 @@ SESSION_COOKIE_AGE = 14 * 24 * 3600
 SESSION_COOKIE_HTTPONLY = True
 SESSION_COOKIE_SAMESITE = "Lax"
 SESSION_COOKIE_SECURE = CSRF_COOKIE_SECURE = HTTPS
-SESSION_COOKIE_NAME, CSRF_COOKIE_NAME = ("__Host-session", "__Host-csrf") if HTTPS else ("session", "csrf")
+SESSION_COOKIE_NAME = "__Host-session" if HTTPS else "session"
+CSRF_COOKIE_NAME = "__Host-csrf" if HTTPS else "csrf"
 CSRF_FAILURE_VIEW = "mulin.portal.errors.handle_csrf_failure"
 SECURE_SSL_REDIRECT = HTTPS
-SECURE_HSTS_SECONDS = 31536000 if HTTPS else 0
+SECURE_HSTS_SECONDS = 365 * 24 * 3600 if HTTPS else 0
 SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https") if HTTPS else None
 SECURE_CONTENT_TYPE_NOSNIFF = True
 SECURE_REFERRER_POLICY = "same-origin"
@@ -277,13 +278,13 @@ if _minute and not (_minute.isdecimal() and int(_minute) < 60):
     raise ImproperlyConfigured("MULIN_NIGHT_MINUTE 要写 0 到 59 的整数。 MULIN_NIGHT_MINUTE is a number from 0 to 59.")
 MULIN_NIGHT_MINUTE = int(_minute) if _minute else None
 WHITENOISE_USE_FINDERS = not PRODUCTION
+if PRODUCTION:
+    _static_backend = "whitenoise.storage.CompressedManifestStaticFilesStorage"
+else:
+    _static_backend = "django.contrib.staticfiles.storage.StaticFilesStorage"
 STORAGES = {
     "default": storage_settings.build_storage_settings(os.environ),
-    "staticfiles": {
-        "BACKEND": "whitenoise.storage.CompressedManifestStaticFilesStorage"
-        if PRODUCTION
-        else "django.contrib.staticfiles.storage.StaticFilesStorage"
-    },
+    "staticfiles": {"BACKEND": _static_backend},
 }
 DATA_UPLOAD_MAX_MEMORY_SIZE = 5 * 1024 * 1024
 FILE_UPLOAD_MAX_MEMORY_SIZE = 2 * 1024 * 1024

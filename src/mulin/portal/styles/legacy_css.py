@@ -45,7 +45,8 @@ def _transpile_css_block(css: str, scope: _Scope) -> str:
     for prelude, body in parse_css_rules(css):
         keyword, _, condition = prelude.partition(" ")
         if keyword == "@layer":
-            chunks.append(_transpile_css_block(body or "", replace(scope, weight=WEIGHTS.get(condition, UNLAYERED))))
+            layer_scope = replace(scope, weight=WEIGHTS.get(condition, UNLAYERED))
+            chunks.append(_transpile_css_block(body or "", layer_scope))
         elif body is None:
             chunks.append(f"{prelude};\n")
         elif keyword in {"@media", "@supports", "@container"}:
@@ -82,14 +83,21 @@ def _wrap_in_braces(prelude: str, body: str) -> str:
     return f"{prelude}{{{body}}}\n" if body else ""
 
 
+def _convert_to_screen_widths(condition: str, pixels_per_rem: float) -> str:
+    """Return a container's condition with each width in rem or em replaced by that of the screen, in pixels."""
+
+    def convert_width(match: re.Match[str]) -> str:
+        return f"{round(float(match['width']) * pixels_per_rem) + MARGINS}px"
+
+    return re.sub(r"(?P<width>[\d.]+)r?em", convert_width, condition)
+
+
 def _convert_to_media_queries(condition: str, css: str, scope: _Scope) -> str:
     """Turn container-width rules into screen-width rules, since on a phone a card fills the screen."""
     chunks = []
-    for size, rem in REM.items():
-        parts = re.split(r"([\d.]+)r?em", condition)
-        # The split puts the captured widths at the odd positions.
-        parts[1::2] = [f"{round(float(width) * rem) + MARGINS}px" for width in parts[1::2]]
-        chunks.append(_wrap_in_braces(f"@media {''.join(parts)}", _transpile_css_block(css, replace(scope, size=size))))
+    for size, pixels_per_rem in REM.items():
+        media_query = f"@media {_convert_to_screen_widths(condition, pixels_per_rem)}"
+        chunks.append(_wrap_in_braces(media_query, _transpile_css_block(css, replace(scope, size=size))))
     return "".join(chunks)
 
 
@@ -112,12 +120,28 @@ def _format_css_rule(selectors: Iterable[str], declarations: Declarations, scope
         element, colons, pseudo = selector.partition("::")
         if scope.size:
             on_root = element.startswith(("[data-size", "[data-density", ":root"))
-            element = f'[data-size="{scope.size}"]{"" if on_root else " "}{element}'
+            combinator = "" if on_root else " "
+            element = f'[data-size="{scope.size}"]{combinator}{element}'
         weighted_selector = element + ":not(#_)" * scope.weight + colons + pseudo
-        groups.setdefault(tuple(NEWER_SELECTOR.findall(selector)), []).append(weighted_selector)
+        newer_features = tuple(NEWER_SELECTOR.findall(selector))
+        groups.setdefault(newer_features, []).append(weighted_selector)
 
     body = ";".join(f"{name}:{value}" for name, value in declarations)
     return "".join(_wrap_in_braces(",".join(group), body) for group in groups.values())
+
+
+def _to_physical_declarations(logical: re.Match[str], value: str) -> Declarations:
+    """Spell a logical property, such as `margin-inline`, with left and right or with top and bottom."""
+    box, axis, edge = logical.groups()
+    start_name, end_name = (f"{box}-{side}".removeprefix("inset-") for side in SIDES[axis])
+    if edge == "start":
+        return [(start_name, value)]
+    if edge == "end":
+        return [(end_name, value)]
+
+    # A border's several words are one value; elsewhere a second word is for the end.
+    values = [value] if box == "border" else split_css_top_level(value, " ")
+    return [(start_name, values[0]), (end_name, values[-1])]
 
 
 def _to_legacy_css_declarations(name: str, value: str) -> Declarations:
@@ -127,22 +151,20 @@ def _to_legacy_css_declarations(name: str, value: str) -> Declarations:
         return [(legacy_name, f"{legacy_value} !important") for legacy_name, legacy_value in declarations]
 
     if logical := LOGICAL.fullmatch(name):
-        box, axis, end = logical.groups()
-        values = [value] if box == "border" else split_css_top_level(value, " ")
-        first, last = (f"{box}-{side}".removeprefix("inset-") for side in SIDES[axis])
-        if end:
-            return [(last if end == "end" else first, value)]
-        return [(first, values[0]), (last, values[-1])]
+        return _to_physical_declarations(logical, value)
 
     if name == "inset":
         values = split_css_top_level(value, " ")
+        # As in CSS, the values repeat over the four sides; of three, the second is for the left as well.
         side_values = [*values, values[1]] if len(values) == 3 else values * 4
         return list(zip(("top", "right", "bottom", "left"), side_values, strict=False))
 
     if name in {"align-items", "align-self", "align-content", "justify-content"} and value in {"start", "end"}:
         return [(name, f"flex-{value}")]
 
-    return [(f"-webkit-{name}", value), (name, value)] if name in PREFIXED else [(name, value)]
+    if name in PREFIXED:
+        return [(f"-webkit-{name}", value), (name, value)]
+    return [(name, value)]
 
 
 def _build_css_fallback_rules(selectors: list[str], declarations: Declarations, scope: _Scope) -> Iterator[str]:
@@ -159,11 +181,10 @@ def _build_css_fallback_rules(selectors: list[str], declarations: Declarations, 
         yield _wrap_in_braces(NO_ANYWHERE, _format_css_rule(selectors, [("word-break", "break-word")], scope))
 
     display = values_by_name.get("display", "")
+    has_several_rows = values_by_name.get("flex-wrap") == "wrap" or values_by_name.get("flex-direction") == "column"
     for selector in selectors:
         if display.endswith("flex"):
-            scope.flex[selector] = (
-                values_by_name.get("flex-wrap") == "wrap" or values_by_name.get("flex-direction") == "column"
-            )
+            scope.flex[selector] = has_several_rows
         if "gap" in values_by_name and selector in scope.flex and not display.endswith("grid"):
             gap = split_css_top_level(values_by_name["gap"], " ")
             yield _wrap_in_braces(NO_FLEX_GAP, _replace_flex_gap_with_margins(selector, gap, scope))
@@ -172,7 +193,8 @@ def _build_css_fallback_rules(selectors: list[str], declarations: Declarations, 
 def _replace_css_min_max_with_length(value: str) -> str:
     while call := find_css_function(value, MIN_MAX):
         before, arguments, after = call
-        length = next((argument for argument in arguments if not argument.endswith("%")), arguments[0])
+        lengths = [argument for argument in arguments if not argument.endswith("%")]
+        length = lengths[0] if lengths else arguments[0]
         value = before + length + after
     return value
 
@@ -191,11 +213,13 @@ def _build_css_min_max_fallback(selectors: list[str], name: str, value: str, sco
 
 def _replace_flex_gap_with_margins(selector: str, gap: list[str], scope: _Scope) -> str:
     """Replace a CSS flex gap by margins, also on an icon or input that is followed only by bare text."""
+    row_gap = gap[0]
+    column_gap = gap[-1]  # one value stands for both
     spaced_children = [selector + child for child in (">:not(:last-child)", ">svg:first-child", ">input", "::before")]
     css = _format_css_rule([selector], [("gap", "0")], scope)
-    css += _format_css_rule(spaced_children, [("margin-right", gap[-1])], scope)
-    if scope.flex[selector] and gap[0] != "0":
-        vertical_margins = [(f"margin-{side}", f"calc({gap[0]}/2)") for side in SIDES["block"]]
+    css += _format_css_rule(spaced_children, [("margin-right", column_gap)], scope)
+    if scope.flex[selector] and row_gap != "0":
+        vertical_margins = [(f"margin-{side}", f"calc({row_gap}/2)") for side in SIDES["block"]]
         css += _format_css_rule([f"{selector}>*"], vertical_margins, scope)
 
     return css

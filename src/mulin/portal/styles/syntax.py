@@ -11,7 +11,8 @@ TOKEN = re.compile(rf"{STRING}|\\.|[()\[\]{{}};, ]")
 
 def collapse_css_whitespace(css: str) -> str:
     """Replace CSS comments and runs of whitespace by one space, leaving strings alone."""
-    return re.sub(rf"({STRING})|(?:/\*.*?\*/|\s)+", lambda match: match[1] or " ", css, flags=re.DOTALL)
+    pattern = rf"(?P<string>{STRING})|(?:/\*.*?\*/|\s)+"
+    return re.sub(pattern, lambda match: match["string"] or " ", css, flags=re.DOTALL)
 
 
 def _find_delimiters_outside_brackets(text: str, delimiters: str) -> Iterator[int]:
@@ -32,7 +33,9 @@ def _find_delimiters_outside_brackets(text: str, delimiters: str) -> Iterator[in
 def split_css_top_level(text: str, separator: str) -> list[str]:
     """Split CSS at a separator outside brackets and strings, dropping empty parts."""
     cuts = list(_find_delimiters_outside_brackets(text, separator))
-    parts = (text[start + 1 : end].strip() for start, end in zip([-1, *cuts], [*cuts, len(text)], strict=True))
+    starts = [0, *(cut + 1 for cut in cuts)]
+    ends = [*cuts, len(text)]
+    parts = (text[start:end].strip() for start, end in zip(starts, ends, strict=True))
     return [part for part in parts if part]
 
 
@@ -56,6 +59,10 @@ def find_css_function(text: str, name: str) -> tuple[str, list[str], str] | None
     match = re.search(rf"{name}(?=\()", text)
     if match is None:
         return None
-    rest = text[match.end() :]
-    end = next(_find_delimiters_outside_brackets(rest, ")"))
-    return text[: match.start()], split_css_top_level(rest[1:end], ","), rest[end + 1 :]
+
+    rest = text[match.end() :]  # begins with the opening bracket
+    closing = next(_find_delimiters_outside_brackets(rest, ")"))
+    before = text[: match.start()]
+    arguments = split_css_top_level(rest[1:closing], ",")
+    after = rest[closing + 1 :]
+    return before, arguments, after

@@ -45,7 +45,9 @@ PHRASE = re.compile(r".+?(?:[，。！？；：、]+|$)", re.DOTALL)
 
 
 def _get_displayed_time(value: date | datetime) -> date | datetime:
-    return to_local_time(value) if isinstance(value, datetime) and timezone.is_aware(value) else value
+    if isinstance(value, datetime) and timezone.is_aware(value):
+        return to_local_time(value)
+    return value
 
 
 def _get_displayed_date(value: date | datetime) -> date:
@@ -67,7 +69,8 @@ def icon(name: str) -> SafeString:
 @register.simple_block_tag(takes_context=True)
 def offered(context: template.Context, content: SafeString) -> str:
     """Omit the content if its first link leads to a feature switched off at `place` or for the viewer."""
-    href = content.partition('href="')[2].partition('"')[0]
+    _before, _attribute, after_attribute = content.partition('href="')
+    href, _quote, _after = after_attribute.partition('"')
     path = getattr(context.get("place"), "path", "")
     return content if get_feature_switches().should_show_link(href, context.get("request"), path) else ""
 
@@ -126,21 +129,16 @@ def day(value: date | datetime | None, when: str = "") -> str:
 
     local_date = _get_displayed_date(value)
     if when == "weekday":
-        return (
-            f"{weekday(local_date)} {day(local_date)}"
-            if is_english_active()
-            else f"{day(local_date)} {weekday(local_date)}"
-        )
+        if is_english_active():
+            return f"{weekday(local_date)} {day(local_date)}"
+        return f"{day(local_date)} {weekday(local_date)}"
 
     shows_year = when == "year" or local_date.year != _get_displayed_date(timezone.now()).year
     if is_english_active():
         return dateformat.format(local_date, "j M Y" if shows_year else "j M")
 
-    return (
-        f"{local_date.year}年{local_date.month}月{local_date.day}日"
-        if shows_year
-        else f"{local_date.month}月{local_date.day}日"
-    )
+    year = f"{local_date.year}年" if shows_year else ""
+    return f"{year}{local_date.month}月{local_date.day}日"
 
 
 @register.filter
@@ -149,9 +147,9 @@ def weekday(value: date | datetime | None) -> str:
     if not value:
         return ""
     local_date = _get_displayed_date(value)
-    return (
-        dateformat.format(local_date, "l") if is_english_active() else "星期" + "一二三四五六日"[local_date.weekday()]
-    )
+    if is_english_active():
+        return dateformat.format(local_date, "l")
+    return "星期" + "一二三四五六日"[local_date.weekday()]
 
 
 @register.filter
@@ -223,7 +221,8 @@ def money(fen: int | None) -> str:
     if fen is None:
         return ""
     yuan, rest = divmod(abs(fen), 100)
-    return f"{'−' if fen < 0 else ''}¥{yuan:,}.{rest:02d}"
+    sign = "−" if fen < 0 else ""
+    return f"{sign}¥{yuan:,}.{rest:02d}"
 
 
 @register.filter
@@ -239,7 +238,8 @@ def minutes(value: int | None) -> str:
     if rest or not hours:
         parts.append(ngettext("%(n)d 分钟", "%(n)d 分钟", rest) % {"n": rest})
 
-    return ("−" if value < 0 else "") + " ".join(part.replace(" ", "\u00a0") for part in parts)
+    sign = "−" if value < 0 else ""
+    return sign + " ".join(part.replace(" ", "\u00a0") for part in parts)
 
 
 @register.filter

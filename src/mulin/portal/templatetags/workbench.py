@@ -29,8 +29,13 @@ def saved_views(context: template.Context, list_request: ListRequest) -> list[tu
 @register.filter
 def corrected_days(row: Model | None) -> list[tuple[str, str, datetime]]:
     """List each correction of a record's dates as a sentence, with who made it and when."""
-    corrections = list(day_corrections.list_date_corrections(row)) if row else []
-    names = actor_names.get_public_actor_names(correction.by for correction in corrections) if corrections else {}
+    if not row:
+        return []
+    corrections = list(day_corrections.list_date_corrections(row))
+    if not corrections:
+        return []
+
+    names = actor_names.get_public_actor_names(correction.by for correction in corrections)
     return [
         (
             day_corrections.describe_date_correction(correction.label, correction.was, correction.value),

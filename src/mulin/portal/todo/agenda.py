@@ -51,7 +51,8 @@ def list_todays_appointments(viewer: Viewer, items: Sequence[TaskItem], now: dat
         if item.task.at and item.task.due == item.today
     }
     for path in {grant.path for grant in viewer.grants if grant.verb == "voice.read"}:
-        within = path if len(list_path_prefixes(path)) > 1 else ""
+        is_whole_subdistrict = len(list_path_prefixes(path)) == 1
+        within = "" if is_whole_subdistrict else path
         for event in list_events_on_day(viewer, to_local_date(now), within=within, now=now):
             if event.at and not event.off:
                 # The viewer's own task leads to the staff page of the meeting.

@@ -61,14 +61,16 @@ def build_assignment_action(request: Request, now: datetime, ticked: list[TaskIt
     names = {colleague.ref: colleague.name for colleague in colleagues}
 
     absent_refs = load_absences(today).stand_ins
-    choices = [
-        (ref, _("%(name)s（请假中）") % {"name": name} if ref in absent_refs else name) for ref, name in names.items()
-    ]
+    choices = []
+    for ref, name in names.items():
+        label = _("%(name)s（请假中）") % {"name": name} if ref in absent_refs else name
+        choices.append((ref, label))
     if any(item.hand.taken for item in items):
         choices.append((NOBODY, _("取消指派")))
 
     def save_assignment(form: AssignmentForm) -> str:
-        assignee = form.cleaned_data["assignee"].removeprefix(NOBODY)
+        choice = form.cleaned_data["assignee"]
+        assignee = "" if choice == NOBODY else choice
         count = assign_tasks(tokens=[item.token for item in items], assignee=assignee, by=viewer, now=now)
         if assignee:
             messages.success(request, _("已指派给%(name)s：%(n)s 项。") % {"name": names[assignee], "n": count})
