@@ -39,16 +39,20 @@ def _update_voice(voice: Voice, **columns: object) -> None:
 def _open_danger(voice: Voice, kind: str, now: datetime, *, with_alarm: bool) -> None:
     # Whoever claimed an earlier danger of this report has not taken this one.
     attention_tasks.list_task_claims(voice, attention_tasks.DANGER, attention_tasks.UNTAKEN_DANGER).delete()
-    columns = NO_OPEN_DANGER | {"danger_since": now, "escalates_at": now + TIME_TO_TAKE if with_alarm else None}
+    escalates_at = now + TIME_TO_TAKE if with_alarm else None
+    columns = NO_OPEN_DANGER | {"danger_since": now, "escalates_at": escalates_at}
     _update_voice(voice, danger=kind, **columns)
     if with_alarm:
         queue_danger_alarm(voice, DUTY, now)
 
 
 def _raise_if_dangerous(voice: Voice, text: str, now: datetime, *, urgent: bool, with_alarm: bool = True) -> None:
-    kind = detect_danger(text) or (Danger.STATED if urgent else None)
+    kind = detect_danger(text)
+    if kind is None and urgent:
+        kind = Danger.STATED
     if kind is None:
         return
+
     if kind is Danger.STATED and voice.danger:
         kind = Danger(voice.danger)  # "help!" adds nothing to the advice that the speaker already has
     if voice.danger_since is None or kind != voice.danger:
@@ -67,7 +71,9 @@ def note_first_words(voice: Voice, text: str, *, recording: bool, urgent: bool, 
 def note_later_words(voice: Voice, text: str, *, recording: bool, now: datetime, urgent: bool = False) -> None:
     """Make a task of what a speaker added to a locked report, and raise the report if that shows a danger."""
     _raise_if_dangerous(voice, text, now, urgent=urgent)
-    unheard_since = voice.unheard_since or (now if recording else None)
+    unheard_since = voice.unheard_since
+    if recording and unheard_since is None:
+        unheard_since = now
     _update_voice(voice, added_since=voice.added_since or now, unheard_since=unheard_since)
 
 
@@ -118,14 +124,21 @@ def _lock_voice_for_worker(number: str, by: Viewer) -> Voice:
     return voice
 
 
+def _detect_latest_danger(voice: Voice) -> Danger:
+    """Return the danger in the newest of a report's texts that shows one; `STATED` if none does."""
+    texts = [voice.words.text, *voice.corrections.order_by("pk").values_list("words__text", flat=True)]
+    for text in reversed(texts):
+        if kind := detect_danger(text):
+            return kind
+    return Danger.STATED
+
+
 def raise_voice_urgency(*, number: str, by: Viewer, now: datetime) -> Voice:
     """Mark a report as urgent, also one that was lowered by mistake; an urgent one stays as it is."""
     with write_to_register(by=by, now=now) as writer:
         voice = _lock_voice_for_worker(number, by)
         if not voice.danger:
-            texts = [voice.words.text, *voice.corrections.order_by("pk").values_list("words__text", flat=True)]
-            kind = next(filter(None, map(detect_danger, reversed(texts))), Danger.STATED)
-            _open_danger(voice, kind, now, with_alarm=True)
+            _open_danger(voice, _detect_latest_danger(voice), now, with_alarm=True)
             writer.add_entry(voice.thread, "urgency_raised", {})
     return voice
 

@@ -69,17 +69,16 @@ def train_category_classifier(work: JobRun) -> None:
         model = train(examples, taxonomy) if len(examples) >= MIN_TRAINING_EXAMPLES else None
 
     with work.step():
-        is_pinned = Learnt.objects.filter(in_use=True).exclude(held_by="").exclude(version__in=erased_versions).exists()
+        pinned_versions = Learnt.objects.filter(in_use=True).exclude(held_by="")
+        is_pinned = pinned_versions.exclude(version__in=erased_versions).exists()
         _erase_classifier_versions(Learnt.objects.filter(version__in=erased_versions), now)
         if model is not None:
-            _save_classifier_version(
-                model, number=(newest.version if newest else 0) + 1, last=last_decision, now=now, use=not is_pinned
-            )
+            next_version = newest.version + 1 if newest else 1
+            _save_classifier_version(model, number=next_version, last=last_decision, now=now, use=not is_pinned)
 
-        stale = Learnt.objects.filter(forgotten_at=None, in_use=False).order_by("-version")[VERSIONS_KEPT:]
-        _erase_classifier_versions(
-            Learnt.objects.filter(pk__in=[classifier.pk for classifier in stale.defer("data")]), now
-        )
+        unused_versions = Learnt.objects.filter(forgotten_at=None, in_use=False).order_by("-version")
+        stale_ids = [classifier.pk for classifier in unused_versions[VERSIONS_KEPT:].defer("data")]
+        _erase_classifier_versions(Learnt.objects.filter(pk__in=stale_ids), now)
         work.report_counters(examples=len(examples))
     shared_cache.drop_cached_value(categories.IN_USE)
 
@@ -113,12 +112,11 @@ def _build_classifier_accuracy_fields(model: Model) -> dict[str, object]:
     if quality is None:
         return {}
 
-    table = {
-        f"{model.labels[actual]} {model.labels[predicted]}": count
-        for actual, row in enumerate(quality.table)
-        for predicted, count in enumerate(row)
-        if count
-    }
+    table = {}
+    for actual, row in enumerate(quality.table):
+        for predicted, count in enumerate(row):
+            if count:
+                table[f"{model.labels[actual]} {model.labels[predicted]}"] = count
 
     return {
         "measured": quality.examples,
@@ -126,14 +124,18 @@ def _build_classifier_accuracy_fields(model: Model) -> dict[str, object]:
         "right_of_three": _to_thousandths(quality.top3),
         "sure": _to_thousandths(quality.filed),
         "sure_right": _to_thousandths(quality.filed_right),
-        "margin": round(quality.margin * 1000) if quality.filed else None,
+        "margin": _to_thousandths(quality.margin) if quality.filed else None,
         "table": canon.to_canonical_json(table),
     }
 
 
 def parse_confusion_matrix(row: Learnt) -> dict[tuple[str, str], int]:
     """Return a classifier version's counts by (true category, predicted category)."""
-    return {(pair.split()[0], pair.split()[1]): count for pair, count in json.loads(row.table).items()}
+    counts = {}
+    for pair, count in json.loads(row.table).items():
+        actual, predicted = pair.split()
+        counts[actual, predicted] = count
+    return counts
 
 
 def register_training_job() -> None:

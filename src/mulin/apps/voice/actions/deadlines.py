@@ -74,8 +74,10 @@ def compute_response_deadline(row: ResponseClass, start: datetime) -> datetime:
 def compute_deadline_with_older_voice(locked: MatterTransaction, recorded_at: datetime) -> str:
     """Return a matter's ISO deadline once an older resident's report joins it, or "" if it is unaffected."""
     state = locked.state
-    due = locked.state.own_due
-    if due is None or state.phase not in UNANSWERED or state.round > 1 or recorded_at >= state.clock_start:
+    due = state.own_due
+    if due is None or state.phase not in UNANSWERED or state.round > 1:
+        return ""
+    if recorded_at >= state.clock_start:
         return ""
 
     response_class = get_matter_response_class(locked)
@@ -93,7 +95,8 @@ def pause_matter_clock(*, number: str, reason: str, until: date, text: str, by: 
         raise Refusal(_("请从列表中选择挂起理由。"))
 
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
-        if by.groups & {locked.state.holder, *(promise.owner for promise in locked.state.open_promises)}:
+        responsible_units = {locked.state.holder, *(promise.owner for promise in locked.state.open_promises)}
+        if by.groups & responsible_units:
             raise Refusal(_("承办单位不能自行挂起，请联系社区办理。"))
 
         payload: dict[str, Any] = {"reason": reason, "until": clean_due_date(until, now), "text": text.strip()}
@@ -172,20 +175,14 @@ def escalate_overdue_matters(*, now: datetime) -> int:
     _record_missed_commitments(now)
 
     overdue = _list_overdue_matters(now)
-    versions = (
-        {
-            (response_class.code, response_class.starts_on): response_class
-            for response_class in ResponseClass.objects.all()
-        }
-        if overdue
-        else {}
-    )
+    if not overdue:
+        return 0
 
+    response_classes = {(row.code, row.starts_on): row for row in ResponseClass.objects.all()}
     steps = 0
-    for number, code, version, due, steps_taken in overdue:
-        if deadlines.is_escalation_due(
-            due, steps_taken, _get_escalation_threshold_hours(versions[code, version]), now=now
-        ):
+    for number, code, starts_on, due, steps_taken in overdue:
+        thresholds = _get_escalation_threshold_hours(response_classes[code, starts_on])
+        if deadlines.is_escalation_due(due, steps_taken, thresholds, now=now):
             with write_to_register(by=SYSTEM, now=now) as writer:
                 steps += _escalate_overdue_matter_one_level(lock_matter(writer, number), now)
     return steps
@@ -229,7 +226,9 @@ def _escalate_overdue_matter_one_level(locked: MatterTransaction, now: datetime)
 
     step = state.told + 1
     recipient = get_community_committee(matter.place_path) if step == deadlines.COMMUNITY else get_subdistrict_office()
-    recipient_name = recipient.name + (deadlines.LEADERS_SUFFIX if step == deadlines.LEADERS else "")
+    recipient_name = recipient.name
+    if step == deadlines.LEADERS:
+        recipient_name += deadlines.LEADERS_SUFFIX
     payload = {
         "step": step,
         "to": str(recipient.uuid),

@@ -23,11 +23,13 @@ from mulin.apps.voice.queries.voices import claims_registered_speaker_identity
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, EVALUATION_RECORDING
 from mulin.apps.voice.rules.matter import JUDGING, MEETING_LEVEL, Outcome, Phase
 from mulin.apps.voice.rules.rounds import PAPER_DAYS, RECURRENCE_DAYS, Verdict, compute_joint_evaluation_verdict
+from mulin.apps.voice.rules.state import MatterState
 from mulin.apps.voice.rules.text_cleaning import RECORDING_PLACEHOLDER, clean_limited_text
 from mulin.core import gate
 from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.events import MatterClosed, MatterReopened, MeetingWanted, publish_event
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.models import EscalationLevel
 from mulin.core.groups.queries import get_community_committee, get_unit_of_last_resort
 from mulin.core.i18n import language
 from mulin.core.notifications.actions import cancel_notifications_about
@@ -86,12 +88,22 @@ def _check_late_evaluation_allowed(
         return {}
 
     last_day = to_deadline_day(own_deadline.ends)
+    filled_on = filled_on or last_day
+    days_since_deadline = (to_local_date(now) - last_day).days
     params = {"day": language.format_short_date(last_day), "n": PAPER_DAYS}
-    in_time = (filled_on or last_day) <= last_day and (to_local_date(now) - last_day).days <= PAPER_DAYS
+    in_time = filled_on <= last_day and days_since_deadline <= PAPER_DAYS
     require(
         in_time, _("评价已于%(day)s截止，此前填写的表格可在 %(n)s 天内补录。如未解决，请登记“问题又出现了”。") % params
     )
-    return {"filled_on": (filled_on or last_day).isoformat()}
+    return {"filled_on": filled_on.isoformat()}
+
+
+def _clean_text_beside_recording(text: str, recording: ValidatedRecording | None) -> str:
+    """Return a speaker's cleaned text, or a placeholder if there is only a recording."""
+    clean_text = clean_limited_text(text)
+    if recording and not clean_text:
+        return RECORDING_PLACEHOLDER
+    return clean_text
 
 
 def record_evaluation(
@@ -121,16 +133,15 @@ def record_evaluation(
         raise Refusal(_("满意度请选择 1 至 5。"))
 
     checked_recording = recordings.validate_optional_audio_recording(recording)
-    comment_text = clean_limited_text(comment) or (RECORDING_PLACEHOLDER if checked_recording else "")
+    comment_text = _clean_text_beside_recording(comment, checked_recording)
 
     with voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
         locked_voice = lock_voice(voice)
         matter_number = locked.thread.number
         if locked.is_replay:
             # Not `_require_may_evaluate`: the first submission may have changed what that looks at.
-            if not (
-                gate.has_permission(by, "own", locked_voice) or gate.has_permission(by, "voice.judge", locked_voice)
-            ):
+            is_speaker = gate.has_permission(by, "own", locked_voice)
+            if not is_speaker and not gate.has_permission(by, "voice.judge", locked_voice):
                 raise Http404
             return locked.matter
 
@@ -142,7 +153,9 @@ def record_evaluation(
         via_worker = how not in Evaluation.SELF_GIVEN
         # A worker who records the evaluation has spoken with the speaker, which verifies a mere follower.
         speaker_marks.update_matter_evaluator_flags(locked, judge=[voice] if via_worker else ())
-        on_behalf = via_worker and locked_voice.speaker is not None
+        on_behalf_of = ""
+        if via_worker and locked_voice.speaker is not None:
+            on_behalf_of = str(locked_voice.speaker.uuid)
 
         locked.apply_entry(
             "judged",
@@ -157,7 +170,7 @@ def record_evaluation(
                 **store_resident_photos(locked_voice.thread, photos, role="judged", now=now),
                 **recordings.build_recording_payload(checked_recording),
             },
-            on_behalf_of=str(locked_voice.speaker.uuid) if on_behalf and locked_voice.speaker else "",
+            on_behalf_of=on_behalf_of,
         )
 
         Evaluation.objects.create(
@@ -217,7 +230,11 @@ def voice_matter_transaction(
 ) -> AbstractContextManager[MatterTransaction]:
     """Lock the matter that a voice belongs to; the caller checks the permission, which is on the voice."""
     return action_transaction(
-        lambda writer: lock_matter(writer, _get_linked_matter_number(voice_number)), None, by=by, now=now, key=key
+        lambda writer: lock_matter(writer, _get_linked_matter_number(voice_number)),
+        authorize=None,
+        by=by,
+        now=now,
+        key=key,
     )
 
 
@@ -225,6 +242,12 @@ def _choose_outcome(verdict: Verdict | None, *, is_explained: bool) -> Outcome:
     if is_explained:
         return Outcome.EXPLAINED
     return Outcome.SOLVED if verdict is Verdict.SOLVED else Outcome.UNJUDGED
+
+
+def _count_solved_share(state: MatterState) -> list[int]:
+    """Return an entry's `share`: how many speakers said solved, how many evaluated, and how many there are."""
+    solved_count = sum(evaluation.solved for evaluation in state.counted.values())
+    return [solved_count, len(state.counted), len(state.speakers)]
 
 
 def _close_or_reopen_matter(locked: MatterTransaction, *, window_over: bool) -> None:
@@ -242,7 +265,7 @@ def _close_or_reopen_matter(locked: MatterTransaction, *, window_over: bool) -> 
         return
 
     outcome = _choose_outcome(verdict, is_explained=state.phase is Phase.EXPLAINED)
-    share = [sum(solved_by_speaker.values()), len(solved_by_speaker), len(state.speakers)]
+    share = _count_solved_share(state)
     locked.apply_entry("settled", {"outcome": str(outcome), "share": share}, on_behalf_of="")
     publish_event(MatterClosed(number, str(outcome), now))
 
@@ -263,7 +286,7 @@ def recompute_matter_outcome(locked: MatterTransaction) -> None:
         return
 
     outcome = _choose_outcome(verdict, is_explained=state.outcome is Outcome.EXPLAINED)
-    share = [sum(solved_by_speaker.values()), len(solved_by_speaker), len(state.speakers)]
+    share = _count_solved_share(state)
     locked.apply_entry("recounted", {"outcome": str(outcome), "share": share}, on_behalf_of="")
 
 
@@ -272,10 +295,13 @@ def _reopen_and_escalate_matter(locked: MatterTransaction) -> None:
     now = locked.writer.now
     matter = locked.matter
     number = matter.thread.number
-    level = min(max(locked.state.level, matter.holder.level) + 1, MEETING_LEVEL)
-    holder = get_community_committee(matter.place_path) if level == 1 else get_unit_of_last_resort(matter.place_path)
+    current_level = max(locked.state.level, matter.holder.level)
+    level = min(current_level + 1, MEETING_LEVEL)
+    if level == EscalationLevel.COMMUNITY:
+        holder = get_community_committee(matter.place_path)
+    else:
+        holder = get_unit_of_last_resort(matter.place_path)
     due = compute_response_deadline(get_matter_response_class(locked), now)
-    evaluations = locked.state.counted
 
     locked.apply_entry(
         "reopened",
@@ -284,11 +310,7 @@ def _reopen_and_escalate_matter(locked: MatterTransaction) -> None:
             "holder": str(holder.uuid),
             "holder_name": holder.name,
             "due": due.isoformat(),
-            "share": [
-                sum(evaluation.solved for evaluation in evaluations.values()),
-                len(evaluations),
-                len(locked.state.speakers),
-            ],
+            "share": _count_solved_share(locked.state),
         },
         on_behalf_of="",
     )
@@ -315,7 +337,7 @@ def reopen_closed_matter(
     `for_unit` means the speaker was told beforehand that the unit reads the text.
     """
     checked_recording = recordings.validate_optional_audio_recording(recording)
-    clean_text = clean_limited_text(text) or (RECORDING_PLACEHOLDER if checked_recording else "")
+    clean_text = _clean_text_beside_recording(text, checked_recording)
     if not clean_text:
         raise Refusal(_("请简单说明现在的情况。"))
 
@@ -371,7 +393,8 @@ def close_evaluation_windows(*, now: datetime) -> int:
             # Checked again under the lock: an evaluation may have decided the matter since the query.
             if locked.state.phase in {Phase.DONE, Phase.EXPLAINED} and window_ends is not None and window_ends <= now:
                 _close_or_reopen_matter(locked, window_over=True)
-                if locked.save_and_notify().phase == Phase.CLOSED:
+                matter = locked.save_and_notify()
+                if matter.phase == Phase.CLOSED:
                     notifying.send_late_evaluation_invitations(locked.matter, locked.state, now)
                 count += 1
     return count
@@ -401,7 +424,8 @@ def record_call_attempt(
             if window_ends and again_at >= window_ends:
                 raise Refusal(_("评价于 %(day)s 截止，请约在此之前。") % {"day": language.format_deadline(window_ends)})
 
-        link.tries = (link.tries or 0) + 1 if link.rung_round == link.matter.round else 1
+        earlier_tries = link.tries if link.rung_round == link.matter.round else 0
+        link.tries = (earlier_tries or 0) + 1
         link.rung_round = link.matter.round
         link.rung_at = now
         link.ring_at = None if declined else again_at

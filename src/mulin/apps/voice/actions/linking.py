@@ -97,13 +97,10 @@ def attach_voices_to_matter(
     With `herself`, an unverified speaker only follows the matter and does not evaluate it.
     """
     number = locked.matter.thread.number
-    repeat_speakers = find_repeat_speakers(
-        locked, [voice for voice in voices if not (herself and is_speaker_unverified(voice))]
-    )
+    follower_ids = {voice.pk for voice in voices if herself and is_speaker_unverified(voice)}
+    repeat_speakers = find_repeat_speakers(locked, [voice for voice in voices if voice.pk not in follower_ids])
     for voice in voices:
-        payload = build_voice_link_payload(
-            locked, voice, reason, repeat_speakers, follows=herself and is_speaker_unverified(voice)
-        )
+        payload = build_voice_link_payload(locked, voice, reason, repeat_speakers, follows=voice.pk in follower_ids)
         locked.apply_entry("linked", payload | build_hotline_deadline_payload(voice.hotline_limit))
         entry = writer.add_entry(voice.thread, "linked_to", {"matter": number})
         notifying.notify_voice_speaker(voice, entry, writer)
@@ -132,9 +129,8 @@ def link_voice_to_matter(
             raise Refusal(_("该事项属于其他社区。请将诉求转给该社区，或请街道办合并。"))
         _require_voice_still_waiting(locked_voice)
 
-        return attach_voices_to_matter(
-            writer, locked, [locked_voice, *lock_voices_to_link_together(locked_voice, by=by, same=same)], reason
-        )
+        identical_voices = lock_voices_to_link_together(locked_voice, by=by, same=same)
+        return attach_voices_to_matter(writer, locked, [locked_voice, *identical_voices], reason)
 
 
 def lock_voices_to_link_together(
@@ -203,7 +199,8 @@ def build_voice_unlink_payload(locked: MatterTransaction, voice: Voice, reason: 
     state = locked.state
     payload: dict[str, Any] = {"voice": voice.thread.number, "reason": reason}
     remaining = [number for number in state.voices if number != voice.thread.number]
-    if state.round > 1 or voice.recorded_at != state.clock_start or not remaining:
+    governs_clock = voice.recorded_at == state.clock_start
+    if state.round > 1 or not governs_clock or not remaining:
         return payload
 
     start = Voice.objects.filter(thread__number__in=remaining).earliest("recorded_at").recorded_at

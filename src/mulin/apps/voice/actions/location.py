@@ -25,6 +25,7 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 MAX_LOCATION_LENGTH = 200  # characters
+_MAX_ADDRESS_LENGTH = 200
 TRANSFER_FIELDS = ("place", "place_path", "address", "spot")
 
 
@@ -62,20 +63,24 @@ def parse_problem_location(text: str, *, home: Place, at_home: bool = False, doo
     """
     if at_home:
         place = home if home.kind == Kind.DOOR else None
-        parts = ("" if place else door, text)
-        return ProblemLocation(" ".join(part for part in parts if part), place, for_unit=True)
+        typed_door = "" if place else door
+        words = " ".join(part for part in (typed_door, text) if part)
+        return ProblemLocation(words, place, for_unit=True)
 
     place = find_place_by_description(get_community_path(home.path), text) if text else None
     # The speaker's own door is left out, so that nobody learns who lives there.
     is_own_door = place is not None and place.kind == Kind.DOOR and place == home
-    return ProblemLocation(text, None if is_own_door else place, for_unit=True)
+    if is_own_door:
+        place = None
+    return ProblemLocation(text, place, for_unit=True)
 
 
 def erase_voice_location(voice: Voice) -> None:
     """Erase a voice's problem location and the speaker's address, as is done when its words are erased."""
-    for name, value in (NOWHERE.to_voice_fields() | {"address": ""}).items():
+    columns = NOWHERE.to_voice_fields() | {"address": ""}
+    for name, value in columns.items():
         setattr(voice, name, value)
-    voice.save(update_fields=[*NOWHERE.to_voice_fields(), "address"])
+    voice.save(update_fields=[*columns])
 
 
 def set_voice_location(*, number: str, text: str, at_home: bool, by: Viewer, now: datetime) -> Voice:
@@ -85,12 +90,14 @@ def set_voice_location(*, number: str, text: str, at_home: bool, by: Viewer, now
         gate.require_permission(by, "voice.record", voice)
         require_active_voice(voice)
 
-        home = voice.speaker.place if voice.speaker and voice.place.kind != Kind.DOOR else voice.place
+        home = voice.place
+        if voice.speaker and voice.place.kind != Kind.DOOR:
+            home = voice.speaker.place
         where = parse_problem_location(text.strip(), home=home, at_home=at_home, door=voice.address)
         if not where.words and where.place is None:
             raise Refusal(_("请填写位置。"))
 
-        columns = {**where.to_voice_fields(), "lat_e7": voice.lat_e7, "lon_e7": voice.lon_e7}
+        columns = {**where.to_voice_fields(), "lat_e7": voice.lat_e7, "lon_e7": voice.lon_e7}  # a map point stays
         for name, value in columns.items():
             setattr(voice, name, value)
         voice.save(update_fields=[*columns])
@@ -117,9 +124,10 @@ def transfer_voice_to_community(*, number: str, community: Place, text: str, by:
         forbid_publishing_speaker_addresses(payload, Voice.objects.filter(pk=voice.pk))
 
         if voice.place.path != old_community_path:
-            voice.address = voice.address or format_full_address(voice.place)[:200]
+            voice.address = voice.address or format_full_address(voice.place)[:_MAX_ADDRESS_LENGTH]
         # A problem in the speaker's own home keeps its door.
-        if voice.spot is None or voice.spot.kind != Kind.DOOR or voice.spot != voice.place:
+        is_in_own_home = voice.spot is not None and voice.spot.kind == Kind.DOOR and voice.spot == voice.place
+        if not is_in_own_home:
             voice.spot = find_place_by_description(community.path, voice.where) if voice.where else None
         voice.place = community
         voice.place_path = community.path

@@ -37,4 +37,6 @@ def require_speaker_or_worker(by: Viewer, voice: Voice) -> None:
 def get_represented_speaker(by: Viewer, voice: Voice) -> str:
     """Return the uuid of the report's author for whom the viewer acts; "" if it is the viewer or unregistered."""
     person = str(voice.speaker.uuid) if voice.speaker else ""
-    return "" if by.person == person or gate.has_permission(by, "own", voice) else person
+    if by.person == person or gate.has_permission(by, "own", voice):
+        return ""
+    return person

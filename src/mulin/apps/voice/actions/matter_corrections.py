@@ -64,9 +64,8 @@ def _compute_lowered_deadlines(
 
     if state.phase in {Phase.PROMISED, Phase.PLANNED}:
         return max(due, lowered), days
-    from_start = deadlines.compute_response_deadline(response_class, state.clock_start) + timedelta(
-        days=state.paused_days
-    )
+    paused_time = timedelta(days=state.paused_days)
+    from_start = deadlines.compute_response_deadline(response_class, state.clock_start) + paused_time
     return max(due, from_start), {}
 
 
@@ -92,9 +91,9 @@ def correct_matter_urgency(
 
         old_class = deadlines.get_matter_response_class(locked)
         new_class = deadlines.get_response_class_on_date(klass, to_local_date(now))
-        is_raised = deadlines.compute_response_deadline(new_class, now) < deadlines.compute_response_deadline(
-            old_class, now
-        )
+        due_in_new_class = deadlines.compute_response_deadline(new_class, now)
+        due_in_old_class = deadlines.compute_response_deadline(old_class, now)
+        is_raised = due_in_new_class < due_in_old_class
         if is_raised and locked.state.paused_until is not None:
             deadlines.resume_locked_matter_clock(locked, now)
 
@@ -106,9 +105,8 @@ def correct_matter_urgency(
         if is_raised:
             due, days = _compute_raised_deadlines(state, was_due, new_class, now)
         else:
-            due, days = _compute_lowered_deadlines(
-                state, was_due, new_class, earlier_corrections[-1] if earlier_corrections else None
-            )
+            last_correction = earlier_corrections[-1] if earlier_corrections else None
+            due, days = _compute_lowered_deadlines(state, was_due, new_class, last_correction)
 
         payload = correcting.build_correction_payload(Corrected.URGENCY, reason) | {
             "was_class": old_class.code,
@@ -131,7 +129,7 @@ def correct_matter_urgency(
         outdated = Notification.objects.filter(about=number, at__in=[entry.at for entry in earlier_corrections])
         delivery_records.expire_pending_notifications(outdated, now)
         with translation.override("zh-hans"):
-            news = describe_voice_entry(locked.new_entries[-1])[0]
+            news, _detail = describe_voice_entry(locked.new_entries[-1])
         correcting.notify_units(locked.matter, _list_working_units(locked.state), f"{news}。", by=by, now=now)
         return locked.save_and_notify()
 
@@ -140,8 +138,11 @@ def _get_correctable_report(locked: MatterTransaction, entries: Sequence[EntryDa
     """Return a report of the current round by name, for its own unit or a worker."""
     reports = (step for step in corrections.list_steps(entries) if step.entry.verb in corrections.REPORT_EVENT_TYPES)
     step = next((step for step in reports if step.name == name), None)
-    by = locked.writer.by
-    if step is None or not may_correct_report(by, locked.matter, map_reports_to_units([step])[step.name]):
+    if step is None:
+        raise Http404
+
+    unit = map_reports_to_units([step])[step.name]
+    if not may_correct_report(locked.writer.by, locked.matter, unit):
         raise Http404
 
     is_current = step in corrections.list_current_reports(entries)
@@ -214,24 +215,24 @@ def correct_unit_report(
         require(not step.undone, _("该操作已撤回。"))
 
         wrong = step.entry.payload
-        right: dict[str, Any] = {"text": text.strip()}
+        typed = {"text": text.strip()}
         if "ground" in wrong:
-            right["ground"] = ground.strip()
-        require(all(right.values()), _("请填写更正后的内容。"))
+            typed["ground"] = ground.strip()
+        require(all(typed.values()), _("请填写更正后的内容。"))
         if by.can("voice.read", locked.matter.place_path):  # staff only: a refusal would reveal the name to a unit
-            forbid_exposing_matter_hotline_callers(locked.matter.pk, *right.values())
+            forbid_exposing_matter_hotline_callers(locked.matter.pk, *typed.values())
 
         earlier_versions = [_format_report(entries[position]) for position in step.versions]
-        right = {name: keep_words_hidden(value, earlier_versions) for name, value in right.items()}
-        changed = [name for name, value in right.items() if value != wrong[name]]
+        new_texts = {name: keep_words_hidden(value, earlier_versions) for name, value in typed.items()}
+        changed = {name: value for name, value in new_texts.items() if value != wrong[name]}
         removed = [digest for digest in wrong.get("photos", ()) if digest in remove]
         require(changed or removed or photos, _("内容没有变化。"))
         wrong_photos = _list_report_photos(locked, removed)
 
         kept = [digest for digest in wrong.get("photos", ()) if digest not in removed]
         role = "after" if step.entry.verb in corrections.RESULT_EVENT_TYPES else "before"
-        right = {name: right[name] for name in changed}
-        right["photos"] = kept + store_public_photos(locked.matter, photos, role=role, now=now)
+        added = store_public_photos(locked.matter, photos, role=role, now=now)
+        right: dict[str, Any] = {**changed, "photos": kept + added}
         right_entry = replace(step.entry, payload=wrong | right)
         was = _format_report(step.entry) if changed else ""
         payload = correcting.build_correction_payload(Corrected.REPORT, reason, step=step, was=was)
@@ -275,7 +276,8 @@ def take_back_unit_result(
         )
         locked.apply_entry(MATTER_CORRECTED, payload | {"undone": True, "removed": photos})
         _withdraw_from_public(locked, step.entry, _list_report_photos(locked, photos))
-        publish_event(DeliveryTakenBack(number, tuple(_restore_commitment_rows(locked)), now))
+        reopened_ids = _restore_commitment_rows(locked)
+        publish_event(DeliveryTakenBack(number, tuple(reopened_ids), now))
 
         # The calls about the wrong result must not count against the right one.
         links = locked.matter.links.filter(rung_round=locked.state.round)
@@ -286,7 +288,8 @@ def take_back_unit_result(
 
         wrong_news = "“已办好”" if step.entry.verb == "delivered" else "“无法办理”"
         # Nobody judged the result, but its time may have run out, and the closing was announced too.
-        closings = [entry.at for entry in entries[step.versions[0] :] if entry.verb == "settled"]
+        entries_since_result = entries[step.versions[0] :]
+        closings = [entry.at for entry in entries_since_result if entry.verb == "settled"]
         retracting.retract_notifications(
             correcting.list_notifications_of_step(number, step, entries, also_at=closings),
             text=f"“{locked.matter.title}”：此前通知的{wrong_news}有误。事情仍在办理，期限不变，暂时不用评价。",
