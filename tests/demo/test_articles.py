@@ -26,9 +26,12 @@ def test_every_article_parses_and_refers_to_existing_photos_and_stories() -> Non
         block_types |= {type(block) for block in blocks}
 
         photo_numbers = [block.photo for block in blocks if isinstance(block, Picture)]
-        assert sorted(photo_numbers) == list(range(1, len(article.get("photos", ())) + 1)), article["title"]
+        photo_count = len(article.get("photos", ()))
+        assert sorted(photo_numbers) == list(range(1, photo_count + 1)), article["title"]
+
         placeholders = [match[1] for match in articles.PLACEHOLDER.finditer(article["text"])]
-        assert {placeholder[1:] for placeholder in placeholders if placeholder[0] == "#"} <= story_keys
+        cited_stories = {placeholder.removeprefix("#") for placeholder in placeholders if placeholder.startswith("#")}
+        assert cited_stories <= story_keys
         assert len(article["title"]) <= 24, article["title"]
 
     assert {Heading, Quote, Points, Picture, LiveFigure} <= block_types

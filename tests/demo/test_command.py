@@ -43,7 +43,8 @@ def test_options_are_parsed() -> None:
 
 def test_its_defaults_are_those_of_the_builder() -> None:
     args = parser().parse_args(["demo"])
-    assert (args.seed, args.residents) == (build.SEED, build.RESIDENTS) == (1, 5000)
+    assert args.seed == build.SEED == 1
+    assert args.residents == build.RESIDENTS == 5000
 
 
 def test_progress_without_a_terminal_is_a_line_for_each_stage(capsys: pytest.CaptureFixture[str]) -> None:
@@ -58,7 +59,7 @@ def test_port_in_use_is_skipped() -> None:
     with socket.socket() as listener:
         listener.bind((ports.LOOPBACK, 0))
         listener.listen()
-        port = listener.getsockname()[1]
+        _host, port = listener.getsockname()
         assert ports.find_free_port(port) > port
 
 
@@ -76,7 +77,7 @@ def test_existing_demo_is_served_until_ctrl_c(demo_home: Home, tmp_path: Path) -
     shutil.copytree(demo_home.database.parent, home)
     with socket.socket() as probe:
         probe.bind((ports.LOOPBACK, 0))
-        free_port = probe.getsockname()[1]
+        _host, free_port = probe.getsockname()
 
     process = subprocess.Popen(
         build_demo_command("--port", str(free_port)),
@@ -95,11 +96,13 @@ def test_existing_demo_is_served_until_ctrl_c(demo_home: Home, tmp_path: Path) -
                 break
 
         output = "".join(lines)
-        address = re.search(r"http://127\.0\.0\.1:\d+/tour/", output)
-        assert address is not None
+        address_match = re.search(r"http://127\.0\.0\.1:\d+/tour/", output)
+        assert address_match is not None
         assert "baiguo-demo" in output
-        assert _wait_for_status(address[0]) == 200
-        assert _wait_for_status(address[0].replace("/tour/", "/demo/")) == 200
+
+        tour_url = address_match.group()
+        assert _wait_for_status(tour_url) == 200
+        assert _wait_for_status(tour_url.replace("/tour/", "/demo/")) == 200
     finally:
         process.send_signal(signal.SIGINT)
         process.wait(30)

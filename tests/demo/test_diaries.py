@@ -30,7 +30,9 @@ def test_every_door_of_the_diaries_is_one_of_the_demo(demo: build.DemoInfo) -> N
     entries_with_door = DiaryEntry.objects.exclude(door="").select_related("place")
     assert not [entry.door for entry in entries_with_door if entry.place.kind != "door"]
 
-    tagged_entries = [entry for name in WRITERS for entry in load_diary_entries(name) if entry.get("tag")]
+    tagged_entries = []
+    for name in WRITERS:
+        tagged_entries += [entry for entry in load_diary_entries(name) if entry.get("tag")]
     assert DiaryEntry.objects.filter(people__isnull=False).distinct().count() == len(tagged_entries)
 
 

@@ -13,25 +13,32 @@ MOST_ACTIONS = 60
 
 def test_each_seeded_burst_becomes_a_hot_topic(demo: build.DemoInfo) -> None:
     groups, voices, _called = cluster_recent_voices(start_of_day(demo.today) + year.MORNING)
-    topics = [{voices[index].pk for index in group.members} for group in groups[:3]]
-    bursts = [
-        {link.voice_id for link in Matter.objects.get(title=story.title).links.all()}
-        for story in stories.parse_demo_story_file(year.EVERYDAY / "bursts.toml")
-    ]
+    hottest_groups = groups[:3]
+    other_groups = groups[3:]
+    bursts = stories.parse_demo_story_file(year.EVERYDAY / "bursts.toml")
 
     assert len(bursts) == 3
-    for topic, burst in zip(topics, bursts, strict=True):
-        assert topic <= burst
-        assert len(topic) >= len(burst) - 1
-    assert [group.place for group in groups[:3]] == ["BG/ZT/B/", "BG/YX/B/", "BG/HB/B/"]
+    for group, burst in zip(hottest_groups, bursts, strict=True):
+        topic_voice_ids = {voices[index].pk for index in group.members}
+        burst_voice_ids = {link.voice_id for link in Matter.objects.get(title=burst.title).links.all()}
+        assert topic_voice_ids <= burst_voice_ids
+        assert len(topic_voice_ids) >= len(burst_voice_ids) - 1
+    assert [group.place for group in hottest_groups] == ["BG/ZT/B/", "BG/YX/B/", "BG/HB/B/"]
 
-    heats = [group.heat for group in groups]
-    assert min(heats[:3]) > 2 * max([0.0, *heats[3:]])
+    coolest_burst_heat = min(group.heat for group in hottest_groups)
+    hottest_other_heat = max((group.heat for group in other_groups), default=0.0)
+    assert coolest_burst_heat > 2 * hottest_other_heat
 
 
 def test_bursts_take_few_actions_to_seed() -> None:
     bursts = stories.parse_demo_story_file(year.EVERYDAY / "bursts.toml")
-    assert sum(2 + 2 * len(story.also) + len(story.steps) for story in bursts) <= MOST_ACTIONS
+    action_count = 0
+    for story in bursts:
+        voice_count = 1 + len(story.also)
+        # Each voice is recorded, and then opens the matter or is linked to it.
+        action_count += 2 * voice_count + len(story.steps)
+
+    assert action_count <= MOST_ACTIONS
 
 
 def test_each_brief_rests_on_matters_about_its_subject(demo: build.DemoInfo) -> None:

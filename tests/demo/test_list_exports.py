@@ -15,7 +15,8 @@ from mulin.core.meetings.models import Listed
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from mulin.demo import build
 
-SAVED = {
+# Each list's address, and the first heading of its table.
+EXPORTED_ROW_FOR_ROW = {
     "/desk/people/": "姓名",
     "/desk/places/": "类别",
     "/desk/groups/": "名称",
@@ -38,7 +39,7 @@ SAVED = {
     "/desk/signs/": "立在哪里",
     "/desk/nearby/gaps/market/": "社区",
 }
-OTHERS = {  # lines of the table are not rows of the page
+EXPORTED_WITH_OTHER_ROWS = {  # lines of the table are not rows of the page
     "/desk/voices/": "台账号",
     "/desk/resolutions/": "台账号",
     "/desk/hours/card/": "卡号",
@@ -73,55 +74,63 @@ def _download_table(client: Client, path: str) -> list[list[str]]:
 
 
 def test_every_row_of_a_list_is_in_its_table(office: Client) -> None:
-    for path, first_heading in SAVED.items():
+    for path, first_heading in EXPORTED_ROW_FOR_ROW.items():
         page = office.get(path, follow=True)
-        lines = _download_table(office, path)
-        # The residents are over 5,000, too many for a workbook to be made within the request.
-        assert ("save=xlsx" in page.content.decode()) == (path != "/desk/people/"), path
-        assert lines[0][0] == first_heading, path
-        assert len(lines) - 1 == page.context["page"].paginator.count, path
-        assert {len(line) for line in lines} == {len(lines[0])}, path
+        headings, *rows = _download_table(office, path)
+
+        if path == "/desk/people/":
+            # The residents are over 5,000, too many for a workbook to be made within the request.
+            assert "save=xlsx" not in page.text
+        else:
+            assert "save=xlsx" in page.text, path
+        assert headings[0] == first_heading, path
+        assert len(rows) == page.context["page"].paginator.count, path
+        assert all(len(row) == len(headings) for row in rows), path
 
 
 def test_exports_with_more_lines_than_their_page_are_rectangular(office: Client) -> None:
-    for path, first_heading in OTHERS.items():
-        lines = _download_table(office, path)
-        assert lines[0][0] == first_heading, path
-        assert {len(line) for line in lines} == {len(lines[0])}, path
+    for path, first_heading in EXPORTED_WITH_OTHER_ROWS.items():
+        headings, *rows = _download_table(office, path)
+
+        assert headings[0] == first_heading, path
+        assert all(len(row) == len(headings) for row in rows), path
 
 
 def test_saved_voices_are_known_by_their_number(office: Client) -> None:
     """The number keeps a re-import from adding the same voices again."""
-    headings = tuple(_download_table(office, "/desk/voices/")[0])
-    assert {"words", "number"} <= guess_column_mapping(VOICES, headings).keys()
+    headings, *_rows = _download_table(office, "/desk/voices/")
+    assert {"words", "number"} <= guess_column_mapping(VOICES, tuple(headings)).keys()
 
 
 def test_steward_exports_the_logins(steward: Client) -> None:
     page = steward.get("/desk/logins/")
-    lines = _download_table(steward, "/desk/logins/")
+    headings, *rows = _download_table(steward, "/desk/logins/")
 
-    assert lines[0] == ["姓名", "登录名", "什么人", "哪里的", "角色", "能不能进门"]
-    assert len(lines) - 1 == page.context["page"].paginator.count
+    assert headings == ["姓名", "登录名", "什么人", "哪里的", "角色", "能不能进门"]
+    assert len(rows) == page.context["page"].paginator.count
 
 
 def test_team_members_and_meeting_roll_are_exported(office: Client) -> None:
     team = office.get("/desk/hours/teams/").context["page"][0]
-
-    assert _download_table(office, f"/desk/hours/teams/{team.uuid}/")[0] == ["姓名", "社区", "哪天参加"]
+    member_headings, *_members = _download_table(office, f"/desk/hours/teams/{team.uuid}/")
+    assert member_headings == ["姓名", "社区", "哪天参加"]
 
     meeting_number = Listed.objects.values_list("meeting__thread__number", flat=True)[0]
-    lines = _download_table(office, f"/desk/meetings/{meeting_number}/roll/")
-    assert lines[0][0] == "姓名"
-    assert len(lines) - 1 == Listed.objects.filter(meeting__thread__number=meeting_number).count()
+    roll_headings, *roll = _download_table(office, f"/desk/meetings/{meeting_number}/roll/")
+    assert roll_headings[0] == "姓名"
+    assert len(roll) == Listed.objects.filter(meeting__thread__number=meeting_number).count()
 
 
 def test_commitments_are_exported(office: Client) -> None:
-    lines = _download_table(office, "/desk/matters/?list=promises")
+    headings, *rows = _download_table(office, "/desk/matters/?list=promises")
 
-    assert lines[0][4:7] == ["答应了什么", "哪天答应的", "哪天前办好"]
-    assert len(lines) - 1 == Commitment.objects.count()
+    assert headings[4:7] == ["答应了什么", "哪天答应的", "哪天前办好"]
+    assert len(rows) == Commitment.objects.count()
 
+    # The same browser signs in as a unit, which exports only its own matters.
     office.post("/demo/step/unit/")
     unit = Group.objects.get(name="桂花新村物业")
-    assert {line[7] for line in _download_table(office, "/unit/")[1:]} == {unit.name}
+    _headings, *unit_rows = _download_table(office, "/unit/")
+    unit_column = 7
+    assert {row[unit_column] for row in unit_rows} == {unit.name}
     assert "save=xlsx" in office.get("/unit/").content.decode()

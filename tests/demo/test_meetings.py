@@ -41,7 +41,8 @@ def test_the_council_lost_its_quorum_at_nineteen_forty_two_and_was_called_again(
     meeting, room_state = room.compute_meeting_and_room_states(load_thread_entries(resolution.meeting.thread))
     (lost_quorum,) = meeting.broken
 
-    assert (lost_quorum.entitled, lost_quorum.present, meeting.sitting) == (21, 13, 2)
+    assert (lost_quorum.entitled, lost_quorum.present) == (21, 13)
+    assert meeting.sitting == 2
 
     (motion,) = room_state.motions.values()
     assert motion.vote is not None
@@ -90,14 +91,15 @@ def test_every_count_of_the_year_comes_out_the_same_by_plain_arithmetic(demo: bu
     for motion in counted_motions:
         yes_votes = sum(count.yes for count in motion.counts.all())
         votes_cast = sum(count.yes + count.no + count.abstain + count.invalid for count in motion.counts.all())
-        base = motion.entitled if motion.procedure.startswith("party_council") else motion.present - motion.conflicted
         assert 3 * motion.present >= 2 * motion.entitled
         assert votes_cast <= motion.present
 
         if motion.procedure.startswith("member_delegates"):
             has_majority = 3 * yes_votes >= 2 * motion.entitled
+        elif motion.procedure.startswith("party_council"):
+            has_majority = 2 * yes_votes > motion.entitled
         else:
-            has_majority = 2 * yes_votes > base
+            has_majority = 2 * yes_votes > motion.present - motion.conflicted
         assert (motion.state == "passed") == has_majority
 
 
@@ -106,10 +108,13 @@ def test_a_council_can_be_held_today_and_a_talk_is_still_to_come(demo: build.Dem
     now = start_of_day(demo.today) + year.MORNING
     state = meetings.load_meeting_state(council)
 
-    assert (to_local_date(council.starts_at), len(state.roll)) == (demo.today, 9)  # type: ignore[arg-type]
+    assert to_local_date(council.starts_at) == demo.today  # type: ignore[arg-type]
+    assert len(state.roll) == 9
 
     violations = list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "open", now)
     blocking_codes = [violation.code for violation in violations if violation.blocks]
     assert blocking_codes == [], "its doors are open"
     assert talk.starts_at > now  # type: ignore[operator]
-    assert all(notice.photo for meeting in (council, talk) for notice in meetings.load_meeting_state(meeting).notices)
+    for meeting in (council, talk):
+        notices = meetings.load_meeting_state(meeting).notices
+        assert all(notice.photo for notice in notices)

@@ -14,6 +14,7 @@ from tests.demo.conftest import Home, use_demo_home
 
 COLUMNS = "SELECT m.name, c.* FROM sqlite_master m, pragma_table_info(m.name) c WHERE m.type = 'table'"
 INDEXES_AND_TRIGGERS = "SELECT name, sql FROM sqlite_master WHERE type != 'table'"
+# Their rows come in another order from the dump than from the migrations, so only their number is compared.
 IN_ANOTHER_ORDER = {"auth_permission", "django_content_type", "django_migrations"}
 
 
@@ -31,7 +32,8 @@ def read_database_contents(file: Path) -> dict[str, object]:
 @pytest.mark.once
 @pytest.mark.django_db(transaction=True)
 def test_the_dump_and_later_migrations_give_the_same_tables_and_rows(tmp_path: Path) -> None:
-    dumped, migrated = (Home(tmp_path / name, tmp_path / "files") for name in ("dumped", "migrated"))
+    dumped = Home(tmp_path / "dumped", tmp_path / "files")
+    migrated = Home(tmp_path / "migrated", tmp_path / "files")
     with use_demo_home(dumped):
         migrate_database()
     with use_demo_home(migrated):

@@ -38,18 +38,21 @@ LAMP = "七号楼二楼到三楼灯不亮、扶手断"
 LAMP_EN = "Building 7: dark lamp and broken handrail between floors 2 and 3"
 
 
-@pytest.mark.parametrize("place", ["", "BG/GH/"])
-def test_every_whole_month_of_the_trend_has_matters(demo: build.DemoInfo, place: str) -> None:
+@pytest.mark.parametrize(("place", "least_per_month"), [("", 8), ("BG/GH/", 1)])
+def test_every_whole_month_of_the_trend_has_matters(demo: build.DemoInfo, place: str, least_per_month: int) -> None:
     office = Viewer(grants=(Grant("office.see", "BG/"),))
     overview = compute_overview(office, place=place, span=12, now=timezone.now())
 
-    assert min(overview.list_monthly_counts("opened")[:-1]) >= (1 if place else 8)
+    *whole_months, _this_month = overview.list_monthly_counts("opened")
+    assert min(whole_months) >= least_per_month
     assert overview.get_solved_rate().enough
     assert overview.buildings
 
 
 def test_activities_take_place_in_many_communities(demo: build.DemoInfo) -> None:
-    assert len({get_community_path(path) for path in Activity.objects.values_list("place_path", flat=True)}) >= 9
+    place_paths = Activity.objects.values_list("place_path", flat=True)
+    communities = {get_community_path(path) for path in place_paths}
+    assert len(communities) >= 9
 
 
 def test_every_matter_and_activity_has_an_english_title(demo: build.DemoInfo) -> None:
@@ -62,14 +65,14 @@ def test_an_english_browser_reads_english_titles_in_the_demo_alone(demo: build.D
 
     def read_heading(language: str) -> str:
         page = Client(headers={"accept-language": language}).get(address, follow=True).text
-        from_heading = page.partition("<h1")[2].partition(">")[2]
-        heading_html = from_heading.partition("</h1>")[0]
+        heading_html = re.search(r"<h1[^>]*>(.*?)</h1>", page, re.DOTALL)[1]
         return re.sub("<[^>]+>", "", heading_html)
 
     assert read_heading("en") == LAMP
 
     settings.MULIN_MODE = "demo"
-    assert (read_heading("en"), read_heading("zh-CN")) == (LAMP_EN, LAMP)
+    assert read_heading("en") == LAMP_EN
+    assert read_heading("zh-CN") == LAMP
 
     tamper_page = Client(headers={"accept-language": "en"}).post("/tour/tamper/").text
     assert "焊上" in tamper_page, "the word that is changed stays Chinese"
@@ -107,24 +110,25 @@ def test_cut_highlighted_and_composed_texts_have_subtitles(chinese: str, shown: 
 
 def test_the_buildings_of_the_community_that_one_enters_are_full(demo: build.DemoInfo) -> None:
     doors = Place.objects.filter(kind=Kind.DOOR, path__startswith="BG/GH/")
-    per_building = Counter(doors.values_list("parent__code", flat=True))
+    doors_by_building = Counter(doors.values_list("parent__code", flat=True))
+    buildings_by_door_count = Counter(doors_by_building.values())
 
-    assert per_building["11"] == 36
-    assert Counter(per_building.values()) == {36: 16, 16: 16, 12: 12}
+    assert doors_by_building["11"] == 36
+    assert buildings_by_door_count == {36: 16, 16: 16, 12: 12}
     assert Household.objects.filter(door__in=doors).count() >= 920
 
 
 @pytest.mark.parametrize(
-    ("username", "most", "most_overdue"), [("gh-worker", 85, 7), ("gh-property", 8, 2), ("office-1", 180, 20)]
+    ("username", "max_tasks", "max_overdue"), [("gh-worker", 85, 7), ("gh-property", 8, 2), ("office-1", 180, 20)]
 )
 def test_a_morning_has_few_tasks_and_fewer_overdue(
-    demo: build.DemoInfo, username: str, most: int, most_overdue: int
+    demo: build.DemoInfo, username: str, max_tasks: int, max_overdue: int
 ) -> None:
     viewer = build_login_viewer(Login.objects.get(username=username), today=demo.today)
     tasks = list_open_tasks(viewer, now=start_of_day(demo.today) + year.MORNING)
 
-    assert 3 <= len(tasks) <= most
-    assert sum(task.due < demo.today for task in tasks) <= most_overdue
+    assert 3 <= len(tasks) <= max_tasks
+    assert sum(task.due < demo.today for task in tasks) <= max_overdue
 
 
 def test_the_communities_plan_the_first_visits_of_new_pairs(demo: build.DemoInfo) -> None:
@@ -139,7 +143,7 @@ def test_the_communities_plan_the_first_visits_of_new_pairs(demo: build.DemoInfo
 def test_the_last_thirty_days_are_no_spike(demo: build.DemoInfo, place: str, percent: int) -> None:
     voices = Voice.objects.filter(place_path__startswith=place)
     recent_count = voices.filter(heard_at__gte=start_of_day(demo.today - timedelta(days=30))).count()
-    usual_count = (voices.count() - recent_count) * 30 / 335
+    usual_count = (voices.count() - recent_count) * 30 / 335  # per 30 of the year's other 335 days
 
     assert recent_count <= usual_count * percent / 100
 
@@ -156,7 +160,9 @@ def test_every_event_of_the_work_log_has_a_photo(demo: build.DemoInfo) -> None:
     ("question", "errand"), [("电动车在哪充电", "电动车充电卡办理"), ("社保卡丢了", "社保卡挂失、补办")]
 )
 def test_the_search_knows_the_usual_errands(demo: build.DemoInfo, question: str, errand: str) -> None:
-    assert errand in re.sub("<[^>]+>", "", Client().get("/search/", {"q": question}).text)
+    page = Client().get("/search/", {"q": question}).text
+    text_without_tags = re.sub("<[^>]+>", "", page)
+    assert errand in text_without_tags
 
 
 def test_the_worker_prints_one_issue_however_often_the_demo_starts(
@@ -164,9 +170,10 @@ def test_the_worker_prints_one_issue_however_often_the_demo_starts(
 ) -> None:
     copy = shutil.copytree(demo_home.database.parent, tmp_path / "copy")
     newspaper_issues.register_newspaper_job()
-    with django_db_blocker.unblock(), use_demo_home(Home(copy / demo_home.database.name, copy / demo_home.files.name)):
+    copied_home = Home(copy / demo_home.database.name, copy / demo_home.files.name)
+    with django_db_blocker.unblock(), use_demo_home(copied_home):
         Job.objects.all().delete()  # last night's jobs, which would run first
         for _start in range(2):
-            newspaper_issues.enqueue_latest_issue(8123)
+            newspaper_issues.enqueue_latest_issue(port=8123)
             run_next_job(timezone.now)
         assert list(Issue.objects.values_list("state", "site")) == [("printed", "http://127.0.0.1:8123")]

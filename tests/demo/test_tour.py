@@ -52,7 +52,8 @@ def test_stop_opens_its_page_signed_in(visitor: Client, stop: str, path: str) ->
 
 
 def test_unknown_stop_is_not_found(visitor: Client) -> None:
-    assert visitor.post("/tour/", {"stop": "steward"}).status_code == 404
+    response = visitor.post("/tour/", {"stop": "steward"})
+    assert response.status_code == 404
 
 
 def test_tampering_page_marks_the_original_good_and_the_copies_bad(visitor: Client) -> None:
@@ -100,10 +101,13 @@ def test_a_word_that_is_not_there_cannot_be_changed(demo: build.DemoInfo) -> Non
 @pytest.mark.parametrize("path", ["/tour/", "/tour/fill/"])
 def test_form_is_filled_from_the_resident_records_with_two_presses(visitor: Client, path: str) -> None:
     desk = Desk(visitor)
-    assert "与上次对比" in desk.follow(visitor.post(path, {"stop": "form"}))
+    page = desk.follow(visitor.post(path, {"stop": "form"}))
+    assert "与上次对比" in page
 
-    rows = read_rows(desk.press("下载填好的表").content, 4)[:-1]
+    filled_file = desk.press("下载填好的表").content
+    *rows, _last_row = read_rows(filled_file, first=4)
 
     assert len(rows) > 3
-    assert Person.objects.filter(name=rows[0].split()[1], place_path__contains="/GH/").exists()
+    _serial_number, name, *_other_cells = rows[0].split()
+    assert Person.objects.filter(name=name, place_path__contains="/GH/").exists()
     assert visitor.get("/desk/sheets/").text.count("再次填写") == 3

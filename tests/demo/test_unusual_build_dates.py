@@ -38,12 +38,15 @@ def test_demo_builds_and_links_open_on_an_unusual_date(
     monkeypatch: pytest.MonkeyPatch,
     django_db_blocker: DjangoDbBlocker,
 ) -> None:
-    time_machine.move_to((start_of_day(today) + timedelta(hours=10)).timestamp())
+    ten_in_the_morning = start_of_day(today) + timedelta(hours=10)
+    time_machine.move_to(ten_in_the_morning.timestamp())
     settings.MULIN_MODE = "demo"
     monkeypatch.setenv("MULIN_MODE", "demo")
     monkeypatch.setattr(build, "DemoOptions", partial(build.DemoOptions, communities=("GH", "HB")))
     with django_db_blocker.unblock(), use_demo_home(Home(tmp_path / "mulin.sqlite3", tmp_path / "files")):
-        assert main(["demo", "--no-serve", "--residents", "220"]) == 0
+        exit_status = main(["demo", "--no-serve", "--residents", "220"])
+        assert exit_status == 0
+
         demo_info = build.find_installed_demo()
         assert demo_info is not None
         assert demo_info.today == today

@@ -25,7 +25,9 @@ def test_growing_history_raises_no_alarm(start):
     street.entries.append(hash_text("new"))
     poll_all_streets()
 
-    assert (Alarm.objects.count(), WitnessedCode.objects.count(), Street.objects.get().head_seq) == (0, 3, 6)
+    assert Alarm.objects.count() == 0
+    assert WitnessedCode.objects.count() == 3
+    assert Street.objects.get().head_seq == 6
 
 
 @pytest.mark.parametrize(
@@ -38,6 +40,15 @@ def test_growing_history_raises_no_alarm(start):
         (lambda street: street.entries.insert(3, hash_text("put in")), "changed", 0),
         (lambda street: street.entries.reverse(), "replaced", 0),
         (lambda street: street.status.update(verification=FAULTY), "unverified", 0),
+    ],
+    ids=[
+        "day_code_changed",
+        "earlier_day_added",
+        "days_removed",
+        "last_entry_removed",
+        "entry_inserted",
+        "all_entries_differ",
+        "own_verification_failed",
     ],
 )
 def test_a_change_raises_one_alarm(start, change, kind, days):
@@ -58,21 +69,30 @@ def test_an_alarm_is_told_acknowledged_and_kept_with_the_first_code(start, offic
     url = Alarm.objects.get().url
     pages = ("/desk/", "/desk/district/")
 
-    assert [url in office.get(page).text for page in pages] == [True, True]
+    for page in pages:
+        assert url in office.get(page).text
     assert ALERT in list_grave_problems(timezone.now())
 
-    assert office.post(url, {"do": "acknowledge", "reason": " "}).status_code == 422
-    assert office.post(url, {"do": "acknowledge", "reason": "从备份恢复过"}).status_code == 302
-    assert office.post(url, {"do": "acknowledge", "reason": "别的说法"}).status_code == 422
+    # It is acknowledged with a reason, and only once.
+    for reason, status_code in ((" ", 422), ("从备份恢复过", 302), ("别的说法", 422)):
+        response = office.post(url, {"do": "acknowledge", "reason": reason})
+        assert response.status_code == status_code, reason
 
-    assert [url in office.get(page).text for page in pages] == [False, False]
+    for page in pages:
+        assert url not in office.get(page).text
     assert ALERT not in list_grave_problems(timezone.now())
+
+    # The reason and both codes stay on record.
     for page in (url, stored_street.url):
-        assert all(text in office.get(page).text for text in ("从备份恢复过", "BBBB-BBBB-BBBB", "ZZZZ-ZZZZ-ZZZZ"))
+        text = office.get(page).text
+        assert "从备份恢复过" in text
+        assert "BBBB-BBBB-BBBB" in text
+        assert "ZZZZ-ZZZZ-ZZZZ" in text
 
     with pytest.raises(DatabaseError), transaction.atomic():
         WitnessedCode.objects.update(code="")
 
+    # Changing the code back is a change too.
     street.days["2026-01-02"] = "BBBB-BBBB-BBBB"
     poll_all_streets()
     assert Alarm.objects.count() == 2
@@ -82,14 +102,14 @@ def test_an_alarm_is_told_acknowledged_and_kept_with_the_first_code(start, offic
 def test_an_overtaken_answer_is_dropped(start):
     street = start("甲街道")
     stored_street = street.add()
-    stale_answer = fetch_street_poll_data(
-        PollRequest(street.address, TOKEN, ["2026-01", "2026-02"], stored_street.head_seq)
-    )
+    request = PollRequest(street.address, TOKEN, months=["2026-01", "2026-02"], entry=stored_street.head_seq)
+    stale_answer = fetch_street_poll_data(request)
     street.entries.append(hash_text("new"))
     poll_all_streets()
     polling.store_poll_result(stored_street, stale_answer, timezone.now())
 
-    assert (Alarm.objects.count(), Street.objects.get().head_seq) == (0, 6)
+    assert Alarm.objects.count() == 0
+    assert Street.objects.get().head_seq == 6
 
 
 @pytest.mark.parametrize("removed", [False, True])
@@ -100,9 +120,11 @@ def test_a_street_that_is_added_again_with_another_register_raises_an_alarm(star
         actions.disconnect_street_server(street=stored_street, by=SYSTEM, now=timezone.now())
 
     street.entries.reverse()
+    added_again = street.add()
 
-    assert street.add() == stored_street
+    assert added_again == stored_street
+    assert stored_street.codes.count() == 2
 
     alarm = Alarm.objects.get()
-    assert (alarm.street, alarm.kind, stored_street.codes.count()) == (stored_street, "replaced", 2)
+    assert (alarm.street, alarm.kind) == (stored_street, "replaced")
     assert "是否重新安装过" in office.get(alarm.url).text

@@ -41,9 +41,13 @@ def test_district_polls_two_real_streets_and_notices_a_revoked_token(tmp_path, s
             home = stack.enter_context(new_home(tmp_path / folder))
             create_home_tables(home.folder, home.url)
             home.ask(FILL.format(name=name, matters=matters))
-            monkeypatch.setattr("sys.stdin", io.StringIO(home.succeeds("district", "token")))
+            token = home.succeeds("district", "token")
+            monkeypatch.setattr("sys.stdin", io.StringIO(token))
             port = stack.enter_context(server(home.env(), threads=1)).port
-            assert cli.main(["district", "add", f"http://127.0.0.1:{port}/desk/"]) == 0
+
+            exit_status = cli.main(["district", "add", f"http://127.0.0.1:{port}/desk/"])
+
+            assert exit_status == 0
             assert name in capsys.readouterr().out
 
         rows = office.get("/desk/district/").context["rows"]
@@ -53,10 +57,13 @@ def test_district_polls_two_real_streets_and_notices_a_revoked_token(tmp_path, s
             ("青石街道", False, 3),
         ]
 
-        home.succeeds("district", "revoke")
+        home.succeeds("district", "revoke")  # in the second street
         poll_all_streets()
     assert list(Street.objects.order_by("pk").values_list("problem", flat=True)) == ["", "refused"]
 
     page = office.get("/desk/district/")
-    assert (page.context["total"][0].text, "数据截至其最近一次应答" in page.text, Alarm.objects.count()) == (5, True, 0)
+    first_total_cell = page.context["total"][0]
+    assert first_total_cell.text == 5  # 2 + 3
+    assert "数据截至其最近一次应答" in page.text
+    assert Alarm.objects.count() == 0
     assert office.get("/desk/").status_code == 200

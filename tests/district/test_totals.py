@@ -23,7 +23,10 @@ OCTOBER, NOVEMBER, DECEMBER = (datetime(2026, month, 9, 2, tzinfo=UTC) for month
 
 @pytest.fixture
 def street(world, time_machine) -> Street:
-    """A street as its district has read it: one matter in October, three in November, two in December."""
+    """A street as its district has read it: one matter in October, three in November, two in December.
+
+    November's second matter is merged into its first.
+    """
     numbers = []
     for moment, count in ((OCTOBER, 1), (NOVEMBER, 3), (DECEMBER, 2)):
         time_machine.move_to(moment, tick=False)
@@ -48,11 +51,12 @@ def sum_last_months(street: Street, span: int):
 def test_total_counts_only_the_months_of_the_period(world, street, span, opened):
     overview = compute_overview(world.clerk, span=span, now=timezone.now())
 
-    assert sum_last_months(street, span).counts["opened"] == overview.sum_period("opened") == opened
+    assert sum_last_months(street, span).counts["opened"] == opened
+    assert overview.sum_period("opened") == opened
 
 
 def test_merged_matter_owes_no_answer_of_its_own(street):
-    totals = sum_last_months(street, 3)
+    totals = sum_last_months(street, span=3)
 
     assert Round.objects.count() == 6
     assert [totals.sum_month(month, "answer_due") for month in ("2026-10", "2026-11", "2026-12")] == [1, 2, 2]

@@ -13,31 +13,41 @@ from tests.engines.identity.sample_branding import FACE, POINTERS, load_typeface
 DEGREES = st.integers(0, 359)
 
 
+def measure_angle_between(first, second):
+    """Return the degrees between two bearings, the shorter way round."""
+    return min((first - second) % 360, (second - first) % 360)
+
+
+def walk_from_origin(towards, metres):
+    """Return the metres east and north at the end of a straight walk."""
+    return metres * math.sin(math.radians(towards)), metres * math.cos(math.radians(towards))
+
+
 @given(DEGREES, DEGREES)
 def test_an_arrow_points_within_half_an_eighth_of_where_to_go(towards, heading):
     arrow_bearing = (heading + turn(towards, heading)) % 360
-    assert min((arrow_bearing - towards) % 360, (towards - arrow_bearing) % 360) <= 22.5
+    assert measure_angle_between(arrow_bearing, towards) <= 22.5
 
 
 @given(DEGREES, DEGREES, st.integers(10, 500))
 def test_what_is_ahead_is_above_and_what_is_on_the_right_is_right(towards, heading, metres):
-    east = metres * math.sin(math.radians(towards))
-    north = metres * math.cos(math.radians(towards))
-    x, y = project_to_panel((east, north), heading, 1.0)
+    x, y = project_to_panel(walk_from_origin(towards, metres), heading, scale=1.0)
+    reader_x, reader_y = READER_POSITION
+    to_the_right = x - reader_x
+    upwards = reader_y - y
 
-    assert math.isclose(math.hypot(x - READER_POSITION[0], y - READER_POSITION[1]), metres, abs_tol=0.05)
+    assert math.isclose(math.hypot(to_the_right, upwards), metres, abs_tol=0.05)
 
-    angle_error = math.degrees(math.atan2(x - READER_POSITION[0], READER_POSITION[1] - y)) - (towards - heading)
-    assert min(angle_error % 360, -angle_error % 360) < 0.2
+    angle_on_panel = math.degrees(math.atan2(to_the_right, upwards))
+    assert measure_angle_between(angle_on_panel, towards - heading) < 0.2
 
 
 @given(DEGREES, st.integers(30, 300))
 def test_the_bearing_of_a_straight_walk_is_its_direction(towards, metres):
-    end = metres * math.sin(math.radians(towards)), metres * math.cos(math.radians(towards))
-    walk_bearing = bearing([(0.0, 0.0), end])
+    walk_bearing = bearing([(0.0, 0.0), walk_from_origin(towards, metres)])
 
     assert walk_bearing is not None
-    assert min((walk_bearing - towards) % 360, (towards - walk_bearing) % 360) <= 1
+    assert measure_angle_between(walk_bearing, towards) <= 1
 
 
 def test_bearing_of_a_walk_is_that_of_its_first_leg():
@@ -48,27 +58,36 @@ def test_names_and_minutes_of_a_post_are_read_from_three_metres_and_more():
     """Older people can read a Chinese character whose height is a hundredth of the distance."""
     drawing = post(FACE, load_typefaces(), POINTERS, "按老人的步速")
     paths = re.findall(r'd="([^"]*)"', drawing.svg())
-    name_start = load_typefaces().bold.set("社", 44).outline.moved(204, 156).data[:9]
-    name_path = next(path for path in paths if path.startswith(name_start))
-    heights = [float(y) for y in re.findall(r"[ML][\d.-]+ ([\d.-]+)", name_path)]
 
-    assert max(heights) - min(heights) >= 30
+    # Find the first pointer's name by setting its first character where the post sets it.
+    first_character = load_typefaces().bold.set("社", size=44).outline.moved(right=204, down=156)
+    first_coordinates = first_character.data[:9]
+    name_path = next(path for path in paths if path.startswith(first_coordinates))
+    y_coordinates = [float(y) for y in re.findall(r"[ML][\d.-]+ ([\d.-]+)", name_path)]
+
+    assert max(y_coordinates) - min(y_coordinates) >= 30  # millimetres
 
 
 def test_pointers_are_ordered_from_straight_on_to_behind():
     assert [pointer.turn for pointer in in_order(POINTERS)] == [0, 90, 270]
 
 
-def test_a_map_names_its_goals_and_keeps_their_tiles_apart():
-    goals = [Goal((0, 100 + index), "bus", f"站{index}", index + 1) for index in range(6)]
-    surroundings = Surroundings([Line("way", [(0, -300), (0, 300)])], [(20, 20)], goals)
-    drawing = heads_up(FACE, load_typefaces(), surroundings, 45, "说明")
+def test_a_map_of_crowded_goals_is_the_same_each_time_and_turns_with_its_reader():
+    goals = [Goal(at=(0, 100 + index), symbol="bus", name=f"站{index}", minutes=index + 1) for index in range(6)]
+    surroundings = Surroundings(lines=[Line("way", [(0, -300), (0, 300)])], houses=[(20, 20)], goals=goals)
 
-    assert drawing.svg() == heads_up(FACE, load_typefaces(), surroundings, 45, "说明").svg()
-    assert drawing.svg() != heads_up(FACE, load_typefaces(), surroundings, 90, "说明").svg()
+    def draw_map(heading):
+        return heads_up(FACE, load_typefaces(), surroundings, heading, note="说明").svg()
+
+    drawing = draw_map(heading=45)
+
+    assert drawing == draw_map(heading=45)
+    assert drawing != draw_map(heading=90)
 
 
 def test_a_pointer_with_no_way_known_says_nothing_about_steps():
-    with_steps = post(FACE, load_typefaces(), [Pointer(0, "bus", "车站", "", 3, step_free=False)]).svg()
-    without_steps = post(FACE, load_typefaces(), [Pointer(0, "bus", "车站", "", 3)]).svg()
-    assert len(without_steps) < len(with_steps)
+    def draw_post(step_free):
+        pointer = Pointer(turn=0, symbol="bus", name="车站", name_en="", minutes=3, step_free=step_free)
+        return post(FACE, load_typefaces(), [pointer]).svg()
+
+    assert len(draw_post(step_free=None)) < len(draw_post(step_free=False))

@@ -17,10 +17,10 @@ def run_random_steps(steps: int, seed: int) -> tuple[MemoryStore, set[str]]:
     auditor = Auditor()
     workload = Workload(seed)
     refusal_codes: set[str] = set()
-    commands = [*sample_ledger.build_account_openings()]
+    account_openings = [*sample_ledger.build_account_openings()]
 
     for position in range(steps):
-        command = commands[position] if position < len(commands) else workload.next()
+        command = account_openings[position] if position < len(account_openings) else workload.next()
         head_before = store.head()
         (result,) = post(store, [command])
         if isinstance(result, Posted):
@@ -45,11 +45,13 @@ def run_random_steps(steps: int, seed: int) -> tuple[MemoryStore, set[str]]:
 
 @pytest.mark.parametrize("seed", [1, 2])
 def test_random_steps_agree_with_the_auditor(seed: int) -> None:
-    store, refusal_codes = run_random_steps(1500, seed)
+    store, refusal_codes = run_random_steps(steps=1500, seed=seed)
     rows = list(store.rows())
 
     assert audit(rows, store.accounts(), store.head()) == []
-    assert all(serialize_row_for_hash(row) == canon.to_canonical_json(list(row)[:-1]) for row in rows)
+    for row in rows:
+        *hashed_fields, _hash = row
+        assert serialize_row_for_hash(row) == canon.to_canonical_json(hashed_fields)
 
     replayed_state = replay(rows)
     assert list(replayed_state.accounts.values()) == store.accounts()
@@ -73,5 +75,5 @@ def test_random_steps_agree_with_the_auditor(seed: int) -> None:
 @pytest.mark.soak
 def test_a_million_steps_agree_with_the_auditor() -> None:
     for seed in range(50):
-        store, _ = run_random_steps(20_000, 1000 + seed)
+        store, _ = run_random_steps(steps=20_000, seed=1000 + seed)
         assert audit(store.rows(), store.accounts(), store.head()) == []

@@ -13,7 +13,8 @@ from mulin.engines.ledger import Command, Exists, Posted, PostgresStore, SqliteS
 from tests.engines.ledger import sample_ledger, stores
 
 PEOPLE = 20
-UNCAPPED = (replace(sample_ledger.POLICIES[1], store_cap=None),)  # so that no transfer under load is ever refused
+_EARLY_POLICY, _CURRENT_POLICY, *_ = sample_ledger.POLICIES
+UNCAPPED = (replace(_CURRENT_POLICY, store_cap=None),)  # so that no transfer under load is ever refused
 
 
 class Bank(NamedTuple):
@@ -44,9 +45,8 @@ def generate_commands(seed: int, writer: int, count: int) -> Iterator[Command]:
     rng = random.Random(seed * 1000 + writer)
     for number in range(count):
         src, dst = rng.sample(range(100, 100 + PEOPLE), 2)
-        yield sample_ledger.build_transfer(
-            f"{seed}-{writer}-{number}", "gift", src, dst, rng.randrange(1, 60), relation="parent"
-        )
+        key = f"{seed}-{writer}-{number}"
+        yield sample_ledger.build_transfer(key, "gift", src, dst, minutes=rng.randrange(1, 60), relation="parent")
 
 
 def main(bank: Bank, job: Job) -> None:

@@ -10,7 +10,11 @@ import pytest
 from mulin.engines.pairing import Plan, Problem, repair, solve, verify
 from tests.engines.pairing.sample_problems import generate_town, solve_with_networkx
 
-TOWNS = [(30, 25, 8), (15, 30, 6), (60, 60, 10)]
+TOWNS = [
+    {"helpers": 30, "households": 25, "near": 8},
+    {"helpers": 15, "households": 30, "near": 6},
+    {"helpers": 60, "households": 60, "near": 10},
+]
 
 
 def int_array(*values: int) -> np.ndarray:
@@ -18,16 +22,18 @@ def int_array(*values: int) -> np.ndarray:
 
 
 def collect_pairs(problem: Problem, plan: Plan) -> set[tuple[int, int]]:
+    """Return each pair of the plan as (index of the household, index of the helper)."""
     return {(int(problem.rows[edge]), int(problem.cols[edge])) for edge in plan.edges}
 
 
 @pytest.mark.parametrize("seed", range(6))
 def test_at_price_0_a_departure_is_repaired_exactly(seed: int) -> None:
     for size in TOWNS:
-        problem = generate_town(seed, *size)
+        problem = generate_town(seed, **size)
         plan = solve(problem)
         for departure in range(4):
-            leaving_helper = problem.helpers[(seed * 7 + departure * 5) % len(problem.helpers)]
+            helper_index = (seed * 7 + departure * 5) % len(problem.helpers)  # an arbitrary choice
+            leaving_helper = problem.helpers[helper_index]
             plan = repair(problem, plan, leave=[leaving_helper], price=0)
             proof = verify(problem, plan)
             assert proof.optimal
@@ -37,38 +43,43 @@ def test_at_price_0_a_departure_is_repaired_exactly(seed: int) -> None:
 @pytest.mark.parametrize("seed", range(6))
 def test_at_price_0_an_arrival_is_taken_in_exactly(seed: int) -> None:
     for size in TOWNS:
-        problem = generate_town(seed, *size)
+        problem = generate_town(seed, **size)
         absent = [problem.helpers[index] for index in range(seed, len(problem.helpers), 6)]
         plan = solve(problem.without(absent))
         plan = repair(problem, plan, join=absent, price=0)
-        assert verify(problem, plan).objective == solve_with_networkx(problem)
-        assert verify(problem, plan).optimal
+
+        proof = verify(problem, plan)
+        assert proof.objective == solve_with_networkx(problem)
+        assert proof.optimal
 
 
 @pytest.mark.parametrize("seed", range(6))
 def test_at_price_0_a_changed_household_is_paired_anew_exactly(seed: int) -> None:
     for size in TOWNS:
-        problem = generate_town(seed, *size)
+        problem = generate_town(seed, **size)
         plan = solve(problem)
         rng = np.random.default_rng(seed)
         changed_rows = rng.choice(len(problem.households), 3, replace=False).tolist()
         changed_edges = np.isin(problem.rows, changed_rows)
         cost = np.where(changed_edges, rng.permutation(problem.cost), problem.cost)
         changed_problem = replace(problem, cost=cost)
+        # `unmet`, the penalty for a missing helper, follows from the costs. Only changes that keep it are tried.
         if changed_problem.unmet != problem.unmet:
-            changed_problem = replace(problem, cost=np.where(changed_edges, problem.cost[::-1] // 2, problem.cost))
+            halved_cost = np.where(changed_edges, problem.cost[::-1] // 2, problem.cost)
+            changed_problem = replace(problem, cost=halved_cost)
         if changed_problem.unmet != problem.unmet:
             continue
 
         plan = repair(changed_problem, plan, change=[problem.households[row] for row in changed_rows], price=0)
 
-        assert verify(changed_problem, plan).objective == solve_with_networkx(changed_problem)
-        assert verify(changed_problem, plan).optimal
+        proof = verify(changed_problem, plan)
+        assert proof.objective == solve_with_networkx(changed_problem)
+        assert proof.optimal
 
 
 @pytest.mark.parametrize("seed", range(8))
 def test_at_a_price_few_pairs_are_broken_and_cover_is_kept(seed: int) -> None:
-    problem = generate_town(seed, 80, 70, 10)
+    problem = generate_town(seed, helpers=80, households=70, near=10)
     plan = solve(problem)
     busy_helpers = [int(problem.cols[edge]) for edge in plan.edges[:4]]
     for helper in busy_helpers:
@@ -85,8 +96,9 @@ def test_at_a_price_few_pairs_are_broken_and_cover_is_kept(seed: int) -> None:
         assert proof.gap >= proof.objective - exact_proof.objective
 
         orphans = {row for row, col in pairs_before if col == helper}
-        broken_rows = {row for row, col in pairs_before - collect_pairs(problem, repaired_plan)} - orphans
-        assert len(broken_rows) <= 2 * max(1, len(orphans))
+        broken_pairs = pairs_before - collect_pairs(problem, repaired_plan)
+        other_moved_households = {row for row, _col in broken_pairs} - orphans
+        assert len(other_moved_households) <= 2 * max(1, len(orphans))
 
 
 def test_chains_tell_who_moves_where() -> None:
@@ -109,6 +121,7 @@ def test_chains_tell_who_moves_where() -> None:
     assert chain.cost == 90 - 50 + 400
     assert plan.left == ("wang",)
 
+    # Wang's return would save 380 by breaking two pairs: worth it at 150 each, but not at 300.
     plan_at_high_price = repair(problem, plan, join=["wang"], price=300)
     assert collect_pairs(problem, plan_at_high_price) == collect_pairs(problem, plan)
 
@@ -119,16 +132,34 @@ def test_chains_tell_who_moves_where() -> None:
 
 def test_a_price_keeps_pairs_that_would_save_little() -> None:
     problem = Problem(
-        ["new", "old"], ["a"], int_array(0, 0), int_array(0, 1), int_array(100, 350), int_array(1, 1), int_array(1)
+        helpers=["new", "old"],
+        households=["a"],
+        rows=int_array(0, 0),
+        cols=int_array(0, 1),
+        cost=int_array(100, 350),
+        capacity=int_array(1, 1),
+        risk=int_array(1),
     )
     plan = solve(problem.without(["new"]))
 
-    assert collect_pairs(problem, repair(problem, plan, join=["new"], price=300)) == {(0, 1)}
-    assert collect_pairs(problem, repair(problem, plan, join=["new"], price=200)) == {(0, 0)}
+    # The new helper would save 250.
+    plan_at_high_price = repair(problem, plan, join=["new"], price=300)
+    plan_at_low_price = repair(problem, plan, join=["new"], price=200)
+
+    assert collect_pairs(problem, plan_at_high_price) == {(0, 1)}
+    assert collect_pairs(problem, plan_at_low_price) == {(0, 0)}
 
 
 def test_household_is_unpaired_when_its_last_helper_leaves() -> None:
-    problem = Problem(["h"], ["a"], int_array(0), int_array(0), int_array(100), int_array(1), int_array(4))
+    problem = Problem(
+        helpers=["h"],
+        households=["a"],
+        rows=int_array(0),
+        cols=int_array(0),
+        cost=int_array(100),
+        capacity=int_array(1),
+        risk=int_array(4),
+    )
     plan = repair(problem, solve(problem), leave=["h"])
 
     assert plan.edges.tolist() == []
