@@ -54,16 +54,17 @@ class Server:
     def part(self, what: str) -> int:
         """The pid of a part: the worker, the web master, or a web process; waits until it is there."""
         deadline = time.monotonic() + PATIENCE
+        wants_worker = what == "worker"
         while time.monotonic() < deadline:
             try:
                 child_pids = list_child_pids(self.process.pid)
-                part_pids = [pid for pid in child_pids if is_worker(pid) == (what == "worker")]
+                part_pids = [pid for pid in child_pids if is_worker(pid) == wants_worker]
                 if what == "web process":
                     part_pids = [pid for master in part_pids for pid in list_child_pids(master)]
                 if part_pids:
                     return part_pids[0]
             except FileNotFoundError:
-                pass
+                pass  # a process ended while it was being read
 
             time.sleep(0.05)
 
@@ -107,6 +108,7 @@ def start_server(env: dict[str, str], port: int, log: Path) -> Iterator[Server]:
 @contextmanager
 def run_live_server(home: Path, port: int = 0) -> Iterator[Server]:
     """Run the server over the test's database until the block ends, on `port` if one is given."""
-    with start_server(build_child_environment(home) | PRODUCTION, port or find_free_port(), home / "log") as server:
+    environment = build_child_environment(home) | PRODUCTION
+    with start_server(environment, port or find_free_port(), home / "log") as server:
         server.answers()
         yield server

@@ -23,7 +23,8 @@ def is_local_address(address: Any) -> bool:
     if host is None or host in NAMES:
         return True
     try:
-        return ip_address(str(host).partition("%")[0]).is_loopback
+        host_without_zone, _separator, _zone = str(host).partition("%")  # as in fe80::1%eth0
+        return ip_address(host_without_zone).is_loopback
     except ValueError:
         return False
 
@@ -35,6 +36,7 @@ def block_outbound_connections() -> Iterator[list[str]]:
 
     def add_guard(original: Any, *, name_only: bool = False) -> Any:
         def guarded(*args: Any, **kwargs: Any) -> Any:
+            # A look-up takes the host first; a socket's method takes its address last.
             address = (args[0],) if name_only else args[-1]
             if not is_local_address(address):
                 attempts.append(repr(address))

@@ -45,6 +45,7 @@ class NewStreet:
         building = add_place(parent=self.community, kind="building", code="3", name="3幢", **system)
 
         self.people = {}
+        # Two residents share a name; `people` keeps the second.
         for name, number in [*RESIDENTS.items(), ("王建国", "401"), ("王建国", "402")]:
             door = add_place(parent=building, kind="door", code=number, name=f"3幢{number}", **system)
             self.people[name] = add_person(name=name, place=door, birth_year=1950, **system)
@@ -58,7 +59,8 @@ class NewStreet:
         for role, name in STAFF.items():
             place = self.street if role == "office" else self.community
             self.logins[role] = access.create_staff_login(username=role, display_name=name, place=place, **system)
-            access.grant_role(self.logins[role], role="worker" if role == "colleague" else role, place=place, **system)
+            granted_role = "worker" if role == "colleague" else role
+            access.grant_role(self.logins[role], role=granted_role, place=place, **system)
 
     def open(self, url: str, role: str = "secretary") -> Page:
         """Open a page as one of the staff, or with an empty role as a passer-by."""
@@ -101,8 +103,12 @@ def build_photo(name: str = "photo.jpg", colour: str = "olive") -> SimpleUploade
 def read_word_text(data: bytes) -> str:
     """Return the paragraphs and then the table rows of a Word file, a line each, with bars between cells."""
     document = open_document(io.BytesIO(data))
-    rows = ("|".join(dict.fromkeys(cell.text for cell in row.cells)) for table in document.tables for row in table.rows)
-    return "\n".join([*(paragraph.text for paragraph in document.paragraphs), *rows])
+    lines = [paragraph.text for paragraph in document.paragraphs]
+    for table in document.tables:
+        for row in table.rows:
+            distinct_texts = dict.fromkeys(cell.text for cell in row.cells)  # a merged cell comes once for each column
+            lines.append("|".join(distinct_texts))
+    return "\n".join(lines)
 
 
 def list_verify_findings() -> list[str]:

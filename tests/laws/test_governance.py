@@ -19,13 +19,15 @@ from tests.laws.rule import Rule
 
 
 def is_dismissed_after(times, town):
+    """Rate a committee member unfit so many times; unless that dismisses them, leave the database as it was."""
     with transaction.atomic():
         chair = appoint_supervisor(town.gh)
         for index in range(times):
-            sitting = Sitting(town.gh, "yearly_appraisal", "representative", 4, later(days=index - 2)).open(chair)
-            appraisals.record_committee_ratings(
-                votes={sitting.row.roll.get(capacity="committee"): (2, 0, 3)}, confirmed=True, **sitting.how
-            )
+            start = later(days=index - 2)
+            sitting = Sitting(town.gh, "yearly_appraisal", "representative", listed=4, start=start).open(chair)
+            member = sitting.row.roll.get(capacity="committee")
+            votes = {member: (2, 0, 3)}  # fit, fair, unfit
+            appraisals.record_committee_ratings(votes=votes, confirmed=True, **sitting.how)
         dismissed = not list_serving_members("committee", town.gh.path, TODAY)
         transaction.set_rollback(not dismissed)
 
@@ -49,20 +51,33 @@ def allows_mandate_until(until, town):
     return True
 
 
+def is_rated_unfit(unfit_votes, _town):
+    return compute_appraisal_grade(fit=0, unfit=unfit_votes, present=32) == "unfit"
+
+
 RULES = {
     "rating": [
-        Rule("dismissal", "连续两次被评议不称职", "《城市居民委员会组织法》第 37 条", is_dismissed_after, 2, 1),
         Rule(
-            "unfit",
-            "过半数",
-            "本地做法",
-            lambda votes, _town: compute_appraisal_grade(0, votes, 32) == "unfit",
-            17,
-            16,
+            "dismissal",
+            "连续两次被评议不称职",
+            "《城市居民委员会组织法》第 37 条",
+            is_dismissed_after,
+            accepted=2,
+            refused=1,
         ),
+        Rule("unfit", "过半数", "本地做法", is_rated_unfit, accepted=17, refused=16),
     ],
-    "demand": [Rule("calling", "30 天内", "本地做法", is_called_in_time, 30, 31)],
-    "mandate": [Rule("term", "不超过五年", "本地做法", allows_mandate_until, date(2031, 11, 24), date(2031, 11, 25))],
+    "demand": [Rule("calling", "30 天内", "本地做法", is_called_in_time, accepted=30, refused=31)],
+    "mandate": [
+        Rule(
+            "term",
+            "不超过五年",
+            "本地做法",
+            allows_mandate_until,
+            accepted=date(2031, 11, 24),
+            refused=date(2031, 11, 25),
+        )
+    ],
 }
 
 
@@ -72,4 +87,6 @@ def test_rules_hold_and_stand_on_their_page(kind, client):
     town = build()
     for rule in RULES[kind]:
         rule.check(town)
-        rule.check_shown(client.get(get_thread_link(Thread.objects.filter(kind=kind).last())).text)
+        thread = Thread.objects.filter(kind=kind).last()
+        page = client.get(get_thread_link(thread)).text
+        rule.check_shown(page)

@@ -28,6 +28,7 @@ def is_working_day(day: str) -> bool:
     return calendar.load_working_calendar().is_working_day(date.fromisoformat(day))
 
 
+# Each rule ends with a working day and a day off near it.
 RULES = [
     Rule("New Year", "1月1日", NOTICE, is_working_day, "2026-12-31", "2027-01-01"),
     Rule("Sunday before the Spring Festival", "1月31日", NOTICE, is_working_day, "2027-01-31", "2027-01-30"),
@@ -68,14 +69,19 @@ def test_an_upgrade_completes_a_year_that_was_begun_by_hand() -> None:
     )
     calendar.seed_official_holidays(using="default")
 
-    assert (is_working_day("2027-01-01"), is_working_day("2027-02-05")) == (True, False)
+    assert is_working_day("2027-01-01")
+    assert not is_working_day("2027-02-05")
 
 
 def test_command_imports_a_year_once_and_keeps_local_days(tmp_path: Path) -> None:
-    assert import_holidays(tmp_path, build_year_file(), "--dry-run") == 0
+    dry_run_status = import_holidays(tmp_path, build_year_file(), "--dry-run")
+    assert dry_run_status == 0
     assert is_working_day("2060-01-01")
-    assert import_holidays(tmp_path, build_year_file()) == 0
-    assert (is_working_day("2060-01-01"), is_working_day("2060-01-04")) == (False, True)
+
+    import_status = import_holidays(tmp_path, build_year_file())
+    assert import_status == 0
+    assert not is_working_day("2060-01-01")
+    assert is_working_day("2060-01-04")
 
     calendar.record_calendar_days(
         year=2060,
@@ -84,8 +90,9 @@ def test_command_imports_a_year_once_and_keeps_local_days(tmp_path: Path) -> Non
         by=build_world().clerk,
         now=NOON,
     )
-    assert import_holidays(tmp_path, build_year_file()) == 0
-    assert CalendarDay.objects.filter(year=2060).count() == 3
+    second_import_status = import_holidays(tmp_path, build_year_file())
+    assert second_import_status == 0
+    assert CalendarDay.objects.filter(year=2060).count() == 3  # the file's two days and the local one
 
 
 @pytest.mark.parametrize(
@@ -100,7 +107,9 @@ def test_command_imports_a_year_once_and_keeps_local_days(tmp_path: Path) -> Non
     ids=["no JSON", "no object", "not out yet", "days twice", "no boolean"],
 )
 def test_a_wrong_file_stores_nothing(tmp_path: Path, text: str) -> None:
-    assert import_holidays(tmp_path, text) == 2
+    exit_status = import_holidays(tmp_path, text)
+
+    assert exit_status == 2
     assert not CalendarDay.objects.filter(year=2060).exists()
 
 

@@ -56,24 +56,24 @@ RULES = [
         "公安、民政、教育",
         "《未成年人保护法》第 11 条",
         is_authority_accepted,
-        ("child", "education"),
-        ("child", "street"),
+        accepted=("child", "education"),
+        refused=("child", "street"),
     ),
     Rule(
         "violence",
         "向公安机关报案",
         "《反家庭暴力法》第 14 条",
         is_authority_accepted,
-        ("violence", "police"),
-        ("violence", "civil"),
+        accepted=("violence", "police"),
+        refused=("violence", "civil"),
     ),
     Rule(
         "hardship",
         "向街道办事处报告",
         "《社会救助法》第 39 条",
         is_authority_accepted,
-        ("hardship", "street"),
-        ("hardship", "police"),
+        accepted=("hardship", "street"),
+        refused=("hardship", "police"),
     ),
 ]
 
@@ -89,13 +89,15 @@ def test_emergency_warning_stands_above_the_fields(world: World) -> None:
     pages = {"voice:say": "请立即打 110", "voice:intake": "请立即拨打 110", "diary:diary": "请立即拨打 110"}
     for name, warning in pages.items():
         page = worker.get(reverse(name)).text
-        assert page.index(warning) < re.search('<textarea|name="words"', page).start(), name
+        first_field = re.search('<textarea|name="words"', page)
+        assert page.index(warning) < first_field.start(), name
 
 
 def test_report_is_urgent_until_made_and_cannot_be_dismissed_afterwards(world: World) -> None:
     report = create_report(world, key="twice")
+    repeated_report = create_report(world, key="twice")
 
-    assert create_report(world, key="twice") == report
+    assert repeated_report == report
 
     [task] = tasks.list_open_tasks(world.worker, now=NOON)
     assert (task.kind.urgent, task.due) == (True, to_local_date(NOON))
@@ -128,7 +130,8 @@ def test_neither_the_household_nor_the_public_learns_what_was_noted(world: World
     report = create_report(world)
     Person.objects.filter(pk=world.li.pk).update(household=world.wang.household)
 
-    for viewer in (ANONYMOUS, world.stranger, world.unit, replace(world.worker, person=str(world.li.uuid))):
+    housemate_on_staff = replace(world.worker, person=str(world.li.uuid))
+    for viewer in (ANONYMOUS, world.stranger, world.unit, housemate_on_staff):
         assert not gate.has_permission(viewer, "read", report)
 
     [line] = personal_data.find_personal_data_store("statutory").lines(world.wang)

@@ -64,19 +64,35 @@ RULES = [
         "1 年",
         f"{LAW}第 3、11、21 条",
         try_create_permit,
-        {"ends_on": date(2027, 3, 1)},
-        {"ends_on": date(2027, 3, 2)},
+        accepted={"ends_on": date(2027, 3, 1)},
+        refused={"ends_on": date(2027, 3, 2)},
     ),
-    Rule("renewal", "30 天", f"{LAW}第 3、11、21 条", is_renewal_in_time, date(2027, 1, 29), date(2027, 1, 30)),
-    Rule("the name", "××报", f"{LAW}第 14 条", try_create_permit, {"name": "报春花"}, {"name": "春花报"}),
-    Rule("the sample", "10 天", f"{LAW}第 18 条", is_sample_in_time, date(2026, 3, 14), date(2026, 3, 15)),
+    Rule(
+        "renewal",
+        "30 天",
+        f"{LAW}第 3、11、21 条",
+        is_renewal_in_time,
+        accepted=date(2027, 1, 29),
+        refused=date(2027, 1, 30),
+    ),
+    Rule(
+        "the name", "××报", f"{LAW}第 14 条", try_create_permit, accepted={"name": "报春花"}, refused={"name": "春花报"}
+    ),
+    Rule(
+        "the sample",
+        "10 天",
+        f"{LAW}第 18 条",
+        is_sample_in_time,
+        accepted=date(2026, 3, 14),
+        refused=date(2026, 3, 15),
+    ),
     Rule(
         "a registered newspaper",
         "国内统一连续出版物号",
         NOT_CHECKED,
         try_create_permit,
-        REGISTERED,
-        REGISTERED | {"number": "7"},
+        accepted=REGISTERED,
+        refused=REGISTERED | {"number": "7"},
     ),
 ]
 
@@ -89,7 +105,7 @@ def test_rule_holds_and_is_shown(rule: Rule) -> None:
 
 
 @pytest.mark.parametrize(
-    ("permit", "lines", "status"),
+    ("permit", "lines", "public_status"),
     [
         (None, ["桂花新村社区情况", "宣传资料"], 200),
         ({}, ["桂花通讯", "内资准字第7号", "内部资料，免费交流", "社区工作人员", "百果印刷厂", "80份"], 404),
@@ -98,23 +114,29 @@ def test_rule_holds_and_is_shown(rule: Rule) -> None:
     ids=["leaflet", "internal", "registered"],
 )
 def test_permit_decides_the_printed_lines_and_who_may_read(
-    permit: dict[str, str] | None, lines: list[str], status: int
+    permit: dict[str, str] | None, lines: list[str], public_status: int
 ) -> None:
     world = build_world()
-
-    assert permit is None or try_create_permit(permit, world)
+    has_permit = permit is not None
+    is_registered = permit == REGISTERED
+    if has_permit:
+        was_created = try_create_permit(permit, world)
+        assert was_created
 
     publish_piece(world, "楼道灯亮了")
     issue = publish_issue(world)
     for text in read_printed_texts(issue):
         assert [line for line in lines if line not in text] == []
-        assert ("第1期" in text, "桂花报" in text) == (permit is not None, permit == REGISTERED)
+        assert ("第1期" in text) == has_permit
+        assert ("桂花报" in text) == is_registered
 
     worker = signed_in("gh-worker", "worker", world.gh)
     for address in ("/newspaper/GH/1/", "/newspaper/GH/1/1.jpg", f"/photo/{issue.outputs.first().file.uuid}/"):
-        assert (worker.get(address).status_code, Client().get(address).status_code) == (200, status)
+        assert worker.get(address).status_code == 200
+        assert Client().get(address).status_code == public_status
 
-    assert ("楼道灯亮了" in Client().get("/newspaper/feed.atom").text) == (status == 200)
+    is_in_feed = "楼道灯亮了" in Client().get("/newspaper/feed.atom").text
+    assert is_in_feed == (public_status == 200)
 
 
 def test_publishing_is_refused_with_a_false_newspaper_claim_or_a_lapsed_permit() -> None:

@@ -71,6 +71,7 @@ def settles_audit_task(year: int, world: World) -> bool:
 
 
 def passes_the_audit(approved_for: int, world: World) -> bool:
+    """Whether an audit leaves out a worker who read a child's data in 2026, with access approved for that year."""
     approve_sheet(create_sheet("access", world.clerk, approved_for, staff=[world.worker.ref]), world)
     with log_access(subjects=[world.li.uuid], field="care", purpose="走访", by=world.worker, now=later(days=1)):
         pass
@@ -78,17 +79,38 @@ def passes_the_audit(approved_for: int, world: World) -> bool:
 
 
 RULES = [
-    Rule("a guardian agrees", "未满 14 周岁", "《个人信息保护法》第 31 条", may_consent_alone, 2011, 2012),
+    Rule(
+        "a guardian agrees",
+        "未满 14 周岁",
+        "《个人信息保护法》第 31 条",
+        may_consent_alone,
+        accepted=2011,
+        refused=2012,
+    ),
     Rule(
         "assessments are kept",
         "至少保存 3 年",
         "《个人信息保护法》第 55、56 条",
         lambda days, _world: may_set("privacy.sheets", days),
-        1096,
-        1095,
+        accepted=1096,
+        refused=1095,
     ),
-    Rule("access is approved", "须经审批", "《未成年人网络保护条例》第 36 条", passes_the_audit, 2026, 2025),
-    Rule("audited yearly", "每年审计一次", "《未成年人网络保护条例》第 37 条", settles_audit_task, 2026, 2025),
+    Rule(
+        "access is approved",
+        "须经审批",
+        "《未成年人网络保护条例》第 36 条",
+        passes_the_audit,
+        accepted=2026,
+        refused=2025,
+    ),
+    Rule(
+        "audited yearly",
+        "每年审计一次",
+        "《未成年人网络保护条例》第 37 条",
+        settles_audit_task,
+        accepted=2026,
+        refused=2025,
+    ),
 ]
 
 
@@ -100,13 +122,13 @@ def test_rule_holds_and_is_shown(rule: Rule, world: World) -> None:
 
 
 def test_everything_that_is_held_has_a_purpose() -> None:
-    assert {store.name for store in personal_data.list_personal_data_stores()} == PURPOSES.keys(), (
-        "add it to apps/privacy/purposes.py"
-    )
+    store_names = {store.name for store in personal_data.list_personal_data_stores()}
+    assert store_names == PURPOSES.keys(), "add it to apps/privacy/purposes.py"
 
 
-def test_the_notice_follows_the_data(world: World) -> None:
-    assert may_set("voice.mistakes", 77)
+def test_the_notice_shows_the_handler_every_store_and_a_local_retention_period(world: World) -> None:
+    was_set = may_set("voice.mistakes", days=77)
+    assert was_set
 
     fields = {"name": "百果街道办事处", "address": "桂花弄 8 号", "contact": "党政办"}
     signed_in("office-1", "office", world.street).post("/desk/privacy/", fields)
@@ -127,11 +149,10 @@ def test_neither_its_author_nor_somebody_on_it_approves_a_sheet(world: World) ->
 
 def test_an_audit_is_owed_until_it_is_filed(world: World) -> None:
     sheet = create_sheet("audit", world.clerk)
+    head = replace(world.clerk, ref="login:head")
 
-    assert (list_task_kinds(world.clerk), list_task_kinds(replace(world.clerk, ref="login:head"))) == (
-        [],
-        ["privacy.sheet"],
-    )
+    assert list_task_kinds(world.clerk) == []
+    assert list_task_kinds(head) == ["privacy.sheet"]
 
     approve_sheet(sheet, world)
     assert list_task_kinds(world.clerk) == ["privacy.sheet"]
@@ -141,14 +162,14 @@ def test_an_audit_is_owed_until_it_is_filed(world: World) -> None:
 
 
 def test_a_request_waits_for_those_who_can_answer_it(world: World) -> None:
-    requests = [
+    copy_request, _erasure_request = [
         data_requests.create_data_request(person=world.wang, kind=kind, proof="known", by=world.worker, now=NOON)
         for kind in ("copy", "erasure")
     ]
 
-    assert [
-        list_task_kinds(viewer).count("people.request") for viewer in (world.stranger, world.worker, world.clerk)
-    ] == [0, 1, 2]
+    assert list_task_kinds(world.stranger).count("people.request") == 0
+    assert list_task_kinds(world.worker).count("people.request") == 1
+    assert list_task_kinds(world.clerk).count("people.request") == 2
 
-    data_requests.refuse_data_request(request=requests[0], reason="本人不要了", by=world.clerk, now=NOON)
+    data_requests.refuse_data_request(request=copy_request, reason="本人不要了", by=world.clerk, now=NOON)
     assert list_task_kinds(world.worker) == []

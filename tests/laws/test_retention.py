@@ -36,6 +36,7 @@ pytestmark = pytest.mark.django_db
 
 
 def may_set(name: str, days: int) -> bool:
+    """Try to set a category's retention period; return whether it was accepted and stored."""
     steward = Viewer(ref="login:steward", grants=(gate.Grant("system.run"),))
     try:
         retention.create_retention_rule(
@@ -57,11 +58,25 @@ def is_due(day: date) -> bool:
 
 
 RULES = [
-    Rule("a complaint with a result", "30 年", "《村级档案管理办法》附表", is_due, date(2056, 3, 3), date(2056, 3, 2)),
     Rule(
-        "the least for any complaint", "10 年", "《村级档案管理办法》附表", partial(may_set, "voice.words"), 3653, 3652
+        "a complaint with a result",
+        "30 年",
+        "《村级档案管理办法》附表",
+        is_due,
+        accepted=date(2056, 3, 3),
+        refused=date(2056, 3, 2),
     ),
-    Rule("network logs", "六个月", "《网络安全法》第 23 条", partial(may_set, "access.looks"), 184, 183),
+    Rule(
+        "the least for any complaint",
+        "10 年",
+        "《村级档案管理办法》附表",
+        partial(may_set, "voice.words"),
+        accepted=3653,
+        refused=3652,
+    ),
+    Rule(
+        "network logs", "六个月", "《网络安全法》第 23 条", partial(may_set, "access.looks"), accepted=184, refused=183
+    ),
 ]
 
 
@@ -94,10 +109,8 @@ def test_due_archives_ask_for_a_list_and_then_for_a_second_person() -> None:
 
     disposal_list = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
     archive_disposal.record_archives_due_for_disposal(now=DUE)
-    assert (list_archive_tasks(world.clerk), list_archive_tasks(colleague)) == (
-        [],
-        [("records.approve", str(WORDS.title))],
-    )
+    assert list_archive_tasks(world.clerk) == []
+    assert list_archive_tasks(colleague) == [("records.approve", str(WORDS.title))]
 
     archive_disposal.decide_disposal_list(row=disposal_list, agreed=True, by=colleague, now=DUE)
     assert not list_archive_tasks(colleague)
@@ -111,14 +124,16 @@ def test_lengthening_the_period_keeps_records_listed_for_disposal() -> None:
         row=disposal_list, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE
     )
 
-    assert may_set("voice.words", retention.FOREVER)
+    was_lengthened = may_set("voice.words", retention.FOREVER)
+    assert was_lengthened
 
     run_nightly_disposal()
     assert "灯坏了" in read_sealed_texts()
 
 
 def test_a_local_period_is_shown_with_its_own_source() -> None:
-    assert may_set("care.pairs", 200)
+    was_set = may_set("care.pairs", days=200)
+    assert was_set
 
     page = signed_in("office-1", "office", build_world().street).get("/desk/archives/").text
     assert "200 天" in page
@@ -138,14 +153,16 @@ def test_a_shorter_period_does_not_reach_a_formal_complaint_or_a_villages_record
     names_category = retention.find_retention_category("meetings.names")
     ordinary_number = create_answered_voice(world, "灯坏了")
     in_eleven_years = NOON + timedelta(days=4000)
-    Complaint(world)
-    Sitting(world.gh, "council", "member", 1, start=NOON)
+    Complaint(world)  # records a formal complaint
+    Sitting(world.gh, "council", "member", listed=1, start=NOON)  # records a meeting with a list of names
 
-    assert may_set("voice.words", 3653)
-    assert may_set("meetings.names", 1)
-    assert [voice.thread.number for voice in retention.list_expired_rows(WORDS, now=in_eleven_years)] == [
-        ordinary_number
-    ]
+    were_words_shortened = may_set("voice.words", days=3653)
+    were_names_shortened = may_set("meetings.names", days=1)
+
+    assert were_words_shortened
+    assert were_names_shortened
+    expired_voices = retention.list_expired_rows(WORDS, now=in_eleven_years)
+    assert [voice.thread.number for voice in expired_voices] == [ordinary_number]
     assert retention.list_expired_rows(names_category, now=in_eleven_years)
 
     Place.objects.filter(pk=world.gh.pk).update(kind="village")
@@ -156,7 +173,9 @@ def test_a_shorter_period_does_not_reach_a_formal_complaint_or_a_villages_record
 
 def test_the_page_of_an_archive_cites_its_law_and_announces_no_deletion() -> None:
     fields = {"days": 1, "starts_on": "2099-01-01", "source": "区里", "try": "1"}
-    page = signed_in("office-1", "steward", build_world().street).post("/desk/retention/meetings.names/", fields).text
+    steward = signed_in("office-1", "steward", build_world().street)
+
+    page = steward.post("/desk/retention/meetings.names/", fields).text
 
     assert "法定要求：《档案法》" in page
     assert "到期待鉴定" in page

@@ -44,41 +44,39 @@ def run_nightly_backup(shelf: BackupFolder, days: int) -> creation.BackupResult:
 def choose_set_to_restore(root: Path, keys: Path | None = None) -> tuple[str, int]:
     """The set that a restore takes from there, and the sequence of the keys."""
     with opening.opened(root, None, root) as opened_backup:
-        newest_keys = restoring.newest_keys(
-            opened_backup, opening.keys_files(opened_backup.folder, keys), root / "plain"
-        )
+        keys_files = opening.keys_files(opened_backup.folder, keys)
+        newest_keys = restoring.newest_keys(opened_backup, keys_files, root / "plain")
         restoring.fit(opened_backup, newest_keys)
         return opened_backup.folder.name, newest_keys.sequence
 
 
-@pytest.mark.parametrize("days", [(0, 30, 1, 2), (0, -400, 1)])
+@pytest.mark.parametrize("days", [(0, 30, 1, 2), (0, -400, 1)], ids=["clock_jumps_ahead", "clock_jumps_back"])
 def test_the_last_state_is_taken_even_without_a_new_entry(
     town: Town, shelf: BackupFolder, tmp_path: Path, days
 ) -> None:
     for day in days:
-        Person.objects.update(birth_year=1950 + day % 7)
+        Person.objects.update(birth_year=1950 + day % 7)  # a change that writes no entry
         backup = run_nightly_backup(shelf, day)
         expected = backup.folder.name, backup.manifest.sequence
-        assert (
-            choose_set_to_restore(shelf.root) == choose_set_to_restore(tmp_path / "copy", tmp_path / "safe") == expected
-        )
+        assert choose_set_to_restore(shelf.root) == expected
+        assert choose_set_to_restore(tmp_path / "copy", keys=tmp_path / "safe") == expected
         assert status.find_latest_backup().name == backup.folder.name
 
     assert shelf.list_keys_files()[-1] == backup.keys, "keys dated ahead would keep erased texts readable"
 
 
 def test_a_longer_register_wins_and_that_is_reported(town: Town, shelf: BackupFolder) -> None:
-    first_backup = run_nightly_backup(shelf, 0)
+    first_backup = run_nightly_backup(shelf, days=0)
     manifest.write_manifest(first_backup.folder, replace(first_backup.manifest, heads={"register": [10**6, ""]}))
-    second_backup = run_nightly_backup(shelf, 100)
+    second_backup = run_nightly_backup(shelf, days=100)
 
     assert shelf.list_complete_sets() == [second_backup.folder, first_backup.folder]
     assert status.find_latest_backup().overtaken_by == first_backup.folder.name
 
 
-def test_nothing_older_is_taken_silently(town: Town, shelf: BackupFolder) -> None:
-    first_backup = run_nightly_backup(shelf, 0)
-    second_backup = run_nightly_backup(shelf, 1)
+def test_a_damaged_newest_set_or_keys_file_stops_the_restore(town: Town, shelf: BackupFolder) -> None:
+    first_backup = run_nightly_backup(shelf, days=0)
+    second_backup = run_nightly_backup(shelf, days=1)
     second_backup.keys.write_bytes(b"cut")
     with pytest.raises(Unusable, match=second_backup.keys.name):
         choose_set_to_restore(first_backup.folder)
@@ -90,7 +88,7 @@ def test_nothing_older_is_taken_silently(town: Town, shelf: BackupFolder) -> Non
 def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
     town: Town, shelf: BackupFolder, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    run_nightly_backup(shelf, 30)
+    run_nightly_backup(shelf, days=30)
     world = town.world
     speaker = intake.Speaker(person=world.li)
     intake.record_voice(
@@ -98,7 +96,9 @@ def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
     )
     (get_media_folder() / town.photo.path).unlink()
 
-    assert main(["backup"]) == 0
+    exit_status = main(["backup"])
+
+    assert exit_status == 0
     assert town.photo.path in capsys.readouterr().out
     assert status.find_latest_backup().missing == 1
 
@@ -113,14 +113,18 @@ def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
 
 
 def test_copies_share_photos_keep_keys_apart_and_are_thinned(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
-    backups = [run_nightly_backup(shelf, day) for day in (0, 100, 105)]
+    _first_backup, second_backup, last_backup = [run_nightly_backup(shelf, days=day) for day in (0, 100, 105)]
     copy = BackupFolder(tmp_path / "copy")
     safe = BackupFolder(tmp_path / "safe")
 
-    assert [folder.name for folder in copy.list_complete_sets()] == [backup.folder.name for backup in backups[1:]]
-    assert [path.name for path in safe.list_keys_files()] == [backups[2].keys.name]
-    assert copy.list_keys_files() == safe.list_complete_sets() == []
-    assert len({(folder / "files" / town.photo.path).stat().st_ino for folder in copy.list_complete_sets()}) == 1
+    copied_names = [folder.name for folder in copy.list_complete_sets()]
+    assert copied_names == [second_backup.folder.name, last_backup.folder.name]
+    assert [path.name for path in safe.list_keys_files()] == [last_backup.keys.name]
+    assert copy.list_keys_files() == []
+    assert safe.list_complete_sets() == []
+
+    photo_inodes = {(folder / "files" / town.photo.path).stat().st_ino for folder in copy.list_complete_sets()}
+    assert len(photo_inodes) == 1
 
 
 def test_a_place_that_is_not_mounted_is_reported_and_the_other_served(
@@ -128,7 +132,7 @@ def test_a_place_that_is_not_mounted_is_reported_and_the_other_served(
 ) -> None:
     (tmp_path / "safe").rmdir()
     with pytest.raises(Unusable, match="mounted"):
-        run_nightly_backup(shelf, 0)
+        run_nightly_backup(shelf, days=0)
     [copy] = BackupFolder(tmp_path / "copy").list_complete_sets()
 
     assert not status.is_backup_set_in_all_mirrors(status.read_backup_settings(), copy.name)
@@ -136,9 +140,9 @@ def test_a_place_that_is_not_mounted_is_reported_and_the_other_served(
 
 
 def test_the_copies_of_another_street_are_left_alone(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
-    backup = run_nightly_backup(shelf, 0)
+    backup = run_nightly_backup(shelf, days=0)
     [foreign_set] = BackupFolder(tmp_path / "copy").list_complete_sets()
     manifest.write_manifest(foreign_set, replace(backup.manifest, first="another"))
     with pytest.raises(Unusable, match="another installation"):
-        run_nightly_backup(shelf, 100)
+        run_nightly_backup(shelf, days=100)
     assert foreign_set.exists()

@@ -71,7 +71,7 @@ class Computer:
             finally:
                 self.close_window(process)
                 process.wait(60)
-                if reader.ident:
+                if reader.ident:  # it was started
                     reader.join(60)
 
     def _read_address(self, process: subprocess.Popen[str]) -> str:

@@ -45,21 +45,27 @@ def windows(tmp_path: Path) -> Computer:
 
 def set_up_community(browser: Browser, link: str) -> Papers:
     assert "欢迎使用睦邻" in browser.open(link).text
-    assert [Browser().open(address).status for address in (link, browser.page.url)] == [403, 403]
-    assert "无法判断是社区、村还是街道" in browser.submit(do="create", name="稻香").text
+    # No other browser gets in, by the link or by the page that it led to.
+    assert Browser().open(link).status == 403
+    assert Browser().open(browser.page.url).status == 403
+
+    refusal_page = browser.submit(do="create", name="稻香")
+    assert "无法判断是社区、村还是街道" in refusal_page.text
     browser.submit(do="create", name="稻香社区")
     browser.wait()
 
     browser.submit(name="周敏", username="zhoumin", password=PASSWORD, again=PASSWORD)
     codes = browser.submit(do="print").tree.xpath("//ol/li/text()")
-    assert "开通清单" in browser.submit(code=codes[0]).text
+    checklist_page = browser.submit(code=codes[0])
+    assert "开通清单" in checklist_page.text
 
     browser.open("/desk/setup/phones/")
     browser.submit(phone_DXA_DX="0571-88001234")
     browser.open("/desk/import/people/")
     browser.submit(file=build_upload("居民.csv", ROLL))
     browser.wait()
-    browser.submit(key=browser.page.tree.xpath("//main//input[@name='key']/@value")[0])
+    form_key = browser.page.tree.xpath("//main//input[@name='key']/@value")[0]
+    browser.submit(key=form_key)
     browser.wait()
     return Papers(codes)
 
@@ -68,9 +74,9 @@ def make_report(site: str, **typed: object) -> Browser:
     resident = Browser()
     resident.open(site)
     resident.open("/say/")
+    receipt_page = resident.submit(**typed)
 
-    assert "/said/" in resident.submit(**typed).url, resident.page.text
-
+    assert "/said/" in receipt_page.url, resident.page.text
     return resident
 
 
@@ -85,7 +91,8 @@ def make_first_report(browser: Browser, papers: Papers) -> None:
 
 
 def secure_backups(browser: Browser, computer: Computer, papers: Papers) -> None:
-    papers.recovery_key = browser.open("/desk/setup/backup/key/").tree.xpath("//p[@class='card number']/b/text()")[0]
+    key_page = browser.open("/desk/setup/backup/key/")
+    papers.recovery_key = key_page.tree.xpath("//p[@class='card number']/b/text()")[0]
     browser.submit(ending=papers.recovery_key[-4:])
 
     browser.open("/desk/setup/backup/place/")
@@ -98,27 +105,31 @@ def restore_backup(browser: Browser, link: str, computer: Computer, papers: Pape
     browser.open(link)
     browser.open("/restore/")
 
-    assert "恢复密钥不正确" in browser.submit(key="AAAA-" * 6, folder=computer.stick_as_typed).text
+    refusal_page = browser.submit(key="AAAA-" * 6, folder=computer.stick_as_typed)
+    assert "恢复密钥不正确" in refusal_page.text
 
     browser.submit(key=papers.recovery_key.lower().replace("-", " "))
     browser.wait()
 
 
 def assert_everything_is_back(browser: Browser, papers: Papers) -> None:
-    assert "第 2 个" in browser.submit(username="zhoumin", password=PASSWORD).text
+    code_page = browser.submit(username="zhoumin", password=PASSWORD)
+    assert "第 2 个" in code_page.text
     browser.submit(code=papers.codes[1])
 
     links = browser.open("/desk/people/").tree.xpath("//main//a/@href")
     record = next(link for link in links if len(link) == len("/desk/people/") + 37)  # a uuid and a slash
     browser.open(record)
-    assert IDENTITY_NUMBER in browser.open(f"{record}number/show/", browser.read_token()).text
+    number_page = browser.open(f"{record}number/show/", browser.read_token())
+    assert IDENTITY_NUMBER in number_page.text
 
     resident = Browser()
     resident.open(browser.page.url)
     resident.open("/slip/")
-    assert "楼下的路灯坏了" in resident.submit(secret=papers.secret, number=papers.number).text
+    slip_page = resident.submit(secret=papers.secret, number=papers.number)
+    assert "楼下的路灯坏了" in slip_page.text
     picture = resident.page.tree.xpath("//main//img[contains(@src, '/photo/')]/@src")[0]
-    assert resident.open(picture).body.startswith(b"\xff\xd8")
+    assert resident.open(picture).body.startswith(b"\xff\xd8")  # a JPEG
 
 
 def count_rows(computer: Computer, table: str) -> int:
@@ -132,9 +143,12 @@ def walk_through_loss_and_restore(computer: Computer) -> None:
         papers = set_up_community(browser, link)
         make_first_report(browser, papers)
         with ThreadPoolExecutor(WRITERS) as pool:
-            list(
-                pool.map(lambda building: make_report(browser.page.url, words=f"{building} 幢的门坏了"), range(WRITERS))
-            )
+            reports = [
+                pool.submit(make_report, browser.page.url, words=f"{building} 幢的门坏了")
+                for building in range(WRITERS)
+            ]
+            for report in reports:
+                report.result()  # raises what failed in its thread
         secure_backups(browser, computer, papers)
 
     computer.lose_everything()

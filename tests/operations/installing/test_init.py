@@ -47,7 +47,8 @@ ADMIN_FIELDS = {
     ],
 )
 def test_an_address_is_read_as_typed(typed: str, origin: str, bind: str) -> None:
-    assert (parse_site_address(typed).origin, parse_site_address(typed).bind) == (origin, bind)
+    address = parse_site_address(typed)
+    assert (address.origin, address.bind) == (origin, bind)
 
 
 @pytest.mark.parametrize("typed", ["", "*", "192.168.1", "a.cn:99999", "ftp://a.cn", "a.cn b.cn"])
@@ -70,29 +71,40 @@ def test_settings_keep_other_lines_and_odd_values(tmp_path: Path) -> None:
 def test_the_link_survives_a_preview_and_a_weak_password_and_works_once(client: Client) -> None:
     now = timezone.now()
     create_admin.get_or_create_street("百果街道", "BG", now)
-    for invalid_token in (create_first_admin_link(now=now), create_first_admin_link(now=now - timedelta(hours=72))):
+
+    # A link that a newer one has replaced is refused, and so is an old one.
+    replaced_token = create_first_admin_link(now=now)
+    expired_token = create_first_admin_link(now=now - timedelta(hours=72))
+    for invalid_token in (replaced_token, expired_token):
         client.get("/in/first/", {"t": invalid_token})
-        assert client.post("/in/first/", ADMIN_FIELDS).status_code == 422
+        response = client.post("/in/first/", ADMIN_FIELDS)
+        assert response.status_code == 422
 
     token = create_first_admin_link(now=now)
     other_browser = Client()
 
     assert token not in str(list(Once.objects.values()))
 
+    # Neither a preview in another browser nor a weak password uses the link up.
     for browser in (other_browser, client):
         browser.get("/in/first/", {"t": token}, follow=True)
-    assert client.post("/in/first/", ADMIN_FIELDS | {"password": "123", "again": "123"}).status_code == 422
+    response = client.post("/in/first/", ADMIN_FIELDS | {"password": "123", "again": "123"})
+    assert response.status_code == 422
 
-    assert client.post("/in/first/", ADMIN_FIELDS)["Location"] == "/in/second/"
-    assert (
-        client.post("/in/second/", {"code": generate_totp_code(SecondFactor.objects.get())})["Location"]
-        == "/desk/setup/"
-    )
+    response = client.post("/in/first/", ADMIN_FIELDS)
+    assert response["Location"] == "/in/second/"
+
+    code = generate_totp_code(SecondFactor.objects.get())
+    response = client.post("/in/second/", {"code": code})
+    assert response["Location"] == "/desk/setup/"
     assert client.get("/desk/setup/").status_code == 200
 
-    assert other_browser.post("/in/first/", ADMIN_FIELDS | {"username": "other"}).status_code == 422
+    # After that it opens no second login, and no new link is made.
+    response = other_browser.post("/in/first/", ADMIN_FIELDS | {"username": "other"})
+    assert response.status_code == 422
     assert [login.username for login in Login.objects.all()] == ["zhoumin"]
-    assert create_first_admin_link(now=now) == ""
+    another_token = create_first_admin_link(now=now)
+    assert another_token == ""
 
 
 class Browser:
@@ -130,11 +142,15 @@ def test_init_then_serve_needs_no_edited_file(tmp_path: Path) -> None:
         command = [sys.executable, "-m", "mulin", "init", *words]
         return subprocess.check_output(command, env=env, cwd=tmp_path, stdin=subprocess.DEVNULL, text=True)
 
-    assert "百果街道（BG）" in run_init("--street", "百果街道", "--address", f"127.0.0.1:{port}")
+    output = run_init("--street", "百果街道", "--address", f"127.0.0.1:{port}")
+    assert "百果街道（BG）" in output
 
+    # A second run leaves the settings as they are.
     settings_text = file.read_text(encoding="utf-8")
-    [link] = re.findall(r"http://\S+\?t=\S+", run_init("--service"))
-    assert (file.read_text(encoding="utf-8"), file.stat().st_mode & 0o777) == (settings_text, 0o600)
+    output = run_init("--service")
+    [link] = re.findall(r"http://\S+\?t=\S+", output)
+    assert file.read_text(encoding="utf-8") == settings_text
+    assert file.stat().st_mode & 0o777 == 0o600
     assert f"EnvironmentFile={file}\n" in (tmp_path / "data/mulin/deploy/mulin.service").read_text(encoding="utf-8")
 
     file.rename(tmp_path / "aside")
@@ -148,8 +164,10 @@ def test_init_then_serve_needs_no_edited_file(tmp_path: Path) -> None:
         admin = Browser()
         site = f"http://127.0.0.1:{port}"
         admin.open(link).press(**ADMIN_FIELDS)
-        secret = base64.b32decode(admin.page.xpath("string(//p[@class='number']/b)").replace(" ", ""))
-        assert admin.press(code=f"{totp(secret):06d}").url == f"{site}/desk/setup/"
+        shown_secret = admin.page.xpath("string(//p[@class='number']/b)")
+        secret = base64.b32decode(shown_secret.replace(" ", ""))
+        admin.press(code=f"{totp(secret):06d}")
+        assert admin.url == f"{site}/desk/setup/"
 
         admin.open(f"{site}/desk/setup/communities/").press(lines="桂花社区").press()
         admin.open(f"{site}/desk/setup/office/?then=imports:people").press()
@@ -161,4 +179,5 @@ def test_init_then_serve_needs_no_edited_file(tmp_path: Path) -> None:
 
         resident = Browser().open(f"{site}/say/")
         community = resident.page.xpath("//*[@name='community']/descendant-or-self::*/@value[. != '']")[0]
-        assert "/said/GH-" in resident.press(community=community, kind="complaint", words="楼道灯不亮").url
+        resident.press(community=community, kind="complaint", words="楼道灯不亮")
+        assert "/said/GH-" in resident.url

@@ -42,10 +42,12 @@ class Street:
         self.turns = count(1)
 
     def say(self) -> int:
+        """Send a voice from a new address, note the number it is given, and return the response's status."""
         visit = Visit(self.port, source=f"127.0.1.{next(self.turns)}")
         response = visit.send("/say/", {"community": self.community, "words": "灯不亮" * 500, "kind": "complaint"})
         if response.location.startswith("/said/"):
-            self.heard.add(response.location.split("/")[2])
+            number = response.location.removeprefix("/said/").split("/")[0]
+            self.heard.add(number)
         return response.status
 
     def restores_everything(self, home: Home) -> None:
@@ -98,7 +100,8 @@ def test_acknowledged_voices_survive_two_hundred_kills_of_server_worker_and_data
 
         neighbours.wait_for_another()
 
-        assert all(map(postgres.is_clear_answer, neighbours.end()))
+        responses = neighbours.end()
+        assert all(map(postgres.is_clear_answer, responses))
 
         street.heard = neighbours.list_register_numbers()
         record_property("acknowledged", len(street.heard))
@@ -120,12 +123,18 @@ def limit_file_size(server: Server) -> Iterator[None]:
 @pytest.mark.once
 def test_acknowledged_voices_survive_a_full_disk_and_a_clock_jump(tmp_path: Path) -> None:
     street = Street(tmp_path)
-    ahead_environment = {**PRODUCTION, "MULIN_TEST_AHEAD": str(float(os.environ["MULIN_TEST_AHEAD"]) + MONTH)}
-    for home in (street.home, replace(street.home, extra=ahead_environment), street.home):
+    seconds_ahead = float(os.environ["MULIN_TEST_AHEAD"]) + MONTH
+    home_a_month_ahead = replace(street.home, extra={**PRODUCTION, "MULIN_TEST_AHEAD": str(seconds_ahead)})
+    for home in (street.home, home_a_month_ahead, street.home):
         with start_server(home.env(), street.port, tmp_path / "log") as server:
             server.answers()
-            assert street.say() == 302
+            status_before = street.say()
+            assert status_before == 302
+
             with limit_file_size(server):
-                assert any(street.say() == 507 for _try in range(60))
-            assert street.say() == 302
+                was_disk_reported_full = any(street.say() == 507 for _try in range(60))
+                assert was_disk_reported_full
+
+            status_after = street.say()
+            assert status_after == 302
             street.restores_everything(home)

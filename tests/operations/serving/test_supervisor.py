@@ -51,6 +51,8 @@ def test_a_child_that_was_well_for_long_starts_again_at_once() -> None:
     assert child.pause == 1
 
 
+# Supervises a sleeping child and the program in its first argument; the second argument is the grace in seconds.
+# Each child prints its pid.
 KEEPER = """
 import sys
 from mulin.operations.serving import supervisor
@@ -159,7 +161,11 @@ def test_a_child_ends_with_a_parent_that_was_killed() -> None:
 
 def _is_alive(pid: int) -> bool:
     try:
-        state = Path(f"/proc/{pid}/stat").read_text(encoding="ascii").rpartition(")")[2].split()[0]
+        stat_line = Path(f"/proc/{pid}/stat").read_text(encoding="ascii")
     except FileNotFoundError:
         return False
+
+    # The line reads "pid (command) state ...", and Z is a process that ended but was not yet reaped.
+    _pid_and_command, _bracket, fields = stat_line.rpartition(")")
+    state = fields.split()[0]
     return state != "Z"
