@@ -31,7 +31,9 @@ HEARD: dict[str, tuple[str, Text]] = {"heard": ("heard_at", _("反映日期"))}
 def _list_correctable_received_date(voice: Voice) -> list[CorrectableDate]:
     """Return the day a report was received as a correctable date, unless the resident submitted it directly."""
     is_typed_by_staff = voice.by_another_hand and voice.state not in Voice.GONE
-    return list(list_entry_dates(load_thread_entries(voice.thread), HEARD)) if is_typed_by_staff else []
+    if not is_typed_by_staff:
+        return []
+    return list(list_entry_dates(load_thread_entries(voice.thread), HEARD))
 
 
 def _sync_voice_received_date(voice: Voice, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
@@ -51,12 +53,13 @@ def _sync_petition_dates(petition_record: Petition, old_dates: Mapping[str, Any]
     """Recompute a petition's dates after a correction; its deadlines count from the day it was received."""
     voice = petition_record.voice
     _sync_voice_received_date(voice, old_dates, writer)
+    heard_on = to_local_date(voice.heard_at)
     for day in list_entry_dates(load_thread_entries(voice.thread), {petition.RECEIVED: ("on", _("收到日期"))}):
-        if day.value != to_local_date(voice.heard_at):
-            write_date_correction_entry(writer, voice.thread, day, to_local_date(voice.heard_at))
-    petition_record.due_on = petition.compute_petition_state_from_entries(
-        writer.list_thread_entries(voice.thread)
-    ).due_on
+        if day.value != heard_on:
+            write_date_correction_entry(writer, voice.thread, day, heard_on)
+
+    state = petition.compute_petition_state_from_entries(writer.list_thread_entries(voice.thread))
+    petition_record.due_on = state.due_on
     petition_record.save(update_fields=["due_on"])
 
 

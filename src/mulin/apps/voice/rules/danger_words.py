@@ -27,6 +27,7 @@ class Danger(StrEnum):
 
 
 def _any(words: str) -> str:
+    """Match any one of the blank-separated patterns."""
     return "(?:" + "|".join(word.replace("_", " ") for word in words.split()) + ")"
 
 
@@ -36,10 +37,12 @@ def _then(first: str, second: str, gap: int = 8) -> str:
 
 
 def _near(first: str, second: str, gap: int = 8) -> str:
+    """Match both patterns in either order, at most `gap` characters apart."""
     return f"{_then(first, second, gap)}|{_then(second, first, gap)}"
 
 
 def _english(words: str) -> str:
+    """Match any one of the patterns as whole English words."""
     return rf"(?<![a-z]){_any(words)}(?![a-z])"
 
 
@@ -53,6 +56,7 @@ _TRADITIONAL_PAIRS = """
 婦妇 嬰婴 獨独 無无 於于 與与 從从 後后 睏困 鎖锁 閉闭 驚惊 嚇吓 預预 檢检 衝冲 沖冲 漲涨 湧涌 輕轻 腳脚 體体 厲厉
 嗆呛 彈弹 著着 纜缆 變变 壞坏 訊讯
 """
+# Each pair is a traditional character, then its simplified form.
 SIMPLIFIED = str.maketrans({pair[0]: pair[1] for pair in _TRADITIONAL_PAIRS.split()})
 
 # Slips of pinyin keyboards and dictation, and dialect: the pattern, then the standard words.

@@ -15,7 +15,10 @@ from mulin.core.dates import end_of_day, to_deadline_day, to_local_date
 from mulin.core.records.workdays import WorkingCalendar
 
 WEEKDAYS = WorkingCalendar()
-COMMUNITY, OFFICE, LEADERS = STEPS = (1, 2, 3)
+COMMUNITY = 1
+OFFICE = 2
+LEADERS = 3
+STEPS = (COMMUNITY, OFFICE, LEADERS)  # of escalation
 LEADERS_SUFFIX = "领导班子"  # follows the office's name in the register
 
 
@@ -56,6 +59,11 @@ def count_elapsed_pause_days(paused_at: datetime, at: datetime) -> int:
     return (to_local_date(at) - to_local_date(paused_at)).days
 
 
+def _is_at_midnight(deadline: datetime) -> bool:
+    """Return whether a deadline lies at the end of a day, as one in days does and one in hours does not."""
+    return end_of_day(to_deadline_day(deadline)) == deadline
+
+
 def extend_deadline_for_pause(
     end: datetime, *, at: datetime, until: date, working: WorkingCalendar | None = None
 ) -> datetime:
@@ -64,12 +72,11 @@ def extend_deadline_for_pause(
     A deadline at midnight moves by whole days (working days, if a calendar is given); one in hours moves by
     the exact time.
     """
-    if end_of_day(to_deadline_day(end)) != end:
+    if not _is_at_midnight(end):
         return end + (end_of_day(until) - at)
     if working is not None:
-        return end_of_day(
-            working.add_working_days(to_deadline_day(end), working.count_working_days(to_local_date(at), until))
-        )
+        paused_working_days = working.count_working_days(to_local_date(at), until)
+        return end_of_day(working.add_working_days(to_deadline_day(end), paused_working_days))
     return end_of_day(to_deadline_day(end) + timedelta(days=count_pause_days(at, until)))
 
 
@@ -77,7 +84,7 @@ def compute_resumed_deadline(
     unpaused: datetime, *, paused_at: datetime, at: datetime, working: WorkingCalendar | None = None
 ) -> datetime:
     """Return the deadline after a pause is ended early at `at`; `unpaused` is the deadline without the pause."""
-    if end_of_day(to_deadline_day(unpaused)) != unpaused:
+    if not _is_at_midnight(unpaused):
         return unpaused + (at - paused_at)
     if working is not None:
         stood_still = working.count_working_days(to_local_date(paused_at), to_local_date(at) - timedelta(days=1))
@@ -90,7 +97,7 @@ def shift_deadline_to_new_start(end: datetime, *, was: datetime, now: datetime) 
 
     Time added by pauses is kept: whole days for a deadline in days, the exact time for one in hours.
     """
-    if end_of_day(to_deadline_day(end)) != end:
+    if not _is_at_midnight(end):
         return end - (was - now)
     return end_of_day(to_deadline_day(end) - (to_deadline_day(was) - to_deadline_day(now)))
 

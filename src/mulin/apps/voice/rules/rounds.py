@@ -23,7 +23,7 @@ RECURRENCE_DAYS = 90  # how long after the end somebody may say that it is broke
 
 
 def _start_matter_round(state: MatterState) -> RoundState:
-    return RoundState(state.round, state.holder, state.clock_start, state.due)
+    return RoundState(number=state.round, unit=state.holder, started_at=state.clock_start, answer_due=state.due)
 
 
 def _end_matter_round(last: RoundState, before: MatterState, entry: EntryData, result: RoundResult) -> RoundState:
@@ -45,7 +45,9 @@ def _end_round_on_reopening(last: RoundState, before: MatterState, entry: EntryD
     # The round had ended and no late evaluation has arrived since, so the problem has recurred.
     if last.ended_at and len(before.counted) <= last.judged:
         return replace(last, result=RoundResult.AGAIN)
-    return replace(_end_matter_round(last, before, entry, RoundResult.NOT_SOLVED), ended_at=last.ended_at or entry.at)
+
+    ended = _end_matter_round(last, before, entry, RoundResult.NOT_SOLVED)
+    return replace(ended, ended_at=last.ended_at or entry.at)
 
 
 def _get_answer_time(entry: EntryData) -> datetime:
@@ -67,9 +69,8 @@ def update_matter_rounds_for_entry(
     if entry.verb == "settled":
         last = _end_matter_round(last, before, entry, RoundResult(entry.payload["outcome"]))
     elif entry.verb == "recounted":
-        last = replace(
-            _end_matter_round(last, before, entry, RoundResult(entry.payload["outcome"])), ended_at=last.ended_at
-        )
+        recounted = _end_matter_round(last, before, entry, RoundResult(entry.payload["outcome"]))
+        last = replace(recounted, ended_at=last.ended_at)
     elif entry.verb == "merged":
         last = replace(last, ended_at=entry.at, result=RoundResult.MERGED)
     elif entry.verb in {"met", "unmerged"}:
@@ -78,6 +79,7 @@ def update_matter_rounds_for_entry(
         last = replace(last, unit=after.holder)
         if last.answered_at is None:
             answered_at = _get_answer_time(entry) if entry.verb in ANSWER_EVENT_TYPES else None
+            # An answer may move the deadline, so it is measured against the one that stood before.
             due = before.due if answered_at else after.due
             last = replace(last, answered_at=answered_at, answer_due=due, started_at=after.clock_start)
     return (*earlier, last)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import timedelta
+from typing import Any
 
 from django.utils.translation import gettext as _
 
@@ -27,8 +28,9 @@ def track_undoable_verdict(before: MatterState | None, entry: EntryData) -> Undo
 
     if before.phase in JUDGING:
         voices = frozenset(before.judged)
-    elif len(before.counted) > before.rounds[-1].judged:
-        voices = frozenset(list(before.judged)[-1:])  # a late evaluation has changed a closed matter
+    elif len(before.counted) > before.rounds[-1].judged:  # a late evaluation has changed a closed matter
+        latest_voice = list(before.judged)[-1]
+        voices = frozenset({latest_voice})
     else:
         return None  # the problem came back, or a report left: no evaluation caused this
     return UndoableVerdict(entry.at, voices, replace(before, verdict=None))
@@ -51,7 +53,9 @@ def apply_evaluation_undone(state: MatterState, entry: EntryData) -> MatterState
     restored = replace(restored, judged=remaining)
     if restored.window_ends is None:
         return restored
-    return replace(restored, window_ends=max(restored.window_ends, parse_entry_datetime(entry.payload["open_until"])))
+
+    open_until = parse_entry_datetime(entry.payload["open_until"])
+    return replace(restored, window_ends=max(restored.window_ends, open_until))
 
 
 def _count_satisfaction(round_state: RoundState, satisfied: int) -> RoundState:
@@ -62,6 +66,11 @@ def _count_satisfaction(round_state: RoundState, satisfied: int) -> RoundState:
     return replace(round_state, unrated=round_state.unrated - 1, pleased=round_state.pleased + is_pleased)
 
 
+def _add_answers_to_evaluation(state: MatterState, voice: str, answers: dict[str, Any]) -> MatterState:
+    completed = replace(state.judged[voice], **answers)
+    return replace(state, judged={**state.judged, voice: completed})
+
+
 def apply_evaluation_completed(state: MatterState, entry: EntryData) -> MatterState:
     """Add the answers that an evaluation had left out, also to a round that it has ended."""
     payload = entry.payload
@@ -69,7 +78,7 @@ def apply_evaluation_completed(state: MatterState, entry: EntryData) -> MatterSt
     answers = {name: payload[name] for name in ("heard", "satisfied") if name in payload}
 
     if payload["round"] == state.round and voice in state.judged:
-        state = replace(state, judged={**state.judged, voice: replace(state.judged[voice], **answers)})
+        state = _add_answers_to_evaluation(state, voice, answers)
     if "satisfied" in answers:
         rounds = list(state.rounds)
         position = payload["round"] - 1
@@ -79,7 +88,7 @@ def apply_evaluation_completed(state: MatterState, entry: EntryData) -> MatterSt
         # The answers must survive if a neighbour takes back the press that decided the matter.
         before = state.verdict.before
         if voice in before.judged:
-            before = replace(before, judged={**before.judged, voice: replace(before.judged[voice], **answers)})
+            before = _add_answers_to_evaluation(before, voice, answers)
         state = replace(state, verdict=replace(state.verdict, before=before))
     return state
 

@@ -21,8 +21,8 @@ def strip_unstorable_characters(raw: str) -> str:
     >>> strip_unstorable_characters(" 灯\x00坏了\r\n三天\ud83d ")
     '灯坏了\n三天'
     """
-    whole = raw.encode("utf-8", "ignore").decode("utf-8")
-    return whole.replace("\x00", "").replace("\r\n", "\n").strip()
+    without_surrogates = raw.encode("utf-8", "ignore").decode("utf-8")
+    return without_surrogates.replace("\x00", "").replace("\r\n", "\n").strip()
 
 
 def clean_limited_text(raw: str, most: int = MAX_TEXT_LENGTH) -> str:
@@ -67,6 +67,10 @@ def is_media_placeholder(text: str) -> bool:
     return is_recording_placeholder(text) or re.fullmatch(rf"{PHOTO_PREFIX}[A-Za-z0-9-]+）", text) is not None
 
 
+def _keep_letters_and_digits(text: str) -> str:
+    return "".join(character for character in normal(text) if character.isalnum())
+
+
 def is_text_quoted_from_speaker(text: str, words: str) -> bool:
     """Return whether a text occurs in a speaker's words, ignoring spacing, punctuation and character width.
 
@@ -75,5 +79,4 @@ def is_text_quoted_from_speaker(text: str, words: str) -> bool:
     >>> is_text_quoted_from_speaker("楼道照明维修", "楼道灯坏了三天")
     False
     """
-    part, whole = ("".join(filter(str.isalnum, normal(raw))) for raw in (text, words))
-    return part in whole
+    return _keep_letters_and_digits(text) in _keep_letters_and_digits(words)

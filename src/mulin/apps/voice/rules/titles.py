@@ -75,7 +75,7 @@ _TROUBLES = {
 _WHOLE_PROBLEMS = {"停水": "停水|没水", "停电": "停电", "水压低": "水压[^，。,]{0,3}[低小]", "油烟扰民": "油烟"}
 _LANDMARK = re.compile(f"(?:{'|'.join(_THINGS.values())})(?:口|旁|边上|附近|前面|对面)")  # 单元门口 only says where
 _BUILDING = re.compile(r"(?<![\d-])(\d{1,3}) ?(幢|栋|号楼)")
-_HOME = re.compile(r"(?:住在?|我是|我家在?)[^，。,\d]{0,8}\d{1,3} ?(?:幢|栋|号楼)")
+_SPEAKERS_HOME = re.compile(r"(?:住在?|我是|我家在?)[^，。,\d]{0,8}\d{1,3} ?(?:幢|栋|号楼)")
 _SENTENCE_END = re.compile(r"[。！？!?；;\n]")
 _READ_CHARACTERS = 120  # what is named later in a long letter is seldom its subject
 
@@ -98,16 +98,21 @@ def name_problem(words: str) -> str:
     >>> name_problem("二单元门口的台阶碎了一块"), name_problem("凉亭旁边的地砖坏了")
     ('台阶损坏', '')
     """
-    for sentence in _SENTENCE_END.split(_LANDMARK.sub(" ", words[:_READ_CHARACTERS])):
-        first = _find_first(_WHOLE_PROBLEMS | _THINGS, sentence) or _find_first(_PLACES, sentence)
-        if first is None:
+    opening = _LANDMARK.sub(" ", words[:_READ_CHARACTERS])
+    for sentence in _SENTENCE_END.split(opening):
+        subject = _find_first(_WHOLE_PROBLEMS | _THINGS, sentence) or _find_first(_PLACES, sentence)
+        if subject is None:
             continue
 
-        thing, start = first
+        thing, start = subject
         if thing in _WHOLE_PROBLEMS:
             return thing
+
         trouble = _find_first(_TROUBLES, sentence[start:])
-        return thing + (trouble[0] if trouble else "问题")
+        if trouble is None:
+            return thing + "问题"
+        trouble_name, _start = trouble
+        return thing + trouble_name
     return ""
 
 
@@ -118,5 +123,9 @@ def find_named_building(words: str) -> str:
     ('12幢', '')
     """
     text = convert_chinese_numerals(normalize_input(words[:_READ_CHARACTERS]))
-    buildings = dict(_BUILDING.findall(_HOME.sub("", text)))
-    return "".join(buildings.popitem()) if len(buildings) == 1 else ""
+    suffixes_by_number = dict(_BUILDING.findall(_SPEAKERS_HOME.sub("", text)))  # 3幢 and 3号楼 are one building
+    if len(suffixes_by_number) != 1:
+        return ""
+
+    number, suffix = suffixes_by_number.popitem()
+    return f"{number}{suffix}"

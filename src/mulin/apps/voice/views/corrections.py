@@ -32,9 +32,12 @@ def _serve_own_correction(
 ) -> HttpResponse:
     """Show the form or, once it is sent, run `correct` and show the sentence that it returns on the receipt."""
     if form.is_valid() and not reject_over_daily_limit(request, form, now=timezone.now()):
-        with refusal_as_form_error(form, files="photos" if "photos" in form.fields else "") as attempt:
+        upload_field = "photos" if "photos" in form.fields else ""
+        with refusal_as_form_error(form, files=upload_field) as attempt:
             messages.success(request, correct())
             return redirect("voice:slip", number=voice.thread.number)
+
+        # Reached only after a refusal.
         if isinstance(attempt.refusal, Changed):
             update_form_version(form, form.initial["based_on"])
 
@@ -46,8 +49,10 @@ def _serve_own_correction(
 def edit_own_phone(request: Request, number: str) -> HttpResponse:
     """Let a speaker change the number at which they are reached about their voice."""
     voice = get_own_voice_or_404(request.viewer, number)
-    initial = {**_read_initial_values(voice), "phone": "" if voice.confidential else voice.speaker_phone}
-    form = PhoneCorrectionForm(request.POST if request.method == "POST" else None, asks_reason=False, initial=initial)
+    shown_phone = "" if voice.confidential else voice.speaker_phone
+    initial = {**_read_initial_values(voice), "phone": shown_phone}
+    data = request.POST if request.method == "POST" else None
+    form = PhoneCorrectionForm(data, asks_reason=False, initial=initial)
     form.fields["phone"].label = _("您的电话")
 
     def correct_phone() -> str:

@@ -19,7 +19,7 @@ from mulin.core.web.submit import refusal_as_message
 def submit_own_disagreement(request: Request, number: str) -> HttpResponse:
     """Put the speaker's answered or referred report back before a worker."""
     viewer = build_phone_viewer(request)
-    voices.get_own_voice_or_404(viewer, number)
+    voices.get_own_voice_or_404(viewer, number)  # called only for its 404
     with refusal_as_message(request):
         reopening.disagree_with_answer(number=number, by=viewer, now=timezone.now())
         messages.success(request, _("已请社区重新办理。您可以在下方补充说明。"))

@@ -28,9 +28,12 @@ def find_known_community(request: Request, communities: Sequence[Place]) -> Plac
         return communities[0]
 
     code = request.GET.get("community") or _find_referring_community_code(request)
-    if linked := next((community for community in communities if community.code == code), None):
-        return linked
+    for community in communities:
+        if community.code == code:
+            return community
 
-    by_path = {community.path: community for community in communities}
-    paths = (get_community_path(voice.place_path) for voice in list_remembered_voices(request))
-    return next((by_path[path] for path in paths if path in by_path), None)
+    communities_by_path = {community.path: community for community in communities}
+    for voice in list_remembered_voices(request):
+        if remembered := communities_by_path.get(get_community_path(voice.place_path)):
+            return remembered
+    return None

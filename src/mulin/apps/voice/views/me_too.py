@@ -27,13 +27,17 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 
 SIGN_IN_TIMEOUT = timedelta(minutes=15)  # to find the card and type its PIN
+MAX_KEY_DIGITS = 9  # of a primary key sent by the form
 
 
 def _find_visitor_community(viewer: Viewer, chosen: str) -> Place | None:
     """Return the community chosen in the form, or else that of the signed-in resident."""
-    if chosen.isdecimal() and len(chosen) < 10:
+    if chosen.isdecimal() and len(chosen) <= MAX_KEY_DIGITS:
         return Place.objects.filter(pk=int(chosen)).first()
-    person = Person.objects.filter(uuid=viewer.person).first() if viewer.person else None
+    if not viewer.person:
+        return None
+
+    person = Person.objects.filter(uuid=viewer.person).first()
     return find_community_of_path(person.place_path) if person else None
 
 
@@ -77,9 +81,8 @@ def _get_return_link_signer() -> TimestampSigner:
 
 def build_card_sign_in_url(number: str) -> str:
     """Return the card sign-in URL with a signed link back to this receipt, since signing in forgets open receipts."""
-    return_url = (
-        reverse("voice:recognise", args=[number]) + "?" + urlencode({"t": _get_return_link_signer().sign(number)})
-    )
+    signed_number = _get_return_link_signer().sign(number)
+    return_url = reverse("voice:recognise", args=[number]) + "?" + urlencode({"t": signed_number})
     return reverse("access:card") + "?" + urlencode({"next": return_url})
 
 
