@@ -41,7 +41,8 @@ def run_import_job(work: JobRun) -> None:
     """Validate an uploaded list, then import its valid rows."""
     kind = IMPORT_TYPES[work.facts["list"]]
     upload_uuid = work.facts["upload"]
-    if work.cursor.get("row", 0) < work.facts["rows"]:
+    has_unwritten_rows = work.cursor.get("row", 0) < work.facts["rows"]
+    if has_unwritten_rows:
         by = _get_requesting_viewer(work, kind)
         staged_upload = staging.find_staged_upload(UUID(upload_uuid), owner=by.ref, now=work.now())
         if staged_upload is None:
@@ -51,7 +52,8 @@ def run_import_job(work: JobRun) -> None:
         kind = with_coordinate_system(kind, staged_upload.coordinates)
         raw_sheet = read_spreadsheet(staged_upload.data, sheet=staged_upload.sheet, longest=kind.longest)
         sheet = rejected_rows.strip_error_column_and_example_rows(raw_sheet)
-        community = Place.objects.filter(path=work.facts["whose"]).first() if work.facts["whose"] else None
+        community_path = work.facts["whose"]
+        community = Place.objects.filter(path=community_path).first() if community_path else None
         columns = work.facts["columns"]
         draft = prepare_import_draft(kind, sheet, columns, by=by, community=community, given=staged_upload.answers)
         if draft.open_questions:
@@ -82,13 +84,13 @@ def _get_requesting_viewer(work: JobRun, kind: ImportType) -> Viewer:
 def _validate_whole_list(work: JobRun, kind: ImportType, draft: ImportDraft) -> None:
     """Validate the whole list before any row is written, and store the problems with the upload."""
 
-    def send_heartbeat(done: int, _of: int) -> None:
+    def send_heartbeat(done: int, _total: int) -> None:
         if done % HEARTBEAT_ROWS == 0:
             # An empty step is the job's sign of life during a long validation.
             with work.step():
                 pass
 
-    with work.step(size=0):
+    with work.step(size=0):  # the progress shows no share while the list is validated
         pass
 
     sheet = draft.sheet
@@ -98,7 +100,8 @@ def _validate_whole_list(work: JobRun, kind: ImportType, draft: ImportDraft) -> 
         problems = importer.check(sheet, draft.mapped, send_heartbeat).problems
 
     staging.save_upload_problems(work.facts["upload"], problems)
-    if sheet.lines and len({problem.line for problem in problems}) == len(sheet.lines):
+    bad_line_numbers = {problem.line for problem in problems}
+    if sheet.lines and len(bad_line_numbers) == len(sheet.lines):
         raise Refusal(_("所有行均有错误，未导入任何数据。"))
 
 
@@ -125,7 +128,9 @@ def _begin_import_record(
 
 def _finish_import_record(work: JobRun) -> None:
     """Mark the import as finished, so that the rows written so far can be undone."""
-    for source in Import.objects.filter(pk=work.cursor.get("source", 0), state=Import.State.WRITING):
+    source_id = work.cursor.get("source", 0)  # no row has 0: the job may end before it has created one
+    source = Import.objects.filter(pk=source_id, state=Import.State.WRITING).first()
+    if source is not None:
         history.mark_import_done(source)
 
 

@@ -43,10 +43,12 @@ def suggest_import_type(kind: ImportType, head: tuple[str, ...]) -> ImportType |
 
     def count_matched_fields(import_type: ImportType) -> int:
         mapping = mappings[import_type.code]
-        return 0 if list_unmapped_required_fields(import_type.fields, mapping) else len(mapping)
+        if list_unmapped_required_fields(import_type.fields, mapping):
+            return 0
+        return len(mapping)
 
     best_kind = max(list_import_types(), key=count_matched_fields)
-    count_to_beat = max(count_matched_fields(kind), len(mappings[kind.code]))
+    count_to_beat = len(mappings[kind.code])
     return best_kind if count_matched_fields(best_kind) > count_to_beat else None
 
 
@@ -62,14 +64,12 @@ def prepare_import_draft(
 ) -> ImportDraft:
     """Run an import type's question steps over a list; return the draft to be validated and written."""
     draft = ImportDraft(sheet, kind.fields, mapped, by=by, community=community, given=given, remembered=remembered)
-    first_steps = [
-        ask_about_extra_commas,
-        *([separate_total_rows] if kind.has_total_rows else []),
-        ask_about_ambiguous_columns,
-    ]
+    total_steps = [separate_total_rows] if kind.has_total_rows else []
     draft.run_steps(
         (
-            *first_steps,
+            ask_about_extra_commas,
+            *total_steps,
+            ask_about_ambiguous_columns,
             *kind.steps,
             kind.statuses.ask_about_status_words,
             *kind.last_steps,

@@ -26,7 +26,9 @@ class ImportPolicy:
     def may(self, viewer: Viewer, verb: str, row: Import) -> bool:
         """Return whether the viewer may read or undo an import; both need the same permission."""
         import_verb = IMPORT_TYPES[row.kind].verb
-        return viewer.can(import_verb, row.place_path) or (row.by == viewer.ref and viewer.can_somewhere(import_verb))
+        if viewer.can(import_verb, row.place_path):
+            return True
+        return row.by == viewer.ref and viewer.can_somewhere(import_verb)
 
 
 def register_policies() -> None:

@@ -62,16 +62,19 @@ def format_money_with_scale(fen: int) -> str:
 
 def append_column_measurement_unit(text: str, unit: str) -> str:
     """Append the column's unit to a bare figure; return any other text unchanged."""
-    return f"{text}{unit}" if text[-1:].isdecimal() else text
+    ends_with_digit = text[-1:].isdecimal()
+    return f"{text}{unit}" if ends_with_digit else text
 
 
-MONEY = Measure(
-    "money",
-    lambda text, unit: parsing.parse_money(text.partition("/")[0], unit),
-    format_money_with_scale,
-    tuple(parsing.MONEY_UNITS),
+def _parse_money(text: str, unit: str) -> parsing.Quantity:
+    amount, _slash, _per = text.partition("/")  # as in 9000元/年
+    return parsing.parse_money(amount, unit)
+
+
+MONEY = Measure("money", read=_parse_money, show=format_money_with_scale, units=tuple(parsing.MONEY_UNITS))
+AREA = Measure(
+    "area", read=parsing.parse_area, show=lambda area: amounts.format_area(area) or "0", units=tuple(parsing.AREA_UNITS)
 )
-AREA = Measure("area", parsing.parse_area, lambda area: amounts.format_area(area) or "0", tuple(parsing.AREA_UNITS))
 
 
 def build_count_measure(name: str, *counters: str) -> Measure:

@@ -23,7 +23,8 @@ class JobPolicy:
     def may(self, viewer: Viewer, verb: str, row: Job) -> bool:
         """Allow reading to the job's requester and the operator, and retrying to the operator only."""
         if verb == "read":
-            return viewer.can_somewhere(RUN) or (bool(viewer.ref) and viewer.ref == row.asked_by)
+            is_requester = bool(viewer.ref) and viewer.ref == row.asked_by
+            return is_requester or viewer.can_somewhere(RUN)
         return verb == "retry" and viewer.can_somewhere(RUN)
 
 

@@ -26,6 +26,7 @@ RETRY_DELAYS = (10, 60, 300, 1800, 3600)  # seconds before a failed job is tried
 STORE_PAUSE = timedelta(minutes=1)
 KILLED = "killed"
 UNKNOWN = "unknown kind"
+_LONGEST_FAILURE = 300  # the length of `Job.failure`
 
 
 def _never_request_worker_stop() -> bool:
@@ -44,7 +45,8 @@ def compute_retry_delay(failures: int) -> timedelta:
     >>> compute_retry_delay(1), compute_retry_delay(99)
     (datetime.timedelta(seconds=10), datetime.timedelta(seconds=3600))
     """
-    return timedelta(seconds=RETRY_DELAYS[min(failures, len(RETRY_DELAYS)) - 1])
+    attempt = min(failures, len(RETRY_DELAYS))  # the last delay repeats
+    return timedelta(seconds=RETRY_DELAYS[attempt - 1])
 
 
 def claim_next_job(now: datetime) -> Job | None:
@@ -73,7 +75,8 @@ def claim_next_job(now: datetime) -> Job | None:
             job.holder = secrets.token_hex(16)
             job.taken += 1
             job.began_at = job.began_at or now
-            job.lease_until = now + (kind.lease if kind else UNKNOWN_TYPE_LEASE)
+            lease = kind.lease if kind else UNKNOWN_TYPE_LEASE
+            job.lease_until = now + lease
             job.save(update_fields=["state", "holder", "taken", "lost", "began_at", "lease_until"])
             return job
 
@@ -93,7 +96,8 @@ def run_next_job(
         return None
 
     kind = find_job_type(job.kind)
-    work = JobRun(job, clock=clock, lease=kind.lease if kind else UNKNOWN_TYPE_LEASE, stopping=stopping)
+    lease = kind.lease if kind else UNKNOWN_TYPE_LEASE
+    work = JobRun(job, clock=clock, lease=lease, stopping=stopping)
     log_fields = {"job": str(job.uuid), "kind": job.kind}
     try:
         if kind is None:
@@ -155,6 +159,6 @@ def _mark_job_failed(work: JobRun, reason: str, *, refused: bool = False) -> Non
         holder="",
         lease_until=None,
         failures=F("failures") + 1,
-        failure=reason[:300],
+        failure=reason[:_LONGEST_FAILURE],
         refused=refused,
     )

@@ -28,7 +28,8 @@ ABOVE = "above"
 SAMPLED_ROWS = 50
 _PLACE_HEADING = re.compile("[址楼栋幢室房宅座]|门牌|位置|住[所处地在哪]")
 _PLACE_TEXT = re.compile(r".*[\d一二三四五六七八九十](?:[幢栋室组]|号楼|单元).*|\d{1,3}(?:[-#]\d{1,2})?[-#]\d{3,4}")
-_BUILDING_ALONE = re.compile("(?:[幢栋座]|号楼|单元)$")
+_BUILDING_ALONE = re.compile("(?:[幢栋座]|号楼|单元)$")  # an address that ends before the room
+_ROOM_OR_ENTRANCE_ALONE = re.compile(r"\d{3,4}室?|.单元.*")
 
 
 def ask_about_unread_address_columns(draft: ImportDraft) -> None:
@@ -50,7 +51,7 @@ def _lacks_building(draft: ImportDraft, line: SheetRow) -> bool:
     """Return whether a row has a room number or an entrance, and its door names no building."""
     door = draft.get_row_text(line, "door")
     if not draft.get_row_text(line, "unit"):
-        return re.fullmatch(r"\d{3,4}室?|.单元.*", door) is not None
+        return _ROOM_OR_ENTRANCE_ALONE.fullmatch(door) is not None
 
     parsed_address = address.parse_address(door)
     return not (parsed_address and parsed_address.door)
@@ -62,23 +63,27 @@ def _list_address_like_columns(draft: ImportDraft) -> list[int]:
     columns = []
     for column, heading in enumerate(draft.sheet.head):
         core_heading = find_core_heading(heading)
-        if heading not in unread_headings or (core_heading and core_heading.word == "户籍地址"):
+        core_word = core_heading.word if core_heading else ""
+        if heading not in unread_headings or core_word == "户籍地址":
             continue
 
         texts = [line.cells[column].text for line in draft.sheet.lines[:SAMPLED_ROWS] if line.cells[column].text]
-        has_address_heading = _PLACE_HEADING.search(normalize_heading(heading)) and re.search(r"\d", "".join(texts))
-        is_phone_column = core_heading and core_heading.word == "电话"
-        if (has_address_heading and not is_phone_column) or any(map(_PLACE_TEXT.fullmatch, texts)):
+        has_digits = re.search(r"\d", "".join(texts))
+        has_address_heading = core_word != "电话" and _PLACE_HEADING.search(normalize_heading(heading))
+        if (has_address_heading and has_digits) or any(map(_PLACE_TEXT.fullmatch, texts)):
             columns.append(column)
     return columns
 
 
 def _list_newcomers(draft: ImportDraft, lines: Sequence[SheetRow]) -> list[int]:
     """Return the numbers of those rows whose name is not in the roll."""
+    if not lines:
+        return []
+
     path = draft.community.path if draft.community else ""
     scope = get_viewer_for_resident_lookups(draft.by).build_scope_filter("people.read")
     residents = Person.objects.filter(scope, place_path__startswith=path)
-    names = set(residents.values_list("name_key", flat=True).iterator()) if lines else set()
+    names = set(residents.values_list("name_key", flat=True).iterator())
     return [line.number for line in lines if build_name_key(draft.get_row_text(line, "name")) not in names]
 
 
@@ -87,10 +92,10 @@ def _ask_for_door_column(draft: ImportDraft) -> None:
     if not columns and not _list_newcomers(draft, draft.sheet.lines):
         return
 
-    has_buildings = _has_values(draft, "building")
-    no_door_label = (
-        _("没有门牌，新增居民只登记到楼栋") if has_buildings else _("不导入门牌，新增居民只登记到社区（村）")
-    )
+    if _has_values(draft, "building"):
+        no_door_label = _("没有门牌，新增居民只登记到楼栋")
+    else:
+        no_door_label = _("不导入门牌，新增居民只登记到社区（村）")
 
     if columns:
         question = ImportQuestion("", _("未识别到门牌列，请选择门牌所在的列。"), ((NONE, no_door_label),))
@@ -115,7 +120,7 @@ def _ask_for_building_column(draft: ImportDraft) -> None:
 def ask_about_rows_without_door(draft: ImportDraft) -> None:
     """Ask about the rows that name no door, in a list whose other rows do."""
     line_numbers = [line.number for line in draft.sheet.lines if not draft.get_row_text(line, "door")]
-    if len(line_numbers) in {0, len(draft.sheet.lines)}:
+    if not line_numbers or len(line_numbers) == len(draft.sheet.lines):
         return
 
     choices = [(NONE, _("继续导入，新增居民不登记门牌")), (BACK, _("退回这些行，修改后再导入"))]
@@ -138,7 +143,7 @@ def _copy_addresses_from_above(draft: ImportDraft, numbers: Sequence[int]) -> No
     address_above: dict[str, str] = {}
     for line in draft.all_lines:
         own_address = {code: draft.get_row_text(line, code) for code in ADDRESS_FIELDS}
-        is_same_house = all(text in {"", address_above.get(code)} for code, text in own_address.items())
+        is_same_house = all(not text or text == address_above.get(code) for code, text in own_address.items())
         if line.number not in numbers_without_door:
             address_above = own_address
         elif address_above.get("door") and is_same_house:
@@ -190,6 +195,7 @@ def _ask_about_missing_part(draft: ImportDraft, lines: Sequence[SheetRow], key: 
 
     choices = ((NONE, _("按现有住址导入")), (BACK, _("退回这些行，修改后再导入")))
     text %= {"lines": format_line_numbers(numbers)}
-    if draft.ask_question(ImportQuestion(key, text, choices, default=NONE, remember=False)) == BACK:
+    answer = draft.ask_question(ImportQuestion(key, text, choices, default=NONE, remember=False))
+    if answer == BACK:
         for number in numbers:
             draft.reject_row(number, "door", advice)

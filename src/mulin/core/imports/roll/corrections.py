@@ -46,11 +46,15 @@ class NewerCorrections:
     """The judge of whether a listed value is older than the record's, and the list of those that were not taken."""
 
     def __init__(self, sheet: Sheet, person_ids: Iterable[int]) -> None:
-        self.takes_list = (sheet.answers or {}).get(QUESTION) == TAKE_LIST
+        answers = sheet.answers or {}
+        self.takes_list = answers.get(QUESTION) == TAKE_LIST
         self._history: dict[int, list[FormerValue]] = defaultdict(list)
         self._kept: list[str] = []
         self._handed_over: list[str] = []
-        for batch in split_into_batches([] if self.takes_list else sorted(person_ids)):
+        if self.takes_list:
+            return
+
+        for batch in split_into_batches(sorted(person_ids)):
             for former_value in FormerValue.objects.filter(person__in=batch).order_by("pk"):
                 self._history[former_value.person_id].append(former_value)
 

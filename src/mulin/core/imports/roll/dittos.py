@@ -18,19 +18,23 @@ def fill_ditto_marks(draft: ImportDraft) -> None:
     A ditto below a gap is an error. So is one in a re-uploaded file of rejected rows, which were not adjacent.
     """
     filled_numbers: set[int] = set()
-    for code in (code for code in ADDRESS_FIELDS if code in draft.mapped):
-        text_above: dict[int, str] = {}  # by the number of the line below
+    mapped_codes = [code for code in ADDRESS_FIELDS if code in draft.mapped]
+    for code in mapped_codes:
+        previous_number: int | None = None
+        previous_text = ""
         for line in draft.all_lines:
             text = draft.get_row_text(line, code)
             if _DITTO.fullmatch(text):
-                text = "" if draft.sheet.partial else text_above.get(line.number, "")
+                follows_directly = previous_number == line.number - 1 and not draft.sheet.partial
+                text = previous_text if follows_directly else ""
                 if text:
                     draft.set_text(line.number, code, text)
                     filled_numbers.add(line.number)
                 else:
                     draft.reject_row(line.number, code, _("无法确定“同上”指哪一行，请填写完整。"))
 
-            text_above = {line.number + 1: text}
+            previous_number = line.number
+            previous_text = text
 
     if filled_numbers:
         message = _("%(n)s 行的住址为“同上”（首次出现在第 %(line)s 行），已按上一行读取。")

@@ -29,7 +29,8 @@ def ask_about_dropped_values(draft: ImportDraft, column: int, words: Sequence[st
     text = _("“%(column)s”中有 %(n)s 种内容无法导入：%(words)s。这些行如何处理？") % placeholders
     choices = ((DROP, _("继续导入，忽略这些内容")), (BACK, _("退回这些行，修改后再导入")))
 
-    if draft.ask_question(ImportQuestion(f"dropped:{heading}", text, choices, default=DROP, remember=False)) != BACK:
+    answer = draft.ask_question(ImportQuestion(f"dropped:{heading}", text, choices, default=DROP, remember=False))
+    if answer != BACK:
         draft.add_note(_("“%(column)s”中有 %(n)s 种内容没有对应选项，不导入：%(words)s。") % placeholders)
         return
 

@@ -52,13 +52,16 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for change in _list_import_changes_to_person(person).select_related("source").order_by("pk"):
         old = json.loads(change.old)
         new = json.loads(change.new)
-        descriptions = [
-            f"{labels[name]}：{_format_stored_value(details.get(name), old[name])}"
-            f" → {_format_stored_value(details.get(name), new[name])}"
-            for name in old
-            if name in labels
-        ]
-        text = "；".join(descriptions) or "；".join(f"{old[name]} → {new[name]}" for name in old)
+        descriptions = []
+        for name in old:
+            if name in labels:
+                old_text = _format_stored_value(details.get(name), old[name])
+                new_text = _format_stored_value(details.get(name), new[name])
+                descriptions.append(f"{labels[name]}：{old_text} → {new_text}")
+        if not descriptions:  # none of the changed columns has a label
+            descriptions = [f"{old[name]} → {new[name]}" for name in old]
+
+        text = "；".join(descriptions)
         yield PersonalDataRow(change.source.at, _("档案经名单导入更新，原内容保留以备撤销"), text, _("导入"))
 
 
@@ -67,7 +70,8 @@ def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _erase_persons_import_undo_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    return ErasureResult(_list_import_changes_to_person(person).delete()[0])
+    deleted_count, _counts_by_model = _list_import_changes_to_person(person).delete()
+    return ErasureResult(deleted_count)
 
 
 def _list_imports_past_undo_period(now: datetime, days: int) -> QuerySet[Import]:
