@@ -26,6 +26,7 @@ from mulin.engines.siting.problem import (
 
 Ints = NDArray[np.int64]
 UNITS = 10**9  # a known plan costs so many units: n rounded costs are off by at most n / 2 of them
+_MAX_MARGIN_EXPONENT = 14.0  # keeps the margin finite: about a million times the best cost
 
 
 @dataclass(frozen=True)
@@ -100,19 +101,26 @@ def equity(
 
     allowed_sites, fixed_sites = get_allowed_and_fixed_sites(seconds.shape[1], p, fixed, forbidden)
     plain_problem = MedianProblem(
-        np.ascontiguousarray(seconds[:, allowed_sites]), allowed_sites, np.isin(allowed_sites, fixed_sites), p
+        cost=np.ascontiguousarray(seconds[:, allowed_sites]),
+        sites=allowed_sites,
+        fixed=np.isin(allowed_sites, fixed_sites),
+        p=p,
     )
-    known_sites = run_local_search(plain_problem, 20, kernel=kernel)
+    known_sites = run_local_search(plain_problem, rounds=20, kernel=kernel)
 
+    # A quickly found plan sets the unit of cost. Its costs are added up as logarithms, which cannot overflow.
     log_costs = np.log(np.maximum(people, 1))[:, None] + kappa * seconds
     known_log_costs = log_costs[:, allowed_sites[known_sites]].min(axis=1)[people > 0]
-    log_unit = float(np.logaddexp.reduce(known_log_costs)) - math.log(UNITS)
-    # A longer equivalent is a larger sum: exp(kappa * longer) times the one before.
-    known_ede = (float(np.logaddexp.reduce(known_log_costs)) - math.log(int(people.sum()))) / kappa
+    known_log_sum = float(np.logaddexp.reduce(known_log_costs))
+    log_unit = known_log_sum - math.log(UNITS)
+    known_ede = (known_log_sum - math.log(int(people.sum()))) / kappa
 
     kolm_pollak_costs = compute_kolm_pollak_costs(seconds, people, kappa, log_unit)
-    problem = build_median_problem(kolm_pollak_costs, p, None, fixed, forbidden)
-    cost_margin_permille = int(math.expm1(min(kappa * known_ede * within_permille / 1000, 14.0)) * 1000)
+    problem = build_median_problem(kolm_pollak_costs, p, weight=None, fixed=fixed, forbidden=forbidden)
+
+    # A longer equivalent is a larger sum: exp(kappa * longer) times the one before.
+    margin_exponent = min(kappa * known_ede * within_permille / 1000, _MAX_MARGIN_EXPONENT)
+    cost_margin_permille = int(math.expm1(margin_exponent) * 1000)
     siting = solve_p_median(
         problem,
         within_permille=cost_margin_permille,
@@ -120,7 +128,8 @@ def equity(
         kernel=kernel,
         note=f"Kolm-Pollak 公平时间最小，kappa = {kappa:.6g}/秒；成本取整到 e^{log_unit:.4f}",
     )
-    return Equity(siting, kappa, log_unit, *_summarise_walking_times(seconds, people, kappa, siting))
+    ede_s, mean_s, worst_s = _summarise_walking_times(seconds, people, kappa, siting)
+    return Equity(siting, kappa, log_unit, ede_s, mean_s, worst_s)
 
 
 def compute_kolm_pollak_costs(seconds: Ints, people: Ints, kappa: float, log_unit: float) -> Ints:
@@ -129,7 +138,8 @@ def compute_kolm_pollak_costs(seconds: Ints, people: Ints, kappa: float, log_uni
     A single demand that costs more than a whole known plan is in no best plan: such costs are cut there, exactly.
     """
     power = np.log(np.maximum(people, 1))[:, None] + kappa * seconds - log_unit
-    cost: Ints = np.rint(np.exp(np.minimum(power, math.log(UNITS + 1.0)))).astype(np.int64)
+    capped_power = np.minimum(power, math.log(UNITS + 1.0))
+    cost: Ints = np.rint(np.exp(capped_power)).astype(np.int64)
     cost[people == 0] = 0
     return cost
 
@@ -147,15 +157,18 @@ def verify_equity(
     seconds, people = _validate_times_and_weights(cost_s, weight)
     cost = compute_kolm_pollak_costs(seconds, people, plan.kappa, plan.log_unit)
     summary = _summarise_walking_times(seconds, people, plan.kappa, plan.siting)
-    problem = build_median_problem(cost, p, None, fixed, forbidden)
+    problem = build_median_problem(cost, p, weight=None, fixed=fixed, forbidden=forbidden)
     return is_valid_siting_plan(problem, plan.siting) and summary == (plan.ede_s, plan.mean_s, plan.worst_s)
 
 
 def _validate_times_and_weights(cost_s: ArrayLike, weight: ArrayLike | None) -> tuple[Ints, Ints]:
     seconds = validate_cost_table(cost_s, "步行时间表")
-    people = (
-        np.ones(len(seconds), np.int64) if weight is None else validate_cost_table(np.atleast_2d(weight), "人数")[0]
-    )
+    if weight is None:
+        people = np.ones(len(seconds), np.int64)
+    else:
+        one_row_table = validate_cost_table(np.atleast_2d(weight), "人数")
+        people = one_row_table[0]
+
     if len(people) != len(seconds):
         raise BadCosts(f"步行时间表有 {len(seconds)} 行，人数却有 {len(people)} 个")
     if not people.sum():

@@ -36,6 +36,11 @@ class SubgradientSettings:
 ROOT_SETTINGS = SubgradientSettings(rounds=3000, patience=25, theta=1.2, theta_end=2e-3)
 NODE_SETTINGS = SubgradientSettings(rounds=160, patience=8, theta=0.7, theta_end=2e-2)
 
+# kernel.c uses the same figures.
+_MIN_RELATIVE_PROGRESS = 1e-5  # a round that raises the bound by less counts as stalled
+_THETA_DECAY = 0.6
+_MOMENTUM = 0.4  # the share of the last direction that is kept in the next
+
 
 @dataclass
 class AscentResult:
@@ -92,7 +97,7 @@ def fix_sites_by_reduced_cost(bound: int, earn: Ints, status: SiteStatus, p: int
         new_status[free_sites] = OUT
         return new_status
 
-    order = free_sites[np.lexsort((free_sites, earn[free_sites]))]
+    order = free_sites[np.lexsort((free_sites, earn[free_sites]))]  # cheapest first, ties by site number
     picked_sites = order[:missing_count]
     other_sites = order[missing_count:]
     if not len(other_sites):
@@ -167,11 +172,14 @@ def run_subgradient_ascent(
         get_array_pointer(often),
         get_array_pointer(chosen),
     )
-    if bound == np.iinfo(np.int64).min:
+    if bound == np.iinfo(np.int64).min:  # how the C function reports a failed allocation
         raise MemoryError
 
-    better_choice = np.sort(chosen.astype(np.int64)) if chosen[0] >= 0 else None
-    return AscentResult(int(bound), best_price, earn, often, int(best_upper[0]), better_choice)
+    found_better_choice = chosen[0] >= 0  # otherwise the array still holds its -1s
+    better_choice = np.sort(chosen.astype(np.int64)) if found_better_choice else None
+    return AscentResult(
+        bound=int(bound), price=best_price, earn=earn, often=often, upper=int(best_upper[0]), chosen=better_choice
+    )
 
 
 def _run_subgradient_ascent_numpy(
@@ -185,26 +193,37 @@ def _run_subgradient_ascent_numpy(
 
     current_price = price.astype(np.int64).copy()
     direction = np.zeros(len(cost))
+    site_count = cost.shape[1]
     best = AscentResult(
-        np.iinfo(np.int64).min, current_price, np.zeros(cost.shape[1], np.int64), np.zeros(cost.shape[1]), upper, None
+        bound=np.iinfo(np.int64).min,
+        price=current_price,
+        earn=np.zeros(site_count, np.int64),
+        often=np.zeros(site_count),
+        upper=upper,
+        chosen=None,
     )
     theta = steps.theta
     stalled_rounds = 0
     for _ in range(steps.rounds):
         earn = np.minimum(scaled_cost - current_price[:, None], 0).sum(axis=0)
-        order = free_sites[np.lexsort((free_sites, earn[free_sites]))]
+        order = free_sites[np.lexsort((free_sites, earn[free_sites]))]  # cheapest first, ties by site number
         picked_sites = np.sort(np.concatenate([open_sites, order[:missing_count]]))
         bound = int(current_price.sum()) + int(earn[picked_sites].sum())
+
+        # A moving average of how often each site is picked.
         best.often *= 0.95
         best.often[picked_sites] += 0.05
+
         picked_cost = cost[:, picked_sites]
         value = int(picked_cost.min(axis=1).sum())
         if value < best.upper:
             best.upper = value
             best.chosen = picked_sites
 
+        # Each demand should be served once: 1 less the number of picked sites that are cheaper than its price.
         subgradient = 1 - (picked_cost * scale < current_price[:, None]).sum(axis=1)
-        stalled_rounds = 0 if bound > best.bound + 1e-5 * abs(best.bound) else stalled_rounds + 1
+        has_progressed = bound > best.bound + _MIN_RELATIVE_PROGRESS * abs(best.bound)
+        stalled_rounds = 0 if has_progressed else stalled_rounds + 1
         if bound > best.bound:
             best.bound = bound
             best.price = current_price.copy()
@@ -216,15 +235,15 @@ def _run_subgradient_ascent_numpy(
 
         if stalled_rounds >= steps.patience:
             stalled_rounds = 0
-            theta = theta * 0.6
+            theta = theta * _THETA_DECAY
             if theta < steps.theta_end:
                 break
             current_price = best.price.copy()
             direction = np.zeros(len(cost))
             continue
 
-        direction = subgradient + 0.4 * direction
-        if float(direction @ subgradient) <= 0:
+        direction = subgradient + _MOMENTUM * direction
+        if float(direction @ subgradient) <= 0:  # the momentum leads downhill, so drop it
             direction = np.zeros(len(cost))
             continue
 

@@ -57,7 +57,7 @@ def run_local_search(
         ctypes.c_ulonglong(_scramble_random_seed(seed)),
         get_array_pointer(best_sites),
     )
-    if value < 0:
+    if value < 0:  # how the C function reports a failed allocation
         raise MemoryError
 
     return np.sort(best_sites.astype(np.int64))
@@ -65,11 +65,12 @@ def run_local_search(
 
 def choose_initial_sites(problem: MedianProblem) -> Ints:
     """Return a starting choice: the fixed sites, then the sites with the lowest total cost."""
-    rank = np.lexsort((problem.cost.sum(axis=0), ~problem.fixed))
+    rank = np.lexsort((problem.cost.sum(axis=0), ~problem.fixed))  # lexsort orders by its last key first
     return np.sort(rank[: problem.p])
 
 
 def _scramble_random_seed(seed: int) -> int:
+    # Multiplying by 2**64 over the golden ratio spreads small seeds; the last bit is set as xorshift cannot leave 0.
     return ((0x9E3779B97F4A7C15 * seed) % 2**63) | 1
 
 
@@ -93,9 +94,17 @@ def _run_local_search_numpy(problem: MedianProblem, rounds: int, seed: int, chos
 
     for _ in range(rounds):
         trial = best_sites.copy()
-        for _kick in range(1 + next(numbers) % min(movable_count, 4)):
-            position = next(number % problem.p for number in numbers if not problem.fixed[trial[number % problem.p]])
-            trial[position] = next(number % site_count for number in numbers if number % site_count not in trial)
+        swap_count = 1 + next(numbers) % min(movable_count, 4)
+        for _swap in range(swap_count):
+            position = next(numbers) % problem.p
+            while problem.fixed[trial[position]]:
+                position = next(numbers) % problem.p
+
+            new_site = next(numbers) % site_count
+            while new_site in trial:
+                new_site = next(numbers) % site_count
+
+            trial[position] = new_site
 
         trial, trial_cost = _descend_to_local_optimum(problem, trial)
         # Accept an equal cost too, so that the search can move along a plateau.
@@ -132,9 +141,12 @@ def compute_swap_savings(problem: MedianProblem, chosen: Ints) -> Ints:
     rows = np.arange(len(cost))
     nearest_cost = chosen_cost[rows, nearest]
 
+    # The cost at the second nearest chosen site; with only one chosen, the dearest site stands in for it.
     other_cost = chosen_cost.copy()
     other_cost[rows, nearest] = np.iinfo(np.int64).max
-    second_cost = np.minimum(other_cost.min(axis=1), cost.max(axis=1)) if len(chosen) > 1 else cost.max(axis=1)
+    second_cost = cost.max(axis=1)
+    if len(chosen) > 1:
+        second_cost = np.minimum(other_cost.min(axis=1), second_cost)
     second_cost = np.maximum(nearest_cost, second_cost)
 
     # What opening a site saves, less what those who lose their nearest site pay more.
@@ -142,7 +154,10 @@ def compute_swap_savings(problem: MedianProblem, chosen: Ints) -> Ints:
     savings = np.broadcast_to(opening_savings, (len(chosen), cost.shape[1])).copy()
     fallback_cost = np.minimum(np.maximum(cost, nearest_cost[:, None]), second_cost[:, None])
     for position in range(len(chosen)):
-        savings[position] -= (fallback_cost[nearest == position] - nearest_cost[nearest == position, None]).sum(axis=0)
+        loses_nearest = nearest == position
+        savings[position] -= (fallback_cost[loses_nearest] - nearest_cost[loses_nearest, None]).sum(axis=0)
 
-    savings[:, chosen] = savings[problem.fixed[chosen]] = np.iinfo(np.int64).min // 2
+    not_allowed = np.iinfo(np.int64).min // 2
+    savings[:, chosen] = not_allowed  # a chosen site cannot come in again
+    savings[problem.fixed[chosen]] = not_allowed  # a fixed site cannot leave
     return savings

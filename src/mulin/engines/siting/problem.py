@@ -108,7 +108,8 @@ def compute_weighted_costs(cost: ArrayLike, weight: ArrayLike | None) -> Ints:
 
         table = table * weight_column
 
-    if float(table.max(axis=1).astype(float).sum()) > MAX_TOTAL_COST:
+    worst_total_cost = float(table.max(axis=1).astype(float).sum())
+    if worst_total_cost > MAX_TOTAL_COST:
         raise BadCosts("成本加起来太大，算不准；请换大一点的单位，走不到的地方给的数也小一点")
 
     return table
@@ -194,5 +195,8 @@ def build_median_problem(
     weighted_costs = compute_weighted_costs(cost, weight)
     allowed_sites, fixed_sites = get_allowed_and_fixed_sites(weighted_costs.shape[1], p, fixed, forbidden)
     return MedianProblem(
-        np.ascontiguousarray(weighted_costs[:, allowed_sites]), allowed_sites, np.isin(allowed_sites, fixed_sites), p
+        cost=np.ascontiguousarray(weighted_costs[:, allowed_sites]),
+        sites=allowed_sites,
+        fixed=np.isin(allowed_sites, fixed_sites),
+        p=p,
     )

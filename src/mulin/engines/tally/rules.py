@@ -104,4 +104,5 @@ def fewest_standing(seats: int, more: Share | None = None) -> int:
     >>> fewest_standing(5), fewest_standing(7, Share(1, 5))
     (6, 9)
     """
-    return seats + (more.least(seats) if more else 1)
+    extra_candidates = more.least(seats) if more else 1
+    return seats + extra_candidates

@@ -18,7 +18,9 @@ class Share:
     strictly: bool = False
 
     def __post_init__(self) -> None:
-        if not 0 < self.of <= self.out_of or (self.strictly and self.of == self.out_of):
+        is_fraction = 0 < self.of <= self.out_of
+        asks_more_than_all = self.strictly and self.of == self.out_of
+        if not is_fraction or asks_more_than_all:
             message = f"{self.of}/{self.out_of} is no share that people can reach"
             raise ValueError(message)
 
@@ -32,7 +34,9 @@ class Share:
             return False
         scaled_count = n * self.out_of
         scaled_threshold = self.of * total
-        return scaled_count > scaled_threshold if self.strictly else scaled_count >= scaled_threshold
+        if self.strictly:
+            return scaled_count > scaled_threshold
+        return scaled_count >= scaled_threshold
 
     def least(self, total: int) -> int:
         """Return the smallest count out of `total` that meets the threshold, or 1 if the total is zero.
@@ -43,4 +47,6 @@ class Share:
         if total <= 0:
             return 1
         scaled_threshold = self.of * total
-        return scaled_threshold // self.out_of + 1 if self.strictly else -(-scaled_threshold // self.out_of)
+        if self.strictly:
+            return scaled_threshold // self.out_of + 1
+        return -(-scaled_threshold // self.out_of)  # rounded up

@@ -47,17 +47,24 @@ def extract_influential_terms(text: str, felt: npt.NDArray[np.float64], most: in
         return []
 
     is_strong = felt > _SHARE_OF_PEAK * felt.max()
-    edges = np.flatnonzero(np.diff(np.concatenate(([False], is_strong, [False])).astype(np.int8)))
+    # With a weak character added at each end, the changes alternate: a run of strong ones begins, then it ends.
+    padded = np.concatenate(([False], is_strong, [False])).astype(np.int8)
+    edges = np.flatnonzero(np.diff(padded))
+    run_begins = edges[::2].tolist()
+    run_ends = edges[1::2].tolist()
+
     weights: dict[str, float] = {}
-    for begin, end in zip(edges[::2].tolist(), edges[1::2].tolist(), strict=True):
+    for begin, end in zip(run_begins, run_ends, strict=True):
         for start in range(begin, end, _MAX_TERM_LENGTH):
             stop = min(start + _MAX_TERM_LENGTH, end)
             piece = text[start:stop]
             if any(character.isalnum() for character in piece):
                 weights[piece] = weights.get(piece, 0.0) + float(felt[start:stop].sum())
 
+    # Single characters are named only when there is nothing longer.
     if any(len(piece) > 1 for piece in weights):
         weights = {piece: value for piece, value in weights.items() if len(piece) > 1}
 
-    strongest_first = sorted(weights.items(), key=lambda piece_weight: (-piece_weight[1], piece_weight[0]))
-    return [Term(words, value) for words, value in strongest_first[:most]]
+    terms = [Term(words, weight) for words, weight in weights.items()]
+    terms.sort(key=lambda term: (-term.weight, term.words))
+    return terms[:most]

@@ -14,8 +14,8 @@ import numpy as np
 import numpy.typing as npt
 import scipy
 
-_ROUNDS = 20
-_GAIN = 1e-9
+_MAX_ROUNDS = 20
+_MIN_GAIN = 1e-9  # a node moves only for more than this, so that ties stay where they are
 
 
 def cluster_graph_nodes(graph: scipy.sparse.csr_matrix, gamma: float, cap: int) -> npt.NDArray[np.int64]:
@@ -45,34 +45,43 @@ def cluster_graph_nodes(graph: scipy.sparse.csr_matrix, gamma: float, cap: int) 
     group_of_node = np.arange(graph.shape[0])
     sizes = np.ones(graph.shape[0], np.int64)
     while True:
-        group = np.array(_move_nodes_to_best_clusters(graph, sizes.tolist(), gamma, cap), np.int64)
-        groups, first, group = np.unique(group, return_index=True, return_inverse=True)
-        rank = np.empty(len(groups), np.int64)
-        rank[np.argsort(first, kind="stable")] = np.arange(len(groups))
-        group = rank[group]
+        labels = np.array(_move_nodes_to_best_clusters(graph, sizes.tolist(), gamma, cap), np.int64)
+        group, group_count = _number_groups_by_first_node(labels)
         group_of_node = group[group_of_node]
-        if len(groups) == graph.shape[0]:
+        node_count = graph.shape[0]
+        if group_count == node_count:  # nothing was merged
             return group_of_node
 
-        sizes = np.bincount(group, sizes, len(groups)).astype(np.int64)
+        # Each group becomes one node of the next graph, with the sum of its members' sizes and edges.
+        sizes = np.bincount(group, weights=sizes, minlength=group_count).astype(np.int64)
         membership = scipy.sparse.csr_matrix(
-            (np.ones(len(group)), (np.arange(len(group)), group)), (len(group), len(groups))
+            (np.ones(node_count), (np.arange(node_count), group)), shape=(node_count, group_count)
         )
         graph = (membership.T @ graph @ membership).tocsr()
         graph.setdiag(0)
         graph.eliminate_zeros()
 
 
+def _number_groups_by_first_node(labels: npt.NDArray[np.int64]) -> tuple[npt.NDArray[np.int64], int]:
+    """Return each node's group, numbered from 0 in the order of the groups' first nodes, and the number of groups."""
+    distinct_labels, first_node, label_index = np.unique(labels, return_index=True, return_inverse=True)
+    group_count = len(distinct_labels)
+    rank = np.empty(group_count, np.int64)
+    rank[np.argsort(first_node, kind="stable")] = np.arange(group_count)
+    return rank[label_index], group_count
+
+
 def _move_nodes_to_best_clusters(graph: scipy.sparse.csr_matrix, sizes: list[int], gamma: float, cap: int) -> list[int]:
     """Move nodes between groups one at a time while that improves the partition; return each node's group."""
+    # A node's edges are numbered from starts[node] up to starts[node + 1]; ends[edge] is the node an edge leads to.
     starts = graph.indptr.tolist()
     ends = graph.indices.tolist()
     weights = graph.data.tolist()
     group = list(range(len(sizes)))
     group_size = list(sizes)
     queued_nodes = list(range(len(sizes)))
-    for _ in range(_ROUNDS):
-        next_nodes: dict[int, None] = {}
+    for _ in range(_MAX_ROUNDS):
+        next_nodes: set[int] = set()
         for node in queued_nodes:
             current_group = group[node]
             size = sizes[node]
@@ -83,7 +92,7 @@ def _move_nodes_to_best_clusters(graph: scipy.sparse.csr_matrix, sizes: list[int
 
             group_size[current_group] -= size
             best_group = current_group
-            best_gain = weight_to_group.get(current_group, 0.0) - gamma * size * group_size[current_group] + _GAIN
+            best_gain = weight_to_group.get(current_group, 0.0) - gamma * size * group_size[current_group] + _MIN_GAIN
             for other_group, weight in weight_to_group.items():
                 gain = weight - gamma * size * group_size[other_group]
                 if gain > best_gain and group_size[other_group] + size <= cap:
@@ -93,9 +102,8 @@ def _move_nodes_to_best_clusters(graph: scipy.sparse.csr_matrix, sizes: list[int
             group_size[best_group] += size
             if best_group != current_group:
                 group[node] = best_group
-                next_nodes.update(
-                    (end, None) for end in ends[starts[node] : starts[node + 1]] if group[end] != best_group
-                )
+                neighbours = ends[starts[node] : starts[node + 1]]
+                next_nodes.update(neighbour for neighbour in neighbours if group[neighbour] != best_group)
 
         queued_nodes = sorted(next_nodes)
         if not queued_nodes:

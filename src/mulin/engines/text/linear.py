@@ -13,6 +13,7 @@ from __future__ import annotations
 import io
 from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import Any
 
 import numpy as np
 import numpy.typing as npt
@@ -88,6 +89,7 @@ class TextFeatures:
         per_occurrence = ((self.parts / self.counts)[:, None] * class_advantage).T
         for columns in self.columns:
             ngram_size = length - len(columns) + 1
+            # An unknown n-gram (-1) looks up the first feature, and np.where then discards what it found.
             feature_indices = np.searchsorted(self.held, columns.clip(min=self.held[0]))
             per_character = np.where(columns >= 0, per_occurrence[:, feature_indices], 0) / ngram_size
             for offset in range(ngram_size):
@@ -137,7 +139,7 @@ class NgramClassifier:
         weights *= np.float32(settings.say)
 
         # Kept in half precision, so that a stored model answers exactly as the one just trained.
-        return cls(vocabulary, scale.astype(np.float16).astype(np.float32), _round_to_float16(weights), settings.reach)
+        return cls(vocabulary, _round_to_float16(scale), _round_to_float16(weights), settings.reach)
 
     def values(self, texts: Sequence[str]) -> Floats:
         """Return the decision values of normalised texts, shape (n, k)."""
@@ -147,9 +149,11 @@ class NgramClassifier:
 
     def extract_features(self, text: str) -> TextFeatures:
         """Return one normalised text's n-gram features; faster than building a matrix of one row."""
-        columns = [
-            self.vocabulary.get_column_indices(extract_ngrams([text], [size])[0]) for size in self.vocabulary.sizes
-        ]
+        columns = []
+        for size in self.vocabulary.sizes:
+            grams, _rows = extract_ngrams([text], [size])
+            columns.append(self.vocabulary.get_column_indices(grams))
+
         all_columns = np.concatenate(columns)
         known_columns, counts = np.unique(all_columns[all_columns >= 0], return_counts=True)
 
@@ -157,7 +161,12 @@ class NgramClassifier:
         length = float(np.sqrt((raw_vector * raw_vector).sum())) or 1.0
         vector = (raw_vector * (self.reach / length)).astype(np.float64)
         return TextFeatures(
-            tuple(columns), known_columns, counts, vector, self.weights[known_columns], self.weights[-1]
+            columns=tuple(columns),
+            held=known_columns,
+            counts=counts,
+            parts=vector,
+            weights=self.weights[known_columns],
+            bias=self.weights[-1],
         )
 
     def to_bytes(self) -> bytes:
@@ -182,12 +191,14 @@ class NgramClassifier:
             weights = arrays["weights"].astype(np.float32)
             reach = float(arrays["reach"])
 
-        if scale.shape != (vocabulary.width,) or weights.ndim != 2 or len(weights) != vocabulary.width + 1:
+        scale_fits = scale.shape == (vocabulary.width,)
+        weights_fit = weights.ndim == 2 and len(weights) == vocabulary.width + 1  # the last row is the bias
+        if not (scale_fits and weights_fit):
             raise ValueError("the parts of the model do not fit together")
         return cls(vocabulary, scale, weights, reach)
 
 
-def _round_to_float16(weights: Floats) -> Floats:
+def _round_to_float16(weights: npt.NDArray[np.floating[Any]]) -> Floats:
     rounded: Floats = weights.astype(np.float16).astype(np.float32)
     return rounded
 
@@ -196,16 +207,19 @@ def _compute_ngram_log_odds_spread(
     counts: scipy.sparse.csr_matrix, classes: npt.NDArray[np.int64], count: int
 ) -> npt.NDArray[np.float64]:
     """Return the standard deviation over the classes of each n-gram's add-one smoothed log-odds."""
-    rows = np.repeat(classes, np.diff(counts.indptr))
-    cells = np.bincount(rows * counts.shape[1] + counts.indices, minlength=count * counts.shape[1])
-    in_class = cells.reshape(count, counts.shape[1]).astype(np.float64)
+    # Count, for each class and n-gram, the texts that hold it: the matrix stores one entry per text and n-gram.
+    ngram_count = counts.shape[1]
+    entries_per_text = np.diff(counts.indptr)
+    class_of_entry = np.repeat(classes, entries_per_text)
+    cells = np.bincount(class_of_entry * ngram_count + counts.indices, minlength=count * ngram_count)
+    in_class = cells.reshape(count, ngram_count).astype(np.float64)
 
     in_other_classes = in_class.sum(axis=0) - in_class + 1
     in_class += 1
     odds = np.log(in_class / in_class.sum(axis=1, keepdims=True))
     odds -= np.log(in_other_classes / in_other_classes.sum(axis=1, keepdims=True))
     spread: npt.NDArray[np.float64] = odds.std(axis=0)
-    return spread if count > 1 else np.ones(counts.shape[1])
+    return spread if count > 1 else np.ones(ngram_count)
 
 
 def _build_feature_vectors(counts: scipy.sparse.csr_matrix, scale: Floats, reach: float) -> scipy.sparse.csr_matrix:

@@ -10,7 +10,7 @@ import numpy as np
 import numpy.typing as npt
 import scipy
 
-_CHUNK = 1000
+_ROWS_PER_CHUNK = 1000
 Numbers = npt.NDArray[np.int64]
 NeighbourArrays = tuple[Numbers, Numbers, npt.NDArray[np.float32]]
 
@@ -48,38 +48,44 @@ def build_neighbour_graph(vectors: scipy.sparse.csr_matrix, most: int, least: fl
 
 def _drop_unused_matrix_columns(vectors: scipy.sparse.csr_matrix) -> scipy.sparse.csr_matrix:
     """Return the matrix with only its used columns, the most frequent first."""
-    _used, column, frequency = np.unique(vectors.indices, return_inverse=True, return_counts=True)
+    _used, used_column_of_entry, frequency = np.unique(vectors.indices, return_inverse=True, return_counts=True)
     rank = np.empty(len(frequency), np.int32)
+    # rank[i] is the place of used column i when the most frequent comes first.
     rank[np.argsort(-frequency, kind="stable")] = np.arange(len(frequency))
     shape = (vectors.shape[0], len(frequency))
 
     # The data is copied because sorting the indices moves it.
-    narrow = scipy.sparse.csr_matrix((vectors.data.copy(), rank[column], vectors.indptr), shape)
+    narrow = scipy.sparse.csr_matrix((vectors.data.copy(), rank[used_column_of_entry], vectors.indptr), shape)
     narrow.sort_indices()
     return narrow
 
 
-def _find_nearest_rows_by_cosine(narrow: scipy.sparse.csr_matrix, most: int, least: float) -> NeighbourArrays:
+def _find_nearest_rows_by_cosine(
+    narrow: scipy.sparse.csr_matrix, max_neighbours: int, min_cosine: float
+) -> NeighbourArrays:
     """Return each row's nearest neighbours as arrays of row, column and cosine."""
     transposed = narrow.T.tocsr()
+
+    # The empty first parts let a matrix without rows be concatenated too.
     rows = [np.zeros(0, np.int64)]
     columns = [np.zeros(0, np.int64)]
     values = [np.zeros(0, np.float32)]
 
-    for start in range(0, narrow.shape[0], _CHUNK):
-        products = (narrow[start : start + _CHUNK] @ transposed).tocoo()
-        is_candidate = (products.data >= least) & (products.row + start != products.col)
+    for start in range(0, narrow.shape[0], _ROWS_PER_CHUNK):
+        products = (narrow[start : start + _ROWS_PER_CHUNK] @ transposed).tocoo()
+        is_candidate = (products.data >= min_cosine) & (products.row + start != products.col)
         row = products.row[is_candidate]
         column = products.col[is_candidate]
         value = products.data[is_candidate]
 
-        order = np.lexsort((column, -value, row))
+        order = np.lexsort((column, -value, row))  # by row, then highest cosine, then column
         row = row[order].astype(np.int64)
         column = column[order].astype(np.int64)
         value = value[order]
 
-        row_starts = np.searchsorted(row, np.arange(_CHUNK))
-        is_nearest = np.arange(len(row)) - row_starts[row] < most
+        row_starts = np.searchsorted(row, np.arange(_ROWS_PER_CHUNK))
+        rank_in_row = np.arange(len(row)) - row_starts[row]
+        is_nearest = rank_in_row < max_neighbours
         rows.append(row[is_nearest] + start)
         columns.append(column[is_nearest])
         values.append(value[is_nearest])

@@ -19,7 +19,9 @@ def _get_stroke_rank(sign: str) -> int:
     if sign in DOTS:
         return -1
     rank = _load_stroke_order().find(sign)
-    return rank if rank >= 0 else len(_load_stroke_order()) + ord(sign)
+    if rank < 0:  # not Chinese, or not in the table: after all that are, by code point
+        return len(_load_stroke_order()) + ord(sign)
+    return rank
 
 
 def get_stroke_sort_key(name: str) -> tuple[int, ...]:
@@ -38,4 +40,7 @@ def get_stroke_sort_key(name: str) -> tuple[int, ...]:
     ['王 二', '王一一', '阿依·木拉', '阿依古丽·买买提']
     """
     ranks = [_get_stroke_rank(sign) for sign in normalize("NFKC", name) if not sign.isspace()]
-    return (*ranks[:1], int(len(ranks) > 2), *ranks[1:])
+    surname = ranks[:1]
+    given_name = ranks[1:]
+    is_long_name = len(ranks) > 2
+    return (*surname, int(is_long_name), *given_name)

@@ -19,8 +19,11 @@ import numpy.typing as npt
 import scipy
 
 Floats = npt.NDArray[np.float32]
-_HALVINGS = 12
-_INNER = 25
+_MAX_NEWTON_STEPS = 50
+_MAX_HALVINGS = 12
+_MAX_CONJUGATE_GRADIENT_STEPS = 25
+_RESIDUAL_TOLERANCE = 0.01  # a Newton step is solved when the squared residual has fallen to this share
+_MIN_DIVISOR = 1e-30
 
 
 def fit_linear_svm(
@@ -62,21 +65,23 @@ def fit_linear_svm(
     weights = np.zeros((d, count), np.float32)
     values = np.zeros((n, count), np.float32)
     initial_length: npt.NDArray[np.float64] | None = None
-    for _ in range(50):
+    for _ in range(_MAX_NEWTON_STEPS):
         slack = 1 - signs * values
         is_inside_margin = slack > 0
         gradient = weights - 2 * (transposed @ (cost * signs * np.where(is_inside_margin, slack, 0)))
         length = np.sqrt(_compute_columnwise_dot_products(gradient, gradient))
-        initial_length = length if initial_length is None else initial_length
+        if initial_length is None:
+            initial_length = length
         if (length <= tolerance * initial_length).all():
             break
 
-        step = _solve_newton_step(rows, transposed, gradient, np.where(is_inside_margin, 2 * cost, np.float32(0)))
+        curvature = np.where(is_inside_margin, 2 * cost, np.float32(0))
+        step = _solve_newton_step(rows, transposed, gradient, curvature)
         value_step = rows @ step
         slope = _compute_columnwise_dot_products(gradient, step)
         loss = _squared_hinge_loss(weights, values, signs, cost)
         step_size = np.ones(count, np.float32)
-        for _ in range(_HALVINGS):
+        for _ in range(_MAX_HALVINGS):
             trial_loss = _squared_hinge_loss(weights + step_size * step, values + step_size * value_step, signs, cost)
             too_far = trial_loss > loss + 1e-4 * step_size * slope  # Armijo's condition
             if not too_far.any():
@@ -108,20 +113,22 @@ def _solve_newton_step(
     step = np.zeros_like(gradient)
     residual = -gradient
     direction = residual.copy()
-    squared_residual = initial_residual = _compute_columnwise_dot_products(residual, residual)
-    for _ in range(_INNER):
+    squared_residual = _compute_columnwise_dot_products(residual, residual)
+    target_residual = _RESIDUAL_TOLERANCE * squared_residual
+    for _ in range(_MAX_CONJUGATE_GRADIENT_STEPS):
         curved_direction = direction + transposed @ (curvature * (rows @ direction))
-        is_unconverged = squared_residual > 0.01 * initial_residual
-        denominator = np.maximum(_compute_columnwise_dot_products(direction, curved_direction), 1e-30)
+        is_unconverged = squared_residual > target_residual
+        denominator = np.maximum(_compute_columnwise_dot_products(direction, curved_direction), _MIN_DIVISOR)
         step_size = np.where(is_unconverged, squared_residual / denominator, 0).astype(np.float32)
         step += step_size * direction
         residual -= step_size * curved_direction
 
         next_residual = _compute_columnwise_dot_products(residual, residual)
-        if (next_residual <= 0.01 * initial_residual).all():
+        if (next_residual <= target_residual).all():
             break
 
-        momentum = np.where(is_unconverged, next_residual / np.maximum(squared_residual, 1e-30), 0).astype(np.float32)
+        residual_ratio = next_residual / np.maximum(squared_residual, _MIN_DIVISOR)
+        momentum = np.where(is_unconverged, residual_ratio, 0).astype(np.float32)
         direction = residual + momentum * direction
         squared_residual = next_residual
 

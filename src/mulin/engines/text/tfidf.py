@@ -22,12 +22,18 @@ from mulin.engines.text.ngrams import Floats, extract_ngrams, normalize_without_
 COLUMNS = 1 << 22
 NGRAMS_PER_MESSAGE = 48
 _TITLE_TIMES = 3
-_DETAIL = 500  # characters of the details that are read
-_TITLE = 100
+_MAX_DETAIL_LENGTH = 500  # characters of the details that are read
+_MAX_TITLE_LENGTH = 100
 _BATCH = 4096
-_COMMON = 0.5  # an n-gram in a larger share of many messages tells nothing
-_NEVER_COMMON = 200
-_BITS30 = np.uint64((1 << 30) - 1)
+_COMMON_SHARE = 0.5  # an n-gram in a larger share of many messages tells nothing
+_NEVER_COMMON_COUNT = 200  # an n-gram in no more messages than this is never too common
+
+# A sort key packs a row (12 bits), a weight (30 bits) and a column (22 bits).
+_ROW_SHIFT = np.uint64(52)
+_WEIGHT_SHIFT = np.uint64(22)
+_WEIGHT_MASK = np.uint64((1 << 30) - 1)
+
+_HASH_SHIFT = np.uint64(42)  # leaves the top 22 of 64 bits, which number the columns
 _HASH_MULTIPLIER = np.uint64(0x9E3779B97F4A7C15)  # 2**64 over the golden ratio: Fibonacci hashing
 Columns = npt.NDArray[np.int64]
 
@@ -43,26 +49,33 @@ def count_hashed_ngrams(titles: Sequence[str], details: Sequence[str]) -> tuple[
         1 + ln(count), the title's n-grams counted three times.
 
     """
-    title_grams, title_rows = extract_ngrams([normalize_without_spaces(title)[:_TITLE] for title in titles], (2, 3))
-    normal_details = [normalize_without_spaces(detail[: 4 * _DETAIL])[:_DETAIL] for detail in details]
-    grams, rows = extract_ngrams(normal_details, (2, 3))
+    normal_titles = [normalize_without_spaces(title)[:_MAX_TITLE_LENGTH] for title in titles]
+    title_grams, title_rows = extract_ngrams(normal_titles, sizes=(2, 3))
 
-    grams = np.concatenate([*[title_grams] * _TITLE_TIMES, grams])
-    rows = np.concatenate([*[title_rows] * _TITLE_TIMES, rows])
+    # The first cut spares normalising a long text; it is generous because normalising removes the blanks.
+    normal_details = [
+        normalize_without_spaces(detail[: 4 * _MAX_DETAIL_LENGTH])[:_MAX_DETAIL_LENGTH] for detail in details
+    ]
+    detail_grams, detail_rows = extract_ngrams(normal_details, sizes=(2, 3))
+
+    grams = np.concatenate([title_grams] * _TITLE_TIMES + [detail_grams])
+    rows = np.concatenate([title_rows] * _TITLE_TIMES + [detail_rows])
+
+    # One number for each pair of row and column lets a single np.unique sort and count them.
     keys, counts = np.unique(rows * COLUMNS + hash_ngrams(grams), return_counts=True)
     return keys // COLUMNS, keys % COLUMNS, (1 + np.log(counts)).astype(np.float32)
 
 
 def hash_ngrams(grams: Columns) -> Columns:
     """Return the hashed column of each n-gram."""
-    columns: Columns = (grams.astype(np.uint64) * _HASH_MULTIPLIER >> np.uint64(42)).astype(np.int64)
+    columns: Columns = (grams.astype(np.uint64) * _HASH_MULTIPLIER >> _HASH_SHIFT).astype(np.int64)
     return columns
 
 
 def compute_idf_weights(frequency: npt.NDArray[np.integer[Any]], messages: int) -> Floats:
     """Return inverse document frequency weights; 0 for n-grams found in most of a large set of messages."""
     weight: Floats = np.log1p(messages / frequency.clip(min=1)).astype(np.float32)
-    weight[(frequency > _NEVER_COMMON) & (frequency > _COMMON * messages)] = 0
+    weight[(frequency > _NEVER_COMMON_COUNT) & (frequency > _COMMON_SHARE * messages)] = 0
     return weight
 
 
@@ -74,30 +87,43 @@ def keep_top_weighted_ngrams(rows: Columns, columns: Columns, weights: Floats, c
     csr_matrix of float32, shape (count, COLUMNS)
 
     """
-    # One sort of row (12 bits), weight (30, the heavier the smaller) and column (22); weights lose their last bit.
-    bits = weights.astype(np.float32).view(np.uint32).astype(np.uint64) >> np.uint64(1)
-    keys = np.sort(
-        rows.astype(np.uint64) << np.uint64(52) | (_BITS30 - bits) << np.uint64(22) | columns.astype(np.uint64)
-    )
+    # One sort orders by row, then heaviest first, then by column.
+    keys = np.sort(_pack_sort_keys(rows, columns, weights))
 
-    rows = (keys >> np.uint64(52)).astype(np.int64)
+    rows = (keys >> _ROW_SHIFT).astype(np.int64)
     starts = np.searchsorted(rows, np.arange(count + 1))
-    is_kept = np.arange(len(rows)) - starts[rows] < NGRAMS_PER_MESSAGE
+    rank_in_row = np.arange(len(rows)) - starts[rows]
+    is_kept = rank_in_row < NGRAMS_PER_MESSAGE
     keys = keys[is_kept]
     rows = rows[is_kept]
 
-    weights = ((_BITS30 - (keys >> np.uint64(22) & _BITS30)) << np.uint64(1)).astype(np.uint32).view(np.float32)
-    columns = (keys & np.uint64(COLUMNS - 1)).astype(np.int64)
-    rows = rows[weights > 0]
-    columns = columns[weights > 0]
-    weights = weights[weights > 0]
+    columns, weights = _unpack_columns_and_weights(keys)
+    has_weight = weights > 0
+    rows = rows[has_weight]
+    columns = columns[has_weight]
+    weights = weights[has_weight]
 
-    length = np.sqrt(np.bincount(rows, weights.astype(np.float64) ** 2, count))
+    length = np.sqrt(np.bincount(rows, weights=weights.astype(np.float64) ** 2, minlength=count))
     length[length == 0] = 1
+    unit_weights = (weights / length[rows]).astype(np.float32)
     starts = np.searchsorted(rows, np.arange(count + 1))
-    return scipy.sparse.csr_matrix(
-        ((weights / length[rows]).astype(np.float32), columns, starts), shape=(count, COLUMNS)
-    )
+    return scipy.sparse.csr_matrix((unit_weights, columns, starts), shape=(count, COLUMNS))
+
+
+def _pack_sort_keys(rows: Columns, columns: Columns, weights: Floats) -> npt.NDArray[np.uint64]:
+    # The bits of a positive float sort as the float does. Without the sign and the last bit, 30 of them are left.
+    weight_bits = weights.astype(np.float32).view(np.uint32).astype(np.uint64) >> np.uint64(1)
+    lightness = _WEIGHT_MASK - weight_bits
+    row_bits = rows.astype(np.uint64) << _ROW_SHIFT
+    keys: npt.NDArray[Any] = row_bits | lightness << _WEIGHT_SHIFT | columns.astype(np.uint64)
+    return keys
+
+
+def _unpack_columns_and_weights(keys: npt.NDArray[np.uint64]) -> tuple[Columns, Floats]:
+    lightness = keys >> _WEIGHT_SHIFT & _WEIGHT_MASK
+    weight_bits = (_WEIGHT_MASK - lightness) << np.uint64(1)
+    columns = (keys & np.uint64(COLUMNS - 1)).astype(np.int64)
+    return columns, weight_bits.astype(np.uint32).view(np.float32)
 
 
 def build_message_vectors(titles: Sequence[str], details: Sequence[str]) -> scipy.sparse.csr_matrix:
@@ -111,10 +137,11 @@ def build_message_vectors(titles: Sequence[str], details: Sequence[str]) -> scip
 
     weight = compute_idf_weights(frequency, len(titles))
     matrices = []
-    for batch, (row, column, value) in zip(_iter_batch_slices(len(titles)), batches, strict=True):
+    for batch, (batch_rows, batch_columns, damped) in zip(_iter_batch_slices(len(titles)), batches, strict=True):
         count = min(batch.stop, len(titles)) - batch.start
+        weights = damped * weight[batch_columns]
         matrices.append(
-            keep_top_weighted_ngrams(row.astype(np.int64), column.astype(np.int64), value * weight[column], count)
+            keep_top_weighted_ngrams(batch_rows.astype(np.int64), batch_columns.astype(np.int64), weights, count)
         )
 
     if not matrices:

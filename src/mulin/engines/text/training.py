@@ -17,10 +17,11 @@ TITLE = ClassifierSettings(sizes=(1, 2), cost=1.0, reach=1.0, say=0.6)
 DETAIL = ClassifierSettings(sizes=(1, 2, 3), cost=0.5, reach=1.4)
 MIN_EXAMPLES_TO_MEASURE = 50  # fewer examples of a kind give no quality figure
 MIN_EXAMPLES_FOR_MARGIN = 200  # fewer examples give no margin
-_PIECE = 60  # characters: the opening and the end of a message's details are much like a title
+_PIECE_LENGTH = 60  # characters: the opening and the end of a message's details are much like a title
 _PIECE_SHARE = np.float32(0.3)
-_WORD_SHARE = 0.3, 3.0  # of an example: among very many examples, and while there are few
-_MANY = 1000  # examples among which a word counts as one of them
+_MIN_WORD_SHARE = 0.3  # of an example: a keyword's weight among very many examples
+_MAX_WORD_SHARE = 3.0  # and while there are few
+_EXAMPLES_AT_FULL_WORD_SHARE = 1000  # among so many examples, a keyword counts as one of them
 _FOLDS = 3
 
 
@@ -48,15 +49,19 @@ class TrainingSet:
                     shares.append(share)
 
         example_indices = np.flatnonzero(use).tolist()
-        add_training_texts(((int(self.classes[i]), self.titles[i]) for i in example_indices), np.float32(1))
-        add_training_texts(((int(self.classes[i]), self.details[i]) for i in example_indices), np.float32(1))
-        add_training_texts(self.words, np.float32(np.clip(_MANY / max(len(example_indices), 1), *_WORD_SHARE)))
+        titles = [(int(self.classes[i]), self.titles[i]) for i in example_indices]
+        details = [(int(self.classes[i]), self.details[i]) for i in example_indices]
+        word_share = _EXAMPLES_AT_FULL_WORD_SHARE / max(len(example_indices), 1)
+
+        add_training_texts(titles, np.float32(1))
+        add_training_texts(details, np.float32(1))
+        add_training_texts(self.words, np.float32(np.clip(word_share, _MIN_WORD_SHARE, _MAX_WORD_SHARE)))
         detail_classifier = NgramClassifier.train(
             texts, np.array(classes, np.int64), self.count, np.array(shares, np.float32), DETAIL
         )
 
-        add_training_texts(((int(self.classes[i]), self.details[i][:_PIECE]) for i in example_indices), _PIECE_SHARE)
-        add_training_texts(((int(self.classes[i]), self.details[i][-_PIECE:]) for i in example_indices), _PIECE_SHARE)
+        add_training_texts(((category, text[:_PIECE_LENGTH]) for category, text in details), _PIECE_SHARE)
+        add_training_texts(((category, text[-_PIECE_LENGTH:]) for category, text in details), _PIECE_SHARE)
         title_classifier = NgramClassifier.train(
             texts, np.array(classes, np.int64), self.count, np.array(shares, np.float32), TITLE
         )
@@ -68,28 +73,30 @@ class TrainingSet:
         texts = [title or detail for title, detail in zip(self.titles, self.details, strict=True)]
         folds = np.array([zlib.crc32(text.encode()) % _FOLDS for text in texts])
 
-        # One layer of scores each for the title, the detail and both together.
-        scores = np.zeros((3, len(self.classes), self.count), np.float32)
+        title_scores = np.zeros((len(self.classes), self.count), np.float32)
+        detail_scores = np.zeros_like(title_scores)
         has_title = np.array([bool(text) for text in self.titles], bool)
         has_detail = np.array([bool(text) for text in self.details], bool)
 
         for held_out_fold in range(_FOLDS):
             title_classifier, detail_classifier = self.train_classifiers(folds != held_out_fold)
             rows = np.flatnonzero(folds == held_out_fold)
-            scores[0, rows] = title_classifier.values([self.titles[i] for i in rows.tolist()])
-            scores[1, rows] = detail_classifier.values([self.details[i] for i in rows.tolist()])
-
-        scores[2] = scores[0] + scores[1]
+            title_scores[rows] = title_classifier.values([self.titles[i] for i in rows.tolist()])
+            detail_scores[rows] = detail_classifier.values([self.details[i] for i in rows.tolist()])
 
         qualities = {}
-        for kind, layer, rows in (
-            ("title", 0, has_title),
-            ("detail", 1, has_detail),
-            ("both", 2, has_title & has_detail),
+        for kind, scores, has_text in (
+            ("title", title_scores, has_title),
+            ("detail", detail_scores, has_detail),
+            ("both", title_scores + detail_scores, has_title & has_detail),
         ):
-            if rows.sum() >= MIN_EXAMPLES_TO_MEASURE:
-                quality = measure_categoriser_quality(scores[layer, rows], self.classes[rows])
-                quality_without_margin = replace(quality, margin=math.inf, filed=0.0, filed_right=0.0)
-                qualities[kind] = quality if rows.sum() >= MIN_EXAMPLES_FOR_MARGIN else quality_without_margin
+            example_count = has_text.sum()
+            if example_count < MIN_EXAMPLES_TO_MEASURE:
+                continue
+
+            quality = measure_categoriser_quality(scores[has_text], self.classes[has_text])
+            if example_count < MIN_EXAMPLES_FOR_MARGIN:
+                quality = replace(quality, margin=math.inf, filed=0.0, filed_right=0.0)
+            qualities[kind] = quality
 
         return qualities
