@@ -77,13 +77,14 @@ def require_helpers_available(wanted: Sequence[BusyPeriod], *, instead_of: str =
     # This query takes the locks, so that two workers who book the same helper wait for each other.
     names = dict(helpers.values_list("pk", "name"))
 
-    bookings = list_busy_periods(
-        helper_ids, min(period.starts for period in wanted), max(period.ends for period in wanted)
-    )
+    first_start = min(period.starts for period in wanted)
+    last_end = max(period.ends for period in wanted)
+    bookings = list_busy_periods(helper_ids, first_start, last_end)
     for period in wanted:
         for booking in bookings[period.person]:
             is_rescheduled = instead_of and booking.what == instead_of
-            if not is_rescheduled and booking.starts < period.ends and period.starts < booking.ends:
+            overlaps = booking.starts < period.ends and period.starts < booking.ends
+            if overlaps and not is_rescheduled:
                 raise Refusal(_describe_booking_conflict(names.get(period.person, ""), booking))
         # The requested periods must not overlap one another either.
         bookings[period.person].append(period)

@@ -41,8 +41,9 @@ def build_last_visit_cell(at: datetime | None, today: date) -> Cell:
 
 def get_home_url(place: Place) -> str:
     """Return the URL of a door's or building's page; "" for any larger place."""
-    name = {Kind.DOOR: "people:household", Kind.BUILDING: "people:building"}.get(Kind(place.kind))
-    return reverse(name, args=[place.uuid]) if name else ""
+    url_names = {Kind.DOOR: "people:household", Kind.BUILDING: "people:building"}
+    url_name = url_names.get(Kind(place.kind))
+    return reverse(url_name, args=[place.uuid]) if url_name else ""
 
 
 def build_record_visit_link(place: Place, person: Person | None = None) -> Link:

@@ -34,9 +34,9 @@ def add_consent(request: Request, uuid: UUID) -> HttpResponse:
     note = _("本人可随时撤回。")
     if queries.needs_guardian_consent(person, now=now):
         note = _("该居民可能未满十四周岁，须由监护人同意。请先将监护人登记为受托人。")
-    form = partial(
-        ConsentForm, delegates=[(str(delegation.delegate.uuid), delegation.delegate.name) for delegation in delegations]
-    )
+
+    delegates = [(str(delegation.delegate.uuid), delegation.delegate.name) for delegation in delegations]
+    form = partial(ConsentForm, delegates=delegates)
     action = Action(_("登记授权同意"), record_consent_from_form, form, note=note, success=_("已登记授权同意。"))
     return serve_action(request, build_person_action_page_header(person), action)
 
@@ -72,6 +72,7 @@ def add_delegation(request: Request, uuid: UUID) -> HttpResponse:
         data = form.cleaned_data
         typed = f"{data['delegate']} {data['delegate_door']}".strip()
         _name, exact_matches = queries.find_people_by_typed_name(typed, viewer)
+        # One more than can be offered is enough to tell that too many match.
         candidates = exact_matches or list(queries.search_people(typed, viewer=viewer)[: disambiguation.MOST + 1])
         if candidates:
             delegate = disambiguation.resolve_person_or_ask(form, "delegate", candidates, sure=bool(exact_matches))

@@ -72,7 +72,8 @@ def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
         if channel == Channel.CALL:
             calls.add((actor, person_id, to_local_date(at)))
         else:
-            visits.add((actor, path if kind == Kind.DOOR else person_id, to_local_date(at)))
+            door_or_person = path if kind == Kind.DOOR else person_id
+            visits.add((actor, door_or_person, to_local_date(at)))
 
     opening = "" if scope.own_work else "社区工作人员"
     sentences = join_counted_clauses((len(visits), "入户走访{}户次"), (len(calls), "电话联系{}人次"), opening=opening)
@@ -117,11 +118,11 @@ def register_contact_record() -> None:
     )
     retention.register(
         RetentionCategory(
-            "people.contacts",
-            gettext_lazy("走访记录"),
-            TEN_YEARS,
-            gettext_lazy("本地设定为两届居委会任期（个人信息保护法第十九条要求尽量缩短）"),
-            _select_expired_contacts,
-            retention.delete_rows,
+            name="people.contacts",
+            title=gettext_lazy("走访记录"),
+            days=TEN_YEARS,
+            source=gettext_lazy("本地设定为两届居委会任期（个人信息保护法第十九条要求尽量缩短）"),
+            due=_select_expired_contacts,
+            remove=retention.delete_rows,
         )
     )

@@ -15,7 +15,7 @@ from mulin.core.people.models import Handover, HandoverSubject, Person
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.refusals import require, require_max_length
 
-_INSERT = "INSERT INTO people_handoversubject (handover_id, person_id) VALUES (%s, %s)"
+_INSERT_SUBJECT_SQL = "INSERT INTO people_handoversubject (handover_id, person_id) VALUES (%s, %s)"
 
 
 def log_data_handover(
@@ -35,17 +35,18 @@ def log_data_handover(
     if not person_ids:
         return None
 
+    distinct_columns = list(dict.fromkeys(map(str, columns)))
     with transaction.atomic(), connection.cursor() as cursor:
         handover = Handover.objects.create(
             recipient=recipient,
             purpose=purpose,
-            columns=json.dumps(list(dict.fromkeys(map(str, columns))), ensure_ascii=False),
+            columns=json.dumps(distinct_columns, ensure_ascii=False),
             count=len(person_ids),
             made_at=now,
             made_by=viewer.ref,
         )
         # Not `bulk_create`: on SQLite that sends a query for every 499 rows.
-        cursor.executemany(_INSERT, [(handover.pk, person_id) for person_id in person_ids])
+        cursor.executemany(_INSERT_SUBJECT_SQL, [(handover.pk, person_id) for person_id in person_ids])
     return handover
 
 

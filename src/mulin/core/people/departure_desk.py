@@ -46,18 +46,19 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
     person = get_person_or_404(viewer, uuid, "people.edit")
 
     def record_departure_from_form(form: DepartureForm) -> HttpResponse | None:
-        to = form.cleaned_data["to"]
+        destination = form.cleaned_data["to"]
         day = form.cleaned_data["on"]
         based_on = form.cleaned_data["based_on"]
         died = form.cleaned_data["died"]
-        require(not (died and to), _("登记去世时无需选择迁往社区，请核对。"))
-        if to is not None and to.path != get_community_path(person.place_path):
-            moved = actions.move_person(person=person, to=to, based_on=based_on, by=viewer, now=now)
+        require(not (died and destination), _("登记去世时无需选择迁往社区，请核对。"))
+
+        if destination is not None and destination.path != get_community_path(person.place_path):
+            moved = actions.move_person(person=person, to=destination, based_on=based_on, by=viewer, now=now)
             response = _redirect_after_transfer(request, moved)
             report_open_reviews(request, [person.household_id])
             return response
 
-        require(to is None, _("档案已在该社区。如需更改门牌，请使用“编辑档案”。"))
+        require(destination is None, _("档案已在该社区。如需更改门牌，请使用“编辑档案”。"))
         actions.record_departure(person=person, on=day, died=died, based_on=based_on, by=viewer, now=now)
         messages.success(request, _("已登记，往来记录保留。待接替的职务和待注销的爱心储蓄卡已列入待办。"))
         report_open_reviews(request, [person.household_id])
@@ -84,9 +85,8 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
         intro="people/leaving.html",
         edits=person.left_on is not None,
     )
-    return serve_action(
-        request, build_person_action_page_header(person, consequences=list_departure_consequences(person, now)), action
-    )
+    header = build_person_action_page_header(person, consequences=list_departure_consequences(person, now))
+    return serve_action(request, header, action)
 
 
 @declare_page_access(verb="people.edit", post=True)
@@ -95,10 +95,10 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     person = get_person_or_404(viewer, uuid, "people.edit")
-    subject = build_person_action_page_header(person)
+    header = build_person_action_page_header(person)
     if request.method != "POST" and not person.left_on:
         messages.warning(request, _("该居民当前登记为在住。"))
-        return redirect(subject.url)
+        return redirect(header.url)
     if request.method != "POST" and person.died and not get_requested_action(request):
         return redirect(f"{request.path}?do=mistake")
 
@@ -114,13 +114,13 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
             ),
             success=_("已撤销，该居民恢复为在住。需重新安排的结对和服务已列入待办。"),
         )
-        return serve_action(request, subject, undo, "mistake")
+        return serve_action(request, header, undo, "mistake")
 
     def record_return_from_form(form: ResidentReturnForm) -> HttpResponse | None:
-        to = form.cleaned_data["community"]
+        community = form.cleaned_data["community"]
         based_on = form.cleaned_data["based_on"]
-        if not viewer.can("people.edit", to.path):
-            moved = actions.move_person(person=person, to=to, based_on=based_on, by=viewer, now=now)
+        if not viewer.can("people.edit", community.path):  # that community's own staff fill in the door
+            moved = actions.move_person(person=person, to=community, based_on=based_on, by=viewer, now=now)
             return _redirect_after_transfer(request, moved)
 
         place = resolve_typed_address(form, viewer)
@@ -135,4 +135,4 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
     action = Action(
         _("迁回登记"), record_return_from_form, partial(ResidentReturnForm, initial=initial), note=note, success=""
     )
-    return serve_action(request, subject, action)
+    return serve_action(request, header, action)

@@ -17,6 +17,8 @@ from mulin.core.refusals import Refusal
 MOST = 8  # candidates offered: as many as can be taken in at a glance
 NEW = "new"
 LONGEST_ANSWER = 250  # "none of them" with the longest name and door
+_HIDDEN_ID_LENGTH = 32
+_LONGEST_QUOTED_NAME = 60  # characters of a typed name that a refusal repeats
 
 
 def build_none_of_them_answer(name: str, door: str = "") -> str:
@@ -37,7 +39,9 @@ def find_chosen_person(answer: str, people: Sequence[Namesake]) -> Person | None
 def _get_choice_value(namesake: Namesake) -> str:
     """Return a candidate's form value; that of another community's resident does not reveal the record's uuid."""
     uuid = str(namesake.person.uuid)
-    return salted_hmac("people.elsewhere", uuid, algorithm="sha256").hexdigest()[:32] if namesake.is_elsewhere else uuid
+    if not namesake.is_elsewhere:
+        return uuid
+    return salted_hmac("people.elsewhere", uuid, algorithm="sha256").hexdigest()[:_HIDDEN_ID_LENGTH]
 
 
 def describe_person_among_namesakes(namesake: Namesake) -> str:
@@ -79,20 +83,18 @@ def add_person_choice_field(form: forms.Form, name: str, people: Sequence[Namesa
     for field in form.fields.values():
         field.widget.attrs.pop("autofocus", None)
 
-    choices = [
-        (_get_choice_value(has_one_namesake), describe_person_among_namesakes(has_one_namesake))
-        for has_one_namesake in people
-    ]
+    choices = [(_get_choice_value(namesake), describe_person_among_namesakes(namesake)) for namesake in people]
     if other:
         choices.append((other, _("以上都不是")))
 
     bound_field = form[name]
-    bound_field.label = _("请选择居民")
-    if other:
-        has_one_namesake = len(people) == 1
-        bound_field.label = (
-            _("有一位同名居民，但住址不符。是否为同一人？") if has_one_namesake else _("有多位同名居民，请选择")
-        )
+    if not other:
+        bound_field.label = _("请选择居民")
+    elif len(people) == 1:
+        bound_field.label = _("有一位同名居民，但住址不符。是否为同一人？")
+    else:
+        bound_field.label = _("有多位同名居民，请选择")
+
     bound_field.field.widget = _PersonChoiceWidget(
         attrs={"autocomplete": "off", "data-draft-skip": True}, choices=choices
     )
@@ -101,7 +103,7 @@ def add_person_choice_field(form: forms.Form, name: str, people: Sequence[Namesa
 
 def build_too_many_matches_refusal(typed: str) -> Refusal:
     """Return the refusal for a typed name that matches too many people to list."""
-    return Refusal(_("与“%(who)s”匹配的居民较多，请输入更完整的姓名或门牌。") % {"who": typed[:60]})
+    return Refusal(_("与“%(who)s”匹配的居民较多，请输入更完整的姓名或门牌。") % {"who": typed[:_LONGEST_QUOTED_NAME]})
 
 
 def resolve_person_or_ask(form: forms.Form, name: str, candidates: Sequence[Person], *, sure: bool) -> Person:
@@ -120,11 +122,12 @@ def resolve_person_or_ask(form: forms.Form, name: str, candidates: Sequence[Pers
     field_names = list(form.fields)
     # Hidden, so that an answer already given is sent again if the form is shown again.
     form.fields[answer_field] = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
-    form.order_fields([*field_names[: field_names.index(name) + 1], answer_field])
+    names_through_question = field_names[: field_names.index(name) + 1]
+    form.order_fields([*names_through_question, answer_field])
 
     person = find_chosen_person(form.data.get(answer_field, ""), namesakes)
     if person is not None:
         return person
 
     add_person_choice_field(form, answer_field, namesakes)
-    raise Refusal(_("“%(who)s”可能是以下居民，请选择。") % {"who": typed[:60]})
+    raise Refusal(_("“%(who)s”可能是以下居民，请选择。") % {"who": typed[:_LONGEST_QUOTED_NAME]})

@@ -36,8 +36,9 @@ class DerivedKey:
 
 @lru_cache(maxsize=8)
 def _derive_key(secret: str) -> DerivedKey:
+    # 8 bytes for the name, 32 for the cipher's key and 32 for the HMAC key.
     raw = HKDF(SHA256(), length=72, salt=None, info=b"mulin identity numbers").derive(secret.encode())
-    return DerivedKey(raw[:8].hex(), ChaCha20Poly1305(raw[8:40]), raw[40:])
+    return DerivedKey(name=raw[:8].hex(), cipher=ChaCha20Poly1305(raw[8:40]), hashing=raw[40:])
 
 
 def list_encryption_keys() -> list[DerivedKey]:
@@ -45,12 +46,17 @@ def list_encryption_keys() -> list[DerivedKey]:
     return [_derive_key(str(secret)) for secret in (settings.SECRET_KEY, *settings.SECRET_KEY_FALLBACKS)]
 
 
+def _get_current_key() -> DerivedKey:
+    return list_encryption_keys()[0]
+
+
 def encrypt_identity_number(row: IdentityNumber, number: str) -> IdentityNumber:
     """Encrypt an identity number into its row with the current key; the caller saves."""
-    key = list_encryption_keys()[0]
+    key = _get_current_key()
     nonce = os.urandom(NONCE)
     # The row's uuid is the associated data, so the ciphertext cannot be decrypted in another row.
-    row.ciphertext = base64.b64encode(nonce + key.cipher.encrypt(nonce, number.encode(), row.uuid.bytes)).decode()
+    encrypted = key.cipher.encrypt(nonce, number.encode(), row.uuid.bytes)
+    row.ciphertext = base64.b64encode(nonce + encrypted).decode()
     row.mac = key.hash(number)
     row.under_key = key.name
     return row
@@ -63,14 +69,15 @@ def decrypt_identity_number(row: IdentityNumber) -> str | None:
         return None
     try:
         raw = base64.b64decode(row.ciphertext)
-        return key.cipher.decrypt(raw[:NONCE], raw[NONCE:], row.uuid.bytes).decode()
+        nonce, encrypted = raw[:NONCE], raw[NONCE:]
+        return key.cipher.decrypt(nonce, encrypted, row.uuid.bytes).decode()
     except (InvalidTag, ValueError):
         return None
 
 
 def encrypt_file(data: bytes) -> bytes:
     """Encrypt the contents of a file that may hold identity numbers."""
-    key = list_encryption_keys()[0]
+    key = _get_current_key()
     nonce = os.urandom(NONCE)
     return _MAGIC + key.name.encode() + nonce + key.cipher.encrypt(nonce, data, _MAGIC)
 
@@ -79,8 +86,10 @@ def find_file_key(head: bytes) -> DerivedKey | None:
     """Return the key named in a file's header; None for an old unencrypted file, OSError if the key is lost."""
     if not head.startswith(_MAGIC):
         return None
+
+    key_name = head[len(_MAGIC) : FILE_HEAD]
     for key in list_encryption_keys():
-        if head[len(_MAGIC) : FILE_HEAD] == key.name.encode():
+        if key_name == key.name.encode():
             return key
     raise OSError("The file was encrypted under another secret key")
 
@@ -89,7 +98,10 @@ def decrypt_file(data: bytes) -> bytes:
     """Decrypt the output of `encrypt_file`; raise OSError if its key is lost or the data was altered."""
     if (key := find_file_key(data[:FILE_HEAD])) is None:
         return data
+
+    nonce = data[FILE_HEAD : FILE_HEAD + NONCE]
+    encrypted = data[FILE_HEAD + NONCE :]
     try:
-        return key.cipher.decrypt(data[FILE_HEAD : FILE_HEAD + NONCE], data[FILE_HEAD + NONCE :], _MAGIC)
+        return key.cipher.decrypt(nonce, encrypted, _MAGIC)
     except (InvalidTag, ValueError) as error:
         raise OSError("The encrypted file is damaged") from error

@@ -169,7 +169,7 @@ class DataRequestForm(forms.Form):
     delegate = forms.ChoiceField(label=_("申请人"), required=False)
     channel = forms.ChoiceField(
         label=_("来源"),
-        choices=[choice for choice in DataRequest.Channel.choices if choice[0] != DataRequest.Channel.CARD],
+        choices=[(value, label) for value, label in DataRequest.Channel.choices if value != DataRequest.Channel.CARD],
     )
     note = forms.CharField(label=_("备注"), required=False, max_length=LONGEST)
 

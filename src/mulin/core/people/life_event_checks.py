@@ -20,7 +20,9 @@ from mulin.core.records.checks import Finding
 
 def _get_departure_check_time() -> datetime:
     """Return now, or the time of the last recorded departure if the clock has been set back before it."""
-    return max(timezone.now(), Departure.objects.aggregate(at=Max("noted_at"))["at"] or timezone.now())
+    now = timezone.now()
+    last_noted_at = Departure.objects.aggregate(at=Max("noted_at"))["at"]
+    return max(now, last_noted_at or now)
 
 
 def _find_departure_and_merge_problems() -> Iterator[tuple[Finding, bool]]:
@@ -31,6 +33,7 @@ def _find_departure_and_merge_problems() -> Iterator[tuple[Finding, bool]]:
     now = _get_departure_check_time()
     departed_uuids = set(Departure.objects.values_list("person__uuid", flat=True))
     kept_ids = Merge.objects.values("other__merged_into")
+    # People for whom every merge reduced duplicate rows to one.
     deduplicated_uuids = set(Merge.objects.values_list("other__merged_into__uuid", flat=True))
     deduplicated_uuids -= set(
         Merge.objects.filter(one_of_each=False).values_list("other__merged_into__uuid", flat=True)
@@ -41,21 +44,16 @@ def _find_departure_and_merge_problems() -> Iterator[tuple[Finding, bool]]:
         rows = departures.find_active_rows_of_departed_people(link, now)
         if rows is not None:
             for uuid in sorted(set(rows.values_list(uuid_column, flat=True))):
-                yield (
-                    _build_person_integrity_finding(uuid, f"已迁出或去世，{link.key} 里还有没结束的记录"),
-                    uuid in departed_uuids,
-                )
+                finding = _build_person_integrity_finding(uuid, f"已迁出或去世，{link.key} 里还有没结束的记录")
+                yield finding, uuid in departed_uuids
 
         if link.once and link.running is not None:
-            rows = (
-                link.running(now).filter(**{f"{link.column}__in": kept_ids}).order_by().values(uuid_column, *link.once)
-            )
+            rows_of_kept_people = link.running(now).filter(**{f"{link.column}__in": kept_ids})
+            rows = rows_of_kept_people.order_by().values(uuid_column, *link.once)
             duplicates = rows.annotate(rows=Count("pk", distinct=True)).filter(rows__gt=1)
             for uuid in sorted({row[uuid_column] for row in duplicates}):
-                yield (
-                    _build_person_integrity_finding(uuid, f"档案合并以后，{link.key} 里还有两条重复的记录"),
-                    uuid in deduplicated_uuids,
-                )
+                finding = _build_person_integrity_finding(uuid, f"档案合并以后，{link.key} 里还有两条重复的记录")
+                yield finding, uuid in deduplicated_uuids
 
 
 def _build_person_integrity_finding(uuid: UUID, problem: str) -> Finding:
@@ -64,7 +62,7 @@ def _build_person_integrity_finding(uuid: UUID, problem: str) -> Finding:
 
 def _verify_departures_and_merges() -> Iterator[int | Finding]:
     yield from (finding for finding, is_fault in _find_departure_and_merge_problems() if is_fault)
-    yield 1
+    yield 1  # progress: the whole check counts as one step
 
 
 def _list_faults_from_older_versions() -> Iterator[Finding]:
@@ -75,5 +73,10 @@ def _list_faults_from_older_versions() -> Iterator[Finding]:
 
 def register_checks() -> None:
     checks.register(
-        checks.Check("迁出、去世和合并", lambda: 1, _verify_departures_and_merges, _list_faults_from_older_versions)
+        checks.Check(
+            "迁出、去世和合并",
+            size=lambda: 1,
+            run=_verify_departures_and_merges,
+            notes=_list_faults_from_older_versions,
+        )
     )

@@ -65,7 +65,8 @@ class PersonLink:
     @property
     def column(self) -> str:
         """The name of the foreign key field."""
-        return self.key.rpartition(".")[2]
+        _model, _dot, field_name = self.key.rpartition(".")
+        return field_name
 
 
 def build_unchanged_link(key: str, why: str, merged: OnMerge = OnMerge.MOVES) -> PersonLink:
@@ -90,9 +91,9 @@ def build_ending_link(
     once: tuple[str, ...] = (),
 ) -> PersonLink:
     """Declare a foreign key to a person whose rows end on a move or death, and are restored by an undo."""
-    gone = OnDeparture.ENDS
+    ends = OnDeparture.ENDS
     return PersonLink(
-        key=key, left=gone, died=gone, back=OnUndo.RESTORED, merged=merged, why=why, running=running, once=once
+        key=key, left=ends, died=ends, back=OnUndo.RESTORED, merged=merged, why=why, running=running, once=once
     )
 
 
@@ -134,9 +135,9 @@ class DepartureContext:
 
     def notify_affected(self, people: Iterable[Person], text: str, *, undone: str, subject: str = "") -> None:
         """Notify people affected by the departure, without naming who left; `undone` is sent after an undo."""
-        others = {person.pk: person for person in people if person.pk != self.person.pk}
-        if others and not self.quiet:
-            self.news.append((list(others.values()), text, undone, subject))
+        affected_by_pk = {person.pk: person for person in people if person.pk != self.person.pk}
+        if affected_by_pk and not self.quiet:
+            self.news.append((list(affected_by_pk.values()), text, undone, subject))
 
     def open_vacancy(
         self,
@@ -174,11 +175,11 @@ class DepartureUndoContext:
 
     def exclude_from_restore(self, rows: QuerySet[Any]) -> None:
         """Exclude rows from being restored when the departure is undone."""
-        for label, _name, _new, keys_by_old_value in self.steps:
-            if label == get_stored_label(rows.model):
-                for _old, keys in keys_by_old_value:
+        for model_label, _field, _new_value, keys_by_old_value in self.steps:
+            if model_label == get_stored_label(rows.model):
+                for _old_value, keys in keys_by_old_value:
                     excluded_keys = set(rows.filter(pk__in=keys).values_list("pk", flat=True))
-                    keys[:] = [key for key in keys if key not in excluded_keys]
+                    keys[:] = [key for key in keys if key not in excluded_keys]  # in place: the list is in `self.steps`
 
     def restore_updated_rows(self) -> None:
         """Restore the rows that the departure handler updated; the default for an app without an `undo`."""

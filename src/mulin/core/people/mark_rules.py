@@ -42,7 +42,10 @@ _STORED_ELSEWHERE = (
 def find_forbidden_topic_in_text(text: str) -> str:
     """Return the topic that must not be recorded, such as religion, which a text's keywords suggest; else ""."""
     key = build_name_key(text)
-    return next((str(topic) for topic, pattern in _FORBIDDEN if re.search(pattern, key)), "")
+    for topic, pattern in _FORBIDDEN:
+        if re.search(pattern, key):
+            return str(topic)
+    return ""
 
 
 def require_no_forbidden_topic(text: str) -> None:

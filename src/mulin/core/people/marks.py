@@ -41,7 +41,8 @@ def read_column_values(
     values: dict[int, dict[str, str]] = {person.pk: {} for person in people}
     in_force = Mark.objects.in_use().in_force_on(to_local_date(now)).filter(kind__in=[kind.code for kind in kinds])
     marks = gate.filter_visible(in_force, viewer, "list").order_by("checked_on", "pk")
-    for person_ids in split_into_batches(list(values) if kinds else []):
+    wanted_ids = list(values) if kinds else []
+    for person_ids in split_into_batches(wanted_ids):
         for person_id, code, value in marks.filter(person__in=person_ids).values_list("person", "kind", "value"):
             values[person_id][code] = value
 

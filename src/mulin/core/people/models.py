@@ -133,7 +133,8 @@ class Person(models.Model):
         """The word for the person's departure, or "" for a current resident."""
         if self.left_on is None:
             return ""
-        return str({True: _("已去世"), False: _("已迁出"), None: _("已迁出或去世")}[self.departure_died])
+        labels_by_died = {True: _("已去世"), False: _("已迁出"), None: _("已迁出或去世")}
+        return str(labels_by_died[self.departure_died])
 
 
 class Merge(models.Model):

@@ -53,10 +53,12 @@ DOOR_USE = Fact(
     FactType.CHOICE,
     ("房屋使用", "房屋性质", "房屋用途", "房屋状态", "房屋使用情况", "住房性质", "居住性质", "居住类型", "居住方式"),
     _load_door_uses,
-    Criterion(
-        _build_door_use_filter, lambda value, _context: dict(DoorUse.choices).get(value, ""), tuple(DoorUse.values)
+    criterion=Criterion(
+        match=_build_door_use_filter,
+        describe=lambda value, _context: dict(DoorUse.choices).get(value, ""),
+        offered=tuple(DoorUse.values),
     ),
-    USES,
+    choices=USES,
     of_household=True,
     on_walls=masks.show_value,
 )
