@@ -4,16 +4,17 @@ from __future__ import annotations
 
 import re
 
+import pytest
+
 from mulin.core.web.charts import render_meter, render_sparkline, render_trend_chart
 
 
 def test_a_trend_has_bars_and_lines_on_one_scale() -> None:
     svg = render_trend_chart("每月", ["1月", "<2月>"], bars=[8, 2], dashed=[4, 0], solid=[0, 6])
 
-    assert re.findall(r'chart__bar" x="(\d+)" y="(\d+)" width="20" height="(\d+)"', svg) == [
-        ("148", "24", "244"),
-        ("376", "207", "61"),
-    ]
+    # Zero lies at y = 268 and the highest value, 8, at y = 24.
+    bars = re.findall(r'chart__bar" x="(\d+)" y="(\d+)" width="20" height="(\d+)"', svg)
+    assert bars == [("148", "24", "244"), ("376", "207", "61")]
     assert re.findall(r'points="([^"]+)"', svg) == ["158,146 386,268", "158,268 386,85"]
     assert re.findall(r'text-anchor="end">(\d+)', svg) == ["0", "2", "4", "6", "8"]
     assert "&lt;2月&gt;" in svg
@@ -22,7 +23,7 @@ def test_a_trend_has_bars_and_lines_on_one_scale() -> None:
 
 def test_a_line_above_every_bar_stays_inside_the_chart() -> None:
     svg = render_trend_chart("每月", ["1月"], bars=[1], dashed=[200], solid=[0])
-    assert 'points="272,24"' in svg
+    assert 'points="272,24"' in svg  # y = 24 is the top of the scale
 
 
 def test_a_sparkline_says_it_in_words_and_ends_in_a_dot() -> None:
@@ -37,5 +38,7 @@ def test_empty_data_renders_without_an_error() -> None:
     assert "chart__value" not in render_trend_chart("空", ["1月"], bars=[0], dashed=[0], solid=[0])
 
 
-def test_a_meter_never_leaves_its_track() -> None:
-    assert [re.findall(r'width="(\d+)%"', render_meter(percent))[1] for percent in (-1, 61, 140)] == ["0", "61", "100"]
+@pytest.mark.parametrize(("percent", "width"), [(-1, "0"), (61, "61"), (140, "100")])
+def test_a_meter_never_leaves_its_track(percent: int, width: str) -> None:
+    _track_width, bar_width = re.findall(r'width="(\d+)%"', render_meter(percent))
+    assert bar_width == width

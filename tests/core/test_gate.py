@@ -43,7 +43,8 @@ def test_a_grant_holds_for_its_verb_at_its_place_and_below(db, grants, expected)
 
 def test_a_verb_is_held_somewhere_whatever_its_place():
     viewer = Viewer(grants=(Grant("the.verb", "BG/GH/3/"),))
-    assert (viewer.can_somewhere("the.verb"), viewer.can_somewhere("other.verb")) == (True, False)
+    assert viewer.can_somewhere("the.verb") is True
+    assert viewer.can_somewhere("other.verb") is False
 
 
 def test_hidden_missing_and_forbidden_rows_all_answer_404(db):

@@ -27,7 +27,8 @@ SKIPPED_VIEWS = {"demo-step", "set-language", "set-size"}  # these change the vi
 @cache
 def _resolve_view(path: str) -> tuple[str, bool]:
     """Return the view's name and whether it is public. Cached, as most links are on every page."""
-    return resolve(urlsplit(path).path).view_name, may_open_url(path, ANONYMOUS)
+    view_name = resolve(urlsplit(path).path).view_name
+    return view_name, may_open_url(path, ANONYMOUS)
 
 
 def _find_repeated_queries(client: Client, path: str) -> dict[str, int]:
@@ -50,7 +51,7 @@ def crawl_links(role: DemoRole, *, each: int = 1, strolls: bool = True) -> None:
     query_failures = []
     pages_per_view = Counter[str]()
     seen_paths: set[str] = set()
-    queue = deque([(start_path, ""), ("/", "")])
+    queue = deque([(start_path, ""), ("/", "")])  # a path, and the page that links to it
 
     while queue:
         path, referrer = queue.popleft()
@@ -77,7 +78,10 @@ def crawl_links(role: DemoRole, *, each: int = 1, strolls: bool = True) -> None:
                 query_failures.append(f"{path}: {repeated_queries}")
 
         page = Page(path, {}, response)
-        queue += [(link.partition("#")[0], path) for link in page.links()]
+        for link in page.links():
+            linked_path, _hash, _fragment = link.partition("#")
+            queue.append((linked_path, path))
+
         viewer = response.wsgi_request.viewer
         access_failures += [
             f"form to {form.action} on {path}"
@@ -87,4 +91,6 @@ def crawl_links(role: DemoRole, *, each: int = 1, strolls: bool = True) -> None:
 
     assert not access_failures, "\n".join(access_failures)
     assert not query_failures, "\n".join(query_failures)
-    assert len(pages_per_view) > (10 if strolls else 1)
+
+    too_few_views = 10 if strolls else 1
+    assert len(pages_per_view) > too_few_views

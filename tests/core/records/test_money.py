@@ -40,8 +40,12 @@ def test_many_lines_are_one_entry_and_plans_are_summed_apart(thread: Thread) -> 
         money.record_money_lines(thread, [GIFT, TEA, planned_line], by=SYSTEM, now=NOON, key="once")
     rows = list(money.list_money_lines(thread))
 
-    assert (money.compute_money_totals(rows).left, money.compute_money_totals(rows, planned=True).came) == (37_655, 7)
-    assert [entry_text.describe_entry("test", line)[0] for line in load_thread_entries(thread)[1:]] == ["登记 3 笔收支"]
+    assert money.compute_money_totals(rows).left == 37_655  # the gift less the tea
+    assert money.compute_money_totals(rows, planned=True).came == 7
+
+    _opening_entry, money_entry = load_thread_entries(thread)
+    sentence, _detail = entry_text.describe_entry("test", money_entry)
+    assert sentence == "登记 3 笔收支"
     assert not gate.filter_visible(Money.objects.all(), ANONYMOUS, "list").exists()
     assert not list(checks.run_integrity_checks())
 
@@ -65,11 +69,12 @@ def test_a_counter_line_cancels_once_and_both_stay_in_sight(thread: Thread) -> N
 
     rows = list(money.list_money_lines(thread))
     assert money.list_unreversed_money_lines(rows) == [tea]
-    assert money.compute_money_totals(rows) == money.MoneyTotals(0, 12_345)
+    assert money.compute_money_totals(rows) == money.MoneyTotals(came=0, went=12_345)
     assert "商户捐的" not in str(MoneyReversalForm(rows=rows))
 
     page = render_to_string("records/money.html", {"table": money.build_money_table(rows, KINDS), "caption": "收支"})
-    for expected_text in ("已冲销", "−¥500.00", "&lt;茶叶&gt;", str(tea.receipt and tea.receipt.uuid)):
+    assert tea.receipt
+    for expected_text in ("已冲销", "−¥500.00", "&lt;茶叶&gt;", str(tea.receipt.uuid)):
         assert expected_text in page
     assert not list(checks.run_integrity_checks())
 
@@ -78,9 +83,11 @@ def test_a_counter_line_cancels_once_and_both_stay_in_sight(thread: Thread) -> N
 def test_a_changed_or_deleted_line_is_found(thread: Thread, change: dict[str, Any]) -> None:
     money.record_money_lines(thread, [TEA], by=SYSTEM, now=NOON)
     if change:
-        assert Money.objects.update(**change)
+        updated_count = Money.objects.update(**change)
+        assert updated_count
     else:
-        assert Money.objects.all().delete()
+        deleted_count, _counts_by_model = Money.objects.all().delete()
+        assert deleted_count
 
     assert [finding.where for finding in checks.run_integrity_checks()] == [thread.number]
 
@@ -98,5 +105,8 @@ def test_the_form_reads_sums_as_people_write_them() -> None:
     form = MoneyForm(form_data, kinds=KINDS)
 
     assert form.is_valid()
-    assert (form.build_money_line().fen, form.build_money_line().incoming) == (1_200_000, False)
-    assert "三四千" in str(MoneyForm({**form_data, "fen": "三四千"}, kinds=KINDS).errors["fen"])
+    line = form.build_money_line()
+    assert (line.fen, line.incoming) == (1_200_000, False)
+
+    vague_form = MoneyForm({**form_data, "fen": "三四千"}, kinds=KINDS)
+    assert "三四千" in str(vague_form.errors["fen"])

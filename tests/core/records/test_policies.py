@@ -28,7 +28,7 @@ def make_threads(town):
 
 
 @access_table(Thread, BY_THREAD)
-def test_thread(town):
+def test_who_sees_a_thread(town):
     return make_threads(town)
 
 
@@ -49,9 +49,10 @@ def test_money_follows_its_thread(town):
         any                             NOBODY
     """,
 )
-def test_attachment(town):
-    def attach(audience, **thread):
-        return town.make(Attachment, audience=audience, thread=town.make(Thread, kind="matter", **thread))
+def test_who_sees_an_attachment(town):
+    def attach(audience, **thread_fields):
+        thread = town.make(Thread, kind="matter", **thread_fields)
+        return town.make(Attachment, audience=audience, thread=thread)
 
     return {
         "public, of a public thread": attach("public", public=True),

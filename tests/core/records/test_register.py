@@ -31,6 +31,11 @@ def list_finding_locations() -> list[str]:
     return [finding.where for finding in checks.run_integrity_checks()]
 
 
+def list_locations_besides_triggers() -> list[str]:
+    """Leave out the findings that only say that `unlocked` removed a trigger."""
+    return [location for location in list_finding_locations() if location not in appendonly.list_missing_triggers()]
+
+
 @pytest.fixture
 def unlocked() -> None:
     """Remove the append-only triggers, as a tampering administrator would."""
@@ -39,18 +44,23 @@ def unlocked() -> None:
 
 def test_register_numbers_are_sequential_per_community_and_have_a_check_digit() -> None:
     assert numbering.compute_check_digit("GH-2026-000123") == numbering.format_register_number("GH", 2026, 123)[-1]
-    assert numbering.allocate_register_number("GH", 2026) == numbering.format_register_number("GH", 2026, 1)
-    assert numbering.allocate_register_number("GH", 2026) == numbering.format_register_number("GH", 2026, 2)
-    assert numbering.allocate_register_number("YX", 2026) == numbering.format_register_number("YX", 2026, 1)
+
+    first_number = numbering.allocate_register_number("GH", 2026)
+    second_number = numbering.allocate_register_number("GH", 2026)
+    other_community_number = numbering.allocate_register_number("YX", 2026)
+
+    assert first_number == numbering.format_register_number("GH", 2026, 1)
+    assert second_number == numbering.format_register_number("GH", 2026, 2)
+    assert other_community_number == numbering.format_register_number("YX", 2026, 1)
 
 
-@pytest.mark.parametrize("place", range(3, 14))
-def test_one_wrong_digit_never_passes(place: int) -> None:
+@pytest.mark.parametrize("position", range(len("GH-"), len("GH-2026-000123")))
+def test_one_wrong_digit_never_passes(position: int) -> None:
     number = numbering.format_register_number("GH", 2026, 123)
-    if number[place] == "-":
+    if number[position] == "-":
         return
     for digit in "0123456789":
-        mistyped_number = number[:place] + digit + number[place + 1 :]
+        mistyped_number = number[:position] + digit + number[position + 1 :]
         if mistyped_number != number:
             with pytest.raises(numbering.BadNumber):
                 numbering.parse_register_number(mistyped_number)
@@ -58,7 +68,9 @@ def test_one_wrong_digit_never_passes(place: int) -> None:
 
 def test_a_number_is_read_as_people_write_it() -> None:
     number = numbering.format_register_number("GH", 2026, 123)
-    assert numbering.parse_register_number(" gh－２０２６-000123 -" + number[-1]) == number
+    check_digit = number[-1]
+
+    assert numbering.parse_register_number(" gh－２０２６-000123 -" + check_digit) == number
 
 
 @pytest.mark.parametrize(
@@ -107,7 +119,7 @@ def test_missing_triggers_are_found() -> None:
 def test_every_change_is_found(statement: str) -> None:
     write_entries()
     connection.cursor().execute(statement)
-    assert [location for location in list_finding_locations() if location not in appendonly.list_missing_triggers()]
+    assert list_locations_besides_triggers()
 
 
 @pytest.mark.usefixtures("unlocked")
@@ -136,9 +148,7 @@ def test_a_chain_rebuilt_with_one_word_changed_is_caught_by_a_printed_head() -> 
 
     Chain.objects.update(head=head)
 
-    assert [
-        location for location in list_finding_locations() if location not in appendonly.list_missing_triggers()
-    ] == ["2026-03-02"]
+    assert list_locations_besides_triggers() == ["2026-03-02"]
 
     day = days.find_day_by_checksum(printed_code)
     assert day is not None
@@ -160,9 +170,10 @@ def test_days_are_sealed_in_order_and_only_once() -> None:
     with write_to_register(by=SYSTEM, now=later(days=2)) as writer:
         writer.add_entry(Thread.objects.get(), "said", {})
     sealed_days = days.record_missing_daily_checksums(date(2026, 3, 5), now=later(days=3))
+    days_sealed_again = days.record_missing_daily_checksums(date(2026, 3, 5), now=later(days=3))
 
     assert [day.date.day for day in sealed_days] == [2, 3, 4]
-    assert days.record_missing_daily_checksums(date(2026, 3, 5), now=later(days=3)) == []
+    assert days_sealed_again == []
     assert len({day.code for day in sealed_days}) == 3
     assert list_finding_locations() == []
 
@@ -197,8 +208,11 @@ def test_failed_write_leaves_no_thread_entry_or_number() -> None:
     with pytest.raises(ZeroDivisionError), write_to_register(by=SYSTEM, now=NOON) as writer:  # noqa: PT012 - the block is the subject
         thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
         writer.add_entry(thread, "said", {"n": 1 // 0})
-    assert (Thread.objects.count(), Entry.objects.count()) == (0, 0)
-    assert numbering.allocate_register_number("GH", 2026).startswith("GH-2026-000001")
+    assert Thread.objects.count() == 0
+    assert Entry.objects.count() == 0
+
+    next_number = numbering.allocate_register_number("GH", 2026)
+    assert next_number.startswith("GH-2026-000001")
 
 
 def test_an_inner_action_that_fails_leaves_nothing_of_itself() -> None:

@@ -47,7 +47,8 @@ class TillTransaction(FoldedTransaction[int]):
 
 def lock_till(writer: RegisterWriter) -> TillTransaction:
     row = lock_row_or_404(Thread, kind="till")
-    return TillTransaction(writer, sum(line.payload["amount"] for line in writer.list_thread_entries(row)), row)
+    balance = sum(line.payload["amount"] for line in writer.list_thread_entries(row))
+    return TillTransaction(writer, balance, row)
 
 
 def require_keeper(locked: TillTransaction) -> None:
@@ -63,7 +64,8 @@ def pay(amount: int, *, by: Viewer = KEEPER, key: str = "") -> str:
     with till_transaction(by, key=key) as locked:
         if locked.earlier_result is not None:
             return locked.earlier_result
-        receipt = f"balance {locked.apply_entry('paid', {'amount': amount})}"
+        balance = locked.apply_entry("paid", {"amount": amount})
+        receipt = f"balance {balance}"
         locked.store_result(receipt)
         return receipt
 
@@ -79,12 +81,16 @@ def till() -> Thread:
 
 
 def test_a_replay_gets_the_first_result_and_writes_nothing(till: Thread) -> None:
-    assert [pay(5, key="a"), pay(2, key="b"), pay(5, key="a")] == ["balance 5", "balance 7", "balance 5"]
+    receipts = [pay(5, key="a"), pay(2, key="b"), pay(5, key="a")]
+
+    assert receipts == ["balance 5", "balance 7", "balance 5"]
     assert list_amounts(till) == [5, 2]
 
 
 def test_without_a_token_nothing_is_a_replay() -> None:
-    assert [pay(5), pay(5)] == ["balance 5", "balance 10"]
+    receipts = [pay(5), pay(5)]
+
+    assert receipts == ["balance 5", "balance 10"]
     assert not Once.objects.exists()
 
 
@@ -121,7 +127,9 @@ def test_a_used_token_does_not_stand_in_for_the_permission() -> None:
 def test_a_refused_form_can_be_sent_again(amount: int, by: Viewer, error: type[Exception], till: Thread) -> None:
     with pytest.raises(error):
         pay(amount, by=by, key="a")
-    assert pay(3, key="a") == "balance 3"
+
+    receipt = pay(3, key="a")
+    assert receipt == "balance 3"
     assert list_amounts(till) == [3]
 
 
@@ -136,8 +144,10 @@ def test_the_row_comes_before_the_permission_the_token_and_the_chain() -> None:
         locked.apply_entry("paid", {"amount": 1})
 
     steps = ("records_thread", "records_entry", "'permission'", "records_once", "records_chain")
-    steps_seen = [step for query in queries for step in steps if step in query["sql"]]
-    assert tuple(dict.fromkeys(steps_seen)) == steps
+    steps_seen = []
+    for query in queries:
+        steps_seen += [step for step in steps if step in query["sql"] and step not in steps_seen]
+    assert tuple(steps_seen) == steps
 
 
 def test_a_caught_refusal_leaves_neither_an_entry_nor_a_new_state(till: Thread) -> None:
@@ -145,7 +155,8 @@ def test_a_caught_refusal_leaves_neither_an_entry_nor_a_new_state(till: Thread) 
         locked.apply_entry("paid", {"amount": 4})
         with pytest.raises(Refusal, match="not enough"):
             locked.apply_entry("paid", {"amount": -5})
-        assert locked.apply_entry("paid", {"amount": -4}) == 0
+        balance = locked.apply_entry("paid", {"amount": -4})
+        assert balance == 0
     assert list_amounts(till) == [4, -4]
     assert [(before, after) for _entry, before, after in locked.projected] == [(0, 4), (4, 0)]
 
@@ -174,5 +185,6 @@ def test_the_rules_see_the_entry_that_the_register_will_hold(till: Thread) -> No
 
 def test_an_action_inside_another_folds_the_entries_queued_so_far(till: Thread) -> None:
     with write_to_register(by=KEEPER, now=NOW):
-        assert [pay(5), pay(-5)] == ["balance 5", "balance 0"]
+        receipts = [pay(5), pay(-5)]
+        assert receipts == ["balance 5", "balance 0"]
     assert list_amounts(till) == [5, -5]

@@ -65,7 +65,8 @@ def test_make_up_workdays_fall_on_weekends_and_every_listed_day_is_named() -> No
         for day, works, name in notice.days():
             assert name
             assert day.year == notice.year
-            assert not works or day.weekday() >= 5, day
+            if works:
+                assert day.weekday() >= 5, day  # Saturday or Sunday
 
 
 @given(day=days, count=st.integers(0, 60))
@@ -75,7 +76,8 @@ def test_adding_working_days_agrees_with_counting_them(day: date, count: int) ->
     end = notice_calendar.add_working_days(day, count)
 
     assert notice_calendar.count_working_days(day + timedelta(days=1), end) == count
-    assert count == 0 or notice_calendar.is_working_day(end)
+    if count > 0:
+        assert notice_calendar.is_working_day(end)
     assert end >= day + timedelta(days=count)
 
 
@@ -157,4 +159,5 @@ def test_the_page_names_the_missing_year_and_takes_a_file_in_the_encoding_of_exc
     assert refused_response.status_code == 422
     assert "乱写 1" in refused_response.content.decode()
 
-    assert signed_in("gh-worker", "worker", Place.objects.get(path="BG/GH/")).get("/desk/calendar/").status_code == 404
+    worker = signed_in("gh-worker", "worker", Place.objects.get(path="BG/GH/"))
+    assert worker.get("/desk/calendar/").status_code == 404

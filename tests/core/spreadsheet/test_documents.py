@@ -15,7 +15,8 @@ from tests.apps.sheets.form_filling import build_document
 
 def read_texts(data: bytes, **options: str) -> list[list[str]]:
     sheet = read_spreadsheet(data, **options)
-    return [list(sheet.head), *([cell.text for cell in line.cells] for line in sheet.lines)]
+    rows = [[cell.text for cell in line.cells] for line in sheet.lines]
+    return [list(sheet.head), *rows]
 
 
 def build_pdf(source: str) -> bytes:
@@ -25,8 +26,9 @@ def build_pdf(source: str) -> bytes:
 def test_a_word_table_is_read_with_its_merges_and_without_its_title_and_notes():
     table = ["姓名 门牌 电话", "甄大海 5-701 013900001235", "禹春兰 _ =1+1", "郦水根 6-101 _"]
     document = docx.Document(io.BytesIO(build_document("居民名单", table, "填表人：小王")))
-    document.tables[0].cell(1, 1).merge(document.tables[0].cell(2, 1))
-    document.tables[0].cell(3, 0).paragraphs[0].runs[0].font.strike = True
+    word_table = document.tables[0]
+    word_table.cell(1, 1).merge(word_table.cell(2, 1))  # the first two share a door
+    word_table.cell(3, 0).paragraphs[0].runs[0].font.strike = True  # the last name is struck out
     buffer = io.BytesIO()
     document.save(buffer)
 
@@ -47,13 +49,14 @@ def test_tables_with_other_columns_are_offered_as_sheets():
 
 
 def test_a_pdf_table_is_read_over_its_pages_with_wrapped_cells_joined():
+    # The zero-width space lets each phone number wrap in its narrow column.
     rows = "".join(f"[Person{number}], [5-{number}], [1390000#sym.zws;{number:04}]," for number in range(101, 131))
     source = f"""#set page(height: 9cm, numbering: "- 1 -")
     Residents
     #table(columns: (3cm, 2cm, 1.9cm), table.header[name][door][phone], {rows})"""
 
-    texts = read_texts(build_pdf(source))
-    assert texts[1:] == [[f"Person{number}", f"5-{number}", f"1390000{number:04}"] for number in range(101, 131)]
+    _head, *texts = read_texts(build_pdf(source))
+    assert texts == [[f"Person{number}", f"5-{number}", f"1390000{number:04}"] for number in range(101, 131)]
 
 
 def test_a_scan_is_refused_with_the_cause():

@@ -34,7 +34,9 @@ def test_row_of_column_numbers_or_instructions_is_skipped(row):
 def test_column_numbers_below_a_merged_head_do_not_name_the_columns():
     rows = [["序号", "姓名", "门牌"], [None, "(1)", "(2)"], [1, "王秀兰", "3-201"]]
     sheet = read_spreadsheet(build_xlsx(*rows, change=lambda book: book.active.merge_cells("A1:A2")))
-    assert (sheet.head, list_cell_texts(sheet)) == (("序号", "姓名", "门牌"), [["1", "王秀兰", "3-201"]])
+
+    assert sheet.head == ("序号", "姓名", "门牌")
+    assert list_cell_texts(sheet) == [["1", "王秀兰", "3-201"]]
 
 
 @pytest.mark.parametrize(
@@ -42,7 +44,9 @@ def test_column_numbers_below_a_merged_head_do_not_name_the_columns():
 )
 def test_row_with_only_a_serial_number_is_skipped(row):
     sheet = read_spreadsheet(f"{HEAD}{WANG}{row}\n{row}\n".encode())
-    assert (len(sheet.lines), sheet.told) == (1, ("已跳过只有序号的行：第 3 行、第 4 行。",))
+
+    assert len(sheet.lines) == 1
+    assert sheet.told == ("已跳过只有序号的行：第 3 行、第 4 行。",)
 
 
 @pytest.mark.parametrize(
@@ -66,7 +70,9 @@ def test_a_numbered_row_within_a_merged_entry_stays():
         book.active.merge_cells("B2:B4")
         book.active.merge_cells("C2:C3")
 
-    assert [line.number for line in read_spreadsheet(build_xlsx(*rows, change=merge)).lines] == [2, 3]
+    sheet = read_spreadsheet(build_xlsx(*rows, change=merge))
+
+    assert [line.number for line in sheet.lines] == [2, 3]
 
 
 @pytest.mark.parametrize(

@@ -21,6 +21,7 @@ def build_xlsx(*rows, title="Sheet"):
 
 
 def build_zip(**parts):
+    """Zip the parts; in a part's name `__` stands for a slash and `_` for a dot."""
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w", zipfile.ZIP_DEFLATED) as file:
         for name, body in parts.items():
@@ -28,7 +29,7 @@ def build_zip(**parts):
     return buffer.getvalue()
 
 
-OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
+OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"  # how the old binary Office files begin
 
 
 @pytest.mark.parametrize(
@@ -69,7 +70,11 @@ def test_xml_entities_are_never_expanded():
     """One entity expands to a billion characters; another refers to a local file."""
     namespace = "urn:schemas-microsoft-com:office:spreadsheet"
     local_file_uri = Path(__file__).as_uri()
-    entities = "".join(f'<!ENTITY n{level} "{f"&n{level - 1};" * 10}">' for level in range(1, 10))
+    entities = ""
+    for level in range(1, 10):
+        ten_of_level_below = f"&n{level - 1};" * 10
+        entities += f'<!ENTITY n{level} "{ten_of_level_below}">'
+
     cells = "".join(f'<Cell><Data ss:Type="String">{text}</Data></Cell>' for text in ("姓名", "&n9;", "&own;"))
     data = (
         f'<?xml version="1.0"?><!DOCTYPE x [<!ENTITY n0 "啊">{entities}<!ENTITY own SYSTEM "{local_file_uri}">]>'
@@ -79,4 +84,5 @@ def test_xml_entities_are_never_expanded():
     )
     sheet = read_spreadsheet(data.encode())
 
-    assert sum(len(text) for line in sheet.lines for text in (cell.text for cell in line.cells)) < 100
+    cell_texts = [cell.text for line in sheet.lines for cell in line.cells]
+    assert len("".join(cell_texts)) < 100

@@ -21,7 +21,7 @@ from tests.access.town import NOW
         any other       secretary office
     """,
 )
-def test_takedown(town):
+def test_who_sees_and_restores_a_takedown(town):
     thread = town.make(Thread)
     community = Place.objects.get(path="BG/GH/")
     street = Place.objects.get(path="BG/")
@@ -40,5 +40,5 @@ def test_takedown(town):
         any    STAFF
     """,
 )
-def test_text_review(town):
+def test_only_staff_see_a_text_review(town):
     return {"open": town.make(TextReview, thread=town.make(Thread))}

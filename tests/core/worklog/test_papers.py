@@ -35,7 +35,8 @@ def type_in_a_month(street: NewStreet) -> Page:
         {"category": "service", "title": "楼道清理", "day": "2026-12-19", "headcount": 18},
     ]
     for event_fields in events:
-        assert street.write_up(**event_fields).status == 200
+        page = street.write_up(**event_fields)
+        assert page.status == 200
 
     visits = {}
     for index, name in enumerate(["钱美芳", "孙国平"] * 5):
@@ -75,7 +76,9 @@ def test_a_month_gives_the_record_the_archive_and_the_summary(street: NewStreet)
         "活动照片| ",
         "附　　件|签到表1页",
     ]
-    assert sum("media/" in name for name in zipfile.ZipFile(io.BytesIO(record)).namelist()) == 3
+
+    media_names = [name for name in zipfile.ZipFile(io.BytesIO(record)).namelist() if "media/" in name]
+    assert len(media_names) == 3  # two photos and the sign-in sheet
 
     worklog_page = street.open("/desk/worklog/")
     assert "共 6 场，142 人次" in worklog_page.text
@@ -117,7 +120,8 @@ def test_a_summary_has_no_empty_section_and_a_worker_gets_only_her_own(street: N
     street.write_up(headcount=9)
     street.write_up("worker", category="activity", title="包饺子", day="2026-12-22", headcount=46)
 
-    own_summary = read_word_text(street.open("/desk/worklog/summary/?period=last_week&save=docx", "worker").content)
+    response = street.open("/desk/worklog/summary/?period=last_week&save=docx", "worker")
+    own_summary = read_word_text(response.content)
 
     assert own_summary.splitlines()[:5] == [
         "王芳2026年12月21日至27日工作总结",
@@ -133,7 +137,8 @@ def test_a_summary_has_no_empty_section_and_a_worker_gets_only_her_own(street: N
 def test_the_streets_summary_takes_a_letterhead_and_the_monthly_report(street: NewStreet) -> None:
     street.write_up(headcount=9)
 
-    text = read_word_text(street.open("/desk/worklog/summary/?save=docx&letterhead=on&annex=on", "office").content)
+    response = street.open("/desk/worklog/summary/?save=docx&letterhead=on&annex=on", "office")
+    text = read_word_text(response.content)
 
     assert text.startswith("百果街道办事处\n百果街道2026年12月工作总结\n")
     assert "附件：百果街道2026年12月月报" in text
@@ -152,7 +157,9 @@ def test_an_offices_own_word_form_is_filled_from_an_event(street: NewStreet) -> 
     preview = page.follow("填入本单位表格").submit(file=SimpleUploadedFile("记录表.docx", file.getvalue()))
 
     assert "主持人 留空" in preview.text
-    assert read_word_text(preview.submit().content).splitlines() == [
+
+    filled_form = preview.submit()
+    assert read_word_text(filled_form.content).splitlines() == [
         "会议主题|电动车充电恳谈会",
         "时间|2026年12月27日",
         "会议地点|车棚",
@@ -177,4 +184,4 @@ def test_libreoffice_opens_the_record_and_the_summary(street: NewStreet, tmp_pat
         command = ["pdftotext", f"{name}.pdf", "-"]
         text = subprocess.run(command, cwd=tmp_path, check=True, capture_output=True, text=True).stdout
         assert title in "".join(text.split())
-        assert text.count("\f") == 2
+        assert text.count("\f") == 2  # pdftotext ends each page with a form feed

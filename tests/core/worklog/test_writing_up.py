@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.urls import resolve
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
@@ -26,6 +27,18 @@ from tests.new_street import NewStreet, build_photo, list_verify_findings, read_
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 
 
+def list_photos(page: Page) -> list[Any]:
+    return page.main.xpath(".//img")
+
+
+def list_attendee_names(page: Page) -> list[str]:
+    return [name.text for name in page.main.xpath('.//ul[@class="event-names"]/li')]
+
+
+def read_minutes(record: Page) -> str:
+    return record.open("?do=minutes").main.xpath(".//textarea")[0].text
+
+
 def test_yesterdays_talk_is_one_form_and_becomes_a_held_meeting(street: NewStreet) -> None:
     notes = {"note-0": "1幢的车棚没有插座。\n物业介绍了方案。", "note-1": "贺敏反映，坡道结冰。", "report-1": "on"}
 
@@ -38,7 +51,7 @@ def test_yesterdays_talk_is_one_form_and_becomes_a_held_meeting(street: NewStree
     assert "以下人员无居民档案，仅记录姓名：林晓舟" in page.text
 
     meeting = Meeting.objects.get()
-    assert (meeting.kind, meeting.state, meeting.unnamed) == ("talk", "held", 20)
+    assert (meeting.kind, meeting.state, meeting.unnamed) == ("talk", "held", 20)  # 23, less the three named
     assert {(seat.name, seat.person is None) for seat in meeting.attendance.all()} == {
         ("贺敏", False),
         ("高立群", False),
@@ -65,11 +78,9 @@ def test_a_lecture_needs_only_kind_title_and_day(street: NewStreet) -> None:
 
     assert page.status == 200
     occasion = Occasion.objects.get()
-    assert (occasion.activity.kind, timezone.localdate(occasion.starts_at), occasion.minutes) == (
-        "lecture",
-        date(2026, 12, 27),
-        0,
-    )
+    assert occasion.activity.kind == "lecture"
+    assert timezone.localdate(occasion.starts_at) == date(2026, 12, 27)
+    assert occasion.minutes == 0
     assert "00:00" not in page.text
     assert "冬季防火讲座" in street.open("/desk/activities/?over=1", "worker").text
     assert list_verify_findings() == []
@@ -78,7 +89,7 @@ def test_a_lecture_needs_only_kind_title_and_day(street: NewStreet) -> None:
 @pytest.mark.parametrize("category", ["talk", "activity"])
 def test_a_record_is_on_no_public_page(street: NewStreet, category: str) -> None:
     page = street.write_up(category=category, title="低保复核", names="贺敏", photo=build_photo())
-    number = page.url.split("/")[3]
+    number = resolve(page.url).kwargs["number"]
     photo_url = page.main.xpath(".//img/@src")[0]
 
     public_urls = [
@@ -93,12 +104,12 @@ def test_a_record_is_on_no_public_page(street: NewStreet, category: str) -> None
         "/sitemap.xml",
     ]
     for url in public_urls:
-        response = street.open(url, "")
+        response = street.open(url, role="")
         assert "低保复核".encode() not in response.content, url
 
     for url in (f"/meetings/{number}/", f"/activities/{number}/", f"/post/{number}/"):
-        assert street.open(url, "").status == 404, url
-    assert street.open(photo_url, "").response["Content-Type"] != "image/jpeg"
+        assert street.open(url, role="").status == 404, url
+    assert street.open(photo_url, role="").response["Content-Type"] != "image/jpeg"
     assert street.open(photo_url).response["Content-Type"] == "image/jpeg"
 
 
@@ -110,18 +121,21 @@ def test_a_bad_photo_among_nine_loses_neither_the_others_nor_the_text(street: Ne
 
     assert "“bad.jpg”未保存：文件不是照片" in page.text
     assert "加两排插座。" in page.text
-    assert len(page.main.xpath(".//img")) == 8
+    assert len(list_photos(page)) == 8
 
 
 def test_the_same_event_typed_twice_is_asked_about_and_keeps_its_photo(street: NewStreet) -> None:
     street.write_up("worker")
 
     question = street.write_up(title="电动自行车充电恳谈会", photo=build_photo(), agreed="加插座。")
-    assert (question.status, Meeting.objects.count()) == (422, 1)
+    assert question.status == 422
+    assert Meeting.objects.count() == 1
     assert "12月27日 电动车充电恳谈会" in question.text
 
     page = question.submit(is_new="on")
-    assert (Meeting.objects.count(), len(page.main.xpath(".//img")), TemporaryFile.objects.count()) == (2, 1, 0)
+    assert Meeting.objects.count() == 2
+    assert len(list_photos(page)) == 1
+    assert TemporaryFile.objects.count() == 0
     assert "加插座。" in page.text
 
 
@@ -171,11 +185,11 @@ def test_day_and_attendees_are_corrected_and_a_stale_edit_keeps_that(street: New
 
     assert "2026年12月20日" in page.text
     assert "改过的" in page.text
-    assert [name.text for name in page.main.xpath('.//ul[@class="event-names"]/li')] == ["贺敏", "段建军"]
+    assert list_attendee_names(page) == ["贺敏", "段建军"]
 
     page = stale_form.submit(room="车棚")
     assert all(text in page.text for text in ("车棚", "2026年12月20日", "改过的"))
-    assert [name.text for name in page.main.xpath('.//ul[@class="event-names"]/li')] == ["贺敏", "段建军"]
+    assert list_attendee_names(page) == ["贺敏", "段建军"]
     assert list_verify_findings() == []
 
 
@@ -189,15 +203,19 @@ def test_a_deleted_record_counts_nowhere_and_leaves_its_report(street: NewStreet
 
     assert "该时段暂无记录" in worklog_page.text
     assert street.open(page.url).status == 404
-    assert [model.objects.count() for model in (Attendance, Presence, Attachment, Note, Voice)] == [0, 0, 0, 0, 1]
+    for model in (Attendance, Presence, Attachment, Note):
+        assert model.objects.count() == 0, model
+    assert Voice.objects.count() == 1
     assert list_verify_findings() == []
 
 
 def test_a_worker_writes_up_a_talk_but_sees_no_party_work(street: NewStreet) -> None:
     party_day = street.write_up(category="party_day", title="敬老走访")
+    workers_talk = street.write_up("worker")
+    workers_party_day = street.write_up("worker", category="party_day", title="另一场")
 
-    assert street.write_up("worker").status == 200
-    assert street.write_up("worker", category="party_day", title="另一场").status == 422
+    assert workers_talk.status == 200
+    assert workers_party_day.status == 422
     assert street.open(party_day.url, "worker").status == 404
     assert "敬老走访" not in street.open("/desk/worklog/", "worker").text
 
@@ -216,15 +234,16 @@ def test_a_planned_talk_with_a_short_notice_is_finished_through_the_same_form(st
 
     assert "车棚怎么改：加两排插座。" in page.text
     assert "通　　知|12月26日在公开栏张贴通知。" in read_word_text(page.follow("下载台账").content)
-    assert "时间：2026年12月27日 星期日 19:00\n" in record.open("?do=minutes").main.xpath(".//textarea")[0].text
+    assert "时间：2026年12月27日 星期日 19:00\n" in read_minutes(record)
     assert Meeting.objects.get().state == "held"
     assert list_verify_findings() == []
 
 
 def test_a_meeting_that_votes_keeps_its_procedure(street: NewStreet) -> None:
     record = call_meeting(street, "council", entitled=9)
+    refused_page = record.open("posted/").send(posted_at="2026-12-26T09:00", where="公开栏")
 
-    assert "通知期还差 2 天" in record.open("posted/").send(posted_at="2026-12-26T09:00", where="公开栏").text
+    assert "通知期还差 2 天" in refused_page.text
     assert "补记" not in record.text
     assert street.open(f"/desk/worklog/{Meeting.objects.get().thread.number}/0/").status == 404
 
@@ -235,7 +254,7 @@ def test_minutes_typed_in_the_room_a_day_late_carry_the_day_of_the_talk(street: 
     room = record.open("room/").submit("/sheet/", sheet="贺敏\n高立群").submit("/open/")
     room.submit("/result/", text="加两排插座。").submit("/end/")
 
-    assert "时间：2026年12月27日 星期日 19:00\n" in record.open("?do=minutes").main.xpath(".//textarea")[0].text
+    assert "时间：2026年12月27日 星期日 19:00\n" in read_minutes(record)
 
 
 def test_a_planned_activity_takes_its_attendance_and_photos(
@@ -251,8 +270,11 @@ def test_a_planned_activity_takes_its_attendance_and_photos(
     form = street.open(f"{record.url}1/", "worker").follow("补记")
     page = form.submit(names="贺敏", headcount=30, photo=build_photo())
 
-    assert (Occasion.objects.get().came, len(page.main.xpath(".//img"))) == (30, 1)
-    assert street.open(f"{record.url}1/", "worker").follow("照片和台账").main.xpath('.//input[@type="file"]')
+    assert Occasion.objects.get().came == 30
+    assert len(list_photos(page)) == 1
+
+    photos_page = street.open(f"{record.url}1/", "worker").follow("照片和台账")
+    assert photos_page.main.xpath('.//input[@type="file"]')
     assert list_verify_findings() == []
 
 
@@ -286,7 +308,8 @@ def test_an_article_and_a_group_post_name_nobody(street: NewStreet) -> None:
 
     assert "12月27日下午，桂花社区开展“冬至包饺子”活动，46人参加。感谢大家的支持！" in page.follow("发到群里").text
     article = Article.objects.get()
-    assert (article.state, article.photos.count()) == ("draft", 1)
+    assert article.state == "draft"
+    assert article.photos.count() == 1
     assert "大家包了三百个饺子。" in article.words
     assert "贺敏" not in article.words
 
@@ -299,10 +322,12 @@ def test_erasing_a_person_takes_her_name_out_of_the_notes(street: NewStreet) -> 
 
     erase_person(person=street.people["贺敏"], by=SYSTEM, now=timezone.now())
 
-    assert (Note.objects.get().text, Writeup.objects.get().agreed) == ("（已删除）讲了一课。", "由（已删除）汇总。")
+    assert Note.objects.get().text == "（已删除）讲了一课。"
+    assert Writeup.objects.get().agreed == "由（已删除）汇总。"
 
 
 def test_a_photo_that_is_sent_again_is_held_once(street: NewStreet) -> None:
     form = street.write_up(title="", photo=build_photo())
+    form_sent_again = form.send(photo=build_photo())
 
-    assert "已上传 1 个" in form.send(photo=build_photo()).text
+    assert "已上传 1 个" in form_sent_again.text
