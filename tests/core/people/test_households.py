@@ -45,8 +45,9 @@ def open_only_review(street, role="worker"):
     return todo.open(url)
 
 
-def get_relation_field_name(name):
-    return f"relation-{get_person(name).uuid}"
+def build_relation_fields(relations_by_name):
+    """Return the form's values that give these residents these relations to the head of their household."""
+    return {f"relation-{get_person(name).uuid}": relation for name, relation in relations_by_name.items()}
 
 
 def test_a_household_moves_as_a_whole_with_its_number_and_relations(street):
@@ -67,8 +68,9 @@ def test_a_household_moves_in_beside_another_and_later_joins_it(street):
         ("H2", {"冉来顺": "head", "禹小梅": "spouse", "冉小满": "son"}),
     ]
 
-    question = open_door(street, "501").open(f"?do=move&household={get_person('冉来顺').household.uuid}").send()
-    question.submit(**question.choose("并入禹大成一户"), **{get_relation_field_name("禹小梅"): "daughter"})
+    moved_household = get_person("冉来顺").household
+    question = open_door(street, "501").open(f"?do=move&household={moved_household.uuid}").send()
+    question.submit(**question.choose("并入禹大成一户"), **build_relation_fields({"禹小梅": "daughter"}))
 
     members = {"禹大成": "head", "柯秀云": "spouse", "冉来顺": "", "禹小梅": "daughter", "冉小满": ""}
     assert read_households("501") == [("H1", members)]
@@ -79,7 +81,7 @@ def test_a_household_splits_at_its_door(street):
     leaving = [str(get_person(name).uuid) for name in ("禹小梅", "冉小满")]
 
     question = open_move_form(street, "502").send(people=leaving)
-    question.submit(**{get_relation_field_name("禹小梅"): "head", get_relation_field_name("冉小满"): "son"})
+    question.submit(**build_relation_fields({"禹小梅": "head", "冉小满": "son"}))
 
     assert read_households("502") == [("H2", {"冉来顺": "head"}), ("", {"禹小梅": "head", "冉小满": "son"})]
 
@@ -87,7 +89,7 @@ def test_a_household_splits_at_its_door(street):
 def test_a_second_head_cannot_join_a_household(street):
     question = open_move_form(street, "502").send(door="3-501")
 
-    refusal = question.send(**question.choose("并入禹大成一户"), **{get_relation_field_name("冉来顺"): "head"})
+    refusal = question.send(**question.choose("并入禹大成一户"), **build_relation_fields({"冉来顺": "head"}))
 
     assert "每户只能有一位户主" in refusal.text
     assert get_person("冉来顺").place.name == "3幢502"
@@ -97,7 +99,7 @@ def test_a_daughter_who_moves_home_is_asked_for_her_relation(street):
     question = open_record(street, "禹小梅", "edit/").send(door="3-501")
     assert get_person("禹小梅").place.name == "3幢502"
 
-    question.submit(**question.choose("并入禹大成一户"), **{get_relation_field_name("禹小梅"): "daughter"})
+    question.submit(**question.choose("并入禹大成一户"), **build_relation_fields({"禹小梅": "daughter"}))
 
     assert read_households("501") == [("H1", {"禹大成": "head", "柯秀云": "spouse", "禹小梅": "daughter"})]
 
@@ -105,7 +107,8 @@ def test_a_daughter_who_moves_home_is_asked_for_her_relation(street):
 def test_a_move_that_nobody_is_asked_about_forgets_the_old_relation(street):
     import_list(street, "姓名,门牌,出生年份,同一位\n禹小梅,3-501,1986,是\n")
 
-    assert (get_person("禹小梅").place.name, get_person("禹小梅").relation) == ("3幢501", "")
+    moved_person = get_person("禹小梅")
+    assert (moved_person.place.name, moved_person.relation) == ("3幢501", "")
 
 
 def test_a_death_reads_as_a_death_on_page_list_and_export(street):
@@ -114,14 +117,20 @@ def test_a_death_reads_as_a_death_on_page_list_and_export(street):
     record = open_record(street, "禹大成")
     assert "2026年12月20日去世" in record.text
     assert "迁回登记" not in record.text
-    assert not record.main.xpath(f'.//form[contains(@action, "{get_person("禹大成").uuid}/call/")]')
+    call_path = f"{get_person('禹大成').uuid}/call/"
+    assert not record.main.xpath(f'.//form[contains(@action, "{call_path}")]')
 
     departed = street.open("/desk/people/?state=died", "worker")
     assert "禹大成 已去世" in departed.text
     assert "拨打" not in departed.text
-    assert "2026-12-20 已去世" in read_csv(departed.follow("CSV"))[1]
-    assert read_csv(departed.open("?state=left&save=csv"))[1][-2:] == ["已去世", "2026-12-20"]
     assert "禹大成" not in departed.open("?state=moved").text
+
+    _headings, died_row, *_rest = read_csv(departed.follow("CSV"))
+    assert "2026-12-20 已去世" in died_row
+
+    _headings, left_row, *_rest = read_csv(departed.open("?state=left&save=csv"))
+    *_other_cells, state, day = left_row
+    assert (state, day) == ("已去世", "2026-12-20")
 
 
 def test_correcting_the_day_of_a_death_keeps_it_a_death(street):
@@ -157,7 +166,7 @@ def test_a_household_that_loses_its_head_is_asked_for_another(street):
 
     review = open_only_review(street)
     assert "该户暂无户主" in review.text
-    review.submit(**{get_relation_field_name("禹小梅"): "head"})
+    review.submit(**build_relation_fields({"禹小梅": "head"}))
 
     assert read_households("502") == [("H2", {"禹小梅": "head", "冉小满": "son"})]
 
@@ -168,7 +177,8 @@ def test_somebody_who_moves_in_puts_the_tag_for_living_alone_in_doubt(street):
     question.submit(**question.choose("并入高立群一户"))
 
     review = open_only_review(street)
-    review.submit(**{f"alone-{get_person('高立群').uuid}": []})
+    unticked_alone_box = {f"alone-{get_person('高立群').uuid}": []}
+    review.submit(**unticked_alone_box)
 
     assert read_columns("高立群") == {}
 
@@ -181,7 +191,8 @@ def test_the_community_that_is_handed_a_resident_gets_a_task_to_set_her_door(str
     assert "禹小梅的档案由桂花社区转入" in review.text
     review.submit(door="1-101")
 
-    assert (get_person("禹小梅").place_path, get_person("禹小梅").relation) == ("BG/YX/1/101/", "")
+    arrived_person = get_person("禹小梅")
+    assert (arrived_person.place_path, arrived_person.relation) == ("BG/YX/1/101/", "")
     assert not RecordReview.objects.exists()
 
 
@@ -232,8 +243,12 @@ def test_an_owner_who_lives_elsewhere_can_be_rung_from_the_door(street):
     owner = Dwelling.objects.get().owner
     assert (owner.name, owner.guest) == ("钱有房", True)
     assert "13800000009" not in door.text
-    assert "13800000009" in door.submit(f"{owner.uuid}/call/").text
-    assert "3幢502 出租" in street.open("/desk/doors/?use=let", "worker").text.replace(" 修改", "")
+
+    call_page = door.submit(f"{owner.uuid}/call/")
+    assert "13800000009" in call_page.text
+
+    let_doors = street.open("/desk/doors/?use=let", "worker")
+    assert "3幢502 出租" in let_doors.text.replace(" 修改", "")
 
 
 def test_an_owner_who_lives_in_the_flat_gets_no_second_record(street):
@@ -241,4 +256,5 @@ def test_an_owner_who_lives_in_the_flat_gets_no_second_record(street):
 
     assert Dwelling.objects.get().owner == get_person("禹大成")
     sections = collect_personal_data(get_person("禹大成"))
-    assert ("登记为房东", "桂花社区 3幢501") in [(row.what, row.text) for section in sections for row in section.rows]
+    rows = [(row.what, row.text) for section in sections for row in section.rows]
+    assert ("登记为房东", "桂花社区 3幢501") in rows

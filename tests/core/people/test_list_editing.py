@@ -37,10 +37,8 @@ def open_list(street, query="", role="worker"):
 def test_a_cell_is_saved_and_emptied(street):
     page = open_list(street)
 
-    assert save_cell(page, "贺敏", "mark.remark", " 晚上7点后在家 ") == {
-        "value": "晚上7点后在家",
-        "text": "晚上7点后在家",
-    }
+    result = save_cell(page, "贺敏", "mark.remark", " 晚上7点后在家 ")
+    assert result == {"value": "晚上7点后在家", "text": "晚上7点后在家"}
     assert read_columns("贺敏") == {"remark": "晚上7点后在家"}
 
     save_cell(page, "贺敏", "mark.remark", "", was="晚上7点后在家")
@@ -53,7 +51,8 @@ def test_a_cell_that_a_colleague_changed_shows_both_values(street):
     result = save_cell(open_list(street), "贺敏", "use", "owned")
 
     assert result["error"].startswith("同事刚将此项改为“出租”，您填写的是“自住”")
-    assert (result["value"], Dwelling.objects.get().use) == ("let", "let")
+    assert result["value"] == "let"
+    assert Dwelling.objects.get().use == "let"
 
 
 def test_a_cell_refuses_what_the_roll_does_not_record(street):
@@ -83,7 +82,9 @@ def test_a_number_typed_with_the_emergency_contact_stays_off_the_screen(street):
     assert "138****1234" in open_list(street, "?cols=mark.contact_phone").text
     record = open_record(street, "贺敏")
     assert "13800001234" not in record.text
-    assert "13800001234" in record.press("拨打 紧急联系电话").text
+
+    call_page = record.press("拨打 紧急联系电话")
+    assert "13800001234" in call_page.text
 
 
 def test_without_the_script_a_cell_links_to_a_form(street):
@@ -123,10 +124,12 @@ def test_chosen_columns_are_saved_with_the_view_and_exported(street):
     view = open_list(street).follow("备注表")
 
     assert read_headings(view) == ["姓名", "门牌", "备注", "电话"]
-    table = read_csv(view.follow("CSV"))
-    assert table[0] == ["姓名", "门牌", "备注"]
-    assert ["贺敏", "3幢102", "楼道长"] in table
-    assert read_csv(view.open("?save=csv"))[0] == ["姓名", "社区", "门牌", "电话", "出生年份", "编号"]
+    headings, *rows = read_csv(view.follow("CSV"))
+    assert headings == ["姓名", "门牌", "备注"]
+    assert ["贺敏", "3幢102", "楼道长"] in rows
+
+    default_headings, *_rows = read_csv(view.open("?save=csv"))
+    assert default_headings == ["姓名", "社区", "门牌", "电话", "出生年份", "编号"]
 
 
 def test_doors_sort_by_their_numbers(street):
@@ -135,7 +138,8 @@ def test_doors_sort_by_their_numbers(street):
     _headings, *rows = read_csv(open_list(street, "?sort=place_path").follow("CSV"))
     doors = [door for _name, door, *_rest in rows]
 
-    assert (doors[:2], doors[-2:]) == (["3幢99", "3幢101"], ["3幢402", "3幢1001"])
+    assert doors[:2] == ["3幢99", "3幢101"]
+    assert doors[-2:] == ["3幢402", "3幢1001"]
 
 
 def test_a_long_list_is_exported_by_a_job_and_withheld_once_somebody_in_it_is_erased(street, monkeypatch):
@@ -145,8 +149,9 @@ def test_a_long_list_is_exported_by_a_job_and_withheld_once_somebody_in_it_is_er
 
     download = job.open(job.url).follow("下载表格")
 
-    rows = list(openpyxl.load_workbook(io.BytesIO(download.content)).active.values)
-    assert (rows[0], len(rows)) == (("姓名", "门牌"), 12)
+    headings, *rows = openpyxl.load_workbook(io.BytesIO(download.content)).active.values
+    assert headings == ("姓名", "门牌")
+    assert len(rows) == 11
     assert Look.objects.filter(purpose="导出居民名单").count() == 11
 
     erase_person(person=get_person("贺敏"), by=SYSTEM, now=timezone.now())

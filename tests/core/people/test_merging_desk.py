@@ -42,9 +42,8 @@ def test_duplicate_is_found_compared_merged_and_unmerged(town, worker):
     assert "4幢302" in comparison_page
     assert "13800001234" not in comparison_page
 
-    result_page = worker.post(
-        merge_url, {"other": duplicate.uuid, "name": "own", "home": "other"}, follow=True
-    ).content.decode()
+    choices = {"other": duplicate.uuid, "name": "own", "home": "other"}
+    result_page = worker.post(merge_url, choices, follow=True).content.decode()
     assert "王桂芬，3幢201" not in result_page
     assert "worker" in result_page
 
@@ -54,7 +53,9 @@ def test_duplicate_is_found_compared_merged_and_unmerged(town, worker):
 
     worker.post(f"{LIST}{original.uuid}/apart/", {"other": duplicate.uuid})
     assert Person.objects.count() == 2
-    assert worker.post(f"{LIST}{original.uuid}/apart/", {"other": duplicate.uuid}).status_code == 302
+
+    repeated_unmerge = worker.post(f"{LIST}{original.uuid}/apart/", {"other": duplicate.uuid})
+    assert repeated_unmerge.status_code == 302
 
 
 def test_she_may_live_at_both_addresses(town):
@@ -106,7 +107,9 @@ def test_likely_duplicates_are_listed_until_marked_as_different(town, worker):
 
     assert page.count("比对合并") == 1
     assert str(namesakes[0].uuid) not in page
-    assert "比对合并" not in sign_in_with_role("worker", town.yx).get(f"{LIST}alike/").content.decode()
+
+    stranger = sign_in_with_role("worker", town.yx)
+    assert "比对合并" not in stranger.get(f"{LIST}alike/").content.decode()
 
     worker.post(f"{LIST}{duplicate.uuid}/different/", {"other": original.uuid})
     assert "比对合并" not in worker.get(f"{LIST}alike/").content.decode()
@@ -120,10 +123,14 @@ def test_merge_pages_are_closed_to_other_communities(town, worker):
 
     assert stranger.get(f"{LIST}{original.uuid}/same/").status_code == 404
     assert worker.get(f"{LIST}{original.uuid}/same/", {"other": other_communitys_person.uuid}).status_code == 404
+
     for act in ("same", "different", "apart"):
-        assert stranger.post(f"{LIST}{original.uuid}/{act}/", {"other": duplicate.uuid}).status_code == 404
+        response = stranger.post(f"{LIST}{original.uuid}/{act}/", {"other": duplicate.uuid})
+        assert response.status_code == 404
+
     for invalid_uuid in ("", "x", str(other_communitys_person.uuid)):
-        assert worker.post(f"{LIST}{original.uuid}/different/", {"other": invalid_uuid}).status_code == 404
+        response = worker.post(f"{LIST}{original.uuid}/different/", {"other": invalid_uuid})
+        assert response.status_code == 404
 
 
 @pytest.mark.parametrize("rows", [2, 20])
@@ -131,19 +138,22 @@ def test_duplicates_list_makes_no_query_per_row(town, worker, rows):
     for number in range(rows):
         for _twice in range(2):
             add_resident(town, f"居民{number:02}", birth_year=1950)
+
     with no_query_per_row():
-        assert worker.get(f"{LIST}alike/").content.decode().count("比对合并") == rows
+        page = worker.get(f"{LIST}alike/").content.decode()
+
+    assert page.count("比对合并") == rows
 
 
 def test_duplicates_sharing_a_phone_come_first_and_answered_pairs_disappear(town, monkeypatch):
     monkeypatch.setattr(duplicates, "MOST", 1)
-    names = ("安心", "柏青", "蔡明")
-    for name in names:
-        add_resident(town, name, birth_year=1950, phone="13800001234" if name == "蔡明" else "")
-        add_resident(town, name, birth_year=1950, phone="138 0000 1234" if name == "蔡明" else "", at=town.at("4-302"))
+    pairs = (("安心", "", ""), ("柏青", "", ""), ("蔡明", "13800001234", "138 0000 1234"))
+    for name, phone, duplicate_phone in pairs:
+        add_resident(town, name, birth_year=1950, phone=phone)
+        add_resident(town, name, birth_year=1950, phone=duplicate_phone, at=town.at("4-302"))
 
     shown_names = []
-    for _name in names:
+    for _pair in pairs:
         [(person, duplicate)] = duplicates.list_likely_duplicate_people(town.worker)
         shown_names.append(person.name)
         actions.record_not_duplicates(one=person, other=duplicate, by=town.worker, now=NOW)

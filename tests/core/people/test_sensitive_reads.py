@@ -34,13 +34,17 @@ def roll(world):
 
 
 def test_numbers_are_read_for_her_own_community_and_each_look_is_logged(world, roll):
-    people = [roll["shen91"], roll["jiang"], roll["xu"]]
-    assert read_identity_numbers(people, viewer=world.worker, purpose="填表", now=NOON) == {
-        people[0].pk: "990101193503080124"
-    }
-    assert {(access.subject, access.field) for access in Look.objects.all()} == {
-        (person.uuid, "identity") for person in people[:2]
-    }
+    with_number = roll["shen91"]
+    without_number = roll["jiang"]
+    of_another_community = roll["xu"]
+
+    numbers = read_identity_numbers(
+        [with_number, without_number, of_another_community], viewer=world.worker, purpose="填表", now=NOON
+    )
+
+    assert numbers == {with_number.pk: "990101193503080124"}
+    looks = set(Look.objects.values_list("subject", "field"))
+    assert looks == {(with_number.uuid, "identity"), (without_number.uuid, "identity")}
 
 
 def test_the_administrator_gets_neither_numbers_nor_marks(roll):
@@ -68,17 +72,18 @@ def test_a_mark_holds_until_its_last_day(world, roll):
 
 def test_numbers_are_read_and_matched_under_a_former_key_and_not_without_it(world, roll, settings):
     def read_lus_number():
-        return read_identity_numbers([roll["lu"]], viewer=world.worker, purpose="填表", now=NOON)[roll["lu"].pk]
+        numbers = read_identity_numbers([roll["lu"]], viewer=world.worker, purpose="填表", now=NOON)
+        return numbers[roll["lu"].pk]
 
     settings.SECRET_KEY_FALLBACKS = [settings.SECRET_KEY]
     settings.SECRET_KEY = "a new one " * 6
     assert read_lus_number() == "990101194606300315"
-    assert find_people_by_identity_numbers(["990101194606300315"], viewer=world.worker) == {
-        "990101194606300315": [roll["lu"].pk]
-    }
+    people_by_number = find_people_by_identity_numbers(["990101194606300315"], viewer=world.worker)
+    assert people_by_number == {"990101194606300315": [roll["lu"].pk]}
 
     settings.SECRET_KEY_FALLBACKS = []
-    assert (read_lus_number(), list_undecryptable_numbers().count()) == (None, 11)
+    assert read_lus_number() is None
+    assert list_undecryptable_numbers().count() == 11  # all twelve but jiang, who has none
 
 
 def test_a_ciphertext_copied_into_another_row_is_not_read(world, roll):
@@ -92,7 +97,6 @@ def test_a_handover_is_kept_for_each_person_in_it(world, roll):
         log_data_handover([roll["lu"]], recipient=" ", **handover_args)
     log_data_handover([roll["lu"], roll["wu"]], recipient="区民政局", **handover_args)
 
-    assert [describe_handover(handover) for handover in list_data_handovers(roll["wu"])] == [
-        "已提供给区民政局，用于发高龄津贴。内容：姓名、身份证号"
-    ]
+    descriptions = [describe_handover(handover) for handover in list_data_handovers(roll["wu"])]
+    assert descriptions == ["已提供给区民政局，用于发高龄津贴。内容：姓名、身份证号"]
     assert not list_data_handovers(roll["gu"])

@@ -62,7 +62,8 @@ class Simulation:
         if not self.open_forms:
             return
 
-        name, form, facts_when_opened = self.open_forms.pop(self.chance.randrange(len(self.open_forms)))
+        form_index = self.chance.randrange(len(self.open_forms))
+        name, form, facts_when_opened = self.open_forms.pop(form_index)
         number = next(self.counter)
         changes = {"door": f"3幢7{number}", "phone": f"139000000{number}", "birth_year": 1940 + number}
         field = self.chance.choice(list(changes))
@@ -70,13 +71,16 @@ class Simulation:
         page = form.send(**{field: changes[field]})
 
         is_conflict = facts_when_opened[field] != self.truth[name][field]
-        assert ("同事刚将此项改为" in page.text) == is_conflict
+        shows_conflict = "同事刚将此项改为" in page.text
+        assert shows_conflict == is_conflict
         assert page.status == (422 if is_conflict else 200)
-        self.stale_saves += facts_when_opened != self.truth[name]
+        if facts_when_opened != self.truth[name]:
+            self.stale_saves += 1
 
-        if is_conflict and self.chance.random() < 0.5:
-            return
         if is_conflict:
+            gives_up = self.chance.random() < 0.5
+            if gives_up:
+                return
             page.submit()
         self.truth[name][field] = changes[field]
 
@@ -85,36 +89,37 @@ class Simulation:
         remark = f"第{next(self.counter)}次上门"
         page = self.street.open("/desk/people/", self.chance.choice(WORKERS))
 
-        assert save_cell(page, name, "mark.remark", remark, self.truth[name]["remark"])["value"] == remark
+        result = save_cell(page, name, "mark.remark", remark, was=self.truth[name]["remark"])
 
+        assert result["value"] == remark
         self.truth[name]["remark"] = remark
 
     def record_death(self):
-        if sum(facts["died"] for facts in self.truth.values()) < 2:
+        death_count = sum(facts["died"] for facts in self.truth.values())
+        if death_count < 2:
             name = self.choose_living()
             self.open_page(name, "left/").submit(died="on")
             self.truth[name]["died"] = True
 
     def import_old_list(self):
-        preview = preview_list(self.street, self.chance.choice(self.old_lists), self.chance.choice(WORKERS))
+        old_list = self.chance.choice(self.old_lists)
+        preview = preview_list(self.street, old_list, self.chance.choice(WORKERS))
         if preview.response.context["can_store"]:
             finish_import(preview)
         self.old_lists.append(self.write_list())
 
     def read_roll(self):
-        return [
-            (
-                person.name,
-                {
-                    "door": person.place.name,
-                    "phone": person.phone,
-                    "birth_year": person.birth_year,
-                    "remark": read_columns(person.name).get("remark", ""),
-                    "died": person.died,
-                },
-            )
-            for person in Person.records.filter(name__in=NAMES).order_by("pk")
-        ]
+        roll = []
+        for person in Person.records.filter(name__in=NAMES).order_by("pk"):
+            facts = {
+                "door": person.place.name,
+                "phone": person.phone,
+                "birth_year": person.birth_year,
+                "remark": read_columns(person.name).get("remark", ""),
+                "died": person.died,
+            }
+            roll.append((person.name, facts))
+        return roll
 
 
 @pytest.mark.parametrize("seed", [1, 2])

@@ -77,10 +77,13 @@ def test_of_a_series_only_the_times_that_collide_are_named() -> None:
     hall = create_room("桂花活动室")
     create_room("小屋", seats=8)
     call_meeting_in(world, create_meeting_titled(world, "停车"), hall.name)
-    series = [Booking(hall.pk, EVENING + timedelta(days=day), EVENING + timedelta(days=day) + HOUR) for day in (0, 7)]
+    next_week = EVENING + timedelta(days=7)
+    colliding_booking = Booking(hall.pk, EVENING, EVENING + HOUR)
+    series = [colliding_booking, Booking(hall.pk, next_week, next_week + HOUR)]
 
-    assert list(bookings.find_booking_conflicts(series)) == series[:1]
+    assert list(bookings.find_booking_conflicts(series)) == [colliding_booking]
 
+    # The only free room has too few seats to be suggested.
     with pytest.raises(Refusal, match="请更换时间或地点"):
         bookings.require_rooms_free(series, seats=30)
 
@@ -103,7 +106,8 @@ def test_only_one_of_two_simultaneous_calls_gets_the_room() -> None:
 
         return True
 
+    numbers = [create_meeting_titled(world, "停车"), create_meeting_titled(world, "电梯")]
     with ThreadPoolExecutor(2) as pool:
-        assert sorted(
-            pool.map(try_to_book, [create_meeting_titled(world, "停车"), create_meeting_titled(world, "电梯")])
-        ) == [False, True]
+        got_the_room = list(pool.map(try_to_book, numbers))
+
+    assert sorted(got_the_room) == [False, True]

@@ -18,17 +18,15 @@ def test_buildings_stand_in_walking_order_with_those_who_live_there():
     town = build()
     make_place(town.gh, "building", "10", "10幢")
     town.at("3-202")
-    for name, home in (
-        ("王桂芳", town.door),
-        ("李明", town.door),
-        ("赵无门", town.three),
-        ("孟秋月", town.at("3-301")),
-    ):
-        last_person = actions.add_person(name=name, place=home, by=SYSTEM, now=NOW)
+    for name, home in (("王桂芳", town.door), ("李明", town.door), ("赵无门", town.three)):
+        actions.add_person(name=name, place=home, by=SYSTEM, now=NOW)
+    departed_person = actions.add_person(name="孟秋月", place=town.at("3-301"), by=SYSTEM, now=NOW)
+    actions.record_departure(person=departed_person, by=SYSTEM, now=NOW)
 
-    actions.record_departure(person=last_person, by=SYSTEM, now=NOW)
+    rows = read_building_rows(sign_in_with_role("worker", town.gh))
 
-    assert read_building_rows(sign_in_with_role("worker", town.gh)) == [
+    # The figures are doors, occupied doors and residents.
+    assert rows == [
         ["3幢", "桂花新村社区", 3, 1, 3],
         ["4幢", "桂花新村社区", 0, 0, 0],
         ["10幢", "桂花新村社区", 0, 0, 0],

@@ -27,7 +27,8 @@ LIST = """类别,代号,名称,在哪里下面
 
 def import_places(folder: Path, table: str = LIST) -> None:
     (folder / "places.csv").write_text(table, encoding="utf-8")
-    assert cli.main(["import", "places", str(folder / "places.csv")]) == 0
+    exit_code = cli.main(["import", "places", str(folder / "places.csv")])
+    assert exit_code == 0
 
 
 def list_doors() -> list[str]:
@@ -49,7 +50,9 @@ def test_doors_added_or_edited_by_hand_name_their_building(tmp_path: Path) -> No
     door = actions.add_place(parent=building, kind=Kind.DOOR, code="202", name="202", by=SYSTEM, now=now)
 
     assert door.name == "7幢202"
-    assert actions.rename_place(place=door, name="门卫室", by=SYSTEM, now=now).name == "7幢门卫室"
+
+    renamed_door = actions.rename_place(place=door, name="门卫室", by=SYSTEM, now=now)
+    assert renamed_door.name == "7幢门卫室"
 
 
 def test_doors_follow_a_renamed_building(tmp_path: Path) -> None:
@@ -57,6 +60,7 @@ def test_doors_follow_a_renamed_building(tmp_path: Path) -> None:
     for name, door in (("敬老楼", "敬老楼201室"), ("敬老楼东", "敬老楼东201室"), ("敬老楼", "敬老楼201室")):
         actions.rename_place(place=Place.objects.get(path="BG/LY/7/"), name=name, by=SYSTEM, now=timezone.now())
         assert list_doors() == [door, "8幢201室"]
+
     import_places(tmp_path, LIST.replace("8幢", "8号楼"))
 
     assert list_doors() == ["7幢201室", "8号楼201室"]
@@ -66,7 +70,9 @@ def test_stored_doors_get_their_building(tmp_path: Path) -> None:
     import_places(tmp_path)
     Place.objects.filter(path="BG/LY/7/201/").update(name="201室", name_key="201室")
     Place.objects.filter(path="BG/LY/8/").update(name="桂花楼")
-    import_module("mulin.core.places.migrations.0008_door_names").name_doors(apps, None)
+    migration = import_module("mulin.core.places.migrations.0008_door_names")
+
+    migration.name_doors(apps, editor=None)
 
     assert list_doors() == ["7幢201室", "桂花楼201室"]
     assert Place.objects.get(path="BG/LY/7/201/").name_key == "7幢201室"

@@ -14,7 +14,7 @@ def build_polygon(*rings):
 
 
 def parse_point(x, y):
-    return parse_degrees(str(x), 180), parse_degrees(str(y), 90)
+    return parse_degrees(str(x), limit=180), parse_degrees(str(y), limit=90)
 
 
 @pytest.mark.parametrize(
@@ -22,27 +22,25 @@ def parse_point(x, y):
     [(1, 1, True), (5, 5, False), (0, 5, True), (10, 10, True), (4, 5, True), (11, 5, False), (-0.0000001, 5, False)],
 )
 def test_point_in_polygon_is_exact_at_edges_and_holes(x, y, inside):
-    assert is_point_in_polygons(parse_geojson_outline(build_polygon(RING, HOLE)), parse_point(x, y)) is inside
+    parts = parse_geojson_outline(build_polygon(RING, HOLE))
+    assert is_point_in_polygons(parts, parse_point(x, y)) is inside
 
 
 def test_ring_orientation_does_not_matter():
-    assert is_point_in_polygons(parse_geojson_outline(build_polygon(RING[::-1])), parse_point(5, 5))
+    parts = parse_geojson_outline(build_polygon(RING[::-1]))
+    assert is_point_in_polygons(parts, parse_point(5, 5))
 
 
-def test_a_vertex_at_the_same_height_is_counted_once():
+@pytest.mark.parametrize(("x", "inside"), [(-1, False), (0, True), (3, True), (10, True), (11, False)])
+def test_a_vertex_at_the_same_height_is_counted_once(x, inside):
     diamond = [[0, 0], [5, 5], [10, 0], [5, -5], [0, 0]]
     parts = parse_geojson_outline(build_polygon(diamond))
-    assert [is_point_in_polygons(parts, parse_point(x, 0)) for x in (-1, 0, 3, 10, 11)] == [
-        False,
-        True,
-        True,
-        True,
-        False,
-    ]
+    assert is_point_in_polygons(parts, parse_point(x, 0)) is inside
 
 
 def test_point_may_lie_in_any_part_of_a_multipolygon():
-    text = json.dumps({"type": "MultiPolygon", "coordinates": [[RING], [[[20, 0], [30, 0], [25, 9], [20, 0]]]]})
+    triangle = [[20, 0], [30, 0], [25, 9], [20, 0]]
+    text = json.dumps({"type": "MultiPolygon", "coordinates": [[RING], [triangle]]})
     parts = parse_geojson_outline(text)
 
     assert is_point_in_polygons(parts, parse_point(25, 5))
@@ -88,4 +86,4 @@ def test_invalid_outline_is_refused(text):
 @pytest.mark.parametrize("text", ["", "北", "NaN", "91", "-90.1", "1,2", "Infinity"])
 def test_invalid_latitude_is_refused(text):
     with pytest.raises(Refusal):
-        parse_degrees(text, 90)
+        parse_degrees(text, limit=90)

@@ -92,7 +92,9 @@ def test_changing_places_needs_permission(town):
         rename_place(place=town.gh, name="x", by=ANONYMOUS, now=NOW)
     with pytest.raises(Http404):
         get_or_create_door(community=town.gh, text="3-202", by=town.stranger, now=NOW)
-    assert get_or_create_door(community=town.gh, text="3-202", by=town.worker, now=NOW).code == "202"
+
+    door = get_or_create_door(community=town.gh, text="3-202", by=town.worker, now=NOW)
+    assert door.code == "202"
 
 
 @pytest.mark.parametrize("text", ["3-201", "3幢201", "3栋2单元201", "３－２０１", "桂花新村3幢201室"])
@@ -164,7 +166,12 @@ def test_location_is_stored_and_validated(town):
 
     assert community.shape.startswith('{"type": "MultiPolygon"')
 
-    for lat, lon in ((301500000, None), (910000000, 0), (0, 1800000001)):
+    invalid_points = (
+        (301500000, None),  # no longitude
+        (910000000, 0),  # 91° north
+        (0, 1800000001),  # just past 180° east
+    )
+    for lat, lon in invalid_points:
         with pytest.raises(Refusal):
             set_place_location(place=town.gh, lat_e7=lat, lon_e7=lon, by=SYSTEM, now=NOW)
     with pytest.raises(Refusal):
@@ -182,4 +189,5 @@ def test_the_path_is_not_too_deep(town):
 
     compound = make_place(town.gh, Kind.COMPOUND, "C" * 20, "很长")
     house = make_place(compound, Kind.BUILDING, "B" * 20, "更长")
-    assert make_place(house, Kind.DOOR, "D" * 20, "最长").path.count("/") == 5
+    door = make_place(house, Kind.DOOR, "D" * 20, "最长")
+    assert door.path.count("/") == 5

@@ -12,22 +12,27 @@ from mulin.core.places.models import Kind, Place
 from tests.core.street_setup import NOW, build, make_place
 from tests.prebuilt import prebuilt
 
-WIDE = str.maketrans({chr(sign): chr(sign + 0xFEE0) for sign in range(0x21, 0x7F)} | {" ": "\u3000"})
+TO_FULL_WIDTH = str.maketrans({chr(sign): chr(sign + 0xFEE0) for sign in range(0x21, 0x7F)} | {" ": "\u3000"})
 NUMBER = st.integers(1, 99999).map(str)
 
 
-@given(NUMBER, st.sampled_from(["幢", "栋", "号楼", "组", "队"]), st.one_of(st.just(""), NUMBER), NUMBER)
-def test_every_name_of_a_door_is_read_back(building, what, unit, number):
-    unit = unit if what not in {"组", "队"} else ""
-    name = format_door_name(f"{building}{what}", unit, number)
+@given(
+    building=NUMBER,
+    building_word=st.sampled_from(["幢", "栋", "号楼", "组", "队"]),
+    unit=st.one_of(st.just(""), NUMBER),
+    number=NUMBER,
+)
+def test_every_name_of_a_door_is_read_back(building, building_word, unit, number):
+    if building_word in {"组", "队"}:  # a village group has no units
+        unit = ""
+    name = format_door_name(f"{building}{building_word}", unit, number)
     written = address.Address(building, number, unit)
 
-    for text in (
-        name,
-        address.translate_address_name(name),
-        f"{name}。",
-        f" {name} 室".translate(WIDE) if unit else name,
-    ):
+    spellings = [name, address.translate_address_name(name), f"{name}。"]
+    if unit:
+        spellings.append(f" {name} 室".translate(TO_FULL_WIDTH))
+
+    for text in spellings:
         assert address.parse_address(text) == written, text
 
 
@@ -35,9 +40,12 @@ def test_every_name_of_a_door_is_read_back(building, what, unit, number):
 @prebuilt
 def town(db):
     town = build()
-    for code, name, english in (("A", "桂花南院", "South Yard"), ("B", "桂花北院", "North Yard")):
+    for code, name, english, building_numbers in (
+        ("A", "桂花南院", "South Yard", ("8", "9")),
+        ("B", "桂花北院", "North Yard", ("8", "10A")),
+    ):
         yard = make_place(town.gh, Kind.COMPOUND, code, name, name_en=english)
-        for number in ("8", "9") if code == "A" else ("8", "10A"):
+        for number in building_numbers:
             make_place(yard, Kind.BUILDING, number, f"{number}幢")
 
     make_place(town.gh, Kind.BUILDING, "77", "敬老楼")
@@ -58,14 +66,14 @@ def test_every_title_leads_back_to_its_place(town, language):
             for text in (
                 full_address,
                 f"{full_address}。",
-                full_address.translate(WIDE),
+                full_address.translate(TO_FULL_WIDTH),
                 full_address.replace(" ", ""),
             ):
                 assert queries.find_place_by_address(community_path, text) == stored_place, text
+
             viewer = town.secretary if community_path == town.gh.path else town.stranger
-            assert stored_place in queries.search_places(stored_place.title, viewer=viewer, within=community_path), (
-                stored_place.title
-            )
+            found_places = queries.search_places(stored_place.title, viewer=viewer, within=community_path)
+            assert stored_place in found_places, stored_place.title
 
 
 @pytest.mark.parametrize("text", ["第四幢第一单元第101室", "4幢1单元101房间", "４＃１—１０１"])
@@ -91,7 +99,14 @@ def test_estate_name_decides_between_buildings_of_one_number(town):
     assert queries.find_place_by_address(town.gh.path, "桂花西院8-101") is None
 
 
-def test_address_parts_from_separate_columns_are_parsed():
-    parts = {("3", "5"): ("3", "5", ""), ("三组", "5号"): ("3", "5", ""), ("3幢", "2单元", "201室"): ("3", "201", "2")}
-    for columns, (building, number, unit) in parts.items():
-        assert address.parse_address("-".join(columns)) == address.Address(building, number, unit)
+@pytest.mark.parametrize(
+    ("columns", "expected"),
+    [
+        (("3", "5"), address.Address(building="3", door="5")),
+        (("三组", "5号"), address.Address(building="3", door="5")),
+        (("3幢", "2单元", "201室"), address.Address(building="3", door="201", unit="2")),
+    ],
+    ids=["bare_numbers", "village_group", "with_unit"],
+)
+def test_address_parts_from_separate_columns_are_parsed(columns, expected):
+    assert address.parse_address("-".join(columns)) == expected

@@ -24,10 +24,8 @@ def test_a_survey_comes_back_as_it_was_stored() -> None:
     reloaded_network = walking_network.deserialize_walking_network(walking_network.serialize_walking_network(network))
 
     assert network.names == reloaded_network.names == ("", "桂花路", "台上弄")
-    assert all(
-        np.array_equal(getattr(network, name), getattr(reloaded_network, name))
-        for name in ("lon7", "lat7", "refs", "start", "flags")
-    )
+    for name in ("lon7", "lat7", "refs", "start", "flags"):
+        assert np.array_equal(getattr(network, name), getattr(reloaded_network, name)), name
 
 
 def test_cached_map_costs_one_query_until_it_is_invalidated(
@@ -40,9 +38,10 @@ def test_cached_map_costs_one_query_until_it_is_invalidated(
 
     with django_assert_num_queries(1):
         assert walking_network.load_walking_map(NOON) is first_map
-    assert [first_map.buildings[number] for number, _why in first_map.doors.report()] == ["BG/GH/88/"]
+    unconnected_buildings = [first_map.buildings[number] for number, _why in first_map.doors.report()]
+    assert unconnected_buildings == ["BG/GH/88/"]
 
-    street_map.add_building(Place.objects.get(path="BG/GH/"), "5", 700)
+    street_map.add_building(Place.objects.get(path="BG/GH/"), "5", east=700)
     walking_network.invalidate_walking_map()
     second_map = walking_network.load_walking_map(NOON)
     assert second_map
@@ -53,7 +52,7 @@ def test_cached_map_costs_one_query_until_it_is_invalidated(
 def test_an_edit_holds_between_its_dates() -> None:
     street_map.build_street_map(build_world().gh)
     today = date(2026, 3, 2)
-    spot = street_map.build_point(450)
+    spot = street_map.build_point(east=450)
     WayEdit.objects.create(
         kind="gate",
         place_path="BG/GH/",
@@ -67,10 +66,7 @@ def test_an_edit_holds_between_its_dates() -> None:
     )
 
     walking_network.invalidate_walking_map()
-    gate_counts = []
-    for days in (-1, 0, 6, 7):
+    for days, gate_count in ((-1, 0), (0, 1), (6, 1), (7, 0)):
         walking_map = walking_network.load_walking_map(NOON, day=today + timedelta(days=days))
         assert walking_map
-        gate_counts.append(len(reach.gates(walking_map.net)))
-
-    assert gate_counts == [0, 1, 1, 0]
+        assert len(reach.gates(walking_map.net)) == gate_count, days

@@ -38,11 +38,17 @@ def read_sealed_texts() -> set[str]:
 
 def run_nightly_disposal() -> None:
     """What the nightly job does."""
-    assert dict(retention.delete_all_expired(now=DUE)).get("voice.words") is None
+    deleted_by_category = dict(retention.delete_all_expired(now=DUE))
+    assert deleted_by_category.get("voice.words") is None
 
     for _category, step in archive_disposal.list_approved_disposals():
         while step(now=DUE):
             pass
+
+
+def decide_as_colleague(world: World, disposal_list: Appraisal, *, agreed: bool) -> None:
+    colleague = replace(world.clerk, ref="login:other")
+    archive_disposal.decide_disposal_list(row=disposal_list, agreed=agreed, by=colleague, now=DUE)
 
 
 def test_archives_go_when_two_people_agreed(world: World) -> None:
@@ -60,18 +66,13 @@ def test_archives_go_when_two_people_agreed(world: World) -> None:
     run_nightly_disposal()
     assert "灯坏了" in read_sealed_texts()
 
-    archive_disposal.decide_disposal_list(
-        row=disposal_list, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE
-    )
+    decide_as_colleague(world, disposal_list, agreed=True)
     run_nightly_disposal()
     assert "灯坏了" not in read_sealed_texts()
 
     disposal_list.refresh_from_db()
-    assert (disposal_list.gone, disposal_list.ended_at, archive_disposal.list_disposal_labels(disposal_list)) == (
-        1,
-        DUE,
-        [number],
-    )
+    assert (disposal_list.gone, disposal_list.ended_at) == (1, DUE)
+    assert archive_disposal.list_disposal_labels(disposal_list) == [number]
     assert not list(checks.run_integrity_checks())
 
 
@@ -79,9 +80,7 @@ def test_only_listed_records_are_destroyed(world: World) -> None:
     create_answered_voice(world, "灯坏了")
     disposal_list = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
     create_answered_voice(world, "门坏了")  # due as well, but nobody looked at it
-    archive_disposal.decide_disposal_list(
-        row=disposal_list, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE
-    )
+    decide_as_colleague(world, disposal_list, agreed=True)
     run_nightly_disposal()
 
     assert "灯坏了" not in read_sealed_texts()
@@ -94,13 +93,13 @@ def test_a_list_sent_back_destroys_nothing_and_another_can_be_made(world: World)
     with pytest.raises(Refusal, match="已有待处理的销毁清单"):
         archive_disposal.create_disposal_list(kept=WORDS, reason="再看", by=world.clerk, now=DUE)
 
-    archive_disposal.decide_disposal_list(
-        row=disposal_list, agreed=False, by=replace(world.clerk, ref="login:other"), now=DUE
-    )
+    decide_as_colleague(world, disposal_list, agreed=False)
     run_nightly_disposal()
 
     assert "灯坏了" in read_sealed_texts()
-    assert archive_disposal.create_disposal_list(kept=WORDS, reason="再看", by=world.clerk, now=DUE).size == 1
+
+    second_list = archive_disposal.create_disposal_list(kept=WORDS, reason="再看", by=world.clerk, now=DUE)
+    assert second_list.size == 1
 
 
 def test_invalid_or_unauthorized_disposal_list_is_refused(world: World) -> None:
@@ -124,7 +123,8 @@ def test_invalid_or_unauthorized_disposal_list_is_refused(world: World) -> None:
 def test_one_colleague_lists_and_another_approves_on_the_pages(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     number = create_answered_voice(world, "灯坏了")
     monkeypatch.setattr("django.utils.timezone.now", lambda: DUE)
-    requester, approver = (signed_in(name, "office", world.street) for name in ("office-1", "gh-colleague"))
+    requester = signed_in("office-1", "office", world.street)
+    approver = signed_in("gh-colleague", "office", world.street)
 
     assert "已结案事项的原话" in requester.get("/desk/archives/").content.decode()
     assert number in requester.get("/desk/archives/voice.words/").content.decode()
@@ -141,9 +141,7 @@ def test_one_colleague_lists_and_another_approves_on_the_pages(world: World, mon
 def test_files_are_taken_off_a_list_until_the_night(world: World, spared: set[str]) -> None:
     numbers = {words: create_answered_voice(world, words) for words in ("灯坏了", "门坏了")}
     disposal_list = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
-    archive_disposal.decide_disposal_list(
-        row=disposal_list, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE
-    )
+    decide_as_colleague(world, disposal_list, agreed=True)
     office = signed_in("office-1", "office", world.street)
     list_url = f"/desk/archives/list/{disposal_list.uuid}/"
     office.post(list_url, {"spare": "1", "names": [numbers[words] for words in spared]})
@@ -152,4 +150,5 @@ def test_files_are_taken_off_a_list_until_the_night(world: World, spared: set[st
     assert read_sealed_texts() & numbers.keys() == spared
 
     colleague = signed_in("gh-colleague", "office", world.street)  # the night has removed the old session
-    assert colleague.post(list_url, {"spare": "1", "names": numbers["门坏了"]}).status_code == 422
+    too_late = colleague.post(list_url, {"spare": "1", "names": numbers["门坏了"]})
+    assert too_late.status_code == 422
