@@ -56,14 +56,14 @@ def _bench_backup_commands(size: TownSize, url: str, folder: Path, rounds: int) 
     yield Figure(
         "set.mb", round(bytes_per_set / 1e6, 1), "MB", note="one set, before the files are shared between sets"
     )
-    for name, target in (("backup", None), ("restore", None), ("drill", drill_target_s)):
+    drill_note = "restore, verify, one sign-in, one page of every app; 60 s for 150 MB"
+    for name, target, note in (("backup", None, ""), ("restore", None, ""), ("drill", drill_target_s, drill_note)):
         if durations[name]:
-            note = "restore, verify, one sign-in, one page of every app; 60 s for 150 MB" if name == "drill" else ""
-            yield Figure(
-                f"{name}.s", round(statistics.median(durations[name]), 2), "s", rounds, target=target, note=note
-            )
+            median_s = round(statistics.median(durations[name]), 2)
+            yield Figure(f"{name}.s", median_s, "s", rounds, target=target, note=note)
 
-    yield Figure("load", round(os.getloadavg()[0], 1), note="of the machine, when this ended")
+    last_minute_load = os.getloadavg()[0]
+    yield Figure("load", round(last_minute_load, 1), note="of the machine, when this ended")
 
 
 def _time_mulin_command(arguments: list[str], env: dict[str, str]) -> float:
@@ -72,5 +72,6 @@ def _time_mulin_command(arguments: list[str], env: dict[str, str]) -> float:
         [sys.executable, "-m", "mulin", *arguments], env=env, capture_output=True, text=True, check=False
     )
     if process.returncode:
-        raise Missing(f"mulin {arguments[0]}: {(process.stdout + process.stderr)[-600:]}")
+        output_tail = (process.stdout + process.stderr)[-600:]
+        raise Missing(f"mulin {arguments[0]}: {output_tail}")
     return time.perf_counter() - started

@@ -87,9 +87,9 @@ class TemporaryPostgres:
         output = self.run_program(
             "pgbench",
             *connection_options,
-            "-n",
-            "-c8",
-            "-j2",
+            "-n",  # no vacuum
+            "-c8",  # clients
+            "-j2",  # threads
             f"-T{max(1, round(seconds))}",
             "-f",
             str(script),

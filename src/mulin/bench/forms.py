@@ -46,8 +46,8 @@ def build_blank_form() -> bytes:
 
     for column, width in zip("ABCDEFGHIJK", WIDTHS, strict=True):
         sheet.column_dimensions[column].width = width
-        for row_number in range(3, LAST + 2):
-            sheet[f"{column}{row_number}"].border = Border(*[Side("thin")] * 4)
+        for row_number in range(FIRST - 1, LAST + 2):  # from the headings to the total
+            sheet[f"{column}{row_number}"].border = Border(*[Side("thin")] * 4)  # all four sides
     for row_number in range(FIRST, LAST + 1):
         sheet[f"I{row_number}"] = ALLOWANCE.format(row_number)
 
@@ -69,13 +69,13 @@ def generate_resident_rows(count: int) -> Rows:
     birth_dates = (date(1928, 1, 1) + timedelta(days=number * 37 % 6500) for number in range(count))
     return [
         {
-            2: "沈陆顾周吴蒋杨"[number % 7] + chr(0x4E00 + number % 997) + chr(0x5E00 + number % 991),
+            2: "沈陆顾周吴蒋杨"[number % 7] + chr(0x4E00 + number % 997) + chr(0x5E00 + number % 991),  # name
             3: SEXES[number % 2],
-            4: f"990101{birth_date:%Y%m%d}{number % 10_000:04}",
+            4: f"990101{birth_date:%Y%m%d}{number % 10_000:04}",  # identity card number
             5: birth_date,
-            6: 2026 - birth_date.year,
-            7: f"桂花新村{number // 24 + 1}幢{number % 6 + 1}0{number % 4 + 1}",
-            8: f"138{number:08}",
+            6: 2026 - birth_date.year,  # age
+            7: f"桂花新村{number // 24 + 1}幢{number % 6 + 1}0{number % 4 + 1}",  # address
+            8: f"138{number:08}",  # phone
         }
         for number, birth_date in enumerate(birth_dates)
     ]
@@ -97,13 +97,15 @@ def fill_xlsx_form_with_openpyxl(form: bytes, rows: Rows) -> bytes:
     sheet = book.active
     for area in ("A8:H8", "A9:K9"):  # they would not move, and swallow two residents
         sheet.unmerge_cells(area)
-    sheet.insert_rows(LAST + 1, len(rows) - (LAST - FIRST + 1))
+    ruled_row_count = LAST - FIRST + 1
+    sheet.insert_rows(LAST + 1, len(rows) - ruled_row_count)
 
     for row_number, values in enumerate(rows, FIRST):
-        sheet.cell(row_number, 1, row_number - FIRST + 1)
+        sheet.cell(row_number, 1, row_number - FIRST + 1)  # serial number
         sheet.cell(row_number, 9, ALLOWANCE.format(row_number))
         for column, value in values.items():
-            sheet.cell(row_number, column, f"{value.year}.{value.month:02}" if isinstance(value, date) else value)
+            cell_value = f"{value.year}.{value.month:02}" if isinstance(value, date) else value
+            sheet.cell(row_number, column, cell_value)
 
     output = io.BytesIO()
     book.save(output)

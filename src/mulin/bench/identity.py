@@ -32,7 +32,7 @@ def run(options: Options) -> Iterator[Figure]:
     """Time one branding kit per community; the first round includes loading the fonts."""
     plans = COMMUNITIES[:3] if options.quick else COMMUNITIES
     faces = (
-        identity.Face(plan.name, plan.name_en, 24 * number, motif)
+        identity.Face(plan.name, plan.name_en, hue=24 * number, motif=motif)
         for number, (plan, motif) in enumerate(zip(plans, identity.MOTIFS, strict=False))
     )
     sizes: list[int] = []

@@ -52,17 +52,20 @@ def create_year_of_sample_activities() -> Activity:
     club_count = 0
     while Occasion.objects.count() < OCCASIONS:
         club_count += 1
-        weekly_starts = [_get_9am_days_from_today(1 + club_count % 7 + 7 * week) for week in range(48)]
+        first_in_days = 1 + club_count % 7
+        weekly_starts = [_get_9am_days_from_today(first_in_days + 7 * week) for week in range(48)]
         community = communities[club_count % len(communities)]
         _announce_activity("practice", f"第 {club_count} 个社团", community, weekly_starts)
         if club_count % 4 == 0:
-            course_starts = weekly_starts[club_count % 40 :][:8]
+            first_week = club_count % 40
+            course_starts = weekly_starts[first_week : first_week + 8]
             _announce_activity("course", f"第 {club_count // 4} 门课", community, course_starts)
 
     festival = _announce_activity("festival", FESTIVAL, communities[0], [_get_9am_days_from_today(9)])
     for stall_index in range(30):
+        stall_title = f"第 {stall_index + 1} 个摊位"
         _announce_activity(
-            "stall", f"第 {stall_index + 1} 个摊位", communities[0], [_get_9am_days_from_today(9)], 2, parent=festival
+            "stall", stall_title, communities[0], [_get_9am_days_from_today(9)], helpers=2, parent=festival
         )
 
     return festival
@@ -94,21 +97,23 @@ def bench_saving_attendance_list(rounds: int) -> Iterator[Figure]:
     street = add_place(parent=None, kind="street", code="BG", name="百果街道", **action_kwargs)
     community = add_place(parent=street, kind="community", code="GH", name="桂花新村社区", **action_kwargs)
     *people, teacher = (add_person(name=f"学员{index}", place=community, **action_kwargs) for index in range(ROLL + 1))
+    helpers, students = people[:2], people[2:]
     days = [_get_9am_days_from_today(100 + day) for day in range(rounds)]
 
     cpu_times = []
     wall_times = []
     with transaction.atomic():
-        course = _announce_activity("course", "四十个人的课", community, days, 2, leader=teacher)
+        course = _announce_activity("course", "四十个人的课", community, days, helpers=2, leader=teacher)
         course_kwargs: dict[str, Any] = {"number": course.number, **action_kwargs}
-        sign_ups.sign_up_parties(parties=[[person] for person in people[2:]], **course_kwargs)
+        sign_ups.sign_up_parties(parties=[[student] for student in students], **course_kwargs)
         for order in range(1, rounds + 1):
-            sign_ups.sign_up_helpers(order=order, people=people[:2], **course_kwargs)
+            sign_ups.sign_up_helpers(order=order, people=helpers, **course_kwargs)
 
     for order, day in enumerate(days, 1):
+        roll_kwargs = course_kwargs | {"now": day + TWO_HOURS}
         cpu_start = time.process_time()
         wall_start = time.perf_counter()
-        attendance.record_attendance(order=order, came=people, signed=True, **course_kwargs | {"now": day + TWO_HOURS})
+        attendance.record_attendance(order=order, came=people, signed=True, **roll_kwargs)
         cpu_times.append(time.process_time() - cpu_start)
         wall_times.append(time.perf_counter() - wall_start)
 

@@ -31,10 +31,12 @@ POSTS = (("head", 2, 1), ("deputy", 2, 1), ("member", 8, 5))  # each post with i
 
 def _generate_random_ballot_votes(rng: random.Random) -> str:
     """Generate one ballot's marks at random, so that as few ballots as possible are alike."""
-    marks_by_post = (
-        ["o"] * seats + rng.choices("x-", k=candidate_count - seats) for _post, candidate_count, seats in POSTS
-    )
-    return "".join("".join(rng.sample(marks, len(marks))) for marks in marks_by_post)
+    votes = ""
+    for _post, candidate_count, seats in POSTS:
+        # "o" is a vote for a candidate, "x" one against and "-" an abstention.
+        marks = ["o"] * seats + rng.choices("x-", k=candidate_count - seats)
+        votes += "".join(rng.sample(marks, len(marks)))
+    return votes
 
 
 def create_election_at_counting_stage(community: str, voters: int) -> Election:
@@ -87,9 +89,8 @@ def add_random_transcribed_ballots(election: Election, ballot_count: int) -> Non
     """Add random typed ballots to the election's counting table until it has `ballot_count`."""
     table = election.tables.get()
     rng = random.Random(ballot_count)
-    ballots = (
-        (number, _generate_random_ballot_votes(rng)) for number in range(table.sheets.count() + 1, ballot_count + 1)
-    )
+    missing_numbers = range(table.sheets.count() + 1, ballot_count + 1)
+    ballots = ((number, _generate_random_ballot_votes(rng)) for number in missing_numbers)
     Sheet.objects.bulk_create(
         Sheet(table=table, number=number, first=marks, second=marks, agreed=marks) for number, marks in ballots
     )
@@ -130,11 +131,19 @@ def bench_ballot_saving() -> Iterator[Figure]:
         full_seat = typists.get(table__election=full_election)
 
         turns = [(_time_ballot_save(empty_seat, 1), _time_ballot_save(full_seat, MANY)) for _ in range(SAVES)]
-        first_ms, last_ms = map(statistics.median, zip(*turns, strict=True))
+        first_times, last_times = zip(*turns, strict=True)
+        first_ms = statistics.median(first_times)
+        last_ms = statistics.median(last_times)
         # The two large elections exist only for this measurement.
         transaction.set_rollback(True)
 
     yield Figure(
-        "ballot_save.cpu_ms", round(last_ms, 2), "ms", SAVES, "the first ballot", round(first_ms, 2), note="the 5,000th"
+        "ballot_save.cpu_ms",
+        round(last_ms, 2),
+        "ms",
+        SAVES,
+        peer="the first ballot",
+        peer_value=round(first_ms, 2),
+        note="the 5,000th",
     )
     yield Figure("ballot_save.ratio_to_first", round(last_ms / first_ms, 2), "×", SAVES, target=1.2)

@@ -44,7 +44,7 @@ def _create_library_station(residents: int) -> Station:
             )
             for index in range(residents)
         ),
-        2000,
+        batch_size=2000,
     )
 
     room = Facility.objects.create(
@@ -64,6 +64,7 @@ def _create_library_station(residents: int) -> Station:
 
 def _bench_book_import(books: int) -> Iterator[Figure]:
     rng = random.Random(1)
+    headings = ["书名", "作者", "出版社", "出版年", "ISBN", "索书号", "条码"]
     rows = [
         [
             "".join(rng.choices(TITLE_CHARACTERS, k=6)),
@@ -82,7 +83,7 @@ def _bench_book_import(books: int) -> Iterator[Figure]:
         # Spreadsheet lines count from 1, and the first is the header.
         rows[line_number - 2][column] = text
 
-    content = build_xlsx([["书名", "作者", "出版社", "出版年", "ISBN", "索书号", "条码"], *rows])
+    content = build_xlsx([headings, *rows])
 
     wall_start = time.perf_counter()
     cpu_start = time.process_time()
@@ -126,16 +127,17 @@ def _create_loan_history(station: Station) -> None:
             loan.closed_at = None
         loans.append(loan)
 
-    Loan.objects.bulk_create(loans, 500)
+    Loan.objects.bulk_create(loans, batch_size=500)
 
 
 def _bench_library_requests(name: str, requests: list[Callable[[], bytes]]) -> Iterator[Figure]:
     """Measure a list of requests: the first warms up, the second has its queries counted, the rest are timed."""
-    requests[0]()
-    query_count = len(measuring.capture_sql_queries(requests[1]))
+    warm_up_request, counted_request, *timed_requests = requests
+    warm_up_request()
+    query_count = len(measuring.capture_sql_queries(counted_request))
 
     cpu_times = []
-    for send_request in requests[2:]:
+    for send_request in timed_requests:
         cpu_start = time.process_time() + measuring.get_database_cpu_seconds()
         send_request()
         cpu_times.append(time.process_time() + measuring.get_database_cpu_seconds() - cpu_start)

@@ -32,7 +32,8 @@ def _add_community() -> Place:
         parent=street, kind=Kind.COMMUNITY, code="RD", name="三千人社区", by=SYSTEM, now=timezone.now()
     )
 
-    for number in range(1, STOP_COUNT // (DOORS_PER_BUILDING * len(NAMES)) + 1):
+    building_count = STOP_COUNT // (DOORS_PER_BUILDING * len(NAMES))
+    for number in range(1, building_count + 1):
         _add_building(community, number)
     return community
 
@@ -56,7 +57,8 @@ def create_large_round() -> Round:
     due_on = to_local_date(now) + timedelta(days=check.days)
     terms = RoundTerms(title=TITLE, due_on=due_on, purpose=check.purpose, questions=check.questions)
     with transaction.atomic():
-        residents = Person.objects.filter(place_path__startswith=_add_community().path)
+        community = _add_community()
+        residents = Person.objects.filter(place_path__startswith=community.path)
         targets = TargetList(Round.Target.PEOPLE, list_person_targets(residents))
         (round_,) = create_rounds(kind=Round.Kind.CHECK, terms=terms, targets=targets, by=SYSTEM, now=now)
         finished_stops = list(round_.stops.order_by("pk"))[::3]

@@ -19,7 +19,9 @@ def _may_see_voice_photo(viewer: Viewer, voice: Voice) -> bool:
     if gate.has_permission(viewer, "read", voice):
         return True
     matter = Matter.objects.filter(links__voice=voice, links__undone_at=None).select_related("holder").first()
-    return matter is not None and voice.state not in Voice.GONE and gate.has_permission(viewer, "work", matter)
+    if matter is None or voice.state in Voice.GONE:
+        return False
+    return gate.has_permission(viewer, "work", matter)
 
 
 @declare_page_access(everybody=True)
@@ -27,10 +29,14 @@ def serve_resident_photo(request: Request, uuid: str) -> HttpResponse:
     """Serve a photo or document sent with a voice; anybody without access gets a 404."""
     viewer = request.viewer
     attachment = Attachment.objects.filter(uuid=uuid, role__in=[*RESIDENT_PHOTO_ROLES, REPLACED_PHOTO]).first()
-    voices = Voice.objects.select_related("thread", "speaker", "speaker_group")
-    voice = voices.filter(thread=attachment.thread_id).first() if attachment else None
-    if attachment is None or voice is None or not _may_see_voice_photo(viewer, voice):
+    if attachment is None:
         raise Http404
+
+    voices = Voice.objects.select_related("thread", "speaker", "speaker_group")
+    voice = voices.filter(thread=attachment.thread_id).first()
+    if voice is None or not _may_see_voice_photo(viewer, voice):
+        raise Http404
+    # Only local staff still see a photo that was removed.
     if attachment.role == REPLACED_PHOTO and not viewer.can("voice.read", voice.place_path):
         raise Http404
 

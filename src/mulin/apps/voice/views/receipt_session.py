@@ -58,6 +58,7 @@ def _read_remembered_tags(request: Request) -> dict[str, str]:
     if pending is not None:
         return pending
     cookie = request.get_signed_cookie(_get_cookie_name(), default="", salt=COOKIE_SALT) or ""
+    # `ReceiptMiddleware` writes the cookie as "number.tag_number.tag".
     return dict(pair.split(".") for pair in cookie.split("_") if pair)
 
 
@@ -65,14 +66,19 @@ def remember_report_on_phone(request: Request, number: str, tag: str) -> None:
     """Add a report to this browser's cookie, unless it is a counter's."""
     if _is_counter_browser(request):
         return
-    earlier = [(other, other_tag) for other, other_tag in _read_remembered_tags(request).items() if other != number]
-    request.remembered_reports = dict([*earlier, (number, tag)][-MAX_REMEMBERED:])  # type: ignore[attr-defined]
+
+    tags = _read_remembered_tags(request)
+    entries = [(other_number, other_tag) for other_number, other_tag in tags.items() if other_number != number]
+    entries.append((number, tag))
+    request.remembered_reports = dict(entries[-MAX_REMEMBERED:])  # type: ignore[attr-defined]
 
 
 def remember_receipt_in_session(request: Request, number: str, *, key: str = "") -> None:
     """Let this browser act as a receipt's holder; with the form token, the next page can show its secret."""
     session = request.session
-    tag = compute_receipt_tag(Voice.objects.values_list("slip_mac", flat=True).get(thread__number=number))
+    receipt_mac = Voice.objects.values_list("slip_mac", flat=True).get(thread__number=number)
+    tag = compute_receipt_tag(receipt_mac)
+
     session[RECEIPTS_SESSION_KEY] = sorted({*session.get(RECEIPTS_SESSION_KEY, ()), number})
     session[OPENED] = {**session.get(OPENED, {}), number: timezone.now().isoformat()}
     session[TAGS] = {**session.get(TAGS, {}), number: tag}
@@ -142,6 +148,7 @@ class ReceiptMiddleware:
         request.viewer = SimpleLazyObject(load_viewer)  # type: ignore[assignment]
         response = self.get_response(request)
 
+        # None: the view left the cookie as it was. Empty: it forgot every report.
         tags: dict[str, str] | None = getattr(request, "remembered_reports", None)
         if tags:
             response.set_signed_cookie(

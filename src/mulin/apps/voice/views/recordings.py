@@ -39,9 +39,12 @@ def _note_worker_listened(viewer: Viewer, voice: Voice, recording: Attachment, n
 def play_recording(request: Request, uuid: str) -> HttpResponse:
     """Serve a recording, or the byte range that a player asks for; anybody without access gets a 404."""
     recording = Attachment.objects.filter(uuid=uuid, role__in=RECORDING_ROLES).first()
+    if recording is None:
+        raise Http404
+
     voices = Voice.objects.select_related("thread", "speaker", "speaker_group")
-    voice = voices.filter(thread=recording.thread_id).first() if recording else None
-    if recording is None or voice is None or not gate.has_permission(request.viewer, "read", voice):
+    voice = voices.filter(thread=recording.thread_id).first()
+    if voice is None or not gate.has_permission(request.viewer, "read", voice):
         raise Http404
 
     data = storage.read_file(recording.path)

@@ -50,7 +50,9 @@ def _parse_incoming_message(fields: Mapping[str, str]) -> IncomingMessage | None
 
     if not message_id:
         raise BadMessageError
-    if kind == "text" and text and not text.startswith(STICKER, 1):
+
+    is_sticker = text.startswith(STICKER, 1)  # after the opening bracket
+    if kind == "text" and text and not is_sticker:
         return IncomingMessage(openid, message_id, text=text)
     if kind in {"image", "voice"} and MEDIA_ID.fullmatch(media_id):
         return IncomingMessage(openid, message_id, media_type=kind, media_id=media_id)
@@ -62,6 +64,7 @@ def _describe_danger(kind: str, path: str) -> str:
 
 
 def _build_wechat_reply_text(request: Request, message: IncomingMessage, outcome: MessageOutcome, subject: str) -> str:
+    """Return the reply to a message; `subject` is the path of the community chosen, or else the report's number."""
     if outcome is MessageOutcome.COMMUNITY:
         return _("好的，您接下来反映的事将交给%(place)s，请直接发送。") % {
             "place": Place.objects.get(path=subject).title
@@ -69,7 +72,8 @@ def _build_wechat_reply_text(request: Request, message: IncomingMessage, outcome
 
     voice = Voice.objects.get(thread__number=subject)
     place = find_community_of_path(voice.place_path)
-    params = {"number": subject, "place": place and place.title}
+    place_title = place.title if place else None
+    params = {"number": subject, "place": place_title}
     if outcome is MessageOutcome.ADDED:
         lines = [_("已补充到 %(number)s，由%(place)s办理。如要反映其他问题，请以“另外”开头。") % params]
     else:
@@ -110,7 +114,8 @@ def _process_wechat_message(request: Request, fields: Mapping[str, str], now: da
     if message is None:
         return _("这条消息未能登记，目前只支持文字、照片和语音。")
     try:
-        return _build_wechat_reply_text(request, message, *receive_wechat_message(message, now))
+        outcome, subject = receive_wechat_message(message, now)
+        return _build_wechat_reply_text(request, message, outcome, subject)
     except Refusal as refusal:
         reply = _("这条消息未能登记。%(why)s") % {"why": refusal}
         danger = detect_danger(message.text)
@@ -131,7 +136,7 @@ def receive_wechat_callback(request: Request) -> HttpResponse:
         if request.method != "POST":
             envelope.verify_signature(query, now)
             return HttpResponse(query.get("echostr", ""), content_type=TEXT)
-        body = request.read(LARGEST + 1)
+        body = request.read(LARGEST + 1)  # the extra byte shows that the body is too large
         if len(body) > LARGEST:
             return HttpResponse(status=413)
         fields = envelope.read_signed_message(query, body, now)

@@ -49,7 +49,8 @@ def list_linked_receipts(sender: Sender) -> QuerySet[Voice]:
 
 def link_receipt_to_wechat(sender: Sender, voice: Voice, now: datetime) -> None:
     """Let a WeChat user open a voice's receipt, replacing whoever linked it before."""
-    values = {"sender_mac": sender[0], "slip_mac": voice.slip_mac, "linked_at": now}
+    current_mac = sender[0]
+    values = {"sender_mac": current_mac, "slip_mac": voice.slip_mac, "linked_at": now}
     WeChatLink.objects.update_or_create(voice=voice, defaults=values)
 
 
@@ -60,7 +61,9 @@ def link_card_to_wechat(sender: Sender, card: Card, now: datetime) -> None:
         other_cards_of_sender = of_sender & ~Q(card=card) & ~Q(card=None)
         other_senders_of_card = Q(card=card) & ~of_sender
         delete_wechat_links(WeChatLink.objects.filter(other_cards_of_sender | other_senders_of_card))
-        WeChatLink.objects.update_or_create(card=card, defaults={"sender_mac": sender[0], "linked_at": now})
+
+        current_mac = sender[0]
+        WeChatLink.objects.update_or_create(card=card, defaults={"sender_mac": current_mac, "linked_at": now})
 
 
 def delete_wechat_links(rows: QuerySet[WeChatLink]) -> None:

@@ -73,6 +73,7 @@ def fetch_wechat_media(work: JobRun) -> None:
     file = _download_media(work, message) if message else ""
 
     with work.step():
+        # Asked again, because the voice may have been withdrawn or erased during the download.
         if message and message.voice and wanted.exists():
             _add_media_to_voice(message.voice.thread.number, message.media_type, file, work.now())
         waiting.update(media_key="")

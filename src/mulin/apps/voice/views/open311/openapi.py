@@ -9,7 +9,7 @@ from mulin.apps.voice.views.open311.parsing import MAX_PAGE_SIZE
 
 Schema = dict[str, Any]
 _TEXT = {"type": "string"}
-_MAYBE = {"type": ["string", "null"]}
+_TEXT_OR_NULL = {"type": ["string", "null"]}
 _MOMENT = {"type": "string", "format": "date-time"}
 _DEGREES = {"type": ["number", "null"]}
 
@@ -37,7 +37,7 @@ _ATTRIBUTE = _build_object_schema(
     code=_TEXT,
     datatype={"enum": ["string", "datetime", "singlevaluelist", "multivaluelist"]},
     required={"type": "boolean"},
-    datatype_description=_MAYBE,
+    datatype_description=_TEXT_OR_NULL,
     order={"type": "integer"},
     description=_TEXT,
     values=_build_array_schema(_build_object_schema(key=_TEXT, name=_TEXT)),
@@ -48,30 +48,30 @@ _REQUEST = _build_object_schema(
     status_notes=_TEXT,
     service_name=_TEXT,
     service_code=_TEXT,
-    description=_MAYBE,
-    agency_responsible=_MAYBE,
-    service_notice=_MAYBE,
+    description=_TEXT_OR_NULL,
+    agency_responsible=_TEXT_OR_NULL,
+    service_notice=_TEXT_OR_NULL,
     requested_datetime=_MOMENT,
     updated_datetime=_MOMENT,
     expected_datetime={"type": ["string", "null"], "format": "date-time"},
-    address=_MAYBE,
-    address_id=_MAYBE,
-    zipcode=_MAYBE,
+    address=_TEXT_OR_NULL,
+    address_id=_TEXT_OR_NULL,
+    zipcode=_TEXT_OR_NULL,
     lat=_DEGREES,
     long=_DEGREES,
-    media_url=_MAYBE,
+    media_url=_TEXT_OR_NULL,
 )
-_POSTED = _build_object_schema(service_request_id=_TEXT, service_notice=_TEXT, account_id=_MAYBE)
+_POSTED = _build_object_schema(service_request_id=_TEXT, service_notice=_TEXT, account_id=_TEXT_OR_NULL)
 _TOKEN = _build_object_schema(service_request_id=_TEXT, token=_TEXT)
 
 
-def _build_post_form_schema(code: Schema) -> Schema:
+def _build_post_form_schema(service_code: Schema) -> Schema:
     return {
         "type": "object",
         "properties": {
             "api_key": {"type": "string", "minLength": 1},
             "jurisdiction_id": _TEXT,
-            "service_code": code,
+            "service_code": service_code,
             "lat": {"type": "number", "minimum": -90, "maximum": 90},
             "long": {"type": "number", "minimum": -180, "maximum": 180},
             "address_string": _TEXT,
@@ -119,6 +119,7 @@ def build_open311_openapi_paths(way: str = "/open311/v2") -> Schema:
         "required": True,
         "content": {"application/x-www-form-urlencoded": {"schema": _build_post_form_schema(service)}},
     }
+
     for code, description in (("403", "No key, or a wrong one"), ("429", "Too much within a minute")):
         post["responses"][code] = _build_response_spec(description, _ERRORS)
     post["responses"]["200"] = _build_response_spec("The same was sent before", _build_array_schema(_POSTED))
