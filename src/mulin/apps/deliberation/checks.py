@@ -30,9 +30,8 @@ def _verify_meeting_proceedings() -> Iterator[int | Finding]:
 
     def describe_mismatches(meeting: Meeting, entries: list[EntryData]) -> Iterator[str]:
         _state, room = room_rules.compute_meeting_and_room_states(entries)
-        yield from (
-            f"会场和台账不一致：{part}" for part in projection.list_meeting_room_mismatches(meeting, room, rows)
-        )
+        for part in projection.list_meeting_room_mismatches(meeting, room, rows):
+            yield f"会场和台账不一致：{part}"
         if series_uuids.get(meeting.pk, "") != room.series:
             yield "三会和台账不一致"
 
@@ -47,9 +46,8 @@ def _describe_resolution_faults(resolution: Resolution | None, entries: list[Ent
     if resolution is None or state is None:
         yield "台账中有该决议，但决议记录缺失"
     else:
-        yield from (
-            f"决议和台账不一致：{part}" for part in resolution_transaction.list_resolution_mismatches(resolution, state)
-        )
+        for part in resolution_transaction.list_resolution_mismatches(resolution, state):
+            yield f"决议和台账不一致：{part}"
 
 
 def _verify_resolutions() -> Iterator[int | Finding]:

@@ -32,17 +32,17 @@ def _list_passed_resolution_threads(place: str, since: date, until: date) -> Que
 def register_figures() -> None:
     figures.register(
         QuotableFigure(
-            "meetings",
-            _("召开的会议"),
-            lambda *scope: _list_held_meeting_threads(*scope).count(),
-            _list_held_meeting_threads,
+            key="meetings",
+            title=_("召开的会议"),
+            ask=lambda place, since, until: _list_held_meeting_threads(place, since, until).count(),
+            rows=_list_held_meeting_threads,
         )
     )
     figures.register(
         QuotableFigure(
-            "resolutions",
-            _("通过的决议"),
-            lambda *scope: _list_passed_resolution_threads(*scope).count(),
-            _list_passed_resolution_threads,
+            key="resolutions",
+            title=_("通过的决议"),
+            ask=lambda place, since, until: _list_passed_resolution_threads(place, since, until).count(),
+            rows=_list_passed_resolution_threads,
         )
     )

@@ -24,10 +24,9 @@ from mulin.core.records.models import Sealed, Thread
 from mulin.core.records.sealed_texts import redact_sealed_texts
 
 
-def _select_meeting_rows_of_person(model: type[Any], person: Person, **lookups: Any) -> Any:
-    return (
-        model.objects.filter(**(lookups or {"seat__person": person})).select_related("meeting__thread").order_by("pk")
-    )
+def _select_meeting_rows_of_person(model: type[Any], person: Person, seat_field: str = "seat") -> Any:
+    """Return a model's rows in which `seat_field` is one of the person's attendance rows."""
+    return model.objects.filter(**{f"{seat_field}__person": person}).select_related("meeting__thread").order_by("pk")
 
 
 def _describe_retention_reason() -> str:
@@ -68,12 +67,12 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
             opinion.at, _("提出意见"), str(opinion.get_side_display()), number, _describe_retention_reason()
         )
 
-    for motion in _select_meeting_rows_of_person(Motion, person, mover__person=person):
+    for motion in _select_meeting_rows_of_person(Motion, person, seat_field="mover"):
         yield PersonalDataRow(
             motion.moved_at, _("提出的动议"), motion.text, motion.meeting.thread.number, _describe_retention_reason()
         )
 
-    for motion in _select_meeting_rows_of_person(Motion, person, seconder__person=person):
+    for motion in _select_meeting_rows_of_person(Motion, person, seat_field="seconder"):
         yield PersonalDataRow(
             motion.moved_at, _("附议的动议"), motion.text, motion.meeting.thread.number, _describe_retention_reason()
         )
@@ -115,7 +114,8 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     opinions = _select_meeting_rows_of_person(Opinion, person).select_related("text")
     erased_count = redact_sealed_texts(list_speech_and_opinion_texts(speeches, opinions), by=by, now=now)
     erased_count += erase_objections(list(_list_person_objections(person)), by, now)
-    return ErasureResult(erased_count, tuple(personal_data.count_retention_reasons(row.stays for row in rows_before)))
+    kept_counts = personal_data.count_retention_reasons(row.stays for row in rows_before)
+    return ErasureResult(erased_count, tuple(kept_counts))
 
 
 def register_personal_data() -> None:

@@ -36,10 +36,10 @@ def propose_motion(
     clean_text = clean_long_text(text, LONGEST_TEXT)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
+            mover_id = str(mover) if mover else ""
             amended_id = str(amends) if amends else ""
             room.apply_entry(
-                "motion_moved",
-                {"item": item, "text": clean_text, "mover": str(mover) if mover else "", "amends": amended_id},
+                "motion_moved", {"item": item, "text": clean_text, "mover": mover_id, "amends": amended_id}
             )
         return Motion.objects.get(uuid=room.act)
 

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
+from django.db.models import QuerySet
 from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions import notifying
-from mulin.apps.deliberation.actions.resolution_transaction import resolution_transaction
+from mulin.apps.deliberation.actions.resolution_transaction import ResolutionTransaction, resolution_transaction
 from mulin.apps.deliberation.actions.resolutions import revoke_resolution
 from mulin.apps.deliberation.actions.room_transaction import LONGEST_TEXT
 from mulin.apps.deliberation.models import Resolution, ResolutionObjection
@@ -50,6 +51,7 @@ def object_to_resolution(
 
     with resolution_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
         if channel == Channel.WEB:
+            # Online, the objector is whoever is signed in, whatever person the caller named.
             person = Person.objects.filter(uuid=by.person).first() if by.person else None
         elif not gate.has_permission(by, "keep", locked.row):
             require_permission_at(by, "voice.record", locked.row.place_path)
@@ -65,7 +67,10 @@ def object_to_resolution(
         )
         locked.store_result(str(order))
 
-        contact_fields = {} if person else {"name": clean_long_text(name, 120), "phone": clean_phone_number(phone)}
+        contact_fields = {}
+        if not person:
+            contact_fields = {"name": clean_long_text(name, 120), "phone": clean_phone_number(phone)}
+
         return locked.row.objections.create(
             order=order, text=stored_text, channel=channel, at=now, due_on=due_on, person=person, **contact_fields
         )
@@ -73,10 +78,27 @@ def object_to_resolution(
 
 def _get_already_submitted_objection(resolution: Resolution, order: str) -> ResolutionObjection:
     """Return the objection that an already used form token created, or raise 404."""
-    objection = resolution.objections.filter(order=int(order)).first() if order.isdecimal() else None
+    if not order.isdecimal():
+        raise Http404
+
+    objection = resolution.objections.filter(order=int(order)).first()
     if objection is None:
         raise Http404
     return objection
+
+
+def _is_viewer_among_objectors(
+    locked: ResolutionTransaction, objections: QuerySet[ResolutionObjection], orders: Sequence[int], by: Viewer
+) -> bool:
+    # A web objection need not name a person, so the entries' actor is compared as well.
+    entries = locked.writer.list_thread_entries(locked.row.thread)
+    own_payloads = [entry.payload for entry in entries if entry.actor == by.ref]
+    if any(payload.get("channel") == Channel.WEB and payload["order"] in orders for payload in own_payloads):
+        return True
+
+    if not by.person:
+        return False
+    return objections.filter(person__uuid=by.person).exists()
 
 
 def answer_objections(
@@ -97,14 +119,7 @@ def answer_objections(
 
         objections = resolution.objections.filter(order__in=orders)
         with resolution_transaction(number, by=by, now=now) as locked:
-            # A web objection need not name a person, so the entries' actor is compared as well.
-            own_payloads = [
-                entry.payload for entry in locked.writer.list_thread_entries(locked.row.thread) if entry.actor == by.ref
-            ]
-            is_own_objection = any(
-                payload.get("channel") == Channel.WEB and payload["order"] in orders for payload in own_payloads
-            )
-            if is_own_objection or (by.person and objections.filter(person__uuid=by.person).exists()):
+            if _is_viewer_among_objectors(locked, objections, orders, by):
                 raise Refusal(_("不能答复本人提出的异议，请由其他工作人员答复。"))
             for order in sorted(set(orders)):
                 locked.apply_entry("objection_answered", {"order": order, "upheld": upheld, "reason": clean_reason})

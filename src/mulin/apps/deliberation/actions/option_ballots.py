@@ -32,10 +32,9 @@ def set_spending_options(
     at: datetime | None = None,
 ) -> OptionPoll:
     """Set an agenda item's budget and spending options, in fen; `anew` discards the earlier ballots."""
-    facts = {"money": money, "options": [*map(list, options)], "most": most, "anew": anew}
-    return _apply_ballot_event(
-        room_transaction(number, by=by, now=now, act=act, at=at), item, "options_listed", lambda _room: facts
-    )
+    facts = {"money": money, "options": [list(option) for option in options], "most": most, "anew": anew}
+    transaction = room_transaction(number, by=by, now=now, act=act, at=at)
+    return _apply_ballot_event(transaction, item, "options_listed", lambda _room: facts)
 
 
 def _apply_ballot_event(
@@ -67,7 +66,7 @@ def record_option_ballots(
 ) -> OptionPoll:
     """Record ballots on spending options, one per line, all or none."""
     transaction = room_transaction(number, by=by, now=now, act=act, at=at)
-    lines = filter(str.strip, text.splitlines())
+    lines = [line for line in text.splitlines() if line.strip()]
     return _apply_ballot_event(
         transaction,
         item,

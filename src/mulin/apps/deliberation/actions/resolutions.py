@@ -141,7 +141,10 @@ def add_resolution_duty(
 
     with resolution_transaction(number, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
-            matter_number = _parse_thread_numbers([matter])[0] if matter.strip() else ""
+            matter_number = ""
+            if matter.strip():
+                [matter_number] = _parse_thread_numbers([matter])
+
             locked.apply_entry(
                 "duty_set",
                 {
@@ -169,7 +172,8 @@ def delete_resolution_duty(*, number: str, duty: UUID, by: Viewer, now: datetime
     with resolution_transaction(number, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
             duty_state = locked.state.duties.get(str(duty))
-            locked.apply_entry("duty_struck", {"duty": str(duty), "what": duty_state.what if duty_state else ""})
+            what = duty_state.what if duty_state else ""  # the rules refuse an unknown duty
+            locked.apply_entry("duty_struck", {"duty": str(duty), "what": what})
     return locked.row
 
 
@@ -198,9 +202,10 @@ def post_resolution(
         )
         if invalidity := vote_counts.find_reason_vote_is_invalid(meeting, motion_state):
             raise Refusal(_("本次表决须重新进行：%(why)s") % {"why": invalidity})
-        if unanswered_count := len(
-            room.list_unanswered_opinions(motion_state.item)
-        ) + _count_unanswered_opinions_elsewhere(locked):
+
+        unanswered_count = len(room.list_unanswered_opinions(motion_state.item))
+        unanswered_count += _count_unanswered_opinions_elsewhere(locked)
+        if unanswered_count:
             raise Refusal(_("还有 %(n)s 条意见未答复，请逐条填写处理结果和理由。") % {"n": unanswered_count})
 
         until = compute_resolution_posting_end(procedure, posting_time)
@@ -231,7 +236,8 @@ def postpone_duties_due_too_early(locked: ResolutionTransaction, first_day: date
     """Postpone duties due before a resolution takes effect, keeping the days each had after the notice period."""
     for duty_uuid, duty in locked.state.duties.items():
         if duty.due < first_day:
-            days_allowed = max(duty.due - (locked.state.posted_until or first_day), timedelta())
+            posting_end = locked.state.posted_until or first_day
+            days_allowed = max(duty.due - posting_end, timedelta())
             due = first_day + days_allowed
             locked.apply_entry(
                 "duty_put_off",
@@ -274,9 +280,16 @@ def put_resolution_in_force(*, number: str, by: Viewer, now: datetime, key: str 
                 locked.apply_entry("duty_detached", {"duty": duty_uuid, "what": duty.what})
 
         state = locked.state
-        item = room.motions[locked.state.motion].item
         publish_event(
-            ResolutionTookEffect(number, state.meeting, item, tuple(state.matters), state.passed_at, now, state.text)
+            ResolutionTookEffect(
+                number=number,
+                meeting=state.meeting,
+                item=room.motions[state.motion].item,
+                matters=tuple(state.matters),
+                passed_at=state.passed_at,
+                at=now,
+                text=state.text,
+            )
         )
         notifying.notify_resolution_in_force(locked)
 
@@ -303,10 +316,17 @@ def revoke_resolution(*, number: str, reason: str, by: Viewer, now: datetime, ke
     with resolution_transaction(number, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
             locked.apply_entry("resolution_revoked", {"reason": clean_reason})
+            # Once in force, a resolution shows on its matters as commitments, and these report its end.
             matters = () if locked.state.in_force_at else tuple(locked.state.matters)
             publish_event(
                 ResolutionRevoked(
-                    number, tuple(locked.state.duties), by.ref, now, locked.state.meeting, matters, clean_reason
+                    number=number,
+                    duties=tuple(locked.state.duties),
+                    by=by.ref,
+                    at=now,
+                    meeting=locked.state.meeting,
+                    matters=matters,
+                    reason=clean_reason,
                 )
             )
             notifying.notify_resolution_revoked(locked, matters)

@@ -81,5 +81,10 @@ def room_transaction(
     with meeting_transaction(number, by=by, now=now, act=action_id) as locked:
         _meeting, room = rules.compute_meeting_and_room_states(locked.lines)
         yield RoomTransaction(
-            locked.writer, room, locked, str(action_id), at or now, earlier_result=locked.earlier_result
+            writer=locked.writer,
+            state=room,
+            meeting_transaction=locked,
+            act=str(action_id),
+            at=at or now,
+            earlier_result=locked.earlier_result,
         )

@@ -51,11 +51,9 @@ def record_speech(
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             require_agenda_item(room.meeting_transaction.state, item)
-            payload = {"item": item, "seat": str(seat), "side": side, "seconds": seconds}
-            room.apply_entry(
-                "spoken",
-                {**payload, "speech": str(speech) if speech else "", "gist": room.store_erasable_text(clean_gist)},
-            )
+            request_id = str(speech) if speech else ""
+            payload = {"item": item, "seat": str(seat), "side": side, "seconds": seconds, "speech": request_id}
+            room.apply_entry("spoken", {**payload, "gist": room.store_erasable_text(clean_gist)})
         return room.get_row(Speech, speech or room.act)
 
 

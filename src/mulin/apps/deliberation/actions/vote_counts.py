@@ -67,7 +67,7 @@ def correct_vote_count(
             motion_state = room.state.motions.get(str(motion))
             if motion_state is None or motion_state.vote is None:
                 raise Refusal(_("该动议尚未登记票数。"))
-            if based_on not in {None, len(motion_state.earlier)}:
+            if based_on is not None and based_on != len(motion_state.earlier):
                 raise Changed(_("票数已被他人修改，请对照上方最新票数后重新保存。"))
 
             require_impartial_vote_counter(room, motion_state)
@@ -101,7 +101,8 @@ def reopen_motion(*, number: str, motion: UUID, by: Viewer, now: datetime, act: 
     """Reopen a motion whose vote was invalid; an agenda item already settled is postponed to another meeting."""
     with room_transaction(number, by=by, now=now, act=act) as room:
         if not room.is_replay:
-            motion_state = room.apply_entry("motion_reopened", {"motion": str(motion)}).motions[str(motion)]
+            room_state = room.apply_entry("motion_reopened", {"motion": str(motion)})
+            motion_state = room_state.motions[str(motion)]
             for resolution in Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED):
                 revoke_resolution(number=resolution.thread.number, reason=VOID_VOTE_REASON, by=by, now=now)
             if not motion_state.amends:
@@ -118,8 +119,8 @@ def on_meeting_sitting_changed(event: SittingChanged) -> None:
         if speaking_queue.list_stale_floor_requests(room.state, room.meeting_transaction.state):
             room.apply_entry("queue_cleared", {})
 
+    meeting_state = room.meeting_transaction.state
     for motion_id, motion_state in room.state.motions.items():
-        if motion_state.state == "closed" or vote_counts.find_reason_vote_is_invalid(
-            room.meeting_transaction.state, motion_state
-        ):
+        awaits_vote = motion_state.state == "closed"
+        if awaits_vote or vote_counts.find_reason_vote_is_invalid(meeting_state, motion_state):
             reopen_motion(number=event.meeting, motion=UUID(motion_id), by=SYSTEM, now=event.at)

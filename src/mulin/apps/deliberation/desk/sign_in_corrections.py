@@ -41,12 +41,16 @@ def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
         )
         return serve_action(request, subject, action)
 
+    signed_in_as = attendee.name
+    if attendee.person:
+        signed_in_as = f"{attendee.name} · {attendee.person.place.title}"
+
     return serve_record_reassignment_page(
         request,
         replace(build_meeting_subject(attendee.meeting), url=reverse("deliberation:meeting", args=[number])),
         _("更正签到人"),
         what=attendee.meeting.title,
-        was=f"{attendee.name} · {attendee.person.place.title}" if attendee.person else attendee.name,
+        was=signed_in_as,
         then=[_("到会人数不变，该签到号下的发言和表决记录保留。")],
         move=lambda person, _form: actions.reassign_meeting_sign_in(
             number=number, seat=seat, person=person, by=viewer, now=now

@@ -37,7 +37,8 @@ def answer_meeting_invitation(request: Request, uuid: UUID) -> HttpResponse:
 
     def save_answer(form: InvitationAnswerForm) -> None:
         # The form carries the start time it showed, so nobody accepts a meeting that has since been moved.
-        require(request.POST.get("when", start_time) == start_time, _("会议时间已变更，请确认新的时间后再答复。"))
+        shown_start_time = request.POST.get("when", start_time)
+        require(shown_start_time == start_time, _("会议时间已变更，请确认新的时间后再答复。"))
         answer_invitation(number=number, invited=uuid, by=by, now=now, **form.cleaned_data)
 
     page_name = "meetings:keep" if gate.has_permission(by, "keep", meeting) else "deliberation:meeting"
@@ -70,16 +71,20 @@ def report_duty_done(request: Request, uuid: UUID) -> HttpResponse:
         Duty.objects.select_related("resolution__thread", "owner"), by, "report", uuid=uuid, number=""
     )
     number = duty.resolution.thread.number
+
     is_organiser = gate.has_permission(by, "keep", duty.resolution)
+    page_name = "deliberation:resolution_desk" if is_organiser else "deliberation:resolution"
     record = Record(
         title=duty.what,
-        url=reverse("deliberation:resolution_desk" if is_organiser else "deliberation:resolution", args=[number]),
+        url=reverse(page_name, args=[number]),
         number=number,
         template="deliberation/duty_record.html",
         facts="deliberation/duty_facts.html",
         context=lambda: {"duty": duty},
     )
-    if request.method != "POST" and (duty.done_at or duty.resolution.state != Resolution.State.IN_FORCE):
+
+    can_be_reported = not duty.done_at and duty.resolution.state == Resolution.State.IN_FORCE
+    if request.method != "POST" and not can_be_reported:
         return serve_record(request, record, next_step=Link(_("查看决议"), record.url))
 
     action = Action(

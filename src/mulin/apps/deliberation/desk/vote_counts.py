@@ -51,8 +51,13 @@ def require_vote_shortfall_confirmed(motion: Motion, answer: str) -> None:
 def _build_count_correction_action(request: Request, record: MeetingRecord, motion: UUID) -> Action:
     motion_state = record.room_state.motions[str(motion)]
     counts = motion_state.vote.counts if motion_state.vote else ()
-    initial = {f"{count.channel}_{name}": getattr(count, name) for count in counts for name in COUNT_FIELD_LABELS}
-    initial |= {name: sum(getattr(count, name) for count in counts) for name in ("area", "area_yes")}
+    initial = {}
+    for count in counts:
+        for name in COUNT_FIELD_LABELS:
+            initial[f"{count.channel}_{name}"] = getattr(count, name)
+
+    initial["area"] = sum(count.area for count in counts)
+    initial["area_yes"] = sum(count.area_yes for count in counts)
     initial["based_on"] = len(motion_state.earlier)
 
     def save_correction(form: CountCorrectionForm) -> None:

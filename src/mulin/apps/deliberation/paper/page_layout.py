@@ -27,9 +27,8 @@ class MeetingLetterhead:
 
 def build_meeting_letterhead(meeting: Meeting, *, link: str, day: date, day_code: str = "") -> MeetingLetterhead:
     """Build the header and footer data for a meeting's printouts."""
-    return MeetingLetterhead(
-        meeting.place.title, choose_duty_phone(meeting.place, find_subdistrict()), link, day, day_code
-    )
+    phone = choose_duty_phone(meeting.place, find_subdistrict())
+    return MeetingLetterhead(community=meeting.place.title, phone=phone, link=link, day=day, day_code=day_code)
 
 
 MAX_POSTER_TEXT = 600
@@ -37,8 +36,11 @@ MAX_POSTER_TEXT = 600
 
 def truncate_for_poster(text: str, max_length: int = MAX_POSTER_TEXT) -> str:
     """Truncate a text to fit a poster, ending with a pointer to the full text online."""
+    if len(text) <= max_length:
+        return text
+
     pointer = _("……（扫码查看全文）")
-    return text if len(text) <= max_length else text[: max_length - len(pointer)] + pointer
+    return text[: max_length - len(pointer)] + pointer
 
 
 def format_meeting_time(at: datetime | None, until: datetime | None = None) -> str:
@@ -47,7 +49,8 @@ def format_meeting_time(at: datetime | None, until: datetime | None = None) -> s
         return ""
 
     local = at.astimezone(ZONE)
-    day = dateformat.format(local, "l j F Y" if is_english_active() else "Y年n月j日 l")
+    day_format = "l j F Y" if is_english_active() else "Y年n月j日 l"
+    day = dateformat.format(local, day_format)
     if until is None or until == at:
         return f"{day} {local:%H:%M}"
 

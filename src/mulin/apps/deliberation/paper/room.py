@@ -13,6 +13,8 @@ from mulin.core.parsing import amounts
 from mulin.engines import typeset
 from mulin.engines.typeset.ballot import LONGEST_MOTION
 
+_POINTER_ROOM = 16  # characters kept free for the words that point from a truncated motion to its posted text
+
 
 def build_speaking_request_forms(
     page: MeetingPage, letterhead: MeetingLetterhead, *, count: int
@@ -24,7 +26,7 @@ def build_speaking_request_forms(
         typeset.Blank(_("姓名")),
         typeset.Blank(_("议题序号")),
         typeset.Choice(_("立场"), [_("赞成"), _("反对"), _("提问")]),
-        typeset.Blank(_("发言要点"), 4),
+        typeset.Blank(_("发言要点"), lines=4),
     ]
     rule = _("填好后请交给工作人员，按叫号顺序发言。")
     if procedure and procedure.speech_seconds:
@@ -50,7 +52,12 @@ def build_motion_ballots(
 ) -> list[typeset.Ballot]:
     """Build identical ballots for a motion; a long motion is truncated and refers to the posted text."""
     meeting = page.meeting
-    text = motion if len(motion) <= LONGEST_MOTION else motion[: LONGEST_MOTION - 16] + _("……（全文见张贴公告）")
+    text = motion
+    if len(motion) > LONGEST_MOTION:
+        text = motion[: LONGEST_MOTION - _POINTER_ROOM] + _("……（全文见张贴公告）")
+
+    by_area = page.state.area
+    rule = _("限勾选一项，请在背面填写门牌和专有部分面积。") if by_area else _("限勾选一项，不选或多选无效。")
     ballot = typeset.Ballot(
         community=letterhead.community,
         title=_("表决票"),
@@ -58,9 +65,7 @@ def build_motion_ballots(
         number=meeting.thread.number,
         motion=text,
         options=[_("赞成"), _("反对"), _("弃权")],
-        rule=_("限勾选一项，请在背面填写门牌和专有部分面积。")
-        if page.state.area
-        else _("限勾选一项，不选或多选无效。"),
+        rule=rule,
         phone=letterhead.phone,
         seal=_("盖章有效"),
     )
@@ -79,7 +84,11 @@ def build_tally_sheet(page: MeetingPage, letterhead: MeetingLetterhead, motion: 
         blocks=[
             typeset.Facts([(_("动议"), motion), (_("发出张数"), ""), (_("收回张数"), ""), *areas]),
             typeset.Table(
-                [typeset.Column(_("表决意见"), 2), typeset.Column(_("画“正”字"), 8), typeset.Column(_("张数"), 2)],
+                [
+                    typeset.Column(_("表决意见"), share=2),
+                    typeset.Column(_("画“正”字"), share=8),
+                    typeset.Column(_("张数"), share=2),
+                ],
                 rows,
                 row_mm=26,
             ),
