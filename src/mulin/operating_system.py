@@ -9,6 +9,7 @@ import ctypes
 import os
 import shutil
 import signal
+import stat
 import string
 import subprocess
 import sys
@@ -37,7 +38,9 @@ def get_data_folder() -> Path:
     import platformdirs
 
     former_folder = Path(os.environ.get("XDG_DATA_HOME") or Path.home() / ".local/share", "mulin")
-    return former_folder if os.access(former_folder, os.F_OK) else platformdirs.user_data_path("mulin", appauthor=False)
+    if os.access(former_folder, os.F_OK):
+        return former_folder
+    return platformdirs.user_data_path("mulin", appauthor=False)
 
 
 def get_settings_folder() -> Path:
@@ -45,9 +48,9 @@ def get_settings_folder() -> Path:
     import platformdirs
 
     former_folder = Path(os.environ.get("XDG_CONFIG_HOME") or Path.home() / ".config", "mulin")
-    return (
-        former_folder if os.access(former_folder, os.F_OK) else platformdirs.user_config_path("mulin", appauthor=False)
-    )
+    if os.access(former_folder, os.F_OK):
+        return former_folder
+    return platformdirs.user_config_path("mulin", appauthor=False)
 
 
 def list_other_disks() -> list[Path]:
@@ -129,7 +132,7 @@ def retry_while_file_is_open(change: Callable[[], object]) -> None:
             change()
             return
         time.sleep(0.1)
-    change()
+    change()  # the last attempt, and on Unix the only one; its error is raised
 
 
 def replace_path(source: Path, target: Path) -> None:
@@ -146,7 +149,7 @@ def copy_owner_and_mode(original: os.stat_result, handle: int) -> None:
 
 def is_open_to_other_users(folder: Path) -> bool:
     """Return whether a folder's mode admits other accounts; Windows has no such mode."""
-    return not IS_WINDOWS and bool(folder.stat().st_mode & 0o077)
+    return not IS_WINDOWS and bool(folder.stat().st_mode & (stat.S_IRWXG | stat.S_IRWXO))
 
 
 def read_uptime() -> float:
@@ -162,10 +165,9 @@ def measure_peak_memory_mb() -> float:
     """Return the peak resident memory of this process or of its largest finished child, on Unix."""
     import resource
 
-    return (
-        max(resource.getrusage(process).ru_maxrss for process in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
-        / 1024
-    )
+    own_peak_kb = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
+    child_peak_kb = resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss
+    return max(own_peak_kb, child_peak_kb) / 1024
 
 
 def measure_child_cpu_seconds() -> float:
@@ -215,5 +217,5 @@ def exit_with_parent(parent: int) -> None:
 
     if sys.platform == "linux":
         ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGTERM)
-    if os.getppid() != parent:
+    if os.getppid() != parent:  # the parent has died already
         os.kill(os.getpid(), signal.SIGTERM)

@@ -31,8 +31,8 @@ class Facts:
         if not self.rows:
             raise BadSheet("名目", "不能为空")
         for name, value in self.rows:
-            document.validate_text("名目", name, 40)
-            document.validate_text(name, value, 2_000, needed=False)
+            document.validate_text("名目", name, most=40)
+            document.validate_text(name, value, most=2_000, needed=False)
 
 
 @dataclass(frozen=True)
@@ -43,8 +43,8 @@ class Point:
     note: str = ""
 
     def __post_init__(self) -> None:
-        document.validate_text("条目", self.text, 2_000)
-        document.validate_text("条目的说明", self.note, 4_000, needed=False)
+        document.validate_text("条目", self.text, most=2_000)
+        document.validate_text("条目的说明", self.note, most=4_000, needed=False)
 
 
 @dataclass(frozen=True)
@@ -85,15 +85,15 @@ class Bars:
     note: str = ""
 
     def __post_init__(self) -> None:
-        document.validate_text("图的说明", self.note, 400, needed=False)
+        document.validate_text("图的说明", self.note, most=400, needed=False)
         if not self.rows and not self.note:
             raise BadSheet("图", "不能为空")
         if len(self.rows) > MOST_BARS:
             raise BadSheet("图", f"最多 {MOST_BARS} 条，现在有 {len(self.rows)} 条")
 
         for name, percent, caption in self.rows:
-            document.validate_text("图里的名字", name, 200)
-            document.validate_text("图里的话", caption, 60, needed=False)
+            document.validate_text("图里的名字", name, most=200)
+            document.validate_text("图里的话", caption, most=60, needed=False)
             if not 0 <= percent <= 100:
                 raise BadSheet("图", "要在 0 到 100 之间")
 
@@ -107,8 +107,8 @@ class Framed:
     tone: Literal["good", "plain", "warm"] = "plain"
 
     def __post_init__(self) -> None:
-        document.validate_text("框里的话", self.text, 2_000)
-        document.validate_text("框里的说明", self.note, 2_000, needed=False)
+        document.validate_text("框里的话", self.text, most=2_000)
+        document.validate_text("框里的说明", self.note, most=2_000, needed=False)
         document.validate_choice("框的样子", self.tone, ("good", "plain", "warm"))
 
 
@@ -119,7 +119,7 @@ class Signing:
     who: Sequence[str]
 
     def __post_init__(self) -> None:
-        document.validate_text_list("签名", self.who, 60, at_most=60, needed=True)
+        document.validate_text_list("签名", self.who, most=60, at_most=60, needed=True)
 
 
 @dataclass(frozen=True)
@@ -132,9 +132,9 @@ class Face:
     photo: bytes = b""
 
     def __post_init__(self) -> None:
-        document.validate_text("姓名", self.name, 120)
-        document.validate_text("做什么的", self.role, 60)
-        document.validate_text_list("联系办法", self.lines, 200, at_most=4, needed=False)
+        document.validate_text("姓名", self.name, most=120)
+        document.validate_text("做什么的", self.role, most=60)
+        document.validate_text_list("联系办法", self.lines, most=200, at_most=4, needed=False)
 
 
 @dataclass(frozen=True)
@@ -155,8 +155,8 @@ class Code:
     text: str
 
     def __post_init__(self) -> None:
-        document.validate_text("照抄的字", self.text, MAX_TEXT_LENGTH)
-        document.validate_text_list("照抄的字", self.text.splitlines(), CODE_WIDTH)
+        document.validate_text("照抄的字", self.text, most=MAX_TEXT_LENGTH)
+        document.validate_text_list("照抄的字", self.text.splitlines(), most=CODE_WIDTH)
 
 
 Block = Code | Heading | Paragraph | Facts | Points | Table | Bars | Framed | Signing | Faces
@@ -178,7 +178,7 @@ def validate_content_blocks(blocks: Sequence[Block]) -> None:
         if isinstance(block, Heading):
             document.validate_text("小标题", block.text)
         elif isinstance(block, Paragraph):
-            document.validate_text("正文", block.text, MAX_TEXT_LENGTH, needed=False)
+            document.validate_text("正文", block.text, most=MAX_TEXT_LENGTH, needed=False)
         elif not isinstance(block, Block):
             raise BadSheet("内容", "只能由小标题、段落、名目、条目、表、图、框、签名和人组成")
 
@@ -214,12 +214,9 @@ def _serialize_content_block(block: Block, across: int) -> list[TemplateData]:  
                 ],
             }
         case Bars(rows, note):
+            label_chars = TABLE_WIDTH_CHARS // 3
             bars = [
-                [
-                    NarrowText(join_lines_with_spaces(name), TABLE_WIDTH_CHARS // 3),
-                    percent,
-                    join_lines_with_spaces(caption),
-                ]
+                [NarrowText(join_lines_with_spaces(name), label_chars), percent, join_lines_with_spaces(caption)]
                 for name, percent, caption in rows
             ]
             serialized = {"kind": "bars", "rows": bars, "note": join_lines_with_spaces(note)}

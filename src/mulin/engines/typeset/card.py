@@ -50,13 +50,13 @@ class Card:
     english: bool = False
 
     def __post_init__(self) -> None:
-        document.validate_text("姓名", self.name, 60)
-        document.validate_text("社区", self.community, 90)
-        document.validate_text("卡片令牌", self.token, 200)
+        document.validate_text("姓名", self.name, most=60)
+        document.validate_text("社区", self.community, most=90)
+        document.validate_text("卡片令牌", self.token, most=200)
         document.validate_alphanumeric_code("卡号", self.number)
         document.validate_phone(self.phone)
-        document.validate_text("有效期", self.valid_to, 20, needed=False)
-        document.validate_text("卡名", self.title, 20, needed=False)
+        document.validate_text("有效期", self.valid_to, most=20, needed=False)
+        document.validate_text("卡名", self.title, most=20, needed=False)
 
     @property
     def heading(self) -> str:

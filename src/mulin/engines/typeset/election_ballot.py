@@ -21,10 +21,10 @@ class Contest:
     blanks: int
 
     def __post_init__(self) -> None:
-        document.validate_text("职务", self.title, 60)
+        document.validate_text("职务", self.title, most=60)
         for name, note in self.names:
             document.validate_text("姓名", name)
-            document.validate_text("区别", note, 60, needed=False)
+            document.validate_text("区别", note, most=60, needed=False)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -60,8 +60,8 @@ class ElectionBallot:
 
     def __post_init__(self) -> None:
         for text in (self.election, self.title, self.vote, self.write_in, self.seal, self.stub, self.tear):
-            document.validate_text("选票上的字", text, 160)
-        document.validate_text("怎么填", self.rule, 400)
+            document.validate_text("选票上的字", text, most=160)
+        document.validate_text("怎么填", self.rule, most=400)
         document.validate_alphanumeric_code("编号", self.number)
 
         line_count = sum(len(contest.names) + contest.blanks for contest in self.contests)
@@ -79,8 +79,8 @@ class ElectionBallot:
         names_so_far = 0
         for contest in self.contests:
             names = [
-                [names_so_far + position, join_lines_with_spaces(name), join_lines_with_spaces(note)]
-                for position, (name, note) in enumerate(contest.names, 1)
+                [number, join_lines_with_spaces(name), join_lines_with_spaces(note)]
+                for number, (name, note) in enumerate(contest.names, start=names_so_far + 1)
             ]
             contests.append({"title": join_lines_with_spaces(contest.title), "names": names, "blanks": contest.blanks})
             names_so_far += len(names)

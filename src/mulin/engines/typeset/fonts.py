@@ -9,7 +9,7 @@ import threading
 from collections.abc import Sequence
 from functools import cache
 from pathlib import Path
-from typing import Final
+from typing import Final, NamedTuple
 
 import numpy as np
 import numpy.typing as npt
@@ -38,6 +38,14 @@ FALLBACK_FAMILIES: Final = (  # rare Han characters and other scripts, in the or
     "DejaVu Sans",
 )
 CODE_POINTS: Final = 0x110000
+_REGULAR_WEIGHT: Final = 400
+_BOLD_WEIGHT: Final = 700
+
+
+class _Face(NamedTuple):
+    weight: int
+    path: str
+    index_in_file: int
 
 
 class NoFont(RuntimeError):  # noqa: N818 - a state of the machine
@@ -71,10 +79,10 @@ class FontBook:
         self.handle = typst.Fonts(
             include_system_fonts=system, include_embedded_fonts=False, font_paths=[str(path) for path in paths]
         )
-        self._faces: dict[str, list[tuple[int, str, int]]] = {}  # by family: (weight, path, index)
+        self._faces: dict[str, list[_Face]] = {}  # by family
         for face in self.handle.fonts():
             if face.style == "normal" and face.path is not None:
-                self._faces.setdefault(face.family, []).append((face.weight, face.path, face.index))
+                self._faces.setdefault(face.family, []).append(_Face(face.weight, face.path, face.index))
 
         serif = self._find_installed_font_family(SERIF)
         sans = self._find_installed_font_family(SANS)
@@ -83,19 +91,20 @@ class FontBook:
                 "本机未安装中文字体，无法生成打印文件。请让管理员安装宋体、微软雅黑或 fonts-noto-cjk，再试一次。"
             )
 
-        main_families = [name for name in (serif, sans) if name]
+        serif_first = [name for name in (serif, sans) if name]
+        sans_first = serif_first[::-1]
         fallback_families = [name for name in FALLBACK_FAMILIES if name in self._faces]
         mono = self._find_installed_font_family(MONO)
         mono_families = [mono] if mono else []
         self.chains: dict[str, list[str]] = {
-            "serif": main_families + fallback_families,
-            "sans": main_families[::-1] + fallback_families,
-            "mono": mono_families + main_families[::-1] + fallback_families,
+            "serif": serif_first + fallback_families,
+            "sans": sans_first + fallback_families,
+            "mono": mono_families + sans_first + fallback_families,
         }
 
-        self._plain = main_families
-        self._others = fallback_families
-        self._known: dict[str, npt.NDArray[np.bool_]] = {}
+        self._main_families = serif_first
+        self._fallback_families = fallback_families
+        self._coverage_by_family: dict[str, npt.NDArray[np.bool_]] = {}
         self._lock = threading.Lock()
 
     @staticmethod
@@ -107,13 +116,13 @@ class FontBook:
     def _find_installed_font_family(self, names: Sequence[str]) -> str | None:
         return next((name for name in names if name in self._faces), None)
 
-    def files(self, chain: str, weight: int = 400) -> list[tuple[str, int]]:
+    def _find_nearest_face(self, family: str, weight: int) -> _Face:
+        return min(self._faces[family], key=lambda face: abs(face.weight - weight))
+
+    def files(self, chain: str, weight: int = _REGULAR_WEIGHT) -> list[tuple[str, int]]:
         """Return the file and face index of each font in a fallback chain, at the nearest weight."""
-        font_files = []
-        for family in self.chains[chain]:
-            _, path, face_index = min(self._faces[family], key=lambda face: abs(face[0] - weight))
-            font_files.append((path, face_index))
-        return font_files
+        faces = [self._find_nearest_face(family, weight) for family in self.chains[chain]]
+        return [(face.path, face.index_in_file) for face in faces]
 
     def covers(self, text: str) -> npt.NDArray[np.bool_]:
         """Return, for each character of a text, whether some font in use has a glyph for it.
@@ -133,7 +142,7 @@ class FontBook:
         """
         code_points = np.frombuffer(text.encode("utf-32-le", "surrogatepass"), dtype="<u4")
         is_covered = np.zeros(len(code_points), dtype=bool)
-        for family in self._plain + self._others:
+        for family in self._main_families + self._fallback_families:
             if is_covered.all():
                 break
             is_covered |= self._get_font_family_glyph_coverage(family)[code_points]
@@ -141,13 +150,11 @@ class FontBook:
 
     def _get_font_family_glyph_coverage(self, family: str) -> npt.NDArray[np.bool_]:
         with self._lock:
-            if family not in self._known:
-                faces = self._faces[family]
-                regular_and_bold = {min(faces, key=lambda face: abs(face[0] - weight)) for weight in (400, 700)}
-                self._known[family] = np.logical_and.reduce(
-                    [_read_font_glyph_coverage(path, index) for _, path, index in regular_and_bold]
-                )
-            return self._known[family]
+            if family not in self._coverage_by_family:
+                faces = {self._find_nearest_face(family, weight) for weight in (_REGULAR_WEIGHT, _BOLD_WEIGHT)}
+                coverages = [_read_font_glyph_coverage(face.path, face.index_in_file) for face in faces]
+                self._coverage_by_family[family] = np.logical_and.reduce(coverages)
+            return self._coverage_by_family[family]
 
 
 def _read_font_glyph_coverage(path: str, index: int) -> npt.NDArray[np.bool_]:

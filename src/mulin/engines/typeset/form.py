@@ -85,11 +85,11 @@ class Form:
         document.validate_text("标题", self.title)
         document.validate_text("社区", self.community)
         document.validate_phone(self.phone)
-        document.validate_text("交到哪里", self.hand_in, 200)
+        document.validate_text("交到哪里", self.hand_in, most=200)
         document.validate_text("送到", self.to, needed=False)
         document.validate_url_for_qr_code(self.link)
         document.validate_alphanumeric_code("编号", self.code)
-        document.validate_text_list("说明", self.intro, 2_000, at_most=20)
+        document.validate_text_list("说明", self.intro, most=2_000, at_most=20)
         if not self.fields or len(self.fields) > 200:
             raise BadSheet("栏目", "要有 1 到 200 栏")
 

@@ -66,10 +66,10 @@ class Letter:
         document.validate_phone(self.phone)
         document.validate_text_list("收信人", self.recipient, at_most=6, needed=True)
         document.validate_text("称呼", self.greeting)
-        document.validate_text_list("正文", self.paragraphs, 20_000, needed=True)
+        document.validate_text_list("正文", self.paragraphs, most=20_000, needed=True)
         document.validate_text_list("落款", self.signature, at_most=4, needed=True)
         document.validate_text("标题", self.subject, needed=False)
-        document.validate_text("代码名称", self.code_label, 20, needed=False)
+        document.validate_text("代码名称", self.code_label, most=20, needed=False)
         document.validate_alphanumeric_code("代码", self.code, needed=False)
         if bool(self.code) != bool(self.code_label):
             raise BadSheet("代码", "代码和代码名称要么都有，要么都没有")

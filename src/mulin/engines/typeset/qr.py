@@ -65,7 +65,7 @@ def draw_qr_code(text: str) -> SvgImage:
         for is_dark, run in groupby(row):
             width = len(list(run))
             if is_dark:
-                path.append(f"M{x} {y}h{width}v1h-{width}z")
+                path.append(f"M{x} {y}h{width}v1h-{width}z")  # a rectangle one module high
             x += width
 
     drawing = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {side} {side}"><path d="{"".join(path)}"/></svg>'

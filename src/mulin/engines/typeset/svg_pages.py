@@ -36,7 +36,7 @@ class Drawn:
     title: str
 
     def __post_init__(self) -> None:
-        document.validate_text("标题", self.title, 120)
+        document.validate_text("标题", self.title, most=120)
         if not (0 < self.wide_mm <= MOST_MM and 0 < self.high_mm <= MOST_MM):
             raise BadSheet("尺寸", f"每边要在 {MOST_MM} 毫米以内")
         if "<text" in self.svg:
@@ -49,4 +49,5 @@ class Drawn:
 
     def content(self) -> TemplateData:
         """Return the drawing's data for the typst template."""
-        return {"drawing": SvgImage(self.svg, 1), "wide": self.wide_mm, "high": self.high_mm, "title": self.title}
+        drawing = SvgImage(self.svg, modules=1)
+        return {"drawing": drawing, "wide": self.wide_mm, "high": self.high_mm, "title": self.title}

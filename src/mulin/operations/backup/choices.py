@@ -35,7 +35,8 @@ def read_backup_choices(home: Path) -> BackupChoices:
 def update_backup_choices(home: Path, **changes: str) -> None:
     """Change some of the choices."""
     draft = home / f".{FILE}"
-    draft.write_text(json.dumps(asdict(replace(read_backup_choices(home), **changes))), encoding="ascii")
+    choices = replace(read_backup_choices(home), **changes)
+    draft.write_text(json.dumps(asdict(choices)), encoding="ascii")
     operating_system.sync_to_disk(draft)
     operating_system.replace_path(draft, home / FILE)
 
@@ -49,5 +50,9 @@ def find_second_place(home: Path) -> Path | None:
     folder = Path(chosen_folder)
     if os.access(folder, os.F_OK):
         return folder
-    candidates = (disk / folder.name for disk in operating_system.list_other_disks())
-    return next((candidate for candidate in candidates if os.access(candidate, os.F_OK)), folder)
+
+    for disk in operating_system.list_other_disks():
+        candidate = disk / folder.name
+        if os.access(candidate, os.F_OK):
+            return candidate
+    return folder

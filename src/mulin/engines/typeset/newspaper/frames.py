@@ -15,20 +15,25 @@ FOLIO_ROWS: Final = 2  # rows of the others
 
 def find_empty_rows_at_page_bottom(page: SolvedPage, grid: Grid) -> Box | None:
     """Return the box of rows at the foot of a page that no story fills, or None."""
-    return Box(0, grid.rows + GAP - page.strip, COLUMNS, page.strip - GAP) if page.strip > GAP else None
+    if page.strip <= GAP:
+        return None
+
+    empty_rows = page.strip - GAP
+    return Box(column=0, row=grid.rows - empty_rows, columns=COLUMNS, rows=empty_rows)
 
 
 def position_stories_on_page(cells: CellLayouts, pages: PageSolver, number: int, page: SolvedPage) -> list[Frame]:
     """Position a page's stories, mirroring every other row of stories so that wide ones do not line up."""
     frames = []
-    row = FOLIO_ROWS if number else MASTHEAD_ROWS
+    row = MASTHEAD_ROWS if number == 0 else FOLIO_ROWS
     for band_index, band in enumerate(page.bands):
         column = 0
         is_mirrored = (band_index + number) % 2 == 1
         band_columns = band.columns[::-1] if is_mirrored else band.columns
         for width, pieces in band_columns:
             top = row
-            for piece, height in zip(pieces, pages.split_column_height(width, pieces, band.height), strict=True):
+            heights = pages.split_column_height(width, pieces, band.height)
+            for piece, height in zip(pieces, heights, strict=True):
                 frames.append(_build_positioned_story_frame(cells, piece, Box(column, top, width, height)))
                 top += height
             column += width
@@ -58,7 +63,8 @@ def _build_positioned_story_frame(cells: CellLayouts, piece: int, box: Box) -> F
 
     filler = None
     if plan.filler:
-        filler = Box(box.column, box.row + box.rows - GAP - plan.filler, box.columns, plan.filler)
+        filler_top = box.row + box.rows - GAP - plan.filler
+        filler = Box(box.column, filler_top, box.columns, plan.filler)
 
     return Frame(
         story=cells.items[piece].story,

@@ -36,11 +36,13 @@ class Grid:
 
     def get_column_left(self, column: int) -> float:
         """Return the left edge of a column, in points."""
-        return (self.width - self.get_span_width(COLUMNS)) / 2 + column * (self.get_span_width(1) + self.gutter)
+        margin = (self.width - self.get_span_width(COLUMNS)) / 2
+        return margin + column * (self.get_span_width(1) + self.gutter)
 
     def get_row_top(self, row: float) -> float:
         """Return the top edge of a row, in points."""
-        return (self.height - self.rows * self.pitch) / 2 + row * self.pitch
+        margin = (self.height - self.rows * self.pitch) / 2
+        return margin + row * self.pitch
 
 
 A3: Final = Grid(width=841.89, height=1190.55, measure=14, size=10, pitch=15.5, gutter=15, rows=72)

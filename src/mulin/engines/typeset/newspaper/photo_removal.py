@@ -24,16 +24,17 @@ def remove_photo_from_pdf(pdf: bytes, photo: Photo) -> bytes:
     The image data is replaced, not covered, so it cannot be recovered from the file.
     """
     parts = []
-    end = 0
+    copied_up_to = 0
     for match in PICTURE.finditer(pdf):
         length, width, height = map(int, match.groups())
         start = match.end()
-        if _are_images_alike(pdf[start : start + length], photo.crop_to_jpeg(width, height)):
+        end = start + length
+        if _are_images_alike(pdf[start:end], photo.crop_to_jpeg(width, height)):
             # Pad the replacement to the old length, so that the PDF's byte offsets stay valid.
-            parts += [pdf[end:start], _build_blank_jpeg(width, height).ljust(length, b"\0")]
-            end = start + length
+            parts += [pdf[copied_up_to:start], _build_blank_jpeg(width, height).ljust(length, b"\0")]
+            copied_up_to = end
 
-    return b"".join([*parts, pdf[end:]])
+    return b"".join([*parts, pdf[copied_up_to:]])
 
 
 def render_pdf_page_png(pdf: Path, number: int, *, ppi: int) -> bytes:

@@ -14,6 +14,11 @@ MOST_ON_A_PAGE: Final = 8
 WRONG_SECTION_COST: Final = 40  # a piece far from its section
 BURIED_LEAD_COST: Final = 150  # the most important piece not on the first page
 UNPLACED: Final = -1
+_LEAD_PRIORITY: Final = 9  # from here on, a story belongs on the front page
+_FRONT_PAGE_PRIORITY: Final = 7  # from here on, a story may stand on the front page at no cost
+_FRONT_PAGE: Final = 0
+_LEAST_SHARE_OF_AREA: Final = 0.9  # of its best area, which a page must have free for a story to fit
+_SWAP_PROBABILITY: Final = 0.7
 
 
 class PageAssignmentSearch:
@@ -24,22 +29,28 @@ class PageAssignmentSearch:
         self.pages = pages
         self._rows = rows
         self._pinned = pinned
-        self._rank = sorted(range(len(cells.items)), key=self._get_importance_sort_key)
-        self._homes = self._assign_pages_to_news_sections()
-        self._place = [UNPLACED] * len(cells.items)
+        self._pieces_by_importance = sorted(range(len(cells.items)), key=self._get_importance_sort_key)
+        self._page_by_section = self._assign_pages_to_news_sections()
+        self._assignment = [UNPLACED] * len(cells.items)  # the page of each piece
 
+        # Pinned pieces get their page first, then the required ones, then the rest.
+        placing_order = sorted(
+            self._pieces_by_importance, key=lambda piece: (piece not in pinned, not cells.items[piece].story.must)
+        )
         free_lines = [page_rows * COLUMNS for page_rows in rows]
-        for piece in sorted(self._rank, key=lambda piece: (piece not in pinned, not cells.items[piece].story.must)):
+        for piece in placing_order:
             page = self._choose_initial_page(piece, free_lines)
-            self._place[piece] = page
+            self._assignment[piece] = page
             if page != UNPLACED:
                 free_lines[page] -= self.estimate_story_area(piece)
 
     def _get_importance_sort_key(self, piece: int) -> tuple[int, bool, int]:
+        """Sort by falling priority; of equal stories the required one comes first, then the earlier one."""
         story = self.cells.items[piece].story
         return -story.priority, not story.must, piece
 
     def _assign_pages_to_news_sections(self) -> dict[str, int]:
+        """Deal the sections out over the inner pages in turn; in an issue of one page all are on that page."""
         sections = dict.fromkeys(
             story_part.story.section for story_part in self.cells.items if story_part.story.section
         )
@@ -48,6 +59,7 @@ class PageAssignmentSearch:
 
     def estimate_story_area(self, piece: int) -> int:
         """Return the area, in lines of one column, that a story takes at its best size with headline and photo."""
+        # `costs` is indexed by height, so `argmin` is the best height at that width.
         costs_and_areas = [
             (int(costs.min()), int(costs.argmin()) * width) for width, costs in self._list_story_costs_by_width(piece)
         ]
@@ -63,8 +75,8 @@ class PageAssignmentSearch:
 
         area = self.estimate_story_area(piece)
         is_required = self.cells.items[piece].story.must
-        open_pages = [page for page in range(len(free_lines)) if self._place.count(page) < MOST_ON_A_PAGE]
-        fitting_pages = [page for page in open_pages if free_lines[page] >= area * 0.9]
+        open_pages = [page for page in range(len(free_lines)) if self._assignment.count(page) < MOST_ON_A_PAGE]
+        fitting_pages = [page for page in open_pages if free_lines[page] >= area * _LEAST_SHARE_OF_AREA]
         if not fitting_pages and is_required and open_pages:
             return max(open_pages, key=lambda page: free_lines[page])
 
@@ -76,18 +88,21 @@ class PageAssignmentSearch:
 
     def _get_wrong_page_penalty(self, piece: int, page: int) -> int:
         story = self.cells.items[piece].story
-        if story.priority >= 9:
-            return BURIED_LEAD_COST if page else 0
-        if not page and len(self._rows) > 1:
-            return 0 if story.priority >= 7 else WRONG_SECTION_COST
-        return WRONG_SECTION_COST if self._homes.get(story.section, page) != page else 0
+        if story.priority >= _LEAD_PRIORITY:
+            return 0 if page == _FRONT_PAGE else BURIED_LEAD_COST
+        if page == _FRONT_PAGE and len(self._rows) > 1:
+            return 0 if story.priority >= _FRONT_PAGE_PRIORITY else WRONG_SECTION_COST
+
+        section_page = self._page_by_section.get(story.section)
+        return 0 if section_page is None or section_page == page else WRONG_SECTION_COST
 
     def get_solved_page(self, number: int) -> SolvedPage:
         """Return the layout of one page under the current assignment of stories."""
-        return self._solve_page_layout(self._place, number)
+        return self._solve_page_layout(self._assignment, number)
 
     def _solve_page_layout(self, assignment: Sequence[int], number: int) -> SolvedPage:
-        return self.pages.solve(self._rows[number], tuple(piece for piece in self._rank if assignment[piece] == number))
+        pieces = tuple(piece for piece in self._pieces_by_importance if assignment[piece] == number)
+        return self.pages.solve(self._rows[number], pieces)
 
     def _compute_total_cost(self, assignment: Sequence[int]) -> int:
         omission_cost = sum(
@@ -101,8 +116,8 @@ class PageAssignmentSearch:
 
     def run(self, chance: random.Random, budget: int) -> None:
         """Try random moves and swaps of stories between pages until the step budget is used."""
-        cost = self._compute_total_cost(self._place)
-        movable_pieces = [piece for piece in range(len(self._place)) if piece not in self._pinned]
+        cost = self._compute_total_cost(self._assignment)
+        movable_pieces = [piece for piece in range(len(self._assignment)) if piece not in self._pinned]
         while movable_pieces and self.pages.nodes < budget:
             # Count every attempt, even one answered from the cache, so that the loop always ends.
             self.pages.nodes += 1
@@ -113,14 +128,14 @@ class PageAssignmentSearch:
 
             new_cost = self._compute_total_cost(assignment)
             if new_cost < cost:
-                self._place = assignment
+                self._assignment = assignment
                 cost = new_cost
 
     def _propose_random_move(self, chance: random.Random, movable_pieces: Sequence[int]) -> list[int]:
-        assignment = list(self._place)
+        assignment = list(self._assignment)
         first = chance.choice(movable_pieces)
         second = chance.choice(movable_pieces)
-        if assignment[first] != assignment[second] and chance.random() < 0.7:
+        if assignment[first] != assignment[second] and chance.random() < _SWAP_PROBABILITY:
             assignment[first], assignment[second] = assignment[second], assignment[first]
         else:
             assignment[first] = chance.randrange(len(self._rows))

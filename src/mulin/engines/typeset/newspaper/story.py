@@ -23,6 +23,8 @@ MOST_PIXELS: Final = {"JPEG": 120_000_000}  # a JPEG is read at the size that is
 MAX_NON_JPEG_PIXELS: Final = 40_000_000
 PRINT_PPI: Final = 200
 COLOUR: Final = re.compile("#[0-9a-f]{6}")
+_EXIF_ORIENTATION_TAG: Final = 0x0112
+_POINTS_PER_INCH: Final = 72
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -36,12 +38,12 @@ class Photo:
     focus: tuple[int, int] = (50, 40)
 
     def __post_init__(self) -> None:
-        document.validate_text("照片的内容", self.alt, 300)
-        document.validate_text("照片的说明", self.caption, 120)
-        document.validate_text("摄影", self.credit, 40, needed=False)
+        document.validate_text("照片的内容", self.alt, most=300)
+        document.validate_text("照片的说明", self.caption, most=120)
+        document.validate_text("摄影", self.credit, most=40, needed=False)
         if not all(0 <= share <= 100 for share in self.focus):
             raise BadSheet("照片的重点", "要在 0 到 100 之间")
-        self.size()
+        self.size()  # refuses an image with too many pixels
         self.crop_to_svg(20, 20)  # decodes the whole image, so that a broken one is refused now, not at rendering
 
     def _open_image(self) -> Image.Image:
@@ -57,7 +59,8 @@ class Photo:
         with self._open_image() as image:
             width, height = image.size
             max_pixels = MOST_PIXELS.get(image.format or "", MAX_NON_JPEG_PIXELS)
-            is_sideways = image.getexif().get(0x0112, 1) >= 5  # EXIF orientations 5 to 8 swap width and height
+            orientation = image.getexif().get(_EXIF_ORIENTATION_TAG, 1)
+            is_sideways = orientation >= 5  # EXIF orientations 5 to 8 swap width and height
         if width * height > max_pixels:
             raise BadSheet("照片", "太大了，请先缩小")
         return (height, width) if is_sideways else (width, height)
@@ -68,7 +71,8 @@ class Photo:
             with self._open_image() as image:
                 image.draft("RGB", (width, height))
                 upright_image = ImageOps.exif_transpose(image).convert("RGB")
-                focus = (self.focus[0] / 100, self.focus[1] / 100)
+                x_percent, y_percent = self.focus
+                focus = (x_percent / 100, y_percent / 100)
                 cropped = ImageOps.fit(upright_image, (width, height), Image.Resampling.BICUBIC, centering=focus)
         except (OSError, SyntaxError, ValueError) as error:
             raise BadSheet("照片", "打不开，请换一张") from error
@@ -79,7 +83,7 @@ class Photo:
 
     def crop_to_svg(self, width: float, height: float) -> str:
         """Return the photo cropped to a frame measured in points, embedded in an SVG document."""
-        pixel_width, pixel_height = (round(side * PRINT_PPI / 72) for side in (width, height))
+        pixel_width, pixel_height = (round(side * PRINT_PPI / _POINTS_PER_INCH) for side in (width, height))
         encoded_jpeg = base64.b64encode(self.crop_to_jpeg(pixel_width, pixel_height)).decode()
         return (
             f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {pixel_width} {pixel_height}">'
@@ -126,10 +130,10 @@ class Story:
     number: str = ""
 
     def __post_init__(self) -> None:
-        document.validate_text("标题", self.title, 120)
-        document.validate_text("副题", self.deck, 120, needed=False)
-        document.validate_text("作者", self.byline, 60, needed=False)
-        document.validate_text("栏目", self.section, 12, needed=False)
+        document.validate_text("标题", self.title, most=120)
+        document.validate_text("副题", self.deck, most=120, needed=False)
+        document.validate_text("作者", self.byline, most=60, needed=False)
+        document.validate_text("栏目", self.section, most=12, needed=False)
         document.validate_alphanumeric_code("编号", self.number, needed=False)
         if self.link:
             document.validate_url_for_qr_code(self.link)
@@ -141,7 +145,7 @@ class Story:
             raise BadSheet("正文", "不能为空")
 
         for block in self.text:
-            document.validate_text("正文", block.text, LONGEST, needed=False)
+            document.validate_text("正文", block.text, most=LONGEST, needed=False)
 
 
 @dataclass(frozen=True)
@@ -152,8 +156,8 @@ class Filler:
     text: str
 
     def __post_init__(self) -> None:
-        document.validate_text("补白的标题", self.title, 12)
-        document.validate_text("补白", self.text, 60)
+        document.validate_text("补白的标题", self.title, most=12)
+        document.validate_text("补白", self.text, most=60)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -194,12 +198,12 @@ class Newspaper:
     numbered: bool = True
 
     def __post_init__(self) -> None:
-        document.validate_text("报纸名称", self.name, 12)
-        document.validate_text("主办", self.publisher, 26)
-        document.validate_text("报头的话", self.motto, 26, needed=False)
-        document.validate_text("核对", self.proof, 90, needed=False)
-        document.validate_text("许可", self.licence, 60, needed=False)
-        document.validate_text("版本记录", self.imprint, 200, needed=False)
+        document.validate_text("报纸名称", self.name, most=12)
+        document.validate_text("主办", self.publisher, most=26)
+        document.validate_text("报头的话", self.motto, most=26, needed=False)
+        document.validate_text("核对", self.proof, most=90, needed=False)
+        document.validate_text("许可", self.licence, most=60, needed=False)
+        document.validate_text("版本记录", self.imprint, most=200, needed=False)
         document.validate_phone(self.phone)
         if self.link:
             document.validate_url_for_qr_code(self.link)

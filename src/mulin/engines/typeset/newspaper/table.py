@@ -52,12 +52,15 @@ class WrappedTable:
     @property
     def heights(self) -> tuple[float, ...]:
         """Return the minimum height of each table row, in points."""
-        return tuple(max(map(len, row)) * LINE + PADDING for row in self.rows)
+        line_counts = (max(len(cell) for cell in row) for row in self.rows)
+        return tuple(line_count * LINE + PADDING for line_count in line_counts)
 
     def get_row_range(self, pitch: float) -> tuple[int, int]:
         """Return the fewest and the most grid rows that the table may occupy."""
         min_height = sum(self.heights) + PADDING
-        return math.ceil(min_height / pitch), math.floor(min_height * MAX_HEIGHT_FACTOR / pitch) + 1
+        fewest_rows = math.ceil(min_height / pitch)
+        most_rows = math.floor(min_height * MAX_HEIGHT_FACTOR / pitch) + 1
+        return fewest_rows, most_rows
 
 
 def wrap_table(table: Table, width: float, widths: CharWidths) -> WrappedTable | None:
@@ -84,10 +87,12 @@ def wrap_table(table: Table, width: float, widths: CharWidths) -> WrappedTable |
         return None
 
     def wrap_row(cells: Sequence[str]) -> tuple[tuple[str, ...], ...]:
-        return tuple(
-            break_into_lines(join_lines_with_spaces(text), int(column_width / TABLE_FONT_SIZE), 0, widths) or ("",)
-            for text, (_, column_width) in zip(cells, edges, strict=True)
-        )
+        wrapped_cells = []
+        for text, (_left, column_width) in zip(cells, edges, strict=True):
+            measure = int(column_width / TABLE_FONT_SIZE)
+            lines = break_into_lines(join_lines_with_spaces(text), measure, indent=0, widths=widths)
+            wrapped_cells.append(lines or ("",))
+        return tuple(wrapped_cells)
 
     headings = [column.title for column in table.columns]
     rows = tuple(wrap_row(cells) for cells in [headings, *table.rows])
