@@ -1,4 +1,7 @@
-"""The figures in the sentences that say why a vote is valid or void, and why a name is elected or not."""
+"""The figures in the sentences that say why a vote is valid or void, and why a name is elected or not.
+
+A ballot paper is written with one character for each of its lines: "o" is a vote for, "-" a blank.
+"""
 
 from __future__ import annotations
 
@@ -25,25 +28,32 @@ def test_votes_are_numbered_without_the_recommendation():
     for key in "ABWCD":
         state = apply_entry(state, "candidate_checked", key=key)
 
-    state = print_ballots(begin_count(state, 15))
+    state = print_ballots(begin_count(state, issued=15))
 
     assert [result_text.format_vote_title(state, vote) for vote in state.votes] == [
         "民主推荐",
         "第 1 次投票",
         "第 2 次投票",
     ]
-    assert "不产生当选人" in result_text.describe_valid_vote(state, state.votes[0])[0]
+    explanation = result_text.describe_valid_vote(state, state.votes[0])
+    assert "不产生当选人" in explanation[0]
 
 
 @pytest.mark.parametrize(
     ("build_state", "expected_start"),
     [
-        (lambda: begin_count(build_ready_state(), 14, 10), "20 人中至少需 11 人参加，实际参加 10 人，本次投票无效。"),
         (
-            lambda: begin_count(build_ready_state(base="entitled"), 10, 7),
+            lambda: begin_count(build_ready_state(), issued=14, returned=10),
             "20 人中至少需 11 人参加，实际参加 10 人，本次投票无效。",
         ),
-        (lambda: begin_count(build_ready_state(), 12, 13), "收回 13 张，多于发出的 12 张，本次投票无效。"),
+        (
+            lambda: begin_count(build_ready_state(base="entitled"), issued=10, returned=7),
+            "20 人中至少需 11 人参加，实际参加 10 人，本次投票无效。",
+        ),
+        (
+            lambda: begin_count(build_ready_state(), issued=12, returned=13),
+            "收回 13 张，多于发出的 12 张，本次投票无效。",
+        ),
         (
             lambda: apply_entry(print_ballots(build_ready_state()), "ballots_voided", reason="印错了"),
             "宣布作废：印错了",
@@ -51,23 +61,26 @@ def test_votes_are_numbered_without_the_recommendation():
         (lambda: withdraw_candidates(print_ballots(build_ready_state()), "BD"), "有候选人退出，候选人数不足"),
     ],
 )
-def test_why_a_vote_is_void(build_state, expected_start):
+def test_a_void_vote_is_explained_by_its_cause(build_state, expected_start):
     state = build_state()
     assert result_text.describe_void_vote(state, state.votes[0]).startswith(expected_start)
 
 
 def test_more_issued_than_voters_is_said_before_the_count_begins():
-    state = open_box(seal_box(print_ballots(build_ready_state())), (21, 0, 4, 21))
-    vote = voting.compute_turnout_and_faults(state, state.running, 20, None)
+    state = seal_box(print_ballots(build_ready_state()))
+    state = open_box(state, papers=(21, 0, 4, 21))  # issued, spoiled, left, returned
+    vote = voting.compute_turnout_and_faults(state, state.running, due=20, present=None)
+
     description = result_text.describe_void_vote(state, vote)
     assert description == "发出 21 张，多于有选举权的 20 人，本次投票无效。"
 
 
 def test_a_valid_vote_names_the_turnout_and_the_votes_that_it_needed():
     state = hold_vote(build_state_with_open_seat(), ["o-"] * 13)
-    (turnout, first_majority), (_turnout, second_majority) = (
-        result_text.describe_valid_vote(state, vote) for vote in state.votes
-    )
+    first_vote, second_vote = state.votes
+
+    turnout, first_majority = result_text.describe_valid_vote(state, first_vote)
+    _turnout, second_majority = result_text.describe_valid_vote(state, second_vote)
 
     assert turnout.startswith("本次投票有效：20 人中至少需 11 人参加，即有选举权的人员过半数")
     assert first_majority.startswith("当选至少需 7 票：参加投票人员过半数赞成")
@@ -85,5 +98,5 @@ def test_a_valid_vote_names_the_turnout_and_the_votes_that_it_needed():
     ],
 )
 def test_candidate_outcome_is_described(reason, facts, expected):
-    outcome = Outcome("member", "C", 9, reason, **facts)
+    outcome = Outcome(post="member", name="C", votes=9, reason=reason, **facts)
     assert result_text.describe_candidate_outcome(build_opened_state(), outcome, str.upper) == expected

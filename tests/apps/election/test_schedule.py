@@ -53,10 +53,14 @@ def build_state_with_proxy(**figures):
         (lambda: build_opened_state("party"), "工作移交截止", None),
     ],
 )
-def test_the_day_of_each_step(build_state, title, day):
+def test_each_step_falls_on_its_day_and_the_days_are_in_order(build_state, title, day):
     dates = schedule.list_election_dates(build_state())
-    assert {step_date.title: str(step_date.day) for step_date in dates}.get(title) == day
-    assert [step_date.day for step_date in dates] == sorted(step_date.day for step_date in dates)
+
+    day_by_title = {step_date.title: str(step_date.day) for step_date in dates}
+    assert day_by_title.get(title) == day
+
+    days = [step_date.day for step_date in dates]
+    assert days == sorted(days)
 
 
 @pytest.mark.parametrize(
@@ -68,16 +72,16 @@ def test_the_day_of_each_step(build_state, title, day):
     ],
 )
 def test_a_notice_is_named_as_missing_from_its_day(title, day_before, due):
-    assert [title in schedule.list_overdue_notices(build_ready_state(), iso(day)) for day in (day_before, due)] == [
-        False,
-        True,
-    ]
+    state = build_ready_state()
+
+    assert title not in schedule.list_overdue_notices(state, iso(day_before))
+    assert title in schedule.list_overdue_notices(state, iso(due))
 
 
 def test_no_notice_is_missing_once_a_box_is_open():
-    assert len(schedule.list_overdue_notices(print_ballots(build_ready_state()), iso("2026-12-20"))) == 3
-    for state in (
-        open_box(seal_box(print_ballots(build_ready_state())), (12, 0, 13, 12)),
-        build_state_with_open_seat(),
-    ):
+    with_ballots = print_ballots(build_ready_state())
+    assert len(schedule.list_overdue_notices(with_ballots, iso("2026-12-20"))) == 3
+
+    with_open_box = open_box(seal_box(with_ballots), papers=(12, 0, 13, 12))  # issued, spoiled, left, returned
+    for state in (with_open_box, build_state_with_open_seat()):
         assert schedule.list_overdue_notices(state, iso("2026-12-20")) == []

@@ -37,8 +37,8 @@ def build_state_with_objections(*days):
     [
         (build_ready_state, "preparing", 3),
         (lambda: print_ballots(build_ready_state()), "voting", 3),
-        (lambda: begin_count(build_ready_state(), 11), "counting", 3),
-        (lambda: begin_count(build_ready_state(), 10), "preparing", 3),
+        (lambda: begin_count(build_ready_state(), issued=11), "counting", 3),
+        (lambda: begin_count(build_ready_state(), issued=10), "preparing", 3),  # 10 of 20 is no quorum
         (build_state_with_open_seat, "open", 1),
         (lambda: print_ballots(build_state_with_open_seat()), "voting", 1),
         (build_elected_state, "elected", 0),
@@ -47,7 +47,7 @@ def build_state_with_objections(*days):
         (lambda: apply_entry(build_ready_state(), "election_cancelled", reason="台风"), "cancelled", 3),
     ],
 )
-def test_the_phase_and_the_open_seats(build_state, phase, open_seats):
+def test_the_phase_and_the_open_seats_follow_from_the_entries(build_state, phase, open_seats):
     state = build_state()
     assert (state.phase, state.open_seats) == (phase, open_seats)
 
@@ -85,8 +85,9 @@ def test_the_phase_and_the_open_seats(build_state, phase, open_seats):
         ),
     ],
 )
-def test_the_next_deadline(build_state, due_on):
-    assert build_state().due_on == (due_on and iso(due_on))
+def test_the_next_deadline_follows_from_the_entries(build_state, due_on):
+    expected_day = iso(due_on) if due_on else None
+    assert build_state().due_on == expected_day
 
 
 def test_objections_run_from_the_first_day_that_the_list_hung():

@@ -35,13 +35,14 @@ def get_community_procedure(town, days=0):
 
 
 def test_local_figure_applies_in_its_community_from_its_start_date(town):
-    override_for_community(town, 5, notice_days=15, quorum=Share(2, 3))
-    assert [get_community_procedure(town, days).notice_days for days in (4, 5)] == [10, 15]
-    assert (get_community_procedure(town, 5).quorum, get_community_procedure(town, 5).source("quorum")) == (
-        Share(2, 3),
-        SOURCE,
-    )
-    assert get_procedure_in_force("assembly", TODAY + timedelta(5), town.street.path).notice_days == 10
+    override_for_community(town, days=5, notice_days=15, quorum=Share(2, 3))
+
+    assert get_community_procedure(town, days=4).notice_days == 10
+    local_procedure = get_community_procedure(town, days=5)
+    assert local_procedure.notice_days == 15
+    assert local_procedure.quorum == Share(2, 3)
+    assert local_procedure.source("quorum") == SOURCE
+    assert get_procedure_in_force("assembly", TODAY + timedelta(days=5), town.street.path).notice_days == 10
 
 
 def test_local_override_is_refused_for_other_places_and_roles(town):
@@ -61,27 +62,29 @@ def test_a_binding_figure_is_no_laxer_than_the_law_or_the_sub_district(town):
         override_for_community(town, proxies=1)
 
     override_for_community(town, notice_days=12, summary_days=10)
-    set_for_sub_district(town, 3, notice_days=14, posting_days=20)
+    set_for_sub_district(town, days=3, notice_days=14, posting_days=20)
 
-    assert [get_community_procedure(town, days).notice_days for days in (2, 3)] == [12, 14]
-    assert (get_community_procedure(town, 3).posting_days, get_community_procedure(town, 3).summary_days) == (20, 10)
+    assert get_community_procedure(town, days=2).notice_days == 12
+    procedure = get_community_procedure(town, days=3)
+    assert (procedure.notice_days, procedure.posting_days, procedure.summary_days) == (14, 20, 10)
 
     with pytest.raises(Refusal, match="街道办法"):
-        override_for_community(town, 3, notice_days=13)
+        override_for_community(town, days=3, notice_days=13)
 
 
 def test_each_figure_keeps_its_source_and_can_be_taken_back(town):
     override_for_community(town, summary_days=10)
-    override_for_community(town, 1, source="居民公约", notice_days=12)
+    override_for_community(town, days=1, source="居民公约", notice_days=12)
 
-    assert [get_community_procedure(town, 1).source(name) for name in ("summary_days", "notice_days")] == [
-        SOURCE,
-        "居民公约",
-    ]
+    procedure = get_community_procedure(town, days=1)
+    assert procedure.source("summary_days") == SOURCE
+    assert procedure.source("notice_days") == "居民公约"
 
-    override_for_community(town, 2, summary_days=7)
-    set_for_sub_district(town, 3, summary_days=5)
-    assert (get_community_procedure(town, 3).summary_days, get_community_procedure(town, 3).notice_days) == (5, 12)
+    # Setting a figure back to the general one takes the override back, so the sub-district's next figure applies.
+    override_for_community(town, days=2, summary_days=7)
+    set_for_sub_district(town, days=3, summary_days=5)
+    procedure = get_community_procedure(town, days=3)
+    assert (procedure.summary_days, procedure.notice_days) == (5, 12)
 
 
 @pytest.mark.parametrize("source", [" ", "\u200b", "?", "local", "law:residents:26"])
@@ -106,11 +109,14 @@ def test_the_page_changes_new_meetings_and_shows_everybody_why(town):
 
         assert address in desk.get("/procedures/assembly/").text
         assert desk.get(address.replace("assembly", "village_assembly")).status_code == 404
-        assert SOURCE in desk.post(address, form_values, follow=True).text
+        response = desk.post(address, form_values, follow=True)
+        assert SOURCE in response.text
 
+        # A new meeting called 14 days ahead is one day short of the 15.
         new_meeting = actions.create_meeting(procedure="assembly", title="新会", place=town.gh, **arguments)
         call_form = {"way": "assembly", "title": "新会", "room": "礼堂", "starts_at": f"{TODAY + timedelta(14)} 19:00"}
-        assert "通知期还差 1 天" in desk.post(f"/desk/meetings/{new_meeting.thread.number}/call/", call_form).text
+        response = desk.post(f"/desk/meetings/{new_meeting.thread.number}/call/", call_form)
+        assert "通知期还差 1 天" in response.text
 
         general_page = Client().get("/procedures/assembly/").text
         assert SOURCE not in general_page

@@ -24,7 +24,7 @@ iso = date.fromisoformat
         ("2028-02-01", 1, "2028-02-29"),
     ],
 )
-def test_the_last_day_of_a_period(day, months, last):
+def test_a_period_ends_on_the_last_day_of_its_last_month(day, months, last):
     assert rules.compute_period_end(iso(day), months) == iso(last)
 
 
@@ -33,7 +33,8 @@ def test_the_last_day_of_a_period(day, months, last):
     [(None, "2026-12-31"), ("2026-01-01", "2026-06-30"), ("2026-03-31", "2026-06-30"), ("2026-10-01", "2027-03-31")],
 )
 def test_a_quarterly_meeting_is_due_in_the_quarter_after_the_last(last_held, due):
-    assert rules.compute_next_meeting_deadline(last_held and iso(last_held), 3, iso("2026-11-24")) == iso(due)
+    last_day = iso(last_held) if last_held else None
+    assert rules.compute_next_meeting_deadline(last_day, months=3, today=iso("2026-11-24")) == iso(due)
 
 
 @pytest.mark.parametrize(

@@ -27,21 +27,22 @@ from tests.engines.typeset.pdf_text import extract_pdf_text
 
 
 def test_owners_need_the_majority_of_the_area_too(town):
-    sitting = Sitting(town.gh, "owners", "owner", 3, particulars=CallDetails(part=town.three, area=30_000)).open()
+    # Areas are in hundredths of a square metre: the owners hold 300 square metres in all.
+    particulars = CallDetails(part=town.three, area=30_000)
+    sitting = Sitting(town.gh, "owners", "owner", listed=3, particulars=particulars).open()
 
     assert sitting.row.invitations.get().unit == town.committee
 
     motion = sitting.move()
     for area, agreeing_area in ((0, 0), (30_001, 20_000), (30_000, 30_000), (30_000, 0)):
+        impossible_count = ChannelCount("hand", yes=2, no=1, abstain=0, area=area, area_yes=agreeing_area)
         with pytest.raises(Refusal, match="面积"):
-            floor.record_vote_count(
-                motion=motion.uuid,
-                counts=[ChannelCount("hand", 2, 1, 0, area=area, area_yes=agreeing_area)],
-                **sitting.how,
-            )
+            floor.record_vote_count(motion=motion.uuid, counts=[impossible_count], **sitting.how)
 
-    counts = [ChannelCount("hand", 2, 1, 0, area=30_000, area_yes=15_000)]
-    assert floor.record_vote_count(motion=motion.uuid, counts=counts, **sitting.how).state != "passed"
+    # Exactly half of the area is no majority; a hundredth of a square metre more is.
+    counts = [ChannelCount("hand", yes=2, no=1, abstain=0, area=30_000, area_yes=15_000)]
+    counted_motion = floor.record_vote_count(motion=motion.uuid, counts=counts, **sitting.how)
+    assert counted_motion.state != "passed"
 
     correction = {"hand_yes": 2, "hand_no": 1, "area": "300", "area_yes": "150.01", "reason": "加错了", "based_on": 0}
     with time_machine.travel(later(minutes=5)):
@@ -55,14 +56,15 @@ def test_owners_need_the_majority_of_the_area_too(town):
 
 def test_an_area_is_read_as_people_write_it():
     field = AreaField()
-    assert {field.clean(text) for text in ("12,000.5", "１２０００．５㎡", "12000.50 平方米")} == {1_200_050}
+    for text in ("12,000.5", "１２０００．５㎡", "12000.50 平方米"):
+        assert field.clean(text) == 1_200_050, text
 
     with pytest.raises(ValidationError, match="平方米数"):
         field.clean("120,5")
 
 
 def test_the_result_of_a_talk_says_how_long_it_hangs(town):
-    sitting = Sitting(town.gh, "talk", "resident", 1).open()
+    sitting = Sitting(town.gh, "talk", "resident", listed=1).open()
     sitting.close()
 
     pdf = Client().get(f"/meetings/{sitting.number}/paper/result.pdf").content
@@ -82,7 +84,7 @@ def test_short_notice_needs_a_reason(town):
 
 
 def test_a_child_attends_an_assembly_only_as_a_guest(town):
-    sitting = Sitting(town.gh, "assembly", "resident", 1)
+    sitting = Sitting(town.gh, "assembly", "resident", listed=1)
     child = add_resident("小孩", town.door, birth_year=2009)
     with pytest.raises(Refusal, match="未满 18"):
         actions.add_to_meeting_roll(
@@ -96,7 +98,8 @@ def test_a_child_attends_an_assembly_only_as_a_guest(town):
 
 
 def test_a_list_shorter_than_the_register_is_pointed_out(town):
-    manage_url = f"/desk/meetings/{Sitting(town.gh, 'assembly', 'resident', 1).number}/"
+    sitting = Sitting(town.gh, "assembly", "resident", listed=1)
+    manage_url = f"/desk/meetings/{sitting.number}/"
     secretary = sign_in_with_role("secretary", town.gh)
     add_resident("王甲", town.door)
 
@@ -110,7 +113,7 @@ def test_a_list_shorter_than_the_register_is_pointed_out(town):
 def test_meetings_keep_their_rules_through_an_upgrade_and_a_local_change(town):
     old_procedure = replace(SHIPPED["assembly"], edition=0, notice_days=3, posting_days=7, powers="", sources={})
     ProcedureVersion.objects.filter(code="assembly").update(**build_procedure_columns(old_procedure))
-    sitting = Sitting(town.gh, "assembly", "resident", 2)
+    sitting = Sitting(town.gh, "assembly", "resident", listed=2)
     with time_machine.travel(NOW):
         procedure_upgrade.install_shipped_procedures(using="default")
     assert get_procedure_in_force("assembly", TODAY).posting_days == 15
@@ -124,17 +127,15 @@ def test_meetings_keep_their_rules_through_an_upgrade_and_a_local_change(town):
     }
     with pytest.raises(Refusal, match="不得放宽"):
         create_procedure_version(figures={"notice_days": 9}, **version_args)
-    assert (
-        create_procedure_version(figures={"notice_days": 11}, **version_args).source("notice_days")
-        == version_args["source"]
-    )
+    local_version = create_procedure_version(figures={"notice_days": 11}, **version_args)
+    assert local_version.source("notice_days") == version_args["source"]
 
     sitting.open().resolve()
     assert queries.load_meeting_state(sitting.row).procedure == old_procedure
 
 
 def test_a_committee_member_is_offered_once_and_counts(town):
-    sitting = Sitting(town.gh, "delegates", "representative", 4)
+    sitting = Sitting(town.gh, "delegates", "representative", listed=4)
     [offered_person] = find_people_to_sign_in("俞主任", sitting.row, town.secretary, NOW)
     actions.sign_in_attendee(office=offered_person.office, **sitting.how)
     state = queries.load_meeting_state(sitting.row)
@@ -169,13 +170,12 @@ def test_a_mistyped_local_figure_or_day_is_corrected_until_a_meeting_follows_it(
     create_procedure_version(figures={}, starts_on=TODAY, **version_args)
     create_procedure_version(figures={"notice_days": 15}, starts_on=TODAY, **version_args)
 
-    assert [get_procedure_in_force("assembly", TODAY + timedelta(days)).notice_days for days in (-1, 0, 4000)] == [
-        10,
-        15,
-        15,
-    ]
-    assert [procedure.code for procedure in queries.list_procedures_in_force(TODAY)].count("assembly") == 1
+    assert get_procedure_in_force("assembly", TODAY - timedelta(days=1)).notice_days == 10
+    assert get_procedure_in_force("assembly", TODAY).notice_days == 15
+    assert get_procedure_in_force("assembly", TODAY + timedelta(days=4000)).notice_days == 15
+    codes_in_force = [procedure.code for procedure in queries.list_procedures_in_force(TODAY)]
+    assert codes_in_force.count("assembly") == 1
 
-    Sitting(town.gh, "assembly", "resident", 1)
+    Sitting(town.gh, "assembly", "resident", listed=1)  # calls a meeting under today's version
     with pytest.raises(Refusal, match="须晚于该日"):
         create_procedure_version(figures={"notice_days": 12}, starts_on=TODAY, **version_args)

@@ -33,7 +33,7 @@ def make_parties(town):
 
 
 @access_table(Case, FILES)
-def test_case(town):
+def test_a_case_is_closed_to_staff_who_are_a_party_or_share_a_partys_home_or_name(town):
     return {name: party.case for name, party in make_parties(town).items()}
 
 
@@ -54,7 +54,7 @@ def test_party_follows_its_case(town):
         any         STAFF
     """,
 )
-def test_note(town):
+def test_a_party_reads_the_dispute_and_the_terms_but_no_other_note(town):
     case = town.make(Party, person=town.resident, name="resident").case
     return {kind: town.make(Note, case=case, kind=kind) for kind in Note.Kind.values}
 
@@ -72,7 +72,7 @@ def test_note(town):
     """,
     open_cases_of=lambda viewer: queries.list_own_open_mediations(viewer) if viewer.person else [],
 )
-def test_own_cases(town):
+def test_a_person_sees_their_running_cases_and_never_works_on_them(town):
     def case_of(person, due_on):
         return town.make(Party, person=person, name="at home", case=town.make(Case, due_on=due_on)).case
 

@@ -53,10 +53,12 @@ UNCHECKED = {
         home_services.end_home_service: EDITOR,
     }
 )
-def test_facilities(s: Scene) -> None:
+def test_who_may_keep_facilities_and_home_services(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     path = s.world.gh.path
-    details = facilities.FacilityDetails("pharmacy", "桂花药店", path, source="看过", **street_map.build_point(600))
+    details = facilities.FacilityDetails(
+        "pharmacy", "桂花药店", path, source="看过", **street_map.build_point(east=600)
+    )
     facility = do(facilities.add_facility, said=details)
     do(facilities.update_facility, facility=facility, said=replace(details, phone="000-1234"))
     do(positions.set_facility_position, facility=facility, point=None)
@@ -71,7 +73,9 @@ def test_facilities(s: Scene) -> None:
     move_args = {"said": replace(details, place_path=s.world.yx.path), "allowed": "map.edit and map.edit elsewhere"}
     do(facilities.update_facility, facility=facility, **move_args, by=s.clerk)
 
-    market = Facility(need="market", name="菜场", place_path=path, starts_on=s.today, **street_map.build_point(400))
+    market = Facility(
+        need="market", name="菜场", place_path=path, starts_on=s.today, **street_map.build_point(east=400)
+    )
     do(facilities.import_facilities, rows=[market], source="地图", place_path=path)
 
     home_service = do(
@@ -90,10 +94,11 @@ def test_facilities(s: Scene) -> None:
         siting.publish_siting_study: "meeting.call",
     }
 )
-def test_ways_and_studies(s: Scene) -> None:
+def test_who_may_change_the_ways_and_request_or_publish_studies(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     place = s.world.gh
-    point = tuple(street_map.build_point(600).values())
+    coordinates = street_map.build_point(east=600)
+    point = (coordinates["lon_e7"], coordinates["lat_e7"])
     corners = [
         {"id": corner_id, "lon7": street_map.LON + corner_id * 600 * street_map.METRE, "lat7": street_map.LAT}
         for corner_id in (1, 2)
@@ -108,11 +113,8 @@ def test_ways_and_studies(s: Scene) -> None:
     do(map_corrections.end_map_correction, row=correction)
 
     do(siting.request_siting_study, asked=SitingQuestion("pharmacy"), place=place)
-    study = do(
-        siting.request_community_centre_room_plan,
-        asked=RoomPlanQuestion(500, point, tuple((code, MAY) for code in ROOMS)),
-        place=place,
-    )
+    question = RoomPlanQuestion(area_m2=500, at=point, wishes=tuple((code, MAY) for code in ROOMS))
+    study = do(siting.request_community_centre_room_plan, asked=question, place=place)
     Thread.objects.filter(pk=study.thread_id).update(state=FOUND)  # skips the slow computation
     do(siting.publish_siting_study, number=study.thread.number, by=s.secretary)
 
@@ -126,7 +128,7 @@ def test_ways_and_studies(s: Scene) -> None:
         map_files.delete_map_file: "rules.set",
     }
 )
-def test_map_files(s: Scene) -> None:
+def test_who_may_handle_map_files(s: Scene) -> None:
     do = partial(s.do, by=s.steward)
     place = s.world.street
     street_map.add_walking_network()

@@ -40,20 +40,23 @@ def test_a_reported_mistake_is_the_next_step_until_it_is_checked(worker: Client)
 
     reported_facilities = worker.get(reverse("nearby:facilities"), {"view": "reported"}).context["page"]
     assert [facility.need for facility in reported_facilities] == ["market"]
-    assert worker.post(get_market_url("looked"), {"right": "0"}).status_code == 302
+
+    response = worker.post(get_market_url("looked"), {"right": "0"})
+    assert response.status_code == 302
     assert Report.objects.get().right is False
 
-    history = worker.get(get_market_url("keep")).context["history"]()
-    assert [(event.title, event.text) for event in history[:2]] == [
-        ("现场核实", "情况不属实"),
-        ("居民报错", "开放时间有误"),
-    ]
-    assert [bool(event.who) for event in history[:2]] == [True, False], "staff are named, residents are not"
+    check_event, report_event, *_older_events = worker.get(get_market_url("keep")).context["history"]()
+    assert (check_event.title, check_event.text) == ("现场核实", "情况不属实")
+    assert (report_event.title, report_event.text) == ("居民报错", "开放时间有误")
+    assert check_event.who, "staff are named"
+    assert not report_event.who, "residents are not named"
     assert get_next_step(worker) == "编辑设施"
 
 
 def test_a_facility_closed_by_mistake_is_reopened(worker: Client) -> None:
-    assert worker.post(get_market_url("close")).status_code == 302
+    response = worker.post(get_market_url("close"))
+
+    assert response.status_code == 302
     assert get_next_step(worker) == "恢复启用"
 
     worker.post(get_market_url("keep"), {"do": "reopen"})
@@ -64,15 +67,15 @@ def test_an_edit_over_a_colleagues_is_saved_at_the_second_press(worker: Client) 
     form = worker.get(get_market_url("keep"), {"do": "edit"}).context["form"]
     form_values = {field.name: field.value() or "" for field in form}
 
-    assert worker.post(get_market_url("keep"), form_values | {"name": "早市"}).status_code == 302
+    first_response = worker.post(get_market_url("keep"), form_values | {"name": "早市"})
+    assert first_response.status_code == 302
 
     stale_response = worker.post(get_market_url("keep"), form_values | {"name": "晚市"})
-    assert (stale_response.status_code, Facility.objects.get(need="market").name) == (422, "早市")
+    assert stale_response.status_code == 422
+    assert Facility.objects.get(need="market").name == "早市"
 
-    worker.post(
-        get_market_url("keep"),
-        form_values | {"name": "晚市", "based_on": stale_response.context["form"]["based_on"].value()},
-    )
+    current_version = stale_response.context["form"]["based_on"].value()
+    worker.post(get_market_url("keep"), form_values | {"name": "晚市", "based_on": current_version})
     assert Facility.objects.get(need="market").name == "晚市"
 
 
@@ -80,8 +83,12 @@ def test_opening_the_page_of_a_deletion_deletes_nothing(worker: Client) -> None:
     worker.post(get_market_url("add_errand"), {"name": "办菜篮子卡", "key": "a"})
     address = get_market_url("drop_errand", Errand.objects.get().uuid)
 
-    assert ("办菜篮子卡" in worker.get(address).text, Errand.objects.count()) == (True, 1)
-    assert (worker.post(address).status_code, Errand.objects.count()) == (302, 0)
+    assert "办菜篮子卡" in worker.get(address).text
+    assert Errand.objects.count() == 1
+
+    response = worker.post(address)
+    assert response.status_code == 302
+    assert Errand.objects.count() == 0
 
 
 def test_a_home_service_is_added_without_naming_the_action(worker: Client) -> None:
@@ -93,5 +100,7 @@ def test_a_home_service_is_added_without_naming_the_action(worker: Client) -> No
         "source": "问过",
         "key": "a",
     }
-    assert worker.post(reverse("nearby:coming"), form_values).status_code == 302
+    response = worker.post(reverse("nearby:coming"), form_values)
+
+    assert response.status_code == 302
     assert HomeService.objects.get().place_path == "BG/GH/"

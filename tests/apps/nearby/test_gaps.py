@@ -82,8 +82,10 @@ def test_simulated_gate_agrees_with_the_map_once_the_path_is_drawn(times: Walkin
     assert updated_map
 
     updated_times = walking_times.compute_walking_times(updated_map, "wheelchair")
+    seconds, _nearest_facilities = updated_times.doors
+    building_index = updated_map.number["BG/GH/3/"]
     pharmacy_index = [need.code for need in updated_map.needs].index("pharmacy")
-    assert 0 < updated_times.doors[0][updated_map.number["BG/GH/3/"], pharmacy_index] <= 600
+    assert 0 < seconds[building_index, pharmacy_index] <= 600
 
 
 def test_coverage_is_kept_as_whole_numbers_of_needs_and_people(times: WalkingTimes) -> None:
@@ -92,5 +94,6 @@ def test_coverage_is_kept_as_whole_numbers_of_needs_and_people(times: WalkingTim
     coverage = compute_walking_coverage(served_counts, residents)
 
     assert (coverage.needs, coverage.people, coverage.text) == (2, 2, "1.0")
-    assert compute_community_coverage(times, served_counts, residents, ["BG/GH/", "BG/YX/"])["BG/YX/"].text == "—"
+    coverage_by_community = compute_community_coverage(times, served_counts, residents, ["BG/GH/", "BG/YX/"])
+    assert coverage_by_community["BG/YX/"].text == "—"
     assert np.array_equal(served_counts[residents > 0], [1])

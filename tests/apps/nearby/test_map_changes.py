@@ -31,7 +31,7 @@ SHOP = FacilityDetails(
     place_path="BG/GH/",
     source="去看过",
     hours="每天 6点到18点",
-    **street_map.build_point(490, -5),
+    **street_map.build_point(east=490, north=-5),
 )
 
 
@@ -47,22 +47,21 @@ def get_walking_minutes(need: str, pace: str = "old", days: int = 0) -> int | No
 
     assert walking_map
 
-    nearest_facilities = walking_times.list_nearest_facilities(
-        walking_times.compute_walking_times(walking_map, pace), walking_map.number["BG/GH/3/"]
-    )
-    return next(
-        (nearest.minutes for nearest in nearest_facilities if nearest.need.code == need and nearest.facility), None
-    )
+    times = walking_times.compute_walking_times(walking_map, pace)
+    for nearest in walking_times.list_nearest_facilities(times, walking_map.number["BG/GH/3/"]):
+        if nearest.need.code == need and nearest.facility:
+            return nearest.minutes
+    return None
 
 
 def list_register_texts() -> list[str]:
-    return [
-        entry_text.describe_map_or_facility_entry(entry)[0]
-        for entry in load_thread_entries(Thread.objects.get(kind="circle"))
-    ]
+    entries = load_thread_entries(Thread.objects.get(kind="circle"))
+    descriptions = [entry_text.describe_map_or_facility_entry(entry) for entry in entries]
+    return [sentence for sentence, _detail in descriptions]
 
 
 def list_findings() -> list[str]:
+    # A check yields its findings and, between them, numbers that report its progress.
     return [outcome.what for outcome in own_checks._verify_facilities() if not isinstance(outcome, int)]
 
 
@@ -70,8 +69,10 @@ def test_a_new_shop_changes_the_minutes_until_it_closes(world: World) -> None:
     assert get_walking_minutes("market") == 3
 
     shop = facilities.add_facility(said=SHOP, by=world.worker, now=NOON, key="once")
-    assert facilities.add_facility(said=SHOP, by=world.worker, now=NOON, key="once") == shop
-    assert (shop.hours, get_walking_minutes("market")) == ("Mo-Su 06:00-18:00", 1)
+    repeated_shop = facilities.add_facility(said=SHOP, by=world.worker, now=NOON, key="once")
+    assert repeated_shop == shop
+    assert shop.hours == "Mo-Su 06:00-18:00"
+    assert get_walking_minutes("market") == 1
 
     based_on = compute_facility_version(shop)
     facilities.update_facility(facility=shop, said=replace(SHOP, name="小菜店"), by=world.worker, now=NOON)
@@ -79,7 +80,8 @@ def test_a_new_shop_changes_the_minutes_until_it_closes(world: World) -> None:
         facilities.update_facility(facility=shop, said=SHOP, by=world.worker, now=NOON, based_on=based_on)
 
     facilities.close_facility(facility=shop, by=world.worker, now=later(days=3))
-    assert (get_walking_minutes("market", days=2), get_walking_minutes("market", days=3)) == (1, 3)
+    assert get_walking_minutes("market", days=2) == 1
+    assert get_walking_minutes("market", days=3) == 3
     assert list_register_texts() == ["地图已新增设施：新菜店", "已更新小菜店的信息", "小菜店已停用"]
     assert not list_findings()
 
@@ -108,7 +110,7 @@ def test_the_map_is_changed_by_those_who_work_there(world: World) -> None:
 def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: World) -> None:
     assert get_walking_minutes("pharmacy", "wheelchair") is None
 
-    stairs = street_map.build_point(600, 20)
+    stairs = street_map.build_point(east=600, north=20)
     ramp = map_corrections.add_map_correction(
         kind="ramp",
         points=[(stairs["lon_e7"], stairs["lat_e7"])],
@@ -119,12 +121,11 @@ def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: W
     )
     assert get_walking_minutes("pharmacy", "wheelchair") == 4
 
+    # Ending it twice writes one entry.
     map_corrections.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
     map_corrections.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
-    assert (get_walking_minutes("pharmacy", "wheelchair"), get_walking_minutes("pharmacy", "wheelchair", days=1)) == (
-        4,
-        None,
-    )
+    assert get_walking_minutes("pharmacy", "wheelchair") == 4
+    assert get_walking_minutes("pharmacy", "wheelchair", days=1) is None
     assert list_register_texts() == ["已新增路网标注：台阶旁有坡道", "已删除路网标注：台阶旁有坡道"]
 
 
@@ -171,7 +172,9 @@ def test_home_service_is_found_and_erased_by_its_phone_number(world: World) -> N
 
     assert store
     assert [line.text for line in store.lines(world.wang)] == ["王师傅：理发"]
-    assert store.erase(world.wang, world.clerk, NOON).gone == 1
+
+    erasure = store.erase(world.wang, world.clerk, NOON)
+    assert erasure.gone == 1
     assert not HomeService.objects.filter(pk=home_service.pk).exists()
     assert "王师傅" not in "".join(Entry.objects.values_list("payload", flat=True))
 

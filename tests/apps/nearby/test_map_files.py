@@ -90,19 +90,25 @@ def list_roads() -> list[str]:
 
 
 def test_a_map_counts_only_after_its_preview_and_can_be_taken_back(office: Client) -> None:
-    assert "/jobs/" in upload_map(office, SMALL)["Location"]
-    assert ("东湖路" in office.get(get_latest_map_url()).text, walking_network.load_walking_map(timezone.now())) == (
-        True,
-        None,
-    )
-    assert office.post(get_latest_map_url(), {"do": "adopt", "seen": "0"}).status_code == 422, "not the preview she saw"
+    response = upload_map(office, SMALL)
+
+    assert "/jobs/" in response["Location"]
+    assert "东湖路" in office.get(get_latest_map_url()).text
+    assert walking_network.load_walking_map(timezone.now()) is None
+
+    response = office.post(get_latest_map_url(), {"do": "adopt", "seen": "0"})
+    assert response.status_code == 422, "not the preview that was shown"
 
     for _press in range(2):
-        assert office.post(get_latest_map_url(), {"do": "adopt", "seen": "1"}).status_code == 302
+        response = office.post(get_latest_map_url(), {"do": "adopt", "seen": "1"})
+        assert response.status_code == 302
     assert walking_network.load_walking_map(timezone.now()).credit == "© OpenStreetMap contributors"
 
     revert_form = {"do": "take_back", "seen": Survey.objects.get().pk}
-    assert [office.post(reverse("nearby:maps"), revert_form).status_code for _press in range(2)] == [302, 422]
+    response = office.post(reverse("nearby:maps"), revert_form)
+    repeated_response = office.post(reverse("nearby:maps"), revert_form)
+    assert response.status_code == 302
+    assert repeated_response.status_code == 422
     assert walking_network.load_walking_map(timezone.now()) is None
     assert not list(checks.run_integrity_checks())
 
@@ -117,7 +123,11 @@ def test_a_map_from_the_command_line_can_be_taken_back_and_adopted_again(office:
     assert list(Survey.objects.values_list("source", "ways")) == [("走过一遍", 3)]
 
 
-@pytest.mark.parametrize("pack", [gzip.compress, bz2.compress, lzma.compress, lambda data: b"\xef\xbb\xbf" + data])
+@pytest.mark.parametrize(
+    "pack",
+    [gzip.compress, bz2.compress, lzma.compress, lambda data: b"\xef\xbb\xbf" + data],
+    ids=["gzip", "bzip2", "xz", "byte_order_mark"],
+)
 def test_packed_files_are_read(office: Client, pack: object) -> None:
     upload_map(office, pack(SMALL))
     assert list_roads() == ["东湖路"]
@@ -136,7 +146,7 @@ def test_other_formats_are_read_and_a_cut_one_is_named(office: Client, tmp_path:
     assert list_roads() == ["东湖路"]
 
     truncated = content[:-7] if "pbf" in ending else SMALL[:-9]
-    response = upload_map(office, truncated, "b")
+    response = upload_map(office, truncated, key="b")
     assert "未下载完成" in office.get(response["Location"]).text
 
 
@@ -152,23 +162,30 @@ def test_other_formats_are_read_and_a_cut_one_is_named(office: Client, tmp_path:
         (gzip.compress(SMALL, mtime=0)[:40], "未下载完成"),
         ("名称,电话".encode(), "不是 OpenStreetMap"),
     ],
-    ids=range(8),
+    ids=["empty", "web_page", "too_large_an_area", "zip", "png", "geojson", "cut_gzip", "csv"],
 )
 def test_a_wrong_file_is_named_at_once(office: Client, content: bytes, cause: str) -> None:
     response = upload_map(office, content)
-    assert (response.status_code, MapFile.objects.count()) == (422, 0)
+    assert response.status_code == 422
+    assert MapFile.objects.count() == 0
     assert cause in response.context["form"].errors["file"][0]
 
 
 def test_the_limit_is_200_megabytes(office: Client) -> None:
     url = f"{reverse('nearby:maps')}?do=upload"
 
-    assert office.post(url, {"radius_km": "3"}, CONTENT_LENGTH=str(2**30), follow=False)["Location"] == url
-    assert "不能超过 200 MB" in str(list(office.get(url).context["messages"]))
-    assert upload_map(office, SMALL + b" " * 50 * 2**20).status_code == 302, "more than other forms take"
+    oversized_response = office.post(url, {"radius_km": "3"}, CONTENT_LENGTH=str(2**30), follow=False)
+    assert oversized_response["Location"] == url
+    messages = list(office.get(url).context["messages"])
+    assert "不能超过 200 MB" in str(messages)
 
-    MapFile.objects.get()
-    assert office.post(get_latest_map_url(), {"do": "delete"}).status_code == 302
+    fifty_megabytes = b" " * 50 * 2**20
+    large_response = upload_map(office, SMALL + fifty_megabytes)
+    assert large_response.status_code == 302, "more than other forms take"
+    assert MapFile.objects.count() == 1
+
+    delete_response = office.post(get_latest_map_url(), {"do": "delete"})
+    assert delete_response.status_code == 302
 
 
 def test_a_province_asks_where_the_street_is(office: Client) -> None:
@@ -181,11 +198,13 @@ def test_a_province_asks_where_the_street_is(office: Client) -> None:
     assert list_roads() == ["西山路"]
 
     clip_form = {"do": "clip", "where": "30.0，120.0", "radius_km": "3"}
-    assert office.post(get_latest_map_url(), clip_form).status_code == 422, "whose coordinates?"
+    response = office.post(get_latest_map_url(), clip_form)
+    assert response.status_code == 422, "the system of coordinates is not named"
 
     office.post(get_latest_map_url(), clip_form | {"coordinates": "gcj02"})
     run_all_jobs()
-    assert (list_roads(), MapFile.objects.get().where[:7]) == (["东湖路"], "119.995")
+    assert list_roads() == ["东湖路"]
+    assert MapFile.objects.get().where.startswith("119.995")  # 120.0, converted from GCJ-02
 
 
 def test_the_street_is_found_by_its_name_or_its_buildings(world: World, office: Client) -> None:
@@ -194,11 +213,11 @@ def test_the_street_is_found_by_its_name_or_its_buildings(world: World, office: 
 
     assert list_roads() == ["西山路"]
 
-    street_map.add_building(world.gh, "3", 100)
-    upload_map(office, PROVINCE, "b")
+    street_map.add_building(world.gh, "3", east=100)
+    upload_map(office, PROVINCE, key="b")
     assert list_roads() == ["东湖路"]
 
-    upload_map(office, write_towns(("西山", 121.0)), "c")
+    upload_map(office, write_towns(("西山", 121.0)), key="c")
     assert "请检查下载的区域" in office.get(get_latest_map_url()).text
 
 
@@ -211,5 +230,6 @@ def test_the_file_goes_after_a_day_and_the_preview_stays(office: Client) -> None
     assert storage.read_file(name) == SMALL
 
     staging.delete_expired_uploads(now=now + timedelta(hours=25))
-    assert "请重新上传" in office.post(get_latest_map_url(), {"do": "clip", "radius_km": "5"}).text
+    response = office.post(get_latest_map_url(), {"do": "clip", "radius_km": "5"})
+    assert "请重新上传" in response.text
     assert "东湖路" in office.get(get_latest_map_url()).text

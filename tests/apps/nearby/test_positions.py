@@ -38,13 +38,20 @@ def test_buildings_and_facilities_are_placed_one_after_another_by_pointing(worke
     library = Facility.objects.get()
 
     assert worker.get(reverse("nearby:place")).context["row"] == home
-    assert worker.post(get_placing_url(home), VIEW).status_code == 422, "nothing was pointed at"
 
-    pin = worker.post(get_placing_url(home), VIEW | {"spot560.x": "560", "spot560.y": "280"}).context["placing"].text
+    response = worker.post(get_placing_url(home), VIEW)
+    assert response.status_code == 422, "nothing was pointed at"
+
+    # A click in the middle of the right edge of the map, which is 560 pixels wide.
+    response = worker.post(get_placing_url(home), VIEW | {"spot560.x": "560", "spot560.y": "280"})
+    pin = response.context["placing"].text
     response = worker.post(get_placing_url(home), VIEW | {"points": pin}, follow=True)
+
     home.refresh_from_db()
     assert (round(home.lon_e7, -3), home.lat_e7) == (1200052000, 300000000), "500 metres east"
-    assert (response.context["row"], response.context["placing"].at, response.context["waiting"]) == (library, pin, 1)
+    assert response.context["row"] == library
+    assert response.context["placing"].at == pin
+    assert response.context["waiting"] == 1
 
     worker.post(get_placing_url(library), VIEW | {"points": pin})
     assert Facility.objects.get().point == (home.lon_e7, home.lat_e7)
@@ -56,11 +63,16 @@ def test_buildings_and_facilities_are_placed_one_after_another_by_pointing(worke
 
 
 def test_the_keyboard_moves_the_pin(worker: Client) -> None:
-    placing = worker.post(get_placing_url(Facility.objects.get()), VIEW | {"move": "north"}).context["placing"]
-    assert [(lon, round(lat, -3)) for lon, lat in placing.points] == [(1200000000, 300009000)], "100 metres north"
+    response = worker.post(get_placing_url(Facility.objects.get()), VIEW | {"move": "north"})
+
+    [(lon, lat)] = response.context["placing"].points
+    assert (lon, round(lat, -3)) == (1200000000, 300009000), "100 metres north"
     assert Facility.objects.get().point is None, "nothing is stored before saving"
 
 
 def test_another_community_cannot_place_it(worker: Client) -> None:
     stranger = signed_in("yx-worker", "worker", Place.objects.get(path="BG/YX/"))
-    assert stranger.post(get_placing_url(Facility.objects.get()), VIEW | {"points": "120.0,30.0"}).status_code == 404
+
+    response = stranger.post(get_placing_url(Facility.objects.get()), VIEW | {"points": "120.0,30.0"})
+
+    assert response.status_code == 404

@@ -26,7 +26,7 @@ from tests.apps.surveys.surveys import QUESTIONS, publish_answered_survey
 from tests.browsers import signed_in
 from tests.world import NOON, World, build_world
 
-CENTRE_POINT = street_map.build_point(2100)["lon_e7"], street_map.build_point(2100)["lat_e7"]
+CENTRE_POINT = street_map.build_point(east=2100)["lon_e7"], street_map.build_point(east=2100)["lat_e7"]
 WISHES = tuple((code, MAY) for code in ROOMS)
 
 
@@ -65,28 +65,29 @@ def compute_room_plan(world: World, question: RoomPlanQuestion) -> Study:
 
 @pytest.mark.django_db
 def test_rooms_take_turns_and_seat_those_who_can_walk_there(world: World) -> None:
-    study = compute_room_plan(world, RoomPlanQuestion(5000, CENTRE_POINT, WISHES))
+    study = compute_room_plan(world, RoomPlanQuestion(area_m2=5000, at=CENTRE_POINT, wishes=WISHES))
     answer = json.loads(study.answer)
 
     assert answer["comers"] >= 240
     assert answer["comers"] < 480, "nobody walks an hour to a reading room"
     assert (answer["value"], answer["proven"]) == (0, True)
-    assert sum(answer["area"].values()) <= answer["usable"] == 3500
+    assert sum(answer["area"].values()) <= answer["usable"] == 3500  # 70 % of the floor
 
     hall_uses = {(code, slot) for code, slot, _area, _people in answer["open"] if ROOMS[code].share == "hall"}
-    assert {("canteen", 0), ("dancing", 2)} <= hall_uses
+    assert {("canteen", 0), ("dancing", 2)} <= hall_uses  # the slots of weekday mornings and evenings
 
     context = build_siting_study_context(study, NOON, everybody=True)
     assert len(context["walls"][0]["slots"]) == len(SLOTS)
-    descriptions = [entry_text.describe_map_or_facility_entry(entry)[0] for entry in load_thread_entries(study.thread)]
-    assert descriptions[1] == "中心功能测算完成，已证明为最优方案"
+    result_entry = load_thread_entries(study.thread)[1]
+    sentence, _detail = entry_text.describe_map_or_facility_entry(result_entry)
+    assert sentence == "中心功能测算完成，已证明为最优方案"
 
 
 @pytest.mark.django_db
 def test_small_centre_holds_the_most_wanted_rooms(world: World) -> None:
     priorities = {"clinic": FIRST, "nursery": LEFT_OUT, "reading": WANTED}
     wishes = tuple((code, priorities.get(code, MAY)) for code in ROOMS)
-    study = compute_room_plan(world, RoomPlanQuestion(200, CENTRE_POINT, wishes))
+    study = compute_room_plan(world, RoomPlanQuestion(area_m2=200, at=CENTRE_POINT, wishes=wishes))
     answer = json.loads(study.answer)
     open_rooms = {code for code, *_details in answer["open"]}
 
@@ -97,20 +98,14 @@ def test_small_centre_holds_the_most_wanted_rooms(world: World) -> None:
 
 @pytest.mark.django_db
 def test_impossible_room_plan_is_refused_with_a_reason(world: World) -> None:
-    with pytest.raises(Refusal):
-        siting.request_community_centre_room_plan(
-            asked=RoomPlanQuestion(50, CENTRE_POINT, WISHES), place=world.gh, by=world.worker, now=NOON
-        )
+    too_small = RoomPlanQuestion(area_m2=50, at=CENTRE_POINT, wishes=WISHES)
+    without_wishes = RoomPlanQuestion(area_m2=500, at=CENTRE_POINT, wishes=())
+    for question in (too_small, without_wishes):
+        with pytest.raises(Refusal):
+            siting.request_community_centre_room_plan(asked=question, place=world.gh, by=world.worker, now=NOON)
 
-    with pytest.raises(Refusal):
-        siting.request_community_centre_room_plan(
-            asked=RoomPlanQuestion(500, CENTRE_POINT, ()), place=world.gh, by=world.worker, now=NOON
-        )
-
-    all_required = tuple((code, FIRST) for code in ROOMS)
-    siting.request_community_centre_room_plan(
-        asked=RoomPlanQuestion(200, CENTRE_POINT, all_required), place=world.gh, by=world.worker, now=NOON
-    )
+    all_required = RoomPlanQuestion(area_m2=200, at=CENTRE_POINT, wishes=tuple((code, FIRST) for code in ROOMS))
+    siting.request_community_centre_room_plan(asked=all_required, place=world.gh, by=world.worker, now=NOON)
     job = run_next_job(lambda: NOON)
 
     assert job
@@ -120,15 +115,14 @@ def test_impossible_room_plan_is_refused_with_a_reason(world: World) -> None:
 
 @pytest.mark.django_db
 def test_nightly_check_verifies_the_stored_plan(world: World) -> None:
-    study = compute_room_plan(world, RoomPlanQuestion(5000, CENTRE_POINT, WISHES))
+    study = compute_room_plan(world, RoomPlanQuestion(area_m2=5000, at=CENTRE_POINT, wishes=WISHES))
 
     assert is_stored_siting_study_verified(study)
-    assert list(checks._verify_siting_studies()) == [1]
+    assert list(checks._verify_siting_studies()) == [1]  # one step of progress, and no finding
 
     Study.objects.update(proof=bytes(study.proof).replace(b'"centre"', b'"elsewhere"'))
-    assert [outcome.what for outcome in checks._verify_siting_studies() if not isinstance(outcome, int)] == [
-        "选址证明与台账中的校验码不一致"
-    ]
+    findings = [outcome.what for outcome in checks._verify_siting_studies() if not isinstance(outcome, int)]
+    assert findings == ["选址证明与台账中的校验码不一致"]
 
 
 @pytest.mark.django_db
@@ -142,7 +136,8 @@ def test_from_the_form_to_the_sheet_that_residents_read(world: World, client: Cl
         "source": "问卷 GH-2026-000001",
         "key": "k",
     }
-    point = f"{CENTRE_POINT[0] / 1e7:.7f},{CENTRE_POINT[1] / 1e7:.7f}"
+    lon_e7, lat_e7 = CENTRE_POINT
+    point = f"{lon_e7 / 1e7:.7f},{lat_e7 / 1e7:.7f}"
     response = office.post(reverse("nearby:new_centre"), {**form_values, **wishes, "points": point})
 
     assert response.status_code == 302
@@ -164,14 +159,19 @@ def test_from_the_form_to_the_sheet_that_residents_read(world: World, client: Cl
 def test_the_wishes_come_from_a_survey_by_its_number(world: World) -> None:
     names = ("阅览室", "卫生站", "乒乓球室", "课堂")
     rooms = Question("", "budget", "哪几间？", names, costs=(500, 400, 200, 100), money=800, unit="m²", rule="ticks")
-    number = publish_answered_survey(world.street, world.clerk, 30, questions=(*QUESTIONS, rooms)).thread.number
+    survey = publish_answered_survey(world.street, world.clerk, total=30, questions=(*QUESTIONS, rooms))
+    number = survey.thread.number
     office = signed_in("office-1", "office", world.street)
     address = reverse("nearby:new_centre")
     page = office.get(address, {"number": number.lower()})
-    prefilled_values = [
-        page.context["form"][name].value() for name in ("clinic", "reading", "course", "canteen", "source")
-    ]
 
-    assert prefilled_values == [FIRST, WANTED, LEFT_OUT, MAY, number]
+    form = page.context["form"]
+    assert form["clinic"].value() == FIRST
+    assert form["reading"].value() == WANTED
+    assert form["course"].value() == LEFT_OUT
+    assert form["canteen"].value() == MAY
+    assert form["source"].value() == number
     assert "未导入：乒乓球室" in page.text
-    assert office.get(address, {"number": number[:-3]}).context["taking"].errors
+
+    cut_number = number[:-3]
+    assert office.get(address, {"number": cut_number}).context["taking"].errors

@@ -36,7 +36,8 @@ def worker(world: World) -> Client:
 
 
 def post_facility(client: Client, **overrides: str) -> Facility:
-    assert client.post(reverse("nearby:new"), READING_ROOM | overrides).status_code == 302
+    response = client.post(reverse("nearby:new"), READING_ROOM | overrides)
+    assert response.status_code == 302
     return Facility.objects.latest("pk")
 
 
@@ -49,11 +50,14 @@ def crawl_links(client: Client, *starts: str) -> dict[str, int]:
     statuses = dict[str, int]()
     pending_urls = list(starts)
     while pending_urls:
-        if (url := pending_urls.pop()) not in statuses:
-            response = client.get(url, follow=True)
-            statuses[url] = response.status_code
-            if response["Content-Type"].startswith("text/html"):
-                pending_urls += re.findall(r'href="((?:/desk)?/nearby/[^"&#]*)"', response.text)
+        url = pending_urls.pop()
+        if url in statuses:
+            continue
+
+        response = client.get(url, follow=True)
+        statuses[url] = response.status_code
+        if response["Content-Type"].startswith("text/html"):
+            pending_urls += re.findall(r'href="((?:/desk)?/nearby/[^"&#]*)"', response.text)
 
     return statuses
 
@@ -74,9 +78,13 @@ def test_every_link_opens_while_nothing_is_placed(world: World, mapped: bool) ->
     ]
     statuses = crawl_links(office, *starts, reverse("nearby:where") + "?community=GH")
 
-    assert {reverse("nearby:keep", args=[facility.uuid]) + "?do=edit", get_building_url("sheet_pdf")} <= set(statuses)
+    assert reverse("nearby:keep", args=[facility.uuid]) + "?do=edit" in statuses
+    assert get_building_url("sheet_pdf") in statuses
     assert {url: status for url, status in statuses.items() if status != 200} == {}
-    assert not [url for url in starts if re.search("均可步行到达|持平|0 人步行", office.get(url, follow=True).text)]
+
+    # No page makes a claim about walking, for which there is no data.
+    for url in starts:
+        assert not re.search("均可步行到达|持平|0 人步行", office.get(url, follow=True).text), url
 
 
 def test_hours_and_papers_are_kept_without_a_map(worker: Client) -> None:
@@ -84,14 +92,17 @@ def test_hours_and_papers_are_kept_without_a_map(worker: Client) -> None:
     record_url = reverse("nearby:keep", args=[facility.uuid])
     form_values = {field.name: field.value() or "" for field in worker.get(record_url, {"do": "edit"}).context["form"]}
 
-    assert worker.post(record_url, form_values | {"hours": "每天 9:00-17:00"}).status_code == 302
+    response = worker.post(record_url, form_values | {"hours": "每天 9:00-17:00"})
 
+    assert response.status_code == 302
     facility.refresh_from_db()
     assert (facility.point, facility.hours) == (None, "Mo-Su 09:00-17:00")
 
     for url in (reverse("nearby:where") + "?community=GH", get_building_url("building"), get_building_url("sheet")):
         page = Client().get(url).text
-        assert ("桂花书屋" in page, "地图尚未导入" in page, "分钟" in page) == (True, True, False)
+        assert "桂花书屋" in page
+        assert "地图尚未导入" in page
+        assert "分钟" not in page
     assert not list(checks.run_integrity_checks())
 
 
@@ -100,7 +111,9 @@ def test_an_edit_without_a_map_keeps_the_point(worker: Client) -> None:
     record_url = reverse("nearby:keep", args=[facility.uuid])
     form_values = {field.name: field.value() or "" for field in worker.get(record_url, {"do": "edit"}).context["form"]}
 
-    assert worker.post(record_url, form_values | {"name": "书屋"}).status_code == 302
+    response = worker.post(record_url, form_values | {"name": "书屋"})
+
+    assert response.status_code == 302
     assert Facility.objects.get(name="书屋").point == (1200100000, 300200000)
 
 
@@ -111,7 +124,9 @@ def test_an_unplaced_facility_is_not_said_to_be_missing(world: World, worker: Cl
 
     post_facility(worker, need="school", name="桂花小学")
     sheet = Client().get(get_building_url("sheet")).text
-    assert (sheet.count("附近暂无"), "桂花小学" in sheet, sheet.count("暂无数据")) == (5, True, 1)
+    assert sheet.count("附近暂无") == 5
+    assert "桂花小学" in sheet
+    assert sheet.count("暂无数据") == 1
     assert "至少有 3 类" in Client().get(get_building_url("building")).text
     assert Client().get(get_building_url("way", "school"))["Location"] == get_building_url("building")
     assert "有 1 处设施尚未定位" in worker.get(reverse("nearby:gaps", args=["school"])).text
@@ -127,9 +142,10 @@ def test_a_building_gets_its_minutes_as_soon_as_it_is_placed(world: World) -> No
     set_place_location(place=home, lat_e7=None, lon_e7=None, by=SYSTEM, now=now)
     assert "本楼栋尚未在地图上标注" in Client().get(get_building_url("building")).text
 
-    set_place_location(place=home, **street_map.build_point(500, 3000), by=SYSTEM, now=now)
+    set_place_location(place=home, **street_map.build_point(east=500, north=3000), by=SYSTEM, now=now)
     page = Client().get(get_building_url("building")).text
-    assert ("尚未录入地图" in page, "范围内暂无设施" in page) == (True, False)
+    assert "尚未录入地图" in page
+    assert "范围内暂无设施" not in page
 
 
 def test_other_rooms_are_offered_though_nobody_placed_them(world: World) -> None:
