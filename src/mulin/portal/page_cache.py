@@ -39,7 +39,8 @@ def cache_public_page(view: View) -> View:
 
     @wraps(view)
     def cached_view(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        if request.GET or request.COOKIES.keys() - ANONYMOUS_COOKIES:
+        has_personal_cookies = bool(request.COOKIES.keys() - ANONYMOUS_COOKIES)
+        if request.GET or has_personal_cookies:
             return view(request, *args, **kwargs)
 
         register_hash = get_latest_register_hash()
@@ -57,6 +58,7 @@ def cache_public_page(view: View) -> View:
             return response
 
         etag, page = cached_page
-        return get_conditional_response(request, etag=etag) or HttpResponse(page, headers={"ETag": etag})
+        not_modified = get_conditional_response(request, etag=etag)
+        return not_modified or HttpResponse(page, headers={"ETag": etag})
 
     return cached_view

@@ -19,7 +19,9 @@ FORMS = {"say": Sheet.Form.SAY, "judge": Sheet.Form.JUDGE, "own": Sheet.Form.OWN
 
 def _build_blank_printable_form(request: Request, name: str) -> typeset.Form:
     form = FORMS[name]
-    return paper.build_blank_paper_form(request, form) if form else _build_personal_data_request_form(request)
+    if form:
+        return paper.build_blank_paper_form(request, form)
+    return _build_personal_data_request_form(request)
 
 
 def _build_personal_data_request_form(request: Request) -> typeset.Form:
@@ -31,15 +33,15 @@ def _build_personal_data_request_form(request: Request) -> typeset.Form:
             _("我们会在十五天内答复您；如不同意，会说明理由。"),
         ],
         fields=[
-            typeset.Blank(_("您的姓名和住址"), 1),
+            typeset.Blank(_("您的姓名和住址"), lines=1),
             typeset.Choice(_("您要办理什么"), [_("获取副本"), _("更正信息"), _("申请删除"), _("撤回授权同意")]),
             typeset.Choice(
                 _("您反映的事有进展时，如何通知您"),
                 [_("电话通知"), _("上门说一声"), _("短信"), _("不用通知，自行查询")],
             ),
-            typeset.Space(_("需更正的内容及正确信息（申请更正时填写）"), 50),
-            typeset.Blank(_("代办人姓名及与本人的关系（代办时填写）"), 1, _("须事先办理委托")),
-            typeset.Blank(_("签名、日期"), 1),
+            typeset.Space(_("需更正的内容及正确信息（申请更正时填写）"), mm=50),
+            typeset.Blank(_("代办人姓名及与本人的关系（代办时填写）"), lines=1, hint=_("须事先办理委托")),
+            typeset.Blank(_("签名、日期"), lines=1),
         ],
         link=request.build_absolute_uri(reverse("access:requests")),
         code="ML-3",

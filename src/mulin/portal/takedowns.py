@@ -97,17 +97,13 @@ def edit_public_texts(request: Request, number: str) -> HttpResponse:
         return request.path
 
     own_threads = texts.list_own_threads(thread)
+    own_thread_ids = {own_thread.pk for own_thread in own_threads}
+    public_texts = texts.list_public_texts(texts.load_thread_texts(own_threads), own_thread_ids)
+    public_photos = list(texts.list_public_photos(own_threads))
     action = Action(
         _("隐去公开内容"),
         hide,
-        form=partial(
-            TakedownForm,
-            public_texts=texts.list_public_texts(
-                texts.load_thread_texts(own_threads), {own_thread.pk for own_thread in own_threads}
-            ),
-            public_photos=list(texts.list_public_photos(own_threads)),
-            grounds=grounds,
-        ),
+        form=partial(TakedownForm, public_texts=public_texts, public_photos=public_photos, grounds=grounds),
         intro="portal/takedown_intro.html",
         note=_("公开页面将注明隐去的单位和理由，误操作可恢复。评议结果、期限和票数不能隐去。"),
         button=_("隐去"),
@@ -154,6 +150,7 @@ def edit_directory_texts(request: Request) -> HttpResponse:
         )
         return request.path
 
+    # One form serves all the places, so it offers the grounds of the place where the viewer has the fewest.
     grounds = min((policies.list_allowed_grounds(viewer, place.path) for place in places), key=len)
     action = Action(
         _("隐去公开内容"),

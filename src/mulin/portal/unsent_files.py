@@ -42,7 +42,10 @@ def is_encoded_upload_field(name: str) -> bool:
 
 def encode_uploads_for_resubmission(request: HttpRequest) -> PackedUploads:
     """Encode uploads as hidden form fields while they fit one request: smallest first, each field all or none."""
-    packed = PackedUploads(kept={RECORDING} if request.POST.get(KEPT_RECORDING) else set())
+    packed = PackedUploads()
+    if request.POST.get(KEPT_RECORDING):
+        packed.kept.add(RECORDING)
+
     text_bytes = sum(len(str(value).encode()) for _name, values in request.POST.lists() for value in values)
     free_bytes = settings.DATA_UPLOAD_MAX_MEMORY_SIZE - SPARE - text_bytes
     uploads = {name: request.FILES.getlist(name) for name in request.FILES}
@@ -56,9 +59,8 @@ def encode_uploads_for_resubmission(request: HttpRequest) -> PackedUploads:
         if values:
             free_bytes -= _estimate_base64_upload_size(files)
             packed.kept.add(name)
-            packed.hidden += [
-                (f"{PREFIX}{position}", value) for position, value in enumerate(values, len(packed.hidden))
-            ]
+            for value in values:
+                packed.hidden.append((f"{PREFIX}{len(packed.hidden)}", value))
         else:
             packed.kept.discard(name)
             packed.to_choose[name] = len(files) > 1

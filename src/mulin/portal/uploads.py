@@ -51,17 +51,19 @@ class UploadLimitMiddleware(MiddlewareMixin):
         if not length.isdecimal() or int(length) <= FORM_BYTES:
             return None
         if hasattr(view, "large_file") and view.admission.admits(cast("Request", request).viewer):
-            return _refuse_oversized_file(request, int(length), *view.large_file)
+            max_bytes, refuse = view.large_file  # set by `allow_large_file`
+            return _refuse_oversized_file(request, int(length), max_bytes, refuse)
         if int(length) > READ_BYTES:
             raise RequestDataTooBig
 
         handler = DiscardingUploadHandler()
         request.upload_handlers = [handler]
         resubmit_context = errors.build_form_resubmit_context(request)
+        has_several_files = {name: handler.fields.count(name) > 1 for name in handler.fields}
         return errors.render_too_large_page(
             request,
             **resubmit_context,
-            files={name: handler.fields.count(name) > 1 for name in handler.fields},
+            files=has_several_files,
             each=attachments.MEGABYTES,
             together=FORM_BYTES // 2**20,
         )

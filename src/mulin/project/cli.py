@@ -24,15 +24,8 @@ from mulin.operations.moving import command as moving
 from mulin.operations.serving import command as serving
 from mulin.project import optional_commands
 
-COMMANDS_NEEDING_DATABASE = {
-    "backup",
-    "district",
-    "import",
-    "move",
-    "reindex",
-    "steward",
-    "verify",
-}  # the others check it
+# The other commands check the database themselves.
+COMMANDS_NEEDING_DATABASE = {"backup", "district", "import", "move", "reindex", "steward", "verify"}
 
 
 class RedactingParser(argparse.ArgumentParser):
@@ -86,7 +79,8 @@ def main(argv: Sequence[str] | None = None) -> int:
     try:
         if args.command not in {"bench", "demo", "init", "start"}:  # these read no settings file, or their own way
             args.settings_path = settings_file.load_settings_file()
-        if args.command in COMMANDS_NEEDING_DATABASE and not getattr(args, "new_key", None):
+        only_makes_key = bool(getattr(args, "new_key", None))  # `mulin backup --new-key`
+        if args.command in COMMANDS_NEEDING_DATABASE and not only_makes_key:
             _require_compatible_database()
         status: int = args.run(args)
         sys.stdout.flush()
@@ -95,7 +89,7 @@ def main(argv: Sequence[str] | None = None) -> int:
         return operating_system.BROKEN_PIPE_STATUS
     except KeyboardInterrupt:
         sys.stderr.write("\n停下了。 Interrupted.\n")
-        return 130
+        return 130  # 128 + SIGINT, as shells report it
     except Exception as fault:
         if os.environ.get("MULIN_TRACEBACK") == "1":
             raise

@@ -22,6 +22,7 @@ def _build_switchable_feature(
     lasting: str = "",
     requires: str = "",
 ) -> Practice:
+    """Build a practice; `names` and `lasting` are beginnings of names, separated by spaces."""
     return Practice(code, title, purpose, needs, tuple(names.split()), tuple(lasting.split()), requires)
 
 
@@ -44,8 +45,8 @@ PRACTICES = (
         pgettext_lazy("menu", "文章公告"),
         _("撰写公告和文章，可在网站发布或打印张贴。"),
         NEEDS_NOTHING,
-        ("press:", "press.", "search.articles", "search.drafts"),
-        ("press.unreviewed",),
+        names=("press:", "press.", "search.articles", "search.drafts"),
+        lasting=("press.unreviewed",),
         at_start=True,
     ),
     Practice(
@@ -53,8 +54,8 @@ PRACTICES = (
         pgettext_lazy("menu", "上门任务"),
         _("逐户上门或电话采集信息，结果直接写入居民档案和上报表格。"),
         NEEDS_RESIDENT_LIST,
-        ("rounds",),
-        ("rounds.conflict", "rounds.reply"),
+        names=("rounds",),
+        lasting=("rounds.conflict", "rounds.reply"),
         at_start=True,
     ),
     _build_switchable_feature(

@@ -54,16 +54,18 @@ class SearchResult:
     phone: str
 
 
-def _fetch_search_result_rows(source: SearchSource, rows: QuerySet[Any], *, most: int, home: str) -> list[Cells]:
+def _fetch_search_result_rows(source: SearchSource, rows: QuerySet[Any], *, limit: int, home: str) -> list[Cells]:
     order = list[str | Expression](source.order)
     if source.near and home:
-        order.insert(0, Case(When(Q((f"{source.columns['path']}__startswith", home)), then=0), default=1))
+        is_at_home = Q((f"{source.columns['path']}__startswith", home))
+        order.insert(0, Case(When(is_at_home, then=0), default=1))
     # The full-text index already returns the newest first.
     is_already_ordered = rows.ordered and order == ["-pk"]
     if not is_already_ordered:
         rows = rows.order_by(*order)
 
-    return [dict(zip(source.columns, row, strict=True)) for row in rows.values_list(*source.columns.values())[:most]]
+    value_rows = rows.values_list(*source.columns.values())[:limit]
+    return [dict(zip(source.columns, values, strict=True)) for values in value_rows]
 
 
 def _build_search_result(source: SearchSource, cells: Cells) -> SearchResult:
@@ -76,7 +78,8 @@ def _build_search_result(source: SearchSource, cells: Cells) -> SearchResult:
     head = choose_localized_name(row["head"], row["head_en"])
     text = source.read(choose_localized_name(row["text"], row["text_en"]))
     details = tuple(str(detail) for detail in (label, community, day_text) if detail)
-    return SearchResult(source.url(row), translate_stored_text(head) or str(source.title), text, details, row["phone"])
+    heading = translate_stored_text(head) or str(source.title)
+    return SearchResult(url=source.url(row), head=heading, text=text, beside=details, phone=row["phone"])
 
 
 def search_all_sources(
@@ -91,7 +94,8 @@ def search_all_sources(
         if not switches.is_enabled_for(f"search.{source.code}", viewer):
             continue
 
-        for cells in _fetch_search_result_rows(source, source.find(viewer, words), most=most, home=home):
+        rows = source.find(viewer, words)
+        for cells in _fetch_search_result_rows(source, rows, limit=most, home=home):
             result = _build_search_result(source, cells)
             if switches.is_url_enabled(result.url, viewer, cells.get("path") or ""):
                 results_by_section.setdefault(source.code, []).append(result)

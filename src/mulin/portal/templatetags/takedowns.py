@@ -31,7 +31,9 @@ def _is_staff(context: template.Context) -> bool:
 def _get_requested_number(context: template.Context) -> str:
     """Return the register number in the page's address, or ""."""
     match = getattr(context.get("request"), "resolver_match", None)
-    number = str(match.kwargs.get("number", "")) if match else ""
+    if not match:
+        return ""
+    number = str(match.kwargs.get("number", ""))
     return number if numbering.PATTERN.fullmatch(number) else ""
 
 
@@ -43,8 +45,10 @@ def _find_takedown_url(context: template.Context, number: str) -> str:
         return reverse("takedown", args=[number])
 
     # A page that shows copies of texts, such as a newspaper, names the thread that they belong to.
-    if "takedown_threads" in context and (thread := context["takedown_threads"].first()):
-        return reverse("takedown", args=[thread.number])
+    if "takedown_threads" in context:
+        thread = context["takedown_threads"].first()
+        if thread:
+            return reverse("takedown", args=[thread.number])
 
     match = getattr(context.get("request"), "resolver_match", None)
     if match and any(match.view_name in directory.pages for directory in registry.list_directories()):

@@ -21,6 +21,8 @@ from mulin.core.gate import Viewer
 from mulin.core.practices.state import get_feature_switches
 from mulin.portal.todo.rows import TaskItem, filter_tasks_by_named_preset
 
+_MAX_FIGURES = 5
+
 
 class DashboardFigure(NamedTuple):
     """A number on the to-do page with its link; `warm` means that any value above zero is a warning."""
@@ -64,7 +66,8 @@ def list_dashboard_figures(viewer: Viewer, items: Sequence[TaskItem], now: datet
         _build_dashboard_count_of_task_filter(items, _("已逾期"), "late")._replace(warm=True),
     ]
     # Drop the least pressing deadline figures, so that there are at most five in all.
-    return role_figures + deadline_figures[max(0, len(role_figures) - 2) :]
+    dropped_count = max(0, len(role_figures) + len(deadline_figures) - _MAX_FIGURES)
+    return role_figures + deadline_figures[dropped_count:]
 
 
 def _build_dashboard_count_of_task_type(items: Sequence[TaskItem], label: str, kind: str) -> DashboardFigure:
@@ -84,13 +87,13 @@ def _count_matters_by_state(viewer: Viewer, now: datetime) -> dict[str, Any]:
     counts = voices.list_unhandled_voices(viewer).aggregate(
         waiting=Count("pk"), new=Count("pk", filter=Q(recorded_at__gte=start_of_day(today)))
     )
+    count_by_state = {
+        state: Count("pk", filter=build_state_condition(state, now)) for state in ("running", "late", "week", "judging")
+    }
     counts |= Matter.objects.filter(scope, phase__in=[*LIVE, *JUDGING]).aggregate(
         oldest=Min("due_at", filter=build_state_condition("late", now)),
         done=Count("pk", filter=Q(phase=Phase.DONE)),
-        **{
-            state: Count("pk", filter=build_state_condition(state, now))
-            for state in ("running", "late", "week", "judging")
-        },
+        **count_by_state,
     )
 
     solved_matters = Matter.objects.filter(
@@ -111,6 +114,10 @@ def _list_dashboard_matter_counts(viewer: Viewer, now: datetime) -> list[Dashboa
         oldest_due_day = to_local_date(counts["oldest"] - timedelta(seconds=1))
         longest_delay = (today - oldest_due_day).days
 
+    delay_note = ""
+    if longest_delay:
+        delay_note = ngettext("最长 %(n)s 天", "最长 %(n)s 天", longest_delay) % {"n": longest_delay}
+
     def build_matter_list_url(**query: object) -> str:
         return reverse("voice:desk", query=query)
 
@@ -128,7 +135,7 @@ def _list_dashboard_matter_counts(viewer: Viewer, now: datetime) -> list[Dashboa
             _("逾期事项"),
             counts["late"],
             build_matter_list_url(state="late"),
-            ngettext("最长 %(n)s 天", "最长 %(n)s 天", longest_delay) % {"n": longest_delay} if longest_delay else "",
+            delay_note,
             warm=True,
         ),
         DashboardFigure(
