@@ -38,7 +38,7 @@ class ServiceGap:
     """The buildings of one residential compound that lack a kind of service within a ten-minute walk.
 
     `nearest` and `farthest` are walking minutes, None beyond the search limit; `straight_m` is the
-    straight-line distance.
+    straight-line distance, or -1 if there is no such facility at all.
     """
 
     part: str  # path of the compound or hamlet
@@ -63,7 +63,8 @@ def select_buildings_within(times: WalkingTimes, paths: Sequence[str]) -> NDArra
 def count_unserved_people_per_service(times: WalkingTimes, people: Ints, paths: Sequence[str]) -> list[NeedShortfall]:
     """Count, per scored kind of service, the people in the given places who cannot walk to it in time."""
     weights = people.sum(axis=1) * select_buildings_within(times, paths)
-    reached = reach.circle(times.doors[0], weights, WALK_LIMIT_SECONDS)
+    door_seconds, _facility_indexes = times.doors
+    reached = reach.circle(door_seconds, weights, WALK_LIMIT_SECONDS)
     return [
         NeedShortfall(need, reached.total - int(reached.people[column]), reached.total)
         for column, need in enumerate(times.ground.needs)
@@ -74,7 +75,8 @@ def count_unserved_people_per_service(times: WalkingTimes, people: Ints, paths: 
 def find_service_gaps(times: WalkingTimes, people: Ints, paths: Sequence[str], need: str) -> list[ServiceGap]:
     """Return the compounds in the given places with buildings that lack a service, most people first."""
     column = next(number for number, mapped_need in enumerate(times.ground.needs) if mapped_need.code == need)
-    seconds = times.doors[0][:, column]
+    door_seconds, _facility_indexes = times.doors
+    seconds = door_seconds[:, column]  # -1 if unreachable
     straight_metres = _compute_straight_distances(times, need)
     is_out_of_reach = (seconds < 0) | (seconds > WALK_LIMIT_SECONDS)
     is_inhabited = people.sum(axis=1) > 0
@@ -82,8 +84,8 @@ def find_service_gaps(times: WalkingTimes, people: Ints, paths: Sequence[str], n
 
     buildings_by_compound: dict[str, list[int]] = {}
     for number in unserved_buildings.tolist():
-        compound_path = times.ground.buildings[number].rstrip("/").rpartition("/")[0] + "/"
-        buildings_by_compound.setdefault(compound_path, []).append(number)
+        parent_path, _slash, _building = times.ground.buildings[number].rstrip("/").rpartition("/")
+        buildings_by_compound.setdefault(f"{parent_path}/", []).append(number)
 
     gaps = []
     for compound_path, numbers in buildings_by_compound.items():
@@ -92,6 +94,7 @@ def find_service_gaps(times: WalkingTimes, people: Ints, paths: Sequence[str], n
         nearest = round_up_minutes(int(reached_seconds.min())) if len(reached_seconds) else None
         all_reached = len(reached_seconds) == len(walk_seconds)
         farthest = round_up_minutes(int(reached_seconds.max())) if all_reached else None
+        straight_m = int(straight_metres[numbers].min()) if len(straight_metres) else -1
         gaps.append(
             ServiceGap(
                 part=compound_path,
@@ -100,7 +103,7 @@ def find_service_gaps(times: WalkingTimes, people: Ints, paths: Sequence[str], n
                 old=int(people[numbers, FIRST_OLD_AGE_GROUP:UNKNOWN_AGE_GROUP].sum()),
                 nearest=nearest,
                 farthest=farthest,
-                straight_m=int(straight_metres[numbers].min()) if len(straight_metres) else -1,
+                straight_m=straight_m,
             )
         )
 
@@ -116,7 +119,7 @@ def _compute_straight_distances(times: WalkingTimes, need: str) -> Ints:
     doors = times.ground.net.project(times.ground.doors.lon7, times.ground.doors.lat7)
     facility_points = times.ground.net.project(facilities.lon7, facilities.lat7)
     # The offsets of every door from every facility, as an east and a north matrix.
-    offsets = (doors[:, None, :] - facility_points[None, :, :]).transpose(2, 0, 1)
-    nearest_distances = np.hypot(*offsets).min(axis=1)
+    east, north = (doors[:, None, :] - facility_points[None, :, :]).transpose(2, 0, 1)
+    nearest_distances = np.hypot(east, north).min(axis=1)
     metres: Ints = nearest_distances.astype(np.int64)
     return metres

@@ -25,7 +25,7 @@ from mulin.engines import reach
 
 def _snap_points_to_walking_network(walking_map: WalkingMap, points: list[Point]) -> reach.Snap:
     coordinates = np.array(points, np.int64).reshape(-1, 2)
-    return reach.snap(walking_map.net, coordinates[:, 0], coordinates[:, 1])
+    return reach.snap(walking_map.net, lon7=coordinates[:, 0], lat7=coordinates[:, 1])
 
 
 def evaluate_moved_site(
@@ -36,7 +36,8 @@ def evaluate_moved_site(
     Everything but the moved site is cached, so that the answer keeps up with a finger dragging on the map.
     """
     new_site = _snap_points_to_walking_network(walking_map, [to])
-    if new_site.edge[0] < 0 or new_site.island[0]:
+    is_off_network = new_site.edge[0] < 0
+    if is_off_network or new_site.island[0]:
         return None
 
     question = rules.parse_siting_study_input(json.loads(study.asked))
@@ -50,14 +51,15 @@ def evaluate_moved_site(
         )
         seconds_per_site = np.minimum(site_seconds, baseline.remaining_seconds[:, None])
         seconds_to_other_sites = np.delete(seconds_per_site, number, axis=1).min(axis=1, initial=UNREACHABLE_SECONDS)
-        return baseline, np.minimum(seconds_to_other_sites, baseline.remaining_seconds), seconds_per_site.min(axis=1)
+        seconds_without_site = np.minimum(seconds_to_other_sites, baseline.remaining_seconds)
+        planned_seconds = seconds_per_site.min(axis=1)
+        return baseline, seconds_without_site, planned_seconds
 
     baseline, seconds_without_site, planned_seconds = walking_map.memoize(
         ("moved", study.pk, number, people.tobytes()), compute_walks_to_other_sites
     )
 
     is_counted = (baseline.weight > 0) & (planned_seconds < UNREACHABLE_SECONDS)
-    seconds_after = np.minimum(
-        seconds_without_site, compute_walking_seconds(walking_map, baseline.cost, new_site)[:, 0]
-    )
+    seconds_to_new_site = compute_walking_seconds(walking_map, baseline.cost, new_site)[:, 0]
+    seconds_after = np.minimum(seconds_without_site, seconds_to_new_site)
     return summarize_walking_times(seconds_after[is_counted], baseline.weight[is_counted])

@@ -84,7 +84,8 @@ def build_room_plan_context(study: Study, now: datetime) -> dict[str, Any]:
     walking_map = load_walking_map(now)
     picture = ""
     if walking_map:
-        frame = Frame(*map_svg.project_to_metres(walking_map, *question.at), MAP_HALF_WIDTH_M)
+        x, y = map_svg.project_to_metres(walking_map, *question.at)
+        frame = Frame(x, y, half=MAP_HALF_WIDTH_M)
         picture = map_svg.draw_picker_map(walking_map, frame, [question.at], label=_("中心位置"))
 
     used_area = sum(answer["area"].values())

@@ -41,11 +41,12 @@ def simulate_new_wall_gate(times: WalkingTimes, people: Ints, gap: ServiceGap, n
     places = walking_map.places.take(np.array(numbers, np.int64))
     door_points = walking_map.net.project(doors.lon7, doors.lat7)
     place_points = walking_map.net.project(places.lon7, places.lat7)
-    offsets = (door_points[:, None, :] - place_points[None, :, :]).transpose(2, 0, 1)
-    distances = np.hypot(*offsets)
+    # The offsets of every door from every facility, as an east and a north matrix.
+    east, north = (door_points[:, None, :] - place_points[None, :, :]).transpose(2, 0, 1)
+    distances = np.hypot(east, north)
     # A passage needs both of its ends on the walking network.
     distances[(doors.edge < 0)[:, None] | (places.edge < 0)[None, :]] = np.inf
-    door, place = divmod(int(distances.argmin()), len(places))
+    door, place = divmod(int(distances.argmin()), len(places))  # the row and column of the shortest distance
     if distances[door, place] > NEAR_M:
         return None
 
@@ -55,9 +56,11 @@ def simulate_new_wall_gate(times: WalkingTimes, people: Ints, gap: ServiceGap, n
     seconds_after = round_up_to_seconds(time_after)
 
     scored_columns = [column for column, mapped_need in enumerate(walking_map.needs) if mapped_need.counts]
-    gained_needs = _is_within_ten_minutes(seconds_after[:, scored_columns]) & ~_is_within_ten_minutes(
-        times.doors[0][:, scored_columns]
-    )
+    seconds_before, _nearest_facilities = times.doors
+    is_reached_before = _is_within_ten_minutes(seconds_before[:, scored_columns])
+    is_reached_after = _is_within_ten_minutes(seconds_after[:, scored_columns])
+    gained_needs = is_reached_after & ~is_reached_before
+
     weights = people.sum(axis=1)
     people_helped = int(weights[gained_needs.any(axis=1)].sum())
     if not people_helped:

@@ -24,4 +24,5 @@ def get_age_group(age: int | None) -> int:
     """
     if age is None:
         return UNKNOWN_AGE_GROUP
-    return sum(age >= youngest for youngest, _name in AGE_GROUPS) - 1
+    groups_reached = sum(age >= youngest for youngest, _name in AGE_GROUPS)
+    return groups_reached - 1

@@ -42,7 +42,8 @@ def round_walking_distance(metres: int) -> int:
     (10, 150, 1250)
     """
     step = 50 if metres >= 1000 else 10
-    return max(step, (metres + step // 2) // step * step)
+    rounded_metres = (metres + step // 2) // step * step
+    return max(step, rounded_metres)
 
 
 def describe_route_steps(legs: Sequence[Leg]) -> list[str]:

@@ -12,4 +12,5 @@ RECORDED_FIELDS = ("need", "name", "lat_e7", "lon_e7", "hours", "step_free", "ca
 def build_facility_payload(facility: Facility) -> dict[str, Any]:
     """Return a facility's details for a register entry; `ends` is its last day."""
     details = {name: getattr(facility, name) for name in RECORDED_FIELDS}
-    return {"place": str(facility.uuid), **details, "ends": facility.ends_on.isoformat() if facility.ends_on else ""}
+    last_day = facility.ends_on.isoformat() if facility.ends_on else ""
+    return {"place": str(facility.uuid), **details, "ends": last_day}

@@ -61,7 +61,8 @@ def get_hours_from_osm_tags(tags: Mapping[str, str]) -> str:
 
 def get_wheelchair_access_from_osm(tags: Mapping[str, str]) -> str:
     """Return the wheelchair access given in OpenStreetMap tags; empty if unknown."""
-    return {"yes": StepFree.YES.value, "no": StepFree.NO.value}.get(tags.get("wheelchair", ""), "")
+    step_free_by_tag = {"yes": StepFree.YES.value, "no": StepFree.NO.value}
+    return step_free_by_tag.get(tags.get("wheelchair", ""), "")
 
 
 def is_residential_building(tags: Mapping[str, str]) -> bool:

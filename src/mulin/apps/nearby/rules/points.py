@@ -6,7 +6,7 @@ import re
 
 from mulin.core.places.geometry import E7
 
-_POINT = re.compile(r"\s*(-?\d{1,3}(?:\.\d{1,9})?)\s*[,，\s]\s*(-?\d{1,2}(?:\.\d{1,9})?)\s*")
+_LON_LAT_PAIR = re.compile(r"\s*(?P<lon>-?\d{1,3}(?:\.\d{1,9})?)\s*[,，\s]\s*(?P<lat>-?\d{1,2}(?:\.\d{1,9})?)\s*")
 Point = tuple[int, int]  # lon_e7, lat_e7
 
 
@@ -21,12 +21,12 @@ def parse_map_points(text: str) -> list[Point] | None:
         if not part.strip():
             continue
 
-        match = _POINT.fullmatch(part)
+        match = _LON_LAT_PAIR.fullmatch(part)
         if match is None:
             return None
 
-        lon = float(match[1])
-        lat = float(match[2])
+        lon = float(match["lon"])
+        lat = float(match["lat"])
         if abs(lon) > 180 or abs(lat) > 85:
             return None
         points.append((round(lon * E7), round(lat * E7)))

@@ -55,6 +55,7 @@ SHARES: dict[str, str | Promise] = {
     "little": _("儿童照护"),
 }
 # Local defaults, to be replaced by what a survey of the residents says.
+# Columns: name, shared space, least and most m², dm² per person, visitors by age group, percentages by time slot.
 ROOMS: dict[str, RoomType] = {
     "reading": RoomType(_("阅览室"), "quiet", 60, 600, 25, (15, 90, 18, 60, 24, 24), (60, 80, 50, 100)),
     "painting": RoomType(_("书画室"), "quiet", 40, 200, 30, (0, 24, 6, 36, 12, 9), (80, 100, 30, 60)),
@@ -98,7 +99,8 @@ def parse_room_plan_input(stored: dict[str, Any]) -> RoomPlanQuestion:
     True
     """
     lon, lat = stored["at"]
-    return RoomPlanQuestion(**{**stored, "at": (lon, lat), "wishes": tuple(stored["wishes"].items())})
+    wishes = tuple(stored["wishes"].items())
+    return RoomPlanQuestion(**{**stored, "at": (lon, lat), "wishes": wishes})
 
 
 def require_valid_room_plan_input(question: RoomPlanQuestion) -> None:

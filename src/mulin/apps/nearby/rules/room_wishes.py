@@ -40,6 +40,6 @@ def derive_room_priorities_from_poll(options: Iterable[BudgetOptionRow]) -> tupl
             priority = LEFT_OUT
         else:
             priority = WANTED
-        priorities[code] = max(priority, priorities.get(code, priority))
+        priorities[code] = max(priority, priorities.get(code, LEFT_OUT))  # two options may name the same room
 
     return priorities, unknown_names

@@ -16,9 +16,8 @@ def show_errands_or_canteens(request: Request) -> HttpResponse:
     """Show errands with their papers, or canteens with their hours, the resident's own community first."""
     now = timezone.now()
     code = request.GET.get("community")
-    home_path = next(
-        (community.path for community in list_cached_communities() if community.code == code), request.viewer.home
-    )
+    chosen_paths = (community.path for community in list_cached_communities() if community.code == code)
+    home_path = next(chosen_paths, request.viewer.home)
 
     if request.GET.get("need") == queries.CANTEEN:
         return render(request, "nearby/canteens.html", {"canteens": queries.list_canteens(home_path, now)})

@@ -59,6 +59,7 @@ def publish_urgent_notice(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
         authors = list_article_authors(article) | {by.ref}
         require(article.kind == Kind.NOTICE, _("只有紧急公告可以先发布、后审核。"))
         require(not article.expire_at or article.expire_at > now, _("有效期不能早于发布时间，请先修改日期。"))
+        # Only a return by somebody else blocks the notice: an author may also take it back to draft.
         returning_reviews = article.reviews.filter(revision=article.version, verdict=Review.Verdict.RETURNED)
         require(not returning_reviews.exclude(by__in=authors).exists(), _("该稿件已被退回，请先修改。"))
 
@@ -112,7 +113,7 @@ def approve_article(*, uuid: UUID, by: Viewer, now: datetime, on: datetime | Non
             own_praise = Praise.objects.filter(article=article, person__uuid=by.person)
             require(not own_praise.exists(), _("您是被表扬人，须由其他同事审核发布。"))
 
-        publish_at = max(on or now, now)
+        publish_at = on if on and on > now else now
         if article.expire_at and article.expire_at <= publish_at:
             raise Refusal(_("有效期不能早于发布时间，请先修改日期。"))
 

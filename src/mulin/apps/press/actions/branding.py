@@ -41,7 +41,7 @@ def choose_logo(
     """
     require_permission_at(by, PUBLISH_PERMISSION, place.path)
     try:
-        face = identity.Face(" ".join(name.split()), " ".join(name_en.split()), hue % 360, motif)
+        face = identity.Face(name=" ".join(name.split()), name_en=" ".join(name_en.split()), hue=hue % 360, motif=motif)
     except identity.BadFace as error:
         raise Refusal(f"{error}。") from error
 

@@ -31,7 +31,8 @@ def render_large_print_edition(issue: Issue, paper: Newspaper) -> bytes:
     text = editions.build_large_print_text(
         issue.name, issue.number, issue.day, issue.pieces, phone=paper.phone, publisher=paper.publisher
     )
-    legal_lines = [typeset.Paragraph(line) for line in f"{paper.licence}　{paper.imprint}".split("　") if line]
+    legal_text = f"{paper.licence}　{paper.imprint}"  # full-width spaces separate its lines
+    legal_lines = [typeset.Paragraph(line) for line in legal_text.split("　") if line]
     title = text.title if paper.numbered else issue.name
     text = replace(text, title=title, blocks=[*legal_lines, *text.blocks])
     return typeset.sheet("large_print", text, look=find_print_theme(issue.place_path)).pdf
@@ -102,6 +103,17 @@ def publish_newspaper_issue(*, uuid: UUID, version: int, by: Viewer, now: dateti
     return issue
 
 
+def _read_paper_edition(outputs: list[Output]) -> bytes:
+    """Return the stored PDF of the paper edition, or b"" if its file is gone."""
+    for output in outputs:
+        if output.kind == Output.Kind.PAPER:
+            pdf = storage.read_file(output.file.path)
+            if pdf:
+                return pdf
+
+    return b""
+
+
 def unpublish_newspaper_issue(*, uuid: UUID, by: Viewer, now: datetime) -> Issue:
     """Turn a just-published issue back into a proof with the same number, and remove its files."""
     unlocked_issue = gate.get_visible_or_404(Issue.objects.defer("sheet"), by, "desk", uuid=uuid)
@@ -115,11 +127,11 @@ def unpublish_newspaper_issue(*, uuid: UUID, by: Viewer, now: datetime) -> Issue
         require(not (issue.sample_on or issue.corrections.exists()), _("本期已送交样本或刊登更正，不能撤回。"))
 
         outputs = list(issue.outputs.select_related("file"))
-        paper_pdfs = (storage.read_file(output.file.path) for output in outputs if output.kind == Output.Kind.PAPER)
-        issue.sheet = next(filter(None, paper_pdfs), b"")
+        issue.sheet = _read_paper_edition(outputs)
         issue.state = Issue.State.PROOF
         issue.printed_at = None
-        issue.version = issue.laid = issue.version + 1  # so that a form opened earlier cannot publish it again
+        issue.version += 1  # so that a form opened earlier cannot publish it again
+        issue.laid = issue.version
         issue.save(update_fields=["state", "printed_at", "sheet", "version", "laid"])
         writer.add_entry("issue_taken_back", name=issue.name, issue=issue.number)
 

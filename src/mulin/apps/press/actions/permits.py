@@ -57,7 +57,8 @@ def retire_printing_permit(*, uuid: UUID, by: Viewer, now: datetime) -> None:
     """Stop using a permit that was mistyped, handed back or will not be renewed."""
     with transaction.atomic():
         permit = gate.get_visible_or_404(Permit.objects.all(), by, "desk", uuid=uuid)
-        if Permit.objects.filter(pk=permit.pk, retired_at=None).update(retired_at=now):
+        retired_count = Permit.objects.filter(pk=permit.pk, retired_at=None).update(retired_at=now)
+        if retired_count:
             _request_relayout_of_unprinted_issues(permit, by, now)
 
 

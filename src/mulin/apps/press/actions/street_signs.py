@@ -110,12 +110,8 @@ def record_sign_installed(*, sign: Sign, by: Viewer, now: datetime) -> Sign:
         locked_sign.computed_at = now
         locked_sign.network = walking_map.version
         locked_sign.save()
-        writer.add_entry(
-            "sign_renewed" if is_renewal else "sign_put_up",
-            sign=str(locked_sign.uuid),
-            name=locked_sign.name,
-            kind=locked_sign.kind,
-        )
+        verb = "sign_renewed" if is_renewal else "sign_put_up"
+        writer.add_entry(verb, sign=str(locked_sign.uuid), name=locked_sign.name, kind=locked_sign.kind)
 
     return locked_sign
 

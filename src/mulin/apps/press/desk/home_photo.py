@@ -47,6 +47,10 @@ def edit_home_photo(request: Request, code: str) -> HttpResponse:
 
     photo = find_home_photo(place.path)
 
+    def build_context() -> dict[str, object]:
+        home_url = reverse("home") if place == subdistrict else reverse("community", args=[code])
+        return {"photo": photo, "home": home_url}
+
     def save_uploaded_photo(form: HomePhotoForm) -> None:
         cleaned = form.cleaned_data
         set_home_photo(place=place, data=cleaned["file"].read(), caption=cleaned["caption"], by=by, now=timezone.now())
@@ -56,10 +60,7 @@ def edit_home_photo(request: Request, code: str) -> HttpResponse:
         url=request.path,
         parent=Link(_("社区标识"), reverse("press:faces")),
         template="press/home_photo.html",
-        context=lambda: {
-            "photo": photo,
-            "home": reverse("home") if place == subdistrict else reverse("community", args=[code]),
-        },
+        context=build_context,
     )
     actions = {
         "upload": Action(

@@ -40,7 +40,10 @@ def upload_article_photo(request: Request, number: str) -> HttpResponse:
     def save_uploaded_photo(form: PhotoForm) -> str:
         cleaned = form.cleaned_data
         details = PhotoDetails(
-            cleaned["alt"], cleaned["credit"], cleaned["people"], parse_people_on_photo(cleaned["shown"], viewer)
+            alt=cleaned["alt"],
+            credit=cleaned["credit"],
+            people=cleaned["people"],
+            shown=parse_people_on_photo(cleaned["shown"], viewer),
         )
         photo = photos.add_article_photo(
             uuid=article.uuid, data=cleaned["file"].read(), taken=details, by=viewer, now=timezone.now()
