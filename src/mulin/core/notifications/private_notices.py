@@ -14,6 +14,7 @@ from mulin.core.notifications.models import DATE_KIND_PREFIX, Channel, Notificat
 from mulin.core.people.models import Person
 
 Outcome = Notification.Outcome
+_REFERENCE_DIGITS = 12
 
 
 @dataclass(frozen=True)
@@ -27,7 +28,7 @@ class PersonalNote(MessageDetails):
 
 def format_arrangement_reference(prefix: str, uuid: UUID) -> str:
     """Return an appointment's short reference, shown where other messages have a register number."""
-    return f"{prefix}-{uuid.hex[:12].upper()}"
+    return f"{prefix}-{uuid.hex[:_REFERENCE_DIGITS].upper()}"
 
 
 def queue_personal_notes(
@@ -46,9 +47,9 @@ def queue_personal_notes(
         if is_actor and not kinds.get_notification_kind(note.kind).on_told:
             continue
 
-        draft = direct_recipients.build_person_addressee(note.person)
-        notification = actions.build_notification(direct_recipients.APP, draft, note.about, note.text, note)
-        messages.append((draft, notification))
+        addressee = direct_recipients.build_person_addressee(note.person)
+        notification = actions.build_notification(direct_recipients.APP, addressee, note.about, note.text, note)
+        messages.append((addressee, notification))
         if is_actor:
             actor_uuids.append(notification.uuid)
 

@@ -36,8 +36,8 @@ OUTCOMES: dict[str, Text] = {
 }
 
 
-def _list_notification_history_items(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
-    for notification in gate.filter_visible(queries.list_person_notifications(person), viewer, "list")[:most]:
+def _list_notification_history_items(person: Person, viewer: Viewer, limit: int) -> Iterator[HistoryItem]:
+    for notification in gate.filter_visible(queries.list_person_notifications(person), viewer, "list")[:limit]:
         text = notification.text
         if notification.app != direct_recipients.APP:  # only the other apps' messages are about a register number
             text = f"{text} {notification.about}"
@@ -50,8 +50,9 @@ def _build_notification_profile_section(person: Person, viewer: Viewer, _now: da
 
     wish = gate.filter_visible(Wish.objects.filter(person=person), viewer, "read").first()
     url = reverse("notifications:hers", args=[person.uuid])
+    channel_label = CHANNEL_LABELS[wish.way] if wish else _("未设置")
     return profile.ProfileSection(
-        glances=[(_("通知方式"), Cell(CHANNEL_LABELS[wish.way] if wish else _("未设置"), href=url))],
+        glances=[(_("通知方式"), Cell(channel_label, href=url))],
         links=[Link(_("设置通知方式"), url, "megaphone", _("服务"))],
     )
 

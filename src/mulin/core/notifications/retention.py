@@ -25,20 +25,23 @@ def _list_expired_thread_subscriptions(now: datetime, days: int) -> QuerySet[Fol
 
 
 def register_retention() -> None:
-    source = _("通知后无需保留；本地设定为半年，便于核查有无漏通知")
     retention.register(
         RetentionCategory(
-            "notifications", _("通知记录"), HALF_A_YEAR, source, _list_expired_notifications, retention.delete_rows
+            name="notifications",
+            title=_("通知记录"),
+            days=HALF_A_YEAR,
+            source=_("通知后无需保留；本地设定为半年，便于核查有无漏通知"),
+            due=_list_expired_notifications,
+            remove=retention.delete_rows,
         )
     )
-    source = _("事项不再更新后无需保留；本地设定为一年")
     retention.register(
         RetentionCategory(
-            "notifications.follows",
-            _("关注记录"),
-            A_YEAR,
-            source,
-            _list_expired_thread_subscriptions,
-            retention.delete_rows,
+            name="notifications.follows",
+            title=_("关注记录"),
+            days=A_YEAR,
+            source=_("事项不再更新后无需保留；本地设定为一年"),
+            due=_list_expired_thread_subscriptions,
+            remove=retention.delete_rows,
         )
     )

@@ -51,7 +51,8 @@ class ShortMessage:
 def _format_time_for_template(when: datetime | date | None, ends: datetime | date | None) -> str:
     """Format a date, a time or a time span in the form that both the SMS and WeChat providers accept."""
     if not isinstance(when, datetime):
-        return "~".join(dict.fromkeys(day.isoformat() for day in (when, ends) if day))
+        days = [day.isoformat() for day in (when, ends) if day]
+        return "~".join(dict.fromkeys(days))  # a span of one day names that day once
 
     start = when.astimezone(ZONE)
     if not isinstance(ends, datetime):

@@ -14,15 +14,18 @@ MOST_OPTIONS = 20
 LONGEST_NAME = 60
 LONGEST_LINE = 200
 LARGEST = parsing.LARGEST
-_CHINESE = "零一二两三四五六七八九十百千万"
-_THOUSANDS = re.compile(r"\.\d{3}$")  # 3.000 may be 3,000
-_NUMBERED = re.compile(
+_QUOTED_CHARS = 40  # of a line that a refusal repeats
+_CHINESE_NUMERALS = "零一二两三四五六七八九十百千万"
+_DOT_AND_THREE_DIGITS = re.compile(r"\.\d{3}$")  # 3.000 may be 3,000
+_LIST_NUMBER = re.compile(
     r"\s*(?:(?:\d{1,2}|[一二三四五六七八九十]{1,3})(?:[、）)]|[.．](?!\d))|[（(]\d{1,2}[)）]|[①-⑳])\s*"
 )
 _TWO_NUMERALS = re.compile(r"\s*(?:\d+、\d|[一二三四五六七八九十]+、[一二三四五六七八九十])")  # 三、四号楼
-_BETWEEN = " \t\u3000，,：:（(=—-"
-_COST_LAST = re.compile(rf"(.+?)([¥￥]?\s*\d[\d,.．]*\s*[千万]?|(?<=[{_BETWEEN}])[{_CHINESE}]+)")
-_UNCLEAR = re.compile(  # the name ends in part of a number or a price apiece, or holds an amount
+_NAME_COST_SEPARATORS = " \t\u3000，,：:（(=—-"
+_NAME_THEN_COST = re.compile(
+    rf"(.+?)([¥￥]?\s*\d[\d,.．]*\s*[千万]?|(?<=[{_NAME_COST_SEPARATORS}])[{_CHINESE_NUMERALS}]+)"
+)
+_UNCLEAR_NAME = re.compile(  # the name ends in part of a number or a price apiece, or holds an amount
     r"(?:\d[百千万]?|[一二两三四五六七八九][十百千万])\s*[x~～到至+＋]?$|(?:[×*]|\sx|单价)$"
     r"|每(?:[个张盏只把台米套件棵户人份条层根块处幢栋平㎡]|平方?米|平方)$|\d\s*[元块](?:[\s,，]|$)"
 )
@@ -32,8 +35,10 @@ def _strip_unit_from_amount(text: str, unit: str) -> str:
     """Strip the unit and trailing punctuation from a typed amount."""
     text = text.rstrip(" )）。.；;，,")
     endings = [unit] if unit else ["元整", "元", "块钱", "块", "yuan"]
-    ending = next((candidate for candidate in endings if text.endswith(candidate)), "")
-    return text.removesuffix(ending).rstrip()
+    for ending in endings:
+        if text.endswith(ending):
+            return text.removesuffix(ending).rstrip()
+    return text.rstrip()
 
 
 def parse_amount(text: str, unit: str = "") -> int:
@@ -49,7 +54,7 @@ def parse_amount(text: str, unit: str = "") -> int:
     3550
     """
     quantity = parsing.parse_counted_quantity(text, unit) if unit else parsing.parse_money(text)
-    is_ambiguous = unit and _THOUSANDS.search(_strip_unit_from_amount(text, unit))
+    is_ambiguous = unit and _DOT_AND_THREE_DIGITS.search(_strip_unit_from_amount(text, unit))
     if not quantity.hundredths or quantity.rounded or is_ambiguous:
         raise parsing.build_invalid_input_refusal(_("无法识别数额“%(text)s”，请按 8000 或 1.2万 的格式填写。"), text)
     return quantity.hundredths
@@ -61,7 +66,7 @@ def strip_line_numbers(lines: Sequence[str]) -> list[str]:
     >>> strip_line_numbers(["3、4号楼雨棚", "二、长凳", "坡道"]), strip_line_numbers(["1、4号楼雨棚", "二、长凳"])
     (['3、4号楼雨棚', '长凳', '坡道'], ['4号楼雨棚', '长凳'])
     """
-    number_matches = [_NUMBERED.match(line) for line in lines]
+    number_matches = [_LIST_NUMBER.match(line) for line in lines]
     are_all_numbered = all(number_matches)
 
     bare_lines = []
@@ -77,14 +82,15 @@ def _parse_option_name_and_cost(line: str, bare_line: str, unit: str) -> tuple[s
     bare_line = " ".join(bare_line.split())
     require(len(bare_line) <= LONGEST_LINE, _("每项名称不能超过 %(n)s 个字。") % {"n": LONGEST_NAME})
 
-    match = _COST_LAST.fullmatch(_strip_unit_from_amount(bare_line, unit))
-    name = " ".join(match[1].rstrip(_BETWEEN).split()) if match else ""
-    if not match or not name or _UNCLEAR.search(name):
+    match = _NAME_THEN_COST.fullmatch(_strip_unit_from_amount(bare_line, unit))
+    name, cost_text = match.groups() if match else ("", "")
+    name = " ".join(name.rstrip(_NAME_COST_SEPARATORS).split())
+    if not name or _UNCLEAR_NAME.search(name):
         message = _("无法识别“%(line)s”的总额。请每行填写一项，末尾写总额，例如“长凳两张 4600”。")
-        raise Refusal(message % {"line": line.strip()[:40]})
+        raise Refusal(message % {"line": line.strip()[:_QUOTED_CHARS]})
 
     require(len(name) <= LONGEST_NAME, _("每项名称不能超过 %(n)s 个字。") % {"n": LONGEST_NAME})
-    return name, parse_amount(match[2], unit)
+    return name, parse_amount(cost_text, unit)
 
 
 def parse_costed_options(text: str, money: int, unit: str = "") -> list[tuple[str, int]]:
@@ -117,12 +123,14 @@ def format_hundredths(hundredths: int) -> str:
     >>> format_hundredths(460000), format_hundredths(3550)
     ('4,600', '35.5')
     """
-    return f"{hundredths // 100:,}.{hundredths % 100:02d}".rstrip("0").rstrip(".")
+    whole, fraction = divmod(hundredths, 100)
+    return f"{whole:,}.{fraction:02d}".rstrip("0").rstrip(".")
 
 
 def format_amount(hundredths: int, unit: str = "") -> str:
     """Format hundredths as a number with its unit, yuan by default."""
-    return f"{format_hundredths(hundredths)} {unit}" if unit else _("%(n)s 元") % {"n": format_hundredths(hundredths)}
+    number = format_hundredths(hundredths)
+    return f"{number} {unit}" if unit else _("%(n)s 元") % {"n": number}
 
 
 def format_area(hundredths: int) -> str:

@@ -12,12 +12,13 @@ from mulin.core.refusals import Refusal
 
 LENGTH = 18
 OLD_LENGTH = 15
+# A number is 6 digits of area, 8 of birth date, 3 of sequence (odd for men) and a check character.
 _WEIGHTS = (7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2)
-_CHECKS = "10X98765432"
+_CHECK_CHARACTERS = "10X98765432"
 _NOISE = re.compile(r"[\s\-\u200b-\u200f\u202a-\u202e\ufeff]|^[=`'‘’\"“]+|['’\"”]+$")
 _MASKED = re.compile(r"[\dX]*[*#●•?]+[\dX*#●•?]*|\d*X{2,}\d*X?")
-_ROUNDED = re.compile(r"\d(?:\.\d+)?E\+?1[47]")
-_INSIDE = re.compile(r"(?<!\d)(\d{6})[ -]?(?:1[89]|20|１[８９]|２０)\d{6}[ -]?(\d{3}[\dXxＸ×])(?!\d)")
+_SCIENTIFIC_NOTATION = re.compile(r"\d(?:\.\d+)?E\+?1[47]")
+_NUMBER_IN_TEXT = re.compile(r"(?<!\d)(\d{6})[ -]?(?:1[89]|20|１[８９]|２０)\d{6}[ -]?(\d{3}[\dXxＸ×])(?!\d)")
 _FIRST_YEAR = 1880
 
 
@@ -36,7 +37,7 @@ def compute_identity_check_digit(digits: str) -> str:
     '4'
     """
     weighted_sum = sum(int(digit) * weight for digit, weight in zip(digits, _WEIGHTS, strict=True))
-    return _CHECKS[weighted_sum % 11]
+    return _CHECK_CHARACTERS[weighted_sum % 11]
 
 
 def is_masked_identity_number(text: str) -> bool:
@@ -49,19 +50,20 @@ def parse_identity_number(text: str) -> str:
     number = normalise_identity_number(text)
     if is_masked_identity_number(number):
         raise Refusal(_("身份证号部分被遮盖，无法登记。请填写完整号码或留空。"))
-    if _ROUNDED.fullmatch(number):
+    if _SCIENTIFIC_NOTATION.fullmatch(number):
         raise Refusal(_("身份证号被表格软件当作数字，末尾几位已丢失。请将该列设为“文本”格式后重新填写。"))
     if not re.fullmatch(r"[0-9]+X?", number):
         raise Refusal(_("身份证号只能包含数字，末位可以是 X。此处不登记护照等其他证件号码。"))
 
     if len(number) == OLD_LENGTH and number.isdigit():
+        # An old number has neither the century nor a check character.
         number = f"{number[:6]}19{number[6:]}"
         number += compute_identity_check_digit(number)
     if len(number) != LENGTH:
         raise Refusal(_("身份证号应为 18 位，当前为 %(n)s 位。") % {"n": len(number)})
 
     if number[-1] != compute_identity_check_digit(number[:-1]):
-        if number.endswith("000"):
+        if number.endswith("000"):  # a spreadsheet keeps only 15 digits of a number
             raise Refusal(_("身份证号被表格软件当作数字，末尾几位已丢失。请将该列设为“文本”格式后重新填写。"))
         raise Refusal(_("身份证号校验不通过，请对照证件核对。"))
 
@@ -72,7 +74,7 @@ def parse_identity_number(text: str) -> str:
 def extract_birth_date(number: str) -> date:
     """Return the date of birth in an 18-character identity number."""
     try:
-        birth_date = date(int(number[6:10]), int(number[10:12]), int(number[12:14]))
+        birth_date = date(year=int(number[6:10]), month=int(number[10:12]), day=int(number[12:14]))
     except ValueError:
         birth_date = date.min
     if birth_date.year < _FIRST_YEAR:
@@ -82,7 +84,8 @@ def extract_birth_date(number: str) -> date:
 
 def is_male_identity_number(number: str) -> bool:
     """Return whether an 18-character identity number belongs to a man."""
-    return int(number[16]) % 2 == 1
+    last_sequence_digit = int(number[16])
+    return last_sequence_digit % 2 == 1
 
 
 def mask_identity_numbers_in_text(text: str) -> str:
@@ -93,4 +96,4 @@ def mask_identity_numbers_in_text(text: str) -> str:
     >>> mask_identity_numbers_in_text("号码 99010119350308012X，电话 13800000001")
     '号码 990101********012X，电话 13800000001'
     """
-    return _INSIDE.sub(lambda match: f"{match[1]}{'*' * 8}{match[2]}", text)
+    return _NUMBER_IN_TEXT.sub(lambda match: f"{match[1]}{'*' * 8}{match[2]}", text)

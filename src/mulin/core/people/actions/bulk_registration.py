@@ -25,6 +25,7 @@ from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.permission import require_permission_at
 
 BATCH = 500
+_LONGEST_SOURCE_KEY = 80
 UPDATED_FIELDS = [
     "name", "name_key", "phone", "birth_year", "place", "place_path", "household", "source_key", "source_list",
     "left_on", "left_noted_at",
@@ -68,15 +69,10 @@ def bulk_register_people(*, listed: Sequence[ImportedPerson], by: Viewer, now: d
         for listed_person in listed:
             require_residential_place(listed_person.place)
 
-        new_people = _create_listed_people(
-            [listed_person for listed_person in listed if listed_person.known is None], households, now
-        )
-        _update_listed_people(
-            {listed_person.known: listed_person for listed_person in listed if listed_person.known is not None},
-            households,
-            by,
-            now,
-        )
+        new_rows = [listed_person for listed_person in listed if listed_person.known is None]
+        known_rows = {listed_person.known: listed_person for listed_person in listed if listed_person.known is not None}
+        new_people = _create_listed_people(new_rows, households, now)
+        _update_listed_people(known_rows, households, by, now)
         reviews.review_households_of_newcomers((person.household_id for person in new_people), now)
     return new_people
 
@@ -89,7 +85,7 @@ def _create_listed_people(
         person = Person(added_at=now)
         _copy_row_to_person(person, listed_person, households, now)
         person.left_on = listed_person.left_on
-        person.left_noted_at = listed_person.left_on and now
+        person.left_noted_at = now if listed_person.left_on else None
         person.left_day_unknown = listed_person.left_day_unknown
         people.append(person)
 
@@ -144,17 +140,17 @@ def _forget_relations_to_former_heads(
     old_household_ids: Mapping[Person, int | None], ids_with_relation: Collection[int]
 ) -> None:
     """Clear the relation of each mover for whom the list states none, unless the household moved as a whole."""
-    companions = defaultdict(set)
+    mover_ids_by_move = defaultdict(set)
     for person, old_household_id in old_household_ids.items():
-        companions[old_household_id, person.household_id].add(person.pk)
+        mover_ids_by_move[old_household_id, person.household_id].add(person.pk)
 
-    for (old_household_id, household_id), mover_ids in companions.items():
+    for (old_household_id, new_household_id), mover_ids in mover_ids_by_move.items():
         if old_household_id is None:
             continue
-        others = (
-            list_current_residents().filter(household__in=[old_household_id, household_id]).exclude(pk__in=mover_ids)
-        )
-        if others.exists():
+
+        members = list_current_residents().filter(household__in=[old_household_id, new_household_id])
+        moved_as_a_whole = not members.exclude(pk__in=mover_ids).exists()
+        if not moved_as_a_whole:
             Person.objects.filter(pk__in=mover_ids.difference(ids_with_relation)).update(relation="")
 
 
@@ -175,7 +171,7 @@ def _copy_row_to_person(
         person.birth_year = person.birth_date.year
 
     if row.source_key:
-        person.source_key = collapse_whitespace(row.source_key)[:80]
+        person.source_key = collapse_whitespace(row.source_key)[:_LONGEST_SOURCE_KEY]
         person.source_list = row.source_list
 
     person.left_on = person.left_noted_at = None

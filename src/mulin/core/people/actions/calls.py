@@ -30,7 +30,8 @@ def record_call(*, person: Person, reached: bool, by: Viewer, now: datetime, key
     )
 
     with transaction.atomic():
-        if idempotency.claim_form_token(key, now=now) is None:
+        is_first_submission = idempotency.claim_form_token(key, now=now) is None
+        if is_first_submission:
             replace_contacts([source_uuid], [call], now)
 
 
@@ -41,4 +42,4 @@ def delete_call(*, call: ContactRecord, by: Viewer, now: datetime) -> None:
         raise Http404
 
     with transaction.atomic():
-        replace_contacts([call.source_uuid], [], now)
+        replace_contacts([call.source_uuid], records=[], now=now)

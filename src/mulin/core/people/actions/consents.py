@@ -20,11 +20,14 @@ from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.refusals import Refusal
 
 LONGEST_WORDING = 300
+_LONGEST_SUBJECT = 40
 
 
 def _require_self_or_editor(by: Viewer, person: Person) -> None:
     is_self = bool(by.person) and by.person == str(person.uuid)
-    if not is_self and by.ref != gate.SYSTEM.ref and not gate.has_permission(by, "people.edit", person):
+    if is_self or by.ref == gate.SYSTEM.ref:
+        return
+    if not gate.has_permission(by, "people.edit", person):
         raise Http404
 
 
@@ -50,11 +53,11 @@ def record_consent(
         raise Refusal(_("授权内容无效，请重新选择。"))
     if not clean_wording or len(clean_wording) > LONGEST_WORDING:
         raise Refusal(_("请填写本人同意的内容，最多 300 个字。"))
-    if len(clean_subject) > 40:
+    if len(clean_subject) > _LONGEST_SUBJECT:
         raise Refusal(_("请填写授权所涉事项的编号。"))
 
     with transaction.atomic():
-        Person.objects.select_for_update(no_key=True).get(pk=person.pk)
+        Person.objects.select_for_update(no_key=True).get(pk=person.pk)  # so that a consent is not recorded twice
         consent_facts = load_person_consent_data(person)
         today = to_local_date(now)
         if given_by is not None and not consent.may_act_as_delegate(consent_facts, str(given_by.uuid), purpose, today):
@@ -70,7 +73,10 @@ def record_consent(
             given_by=given_by,
             withdrawn_at=None,
         ).first()
-        return existing or Consent.objects.create(
+        if existing:
+            return existing
+
+        return Consent.objects.create(
             person=person,
             purpose=purpose,
             subject=clean_subject,

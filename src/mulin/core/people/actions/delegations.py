@@ -51,7 +51,7 @@ def create_delegation(
     chosen = set(purposes)
     if principal.pk == delegate.pk:
         raise Refusal(_("不能委托本人。"))
-    if not chosen or not chosen <= set(delegable):
+    if not chosen or not chosen.issubset(delegable):
         raise Refusal(_("请选择委托事项。"))
     validate_date_range(starts_on, ends_on)
 

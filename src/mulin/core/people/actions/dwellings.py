@@ -35,7 +35,9 @@ def _find_registered_owner(door: Place, name: str, phone: str) -> Person | None:
     def is_meant(person: Any) -> bool:
         if digits and phones.extract_phone_digits(person.phone) == digits:
             return True
-        return bool(person.place_id == door.pk or (person.is_owner and not digits))
+        if person.place_id == door.pk:
+            return True
+        return bool(person.is_owner) and not digits
 
     matches = list(filter(is_meant, namesakes))
     return matches[0] if len(matches) == 1 else None

@@ -43,20 +43,19 @@ def save_imported_id_numbers_and_marks(
     """Store imported identity numbers and new or changed marks; return the new rows."""
     _require_sensitive_data_permission([*numbers, *(mark.person_id for mark in marks)], by)
 
-    identity_numbers = [
-        encryption.encrypt_identity_number(
-            IdentityNumber(person_id=person_id, recorded_at=now, recorded_by=by.ref), number
-        )
-        for person_id, number in numbers.items()
-    ]
+    identity_numbers = []
+    for person_id, number in numbers.items():
+        row = IdentityNumber(person_id=person_id, recorded_at=now, recorded_by=by.ref)
+        identity_numbers.append(encryption.encrypt_identity_number(row, number))
     new_marks = [mark for mark in marks if mark.pk is None]
+    changed_marks = [mark for mark in marks if mark.pk]
 
     with transaction.atomic():
         IdentityNumber.objects.filter(person__in=list(numbers)).delete()  # old ones whose encryption key is lost
         IdentityNumber.objects.bulk_create(identity_numbers, batch_size=BATCH)
 
         _record_replaced_mark_values(marks, now)
-        Mark.objects.bulk_update([mark for mark in marks if mark.pk], UPDATED_FIELDS, batch_size=BATCH)
+        Mark.objects.bulk_update(changed_marks, UPDATED_FIELDS, batch_size=BATCH)
         Mark.objects.bulk_create(new_marks, batch_size=BATCH)
     return [*identity_numbers, *new_marks]
 
@@ -70,7 +69,8 @@ def delete_imported_id_numbers_and_marks(
     """Delete the identity numbers, or the marks, that an import created."""
     _require_sensitive_data_permission((row.person_id for row in rows), by)
     if rows:
-        type(rows[0]).objects.filter(pk__in=[row.pk for row in rows]).delete()
+        model = type(rows[0])
+        model.objects.filter(pk__in=[row.pk for row in rows]).delete()
 
 
 def restore_resident_mark_before_import(*, mark: Mark, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:

@@ -41,7 +41,8 @@ def set_resident_mark_reviewed(mark: Mark, kind: MarkKind, viewer: Viewer, today
 
 
 def _validate_date_order(starts_on: date | None, ends_on: date | None) -> None:
-    require(not (starts_on and ends_on and ends_on < starts_on), _("结束日期不能早于开始日期。"))
+    if starts_on and ends_on:
+        require(starts_on <= ends_on, _("结束日期不能早于开始日期。"))
 
 
 def _lock_person_and_reload_mark(mark: Mark, by: Viewer) -> Mark:
@@ -59,19 +60,20 @@ def _refuse_duplicate_resident_mark(mark: Mark, kind: MarkKind, today: date) -> 
     """Refuse a resident's mark if the person has another of the same kind and neither has ended."""
     running = Q(ends_on=None) | Q(ends_on__gte=today)
     if mark.ends_on is None or mark.ends_on >= today:
-        others = Mark.objects.filter(running, person=mark.person_id, kind=mark.kind).exclude(pk=mark.pk)
-        require(not others.exists(), _("已有“%(name)s”标签。如情况有变，请修改原标签。") % {"name": kind.title})
+        duplicates = Mark.objects.filter(running, person=mark.person_id, kind=mark.kind).exclude(pk=mark.pk)
+        require(not duplicates.exists(), _("已有“%(name)s”标签。如情况有变，请修改原标签。") % {"name": kind.title})
 
 
 def _get_kind_in_use(code: str, person: Person) -> MarkKind:
-    kind = next((kind for kind in list_mark_kinds_for_places([person.place_path]) if kind.code == code), None)
-    if kind is None:
-        raise Refusal(_("本社区未启用该标签。"))
-    return kind
+    for kind in list_mark_kinds_for_places([person.place_path]):
+        if kind.code == code:
+            return kind
+    raise Refusal(_("本社区未启用该标签。"))
 
 
 def _record_mark_correction(mark: Mark, now: datetime) -> None:
     former_values.record_corrected_field(mark.person_id, former_values.get_mark_field(mark.kind), now)
+    # The household's reviews that this change settles are closed; with no `reasons`, none is opened.
     if mark.kind == mark_kinds.ALONE:
         reviews.review_households([mark.person.household_id], now, reasons=())
 
@@ -175,7 +177,8 @@ def set_resident_column(*, person: Person, kind: str, value: str, by: Viewer, no
 def _set_resident_flag(person: Person, kind: str, mark: Mark | None, *, holds: bool, by: Viewer, now: datetime) -> None:
     """Give or end a yes/no mark so that doing the opposite on the same day leaves it as it was."""
     yesterday = to_local_date(now) - timedelta(days=1)
-    if holds == (mark is not None):
+    has_mark = mark is not None
+    if holds == has_mark:
         return
 
     if mark is None:
@@ -186,7 +189,7 @@ def _set_resident_flag(person: Person, kind: str, mark: Mark | None, *, holds: b
         update_resident_mark(
             mark=just_ended, value=just_ended.value, starts_on=just_ended.starts_on, ends_on=None, by=by, now=now
         )
-    elif mark.starts_on and mark.starts_on > yesterday:
+    elif mark.starts_on and mark.starts_on > yesterday:  # given today, so it cannot end yesterday
         delete_resident_mark(mark=mark, by=by, now=now)
     else:
         update_resident_mark(mark=mark, value=mark.value, starts_on=mark.starts_on, ends_on=yesterday, by=by, now=now)

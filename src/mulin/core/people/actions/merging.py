@@ -93,16 +93,7 @@ def merge_people(
         either_lived_here = kept.left_on is None or absorbed.left_on is None
         merging.apply_merge_rules(context)
 
-        kept_row = Person.records.filter(pk=kept.pk)
-        for name, fields in get_selectable_fields().items():
-            fills_gap = name != HOME and not getattr(kept, name) and getattr(absorbed, name)
-            if name in taken or fills_gap:
-                context.update_rows(kept_row, **{field: getattr(absorbed, field) for field in fields})
-        if kept.birth_year == absorbed.birth_year and bool(kept.birth_date) != bool(absorbed.birth_date):
-            # A full date is more exact than the same year alone.
-            context.update_rows(kept_row, birth_date=kept.birth_date or absorbed.birth_date)
-        if not kept.source_key and absorbed.source_key:
-            context.update_rows(kept_row, source_key=absorbed.source_key, source_list=absorbed.source_list)
+        _copy_values_to_kept_record(context, taken)
 
         context.update_rows(Person.records.filter(pk=absorbed.pk), merged_into=kept)
         merge_fields = {"made_at": now, "made_by": by.ref, "steps": context.dump_undo_steps(), "two_homes": two_homes}
@@ -119,6 +110,25 @@ def merge_people(
     return kept
 
 
+def _copy_values_to_kept_record(context: MergeContext, taken: Collection[str]) -> None:
+    """Give the kept record the values that were chosen from the other one, and those that it lacks."""
+    kept = context.kept
+    absorbed = context.other
+    kept_row = Person.records.filter(pk=kept.pk)
+    for name, fields in get_selectable_fields().items():
+        fills_gap = name != HOME and not getattr(kept, name) and getattr(absorbed, name)
+        if name in taken or fills_gap:
+            context.update_rows(kept_row, **{field: getattr(absorbed, field) for field in fields})
+
+    # A full date is more exact than the same year alone.
+    only_one_has_full_date = bool(kept.birth_date) != bool(absorbed.birth_date)
+    if kept.birth_year == absorbed.birth_year and only_one_has_full_date:
+        context.update_rows(kept_row, birth_date=kept.birth_date or absorbed.birth_date)
+
+    if not kept.source_key and absorbed.source_key:
+        context.update_rows(kept_row, source_key=absorbed.source_key, source_list=absorbed.source_list)
+
+
 def _apply_person_departure(person: Person, died: bool, by: Viewer, now: datetime) -> None:  # noqa: FBT001
     departures.run_departure_handlers(person, died=died, by=by, now=now)
     publish_event(PersonLeft(str(person.uuid), now))
@@ -128,12 +138,12 @@ def _reassign_departures_after_unmerge(context: MergeContext, since: datetime) -
     """After an unmerge, restore what a departure ended for the person who stays, and end it for one who left."""
     later_departures = Departure.objects.filter(person=context.kept, noted_at__gte=since)
     noted_times = sorted(set(later_departures.values_list("noted_at", flat=True)))
-    died = later_departures.filter(died=True).exists()
+    kept_died = later_departures.filter(died=True).exists()
     context.said += departures.undo_departures(later_departures, by=context.by, now=context.now)
 
     for person in (context.kept, context.other):
         if person.left_on:
-            is_death = (died and person == context.kept) or departures.has_died(person)
+            is_death = (kept_died and person == context.kept) or departures.has_died(person)
             _apply_person_departure(person, is_death, context.by, context.now)
         else:
             for noted_at in noted_times:
@@ -172,8 +182,8 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
         publish_event(PeopleMoved((str(kept.uuid), str(absorbed.uuid)), now))
         writer.add_entry("people.parted", kept=str(kept.uuid), other=str(absorbed.uuid))
 
-    for sentence in dict.fromkeys(context.said):
-        if report is not None:
+    if report is not None:
+        for sentence in dict.fromkeys(context.said):
             report(sentence)
     return absorbed
 

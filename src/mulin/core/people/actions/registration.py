@@ -30,6 +30,7 @@ from mulin.core.records import idempotency
 from mulin.core.refusals import Changed, Refusal
 
 LONGEST_NAME = 120
+_LONGEST_SOURCE_KEY = 80
 EDITED = ("name", "phone", "birth_year", "place_path", "left_on")
 
 
@@ -84,7 +85,7 @@ def add_person(
             place_path=place.path,
             phone=clean_phone,
             birth_year=year,
-            source_key=collapse_whitespace(source_key)[:80],
+            source_key=collapse_whitespace(source_key)[:_LONGEST_SOURCE_KEY],
             added_at=now,
         )
         search.index_person(person)
@@ -123,12 +124,13 @@ def find_or_add_person(
             typed = PersonInRow(
                 build_name_key(clean_name), place.path, year, phones.extract_phone_digits(clean_phone), born=birth_date
             )
-            ((match, doubtful),) = match_typed_people([typed])
+            [(match, doubtful)] = match_typed_people([typed])
             if match:
                 _fill_missing_phone(match, clean_phone)
                 return FindOrAddResult(match)
             if doubtful:
-                return FindOrAddResult(None, tuple(build_candidate(person, by) for person in doubtful))
+                candidates = tuple(build_candidate(person, by) for person in doubtful)
+                return FindOrAddResult(person=None, candidates=candidates)
 
         person = add_person(
             name=clean_name,
@@ -196,6 +198,6 @@ def update_person(
 
         if place is not None and place.pk != current.place_id:
             require_permission_at(by, "people.edit", place.path)
-            relocate_people([current], place, get_or_create_household(place), {}, now)
+            relocate_people([current], place, get_or_create_household(place), relations={}, now=now)
         search.index_person(current)
     return current

@@ -54,7 +54,8 @@ def restore_person_fields(*, person: Person, values: Mapping[str, Any], by: View
     """Restore a person's fields to earlier values; undoing a departure also restores what it ended."""
     require_permission_at(by, "people.edit", person.place_path)
     with transaction.atomic():
-        if person.left_on and values.get("left_on", person.left_on) is None:
+        clears_departure = "left_on" in values and values["left_on"] is None
+        if person.left_on and clears_departure:
             undo_departure(person=person, by=by, now=now)
 
         leaves_again = person.left_on is None and values.get("left_on") is not None
