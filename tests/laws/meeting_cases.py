@@ -33,14 +33,17 @@ DAY = START.date()  # a Tuesday, weeks away from any holiday
 
 
 def _build_roll(representatives, committee=0, affected=0):
-    lines = [RollLineState("representative", index < affected) for index in range(representatives)]
-    return {str(index): line for index, line in enumerate([RollLineState("committee")] * committee + lines)}
+    """Build a roll of committee members and representatives; the agenda affects the first `affected` of these."""
+    committee_lines = [RollLineState("committee")] * committee
+    representative_lines = [
+        RollLineState("representative", affected=index < affected) for index in range(representatives)
+    ]
+    return {str(index): line for index, line in enumerate(committee_lines + representative_lines)}
 
 
 def _lacks_violation(code, procedure, at=START, **facts):
-    violations = list_meeting_action_violations(
-        procedure, build_meeting_state(procedure=procedure, **facts), "notice", at
-    )
+    meeting_state = build_meeting_state(procedure=procedure, **facts)
+    violations = list_meeting_action_violations(procedure, meeting_state, "notice", at)
     return code not in {violation.code for violation in violations}
 
 
@@ -49,7 +52,7 @@ def notice_days(days, procedure):
 
 
 def short_notice(reason, procedure):
-    return _lacks_violation("notice", procedure, START - timedelta(1), urgent=reason)
+    return _lacks_violation("notice", procedure, START - timedelta(days=1), urgent=reason)
 
 
 def material_days(days, procedure):
@@ -70,12 +73,12 @@ def speech_seconds(seconds, procedure):
 
 
 def speeches_each(count, procedure):
-    meeting_state = build_meeting_state(procedure=procedure, seats={"a": Seat("member", "", START)})
+    meeting_state = build_meeting_state(procedure=procedure, seats={"a": Seat("member", office="", came_at=START)})
     fact = {"item": 1, "seat": "a", "side": "for", "seconds": 60, "speech": "", "gist": None, "at": START.isoformat()}
     room = Room()
     try:
         for act in range(count):
-            entry = EntryData("spoken", "", "", START, fact | {"act": str(act)})
+            entry = EntryData("spoken", actor="", on_behalf_of="", at=START, payload=fact | {"act": str(act)})
             room = speaking_queue.apply_speech_given(room, meeting_state, entry)
     except Refusal:
         return False
@@ -84,10 +87,9 @@ def speeches_each(count, procedure):
 
 
 def least_age(age, procedure):
+    voter = Person(pk=1, birth_year=DAY.year - age)
     try:
-        require_eligible_voter(
-            Person(pk=1, birth_year=DAY.year - age), path="", age=procedure.least_age, day=DAY, of_age=True
-        )
+        require_eligible_voter(voter, path="", age=procedure.least_age, day=DAY, of_age=True)
     except NoVote:
         return False
     return True
@@ -95,36 +97,42 @@ def least_age(age, procedure):
 
 def quorum(present, procedure):
     """Of 48, who at a representatives' meeting are 41 representatives and 7 committee members."""
-    plain_roll = {str(index): RollLineState(min(ELIGIBLE[procedure.eligible])) for index in range(48)}
-    roll = _build_roll(41, 7) if procedure.kind == "delegates" else plain_roll
-    seats = {name: Seat(roll[name].capacity, "", START, listed=name) for name in list(roll)[:present]}
-    return compute_headcount_at(procedure, build_meeting_state(procedure=procedure, roll=roll, seats=seats), START).ok
+    if procedure.kind == "delegates":
+        roll = _build_roll(representatives=41, committee=7)
+    else:
+        eligible_capacity = min(ELIGIBLE[procedure.eligible])
+        roll = {str(index): RollLineState(eligible_capacity) for index in range(48)}
+
+    present_names = list(roll)[:present]
+    seats = {name: Seat(roll[name].capacity, office="", came_at=START, listed=name) for name in present_names}
+    meeting_state = build_meeting_state(procedure=procedure, roll=roll, seats=seats)
+    return compute_headcount_at(procedure, meeting_state, START).ok
 
 
 def majority(yes, procedure):
     """40 of 48 vote."""
-    hands = ChannelCount("hand", yes, 40 - yes, 0, area=100, area_yes=99)
-    return compute_motion_verdict(procedure, MotionTally(48, 40, (hands,), 100)).ok
+    hands = ChannelCount("hand", yes=yes, no=40 - yes, abstain=0, area=100, area_yes=99)
+    tally = MotionTally(entitled=48, present=40, counts=(hands,), area=100)
+    return compute_motion_verdict(procedure, tally).ok
 
 
 def by_area(case, procedure):
     """All 48 owners of 3,000 square metres are there; of those who vote, all but one agree."""
-    voters, area, agreed = case
-    hands = ChannelCount("hand", voters - 1, 1, 0, area=area, area_yes=agreed)
-    return compute_motion_verdict(procedure, MotionTally(48, 48, (hands,), 3000)).ok
+    voters, voting_area, agreeing_area = case
+    hands = ChannelCount("hand", yes=voters - 1, no=1, abstain=0, area=voting_area, area_yes=agreeing_area)
+    tally = MotionTally(entitled=48, present=48, counts=(hands,), area=3000)
+    return compute_motion_verdict(procedure, tally).ok
 
 
 def representatives_share(count, procedure):
     """Beside 7 committee members."""
-    return not any(
-        list_representative_roll_violations(procedure, build_meeting_state(roll=_build_roll(count, 7), women=count))
-    )
+    meeting_state = build_meeting_state(roll=_build_roll(representatives=count, committee=7), women=count)
+    return not any(list_representative_roll_violations(procedure, meeting_state))
 
 
 def women_share(women, procedure):
-    return not any(
-        list_representative_roll_violations(procedure, build_meeting_state(roll=_build_roll(41, 7), women=women))
-    )
+    meeting_state = build_meeting_state(roll=_build_roll(representatives=41, committee=7), women=women)
+    return not any(list_representative_roll_violations(procedure, meeting_state))
 
 
 def representatives_least(count, procedure):
@@ -132,7 +140,7 @@ def representatives_least(count, procedure):
 
 
 def affected_share(count, procedure):
-    return _lacks_violation("affected", procedure, roll=_build_roll(15, affected=count))
+    return _lacks_violation("affected", procedure, roll=_build_roll(representatives=15, affected=count))
 
 
 def _count_needed_signatures(procedure):

@@ -6,6 +6,7 @@ from tests.engines.reach.towns import SOUTH, WEST, generate_town
 
 
 def build_single_way(*points, **way):
+    """Build one way through the points, each (east, north) of the town's corner in units of 1e-7 degree."""
     rows = [{"id": i, "lon7": WEST + x, "lat7": SOUTH + y} for i, (x, y) in enumerate(points)]
     return reach.from_tables(rows, [{"points": list(range(len(points))), **way}])
 
@@ -29,7 +30,7 @@ def test_lengths_match_the_wgs84_ellipsoid():
 def test_a_given_length_is_believed():
     net = reach.build(build_single_way((0, 0), (1000, 0), (3000, 0), length_mm=90_001))
     assert net.edge_mm.tolist() == [90_001]
-    assert sorted(net.length_mm.tolist()) == [30_001, 60_000]
+    assert sorted(net.length_mm.tolist()) == [30_001, 60_000]  # shared 1:2, as the two segments are drawn
 
 
 def test_stairs_stay_an_edge_of_their_own():
@@ -47,17 +48,19 @@ def test_disconnected_parts_are_reported():
     assert net.defects() == ["有 1 片路没有和主路网连上，共 2 个路口（全部 4 个）"]
     assert net.component.max() == 1
 
-    island = reach.snap(net, [WEST + 3500], [SOUTH + 100])
-    assert island.island.tolist() == [True]
-    assert island.report() == [(0, "接在一片和主路网不相连的路上")]
+    snapped = reach.snap(net, [WEST + 3500], [SOUTH + 100])  # beside the cut-off way from point 3 to point 4
+    assert snapped.island.tolist() == [True]
+    assert snapped.report() == [(0, "接在一片和主路网不相连的路上")]
 
 
 def test_footpath_share_gives_footpath_and_total_metres():
     rows = [{"id": i, "lon7": WEST + 10_000 * i, "lat7": SOUTH} for i in range(3)]
     ways = [{"points": [0, 1], "flags": int(reach.Way.FOOTPATH)}, {"points": [1, 2]}]
-    foot, total = reach.build(reach.from_tables(rows, ways)).footpath_share()
+    net = reach.build(reach.from_tables(rows, ways))
 
-    assert (foot, total) == (96, 192)
+    footpath_m, total_m = net.footpath_share()
+
+    assert (footpath_m, total_m) == (96, 192)  # each way is 0.001 degree long
 
 
 def test_inconsistent_tables_are_refused():

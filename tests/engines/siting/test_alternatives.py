@@ -10,35 +10,40 @@ from tests.engines.siting.test_equity import compute_ede
 
 
 def solve_centre(cost, _people):
-    return siting.p_centre(cost, 3, within_permille=300)
+    return siting.p_centre(cost, p=3, within_permille=300)
 
 
 def score_centre(cost, _people, sites):
+    """Return the longest walk to the nearest of the sites."""
     return int(cost[:, sites].min(axis=1).max())
 
 
 def solve_cover(cost, people):
-    return siting.max_cover(cost, 3, 300, weight=people, within_permille=300)
+    return siting.max_cover(cost, p=3, radius=300, weight=people, within_permille=300)
 
 
 def score_cover(cost, people, sites):
-    return int(people @ (cost[:, sites].min(axis=1) > 300))
+    """Return the number of people beyond the radius of every site."""
+    is_out_of_reach = cost[:, sites].min(axis=1) > 300
+    return int(people @ is_out_of_reach)
 
 
 def solve_equity(cost, people):
-    return siting.equity(cost, 3, kappa=0.004, weight=people, within_permille=100)
+    return siting.equity(cost, p=3, kappa=0.004, weight=people, within_permille=100)
 
 
 def score_equity(cost, people, sites):
-    return compute_ede(cost, people, 0.004, sites)
+    return compute_ede(cost, people, kappa=0.004, choice=sites)
 
 
 def solve_capacity(cost, people):
-    return siting.capacitated(cost, people, np.full(7, people.sum() // 2), p=3, within_permille=200)
+    capacity = np.full(7, people.sum() // 2)  # each of the 7 sites holds half the people
+    return siting.capacitated(cost, people, capacity, p=3, within_permille=200)
 
 
 def score_capacity(cost, people, sites):
-    return compute_transport_cost(cost, people, np.full(7, people.sum() // 2), sites)
+    capacity = np.full(7, people.sum() // 2)
+    return compute_transport_cost(cost, people, capacity, sites)
 
 
 CASES = {
@@ -55,14 +60,18 @@ def test_every_plan_one_exchange_away_within_the_margin(name, seed):
     cost, people = generate_walk_times(seed, n=12, m=7)
     solve, score = CASES[name]
     plan = solve(cost, people)
-    site_plan = getattr(plan, "siting", plan)
+    site_plan = getattr(plan, "siting", plan)  # some solvers wrap their choice of sites in a larger result
     best = score(cost, people, list(site_plan.sites))
+
+    # The margins are each solver's `within_permille`; that of cover is a share of the people covered.
     if name == "cover":
-        worst_allowed = best + (people.sum() - best) * 300 // 1000
+        covered = people.sum() - best
+        worst_allowed = best + covered * 300 // 1000
     else:
         worst_allowed = best * {"centre": 1.3, "equity": 1.1, "capacity": 1.2}[name]
 
-    one_exchange_away = [choice for choice in list_choices(7, 3) if len({*choice} & {*site_plan.sites}) == 2]
+    best_sites = set(site_plan.sites)
+    one_exchange_away = [choice for choice in list_choices(m=7, p=3) if len(best_sites.intersection(choice)) == 2]
     expected_sites = {tuple(choice) for choice in one_exchange_away if score(cost, people, choice) <= worst_allowed}
     offered_sites = {alternative.sites for alternative in site_plan.alternatives}
 
@@ -70,8 +79,6 @@ def test_every_plan_one_exchange_away_within_the_margin(name, seed):
         assert offered_sites <= expected_sites
     else:
         assert offered_sites == expected_sites
+        offered_values = [alternative.value for alternative in site_plan.alternatives]
+        assert offered_values == sorted(score(cost, people, list(sites)) for sites in offered_sites)
     assert len(expected_sites - offered_sites) <= 1  # the margin of the equivalent is rounded
-    if name != "equity":
-        assert [alternative.value for alternative in site_plan.alternatives] == sorted(
-            score(cost, people, list(sites)) for sites in offered_sites
-        )

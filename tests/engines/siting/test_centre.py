@@ -8,25 +8,31 @@ from tests.engines.siting.sample_problems import find_least_score, generate_walk
 
 @pytest.mark.parametrize("seed", range(15))
 def test_plan_minimises_the_longest_walk(seed):
-    cost, _ = generate_walk_times(seed)
-    fixed = [seed % 9] if seed % 2 else []
-    plan = siting.p_centre(cost, 3, fixed=fixed)
-    best = find_least_score(lambda choice: int(cost[:, choice].min(axis=1).max()), 9, 3, fixed)
+    cost, _ = generate_walk_times(seed, m=9)
+    fixed = [seed % 9] if seed % 2 else []  # every other case has a site that must be opened
+
+    def measure_longest_walk(sites):
+        return int(cost[:, sites].min(axis=1).max())
+
+    plan = siting.p_centre(cost, p=3, fixed=fixed)
+    best = find_least_score(measure_longest_walk, m=9, p=3, fixed=fixed)
 
     assert plan.value == plan.lower_bound == best
     assert plan.proven
-    assert siting.verify_centre(cost, 3, plan, fixed=fixed)
+    assert siting.verify_centre(cost, p=3, siting=plan, fixed=fixed)
 
     forged_plan = replace(plan, value=best - 1, lower_bound=best - 1)
-    assert not siting.verify_centre(cost, 3, forged_plan, fixed=fixed)
+    assert not siting.verify_centre(cost, p=3, siting=forged_plan, fixed=fixed)
 
 
 def test_a_bound_without_proof_is_not_believed():
-    cost, _ = generate_walk_times(4)
-    plan = siting.p_centre(cost, 2)
-
+    cost, _ = generate_walk_times(seed=4)
+    plan = siting.p_centre(cost, p=2)
     assert plan.certificate is not None
-    assert not siting.verify_centre(cost, 2, replace(plan, certificate=None))
 
-    plan_for_four = siting.p_centre(cost, 4)
-    assert not siting.verify_centre(cost, 4, replace(plan_for_four, lower_bound=plan_for_four.value + 1))
+    unproven_plan = replace(plan, certificate=None)
+    assert not siting.verify_centre(cost, p=2, siting=unproven_plan)
+
+    plan_for_four = siting.p_centre(cost, p=4)
+    overstated_plan = replace(plan_for_four, lower_bound=plan_for_four.value + 1)
+    assert not siting.verify_centre(cost, p=4, siting=overstated_plan)

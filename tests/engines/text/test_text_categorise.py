@@ -17,7 +17,7 @@ def model() -> Model:
     return train(generate_messages(400))
 
 
-def test_learns_what_the_street_speaks_of(model: Model) -> None:
+def test_new_messages_get_their_category_from_title_detail_or_both(model: Model) -> None:
     rng = random.Random(1)
     for label in ISSUES:
         for _ in range(10):
@@ -40,13 +40,14 @@ def test_names_the_words_that_decided(model: Model) -> None:
 
 def test_influence_adds_up_to_the_decision_value(model: Model) -> None:
     text = "异地看病怎么备案,门诊报销说不清"
-    values = model.detail.values([text])[0] - model.detail.weights[-1]
+    bias = model.detail.weights[-1]
+    values_without_bias = model.detail.values([text])[0] - bias
     reading = model.detail.extract_features(text)
 
-    assert np.allclose(reading.values() - reading.bias, values, atol=1e-5)
+    assert np.allclose(reading.values() - reading.bias, values_without_bias, atol=1e-5)
 
-    influence = reading.compute_character_influence(len(text), range(4)).sum(axis=1)
-    assert np.allclose(influence, values - values.mean(), atol=1e-4)
+    influence = reading.compute_character_influence(len(text), chosen=range(4))  # all four categories
+    assert np.allclose(influence.sum(axis=1), values_without_bias - values_without_bias.mean(), atol=1e-4)
 
 
 def test_ranks_by_value_and_says_the_margin(model: Model) -> None:
@@ -77,7 +78,9 @@ def test_noise_is_never_sure() -> None:
     ]
     noise_model = train(shuffled)
 
-    assert all(quality.margin == math.inf and quality.filed == 0 for quality in noise_model.qualities.values())
+    for quality in noise_model.qualities.values():
+        assert quality.margin == math.inf
+        assert quality.filed == 0
     assert not categorise(noise_model, shuffled[0].detail, title=shuffled[0].title).sure
 
 
@@ -104,9 +107,9 @@ def test_equal_examples_give_equal_bytes_and_bytes_give_the_same_model(model: Mo
     assert loaded_model.to_bytes() == model_bytes
     assert loaded_model.qualities == model.qualities
     for example in generate_messages(20, seed=9):
-        assert categorise(loaded_model, example.detail, title=example.title) == categorise(
-            model, example.detail, title=example.title
-        )
+        loaded_ranking = categorise(loaded_model, example.detail, title=example.title)
+        original_ranking = categorise(model, example.detail, title=example.title)
+        assert loaded_ranking == original_ranking
 
 
 def test_damaged_or_foreign_bytes_are_refused(model: Model) -> None:
@@ -124,7 +127,7 @@ def test_damaged_or_foreign_bytes_are_refused(model: Model) -> None:
     with pytest.raises(ModelError, match="damaged"):
         Model.from_bytes(bytes(model_bytes))
 
-    model_bytes[16] = 9
+    model_bytes[16] = 9  # the version follows the 16 bytes of magic
     with pytest.raises(ModelError, match="version 9"):
         Model.from_bytes(bytes(model_bytes))
 

@@ -13,11 +13,16 @@ def build_cases(right: list[bool]) -> tuple[np.ndarray, np.ndarray]:
     """Two classes, the lead falls from case to case; `right` says which cases the first choice gets right."""
     lead = np.linspace(2, 0.1, len(right), dtype=np.float32)
     values = np.stack([lead, np.zeros_like(lead)], axis=1)
-    return values, np.where(right, 0, 1)
+    true_classes = np.where(right, 0, 1)  # class 0 always leads
+    return values, true_classes
 
 
 def test_margin_lies_where_errors_begin() -> None:
-    quality = measure_categoriser_quality(*build_cases([True] * 400 + [False, True] * 200))
+    # The 400 cases with the largest leads are right; of the other 400, every second one is wrong.
+    values, true_classes = build_cases([True] * 400 + [False, True] * 200)
+
+    quality = measure_categoriser_quality(values, true_classes)
+
     assert 0.49 < quality.filed < 0.52
     assert quality.filed_right >= 0.99
     assert quality.accuracy == 0.75
@@ -25,14 +30,23 @@ def test_margin_lies_where_errors_begin() -> None:
 
 
 def test_few_or_bad_cases_publish_no_margin() -> None:
-    assert measure_categoriser_quality(*build_cases([True] * 99)).margin == math.inf
-    assert measure_categoriser_quality(*build_cases([True] * 100)).filed == 0
-    assert measure_categoriser_quality(*build_cases([True, False] * 300)).margin == math.inf
+    too_few = measure_categoriser_quality(*build_cases([True] * 99))  # a margin needs 100 cases above it
+    assert too_few.margin == math.inf
+
+    too_few_to_prove_precision = measure_categoriser_quality(*build_cases([True] * 100))
+    assert too_few_to_prove_precision.filed == 0
+
+    half_wrong = measure_categoriser_quality(*build_cases([True, False] * 300))
+    assert half_wrong.margin == math.inf
 
 
 def test_top3_counts_the_first_three() -> None:
-    values = np.tile(np.array([4, 3, 2, 1], np.float32), (4, 1))
-    assert measure_categoriser_quality(values, np.array([0, 1, 2, 3])).top3 == 0.75
+    # Four cases rank the classes alike; the true class is the first, second, third and fourth choice in turn.
+    values = np.array([[4, 3, 2, 1]] * 4, np.float32)
+
+    quality = measure_categoriser_quality(values, classes=np.array([0, 1, 2, 3]))
+
+    assert quality.top3 == 0.75
 
 
 @given(st.lists(st.tuples(st.integers(0, 3), st.integers(0, 3)), min_size=1, max_size=30))
@@ -40,7 +54,9 @@ def test_macro_f1_is_the_mean_of_the_classes(pairs: list[tuple[int, int]]) -> No
     truth, predicted = (np.array(side) for side in zip(*pairs, strict=True))
     scores = []
     for label in set(truth.tolist()) | set(predicted.tolist()):
-        hits = int(((truth == label) & (predicted == label)).sum())
-        scores.append(2 * hits / (int((truth == label).sum()) + int((predicted == label).sum())))
+        is_true = truth == label
+        is_predicted = predicted == label
+        hits = int((is_true & is_predicted).sum())
+        scores.append(2 * hits / int(is_true.sum() + is_predicted.sum()))
 
-    assert math.isclose(compute_macro_f1(truth, predicted, 4), sum(scores) / len(scores))
+    assert math.isclose(compute_macro_f1(truth, predicted, count=4), sum(scores) / len(scores))

@@ -16,7 +16,8 @@ def is_found(typed: str, text: str) -> bool:
 
 
 def test_doctests_pass() -> None:
-    assert [doctest.testmod(module).failed for module in (query_parsing, initials)] == [0, 0]
+    assert doctest.testmod(query_parsing).failed == 0
+    assert doctest.testmod(initials).failed == 0
 
 
 @pytest.mark.parametrize(
@@ -32,7 +33,8 @@ def test_doctests_pass() -> None:
     ],
 )  # fmt: skip
 def test_punctuation_and_question_words_are_dropped(typed: str, words: str) -> None:
-    assert [ways[0] for ways in parse_search_question(typed)] == words.split()
+    words_as_typed = [spellings[0] for spellings in parse_search_question(typed)]
+    assert words_as_typed == words.split()
 
 
 @pytest.mark.parametrize("typed", ["7号楼", "七号楼", "7幢", "七栋", "７ 号楼", "7#楼", "第七幢"])

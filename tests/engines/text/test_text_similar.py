@@ -17,7 +17,7 @@ def test_finds_the_same_issue_first() -> None:
     index = build_index()
     index.add("声", "鼓楼后面的变压器一到晚上嗡嗡响", title="变压器太响")
     index.add("声2", "鼓楼后头变压器嗡嗡响,老人睡不着", title="变压器响声大")
-    first, second, *_ = index.similar("鼓楼那个变压器晚上又嗡嗡响了", 5)
+    first, second, *_ = index.similar("鼓楼那个变压器晚上又嗡嗡响了", most=5)
 
     assert {first.key, second.key} == {"声", "声2"}
     assert 1 >= first.score >= second.score > 0.2
@@ -25,11 +25,13 @@ def test_finds_the_same_issue_first() -> None:
 
 def test_the_message_itself_is_nearest() -> None:
     index = build_index()
-    for number, example in enumerate(generate_messages(80)):
-        matches = index.similar(example.detail, 3, title=example.title)
+    examples = generate_messages(80)
+    for number, example in enumerate(examples):
+        matches = index.similar(example.detail, most=3, title=example.title)
+
+        keys_of_equal_messages = {f"v{i}" for i, other in enumerate(examples) if other == example}
         assert matches[0].score > 0.8
-        equal_keys = {f"v{i}" for i, other in enumerate(generate_messages(80)) if other == example}
-        assert matches[0].key in equal_keys, number
+        assert matches[0].key in keys_of_equal_messages, number
 
 
 def test_nothing_alike_gives_nothing() -> None:
@@ -40,8 +42,8 @@ def test_nothing_alike_gives_nothing() -> None:
     assert Index().similar("路灯坏了") == []
 
 
-def test_scores_fall_and_respect_the_least() -> None:
-    matches = build_index().similar("桂花里烧烤摊油烟呛人", 50, least=0.15)
+def test_matches_come_best_first_and_none_is_below_the_least_score() -> None:
+    matches = build_index().similar("桂花里烧烤摊油烟呛人", most=50, least=0.15)
     scores = [match.score for match in matches]
 
     assert scores == sorted(scores, reverse=True)
@@ -58,7 +60,7 @@ def test_a_removed_message_is_found_no_more_and_may_come_again() -> None:
     index.remove("秘")
     assert "秘" not in index
     assert len(index) == 80
-    assert all(match.key != "秘" for match in index.similar("地窖漏水", 50, least=0.0))
+    assert all(match.key != "秘" for match in index.similar("地窖漏水", most=50, least=0.0))
 
     with pytest.raises(KeyError):
         index.remove("秘")
@@ -80,7 +82,7 @@ def test_hostile_text_is_taken_in(text: str) -> None:
     index.add("怪", text, title=text)
 
     assert "怪" in index
-    assert all(0 <= match.score <= 1 for match in index.similar(text, 20, title=text, least=0.0))
+    assert all(0 <= match.score <= 1 for match in index.similar(text, most=20, title=text, least=0.0))
 
 
 def test_equal_messages_come_in_their_order() -> None:

@@ -10,7 +10,8 @@ from tests.engines.typeset.pdf_text import extract_pdf_text
 
 
 def read_brief_text(piece):
-    return re.sub(r"\s", "", extract_pdf_text(sheet("brief", piece).pdf))
+    pdf = sheet("brief", piece).pdf
+    return re.sub(r"\s", "", extract_pdf_text(pdf))
 
 
 def test_the_order_is_title_asked_figures_evidence():
@@ -28,7 +29,8 @@ def test_the_order_is_title_asked_figures_evidence():
         "3次",
     ]
 
-    assert [text.index(part) for part in order] == sorted(text.index(part) for part in order)
+    positions = [text.index(part) for part in order]
+    assert positions == sorted(positions)
 
 
 def test_bars_are_shares_of_the_longest():

@@ -16,9 +16,8 @@ def test_without_chinese_faces_the_message_names_the_package(tmp_path):
 
 def test_a_folder_of_faces_is_enough():
     machine_book = FontBook.of_machine()
-    folder = next(
-        Path(face.path).parent for face in machine_book.handle.fonts() if face.path and face.family in SERIF + SANS
-    )
+    chinese_faces = [face for face in machine_book.handle.fonts() if face.path and face.family in SERIF + SANS]
+    folder = Path(chinese_faces[0].path).parent
     book = FontBook([folder], system=False)
 
     assert sheet("letter", sample_documents.letter(), book=book).pages == 1
@@ -26,7 +25,12 @@ def test_a_folder_of_faces_is_enough():
 
 
 def test_covers_answers_for_every_character():
-    coverage = FontBook.of_machine().covers("睦7" + chr(0xE000) + chr(0xD800) + chr(0x10FFFF))
+    private_use = chr(0xE000)
+    surrogate = chr(0xD800)
+    last_code_point = chr(0x10FFFF)
+
+    coverage = FontBook.of_machine().covers("睦7" + private_use + surrogate + last_code_point)
+
     assert coverage.tolist() == [True, True, False, False, False]
 
 

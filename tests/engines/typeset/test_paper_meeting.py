@@ -41,7 +41,9 @@ def is_in_order(text, *parts):
 def test_a_notice_says_what_when_where_who_and_how_on_one_page(paper, size):
     printed = sheet("poster", sample_documents.poster(paper=paper))
 
-    assert (printed.pages, printed.missing, measure_page_mm(printed.pdf)) == (1, (), size)
+    assert printed.pages == 1
+    assert printed.missing == ()
+    assert measure_page_mm(printed.pdf) == size
 
     text = re.sub(r"\s", "", extract_pdf_text(printed.pdf))
     assert is_in_order(
@@ -57,22 +59,26 @@ def test_when_and_where_are_the_largest_words_below_the_title():
 
     def list_sizes(*, large):
         poster = sample_documents.poster(blocks=[Facts(facts, large=large)], title="车")
-        return sorted(extract_font_sizes(sheet("poster", poster).pdf))
+        pdf = sheet("poster", poster).pdf
+        return sorted(extract_font_sizes(pdf))
 
     large_sizes = list_sizes(large=True)
     plain_sizes = list_sizes(large=False)
 
-    assert pytest.approx(large_sizes[-2]) == 21 * 1.3
-    assert 21 * 1.3 not in [pytest.approx(size) for size in plain_sizes]
+    large_fact_size = pytest.approx(21 * 1.3)  # 1.3 times the body's 21 points
+    *_, size_below_title, _title_size = large_sizes
+    assert size_below_title == large_fact_size
+    assert large_fact_size not in plain_sizes
 
 
 def test_a_poster_is_set_as_large_as_its_page_allows_and_a_long_one_runs_on():
     def find_body_size(repeats):
         poster = sample_documents.poster(blocks=[Paragraph("车位。" * repeats)])
-        return max(size for size in extract_font_sizes(sheet("poster", poster).pdf) if size < 22)
+        sizes = extract_font_sizes(sheet("poster", poster).pdf)
+        return max(size for size in sizes if size < 22)  # the body is set in 21 points at most
 
-    assert find_body_size(20) == 21
-    assert find_body_size(260) < 19
+    assert find_body_size(repeats=20) == 21
+    assert find_body_size(repeats=260) < 19
 
     printed = sheet("poster", sample_documents.poster(blocks=[Paragraph("车位不够。" * 900)]))
     text = extract_pdf_text(printed.pdf)
@@ -87,10 +93,14 @@ def test_contact_poster_with_a_community_mark_fits_one_page(sentences: int):
     look = Look(main="#704000", tint="#f4ead9", gold="#f0c674", mark=mark, reversed=mark)
     hours = ["000-0000-0102", "周一到周五 8:30-17:00"]
     people = [Face("桂明月", "社工", hours), Face("纪文竹", "网格员", hours), Face("贺敏", "您的帮扶人", hours[:1])]
+    contacts = Faces(people)
+    duty_phone = Facts([("社区值班", "000-0000-0102")], large=True)
     paragraph = Paragraph("来帮忙的人。" * sentences)
-    blocks = [Faces(people), Facts([("社区值班", "000-0000-0102")], large=True), paragraph]
+    poster = sample_documents.poster(title="有事找谁", blocks=[contacts, duty_phone, paragraph])
 
-    assert sheet("poster", sample_documents.poster(title="有事找谁", blocks=blocks), look=look).pages == 1
+    printed = sheet("poster", poster, look=look)
+
+    assert printed.pages == 1
 
 
 def test_a_result_gives_the_decision_the_figures_and_who_does_what_by_when():
@@ -102,7 +112,9 @@ def test_contacts_show_a_photo_or_the_first_character_of_their_name():
     photo = io.BytesIO()
     Image.new("RGB", (60, 60), "tan").save(photo, "JPEG")
     people = [Face("林小桂", "社工", ["000-0001", "周一到周五"], photo.getvalue()), Face("王桂芳", "楼组长")]
-    printed = sheet("poster", sample_documents.poster(blocks=[Faces(people)]))
+    poster = sample_documents.poster(blocks=[Faces(people)])
+
+    printed = sheet("poster", poster)
     text = re.sub(r"\s", "", extract_pdf_text(printed.pdf))
 
     assert is_in_order(text, "林小桂社工", "000-0001", "周一到周五", "王王桂芳楼组长")
@@ -157,19 +169,24 @@ def test_a_row_to_write_in_is_as_high_as_asked():
         table = Table([Column("票"), Column("张数")], [["赞成", ""]] * 8, row_mm=row_mm)
         return sheet("record", sample_documents.record(blocks=[table])).pages
 
-    assert (count_pages(0), count_pages(60)) == (1, 3)
+    assert count_pages(row_mm=0) == 1
+    assert count_pages(row_mm=60) == 3
 
 
 def test_a_row_to_write_in_grows_round_a_long_text():
-    table = Table([Column("姓名"), Column("票", 3)], [["买买提" * 12, ""]] * 10, row_mm=12)
-    assert sheet("record", sample_documents.record(blocks=[table])).pages == 2
+    table = Table([Column("姓名"), Column("票", share=3)], [["买买提" * 12, ""]] * 10, row_mm=12)
+
+    printed = sheet("record", sample_documents.record(blocks=[table]))
+
+    assert printed.pages == 2
 
 
 def test_eight_ballots_to_a_page_each_like_the_other():
     printed = sheet("ballot", [sample_documents.ballot()] * 21)
     text = re.sub(r"\s", "", extract_pdf_text(printed.pdf))
 
-    assert (printed.pages, measure_page_mm(printed.pdf)) == (3, (210, 297))
+    assert printed.pages == 3
+    assert measure_page_mm(printed.pdf) == (210, 297)
     assert text.count("划出四十个车位") == text.count("赞成反对弃权") == text.count("表决票") == 21
 
     with pytest.raises(TypeError):
@@ -184,7 +201,9 @@ def test_the_longest_motion_stays_on_its_ballot(motion):
     printed = sheet("ballot", [long_ballot] * 8)
 
     assert printed.pages == 1
-    assert read_sheet_text("ballot", long_ballot).count(re.sub(r"\s", "", motion)) == 1
+
+    motion_without_spaces = re.sub(r"\s", "", motion)
+    assert read_sheet_text("ballot", long_ballot).count(motion_without_spaces) == 1
 
 
 def test_four_slips_to_speak_to_a_page_each_with_its_number():
@@ -231,7 +250,7 @@ def test_invalid_blocks_are_refused(blocks):
         lambda: Table([Column("甲")], []),
         lambda: Table([Column("甲")], [["一", "二"]]),
         lambda: Table([Column("甲")], [["一"]], row_mm=500),
-        lambda: Table([Column("甲", 0)], [["一"]]),
+        lambda: Table([Column("甲", share=0)], [["一"]]),
         lambda: Table([Column("")], [["一"]]),
         lambda: sample_documents.poster(paper="A5"),
         lambda: sample_documents.poster(kind=""),
@@ -243,7 +262,7 @@ def test_invalid_blocks_are_refused(blocks):
         lambda: sample_documents.ballot(options=["赞成", ""]),
         lambda: sample_documents.small_form(fields=[]),
         lambda: sample_documents.small_form(fields=[Space("画", 30)]),
-        lambda: sample_documents.small_form(fields=[Blank("话", 10)]),
+        lambda: sample_documents.small_form(fields=[Blank("话", lines=10)]),
         lambda: sample_documents.small_form(fields=[Choice("我要", ["一句很长很长的话"] * 5)]),
         lambda: sample_documents.small_form(serial="第七"),
     ],

@@ -1,5 +1,6 @@
 """登记回执: public above the fold, secret below it."""
 
+import re
 from datetime import date
 
 import pytest
@@ -23,10 +24,19 @@ LONGEST["about"] = LONGEST["about"][:60]
 LONGEST["next_step"] = LONGEST["next_step"][:80]
 
 
+def measure_mark_heights(receipt):
+    """Return how far each named mark lies below the top of the slip, in points."""
+    return {mark["name"]: mark["y"] for mark in marks("slip", receipt)}
+
+
+def read_slip_text(receipt):
+    return extract_pdf_text(sheet("slip", receipt).pdf)
+
+
 @pytest.mark.parametrize("paper", ["roll", "A5"])
 @pytest.mark.parametrize("changes", [{}, LONGEST], ids=["plain", "longest"])
 def test_the_secret_is_below_the_fold_and_covered_when_folded(paper, changes):
-    mark_heights = {mark["name"]: mark["y"] for mark in marks("slip", slip(paper=paper, **changes))}
+    mark_heights = measure_mark_heights(slip(paper=paper, **changes))
     assert (
         mark_heights["number"]
         < mark_heights["public-end"]
@@ -43,27 +53,29 @@ def test_the_secret_is_below_the_fold_and_covered_when_folded(paper, changes):
 @pytest.mark.parametrize("changes", [{}, LONGEST], ids=["plain", "longest"])
 def test_folded_up_the_paper_below_the_fold_covers_only_the_band(paper, changes):
     receipt = slip(paper=paper, **changes)
-    mark_heights = {mark["name"]: mark["y"] for mark in marks("slip", receipt)}
+    mark_heights = measure_mark_heights(receipt)
     fold = mark_heights["fold"] + 9.5 / 2  # the dotted line runs through the middle of its line of text
-    media_box = sheet("slip", receipt).pdf.split(b"/MediaBox[0 0 ")[1].split(b"]")[0]
-    height = float(media_box.split()[1])
+    pdf = sheet("slip", receipt).pdf
+    media_box = re.search(rb"/MediaBox\[0 0 [\d.]+ (?P<height>[\d.]+)\]", pdf)
+    page_height = float(media_box["height"])
 
-    assert height - fold <= fold - mark_heights["band"]
+    assert page_height - fold <= fold - mark_heights["band"]
 
 
 def test_the_door_stands_outside_the_fold():
     receipt = slip(door="3幢201")
-    mark_heights = {mark["name"]: mark["y"] for mark in marks("slip", receipt)}
+    mark_heights = measure_mark_heights(receipt)
 
     assert mark_heights["door"] < mark_heights["public-end"]
-    assert "送到：3幢201" in extract_pdf_text(sheet("slip", receipt).pdf).replace(" ", "")
+    assert "送到：3幢201" in read_slip_text(receipt).replace(" ", "")
 
 
 def test_the_secret_stands_in_two_groups_and_nowhere_else():
-    text = extract_pdf_text(sheet("slip", slip()).pdf)
+    text = read_slip_text(slip())
     assert "7KQ4" in text
     assert "M2XP" in text
-    assert (text.count("7KQ4"), text.count("M2XP")) == (1, 1)
+    assert text.count("7KQ4") == 1
+    assert text.count("M2XP") == 1
 
 
 def test_the_secret_is_not_in_the_link_or_the_title():
@@ -84,7 +96,7 @@ def test_a_stack_is_one_print_run(paper, pages):
 
 
 def test_the_promise_is_in_plain_words():
-    text = extract_pdf_text(sheet("slip", slip()).pdf)
+    text = read_slip_text(slip())
 
     assert "最迟" in text
     assert "12月3日" in text
@@ -94,23 +106,27 @@ def test_the_promise_is_in_plain_words():
 
 
 def test_a_promise_in_the_next_year_names_the_year():
-    assert "2027年1月4日" in extract_pdf_text(sheet("slip", slip(answer_by=date(2027, 1, 4))).pdf)
+    receipt = slip(answer_by=date(2027, 1, 4))
+    assert "2027年1月4日" in read_slip_text(receipt)
 
 
 def test_heard_and_recorded_on_one_day_is_said_once():
-    assert "2026年11月24日收到并登记" in extract_pdf_text(sheet("slip", slip(heard=DAY)).pdf)
+    assert "2026年11月24日收到并登记" in read_slip_text(slip(heard=DAY))
 
 
 def test_a_replacement_says_so():
-    assert "补发" in extract_pdf_text(sheet("slip", slip(reissued=True)).pdf)
-    assert "补发" not in extract_pdf_text(sheet("slip", slip()).pdf)
+    assert "补发" in read_slip_text(slip(reissued=True))
+    assert "补发" not in read_slip_text(slip())
 
 
 def test_the_thermal_slip_is_black_only():
     """No colour operator may reach a printer that has no colour: every colour set is one grey value or black."""
-    pdf = sheet("slip", slip(paper="roll", **LONGEST)).pdf
-    assert extract_pdf_colours(pdf) <= {b"0", b"1", b"0 0 0", b"1 1 1"}
-    assert not extract_pdf_colours(sheet("slip", slip(paper="A5")).pdf) <= {b"0", b"1", b"0 0 0", b"1 1 1"}
+    black_and_white = {b"0", b"1", b"0 0 0", b"1 1 1"}  # as grey values and as RGB
+    roll_pdf = sheet("slip", slip(paper="roll", **LONGEST)).pdf
+    a5_pdf = sheet("slip", slip(paper="A5")).pdf
+
+    assert extract_pdf_colours(roll_pdf) <= black_and_white
+    assert not extract_pdf_colours(a5_pdf) <= black_and_white
 
 
 @pytest.mark.parametrize(
@@ -147,13 +163,14 @@ def test_the_refusal_names_the_field():
 @pytest.mark.parametrize("changes", [{}, LONGEST], ids=["plain", "longest"])
 def test_english_is_added_to_a_slip_and_moves_nothing_over_the_fold(paper, changes):
     receipt = slip(paper=paper, english=True, **changes)
-    text = extract_pdf_text(sheet("slip", receipt).pdf)
+    text = read_slip_text(receipt)
+    chinese_text = read_slip_text(slip(paper=paper, **changes))
 
     assert "3Dec2026" in text.replace(" ", "")
     assert "查询码（请保密）" in text
-    assert "keep private" not in extract_pdf_text(sheet("slip", slip(paper=paper, **changes)).pdf)
+    assert "keep private" not in chinese_text
 
-    mark_heights = {mark["name"]: mark["y"] for mark in marks("slip", receipt)}
+    mark_heights = measure_mark_heights(receipt)
     assert (
         mark_heights["number"]
         < mark_heights["public-end"]

@@ -26,11 +26,14 @@ MEDIA = re.compile(rb"/MediaBox\[0 0 ([\d.]+) ([\d.]+)\]")
 
 
 def measure_page_mm(pdf):
-    return tuple(round(float(points) * 25.4 / 72) for points in MEDIA.search(pdf).groups())
+    size_in_points = MEDIA.search(pdf).groups()
+    return tuple(round(float(points) * 25.4 / 72) for points in size_in_points)  # 72 points are an inch
 
 
 def read_sheet_text(name, piece):
-    return re.sub(r"\s", "", extract_pdf_text(sheet(name, piece).pdf))
+    """Return the text of the printed piece without any white space."""
+    pdf = sheet(name, piece).pdf
+    return re.sub(r"\s", "", extract_pdf_text(pdf))
 
 
 def test_notice_carries_the_days_code_and_the_telephone_on_every_page():
@@ -40,16 +43,16 @@ def test_notice_carries_the_days_code_and_the_telephone_on_every_page():
 
     assert printed.pages > 1
     assert text.count("K7QM-2XPD-9R4T") == printed.pages
-    assert text.count("1234") == printed.pages
+    assert text.count("1234") == printed.pages  # the end of the telephone number
     assert text.count("（续）") == printed.pages - 1
 
 
 def test_notice_comes_on_two_papers_and_keeps_its_title_lines():
-    assert measure_page_mm(sheet("notice", sample_documents.notice()).pdf) == (210, 297)
+    a4_sheet = sheet("notice", sample_documents.notice())
+    assert measure_page_mm(a4_sheet.pdf) == (210, 297)
 
-    a3_sheet = sheet(
-        "notice", sample_documents.notice(paper="A3", title="换灯\n请大家来", community=sample_documents.ENGLISH)
-    )
+    a3_notice = sample_documents.notice(paper="A3", title="换灯\n请大家来", community=sample_documents.ENGLISH)
+    a3_sheet = sheet("notice", a3_notice)
     assert measure_page_mm(a3_sheet.pdf) == (297, 420)
     assert a3_sheet.pages == 1
 
@@ -61,6 +64,7 @@ def test_notice_of_one_page_is_set_as_large_as_the_page_allows():
         assert printed.pages == 1
         sizes.append(set(extract_font_sizes(printed.pdf)))
 
+    # The body's size is among those that only one of the two notices uses.
     short_notice_sizes, long_notice_sizes = sizes
     assert 32 in short_notice_sizes - long_notice_sizes
     assert 13 <= min(long_notice_sizes - short_notice_sizes) <= 20
@@ -72,7 +76,8 @@ def test_a_letter_to_somebody_who_sees_badly_is_large_however_long_it_is():
     large_letter = sheet("letter", sample_documents.letter(paragraphs=words, large=True))
 
     assert 20 in extract_font_sizes(large_letter.pdf)
-    assert max(set(extract_font_sizes(usual_letter.pdf)) - {30}) < 20
+    usual_sizes = set(extract_font_sizes(usual_letter.pdf))
+    assert max(usual_sizes - {30}) < 20  # the code in its box is set in 30 points
     assert large_letter.pages > 1
 
 
@@ -86,9 +91,10 @@ def test_large_print_never_sets_the_words_under_twenty_points():
 
 
 def test_large_print_lines_of_a_list_are_no_steps():
-    text = read_sheet_text(
-        "large_print", sample_documents.large_print(blocks=[Steps([Step("捐了半小时", "三月五日", "line")])])
-    )
+    steps = Steps([Step("捐了半小时", "三月五日", "line")])
+
+    text = read_sheet_text("large_print", sample_documents.large_print(blocks=[steps]))
+
     assert "捐了半小时三月五日" in text
     assert "已完成" not in text
 
@@ -119,10 +125,11 @@ def test_large_print_with_an_invalid_field_is_refused(changes):
 def test_cards_are_ten_to_a_page():
     cards = [sample_documents.card(name=f"邻居{number}") for number in range(11)]
     printed = sheet("card", cards)
+    text = re.sub(r"\s", "", extract_pdf_text(printed.pdf))
 
     assert printed.pages == 2
     assert measure_page_mm(printed.pdf) == (210, 297)
-    assert all(f"邻居{number}" in re.sub(r"\s", "", extract_pdf_text(printed.pdf)) for number in range(11))
+    assert all(f"邻居{number}" in text for number in range(11))
 
 
 def test_card_never_carries_a_pin_or_its_token_in_words():
@@ -138,9 +145,8 @@ def test_card_says_what_kind_it_is():
 
 def test_card_holds_a_name_of_sixty_and_refuses_more():
     long_name = sample_documents.SIXTY[:60]
-    assert re.sub(r"\s", "", long_name) in read_sheet_text(
-        "card", sample_documents.card(name=long_name, community=sample_documents.ENGLISH)
-    )
+    card = sample_documents.card(name=long_name, community=sample_documents.ENGLISH)
+    assert re.sub(r"\s", "", long_name) in read_sheet_text("card", card)
 
     with pytest.raises(BadSheet):
         sample_documents.card(name="王" * 61)
@@ -149,8 +155,10 @@ def test_card_holds_a_name_of_sixty_and_refuses_more():
 def test_letter_carries_the_pin_in_a_box_and_never_in_its_title():
     pdf = sheet("letter", sample_documents.letter()).pdf
     assert "408215" in re.sub(r"\s", "", extract_pdf_text(pdf))
-    metadata = re.search(rb"<x:xmpmeta.*?</x:xmpmeta>", pdf, re.DOTALL)[0]
-    assert b"408" not in metadata.split(b"DocumentID")[0]
+
+    metadata = re.search(rb"<x:xmpmeta.*?</x:xmpmeta>", pdf, re.DOTALL).group()
+    before_document_id, _, _ = metadata.partition(b"DocumentID")
+    assert b"408" not in before_document_id
 
 
 @pytest.mark.parametrize(
@@ -178,7 +186,7 @@ def test_list_repeats_its_head_and_numbers_its_rows():
 
     assert printed.pages > 2
     assert text.count("序号门牌姓名电话") == printed.pages
-    assert "100100幢王桂芳" in text
+    assert "100100幢王桂芳" in text  # row 100, then its door 100幢
     assert "合计100户" in text
     assert f"第{printed.pages}页，共{printed.pages}页" in text
 
@@ -186,16 +194,15 @@ def test_list_repeats_its_head_and_numbers_its_rows():
 def test_landscape_list_has_blank_rows_to_sign():
     printed = sheet("list", sample_documents.list_sheet(rows=[], blank_rows=12, row_mm=14, lying=True))
     assert measure_page_mm(printed.pdf) == (297, 210)
-    assert "12" in extract_pdf_text(printed.pdf)
+    assert "12" in extract_pdf_text(printed.pdf)  # the number of the last row
 
 
 def test_list_carries_a_code_to_scan_where_it_has_an_address():
-    link_fields = {"link": "http://mulin.example/m/7", "scan": "扫卡签到"}
-    assert "扫卡签到" in read_sheet_text("list", sample_documents.list_sheet(**link_fields))
-    assert (
-        sheet("list", sample_documents.list_sheet(**link_fields)).pdf
-        != sheet("list", sample_documents.list_sheet()).pdf
-    )
+    linked_list = sample_documents.list_sheet(link="http://mulin.example/m/7", scan="扫卡签到")
+    plain_list = sample_documents.list_sheet()
+
+    assert "扫卡签到" in read_sheet_text("list", linked_list)
+    assert sheet("list", linked_list).pdf != sheet("list", plain_list).pdf
 
     with pytest.raises(BadSheet):
         sample_documents.list_sheet(link="不是网址")
@@ -208,7 +215,8 @@ def test_list_takes_a_cell_longer_than_a_page():
 
 
 def test_list_columns_fill_the_page():
-    assert sum(sample_documents.list_sheet().widths_mm()) == pytest.approx(174 - 12)
+    widths = sample_documents.list_sheet().widths_mm()
+    assert sum(widths) == pytest.approx(174 - 12)  # the printable width, less the column of row numbers
 
 
 @pytest.mark.parametrize(
@@ -216,7 +224,7 @@ def test_list_columns_fill_the_page():
     [
         {"columns": []},
         {"columns": [Column("甲")] * 13},
-        {"columns": [Column("甲", 0)]},
+        {"columns": [Column("甲", share=0)]},
         {"rows": [["只有一格"]]},
         {"rows": []},
         {"rows": ["一幢二"]},
@@ -245,7 +253,7 @@ def test_form_numbers_its_fields_and_says_where_it_goes():
     [
         [],
         [Blank("")],
-        [Blank("甲", 0)],
+        [Blank("甲", lines=0)],
         [Choice("甲", [])],
         [Choice("甲", [""])],
         [Space("甲", 500)],
@@ -258,7 +266,10 @@ def test_form_with_invalid_fields_is_refused(fields):
 
 
 def test_form_runs_over_pages_with_its_foot_on_each():
-    printed = sheet("form", sample_documents.form(fields=[Blank(f"第{number}问", 3) for number in range(20)]))
+    fields = [Blank(f"第{number}问", lines=3) for number in range(20)]
+
+    printed = sheet("form", sample_documents.form(fields=fields))
+
     assert printed.pages > 2
     assert extract_pdf_text(printed.pdf).count("填好后") == printed.pages
 
@@ -284,25 +295,31 @@ def test_english_documents_have_no_chinese_labels(name, piece, english, chinese)
 
 
 @pytest.mark.once
-@pytest.mark.parametrize(("names", "kept"), [(11, "第3次投票"), (46, "这次投票有效")])
-def test_a_poster_that_runs_on_keeps_tables_with_their_headings_and_signatures_with_words(names, kept):
+@pytest.mark.parametrize(("name_count", "kept_with_signatures"), [(11, "第3次投票"), (46, "这次投票有效")])
+def test_a_poster_that_runs_on_keeps_tables_with_their_headings_and_signatures_with_words(
+    name_count, kept_with_signatures
+):
     blocks = []
-    for vote, rows in enumerate((names, 2, 2), 1):
-        table = Table([Column("姓名"), Column("赞成")], [["王", "3"]] * rows)
+    for vote, row_count in enumerate((name_count, 2, 2), start=1):
+        table = Table([Column("姓名"), Column("赞成")], [["王", "3"]] * row_count)
         blocks += [Heading(f"第{vote}次投票"), Paragraph("有选举权的" * 12), table, Paragraph("这次投票有效" * 16)]
     blocks += [Paragraph("退出的：周审"), Signing(["监票人", "主持人"])]
-    text = read_sheet_text(
-        "poster", sample_documents.poster(kind="选举结果公告", blocks=blocks, paper="A3", dense=True)
-    )
+    poster = sample_documents.poster(kind="选举结果公告", blocks=blocks, paper="A3", dense=True)
 
+    text = read_sheet_text("poster", poster)
+
+    # Every page has the heading, and every page after the first is marked （续）.
     assert text.count("选举结果公告") == text.count("（续）") + 1
-    assert re.search(f"{kept}.*监票人", text.rpartition("（续）")[2])
+    _, _, last_page = text.rpartition("（续）")
+    assert re.search(f"{kept_with_signatures}.*监票人", last_page)
 
 
 def test_a_record_that_residents_fill_in_is_in_large_print():
-    assert 16 in extract_font_sizes(
-        sheet("record", sample_documents.record(blocks=[Paragraph("每行只打一个勾。")], size=16)).pdf
-    )
+    record = sample_documents.record(blocks=[Paragraph("每行只打一个勾。")], size=16)
+
+    printed = sheet("record", record)
+
+    assert 16 in extract_font_sizes(printed.pdf)
 
 
 @pytest.mark.parametrize("name", ["brief", "letter", "list_sheet", "record", "volume"])
@@ -311,7 +328,8 @@ def test_the_public_hotline_does_not_pass_for_the_senders_telephone(name):
     pdf = sheet(name.removesuffix("_sheet"), document).pdf
     text = "".join(extract_pdf_text(pdf).split())
 
-    assert ("政务服务热线12345" in text, "电话12345" in text) == (True, False)
+    assert "政务服务热线12345" in text
+    assert "电话12345" not in text
 
 
 @pytest.mark.parametrize("note", ["", "314 份答了这题"])

@@ -21,6 +21,7 @@ from tests.engines.workbook.forms import (
     read_sheet_lines,
 )
 
+# The notation of the drawn forms is explained in forms.py.
 APPLICATION = (
     "高龄津贴申请审批表",
     "________街道________社区        编号：",
@@ -34,8 +35,9 @@ APPLICATION = (
 
 
 def fill_by_heads(data: bytes, values: dict[str, Any]) -> Filled:
-    keys = {"/".join(blank.heads): blank.key for blank in reversed(read_document(data).blanks)}
-    return fill_document(data, {keys[heads]: value for heads, value in values.items()})
+    """Fill the blanks named by their heads, such as "代办人/姓名"; of blanks with the same heads, the first."""
+    key_by_heads = {"/".join(blank.heads): blank.key for blank in reversed(read_document(data).blanks)}
+    return fill_document(data, {key_by_heads[heads]: value for heads, value in values.items()})
 
 
 def list_blanks(form_file: bytes) -> str:
@@ -76,8 +78,10 @@ def test_a_word_form_gets_its_values_and_nothing_else_changes() -> None:
 def test_sheet_form_gets_the_same_values() -> None:
     form_file = draw_workbook(*APPLICATION)
 
+    filled = fill_by_heads(form_file, VALUES)
+
     assert read_document(form_file).extension == "xlsx"
-    assert read_sheet_lines(fill_by_heads(form_file, VALUES).files[0], 2)[:4] == [
+    assert read_sheet_lines(filled.files[0], first=2)[:4] == [
         "________街道桂花社区        编号：",
         "姓  名|=沈桂英|性  别||照片",
         "出生日期|    1935年3月8日|民族",
@@ -110,16 +114,14 @@ def test_blanks_for_other_people_are_kept_apart_from_the_applicants(
 
 
 def test_trailing_checkboxes_and_one_cell_per_digit_are_filled() -> None:
+    # Beside each label are 18 cells: joined into one for 性别, and one for each digit of 身份证号.
     form_file = draw_document("#性别|男□  女□" + "|<" * 17, "#身份证号" + "|" * 18)
     filled = fill_by_heads(form_file, {"性别": "女", "身份证号": "990101193503080124"})
 
     assert read_document_lines(filled.files[0]) == ["性别|男□  女☑", "身份证号|" + "|".join("990101193503080124")]
-    assert [
-        problem.reason for problem in fill_by_heads(form_file, {"性别": "不详", "身份证号": "9" * 19}).problems
-    ] == [
-        "not-a-choice",
-        "too-long",
-    ]
+
+    wrongly_filled = fill_by_heads(form_file, {"性别": "不详", "身份证号": "9" * 19})
+    assert [problem.reason for problem in wrongly_filled.problems] == ["not-a-choice", "too-long"]
 
 
 def test_underlined_spaces_symbols_and_content_controls_are_filled() -> None:
@@ -137,10 +139,11 @@ def test_underlined_spaces_symbols_and_content_controls_are_filled() -> None:
     values = {"姓名": "沈桂英", "类别": ["独居"], "住址": "1幢101", "情况": "一\n二"}
     filled = fill_by_heads(draw_document(then=add_paragraphs), values).files[0]
 
+    # Each paragraph was inserted at the top, so they come in reverse.
     assert read_document_lines(filled) == ["情况：一\n二", "住址：", "类别：独居", "姓名：沈桂英"]
 
     xml = unpack_document(filled)
-    assert 'w:char="0052"' in xml
+    assert 'w:char="0052"' in xml  # the ticked box of Wingdings 2
     assert "1幢101" in xml
     assert "单击" not in xml
     assert "showingPlcHdr" not in xml

@@ -20,11 +20,13 @@ from tests.engines.workbook.forms import (
     read_sheet_lines,
 )
 
+# Row 1 is the title and row 2 the heads; rows 3 to 5 share one merged amount. forms.py explains the notation.
 HOUSEHOLDS = ("名册", "#序号|姓名|金额", "#1|周德明|300", "#2|吴月娥|^", "#3|周建华|^", "#4|沈桂英|100")
 
 
-def remove_rows(data: bytes, *rows: int, **more: Any) -> bytes:
-    filled = fill_sheet(data, read_layout(data), update=ListUpdate(frozenset(rows)), **more)
+def remove_rows(data: bytes, *row_numbers: int, **more: Any) -> bytes:
+    """Remove the rows with these numbers; `rows=` adds new ones, each as {column number: value}."""
+    filled = fill_sheet(data, read_layout(data), update=ListUpdate(removed=frozenset(row_numbers)), **more)
     assert filled.problems == []
     return filled.files[0]
 
@@ -42,17 +44,24 @@ def decorate_sheet(sheet: Any) -> None:
 
 def test_entries_close_up_with_their_formats_formulas_and_comments():
     lines = ("名册", "#序号|姓名|月数|金额", "#1|周德明|1|=50*3", "#2|吴月娥|3|=C4*H1", "#|||", "#合计|||=SUM(D3:D5)")
-    filled = remove_rows(draw_workbook(*lines, then=decorate_sheet), 3, rows=[{2: "陆阿根"}])
+    form_file = draw_workbook(*lines, then=decorate_sheet)
+
+    filled = remove_rows(form_file, 3, rows=[{2: "陆阿根"}])
 
     sheet = open_sheet(filled, results=False)
     assert [[cell.value for cell in row] for row in sheet["A3:E4"]] == [
         [1, "吴月娥", 3, "=C3*H1", "表外的话"],
         [2, "陆阿根", None, None, None],
     ]
-    assert (sheet["B3"].fill.fgColor.rgb, sheet["B4"].fill.fill_type) == ("00FFFF00", None)
-    assert (sheet["B3"].comment.text, sheet.row_dimensions[3].height) == ("换了卡", 40)
-    assert open_sheet(filled)["D6"].value == 6
 
+    # Row 4 has moved up to row 3 with its fill, comment and height.
+    assert sheet["B3"].fill.fgColor.rgb == "00FFFF00"
+    assert sheet["B4"].fill.fill_type is None
+    assert sheet["B3"].comment.text == "换了卡"
+    assert sheet.row_dimensions[3].height == 40
+    assert open_sheet(filled)["D6"].value == 6  # the total: 3 months times the 2 in H1
+
+    # Nothing of the removed row is left anywhere in the file.
     with zipfile.ZipFile(io.BytesIO(filled)) as package:
         parts = b"".join(map(package.read, package.namelist())).decode()
     assert [word for word in ("周德明", "已故", "mailto") if word in parts] == []
@@ -61,7 +70,7 @@ def test_entries_close_up_with_their_formats_formulas_and_comments():
 def test_what_a_households_rows_share_stays_when_its_first_row_goes():
     filled = remove_rows(draw_workbook(*HOUSEHOLDS), 3)
 
-    assert read_sheet_lines(filled, 3)[:3] == ["1|吴月娥|300", "2|周建华", "3|沈桂英|100"]
+    assert read_sheet_lines(filled, first=3)[:3] == ["1|吴月娥|300", "2|周建华", "3|沈桂英|100"]
     assert "C3:C4" in open_sheet(filled).merged_cells
 
 
@@ -69,18 +78,25 @@ def test_a_word_table_closes_up_with_its_merged_cells():
     form_file = draw_document(*HOUSEHOLDS)
     filled = remove_rows(form_file, 3, 4, rows=[{2: "陆阿根"}])
 
-    assert read_document_lines(filled)[2:5] == ["1|周建华|300", "2|沈桂英|100", "3|陆阿根|"]
+    _title, _heads, *rows = read_document_lines(filled)
+    assert rows[:3] == ["1|周建华|300", "2|沈桂英|100", "3|陆阿根|"]
 
 
 def test_the_title_and_single_cells_are_written_over():
-    form_file = draw_workbook("2026 年 9 月 名册", *HOUSEHOLDS[1:])
+    _title, *table = HOUSEHOLDS
+    form_file = draw_workbook("2026 年 9 月 名册", *table)
     layout = read_layout(form_file)
-    update = ListUpdate(changed={(6, 3): 200}, title=layout.title.replace("9", "10"))
+    last_amount = (6, 3)  # row, column
+    update = ListUpdate(changed={last_amount: 200}, title=layout.title.replace("9", "10"))
 
-    lines = read_sheet_lines(fill_sheet(form_file, layout, update=update).files[0])
-    assert (lines[0], lines[5]) == ("2026 年 10 月 名册", "4|沈桂英|200")
+    filled = fill_sheet(form_file, layout, update=update)
+
+    lines = read_sheet_lines(filled.files[0])
+    assert lines[0] == "2026 年 10 月 名册"
+    assert lines[5] == "4|沈桂英|200"
 
 
 def test_no_row_is_taken_out_of_a_protected_sheet():
+    protected_form = draw_workbook(*HOUSEHOLDS, then=lambda sheet: sheet.protection.enable())
     with pytest.raises(CellRefusedError):
-        remove_rows(draw_workbook(*HOUSEHOLDS, then=lambda sheet: sheet.protection.enable()), 3)
+        remove_rows(protected_form, 3)
