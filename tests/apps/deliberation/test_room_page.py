@@ -1,4 +1,7 @@
-"""The meeting room page without JavaScript: a whole meeting with plain forms; refused input is kept."""
+"""The meeting room page without JavaScript: a whole meeting with plain forms; refused input is kept.
+
+After signing in, `who` is the number of a seat, with "+" for somebody in favour and "-" for somebody against.
+"""
 
 from __future__ import annotations
 
@@ -25,16 +28,24 @@ def test_whole_meeting_is_recorded_with_plain_forms():
     evening = create_evening()
 
     assert "宣布开会" in evening.get_page()
+
+    # Five sign in, by initials or by name, and the meeting opens.
     for name_query in ("lcm", "沈国", "gx", "范建平", "汤玉兰"):
-        assert evening.submit_form("come", who=name_query).endswith("?on=come#come")
-    assert evening.submit_form("open")
+        redirect_url = evening.submit_form("come", who=name_query)
+        assert redirect_url.endswith("?on=come#come")
+    redirect_url = evening.submit_form("open")
+    assert redirect_url
 
     page = evening.get_page()
     assert all(f"<dd><b>{figure}</b></dd>" in page for figure in (6, 5, 4)), "entitled, present, needed"
-    assert evening.submit_form("say", item=1, who="2+").endswith("?item=1&on=say#say")
+
+    # Two ask for the floor, and the vote waits for them.
+    redirect_url = evening.submit_form("say", item=1, who="2+")
+    assert redirect_url.endswith("?item=1&on=say#say")
 
     evening.submit_form("say", item=1, who="3-")
-    assert "还有 2 人等待发言" in move_second_and_call_vote(evening)
+    refusal_page = move_second_and_call_vote(evening)
+    assert "还有 2 人等待发言" in refusal_page
 
     for seat_number in ("2", "3"):
         evening.submit_form("say", item=1, who=seat_number, words="说完了", usual="speech", seconds=95)
@@ -43,15 +54,19 @@ def test_whole_meeting_is_recorded_with_plain_forms():
         ("spoken", "against", 95),
     ]
 
+    # The vote.
     evening.submit_form("vote", item=1)
-    assert "多于在场有表决权的 5 人" in evening.submit_form("count", item=1, hand_yes=9)
+    refusal_page = evening.submit_form("count", item=1, hand_yes=9)
+    assert "多于在场有表决权的 5 人" in refusal_page
 
     evening.submit_form("count", item=1, hand_yes=2, hand_no=1, secret_issued=2, secret_yes=2)
     assert Motion.objects.get().state == "passed"
     assert "北门装道闸</textarea>" in evening.get_page(), "the result begins with what was voted"
 
+    # The meeting ends once both items have a result.
     evening.submit_form("result", item=1, text="北门装道闸")
-    assert "尚无结果" in evening.submit_form("end")
+    refusal_page = evening.submit_form("end")
+    assert "尚无结果" in refusal_page
 
     evening.submit_form("result", item=2, postponed="1")
     evening.submit_form("end", summary="装道闸")
@@ -62,10 +77,12 @@ def test_whole_meeting_is_recorded_with_plain_forms():
 
 def move_second_and_call_vote(evening) -> str:
     """Move and second a motion, try to close the debate, and return the response."""
-    assert "请选择动议人" in evening.submit_form("move", item=1, text="北门装道闸")
+    refusal_page = evening.submit_form("move", item=1, text="北门装道闸")
+    assert "请选择动议人" in refusal_page
 
     evening.submit_form("move", item=1, who="1", text="北门装道闸")
-    assert "为自己的动议附议" in evening.submit_form("second", item=1, who="1")
+    refusal_page = evening.submit_form("second", item=1, who="1")
+    assert "为自己的动议附议" in refusal_page
 
     evening.submit_form("second", item=1, who="4")
     return evening.submit_form("vote", item=1)
@@ -81,9 +98,13 @@ def test_refusal_is_shown_beside_the_typed_input():
     assert 'value="9"' in page
     assert ">车位不够</textarea>" in page
     assert 'name="item" value="2"' in page, "the item one was at stays open"
-    assert "陆春梅 已签到" in evening.submit_form("come", who="陆春")
+
+    page = evening.submit_form("come", who="陆春")
+    assert "陆春梅 已签到" in page
     assert Attendance.objects.count() == 1
-    assert evening.keeper.post(f"{evening.address}nothing/").status_code == 404
+
+    response = evening.keeper.post(f"{evening.address}nothing/")
+    assert response.status_code == 404
 
     stranger = signed_in("yx-worker", "secretary", evening.town.yx)
     assert stranger.get(evening.address).status_code == 404
@@ -105,7 +126,9 @@ def test_ambiguous_input_offers_choices_and_an_unregistered_person_signs_in_by_n
         ("王桂芳", "guest"),
         ("路过的人", "guest"),
     ], "only those on the list decide"
-    assert "请重新选择" in evening.submit_form("come", who="王", pick="person:x")
+
+    page = evening.submit_form("come", who="王", pick="person:x")
+    assert "请重新选择" in page
 
 
 def test_scanned_or_typed_card_signs_its_holder_in():
@@ -114,10 +137,12 @@ def test_scanned_or_typed_card_signs_its_holder_in():
     issued_card = issue_neighbour_card(evening.town.wang, by=SYSTEM, now=now)
     evening.submit_form("come", who=f"https://mulin.example/in/card/?t={issued_card.token}")
 
-    assert "已签到" in evening.submit_form("come", who=issued_card.card.number.lower())
+    page = evening.submit_form("come", who=issued_card.card.number.lower())
+    assert "已签到" in page
 
     issue_neighbour_card(evening.town.wang, by=SYSTEM, now=now)
-    assert "停用" in evening.submit_form("come", who=issued_card.card.number)
+    page = evening.submit_form("come", who=issued_card.card.number)
+    assert "停用" in page
     assert Attendance.objects.get().person == evening.town.wang
 
 
@@ -165,12 +190,14 @@ def test_no_number_and_no_word_about_the_time_joins_the_name(line, came, went):
     starts_at = timezone.localtime().replace(hour=19, minute=0)
 
     assert (parsed_line.who, parsed_line.door) == ("王桂芳", "3-201")
-    resolved_times = [
-        clock_time and resolve_clock_time_near_meeting(starts_at, clock_time).time()
-        for clock_time in (parsed_line.arrived, parsed_line.went)
-    ]
-    assert resolved_times == [came, went]
-    assert not went or resolve_clock_time_near_meeting(starts_at, parsed_line.went) > starts_at
+    assert resolve_clock_time_near_meeting(starts_at, parsed_line.arrived).time() == came
+
+    if went is None:
+        assert parsed_line.went is None
+    else:
+        went_at = resolve_clock_time_near_meeting(starts_at, parsed_line.went)
+        assert went_at.time() == went
+        assert went_at > starts_at
 
 
 def test_two_names_or_a_remark_are_not_signed_in_as_a_stranger():
@@ -193,7 +220,9 @@ def test_room_shows_when_the_quorum_was_lost_and_the_meeting_breaks_off():
 
     evening.submit_form("went", who="4")
     page = evening.get_page()
-    assert f"{timezone.localtime():%H:}" in page.partition("起人数不足")[0][-20:]
+    before_notice, _notice, _after = page.partition("起人数不足")
+    time_of_loss = before_notice[-20:]  # the clock time stands right before the notice
+    assert f"{timezone.localtime():%H:}" in time_of_loss
     assert "应到 6 人，在场 3 人" in page
 
     evening.submit_form("break")
@@ -234,9 +263,9 @@ def test_room_page_query_count_does_not_grow_with_the_meeting():
     query_counts = []
     for turn in range(2):
         for index in range(10):
-            evening.post_act(
-                "say", item=1 + index % 3, who=str(1 + index % 6), words=f"第{turn}{index}句", how="remark"
-            )
+            item = 1 + index % 3
+            seat_number = 1 + index % 6
+            evening.post_act("say", item=item, who=str(seat_number), words=f"第{turn}{index}句", how="remark")
         with CaptureQueriesContext(connection) as queries:
             evening.get_page()
         query_counts.append(len(queries))

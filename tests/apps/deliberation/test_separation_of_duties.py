@@ -50,9 +50,8 @@ def deliver_commitment(story: Story, by: Viewer) -> None:
 
 def prepare_appraisal(story: Story) -> dict[str, Any]:
     arguments: dict[str, Any] = {"by": story.keeper, "now": timezone.now()}
-    arguments["number"] = meetings.create_meeting(
-        kind="appraisal", title="评议", place=story.place, **arguments
-    ).thread.number
+    meeting = meetings.create_meeting(kind="appraisal", title="评议", place=story.place, **arguments)
+    arguments["number"] = meeting.thread.number
     meetings.add_agenda_item(title="车位线", about=story.matter, purpose="evaluate", **arguments)
     meetings.call_meeting(starts_at=arguments["now"], room="二楼", **arguments)
     seat = meetings.sign_in_attendee(person=Person.objects.get(name="王桂芳"), **arguments).uuid
@@ -81,7 +80,8 @@ def test_staff_who_entered_the_acceptance_cannot_enter_the_evaluation(story: Sto
         voice=story.matter, how="phone", by=build_staff_viewer("callback"), now=now, **(SOLVED | {"solved": False})
     )
 
-    assert "已提级办理的事项" in signed_in("unit-gh-property", None, story.place).get("/unit/").content.decode()
+    unit_client = signed_in("unit-gh-property", None, story.place)
+    assert "已提级办理的事项" in unit_client.get("/unit/").content.decode()
 
     unit_actions.accept_matter(number=story.matter, by=build_staff_viewer("gh-worker"), now=now)
     unit_actions.make_commitment(
@@ -124,7 +124,7 @@ def test_staff_who_entered_the_delivery_cannot_evaluate_it_as_a_resident(story: 
 
 
 def test_who_reported_a_duty_done_does_not_enter_its_appraisal(story: Story) -> None:
-    duty = Duty.objects.get(number="").uuid
+    duty = Duty.objects.get(number="").uuid  # the one that belongs to no matter
     actions.record_duty_done(number=story.resolution, duty=duty, text="数了", by=story.keeper, now=timezone.now())
     with pytest.raises(Refusal, match="不能代他人登记评价"):
         actions.record_duty_appraisal(by=story.keeper, duty=duty, **prepare_appraisal(story))

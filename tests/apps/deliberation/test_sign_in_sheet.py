@@ -29,11 +29,14 @@ def test_arrival_and_departure_times_are_parsed(written: str, came: str, went: s
     [line] = parse_sign_in_sheet(f"李 志 强 5-702 {written}")
 
     assert (line.who, line.door) == ("李志强", "5-702")
-    resolved_times = [
-        f"{resolve_clock_time_near_meeting(BEGINS, clock_time):%H:%M}" if clock_time else ""
-        for clock_time in (line.arrived, line.went)
-    ]
-    assert resolved_times == [came, went]
+
+    def format_time(clock_time) -> str:
+        if not clock_time:
+            return ""
+        return f"{resolve_clock_time_near_meeting(BEGINS, clock_time):%H:%M}"
+
+    assert format_time(line.arrived) == came
+    assert format_time(line.went) == went
 
 
 @pytest.mark.parametrize(

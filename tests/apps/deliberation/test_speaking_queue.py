@@ -10,7 +10,8 @@ from tests.apps.deliberation.room_states import COUNCIL, Rules, make_seat_id
 
 
 def list_queued_seats(rules: Rules) -> list[str]:
-    return [rules.room.speeches[speech_id].seat for speech_id in order_speaking_queue(rules.room, 1, COUNCIL)]
+    queue = order_speaking_queue(rules.room, item=1, procedure=COUNCIL)
+    return [rules.room.speeches[speech_id].seat for speech_id in queue]
 
 
 def test_for_and_against_take_turns() -> None:
@@ -92,15 +93,15 @@ def test_speech_must_match_its_floor_request() -> None:
         rules.speak(1, "for", at=3, speech=first_request)
 
     second_request = rules.ask_to_speak(2, "for", at=4)
-    rules.apply_act("speech_waived", 5, speech=second_request)
+    rules.apply_act("speech_waived", at=5, speech=second_request)
     assert list_queued_seats(rules) == []
 
 
 def test_repeated_act_is_refused() -> None:
     rules = Rules()
-    rules.apply_act("speech_asked", 1, act="one", item=1, seat=make_seat_id(1), side="for")
+    rules.apply_act("speech_asked", at=1, act="one", item=1, seat=make_seat_id(1), side="for")
     with pytest.raises(Refusal, match="该操作已登记"):
-        rules.apply_act("speech_asked", 1, act="one", item=2, seat=make_seat_id(1), side="for")
+        rules.apply_act("speech_asked", at=1, act="one", item=2, seat=make_seat_id(1), side="for")
 
 
 @given(st.lists(st.tuples(st.integers(1, 6), st.sampled_from(["for", "against", "ask"])), max_size=12))
@@ -112,13 +113,13 @@ def test_everybody_who_asked_gets_one_turn_and_nobody_twice_before_another(asks:
         except Refusal:
             continue
 
-    requesting_seats = [rules.room.speeches[speech_id].seat for speech_id in rules.room.list_floor_requests(1)]
+    requesting_seats = [rules.room.speeches[speech_id].seat for speech_id in rules.room.list_floor_requests(item=1)]
 
     assert sorted(list_queued_seats(rules)) == sorted(requesting_seats)
 
-    queue = order_speaking_queue(rules.room, 1, COUNCIL)
-    for minute, speech_id in enumerate(queue, 100):  # after each speech, the next in the queue is first
-        assert order_speaking_queue(rules.room, 1, COUNCIL)[0] == speech_id
+    queue = order_speaking_queue(rules.room, item=1, procedure=COUNCIL)
+    for minute, speech_id in enumerate(queue, start=100):  # after each speech, the next in the queue is first
+        assert order_speaking_queue(rules.room, item=1, procedure=COUNCIL)[0] == speech_id
         speech = rules.room.speeches[speech_id]
         rules.apply_act(
             "spoken", minute, item=1, seat=speech.seat, side=speech.side, seconds=1, speech=speech_id, gist=None

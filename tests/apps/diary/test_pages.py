@@ -19,9 +19,11 @@ MAX_QUERIES = 12
 
 
 def fill_diary(world: World, count: int) -> None:
+    """Write entries that each have a thing to watch; every second one has a day for following up as well."""
     now = timezone.now()
     for index in range(count):
-        resolution = Resolution("watched", whom="物业", due_on=to_local_date(now) + timedelta(days=index % 7 - 3))
+        due_on = to_local_date(now) + timedelta(days=index % 7 - 3)  # from three days ago to three days ahead
+        resolution = Resolution("watched", whom="物业", due_on=due_on)
         heard_at = now - timedelta(hours=index)
         note = DiaryInput(
             text=f"灯不亮 {index}",
@@ -42,9 +44,8 @@ def fill_diary(world: World, count: int) -> None:
 def test_a_page_asks_the_database_as_often_for_sixty_entries_as_for_five(world: World) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
     query_limits = dict.fromkeys(["", "?q=灯不亮", "?page=2", "?year=2026", "due/"], MAX_QUERIES)
-    query_limits[f"about/{world.wang.uuid}/"] = (
-        MAX_QUERIES + 5
-    )  # a namesake is looked for, and the look is written down
+    # A namesake is looked for, and the look is written down.
+    query_limits[f"about/{world.wang.uuid}/"] = MAX_QUERIES + 5
     first_counts: dict[str, int] = {}
 
     for entry_count in (5, 55):
@@ -54,7 +55,8 @@ def test_a_page_asks_the_database_as_often_for_sixty_entries_as_for_five(world: 
             with CaptureQueriesContext(connection) as captured_queries:
                 assert client.get(f"/desk/diary/{path}").status_code == 200
             first_counts.setdefault(path, len(captured_queries))
-            assert first_counts[path] == len(captured_queries) <= limit, path
+            assert len(captured_queries) == first_counts[path], path
+            assert len(captured_queries) <= limit, path
 
 
 def test_what_is_due_is_cut_into_pages_by_the_database(world: World) -> None:
@@ -64,15 +66,17 @@ def test_what_is_due_is_cut_into_pages_by_the_database(world: World) -> None:
     key_pages = [list(worker.get(f"/desk/diary/due/?page={page_number}").context["page"]) for page_number in (1, 2, 3)]
     pages = [queries.load_due_diary_items(page, today=today) for page in key_pages]
 
-    assert [len(page) for page in pages] == [20, 20, 5]
+    assert [len(page) for page in pages] == [20, 20, 5]  # 30 things and 15 follow-ups
 
     due_items = [due_item for page in pages for due_item in page]
     assert [due_item.on for due_item in due_items] == sorted(due_item.on for due_item in due_items)
-    assert len({(due_item.entry.pk, due_item.thing and due_item.thing.pk) for due_item in due_items}) == 45
+    assert len({(due_item.entry, due_item.thing) for due_item in due_items}) == 45
     assert sum(due_item.thing is None for due_item in due_items) == 15
 
     with CaptureQueriesContext(connection) as captured_queries:
         worker.get("/desk/diary/due/?page=2")
     assert sum("LIMIT 20 OFFSET 20" in query["sql"] for query in captured_queries) == 1
+
+    # How many are open, and how many of them are overdue.
     assert queries.count_open_diary_items(world.worker, today=date(3000, 1, 1)) == (45, 45)
     assert queries.count_open_diary_items(world.worker, today=today) == (45, 0)

@@ -36,7 +36,9 @@ def test_a_photo_alone_is_a_note_that_only_its_author_sees(world: World, worker:
 
     assert url in page.text
     assert worker.get(url)["Content-Type"] == "image/jpeg"
-    assert signed_in("gh-colleague", "secretary", world.gh).get(url).status_code == 404
+
+    secretary = signed_in("gh-colleague", "secretary", world.gh)
+    assert secretary.get(url).status_code == 404
     assert not Voice.objects.exists()
     assert "（仅照片）" in worker.get("/desk/diary/").text
 
@@ -48,7 +50,8 @@ def test_a_report_sent_twice_is_one_voice_with_its_place_and_photo(world: World,
 
     assert (voice.words.text, voice.where, voice.state) == ("车棚的灯不亮", "北门车棚", "waiting")
     assert voice.heard_at.isoformat() == "2026-03-02T02:00:00+00:00"
-    assert (voice.thread.attachments.count(), DiaryPhoto.objects.count()) == (1, 1)
+    assert voice.thread.attachments.count() == 1
+    assert DiaryPhoto.objects.count() == 1
     assert [response["url"] for response in responses] == [f"/desk/voice/{voice.thread.number}/"] * 2
 
 
@@ -63,25 +66,33 @@ def test_a_report_sent_twice_is_one_voice_with_its_place_and_photo(world: World,
 def test_a_refused_note_says_why_and_stores_nothing(
     world: World, worker: Client, picture: bytes | None, overrides: dict[str, str], message: str
 ) -> None:
-    assert message in worker.post(SEND, build_note_form(world, picture, **overrides)).json()["error"]
+    response = worker.post(SEND, build_note_form(world, picture, **overrides))
+    assert message in response.json()["error"]
 
     page = worker.post(NOTE, build_note_form(world, picture, **overrides))
-    assert (page.status_code, message in page.text, "北门车棚" in page.text) == (422, True, True)
+    assert page.status_code == 422
+    assert message in page.text
+    assert "北门车棚" in page.text
     assert not DiaryEntry.objects.exists()
 
 
 def test_colleagues_note_is_refused_and_a_fast_clock_is_tolerated(world: World, worker: Client) -> None:
-    assert worker.post(SEND, build_note_form(world, owner=str(uuid4()))).status_code == 409
-    assert worker.post(SEND, build_note_form(world, heard_at="2099-01-01T00:00:00Z")).status_code == 200
+    colleagues_response = worker.post(SEND, build_note_form(world, owner=str(uuid4())))
+    fast_clock_response = worker.post(SEND, build_note_form(world, heard_at="2099-01-01T00:00:00Z"))
+
+    assert colleagues_response.status_code == 409
+    assert fast_clock_response.status_code == 200
 
 
 def test_a_note_becomes_a_voice_later_with_its_photo(world: World, worker: Client) -> None:
     url = worker.post(NOTE, build_note_form(world))["Location"]
     form = worker.get(f"{url}?do=draw").context["form"]
-    worker.post(url, {"do": "draw"} | {field.name: field.value() or "" for field in form})
+    offered_values = {field.name: field.value() or "" for field in form}
+    worker.post(url, {"do": "draw"} | offered_values)
     voice = Voice.objects.get()
 
-    assert (voice.where, voice.thread.attachments.count()) == ("北门车棚", 1)
+    assert voice.where == "北门车棚"
+    assert voice.thread.attachments.count() == 1
 
 
 def test_forgetting_a_resident_removes_the_photos_of_entries_about_her(world: World, worker: Client) -> None:

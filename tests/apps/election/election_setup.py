@@ -28,7 +28,8 @@ SEVEN = {
 }
 WOMEN = {"冯三", "黄七"}
 CREW = ("唱票老周", "小录", "小记", "监票老严")
-# In stroke order, as above. Four are elected; 陈六 lacks one vote of the 21.
+# A ballot has one mark for each of SEVEN, who are in stroke order: "o" is for, "x" against and "-" blank.
+# Four are elected; 陈六 lacks one vote of the 21.
 FOUR_WIN = ["o-ooo--"] * 20 + ["ox-ooo-"] * 10 + ["-oo--oo"] * 10 + ["void"]
 
 
@@ -91,16 +92,19 @@ class Poll:
         meetings.record_sign_in_sheet(
             lines=[meetings.SignInLine(listed=line.uuid) for line in lines[:came]], **meeting_args
         )
-        return self.post_notice("list", 20)
+        return self.post_notice("list", days_ago=20)
 
     def register(self, many=12, ground="hukou", hung=20):
+        """Register new residents as voters and post their list `hung` days ago; with None it is not posted."""
         self.people = [
             add_person(name=f"选民{index:02}", place=self.row.place, birth_year=1960, by=SYSTEM, now=self.now)
             for index in range(many)
         ]
         voters.register_voters(people=self.people, ground=ground, **self.how)
         self.lines = list(self.row.voters.order_by("pk").values_list("uuid", flat=True))
-        return self if hung is None else self.post_notice("list", hung)
+        if hung is None:
+            return self
+        return self.post_notice("list", days_ago=hung)
 
     def nominate(self, who, post="member", **overrides):
         facts = {"woman": who in WOMEN, "proposer": "party", "checker": "选举委员会"} | overrides
@@ -129,14 +133,14 @@ class Poll:
         return self
 
     def create_table(self, crew=CREW, **overrides):
-        counting.create_counting_table(
-            **dict(zip(Seat.Role.values, crew, strict=True)), declared=True, **overrides, **self.how
-        )
+        crew_by_role = dict(zip(Seat.Role.values, crew, strict=True))
+        counting.create_counting_table(**crew_by_role, declared=True, **overrides, **self.how)
         self.seats = {seat.role: seat for seat in self.row.tables.last().seats.all()}
         return self
 
     def type(self, role, papers, first=1):
-        readings = dict(enumerate(map(to_reading, papers), first))
+        """Type in papers as one of the two typists, numbered from `first`."""
+        readings = {number: to_reading(paper) for number, paper in enumerate(papers, start=first)}
         counting.record_typed_ballots(seat=self.seats[role], readings=readings, now=self.now)
         return self
 

@@ -1,4 +1,7 @@
-"""Elections folded from entries, without a database. Election day is 20 December 2026, and 20 voters are listed."""
+"""Elections folded from entries, without a database. Election day is 20 December 2026, and 20 voters are listed.
+
+A candidate is one letter. A paper has one mark for each line of the ballot: "o" is for, "x" against and "-" blank.
+"""
 
 from __future__ import annotations
 
@@ -91,9 +94,14 @@ def begin_count(
     state: ElectionState, issued: int, returned: int | None = None, present: int | None = None
 ) -> ElectionState:
     """From printing the ballots to the beginning of the count, or to a void vote."""
-    papers = (issued, 0, 40 - issued, issued if returned is None else returned)
-    state = seal_box(print_ballots(state, 40))
-    state = open_box(state, papers)
+    printed = 40
+    spoiled = 0
+    left = printed - issued
+    if returned is None:
+        returned = issued
+
+    state = seal_box(print_ballots(state, printed))
+    state = open_box(state, (issued, spoiled, left, returned))
     return apply_entry(state, "count_begun", due=LISTED, present=present)
 
 

@@ -21,7 +21,7 @@ from tests.world import build_world
 
 def test_closing_the_room_names_the_election_warns_its_candidates_and_asks_for_another(db: None) -> None:
     world = build_world()
-    hall = get_or_create_room("议事厅", None)
+    hall = get_or_create_room("议事厅", seats=None)
     poll = Poll(world.committee, "residents", days=30).nominate(world.li)
     deliver_pending_notifications(world.li, poll.now)
 
@@ -34,11 +34,13 @@ def test_closing_the_room_names_the_election_warns_its_candidates_and_asks_for_a
     secretary = signed_in("gh-colleague", "secretary", world.gh)
     close_url = f"/desk/nearby/facilities/{hall.uuid}/close/"
     assert "桂花新村居委会换届选举" in secretary.get(close_url).text
-    assert secretary.post(close_url).status_code == 302
+
+    response = secretary.post(close_url)
+    assert response.status_code == 302
     assert list_setback_tasks() == ["桂花新村居委会换届选举 · 场地已停用"]
-    assert deliver_pending_notifications(world.li, poll.now) == [
-        "桂花新村居委会换届选举：议事厅已停用，请暂勿前往，新地点确定后另行通知。"
-    ]
+
+    delivered_texts = deliver_pending_notifications(world.li, poll.now)
+    assert delivered_texts == ["桂花新村居委会换届选举：议事厅已停用，请暂勿前往，新地点确定后另行通知。"]
 
     new_start = poll.now + timedelta(days=37)
     with pytest.raises(Refusal, match="议事厅当天不可用"):
@@ -46,26 +48,29 @@ def test_closing_the_room_names_the_election_warns_its_candidates_and_asks_for_a
 
     scheduling.reschedule_election(starts_at=new_start, room="食堂", **poll.how)
     assert list_setback_tasks() == []
-    assert [text[-5:] for text in deliver_pending_notifications(world.li, poll.now)] == ["食堂投票。"]
+
+    [text] = deliver_pending_notifications(world.li, poll.now)
+    assert text.endswith("食堂投票。")
 
 
 def test_unregistered_candidates_of_one_name_each_hear_of_a_change(db: None) -> None:
     world = build_world()
-    hall = get_or_create_room("议事厅", None)
+    hall = get_or_create_room("议事厅", seats=None)
     poll = Poll(world.committee, "residents", days=30)
     for note in ("", "1970 年生"):
         candidates.nominate_candidate(who="马兰", posts=["member"], woman=True, proposer="party", note=note, **poll.how)
 
-    def read_endings() -> list[tuple[str, str]]:
-        endings = [(name, words[-8:]) for name, words in read_call_list(world.worker, poll.now)]
+    def assert_both_are_to_be_called_and_deliver(ending: str) -> None:
+        calls = read_call_list(world.worker, poll.now)
+        assert [name for name, _words in calls] == ["马兰", "马兰（1970 年生）"]
+        assert all(words.endswith(ending) for _name, words in calls)
         assert len(records_tasks.list_open_tasks(world.worker, now=poll.now, only="notifications.unreachable")) == 2
 
         deliver_all_notifications(poll.now)
-        return endings
 
     close_facility(facility=hall, by=SYSTEM, now=poll.now)
     arrangement_checks.check_arrangements(now=poll.now)
-    assert read_endings() == [("马兰", "确定后另行通知。"), ("马兰（1970 年生）", "确定后另行通知。")]
+    assert_both_are_to_be_called_and_deliver(ending="确定后另行通知。")
 
     scheduling.reschedule_election(starts_at=poll.now + timedelta(days=37), room="社区大食堂", **poll.how)
-    assert read_endings() == [("马兰", "社区大食堂投票。"), ("马兰（1970 年生）", "社区大食堂投票。")]
+    assert_both_are_to_be_called_and_deliver(ending="社区大食堂投票。")

@@ -1,4 +1,8 @@
-"""Who is on the next ballot, how many must stand, and when the list of voters allows printing."""
+"""Who is on the next ballot, how many must stand, and when the list of voters allows printing.
+
+A candidate is one letter, and the women are W and X. A paper has one mark for each line of the ballot, the heads
+first: "o" is for and "-" is blank.
+"""
 
 from __future__ import annotations
 
@@ -21,6 +25,7 @@ from tests.apps.election.states import (
 
 
 def summarize_next_ballot(state):
+    """Return for each post its open seats and the letters of those who stand."""
     return {post.key: (post.seats, "".join(post.names)) for post in ballots.build_next_ballot(state).posts}
 
 
@@ -34,16 +39,21 @@ def hold_ranked_vote(state=None, **overrides):
     return hold_vote(state or build_ready_state(others="WCDEF", **overrides), marks)
 
 
+def hold_second_ranked_vote():
+    """After the ranked vote G joins C and D. Of twelve papers G gets 3, D 2 and C 1, so the seat stays open."""
+    state = nominate_candidates(hold_ranked_vote(), "G")
+    return hold_vote(state, ["--o"] * 3 + ["-o-"] * 2 + ["o--"] + ["---"] * 6)
+
+
 def test_the_first_ballot_has_those_who_are_checked_and_still_stand():
     state = nominate_candidates(build_ready_state(), "E", checked=False)
     state = nominate_candidates(state, "F", "head member")
     state = withdraw_candidates(state, "C")
 
     assert summarize_next_ballot(state) == {"head": (1, "ABF"), "member": (2, "WDF")}
-    assert summarize_next_ballot(withdraw_candidates(build_ready_state("party"), "C")) == {
-        "head": (1, "AB"),
-        "member": (2, "WD"),
-    }
+
+    party_state = withdraw_candidates(build_ready_state("party"), "C")
+    assert summarize_next_ballot(party_state) == {"head": (1, "AB"), "member": (2, "WD")}
 
 
 @pytest.mark.parametrize(
@@ -97,7 +107,9 @@ def test_men_fill_up_for_a_higher_post_while_a_members_seat_is_kept_for_a_woman(
 
 def test_the_kept_seat_is_one_of_the_lowest_post_also_where_a_deputy_is_elected():
     state = nominate_candidates(build_ready_state(deputies=1, others="WCDE"), "G", "deputy")
-    assert summarize_next_ballot(hold_vote(state, ["o-o-o--"] * 12))["member"] == (1, "W")
+    state = hold_vote(state, ["o-o-o--"] * 12)
+
+    assert summarize_next_ballot(state)["member"] == (1, "W")
 
 
 def test_men_fill_up_where_more_seats_are_open_than_are_kept_for_women():
@@ -106,20 +118,20 @@ def test_men_fill_up_where_more_seats_are_open_than_are_kept_for_women():
 
 
 def test_a_seat_that_is_declined_is_voted_on_again():
-    assert summarize_next_ballot(withdraw_candidates(build_elected_state(), "C")) == {
-        "head": (0, ""),
-        "member": (1, "DB"),
-    }
+    state = withdraw_candidates(build_elected_state(), "C")
+    assert summarize_next_ballot(state) == {"head": (0, ""), "member": (1, "DB")}
 
 
 def test_the_third_ballot_follows_from_the_second():
-    state = hold_vote(nominate_candidates(hold_ranked_vote(), "G"), ["--o"] * 3 + ["-o-"] * 2 + ["o--"] + ["---"] * 6)
-    assert (summarize_next_ballot(state)["member"], ballots.build_next_ballot(state).vote) == ((1, "DG"), 3)
+    state = hold_second_ranked_vote()
+
+    assert summarize_next_ballot(state)["member"] == (1, "DG")
+    assert ballots.build_next_ballot(state).vote == 3
 
 
 def test_whoever_sat_out_the_last_vote_fills_up_with_no_votes():
-    state = hold_vote(nominate_candidates(hold_ranked_vote(), "G"), ["--o"] * 3 + ["-o-"] * 2 + ["o--"] + ["---"] * 6)
-    assert summarize_next_ballot(withdraw_candidates(state, "D"))["member"] == (1, "GC")
+    state = withdraw_candidates(hold_second_ranked_vote(), "D")
+    assert summarize_next_ballot(state)["member"] == (1, "GC")
 
 
 @pytest.mark.parametrize(
@@ -150,9 +162,9 @@ def test_somebody_who_stands_for_two_posts_counts_once():
 
 def test_a_further_vote_needs_one_more_than_seats_and_no_rival_for_a_filled_post():
     assert list_shortages(build_state_with_open_seat(margin="each")) == []
-    assert list_shortages(withdraw_candidates(build_state_with_open_seat(), "BD")) == [
-        "应选 1 名，候选人至少需 2 名，现有 1 名。"
-    ]
+
+    state = withdraw_candidates(build_state_with_open_seat(), "BD")
+    assert list_shortages(state) == ["应选 1 名，候选人至少需 2 名，现有 1 名。"]
 
 
 def test_surplus_of_a_fifth_applies_only_to_a_branchs_first_vote():
@@ -161,7 +173,9 @@ def test_surplus_of_a_fifth_applies_only_to_a_branchs_first_vote():
         state = apply_entry(state, "candidate_checked", key=key)
 
     assert list_shortages(withdraw_candidates(state, "H")) == ["应选 6 名，候选人至少需 8 名，现有 7 名。"]
-    assert list_shortages(withdraw_candidates(hold_vote(state, ["--------"] * 16), "H")) == []
+
+    state_after_first_vote = hold_vote(state, ["--------"] * 16)
+    assert list_shortages(withdraw_candidates(state_after_first_vote, "H")) == []
 
 
 def join_blocking_problems(state):
@@ -171,13 +185,9 @@ def join_blocking_problems(state):
 def test_unchecked_candidates_hold_the_ballot_up_unless_they_withdrew():
     state = nominate_candidates(build_ready_state(), "EF", checked=False)
 
-    assert [
-        join_blocking_problems(withdraw_candidates(state, withdrawn_keys)) for withdrawn_keys in ("", "E", "EF")
-    ] == [
-        "还有 2 名候选人未审查资格。",
-        "还有 1 名候选人未审查资格。",
-        "",
-    ]
+    assert join_blocking_problems(state) == "还有 2 名候选人未审查资格。"
+    assert join_blocking_problems(withdraw_candidates(state, "E")) == "还有 1 名候选人未审查资格。"
+    assert join_blocking_problems(withdraw_candidates(state, "EF")) == ""
 
     lapsed_state = apply_entry(state, "candidate_check_lapsed", key="C")
     assert join_blocking_problems(lapsed_state).startswith("1 名候选人须更换审查人重新审查")
@@ -185,19 +195,16 @@ def test_unchecked_candidates_hold_the_ballot_up_unless_they_withdrew():
 
 
 def test_a_name_written_in_that_does_not_stand_again_holds_nothing_up():
-    papers = ["o-oo-"] * 6 + ["o-o-o"] * 5 + [Reading("o-o--", (("member", "Z"),))]
-    state = hold_vote(build_ready_state(), papers, [{"key": "Z", "digest": "", "woman": False, "barred": ""}])
-    assert (join_blocking_problems(state), summarize_next_ballot(withdraw_candidates(state, "C"))["member"]) == (
-        "",
-        (1, "DB"),
-    )
+    papers = ["o-oo-"] * 6 + ["o-o-o"] * 5 + [Reading("o-o--", written=(("member", "Z"),))]
+    state = hold_vote(build_ready_state(), papers, written=[{"key": "Z", "digest": "", "woman": False, "barred": ""}])
+
+    assert join_blocking_problems(state) == ""
+    assert summarize_next_ballot(withdraw_candidates(state, "C"))["member"] == (1, "DB")
 
 
 def test_those_recommended_stand_only_once_enough_are_confirmed():
-    assert (
-        join_blocking_problems(build_ready_state("party", heads="A", others="WC"))
-        == "应选 3 名，候选人至少需 4 名，现有 3 名。"
-    )
+    state_with_too_few = build_ready_state("party", heads="A", others="WC")
+    assert join_blocking_problems(state_with_too_few) == "应选 3 名，候选人至少需 4 名，现有 3 名。"
 
     state = hold_vote(build_ready_state("party"), ["o-oo-"])
     for key in "AWC":
@@ -233,11 +240,8 @@ def build_state_with_objections(count, ruled=0):
         (build_opened_state, 20, "名单尚未公布"),
         (lambda: build_opened_state("party"), 1, None),
         (lambda: post_notice(build_opened_state(), "list", "2026-12-01"), 20, "最早可于 12月21日 选举"),
-        (
-            lambda: post_notice(build_ready_state(), "list", "2026-12-19"),
-            20,
-            None,
-        ),  # hanging it again does not restart the days
+        # Hanging it again does not restart the days.
+        (lambda: post_notice(build_ready_state(), "list", "2026-12-19"), 20, None),
         (lambda: build_state_with_objections(3, ruled=1), 20, "还有 2 件申诉未处理"),
         (lambda: build_state_with_objections(1, ruled=1), 20, "处理结果尚未张贴"),
         (lambda: post_notice(build_state_with_objections(1, ruled=1), "rulings"), 20, None),
@@ -248,6 +252,7 @@ def test_voter_list_obstacles_are_reported(build_state, listed, expected_text):
     obstacles = list(ballots.list_voter_list_obstacles(build_state(), listed))
 
     if expected_text:
-        assert [expected_text in obstacle for obstacle in obstacles] == [True]
+        [obstacle] = obstacles
+        assert expected_text in obstacle
     else:
         assert not obstacles

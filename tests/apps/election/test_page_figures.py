@@ -26,7 +26,7 @@ def _election_day(time_machine):
 
 
 def build_letterhead(poll):
-    return ElectionLetterhead(poll.file, "http://testserver/", "", iso(DAY), "")
+    return ElectionLetterhead(poll.file, link="http://testserver/", door="", day=iso(DAY), day_code="")
 
 
 @pytest.mark.parametrize(("listed", "printed"), [(19, 21), (20, 23), (200, 212)])
@@ -44,25 +44,31 @@ def test_the_stubs_run_from_one_to_the_number_printed_in_files_of_two_hundred(to
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     letterhead = build_letterhead(town.nominate_seven().print_ballots(201))
 
-    stubs = [
-        [ballot.stub for ballot in voting.build_election_ballots(letterhead, first_number)]
-        for first_number in (0, 201, 202)
-    ]
-    assert stubs == [[], ["存根 第 0201 号"], []]
-    assert len(voting.build_election_ballots(letterhead, 1)) == 200
+    def list_stubs(first_number):
+        return [ballot.stub for ballot in voting.build_election_ballots(letterhead, first_number)]
+
+    assert list_stubs(first_number=0) == []
+    assert list_stubs(first_number=201) == ["存根 第 0201 号"]
+    assert list_stubs(first_number=202) == []
+    assert len(list_stubs(first_number=1)) == 200
 
 
 def test_the_posted_list_names_its_length_and_the_last_day_for_objections(world):
-    poll = Poll(world.committee, "residents", days=30).register(3, hung=None)
-    assert "共 3 人" in repr(notices.build_posted_voter_list(build_letterhead(poll)))
-    assert "2026年12月25日前" in repr(notices.build_posted_voter_list(build_letterhead(poll)))
-    assert "2026年12月23日前" in repr(notices.build_posted_voter_list(build_letterhead(poll.post_notice("list", 2))))
+    poll = Poll(world.committee, "residents", days=30).register(many=3, hung=None)
+    sheet = repr(notices.build_posted_voter_list(build_letterhead(poll)))
+    assert "共 3 人" in sheet
+    assert "2026年12月25日前" in sheet
+
+    poll.post_notice("list", days_ago=2)
+    sheet = repr(notices.build_posted_voter_list(build_letterhead(poll)))
+    assert "2026年12月23日前" in sheet
 
 
 def test_the_published_figures_of_a_vote(world):
-    poll = Poll(world.committee).list_representatives(9, 8).nominate_seven().print_ballots(12)
+    poll = Poll(world.committee).list_representatives(listed=9, came=8).nominate_seven().print_ballots(12)
     ballot_boxes.record_ballot_box_opened(issued=8, spoiled=1, left=3, returned=7, **poll.how)
-    results.announce_vote_result(**poll.count(["o-ooo--"] * 6 + ["void"]).how)
+    poll.count(["o-ooo--"] * 6 + ["void"])
+    results.announce_vote_result(**poll.how)
     (vote,) = Client().get(reverse("election:sums", args=[poll.number])).json()["votes"]
     figures = {
         "entitled": 9,
@@ -88,8 +94,10 @@ def test_the_published_figures_of_a_vote(world):
 
 @pytest.mark.parametrize(("returned", "is_asked"), [(10, True), (11, False)])
 def test_a_name_written_in_on_a_tenth_of_the_ballots_is_asked_about(world, returned, is_asked):
-    papers = ["o-ooo--"] * (returned - 1) + [Reading("o-ooo--", (("member", "赵九"),))]
-    poll = (
-        Poll(world.committee).list_representatives(11, 11).nominate_seven().print_ballots().open(returned).count(papers)
-    )
-    assert ("women" in AnnounceResultForm(file=poll.file, viewer=SYSTEM).fields) is is_asked
+    papers = ["o-ooo--"] * (returned - 1) + [Reading("o-ooo--", written=(("member", "赵九"),))]
+    poll = Poll(world.committee).list_representatives(listed=11, came=11).nominate_seven()
+    poll.print_ballots().open(returned).count(papers)
+
+    form = AnnounceResultForm(file=poll.file, viewer=SYSTEM)
+
+    assert ("women" in form.fields) is is_asked

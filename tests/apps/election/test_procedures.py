@@ -46,8 +46,11 @@ def test_a_running_election_keeps_its_copy_and_the_next_takes_the_new_rules(worl
     running_poll = Poll(world.committee, "residents")
     secretary = signed_in("gh-worker", "secretary", world.gh)
 
-    assert post_rule_change(office, STREET_RULES_URL, proxies=2, void="whole").status_code == 302
-    assert post_rule_change(secretary, COMMUNITY_RULES_URL, "居民会议", list_days=25, margin="each").status_code == 302
+    street_response = post_rule_change(office, STREET_RULES_URL, proxies=2, void="whole")
+    community_response = post_rule_change(secretary, COMMUNITY_RULES_URL, "居民会议", list_days=25, margin="each")
+
+    assert street_response.status_code == 302
+    assert community_response.status_code == 302
     assert running_poll.state.rules == SHIPPED["residents"]
     assert "省选举办法" not in Client().get(f"/elections/{running_poll.number}/").text
 
@@ -68,7 +71,8 @@ def test_what_the_office_has_set_binds_a_community(world, office):
 
     assert get_rules_in_force("residents", timezone.localdate(), world.gh.path).two_posts == "void"
     for figures in ({"proxies": 3}, {"two_posts": "higher"}, {"objection_days": 4}):
-        assert "不得放宽" in post_rule_change(secretary, COMMUNITY_RULES_URL, **figures).text
+        response = post_rule_change(secretary, COMMUNITY_RULES_URL, **figures)
+        assert "不得放宽" in response.text
 
     forbidden_urls = (STREET_RULES_URL, "/desk/procedures/residents/YX/", "/desk/procedures/villagers/GH/")
     assert {secretary.get(address).status_code for address in forbidden_urls} == {404}
@@ -80,7 +84,8 @@ def test_no_meeting_follows_the_rules_of_an_election(office):
     post_rule_change(office, STREET_RULES_URL, proxies=2)
     procedure_upgrade.install_shipped_procedures(using="default")
 
-    assert (list_procedures_in_force(today), get_rules_in_force("residents", today).proxies) == (procedures_before, 2)
+    assert list_procedures_in_force(today) == procedures_before
+    assert get_rules_in_force("residents", today).proxies == 2
     assert not SHIPPED.keys() & rule_kinds.MEETING_RULE_KIND.shipped.keys()
 
     with pytest.raises(Refusal, match="该议事规程不存在"):
@@ -90,10 +95,11 @@ def test_no_meeting_follows_the_rules_of_an_election(office):
 
 
 def test_former_addresses_redirect(office):
-    redirects = [
-        office.get(f"{prefix}/elections/rules/party/?version=2026-01-01")["Location"] for prefix in ("", "/desk")
-    ]
-    assert redirects == ["/procedures/party/?version=2026-01-01", "/desk/procedures/party/"]
+    public_response = office.get("/elections/rules/party/?version=2026-01-01")
+    desk_response = office.get("/desk/elections/rules/party/?version=2026-01-01")
+
+    assert public_response["Location"] == "/procedures/party/?version=2026-01-01"
+    assert desk_response["Location"] == "/desk/procedures/party/"
 
 
 @pytest.mark.django_db(transaction=True)
@@ -128,38 +134,41 @@ def test_stored_versions_move_to_the_procedures_and_back():
     run(migration.unapply)
     old_versions.bulk_create(old_versions.model(**row) for row in rows)
     run(migration.apply)
-    assert [version.facts() for version in list_rule_versions("villagers")] == [
-        version.facts() for version in (second_version, first_version, shipped)
-    ]
+    expected_facts = [version.facts() for version in (second_version, first_version, shipped)]
+    assert [version.facts() for version in list_rule_versions("villagers")] == expected_facts
     assert first_version in list_app_rules_in_force(rule_kinds.get_rule_kind("villagers"), date(2026, 5, 31))
-    assert ProcedureVersion.objects.get(starts_on=first_version.starts_on, code="villagers").ends_on == date(
-        2026, 5, 31
-    )
+
+    first_row = ProcedureVersion.objects.get(starts_on=first_version.starts_on, code="villagers")
+    assert first_row.ends_on == date(2026, 5, 31)
 
     run(migration.unapply)
-    restored_rows = list(old_versions.order_by("starts_on").values(*rows[0]))
+    column_names = list(rows[0])
+    restored_rows = list(old_versions.order_by("starts_on").values(*column_names))
     remaining_count = ProcedureVersion.objects.count()
     run(migration.apply)
 
-    assert (restored_rows, remaining_count) == (rows, other_version_count)
+    assert restored_rows == rows
+    assert remaining_count == other_version_count
 
 
-@pytest.mark.parametrize(("margin", "enough"), [("total", True), ("each", False)])
-def test_a_province_says_whether_every_post_needs_a_rival(world, office, margin, enough):
+@pytest.mark.parametrize(("margin", "is_blocked"), [("total", False), ("each", True)])
+def test_a_province_says_whether_every_post_needs_a_rival(world, office, margin, is_blocked):
     post_rule_change(office, "/desk/procedures/representatives/", margin=margin)
     poll = Poll(world.committee).nominate("丁一", "head")
     for name in ("王二", "冯三", "刘四", "李五", "陈六"):
         poll.nominate(name)
 
-    assert (not list(ballots.list_candidate_problems_blocking_vote(poll.state))) == enough
+    problems = list(ballots.list_candidate_problems_blocking_vote(poll.state))
+    assert bool(problems) is is_blocked
 
 
 def test_where_relatives_have_to_agree_the_offices_wait(world, office):
     post_rule_change(office, "/desk/procedures/representatives/", relatives="agree")
-    poll = Poll(world.committee).list_representatives(3, 3).nominate_seven()
-    candidates.update_candidate_profile(order=4, woman=False, kin=[1], **poll.how)
+    poll = Poll(world.committee).list_representatives(listed=3, came=3).nominate_seven()
+    candidates.update_candidate_profile(order=4, woman=False, kin=[1], **poll.how)  # 刘四 is related to 丁一
+    poll.vote(["o-oooo-"] * 3)
 
-    assert {"丁一", "刘四"} < set(poll.vote(["o-oooo-"] * 3).elected)
+    assert {"丁一", "刘四"} < set(poll.elected)
 
     with pytest.raises(Refusal, match="近亲属"):
         poll.conclude()

@@ -23,6 +23,7 @@ from tests.apps.election.election_setup import FOUR_WIN, Poll
 from tests.browsers import signed_in
 from tests.staff_pages import read_filled_button
 
+# The first two marks are those of 丁一 and 王二, who stand for head; "o" is a vote in favour.
 DING_WINS = ["o-oooo-"] * 21 + ["-ooooo-"] * 20
 WANG_WINS = ["o-oooo-"] * 20 + ["-ooooo-"] * 21
 
@@ -38,32 +39,41 @@ def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
     resident = Client()
     resident.force_login(get_or_create_resident_login(world.wang, now=hall.now))
 
+    # A resident objects.
     assert "异议内容" in resident.get(f"/elections/{hall.number}/voters/").text
     resident.post(f"/elections/{hall.number}/voters/", {"do": "contest", "text": "第七张念错了"})
     label, answer_url = read_filled_button(secretary.get(record_url).text)
-    assert (label, "第七张念错了" in secretary.get(answer_url).text) == ("答复异议", True)
+    assert label == "答复异议"
+    assert "第七张念错了" in secretary.get(answer_url).text
 
     with pytest.raises(Refusal, match="异议尚未答复"):
         hall.conclude()
 
     upholding_form = {"order": 1, "upheld": "yes", "reason": "重计属实"}
-    assert "请先重新计票" in secretary.post(answer_url, upholding_form).text
-    assert secretary.post(record_url, {"do": "annul", "reason": "不服"}).status_code == 404
+    response = secretary.post(answer_url, upholding_form)
+    assert "请先重新计票" in response.text
 
+    response = secretary.post(record_url, {"do": "annul", "reason": "不服"})
+    assert response.status_code == 404
+
+    # The recount has another winner.
     secretary.post(record_url, {"do": "recount", "vote": 1, "reason": "唱票可能有误"})
     assert hall.elected == []
-    assert "须由街道（乡镇）认定" in secretary.post(record_url, {"do": "void", "reason": "不数了"}).text
 
-    results.announce_vote_result(**hall.count(WANG_WINS).how)
+    response = secretary.post(record_url, {"do": "void", "reason": "不数了"})
+    assert "须由街道（乡镇）认定" in response.text
+
+    hall.count(WANG_WINS)
+    results.announce_vote_result(**hall.how)
     secretary.post(answer_url, upholding_form)
     hall.conclude()
 
     assert list_holder_titles(world, hall.today)[0] == "主任 王二"
 
+    # Both counts are public, but the words of the objection are not.
     page = Client().get(f"/elections/{hall.number}/").text
-    sheet = repr(
-        notices.build_election_result_notice(ElectionLetterhead(hall.file, "https://example.org/", "", hall.today, ""))
-    )
+    letterhead = ElectionLetterhead(hall.file, link="https://example.org/", door="", day=hall.today, day_code="")
+    sheet = repr(notices.build_election_result_notice(letterhead))
     for words in (
         "选举委员会决定重新计票",
         "唱票可能有误",
@@ -72,14 +82,14 @@ def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
         "认定成立：重计属实",
         "对结果有异议的，可向",
     ):
-        assert (words, words in page, words in sheet) == (words, True, True)
+        assert words in page
+        assert words in sheet
     assert "第七张" not in page + sheet
 
     votes = Client().get(f"/elections/{hall.number}/sums.json").json()["votes"]
-    assert [(vote["state"], vote["piles"][0]["lines"][0]["yes"]) for vote in votes] == [
-        ("set_aside", 21),
-        ("counted", 20),
-    ]
+    ding_votes = [vote["piles"][0]["lines"][0]["yes"] for vote in votes]
+    assert [vote["state"] for vote in votes] == ["set_aside", "counted"]
+    assert ding_votes == [21, 20]
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -107,18 +117,25 @@ def test_annulment_ends_the_new_offices_and_restores_the_old(hall, world, monkey
     assert "须由街道（乡镇）处理" in response.text
 
     sent_texts = []
-    monkeypatch.setattr(
-        audience, "notify_recipients", lambda people, *, text, **_how: sent_texts.extend([text] * len(people))
-    )
-    hall.how["now"] = hall.now = hall.now + timedelta(days=days)
+
+    def record_notifications(people, *, text, **_how):
+        sent_texts.extend([text] * len(people))
+
+    monkeypatch.setattr(audience, "notify_recipients", record_notifications)
+    hall.now += timedelta(days=days)
+    hall.how["now"] = hall.now
     result_objections.annul_election(reason="查实贿选", **hall.how)
 
     day = hall.today + timedelta(days=days)
     old_office.refresh_from_db()
     assert list_holder_titles(world, day) == [str(old_office)]
-    assert old_office.ends_on == (term["ends_on"] if days < 10 else None)
-    assert ["请您继续担任主任" in text for text in sent_texts] == [True]
-    assert (hall.state.phase, list(checks.run_integrity_checks())) == ("preparing", [])
+    expected_end = term["ends_on"] if days < 10 else None  # a term that has run out is restored without an end
+    assert old_office.ends_on == expected_end
+
+    [sent_text] = sent_texts
+    assert "请您继续担任主任" in sent_text
+    assert hall.state.phase == "preparing"
+    assert list(checks.run_integrity_checks()) == []
 
     hall.vote(WANG_WINS).conclude()
     assert list_holder_titles(world, day) == ["主任 王二", "委员 冯三", "委员 刘四", "委员 李五", "委员 陈六"]
@@ -138,12 +155,15 @@ def test_when_too_few_come_again_the_elected_take_office_and_the_seat_stays_vaca
     with pytest.raises(Refusal, match="请先另行选举"):
         hall.conclude(vacant=True)
 
-    ballot_boxes.begin_ballot_count(mixed=True, **hall.print_ballots().open(12).how)
+    hall.print_ballots().open(issued=12)
+    ballot_boxes.begin_ballot_count(mixed=True, **hall.how)
     office = signed_in("office-1", "office", world.street)
     label, href = read_filled_button(office.get(f"/desk/elections/{hall.number}/").text)
     office.post(href, {"where": "公告栏", "vacant": "on"})
 
-    assert (label, len(list_holder_titles(world, hall.today)), hall.state.open_seats) == ("确认新班子上任", 4, 1)
+    assert label == "确认新班子上任"
+    assert len(list_holder_titles(world, hall.today)) == 4
+    assert hall.state.open_seats == 1
 
 
 def test_personal_data_export_labels_an_objection_to_the_result(hall, world):
