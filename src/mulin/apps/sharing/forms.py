@@ -37,10 +37,11 @@ def _parse_or_raise_validation_error(read: Callable[[Any], Any], value: Any) -> 
 
 
 class ParsedTextField(forms.CharField):
-    """A one-line text field, optional by default, whose value is parsed by a function that may refuse it."""
+    """A line of up to `most` characters, optional by default; `read` parses its value and may refuse it."""
 
     def __init__(self, label: Any, most: int, read: Callable[[str], Any] = collapse_whitespace, **kwargs: Any) -> None:
-        super().__init__(label=label, max_length=most, **{"required": False, **kwargs})
+        kwargs.setdefault("required", False)
+        super().__init__(label=label, max_length=most, **kwargs)
         self.read = read
 
     def clean(self, value: Any) -> Any:
@@ -58,7 +59,9 @@ class PhotoField(forms.FileField):
     def clean(self, data: Any, initial: Any = None) -> bytes:
         """Return the photo's bytes, or empty bytes if none was sent."""
         file = super().clean(data, initial)
-        return bytes(file.read(BYTES + 1)) if file else b""
+        if not file:
+            return b""
+        return bytes(file.read(BYTES + 1))  # the extra byte shows that a photo is too large
 
 
 class QuerysetChoiceForm(forms.Form):
@@ -118,7 +121,9 @@ class ItemForm(QuerysetChoiceForm):
     """The form for a book's or thing's catalogue details; a new item also takes a barcode and a quantity."""
 
     key = TokenField(required=False)
-    kind = forms.ChoiceField(label=_("类别"), choices=ItemKind.choices[1:])
+    kind = forms.ChoiceField(
+        label=_("类别"), choices=[(kind, label) for kind, label in ItemKind.choices if kind != ItemKind.BOOK]
+    )
     title = ParsedTextField(_("名称"), 200, codes.normalize_book_title, required=True)
     author = ParsedTextField(_("作者"), 120)
     publisher = ParsedTextField(_("出版社"), 120)
@@ -158,7 +163,7 @@ class ItemForm(QuerysetChoiceForm):
 class CopyForm(QuerysetChoiceForm):
     """The form for changing one copy's state or barcode."""
 
-    copy = _build_uuid_choice_field(_("条码"), None)
+    copy = _build_uuid_choice_field(_("条码"), empty=None)
     state = forms.ChoiceField(
         label=_("馆藏状态"),
         choices=[("", _("不变")), *((state, label) for state, label in COPY_STATES.items() if state != "travelling")],
@@ -173,7 +178,7 @@ class LoanRequestForm(QuerysetChoiceForm):
 
     key = TokenField(required=False)
     reader = ParsedTextField(_("借用人"), 300, help_text=_("扫描邻里卡，或填写姓名和门牌；本人借用可留空"))
-    station = _build_uuid_choice_field(_("领取地点"), None)
+    station = _build_uuid_choice_field(_("领取地点"), empty=None)
     to_door = forms.BooleanField(label=_("出行不便，请邻居送上门"), required=False)
     first = DayField(label=_("开始日期"))
     last = DayField(label=_("结束日期"), required=False, help_text=_("只用一天可留空"))
@@ -218,7 +223,7 @@ class LoanRequestForm(QuerysetChoiceForm):
 class HandOverForm(QuerysetChoiceForm):
     """The form for handing over a reserved item: the copy and a note on its condition."""
 
-    copy = _build_uuid_choice_field(_("条码"), None)
+    copy = _build_uuid_choice_field(_("条码"), empty=None)
     look = ParsedTextField(_("交接记录"), 200)
 
 

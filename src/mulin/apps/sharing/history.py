@@ -15,9 +15,9 @@ from mulin.core.people.history import HistoryItem
 from mulin.core.people.models import Person
 
 
-def _list_loan_history_items(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_loan_history_items(person: Person, viewer: Viewer, limit: int) -> Iterator[HistoryItem]:
     loans = gate.filter_visible(Loan.objects.filter(person=person), viewer, "desk").select_related("item")
-    for loan in loans.order_by("-asked_at", "-pk")[:most]:
+    for loan in loans.order_by("-asked_at", "-pk")[:limit]:
         url = reverse("sharing:loan", args=[loan.uuid])
         yield HistoryItem(loan.asked_at, _("借用"), loan.item.title, loan.get_state_display(), url, icon="book-open")
 

@@ -19,10 +19,11 @@ TITLES_NAMED = 6
 def list_new_book_stories(span: NewsPeriod) -> Iterator[Story]:
     """Yield the newspaper story about the books added in the period, if there are any."""
     new_copies = catalogue.list_new_books(span.path, span.since, span.until)
-    if not (count := new_copies.count()):
+    count = new_copies.count()
+    if not count:
         return
 
-    latest_copies = list(new_copies[: 10 * TITLES_NAMED])
+    latest_copies = list(new_copies[: 10 * TITLES_NAMED])  # several copies may share a title
     distinct_titles = list(dict.fromkeys(f"《{copy.item.title}》" for copy in latest_copies))
     titles = "".join(distinct_titles[:TITLES_NAMED])
     station_names = set(new_copies.order_by().values_list("station__facility__name", flat=True))

@@ -27,7 +27,8 @@ class LoanPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Loan) -> bool:
         """Let the borrower and the keepers read a loan; only keepers may do anything else."""
-        return self.visible(Loan.objects.filter(pk=row.pk), viewer, "read" if verb == "read" else "desk").exists()
+        purpose = "read" if verb == "read" else "desk"
+        return self.visible(Loan.objects.filter(pk=row.pk), viewer, purpose).exists()
 
 
 def register_policies() -> None:

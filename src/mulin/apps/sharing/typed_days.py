@@ -33,13 +33,18 @@ def _apply_date_correction(loan: Loan, old_dates: Mapping[str, Any], writer: Reg
     returned_at = loan.closed_at or writer.now
     require(lent_at <= returned_at, _("归还时间不能早于借出时间。"))
 
-    other_loans = Loan.objects.filter(copy=loan.copy_id or 0, state__in=LENT_STATES).exclude(pk=loan.pk)
+    copy_id = loan.copy_id or 0  # no copy has the key 0, whereas None would match other loans without a copy
+    other_loans = Loan.objects.filter(copy=copy_id, state__in=LENT_STATES).exclude(pk=loan.pk)
     overlapping_loans = other_loans.filter(Q(closed_at=None) | Q(closed_at__gt=lent_at), out_at__lt=returned_at)
     require(not overlapping_loans.exists(), _("该时段内此件已记为借给他人，请先更正那条记录。"))
 
     if "out_at" in old_dates:
-        loan.asked_at = lent_at if loan.asked_at == old_dates["out_at"] else min(loan.asked_at, lent_at)
-        if loan.starts_at == old_dates["out_at"]:
+        old_lent_at = old_dates["out_at"]
+        if loan.asked_at == old_lent_at:
+            loan.asked_at = lent_at
+        else:
+            loan.asked_at = min(loan.asked_at, lent_at)
+        if loan.starts_at == old_lent_at:
             loan.starts_at = lent_at
 
         # The days of other things were agreed with the borrower, and a renewal has started a new period.

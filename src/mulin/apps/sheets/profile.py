@@ -16,7 +16,8 @@ from mulin.core.workbench import Link
 
 def _build_resident_profile_section(person: Person, viewer: Viewer, now: datetime) -> profile.ProfileSection:
     link = Link(_("填申请表"), reverse("sheets:for_person", args=[person.uuid]), "file-text", _("档案"), frequent=True)
-    return profile.ProfileSection(links=[link] if viewer.can(FILL_PERMISSION, person.place_path) else [])
+    links = [link] if viewer.can(FILL_PERMISSION, person.place_path) else []
+    return profile.ProfileSection(links=links)
 
 
 def register_resident_profile_section() -> None:

@@ -57,9 +57,11 @@ def set_up_lending_station(request: Request) -> HttpResponse:
 
     def build_form(*form_args: Any) -> StationForm:
         form = StationForm(*form_args)
-        in_scope = viewer.build_scope_filter(stations.LEND_PERMISSION) | Q(place__parent=None)
+        in_scope = viewer.build_scope_filter(stations.LEND_PERMISSION)
+        at_top_level = Q(place__parent=None)
+        groups = Group.objects.filter(in_scope | at_top_level, ended_on=None)
         form.set_queryset("facility", stations.list_eligible_facilities(viewer, to_local_date(now)))
-        form.set_queryset("group", Group.objects.filter(in_scope, ended_on=None).order_by("-place_path", "name"))
+        form.set_queryset("group", groups.order_by("-place_path", "name"))
         return form
 
     def open_station(form: StationForm) -> str:
@@ -95,7 +97,8 @@ def _build_set_lending_rule_action(viewer: Viewer, station: Station, now: dateti
         barcode = values.pop("barcode")
         items = {copy.item for copy in scanning.find_copies_by_code(barcode, station)}
         require(not barcode or len(items) == 1, _("以下条码未登记或对应多件：%(codes)s") % {"codes": barcode})
-        stations_actions.set_lending_rule(station=station, item=next(iter(items), None), by=viewer, now=now, **values)
+        item = next(iter(items), None)
+        stations_actions.set_lending_rule(station=station, item=item, by=viewer, now=now, **values)
 
     note = _("规则将记入公开台账，自生效日期起适用。")
     return Action(_("新增借用规则"), save_lending_rule, build_form, note=note, icon="plus")
@@ -182,17 +185,18 @@ def download_station_pdf(request: Request, uuid: UUID, what: str) -> HttpRespons
             return paper.render_new_books_poster(station, request.build_absolute_uri(reverse("sharing:catalogue")), now)
         if what == "labels":
             return _serve_labels_pdf(request, station)
-        if what == "missing" and (stocktake := stocktaking.find_running_stocktake(station)):
-            return paper.render_missing_copies(stocktake, now)
+        if what == "missing":
+            stocktake = stocktaking.find_running_stocktake(station)
+            if stocktake:
+                return paper.render_missing_copies(stocktake, now)
 
         if what == "slip":
             reader = find_scanned_reader(request, timedelta(minutes=30))
             if reader is None:
                 raise Refusal(_("操作已超时，请重新扫卡。"))
             reader_loans = gate.filter_visible(Loan.objects.filter(person=reader, station=station), viewer, "desk")
-            return paper.render_loan_receipt(
-                reader, list(reader_loans.select_related(*JOINS).order_by("due_on", "pk")), now
-            )
+            loans = list(reader_loans.select_related(*JOINS).order_by("due_on", "pk"))
+            return paper.render_loan_receipt(reader, loans, now)
 
         raise Http404
 

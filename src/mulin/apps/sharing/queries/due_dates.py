@@ -17,13 +17,15 @@ DAY = timedelta(days=1)
 def _find_last_unreserved_day(item: Item, other_loans: list[Loan], last_day: date, now: datetime) -> date | None:
     """Return the last day up to `last_day` that a thing can stay out without breaking others' reservations."""
     stock = max(loans.count_lendable_copies(item), 1)
-    day = to_local_date(now)
-    while (
-        day <= last_day
-        and count_spare_copies(stock, other_loans, max(now, start_of_day(day)), end_of_day(day), now) > 0
-    ):
+    today = to_local_date(now)
+
+    day = today
+    while day <= last_day:
+        starts_at = max(now, start_of_day(day))
+        if count_spare_copies(stock, other_loans, starts_at, end_of_day(day), now) <= 0:
+            break
         day += DAY
-    return day - DAY if day > to_local_date(now) else None
+    return day - DAY if day > today else None
 
 
 def compute_due_date(station: Station, last_day: date, now: datetime) -> date:
@@ -36,11 +38,15 @@ def fit_due_date_around_reservations(
     item: Item, station: Station, other_loans: list[Loan], last_day: date, now: datetime
 ) -> tuple[date, date] | None:
     """Return a due date on an open day that spares later reservations, and the last day the item is blocked."""
-    last_free_day = _find_last_unreserved_day(item, other_loans, compute_due_date(station, last_day, now), now)
+    latest_due_on = compute_due_date(station, last_day, now)
+    last_free_day = _find_last_unreserved_day(item, other_loans, latest_due_on, now)
     if last_free_day is None:
         return None
 
     due_on = compute_due_date(station, min(last_free_day, last_day), now)
     if due_on > last_free_day + DAY:  # it may be returned on the day on which the next borrower collects it
-        due_on = OpenDays().find_last_open_day(station.facility, to_local_date(now), last_free_day) or last_free_day
-    return due_on, min(due_on, last_free_day)
+        last_open_day = OpenDays().find_last_open_day(station.facility, to_local_date(now), last_free_day)
+        due_on = last_open_day or last_free_day
+
+    last_blocked_day = min(due_on, last_free_day)
+    return due_on, last_blocked_day

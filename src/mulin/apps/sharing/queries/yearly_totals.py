@@ -67,7 +67,8 @@ def compute_annual_lending_totals(year: int) -> AnnualLendingTotals:
             sums[source, "lent"] += count
             sums[target, "borrowed"] += count
         if (source in villages) != (target in villages):
-            sums[kind, "to city" if source in villages else "to village"] += count
+            direction = "to city" if source in villages else "to village"
+            sums[kind, direction] += count
 
     columns = ("own", "lent", "borrowed", "missed")
     by_community = [

@@ -36,10 +36,11 @@ def _require_mergeable_form(fill: Fill, opened: OpenForm) -> None:
     if opened.setup.mode == RowMode.COUNTS:
         counter = count_tables.ResidentCounter(opened)
         grid_slots = [slot for slot in opened.slots if re.search(r"第.+网格|网格\d", slot.label)]
-        area_keys_by_slot = [
-            {area.key for area in count_tables.list_community_and_grid_conditions(counter.parse_slot_measure(slot))}
-            for slot in grid_slots
-        ]
+        area_keys_by_slot = []
+        for slot in grid_slots:
+            areas = count_tables.list_community_and_grid_conditions(counter.parse_slot_measure(slot))
+            area_keys_by_slot.append({area.key for area in areas})
+
         message = _("各社区的网格不同，预填了网格名称的表格无法汇总。请将网格名称留空，由各社区填写。")
         require(all("community" in area_keys for area_keys in area_keys_by_slot), message)
 

@@ -36,6 +36,8 @@ from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.refusals import Refusal, require
 from mulin.core.spreadsheet import libreoffice
 
+_LEADING_NUMBER = re.compile(r"^\d{1,3}[-_.、 ]")  # as in "03-名册"
+
 
 @dataclass(frozen=True)
 class Upload:
@@ -68,8 +70,9 @@ def start_completed_form_fill(*, answer: Answer, upload: Upload, by: Viewer, now
 
 
 def _store_upload(fill: Fill, upload: Upload, by: Viewer, now: datetime) -> Fill:
-    fill.file_name = mask_identity_numbers_in_text(collapse_whitespace(upload.name))[-120:]
-    stem = re.sub(r"^\d{1,3}[-_.、 ]", "", PurePosixPath(fill.file_name).stem)
+    clean_name = mask_identity_numbers_in_text(collapse_whitespace(upload.name))
+    fill.file_name = clean_name[-120:]  # as much as the column holds, with the extension
+    stem = _LEADING_NUMBER.sub("", PurePosixPath(fill.file_name).stem)
     fill.title = stem or fill.file_name
     fill.setup = FormSetup().to_json()
     fill.day = to_local_date(now)

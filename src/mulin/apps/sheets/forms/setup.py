@@ -57,13 +57,13 @@ class LayoutForm(forms.Form):
         self.initial = {**initial, "examples": ",".join(map(str, layout.example_rows))}
         self.opened = opened
 
-        source_modes = [
-            (RowMode.SOURCE.value, source.title) for source in row_sources.list_row_sources(opened.viewer)[:1]
-        ]
         sheets = [layout.sheet] if opened.is_other_sheet else layout.sheets
         self.fields["sheet"].choices = [(name, name) for name in sheets]  # type: ignore[attr-defined]
-        modes = [(mode.value, label) for mode, label in MODES.items() if mode != RowMode.ONE]
-        self.fields["mode"].choices = [*modes, *source_modes]  # type: ignore[attr-defined]
+
+        modes: list[tuple[str, Any]] = [(mode.value, label) for mode, label in MODES.items() if mode != RowMode.ONE]
+        if available_sources := row_sources.list_row_sources(opened.viewer):
+            modes.append((RowMode.SOURCE.value, available_sources[0].title))
+        self.fields["mode"].choices = modes  # type: ignore[attr-defined]
 
     def clean_examples(self) -> list[int]:
         """Parse the example row numbers."""
@@ -74,7 +74,9 @@ class LayoutForm(forms.Form):
 
     def clean(self) -> None:
         """Check that the last header row is not above the first."""
-        if self.cleaned_data.get("first", 0) > self.cleaned_data.get("last", LAST_HEAD_ROW):
+        first = self.cleaned_data.get("first")
+        last = self.cleaned_data.get("last")
+        if first and last and first > last:
             self.add_error("last", _("不能小于起始行号。"))
 
     def build_setup(self) -> FormSetup:
@@ -94,7 +96,8 @@ class LayoutForm(forms.Form):
         if "examples" in changed_fields:
             setup = replace(setup, example_rows=values["examples"])
         if "mode" in changed_fields and self.opened.layout and self.opened.layout.kind != "blank":
-            setup = replace(setup, kind="counts" if values["mode"] == RowMode.COUNTS else "rows")
+            kind = "counts" if values["mode"] == RowMode.COUNTS else "rows"
+            setup = replace(setup, kind=kind)
 
         return replace(setup, checked=True)
 
@@ -161,15 +164,17 @@ class ColumnsForm(forms.Form):
             name = f"text_{index}"
             source = self.cleaned_data.get(f"source_{index}", EMPTY)
             text = collapse_whitespace(self.cleaned_data.get(name, ""))
-            if text and text != old_assignment.text and source != TYPED:
-                if source != EMPTY and not (source == old_assignment.source and not old_assignment.fact):
+
+            is_newly_typed = bool(text) and text != old_assignment.text
+            if is_newly_typed and source != TYPED:
+                keeps_source_without_data = source == old_assignment.source and not old_assignment.fact
+                if source != EMPTY and not keeps_source_without_data:
                     self.add_error(name, _("如需统一填写此列，请在左侧选择“统一填写”。"))
                 source = TYPED
 
             text = self._validate_fixed_text(name, slot, text) if source == TYPED else ""
-            self.assignments[slot.key] = SlotAssignment(
-                source, text, old_assignment.codes if source == old_assignment.source else {}
-            )
+            codes = old_assignment.codes if source == old_assignment.source else {}
+            self.assignments[slot.key] = SlotAssignment(source, text, codes)
 
     def _validate_fixed_text(self, name: str, slot: Slot, text: str) -> str:
         if has_identity_number(text):
@@ -206,13 +211,13 @@ class CodesForm(forms.Form):
             value = plan.codes[key, word].value
             field_options: dict[str, Any] = {"label": f"{slot.label}：{word}", "required": False}
             field_options["initial"] = value[0] if isinstance(value, list) else value
-            choices = [("", _("留空")), *((choice, choice) for choice in slot.choices)]
-            field = (
-                forms.ChoiceField(choices=choices, **field_options)
-                if slot.choices
-                else forms.CharField(max_length=40, **field_options)
-            )
-            self.fields[self._build_field_name(key, word)] = field
+
+            name = self._build_field_name(key, word)
+            if slot.choices:
+                choices = [("", _("留空")), *((choice, choice) for choice in slot.choices)]
+                self.fields[name] = forms.ChoiceField(choices=choices, **field_options)
+            else:
+                self.fields[name] = forms.CharField(max_length=40, **field_options)
 
     def _build_field_name(self, key: str, word: str) -> str:
         """Name a form field after its value, as resident data may gain values between display and submission."""
@@ -223,6 +228,8 @@ class CodesForm(forms.Form):
         """Return the setup with the confirmed codes."""
         slots = dict(self.opened.setup.slots)
         for key, word in self.words:
-            if (name := self._build_field_name(key, word)) in self.data:
-                slots[key] = replace(slots[key], codes={**slots[key].codes, word: self.cleaned_data[name]})
+            name = self._build_field_name(key, word)
+            if name in self.data:
+                codes = {**slots[key].codes, word: self.cleaned_data[name]}
+                slots[key] = replace(slots[key], codes=codes)
         return replace(self.opened.setup, slots=slots)

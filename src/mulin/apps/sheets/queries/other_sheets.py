@@ -30,7 +30,8 @@ def build_answer_prefix(sheet: str) -> str:
 def list_other_sheet_names(first: OpenForm) -> list[str]:
     """Return the further sheets that could be filled."""
     sheets = first.layout.sheets if first.layout else ()
-    return [name for name in sheets if name != first.form.sheet][: MOST_SHEETS - 1]
+    other_names = [name for name in sheets if name != first.form.sheet]
+    return other_names[: MOST_SHEETS - 1]  # the first sheet counts too
 
 
 def open_other_sheet(first: OpenForm, setup: FormSetup) -> OpenForm | None:
@@ -61,7 +62,10 @@ def plan_other_sheets(first: OpenForm, *, log: bool = False) -> list[PlannedShee
 def propose_other_sheet(first: OpenForm, name: str) -> OpenForm | None:
     """Open a further sheet with the setup that its own title and headings suggest."""
     other_sheet = open_other_sheet(first, FormSetup(sheet=name))
-    return other_sheet and replace(other_sheet, setup=propose_form_setup(other_sheet, other_sheet.form.title or name))
+    if other_sheet is None:
+        return None
+    title = other_sheet.form.title or name
+    return replace(other_sheet, setup=propose_form_setup(other_sheet, title))
 
 
 def propose_other_setups(first: OpenForm) -> dict[str, FormSetup]:
@@ -70,9 +74,15 @@ def propose_other_setups(first: OpenForm) -> dict[str, FormSetup]:
     seen_sheets = {_identify_sheet(first)}
     setups = {}
     for name in list_other_sheet_names(first):
-        other_sheet = propose_other_sheet(first, name) if name in tables else None
-        if other_sheet and not other_sheet.came_filled and _identify_sheet(other_sheet) not in seen_sheets:
-            seen_sheets.add(_identify_sheet(other_sheet))
+        if name not in tables:
+            continue
+        other_sheet = propose_other_sheet(first, name)
+        if other_sheet is None or other_sheet.came_filled:
+            continue
+
+        identity = _identify_sheet(other_sheet)
+        if identity not in seen_sheets:
+            seen_sheets.add(identity)
             setups[name] = other_sheet.setup
 
     return setups
