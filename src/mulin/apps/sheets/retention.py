@@ -26,7 +26,7 @@ def _list_expired_uploads(now: datetime, days: int) -> QuerySet[Fill]:
 
 def _delete_drafts_and_files(rows: Sequence[Fill], now: datetime) -> int:
     expired_fills = Fill.objects.filter(pk__in=[row.pk for row in rows])
-    expired_fills.filter(done_at=None).delete()
+    expired_fills.filter(done_at=None).delete()  # drafts go; a completed fill stays, without its file
     expired_fills.update(file=b"", file_name="", answers="", kept_until=None)
     return len(rows)
 
@@ -60,36 +60,43 @@ def register_retention() -> None:
     history_ground = _("用于下次填表时对比人员增减；本地规定")
     retention.register(
         RetentionCategory(
-            "sheets.files",
-            _("上传待填的表格"),
-            1,
-            files_ground,
-            _list_expired_uploads,
-            _delete_drafts_and_files,
+            name="sheets.files",
+            title=_("上传待填的表格"),
+            days=1,
+            source=files_ground,
+            due=_list_expired_uploads,
+            remove=_delete_drafts_and_files,
             most=1,
         )
     )
     retention.register(
         RetentionCategory(
-            "sheets.submissions",
-            _("社区报送的表格内容"),
-            SUBMISSION_DAYS,
-            _("截止后供街道汇总和核对；本地规定"),
-            _list_expired_submissions,
-            _delete_submitted_rows,
+            name="sheets.submissions",
+            title=_("社区报送的表格内容"),
+            days=SUBMISSION_DAYS,
+            source=_("截止后供街道汇总和核对；本地规定"),
+            due=_list_expired_submissions,
+            remove=_delete_submitted_rows,
             most=3 * SUBMISSION_DAYS,
         )
     )
     retention.register(
-        RetentionCategory("sheets.fills", _("填表记录"), OVER_A_YEAR, history_ground, _list_expired_fills, _delete_rows)
+        RetentionCategory(
+            name="sheets.fills",
+            title=_("填表记录"),
+            days=OVER_A_YEAR,
+            source=history_ground,
+            due=_list_expired_fills,
+            remove=_delete_rows,
+        )
     )
     retention.register(
         RetentionCategory(
-            "sheets.collections",
-            _("街道下发的表"),
-            OVER_A_YEAR,
-            history_ground,
-            _list_expired_collections,
-            _delete_rows,
+            name="sheets.collections",
+            title=_("街道下发的表"),
+            days=OVER_A_YEAR,
+            source=history_ground,
+            due=_list_expired_collections,
+            remove=_delete_rows,
         )
     )

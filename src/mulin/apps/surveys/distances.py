@@ -36,20 +36,26 @@ SENTENCES = {
 
 def _find_yearly_survey(span: MonthRange) -> Survey | None:
     surveys = Survey.objects.filter(yearly=yearly.EDITION, opened_at__isnull=False).select_related("thread")
-    return span.memoize(
-        "yearly", lambda: next((survey for survey in surveys if span.first <= survey.last_day <= span.last), None)
-    )
+
+    def find_survey_ending_in_span() -> Survey | None:
+        return next((survey for survey in surveys if span.first <= survey.last_day <= span.last), None)
+
+    return span.memoize("yearly", find_survey_ending_in_span)
 
 
 def _get_survey_period(span: MonthRange) -> tuple[str, date, date] | None:
     survey = _find_yearly_survey(span)
-    return (survey.thread.number, min(survey.opens_on, survey.last_day), survey.last_day) if survey else None
+    if not survey:
+        return None
+
+    first_day = min(survey.opens_on, survey.last_day)
+    return survey.thread.number, first_day, survey.last_day
 
 
-def _find_suspiciously_rapid_answers(came: Sequence[tuple[str, datetime]]) -> set[int]:
+def _find_suspiciously_rapid_answers(sources_and_times: Sequence[tuple[str, datetime]]) -> set[int]:
     """Return the indices of questionnaires that arrived in an hour with too many from one worker or place."""
     arrivals_by_source = defaultdict(list)
-    for index, (source, arrived_at) in enumerate(came):
+    for index, (source, arrived_at) in enumerate(sources_and_times):
         arrivals_by_source[source].append((arrived_at, index))
 
     rushed_indices = set[int]()
@@ -70,16 +76,20 @@ def _list_sampled_household_observations(survey: Survey) -> list[tuple[CountedAn
     # In the same order as in `weight_sample_answers`, so that the two lists can be read by one index.
     sample_answers = survey_queries.list_valid_answers(survey).exclude(stratum="").order_by("uuid")
     entries = list(sample_answers.values_list("by", "place_path", "at", "proxy"))
-    rushed_indices = _find_suspiciously_rapid_answers([(by or path, at) for by, path, at, _proxy in entries])
+    sources_and_times = [(worker or path, at) for worker, path, at, _proxy in entries]
+    rushed_indices = _find_suspiciously_rapid_answers(sources_and_times)
     proxy_flags = [proxy for _by, _path, _at, proxy in entries]
-    weighted_answers = survey_queries.weight_sample_answers(survey)[0] if entries else ()
+
+    weighted_answers: list[CountedAnswer] = []
+    if entries:
+        weighted_answers, _diagnostics = survey_queries.weight_sample_answers(survey)
 
     group_questions = ((NEWCOMERS, yearly.RESIDENCE_QUESTION), (LANDLESS, yearly.LAND_QUESTION))
     observations: list[tuple[CountedAnswer | None, Observation]] = []
     for index, answer in enumerate(weighted_answers):
         observation = Observation(
-            answer.place,
-            0,
+            path=answer.place,
+            good=0,  # each indicator replaces it with the answer to its own question
             noted=proxy_flags[index],
             rushed=index in rushed_indices,
             weight=answer.weight,
@@ -89,10 +99,13 @@ def _list_sampled_household_observations(survey: Survey) -> list[tuple[CountedAn
         observations.append((answer, observation))
 
     unanswered = survey.invitations.exclude(stratum="").exclude(outcome=Invitation.Outcome.ANSWERED)
-    return observations + [(None, Observation(path, None)) for path in unanswered.values_list("place_path", flat=True)]
+    unanswered_paths = unanswered.values_list("place_path", flat=True)
+    observations.extend((None, Observation(path, good=None)) for path in unanswered_paths)
+    return observations
 
 
 def _answered_yes(answer: CountedAnswer, key: str) -> bool:
+    """Return whether a yearly question's first option was ticked: "yes", "under five years" or "no land left"."""
     return 1 in answer.values.get(key, ())
 
 
@@ -114,7 +127,7 @@ def _list_unreached_household_observations(span: MonthRange) -> Iterator[Observa
     invitations = Invitation.objects.filter(survey=survey).exclude(stratum="").exclude(outcome=Invitation.Outcome.EMPTY)
     for path, outcome in invitations.values_list("place_path", "outcome"):
         is_unreached = outcome in {Invitation.Outcome.WAITING, Invitation.Outcome.AWAY}
-        yield Observation(path, int(is_unreached), weight=1)
+        yield Observation(path, good=int(is_unreached), weight=1)
 
 
 def register_survey_indicators() -> None:

@@ -77,7 +77,9 @@ class Survey(models.Model):
     @property
     def last_day(self) -> date:
         """Return the last day answers were accepted: the announced one, or that of an earlier closing."""
-        return min(self.closes_on, to_local_date(self.closed_at)) if self.closed_at else self.closes_on
+        if not self.closed_at:
+            return self.closes_on
+        return min(self.closes_on, to_local_date(self.closed_at))
 
     @property
     def frame_counts(self) -> dict[str, int]:

@@ -88,9 +88,8 @@ def _list_expired_invitations(now: datetime, days: int) -> QuerySet[Invitation]:
     in the published results.
     """
     is_finished = Q(survey__state=Survey.State.PUBLISHED) | ~build_enough_answers_filter("survey")
-    return Invitation.objects.filter(is_finished, survey__closed_at__lt=compute_retention_cutoff(now, days)).order_by(
-        "pk"
-    )
+    cutoff = compute_retention_cutoff(now, days)
+    return Invitation.objects.filter(is_finished, survey__closed_at__lt=cutoff).order_by("pk")
 
 
 def register_personal_data() -> None:

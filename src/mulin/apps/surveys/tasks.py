@@ -17,11 +17,9 @@ from mulin.core.records import tasks
 
 def _list_surveys_to_publish(viewer: Viewer, now: datetime) -> QuerySet[Survey]:
     """Return the viewer's overdue open surveys, and the closed ones with enough answers to publish."""
-    has_enough_answers = build_enough_answers_filter()
-    needs_publishing = Q(state=Survey.State.OPEN, closes_on__lt=to_local_date(now)) | Q(
-        has_enough_answers, state=Survey.State.CLOSED
-    )
-    return Survey.objects.filter(viewer.build_scope_filter("survey.run"), needs_publishing)
+    is_overdue = Q(state=Survey.State.OPEN, closes_on__lt=to_local_date(now))
+    is_ready_to_publish = Q(build_enough_answers_filter(), state=Survey.State.CLOSED)
+    return Survey.objects.filter(viewer.build_scope_filter("survey.run"), is_overdue | is_ready_to_publish)
 
 
 def register_tasks() -> None:

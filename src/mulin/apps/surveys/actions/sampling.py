@@ -90,7 +90,9 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
         sealed_day = Day.objects.filter(date=survey.seed_on).first()
         frame = sampling_frame.build_sampling_frame(survey.place_path, last=survey.frame_last)
         sizes = sampling_frame.get_stratum_sample_sizes(survey)
-        if sealed_day is None and sum(sizes.values()) < sum(map(len, frame.values())):
+        # Asking every household leaves nothing to chance, so it need not wait for the day's code.
+        asks_everybody = sum(sizes.values()) >= sum(len(households) for households in frame.values())
+        if sealed_day is None and not asks_everybody:
             raise Refusal(_("%(day)s的校验码今晚封存，明天即可抽样。") % {"day": format_short_date(survey.seed_on)})
 
         code = sealed_day.code if sealed_day else ""
@@ -129,7 +131,9 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
 def invite_all_households(*, number: str, by: Viewer, now: datetime) -> int:
     """Invite every household to a survey and return how many; no random draw is needed."""
     with write_to_register(by=by, now=now):
-        total = max(1, sampling_frame.count_eligible_households(lock_survey(number, by)))
+        survey = lock_survey(number, by)
+        # At least one, so that a place without households is refused for that and not for the sample size.
+        total = max(1, sampling_frame.count_eligible_households(survey))
         announce_sampling_method(number=number, seed="每户都问", total=total, fixed=False, by=by, now=now)
         return draw_survey_sample(number=number, by=by, now=now)
 

@@ -63,8 +63,11 @@ def _submit_comment_as_voice(request: Request, row: SurveyWords, form: forms.For
 
 def _get_comment_or_404(request: Request, comments: QuerySet[SurveyWords]) -> SurveyWords:
     comment_id = request.POST.get("words") or request.GET.get("words", "")
-    is_valid_id = comment_id.isascii() and comment_id.isdecimal() and len(comment_id) < 18
-    comment = comments.filter(pk=int(comment_id)).first() if is_valid_id else None
+    is_valid_id = comment_id.isascii() and comment_id.isdecimal() and len(comment_id) < 18  # fits a 64-bit column
+    if not is_valid_id:
+        raise Http404
+
+    comment = comments.filter(pk=int(comment_id)).first()
     if comment is None:
         raise Http404
     return comment
@@ -87,7 +90,7 @@ def list_survey_comments(request: Request, number: str) -> HttpResponse:
     """List a survey's comments or turn one into a voice; comments are private, so there is no export."""
     survey = get_staff_survey_or_404(request, number)
     comments = survey_queries.list_readable_comments(request.viewer, survey)
-    if get_requested_action(request, "carry") == "carry":
+    if get_requested_action(request, default_post="carry") == "carry":
         comment = _get_comment_or_404(request, comments)
         subject = ActionSubject(
             title=TITLE,

@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.surveys.actions import answers
 from mulin.apps.surveys.answer_form import AnswerForm
 from mulin.apps.surveys.desk.record import get_staff_survey_or_404
-from mulin.apps.surveys.models import Survey
+from mulin.apps.surveys.models import Survey, SurveyAnswer
 from mulin.apps.surveys.paper import parse_questionnaire_qr
 from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.voice.desk.attention import warn_of_new_danger
@@ -58,6 +58,17 @@ def start_paper_questionnaire_batch(request: Request, number: str) -> HttpRespon
     return redirect("surveys:desk", number=survey.thread.number)
 
 
+def _report_saved_answer(request: Request, number: str, answer: SurveyAnswer | None) -> None:
+    voice_number = survey_queries.get_answer_voice_number(answer)
+    message = _("已保存。")
+    if voice_number:
+        message = _("已保存。留言已登记为诉求，编号 %(number)s；点击编号可打印回执。") % {"number": voice_number}
+
+    messages.success(request, message, extra_tags=f"draft-survey-stack-{number}")
+    if voice_number:
+        warn_of_new_danger(request, voice_number)
+
+
 @declare_page_access(verb="voice.record", post=True)
 def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
     """Type in questionnaires one after another by keyboard; the channel carries over to the next."""
@@ -92,17 +103,7 @@ def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) 
                     stack=stack,
                     key=values["key"],
                 )
-                voice_number = survey_queries.get_answer_voice_number(answer)
-                message = _("已保存。")
-                if voice_number:
-                    message = _("已保存。留言已登记为诉求，编号 %(number)s；点击编号可打印回执。") % {
-                        "number": voice_number
-                    }
-
-                messages.success(request, message, extra_tags=f"draft-survey-stack-{number}")
-                if voice_number:
-                    warn_of_new_danger(request, voice_number)
-
+                _report_saved_answer(request, number, answer)
                 return redirect(request.path)
 
             if isinstance(attempt.refusal, answers.Answered):

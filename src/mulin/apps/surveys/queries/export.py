@@ -30,17 +30,20 @@ def build_results_csv_rows(survey: Survey) -> Iterator[list[str]]:
         for question_result in results.get(results_key, []):
             # An agreement question has a result of its own for each statement.
             for tabulated in question_result.get("statements", [question_result]):
-                yield from ([part, tabulated["key"], *map(str, row)] for row in _build_question_csv_rows(tabulated))
+                for row in _build_question_csv_rows(tabulated):
+                    yield [part, tabulated["key"], *map(str, row)]
 
 
 def _build_question_csv_rows(tabulated: dict[str, Any]) -> Iterator[list[Any]]:
+    """Yield a question's cells from the column "by" on; a negative figure in the results is a suppressed one."""
+    hidden_figures = [HIDDEN] * 4  # chose, permille, low and high
     if tabulated["n"] < 0:
-        yield ["", "", HIDDEN, "", *[HIDDEN] * 4]
+        yield ["", "", HIDDEN, "", *hidden_figures]
         return
 
     for row in tabulated["rows"]:
         if row["count"] < 0:
-            yield ["", "", tabulated["n"], row["label"], *[HIDDEN] * 4]
+            yield ["", "", tabulated["n"], row["label"], *hidden_figures]
         else:
             interval = [row.get("low", ""), row.get("high", "")]
             yield ["", "", tabulated["n"], row["label"], row["count"], row["permille"], *interval]

@@ -18,6 +18,8 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path
 
 OTHER_DWELLING = "other"
+_ESTATE_DEPTH = 3  # the parts of a path down to a compound or hamlet
+_UUIDS_PER_QUERY = 500
 
 
 def build_sampling_frame(path: str, *, last: int = 0) -> dict[str, list[str]]:
@@ -31,7 +33,7 @@ def build_sampling_frame(path: str, *, last: int = 0) -> dict[str, list[str]]:
 
     frame: dict[str, list[str]] = defaultdict(list)
     for household_uuid, door_path in households.order_by("pk").values_list("uuid", "door__path"):
-        estate_path = "/".join(door_path.split("/")[:3]) + "/"
+        estate_path = "/".join(door_path.split("/")[:_ESTATE_DEPTH]) + "/"
         stratum = f"{get_community_path(door_path)}|{kind_by_estate.get(estate_path, OTHER_DWELLING)}"
         frame[stratum].append(str(household_uuid))
 
@@ -52,8 +54,9 @@ def get_households_by_uuid(names: Collection[str]) -> dict[str, tuple[int, str]]
     """Return each household's id and the path of its door, keyed by UUID."""
     households: dict[str, tuple[int, str]] = {}
     uuids = sorted(names)
-    for start in range(0, len(uuids), 500):
-        rows = Household.objects.filter(uuid__in=uuids[start : start + 500]).values_list("uuid", "pk", "door__path")
+    for start in range(0, len(uuids), _UUIDS_PER_QUERY):
+        batch = uuids[start : start + _UUIDS_PER_QUERY]
+        rows = Household.objects.filter(uuid__in=batch).values_list("uuid", "pk", "door__path")
         households |= {str(household_uuid): (pk, path) for household_uuid, pk, path in rows}
     return households
 
@@ -74,6 +77,7 @@ def format_stratum_label(stratum: str, names: dict[str, str]) -> str:
 def list_sample_invitations(viewer: Viewer, survey: Survey) -> QuerySet[Invitation]:
     """Return the invitations of a survey's sample where the viewer works, those still waiting first."""
     invitations = survey.invitations.exclude(stratum="").filter(viewer.build_scope_filter("voice.record"))
+    # "waiting" is the last of the outcomes in alphabetical order.
     return invitations.select_related("household__door").order_by("-outcome", "place_path", "pk")
 
 

@@ -10,6 +10,8 @@ from django.utils.translation import pgettext
 from mulin.engines.tally import Share
 
 ANSWERS = ("yes", "no", "pass")  # stored as 1, 2, 3; 0 where a statement was left out
+_YES = 1
+_NO = 2
 NEARLY_ALL = Share(4, 5)
 MANY = Share(3, 10)
 SHARED = "shared"
@@ -42,8 +44,8 @@ def classify_agreement(answers: Sequence[int], weights: Sequence[int]) -> str:
     ['shared', 'open', 'divides', 'refused']
     """
     weighted_answers = list(zip(answers, weights, strict=True))
-    yes = sum(weight for answer, weight in weighted_answers if answer == 1)
-    no = sum(weight for answer, weight in weighted_answers if answer == 2)
+    yes = sum(weight for answer, weight in weighted_answers if answer == _YES)
+    no = sum(weight for answer, weight in weighted_answers if answer == _NO)
     total = sum(weights)
     if NEARLY_ALL.reached(max(yes, no), total):
         return SHARED if yes > no else REFUSED

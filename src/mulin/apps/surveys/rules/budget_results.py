@@ -42,12 +42,13 @@ def allocate_survey_budget(
     for line in outcome.lines:
         ticks_needed = line.ticks + line.ticks_missing
         if int(line.key) in hidden:
-            shown_line = replace(
-                line, ticks=HIDDEN, ticks_missing=0, shares_missing=HIDDEN if line.shares_missing else 0
-            )
-        else:
+            shares_missing = HIDDEN if line.shares_missing else 0
+            shown_line = replace(line, ticks=HIDDEN, ticks_missing=0, shares_missing=shares_missing)
+        elif ticks_needed in hidden_counts or ticks_needed - 1 in hidden_counts:
             # The number of ticks that were missing could reveal a suppressed option's count.
-            shown_line = replace(line, ticks_missing=0) if hidden_counts & {ticks_needed, ticks_needed - 1} else line
+            shown_line = replace(line, ticks_missing=0)
+        else:
+            shown_line = line
         lines.append(asdict(shown_line) | {"state": str(line.state)})
 
     return {"voters": outcome.voters, "lines": lines, "ties": [list(tie) for tie in outcome.ties]}
@@ -56,4 +57,5 @@ def allocate_survey_budget(
 def parse_budget_outcome(question: Question, plain: dict[str, Any]) -> budget.Outcome:
     """Convert a published budget result back to the budget engine's `Outcome`."""
     lines = tuple(budget.Line(**line | {"state": budget.State(line["state"])}) for line in plain["lines"])
-    return budget.Outcome(question.money, plain["voters"], lines, tuple(map(tuple, plain["ties"])))
+    ties = tuple(tuple(tie) for tie in plain["ties"])
+    return budget.Outcome(question.money, plain["voters"], lines, ties)

@@ -16,7 +16,8 @@ def _compute_hmac(key: str, purpose: str, text: str) -> bytes:
 
 def derive_invitation_code(salt: str, key: str) -> str:
     """Derive an invitation's code from its salt, as two groups of four characters."""
-    return canon.compute_check_code(_compute_hmac(key, "survey-code", salt).hex(), CODE_LENGTH, 4)
+    digest = _compute_hmac(key, "survey-code", salt).hex()
+    return canon.compute_check_code(digest, length=CODE_LENGTH, group=4)
 
 
 def compute_code_mac(typed: str, key: str) -> str:

@@ -67,11 +67,11 @@ def close_time_bank_card(
             gift_relation = relation if kind == "gift" else None
             commands.append(
                 Command(
-                    str(uuid.uuid4()),
-                    kind,
-                    row.account,
-                    dst,
-                    minutes,
+                    key=str(uuid.uuid4()),
+                    kind=kind,
+                    src=row.account,
+                    dst=dst,
+                    minutes=minutes,
                     at=timestamp,
                     made_by=actor_id,
                     relation=gift_relation,
@@ -93,9 +93,10 @@ def close_time_bank_card(
             if heir_minutes:
                 add_ledger_command("gift", heir_holder.account, heir_minutes)
 
-        if remaining_minutes - heir_minutes:
-            add_ledger_command("donate", ledger_store.POOL, remaining_minutes - heir_minutes)
+        pool_minutes = remaining_minutes - heir_minutes
+        if pool_minutes:
+            add_ledger_command("donate", ledger_store.POOL, pool_minutes)
 
         add_ledger_command("close")
         post_ledger_commands(commands, now=now)
-    return heir_minutes, remaining_minutes - heir_minutes
+    return heir_minutes, pool_minutes

@@ -65,7 +65,8 @@ def require_redemption_age(person: Person, at: datetime) -> None:
 
 def post_ledger_commands(commands: Sequence[Command], *, now: datetime, allow_late: bool = False) -> list[Result]:
     """Post ledger commands, all or none; raise the ledger's refusal as a readable message."""
-    results = ledger_store.post_to_ledger(commands, now=now, linked=[(0, len(commands))], allow_late=allow_late)
+    whole_batch = (0, len(commands))
+    results = ledger_store.post_to_ledger(commands, now=now, linked=[whole_batch], allow_late=allow_late)
     for result in results:
         # "linked" only means that another command of the batch failed; report that one.
         if isinstance(result, Refused) and result.code != "linked":
@@ -101,12 +102,14 @@ def get_or_open_accounts(people: Iterable[Person], *, by: Viewer, now: datetime)
     bulk_save_locked_rows(new_holders, ["account"])
     openings = [
         Command(
-            f"open-{holder.account}",
-            "open",
-            holder.account,
+            key=f"open-{holder.account}",
+            kind="open",
+            src=holder.account,
             at=ledger_store.to_ledger_timestamp(now),
             made_by=get_actor_ledger_id(by) or SYSTEM.ref,
-            settings=Settings("person", str(holder.person.uuid), 0, None, ledger_store.POOL),
+            settings=Settings(
+                kind="person", owner=str(holder.person.uuid), floor=0, ceiling=None, pool=ledger_store.POOL
+            ),
         )
         for holder in new_holders
     ]
@@ -130,9 +133,9 @@ def freeze_or_thaw_account(*, row: Holder, kind: str, by: Viewer, now: datetime)
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)
         command = Command(
-            str(uuid.uuid4()),
-            kind,
-            row.account,
+            key=str(uuid.uuid4()),
+            kind=kind,
+            src=row.account,
             at=ledger_store.to_ledger_timestamp(now),
             made_by=get_actor_ledger_id(by),
         )

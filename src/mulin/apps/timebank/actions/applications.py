@@ -111,6 +111,7 @@ def _lock_application_for_decision(application: Application, by: Viewer) -> Appl
 
 def _build_transfer_command(application: Application, by: Viewer, now: datetime) -> Command:
     own_account = get_or_open_account(application.person, by=by, now=now).account
+    # Unless the kind says otherwise, the minutes leave the card and return to the issuing account.
     source = own_account
     destination = ledger_store.ISSUE
     if application.kind == Kind.GRANT:
@@ -133,11 +134,11 @@ def _build_transfer_command(application: Application, by: Viewer, now: datetime)
         )
 
     return Command(
-        str(application.uuid),
-        application.kind,
-        source,
-        destination,
-        application.minutes,
+        key=str(application.uuid),
+        kind=application.kind,
+        src=source,
+        dst=destination,
+        minutes=application.minutes,
         at=ledger_store.to_ledger_timestamp(now),
         made_by=application.entered_by,
         approved_by=get_actor_ledger_id(by),

@@ -9,7 +9,8 @@ from mulin.core.events import BringingCalledOff, BringingWanted
 from mulin.core.people.models import Person
 
 State = Help.State
-ERRAND_TEXTS = {False: "送书上门：到{}拿书", True: "上门取书：还到{}"}  # stored, as the workers read them
+# By whether the books go back to the station. Stored, as the workers read them.
+ERRAND_TEXTS = {False: "送书上门：到{}拿书", True: "上门取书：还到{}"}
 
 
 def _select_delivery_errands(person_uuid: str, *words: str) -> QuerySet[Help]:
