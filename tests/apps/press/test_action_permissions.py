@@ -39,7 +39,14 @@ WRITER = "press.write"
 PUBLISHER = "press.publish"
 NOT_THE_AUTHOR = "press.publish but not author"
 STORY = ArticleContent("灯亮了", (Paragraph("三幢的灯换好了。"),))
-CARD = MethodCard("居民听证会", "没有人听", ("贴图纸", "一条一条听"), "十五人", "一个晚上", "有回音")
+CARD = MethodCard(
+    title="居民听证会",
+    problem="没有人听",
+    steps=("贴图纸", "一条一条听"),
+    people="十五人",
+    cost="一个晚上",
+    result="有回音",
+)
 UNCHECKED = {
     issues.request_new_newspaper_layout: Step(issues.update_newspaper_issue_settings),
     photos.remove_person_photos: Step(withdraw_consent, through=photos),
@@ -65,8 +72,10 @@ UNCHECKED = {
 )
 def test_articles(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
-    photo_details = photos.PhotoDetails("新灯", "小周")
+    photo_details = photos.PhotoDetails(alt="新灯", credit="小周")
     s.party("author", s.worker)
+
+    # A story is written, sent back and approved.
     article_uuid = do(articles.create_article, said=STORY, place=s.world.gh).uuid
     do(articles.update_article_draft, uuid=article_uuid, said=replace(STORY, deck="等了两个月"), based_on=1)
     picture = do(photos.add_article_photo, uuid=article_uuid, data=build_jpeg(), taken=photo_details)
@@ -76,6 +85,7 @@ def test_articles(s: Scene) -> None:
     article_review.submit_article_for_review(uuid=article_uuid, by=s.worker, now=s.now)
     do(article_review.approve_article, uuid=article_uuid, by=s.secretary)
 
+    # The published story is changed and withdrawn.
     once_published = partial(do, allowed="press.write and press.publish", by=s.secretary)
     once_published(photos.add_article_photo, uuid=article_uuid, data=build_jpeg("red"), taken=photo_details)
     once_published(photos.update_photo_details, photo=picture, alt="新灯", credit="小周", focus=(50, 50))
@@ -84,10 +94,10 @@ def test_articles(s: Scene) -> None:
     do(articles.correct_article, uuid=article_uuid, said=STORY, correction="删了一句", based_on=version, by=s.secretary)
     do(article_review.withdraw_article, uuid=article_uuid, why="写错了", by=s.secretary)
 
-    notice_uuid, spare_uuid = (
-        articles.create_article(said=replace(STORY, kind=kind), place=s.world.gh, by=s.worker, now=s.now).uuid
-        for kind in ("notice", "story")
-    )
+    # An urgent notice is published first and confirmed afterwards; a spare draft is discarded.
+    by_worker_here = {"place": s.world.gh, "by": s.worker, "now": s.now}
+    notice_uuid = articles.create_article(said=replace(STORY, kind="notice"), **by_worker_here).uuid
+    spare_uuid = articles.create_article(said=replace(STORY, kind="story"), **by_worker_here).uuid
     article_review.submit_article_for_review(uuid=notice_uuid, by=s.worker, now=s.now)
     do(article_review.publish_urgent_notice, uuid=notice_uuid)
     do(article_review.confirm_published_article, uuid=notice_uuid, by=s.secretary)
@@ -104,13 +114,12 @@ def test_articles(s: Scene) -> None:
 def test_praise(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     s.party("praised", s.world.li)
-    voice_number = intake.record_voice(
-        words="李师傅常帮忙", channel="counter", place=s.world.gh, **s.system
-    ).voice.thread.number
+    slip = intake.record_voice(words="李师傅常帮忙", channel="counter", place=s.world.gh, **s.system)
+    voice_number = slip.voice.thread.number
     wording = {"title": "谢谢李师傅", "description": "常帮忙", "category": "other", "klass": "ordinary"}
-    matters.open_matter(
-        number=voice_number, by=s.worker, now=s.now, **wording
-    )  # its number is public, its words are not
+    # As a matter, the voice's number is public; its words are not.
+    matters.open_matter(number=voice_number, by=s.worker, now=s.now, **wording)
+
     article_uuid = do(praise.create_praise_article, voice=voice_number, person=s.world.li, said=STORY).uuid
     do(praise.record_praise_consent, uuid=article_uuid)
     do(praise.decline_praise_article, uuid=article_uuid)
@@ -120,7 +129,7 @@ def fake_layout(s: Scene, issue: Issue, permit: Permit) -> None:
     """Put the issue in the state that its layout job leaves, without typesetting: one piece with a photo."""
     thread = intake.record_voice(words="灯坏了", channel="counter", place=s.world.gh, **s.system).voice.thread
     attachment = attachments.create_attachment(thread, build_jpeg(), role="after", now=s.now)
-    piece_photo = issue_composition.PiecePhoto(str(attachment.uuid), "灯", "灯")
+    piece_photo = issue_composition.PiecePhoto(file=str(attachment.uuid), alt="灯", caption="灯")
     piece = issue_composition.ComposedPiece(
         key="a", section="", title="灯亮了", text=("好。",), photo=piece_photo, page=1
     )
@@ -210,18 +219,20 @@ def test_methods_identity_and_signs(s: Scene) -> None:
     )
     do(working_methods.withdraw_working_method, number=number)
 
-    method_file = working_method_file.dump_working_method_file(
-        [working_method_file.ExportedMethod(str(uuid4()), 1, "", "别的街道", CARD)], exported_on=s.today
+    exported_method = working_method_file.ExportedMethod(
+        uuid=str(uuid4()), revision=1, came_from="", home="别的街道", card=CARD
     )
+    method_file = working_method_file.dump_working_method_file([exported_method], exported_on=s.today)
     imported_method = do(working_methods.import_working_method_file, data=method_file, place=place)
     do(working_methods.copy_working_method, number=imported_method.thread.number, place=place)
 
-    do(branding.choose_logo, place=place, name="桂花", name_en="Osmanthus", hue=40, motif=next(iter(MOTIFS)))
+    any_motif = next(iter(MOTIFS))
+    do(branding.choose_logo, place=place, name="桂花", name_en="Osmanthus", hue=40, motif=any_motif)
     do(home_photo.set_home_photo, place=place, data=build_jpeg(), caption="桂花树")
     do(home_photo.remove_home_photo, place=place)
 
     street_map.build_street_map(place)
-    spot = SignPosition(heading=90, **street_map.build_point(700))
+    spot = SignPosition(heading=90, **street_map.build_point(east=700))
     sign = do(street_signs.plan_street_sign, place=place, kind="post", name="三幢门口", spot=spot, needs=["market"])
     do(street_signs.record_sign_installed, sign=sign)
     do(street_signs.record_sign_removed, sign=sign)

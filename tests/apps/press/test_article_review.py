@@ -36,34 +36,35 @@ def submit_article(world: World, kind: str) -> Article:
 
 
 def test_an_urgent_notice_is_reviewed_the_same_day_by_somebody_else(world: World) -> None:
-    article = article_review.publish_urgent_notice(uuid=submit_article(world, "notice").uuid, by=world.clerk, now=NOON)
+    other_reviewer = get_other_reviewer(world)
+    notice = submit_article(world, "notice")
+
+    article = article_review.publish_urgent_notice(uuid=notice.uuid, by=world.clerk, now=NOON)
 
     assert list(list_published_articles("BG/GH/", NOON)) == [article]
-    assert (list_press_tasks(world.clerk), list_press_tasks(get_other_reviewer(world)), list_findings()) == (
-        [],
-        REVIEW_DUE_TODAY,
-        [],
-    )
+    assert list_press_tasks(world.clerk) == []
+    assert list_press_tasks(other_reviewer) == REVIEW_DUE_TODAY
+    assert list_findings() == []
 
     with pytest.raises(Refusal, match="须由其他同事审核"):
         article_review.confirm_published_article(uuid=article.uuid, by=world.clerk, now=NOON)
 
-    article_review.confirm_published_article(uuid=article.uuid, by=get_other_reviewer(world), now=NOON)
-    assert (list_press_tasks(get_other_reviewer(world)), list_findings()) == ([], [])
+    article_review.confirm_published_article(uuid=article.uuid, by=other_reviewer, now=NOON)
+    assert list_press_tasks(other_reviewer) == []
+    assert list_findings() == []
 
 
 def test_story_and_returned_notice_cannot_be_published_as_urgent(world: World) -> None:
+    story = submit_article(world, "story")
     with pytest.raises(Refusal, match="只有紧急"):
-        article_review.publish_urgent_notice(uuid=submit_article(world, "story").uuid, by=world.worker, now=NOON)
+        article_review.publish_urgent_notice(uuid=story.uuid, by=world.worker, now=NOON)
 
-    article = article_review.return_article_to_writer(
-        uuid=submit_article(world, "notice").uuid, note="日子错了", by=world.clerk, now=NOON
-    )
+    notice = submit_article(world, "notice")
+    article = article_review.return_article_to_writer(uuid=notice.uuid, note="日子错了", by=world.clerk, now=NOON)
 
-    assert [list_press_tasks(viewer)[0][0] for viewer in (world.worker, world.clerk)] == [
-        "press.returned",
-        "press.review",
-    ]
+    for viewer, expected_kind in ((world.worker, "press.returned"), (world.clerk, "press.review")):
+        first_task_kind, _due = list_press_tasks(viewer)[0]
+        assert first_task_kind == expected_kind
 
     article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="已被退回"):
@@ -89,42 +90,39 @@ def test_a_correction_waits_for_somebody_else(world: World) -> None:
 
 def test_who_added_a_photo_does_not_publish_the_article(world: World) -> None:
     article = submit_article(world, "story")
-    photos.add_article_photo(
-        uuid=article.uuid, data=build_jpeg(), taken=photos.PhotoDetails("灯", "李敏"), by=world.clerk, now=NOON
-    )
+    photo_details = photos.PhotoDetails(alt="灯", credit="李敏")
+    photos.add_article_photo(uuid=article.uuid, data=build_jpeg(), taken=photo_details, by=world.clerk, now=NOON)
+
     with pytest.raises(Refusal, match="您参与了该文章的撰写"):
         article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON)
 
 
 def test_who_rewrote_a_piece_does_not_print_it(world: World) -> None:
+    other_reviewer = get_other_reviewer(world)
+    tomorrow = later(days=1)
     article = publish_article(world)
     issue = paper.create_issue(world)
     key = f"article:{article.thread.number}"
     edit = PieceEdit(text="灯全都亮了。")
+
+    # The article is corrected after its piece was rewritten, so the issue is refused.
     paper.edit_piece(world, issue, key, edit)
+    corrected_content = replace(ARTICLE_CONTENT, deck="又灭了")
     articles.correct_article(
-        uuid=article.uuid,
-        said=replace(ARTICLE_CONTENT, deck="又灭了"),
-        correction="灭了",
-        based_on=1,
-        by=get_other_reviewer(world),
-        now=NOON,
+        uuid=article.uuid, said=corrected_content, correction="灭了", based_on=1, by=other_reviewer, now=NOON
     )
+    version = paper.lay_out_issue(issue).version
     with pytest.raises(Refusal, match="已有变化"):
-        issue_publishing.publish_newspaper_issue(
-            uuid=issue.uuid, version=paper.lay_out_issue(issue).version, by=get_other_reviewer(world), now=later(days=1)
-        )
+        issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=version, by=other_reviewer, now=tomorrow)
 
+    # The clerk rewrites it again, so only the other reviewer may print it.
     paper.edit_piece(world, issue, key, edit, version=2)
+    version = paper.lay_out_issue(issue).version
     with pytest.raises(Refusal, match="由您改写"):
-        issue_publishing.publish_newspaper_issue(
-            uuid=issue.uuid, version=paper.lay_out_issue(issue).version, by=world.clerk, now=later(days=1)
-        )
-    assert list_press_tasks(get_other_reviewer(world)) == [("press.proof", issue.day)]
+        issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=version, by=world.clerk, now=tomorrow)
+    assert list_press_tasks(other_reviewer) == [("press.proof", issue.day)]
 
-    issue_publishing.publish_newspaper_issue(
-        uuid=issue.uuid, version=issue.version, by=get_other_reviewer(world), now=later(days=1)
-    )
+    issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=other_reviewer, now=tomorrow)
 
 
 @pytest.mark.parametrize("name", ["title", "deck"])

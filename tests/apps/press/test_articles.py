@@ -57,22 +57,22 @@ def test_article_is_not_public_until_somebody_else_approves_it(world: World) -> 
 
 
 def test_scheduled_article_appears_and_expires_on_its_dates(world: World) -> None:
-    article = create_draft(
-        world,
-        ArticleContent(
-            "周五停水", ARTICLE_CONTENT.blocks, kind="notice", until=to_local_date(NOON) + timedelta(days=3)
-        ),
-    )
+    last_day = to_local_date(NOON) + timedelta(days=3)
+    article = create_draft(world, ArticleContent("周五停水", ARTICLE_CONTENT.blocks, kind="notice", until=last_day))
     article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
     article_review.approve_article(uuid=article.uuid, on=NOON + HOUR, by=world.clerk, now=NOON)
 
-    assert article_review.publish_scheduled_articles(now=NOON) == 0
+    published_too_early = article_review.publish_scheduled_articles(now=NOON)
+    assert published_too_early == 0
     assert not list_published_articles("BG/GH/", NOON + HOUR).exists()
-    assert article_review.publish_scheduled_articles(now=NOON + HOUR) == 1
-    assert article_review.publish_scheduled_articles(now=NOON + HOUR) == 0
-    assert [
-        listed_article.title for listed_article in list_published_articles("BG/", NOON + HOUR, kinds=["notice"])
-    ] == ["周五停水"]
+
+    published_on_time = article_review.publish_scheduled_articles(now=NOON + HOUR)
+    published_again = article_review.publish_scheduled_articles(now=NOON + HOUR)
+    assert published_on_time == 1
+    assert published_again == 0
+
+    notices = list_published_articles("BG/", NOON + HOUR, kinds=["notice"])
+    assert [notice.title for notice in notices] == ["周五停水"]
     assert not list_published_articles("BG/YX/", NOON + HOUR).exists()
     assert not list_published_articles("BG/GH/", NOON + timedelta(days=4)).exists()
     assert not list_findings()
@@ -80,7 +80,8 @@ def test_scheduled_article_appears_and_expires_on_its_dates(world: World) -> Non
 
 def test_the_second_of_two_editors_is_told_and_overwrites_nothing(world: World) -> None:
     article = create_draft(world)
-    worker_content, colleague_content = (ArticleContent("楼道灯亮了", (Paragraph(text),)) for text in ("我的", "她的"))
+    worker_content = ArticleContent("楼道灯亮了", (Paragraph("我的"),))
+    colleague_content = ArticleContent("楼道灯亮了", (Paragraph("她的"),))
     articles.update_article_draft(uuid=article.uuid, said=colleague_content, based_on=1, by=world.colleague, now=NOON)
     with pytest.raises(Changed):
         articles.update_article_draft(uuid=article.uuid, said=worker_content, based_on=1, by=world.worker, now=NOON)
@@ -128,16 +129,13 @@ def test_a_withdrawn_article_is_in_no_list_and_is_not_found(world: World) -> Non
 
 def test_withdrawn_consent_removes_the_photo_from_the_article(world: World) -> None:
     article = create_draft(world)
-    photo_details = PhotoDetails("王桂芳站在亮着灯的楼道里", "李敏", Photo.People.AGREED, [world.wang])
+    without_consent = PhotoDetails(alt="x", credit="y", shown=[world.wang])
     with pytest.raises(Refusal, match="须经所有人同意"):
-        photos.add_article_photo(
-            uuid=article.uuid,
-            data=build_jpeg(),
-            taken=PhotoDetails("x", "y", shown=[world.wang]),
-            by=world.worker,
-            now=NOON,
-        )
+        photos.add_article_photo(uuid=article.uuid, data=build_jpeg(), taken=without_consent, by=world.worker, now=NOON)
 
+    photo_details = PhotoDetails(
+        alt="王桂芳站在亮着灯的楼道里", credit="李敏", people=Photo.People.AGREED, shown=[world.wang]
+    )
     saved_photo = photos.add_article_photo(
         uuid=article.uuid, data=build_jpeg(), taken=photo_details, by=world.worker, now=NOON
     )

@@ -45,14 +45,16 @@ ARTICLE_FORM = {
 
 
 def test_from_the_first_line_to_the_reader_without_a_script(worker: Client, office: Client) -> None:
-    assert worker.post("/desk/press/new/", {**ARTICLE_FORM, "key": "a"}).status_code == 302
+    created = worker.post("/desk/press/new/", {**ARTICLE_FORM, "key": "a"})
+    assert created.status_code == 302
 
     article = Article.objects.get()
-    assert (
-        worker.post(get_article_url("write", article), {**ARTICLE_FORM, "based_on": 1, "send": "1"}).status_code == 302
-    )
+    submitted = worker.post(get_article_url("write", article), {**ARTICLE_FORM, "based_on": 1, "send": "1"})
+    assert submitted.status_code == 302
     assert Client().get(get_article_url("article", article)).status_code == 404
-    assert office.post(get_article_url("act", article, "publish")).status_code == 302
+
+    published = office.post(get_article_url("act", article, "publish"))
+    assert published.status_code == 302
 
     page = Client().get(get_article_url("article", article)).content.decode()
     assert "我敢下楼了。" in page
@@ -60,16 +62,16 @@ def test_from_the_first_line_to_the_reader_without_a_script(worker: Client, offi
     assert 'property="og:title" content="楼道灯亮了"' in page
 
     feed = ET.fromstring(Client().get("/news/feed.atom?place=BG/GH/").content)  # noqa: S314 - our own feed
-    assert [title.text for title in feed.iter("{http://www.w3.org/2005/Atom}title")][1:] == ["楼道灯亮了"]
+    _feed_title, *entry_titles = [title.text for title in feed.iter("{http://www.w3.org/2005/Atom}title")]
+    assert entry_titles == ["楼道灯亮了"]
 
 
 def test_the_second_editor_sees_what_the_first_wrote(worker: Client, office: Client) -> None:
     worker.post("/desk/press/new/", {**ARTICLE_FORM, "key": "a"})
-    article = Article.objects.get()
-    office.post(get_article_url("write", article), {**ARTICLE_FORM, "text": "三幢的灯昨天换好了。", "based_on": 1})
-    response = worker.post(
-        get_article_url("write", article), {**ARTICLE_FORM, "text": "三幢的灯前天换好了。", "based_on": 1}
-    )
+    write_url = get_article_url("write", Article.objects.get())
+    office.post(write_url, {**ARTICLE_FORM, "text": "三幢的灯昨天换好了。", "based_on": 1})
+
+    response = worker.post(write_url, {**ARTICLE_FORM, "text": "三幢的灯前天换好了。", "based_on": 1})
     page = response.content.decode()
 
     assert response.status_code == 422
@@ -77,12 +79,9 @@ def test_the_second_editor_sees_what_the_first_wrote(worker: Client, office: Cli
     assert "<ins>三幢的灯昨天换好了。</ins>" in page
     assert "data-draft-given" in page, "what the device kept would say again that it was typed over the first version"
     assert 'name="based_on" value="2"' in page
-    assert (
-        worker.post(
-            get_article_url("write", article), {**ARTICLE_FORM, "text": "前天换好了。", "based_on": 2}
-        ).status_code
-        == 302
-    )
+
+    second_try = worker.post(write_url, {**ARTICLE_FORM, "text": "前天换好了。", "based_on": 2})
+    assert second_try.status_code == 302
 
 
 def test_nine_thousand_characters_and_rare_ones_are_kept_whole(worker: Client, office: Client) -> None:
@@ -92,7 +91,8 @@ def test_nine_thousand_characters_and_rare_ones_are_kept_whole(worker: Client, o
     worker.post(get_article_url("write", article), {**ARTICLE_FORM, "text": text, "based_on": 1, "send": "1"})
     office.post(get_article_url("act", article, "publish"))
 
-    assert Client().get(get_article_url("article", article)).content.decode().count("𠮷家巷的𣑊树") >= 600
+    page = Client().get(get_article_url("article", article)).content.decode()
+    assert page.count("𠮷家巷的𣑊树") >= 600  # 60 lines of 10
 
     response = worker.post("/desk/press/new/", {**ARTICLE_FORM, "key": "b", "text": "长" * 40_000})
     assert response.status_code == 422
@@ -100,6 +100,7 @@ def test_nine_thousand_characters_and_rare_ones_are_kept_whole(worker: Client, o
 
 
 def post_photo(worker: Client, article: Article, data: bytes, **overrides: str) -> str:
+    """Upload a photo; return the page that refuses it, or "" if it is kept."""
     file = io.BytesIO(data)
     file.name = "x.jpg"
     form_values = {"file": file, "alt": "一盏灯", "credit": "李敏", "people": "nobody", **overrides}
@@ -114,16 +115,28 @@ def test_photos_are_kept_or_refused_in_words(worker: Client, world: World) -> No
     for kind, file in huge_images.items():
         Image.new("L", (12_000, 9_000)).save(file, kind)
 
-    assert "照片过大" in post_photo(worker, article, huge_images["PNG"].getvalue())
-    assert not post_photo(worker, article, huge_images["JPEG"].getvalue())
-    assert (Photo.objects.get().file.width, Photo.objects.get().file.height) == (2000, 1500)
+    refusal = post_photo(worker, article, huge_images["PNG"].getvalue())
+    assert "照片过大" in refusal
+
+    refusal = post_photo(worker, article, huge_images["JPEG"].getvalue())
+    assert not refusal
+    kept_file = Photo.objects.get().file
+    assert (kept_file.width, kept_file.height) == (2000, 1500)
 
     Photo.objects.all().delete()
-    assert "无法打开" in post_photo(worker, article, build_jpeg()[:300])
-    assert "未找到" in post_photo(worker, article, build_jpeg(), people="agreed", shown="没有这个人")
-    assert "须经所有人同意" in post_photo(worker, article, build_jpeg(), shown="王桂芳 3-201")
+    truncated_jpeg = build_jpeg()[:300]
+    refusal = post_photo(worker, article, truncated_jpeg)
+    assert "无法打开" in refusal
+
+    refusal = post_photo(worker, article, build_jpeg(), people="agreed", shown="没有这个人")
+    assert "未找到" in refusal
+
+    refusal = post_photo(worker, article, build_jpeg(), shown="王桂芳 3-201")
+    assert "须经所有人同意" in refusal
     assert not Photo.objects.exists()
-    assert not post_photo(worker, article, build_jpeg(), people="agreed", shown="王桂芳 3-201、李志强")
+
+    refusal = post_photo(worker, article, build_jpeg(), people="agreed", shown="王桂芳 3-201、李志强")
+    assert not refusal
     assert Consent.objects.filter(purpose="photo", subject=article.thread.number).count() == 2
 
 
@@ -131,21 +144,30 @@ def test_click_on_the_photo_sets_its_focus(worker: Client) -> None:
     worker.post("/desk/press/new/", {**ARTICLE_FORM, "key": "a"})
     article = Article.objects.get()
 
-    assert not post_photo(worker, article, build_jpeg(size=(800, 400)))
+    refusal = post_photo(worker, article, build_jpeg(size=(800, 400)))
+    assert not refusal
 
+    cut_url = get_article_url("cut", article, 1)
     details = {"alt": "两盏灯", "credit": "李敏"}
-    assert (
-        worker.post(get_article_url("cut", article, 1), {**details, "at216.x": "43", "at216.y": "86"}).status_code
-        == 302
-    )
+
+    # The photo is shown at 216 by 108 pixels: this click lies two tenths from the left and eight from the top.
+    response = worker.post(cut_url, {**details, "at216.x": "43", "at216.y": "86"})
+    assert response.status_code == 302
     assert Photo.objects.get().kept == "cut-photo cut-x-2 cut-y-8"
-    assert (
-        worker.post(get_article_url("cut", article, 1), {**details, "at216.x": "0", "at216.y": "0"}).status_code == 302
-    )
+
+    # (0, 0) counts as no click and keeps the focus.
+    response = worker.post(cut_url, {**details, "at216.x": "0", "at216.y": "0"})
+    assert response.status_code == 302
     assert Photo.objects.get().kept == "cut-photo cut-x-2 cut-y-8"
-    assert worker.post(get_article_url("cut", article, 1), {**details, "spot": "85-15"}).status_code == 302
-    assert (Photo.objects.get().focus_x, Photo.objects.get().alt) == (85, "两盏灯")
-    assert worker.post(get_article_url("cut", article, 1), {**details, "alt": " "}).status_code == 422
+
+    # A spot is given in per cent from the left and from the top.
+    response = worker.post(cut_url, {**details, "spot": "85-15"})
+    assert response.status_code == 302
+    photo = Photo.objects.get()
+    assert (photo.focus_x, photo.alt) == (85, "两盏灯")
+
+    response = worker.post(cut_url, {**details, "alt": " "})
+    assert response.status_code == 422
 
 
 def test_no_page_sends_a_query_per_row(world: World, office: Client) -> None:
@@ -164,7 +186,9 @@ def test_no_page_sends_a_query_per_row(world: World, office: Client) -> None:
 
 def test_withdrawn_article_shows_only_the_reason(world: World) -> None:
     samples_press.create_articles_in_every_state()
-    response = Client().get(get_article_url("article", Article.objects.get(title="写错了的一篇")))
+    withdrawn_article = Article.objects.get(title="写错了的一篇")
+
+    response = Client().get(get_article_url("article", withdrawn_article))
 
     assert response.status_code == 410
     assert "重写了一篇" in response.content.decode()
@@ -173,11 +197,9 @@ def test_withdrawn_article_shows_only_the_reason(world: World) -> None:
 
 def test_a_figure_is_counted_when_it_is_read(world: World) -> None:
     article = publish_article(world)
-    page = (
-        Client()
-        .get(f"/figures/meetings/?place={article.place_path}&since=2026-03-01&until=2026-03-31")
-        .content.decode()
-    )
+    address = f"/figures/meetings/?place={article.place_path}&since=2026-03-01&until=2026-03-31"
+
+    page = Client().get(address).content.decode()
 
     assert "<b>0</b>" in page
     assert Client().get("/figures/meetings/?place=BG/GH/3/&since=2026-03-01&until=2026-03-31").status_code == 404
@@ -185,29 +207,37 @@ def test_a_figure_is_counted_when_it_is_read(world: World) -> None:
 
 
 def test_the_filled_button_follows_an_article_from_draft_to_publication(worker: Client, office: Client) -> None:
-    def read_next_steps() -> list[str]:
-        buttons = [
-            read_filled_button(client.get(get_article_url("write", article)).text) for client in (worker, office)
-        ]
-        return [button[0] if button else "" for button in buttons]
-
     worker.post("/desk/press/new/", {**ARTICLE_FORM, "key": "a"})
-    article = Article.objects.get()
-    assert read_next_steps() == ["提交审核", "提交审核"]
+    write_url = get_article_url("write", Article.objects.get())
 
-    worker.post(get_article_url("write", article), {"do": "send"})
-    assert read_next_steps() == ["", "审核发布"]
-    assert worker.post(get_article_url("write", article), {"do": "publish"}).status_code == 404
+    def read_next_step(client: Client) -> str | None:
+        button = read_filled_button(client.get(write_url).text)
+        if button is None:
+            return None
+        label, _address = button
+        return label
 
-    office.post(get_article_url("write", article), {"do": "back", "note": "写上是哪一天"})
-    assert read_next_steps() == ["编辑稿件", "编辑稿件"]
-    assert "写上是哪一天" in worker.get(get_article_url("write", article), {"do": "edit"}).text
+    assert read_next_step(worker) == "提交审核"
+    assert read_next_step(office) == "提交审核"
 
-    worker.post(get_article_url("write", article), {**ARTICLE_FORM, "text": "昨天换好了。", "based_on": 1, "send": "1"})
-    assert "昨天换好了。" in office.get(get_article_url("write", article), {"do": "publish"}).text
+    worker.post(write_url, {"do": "send"})
+    assert read_next_step(worker) is None
+    assert read_next_step(office) == "审核发布"
 
-    office.post(get_article_url("write", article), {"do": "publish"})
-    titles = [event.title for event in office.get(get_article_url("write", article)).context["history"]()]
+    published_by_worker = worker.post(write_url, {"do": "publish"})
+    assert published_by_worker.status_code == 404
+
+    office.post(write_url, {"do": "back", "note": "写上是哪一天"})
+    assert read_next_step(worker) == "编辑稿件"
+    assert read_next_step(office) == "编辑稿件"
+    assert "写上是哪一天" in worker.get(write_url, {"do": "edit"}).text
+
+    worker.post(write_url, {**ARTICLE_FORM, "text": "昨天换好了。", "based_on": 1, "send": "1"})
+    assert "昨天换好了。" in office.get(write_url, {"do": "publish"}).text
+
+    office.post(write_url, {"do": "publish"})
+    list_history = office.get(write_url).context["history"]
+    titles = [event.title for event in list_history()]
     assert titles == ["发布", "审核通过", "提交审核", "保存第 2 稿", "退回修改", "提交审核", "保存第 1 稿"]
 
 
@@ -219,7 +249,7 @@ def test_who_added_a_photo_is_not_offered_to_publish(worker: Client, office: Cli
 
     assert "do=publish" in response.text
 
-    photo_details = photos.PhotoDetails("灯", "李敏")
+    photo_details = photos.PhotoDetails(alt="灯", credit="李敏")
     office_viewer = response.wsgi_request.viewer
     photos.add_article_photo(
         uuid=article.uuid, data=build_jpeg(), taken=photo_details, by=office_viewer, now=timezone.now()

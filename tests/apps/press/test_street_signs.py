@@ -31,11 +31,9 @@ def street(world: World) -> World:
 
 def plan_sign(world: World, heading: int = 90, east: int = 700, **changes: object) -> Sign:
     """Plan a sign, by default at 700 m on a street that runs from west to east."""
-    position = street_map.build_point(east, 0)
+    spot = SignPosition(heading=heading, **street_map.build_point(east=east))
     facts = {"kind": "post", "name": "三幢门口", "needs": NEEDS, "place": world.gh, "by": world.worker, "now": NOON}
-    return street_signs.plan_street_sign(
-        spot=SignPosition(position["lon_e7"], position["lat_e7"], heading), **{**facts, **changes}
-    )  # type: ignore[arg-type]
+    return street_signs.plan_street_sign(spot=spot, **{**facts, **changes})  # type: ignore[arg-type]
 
 
 def test_the_arrow_the_minutes_and_the_steps_are_those_of_the_walk(street: World) -> None:
@@ -55,7 +53,8 @@ def test_step_free_route_is_marked(street: World) -> None:
     walking_network.invalidate_walking_map()
     step_free_by_need = {arrow.need: arrow.step_free for arrow in plan_sign(street).printed}
 
-    assert (step_free_by_need["clinic"], step_free_by_need["market"]) == ("yes", "")
+    assert step_free_by_need["clinic"] == "yes"
+    assert step_free_by_need["market"] == ""
 
 
 def test_a_sign_that_has_become_wrong_is_listed_until_a_new_one_hangs(street: World) -> None:
@@ -65,7 +64,7 @@ def test_a_sign_that_has_become_wrong_is_listed_until_a_new_one_hangs(street: Wo
     assert not list_outdated_signs(all_signs, NOON)
 
     close_facility(facility=Facility.objects.get(need="market"), by=SYSTEM, now=NOON)
-    Facility.objects.filter(need="clinic").update(lon_e7=street_map.build_point(900)["lon_e7"])
+    Facility.objects.filter(need="clinic").update(lon_e7=street_map.build_point(east=900)["lon_e7"])
     walking_network.invalidate_walking_map()
     reasons = " ".join(list_outdated_signs(all_signs, LATER)[0].reasons)
     assert "桂花菜场已无法步行到达或已停用" in reasons
@@ -78,7 +77,7 @@ def test_a_sign_that_has_become_wrong_is_listed_until_a_new_one_hangs(street: Wo
 
 def test_a_change_elsewhere_makes_no_sign_wrong(street: World) -> None:
     street_signs.record_sign_installed(sign=plan_sign(street), by=street.worker, now=NOON)
-    street_map.add_map_facility("bus", "远处的车站", 2900)
+    street_map.add_map_facility("bus", "远处的车站", east=2900)
     walking_network.invalidate_walking_map()
 
     assert not list_outdated_signs(Sign.objects.all(), NOON)

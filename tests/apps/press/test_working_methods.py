@@ -28,7 +28,15 @@ from tests.world import NOON, World
 pytestmark = pytest.mark.django_db
 
 TODAY = to_local_date(NOON)
-CARD = MethodCard("居民听证会", "没有人听", ("贴图纸", "一条一条听"), "十五人", "一个晚上", "有回音", ("meetings",))
+CARD = MethodCard(
+    title="居民听证会",
+    problem="没有人听",
+    steps=("贴图纸", "一条一条听"),
+    people="十五人",
+    cost="一个晚上",
+    result="有回音",
+    figures=("meetings",),
+)
 
 
 @pytest.fixture(autouse=True)
@@ -45,9 +53,10 @@ def publish_method(world: World, card: MethodCard = CARD) -> Method:
 
 def copy_and_adapt(world: World, original: Method) -> Method:
     """Copy a method to the other community, change it and publish it."""
-    number = working_methods.copy_working_method(
+    copy = working_methods.copy_working_method(
         number=original.thread.number, place=world.yx, by=world.stranger, now=NOON
-    ).thread.number
+    )
+    number = copy.thread.number
     adapted_card = replace(CARD, title="三会", steps=("贴图纸", "请做主的人来"), why="要当场定")
     working_methods.update_working_method(number=number, card=adapted_card, based_on=1, by=world.stranger, now=NOON)
     return working_methods.publish_working_method(number=number, by=world.clerk, now=NOON)
@@ -57,10 +66,13 @@ def list_findings() -> list[str]:
     return [finding.where for finding in checks.run_integrity_checks() if "工作法" in finding.what]
 
 
-def create_held_meeting(world: World, days: int) -> None:
-    """Create a meeting that was held `days` days ago."""
-    number = f"GH-2026-{days:06}-0"
-    held_at = NOON - timedelta(days=days)
+def list_statistic_values(method: Method) -> list[str]:
+    return [statistic.value for statistic in queries.list_working_method_statistics(method, TODAY)]
+
+
+def create_held_meeting(world: World, days_ago: int) -> None:
+    number = f"GH-2026-{days_ago:06}-0"
+    held_at = NOON - timedelta(days=days_ago)
     thread = Thread.objects.create(number=number, kind="meeting", state="held", opened_at=held_at, changed_at=held_at)
     Meeting.objects.create(
         thread=thread, kind="talk", title="x", place=world.gh, place_path=world.gh.path, starts_at=held_at, state="held"
@@ -69,10 +81,9 @@ def create_held_meeting(world: World, days: int) -> None:
 
 def test_nobody_reads_a_card_before_it_is_shown_by_who_may_publish(world: World) -> None:
     method = working_methods.create_working_method(card=CARD, place=world.gh, by=world.worker, now=NOON, key="a")
+    repeated = working_methods.create_working_method(card=CARD, place=world.gh, by=world.worker, now=NOON, key="a")
 
-    assert (
-        working_methods.create_working_method(card=CARD, place=world.gh, by=world.worker, now=NOON, key="a") == method
-    )
+    assert repeated == method
 
     number = method.thread.number
     assert Client().get(f"/methods/{number}/").status_code == 404
@@ -93,19 +104,19 @@ def test_nobody_reads_a_card_before_it_is_shown_by_who_may_publish(world: World)
 
 def test_a_figure_is_counted_when_it_is_read(world: World) -> None:
     method = publish_method(world)
-    create_held_meeting(world, 3)
-    create_held_meeting(world, 400)
+    create_held_meeting(world, days_ago=3)
+    create_held_meeting(world, days_ago=400)
 
-    assert [statistic.value for statistic in queries.list_working_method_statistics(method, TODAY)] == ["1"]
+    assert list_statistic_values(method) == ["1"]
 
     cache.clear()
-    create_held_meeting(world, 5)
-    assert [statistic.value for statistic in queries.list_working_method_statistics(method, TODAY)] == ["2"]
+    create_held_meeting(world, days_ago=5)
+    assert list_statistic_values(method) == ["2"]
 
 
 def test_a_copy_says_what_it_changed_and_stands_beside_its_original(world: World) -> None:
     original = publish_method(world)
-    create_held_meeting(world, 3)
+    create_held_meeting(world, days_ago=3)
     copy = copy_and_adapt(world, original)
     working_methods.update_working_method(
         number=original.thread.number, card=replace(CARD, cost="两个晚上"), based_on=1, by=world.clerk, now=NOON
@@ -114,9 +125,8 @@ def test_a_copy_says_what_it_changed_and_stands_beside_its_original(world: World
 
     assert differences == [("一条一条听", "请做主的人来")], "what it was copied from does not change"
 
-    table = queries.build_statistics_comparison_table(
-        [related_method for _depth, related_method in queries.list_related_working_methods(copy)], TODAY
-    )
+    related_methods = [method for _depth, method in queries.list_related_working_methods(copy)]
+    table = queries.build_statistics_comparison_table(related_methods, TODAY)
     assert [(method.whose, cells) for method, cells in table.rows] == [("桂花新村社区", ["1"]), ("银杏里社区", ["0"])]
 
     page = Client().get(f"/methods/{copy.thread.number}/").content.decode()
@@ -162,7 +172,7 @@ def delete_all_methods() -> None:
 
 
 def test_a_file_brings_the_card_with_all_it_came_from(world: World) -> None:
-    create_held_meeting(world, 3)
+    create_held_meeting(world, days_ago=3)
     original = publish_method(world)
     copy = copy_and_adapt(world, original)
     method_file = queries.export_working_method_file(copy, TODAY)
@@ -174,15 +184,11 @@ def test_a_file_brings_the_card_with_all_it_came_from(world: World) -> None:
         data=method_file, place=world.gh, by=world.clerk, now=NOON
     )
 
-    assert (imported_method.card, imported_method.original, imported_method.whose) == (
-        copy.card,
-        copy.original,
-        "百果街道银杏里社区",
-    )
+    assert imported_method.card == copy.card
+    assert imported_method.original == copy.original
+    assert imported_method.whose == "百果街道银杏里社区"
     assert imported_method.came_from is not None
-    assert [
-        statistic.value for statistic in queries.list_working_method_statistics(imported_method.came_from, TODAY)
-    ] == ["1"]
+    assert list_statistic_values(imported_method.came_from) == ["1"]
 
     with pytest.raises(Refusal, match="其他单位的工作法"):
         working_methods.update_working_method(
@@ -197,39 +203,52 @@ def test_a_file_brings_the_card_with_all_it_came_from(world: World) -> None:
 
 
 def test_a_file_that_cannot_be_used_leaves_nothing(world: World) -> None:
-    method_file = queries.export_working_method_file(copy_and_adapt(world, publish_method(world)), TODAY)
+    copy = copy_and_adapt(world, publish_method(world))
+    method_file = queries.export_working_method_file(copy, TODAY)
     delete_all_methods()
     browser = signed_in("gh-colleague", "secretary", world.gh)
     entry_count = Entry.objects.count()
-    for broken_file in (method_file.replace("贴图纸".encode(), b""), method_file[:-40], b""):
-        form_values = {"file": SimpleUploadedFile("method.json", broken_file or b" "), "place": "GH"}
+
+    edited_file = method_file.replace("贴图纸".encode(), b"")
+    truncated_file = method_file[:-40]
+    for broken_file in (edited_file, truncated_file, b" "):
+        form_values = {"file": SimpleUploadedFile("method.json", broken_file), "place": "GH"}
         response = browser.post("/desk/methods/", form_values)
         assert response.status_code == 422
 
-    assert (Method.objects.count(), Entry.objects.count()) == (0, entry_count)
+    assert Method.objects.count() == 0
+    assert Entry.objects.count() == entry_count
 
     response = browser.post("/desk/methods/", {"file": SimpleUploadedFile("method.json", method_file), "place": "GH"})
-    assert (response.status_code, Method.objects.count()) == (302, 2)
+    assert response.status_code == 302
+    assert Method.objects.count() == 2
 
 
 def test_method_is_written_published_and_copied_through_the_pages(world: World) -> None:
     browser = signed_in("gh-colleague", "secretary", world.gh)
     form_values = {**CARD.to_dict(), "steps": "贴图纸\n\n一条一条听", "place": "GH"}
 
-    assert browser.post("/desk/methods/new/", form_values | {"problem": ""}).status_code == 422
+    without_problem = browser.post("/desk/methods/new/", form_values | {"problem": ""})
+    assert without_problem.status_code == 422
 
     desk_url = browser.post("/desk/methods/new/", form_values)["Location"]
-    assert browser.post(desk_url, form_values | {"cost": "两个晚上", "based_on": "1", "show": "1"}).status_code == 302
+    published = browser.post(desk_url, form_values | {"cost": "两个晚上", "based_on": "1", "show": "1"})
+    assert published.status_code == 302
 
-    number = desk_url.split("/")[-2]
+    number = desk_url.split("/")[-2]  # /desk/methods/<number>/
     other_worker = signed_in("yx-worker", "worker", world.yx)
     copy_url = other_worker.post(f"/desk/methods/{number}/copy/", {"place": "YX"})["Location"]
-    assert "借鉴后的调整" not in other_worker.get(copy_url.replace("/desk/", "/")).content.decode()
-    assert other_worker.post(copy_url, form_values).status_code == 422, "a copy says why it differs"
-    assert other_worker.post(copy_url, form_values | {"why": "人少", "based_on": "1"}).status_code == 302
+    public_copy_url = copy_url.replace("/desk/", "/")
+    assert "借鉴后的调整" not in other_worker.get(public_copy_url).content.decode()
+
+    without_reason = other_worker.post(copy_url, form_values)
+    assert without_reason.status_code == 422, "a copy says why it differs"
+
+    with_reason = other_worker.post(copy_url, form_values | {"why": "人少", "based_on": "1"})
+    assert with_reason.status_code == 302
 
     with no_query_per_row():
         assert "两个晚上" in Client().get(f"/methods/{number}/").content.decode()
-    assert Client().get(f"/methods/{number}/sheet.pdf").content[:5] == b"%PDF-"
+    assert Client().get(f"/methods/{number}/sheet.pdf").content.startswith(b"%PDF-")
     assert Client().get(f"/methods/{number}/method.json")["Content-Type"] == "application/json"
     assert number in Client().get("/methods/").content.decode()

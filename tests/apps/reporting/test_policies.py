@@ -34,6 +34,7 @@ def test_report(town):
     secretary = town.people["secretary"]
     secretary.household = None
     secretary.save()
+    # The secretary of the other community was a worker here until yesterday.
     transferred_login = town.logins["other_secretary"]
     RoleGrant.objects.create(
         login=transferred_login, role="worker", place=town.here, starts_on=LONG_AGO, ends_on=YESTERDAY

@@ -6,7 +6,7 @@ import csv
 import io
 import re
 from datetime import date, datetime
-from typing import Any
+from typing import Any, NamedTuple
 
 import pytest
 from django.core.cache import cache
@@ -31,15 +31,22 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> dict[str, datetime]:
     return current_time
 
 
-def read_march_report(world: World) -> tuple[list[dict[str, str]], dict[str, Any], str]:
+class MarchReport(NamedTuple):
+    figures: list[dict[str, str]]
+    rates: dict[str, Any]
+    late_section: str
+
+
+def read_march_report(world: World) -> MarchReport:
     cache.clear()
     office = signed_in("office-1", "office", world.street)
     figures = office.get("/office/month/2026-03/month.csv").content.decode("utf-8-sig")
     rates = office.get("/office/month/2026-03/month.json").json()["rates"]
     page = office.get("/office/month/2026-03/").content.decode()
 
-    late_section = page.split("逾期事项</h2>")[1].split("</ul>")[0]
-    return list(csv.DictReader(io.StringIO(figures))), rates, late_section
+    after_late_heading = page.split("逾期事项</h2>")[1]
+    late_section, _end_tag, _rest = after_late_heading.partition("</ul>")
+    return MarchReport(list(csv.DictReader(io.StringIO(figures))), rates, late_section)
 
 
 def test_what_is_judged_merged_or_moved_later_changes_no_figure(world: World, clock: dict[str, datetime]) -> None:
@@ -49,16 +56,18 @@ def test_what_is_judged_merged_or_moved_later_changes_no_figure(world: World, cl
     unit_actions.make_commitment(
         number=late_matter, what="换井盖", due=date(2026, 3, 20), by=world.unit, now=later(days=1)
     )
-    unanswered_matter, duplicate_matter, noise_matter = (
-        create_matter(world, words, intake.ANONYMOUS) for words in ("漏水", "还漏水", "吵")
-    )
+    unanswered_matter = create_matter(world, "漏水", intake.ANONYMOUS)
+    duplicate_matter = create_matter(world, "还漏水", intake.ANONYMOUS)
+    noise_matter = create_matter(world, "吵", intake.ANONYMOUS)
     waiting_slip = intake.record_voice(
         by=world.worker, now=later(days=2), words="也漏", channel="counter", place=world.door
     )
 
     report_before = read_march_report(world)
-    assert {row["what"]: row["n"] for row in report_before[0] if row["section"] == "late"} == {"late": "4"}
+    late_figures = {row["what"]: row["n"] for row in report_before.figures if row["section"] == "late"}
+    assert late_figures == {"late": "4"}
 
+    # In April every matter and voice of March is touched, and a paper from March is typed in.
     in_april = later(days=35)
     evaluations.reopen_closed_matter(
         voice=solved_matter, text="又坏了", by=Viewer(slips=frozenset({solved_matter})), now=in_april
@@ -86,8 +95,10 @@ def test_what_is_judged_merged_or_moved_later_changes_no_figure(world: World, cl
     clock["now"] = later(days=70)
     assert read_march_report(world) == report_before
 
+    # Each figure of the rates still leads to as many rows as it shows.
     page = signed_in("office-1", "office", world.street).get("/office/month/2026-03/").content.decode()
     links = re.findall(r'href="(/rates/rows/[^"]+)">\D*(\d+)', page)
     assert len(links) == 9
     for link, count in links:
-        assert Client().get(link.replace("&amp;", "&")).content.decode().count('<th scope="row">') == int(count), link
+        rows_page = Client().get(link.replace("&amp;", "&")).content.decode()
+        assert rows_page.count('<th scope="row">') == int(count), link

@@ -31,6 +31,7 @@ def list_reminder_tasks(viewer: Viewer, days: int) -> list[tuple[str, date]]:
 
 
 def build_reminder_args(world: World, days: int = 1) -> dict[str, Any]:
+    """Create a matter, and return the arguments for a reminder about it that many days later."""
     number = create_matter(world, "灯不亮", intake.ANONYMOUS)
     return {"number": number, "text": "请说个日子", "due": date(2026, 3, 20), "now": later(days=days)}
 
@@ -48,22 +49,21 @@ def test_an_urging_waits_with_the_unit_and_the_community_until_it_is_answered(wo
     matter_after = Matter.objects.get()
 
     assert (matter_after.due_at, matter_after.holder) == (matter_before.due_at, matter_before.holder)
-    assert [event.text for event in build_thread_history(matter_after.thread) if "街道催办" in event.what] == [
-        "请说个日子"
-    ]
-    assert list_reminder_tasks(world.unit, 1) == [("voice.urged_unit", reminder_args["due"])]
-    assert list_reminder_tasks(world.worker, 1) == [("voice.urged", reminder_args["due"])]
-    assert not list_reminder_tasks(replace(world.clerk, ref="login:colleague"), 1)
-    assert list_reminder_tasks(world.clerk, 25) == [("voice.urged_in_vain", reminder_args["due"])]
+    history = build_thread_history(matter_after.thread)
+    assert [event.text for event in history if "街道催办" in event.what] == ["请说个日子"]
+
+    due = reminder_args["due"]
+    other_clerk = replace(world.clerk, ref="login:colleague")
+    assert list_reminder_tasks(world.unit, days=1) == [("voice.urged_unit", due)]
+    assert list_reminder_tasks(world.worker, days=1) == [("voice.urged", due)]
+    assert not list_reminder_tasks(other_clerk, days=1)
+    assert list_reminder_tasks(world.clerk, days=25) == [("voice.urged_in_vain", due)]
 
     unit_actions.report_matter_progress(
         number=reminder_args["number"], text="明天来", photos=[], by=world.unit, now=later(days=25)
     )
-    assert not [
-        *list_reminder_tasks(world.unit, 25),
-        *list_reminder_tasks(world.worker, 25),
-        *list_reminder_tasks(world.clerk, 25),
-    ]
+    for viewer in (world.unit, world.worker, world.clerk):
+        assert not list_reminder_tasks(viewer, days=25)
     assert not list(checks.run_integrity_checks())
 
 
@@ -74,7 +74,7 @@ def test_supervised_matter_cannot_be_merged_away_and_supervision_ends_with_it(wo
     reminders.supervise_matter(**reminder_args, by=world.clerk)
     reminders.supervise_matter(**reminder_args | {"due": date(2026, 3, 27)}, by=world.clerk)
 
-    assert list_reminder_tasks(world.clerk, 1) == [("voice.watched", date(2026, 3, 27))]
+    assert list_reminder_tasks(world.clerk, days=1) == [("voice.watched", date(2026, 3, 27))]
 
     with pytest.raises(Refusal, match="督办"):
         matter_merging.merge_matters(
@@ -82,7 +82,7 @@ def test_supervised_matter_cannot_be_merged_away_and_supervision_ends_with_it(wo
         )
 
     deliver_and_evaluate(world, number, number, solved=True)
-    assert not list_reminder_tasks(world.clerk, 7)
+    assert not list_reminder_tasks(world.clerk, days=7)
 
     with pytest.raises(Refusal, match="未在督办"):
         reminders.end_matter_supervision(number=number, text="好了", by=world.clerk, now=later(days=7))
@@ -97,22 +97,26 @@ def test_past_month_report_names_who_held_a_late_matter_then(world: World) -> No
     reminders.remind_responsible_unit(**reminder_args | {"now": april, "due": date(2026, 4, 20)}, by=world.clerk)
     matters.assign_matter_to_unit(number=reminder_args["number"], unit=world.water, by=world.worker, now=april)
 
-    march_report, april_report = (
-        build_month_report(Month(number), [], world.clerk, now=april) for number in (202603, 202604)
-    )
+    march_report = build_month_report(Month(202603), [], world.clerk, now=april)
+    april_report = build_month_report(Month(202604), [], world.clerk, now=april)
     assert [(holder.name, holder.n) for holder in march_report.holders] == [(world.property.name, 1)]
     assert describe_office_follow_up(march_report.late[0]) == "催办 1 次 · 督办中"
 
     sentences = build_summary_sentences(march_report, "百果街道")
-    assert (len(sentences), sentences[0], sentences[-1]) == (
-        10,
-        "2026年3月，百果街道收到诉求1条。",
-        "街道催办1次，督办1件。",
-    )
-    assert f"{world.property.name}1件" in sentences[-2]
+    first_sentence, *_middle, holders_sentence, last_sentence = sentences
+    assert len(sentences) == 10
+    assert first_sentence == "2026年3月，百果街道收到诉求1条。"
+    assert f"{world.property.name}1件" in holders_sentence
+    assert last_sentence == "街道催办1次，督办1件。"
+
+    # Later reports compare themselves with March: as last month, and as a year ago.
     assert build_summary_sentences(april_report, "百果街道")[0].endswith("收到诉求0条（上月1条）。")
-    assert april_report.get_total_line("opened").compared == (1, None)
+    opened_last_month, opened_a_year_ago = april_report.get_total_line("opened").compared
+    assert (opened_last_month, opened_a_year_ago) == (1, None)
 
     next_year_report = build_month_report(Month(202703), [], world.clerk, now=later(days=400))
-    assert next_year_report.get_total_line("opened").compared[1] == 1
-    assert april_report.compared[0] == march_report.three
+    _opened_in_february, opened_in_march_2026 = next_year_report.get_total_line("opened").compared
+    assert opened_in_march_2026 == 1
+
+    rates_of_last_month, _rates_of_a_year_ago = april_report.compared
+    assert rates_of_last_month == march_report.three

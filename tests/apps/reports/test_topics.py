@@ -52,6 +52,7 @@ def record_voice(world: World, words: str, speaker: Speaker, **overrides: object
 
 
 def record_topic_voices(world: World) -> list[Voice]:
+    """Record seven unrelated voices, then three people's complaints about one smell; return those three."""
     speakers = [Speaker(person=world.wang), Speaker(person=world.li), Speaker(name="路过的", phone="000-9")]
     for words in ("自来水发黄", "路灯不亮", "医保卡挂失", "树枝压电线", "电梯停运", "孩子入学材料", "广场舞音箱"):
         record_voice(world, words, Speaker(name=words))
@@ -64,7 +65,7 @@ def test_three_people_make_a_topic_with_its_words_place_and_span(world: World) -
     topic = Topic.objects.get(rank=1)
 
     assert set(topic.voices.all()) == set(voices)
-    assert (topic.people, topic.place_path, topic.heat) == (3, "BG/GH/", 300)
+    assert (topic.people, topic.place_path, topic.heat) == (3, "BG/GH/", 300)  # a heat of 100 for each person today
     assert "垃圾站" in topic.words
 
     run_topics_job(later(hours=1))
@@ -81,14 +82,14 @@ def test_one_person_and_anonymous_voices_make_no_topic(world: World) -> None:
 
 
 def test_words_taken_back_leave_every_topic(world: World) -> None:
-    voices = record_topic_voices(world)
+    withdrawn_voice, kept_voice, _third_voice = record_topic_voices(world)
     run_topics_job()
-    intake.withdraw_voice(number=voices[0].thread.number, by=world.worker, now=later(hours=1), forget=True)
+    intake.withdraw_voice(number=withdrawn_voice.thread.number, by=world.worker, now=later(hours=1), forget=True)
     topic = Topic.objects.get(rank=1)
     page = signed_in("office-1", "office", world.street).get(f"/desk/topics/{topic.uuid}/").content.decode()
 
-    assert voices[0].thread.number not in page
-    assert voices[1].thread.number in page
+    assert withdrawn_voice.thread.number not in page
+    assert kept_voice.thread.number in page
 
     run_topics_job(later(hours=2))
     assert not Topic.objects.exists()
@@ -111,28 +112,36 @@ def test_only_the_office_sees_them_and_asks_for_new_ones(world: World) -> None:
     response = office.post("/desk/topics/")
     assert response.status_code == 302
     assert response.headers["Location"].startswith("/jobs/")
-    assert run_next_job(lambda: later(days=999)) is not None
+
+    requested_job = run_next_job(lambda: later(days=999))
+    assert requested_job is not None
 
 
 def test_reports_name_a_topic_by_a_public_title_and_never_by_its_words(world: World, time_machine) -> None:
     time_machine.move_to(later(hours=1).timestamp())
-    numbers = [voice.thread.number for voice in record_topic_voices(world)]
+    first_number, second_number, third_number = [voice.thread.number for voice in record_topic_voices(world)]
     run_topics_job()
     office = signed_in("office-1", "office", world.street)
 
-    def read_reports() -> list[str]:
+    def read_reports() -> dict[str, str]:
         document = docx.Document(io.BytesIO(office.get("/office/month/2026-03/month.docx").content))
-        paths = ("/office/month/2026-03/", reverse("reports:office_csv"), reverse("reports:office_json"))
-        return ["\n".join(line.text for line in document.paragraphs), *(office.get(path).text for path in paths)]
+        return {
+            "docx": "\n".join(line.text for line in document.paragraphs),
+            "page": office.get("/office/month/2026-03/").text,
+            "csv": office.get(reverse("reports:office_csv")).text,
+            "json": office.get(reverse("reports:office_json")).text,
+        }
 
     assert "垃圾站" in office.get("/desk/topics/").text
 
     texts = read_reports()
-    assert ["垃圾站" in text for text in texts] == [False] * 4
-    assert ["尚未受理的问题" in text for text in texts] == [True, True, False, False]
+    assert [name for name, text in texts.items() if "垃圾站" in text] == []
+    assert [name for name, text in texts.items() if "尚未受理的问题" in text] == ["docx", "page"]
 
     facts = {"description": "请保洁来看", "category": "other", "klass": "ordinary", "by": world.worker, "now": NOON}
-    matters.open_matter(number=numbers[0], title="加装纱窗", **facts)
-    matters.open_matter(number=numbers[1], title="清运点除味", together=numbers[2:], **facts)
+    matters.open_matter(number=first_number, title="加装纱窗", **facts)
+    matters.open_matter(number=second_number, title="清运点除味", together=[third_number], **facts)
     assert annotate_public_title(Topic.objects.all()).get().public_title == "清运点除味"
-    assert [("清运点除味" in text, "垃圾站" in text) for text in read_reports()] == [(True, False)] * 4
+    for name, text in read_reports().items():
+        assert "清运点除味" in text, name
+        assert "垃圾站" not in text, name
