@@ -26,9 +26,8 @@ class PetitionPolicy:
 
     def visible(self, rows: QuerySet[Petition], viewer: Viewer, purpose: str) -> QuerySet[Petition]:
         """Restrict petitions to those that the viewer may handle."""
-        rows = rows.filter(viewer.build_scope_filter(HANDLE_PERMISSION, "voice__place_path")).exclude(
-            aside__contains=viewer.ref
-        )
+        in_scope = viewer.build_scope_filter(HANDLE_PERMISSION, "voice__place_path")
+        rows = rows.filter(in_scope).exclude(aside__contains=viewer.ref)
         return rows.exclude(voice__speaker__uuid=viewer.person) if viewer.person else rows
 
     def may(self, viewer: Viewer, verb: str, row: Petition) -> bool:
@@ -36,11 +35,8 @@ class PetitionPolicy:
         if verb == "read" and gate.has_permission(viewer, "own", row.voice):
             return True
         is_speaker = row.voice.speaker is not None and str(row.voice.speaker.uuid) == viewer.person
-        return (
-            viewer.can(HANDLE_PERMISSION, row.voice.place_path)
-            and not is_speaker
-            and viewer.ref not in row.aside.split()
-        )
+        is_recused = viewer.ref in row.aside.split()
+        return viewer.can(HANDLE_PERMISSION, row.voice.place_path) and not is_speaker and not is_recused
 
 
 def _match_calls_hidden_by_recusal(viewer: Viewer) -> Q:
@@ -63,12 +59,11 @@ def _verify_petitions() -> Iterator[int | Finding]:
     petitions = {petition.voice.thread_id: petition for petition in Petition.objects.select_related("voice__thread")}
     if len(petitions) != Entry.objects.filter(verb=rules.RECEIVED).count():
         yield Finding("信访", "信访事项的件数和台账不一致")
-    for thread_id, entries in group_entries_by_thread(
-        Entry.objects.filter(thread__in=Petition.objects.values("voice__thread"))
-    ):
-        yield from report_thread_differences(
-            str(petitions[thread_id].voice), _find_petition_mismatches(petitions[thread_id], entries)
-        )
+
+    petition_entries = Entry.objects.filter(thread__in=Petition.objects.values("voice__thread"))
+    for thread_id, entries in group_entries_by_thread(petition_entries):
+        petition = petitions[thread_id]
+        yield from report_thread_differences(str(petition.voice), _find_petition_mismatches(petition, entries))
 
 
 def register_petitions() -> None:

@@ -29,9 +29,8 @@ def _find_open_cases(people: Sequence[Person], viewer: Viewer) -> Iterator[OpenC
 
     links = VoiceLink.objects.filter(voice__in=voices.filter(state=Voice.State.LINKED), undone_at=None)
     links = links.exclude(matter__phase__in=[Phase.CLOSED, Phase.MERGED]).order_by("matter")
-    for person, title, number in dict.fromkeys(
-        links.values_list("voice__speaker", "matter__title", "matter__thread__number")
-    ):
+    rows = links.values_list("voice__speaker", "matter__title", "matter__thread__number")
+    for person, title, number in dict.fromkeys(rows):  # one person may have several voices in a matter
         yield OpenCase(person, title, number, reverse("voice:matter_desk", args=[number]))
 
 

@@ -39,9 +39,8 @@ def _list_expired_voices(now: datetime, days: int) -> QuerySet[Voice]:
     # Petitions and village voices that were handled keep the statutory 30 years, even under a shorter local
     # period.
     statutory = (Q(petition__isnull=False) | build_village_filter("place_path")) & ~Q(state=Voice.State.WITHDRAWN)
-    return _list_voices_ended_before(now, days).filter(
-        ~statutory | Q(pk__in=_list_voices_ended_before(now, THIRTY_YEARS).values("pk"))
-    )
+    past_statutory_period = Q(pk__in=_list_voices_ended_before(now, THIRTY_YEARS).values("pk"))
+    return _list_voices_ended_before(now, days).filter(~statutory | past_statutory_period)
 
 
 def _erase_voices(voices: Sequence[Voice], now: datetime) -> int:
@@ -52,9 +51,9 @@ def _erase_voices(voices: Sequence[Voice], now: datetime) -> int:
 
 def _list_expired_withdrawn_voice_files(now: datetime, days: int) -> QuerySet[Attachment]:
     """Return the files of voices withdrawn more than `days` ago under whose number no matter was opened."""
-    opened = Matter.objects.filter(thread=OuterRef("thread"))
+    own_matter = Matter.objects.filter(thread=OuterRef("thread"))
     files = Attachment.objects.filter(
-        ~Exists(opened),
+        ~Exists(own_matter),
         thread__voice__state=Voice.State.WITHDRAWN,
         thread__changed_at__lt=compute_retention_cutoff(now, days),
     )
@@ -80,12 +79,12 @@ def _list_expired_wechat_messages(now: datetime, days: int) -> QuerySet[WeChatMe
 def register_retention() -> None:
     retention.register(
         RetentionCategory(
-            "voice.words",
-            _("已结案事项的原话"),
-            THIRTY_YEARS,
-            _("有处理结果的来信来访保存三十年（机关文件材料归档范围和文书档案保管期限规定 9.13）"),
-            _list_expired_voices,
-            _erase_voices,
+            name="voice.words",
+            title=_("已结案事项的原话"),
+            days=THIRTY_YEARS,
+            source=_("有处理结果的来信来访保存三十年（机关文件材料归档范围和文书档案保管期限规定 9.13）"),
+            due=_list_expired_voices,
+            remove=_erase_voices,
             floor=TEN_YEARS,
             floor_source=_("村级档案管理办法附表：无处理结果的也须保存十年"),
             archive=True,
@@ -94,27 +93,31 @@ def register_retention() -> None:
     )
     retention.register(
         RetentionCategory(
-            "voice.mistakes",
-            _("误录反映的原话"),
-            30,
-            _("属于误录，无需保存（个人信息保护法第四十七条）"),
-            _list_expired_mistaken_voices,
-            _erase_voices,
+            name="voice.mistakes",
+            title=_("误录反映的原话"),
+            days=30,
+            source=_("属于误录，无需保存（个人信息保护法第四十七条）"),
+            due=_list_expired_mistaken_voices,
+            remove=_erase_voices,
         )
     )
     retention.register(
         RetentionCategory(
-            "voice.files",
-            _("已撤回反映的照片"),
-            30,
-            _("撤回后不应继续保存（个人信息保护法第四十七条）"),
-            _list_expired_withdrawn_voice_files,
-            _delete_attachments,
+            name="voice.files",
+            title=_("已撤回反映的照片"),
+            days=30,
+            source=_("撤回后不应继续保存（个人信息保护法第四十七条）"),
+            due=_list_expired_withdrawn_voice_files,
+            remove=_delete_attachments,
         )
     )
-    source = _("仅用于记录发信人所在社区；保存一年为本地规定")
     retention.register(
         RetentionCategory(
-            "voice.wechat", _("公众号消息记录"), 365, source, _list_expired_wechat_messages, retention.delete_rows
+            name="voice.wechat",
+            title=_("公众号消息记录"),
+            days=365,
+            source=_("仅用于记录发信人所在社区；保存一年为本地规定"),
+            due=_list_expired_wechat_messages,
+            remove=retention.delete_rows,
         )
     )

@@ -37,11 +37,11 @@ def list_assisting_units(matter: Matter, lines: Iterable[HistoryLine]) -> list[A
     """Return a matter's assisting units from its history, which its pages have loaded already."""
     units: dict[str, AssistingUnit] = {}
     for line in lines:
-        unit = line.facts.get("to", "")
+        unit_uuid = line.facts.get("to", "")
         if line.verb == ASSISTANCE_ASKED:
-            units[unit] = AssistingUnit(unit, NAMES.translate_name(line.facts["to_name"]), line.text)
+            units[unit_uuid] = AssistingUnit(unit_uuid, NAMES.translate_name(line.facts["to_name"]), line.text)
         elif line.verb == ASSISTANCE_REPORTED:
-            units[unit] = units[unit]._replace(done=line.facts["done"])
+            units[unit_uuid] = units[unit_uuid]._replace(done=line.facts["done"])
         elif line.verb == ASSISTANCE_ENDED:
-            del units[unit]
+            del units[unit_uuid]
     return [unit for unit in units.values() if unit.uuid != str(matter.holder.uuid)]

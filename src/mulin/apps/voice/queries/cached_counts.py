@@ -38,8 +38,9 @@ def get_cached_count(count: Callable[[], Sums], *asked: object, now: datetime) -
 def select_community_path(column: str = "place_path") -> Any:
     """Return an expression that cuts a place path such as `BG/GH/3/201/` down to its community, `BG/GH/`."""
     path = F(column)
-    street = StrIndex(path, Value("/"))
-    return Substr(path, 1, street + StrIndex(Substr(path, street + 1), Value("/")))
+    street_length = StrIndex(path, Value("/"))  # with its slash; SQL counts from 1
+    community_length = StrIndex(Substr(path, street_length + 1), Value("/"))
+    return Substr(path, 1, street_length + community_length)
 
 
 def count_closed_matters_by_outcome(within: Q) -> dict[str, int]:

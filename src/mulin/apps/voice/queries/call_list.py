@@ -20,12 +20,12 @@ RETRY_DELAY = timedelta(hours=1)  # before somebody who did not answer is rung a
 def list_speakers_to_call(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
     """Return the call list: due call-backs first, then by deadline; later call-backs and refusals last."""
     this_round = Q(links__rung_round=F("links__matter__round"))
+    # The link's record of calls counts only if it was made in the matter's current round.
+    call_columns = {
+        name: Case(When(this_round, then=f"links__{name}")) for name in ("tries", "rung_at", "ring_at", "declined_at")
+    }
     voices = list_voices_awaiting_evaluation(viewer).annotate(
-        last_day=build_last_second_expression("links__matter__window_ends"),
-        **{
-            name: Case(When(this_round, then=f"links__{name}"))
-            for name in ("tries", "rung_at", "ring_at", "declined_at")
-        },
+        last_day=build_last_second_expression("links__matter__window_ends"), **call_columns
     )
 
     priority = Case(
@@ -41,9 +41,8 @@ def list_speakers_callable_now(viewer: Viewer, *, now: datetime) -> QuerySet[Voi
     """Return the speakers whom the viewer can call now: with a number, due, and not barred to the viewer."""
     rested = Q(ring_at=None) & (Q(rung_at=None) | Q(rung_at__lte=now - RETRY_DELAY))
     has_number = ~Q(speaker_phone="") | Q(speaker__phone__gt="") | Q(spoken_by__phone__gt="")
-    voices = list_speakers_to_call(viewer, now=now).filter(
-        has_number, rested | Q(ring_at__lte=now), Q(declined_at=None)
-    )
+    is_due = rested | Q(ring_at__lte=now)
+    voices = list_speakers_to_call(viewer, now=now).filter(has_number, is_due, Q(declined_at=None))
     return voices.exclude(match_voices_barred_to_caller(viewer))
 
 
@@ -73,9 +72,8 @@ def match_call_list_voices(viewer: Viewer, *, now: datetime) -> Q:
 
 def find_voice_from_todays_call_list(viewer: Viewer, number: str, *, now: datetime) -> Voice | None:
     """Return a report if today's call list may have shown it: its matter is, or was today, under evaluation."""
-    under_evaluation = Q(links__matter__phase__in=[*JUDGING]) | Q(
-        links__matter__evaluations__at__gte=start_of_day(to_local_date(now))
-    )
+    evaluated_today = Q(links__matter__evaluations__at__gte=start_of_day(to_local_date(now)))
+    under_evaluation = Q(links__matter__phase__in=[*JUDGING]) | evaluated_today
     voices = Voice.objects.filter(
         viewer.build_scope_filter("voice.judge"), under_evaluation, links__undone_at=None, thread__number=number
     )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 
 from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet
 from django.utils.translation import gettext_lazy as _
@@ -91,9 +91,11 @@ def match_matter_intake_channel(source: str) -> Q:
 def match_matters_completed_between(first: date | None, last: date | None) -> Q:
     """Return the condition that the last work of some round was delivered between two dates (办结)."""
     same_round = Commitment.with_unpromised.filter(matter=OuterRef("matter"), round=OuterRef("round"))
-    later = same_round.filter(Q(delivered_at=None, dropped_at=None) | Q(delivered_at__gt=OuterRef("delivered_at")))
+    open_or_later = same_round.filter(
+        Q(delivered_at=None, dropped_at=None) | Q(delivered_at__gt=OuterRef("delivered_at"))
+    )
     last_deliveries = Commitment.with_unpromised.filter(
-        ~Exists(later), matter=OuterRef("pk"), delivered_at__isnull=False
+        ~Exists(open_or_later), matter=OuterRef("pk"), delivered_at__isnull=False
     )
 
     if first:
@@ -113,20 +115,16 @@ def count_matters_by_unit(
         until_last = Q(opened_at__lt=end_of_day(last)) if last else Q()
         counts[f"span_{index}"] = Count("pk", filter=from_first & until_last)
 
-    grouped = (
-        rows.order_by().values("holder__uuid", "holder__name", "holder__name_en").annotate(n=Count("pk"), **counts)
-    )
-    return list(
-        grouped.order_by("-n", "holder__name").values_list("holder__uuid", "holder__name", "holder__name_en", *counts)
-    )
+    unit_columns = ("holder__uuid", "holder__name", "holder__name_en")
+    grouped = rows.order_by().values(*unit_columns).annotate(n=Count("pk"), **counts)
+    return list(grouped.order_by("-n", "holder__name").values_list(*unit_columns, *counts))
 
 
 def count_matters_by_week(rows: QuerySet[Matter], weeks: int, now: datetime) -> list[int]:
     """Count the matters opened in each of the last full weeks, oldest first."""
     today = to_local_date(now)
-    mondays = [
-        start_of_day(date.fromordinal(today.toordinal() - today.weekday() - 7 * week)) for week in range(weeks, -1, -1)
-    ]
+    this_monday = today - timedelta(days=today.weekday())
+    mondays = [start_of_day(this_monday - timedelta(weeks=weeks_ago)) for weeks_ago in range(weeks, -1, -1)]
 
     counts = {
         f"week_{week}": Count("pk", filter=Q(opened_at__gte=mondays[week], opened_at__lt=mondays[week + 1]))

@@ -20,9 +20,8 @@ def build_pre_meeting_voice_key(meeting: str, kind: str) -> str:
 
 def list_pre_meeting_voices(meeting: Meeting, viewer: Viewer) -> Iterator[PreMeetingInput]:
     """Yield the voices submitted ahead of a meeting, oldest first, except withdrawn ones."""
-    kinds = {build_pre_meeting_voice_key(meeting.thread.number, kind): kind for kind in (ITEM, WORDS)}
-    voices = Voice.objects.filter(source_key__in=kinds, words__shredded_at=None).exclude(state__in=Voice.GONE)
+    kind_by_key = {build_pre_meeting_voice_key(meeting.thread.number, kind): kind for kind in (ITEM, WORDS)}
+    voices = Voice.objects.filter(source_key__in=kind_by_key, words__shredded_at=None).exclude(state__in=Voice.GONE)
     for voice in gate.filter_visible(voices, viewer, "read").select_related("thread", "words").order_by("pk"):
-        yield PreMeetingInput(
-            kinds[voice.source_key], voice.words.text, reverse("voice:voice_desk", args=[voice.thread.number])
-        )
+        url = reverse("voice:voice_desk", args=[voice.thread.number])
+        yield PreMeetingInput(kind_by_key[voice.source_key], voice.words.text, url)

@@ -39,4 +39,6 @@ def is_link_tag_valid(voice: Voice, tag: str) -> bool:
 
 def is_tag_valid(voice: Voice, tag: str) -> bool:
     """Return whether a tag from a phone's signed cookie still stands for a report's receipt or link."""
-    return bool(tag) and (tag == compute_receipt_tag(voice.slip_mac) or is_link_tag_valid(voice, tag))
+    if not tag:
+        return False
+    return tag == compute_receipt_tag(voice.slip_mac) or is_link_tag_valid(voice, tag)

@@ -13,6 +13,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime
+from itertools import islice
 from threading import Lock, Thread
 from typing import NamedTuple
 
@@ -51,6 +52,13 @@ class SimilarityHit:
     words_of: int | None = None
 
 
+class _Source(NamedTuple):
+    """The place of an indexed item, and for each of its texts the voice thread; None for the public text."""
+
+    path: str
+    voice_threads: tuple[int | None, ...]
+
+
 class OpenItem(NamedTuple):
     """An open matter or a waiting voice with its public text, if any, and its private words by voice thread."""
 
@@ -73,7 +81,7 @@ class IndexSnapshot:
     head: str
     public: RepeatIndex = field(default_factory=RepeatIndex)
     private: RepeatIndex = field(default_factory=RepeatIndex)
-    sources: dict[str, tuple[str, tuple[int | None, ...]]] = field(default_factory=dict)  # path; whose each text is
+    sources: dict[str, _Source] = field(default_factory=dict)  # by key in the indexes
     matters_of_voice: dict[int, set[int]] = field(default_factory=dict)  # by thread
 
     def reload_threads(self, threads: Sequence[int]) -> None:
@@ -95,22 +103,24 @@ class IndexSnapshot:
         key = f"{item.kind} {item.thread}"
         if item.kind == "voice":
             self.private.add(key, [*item.words.values()], distinct=False)
-            self.sources[key] = item.path, (item.thread,)
+            self.sources[key] = _Source(item.path, (item.thread,))
             return
 
         self.public.add(key, [item.public_text])
         self.private.add(key, [item.public_text, *item.words.values()])
-        self.sources[key] = item.path, (None, *item.words)
+        self.sources[key] = _Source(item.path, (None, *item.words))
         for voice in item.words:
             self.matters_of_voice.setdefault(voice, set()).add(item.thread)
 
     def search(self, text: str, *, most: int, least: float, public: bool) -> list[SimilarityHit]:
         """Return the texts that are most like this one."""
+        index = self.public if public else self.private
         hits = []
-        for likeness in (self.public if public else self.private).search(text, most=most, least=least):
+        for likeness in index.search(text, most=most, least=least):
             kind, thread = likeness.key.split()
-            path, voices = self.sources[likeness.key]
-            hits.append(SimilarityHit(kind, int(thread), path, likeness.score, voices[likeness.position]))
+            source = self.sources[likeness.key]
+            words_of = source.voice_threads[likeness.position]
+            hits.append(SimilarityHit(kind, int(thread), source.path, likeness.score, words_of))
         return hits
 
 
@@ -134,12 +144,13 @@ def iter_open_items(condition: Q) -> Iterator[OpenItem]:
         chunk = matters[start : start + _CHUNK]
         words = _load_linked_words([matter_id for matter_id, *_columns in chunk])
         for pk, thread, path, *texts in chunk:
-            yield OpenItem("matter", thread, path, " ".join(dict.fromkeys(texts)), words[pk])
+            public_text = " ".join(dict.fromkeys(texts))
+            yield OpenItem("matter", thread, path, public_text, words[pk])
 
     voices = Voice.objects.filter(condition, state=Voice.State.WAITING, words__shredded_at=None)
     for thread, path, text in voices.values_list("thread", "place_path", "words__text").iterator():
         if not is_media_placeholder(text):
-            yield OpenItem("voice", thread, path, "", {thread: text})
+            yield OpenItem("voice", thread, path, public_text="", words={thread: text})
 
 
 def _read_last_register_seq_and_hash() -> tuple[int, str]:
@@ -155,12 +166,26 @@ def _register_still_has_indexed_entry(snapshot: IndexSnapshot, seq: int) -> bool
 
 def build_full_similarity_index(day: date) -> IndexSnapshot:
     """Build the similarity index of all open matters and waiting reports; about a second for a few thousand."""
-    snapshot = IndexSnapshot(day, *_read_last_register_seq_and_hash())
+    seq, head = _read_last_register_seq_and_hash()
+    snapshot = IndexSnapshot(day, seq, head)
     for item in iter_open_items(Q()):
         snapshot.add_item(item)
     snapshot.public.sort_terms()
     snapshot.private.sort_terms()
     return snapshot
+
+
+def _reload_changed_threads(snapshot: IndexSnapshot, seq: int, head: str) -> bool:
+    """Bring a snapshot up to this register position; return False, and leave it, if too many threads changed."""
+    changed_threads = Entry.objects.filter(seq__gt=snapshot.seq).order_by().values_list("thread", flat=True)
+    threads = list(changed_threads.distinct()[: MAX_INLINE_TEXTS + 1])  # one more shows that there are too many
+    if len(threads) > MAX_INLINE_TEXTS:
+        return False
+
+    snapshot.reload_threads(threads)
+    snapshot.seq = seq
+    snapshot.head = head
+    return True
 
 
 class OpenTextIndex:
@@ -193,22 +218,19 @@ class OpenTextIndex:
 
         seq, head = _read_last_register_seq_and_hash()
         if snapshot is not None and snapshot.day == day:
-            if _register_still_has_indexed_entry(snapshot, seq):
-                later = Entry.objects.filter(seq__gt=snapshot.seq).order_by().values_list("thread", flat=True)
-                threads = list(later.distinct()[: MAX_INLINE_TEXTS + 1])
-                if len(threads) <= MAX_INLINE_TEXTS:
-                    snapshot.reload_threads(threads)
-                    snapshot.seq = seq
-                    snapshot.head = head
-                    return
-            else:
+            if not _register_still_has_indexed_entry(snapshot, seq):
                 self._memory = None
+            elif _reload_changed_threads(snapshot, seq, head):
+                return
 
+        # A small index is rebuilt at once, and a large one in the background.
         fresh = IndexSnapshot(day, seq, head)
         items = iter_open_items(Q())
-        for _count, item in zip(range(MAX_INLINE_TEXTS), items, strict=False):
+        for item in islice(items, MAX_INLINE_TEXTS):
             fresh.add_item(item)
-        if next(items, None) is None:
+
+        is_complete = next(items, None) is None
+        if is_complete:
             self._memory = fresh
         elif self._builder is None or not self._builder.is_alive():
             self._builder = Thread(target=self._rebuild_in_background, args=(day,), name="open-texts", daemon=True)

@@ -39,22 +39,26 @@ def _list_own_work_under_evaluation(viewer: Viewer) -> QuerySet[Matter]:
     is_own_work = Q(Exists(answers.exclude(payload__contains='"resolution":')))
 
     if viewer.groups or viewer.person:
-        units = Group.objects.filter(match_units_of_viewer(viewer, since=OuterRef(OuterRef("opened_on"))))
-        is_own_unit = Exists(
-            units.filter(
-                Q(pk=OuterRef("holder"))
-                | Exists(Assistance.objects.filter(unit=OuterRef("pk"), matter=OuterRef(OuterRef("pk"))))
-                | Exists(Commitment.objects.filter(owner=OuterRef("pk"), matter=OuterRef(OuterRef("pk"))))
-                | Exists(
-                    Round.objects.filter(unit=OuterRef("pk"), matter=OuterRef(OuterRef("pk"))).exclude(answered_at=None)
-                )
-            )
-        )
-        is_own_work |= Q(is_own_unit)
+        is_own_work |= Q(_match_matters_of_own_unit(viewer))
 
-    return Matter.objects.annotate(opened_on=TruncDate("opened_at", tzinfo=ZONE)).filter(
-        is_own_work, phase__in=[*JUDGING]
-    )
+    matters = Matter.objects.annotate(opened_on=TruncDate("opened_at", tzinfo=ZONE))
+    return matters.filter(is_own_work, phase__in=[*JUDGING])
+
+
+def _match_matters_of_own_unit(viewer: Viewer) -> Exists:
+    """Return the condition that a unit of the viewer holds a matter, or assisted, committed or answered in it.
+
+    The matters must be annotated with `opened_on`.
+    """
+    # The innermost queries lie inside that of the units, which lies inside that of the matters.
+    unit = OuterRef("pk")
+    matter = OuterRef(OuterRef("pk"))
+    assisted = Exists(Assistance.objects.filter(unit=unit, matter=matter))
+    committed = Exists(Commitment.objects.filter(owner=unit, matter=matter))
+    answered = Exists(Round.objects.filter(unit=unit, matter=matter).exclude(answered_at=None))
+
+    units = Group.objects.filter(match_units_of_viewer(viewer, since=OuterRef(OuterRef("opened_on"))))
+    return Exists(units.filter(Q(pk=OuterRef("holder")) | assisted | committed | answered))
 
 
 def match_voices_barred_to_caller(viewer: Viewer) -> Q:

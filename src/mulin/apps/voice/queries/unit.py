@@ -17,6 +17,7 @@ from mulin.core.groups.models import Group
 
 STATES = ("asked", "running", "late")
 NAMED = ("title", "thread__number", "holder__name", "holder__name_en")
+_ESCALATED_SHOWN = 10
 
 
 def list_units_by_uuid(uuids: frozenset[str]) -> list[Group]:
@@ -41,11 +42,11 @@ def _list_commitments_on_others_matters(units: tuple[int, ...]) -> QuerySet[Comm
 
 def match_unit_overdue_matters(units: tuple[int, ...], now: datetime) -> Q:
     """Return the condition for a unit's overdue matters: its own by their deadline, others' by its commitments."""
-    missed = _list_commitments_on_others_matters(units).filter(due_on__lt=to_local_date(now)).values("matter")
-    past_hotline_deadline = Q(
-        pk__in=_list_commitments_on_others_matters(units).values("matter"), ticket_due_at__lte=now
-    )
-    return Q(build_state_condition("late", now), holder__in=units) | Q(pk__in=missed) | past_hotline_deadline
+    commitments = _list_commitments_on_others_matters(units)
+    missed_commitment = Q(pk__in=commitments.filter(due_on__lt=to_local_date(now)).values("matter"))
+    past_hotline_deadline = Q(pk__in=commitments.values("matter"), ticket_due_at__lte=now)
+    held_and_late = Q(build_state_condition("late", now), holder__in=units)
+    return held_and_late | missed_commitment | past_hotline_deadline
 
 
 def list_unit_matters(units: tuple[int, ...], *, past: bool = False) -> QuerySet[Matter]:
@@ -55,13 +56,11 @@ def list_unit_matters(units: tuple[int, ...], *, past: bool = False) -> QuerySet
     """
     matters = list_active_unit_matters(units)
     if past:
-        matters = Matter.objects.filter(Q(pk__in=matters.values("pk")) | Q(holder__in=units)).exclude(
-            phase=Phase.MERGED
-        )
+        active_or_held = Q(pk__in=matters.values("pk")) | Q(holder__in=units)
+        matters = Matter.objects.filter(active_or_held).exclude(phase=Phase.MERGED)
 
-    own_due_on = Subquery(
-        _list_commitments_on_others_matters(units).filter(matter=OuterRef("pk")).order_by("due_on").values("due_on")[:1]
-    )
+    own_commitments = _list_commitments_on_others_matters(units).filter(matter=OuterRef("pk"))
+    own_due_on = Subquery(own_commitments.order_by("due_on").values("due_on")[:1])
     return matters.annotate(promised_on=own_due_on).order_by(F("due_at").asc(nulls_last=True), "-pk")
 
 
@@ -81,10 +80,10 @@ def list_offered_and_escalated_matters(
     offered = Matter.objects.filter(handover__in=uuids).exclude(handover="").order_by("pk")[:ROWS]
     escalated = Matter.objects.filter(pk__in=promised, round__gt=1, phase__in=[*LIVE]).exclude(holder__in=units)
 
-    both = Matter.objects.filter(Q(pk__in=offered) | Q(pk__in=escalated.order_by("-pk")[:10]))
+    both = Matter.objects.filter(Q(pk__in=offered) | Q(pk__in=escalated.order_by("-pk")[:_ESCALATED_SHOWN]))
     matters = list(both.select_related("thread", "holder").only(*NAMED, "handover").order_by("pk"))
     offered_matters = [matter for matter in matters if matter.handover in uuids]
-    escalated_matters = [matter for matter in matters[::-1] if matter.handover not in uuids]
+    escalated_matters = [matter for matter in reversed(matters) if matter.handover not in uuids]
     return offered_matters, escalated_matters
 
 

@@ -38,7 +38,9 @@ def list_voices_to_attend(viewer: Viewer) -> QuerySet[Voice]:
 def propose_response_class(voice: Voice, codes: Collection[str]) -> str:
     """Return the deadline class to propose for a report, out of the codes in force, which come shortest first."""
     if voice.danger:
-        return DANGER_CLASS if DANGER_CLASS in codes else next(iter(codes), ORDINARY_CLASS)
+        if DANGER_CLASS in codes:
+            return DANGER_CLASS
+        return next(iter(codes), ORDINARY_CLASS)  # the shortest deadline
     if UTILITY_CLASS in codes and utilities.is_about_outage(voice.words.text):
         return UTILITY_CLASS
     return ORDINARY_CLASS
