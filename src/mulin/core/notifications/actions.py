@@ -86,9 +86,10 @@ def _load_contact_preferences(drafts: Iterable[Addressee]) -> dict[int, _Contact
     preferences: dict[int, _ContactPreference] = {}
     preference_rows = _get_preferences_queryset().filter(pk__in=person_ids)
     for person_id, phone, way, pace, set_at, purpose, withdrawn_at in preference_rows:
-        is_withdrawn = purpose == Purpose.CONTACT and withdrawn_at
+        is_withdrawn = purpose == Purpose.CONTACT and withdrawn_at is not None
         # A preference set after the withdrawal counts as a new wish to be contacted.
-        has_refused = bool(is_withdrawn and not (set_at and set_at > withdrawn_at))
+        is_renewed = is_withdrawn and set_at is not None and set_at > withdrawn_at
+        has_refused = is_withdrawn and not is_renewed
         if has_refused or person_id not in preferences:
             preferences[person_id] = _ContactPreference(phone, way or Channel.CALL, pace or Pace.ONCE, has_refused)
 
@@ -104,7 +105,8 @@ def _choose_channel_and_frequency(
             return Channel.CALL, Pace.ONCE
         # A person known only by name has no receipt with which to look the message up.
         needs_visit = awaited or draft.number.startswith(BY_NAME)
-        return (Channel.VISIT if needs_visit else Channel.NONE), Pace.ONCE
+        channel = Channel.VISIT if needs_visit else Channel.NONE
+        return channel, Pace.ONCE
 
     phone, way, pace, has_refused = preferences[draft.person.pk]
     # A worker calls instead if the gateway is not configured, or if an awaited message has no channel.
@@ -122,7 +124,9 @@ def _choose_channel_and_frequency(
     if way in {Channel.CALL, Channel.SMS} and not phone:
         way = Channel.CALL if draft.phone else Channel.VISIT
 
-    return way, Pace.ONCE if awaited else pace
+    if awaited:
+        pace = Pace.ONCE
+    return way, pace
 
 
 def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
@@ -212,8 +216,10 @@ def set_notification_preference(
     if pace not in Pace.values:
         raise Refusal(_("请选择通知频率。"))
 
-    clean_address = address.strip()[:120]
-    if way == Channel.WECHAT and backends.find_wechat_oauth_backend() and not backends.OPENID.fullmatch(clean_address):
+    clean_address = address.strip()[:120]  # as much as the column holds
+    needs_openid = way == Channel.WECHAT and backends.find_wechat_oauth_backend() is not None
+    if needs_openid and not backends.OPENID.fullmatch(clean_address):
+        # Keep the openid that the person linked earlier, if there is one.
         clean_address = Wish.objects.filter(person=person, way=way).values_list("address", flat=True).first() or ""
         if not backends.OPENID.fullmatch(clean_address):
             raise Refusal(_("使用微信通知须先扫描本页二维码绑定，仅填写微信号无法接收。"))
@@ -283,11 +289,13 @@ def _mark_shown_messages_delivered(
 def record_contact_attempt(*, numbers: Sequence[str], reached: bool, by: Viewer, now: datetime, said: str = "") -> int:
     """Record a call or visit: mark the recipients' pending messages as delivered, or count a failed try.
 
-    With `said`, only the messages that the worker saw are marked; one that came meanwhile stays pending.
+    `said` comes from `encode_shown_message_ids`. With it, only the messages that the worker saw are marked; one
+    that came meanwhile stays pending.
     """
     manual_notifications = Notification.objects.filter(build_worker_scope_filter(by), way__in=MANUAL_CHANNELS)
     candidates = manual_notifications if said else manual_notifications.filter(done_at=None)
     person_ids = set(candidates.filter(number__in=numbers).values_list("person", flat=True)) - {None}
+    # The same call or visit also covers these people's messages under other numbers.
     notifications = manual_notifications.filter(Q(number__in=numbers) | Q(person__in=person_ids))
 
     with transaction.atomic():
@@ -330,12 +338,14 @@ def expire_stale_notifications(*, now: datetime) -> int:
     pending_notifications = Notification.objects.filter(done_at=None)
     is_too_old = Q(stale_at=None, at__lt=now - rules.MAX_PENDING_AGE) & ~Q(kind__in=kinds.list_awaited_kinds())
     stale_notifications = pending_notifications.filter(is_too_old | Q(stale_at__lte=now))
-    stale_count = (
-        delivery_records.expire_pending_notifications(stale_notifications, now) if stale_notifications.exists() else 0
-    )
+    stale_count = 0
+    if stale_notifications.exists():
+        stale_count = delivery_records.expire_pending_notifications(stale_notifications, now)
 
     rewordable_notifications = list(
         pending_notifications.filter(RECIPIENT_NOT_DEPARTED, kind__in=kinds.list_reworded_kinds())
     )
-    wordings = kinds.refresh_notification_wording(rewordable_notifications, now)
-    return stale_count + delivery_records.expire_outdated_notifications(rewordable_notifications, wordings, now)
+    current_notifications = kinds.refresh_notification_wording(rewordable_notifications, now)
+    return stale_count + delivery_records.expire_outdated_notifications(
+        rewordable_notifications, current_notifications, now
+    )

@@ -96,7 +96,7 @@ def show_setback(request: Request, uuid: UUID) -> HttpResponse:
 
     def build_context() -> dict[str, Any]:
         delivered_notifications = notifications.filter(outcome__in=DELIVERED_OUTCOMES)
-        unexpired_notifications = notifications.filter(outcome__in=["", *DELIVERED_OUTCOMES])
+        unexpired_notifications = notifications.filter(outcome__in=["", *DELIVERED_OUTCOMES])  # "" is pending
         return {
             "setback": setback,
             "due": build_due_cell(setback.due_on, to_local_date(now)),

@@ -31,15 +31,20 @@ def encode_name_only_recipient_number(line: UUID) -> str:
     return BY_NAME + urlsafe_b64encode(line.bytes).decode().rstrip("=")
 
 
+def _decode_name_only_recipient_number(number: str) -> UUID:
+    padded = number.removeprefix(BY_NAME) + "=="
+    return UUID(bytes=urlsafe_b64decode(padded))
+
+
 def build_name_only_addressee(line: UUID, place_path: str) -> Addressee:
     """Return an addressee for a person known only by a name on a list, reached by the given place's workers."""
-    return Addressee(encode_name_only_recipient_number(line), None, place_path)
+    return Addressee(encode_name_only_recipient_number(line), person=None, place_path=place_path)
 
 
 def find_name_only_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return a contact for each recipient known only by a name on a list, even if that line was deleted."""
     numbers_by_line = {
-        UUID(bytes=urlsafe_b64decode(f"{number[1:]}==")): number for number in numbers if number.startswith(BY_NAME)
+        _decode_name_only_recipient_number(number): number for number in numbers if number.startswith(BY_NAME)
     }
     if not numbers_by_line:
         return {}
@@ -49,6 +54,6 @@ def find_name_only_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
         names.update(find_names(numbers_by_line))
 
     return {
-        number: Contact(names.get(line) or _("已移出名单的人员"), "", "", line)
+        number: Contact(name=names.get(line) or _("已移出名单的人员"), door="", phone="", subject=line)
         for line, number in numbers_by_line.items()
     }

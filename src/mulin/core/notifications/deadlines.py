@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
@@ -52,9 +53,11 @@ def compute_response_deadline(
     end = end_of_day(day)
     if allowance.hourly:
         # The time of day of the notification, rounded up to a full hour.
-        hour = -((start_of_day(told_on) - told_at) // HOUR) * HOUR
-        # The deadline that a worker reads out from the call list must still hold when the call is ticked off.
-        end = start_of_day(day) + (max(hour, OFFICE_CLOSES) if rung else hour)
+        time_of_day = math.ceil((told_at - start_of_day(told_on)) / HOUR) * HOUR
+        if rung:
+            # The deadline that a worker reads out from the call list must still hold when the call is ticked off.
+            time_of_day = max(time_of_day, OFFICE_CLOSES)
+        end = start_of_day(day) + time_of_day
 
     return min(end, latest) if latest else end
 

@@ -72,4 +72,6 @@ def expire_outdated_notifications(
 ) -> int:
     """Expire the pending notifications that are not among `current`, and return how many there were."""
     stale_ids = {notification.pk for notification in notifications} - {notification.pk for notification in current}
-    return expire_pending_notifications(Notification.objects.filter(pk__in=stale_ids), now) if stale_ids else 0
+    if not stale_ids:
+        return 0
+    return expire_pending_notifications(Notification.objects.filter(pk__in=stale_ids), now)

@@ -28,7 +28,7 @@ def build_person_addressee(person: Person) -> Addressee:
 
 def build_unit_addressee(unit: Group, place_path: str) -> Addressee:
     """Return a unit as a notification addressee, to be called by the workers of the given place."""
-    return Addressee(_format_unit_recipient_number(unit), None, place_path, phone=True)
+    return Addressee(_format_unit_recipient_number(unit), person=None, place_path=place_path, phone=True)
 
 
 def _format_unit_recipient_number(unit: Group) -> str:
@@ -41,16 +41,10 @@ def resolve_person_and_unit_contacts(numbers: Iterable[str]) -> dict[str, Contac
     person_numbers = {number for number in recipient_numbers if number.startswith(PERSON)}
     # Read from the rows: after two records were merged, the number still comes from the other one.
     notifications = Notification.objects.filter(number__in=person_numbers, done_at=None).select_related("person__place")
-    contacts = {
-        notification.number: Contact(
-            notification.person.name,
-            notification.person.place.title,
-            notification.person.phone,
-            notification.person.uuid,
-        )
-        for notification in notifications
-        if notification.person
-    }
+    contacts = {}
+    for notification in notifications:
+        if person := notification.person:
+            contacts[notification.number] = Contact(person.name, person.place.title, person.phone, person.uuid)
     contacts |= bare_names.find_name_only_contacts(recipient_numbers)
 
     if any(number.startswith(UNIT) for number in recipient_numbers):

@@ -55,7 +55,9 @@ def list_thread_subscriptions(numbers: Collection[str], *, gone_too: bool = Fals
 def list_thread_followers(number: str) -> list[Person]:
     """List the residents who follow one thread; their ids are queried first, as most threads have none."""
     person_ids = list(_FOLLOWERS.filter(Q(thread__number=number) | Q(thread__continues_in=number)))
-    return list(Person.objects.filter(pk__in=person_ids, left_on=None).order_by("pk")) if person_ids else []
+    if not person_ids:
+        return []
+    return list(Person.objects.filter(pk__in=person_ids, left_on=None).order_by("pk"))
 
 
 def list_threads_followed_by_viewer(viewer: Viewer) -> QuerySet[Follow]:

@@ -106,9 +106,10 @@ def upload_agenda_item_material(request: Request, number: str, order: int) -> Ht
 
     def build_material_page_context() -> dict[str, Any]:
         attachments = meeting.thread.attachments.filter(role=format_agenda_attachment_role(order))
+        is_late = state.material_by is not None and to_local_date(now) > state.material_by
         return {
             "item": state.items[order],
-            "late": state.material_by is not None and to_local_date(now) > state.material_by,
+            "late": is_late,
             "files": list(attachments.order_by("pk")),
         }
 
@@ -134,9 +135,8 @@ def edit_meeting_notice_posting(request: Request, number: str) -> HttpResponse:
 
     def save_notice_posting(form: NoticePostedForm) -> None:
         photo = form.cleaned_data.pop("photo")
-        actions.record_notice_posted(
-            number=number, photo=photo.read() if photo else None, by=by, now=now, **form.cleaned_data
-        )
+        photo_bytes = photo.read() if photo else None
+        actions.record_notice_posted(number=number, photo=photo_bytes, by=by, now=now, **form.cleaned_data)
 
     def build_notice_page_context() -> dict[str, Any]:
         progress = queries.build_meeting_progress(meeting, now=now)

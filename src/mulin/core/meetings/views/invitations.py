@@ -57,9 +57,8 @@ def record_invitation_answer(request: Request, number: str, invited: UUID) -> Ht
     meeting = get_managed_meeting_or_404(request, number)
     by = request.viewer
     now = timezone.now()
-    invitee = next(
-        (candidate for candidate in queries.list_meeting_invitees(meeting) if candidate.row.uuid == invited), None
-    )
+    invitees = queries.list_meeting_invitees(meeting)
+    invitee = next((candidate for candidate in invitees if candidate.row.uuid == invited), None)
     if invitee is None:
         raise Http404
 

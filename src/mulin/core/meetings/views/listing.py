@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from django.db.models import Count, QuerySet
+from django.db.models import Count, Q, QuerySet
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils.http import urlencode
@@ -73,7 +73,8 @@ def _build_time_cell(meeting: Meeting) -> Cell:
     if meeting.starts_at is None:
         return Cell("", note=meeting.room)
 
-    return Cell(meeting.starts_at if meeting.has_time else to_local_date(meeting.starts_at), note=meeting.room)
+    when = meeting.starts_at if meeting.has_time else to_local_date(meeting.starts_at)
+    return Cell(when, note=meeting.room)
 
 
 COLUMNS = (
@@ -102,7 +103,8 @@ def list_meetings(request: Request) -> HttpResponse:
     """Show the staff list of the meetings in the viewer's places."""
     viewer = request.viewer
     meetings = queries.list_visible_meetings(viewer, purpose="desk").filter(viewer.build_scope_filter("meeting.call"))
-    meetings = meetings.exclude(thread__public=False, state=State.CANCELLED)
+    is_cancelled_and_not_public = Q(thread__public=False, state=State.CANCELLED)
+    meetings = meetings.exclude(is_cancelled_and_not_public)
 
     listing = Listing(
         title=TITLE,

@@ -25,7 +25,8 @@ def get_managed_meeting_or_404(request: Request, number: str) -> Meeting:
 
 def list_groups_in_meeting_area(meeting: Meeting) -> QuerySet[Group]:
     """List the active organisations of a meeting's community and of the sub-district."""
-    root_path = meeting.place_path.partition("/")[0] + "/"
+    street_code, _slash, _rest = meeting.place_path.partition("/")
+    root_path = f"{street_code}/"
     is_in_area = Q(place_path__startswith=meeting.place_path) | Q(place_path=root_path)
     return Group.objects.filter(is_in_area, ended_on=None).order_by("place_path", "pk")
 

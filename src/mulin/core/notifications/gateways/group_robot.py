@@ -29,7 +29,8 @@ class GroupRobot:
 
     def send(self, *, to: str = "", text: str, key: str = "") -> None:
         """Post a text to the group, or raise OSError."""
-        content = f"{KEYWORD}{text}".encode()[:LONGEST_TEXT].decode(errors="ignore")
+        content_bytes = f"{KEYWORD}{text}".encode()[:LONGEST_TEXT]
+        content = content_bytes.decode(errors="ignore")  # the cut may fall inside a character
         body = json.dumps({"msgtype": "text", "text": {"content": content}}, ensure_ascii=False).encode()
 
         answer = request_provider_json(self._build_signed_url(), body, {"Content-Type": "application/json"})
@@ -42,7 +43,8 @@ class GroupRobot:
 
         milliseconds = int(timezone.now().timestamp() * 1000)
         signature = hmac.digest(self.secret.encode(), f"{milliseconds}\n{self.secret}".encode(), "sha256")
-        return f"{self.url}&{urlencode({'timestamp': milliseconds, 'sign': base64.b64encode(signature)})}"
+        signed_query = urlencode({"timestamp": milliseconds, "sign": base64.b64encode(signature)})
+        return f"{self.url}&{signed_query}"
 
 
 def find_group_robot() -> GroupRobot | None:

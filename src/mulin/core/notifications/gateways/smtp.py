@@ -24,10 +24,14 @@ class SmtpMail:
     def __init__(self, _way: str) -> None:
         get_required_gateway_setting("MULIN_EMAIL_HOST")
         self.sender = get_required_gateway_setting("MULIN_EMAIL_FROM")
-        if (settings.MULIN_GATEWAYS.get("MULIN_EMAIL_SECURITY") or "ssl").lower() not in SECURITY:
+
+        security = settings.MULIN_GATEWAYS.get("MULIN_EMAIL_SECURITY")
+        if security and security.lower() not in SECURITY:
             choices = ", ".join(SECURITY)
             raise SettingError(f"MULIN_EMAIL_SECURITY 只能写 {choices}。", f"MULIN_EMAIL_SECURITY is one of {choices}.")
-        if not (settings.MULIN_GATEWAYS.get("MULIN_EMAIL_PORT") or "0").isdecimal():
+
+        port = settings.MULIN_GATEWAYS.get("MULIN_EMAIL_PORT")
+        if port and not port.isdecimal():
             raise SettingError("MULIN_EMAIL_PORT 要写数字。", "MULIN_EMAIL_PORT must be a number.")
 
     def send(self, *, to: str, text: str, key: str) -> None:
