@@ -53,6 +53,8 @@ def build_database_entry(url: str, home: Path) -> dict[str, Any]:
         f"-c search_path={schema}" if schema else "",
         address.options.get("options", ""),
     )
+    has_several_hosts = "," in address.host
+    failover_options = FAILOVER if has_several_hosts else {}
     return {
         "ENGINE": "django.db.backends.postgresql",
         "NAME": address.name,
@@ -65,7 +67,7 @@ def build_database_entry(url: str, home: Path) -> dict[str, Any]:
         "OPTIONS": {
             "connect_timeout": 10,
             "application_name": f"mulin {schema}".strip(),  # tells the streets of one server apart
-            **(FAILOVER if "," in address.host else {}),
+            **failover_options,
             **address.options,
             "options": " ".join(filter(None, server_settings)),
         },

@@ -41,10 +41,9 @@ def build_test_message(to: str, form: str, now: datetime) -> Message:
         short_message = replace(
             short_message, title="测试", event="测试", when=now + timedelta(days=1), was=former_time, place="测试地点"
         )
-    return replace(
-        build_text_message(to, TEST_TEXT, uuid4().hex, now, short_message),
-        link=f"{settings.MULIN_ORIGIN}/",
-    )
+
+    message = build_text_message(to, TEST_TEXT, uuid4().hex, now, short_message)
+    return replace(message, link=f"{settings.MULIN_ORIGIN}/")
 
 
 def _send_test_to_robot() -> int:

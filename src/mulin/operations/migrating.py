@@ -11,7 +11,7 @@ import argparse
 import os
 import sys
 from typing import Any
-from urllib.parse import unquote, urlsplit
+from urllib.parse import SplitResult, unquote, urlsplit
 
 from mulin.operations.django_setup import prepare
 
@@ -45,10 +45,17 @@ def run_migrate_command(args: argparse.Namespace) -> int:
         return 2
 
     call_command("migrate", verbosity=1, interactive=False)
-    role = unquote(urlsplit(app_url).username or "")
-    if owner_url and role != unquote(urlsplit(owner_url).username or ""):
-        grant_application_privileges(role)
+    app_role = unquote(urlsplit(app_url).username or "")
+    owner_role = unquote(urlsplit(owner_url).username or "")
+    if owner_url and app_role != owner_role:
+        grant_application_privileges(app_role)
     return 0
+
+
+def _get_database_location(url: SplitResult) -> tuple[str, str, str]:
+    """Return the parts of a URL that name its database, without the user and password."""
+    _credentials, _at, server = url.netloc.rpartition("@")
+    return server, url.path, url.query
 
 
 def switch_to_owner_role() -> str:
@@ -57,9 +64,10 @@ def switch_to_owner_role() -> str:
     An operator who restores into another database sets only DATABASE_URL, and the owner's URL must not
     lead back to the old database.
     """
-    app_url, owner_url = (urlsplit(os.environ.get(name, "")) for name in ("DATABASE_URL", OWNER_URL))
-    databases = {(url.netloc.rpartition("@")[2], url.path, url.query) for url in (app_url, owner_url)}
-    if len(databases) > 1 or app_url.username == owner_url.username:
+    app_url = urlsplit(os.environ.get("DATABASE_URL", ""))
+    owner_url = urlsplit(os.environ.get(OWNER_URL, ""))
+    is_same_database = _get_database_location(app_url) == _get_database_location(owner_url)
+    if not is_same_database or app_url.username == owner_url.username:
         return ""
     os.environ["DATABASE_URL"] = os.environ[OWNER_URL]
     return unquote(app_url.username or "")

@@ -134,7 +134,10 @@ def _check_clock_against_latest_entry(now: datetime) -> Iterator[Finding]:
             f"This machine's clock ({now:%Y-%m-%d %H:%M} UTC) is behind the last entry of the register.",
             "请先校准时间（timedatectl set-ntp true），再启动服务。", "Set the clock right before anything is written.",
         )  # fmt: skip
-    elif (day := find_latest_day_with_checksum()) and day.date > to_local_date(now):
+        return
+
+    day = find_latest_day_with_checksum()
+    if day and day.date > to_local_date(now):
         yield Finding(
             WARNING, "clock-was-ahead", f"系统时间曾经超前，截至 {day.date} 的校验码已提前封存。",
             f"The clock was ahead: the daily codes up to {day.date} were sealed early.",

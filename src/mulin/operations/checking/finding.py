@@ -24,7 +24,7 @@ class Finding:
     def from_message(cls, level: int, code: str, text: str) -> Finding:
         """Build a finding from a two-line message, Chinese then English, that already includes the remedy."""
         zh, _newline, en = text.partition("\n")
-        return cls(level, code, zh, en, "", "")
+        return cls(level, code, zh, en, do_zh="", do_en="")
 
     def __str__(self) -> str:
         sign = "✗" if self.level == UNSAFE else "!"

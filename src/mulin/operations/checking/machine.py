@@ -66,7 +66,9 @@ def check_backups(now: datetime) -> Iterator[Finding]:
     try:
         backup_settings = status.read_backup_settings()
     except Unusable as error:
-        yield Finding(UNSAFE, "backup", f"备份设置有误：{error}", "The settings of backups cannot be read.", "", "")
+        yield Finding(
+            UNSAFE, "backup", f"备份设置有误：{error}", "The settings of backups cannot be read.", do_zh="", do_en=""
+        )
         return
 
     if not backup_settings.on:
@@ -126,8 +128,7 @@ def _check_object_store() -> Iterator[Finding]:
         storage.read_file(name)
         storage.delete_file(name)
     except storage.StorageUnavailable as error:
-        chinese, _newline, english = command_errors.explain_storage_error(error).partition("\n")
-        yield Finding(UNSAFE, "store", chinese, english, "", "")
+        yield Finding.from_message(UNSAFE, "store", command_errors.explain_storage_error(error))
         return
 
     if backend.keeps_versions():

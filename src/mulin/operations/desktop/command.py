@@ -18,4 +18,6 @@ def add_start_parser(commands: Any) -> None:
 def _run_start_command(args: argparse.Namespace) -> int:
     from mulin.operations.desktop import server, startup  # other commands need not load them
 
-    return server.run_server(args.server_of) if args.server_of else startup.run_launcher()
+    if args.server_of:
+        return server.run_server(args.server_of)
+    return startup.run_launcher()

@@ -78,9 +78,10 @@ def require_link(view: Callable[[HttpRequest, Site], HttpResponse]) -> Callable[
             response.set_cookie(COOKIE, site.cookie, httponly=True, samesite="Lax")
             return response
         if not constant_time_compare(request.COOKIES.get(COOKIE, ""), site.cookie):
-            return _render(request, "no_link", 403)
+            return _render(request, "no_link", status=403)
 
         server = site.launcher.addresses.get("server")
+        # The progress page stays open, because a restore that has just put data there leads on from it.
         if server and view.__name__ != "show_progress" and site.launcher.is_in_use():
             return redirect(server)
         return view(request, site)
@@ -102,7 +103,9 @@ def choose_first_step(request: HttpRequest, site: Site) -> HttpResponse:
     form = CreateForm(request.POST if action == "create" else None)
     if form.is_valid():
         return site.begin_task(_("正在开通"), partial(launcher.create_installation, form.cleaned_data["name"]))
-    return _render(request, "choose", 422 if form.errors else 200, form=form, begun=site_name, home=launcher.home)
+
+    status = 422 if form.errors else 200
+    return _render(request, "choose", status, form=form, begun=site_name, home=launcher.home)
 
 
 @require_link
@@ -113,7 +116,9 @@ def restore_backup(request: HttpRequest, site: Site) -> HttpResponse:
         cleaned_data = form.cleaned_data
         restore = partial(site.launcher.restore_installation, cleaned_data["source"], cleaned_data["key"])
         return site.begin_task(_("正在恢复"), restore)
-    return _render(request, "restore", 422 if form.errors else 200, form=form)
+
+    status = 422 if form.errors else 200
+    return _render(request, "restore", status, form=form)
 
 
 @require_link

@@ -92,7 +92,8 @@ class Launcher:
         """Start the installation's server, and return the address to open."""
         address = self._start("server", ["start", "--server-of", str(os.getpid())], self.environment)
         # Somebody will have used the first administrator's link before a second double-click finds data.
-        self.publish_address("server", address.partition("/in/")[0] + "/in/staff/")
+        origin, _separator, _page = address.partition("/in/")
+        self.publish_address("server", f"{origin}/in/staff/")
         return address
 
     def create_installation(self, name: str) -> str:
@@ -104,7 +105,7 @@ class Launcher:
         """Restore a backup, with the recovery key unless that is empty, and start it."""
         self._stop("server")
         key_options = ["--recovery-key", "-"] if key else []
-        run_command(["restore", *key_options, "--", str(source)], self.environment, key)
+        run_command(["restore", *key_options, "--", str(source)], self.environment, typed=key)
         return self.start_server()
 
     def start_demo(self) -> str:
@@ -126,7 +127,7 @@ class Launcher:
                 try:
                     task.address = task.run()
                 except CommandFailedError as error:
-                    task.error = str(error) or task.name
+                    task.error = str(error) or task.name  # never empty, or the task would not count as ended
 
             server = self.servers.get("server")
             if server and not server.is_running():

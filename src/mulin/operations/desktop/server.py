@@ -51,7 +51,9 @@ def _choose_first_path() -> str:
     from mulin.core.access.actions.first_admin import create_first_admin_link
 
     token = create_first_admin_link(now=timezone.now())
-    return reverse("first-steward", query={"t": token}) if token else reverse("access:staff")
+    if token:
+        return reverse("first-steward", query={"t": token})
+    return reverse("access:staff")
 
 
 def run_server(launcher: int) -> int:

@@ -34,7 +34,8 @@ def _open_running_installation(launcher: Launcher) -> None:
     print_line(RUNNING)
     with suppress(OSError, KeyError):  # it is still starting, and will open the browser itself
         addresses = json.loads(launcher.settings_path.with_name(ADDRESSES).read_bytes())
-        _open_browser(addresses["server" if launcher.is_in_use() else "first_page"])
+        page = "server" if launcher.is_in_use() else "first_page"
+        _open_browser(addresses[page])
     time.sleep(3)  # for the browser to start and the words to be read
 
 
@@ -68,7 +69,8 @@ def run_launcher() -> int:
 def _serve_first_page(launcher: Launcher, cleanup: ExitStack) -> str:
     """Serve the first page from a thread, under settings that touch no installation; return its one-time link."""
     scratch = cleanup.enter_context(tempfile.TemporaryDirectory(prefix="mulin-start-", ignore_cleanup_errors=True))
-    for name in [name for name in os.environ if name.startswith(("MULIN_", "DATABASE_URL"))]:
+    setting_names = [name for name in os.environ if name.startswith(("MULIN_", "DATABASE_URL"))]
+    for name in setting_names:
         del os.environ[name]
     os.environ.update(MULIN_HOME=scratch, DJANGO_SETTINGS_MODULE="mulin.project.first_page_settings")
 

@@ -35,14 +35,16 @@ def explain_unreadable_file(bad: Exception) -> str:
 
 def _import_chosen_sheets(run: CommandHandler, args: argparse.Namespace) -> int:
     """Import the chosen sheets one after another; return the worst exit status."""
-    if not (args.sheet or args.all_sheets) or not args.file.is_file():
+    has_sheet_option = args.sheet or args.all_sheets
+    if not has_sheet_option or not args.file.is_file():
         return run(args)
     prepare()
     from mulin.core.imports.workbooks import find_community_by_worksheet_name
 
     if args.sheet:
         place = None if args.community else find_community_by_worksheet_name(args.sheet)
-        return run(_build_sheet_args(args, args.sheet, place.code if place else args.community))
+        community = place.code if place else args.community
+        return run(_build_sheet_args(args, args.sheet, community))
 
     try:
         names = list_importable_sheets(args.file.read_bytes(), most_bytes=ALL_BYTES)
@@ -55,7 +57,8 @@ def _import_chosen_sheets(run: CommandHandler, args: argparse.Namespace) -> int:
         place = find_community_by_worksheet_name(name)
         place_note = f"，未填社区的行归入{place.name}" if place else ""
         sys.stdout.write(f"\n工作表“{name}”{place_note}：\n")
-        statuses[name] = run(_build_sheet_args(args, name, place.code if place else args.community))
+        community = place.code if place else args.community
+        statuses[name] = run(_build_sheet_args(args, name, community))
 
     failed_names = "、".join(name for name, status in statuses.items() if status)
     failure_note = f"以下未导入或未全部导入：{failed_names}" if failed_names else ""

@@ -27,9 +27,15 @@ def render_systemd_unit(*, home: Path, settings: Path, address: SiteAddress) -> 
     }
     unit_lines = []
     for line in (DEPLOY / "mulin.service").read_text(encoding="utf-8").splitlines():
-        key = line.partition("=")[0]
-        if not key.startswith("StateDirectory"):
-            unit_lines.append(f"{key}={overrides[key].replace('%', '%%')}" if key in overrides else line)
+        key, _equals, _value = line.partition("=")
+        if key.startswith("StateDirectory"):  # the data lies in `home`, not in a folder that systemd makes
+            continue
+
+        if key in overrides:
+            value = overrides[key].replace("%", "%%")  # systemd reads a single % as a specifier
+            unit_lines.append(f"{key}={value}")
+        else:
+            unit_lines.append(line)
 
     return "\n".join(unit_lines) + "\n"
 
@@ -37,7 +43,10 @@ def render_systemd_unit(*, home: Path, settings: Path, address: SiteAddress) -> 
 def render_caddyfile(address: SiteAddress) -> str:
     """Render the Caddyfile; for a private address, Caddy acts as its own certificate authority."""
     text = (DEPLOY / "Caddyfile").read_text(encoding="utf-8")
-    site_line = f"{address.origin} {{" + ("\n\ttls internal" if address.private else "")
+    site_line = f"{address.origin} {{"
+    if address.private:
+        site_line += "\n\ttls internal"
+
     text = re.sub(r"(?m)^mulin\.example\.cn \{", site_line, text)
     return text.replace("reverse_proxy 127.0.0.1:8000", f"reverse_proxy {address.bind}")
 

@@ -68,8 +68,9 @@ def _run_file_move(*, into_store: bool) -> int:
 
 def _print_progress_bar(name: str, done: int, size: int) -> None:
     if sys.stderr.isatty():
-        filled = PROGRESS_BAR_WIDTH if not size else PROGRESS_BAR_WIDTH * done // size
-        sys.stderr.write(f"\r[{'█' * filled}{' ' * (PROGRESS_BAR_WIDTH - filled)}] {done}/{size} {name:32}")
+        filled = PROGRESS_BAR_WIDTH * done // size if size else PROGRESS_BAR_WIDTH
+        bar = ("█" * filled).ljust(PROGRESS_BAR_WIDTH)
+        sys.stderr.write(f"\r[{bar}] {done}/{size} {name:32}")
         sys.stderr.flush()
 
 
@@ -120,7 +121,8 @@ def _run_command_on_target_database(url: str, command: tuple[str, ...], failure_
         check=False,
     )
     if process.returncode:
-        raise NotMoved(f"{failure_message}\n{(process.stdout + process.stderr)[-800:]}")
+        last_output = (process.stdout + process.stderr)[-800:]
+        raise NotMoved(f"{failure_message}\n{last_output}")
 
 
 def build_database_env(url: str) -> dict[str, str]:

@@ -168,7 +168,8 @@ class SqliteDestination:
 
     def fill(self, progress: MoveProgress) -> list[copying.CopiedTable]:
         """Copy and verify all tables, then consolidate the database into a single file."""
-        entry = {**build_database_entry("", settings.HOME), "NAME": self.work / self.path.name}
+        sqlite_entry = build_database_entry(url="", home=settings.HOME)
+        entry = {**sqlite_entry, "NAME": self.work / self.path.name}
         tables = _copy_and_verify(entry, progress)
         vacuum.checkpoint_wal_file(self.work / self.path.name)
         return tables
@@ -204,10 +205,12 @@ def freeze_source_database() -> Iterator[Callable[[], bool]]:
 
     if connection.vendor == "sqlite":
         connection.ensure_connection()
+        # SQLite's data_version changes when another connection commits, so a connection of its own watches it.
         with closing(sqlite3.connect(str(connection.settings_dict["NAME"]), timeout=20)) as watcher:
             initial_version = watcher.execute("PRAGMA data_version").fetchone()
             connection.connection.execute("BEGIN DEFERRED")
             try:
+                # A deferred transaction takes its snapshot at the first read.
                 connection.connection.execute("SELECT 1 FROM django_migrations LIMIT 1").fetchall()
                 yield lambda: bool(watcher.execute("PRAGMA data_version").fetchone() == initial_version)
             finally:
@@ -225,4 +228,4 @@ def freeze_source_database() -> Iterator[Callable[[], bool]]:
                 "原数据库正在写入，请停止服务后再迁移。 The source is written to: stop the server."
             ) from error
 
-        yield lambda: True
+        yield lambda: True  # the lock keeps every writer out

@@ -34,7 +34,9 @@ def replace_url_schema(url: str, schema: str) -> str:
 @contextmanager
 def register_target_connection(entry: dict[str, Any]) -> Iterator[None]:
     """Add the move's target to Django's database connections for the duration of the block."""
-    connections.settings[TARGET] = connections.configure_settings({"default": {}, TARGET: entry})[TARGET]
+    # Django fills in an entry's defaults only for a whole DATABASES setting, which must have a "default".
+    completed_settings = connections.configure_settings({"default": {}, TARGET: entry})
+    connections.settings[TARGET] = completed_settings[TARGET]
     try:
         yield
     finally:
