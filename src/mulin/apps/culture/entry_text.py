@@ -29,9 +29,12 @@ ENTRY_TEXTS = {
 def _describe_activity_entry(line: EntryData) -> tuple[str, str]:
     """Return a register entry's sentence, and the hash, phrase or code for checking the seat lottery."""
     payload = line.payload
-    digest = payload.get("list", "")
-    grouped_digest = " ".join(digest[start : start + 8] for start in range(0, len(digest), 8))
-    return str(ENTRY_TEXTS[line.verb]) % payload, grouped_digest or payload.get("words") or payload.get("code", "")
+    sentence = str(ENTRY_TEXTS[line.verb]) % payload
+
+    if digest := payload.get("list"):
+        digest_groups = [digest[start : start + 8] for start in range(0, len(digest), 8)]
+        return sentence, " ".join(digest_groups)
+    return sentence, payload.get("words") or payload.get("code", "")
 
 
 def register_entry_text() -> None:

@@ -35,6 +35,7 @@ __all__ = [
 
 SEGMENT_SECONDS = 60  # seconds of film in one step
 MAX_SECONDS = 6 * 3600
+# 25 frames a second, with the shorter side at most 480 pixels; -2 keeps the proportions, and both sides are even.
 _DOWNSCALE_FILTER = "fps=25,scale='if(gt(iw,ih),-2,min(480,trunc(iw/2)*2))':'if(gt(iw,ih),min(480,trunc(ih/2)*2),-2)'"
 
 
@@ -57,15 +58,16 @@ def probe_recording(source: Path) -> MediaInfo:
     report = json.loads(
         run_ffmpeg_tool("ffprobe", *SAFE_INPUT_ARGS, "-show_streams", "-show_format", "-of", "json", source)
     )
-    stream_kinds = {
-        stream.get("codec_type") for stream in report["streams"] if not stream["disposition"]["attached_pic"]
-    }
+    streams = [stream for stream in report["streams"] if not stream["disposition"]["attached_pic"]]  # no cover art
+    stream_kinds = {stream.get("codec_type") for stream in streams}
     seconds = float(report["format"].get("duration", 0))
     if not stream_kinds & {"video", "audio"} or seconds > MAX_SECONDS:
         raise Broken
 
-    segment_count = max(math.ceil(seconds / SEGMENT_SECONDS), 1) if "video" in stream_kinds else 0
-    return MediaInfo(segment_count, "audio" in stream_kinds)
+    segment_count = 0
+    if "video" in stream_kinds:
+        segment_count = max(math.ceil(seconds / SEGMENT_SECONDS), 1)
+    return MediaInfo(spans=segment_count, sound="audio" in stream_kinds)
 
 
 def convert_video_segment(source: Path, target: Path, span: int, *, last: bool) -> None:

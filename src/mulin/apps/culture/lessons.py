@@ -55,6 +55,11 @@ class LessonPolicy:
         return viewer.ref == SYSTEM.ref or viewer.can(verb, row.place.path)
 
 
+def _get_state_after_entry(verb: str) -> str:
+    _states_before, state_after = STEPS[verb]
+    return state_after
+
+
 def _verify_lessons() -> Iterator[int | checks.Finding]:
     """Verify each lesson's state and published content against its last entry, without reading its files."""
     last_entries = {
@@ -64,9 +69,9 @@ def _verify_lessons() -> Iterator[int | checks.Finding]:
 
     for lesson in Lesson.objects.select_related("thread").iterator(chunk_size=200):
         entry = last_entries.get(lesson.thread_id)
-        if entry is None or STEPS[entry.verb][1] != lesson.state:
+        if entry is None or _get_state_after_entry(entry.verb) != lesson.state:
             yield checks.Finding(lesson.number, "课时的当前信息与台账不一致")
-        elif entry.payload.get("content", lesson.digest) != lesson.digest:
+        elif "content" in entry.payload and entry.payload["content"] != lesson.digest:
             yield checks.Finding(lesson.number, "课时在发布后被修改")
         yield 1
 
@@ -89,6 +94,11 @@ def _list_lessons_showing_person(person: Person) -> QuerySet[Lesson]:
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for lesson in _list_lessons_showing_person(person).select_related("thread").order_by("pk"):
         yield PersonalDataRow(lesson.published_at, str(_("含有您的录像或录音")), lesson.title, lesson.number)
+
+
+def _erase_recordings_of_person(person: Person, _by: Viewer, now: datetime) -> ErasureResult:
+    withdrawn_count = actions.withdraw_lesson_recordings(_list_lessons_showing_person(person), now=now)
+    return ErasureResult(withdrawn_count)
 
 
 def register_lessons() -> None:
@@ -128,9 +138,7 @@ def register_lessons() -> None:
         _("空中课堂"),
         lines=_list_personal_data_rows,
         fates=lambda person: [ErasureOutcome(_list_lessons_showing_person(person))],
-        erase=lambda person, _by, now: ErasureResult(
-            actions.withdraw_lesson_recordings(_list_lessons_showing_person(person), now=now)
-        ),
+        erase=_erase_recordings_of_person,
         covers=["culture.Lesson"],
         rank=36,
     )

@@ -50,12 +50,8 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for sign_up in SignUp.objects.filter(person=person).select_related("activity__thread").order_by("pk"):
         text = f"{sign_up.activity.title} {sign_up.code} {sign_up.get_state_display()} {sign_up.door}".strip()
         text = f"{text} {sign_up.line_name}".strip()
-        yield PersonalDataRow(
-            sign_up.signed_at,
-            str(_("志愿者报名") if sign_up.occasion_id else _("报名参加")),
-            text,
-            sign_up.activity.number,
-        )
+        label = _("志愿者报名") if sign_up.occasion_id else _("报名参加")
+        yield PersonalDataRow(sign_up.signed_at, str(label), text, sign_up.activity.number)
 
     for presence in Presence.objects.filter(person=person).select_related("occasion__activity__thread").order_by("pk"):
         yield PersonalDataRow(
@@ -89,11 +85,11 @@ def _erase_personal_data(person: Person, _by: Viewer, now: datetime) -> ErasureR
     return ErasureResult(changed_count + deleted_count)
 
 
-def _list_person_history_items(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_person_history_items(person: Person, viewer: Viewer, limit: int) -> Iterator[HistoryItem]:
     visible_sign_ups = gate.filter_visible(SignUp.objects.filter(person=person), viewer, "list").select_related(
         "activity__thread"
     )
-    for sign_up in visible_sign_ups.order_by("-signed_at", "-pk")[:most]:
+    for sign_up in visible_sign_ups.order_by("-signed_at", "-pk")[:limit]:
         yield HistoryItem(
             at=sign_up.signed_at,
             what=_("志愿者报名") if sign_up.occasion_id else _("报名参加"),

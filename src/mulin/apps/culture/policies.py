@@ -71,7 +71,9 @@ class ActivityPolicy:
     def may(self, viewer: Viewer, verb: str, row: Activity | Occasion) -> bool:
         """Let anybody read an announced activity; require running it for everything else."""
         activity = row if isinstance(row, Activity) else row.activity
-        return (verb == "read" and activity.thread.public) or may_run_activity(viewer, activity, timezone.localdate())
+        if verb == "read" and activity.thread.public:
+            return True
+        return may_run_activity(viewer, activity, timezone.localdate())
 
 
 class ParticipantPolicy:

@@ -34,7 +34,8 @@ def _apply_filing_date_correction(association: Association, _was: Mapping[str, A
     registered_on = days_by_verb.get("association_registered")
     association.filed_on = filed_on
     association.registered_on = registered_on
-    require(not (filed_on and registered_on and registered_on < filed_on), _("登记日期不能早于备案日期。"))
+    if filed_on and registered_on:
+        require(filed_on <= registered_on, _("登记日期不能早于备案日期。"))
     association.save(update_fields=["filed_on", "registered_on"])
 
 

@@ -63,7 +63,8 @@ def append_chunks(upload: UUID, pieces: Iterable[bytes], *, offset: int, size: i
     with TemporaryFile() as file:
         file.writelines(pieces)
         file.flush()
-        if (end := offset + file.tell()) <= size:
+        end = offset + file.tell()
+        if end <= size:
             storage.save_file(_get_temp_file_storage_name(upload, f"from{offset}"), file)
             storage.save_file(_get_temp_file_storage_name(upload, "received"), str(end).encode())
 
@@ -71,11 +72,17 @@ def append_chunks(upload: UUID, pieces: Iterable[bytes], *, offset: int, size: i
 def fetch_upload_source(upload: UUID, size: int) -> Path:
     """Return the local path of a complete upload, assembling it from the object store if needed."""
     path = get_upload_temp_file_path(upload)
-    if not storage.is_storage_local() and not (path.is_file() and path.stat().st_size == size):
-        path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        with path.open("wb") as file:
-            while file.tell() < size:
-                file.writelines(storage.read_file_chunks(_get_temp_file_storage_name(upload, f"from{file.tell()}")))
+    if storage.is_storage_local():
+        return path
+    if path.is_file() and path.stat().st_size == size:  # assembled before
+        return path
+
+    path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    with path.open("wb") as file:
+        while file.tell() < size:
+            # Each piece is named after the offset at which it begins.
+            piece_name = _get_temp_file_storage_name(upload, f"from{file.tell()}")
+            file.writelines(storage.read_file_chunks(piece_name))
     return path
 
 
@@ -109,5 +116,6 @@ def clear_working_folder(upload_names: Collection[str]) -> None:
         return
 
     for path in get_working_folder().glob("*.part"):
-        if path.name.partition("-")[0] not in upload_names:
+        upload_name, _dash, _step = path.name.partition("-")
+        if upload_name not in upload_names:
             path.unlink(missing_ok=True)

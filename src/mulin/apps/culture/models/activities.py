@@ -106,7 +106,8 @@ class Occasion(models.Model):
     @property
     def where(self) -> str:
         """Return the room and exact location in the visitor's language."""
-        return f"{self.room.title if self.room else ''} {self.spot}".strip()
+        room_title = self.room.title if self.room else ""
+        return f"{room_title} {self.spot}".strip()
 
     @property
     def hours(self) -> str:
@@ -186,8 +187,8 @@ class SignUp(models.Model):
     @property
     def has_ended(self) -> bool:
         """Return whether the sign-up was cancelled, has lapsed or was never admitted."""
-        state = self.State
-        return self.state in (state.GONE, state.LAPSED, state.DECLINED, state.DOUBLE, state.FULL)
+        states = self.State
+        return self.state in (states.GONE, states.LAPSED, states.DECLINED, states.DOUBLE, states.FULL)
 
     @property
     def is_resident(self) -> bool:

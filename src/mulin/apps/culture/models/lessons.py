@@ -73,9 +73,14 @@ class Lesson(models.Model):
     @property
     def parts(self) -> list[tuple[bool, str]]:
         """Return each line of the text with whether it is a heading (marked with # or 【小标题】)."""
-        lines = [line.strip() for line in self.text.splitlines()]
-        unmarked_lines = [line.lstrip("#＃").removeprefix("【小标题】").strip() for line in lines]
-        return [(words != line, words) for line, words in zip(lines, unmarked_lines, strict=True) if words]
+        parts = []
+        for raw_line in self.text.splitlines():
+            line = raw_line.strip()
+            words = line.lstrip("#＃").removeprefix("【小标题】").strip()
+            if words:
+                is_heading = words != line
+                parts.append((is_heading, words))
+        return parts
 
 
 class Upload(models.Model):

@@ -41,7 +41,8 @@ class ActivityPrintContext:
         """Build a poster for the activity, in type as large as the page allows."""
         activity = self.file.row
         sealed_day = find_latest_day_with_checksum()
-        defaults = {"title": activity.title, "link": self.link, "day_code": sealed_day.code if sealed_day else ""}
+        day_code = sealed_day.code if sealed_day else ""
+        defaults = {"title": activity.title, "link": self.link, "day_code": day_code}
         signature = activity.group.title if activity.group else ""
         return Poster(
             kind=str(kind)[:24],
@@ -81,4 +82,4 @@ def build_dates_block(slots: Sequence[ProgrammeSlot]) -> Block:
         occasion = slot.row
         location = f"{_('已取消')} {occasion.why}" if occasion.cancelled else occasion.where
         rows.append([formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at), location])
-    return Table([Column(_("时间"), 3), Column(_("地点"), 2)], rows)
+    return Table([Column(_("时间"), share=3), Column(_("地点"), share=2)], rows)

@@ -70,23 +70,23 @@ class FilingRequirements:
 # In force until a sub-district enters its own. The texts are stored in the register, so they are in Chinese.
 DEFAULT_REQUIREMENTS = {
     FILED: FilingRequirements(
-        date(1998, 10, 25),
-        10,
-        0,
-        (
+        starts_on=date(1998, 10, 25),
+        members=10,
+        fen=0,
+        papers=(
             gettext_noop("备案申请表"),
             gettext_noop("章程"),
             gettext_noop("负责人的身份证明"),
             gettext_noop("成员名单"),
             gettext_noop("居（村）委会的意见"),
         ),
-        gettext_noop("本地做法，不是法律的要求；各地不同，请照本地民政部门的办法改"),
+        source=gettext_noop("本地做法，不是法律的要求；各地不同，请照本地民政部门的办法改"),
     ),
     REGISTERED: FilingRequirements(
-        date(1998, 10, 25),
-        50,
-        30_000_00,
-        (
+        starts_on=date(1998, 10, 25),
+        members=50,
+        fen=30_000_00,
+        papers=(
             gettext_noop("申请书"),
             gettext_noop("业务主管单位的批准文件"),
             gettext_noop("验资报告"),
@@ -94,7 +94,7 @@ DEFAULT_REQUIREMENTS = {
             gettext_noop("发起人和负责人的身份证明"),
             gettext_noop("章程草案"),
         ),
-        gettext_noop("《社会团体登记管理条例》第十条、第十一条"),
+        source=gettext_noop("《社会团体登记管理条例》第十条、第十一条"),
     ),
 }
 
@@ -112,7 +112,8 @@ def require_filing_requirements_met(
         problems.append(_("缺少材料：%(papers)s。") % {"papers": _("、").join(map(translate_stored_text, missing))})
 
     if problems:
-        raise Refusal(" ".join([*problems, _("依据：%(source)s。") % {"source": translate_stored_text(terms.source)}]))
+        source_note = _("依据：%(source)s。") % {"source": translate_stored_text(terms.source)}
+        raise Refusal(" ".join([*problems, source_note]))
 
 
 NEIGHBOURS = "neighbours"
@@ -132,7 +133,9 @@ _INELIGIBLE_NAME = re.compile(
 
 def require_resident_founders(founders: str, name: str) -> None:
     """Refuse a committee or business as an association, judged by its founders and the end of its name."""
-    require(founders == NEIGHBOURS and not _INELIGIBLE_NAME.search(parsing.normalize_input(name).strip()), EXCLUDED)
+    require(founders == NEIGHBOURS, EXCLUDED)
+    clean_name = parsing.normalize_input(name).strip()
+    require(not _INELIGIBLE_NAME.search(clean_name), EXCLUDED)
 
 
 _CREDIT_CODE_ALPHABET = "0123456789ABCDEFGHJKLMNPQRTUWXY"

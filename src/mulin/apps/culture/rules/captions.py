@@ -12,13 +12,14 @@ from mulin.core.refusals import Refusal, require
 
 MAX_CAPTION_BYTES = 2**20
 _TIME = r"(?:([0-9]{1,2}):)?([0-5]?[0-9]):([0-5][0-9])[,.]([0-9]{1,3})"
-_TIMES = re.compile(rf"{_TIME}\s*-->\s*{_TIME}(?:\s.*)?")
+_TIMING_LINE = re.compile(rf"{_TIME}\s*-->\s*{_TIME}(?:\s.*)?")
 _MARKUP = re.compile(r"</?(?:[biuvc]|font)\b[^>]*>|\{\\[^}]*\}")
 
 
 def _decode_caption_file(data: bytes) -> str:
     is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    for encoding in ("utf-16",) if is_utf16 else ("utf-8-sig", "gb18030"):
+    encodings = ("utf-16",) if is_utf16 else ("utf-8-sig", "gb18030")
+    for encoding in encodings:
         try:
             return data.decode(encoding).replace("\x00", "")
         except UnicodeError:
@@ -32,7 +33,8 @@ def _format_cue_time(hours: str | None, minutes: str, seconds: str, thousandths:
 
 def _parse_cue_times(line: str, number: int) -> str:
     """Return a cue's timing line in WebVTT form; refuse an unreadable one, or one that does not end after its start."""
-    if match := _TIMES.fullmatch(line):
+    if match := _TIMING_LINE.fullmatch(line):
+        # Each time has four groups: hours, minutes, seconds and thousandths.
         start = _format_cue_time(*match.groups()[:4])
         end = _format_cue_time(*match.groups()[4:])
         if start < end:  # zero-padded times compare correctly as text
@@ -54,15 +56,19 @@ def convert_to_webvtt(data: bytes) -> str:
     for number, line in enumerate(lines, 1):
         if "-->" in line:
             timing = _parse_cue_times(line, number)
-            if inside_cue and cues[-1][-1].isdecimal():  # the number of this cue, with no empty line before it
+            # A number just above the timing line is this cue's, if no empty line ended the previous one.
+            if inside_cue and cues[-1][-1].isdecimal():
                 cues[-1].pop()
 
             cues.append([timing])
             inside_cue = True
         elif not line:
             inside_cue = False
-        elif inside_cue and (words := html.unescape(_MARKUP.sub("", line)).strip()):
-            cues[-1].append(html.escape(words, quote=False))
+        elif inside_cue:
+            words = html.unescape(_MARKUP.sub("", line)).strip()
+            if words:
+                cues[-1].append(html.escape(words, quote=False))
 
     require(cues, _("文件中没有字幕，请选择 SRT 或 VTT 文件。"))
-    return "\n\n".join(["WEBVTT", *("\n".join(cue) for cue in cues)]) + "\n"
+    blocks = ["\n".join(cue) for cue in cues]
+    return "\n\n".join(["WEBVTT", *blocks]) + "\n"

@@ -11,4 +11,6 @@ def compute_unverified_sign_up_limit(places: int) -> int:
     >>> [compute_unverified_sign_up_limit(places) for places in (1, 2, 4, 5, 20, 21)]
     [0, 1, 1, 2, 5, 6]
     """
-    return max(0, min((places + 3) // 4, places - 1))
+    quarter = (places + 3) // 4
+    all_but_one = places - 1
+    return max(0, min(quarter, all_but_one))

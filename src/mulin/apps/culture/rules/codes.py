@@ -8,5 +8,6 @@ from mulin.core import parsing
 
 def parse_sign_up_code(text: str) -> str:
     """Normalise a typed or dictated sign-up code."""
-    # When digits are read aloud, 1 is spoken as 幺.
-    return canon.normalize_typed_code(parsing.convert_chinese_numerals(text[:40].replace("幺", "一")))[:8]
+    typed = text[:40].replace("幺", "一")  # when digits are read aloud, 1 is spoken as 幺
+    code = canon.normalize_typed_code(parsing.convert_chinese_numerals(typed))
+    return code[:8]  # the length of `SignUp.code`

@@ -17,8 +17,12 @@ LARGEST_PARTY = 8
 
 def compute_default_sign_up_deadline(first: datetime, now: datetime) -> datetime | None:
     """Return the earliest 17:00, three to one days before the first date, that is still six hours off, or None."""
-    candidates = (start_of_day(to_local_date(first) - timedelta(days=days)) + timedelta(hours=17) for days in (3, 2, 1))
-    return next((deadline for deadline in candidates if deadline >= now + timedelta(hours=6)), None)
+    for days_before in (3, 2, 1):
+        day = to_local_date(first) - timedelta(days=days_before)
+        deadline = start_of_day(day) + timedelta(hours=17)
+        if deadline >= now + timedelta(hours=6):
+            return deadline
+    return None
 
 
 def normalize_lottery_seed_phrase(typed: str) -> str:

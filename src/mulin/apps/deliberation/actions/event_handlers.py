@@ -64,7 +64,7 @@ def on_delivery_taken_back(event: DeliveryTakenBack) -> None:
     for number in resolved_matters.order_by("resolution").values_list("resolution__thread__number", flat=True):
         with resolution_transaction(number, by=SYSTEM, now=event.at, check_permission=False) as locked:
             done_duties = Duty.objects.filter(resolution=locked.row, uuid__in=event.commitments, done_at__isnull=False)
-            done_at = {
+            done_at_by_duty = {
                 str(duty_uuid): at for duty_uuid, at in done_duties.order_by("pk").values_list("uuid", "done_at")
             }
             entries = locked.writer.list_thread_entries(locked.row.thread)
@@ -73,11 +73,10 @@ def on_delivery_taken_back(event: DeliveryTakenBack) -> None:
             )
 
             matter_state = "reopened" if was_reopened else ""
-            locked.apply_entry(
-                "delivery_taken_back", {"number": event.number, "duties": [*done_at], "stands": matter_state}
-            )
+            payload = {"number": event.number, "duties": list(done_at_by_duty), "stands": matter_state}
+            locked.apply_entry("delivery_taken_back", payload)
             retracting.retract_notifications(
-                Notification.objects.filter(about=number, at__in=done_at.values()),
+                Notification.objects.filter(about=number, at__in=done_at_by_duty.values()),
                 text=f"更正：决议 {number} 中此前通知已办结的一项登记有误，仍在办理中。",
                 now=event.at,
             )

@@ -38,9 +38,13 @@ class FollowUpPlan:
 def _inherit_people(earlier_meeting: Meeting, meeting: Meeting, by: Viewer, now: datetime) -> None:
     """Give a meeting its branch's members or, without those, the people who came to the earlier one."""
     number = meeting.thread.number
-    procedure = get_procedure_in_force(meeting.procedure.partition("@")[0], to_local_date(now))
+    procedure_code, _at, _version = meeting.procedure.partition("@")
+    procedure = get_procedure_in_force(procedure_code, to_local_date(now))
     capacity = INHERITED_CAPACITIES.get(procedure.eligible)
-    if capacity is None or enlist_branch_members(number=number, by=by, now=now):
+    if capacity is None:
+        return
+    enlisted_members = enlist_branch_members(number=number, by=by, now=now)
+    if enlisted_members:
         return
 
     seats = earlier_meeting.attendance.exclude(capacity__in=NOT_INHERITED).exclude(name=ERASED_NAME)
