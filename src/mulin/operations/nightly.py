@@ -49,8 +49,10 @@ def compute_nightly_delay() -> timedelta:
     Installations on one PostgreSQL server are numbered in order of creation, so up to sixty get different
     delays.
     """
-    if settings.MULIN_NIGHT_MINUTE is not None or not servers.supports_multiple_servers():
-        return timedelta(minutes=settings.MULIN_NIGHT_MINUTE or 0)
+    if settings.MULIN_NIGHT_MINUTE is not None:
+        return timedelta(minutes=settings.MULIN_NIGHT_MINUTE)
+    if not servers.supports_multiple_servers():
+        return timedelta()
 
     with connection.cursor() as cursor:
         cursor.execute(
@@ -59,9 +61,11 @@ def compute_nightly_delay() -> timedelta:
             " (SELECT count(*) FROM pg_database WHERE NOT datistemplate AND datname <> 'postgres' AND oid <"
             " (SELECT oid FROM pg_database WHERE datname = current_database()))"
         )
-        schemas, databases = cursor.fetchone()
+        earlier_schemas, earlier_databases = cursor.fetchone()
 
-    earlier_installations = schemas + (databases if settings.PRODUCTION else 0)
+    earlier_installations = earlier_schemas
+    if settings.PRODUCTION:
+        earlier_installations += earlier_databases
     return timedelta(minutes=earlier_installations * STAGGER_MINUTES % 60)
 
 
@@ -78,7 +82,8 @@ def queue_due_nightly_jobs(now: datetime) -> None:
 
     delay = compute_nightly_delay()
     for hour, kind in schedule:
-        if local_time >= (datetime.combine(day, hour) + delay).time():
+        delayed_hour = (datetime.combine(day, hour) + delay).time()
+        if local_time >= delayed_hour:
             jobs.enqueue_job(kind, by=SYSTEM, now=now, key=f"{kind}:{day.isoformat()}")
 
 

@@ -19,8 +19,8 @@ def publish_server_report(now: datetime, **facts: Any) -> None:
     if servers.supports_multiple_servers():
         name = f"{FOLDER}{servers.get_server_id()}.json"
         identity = {"id": servers.get_server_id(), "server": servers.describe_server()}
-        report = _load_server_status_report(name) | facts | identity
-        storage.save_file(name, json.dumps(report | {"at": now.isoformat()}, ensure_ascii=False).encode())
+        report = _load_server_status_report(name) | facts | identity | {"at": now.isoformat()}
+        storage.save_file(name, json.dumps(report, ensure_ascii=False).encode())
 
 
 def _load_server_status_report(name: str) -> dict[str, Any]:

@@ -17,8 +17,10 @@ def print_progress_bar(name: str, done: int, size: int) -> None:
     """Print a progress bar to stderr if it is a terminal."""
     if not sys.stderr.isatty():
         return
-    filled = PROGRESS_BAR_WIDTH if not size else min(PROGRESS_BAR_WIDTH, PROGRESS_BAR_WIDTH * done // size)
-    sys.stderr.write(f"\r{name:10} [{'█' * filled}{' ' * (PROGRESS_BAR_WIDTH - filled)}] {done}/{size} ")
+
+    filled = min(PROGRESS_BAR_WIDTH, PROGRESS_BAR_WIDTH * done // size) if size else PROGRESS_BAR_WIDTH
+    bar = ("█" * filled).ljust(PROGRESS_BAR_WIDTH)
+    sys.stderr.write(f"\r{name:10} [{bar}] {done}/{size} ")
     sys.stderr.flush()
 
 
@@ -35,11 +37,12 @@ def run_register_verification(code: str = "") -> int:
     for check in checks.list_integrity_checks():
         print(f"  {check.name}:{check.size()}")  # noqa: T201
 
-    for note in (
+    notes = (
         *compute.list_indicators_changed_by_recount(timezone.now()),
         *checks.list_check_notes(),
         *file_checks.verify_attachment_files(),
-    ):
+    )
+    for note in notes:
         print(f"· {note.where}:{note.what}")  # noqa: T201
 
     if code:

@@ -74,6 +74,10 @@ def _get_archive_class_title(appraisal: Appraisal) -> str:
     return str(category.title) if category else appraisal.kind
 
 
+def _build_disposal_list_link_cell(appraisal: Appraisal) -> Cell:
+    return Cell(_get_archive_class_title(appraisal), reverse("archives-list", args=[appraisal.uuid]))
+
+
 @declare_page_access(verb=archive_disposal.VERB)
 def list_archive_classes(request: Request) -> HttpResponse:
     """List the classes of archives with their retention periods, or the disposal lists."""
@@ -90,12 +94,7 @@ def list_archive_classes(request: Request) -> HttpResponse:
 
     if request.GET.get("view") == "lists":
         columns = [
-            Column(
-                gettext_lazy("类别"),
-                lambda appraisal: Cell(
-                    _get_archive_class_title(appraisal), reverse("archives-list", args=[appraisal.uuid])
-                ),
-            ),
+            Column(gettext_lazy("类别"), _build_disposal_list_link_cell),
             Column(gettext_lazy("日期"), lambda appraisal: to_local_date(appraisal.until), sort="until"),
             Column(gettext_lazy("件数"), "size", sort="size", numeric=True),
             Column(gettext_lazy("状态"), _describe_archive_disposal_state),
@@ -122,6 +121,16 @@ def show_archive_class(request: Request, name: str) -> HttpResponse:
         )
         return reverse("archives-list", args=[appraisal.uuid])
 
+    def build_context() -> dict[str, Any]:
+        rule = retention.find_retention_rule(name, on=to_local_date(now))
+        labels = {archive_disposal.get_disposal_list_label(expired) for expired in expired_records[:MAX_PREVIEW_ROWS]}
+        return {
+            "kept": category,
+            "period": retention.RetentionPeriod(category, rule),
+            "count": expired_count,
+            "first": sorted(labels),
+        }
+
     record = Record(
         title=category.title,
         url=request.path,
@@ -129,14 +138,7 @@ def show_archive_class(request: Request, name: str) -> HttpResponse:
         template="portal/archives_class.html",
         facts="records/kept_facts.html",
         default_post="ask",
-        context=lambda: {
-            "kept": category,
-            "period": retention.RetentionPeriod(category, retention.find_retention_rule(name, on=to_local_date(now))),
-            "count": expired_count,
-            "first": sorted(
-                {archive_disposal.get_disposal_list_label(expired) for expired in expired_records[:MAX_PREVIEW_ROWS]}
-            ),
-        },
+        context=build_context,
     )
 
     limit_note = ""
@@ -211,13 +213,21 @@ def show_archive_disposal_list(request: Request, uuid: UUID) -> HttpResponse:
         ),
     }
 
+    # The action of a POST that has no `do` field.
+    if "spare" in request.POST:
+        default_post = "spare"
+    elif "agree" in request.POST:
+        default_post = "agree"
+    else:
+        default_post = "refuse"
+
     record = Record(
         title=_("销毁清单：%(kind)s") % {"kind": _get_archive_class_title(appraisal)},
         url=request.path,
         parent=Link(TITLE, f"{reverse('archives')}?view=lists"),
         template="portal/archives_list.html",
         facts="portal/archives_listed.html",
-        default_post=next((name for name in ("spare", "agree") if name in request.POST), "refuse"),
+        default_post=default_post,
         context=lambda: {
             "row": appraisal,
             "listed": labels,

@@ -44,9 +44,10 @@ def build_group_work_context(request: Request, group: Group, today: date) -> dic
         return context
 
     year = _get_requested_year(request, today)
+    _street_code, _slash, community_code = get_community_path(group.place_path).rstrip("/").partition("/")
     return context | {
         "party_year": year,
-        "rules_place": get_community_path(group.place_path).rstrip("/").partition("/")[2],
+        "rules_place": community_code,
         "is_this_year": year == today.year,
         "party_rows": build_party_year(group, year, viewer, today),
         "quarter_labels": [_("第一季度"), _("第二季度"), _("第三季度"), _("第四季度")],
@@ -63,5 +64,6 @@ def build_write_up_link(group: Group) -> Link:
 
 def build_year_log_link(request: Request, group: Group, today: date) -> Link:
     """Return the link to a group's work log of the year shown."""
-    year = get_period_of_day(date(_get_requested_year(request, today), 1, 1), YEAR)
+    first_day = date(_get_requested_year(request, today), 1, 1)
+    year = get_period_of_day(first_day, YEAR)
     return Link(_("全年台账"), reverse("worklog:list", query={**year.query, "group": group.uuid}), "layout-list")

@@ -36,7 +36,7 @@ from mulin.core.worklog.models import TemporaryFile
 
 SHEET = "sheet"
 PEOPLE = "people"  # a second file lists the people named in the first, for the access log
-CONTENT_TYPE = FILE_FORMATS["xlsx"][0]
+CONTENT_TYPE, _build_file = FILE_FORMATS["xlsx"]
 
 
 def _build_list_request(facts: Mapping[str, Any], viewer: Viewer) -> ListRequest:
@@ -69,7 +69,8 @@ def _run_export_job(work: JobRun) -> None:
         people = [str(uuid) for uuid in disclosure.people if uuid]
         with work.keep_lease_alive():
             table = list(list_export.build_export_table(list_request, export, rows))
-        content = build_xlsx(_report_progress(table, len(table) - 1, work))
+        row_count = len(table) - 1  # without the headings
+        content = build_xlsx(_report_progress(table, row_count, work))
         metadata = {"title": str(list_request.listing.title), "people": people, "field": disclosure.field}
 
     metadata["purpose"] = disclosure.purpose

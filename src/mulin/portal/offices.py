@@ -109,12 +109,11 @@ def list_organisation_office_holders(request: Request, group: UUID) -> HttpRespo
         success="",
         icon="plus",
     )
+    offices = gate.filter_visible(organisation.offices.all(), viewer, "list")
     listing = Listing(
         title=gettext_lazy("任职管理"),
         parent=Link(organisation.title, reverse("group", args=[group])),
-        rows=gate.filter_visible(organisation.offices.all(), viewer, "list").order_by(
-            F("ends_on").desc(nulls_first=True), "pk"
-        ),
+        rows=offices.order_by(F("ends_on").desc(nulls_first=True), "pk"),
         filters=[SearchFilter(_("姓名或职务"), ["holder_name", "title"])],
         columns=[
             Column(gettext_lazy("姓名"), "holder_name", sort="holder_name"),
@@ -144,16 +143,23 @@ def end_term_of_office(request: Request, office: UUID) -> HttpResponse:
     gate.require_permission(viewer, "edit", term)
 
     is_mistaken = "mistaken" in request.POST or "mistaken" in request.GET
+
+    def build_context() -> dict[str, object]:
+        is_removable = term.starts_on >= to_local_date(now) and not is_mistaken
+        return {"office": term, "removable": is_removable}
+
     subject = ActionSubject(
         title=_("任职管理"),
         url=reverse("offices", args=[term.group.uuid]),
         parent=Link(term.group.title, reverse("group", args=[term.group.uuid])),
         facts="portal/office_facts.html",
-        context=lambda: {"office": term, "removable": term.starts_on >= to_local_date(now) and not is_mistaken},
+        context=build_context,
     )
 
-    if get_requested_action(request) == CORRECT_DAY and (correction := build_date_correction_action(term, viewer)):
-        return serve_action(request, subject, correction, CORRECT_DAY)
+    if get_requested_action(request) == CORRECT_DAY:
+        correction = build_date_correction_action(term, viewer)
+        if correction:
+            return serve_action(request, subject, correction, CORRECT_DAY)
 
     if is_mistaken:
         action = Action(_("删除任职"), lambda _form: actions.delete_mistaken_office(office=term, by=viewer, now=now))

@@ -20,7 +20,7 @@ class ClockJumpDetector:
     """A detector of clock jumps, which compares the wall clock with the machine's uptime."""
 
     def __init__(self) -> None:
-        self.last: tuple[datetime, float] | None = None
+        self.last: tuple[datetime, float] | None = None  # the last trusted time, and the uptime then
         self.jumped = False
         self.uptime_at_jump = 0.0
 
@@ -36,7 +36,8 @@ class ClockJumpDetector:
         if is_ahead and not self.jumped:
             self.uptime_at_jump = uptime
 
-        self.jumped = is_ahead and timedelta(seconds=uptime - self.uptime_at_jump) < TRUST_AGAIN_AFTER
+        time_since_jump = timedelta(seconds=uptime - self.uptime_at_jump)
+        self.jumped = is_ahead and time_since_jump < TRUST_AGAIN_AFTER
         if not self.jumped:
             self.last = max(now, expected_time), uptime
         return not self.jumped

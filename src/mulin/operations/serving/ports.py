@@ -7,6 +7,7 @@ import socket
 
 LOOPBACK = "127.0.0.1"
 PORTS_TRIED = 100
+_HIGHEST_PORT = 65535
 
 
 def open_listener(bind: str) -> socket.socket:
@@ -29,7 +30,7 @@ def is_port_in_use(bind: str) -> bool:
 
 def find_free_port(preferred_port: int, host: str = LOOPBACK) -> int:
     """Return the wanted port, or the next free one among the following hundred."""
-    for port in range(preferred_port, min(preferred_port + PORTS_TRIED, 2**16)):
+    for port in range(preferred_port, min(preferred_port + PORTS_TRIED, _HIGHEST_PORT + 1)):
         try:
             open_listener(f"{host}:{port}").close()
         except OSError:

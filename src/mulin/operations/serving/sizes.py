@@ -13,7 +13,8 @@ WORKER_CONNECTIONS = 4  # connections of the worker: its own, and during a backu
 
 def get_web_process_count() -> int:
     """Return the number of web processes: MULIN_WORKERS, or one per core up to four."""
-    return _read_positive_int_setting("MULIN_WORKERS", min(os.cpu_count() or 1, MAX_DEFAULT_WORKERS))
+    core_count = os.cpu_count() or 1
+    return _read_positive_int_setting("MULIN_WORKERS", default=min(core_count, MAX_DEFAULT_WORKERS))
 
 
 def get_thread_count() -> int:

@@ -51,7 +51,7 @@ def run_worker_loop(stop: threading.Event, presence: WorkerPresence | None = Non
 
 
 def _run_until_stopped(stop: threading.Event, presence: WorkerPresence | None) -> None:
-    last_tick = -float(MINUTE)
+    last_tick = -float(MINUTE)  # so that the first tick comes at once
     clock = ClockJumpDetector()
     alerts = AlertSender()
     while not stop.is_set():
@@ -64,7 +64,8 @@ def _run_until_stopped(stop: threading.Event, presence: WorkerPresence | None) -
 
         try:
             shared_cache.apply_pending_cache_invalidations()
-            pause_seconds = IDLE_SECONDS if run_next_job(timezone.now, stop.is_set) is None else 0
+            job = run_next_job(timezone.now, stop.is_set)
+            pause_seconds = IDLE_SECONDS if job is None else 0
         except Stopped:
             break
         except Exception:

@@ -27,8 +27,10 @@ from mulin.core.registry import Registry
 from mulin.core.web.pages import declare_page_access
 
 REQUESTS_PER_MINUTE = 300  # questions of one address to one server process
-_WHOLE = re.compile(r"0|[1-9][0-9]{0,14}")
+_WHOLE_NUMBER = re.compile(r"0|[1-9][0-9]{0,14}")
 _BEARER = re.compile(r"(?i:bearer) +([!-~]{1,200})")
+_DEFAULT_MAX_LENGTH = 200
+_ETAG_LENGTH = 32
 Schema = Mapping[str, Any]
 Text = str | Promise
 
@@ -93,11 +95,11 @@ def parse_api_parameter(parameter: Parameter, text: str) -> Any:
     """
     schema = parameter.schema
     if schema.get("type") == "integer":
-        if not _WHOLE.fullmatch(text) or not schema.get("minimum", 0) <= int(text) <= schema["maximum"]:
-            raise BadQuestion(
-                _("%(name)s 必须是 %(least)s 至 %(most)s 的整数。")
-                % {"name": parameter.name, "least": schema.get("minimum", 0), "most": schema["maximum"]}
-            )
+        minimum = schema.get("minimum", 0)
+        maximum = schema["maximum"]
+        if not _WHOLE_NUMBER.fullmatch(text) or not minimum <= int(text) <= maximum:
+            message = _("%(name)s 必须是 %(least)s 至 %(most)s 的整数。")
+            raise BadQuestion(message % {"name": parameter.name, "least": minimum, "most": maximum})
         return int(text)
 
     if "enum" in schema and text not in schema["enum"]:
@@ -105,7 +107,8 @@ def parse_api_parameter(parameter: Parameter, text: str) -> Any:
             _("%(name)s 只能是：%(values)s") % {"name": parameter.name, "values": "、".join(schema["enum"])}
         )
 
-    if len(text) > schema.get("maxLength", 200) or not re.search(schema.get("pattern", ""), text):
+    is_too_long = len(text) > schema.get("maxLength", _DEFAULT_MAX_LENGTH)
+    if is_too_long or not re.search(schema.get("pattern", ""), text):
         raise BadQuestion(_("%(name)s 格式不正确。") % {"name": parameter.name})
 
     return text
@@ -143,8 +146,9 @@ def build_error_response(status: int, sentence: str) -> JsonResponse:
 
 def is_over_rate_limit(request: HttpRequest, now: datetime) -> bool:
     """Count a request and return whether its IP address exceeded this minute's limit in this process."""
-    key = f"mulin.api.{get_client_ip(request)}.{int(now.timestamp()) // 60}"
-    cache.add(key, 0, 60)
+    minute = int(now.timestamp()) // 60
+    key = f"mulin.api.{get_client_ip(request)}.{minute}"
+    cache.add(key, 0, timeout=60)
     try:
         return cache.incr(key) > REQUESTS_PER_MINUTE
     except ValueError:  # the minute ended between the two lines
@@ -190,16 +194,19 @@ def api_endpoint(
         _endpoints.add(name, endpoint)
 
         @wraps(work)
-        def serve_endpoint(request: HttpRequest, **given: str) -> HttpResponse:
+        def serve_endpoint(request: HttpRequest, **path_values: str) -> HttpResponse:
             now = timezone.now()
             language = request.GET.get("lang", settings.LANGUAGE_CODE)
-            with translation.override(language if language in LANG.schema["enum"] else settings.LANGUAGE_CODE):
+            if language not in LANG.schema["enum"]:
+                language = settings.LANGUAGE_CODE
+
+            with translation.override(language):
                 rate_limit_response = check_api_rate_limit(request, now)
                 if rate_limit_response is not None:
                     return rate_limit_response
                 if scope:
-                    return _serve_authenticated_endpoint(endpoint, request, given, now)
-                return add_cors_headers(_serve_json_endpoint(endpoint, request, given, now))
+                    return _serve_authenticated_endpoint(endpoint, request, path_values, now)
+                return add_cors_headers(_serve_json_endpoint(endpoint, request, path_values, now))
 
         declare_access = declare_page_access(everybody=True, program=True, get=body is None, post=body is not None)
         return declare_access(serve_endpoint)
@@ -238,7 +245,7 @@ def _serve_json_endpoint(
         return build_error_response(404, _("记录不存在。"))
 
     body = json.dumps(answer.value, ensure_ascii=False).encode("utf-8", "replace")
-    etag = quote_etag(hashlib.sha256(body).hexdigest()[:32])
+    etag = quote_etag(hashlib.sha256(body).hexdigest()[:_ETAG_LENGTH])
     last_modified = int(answer.changed.timestamp()) if answer.changed else None
     response = HttpResponse(body, content_type="application/json")
     response["ETag"] = etag

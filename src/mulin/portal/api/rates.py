@@ -31,7 +31,8 @@ MONTHS = Parameter(
 def _serialize_rate_with_interval(rate: Rate) -> dict[str, Any]:
     share = None
     if rate.enough:
-        share = {"percent": rate.percent, "low": rate.interval[0], "high": rate.interval[1]}
+        low, high = rate.interval
+        share = {"percent": rate.percent, "low": low, "high": high}
     return {"n": rate.n, "silent": rate.silent, "share": share}
 
 
@@ -49,7 +50,8 @@ def _serialize_performance_rates(rates: RateSet) -> dict[str, Any]:
 def get_rates_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the response, resolution and satisfaction rates, overall and by community."""
     today = to_local_date(now)
-    months = tuple(list_months_backwards_from(int(f"{today:%Y%m}"), params["months"]))
+    this_month = int(f"{today:%Y%m}")  # a month is a number such as 202611
+    months = tuple(list_months_backwards_from(this_month, params["months"]))
     scope = RateScope(months, place=params.get("place", ""))
     minimum_sample = get_minimum_sample_size(today)
     rates_by_place = compute_rates_by_group("community", scope, now=now, least=minimum_sample)

@@ -135,10 +135,10 @@ WHOLE_MEETING = build_object_schema(
 )
 _SHARE = {"anyOf": [build_object_schema(percent=COUNT, low=COUNT, high=COUNT), {"type": "null"}]}
 RATE = build_object_schema(n=COUNT, silent=COUNT, share=_SHARE)
-_THREE = {"answered": RATE, "solved": RATE, "satisfied": RATE}
+_RATE_FIELDS = {"answered": RATE, "solved": RATE, "satisfied": RATE}
 RATES = build_object_schema(
     months=build_array_schema(TEXT),
     least=COUNT,
-    **_THREE,
-    places=build_array_schema(build_object_schema(place=TEXT, **_THREE)),
+    **_RATE_FIELDS,
+    places=build_array_schema(build_object_schema(place=TEXT, **_RATE_FIELDS)),
 )

@@ -54,8 +54,10 @@ def get_grid_count_key(path: str, grid: Grid | None) -> Area:
 def build_grid_resident_selection(area: Area) -> Selection:
     """Return the query that selects the residents of a grid, or of the part of a community in no grid."""
     community_path, grid_uuid = area
-    community_conditions = (Condition("community", (community_path,)),) if grid_uuid == NO_GRID else ()
-    return Selection((*community_conditions, Condition("grid", (grid_uuid,))))
+    conditions = [Condition("grid", (grid_uuid,))]
+    if grid_uuid == NO_GRID:  # a grid's uuid implies its community, but "no grid" does not
+        conditions.insert(0, Condition("community", (community_path,)))
+    return Selection(tuple(conditions))
 
 
 class GridCounts:
@@ -84,11 +86,13 @@ class GridCounts:
         """Map each place to the grids inside it, in any of which a resident registered only there may live."""
         areas_by_path = defaultdict(set)
         for path, grid in self.map.by_path.items():
-            for ancestor_path in list_path_prefixes(path)[:-1]:
+            ancestor_paths = list_path_prefixes(path)[:-1]
+            for ancestor_path in ancestor_paths:
                 areas_by_path[ancestor_path].add(get_grid_count_key(path, grid))
         return areas_by_path
 
     def _count_residents_by_grid(self, question: CountColumn) -> tuple[Counter[Area], Counter[Area]]:
+        """Return by grid how many residents meet a column's conditions, and how many may but cannot be counted."""
         selected = Selection(question.conditions).run(self.viewer, self.now, among=self.among)
         counted = Counter[Area]()
         uncounted = Counter[Area]()
@@ -96,8 +100,10 @@ class GridCounts:
             for path, resident_count in residents.order_by().values_list("place_path").annotate(Count("pk")):
                 own_area = self._get_grid_key_for_place_path(path)
                 counter[own_area] += resident_count
+                # Somebody registered only at a building or community may live in any grid inside it.
                 for area in self._grids_below.get(path, ()):
-                    uncounted[area] += resident_count if area != own_area else 0
+                    if area != own_area:
+                        uncounted[area] += resident_count
 
         return counted, uncounted
 
