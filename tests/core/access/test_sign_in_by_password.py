@@ -29,8 +29,9 @@ def sign_in(password=GOOD_PASSWORD, username="xiaoli", address="203.0.113.9", *,
 
 
 def test_only_the_right_username_and_password_sign_in(worker, now):
-    assert sign_in(now=now) == worker
-    assert sign_in(username=" XiaoLi", now=now) == worker
+    for spelling in ("xiaoli", " XiaoLi"):
+        login = sign_in(username=spelling, now=now)
+        assert login == worker
 
     for username, password in (("xiaoli", "falsch"), ("niemand", GOOD_PASSWORD), ("xiaoli", "")):
         with pytest.raises(refusals.WrongPassword):
@@ -59,8 +60,11 @@ def test_eleventh_attempt_is_refused_only_from_the_same_address(worker, now):
     with pytest.raises(refusals.TooManyTries):
         sign_in(now=now)
 
-    assert sign_in(address="203.0.113.10", now=now) == worker
-    assert sign_in(now=now + timedelta(minutes=15)) == worker
+    login_from_elsewhere = sign_in(address="203.0.113.10", now=now)
+    login_after_waiting = sign_in(now=now + timedelta(minutes=15))
+
+    assert login_from_elsewhere == worker
+    assert login_after_waiting == worker
 
 
 def test_a_full_width_spelling_of_the_name_gets_no_new_tries(worker, now):
@@ -98,14 +102,13 @@ def test_weak_passwords_are_refused_with_a_reason(town, password):
 
 
 @pytest.mark.parametrize(
-    "password", ["院子里有三棵银杏树", "correct horse battery staple " * 4, "𠮷野家门口的石狮子会说话"]
+    "password", ["院子里有三棵银杏树很好看", "correct horse battery staple " * 4, "𠮷野家门口的石狮子会说话"]
 )
 def test_long_and_chinese_passwords_are_accepted(town, now, password):
-    if len(password) < 10:
-        password += "很好看"
     actions.set_password(town.worker, password=password, by=town.at_counter)
+    login = sign_in(password, now=now)
 
-    assert sign_in(password, now=now) == town.worker
+    assert login == town.worker
 
 
 def test_nobody_sets_the_password_of_another(town, now):
@@ -139,10 +142,12 @@ def test_a_first_password_works_for_a_week_and_must_be_changed(town, now):
         actions.set_password(login, password=initial_password, by=town.at_counter)
 
     actions.set_password(login, password=GOOD_PASSWORD, by=town.at_counter)
-    assert sign_in(now=now + timedelta(days=8)).first_until is None
+    login = sign_in(now=now + timedelta(days=8))
+    assert login.first_until is None
 
 
 def generate_code(phone: SecondFactor, steps: int = 0) -> str:
+    """Return the code that the phone shows now, or some steps of 30 seconds from now."""
     totp = TOTP(phone.bin_key)
     totp.time = time.time() + 30 * steps
     return f"{totp.token():06d}"
@@ -150,22 +155,29 @@ def generate_code(phone: SecondFactor, steps: int = 0) -> str:
 
 def pick_wrong_code(phone: SecondFactor) -> str:
     valid_codes = {generate_code(phone, steps) for steps in range(-2, 3)}
-    return next(f"{number:06d}" for number in range(6) if f"{number:06d}" not in valid_codes)
+    candidates = [f"{number:06d}" for number in range(len(valid_codes) + 1)]
+    return next(code for code in candidates if code not in valid_codes)
 
 
 def test_a_phone_is_set_up_and_its_codes_work_once(town, now):
     phone = actions.start_second_factor_setup(town.worker)
 
     assert not SecondFactor.objects.get().confirmed
-    assert actions.start_second_factor_setup(town.worker).key != phone.key
+
+    second_phone = actions.start_second_factor_setup(town.worker)
+    assert second_phone.key != phone.key
 
     phone = SecondFactor.objects.get()
     with pytest.raises(refusals.WrongCode):
         actions.verify_second_factor_code(town.worker, code=pick_wrong_code(phone), now=now)
 
     valid_code = generate_code(phone)
-    assert actions.verify_second_factor_code(town.worker, code=f" {valid_code[:3]} {valid_code[3:]}", now=now).confirmed
-    assert actions.start_second_factor_setup(town.worker) is None
+    code_with_spaces = f" {valid_code[:3]} {valid_code[3:]}"
+    verified_phone = actions.verify_second_factor_code(town.worker, code=code_with_spaces, now=now)
+    assert verified_phone.confirmed
+
+    further_setup = actions.start_second_factor_setup(town.worker)
+    assert further_setup is None
 
     with pytest.raises(refusals.WrongCode):
         actions.verify_second_factor_code(town.worker, code=valid_code, now=now)

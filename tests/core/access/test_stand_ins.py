@@ -57,9 +57,11 @@ def test_stand_in_has_the_role_only_for_the_given_days(world: World) -> None:
             appoint_stand_in(grant=grant, login=login, starts_on=starts_on, ends_on=ends_on, by=by, now=NOON)
 
     stand_in_grant = appoint_stand_in(grant=grant, login=login, starts_on=first_day, ends_on=last_day, by=by, now=NOON)
-    days = (TODAY, first_day, last_day, last_day + timedelta(days=1))
 
-    assert [has_trust_permission("gh-worker", day) for day in days] == [False, True, True, False]
+    assert has_trust_permission("gh-worker", TODAY) is False
+    assert has_trust_permission("gh-worker", first_day) is True
+    assert has_trust_permission("gh-worker", last_day) is True
+    assert has_trust_permission("gh-worker", last_day + timedelta(days=1)) is False
 
     with pytest.raises(BadGrant, match="已有此角色"):
         appoint_stand_in(grant=grant, login=login, starts_on=last_day, ends_on=last_day, by=by, now=NOON)
@@ -116,13 +118,20 @@ def test_only_the_absent_colleague_appoints_and_ends_a_stand_in_on_the_page(worl
     today = form.initial["starts_on"]
     form_data = {"grant": grant.uuid, "login": Login.objects.get(username="gh-worker").uuid, "starts_on": today}
 
-    assert absent_client.post(url, {**form_data, "ends_on": today - timedelta(days=1)}).status_code == 422
-    assert absent_client.post(url, {**form_data, "ends_on": today}).status_code == 302
+    response = absent_client.post(url, {**form_data, "ends_on": today - timedelta(days=1)})
+    assert response.status_code == 422
+
+    response = absent_client.post(url, {**form_data, "ends_on": today})
+    assert response.status_code == 302
     assert "结束代岗" in absent_client.get(url).content.decode()
     assert stand_in_client.get(url).context["page"].paginator.count == 1
     assert "结束代岗" not in stand_in_client.get(url).content.decode()
 
     stand_in_grant = RoleGrant.objects.exclude(stands_for=None).get()
-    assert stand_in_client.post(reverse("access:back", args=[stand_in_grant.uuid])).status_code == 404
-    assert absent_client.post(reverse("access:back", args=[stand_in_grant.uuid])).status_code == 302
+    end_url = reverse("access:back", args=[stand_in_grant.uuid])
+    response = stand_in_client.post(end_url)
+    assert response.status_code == 404
+
+    response = absent_client.post(end_url)
+    assert response.status_code == 302
     assert stand_in_client.get(url).context["page"].paginator.count == 0

@@ -45,7 +45,8 @@ def test_two_links_open_the_same_login_and_a_closed_one_stays_closed(town, now):
 @db
 def test_link_is_valid_for_three_days(town, now):
     early, late = (actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now) for _ in range(2))
-    assert actions.redeem_unit_sign_in_link(early.link, now=now + timedelta(hours=72) - timedelta(seconds=1))
+    login = actions.redeem_unit_sign_in_link(early.link, now=now + timedelta(hours=72) - timedelta(seconds=1))
+    assert login
 
     with pytest.raises(refusals.LinkSpent):
         actions.redeem_unit_sign_in_link(late.link, now=now + timedelta(hours=72))
@@ -85,17 +86,18 @@ def test_only_one_of_two_simultaneous_redemptions_succeeds(town, now):
     outcomes: list[str] = []
     barrier = threading.Barrier(2)
 
-    def use() -> None:
+    def redeem_link() -> None:
         link = find_link(issued.token)
         barrier.wait()
         try:
-            outcomes.append(actions.redeem_unit_sign_in_link(link, now=now).username)
+            login = actions.redeem_unit_sign_in_link(link, now=now)
+            outcomes.append(login.username)
         except refusals.LinkSpent:
             outcomes.append("spent")
         finally:
             connection.close()
 
-    threads = [threading.Thread(target=use) for _ in range(2)]
+    threads = [threading.Thread(target=redeem_link) for _ in range(2)]
     for thread in threads:
         thread.start()
     for thread in threads:

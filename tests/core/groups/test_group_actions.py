@@ -37,7 +37,8 @@ def wang(town):
 
 def test_group_kind_sets_the_escalation_level(town):
     assert (town.committee.level, town.committee.answers) == (EscalationLevel.COMMUNITY, True)
-    assert (town.office.level, town.property.level) == (EscalationLevel.STREET, EscalationLevel.UNIT)
+    assert town.office.level == EscalationLevel.STREET
+    assert town.property.level == EscalationLevel.UNIT
 
     team = make_group(town.gh, "GH:team", GroupKind.TEAM, "银发义工队")
     assert (team.level, team.answers) == (EscalationLevel.UNIT, False)
@@ -96,8 +97,9 @@ def test_update_based_on_a_stale_version_is_refused(town):
 
 def test_joining_and_leaving_check_dates_and_permissions(town, wang):
     membership = add_group_member(group=town.committee, person=wang, on=date(2026, 1, 1), by=town.secretary, now=NOW)
+    repeated_membership = add_group_member(group=town.committee, person=wang, by=town.secretary, now=NOW)
 
-    assert add_group_member(group=town.committee, person=wang, by=town.secretary, now=NOW) == membership
+    assert repeated_membership == membership
     assert queries.list_group_memberships(town.committee, TODAY, viewer=town.worker).get() == membership
     assert not queries.list_group_memberships(town.committee, TODAY, viewer=ANONYMOUS).exists()
 
@@ -118,6 +120,8 @@ def test_joining_and_leaving_check_dates_and_permissions(town, wang):
 def test_one_person_may_hold_two_offices(town, wang):
     for title in ("书记", "主任"):
         appoint_to_office(group=town.committee, title=title, person=wang, starts_on=TODAY, by=town.secretary, now=NOW)
+
+    # The first is 俞主任, who is in office from the start.
     assert [office.title for office in queries.list_office_holders(town.committee, TODAY)] == ["主任", "书记", "主任"]
     assert queries.list_local_offices(town.door.path, TODAY).count() == 3
 
@@ -148,6 +152,7 @@ def test_an_office_ends_after_it_starts(town):
     with pytest.raises(Refusal):
         end_office_term(office=town.head, by=town.secretary, now=NOW)
 
+    # The database refuses it too.
     for model, extra_fields in ((Office, {"title": "x", "holder_name": "x"}), (Membership, {})):
         with pytest.raises(IntegrityError), transaction.atomic():
             model.objects.create(

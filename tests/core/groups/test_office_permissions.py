@@ -15,11 +15,13 @@ def test_an_office_counts_between_its_days_and_only_for_its_group(db):
     term = {"starts_on": date(2026, 3, 1), "ends_on": date(2026, 6, 30)}
     Office.objects.create(group=world.property, title="会长", person=world.wang, holder_name="王桂芳", **term)
     wang, li = (Viewer(ref="login:card", person=str(person.uuid)) for person in (world.wang, world.li))
-    days = (date(2026, 2, 28), date(2026, 3, 1), date(2026, 6, 30), date(2026, 7, 1))
     first_day = term["starts_on"]
     last_day = term["ends_on"]
 
-    assert [may_manage_group(wang, world.property, day) for day in days] == [False, True, True, False]
+    assert may_manage_group(wang, world.property, date(2026, 2, 28)) is False
+    assert may_manage_group(wang, world.property, first_day) is True
+    assert may_manage_group(wang, world.property, last_day) is True
+    assert may_manage_group(wang, world.property, date(2026, 7, 1)) is False
     assert list(list_groups_managed_by(wang, first_day)) == [world.property]
     assert list(list_groups_managed_by(world.unit, first_day)) == [world.property]
     assert not list_groups_managed_by(li, first_day)

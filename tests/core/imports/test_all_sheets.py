@@ -33,17 +33,19 @@ def list_stored_people():
     return list(Person.objects.order_by("pk").values_list("name", "place_path"))
 
 
-def press_button(browser, page, button, **options):
-    """Post the form that has a button with this text."""
+def press_button(browser, page, button, answer=""):
+    """Post the form that has a button with this text, giving `answer` to each of its questions."""
     forms = re.findall(r"<form .*?</form>", compact_markup(page.text), re.DOTALL)
     form = next(form for form in forms if button in form)
 
-    fields = dict(re.findall(r'<input type="hidden" name="(\w+)" value="([^"]*)"', form))
-    fields |= dict(re.findall(rf'<button [^>]*name="(\w+)" value="([^"]*)">(?:(?!</button>).)*{button}', form))
-    fields |= {name: options.get("answer", "") for name in re.findall(r'name="(answer_\w+)"', form)}
+    hidden_fields = re.findall(r'<input type="hidden" name="(\w+)" value="([^"]*)"', form)
+    button_fields = re.findall(rf'<button [^>]*name="(\w+)" value="([^"]*)">(?:(?!</button>).)*{button}', form)
+    answer_names = re.findall(r'name="(answer_\w+)"', form)
+    fields = dict(hidden_fields) | dict(button_fields) | dict.fromkeys(answer_names, answer)
 
     action = re.match(r'<form [^>]*action="([^"]*)"', form)
-    return browser.post(action[1] if action else page.request["PATH_INFO"], fields, follow=True)
+    url = action[1] if action else page.request["PATH_INFO"]
+    return browser.post(url, fields, follow=True)
 
 
 def upload_workbook(browser):
@@ -51,21 +53,11 @@ def upload_workbook(browser):
 
 
 def test_a_sheet_is_named_after_its_community():
-    names = (
-        "银杏村",
-        "银杏",
-        "2.银杏",
-        "银杏村（312人）",
-        "YX",
-        "桂花新村",
-        "银杏村和桂花新村社区",
-        "Sheet1",
-        "银杏路",
-    )
-    communities = [find_community_by_worksheet_name(name) for name in names]
-    community_codes = [community.code if community else None for community in communities]
-
-    assert community_codes == ["YX", "YX", "YX", "YX", "YX", "GH", None, None, None]
+    for name in ("银杏村", "银杏", "2.银杏", "银杏村（312人）", "YX"):
+        assert find_community_by_worksheet_name(name).code == "YX", name
+    assert find_community_by_worksheet_name("桂花新村").code == "GH"
+    for name in ("银杏村和桂花新村社区", "Sheet1", "银杏路"):
+        assert find_community_by_worksheet_name(name) is None, name
 
 
 def test_the_office_imports_one_sheet_after_the_other(town):
@@ -99,8 +91,11 @@ def test_worker_cannot_import_another_communitys_sheet(town):
     page = press_button(worker, page, "跳过，检查“白云村”")
     assert "请填写所属社区" in page.text
 
-    page = worker.post(upload_workbook(worker).request["PATH_INFO"], {"sheet": "银杏村"}, follow=True)
-    assert "请填写所属社区" in press_button(worker, page, "按以上选择", answer="keep").text
+    # Choosing the other community's sheet by name does not assign its rows either.
+    upload_url = upload_workbook(worker).request["PATH_INFO"]
+    page = worker.post(upload_url, {"sheet": "银杏村"}, follow=True)
+    page = press_button(worker, page, "按以上选择", answer="keep")
+    assert "请填写所属社区" in page.text
 
 
 def test_the_command_reads_all_sheets(tmp_path, capsys):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 import pytest
@@ -34,10 +34,23 @@ BATCH = 20
 
 
 def build_people_csv(rows: int = ROWS, invalid_rows: int = 0) -> str:
-    lines = [
-        f"住户{index},{'99' if index < invalid_rows else '3'}-{100 + index % 40},,N{index}" for index in range(rows)
-    ]
+    lines = []
+    for index in range(rows):
+        building = "99" if index < invalid_rows else "3"  # there is no building 99
+        lines.append(f"住户{index},{building}-{100 + index % 40},,N{index}")
     return "\n".join(["姓名,门牌,手机,编号", *lines, ""])
+
+
+class Counters(NamedTuple):
+    new: int = 0
+    changed: int = 0
+    same: int = 0
+    left_out: int = 0
+
+
+def read_counters(job: Job) -> Counters:
+    new, changed, same, left_out = (number for _label, number in list_job_counters(job))
+    return Counters(new, changed, same, left_out)
 
 
 @pytest.fixture
@@ -58,7 +71,8 @@ def _small_limits(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def upload_list(browser: Any, text: str) -> str:
-    return str(browser.post(ADDRESS, {"file": SimpleUploadedFile("名单.csv", text.encode())})["Location"])
+    response = browser.post(ADDRESS, {"file": SimpleUploadedFile("名单.csv", text.encode())})
+    return str(response["Location"])
 
 
 def read_form_fields(page: Any) -> dict[str, str]:
@@ -75,7 +89,8 @@ def queue_import(browser: Any, text: str) -> tuple[str, str]:
     row_count = text.count("\n") - 1
     assert f"名单共 {row_count} 行" in page.content.decode()
 
-    return staged_url, browser.post(staged_url, read_form_fields(page))["Location"]
+    response = browser.post(staged_url, read_form_fields(page))
+    return staged_url, response["Location"]
 
 
 def test_long_list_is_queued_and_imported_by_the_job(worker: Any) -> None:
@@ -87,7 +102,7 @@ def test_long_list_is_queued_and_imported_by_the_job(worker: Any) -> None:
     finished_job = run_next_job(timezone.now)
     assert finished_job is not None
     assert (finished_job.state, finished_job.done, finished_job.size) == (State.DONE, ROWS, ROWS)
-    assert [number for _word, number in list_job_counters(finished_job)] == [ROWS, 0, 0, 0]
+    assert read_counters(finished_job) == Counters(new=ROWS)
     assert Person.objects.count() == ROWS
     assert "查看导入结果" in worker.get(job_url).content.decode()
     assert Import.objects.get().new == ROWS
@@ -95,9 +110,9 @@ def test_long_list_is_queued_and_imported_by_the_job(worker: Any) -> None:
 
     _staged_url, second_job_url = queue_import(worker, build_people_csv())
     run_next_job(timezone.now)
-    second_job = Job.objects.get(uuid=UUID(second_job_url.split("/")[-2]))
-    _label, unchanged_count = list_job_counters(second_job)[2]
-    assert unchanged_count == ROWS, "the same list changes nothing"
+    _path, _slash, second_job_uuid = second_job_url.rstrip("/").rpartition("/")
+    second_job = Job.objects.get(uuid=UUID(second_job_uuid))
+    assert read_counters(second_job).same == ROWS, "the same list changes nothing"
 
 
 def test_a_short_list_is_brought_in_at_once(worker: Any) -> None:
@@ -112,8 +127,10 @@ def test_a_short_list_is_brought_in_at_once(worker: Any) -> None:
 def test_confirming_twice_queues_one_job(worker: Any) -> None:
     staged_url = upload_list(worker, build_people_csv())
     fields = read_form_fields(worker.get(staged_url))
+    first_response = worker.post(staged_url, fields)
+    second_response = worker.post(staged_url, fields)
 
-    assert worker.post(staged_url, fields)["Location"] == worker.post(staged_url, fields)["Location"]
+    assert first_response["Location"] == second_response["Location"]
     assert Job.objects.count() == 1
 
 
@@ -122,12 +139,15 @@ def test_good_rows_come_in_and_the_page_says_which_did_not(worker: Any) -> None:
     finished_job = run_next_job(timezone.now)
 
     assert finished_job is not None
-    assert [number for _word, number in list_job_counters(finished_job)] == [ROWS - 2, 0, 0, 2]
+    assert read_counters(finished_job) == Counters(new=ROWS - 2, left_out=2)
 
     page = worker.get(staged_url, follow=True).content.decode()
     assert "有 2 行未导入" in page
-    assert [f"第 {line} 行" in page for line in (2, 3, 4)] == [True, True, False]
-    assert (Import.objects.get().left_out, Person.objects.count()) == (2, ROWS - 2)
+    assert "第 2 行" in page
+    assert "第 3 行" in page
+    assert "第 4 行" not in page
+    assert Import.objects.get().left_out == 2
+    assert Person.objects.count() == ROWS - 2
 
 
 def test_a_long_list_without_one_good_row_stores_nothing(worker: Any) -> None:
@@ -137,7 +157,8 @@ def test_a_long_list_without_one_good_row_stores_nothing(worker: Any) -> None:
 
     assert finished_job is not None
     assert (finished_job.state, finished_job.refused) == (State.FAILED, True)
-    assert (Person.objects.count(), Import.objects.count()) == (0, 0)
+    assert Person.objects.count() == 0
+    assert Import.objects.count() == 0
     assert "所有行均有错误" in worker.get(job_url).content.decode()
     assert staged_url in worker.get(job_url).content.decode()
 
@@ -170,8 +191,8 @@ def test_row_that_becomes_invalid_after_validation_is_left_out_and_reported(
     finished_job = Job.objects.get()
 
     assert finished_job.state == State.DONE
-    assert [number for _word, number in list_job_counters(finished_job)] == [ROWS - 1, 0, 0, 1]
-    assert "第 32 行" in worker.get(staged_url, follow=True).content.decode()
+    assert read_counters(finished_job) == Counters(new=ROWS - 1, left_out=1)
+    assert "第 32 行" in worker.get(staged_url, follow=True).content.decode()  # the line of 住户30
 
 
 @pytest.mark.parametrize("gone", ["upload", "login", "role"])
@@ -179,7 +200,8 @@ def test_job_fails_when_upload_login_or_role_is_gone(worker: Any, gone: str) -> 
     staged_url, _job = queue_import(worker, build_people_csv())
     login = Login.objects.get(uuid=Job.objects.get().asked_by.removeprefix("login:"))
     if gone == "upload":
-        staging.delete_staged_upload(staged_url.rstrip("/").rpartition("/")[2])
+        _path, _slash, upload_key = staged_url.rstrip("/").rpartition("/")
+        staging.delete_staged_upload(upload_key)
     elif gone == "login":
         Login.objects.filter(pk=login.pk).update(is_active=False)
     else:
@@ -240,8 +262,10 @@ def test_a_worker_killed_ten_times_doubles_nobody_and_loses_nobody(tmp_path: Pat
 
     with start_nursery("core.imports.test_background_imports", "child", tmp_path) as cradle:
         for index in range(10):
-            assert cradle.killed_after(f"{index + 1} {settings.MEDIA_ROOT}", 1 + index % 2)
-        list(cradle.child(f"12 {settings.MEDIA_ROOT}"))
+            hours_later = index + 1
+            printed_lines = cradle.killed_after(f"{hours_later} {settings.MEDIA_ROOT}", lines=1 + index % 2)
+            assert printed_lines
+        list(cradle.child(f"12 {settings.MEDIA_ROOT}"))  # the eleventh worker runs to the end
 
     finished_job = Job.objects.get()
 
@@ -249,4 +273,4 @@ def test_a_worker_killed_ten_times_doubles_nobody_and_loses_nobody(tmp_path: Pat
 
     source_keys = list(Person.objects.values_list("source_key", flat=True))
     assert sorted(source_keys) == sorted(f"N{index}" for index in range(ROWS))
-    assert [number for _word, number in list_job_counters(finished_job)] == [ROWS, 0, 0, 0]
+    assert read_counters(finished_job) == Counters(new=ROWS)

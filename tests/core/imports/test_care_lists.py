@@ -16,14 +16,12 @@ from tests.apps.care.town import add_neighbour
 from tests.world import NOON, World, build_world
 
 pytestmark = pytest.mark.django_db
-ROLL = (
-    "姓名,社区,身份,几户,会帮什么,什么时候有空,性别,培训管到哪天\n"
-    "李志强,GH,党员,2,买菜买药、有人说说话,双休日,男,2026-12-31\n"
-)
+ROLL_HEAD = "姓名,社区,身份,几户,会帮什么,什么时候有空,性别,培训管到哪天\n"
+ROLL = ROLL_HEAD + "李志强,GH,党员,2,买菜买药、有人说说话,双休日,男,2026-12-31\n"
 FORMS = (
     "姓名,社区,需要帮什么,有多要紧,多久去一次,上门要注意,本人签了字\n"
-    "王桂芳,桂花新村,有人说说话,一个人，出了事没人知道,每周一次,家里有狗,是\n"
-).replace("一个人，出了事没人知道", '"一个人，出了事没人知道"')
+    '王桂芳,桂花新村,有人说说话,"一个人，出了事没人知道",每周一次,家里有狗,是\n'
+)
 
 
 @pytest.fixture
@@ -53,19 +51,21 @@ def test_a_teams_roll_makes_helpers_once(world: World) -> None:
 
     second_plan = import_text("helpers", ROLL, world.worker)
     assert (second_plan.new, second_plan.changed, second_plan.same) == (0, 0, 1)
-    assert import_text("helpers", ROLL.replace(",2,", ",3,"), world.worker).changed == 1
+
+    changed_plan = import_text("helpers", ROLL.replace(",2,", ",3,"), world.worker)
+    assert changed_plan.changed == 1
 
     helper.refresh_from_db()
     assert helper.capacity == 3
 
 
-@pytest.mark.parametrize("rooms", ["两户", "2.0", "２", "二"])
-def test_helper_columns_accept_informal_spellings(world: World, rooms: str) -> None:
-    informal_roll = (
-        ROLL.replace(",2,", f",{rooms},").replace("党员", "志愿者").replace("说话,", "说话。,").replace("-12-", ".12.")
-    )
+@pytest.mark.parametrize("capacity", ["两户", "2.0", "２", "二"])
+def test_helper_columns_accept_informal_spellings(world: World, capacity: str) -> None:
+    informal_row = f"李志强,GH,志愿者,{capacity},买菜买药、有人说说话。,双休日,男,2026.12.31\n"
 
-    assert import_text("helpers", informal_roll, world.worker).problems == []
+    plan = import_text("helpers", ROLL_HEAD + informal_row, world.worker)
+
+    assert plan.problems == []
 
     helper = Helper.objects.get(person=world.li)
     assert (helper.kind, helper.capacity, helper.skills) == ("volunteer", 2, "company,errands")
@@ -80,18 +80,20 @@ def test_signed_forms_become_assessments_with_her_consent(world: World) -> None:
     assessment = Assessment.objects.get(person=world.wang)
     assert (assessment.needs, assessment.risk, assessment.every, assessment.tips) == ("company", 3, 7, "dog")
     assert Consent.objects.get(person=world.wang, purpose="care").recorded_by == world.worker.ref
-    assert import_text("homes", FORMS, world.worker).same == 1
+
+    second_plan = import_text("homes", FORMS, world.worker)
+    assert second_plan.same == 1
 
 
 def test_errors_are_reported_by_line_and_nothing_is_stored(world: World) -> None:
-    add_neighbour(world, "李志强", "4")
+    add_neighbour(world, "李志强", building="4")
     invalid_rows = (
         "李志强,GH,党员,2,,,,2026-12-31\n"  # two of that name
         "没有人,GH,党员,2,,,,2026-12-31\n"
         "王桂芳,GH,党员,7,唱歌,,,去年\n"
         "王桂芳,GH,党员,1,,,,2020-01-01\n"
     )
-    plan = import_text("helpers", ROLL.split("\n", maxsplit=1)[0] + "\n" + invalid_rows, world.worker)
+    plan = import_text("helpers", ROLL_HEAD + invalid_rows, world.worker)
 
     assert [(problem.line, problem.column) for problem in plan.problems] == [
         (2, "门牌"),
@@ -112,7 +114,7 @@ def test_errors_are_reported_by_line_and_nothing_is_stored(world: World) -> None
 
 
 def test_a_choice_with_a_comma_is_found_among_others(world: World) -> None:
-    assert (
-        import_text("homes", FORMS.replace("有人说说话", "买菜买药、念信、办手续，打扫"), world.worker).problems == []
-    )
+    plan = import_text("homes", FORMS.replace("有人说说话", "买菜买药、念信、办手续，打扫"), world.worker)
+
+    assert plan.problems == []
     assert len(Assessment.objects.get(person=world.wang).needs.split(",")) == 3

@@ -116,7 +116,9 @@ def test_a_chosen_column_is_not_asked_about():
     expected_columns = {"name": "姓名", "birth_year": "出生年份"}
 
     assert read_columns("people", text, birth_year=2) == (expected_columns, {"name": "preselected"})
-    assert read_columns("people", text, {"column:birth_year": "出生年份"})[0] == expected_columns
+
+    headings_by_field, _answer_origins = read_columns("people", text, {"column:birth_year": "出生年份"})
+    assert headings_by_field == expected_columns
 
 
 @pytest.mark.parametrize(
@@ -142,7 +144,8 @@ def test_household_members_get_their_own_birth_year():
         for member_cells in (f"禹春兰,妻,{WIFE_ID}", f"甄小河,孙女,{CHILD_ID}")
     )
 
-    assert import_rows("people", head + rows, community=build().gh) == (2, 0, 0)
+    counts = import_rows("people", head + rows, community=build().gh)
+    assert counts == (2, 0, 0)  # new, changed, unchanged
 
     stored_people = Person.objects.order_by("pk").values_list("name", "birth_year", "phone")
     assert list(stored_people) == [("禹春兰", 1953, ""), ("甄小河", 2016, "")]

@@ -11,7 +11,7 @@ from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.core.spreadsheet.files import build_xlsx
 
-OPEN = ("", "none")
+OPEN = ("", "none")  # the answer and the origin of a question that nothing answers
 
 
 def build_draft(data, kind="assets", **given):
@@ -102,7 +102,9 @@ def test_a_rent_for_each_mu_in_the_title_is_no_clear_unit():
 
 def test_cells_with_their_own_unit_need_no_question():
     draft = build_draft(build_assets_csv("5万元以下资产", cells=("1.2万", "800元")))
-    assert (draft.asked_questions, draft.sheet.told[-1]) == ({}, "“原值”列各单元格均已注明单位，按所注单位读取。")
+
+    assert draft.asked_questions == {}
+    assert draft.sheet.told[-1] == "“原值”列各单元格均已注明单位，按所注单位读取。"
 
 
 @pytest.mark.parametrize(
@@ -135,7 +137,12 @@ def test_large_sums_are_also_shown_in_wan_or_yi(fen, expected):
 def test_a_total_that_disagrees_is_an_open_question(kind, text, difference):
     draft = build_draft(text, kind)
     assert draft.sheet.totals
-    assert [difference in question.text for question in draft.open_questions] == ([True] if difference else [])
+
+    if difference:
+        [question] = draft.open_questions
+        assert difference in question.text
+    else:
+        assert draft.open_questions == []
 
 
 def test_merged_quantity_counts_once_and_its_rows_are_rejected():

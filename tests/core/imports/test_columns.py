@@ -13,7 +13,9 @@ from mulin.core.spreadsheet import SheetCell, read_spreadsheet
 from mulin.core.spreadsheet.fields import find_ambiguous_fields, guess_column_mapping
 from mulin.core.spreadsheet.import_field import ImportField
 
-YEAR, COMMUNITY = (next(field for field in PEOPLE if field.code == code) for code in ("birth_year", "community"))
+PEOPLE_FIELDS = {field.code: field for field in PEOPLE}
+YEAR = PEOPLE_FIELDS["birth_year"]
+COMMUNITY = PEOPLE_FIELDS["community"]
 STEP_FREE = next(field for field in FACILITIES if field.code == "step_free")
 
 
@@ -25,9 +27,9 @@ def test_template_headings_are_recognized_in_both_languages(kind: ImportType, pr
     with translation.override(printed):
         head = tuple(str(field.label) for field in offered_fields)
     with translation.override(reader):
-        assert guess_column_mapping(kind.fields, head) == {
-            field.code: column for column, field in enumerate(offered_fields)
-        }
+        mapping = guess_column_mapping(kind.fields, head)
+
+    assert mapping == {field.code: column for column, field in enumerate(offered_fields)}
 
 
 @pytest.mark.parametrize(
@@ -37,7 +39,7 @@ def test_template_headings_are_recognized_in_both_languages(kind: ImportType, pr
         (YEAR, "-", ""),
         (YEAR, "N/A", ""),
         (YEAR, "1944", "1944"),
-        (PEOPLE[0], "无", "无"),
+        (PEOPLE_FIELDS["name"], "无", "无"),
         (COMMUNITY, "未知", "未知"),
         (STEP_FREE, "无", "无"),
     ],
@@ -47,8 +49,11 @@ def test_placeholder_is_read_as_empty_unless_it_may_be_a_value(field: ImportFiel
 
 
 def test_whole_number_written_as_a_float_loses_its_decimal_point() -> None:
-    building = next(field for field in PEOPLE if field.code == "building")
-    assert [building.normalize_cell(SheetCell(text)).text for text in ("88.0", "3.10", "88")] == ["88", "3.10", "88"]
+    building = PEOPLE_FIELDS["building"]
+
+    assert building.normalize_cell(SheetCell("88.0")).text == "88"
+    assert building.normalize_cell(SheetCell("3.10")).text == "3.10"
+    assert building.normalize_cell(SheetCell("88")).text == "88"
     assert YEAR.normalize_cell(SheetCell("1944.0")).text == "1944.0"  # read by its own rule
 
 

@@ -62,4 +62,6 @@ def test_extra_cells_are_joined_kept_apart_or_rejected_as_answered():
 
 def test_a_cell_that_is_read_as_a_column_of_its_own_is_not_joined():
     draft = prepare_draft("voices", "内容\n灯坏了,王女士\n", columns={"user": 1})
-    assert (list_words(draft), draft.asked_questions) == (["灯坏了"], {})
+
+    assert list_words(draft) == ["灯坏了"]
+    assert draft.asked_questions == {}
