@@ -25,7 +25,9 @@ class DutyPolicy:
 
     def visible(self, rows: QuerySet[Duty], viewer: Viewer, purpose: str) -> QuerySet[Duty]:
         """Return all duties or, for the purpose `report`, those that the viewer may report on."""
-        if purpose != "report" or viewer.can("meeting.call", ""):
+        if purpose != "report":
+            return rows
+        if viewer.can("meeting.call", path=""):  # a grant for every place
             return rows
         return rows.filter(
             Q(owner__uuid__in=viewer.groups) | viewer.build_scope_filter("meeting.call", "resolution__place_path")

@@ -20,14 +20,14 @@ from mulin.core.records.sealed_texts import redact_sealed_texts
 
 
 def _list_expired_meeting_texts(now: datetime, days: int) -> Sequence[Any]:
-    is_expired = Q(meeting__starts_at__lt=compute_retention_cutoff(now, days)) & ~build_village_filter(
-        "meeting__place_path"
-    )
+    # A village's archives are kept whatever period is set.
+    cutoff = compute_retention_cutoff(now, days)
+    is_expired = Q(meeting__starts_at__lt=cutoff) & ~build_village_filter("meeting__place_path")
     speeches = Speech.objects.filter(is_expired, gist__isnull=False, gist__shredded_at=None)
     opinions = Opinion.objects.filter(is_expired, text__shredded_at=None)
     objections = ResolutionObjection.objects.filter(
         ~build_village_filter("resolution__place_path"),
-        answered_at__lt=compute_retention_cutoff(now, days),
+        answered_at__lt=cutoff,
         text__shredded_at=None,
     )
 
@@ -52,12 +52,12 @@ def register_retention() -> None:
     source = _("会议记录永久保存（村级档案管理办法附表）；城市社区的保管期限表尚未核对")
     retention.register(
         RetentionCategory(
-            "deliberation.words",
-            _("会议发言原文"),
-            FOREVER,
-            source,
-            _list_expired_meeting_texts,
-            _erase_expired_meeting_texts,
+            name="deliberation.words",
+            title=_("会议发言原文"),
+            days=FOREVER,
+            source=source,
+            due=_list_expired_meeting_texts,
+            remove=_erase_expired_meeting_texts,
             archive=True,
             exempt=VILLAGES_EXEMPT,
         )

@@ -44,7 +44,8 @@ def _build_meeting_organiser_task_query(
 
 
 def _make_task_url_builder(name: str, action: str = "") -> Callable[[str], str]:
-    return lambda number: reverse(name, args=[number]) + (f"?do={action}" if action else "")
+    query = f"?do={action}" if action else ""
+    return lambda number: reverse(name, args=[number]) + query
 
 
 def _add_one_week(day: date) -> date:
@@ -204,6 +205,7 @@ def _build_resolution_task_types() -> list[TaskType]:
     common_options: dict[str, Any] = {"verb": MANAGE_PERMISSION, "text": "thread__title", "key": "thread__number"}
     common_options["pile_url"] = lambda: reverse("deliberation:resolutions_desk")
     unanswered_objections = ResolutionObjection.objects.filter(resolution=OuterRef("pk"), answer="")
+    first_answer_due_on = Subquery(unanswered_objections.order_by("due_on").values("due_on")[:1])
 
     return [
         TaskType(
@@ -230,7 +232,7 @@ def _build_resolution_task_types() -> list[TaskType]:
             _("答复异议"),
             url=make_desk_url_builder("answer"),
             rows=_list_resolutions_with_objections,
-            day=ExpressionWrapper(Subquery(unanswered_objections.order_by("due_on").values("due_on")[:1]), DateField()),
+            day=ExpressionWrapper(first_answer_due_on, DateField()),
             covers=("deliberation.ResolutionObjection.due_on",),
             **common_options,
         ),

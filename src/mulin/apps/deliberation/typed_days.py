@@ -28,11 +28,11 @@ from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
 
 def _list_correctable_dates(resolution: Resolution) -> Iterator[CorrectableDate]:
-    def derive_posting_period_end(hung: datetime) -> dict[str, str]:
+    def derive_posting_period_end(posted_at: datetime) -> dict[str, str]:
         meeting, _room = room.compute_meeting_and_room_states(load_thread_entries(resolution.meeting.thread))
         procedure = vote_counts.get_meeting_procedure(meeting)
-        require_no_blocking_violations(list_meeting_action_violations(procedure, meeting, "post_resolution", hung))
-        return {"until": compute_resolution_posting_end(procedure, hung).isoformat()}
+        require_no_blocking_violations(list_meeting_action_violations(procedure, meeting, "post_resolution", posted_at))
+        return {"until": compute_resolution_posting_end(procedure, posted_at).isoformat()}
 
     entries = load_thread_entries(resolution.thread)
     for day in list_entry_dates(entries, {"resolution_posted": ("posted_at", _("张贴时间"))}):

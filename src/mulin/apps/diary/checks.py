@@ -31,7 +31,8 @@ def _verify_diary_entries() -> Iterator[int | Finding]:
 
     entries = DiaryEntry.objects.annotate(has_photos=Exists(DiaryPhoto.objects.filter(entry=OuterRef("pk"))))
     for uuid, text, has_photos in entries.values_list("uuid", "text", "has_photos").iterator():
-        if not (text or has_photos) or len(text) > MAX_TEXT_LENGTH:
+        is_empty = not text and not has_photos
+        if is_empty or len(text) > MAX_TEXT_LENGTH:
             yield Finding(f"日记 {uuid}", "日记内容为空或过长")
         yield 1
 

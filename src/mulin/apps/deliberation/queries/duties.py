@@ -38,6 +38,7 @@ def list_duty_progress(duties: Iterable[Duty], today: date) -> list[DutyProgress
 
 def _compute_duty_progress(duty: Duty, today: date) -> DutyProgress:
     resolution_state = duty.resolution.state
+    # These are annotations of the query, not fields of the model.
     matter_state, judged, solved = (getattr(duty, name) for name in ("matter_state", "judged", "solved"))
     if resolution_state == Resolution.State.REVOKED:
         standing = "closed"

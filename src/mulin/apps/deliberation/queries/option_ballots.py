@@ -23,7 +23,9 @@ def format_option_ballot(slip: OptionBallot) -> str:
     """Format one ballot as its ticked numbers, or as blank, void or deleted."""
     if isinstance(slip, str):
         return _("已删除") if slip == STRUCK else _("废票")
-    return " ".join(map(str, slip)) or _("空白")
+    if not slip:
+        return _("空白")
+    return " ".join(map(str, slip))
 
 
 @dataclass(frozen=True)
@@ -90,7 +92,9 @@ class OptionBallotSummary:
 
 def find_option_ballots(room_state: Room, order: int, title: str) -> OptionBallotSummary | None:
     """Return the summary of an agenda item's option ballots, or None if it has no options."""
-    return OptionBallotSummary(title, room_state.tickings[order]) if order in room_state.tickings else None
+    if order not in room_state.tickings:
+        return None
+    return OptionBallotSummary(title, room_state.tickings[order])
 
 
 def list_final_spending_poll_results(number: str, viewer: Viewer) -> list[BudgetResult]:

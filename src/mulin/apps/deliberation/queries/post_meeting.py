@@ -86,6 +86,7 @@ class MeetingFollowUp:
     @property
     def open_motions(self) -> list[Motion]:
         """Return the passed motions that have no resolution yet."""
+        # Django raises an AttributeError for a missing reverse one-to-one row.
         return [motion for motion in self.passed if not hasattr(motion, "resolution")]
 
     def text(self) -> str:

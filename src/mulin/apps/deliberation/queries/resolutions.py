@@ -89,32 +89,33 @@ def _format_optional_day(at: datetime | None) -> str:
 
 def list_resolution_steps(resolution: Resolution, *, undone: bool = False) -> list[ResolutionStep]:
     """Return a resolution's stages, marking the current one; `undone` is set if a duty proved unfeasible."""
-    last_posting_day = format_short_date(resolution.posted_until) if resolution.posted_until else ""
     stages = [State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED, State.EVALUATED]
     delivery_label = _("均有结果，部分无法办理") if undone else _("全部办结")
-    labels = [_("通过"), _("张贴公示"), _("生效办理"), delivery_label, _("居民评议")]
+
+    passed_note = _format_optional_day(resolution.passed_at)
+    if resolution.state == State.REVOKED:
+        return [ResolutionStep(_("通过"), passed_note, "done"), ResolutionStep(_("已撤销"), "", "now")]
 
     if resolution.state == State.POSTED:
+        last_posting_day = format_short_date(resolution.posted_until) if resolution.posted_until else ""
         posting_note = _("公示至 %(day)s") % {"day": last_posting_day}
     else:
         posting_note = _format_optional_day(resolution.posted_at)
-    notes = [
-        _format_optional_day(resolution.passed_at),
-        posting_note,
-        _format_optional_day(resolution.in_force_at),
-        "",
-        "",
-    ]
 
-    if resolution.state == State.REVOKED:
-        return [ResolutionStep(labels[0], notes[0], "done"), ResolutionStep(_("已撤销"), "", "now")]
+    labels_and_notes = [
+        (_("通过"), passed_note),
+        (_("张贴公示"), posting_note),
+        (_("生效办理"), _format_optional_day(resolution.in_force_at)),
+        (delivery_label, ""),
+        (_("居民评议"), ""),
+    ]
 
     last_done_index = stages.index(State(resolution.state))
     if resolution.state in {State.POSTED, State.IN_FORCE}:
         last_done_index -= 1  # these two stages take time, so they are still in progress
 
     steps: list[ResolutionStep] = []
-    for index, (label, note) in enumerate(zip(labels, notes, strict=True)):
+    for index, (label, note) in enumerate(labels_and_notes):
         if index <= last_done_index:
             step_state = "done"
         elif index == last_done_index + 1:
@@ -146,15 +147,16 @@ def build_resolution_page(resolution: Resolution, viewer: Viewer, *, now: dateti
     answer_labels = dict(ResolutionObjection.Answer.choices)
     actor_names = get_public_actor_names({entry.actor for entry in entries})
     # Objections have their own section on the page, so they are left out of the history.
-    history = [
-        ResolutionHistoryRow(entry.at, actor_names.get(entry.actor, ""), *describe_deliberation_entry(entry))
-        for entry in entries
-        if "objection" not in entry.verb
-    ]
+    history = []
+    for entry in entries:
+        if "objection" not in entry.verb:
+            headline, text = describe_deliberation_entry(entry)
+            history.append(ResolutionHistoryRow(entry.at, actor_names.get(entry.actor, ""), headline, text))
 
     attachments = Attachment.objects.filter(thread=resolution.thread)
     attachments = gate.filter_visible(attachments, viewer, "read").order_by("pk")
-    matters = get_visible_threads_by_number(state.matters if state else (), viewer)
+    matter_numbers = state.matters if state else ()
+    matters = get_visible_threads_by_number(matter_numbers, viewer)
     objections = state.objections if state else {}
 
     stored_objections = resolution.objections.all() if objections else resolution.objections.none()

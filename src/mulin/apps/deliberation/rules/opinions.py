@@ -26,9 +26,11 @@ def apply_opinion_given(room: Room, meeting: MeetingState, entry: MeetingEntry) 
     payload = entry.payload
     require_agenda_item(meeting, payload["item"])
     require(payload["side"] in SIDES, _("请选择发言立场。"))
-    require_attendee_present(meeting, payload["seat"], get_meeting_action_time(entry))
+    at = get_meeting_action_time(entry)
+    require_attendee_present(meeting, payload["seat"], at)
+
     opinion = Opinion(
-        payload["item"], payload["seat"], payload["side"], get_meeting_action_time(entry), payload["text"]["sealed"]
+        item=payload["item"], seat=payload["seat"], side=payload["side"], at=at, text=payload["text"]["sealed"]
     )
     return replace(room, opinions={**room.opinions, payload["act"]: opinion})
 
@@ -66,13 +68,13 @@ def apply_appraisal_given(room: Room, meeting: MeetingState, entry: MeetingEntry
     require(not already_appraised, _("此人已评议过该项承诺。"))
 
     appraisal = Appraisal(
-        payload["item"],
-        payload["seat"],
-        payload["duty"],
-        payload["number"],
-        payload["heard"],
-        payload["solved"],
-        payload["satisfied"],
-        at,
+        item=payload["item"],
+        seat=payload["seat"],
+        duty=payload["duty"],
+        number=payload["number"],
+        heard=payload["heard"],
+        solved=payload["solved"],
+        satisfied=payload["satisfied"],
+        at=at,
     )
     return replace(room, appraisals={**room.appraisals, payload["act"]: appraisal})

@@ -45,6 +45,7 @@ def parse_option_ballot(line: str, option_count: int) -> OptionBallot:
         pieces = split_pieces
 
     numbers = [parsing.convert_chinese_numerals(piece) for piece in pieces]
+    # A line of separators alone has no numbers; its whole text is checked instead, and so refused.
     for piece in numbers or [text]:
         if not re.fullmatch("[0-9]{1,2}", piece) or not 1 <= int(piece) <= option_count:
             message = _("无法识别“%(typed)s”。请填写 1 至 %(top)s 的序号，用空格分隔；空白票填 0，废票填 x。")
@@ -109,13 +110,12 @@ def apply_spending_options_listed(room: Room, meeting: MeetingState, entry: Meet
     require(0 <= payload["most"] <= len(options), _("最多可选项数不能超过选项总数。"))
 
     previous_poll = room.tickings.get(item)
-    require(
-        payload["anew"] or not (previous_poll and previous_poll.returned),
-        _("已录入勾选票。如需重设选项，请勾选“作废已录入的票，重新勾选”。"),
-    )
+    has_ballots = previous_poll and previous_poll.returned
+    require(payload["anew"] or not has_ballots, _("已录入勾选票。如需重设选项，请勾选“作废已录入的票，重新勾选”。"))
 
-    voters = vote_counts.compute_agenda_item_headcount(meeting, item, get_meeting_action_time(entry)).counted
-    poll = OptionPoll(payload["money"], tuple(options), payload["most"], get_meeting_action_time(entry), voters)
+    at = get_meeting_action_time(entry)
+    voters = vote_counts.compute_agenda_item_headcount(meeting, item, at).counted
+    poll = OptionPoll(money=payload["money"], options=tuple(options), most=payload["most"], at=at, voters=voters)
     return replace(room, tickings={**room.tickings, item: poll})
 
 
@@ -134,12 +134,9 @@ def apply_option_ballot_corrected(room: Room, meeting: MeetingState, entry: Meet
     number = entry.payload["slip"]
     require(1 <= number <= len(poll.slips), _("第 %(n)s 张不存在。") % {"n": number})
 
-    slips = (
-        *poll.slips[: number - 1],
-        _clean_option_ballot(poll, entry.payload["ticks"]),
-        *poll.slips[number:],
-    )
-    return _store_spending_option_poll(room, meeting, entry, replace(poll, slips=slips))
+    slips = list(poll.slips)
+    slips[number - 1] = _clean_option_ballot(poll, entry.payload["ticks"])
+    return _store_spending_option_poll(room, meeting, entry, replace(poll, slips=tuple(slips)))
 
 
 def compute_spending_poll_outcome(poll: OptionPoll) -> budget.Outcome:

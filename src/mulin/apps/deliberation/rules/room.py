@@ -43,7 +43,7 @@ def _apply_attendee_remark_recorded(room: Room, meeting: MeetingState, entry: Me
 
     require(payload["voice"], _("请填写反映的内容。"))
 
-    remark = Remark(payload["item"], payload["voice"], at, payload["seat"], payload["text"])
+    remark = Remark(item=payload["item"], number=payload["voice"], at=at, seat=payload["seat"], text=payload["text"])
     return replace(room, remarks={**room.remarks, payload["act"]: remark})
 
 

@@ -68,7 +68,9 @@ def compute_agenda_item_headcount(meeting: MeetingState, item: int, at: datetime
 
 def count_voters_using_voting_method(count: ChannelCount) -> int:
     """Count the people who used one voting method: ballots issued, or hands counted."""
-    return count.returned if count.issued is None else max(count.issued, count.returned)
+    if count.issued is None:
+        return count.returned
+    return max(count.issued, count.returned)
 
 
 def compute_motion_vote_result(

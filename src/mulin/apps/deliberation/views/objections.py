@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 from django.contrib import messages
 from django.http import HttpResponse
@@ -27,6 +27,15 @@ from mulin.core.workbench import Action, ActionSubject, serve_action
 MAX_OBJECTIONS_PER_DAY = 30  # from one sender; the Wi-Fi of a hall gives many neighbours one address
 
 
+def _require_within_daily_objection_limit(request: Request, now: datetime) -> None:
+    sender = request.viewer.ref or rate_limits.get_client_ip(request)
+    is_allowed = rate_limits.consume_rate_limit_attempt(
+        f"object:{sender}", limit=MAX_OBJECTIONS_PER_DAY, window=timedelta(days=1), now=now
+    )
+    if not is_allowed:
+        raise Refusal(_("今日提交次数已达上限。请明天再试，或拨打值班电话，由我们为您登记。"))
+
+
 @declare_page_access(everybody=True, post=True)
 def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
     """Show and process the form for objecting to a resolution; a local worker fills it in for somebody else."""
@@ -44,17 +53,15 @@ def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
 
     def save_objection(form: OwnObjectionForm) -> None:
         data = form.cleaned_data
-        sender = by.ref or rate_limits.get_client_ip(request)
-        if not is_worker and not rate_limits.consume_rate_limit_attempt(
-            f"object:{sender}", limit=MAX_OBJECTIONS_PER_DAY, window=timedelta(days=1), now=now
-        ):
-            raise Refusal(_("今日提交次数已达上限。请明天再试，或拨打值班电话，由我们为您登记。"))
+        if not is_worker:
+            _require_within_daily_objection_limit(request, now)
 
+        person = person_lookup.resolve_person_field(form, "who", by) if data.get("who") else None
         objection = actions.object_to_resolution(
             number=number,
             text=data["text"],
             channel=data.get("channel", ResolutionObjection.Channel.WEB.value),
-            person=person_lookup.resolve_person_field(form, "who", by) if data.get("who") else None,
+            person=person,
             name=data.get("name", ""),
             phone=data.get("phone", ""),
             key=data["key"],
@@ -66,9 +73,8 @@ def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
         messages.success(request, message % {"n": objection.order, "day": format_short_date(objection.due_on)})
 
     if is_worker and (resolution.state == Resolution.State.POSTED or request.method == "POST"):
-        back_url_name = (
-            "deliberation:resolution_desk" if gate.has_permission(by, "keep", resolution) else "deliberation:resolution"
-        )
+        is_organiser = gate.has_permission(by, "keep", resolution)
+        back_url_name = "deliberation:resolution_desk" if is_organiser else "deliberation:resolution"
         subject = ActionSubject(
             title=Truncator(resolution.text).chars(40), url=reverse(back_url_name, args=[number]), number=number
         )
@@ -82,4 +88,5 @@ def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
             return redirect("deliberation:resolution", number)
 
     context = {"resolution": resolution, "form": form}
-    return render(request, "deliberation/object.html", context, status=INVALID_FORM_STATUS if form.is_bound else 200)
+    status = INVALID_FORM_STATUS if form.is_bound else 200
+    return render(request, "deliberation/object.html", context, status=status)

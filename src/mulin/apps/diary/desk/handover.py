@@ -67,7 +67,9 @@ def list_diary_handovers(request: Request) -> HttpResponse:
         return Cell(_("%(name)s 的日记") % {"name": actor_names.get(row.author, "")}, href=href)
 
     def build_revoke_button(row: DiaryHandOver) -> Cell:
-        return Cell(_("撤回"), post=reverse("diary:back", args=[row.uuid])) if row.author == viewer.ref else Cell()
+        if row.author != viewer.ref:
+            return Cell()
+        return Cell(_("撤回"), post=reverse("diary:back", args=[row.uuid]))
 
     listing = Listing(
         title=title,
