@@ -33,7 +33,10 @@ from tests.pending_notifications import deliver_all_notifications
 from tests.world import build_jpeg
 
 
-def request_reservation(town: Town, copy: Copy, person: Person, days: int, *hours: int, weeks: int = 1) -> list[Loan]:
+def request_reservation(
+    town: Town, copy: Copy, person: Person, days: int, *, hours: tuple[int, ...] = (), weeks: int = 1
+) -> list[Loan]:
+    """Ask for an item `days` from now, for the whole day or from the first to the second of `hours`."""
     day = to_local_date(town.now) + days * DAY
     period = RequestedPeriod(day, day, *map(time, hours), weeks=weeks)
     return reservations.reserve_item(item=copy.item, person=person, wish=period, by=as_resident(person), now=town.now)
@@ -55,21 +58,36 @@ def call_meeting_in_hall(town: Town, days: int, hour: int) -> None:
 
 def test_a_meeting_a_choir_and_a_wedding_never_share_the_room(town: Town) -> None:
     room = add_hall(town)
-    call_meeting_in_hall(town, 10, 15)
-    choir_loans = request_reservation(town, room, town.world.wang, 3, 14, 16, weeks=4)
 
-    assert [(loan.state, "停车" in loan.answer) for loan in choir_loans[:2]] == [("asked", False), ("missed", True)]
+    # The choir asks for days 3, 10, 17 and 24; a meeting already has the room on day 10.
+    call_meeting_in_hall(town, days=10, hour=15)
+    choir_loans = request_reservation(town, room, town.world.wang, days=3, hours=(14, 16), weeks=4)
 
-    call_meeting_in_hall(town, 17, 13)
+    first_week, second_week, *_later_weeks = choir_loans
+    assert first_week.state == "asked"
+    assert "停车" not in first_week.answer
+    assert second_week.state == "missed"
+    assert "停车" in second_week.answer
+
+    # Another meeting takes day 17 before the choir is approved.
+    call_meeting_in_hall(town, days=17, hour=13)
     approval = approve_reservation(town, choir_loans)
-    assert (len(approval.approved), len(approval.taken)) == (2, 1)
-    assert [loan.state for loan in request_reservation(town, room, town.world.li, 3)] == ["missed"]
-    assert approve_reservation(town, request_reservation(town, room, town.world.li, 3, 16, 21)).approved
+    assert len(approval.approved) == 2
+    assert len(approval.taken) == 1
+
+    # On day 3 the room can be had after the choir, but not for the whole day.
+    whole_day_loans = request_reservation(town, room, town.world.li, days=3)
+    assert [loan.state for loan in whole_day_loans] == ["missed"]
+
+    evening_loans = request_reservation(town, room, town.world.li, days=3, hours=(16, 21))
+    evening_approval = approve_reservation(town, evening_loans)
+    assert evening_approval.approved
 
     with pytest.raises(Refusal, match="居民借用"):
-        call_meeting_in_hall(town, 3, 19)
+        call_meeting_in_hall(town, days=3, hour=19)
     assert is_register_consistent()
 
+    # The check notices a change made behind the register's back.
     Loan.objects.filter(state="missed").update(state="ready")
     assert not is_register_consistent()
 
@@ -80,37 +98,49 @@ def test_less_frequent_borrower_gets_the_tool_and_the_page_says_so(town: Town) -
     li = town.world.li
     town.lend(ladder, wang)
     town.return_copy(ladder)
-    wang_loans = request_reservation(town, ladder, wang, 2)
-    li_loans = request_reservation(town.advance_clock(minutes=5), ladder, li, 2)
+    wang_loans = request_reservation(town, ladder, wang, days=2)
+    town.advance_clock(minutes=5)
+    li_loans = request_reservation(town, ladder, li, days=2)
     page = signed_in("gh-worker", "worker", town.world.gh).get(reverse("sharing:loan", args=[wang_loans[0].uuid]))
 
     assert [(loan.person, turns) for loan, turns in page.context["rivals"]] == [(li, 0), (wang, 1)]
-    assert approve_reservation(town, wang_loans).behind == wang_loans
-    assert approve_reservation(town, li_loans).approved == li_loans
+
+    wang_approval = approve_reservation(town, wang_loans)
+    li_approval = approve_reservation(town, li_loans)
+
+    assert wang_approval.behind == wang_loans
+    assert li_approval.approved == li_loans
     assert "今年借用较少者优先" in sign_in_with_card(wang).get("/borrow/mine/").content.decode()
     assert "今年借用较少者优先" in Notification.objects.get(person=wang).text
 
 
 def test_two_ladders_serve_two_people_and_a_reservation_shortens_a_desk_loan(town: Town) -> None:
     ladder = town.add_item("梯子", kind="tool", count=2)
-    reservations_of_both = [request_reservation(town, ladder, person, 3) for person in (town.world.wang, town.world.li)]
+    wang_loans = request_reservation(town, ladder, town.world.wang, days=3)
+    li_loans = request_reservation(town, ladder, town.world.li, days=3)
 
-    assert all(approve_reservation(town, loans).approved for loans in reversed(reservations_of_both))
-    assert town.lend(ladder, town.keeper).loan.due_on == to_local_date(town.now) + 2 * DAY
+    for loans in (li_loans, wang_loans):
+        approval = approve_reservation(town, loans)
+        assert approval.approved
+
+    desk_loan = town.lend(ladder, town.keeper).loan
+    assert desk_loan.due_on == to_local_date(town.now) + 2 * DAY
 
 
 def test_weekly_reservation_must_be_confirmed_each_quarter(town: Town) -> None:
-    loans = request_reservation(town, add_hall(town), town.world.wang, 1, 9, 11, weeks=40)
+    loans = request_reservation(town, add_hall(town), town.world.wang, days=1, hours=(9, 11), weeks=40)
     approve_reservation(town, loans)
     request_expiry.expire_loan_requests(now=town.advance_clock(days=80).now)
 
     assert Notification.objects.filter(text__contains="如需继续使用").count() == 1
 
+    # Once confirmed, it holds for another quarter.
     reservations.confirm_weekly_reservation(loan=loans[-1], by=as_resident(town.world.wang), now=town.now)
     for days in (15, 65):
         request_expiry.expire_loan_requests(now=town.advance_clock(days=days).now)
         assert not Loan.objects.filter(state="dropped").exists()
 
+    # The next reminder is delivered but not answered.
     deliver_all_notifications(town.now)
     request_expiry.expire_loan_requests(now=town.advance_clock(days=15).now)
     assert set(Loan.objects.values_list("state", "why")) == {("back", ""), ("dropped", "silent")}
@@ -120,11 +150,12 @@ def test_child_cannot_borrow_a_vehicle_and_keeper_cannot_decide_own_request(town
     tricycle = town.add_item("电动三轮车", town.village, kind="vehicle")
     child = town.add_resident("小满", town.now.year - 15)
     with pytest.raises(Refusal, match="年满 18 岁"):
-        request_reservation(town, tricycle, child, 1)
-    assert town.lend(tricycle, child, override=True).cannot_override
+        request_reservation(town, tricycle, child, days=1)
+    lending_result = town.lend(tricycle, child, override=True)
+    assert lending_result.cannot_override
 
-    keeper_loans = request_reservation(town, tricycle, town.keeper, 1)
-    wang_loans = request_reservation(town, tricycle, town.world.wang, 1)
+    keeper_loans = request_reservation(town, tricycle, town.keeper, days=1)
+    wang_loans = request_reservation(town, tricycle, town.world.wang, days=1)
     as_keeper: dict[str, Any] = {"by": as_resident(town.keeper), "now": town.now}
     with pytest.raises(Refusal, match="您本人的申请"):
         reservations.approve_reservation(loan=keeper_loans[0], **as_keeper)
@@ -135,7 +166,7 @@ def test_child_cannot_borrow_a_vehicle_and_keeper_cannot_decide_own_request(town
 
 def test_tool_returned_broken_is_not_lent_and_its_photo_is_restricted(town: Town) -> None:
     drill = town.add_item("电钻", town.village, kind="tool")
-    requested_loans = request_reservation(town, drill, town.world.wang, 1)
+    requested_loans = request_reservation(town, drill, town.world.wang, days=1)
     (loan,) = approve_reservation(town, requested_loans).approved
     lending.hand_over_reservation(loan=loan, copy=drill, condition_note="少一个钻头", **town.how)
     lending.record_return_condition(
@@ -143,10 +174,13 @@ def test_tool_returned_broken_is_not_lent_and_its_photo_is_restricted(town: Town
     )
 
     assert Loan.objects.values_list("state", "look_out", "look_back").get() == ("back", "少一个钻头", "线断了")
-    assert town.lend(drill, town.world.li).objections == ["该件损坏待修。"]
+
+    lending_result = town.lend(drill, town.world.li)
+    assert lending_result.objections == ["该件损坏待修。"]
 
     path = reverse("sharing:photo", args=[loan.uuid])
-    assert [sign_in_with_card(person).get(path).status_code for person in (town.keeper, town.world.li)] == [200, 404]
+    assert sign_in_with_card(town.keeper).get(path).status_code == 200
+    assert sign_in_with_card(town.world.li).get(path).status_code == 404
     assert is_register_consistent()
 
 
@@ -154,33 +188,41 @@ def test_skill_is_listed_with_consent_and_requested_as_ordinary_help(town: Town)
     keeper_client = sign_in_with_card(town.keeper)
     fields = {"key": "a", "called": "老周", "service": "repairs", "words": "修收音机"}
 
-    assert keeper_client.post("/hours/skills/", fields).status_code == 422
-    assert (
-        keeper_client.post("/hours/skills/", fields | {"agreed": "on", "words": "打１３８００００１２３４"}).status_code
-        == 422
+    without_consent = keeper_client.post("/hours/skills/", fields)
+    with_phone_number = keeper_client.post(
+        "/hours/skills/", fields | {"agreed": "on", "words": "打１３８００００１２３４"}
     )
+    assert without_consent.status_code == 422
+    assert with_phone_number.status_code == 422
 
     keeper_client.post("/hours/skills/", fields | {"agreed": "on"})
     page = Client().get("/hours/skills/").content.decode()
-    assert ("修收音机" in page, "周守书" in page) == (True, False)
+    assert "修收音机" in page
+    assert "周守书" not in page
 
     path = reverse("timebank:skill", args=[Skill.objects.get().uuid])
     wang_client = sign_in_with_card(town.world.wang)
-    for key in "bc":
+    for key in ("b", "c"):  # asking twice makes one request
         wang_client.post(path, {"key": key})
     assert Help.objects.values_list("state", "helper", "served").get() == ("asked", town.keeper.pk, town.world.wang.pk)
-    assert [client.post(path, {"withdraw": "1"}).status_code for client in (wang_client, keeper_client)] == [404, 302]
+
+    withdrawal_by_asker = wang_client.post(path, {"withdraw": "1"})
+    withdrawal_by_owner = keeper_client.post(path, {"withdraw": "1"})
+    assert withdrawal_by_asker.status_code == 404
+    assert withdrawal_by_owner.status_code == 302
 
 
 def test_worker_reserves_only_for_own_residents_at_any_station(town: Town) -> None:
-    path = reverse("sharing:item", args=[town.add_item("石臼", town.village, kind="tool").item.uuid])
+    mortar = town.add_item("石臼", town.village, kind="tool")
+    path = reverse("sharing:item", args=[mortar.item.uuid])
     desk = signed_in("gh-worker", "worker", town.world.gh)
     day = to_local_date(town.now) + DAY
-    responses = [
-        desk.post(path, {"reader": reader, "first": day}) for reader in ("王桂芳", get_card_number(town.keeper))
-    ]
 
-    assert [response.status_code for response in responses] == [302, 422]
+    own_resident_response = desk.post(path, {"reader": "王桂芳", "first": day})
+    other_resident_response = desk.post(path, {"reader": get_card_number(town.keeper), "first": day})
+
+    assert own_resident_response.status_code == 302
+    assert other_resident_response.status_code == 422
     assert Loan.objects.get().person == town.world.wang
 
 
@@ -193,18 +235,19 @@ def test_borrower_is_notified_when_a_reserved_item_is_lent_to_another(town: Town
     ladder = town.add_item("梯子", kind="tool")
     wang = town.world.wang
     waiting_list.request_book(item=book.item, person=wang, station=town.city, by=as_resident(wang), now=town.now)
-    approve_reservation(town, request_reservation(town, ladder, wang, 0))
+    approve_reservation(town, request_reservation(town, ladder, wang, days=0))
 
     for copy, words in ((book, "为您预留的图书目前不在"), (ladder, "“梯子”仍被他人借用，可能无法按时还回")):
-        assert town.lend(copy, town.world.li, override=True).loan
+        lending_result = town.lend(copy, town.world.li, override=True)
+        assert lending_result.loan
         assert words in read_last_notification(wang)
 
 
 def test_keeper_cannot_cancel_a_competing_request_and_cancelling_notifies_the_borrower(town: Town) -> None:
     ladder = town.add_item("梯子", town.village, kind="tool")
     wang = town.world.wang
-    (wang_loan,) = request_reservation(town, ladder, wang, 2)
-    (keeper_loan,) = request_reservation(town, ladder, town.keeper, 2)
+    (wang_loan,) = request_reservation(town, ladder, wang, days=2)
+    (keeper_loan,) = request_reservation(town, ladder, town.keeper, days=2)
     as_keeper = {"by": as_resident(town.keeper), "now": town.now}
 
     with pytest.raises(Refusal, match="您也申请了同一天"):
@@ -220,11 +263,11 @@ def test_keeper_cannot_cancel_a_competing_request_and_cancelling_notifies_the_bo
 def test_closed_room_is_not_lent_and_its_borrowers_are_notified(town: Town) -> None:
     room = add_hall(town)
     wang = town.world.wang
-    approve_reservation(town, request_reservation(town, room, wang, 1, 9, 11, weeks=3))
+    approve_reservation(town, request_reservation(town, room, wang, days=1, hours=(9, 11), weeks=3))
     Facility.objects.filter(name="礼堂").update(ends_on=to_local_date(town.now) + DAY)
 
     with pytest.raises(Refusal, match="届时已停用"):
-        request_reservation(town, room, town.world.li, 2)
+        request_reservation(town, room, town.world.li, days=2)
 
     request_expiry.expire_loan_requests(now=town.now)
 
@@ -234,9 +277,10 @@ def test_closed_room_is_not_lent_and_its_borrowers_are_notified(town: Town) -> N
 
 def test_marking_a_reserved_tool_broken_shows_who_reserved_it(town: Town) -> None:
     ladder = town.add_item("梯子", kind="tool")
-    approve_reservation(town, request_reservation(town, ladder, town.world.wang, 2))
+    approve_reservation(town, request_reservation(town, ladder, town.world.wang, days=2))
     fields = {"do": "copy", "copy": ladder.uuid, "state": "broken"}
     desk = signed_in("gh-worker", "worker", town.world.gh)
     page = desk.post(reverse("sharing:edit", args=[ladder.item.uuid]), fields, follow=True).text
 
-    assert ("后续仍有预约" in page, "王桂芳" in page) == (True, True)
+    assert "后续仍有预约" in page
+    assert "王桂芳" in page

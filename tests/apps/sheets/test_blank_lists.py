@@ -1,4 +1,7 @@
-"""Blank lists, filled through the pages."""
+"""Blank lists, filled through the pages.
+
+A row is written as its cells between blanks; _ is an empty cell.
+"""
 
 from __future__ import annotations
 
@@ -50,7 +53,9 @@ def test_download_is_recorded_as_a_handover_for_each_person(worker, roll):
     worker.upload(AGED)
 
     assert Look.objects.filter(field="identity").count() == 3  # the three rows shown
-    assert worker.post("download", recipient="").status_code == 422
+
+    response = worker.post("download", recipient="")
+    assert response.status_code == 422
     assert not Handover.objects.exists()
 
     worker.download()
@@ -61,7 +66,8 @@ def test_download_is_recorded_as_a_handover_for_each_person(worker, roll):
     handed_over_people = {subject.person for subject in handover.subjects.all()}
     assert handed_over_people == {roll[key] for key in ("shen91", "lu", "zhou", "wu", "jiang")}
     assert Look.objects.filter(field="identity").values("subject").distinct().count() == 5
-    assert {bytes(Fill.objects.get().file), bytes(RememberedForm.objects.get().blank)} == {AGED}
+    assert bytes(Fill.objects.get().file) == AGED
+    assert bytes(RememberedForm.objects.get().blank) == AGED
 
 
 def test_refilling_next_month_lists_who_was_added_and_removed(worker, roll):
@@ -74,7 +80,8 @@ def test_refilling_next_month_lists_who_was_added_and_removed(worker, roll):
     assert "表上的统计日期为 2026年6月30日，当前按 2026年7月31日 统计" in page
     assert "新增 共 1 人 顾秀珍 减少 共 1 人 周德明 (已迁出或去世)" in page
 
-    names = [row.split()[1] for row in read_rows(worker.press("下载填好的表").content)]
+    rows = read_rows(worker.press("下载填好的表").content)
+    names = [name for _number, name, *_rest in map(str.split, rows)]
     assert names == ["沈桂英", "陆阿根", "顾秀珍", "吴月娥", "蒋宝林"]
     assert Handover.objects.filter(recipient="街道民政办").count() == 2
 
@@ -87,14 +94,17 @@ def test_the_street_shares_columns_but_not_typed_values(worker, world, roll):
     assert read_rows(worker.download()) == ["沈桂英 91 300", "沈桂英 68 300"]
 
     other_desk = Desk(signed_in("yx-worker", "worker", roll.hb))
-    assert "留空的栏目 慰问金" in other_desk.upload(build_sheet("2026年7月独居老人名单", "慰问金 姓名 几岁", note=JUNE))
+    page = other_desk.upload(build_sheet("2026年7月独居老人名单", "慰问金 姓名 几岁", note=JUNE))
+    assert "留空的栏目 慰问金" in page
     assert read_rows(other_desk.download()) == ["_ 许文彬 65"]
     assert RememberedForm.objects.count() == 1
 
     page = other_desk.upload(build_sheet("空巢老人名单", "姓名 几岁 慰问金"))
     assert "无法从标题判断填报对象" in page, "under another title, the columns alone are remembered"
     assert "B 几岁 年龄" in page
-    assert "C 几岁 年龄" in other_desk.upload(build_sheet("独居老人走访表", "序号 姓名 几岁 住址"))
+
+    page = other_desk.upload(build_sheet("独居老人走访表", "序号 姓名 几岁 住址"))
+    assert "C 几岁 年龄" in page
 
 
 def test_ticks_are_filled_and_examples_and_contact_columns_are_skipped(worker):
@@ -106,7 +116,7 @@ def test_ticks_are_filled_and_examples_and_contact_columns_are_skipped(worker):
     merges = ("A2:A3", "B2:B3", "C2:D2", "E2:E3", "F2:G2")
     worker.upload(build_sheet("独居老年人摸排表", *rows, merges=merges, note=JUNE))
 
-    assert read_rows(worker.download(), 4) == ["1 沈桂英 √ √ 13800000001 _ _", "2 沈桂英 √ _ 13800000007 _ _"]
+    assert read_rows(worker.download(), first=4) == ["1 沈桂英 √ √ 13800000001 _ _", "2 沈桂英 √ _ 13800000007 _ _"]
 
 
 def test_codes_are_confirmed_once_and_a_missing_one_is_asked(worker):
@@ -117,20 +127,24 @@ def test_codes_are_confirmed_once_and_a_missing_one_is_asked(worker):
     assert "表中没有“配偶”选项" in page
     assert "民族：2 行在档案中未登记 必填" in page
     assert "女 → 2-女" in worker.read("?do=download")
-    assert worker.post("download", recipient="派出所").status_code == 422
+
+    response = worker.post("download", recipient="派出所")
+    assert response.status_code == 422
 
     worker.do("codes", **{"与户主关系：配偶": "99-其他"})
     expected = ["杨小兰 2-女 19900816 01-户主 _", "龙志强 1-男 19881201 99-其他 _"]
     assert read_rows(worker.download()) == expected
 
     worker.upload(form)
-    assert read_rows(worker.press("下载填好的表").content) == expected
+    response = worker.press("下载填好的表")
+    assert read_rows(response.content) == expected
 
 
 def test_unknown_value_stays_empty_unless_the_worker_chooses_no(worker):
     form = build_sheet("退役军人名册", "姓名 政治面貌 是否低保", lists={"B": "中共党员,群众", "C": "是,否"})
+    page = worker.upload(form)
 
-    assert "是否低保：2 行未登记，已留空" in worker.upload(form)
+    assert "是否低保：2 行未登记，已留空" in page
     assert read_rows(worker.download()) == ["陆阿根 中共党员 _", "龙志强 _ _"]
 
     worker.do("columns", **{"C 是否低保": "or-no:mark.dibao"})
@@ -156,8 +170,9 @@ def test_one_row_for_each_household(worker, roll):
     form = build_sheet(
         "困难家庭慰问名单", "序号 户主姓名 家庭人口 家庭类型 金额 领取人签字", lists={"D": "低保户,特困户"}
     )
+    page = worker.upload(form)
 
-    assert "请先选择人员" in worker.upload(form)
+    assert "请先选择人员" in page
     assert worker.client.get(worker.url + "?do=download").status_code == 302
 
     worker.do("who", marks=["mark.dibao"])
@@ -180,14 +195,15 @@ def test_people_are_selected_by_a_saved_list_or_by_either_of_two_marks(worker):
     assert read_rows(worker.download()) == ["1 周德明", "2 蒋宝林"]
 
     worker.do("who", age_from="", sex="", marks=["mark.veteran", "mark.disabled"], any_mark="on")
-    worker.do("who")
+    worker.do("who")  # saving the form again changes nothing
     assert read_rows(worker.download()) == ["1 陆阿根", "2 吴月娥", "3 龙志强"]
 
 
 def test_public_notice_is_masked_each_time_unless_the_worker_turns_it_off(worker):
     form = build_sheet("90岁以上老人公示名单", "姓名 身份证号 电话 出生日期 是否低保", note=JUNE)
+    page = worker.upload(form)
 
-    assert "是否低保：公示名单不填写此类信息" in worker.upload(form)
+    assert "是否低保：公示名单不填写此类信息" in page
 
     masked_rows = ["沈桂英 990101********0124 138****0001 1935年 _", "蒋宝林 _ 138****0008 1932年 _"]
     assert read_rows(worker.download()) == masked_rows
@@ -212,7 +228,8 @@ def test_new_detail_is_masked_on_the_wall_by_default(worker):
 
 
 def test_a_protected_form_is_copied_when_its_rows_run_out(worker):
-    assert "分为 2 份" in worker.upload(build_sheet("高龄老人名单", "姓名 性别", free=3, protected=True, note=JUNE))
+    page = worker.upload(build_sheet("高龄老人名单", "姓名 性别", free=3, protected=True, note=JUNE))
+    assert "分为 2 份" in page
 
     archive = zipfile.ZipFile(io.BytesIO(worker.download()))
     assert [read_rows(archive.read(name)) for name in archive.namelist()] == [
@@ -224,12 +241,16 @@ def test_a_protected_form_is_copied_when_its_rows_run_out(worker):
 def test_the_head_row_can_be_corrected(worker):
     worker.upload(build_sheet("独居人员名单", "姓名 性别 年龄", "人名 男女 几岁", note=JUNE), head_row=2)
 
-    assert "B 男女 性别" in worker.do("layout", first=3, last=3)
+    page = worker.do("layout", first=3, last=3)
+    assert "B 男女 性别" in page
 
     worker.do("columns", **{"A 人名": "fact:name"})
-    assert read_rows(worker.download(), 4) == ["沈桂英 女 _", "沈桂英 女 _"]
-    assert worker.post("layout", first=9, last=3).status_code == 422
-    assert worker.post("layout", first=150, last=150).status_code == 422
+    assert read_rows(worker.download(), first=4) == ["沈桂英 女 _", "沈桂英 女 _"]
+
+    reversed_rows_response = worker.post("layout", first=9, last=3)
+    missing_row_response = worker.post("layout", first=150, last=150)
+    assert reversed_rows_response.status_code == 422
+    assert missing_row_response.status_code == 422
 
 
 def test_a_name_that_begins_with_an_equals_sign_stays_text(worker, roll):
@@ -240,7 +261,10 @@ def test_a_name_that_begins_with_an_equals_sign_stays_text(worker, roll):
 
 def test_a_lost_key_is_named_and_everything_else_is_filled(worker):
     IdentityNumber.objects.update(under_key="gone")
-    assert "密钥丢失" in worker.upload(AGED)
+
+    page = worker.upload(AGED)
+
+    assert "密钥丢失" in page
     assert read_rows(worker.download())[0] == "1 沈桂英 女 _ 1935.03 91 _"
 
 
@@ -277,7 +301,8 @@ def _add_part(data: bytes, name: str) -> bytes:
 )
 def test_a_file_that_cannot_be_filled_is_refused_with_advice(worker, data, advice):
     response = worker.send(data)
-    assert (response.status_code, Fill.objects.count()) == (422, 0)
+    assert response.status_code == 422
+    assert Fill.objects.count() == 0
     assert advice in read_text(response)
 
 

@@ -1,4 +1,7 @@
-"""A community submits its completed file, and the office joins it with the others."""
+"""A community submits its completed file, and the office joins it with the others.
+
+A row is written as its cells between blanks; _ is an empty cell.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +33,8 @@ def upload_completed(desk: Desk, path: str, data: bytes):
 
 def submit_completed(desk: Desk, path: str, data: bytes) -> None:
     desk.follow(upload_completed(desk, path, data))
-    assert "已报送" in desk.do("submit", confirm="on")
+    page = desk.do("submit", confirm="on")
+    assert "已报送" in page
 
 
 @pytest.fixture
@@ -60,7 +64,8 @@ def test_completed_files_and_lists_from_the_roll_are_joined(submitted, office, o
 
 def test_the_office_reads_one_submission_and_sends_it_back(submitted, office, worker):
     row_query = f"&row={Answer.objects.get(place_path='BG/GH/').uuid}"
-    assert len(read_rows(office.post("one", row_query).content)) == 3
+    response = office.post("one", row_query)
+    assert len(read_rows(response.content)) == 3
 
     office.do("return", row_query, reason="困难原因没有填全")
     assert {bytes(fill.submitted_rows) for fill in Fill.objects.all()} == {b""}
@@ -74,18 +79,22 @@ def test_submitted_rows_are_encrypted_and_deleted_after_their_period(submitted, 
     assert "因病".encode() not in bytes(fill.submitted_rows)
     assert bytes(fill.file) == b""
 
+    # The 30 days count from the collection's due day, which is five days from now.
     now = timezone.now()
-    assert not retention._list_expired_submissions(now + timedelta(days=34), 30)
+    assert not retention._list_expired_submissions(now + timedelta(days=34), days=30)
 
-    expired_submissions = list(retention._list_expired_submissions(now + timedelta(days=37), 30))
+    expired_submissions = list(retention._list_expired_submissions(now + timedelta(days=37), days=30))
     retention._delete_submitted_rows(expired_submissions, now)
-    assert "桂花新村社区报送的表格已过保存期限" in read_text(office.post("join", recipient="区民政局"))
+    response = office.post("join", recipient="区民政局")
+    assert "桂花新村社区报送的表格已过保存期限" in read_text(response)
 
 
 def test_an_erased_residents_row_leaves_the_submission(submitted, office, world, roll):
     personal_data._erase_person_from_fills(roll["zhou"], world.worker, timezone.now())
 
-    assert [row.split()[2] for row in read_rows(office.download("join"))] == ["吴月娥", "外来客"]
+    rows = read_rows(office.download("join"))
+    names = [name for _number, _community, name, *_rest in map(str.split, rows)]
+    assert names == ["吴月娥", "外来客"]
 
 
 @pytest.mark.parametrize(
@@ -100,7 +109,9 @@ def test_an_erased_residents_row_leaves_the_submission(submitted, office, world,
 def test_a_file_that_cannot_be_joined_is_refused_with_the_cause(office, worker, data, cause):
     send_form_to_communities(office, DIBAO)
 
-    assert cause in read_text(upload_completed(worker, "BG/GH/", data))
+    response = upload_completed(worker, "BG/GH/", data)
+
+    assert cause in read_text(response)
 
 
 def test_list_unrelated_to_residents_is_collected(office, worker):

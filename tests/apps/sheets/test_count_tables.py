@@ -1,4 +1,7 @@
-"""Count tables, filled through the pages."""
+"""Count tables, filled through the pages.
+
+A row is written as its cells between blanks; _ is an empty cell.
+"""
 
 from __future__ import annotations
 
@@ -30,23 +33,35 @@ QS = "青石桥社区 _ _ _ _ _ _"
 
 
 def test_the_office_counts_by_community_and_an_unknown_one_stays_empty(office):
-    assert "青石桥社区：档案中没有该区域的居民，已留空（不填 0）。" in office.upload(BY_COMMUNITY)
-    assert read_rows(office.press("下载填好的表").content, 4) == [HB, GH, QS, "合计 11 8 4 3 5 3"]
+    page = office.upload(BY_COMMUNITY)
+    assert "青石桥社区：档案中没有该区域的居民，已留空（不填 0）。" in page
+
+    response = office.press("下载填好的表")
+    assert read_rows(response.content, first=4) == [HB, GH, QS, "合计 11 8 4 3 5 3"]
     assert not Handover.objects.exists()
 
 
 def test_worker_counts_only_her_own_community(worker):
-    assert "不在本次填报范围内" in worker.upload(BY_COMMUNITY)
-    assert read_rows(worker.download(), 4) == ["河埠头 _ _ _ _ _ _", GH, QS, "合计 10 7 4 2 5 2"]
+    page = worker.upload(BY_COMMUNITY)
+
+    assert "不在本次填报范围内" in page
+    assert read_rows(worker.download(), first=4) == ["河埠头 _ _ _ _ _ _", GH, QS, "合计 10 7 4 2 5 2"]
 
 
 def test_figures_run_downwards_by_grid(worker):
     labels = ("户数 户", "实有人口 人", "其中：流动人口 人", "党员 人", "低保户 户", "低保人口 人", "沿街商铺 家")
     form = build_sheet("网格数据表", "指标 单位 第一网格 第二网格 第三网格", *labels, free=0, note=JUNE)
     worker.upload(form)
-    rows = [row.split(maxsplit=2)[2] for row in read_rows(worker.download())]
 
-    assert rows == ["3 3 _", "6 4 _", "0 2 _", "1 0 _", "2 0 _", "4 0 _", "_ _ _"]
+    assert read_rows(worker.download()) == [
+        "户数 户 3 3 _",
+        "实有人口 人 6 4 _",
+        "其中：流动人口 人 0 2 _",
+        "党员 人 1 0 _",
+        "低保户 户 2 0 _",
+        "低保人口 人 4 0 _",
+        "沿街商铺 家 _ _ _",
+    ]
 
     worker.do("columns", **{"9 沿街商铺": "count:mark.alone=yes"})
     assert read_rows(worker.download())[-1] == "沿街商铺 家 1 1 _"
@@ -68,7 +83,8 @@ def test_a_count_links_to_its_people_and_to_those_who_could_not_be_counted(worke
     assert "档案中尚未登记此项" in page
     assert read_rows(worker.download()) == ["80岁及以上 4 _", "80岁以下 5 _"]
 
-    link = re.search(r'href="([^"]*uncounted=1[^"]*)"', worker.client.get(worker.url).text)[1]
+    page_html = worker.client.get(worker.url).text
+    link = re.search(r'href="([^"]*uncounted=1[^"]*)"', page_html).group(1)
     people_page = worker.client.get(html.unescape(link)).text
     assert "周德明" in people_page
     assert "吴月娥" not in people_page
@@ -82,8 +98,9 @@ def test_marks_are_unknown_where_a_community_records_none(office, roll):
 
 def test_last_months_figures_are_compared_or_replaced(worker):
     form = build_sheet("统计表", "指标 人数", ["老年人", 6], ["党员", 1], "独居 _", free=0, note=JUNE)
+    page = worker.upload(form)
 
-    assert "第 3 行 人数 表中：6；档案：7 老年人 缺项" in worker.upload(form)
+    assert "第 3 行 人数 表中：6；档案：7 老年人 缺项" in page
     assert read_rows(worker.download()) == ["老年人 6", "党员 1", "独居 2"]
     assert read_rows(bytes(RememberedForm.objects.get().blank)) == ["老年人 _", "党员 _", "独居 _"]
 
@@ -103,4 +120,6 @@ def test_last_months_figures_are_compared_or_replaced(worker):
 )
 def test_totals_and_titles_determine_what_is_counted(worker, title, rows, expected):
     worker.upload(build_sheet(title, *rows, free=0, note=JUNE))
-    assert [row.partition(" ")[2] for row in read_rows(worker.download())] == expected
+
+    labelled_rows = [row.split(" ", maxsplit=1) for row in read_rows(worker.download())]
+    assert [figures for _label, figures in labelled_rows] == expected

@@ -1,4 +1,8 @@
-"""Forms in several parts, and labels whose brackets change the answer, filled through the pages."""
+"""Forms in several parts, and labels whose brackets change the answer, filled through the pages.
+
+A form is drawn a line for each row, with bars between its cells. A line that begins with # is ruled; a cell < is
+merged with the one to its left, a cell ^ with the one above.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +42,8 @@ def test_each_section_of_a_list_gets_its_own_people(worker, first_section, secon
         "#||",
         first=4,
     )
-    assert " ".join("-" if row == second_section else row for row in rows) == expected
+    rows_with_dash_between_sections = ["-" if row == second_section else row for row in rows]
+    assert " ".join(rows_with_dash_between_sections) == expected
 
 
 def test_people_in_no_section_are_named_and_an_unclear_section_is_refused(worker):
@@ -47,19 +52,25 @@ def test_people_in_no_section_are_named_and_an_unclear_section_is_refused(worker
             draw_workbook("高龄老人名册", "#序号|姓名", "#低保对象|<", "#|", f"#{second_section}|<", "#|", JUNE)
         )
 
-    assert "2 人不属于表中任何部分，未填入：陆阿根、蒋宝林" in upload("残疾人")
-    assert "该表格分为多个部分（低保对象、本月停发）" in upload("本月停发")
+    page = upload("残疾人")
+    assert "2 人不属于表中任何部分，未填入：陆阿根、蒋宝林" in page
+
+    page = upload("本月停发")
+    assert "该表格分为多个部分（低保对象、本月停发）" in page
     assert worker.client.get(worker.url + "?do=download").status_code == 302
 
 
 def test_a_protected_section_that_runs_out_of_rows_is_refused(worker):
     def protect(sheet) -> None:
         sheet.protection.sheet = True
-        for cell in (*sheet[4], *sheet[6]):
+        for cell in (*sheet[4], *sheet[6]):  # the one free row of each section
             cell.protection = openpyxl.styles.Protection(locked=False)
 
     form = draw_workbook("高龄老人名册", "#序号|姓名", "#80-89岁|<", "#|", "#90岁以上|<", "#|", JUNE, then=protect)
-    assert "请撤销工作表保护" in worker.upload(form)
+
+    page = worker.upload(form)
+
+    assert "请撤销工作表保护" in page
 
 
 def test_two_lists_side_by_side_under_heads_of_their_own(worker):
@@ -100,7 +111,8 @@ def test_each_half_of_a_count_table_has_its_own_labels(office):
 
     rows = ("#总户数||总人口|", "#党员||低保户数|", "#残疾人||楼栋数|")
     office.upload(draw_workbook("基本情况统计表", "#项目|数量|项目|数量", *rows, JUNE))
-    assert read_sheet_lines(office.download(), 3)[1:3] == ["党员|1|低保户数|2", "残疾人|1|楼栋数"]
+    lines = read_sheet_lines(office.download(), first=3)
+    assert lines[1:3] == ["党员|1|低保户数|2", "残疾人|1|楼栋数"]
 
 
 @pytest.mark.parametrize(
@@ -118,17 +130,21 @@ def test_each_half_of_a_count_table_has_its_own_labels(office):
     ],
 )
 def test_brackets_narrow_a_count_or_leave_it_empty(worker, label, expected):
-    assert fill_form(worker, "统计表", f"#社区|{label}|总人口", "#桂花新村||") == [f"桂花新村|{expected}|10"]
-    assert fill_form(worker, "统计表", "#指标|数量", "#总人口|", f"#{label}|")[1] == f"{label}|{expected}".rstrip("|")
+    with_label_as_head = fill_form(worker, "统计表", f"#社区|{label}|总人口", "#桂花新村||")
+    assert with_label_as_head == [f"桂花新村|{expected}|10"]
+
+    _population_row, label_row = fill_form(worker, "统计表", "#指标|数量", "#总人口|", f"#{label}|")
+    assert label_row == f"{label}|{expected}".rstrip("|")
 
 
 def test_a_count_table_whose_title_is_not_understood_asks(worker):
-    table = ("#社区|人数|女", "#桂花新村||", JUNE)
-    assert "无法从标题判断统计对象" in worker.upload(draw_workbook("空巢老人统计表", *table))
+    table = ("#社区|人数|女", "#桂花新村||")
+    page = worker.upload(draw_workbook("空巢老人统计表", *table, JUNE))
+    assert "无法从标题判断统计对象" in page
 
     worker.do("who", marks=["mark.alone"])
-    assert read_sheet_lines(worker.download(), 3)[0] == "桂花新村|2|2"
-    assert fill_form(worker, "桂花新村社区人口统计表", *table[:2]) == ["桂花新村|10|5"]
+    assert read_sheet_lines(worker.download(), first=3)[0] == "桂花新村|2|2"
+    assert fill_form(worker, "桂花新村社区人口统计表", *table) == ["桂花新村|10|5"]
 
 
 def test_a_total_beside_the_titles_own_count_is_everybody(worker):
@@ -158,14 +174,14 @@ def test_another_sheet_lists_other_people(worker):
         worker.upload(buffer.getvalue())
         first_download = worker.download()
         worker.upload(first_download)
-        assert read_sheet_lines(first_download, 3)[:-1] == ["陆阿根|80", "周德明|85", "吴月娥|83"]
+        *people_rows, _note = read_sheet_lines(first_download, first=3)
+        assert people_rows == ["陆阿根|80", "周德明|85", "吴月娥|83"]
 
         worker.do("layout", sheet="90岁以上")
         second_download = worker.download()
-        assert (read_sheet_lines(second_download), read_sheet_lines(second_download, 3, "90岁以上")[:-1]) == (
-            read_sheet_lines(first_download),
-            ["沈桂英|91", "蒋宝林|93"],
-        )
+        assert read_sheet_lines(second_download) == read_sheet_lines(first_download)
+        *people_rows, _note = read_sheet_lines(second_download, first=3, name="90岁以上")
+        assert people_rows == ["沈桂英|91", "蒋宝林|93"]
 
 
 def test_divided_columns_get_ticks_and_date_parts(worker):
@@ -185,15 +201,16 @@ def test_a_wifes_disability_is_not_written_beside_the_head(worker):
 
 def test_printed_rows_without_names_are_refused_until_the_worker_replaces_them(worker):
     form = draw_workbook("党员名册", "#户号|姓名|与户主关系", "#1||户主", "#2||户主", JUNE)
-    assert "已有内容，但没有姓名" in worker.upload(form)
+    page = worker.upload(form)
+    assert "已有内容，但没有姓名" in page
 
     worker.do("who", replace_rows="on")
-    assert read_sheet_lines(worker.download(), 3)[0] == "|陆阿根|户主"
+    assert read_sheet_lines(worker.download(), first=3)[0] == "|陆阿根|户主"
 
 
 def test_a_row_of_dots_becomes_like_the_others(worker):
-    rows = ("#1|城东||□男 □女", "#2|城东||□男 □女", "#…|||")
-    filled_rows = fill_form(worker, "低保人员名单", "#序号|片区|姓名|性别|备注", *(f"{row}|" for row in rows))
+    rows = ("#1|城东||□男 □女|", "#2|城东||□男 □女|", "#…||||")
+    filled_rows = fill_form(worker, "低保人员名单", "#序号|片区|姓名|性别|备注", *rows)
     assert filled_rows[2] == "3|城东|吴月娥|□男 ☑女"
 
 

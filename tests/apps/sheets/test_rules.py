@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import date
+from functools import partial
 
 import pytest
 
@@ -24,6 +25,11 @@ def build_slot(heading: str, number: int = 1, **more) -> Slot:
     return Slot(f"{number}", heads, heading, Column(number, heads, **more))
 
 
+def find_fact_key(heading: str, catalogue) -> str:
+    fact = facts.find_fact_by_heading(heading, catalogue)
+    return "" if fact is None else fact.key
+
+
 @pytest.mark.parametrize(
     ("heads", "expected"),
     [
@@ -41,12 +47,13 @@ def build_slot(heading: str, number: int = 1, **more) -> Slot:
     ],
 )
 def test_headings_about_other_people_get_none_of_the_residents_facts(catalogue, heads, expected):
-    def find(heading: str) -> str:
-        return getattr(facts.find_fact_by_heading(heading, catalogue), "key", "")
-
+    """`expected` names the fact that fills each column; - is a column that stays empty."""
     slots = [build_slot(heading, number) for number, heading in enumerate(heads.split(), 1)]
-    sources = headings.propose_data_sources_for_fields(slots, find)
-    assert " ".join(source.removeprefix("fact:") or "-" for source in sources.values()) == expected
+
+    sources = headings.propose_data_sources_for_fields(slots, partial(find_fact_key, catalogue=catalogue))
+
+    fact_keys = [source.removeprefix("fact:") or "-" for source in sources.values()]
+    assert " ".join(fact_keys) == expected
 
 
 @pytest.mark.parametrize(
@@ -59,10 +66,11 @@ def test_headings_about_other_people_get_none_of_the_residents_facts(catalogue, 
     ],
 )
 def test_a_drop_down_decides_which_question_about_hukou_is_asked(catalogue, heading, choices, expected):
-    def find_key(text: str) -> str:
-        return getattr(facts.find_fact_by_heading(text, catalogue), "key", "")
+    slot = build_slot(heading, choices=choices)
 
-    assert headings.propose_data_sources_for_fields([build_slot(heading, choices=choices)], find_key) == {"1": expected}
+    sources = headings.propose_data_sources_for_fields([slot], partial(find_fact_key, catalogue=catalogue))
+
+    assert sources == {"1": expected}
 
 
 @pytest.mark.parametrize(
@@ -108,6 +116,7 @@ def test_a_title_selects_only_where_every_word_is_understood(catalogue, title, e
     ],
 )
 def test_count_label_is_parsed_into_conditions(catalogue, label, expected):
+    """`expected` is the conditions and whether households are counted, or None for a label that is not understood."""
     parsed_label = labels.parse_count_table_label(label, labels.build_condition_vocabulary(catalogue))
     summary = None
     if parsed_label is not None:
@@ -132,6 +141,7 @@ def test_count_label_is_parsed_into_conditions(catalogue, label, expected):
     ],
 )
 def test_value_is_spelled_as_the_column_asks(value, column, expected):
+    """`expected` is the value as it is written, and whether the worker is asked about it."""
     spelling = value_formats.format_value_for_form_field(value, build_slot("某列", **column), SlotAssignment())
     assert (spelling.value, spelling.asks) == expected
 
@@ -156,9 +166,13 @@ def test_reference_date_proposed_on_3_august(named, last, expected):
     def read(text: str) -> date:
         return date.fromisoformat(f"2026-{text}")
 
-    previous = tuple(map(read, last.split())) or None
+    previous = None
+    if last:
+        counted_to, done_on = last.split()
+        previous = (read(counted_to), read(done_on))
     named_day = read(named) if named else None
-    assert propose_reference_date(named_day, previous, date(2026, 8, 3)) == read(expected)
+
+    assert propose_reference_date(named_day, previous, today=date(2026, 8, 3)) == read(expected)
 
 
 def test_an_age_finds_its_band_among_choices_without_a_unit():

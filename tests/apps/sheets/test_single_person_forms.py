@@ -33,17 +33,27 @@ def build_document() -> bytes:
 
 
 def read_values(data: bytes) -> list[str]:
+    """Return the cells that stand to the right of the labels, row by row."""
     table = docx.Document(io.BytesIO(data)).tables[0]
     return [cell.text.strip() for row in table.rows for cell in row.cells[1::2]]
 
 
 def test_namesakes_are_asked_about_and_the_agents_fields_stay_empty(worker, roll):
-    assert "请先选择居民" in worker.upload(build_document(), "申请表.docx")
-    assert "可能是以下居民" in read_text(worker.post("person", name="沈桂英"))
-    assert "民族：1 行在档案中未登记" in worker.do("person", name="沈桂英", name_is=roll["shen91"].uuid)
+    page = worker.upload(build_document(), "申请表.docx")
+    assert "请先选择居民" in page
+
+    response = worker.post("person", name="沈桂英")
+    assert "可能是以下居民" in read_text(response)
+
+    page = worker.do("person", name="沈桂英", name_is=roll["shen91"].uuid)
+    assert "民族：1 行在档案中未登记" in page
     assert read_values(worker.download()) == [
-        *("沈桂英", "女", "1935年3月8日", "", "990101193503080124", "13800000001", "☑独居 ☑低保 □残疾", "", "", ""),
-    ]
+        "沈桂英", "女",
+        "1935年3月8日", "",
+        "990101193503080124", "13800000001",
+        "☑独居 ☑低保 □残疾", "",
+        "", "",
+    ]  # fmt: skip
     assert Handover.objects.get().subjects.get().person == roll["shen91"]
 
 
@@ -58,9 +68,13 @@ def test_a_remembered_form_is_filled_from_a_residents_record(worker, roll):
     assert address in worker.client.get(f"/desk/people/{roll['wu'].uuid}/").text
 
     worker.follow(worker.press("填写此表", address))
-    values = read_values(worker.press("下载填好的表").content)
-    assert (values[0], values[6]) == ("吴月娥", "□独居 ☑低保 ☑残疾")
+    name, _sex, _born, _ethnicity, _number, _phone, marks, *_rest = read_values(worker.press("下载填好的表").content)
+    assert name == "吴月娥"
+    assert marks == "□独居 ☑低保 ☑残疾"
+
+    # A resident of another community is out of reach.
     assert worker.client.get(f"/desk/sheets/people/{roll['xu'].uuid}/").status_code == 404
 
     refill_url = f"/desk/sheets/forms/{RememberedForm.objects.get().uuid}/again/?person={roll['xu'].uuid}"
-    assert worker.client.post(refill_url).status_code == 404
+    response = worker.client.post(refill_url)
+    assert response.status_code == 404

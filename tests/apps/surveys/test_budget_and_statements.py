@@ -34,6 +34,7 @@ BUDGET, AGREE = (replace(question, key=f"q{number}") for number, question in enu
 
 
 def submit_answer(survey: Survey, code: str, *, typed: bool, **fields: object) -> None:
+    """Answer as on the web or, if `typed`, as from paper: a digit for each option ticked or each statement."""
     data = {"code": code, "age": "1", "door": "paper", **fields}
     form = AnswerForm(data, survey=survey, questions=list_survey_questions(survey), typed=typed)
 
@@ -75,10 +76,10 @@ def test_statements_lose_the_numbers_they_were_pasted_with() -> None:
 
 
 def test_budget_survey_cannot_open_before_the_sample_is_drawn(world: World) -> None:
+    survey = prepare_survey(world.street, world.clerk, LONG)
+
     with pytest.raises(Refusal, match="请先抽样"):
-        lifecycle.open_survey(
-            number=prepare_survey(world.street, world.clerk, LONG).thread.number, by=world.clerk, now=NOON
-        )
+        lifecycle.open_survey(number=survey.thread.number, by=world.clerk, now=NOON)
 
 
 def test_phone_and_paper_answers_reach_the_published_result(world: World) -> None:
@@ -86,8 +87,10 @@ def test_phone_and_paper_answers_reach_the_published_result(world: World) -> Non
     survey = open_sampled_survey(world.street, world.clerk, 40, questions=LONG)
     address = f"/survey/{survey.thread.number}/"
 
-    assert all("按票数从多到少确定" in Client().get(address + suffix).text for suffix in ("", "answer/"))
+    assert "按票数从多到少确定" in Client().get(address).text
+    assert "按票数从多到少确定" in Client().get(address + "answer/").text
 
+    # 25 tick the first project and agree with both statements; 15 tick the other two and reject the second statement.
     for turn, code in enumerate(list_invitation_codes(survey)[:40]):
         if turn < 25:
             submit_answer(survey, code, typed=False, q1=["1"], q2_1="1", q2_2="1")
@@ -98,7 +101,8 @@ def test_phone_and_paper_answers_reach_the_published_result(world: World) -> Non
 
     survey = close_and_publish(survey, world)
     page = Client().get(address).text
-    poster_text = "".join(extract_pdf_text(Client().get(address + "results.pdf").content).split())
+    poster = Client().get(address + "results.pdf").content
+    poster_text = "".join(extract_pdf_text(poster).split())
     assert "再多 11 票即可入选。如用结余办理，还差 3 元" in page
     assert "再多11票" in poster_text
 
@@ -107,16 +111,24 @@ def test_phone_and_paper_answers_reach_the_published_result(world: World) -> Non
         assert text.index("普遍同意") < text.index("楼道不停车") < text.index("分歧较大") < text.index("停车该收费")
 
     assert "按年龄" not in page
-    assert ["sample", "q2.2", "", "", "40", "no", "15"] in [row[:7] for row in export.build_results_csv_rows(survey)]
+
+    # The first seven columns are part, question, by, group, answered, option and chose.
+    csv_rows = [row[:7] for row in export.build_results_csv_rows(survey)]
+    assert ["sample", "q2.2", "", "", "40", "no", "15"] in csv_rows
+
     budget = priorities.list_budget_results(survey.thread.number, ANONYMOUS)[0]
     assert [row.ticks for row in budget.rows] == [25, 15, 15]
+
+
+def build_budget_answer(ticks: list[int], weight: int = 0) -> results.CountedAnswer:
+    return results.CountedAnswer(place="", stratum="", age="", values={"q1": ticks}, weight=weight)
 
 
 @pytest.mark.parametrize(("rule", "chosen"), [("ticks", ("1", "2")), ("shares", ("1", "3"))])
 def test_the_announced_rule_decides_and_weights_do_not(rule: str, chosen: tuple[str, ...]) -> None:
     question = replace(BUDGET, costs=(400, 400, 300), rule=rule)
-    light_answer = results.CountedAnswer("", "", "", {"q1": [1, 2]}, weight=1)
-    heavy_answer = results.CountedAnswer("", "", "", {"q1": [3]}, weight=9)
+    light_answer = build_budget_answer([1, 2], weight=1)
+    heavy_answer = build_budget_answer([3], weight=9)
     counted_answers = [light_answer] * 18 + [heavy_answer] * 12
 
     table = results.tabulate_question(question, counted_answers, {}, weighted=True)
@@ -126,7 +138,7 @@ def test_the_announced_rule_decides_and_weights_do_not(rule: str, chosen: tuple[
 
 def test_a_loser_under_equal_shares_reads_that_the_rest_would_cover_it() -> None:
     question = replace(BUDGET, options=tuple("甲乙丙丁"), costs=(150, 200, 100, 150), money=400, rule="shares")
-    counted_answers = [results.CountedAnswer("", "", "", {"q1": ticks}) for ticks in [[1, 2]] * 18 + [[3, 4]] * 12]
+    counted_answers = [build_budget_answer([1, 2])] * 18 + [build_budget_answer([3, 4])] * 12
     table = results.tabulate_question(question, counted_answers, {}, weighted=True)
     outcome = budget_results.parse_budget_outcome(question, table["budget"])
 
@@ -139,12 +151,12 @@ def test_rare_ticks_cannot_be_derived_from_the_results(rule: str) -> None:
     question: Question = replace(BUDGET, rule=rule)
     common_ballots = [[1]] * 20 + [[1, 3]] * 14
 
-    tables = []
-    for rare_ballots in ([[2]] * 3 + [[1]], [[2]] * 4):
-        counted_answers = [results.CountedAnswer("", "", "", {"q1": ticks}) for ticks in common_ballots + rare_ballots]
-        tables.append(results.tabulate_question(question, counted_answers, {}, weighted=True))
+    def tabulate(rare_ballots: list[list[int]]) -> dict:
+        counted_answers = [build_budget_answer(ticks) for ticks in common_ballots + rare_ballots]
+        return results.tabulate_question(question, counted_answers, {}, weighted=True)
 
-    assert tables[0] == tables[1]
+    # Three or four tick the second project.
+    assert tabulate([[2], [2], [2], [1]]) == tabulate([[2], [2], [2], [2]])
 
 
 def test_statements_answered_on_paper_at_a_talk_are_published_without_weights(world: World) -> None:
@@ -162,8 +174,10 @@ def test_statements_answered_on_paper_at_a_talk_are_published_without_weights(wo
     incomplete_form = AnswerForm({"q1": "1"}, survey=survey, questions=list_survey_questions(survey), typed=True)
     assert "共 2 条观点，已输入 1 位" in incomplete_form.errors["q1"][0]
 
-    for turn, code in enumerate(list_invitation_codes(survey)):
-        submit_answer(survey, code, typed=True, q1="10" if turn else "21")
+    dissenter_code, *other_codes = list_invitation_codes(survey)
+    submit_answer(survey, dissenter_code, typed=True, q1="21")
+    for code in other_codes:
+        submit_answer(survey, code, typed=True, q1="10")
 
     close_and_publish(survey, world)
     poster_text = extract_pdf_text(Client().get(f"/survey/{number}/results.pdf").content)
@@ -178,4 +192,6 @@ def test_a_whole_community_is_asked_without_waiting_for_the_night(world: World) 
     signed_in("office-1", "office", world.street).post(f"/desk/survey/{survey.thread.number}/sample/", {"what": "all"})
     lifecycle.open_survey(number=survey.thread.number, by=world.clerk, now=NOON)
 
-    assert survey.invitations.count() == Household.objects.filter(door__path__startswith=world.gh.path).count() >= 4
+    household_count = Household.objects.filter(door__path__startswith=world.gh.path).count()
+    assert household_count >= 4
+    assert survey.invitations.count() == household_count

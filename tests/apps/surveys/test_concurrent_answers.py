@@ -55,6 +55,7 @@ def check_concurrent_answers(answer_count: int) -> None:
     codes = surveys.list_invitation_codes(survey)
     assert len(set(codes)) == answer_count
 
+    # Each answer is a code, an age group and a choice.
     distinct_answers = [(code, ages[turn % 4], 1 + turn % 3) for turn, code in enumerate(codes)]
     submissions = distinct_answers + distinct_answers[:duplicate_count]  # some are pressed by two people at once
     random.Random(5).shuffle(submissions)
@@ -74,6 +75,7 @@ def check_concurrent_answers(answer_count: int) -> None:
     for thread in threads:
         thread.join()
 
+    # Every answer is stored once.
     outcome_counts = Counter(outcome for outcomes in outcomes_by_thread for outcome in outcomes)
     assert outcome_counts == {"kept": answer_count, "refused": duplicate_count}
     assert SurveyAnswer.objects.values("invitation").distinct().count() == SurveyAnswer.objects.count() == answer_count
@@ -85,6 +87,7 @@ def check_concurrent_answers(answer_count: int) -> None:
     stored_choices = [json.loads(values)["q1"][0] for values in SurveyAnswer.objects.values_list("values", flat=True)]
     assert Counter(stored_choices) == Counter(choice for _code, _age, choice in distinct_answers)
 
+    # The published results count them all, and their page needs no more queries than a small survey's.
     lifecycle.close_survey(number=number, by=world.clerk, now=later(days=3))
     published_survey = lifecycle.publish_survey_results(number=number, by=world.clerk, now=later(days=4))
     first_question = published_survey.published_results["questions"][0]

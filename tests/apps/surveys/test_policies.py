@@ -31,7 +31,7 @@ from tests.access.tables import access_table
         any other                   STAFF
     """,
 )
-def test_survey(town):
+def test_a_survey_is_public_once_it_is_no_draft_and_is_run_by_secretary_and_office(town):
     def survey(state, place=town.here):
         return town.make(Survey, state=state, place=place, thread=town.make(Thread, public=state != "draft"))
 
@@ -69,7 +69,7 @@ def test_who_works_in_one_building_goes_round_with_its_communitys_survey(town):
         any                     STAFF
     """,
 )
-def test_answer(town):
+def test_an_answer_is_listed_only_for_the_worker_who_typed_it(town):
     return {
         "typed by the worker": town.make(SurveyAnswer, person=town.resident, by=town.ref("worker")),
         "sent from the web": town.make(SurveyAnswer, by=""),
@@ -84,7 +84,7 @@ def test_answer(town):
     """,
     words=lambda viewer, row: row in surveys.list_readable_comments(viewer, row.answer.survey),
 )
-def test_free_text(town):
+def test_a_comment_is_read_by_the_staff_of_the_community_where_it_was_written(town):
     answer = town.make(SurveyAnswer, survey=town.make(Survey, place=town.street))
     return {"written here, in a survey of the sub-district": town.make(SurveyWords, answer=answer)}
 
@@ -97,6 +97,6 @@ def test_free_text(town):
     """,
     doors=lambda viewer, row: row in sampling_frame.list_sample_invitations(viewer, row.survey),
 )
-def test_drawn_door(town):
+def test_a_drawn_door_is_listed_for_the_staff_of_its_community(town):
     survey = town.make(Survey, place=town.street)
     return {"drawn here, in a survey of the sub-district": town.make(Invitation, survey=survey, stratum="flats")}

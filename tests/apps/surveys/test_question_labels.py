@@ -22,13 +22,15 @@ def build_scale_question(low: str, high: str) -> Question:
 
     question = form.build_question()
     require_valid_question(question, [])
-    return parse_stored_question(json.loads(json.dumps(question.to_stored_dict())))
+    stored_json = json.dumps(question.to_stored_dict())
+    return parse_stored_question(json.loads(stored_json))
 
 
 @pytest.mark.parametrize("typed", [False, True])
 def test_a_scale_is_offered_with_its_own_ends(*, typed: bool) -> None:
     question = build_scale_question("太贵了", "很合适")
-    field = str(AnswerForm(survey=Survey(), questions=[question], typed=typed)[question.key].as_field_group())
+    form = AnswerForm(survey=Survey(), questions=[question], typed=typed)
+    field = str(form[question.key].as_field_group())
 
     assert field.index("1 太贵了") < field.index("5 很合适")
     assert "很不好" not in field

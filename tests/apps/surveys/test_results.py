@@ -1,4 +1,7 @@
-"""A survey's results: published once, weighted, with small cells hidden and without names."""
+"""A survey's results: published once, weighted, with small cells hidden and without names.
+
+In the results, -1 stands for a figure that is hidden. Weights and unseen parts are in millionths.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +29,7 @@ from tests.world import World, later
 @pytest.fixture
 @prebuilt
 def published_survey(world: World) -> Survey:
-    return surveys.publish_answered_survey(world.street, world.clerk, 60)
+    return surveys.publish_answered_survey(world.street, world.clerk, total=60)
 
 
 def test_what_is_published_is_what_the_register_quotes(published_survey: Survey) -> None:
@@ -39,7 +42,8 @@ def test_self_selected_answers_are_reported_separately_without_an_interval(publi
     results = published_survey.published_results
 
     assert (results["n"], results["apart"]) == (60, 12)
-    assert not [row for question in results["others"] for row in question["rows"] if "points" in row]
+    self_selected_rows = [row for question in results["others"] for row in question["rows"]]
+    assert not any("points" in row for row in self_selected_rows)
 
     first_question = results["questions"][0]
     assert sum(row["count"] for row in first_question["rows"]) == 60
@@ -54,7 +58,7 @@ def test_results_are_public_but_comments_are_not(published_survey: Survey) -> No
 
 def test_too_few_answers_are_not_worked_out(world: World) -> None:
     surveys.create_households(10)
-    survey = surveys.open_street_survey(world, 8)
+    survey = surveys.open_street_survey(world, total=8)
     lifecycle.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
     with pytest.raises(Refusal, match="不足 10 份"):
         lifecycle.publish_survey_results(number=survey.thread.number, by=world.clerk, now=later(days=3))
@@ -70,10 +74,9 @@ def test_number_band_is_formatted_in_everyday_words(band: str, expected: str) ->
 def test_margin_of_error_is_described_in_plain_words() -> None:
     reliable_row = {"label": "", "count": 99, "permille": 623, "points": 6, "low": 561, "high": 682, "sure": True}
     assert result_queries.describe_margin_of_error(reliable_row) == "误差 ±6 个百分点"
-    assert (
-        result_queries.describe_margin_of_error(reliable_row | {"permille": 20, "low": 8, "high": 51})
-        == "在 0% 到 6% 之间"
-    )
+
+    rare_row = reliable_row | {"permille": 20, "low": 8, "high": 51}
+    assert result_queries.describe_margin_of_error(rare_row) == "在 0% 到 6% 之间"
     assert "仅供参考" in result_queries.describe_margin_of_error(reliable_row | {"sure": False})
     assert not result_queries.describe_margin_of_error({"label": "", "count": 99, "permille": 623})
 
@@ -99,31 +102,41 @@ def test_a_table_leaves_out_answers_and_groups_of_which_nothing_may_be_shown(pub
 def test_small_counts_are_hidden_in_a_question() -> None:
     question = Question("q1", "one", "?", options=("甲", "乙", "丙"))
     choices = [1] * 40 + [2] * 12 + [3] * 3
-    counted_answers = [CountedAnswer("A/", "A", "18-34", {"q1": [choice]}, 1_000_000) for choice in choices]
+    counted_answers = [
+        CountedAnswer(place="A/", stratum="A", age="18-34", values={"q1": [choice]}, weight=1_000_000)
+        for choice in choices
+    ]
     tabulation = survey_results.tabulate_question(question, counted_answers, {}, weighted=True)
 
     assert [row["count"] for row in tabulation["rows"]] == [40, -1, -1]
-    assert survey_results.tabulate_question(question, counted_answers[:9], {}, weighted=True)["n"] == -1
+
+    tabulation_of_nine = survey_results.tabulate_question(question, counted_answers[:9], {}, weighted=True)
+    assert tabulation_of_nine["n"] == -1
 
 
 def test_base_weights_follow_the_strata() -> None:
-    counted_answers = [CountedAnswer("A/", "big", "18-34", {})] * 2 + [CountedAnswer("A/", "small", "18-34", {})] * 2
-    weights, unseen = survey_results.compute_answer_weights(
-        counted_answers, survey_results.PopulationTotals({}, {"big": 300, "small": 100})
-    )
+    counted_answers = [
+        CountedAnswer(place="A/", stratum=stratum, age="18-34", values={})
+        for stratum in ("big", "big", "small", "small")
+    ]
+    known_totals = survey_results.PopulationTotals(figures={}, households={"big": 300, "small": 100})
 
-    assert weights.weights == (1_500_000, 1_500_000, 500_000, 500_000)
-    assert unseen == [993_334, 993_334, 980_000, 980_000]
+    weights, unseen = survey_results.compute_answer_weights(counted_answers, known_totals)
+
+    assert weights.weights == (1_500_000, 1_500_000, 500_000, 500_000)  # 150 and 50 households, over their mean
+    assert unseen == [993_334, 993_334, 980_000, 980_000]  # 298 of 300, and 98 of 100
 
 
 def test_person_survey_weights_an_answer_by_the_households_adults() -> None:
-    counted_answers = [CountedAnswer("A/", "all", "18-34", {}, adults=adults) for adults in (1, 3)]
-    weights, unseen = survey_results.compute_answer_weights(
-        counted_answers, survey_results.PopulationTotals({}, {"all": 4})
-    )
+    counted_answers = [
+        CountedAnswer(place="A/", stratum="all", age="18-34", values={}, adults=adults) for adults in (1, 3)
+    ]
+    known_totals = survey_results.PopulationTotals(figures={}, households={"all": 4})
+
+    weights, unseen = survey_results.compute_answer_weights(counted_answers, known_totals)
 
     assert weights.weights == (500_000, 1_500_000)
-    assert unseen == [500_000, 833_334]
+    assert unseen == [500_000, 833_334]  # half of the households answered, each by one of its adults: 1/2 and 5/6
 
 
 @pytest.mark.parametrize(
@@ -133,7 +146,7 @@ def test_person_survey_weights_an_answer_by_the_households_adults() -> None:
 def test_sample_weights_and_known_figures_are_in_the_unit_of_the_survey(
     world: World, counting: str, unit_note: str, ages: int
 ) -> None:
-    survey = surveys.publish_answered_survey(world.street, world.clerk, 60, counting=counting)
+    survey = surveys.publish_answered_survey(world.street, world.clerk, total=60, counting=counting)
 
     assert len({figure.age for figure in list_population_figures(survey) if figure.age}) == ages
     assert {figure.counting for figure in list_population_figures(survey)} == {counting}
@@ -150,7 +163,9 @@ def test_sample_weights_and_known_figures_are_in_the_unit_of_the_survey(
         weighted_share = weight_by_place[place] / sum(weight_by_place.values())
         population_share = count / sum(population_by_place.values())
         assert abs(weighted_share - population_share) < 1e-3
-    assert (max(answer.adults for answer in counted_answers) > 1) is (counting == "person")
+
+    has_answer_for_several_adults = max(answer.adults for answer in counted_answers) > 1
+    assert has_answer_for_several_adults is (counting == "person")
 
     page = Client().get(f"/survey/{survey.thread.number}/").content.decode()
     assert unit_note in page
@@ -159,7 +174,7 @@ def test_sample_weights_and_known_figures_are_in_the_unit_of_the_survey(
 
 def test_person_survey_asks_for_the_number_of_adults(world: World) -> None:
     surveys.create_households(20)
-    survey = surveys.open_street_survey(world, 24, counting="person")
+    survey = surveys.open_street_survey(world, total=24, counting="person")
     Survey.objects.filter(pk=survey.pk).update(closes_on="2099-01-01")
     address = f"/survey/{survey.thread.number}/answer/"
     code = surveys.list_invitation_codes(survey)[0]
@@ -169,5 +184,7 @@ def test_person_survey_asks_for_the_number_of_adults(world: World) -> None:
     for typed in ("", "零", "21", "很多"):
         page = Client().post(address, {"code": code, "age": "2", "q1": "1", "adults": typed})
         assert page.status_code == 422
-    assert Client().post(address, {"code": code, "age": "2", "q1": "1", "adults": "３位"}).status_code == 302
+
+    page = Client().post(address, {"code": code, "age": "2", "q1": "1", "adults": "３位"})
+    assert page.status_code == 302
     assert SurveyAnswer.objects.get().adults == 3
