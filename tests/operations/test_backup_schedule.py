@@ -30,21 +30,26 @@ def backup_environment(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Itera
         yield monkeypatch
 
 
+def list_scheduled_kinds() -> list[str]:
+    return [kind for _hour, kind in nightly.list_nightly_job_schedule()]
+
+
 def test_nightly_jobs_are_queued_only_when_backups_are_on(backup_environment: pytest.MonkeyPatch, db: None) -> None:
     backup_environment.setenv("MULIN_BACKUP", "off")
     schedule.register_backup_jobs()
 
-    assert {schedule.BACKUP, schedule.DRILL}.isdisjoint(kind for _hour, kind in nightly.list_nightly_job_schedule())
+    assert schedule.BACKUP not in list_scheduled_kinds()
+    assert schedule.DRILL not in list_scheduled_kinds()
 
     backup_environment.setenv("MULIN_BACKUP", "on")
     schedule.register_backup_jobs()
     schedule.register_backup_jobs()
-    assert [kind for _hour, kind in nightly.list_nightly_job_schedule()].count(schedule.DRILL) == 1
+    assert list_scheduled_kinds().count(schedule.DRILL) == 1
 
     for _ in range(2):
         nightly.queue_due_nightly_jobs(NIGHT)
     assert Job.objects.filter(kind=schedule.BACKUP).count() == 1
-    assert not Job.objects.filter(kind=schedule.DRILL).exists(), "half past three"
+    assert not Job.objects.filter(kind=schedule.DRILL).exists(), "the drill is not due before half past three"
 
 
 def test_the_worker_makes_the_set_and_says_what_it_holds(
@@ -53,14 +58,16 @@ def test_the_worker_makes_the_set_and_says_what_it_holds(
     populate_town()
     job = jobs.enqueue_job(schedule.BACKUP, by=SYSTEM, now=timezone.now())
 
-    assert running.run_next_job(timezone.now)
+    job_that_ran = running.run_next_job(timezone.now)
 
+    assert job_that_ran
     job.refresh_from_db()
     assert job.state == State.DONE
 
     latest_backup = status.find_latest_backup()
     assert latest_backup is not None
-    assert json.loads(job.told)["files"] == latest_backup.files == 1
+    assert json.loads(job.told)["files"] == 1
+    assert latest_backup.files == 1
     assert BackupFolder(tmp_path / "backups").list_complete_sets()
 
 

@@ -59,13 +59,15 @@ def test_a_steward_who_lost_phone_and_password_comes_back_in() -> None:
     _name, old_password = create_steward()
     login = Login.objects.get()
     start_second_factor_setup(login)
-    _other, _password = create_steward(username="second", name="胡兰")
+    create_steward(username="second", name="胡兰")
     disable_login(login, by=SYSTEM, now=NOW)
     _name, new_password = create_steward(street_name="")
 
     assert new_password != old_password
     assert not SecondFactor.objects.exists()
-    assert sign_in_by_password(username="steward", password=new_password, address="127.0.0.1", now=NOW) == login
+
+    signed_in_login = sign_in_by_password(username="steward", password=new_password, address="127.0.0.1", now=NOW)
+    assert signed_in_login == login
 
 
 @pytest.mark.django_db
@@ -79,16 +81,23 @@ def test_a_login_of_somebody_else_is_left_alone() -> None:
 
 @pytest.mark.django_db
 def test_command_prints_the_password(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
-    assert main(["steward", "周敏"]) == 2
+    exit_code = main(["steward", "周敏"])
+    assert exit_code == 2
     assert "--street" in capsys.readouterr().err
-    assert main(["steward", "周敏", "--street", "百果街道", "--code", "BG"]) == 0
+
+    exit_code = main(["steward", "周敏", "--street", "百果街道", "--code", "BG"])
+    assert exit_code == 0
 
     output = capsys.readouterr().out
-    password = re.search(r"([0-9A-Z]{4}-){3}[0-9A-Z]{4}", output)
-    assert password
+    password_match = re.search(r"([0-9A-Z]{4}-){3}[0-9A-Z]{4}", output)
+    assert password_match
     assert "steward" in output
-    assert sign_in_by_password(username="steward", password=password[0], address="127.0.0.1", now=timezone.now())
+
+    password = password_match.group()
+    login = sign_in_by_password(username="steward", password=password, address="127.0.0.1", now=timezone.now())
+    assert login
 
     monkeypatch.setattr(preflight, "count_pending_migrations", lambda: 3)
-    assert main(["steward", "周敏"]) == 2
+    exit_code = main(["steward", "周敏"])
+    assert exit_code == 2
     assert "mulin migrate" in capsys.readouterr().err

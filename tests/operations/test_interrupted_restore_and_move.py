@@ -7,6 +7,7 @@ import signal
 import subprocess
 import sys
 from pathlib import Path
+from typing import NamedTuple
 
 import psycopg
 import pytest
@@ -20,7 +21,8 @@ from tests.cluster import empty_database
 from tests.project.homes import SAID, SECOND, Home, new_home, populate_town
 
 PRODUCTION = {"MULIN_MODE": "production", "MULIN_SECRET_KEY": "k7Q-" * 16, "MULIN_HOSTS": "127.0.0.1"}
-KILLED = """
+# Takes a `KillPoint` and then a `mulin` command as its arguments; the process kills itself at that function.
+KILLED_COMMAND_SCRIPT = """
 import os, signal, sys
 from importlib import import_module
 owner, name, after, *words = sys.argv[1:]
@@ -40,7 +42,7 @@ setattr(thing, name, cut)
 from mulin.project.cli import main
 sys.exit(main(words))
 """
-LOOK = """
+PRINT_CONTENTS_SCRIPT = """
 from mulin.core.records.models import Attachment, Entry, Sealed
 from mulin.core.people.models import Person
 from mulin.core.records import checks
@@ -49,31 +51,41 @@ print(json.dumps([sorted(Sealed.objects.values_list("text", flat=True)), Person.
     [row.path for row in Attachment.objects.all()], [str(one) for one in checks.run_integrity_checks()]],
     ensure_ascii=False))
 """
-NO_ROOM = """
+FULL_DISK_SCRIPT = """
 import resource, runpy, sys
 resource.setrlimit(resource.RLIMIT_FSIZE, (40_000, 40_000))
 runpy.run_module("mulin", run_name="__main__", alter_sys=True)
 """
 BACKUP = "mulin.operations.backup"
-RESTORE = [
-    (f"{BACKUP}.restoring", "_insert_restored_personal_texts", "before"),
-    (f"{BACKUP}.restoring", "_insert_restored_personal_texts", "after"),
-    (f"{BACKUP}.restoring", "_restore_files", "after"),
-    (f"{BACKUP}.restoring", "_check_attachment_hashes", "before"),
-    (f"{BACKUP}.restore_marker", "drop_restore_marker", "before"),
+
+
+class KillPoint(NamedTuple):
+    module: str
+    function: str
+    moment: str  # "before" or "after" the function runs
+
+
+AFTER_FILES = KillPoint(f"{BACKUP}.restoring", "_restore_files", "after")
+BEFORE_MARKER_IS_DROPPED = KillPoint(f"{BACKUP}.restore_marker", "drop_restore_marker", "before")
+RESTORE_KILL_POINTS = [
+    KillPoint(f"{BACKUP}.restoring", "_insert_restored_personal_texts", "before"),
+    KillPoint(f"{BACKUP}.restoring", "_insert_restored_personal_texts", "after"),
+    AFTER_FILES,
+    KillPoint(f"{BACKUP}.restoring", "_check_attachment_hashes", "before"),
+    BEFORE_MARKER_IS_DROPPED,
 ]
-MOVE = [
-    ("mulin.operations.moving.copying", "empty_target_tables", "after"),
-    ("mulin.operations.moving.copying", "compare_copied_tables", "before"),
-    ("mulin.operations.moving.schemas", "move_schema_contents", "before"),
-    ("mulin.operations.moving.schemas", "move_schema_contents", "after"),
+MOVE_KILL_POINTS = [
+    KillPoint("mulin.operations.moving.copying", "empty_target_tables", "after"),
+    KillPoint("mulin.operations.moving.copying", "compare_copied_tables", "before"),
+    KillPoint("mulin.operations.moving.schemas", "move_schema_contents", "before"),
+    KillPoint("mulin.operations.moving.schemas", "move_schema_contents", "after"),
 ]
 
 
-def run_until_killed(home: Home, kill_point: tuple[str, str, str], *arguments: str) -> None:
+def run_until_killed(home: Home, kill_point: KillPoint, *arguments: str) -> None:
     """Run a command in a process that ends itself with -9 at that place."""
     process = subprocess.run(
-        [sys.executable, "-c", KILLED, *kill_point, *arguments],
+        [sys.executable, "-c", KILLED_COMMAND_SCRIPT, *kill_point, *arguments],
         env=home.env(),
         capture_output=True,
         text=True,
@@ -82,7 +94,7 @@ def run_until_killed(home: Home, kill_point: tuple[str, str, str], *arguments: s
     assert process.returncode == -signal.SIGKILL, process.stdout + process.stderr
 
 
-def assert_restore_survives_kills(kill_points: list[tuple[str, str, str]], tmp_path: Path) -> None:
+def assert_restore_survives_kills(kill_points: list[KillPoint], tmp_path: Path) -> None:
     """Cut a restore off at each place in turn, then let one run through."""
     town = populate_town()
     shelf = BackupFolder(tmp_path / "backups")
@@ -92,10 +104,11 @@ def assert_restore_survives_kills(kill_points: list[tuple[str, str, str]], tmp_p
         arguments = ("restore", str(shelf.root), "--to-home", str(home.folder))
         for kill_point in kill_points:
             run_until_killed(home, kill_point, *arguments)
-            _module, function, _moment = kill_point
-            assert not (home.folder / "mulin.sqlite3").exists() or function == "drop_restore_marker", kill_point
+            if kill_point != BEFORE_MARKER_IS_DROPPED:
+                assert not (home.folder / "mulin.sqlite3").exists(), kill_point
 
-            commands = ("serve", "check", "migrate") if kill_point == kill_points[0] else ("serve",)
+            is_first_kill = kill_point == kill_points[0]
+            commands = ("serve", "check", "migrate") if is_first_kill else ("serve",)
             for command in commands:
                 refused_run = Home(home.folder, home.url, PRODUCTION).run(command)
                 assert refused_run.returncode == 2, (kill_point, command)
@@ -106,14 +119,17 @@ def assert_restore_survives_kills(kill_points: list[tuple[str, str, str]], tmp_p
         assert process.returncode == 0, process.stdout + process.stderr
         assert "finished" in process.stdout, "what was checked already is only put in its place"
 
-        texts, people, entries, files, findings = json.loads(home.ask(LOOK))
+        texts, person_count, entry_count, files, findings = json.loads(home.ask(PRINT_CONTENTS_SCRIPT))
         assert {SAID, SECOND} <= set(texts), "the keys of its own night give everything back"
-        assert (people, entries) == (backup.manifest.counts["people_person"], backup.manifest.counts["records_entry"])
+        assert person_count == backup.manifest.counts["people_person"]
+        assert entry_count == backup.manifest.counts["records_entry"]
         assert files == [town.photo.path]
         assert (home.folder / "files" / town.photo.path).stat().st_size == town.photo.size
         assert findings == []
         assert sorted(path.name for path in home.folder.iterdir() if path.name.startswith(".")) == []
-        assert home.run(*arguments).returncode == 2, "an installation lives here now"
+
+        repeated_restore = home.run(*arguments)
+        assert repeated_restore.returncode == 2, "an installation lives here now"
 
         if home.url:
             with psycopg.connect(home.url) as database:
@@ -123,19 +139,23 @@ def assert_restore_survives_kills(kill_points: list[tuple[str, str, str]], tmp_p
 
 @pytest.mark.django_db(transaction=True)
 def test_a_restore_cut_off_is_no_installation_and_can_be_done_again(tmp_path: Path) -> None:
-    assert_restore_survives_kills([RESTORE[2], RESTORE[-1]], tmp_path)
+    assert_restore_survives_kills([AFTER_FILES, BEFORE_MARKER_IS_DROPPED], tmp_path)
 
 
 @pytest.mark.soak
 @pytest.mark.django_db(transaction=True)
 def test_restore_killed_at_every_stage_can_be_done_again(tmp_path: Path) -> None:
-    assert_restore_survives_kills(RESTORE, tmp_path)
+    assert_restore_survives_kills(RESTORE_KILL_POINTS, tmp_path)
 
 
 def assert_full_disk_is_reported(home: Home, *arguments: str) -> None:
     """Run a `mulin` command under a file size limit, which it must report as a full disk."""
     process = subprocess.run(
-        [sys.executable, "-c", NO_ROOM, *arguments], env=home.env(), capture_output=True, text=True, check=False
+        [sys.executable, "-c", FULL_DISK_SCRIPT, *arguments],
+        env=home.env(),
+        capture_output=True,
+        text=True,
+        check=False,
     )
 
     assert process.returncode == 2, process.stdout + process.stderr
@@ -160,7 +180,7 @@ def test_a_disk_that_is_full_is_named_and_nothing_half_stays(tmp_path: Path) -> 
     assert len(shelf.list_complete_sets()) == 1
 
 
-def assert_move_survives_kills(kill_points: list[tuple[str, str, str]], postgres_url: str, tmp_path: Path) -> None:
+def assert_move_survives_kills(kill_points: list[KillPoint], postgres_url: str, tmp_path: Path) -> None:
     """Cut a move off at each place in turn, then let one run through."""
     source = Home(tmp_path / "source")
     schema_dump.create_home_tables(source.folder)
@@ -177,8 +197,9 @@ def assert_move_survives_kills(kill_points: list[tuple[str, str, str]], postgres
 
         assert process.returncode == 0, process.stdout + process.stderr
 
-        moved_home = Home(source.folder, f"{url}&schema=street" if "?" in url else f"{url}?schema=street")
-        assert moved_home.ask(LOOK) == source.ask(LOOK)
+        separator = "&" if "?" in url else "?"
+        moved_home = Home(source.folder, f"{url}{separator}schema=street")
+        assert moved_home.ask(PRINT_CONTENTS_SCRIPT) == source.ask(PRINT_CONTENTS_SCRIPT)
 
         with psycopg.connect(url) as database:
             rows = database.execute("SELECT nspname FROM pg_namespace WHERE nspname LIKE 'street%'").fetchall()
@@ -189,4 +210,4 @@ def assert_move_survives_kills(kill_points: list[tuple[str, str, str]], postgres
 @pytest.mark.once
 @pytest.mark.django_db
 def test_move_killed_at_every_stage_can_be_done_again(postgres_url: str, tmp_path: Path) -> None:
-    assert_move_survives_kills(MOVE, postgres_url, tmp_path)
+    assert_move_survives_kills(MOVE_KILL_POINTS, postgres_url, tmp_path)

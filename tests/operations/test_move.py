@@ -18,7 +18,8 @@ from tests.project.homes import SAID, Home
 
 pytestmark = [pytest.mark.once, pytest.mark.django_db]
 
-FILL = """
+# A town with awkward values: numbers at and past 32 bits, rare characters, quotes and control characters.
+FILL_SCRIPT = """
 from datetime import timedelta
 from django.utils import timezone
 from mulin.core.records.models import Attachment, Sealed, Series
@@ -37,7 +38,7 @@ town.world.wang.consents.create(purpose="words", wording=wording, given_at=timez
 def source(tmp_path_factory: pytest.TempPathFactory, django_db_setup: object) -> Home:
     home = Home(tmp_path_factory.mktemp("source"))
     schema_dump.create_home_tables(home.folder)
-    home.ask(FILL)
+    home.ask(FILL_SCRIPT)
     return home
 
 
@@ -52,7 +53,7 @@ def list_street_schemas(url: str) -> set[str]:
         return {name for (name,) in database.execute("SELECT nspname FROM pg_namespace WHERE nspname ~ '^street'")}
 
 
-DIGESTS = """
+PRINT_DIGESTS_SCRIPT = """
 import json
 from mulin.operations.moving import copying
 print(json.dumps({
@@ -61,7 +62,8 @@ print(json.dumps({
 }))
 """
 
-GOES_ON = f"""
+# Prints the missing triggers and the next primary key of `Sealed`; then how many rows two lookups find.
+USE_TARGET_SCRIPT = f"""
 from mulin.core.records.models import *
 from mulin.core.records import appendonly as a
 from mulin.core.people.models import Person
@@ -69,7 +71,7 @@ print(a.list_missing_triggers(), Sealed.objects.create(text='').pk)
 print(Sealed.objects.filter(text={SAID!r}).count(), Person.objects.filter(name__contains='𪚥').count())
 """
 # Migrating from nothing takes over a minute, so a target gets its tables ready-made and `migrate` finds nothing to do.
-READY_TABLES = """
+READY_TABLES_SCRIPT = """
 import os, sys
 from pathlib import Path
 from mulin.operations.moving import command
@@ -80,7 +82,8 @@ def create_target_tables(url, *_):
     else:
         schema_dump.create_home_tables(Path(os.environ["MULIN_HOME"]), TARGET, url.rpartition("schema=")[2])
 """
-MOVE = """
+# Needs the names that `build_move_script` sets before it.
+MOVE_SCRIPT = """
 from mulin.project import cli
 plain = command._run_command_on_target_database
 def run(url, words, failed):
@@ -92,7 +95,8 @@ def run(url, words, failed):
 command._run_command_on_target_database = run
 sys.exit(cli.main(["move", "--to", TARGET, "--schema", SCHEMA]))
 """
-HINDERED = """
+# Tries two moves and prints why each is refused: a row changes while it is copied, then a text holds a NUL character.
+HINDERED_MOVES_SCRIPT = """
 import sqlite3
 from unittest.mock import patch
 from mulin.operations.moving import copying
@@ -118,19 +122,19 @@ attempt(TARGET, "street_w")
 
 def build_move_script(target: str, schema: str = "", killed_by: int = 0) -> str:
     """The script of a move; that signal ends it as soon as the target has its tables."""
-    return f"TARGET, SCHEMA, SIGNAL = {target!r}, {schema!r}, {killed_by:d}\n{READY_TABLES}{MOVE}"
+    return f"TARGET, SCHEMA, SIGNAL = {target!r}, {schema!r}, {killed_by:d}\n{READY_TABLES_SCRIPT}{MOVE_SCRIPT}"
 
 
 @pytest.fixture(scope="module")
 def digests(source: Home) -> str:
-    return source.ask(DIGESTS)
+    return source.ask(PRINT_DIGESTS_SCRIPT)
 
 
 @pytest.fixture(scope="module")
 def moved(source: Home, database: str) -> Home:
     """The installation on PostgreSQL, where it came at the second try; the source is as it was."""
     source_bytes = (source.folder / "mulin.sqlite3").read_bytes()
-    killed_run = source.script(build_move_script(database, "street_a", signal.SIGKILL))
+    killed_run = source.script(build_move_script(database, "street_a", killed_by=signal.SIGKILL))
 
     assert killed_run.returncode == -signal.SIGKILL, killed_run.stderr
     assert list_street_schemas(database) == {"street_a_moving"}, "a half installation under the name of a whole one"
@@ -151,12 +155,17 @@ def test_moving_back_into_a_sqlite_file_keeps_every_row(moved: Home, digests: st
     else:
         moved.ask(build_move_script(f"sqlite:///{sqlite_file}"))
 
-    assert Home(sqlite_file.parent).ask(DIGESTS) == digests
+    assert Home(sqlite_file.parent).ask(PRINT_DIGESTS_SCRIPT) == digests
     assert [path.name for path in sqlite_file.parent.iterdir()] == ["mulin.sqlite3"]
 
 
 def test_everything_arrives_also_after_a_killed_try(source: Home, moved: Home, database: str, digests: str) -> None:
-    assert moved.ask(DIGESTS + GOES_ON).splitlines() == [digests, f"[] {2**31 + 8}", "1 1"]
+    output = moved.ask(PRINT_DIGESTS_SCRIPT + USE_TARGET_SCRIPT)
+
+    moved_digests, missing_triggers_and_next_pk, found_counts = output.splitlines()
+    assert moved_digests == digests
+    assert missing_triggers_and_next_pk == f"[] {2**31 + 8}"  # the highest key was 2**31 + 7
+    assert found_counts == "1 1"
 
     second_move = source.run("move", "--to", database, "--schema", "street_a")
     assert second_move.returncode == 2
@@ -169,22 +178,30 @@ def test_concurrent_write_and_unstorable_text_abort_the_move_cleanly(
     """Somebody writes between the first and the last row; then a text the target cannot hold."""
     file = tmp_path / "mulin.sqlite3"
     file.write_bytes((source.folder / "mulin.sqlite3").read_bytes())
-    messages = Home(tmp_path).ask(f"FILE, TARGET = {str(file)!r}, {database!r}\n{READY_TABLES}{HINDERED}").splitlines()
+    script = f"FILE, TARGET = {str(file)!r}, {database!r}\n{READY_TABLES_SCRIPT}{HINDERED_MOVES_SCRIPT}"
 
-    assert "原数据库有写入" in messages[0]
+    concurrent_write_message, unstorable_text_message, *_rest = Home(tmp_path).ask(script).splitlines()
+
+    assert "原数据库有写入" in concurrent_write_message
     assert not list(tmp_path.glob("other/*"))
-    assert "people_person" in messages[1]
-    assert "无法写入目标数据库" in messages[1]
+    assert "people_person" in unstorable_text_message
+    assert "无法写入目标数据库" in unstorable_text_message
     assert not {name for name in list_street_schemas(database) if name.startswith("street_w")}
 
 
 def test_a_changed_value_is_a_difference() -> None:
-    rows = [(1, "甲", None), (2, "乙", b"\x00")]
-    count, sha = copying.hash_table_rows(rows)
+    first_row = (1, "甲", None)
+    second_row = (2, "乙", b"\x00")
+    count, sha = copying.hash_table_rows([first_row, second_row])
 
     assert count == 2
-    for changed_rows in ([(1, "甲", None), (2, "乙", b"\x01")], rows[::-1], rows[:1], [(1, "甲 ", None), rows[1]]):
-        assert copying.hash_table_rows(changed_rows) != (count, sha)
+    for change, changed_rows in (
+        ("another byte", [first_row, (2, "乙", b"\x01")]),
+        ("another order", [second_row, first_row]),
+        ("a missing row", [first_row]),
+        ("a trailing space", [(1, "甲 ", None), second_row]),
+    ):
+        assert copying.hash_table_rows(changed_rows) != (count, sha), change
 
 
 @pytest.mark.parametrize(

@@ -21,7 +21,9 @@ from tests.schema_dump import create_home_tables
 pytestmark = pytest.mark.postgresql
 
 SETUP = "import os, django; os.environ['DJANGO_SETTINGS_MODULE'] = 'mulin.project.settings'; django.setup()\n"
-LIFE = """
+# Builds a town in which one resident is named after the canary, and waits for a line on its input. Then it records
+# so many voices and prints, as JSON, everything that could have crossed from the other schema.
+STREET_SCRIPT = """
 import json, sys
 from django.db import connection
 from django.test import Client
@@ -70,17 +72,18 @@ class StreetProcess:
     """A sub-district living in a process of its own."""
 
     def __init__(self, home: Home, canary: str) -> None:
+        voice_count = "12"
         self.process = subprocess.Popen(
-            [sys.executable, "-c", SETUP + LIFE, canary, "12"],
+            [sys.executable, "-c", SETUP + STREET_SCRIPT, canary, voice_count],
             env=home.env(), stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
         )  # fmt: skip
 
-    def ready(self) -> None:
+    def wait_until_ready(self) -> None:
         assert self.process.stdout is not None
         line = self.process.stdout.readline()
         assert line == "ready\n", self.process.communicate()[1]
 
-    def tell(self) -> dict[str, Any]:
+    def run_and_report(self) -> dict[str, Any]:
         stdout, error = self.process.communicate("go\n", timeout=120)
         assert self.process.returncode == 0, error
 
@@ -96,15 +99,15 @@ def database(postgres_url: str) -> Iterator[str]:
 
 @pytest.fixture(scope="module")
 def homes(database: str, tmp_path_factory: pytest.TempPathFactory) -> tuple[Home, Home]:
-    first_home, second_home = (
-        Home(tmp_path_factory.mktemp(name), replace_url_schema(database, f"street_{name}")) for name in "ab"
-    )
-    create_home_tables(
-        first_home.folder, database, "street_a"
-    )  # from a schema that `mulin migrate` made once for the whole run
+    first_home = Home(tmp_path_factory.mktemp("a"), replace_url_schema(database, "street_a"))
+    second_home = Home(tmp_path_factory.mktemp("b"), replace_url_schema(database, "street_b"))
+
+    # The first street's tables come from a schema that `mulin migrate` made once for the whole run.
+    create_home_tables(first_home.folder, database, "street_a")
     with psycopg.connect(database) as database_connection:
         tables_before = list_tables(database_connection, "street_a")
-        assert list_tables(database_connection, "public") == list_tables(database_connection, "street_b") == set()
+        assert list_tables(database_connection, "public") == set()
+        assert list_tables(database_connection, "street_b") == set()
 
     migration = second_home.run("migrate")
 
@@ -112,9 +115,9 @@ def homes(database: str, tmp_path_factory: pytest.TempPathFactory) -> tuple[Home
 
     with psycopg.connect(database) as database_connection:
         assert list_tables(database_connection, "street_a") == tables_before
-        assert {name for name, _oid in list_tables(database_connection, "street_b")} == {
-            name for name, _oid in tables_before
-        }
+        first_table_names = {name for name, _oid in tables_before}
+        second_table_names = {name for name, _oid in list_tables(database_connection, "street_b")}
+        assert second_table_names == first_table_names
         assert list_tables(database_connection, "public") == set()
 
     return first_home, second_home
@@ -126,12 +129,13 @@ def list_tables(database_connection: psycopg.Connection[Any], schema: str) -> se
 
 
 def test_two_live_side_by_side_and_nothing_crosses(homes: tuple[Home, Home], database: str) -> None:
-    first_street = StreetProcess(homes[0], "金丝雀甲")
-    second_street = StreetProcess(homes[1], "金丝雀乙")
-    first_street.ready()
-    second_street.ready()
-    first_report = first_street.tell()
-    second_report = second_street.tell()
+    first_home, second_home = homes
+    first_street = StreetProcess(first_home, canary="金丝雀甲")
+    second_street = StreetProcess(second_home, canary="金丝雀乙")
+    first_street.wait_until_ready()
+    second_street.wait_until_ready()
+    first_report = first_street.run_and_report()
+    second_report = second_street.run_and_report()
 
     assert first_report["path"] == "street_a"
     assert second_report["path"] == "street_b"
@@ -139,7 +143,7 @@ def test_two_live_side_by_side_and_nothing_crosses(homes: tuple[Home, Home], dat
     assert second_report["functions"] == ["street_b"]
     assert first_report["missing"] == second_report["missing"] == []
     assert first_report["numbers"] == second_report["numbers"], "each counts for itself"
-    assert len(set(first_report["numbers"])) == 14
+    assert len(set(first_report["numbers"])) == 14  # the town's two voices and twelve more
     assert first_report["seqs"] == list(range(1, len(first_report["seqs"]) + 1))
     assert second_report["seqs"] == first_report["seqs"]
     assert first_report["heads"] != second_report["heads"]
@@ -149,15 +153,16 @@ def test_two_live_side_by_side_and_nothing_crosses(homes: tuple[Home, Home], dat
         assert foreign_canary not in json.dumps(report, ensure_ascii=False)
     assert first_report["found"] == second_report["found"] == []
 
+    # A forged entry in the second street fails only that street's verification.
     with psycopg.connect(database) as database_connection:
         database_connection.execute("ALTER TABLE street_b.records_entry DISABLE TRIGGER USER")
         database_connection.execute("UPDATE street_b.records_entry SET payload = '{}' WHERE seq = 2")
         database_connection.execute("ALTER TABLE street_b.records_entry ENABLE TRIGGER USER")
-    assert homes[0].run("verify").returncode == 0
-    assert homes[1].run("verify").returncode == 1
+    assert first_home.run("verify").returncode == 0
+    assert second_home.run("verify").returncode == 1
 
 
-HOLD = """
+DEFINE_LOCKS = """
 import sys
 from django.db import connection, transaction
 from django.db.utils import OperationalError
@@ -179,26 +184,27 @@ def hold(name):
     except OperationalError:
         return "waits"
 """
-HOLDER = """
+HOLD_ALL_LOCKS = """
 with transaction.atomic():
     for lock in locks.values():
         lock()
     print("held", flush=True)
     sys.stdin.readline()
 """
-ASK = "print(' '.join(hold(name) for name in locks))"
+TRY_EACH_LOCK = "print(' '.join(hold(name) for name in locks))"
 
 
 def test_a_lock_of_one_does_not_hold_the_other(homes: tuple[Home, Home]) -> None:
+    first_home, second_home = homes
     holder = subprocess.Popen(
-        [sys.executable, "-c", SETUP + HOLD + HOLDER],
-        env=homes[0].env(), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
+        [sys.executable, "-c", SETUP + DEFINE_LOCKS + HOLD_ALL_LOCKS],
+        env=first_home.env(), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
     )  # fmt: skip
     try:
         assert holder.stdout is not None
         assert holder.stdout.readline() == "held\n"
-        assert homes[1].ask(HOLD + ASK) == "taken taken taken"
-        assert homes[0].ask(HOLD + ASK) == "waits waits waits", "the locks are none"
+        assert second_home.ask(DEFINE_LOCKS + TRY_EACH_LOCK) == "taken taken taken"
+        assert first_home.ask(DEFINE_LOCKS + TRY_EACH_LOCK) == "waits waits waits", "the locks do not lock"
     finally:
         holder.communicate("done\n")
 

@@ -166,14 +166,18 @@ def list_page_faults(page: Page, size: str, *, desk: bool = False, axe: bool = T
     `frame=False` is for a page whose frame was checked on another: the sidebar is removed, which has more
     elements than most pages, and axe leaves out its rules about the frame.
     """
-    limits = {"target": TARGET["m"] if desk else TARGET[size], "smallest": SMALLEST, "line": LEAST_LINE}
-    measured = page.evaluate(MEASURE, {**limits, "frame": frame, "mouse": WITH_A_MOUSE if desk else None})
-    body_px = (DESK_BODY if desk else BODY)[size]
+    target_size = TARGET["m"] if desk else TARGET[size]
+    mouse_limits = WITH_A_MOUSE if desk else None
+    body_px = DESK_BODY[size] if desk else BODY[size]
+    limits = {"target": target_size, "smallest": SMALLEST, "line": LEAST_LINE, "mouse": mouse_limits}
+    measured = page.evaluate(MEASURE, {**limits, "frame": frame})
 
-    faults = [
-        f"{kind}: {element}" for kind in ("small", "tiny", "tight", "wide", "outside") for element in measured[kind]
-    ]
-    faults += [f"{measured[kind]} × {kind}" for kind in ("styled", "inline", "adopted") if measured[kind]]
+    faults = []
+    for kind in ("small", "tiny", "tight", "wide", "outside"):  # each is a list of offenders
+        faults += [f"{kind}: {element}" for element in measured[kind]]
+    for kind in ("styled", "inline", "adopted"):  # each is a count of styles or scripts that are not in a file
+        if measured[kind]:
+            faults.append(f"{measured[kind]} × {kind}")
     if abs(measured["body"] - body_px) > 0.05:
         faults.append(f"body text is {measured['body']} px, not {body_px}")
     if not measured["phone"]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
 from django.test import Client
@@ -70,6 +71,7 @@ def as_resident(client: Client) -> None:
     person = _person()
     issued_card = actions.issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
     worker = Login.objects.get(pk=_worker().pk)
+    # A worker has looked at her telephone number, so that her access log has a row.
     with actions.log_access(
         subjects=[person.uuid],
         field="电话",
@@ -104,7 +106,8 @@ def with_link(client: Client) -> None:
 
     assert unit is not None
 
-    client.get("/in/link/", {"t": actions.create_unit_sign_in_link(unit, by=SYSTEM, now=timezone.now()).token})
+    sign_in_link = actions.create_unit_sign_in_link(unit, by=SYSTEM, now=timezone.now())
+    client.get("/in/link/", {"t": sign_in_link.token})
     assert OneTimeLink.objects.exists()
 
 
@@ -132,11 +135,10 @@ def with_keys(client: Client) -> None:
     as_steward(client)
     street = Place.objects.get(path="BG/")
     if not ApiKey.objects.exists():
-        for name in ("市民热线 · 小程序", "停用了的程序"):
-            issued_key = actions.create_api_key(
-                street, name=name, scope=ApiKey.Scope.POST, by=SYSTEM, now=timezone.now()
-            )
-        actions.revoke_api_key(issued_key.row, street, by=SYSTEM, now=timezone.now())
+        key_options = {"scope": ApiKey.Scope.POST, "by": SYSTEM, "now": timezone.now()}
+        actions.create_api_key(street, name="市民热线 · 小程序", **key_options)
+        retired_key = actions.create_api_key(street, name="停用了的程序", **key_options)
+        actions.revoke_api_key(retired_key.row, street, by=SYSTEM, now=timezone.now())
 
 
 def get_active_key_arguments() -> dict[str, Any]:
@@ -185,52 +187,48 @@ not_a_page("access:looks_sheet", "a PDF")
 not_a_page("access:looks_sheet_for", "a PDF")
 
 
-def _create_data_requests() -> list[DataRequest]:
+def _create_data_requests() -> dict[str, DataRequest]:
     """One request of each kind, and one that was refused."""
     worker = Viewer(
         ref="login:00000000-0000-4000-8000-00000000a9e5",
         grants=tuple(Grant(verb, "BG/GH/") for verb in ("people.edit", "people.read")),
     )
-    common_kwargs = {"proof": "identity", "by": worker, "now": timezone.now()}
-    correction = people.Correction("phone", "", "13800001234")
-    data_requests = [
-        people.create_data_request(person=_person(), kind="copy", note="要给儿子看", key="page-copy", **common_kwargs),
-        people.create_data_request(
-            person=_person(), kind="correction", wrong=correction, key="page-correction", **common_kwargs
-        ),
-        people.create_data_request(person=_person(), kind="erasure", key="page-erasure", **common_kwargs),
-        people.create_data_request(
-            person=_person(), kind="correction", wrong=correction, key="page-refused", **common_kwargs
-        ),
-    ]
-    if data_requests[3].state == DataRequest.State.OPEN:
-        people.refuse_data_request(request=data_requests[3], reason="要看身份证", by=worker, now=timezone.now())
+    create = partial(people.create_data_request, person=_person(), proof="identity", by=worker, now=timezone.now())
+    correction = people.Correction(field="phone", wrong="", right="13800001234")
+    data_requests = {
+        "copy": create(kind="copy", note="要给儿子看", key="page-copy"),
+        "correction": create(kind="correction", wrong=correction, key="page-correction"),
+        "erasure": create(kind="erasure", key="page-erasure"),
+        "refused": create(kind="correction", wrong=correction, key="page-refused"),
+    }
+    if data_requests["refused"].state == DataRequest.State.OPEN:
+        people.refuse_data_request(request=data_requests["refused"], reason="要看身份证", by=worker, now=timezone.now())
 
     return data_requests
 
 
 def get_answered_copy_arguments() -> dict[str, Any]:
     """A copy that the worker who looks has handed out."""
-    data_request = _create_data_requests()[0]
+    data_request = _create_data_requests()["copy"]
     DataRequest.objects.filter(pk=data_request.pk).update(
         state="done", answered_by=f"login:{_worker().uuid}", answered_at=timezone.now()
     )
     return {"uuid": data_request.uuid}
 
 
-def request_arguments_for(number: int) -> Callable[[], dict[str, Any]]:
-    return lambda: {"uuid": _create_data_requests()[number].uuid}
+def request_arguments_for(name: str, **more: str) -> Callable[[], dict[str, Any]]:
+    return lambda: {"uuid": _create_data_requests()[name].uuid, **more}
 
 
 def get_active_card_arguments() -> dict[str, Any]:
     """The card of somebody who signs in on no other page."""
-    holder = Person.objects.filter(name="杜持卡").first() or people.add_person(
-        name="杜持卡", place=_person().place, by=SYSTEM, now=world.NOON
-    )
-    card = (
-        Card.objects.filter(person=holder).first()
-        or actions.issue_neighbour_card(holder, by=SYSTEM, now=world.NOON).card
-    )
+    holder = Person.objects.filter(name="杜持卡").first()
+    if holder is None:
+        holder = people.add_person(name="杜持卡", place=_person().place, by=SYSTEM, now=world.NOON)
+
+    card = Card.objects.filter(person=holder).first()
+    if card is None:
+        card = actions.issue_neighbour_card(holder, by=SYSTEM, now=world.NOON).card
     return {"card": card.uuid}
 
 
@@ -246,10 +244,10 @@ def get_appraisal_arguments() -> dict[str, Any]:
 
 page("access:requests", sign_in=as_worker, desk=True)
 page("access:rights", lambda: {"uuid": _person().uuid}, query="?kind=correction", sign_in=as_worker, desk=True)
-page("access:request", request_arguments_for(1), sign_in=as_worker, desk=True)
-page("access:request", request_arguments_for(2), query="?erasure", sign_in=as_worker, desk=True)
-page("access:request", request_arguments_for(3), query="?refused", sign_in=as_worker, desk=True)
-page("access:answer", lambda: {**request_arguments_for(1)(), "what": "refuse"}, sign_in=as_worker, desk=True)
+page("access:request", request_arguments_for("correction"), sign_in=as_worker, desk=True)
+page("access:request", request_arguments_for("erasure"), query="?erasure", sign_in=as_worker, desk=True)
+page("access:request", request_arguments_for("refused"), query="?refused", sign_in=as_worker, desk=True)
+page("access:answer", request_arguments_for("correction", what="refuse"), sign_in=as_worker, desk=True)
 page("access:copy", get_answered_copy_arguments, sign_in=as_worker, desk=True)
 page("access:me", sign_in=as_resident)
 page("notifications:wechat")

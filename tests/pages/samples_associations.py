@@ -21,9 +21,11 @@ from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office, as_worker
 
 VERBS = ("activity.run", "association.file", "press.write", "press.publish")
-AUTHOR, REVIEWER = (Viewer(ref=f"login:{name}", grants=tuple(Grant(verb, "BG/") for verb in VERBS)) for name in "cd")
+GRANTS = tuple(Grant(verb, "BG/") for verb in VERBS)
+AUTHOR = Viewer(ref="login:c", grants=GRANTS)
+REVIEWER = Viewer(ref="login:d", grants=GRANTS)
 CHOIR = associations.AssociationProfile(
-    "夕阳红合唱团", "culture", "leisure", "唱老歌，也学新歌。", "每周二上午九点，活动室"
+    name="夕阳红合唱团", kind="culture", field="leisure", purpose="唱老歌，也学新歌。", meets="每周二上午九点，活动室"
 )
 NUMBERS: dict[str, str] = {}
 
@@ -55,13 +57,17 @@ def create_associations_and_lessons() -> None:
     )
     associations.request_association_filing(number=unfiled_association.number, **common_kwargs)
 
-    content = lessons.LessonContent("在家量血压", "先坐下歇五分钟。\n# 怎么坐\n背靠着椅子，两脚放平。", "社区医生")
-    published_lesson, draft_lesson = (
-        lessons.create_lesson(words=content, place=place, **common_kwargs) for _each in range(2)
+    content = lessons.LessonContent(
+        title="在家量血压", text="先坐下歇五分钟。\n# 怎么坐\n背靠着椅子，两脚放平。", teacher="社区医生"
     )
-    recording_storage.get_recordings_folder().mkdir(parents=True, exist_ok=True)
-    (recording_storage.get_recordings_folder() / f"{'0' * 64}.mp3").write_bytes(b"ID3")
-    Lesson.objects.filter(pk__in=[published_lesson.pk, draft_lesson.pk]).update(sound=f"{'0' * 64}.mp3")
+    published_lesson = lessons.create_lesson(words=content, place=place, **common_kwargs)
+    draft_lesson = lessons.create_lesson(words=content, place=place, **common_kwargs)
+
+    recording_name = f"{'0' * 64}.mp3"
+    recordings_folder = recording_storage.get_recordings_folder()
+    recordings_folder.mkdir(parents=True, exist_ok=True)
+    (recordings_folder / recording_name).write_bytes(b"ID3")
+    Lesson.objects.filter(pk__in=[published_lesson.pk, draft_lesson.pk]).update(sound=recording_name)
 
     lessons.submit_lesson_for_review(number=published_lesson.number, **common_kwargs)
     lessons.publish_lesson(number=published_lesson.number, by=REVIEWER, now=now)

@@ -49,9 +49,8 @@ def create_three_meetings() -> None:
         now=now,
     )
     for stage, title in (("wanted", "春季恳谈"), ("begun", "停车怎么停"), ("held", "楼道的灯")):
-        number = create_meeting(
-            kind="talk", title=title, place=place, convenor=committee, by=SYSTEM, now=now
-        ).thread.number
+        meeting = create_meeting(kind="talk", title=title, place=place, convenor=committee, by=SYSTEM, now=now)
+        number = meeting.thread.number
         NUMBERS[stage] = number
         add_agenda_item(number=number, title=title, by=SYSTEM, now=now)
         if stage != "wanted":
@@ -72,12 +71,12 @@ def create_upcoming_council() -> None:
     place = Place.objects.get(path="BG/GH/")
     committee = Group.objects.get(key="GH:committee")
     council = create_meeting(procedure="council", title="北门的灯", place=place, convenor=committee, by=SYSTEM, now=now)
-    number = NUMBERS["council"] = council.thread.number
+    number = council.thread.number
+    NUMBERS["council"] = number
     add_agenda_item(number=number, title="装几盏", by=SYSTEM, now=now)
     call_meeting(number=number, starts_at=now + timedelta(days=5), room="二楼", by=SYSTEM, now=now)
-    add_to_meeting_roll(
-        number=number, lines=[NewRollLine("member", name=f"成员{index}") for index in range(3)], by=SYSTEM, now=now
-    )
+    roll_lines = [NewRollLine("member", name=f"成员{index}") for index in range(3)]
+    add_to_meeting_roll(number=number, lines=roll_lines, by=SYSTEM, now=now)
     invite_to_meeting(number=number, unit=committee, by=SYSTEM, now=now)
     record_notice_posted(number=number, posted_at=now, where="东门宣传栏", photo=build_jpeg(), by=SYSTEM, now=now)
 
@@ -92,6 +91,10 @@ def as_office(client: Client) -> None:
 
 def number_arguments_for(key: str) -> Any:
     return lambda: {"number": NUMBERS[key]}
+
+
+def get_council_item_arguments() -> dict[str, Any]:
+    return {"number": NUMBERS["council"], "order": 1}
 
 
 def council_row_arguments_for(name: str, model: Any) -> Any:
@@ -120,10 +123,8 @@ page("meetings:keep", number_arguments_for("council"), sign_in=as_secretary, des
 page("meetings:roll", number_arguments_for("council"), query="?q=王", sign_in=as_secretary, desk=True)
 page("meetings:invitations", number_arguments_for("council"), sign_in=as_secretary, desk=True)
 page("meetings:posted", number_arguments_for("council"), sign_in=as_secretary, desk=True)
-page("meetings:material", lambda: {**number_arguments_for("council")(), "order": 1}, sign_in=as_secretary, desk=True)
-page(
-    "meetings:correct_item", lambda: {**number_arguments_for("council")(), "order": 1}, sign_in=as_secretary, desk=True
-)
+page("meetings:material", get_council_item_arguments, sign_in=as_secretary, desk=True)
+page("meetings:correct_item", get_council_item_arguments, sign_in=as_secretary, desk=True)
 page("meetings:desk", sign_in=as_secretary, desk=True)
 page("meetings:new", sign_in=as_secretary, desk=True)
 page("meetings:keep", number_arguments_for("wanted"), sign_in=as_secretary, desk=True)

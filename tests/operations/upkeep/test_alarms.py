@@ -14,8 +14,10 @@ from mulin.operations.upkeep.system_status import SystemStatus, VerificationResu
 
 NOW = datetime(2026, 11, 24, 4, tzinfo=UTC)
 HOUR = timedelta(hours=1)
-BACKUP = BackupSummary("b", NOW - 10 * HOUR, 1.0, 10**6, 3, 14, True, NOW - 10 * HOUR)
-DRILL = DrillResult("b", NOW - 9 * HOUR, 5.0, ("counts",), ())
+BACKUP = BackupSummary(
+    name="b", at=NOW - 10 * HOUR, seconds=1.0, size=10**6, files=3, sets=14, encrypted=True, keys_at=NOW - 10 * HOUR
+)
+DRILL = DrillResult(name="b", at=NOW - 9 * HOUR, seconds=5.0, checked=("counts",), wrong=())
 WELL = SystemStatus(
     production=True,
     mulin="1",
@@ -28,7 +30,7 @@ WELL = SystemStatus(
     overdue_since=NOW - timedelta(seconds=5),
     worker_seen=NOW - timedelta(seconds=59),
     failed_lately=0,
-    verified=VerificationResult(NOW - 9 * HOUR, 0, 1000),
+    verified=VerificationResult(at=NOW - 9 * HOUR, found=0, rows=1000),
     backups_on=True,
     backups_unreadable="",
     encrypted=True,
@@ -64,8 +66,8 @@ def test_nothing_to_do_when_all_is_well() -> None:
         ({"drill": None}, "未进行恢复演练", False),
         ({"drill": replace(DRILL, at=NOW - 51 * HOUR)}, "未进行恢复演练", False),
         ({"drill": replace(DRILL, wrong=("counts",))}, "未通过", True),
-        ({"verified": VerificationResult(NOW - 9 * HOUR, 2, 1000)}, "发现异常", True),
-        ({"verified": VerificationResult(NOW - 51 * HOUR, 0, 1000)}, "未校验", False),
+        ({"verified": VerificationResult(at=NOW - 9 * HOUR, found=2, rows=1000)}, "发现异常", True),
+        ({"verified": VerificationResult(at=NOW - 51 * HOUR, found=0, rows=1000)}, "未校验", False),
         ({"written": NOW + HOUR}, "时间早于台账", True),
         ({"sealed_day": date(2026, 11, 22)}, "未封存", True),
     ],
@@ -82,4 +84,6 @@ def test_the_grave_ones_come_first_and_speak_english_too() -> None:
     assert [alarm.grave for alarm in alarms] == [True, False]
 
     with translation.override("en"):
-        assert not any("一" <= character <= "鿿" for alarm in alarms for character in f"{alarm.what}{alarm.todo}")
+        english_text = "".join(f"{alarm.what}{alarm.todo}" for alarm in alarms)
+    chinese_characters = [character for character in english_text if "一" <= character <= "鿿"]
+    assert chinese_characters == []

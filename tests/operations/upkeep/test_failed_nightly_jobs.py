@@ -32,7 +32,9 @@ def _failed_backup(db: None, monkeypatch: pytest.MonkeyPatch) -> None:
 def test_failed_night_is_the_stewards_task_until_a_night_succeeds() -> None:
     [task] = tasks.list_open_tasks(STEWARD, now=NIGHT)
 
-    assert (task.due, task.url.partition("?")[2]) == (NIGHT.date(), "state=failed")
+    _path, _question_mark, query = task.url.partition("?")
+    assert task.due == NIGHT.date()
+    assert query == "state=failed"
     assert tasks.list_open_tasks(Viewer(ref="login:2"), now=NIGHT) == []
 
     next_job = jobs.enqueue_job("backup", by=SYSTEM, now=NIGHT)
@@ -44,8 +46,10 @@ def test_failed_night_is_the_stewards_task_until_a_night_succeeds() -> None:
 
 def test_failed_night_is_first_on_the_stewards_desk() -> None:
     page = sign_in_with_role("steward", build_world().street).get("/desk/", follow=True)
-    (row, href), *_rest = page.context["rows"]
-    assert (row.kind.name, href) == ("upkeep.night", "/desk/upkeep/?state=failed")
+    first_row, href = page.context["rows"][0]
+
+    assert first_row.kind.name == "upkeep.night"
+    assert href == "/desk/upkeep/?state=failed"
 
 
 def test_alert_is_sent_each_morning_and_retried_after_a_gateway_error(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -55,13 +59,18 @@ def test_alert_is_sent_each_morning_and_retried_after_a_gateway_error(monkeypatc
     monkeypatch.setattr(alerts.backends, "find_channel_backend", gateways.get)
     monkeypatch.setattr(alerts, "list_operator_alarms", lambda *_: [])  # whatever the disk of this machine
     sender = alerts.AlertSender()
-    counts = []
-    for hours in (1, 7, 8, 9, 31):
-        for _minute in range(alerts.CHECK_INTERVAL_MINUTES):
-            sender.send_due_alerts(NIGHT + timedelta(hours=hours))
-        counts.append([gateway.send.call_count for gateway in gateways.values()])
 
-    assert counts == [[0, 0], [1, 1], [1, 2], [1, 2], [2, 3]]
+    for hours_later, sms_tries, email_tries in (
+        (1, 0, 0),  # 03:00, in the quiet hours
+        (7, 1, 1),  # the e-mail fails
+        (8, 1, 2),  # only the e-mail is tried again
+        (9, 1, 2),
+        (31, 2, 3),  # the next morning
+    ):
+        for _minute in range(alerts.CHECK_INTERVAL_MINUTES):
+            sender.send_due_alerts(NIGHT + timedelta(hours=hours_later))
+        assert gateways["sms"].send.call_count == sms_tries, hours_later
+        assert gateways["email"].send.call_count == email_tries, hours_later
 
     message = gateways["sms"].send.call_args.kwargs
     assert message["to"] == "00000000001"
