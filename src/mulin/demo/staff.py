@@ -23,6 +23,7 @@ CALLBACK = "callback"
 DEPUTY = "deputy"
 OFFICE_LOGINS = ("office-1", "office-2", "office-3")
 OFFICE_NAMES = ("祝长风", "阮清", "卜一平")
+# Each community's secretary, followed by one or two workers.
 WORKERS = {
     "GH": ("桂明月", "白小雨", "纪文竹"), "YX": ("尹杏儿", "平安", "于小河"), "SL": ("石亦红", "牛向前", "温暖"),
     "WT": ("吴桐", "凌小枝", "左一舟"), "ZT": ("滕青", "花小满", "甘霖"), "PP": ("皮实", "路遥远", "季小秋"),
@@ -49,10 +50,13 @@ def get_representative_name(key: str) -> str:
     """Return the name of the person who represents a unit or committee, given a key such as `GH:property`."""
     place, _, unit_code = key.partition(":")
     if unit_code == "committee":
-        return WORKERS[place][0]
+        secretary_name, *_worker_names = WORKERS[place]
+        return secretary_name
     if key == OFFICE:
         return OFFICE_NAMES[0]
-    return UNIT_NAMES[unit_code if place == "street" else place]
+    if place == "street":
+        return UNIT_NAMES[unit_code]
+    return UNIT_NAMES[place]
 
 
 @dataclass
@@ -64,10 +68,9 @@ class DemoStaff:
 
     def get_worker(self, community: str, turn: int) -> Viewer:
         """Return one of a community's demo workers; the number `turn` picks them in rotation."""
-        names = [
-            name for name in (f"{community.lower()}-worker", f"{community.lower()}-worker2") if name in self.viewers
-        ]
-        return self.viewers[names[turn % len(names)]]
+        prefix = community.lower()
+        usernames = [username for username in (f"{prefix}-worker", f"{prefix}-worker2") if username in self.viewers]
+        return self.viewers[usernames[turn % len(usernames)]]
 
     def get_other_colleague(self, community: str, ref: str) -> Viewer:
         """Return a worker or the secretary of a community other than the given staff member."""
@@ -85,7 +88,8 @@ class DemoStaff:
     def get_unit_responder(self, group: Group, turn: int) -> Viewer:
         """Return the staff member who answers for a group: its own staff, a worker or an office member."""
         if group.kind == GroupKind.COMMITTEE:
-            return self.get_worker(group.key.partition(":")[0], turn)
+            community, _, _unit_code = group.key.partition(":")
+            return self.get_worker(community, turn)
         if group.kind == GroupKind.OFFICE:
             return self.get_office_member(turn)
         return self.viewers[format_unit_username(group.key)]
@@ -108,11 +112,11 @@ def create_demo_staff(ground: DemoPlaces, groups: dict[str, Group], *, now: date
     create_login_with_role(CALLBACK, "回访员知音", "callback", street)
     create_login_with_role(DEPUTY, "代表安民", "deputy", street)
 
-    for code, names in WORKERS.items():
+    for code, (secretary_name, *worker_names) in WORKERS.items():
         place = ground.communities[code]
         prefix = code.lower()
-        create_login_with_role(f"{prefix}-secretary", names[0], "secretary", place)
-        for username, name in zip((f"{prefix}-worker", f"{prefix}-worker2"), names[1:], strict=False):
+        create_login_with_role(f"{prefix}-secretary", secretary_name, "secretary", place)
+        for username, name in zip((f"{prefix}-worker", f"{prefix}-worker2"), worker_names, strict=False):
             create_login_with_role(username, name, "worker", place)
 
     for key, group in groups.items():

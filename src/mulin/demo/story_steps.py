@@ -39,16 +39,16 @@ class StorySteps:
         self.stage = stage
         self.cast = stage.cast
         self.chance = random.Random(f"telling {story.key}")
-        self.turn = zlib.crc32(story.key.encode())
+        self.turn = zlib.crc32(story.key.encode())  # picks the story's staff, the same in every build
         self.now = start_of_day(stage.today)
-        self.numbers: dict[int, str] = {}
-        self.recorders: dict[int, str] = {}
-        self.owners: set[Group] = set()
-        self.former: Group | None = None
+        self.numbers: dict[int, str] = {}  # register numbers, by the voice's position in the story
+        self.recorders: dict[int, str] = {}  # who recorded each voice, by the same position
+        self.owners: set[Group] = set()  # the groups that have taken the matter on
+        self.former: Group | None = None  # the holder before the present one
         self.matter: Matter | None = None
         self.call: CallRequest | None = None
         self.meeting_number = ""
-        self.gathering = UNSCHEDULED
+        self.gathering = UNSCHEDULED  # when the meeting starts
 
     @property
     def number(self) -> str:
@@ -113,8 +113,9 @@ class StorySteps:
 
     def _step_take_over(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record that the other unit agrees to take the matter over."""
-        by = self.cast.get_unit_responder(self.cast.groups[step.fact["to"]], self.turn)
-        self.owners.add(self.cast.groups[step.fact["to"]])
+        new_holder = self.cast.groups[step.fact["to"]]
+        by = self.cast.get_unit_responder(new_holder, self.turn)
+        self.owners.add(new_holder)
         self._update_matter(
             unit_actions.accept_or_refuse_handover(
                 number=self.number, agreed=True, text=step.text(), by=by, now=self.now
@@ -320,7 +321,8 @@ class StorySteps:
             raise BadStory(f"{self.story.key}: no meeting was asked for")
 
         self.meeting_number = meeting.thread.number
-        self.gathering = (beat.meeting_at or self.now + timedelta(days=7)).replace(second=0)
+        starts_at = beat.meeting_at or self.now + timedelta(days=7)
+        self.gathering = starts_at.replace(second=0)
         meetings.call_meeting(
             number=self.meeting_number,
             title=step.text("title"),

@@ -55,8 +55,12 @@ NEEDS_QUESTIONS = (
         options=("楼道里不该停电瓶车", "广场舞八点半结束", "小区停车该收费", "绿地改成车位"),
     ),
 )
-TICKED = ((30, 40, 35, 10, 55, 50), (45, 55, 25, 20, 40, 15), (80, 70, 20, 55, 10, 5), (85, 80, 10, 20, 5, 5))  # by age
-AGREED = ((88, 6, 6), (62, 18, 20), (45, 42, 13), (8, 86, 6))  # yes, no, pass
+# For each age group, the percentage who tick each option of a budget question.
+TICKED = ((30, 40, 35, 10, 55, 50), (45, 55, 25, 20, 40, 15), (80, 70, 20, 55, 10, 5), (85, 80, 10, 20, 5, 5))
+# For each statement, the percentages who say yes, say no and pass.
+AGREED = ((88, 6, 6), (62, 18, 20), (45, 42, 13), (8, 86, 6))
+# For each age group, the weights of the first five options of a single choice or a scale.
+_OPTION_WEIGHTS = ((1, 2, 1, 6, 3), (3, 3, 1, 5, 3), (6, 5, 3, 1, 2), (7, 6, 4, 0, 1))
 CANTEEN_QUESTIONS = (
     Question("", "one", "食堂几点开饭合适？", options=("十点半", "十一点", "十一点半")),
     Question("", "scale", "一顿十五块，您觉得价钱合适吗？", ends=("太贵了", "很合适")),
@@ -75,8 +79,13 @@ CANTEEN_QUESTIONS = (
 FREE_TEXT_ANSWERS = ("楼下有个食堂就好了", "想有人教教手机", "晚上路灯再亮一点", "孩子放学没人接", "药店周末也开就好了")
 
 
-def _get_demo_datetime(stage: DemoContext, day: int, minutes: int) -> datetime:
-    return start_of_day(get_demo_date(stage.today, day)) + timedelta(minutes=minutes)
+def _get_demo_datetime(stage: DemoContext, day: int, *, hour: int, minute: int = 0) -> datetime:
+    return start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=hour, minutes=minute)
+
+
+def _get_community_code(path: str) -> str:
+    _street, community, *_rest = path.split("/")
+    return community
 
 
 def _create_survey(
@@ -107,13 +116,13 @@ def _seed_population_figures(stage: DemoContext, by: Viewer, now: datetime) -> N
     age_ranges = dict(zip(rules.list_age_groups(0, 120), rules.AGES, strict=True))
     counts: Counter[tuple[str, str]] = Counter()
     for path, birth_year in Person.objects.values_list("place_path", "birth_year"):
-        community = path.split("/")[1]
+        community = _get_community_code(path)
         age = now.year - birth_year if birth_year else 40
         age_group = next((group for group, (low, high) in age_ranges.items() if low <= age <= high), "35-59")
         counts[community, age_group] += 1
 
     for door_path in Household.objects.values_list("door__path", flat=True):
-        community = door_path.split("/")[1]
+        community = _get_community_code(door_path)
         counts[community, population.HOUSEHOLDS] += 1
 
     rows = "\n".join(f"{code} {group} {count}" for (code, group), count in sorted(counts.items()))
@@ -131,35 +140,34 @@ def _seed_population_figures(stage: DemoContext, by: Viewer, now: datetime) -> N
 def _generate_answers(questions: Sequence[Question], chance: random.Random, tick_chance: random.Random) -> FilledForm:
     """Generate one household's survey answers, with preferences that depend on age."""
     age_groups = rules.list_age_groups(18, 120)
-    age_index = chance.choices(range(4), (22, 38, 26, 14))[0]
-    option_weights = ((1, 2, 1, 6, 3), (3, 3, 1, 5, 3), (6, 5, 3, 1, 2), (7, 6, 4, 0, 1))[age_index]
+    [age_index] = chance.choices(range(4), weights=(22, 38, 26, 14))
+    option_weights = [*_OPTION_WEIGHTS[age_index], 1, 1]  # further options are rare
 
     values: dict[str, list[int]] = {}
     words: dict[str, str] = {}
     for number, question in enumerate(questions, 1):
+        options = range(1, question.top + 1)
         key = f"q{number}"
         match question.kind:
             case question_types.TEXT:
                 if chance.random() < 0.12:
                     words[key] = chance.choice(FREE_TEXT_ANSWERS)
             case question_types.MANY:
-                values[key] = sorted(chance.sample(range(1, question.top + 1), chance.randint(1, question.most)))
+                choice_count = chance.randint(1, question.most)
+                values[key] = sorted(chance.sample(options, choice_count))
             case question_types.BUDGET:
-                values[key] = [
-                    option
-                    for option in range(1, question.top + 1)
-                    if tick_chance.randrange(100) < TICKED[age_index][option - 1]
-                ]
+                tick_percents = TICKED[age_index]
+                values[key] = [option for option in options if tick_chance.randrange(100) < tick_percents[option - 1]]
             case question_types.AGREE:
-                values[key] = [tick_chance.choices((1, 2, 3), odds)[0] for odds in AGREED[: question.top]]
+                values[key] = [tick_chance.choices((1, 2, 3), weights=odds)[0] for odds in AGREED[: question.top]]
             case question_types.RANK:
-                values[key] = chance.sample(range(1, question.top + 1), question.top)
+                values[key] = chance.sample(options, question.top)
             case question_types.NUMBER:
                 values[key] = [chance.randint(2, 21)]
             case _:
-                values[key] = chance.choices(range(1, question.top + 1), [*option_weights, 1, 1][: question.top])
+                values[key] = chance.choices(options, weights=option_weights[: question.top])
 
-    adults = chance.choices((1, 2, 3, 4), (28, 46, 16, 10))[0]
+    [adults] = chance.choices((1, 2, 3, 4), weights=(28, 46, 16, 10))
     return FilledForm(age_groups[age_index], values, words, adults=adults)
 
 
@@ -173,20 +181,19 @@ def _seed_survey_responses(stage: DemoContext, number: str, questions: Sequence[
     visits_per_day = -(-len(invitations) // len(days))  # rounded up
 
     for turn, day in enumerate(days):
-        now = _get_demo_datetime(stage, day, 600)
+        now = _get_demo_datetime(stage, day, hour=10)
         yield now
         for invitation in invitations[turn * visits_per_day : (turn + 1) * visits_per_day]:
-            worker = stage.cast.get_worker(invitation.place_path.split("/")[1], turn)
+            worker = stage.cast.get_worker(_get_community_code(invitation.place_path), turn)
             roll = chance.randrange(100)
             stage.done += 1
             if roll >= ANSWER_PERCENT:
-                outcome = (
-                    Invitation.Outcome.REFUSED if roll < ANSWER_PERCENT + REFUSAL_PERCENT else Invitation.Outcome.AWAY
-                )
+                has_refused = roll < ANSWER_PERCENT + REFUSAL_PERCENT
+                outcome = Invitation.Outcome.REFUSED if has_refused else Invitation.Outcome.AWAY
                 sampling.record_visit_outcome(pk=invitation.pk, outcome=outcome, by=worker, now=now)
                 continue
 
-            door = chance.choices((Door.WEB, Door.PAPER, Door.PHONE, Door.COUNTER), (36, 44, 12, 8))[0]
+            [door] = chance.choices((Door.WEB, Door.PAPER, Door.PHONE, Door.COUNTER), weights=(36, 44, 12, 8))
             answers.record_survey_answer(
                 number=number,
                 code=get_invitation_code(invitation),
@@ -202,7 +209,7 @@ def seed_needs_survey(stage: DemoContext) -> Timeline:
     """Seed the survey of residents' needs: a sample of 300 households, closed and published."""
     office = stage.cast.get_office_member(0)
     street = stage.ground.street
-    now = _get_demo_datetime(stage, 249, 545)
+    now = _get_demo_datetime(stage, day=249, hour=9, minute=5)
     yield now
     _seed_population_figures(stage, office, now)
 
@@ -210,26 +217,28 @@ def seed_needs_survey(stage: DemoContext) -> Timeline:
     number = _create_survey(stage, street, by=office, now=now, words=words, questions=NEEDS_QUESTIONS, days=(250, 264))
     sampling.announce_sampling_method(number=number, seed="桂花开了满街香", total=300, fixed=False, by=office, now=now)
 
-    now = _get_demo_datetime(stage, 250, 541)
+    now = _get_demo_datetime(stage, day=250, hour=9, minute=1)
     yield now
     sampling.draw_survey_sample(number=number, by=office, now=now)
     lifecycle.open_survey(number=number, by=office, now=now)
     yield from _seed_survey_responses(stage, number, NEEDS_QUESTIONS, range(251, 263))
 
-    yield _get_demo_datetime(stage, 265, 541)
+    now = _get_demo_datetime(stage, day=265, hour=9, minute=1)
+    yield now
     stage.done += 5
-    lifecycle.close_survey(number=number, by=office, now=_get_demo_datetime(stage, 265, 541))
+    lifecycle.close_survey(number=number, by=office, now=now)
 
-    yield _get_demo_datetime(stage, 265, 570)
+    now = _get_demo_datetime(stage, day=265, hour=9, minute=30)
+    yield now
     if SurveyAnswer.objects.filter(survey__thread__number=number).count() >= MIN_CELL_SIZE:
-        lifecycle.publish_survey_results(number=number, by=office, now=_get_demo_datetime(stage, 265, 570))
+        lifecycle.publish_survey_results(number=number, by=office, now=now)
 
 
 def seed_canteen_survey(stage: DemoContext) -> Timeline:
     """Seed an open survey on one community's canteen, with half of the sample visited so far."""
     office = stage.cast.get_office_member(1)
     place = stage.ground.communities["GH"]
-    now = _get_demo_datetime(stage, 358, 550)
+    now = _get_demo_datetime(stage, day=358, hour=9, minute=10)
     yield now
 
     words = ("食堂怎么开", "食堂下个月开张，几点开饭、收多少钱，听大家的。")
@@ -247,7 +256,7 @@ def seed_canteen_survey(stage: DemoContext) -> Timeline:
         return
 
     sampling.announce_sampling_method(number=number, seed="一碗热汤", total=40, fixed=False, by=office, now=now)
-    now = _get_demo_datetime(stage, 359, 541)
+    now = _get_demo_datetime(stage, day=359, hour=9, minute=1)
     yield now
     sampling.draw_survey_sample(number=number, by=office, now=now)
     lifecycle.open_survey(number=number, by=office, now=now)

@@ -115,7 +115,7 @@ def _recompute_hashes_from_entry(scratch: sqlite3.Connection, since: int) -> Non
     rows = list(_read_entry_rows(scratch, since))
     *_content, head, _stored_hash = rows[0]  # the hash before the first forged entry stays valid
     for row in rows:
-        seq = row[0]
+        seq, *_rest = row
         previous = head
         head = _compute_entry_hash(row, head)
         scratch.execute("UPDATE entry SET previous = ?, hash = ? WHERE seq = ?", (previous, head, seq))
@@ -149,5 +149,13 @@ def simulate_tampering(number: str, *, verb: str, field: str, word: str, other: 
         clever_check = _verify_register_copy(scratch, day, previous_code)
 
     return TamperingResult(
-        number, entry.seq, text, text.replace(word, other, 1), last_seq, day, original_check, clumsy_check, clever_check
+        number=number,
+        seq=entry.seq,
+        before=text,
+        after=text.replace(word, other, 1),
+        entries=last_seq,
+        day=day,
+        original=original_check,
+        clumsy=clumsy_check,
+        clever=clever_check,
     )

@@ -30,7 +30,7 @@ from mulin.demo.drawing import (
 def draw_hanging_lamp(b: Brush, x: float, y: float, s: float) -> None:
     top = y - s * 1.35
     b.draw_glow(x, top + s * 0.2, s * 0.85)
-    b.draw_line([(x, top - s * 0.5), (x, top)], INK, s * 0.03)
+    b.draw_line([(x, top - s * 0.5), (x, top)], INK, width=s * 0.03)
     b.draw_polygon(
         [
             (x - s * 0.2, top + s * 0.12),
@@ -48,8 +48,10 @@ def draw_stairs(b: Brush, x: float, y: float, s: float) -> None:
     for step in range(6):
         left = x - s + step * s * 0.3
         top = y - (step + 1) * s * 0.15
-        b.draw_box(left, top, x + s * 1.05, y, ("#cfc5b2", "#c3b9a5")[step % 2])
-        b.draw_box(left, top, x + s * 1.05, top + s * 0.025, YELLOW if step in {0, 5} else "#e6dfd0")
+        step_colour = "#c3b9a5" if step % 2 else "#cfc5b2"
+        edge_colour = YELLOW if step in {0, 5} else "#e6dfd0"  # the first and the last step are marked
+        b.draw_box(left, top, x + s * 1.05, y, step_colour)
+        b.draw_box(left, top, x + s * 1.05, top + s * 0.025, edge_colour)
 
 
 def draw_stairs_with_handrail(brush: Brush, x: float, y: float, size: float) -> None:
@@ -58,8 +60,8 @@ def draw_stairs_with_handrail(brush: Brush, x: float, y: float, size: float) -> 
     for step in range(4):
         post_x = x - size * 0.8 + step * size * 0.5
         top = y - size * 0.69 - step * size * 0.245
-        brush.draw_line([(post_x, top), (post_x, top + size * 0.52)], MOSS, size * 0.04)
-    brush.draw_line([*slope, (x + size * 1.12, y - size * 1.36)], GREEN, size * 0.085)
+        brush.draw_line([(post_x, top), (post_x, top + size * 0.52)], MOSS, width=size * 0.04)
+    brush.draw_line([*slope, (x + size * 1.12, y - size * 1.36)], GREEN, width=size * 0.085)
 
 
 def draw_lit_stairwell(b: Brush, x: float, y: float, s: float) -> None:
@@ -100,20 +102,27 @@ def draw_burnt_lamp_socket(b: Brush, x: float, y: float, s: float) -> None:
                 (x + wire_offset * s * 4, y - s * 0.02),
             ],
             colour,
-            s * 0.04,
+            width=s * 0.04,
         )
 
 
 def draw_pipe(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a new pipe with two joints."""
-    b.draw_line([(x - s, y - s * 0.25), (x + s * 0.3, y - s * 0.25), (x + s * 0.3, y - s * 1.2)], "#d9702e", s * 0.2)
-    b.draw_line([(x - s, y - s * 0.29), (x + s * 0.25, y - s * 0.29)], "#ee9a5f", s * 0.04)
+    b.draw_line(
+        [(x - s, y - s * 0.25), (x + s * 0.3, y - s * 0.25), (x + s * 0.3, y - s * 1.2)], "#d9702e", width=s * 0.2
+    )
+    b.draw_line([(x - s, y - s * 0.29), (x + s * 0.25, y - s * 0.29)], "#ee9a5f", width=s * 0.04)
     for joint_x, joint_y in ((x - s * 0.45, y - s * 0.25), (x + s * 0.3, y - s * 0.75)):
         is_upright = joint_y < y - s * 0.5
         half_width = s * (0.14 if is_upright else 0.06)
         half_height = s * (0.06 if is_upright else 0.14)
         b.draw_box(
-            joint_x - half_width, joint_y - half_height, joint_x + half_width, joint_y + half_height, DARK_STEEL, 8
+            joint_x - half_width,
+            joint_y - half_height,
+            joint_x + half_width,
+            joint_y + half_height,
+            DARK_STEEL,
+            radius=8,
         )
 
 
@@ -124,15 +133,15 @@ def draw_posted_notice(b: Brush, x: float, y: float, s: float) -> None:
     width = s
     height = s * 1.3
 
-    b.draw_box(left - s * 0.12, top - s * 0.12, left + width + s * 0.12, top + height + s * 0.12, "#8d6a4a", 14)
-    b.draw_box(left - s * 0.06, top - s * 0.06, left + width + s * 0.06, top + height + s * 0.06, "#d6c09a", 6)
+    b.draw_box(left - s * 0.12, top - s * 0.12, left + width + s * 0.12, top + height + s * 0.12, "#8d6a4a", radius=14)
+    b.draw_box(left - s * 0.06, top - s * 0.06, left + width + s * 0.06, top + height + s * 0.06, "#d6c09a", radius=6)
     b.draw_box(left, top, left + width, top + height, SURFACE)
 
-    b.draw_box(left + s * 0.25, top + s * 0.1, left + s * 0.75, top + s * 0.17, INK, 5)
+    b.draw_box(left + s * 0.25, top + s * 0.1, left + s * 0.75, top + s * 0.17, INK, radius=5)
     for row in range(7):
         line_end = left + s * b.chance.choice((0.62, 0.78, 0.88))
         b.draw_box(
-            left + s * 0.12, top + s * (0.28 + row * 0.12), line_end, top + s * (0.31 + row * 0.12), "#a9b0ab", 4
+            left + s * 0.12, top + s * (0.28 + row * 0.12), line_end, top + s * (0.31 + row * 0.12), "#a9b0ab", radius=4
         )
 
     b.draw.ellipse(
@@ -145,11 +154,11 @@ def draw_posted_notice(b: Brush, x: float, y: float, s: float) -> None:
 
 def draw_books(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a pile of books on a table."""
-    b.draw_box(x - s * 1.1, y - s * 0.06, x + s * 1.1, y + s * 0.06, "#8c6240", 8)
+    b.draw_box(x - s * 1.1, y - s * 0.06, x + s * 1.1, y + s * 0.06, "#8c6240", radius=8)
     for row, colour in enumerate((GREEN, "#7d2f2a", BLUE, "#c9a35a")):
         shift = b.chance.uniform(-0.08, 0.08) * s
         top = y - s * (0.22 + row * 0.16)
-        b.draw_box(x - s * 0.55 + shift, top, x + s * 0.5 + shift, top + s * 0.15, colour, 6)
+        b.draw_box(x - s * 0.55 + shift, top, x + s * 0.5 + shift, top + s * 0.15, colour, radius=6)
         b.draw_box(x + s * 0.4 + shift, top + s * 0.03, x + s * 0.5 + shift, top + s * 0.12, PAPER)
 
 
@@ -162,71 +171,74 @@ def draw_hand_on_rail(b: Brush, x: float, y: float, s: float) -> None:
             (x + s * 1.25, y - s * 0.5),
         ],
         GREEN,
-        s * 0.17,
+        width=s * 0.17,
     )
-    b.draw_line([(x - s * 1.0, y + s * 0.35), (x - s * 0.1, y - s * 0.38)], BLUE, s * 0.42)
-    b.draw_line([(x - s * 0.25, y - s * 0.3), (x + s * 0.02, y - s * 0.52)], SKIN, s * 0.3)
+    b.draw_line([(x - s * 1.0, y + s * 0.35), (x - s * 0.1, y - s * 0.38)], BLUE, width=s * 0.42)
+    b.draw_line([(x - s * 0.25, y - s * 0.3), (x + s * 0.02, y - s * 0.52)], SKIN, width=s * 0.3)
     for finger in range(4):
         finger_x = x - s * 0.12 + finger * s * 0.12
         finger_y = y - s * 0.63 - finger * s * 0.03
-        b.draw_line([(finger_x, finger_y), (finger_x + s * 0.05, finger_y + s * 0.24)], SKIN, s * 0.1)
+        b.draw_line([(finger_x, finger_y), (finger_x + s * 0.05, finger_y + s * 0.24)], SKIN, width=s * 0.1)
         b.draw_disc(finger_x, finger_y, s * 0.05, "#e8c3a4")
 
 
 def draw_meter_box(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a wall-mounted meter box with a dial."""
-    b.draw_box(x - s * 0.55, y - s * 1.3, x + s * 0.55, y - s * 0.2, STEEL, 20)
-    b.draw_box(x - s * 0.48, y - s * 1.23, x + s * 0.48, y - s * 0.27, "#dfe5e1", 12)
+    b.draw_box(x - s * 0.55, y - s * 1.3, x + s * 0.55, y - s * 0.2, STEEL, radius=20)
+    b.draw_box(x - s * 0.48, y - s * 1.23, x + s * 0.48, y - s * 0.27, "#dfe5e1", radius=12)
     b.draw_disc(x, y - s * 0.85, s * 0.3, SURFACE)
     b.draw.arc((x - s * 0.27, y - s * 1.12, x + s * 0.27, y - s * 0.58), 200, 320, fill=LEAF, width=round(s * 0.06))
     angle = math.radians(b.chance.uniform(230, 290))
     b.draw_line(
-        [(x, y - s * 0.85), (x + math.cos(angle) * s * 0.22, y - s * 0.85 + math.sin(angle) * s * 0.22)], RED, s * 0.03
+        [(x, y - s * 0.85), (x + math.cos(angle) * s * 0.22, y - s * 0.85 + math.sin(angle) * s * 0.22)],
+        RED,
+        width=s * 0.03,
     )
-    for light in range(3):
-        b.draw_disc(x - s * 0.2 + light * s * 0.2, y - s * 0.4, s * 0.045, (LEAF, LEAF, WARM)[light])
+    for light, colour in enumerate((LEAF, LEAF, WARM)):
+        b.draw_disc(x - s * 0.2 + light * s * 0.2, y - s * 0.4, s * 0.045, colour)
 
-    b.draw_line([(x, y - s * 0.2), (x, y)], DARK_STEEL, s * 0.07)
+    b.draw_line([(x, y - s * 0.2), (x, y)], DARK_STEEL, width=s * 0.07)
 
 
 def draw_door(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a door with light behind its pane."""
-    b.draw_box(x - s * 0.52, y - s * 1.5, x + s * 0.52, y, "#7b5535", 8)
-    b.draw_box(x - s * 0.45, y - s * 1.43, x + s * 0.45, y, GREEN, 6)
-    b.draw_box(x - s * 0.32, y - s * 1.3, x + s * 0.32, y - s * 0.8, GLOW, 6)
-    b.draw_line([(x, y - s * 1.3), (x, y - s * 0.8)], GREEN, s * 0.04)
+    b.draw_box(x - s * 0.52, y - s * 1.5, x + s * 0.52, y, "#7b5535", radius=8)
+    b.draw_box(x - s * 0.45, y - s * 1.43, x + s * 0.45, y, GREEN, radius=6)
+    b.draw_box(x - s * 0.32, y - s * 1.3, x + s * 0.32, y - s * 0.8, GLOW, radius=6)
+    b.draw_line([(x, y - s * 1.3), (x, y - s * 0.8)], GREEN, width=s * 0.04)
     b.draw_disc(x + s * 0.33, y - s * 0.6, s * 0.05, YELLOW)
 
 
 def draw_bottles(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a row of bottles whose contents go from brown to clear."""
-    b.draw_box(x - s * 1.05, y - s * 0.05, x + s * 1.05, y + s * 0.06, WOOD, 8)
+    b.draw_box(x - s * 1.05, y - s * 0.05, x + s * 1.05, y + s * 0.06, WOOD, radius=8)
     for index, colour in enumerate(("#8a6a3c", "#b7995f", "#d8c79a", "#dfe9e4")):
         bottle_x = x - s * 0.72 + index * s * 0.48
-        b.draw_box(bottle_x - s * 0.17, y - s * 0.68, bottle_x + s * 0.17, y - s * 0.05, colour, 18)
-        b.draw_box(bottle_x - s * 0.08, y - s * 0.85, bottle_x + s * 0.08, y - s * 0.66, "#cfd8d3", 8)
+        b.draw_box(bottle_x - s * 0.17, y - s * 0.68, bottle_x + s * 0.17, y - s * 0.05, colour, radius=18)
+        b.draw_box(bottle_x - s * 0.08, y - s * 0.85, bottle_x + s * 0.08, y - s * 0.66, "#cfd8d3", radius=8)
 
 
 def draw_stacked_boxes(b: Brush, x: float, y: float, s: float) -> None:
+    row_colours = ("#cda977", "#c49a63", "#d6b888")
     for column, row in ((-0.5, 0), (0.1, 0), (0.7, 0), (-0.2, 1), (0.4, 1), (0.1, 2)):
         left = x + (column - 0.35) * s
         bottom = y - row * s * 0.44
-        b.draw_box(left, bottom - s * 0.42, left + s * 0.56, bottom, ("#cda977", "#c49a63", "#d6b888")[row], 6)
+        b.draw_box(left, bottom - s * 0.42, left + s * 0.56, bottom, row_colours[row], radius=6)
         b.draw_box(left + s * 0.23, bottom - s * 0.42, left + s * 0.33, bottom, "#b98a60")
 
 
 def draw_loudspeaker(b: Brush, x: float, y: float, s: float) -> None:
-    b.draw_box(x - s * 0.45, y - s * 1.25, x + s * 0.45, y, INK, 18)
+    b.draw_box(x - s * 0.45, y - s * 1.25, x + s * 0.45, y, INK, radius=18)
     b.draw_disc(x, y - s * 0.42, s * 0.3, DARK_STEEL)
     b.draw_disc(x, y - s * 0.42, s * 0.14, STEEL)
     b.draw_disc(x, y - s * 0.98, s * 0.15, DARK_STEEL)
-    b.draw_box(x - s * 0.4, y - s * 0.76, x + s * 0.4, y - s * 0.68, RED, 4)
+    b.draw_box(x - s * 0.4, y - s * 0.76, x + s * 0.4, y - s * 0.68, RED, radius=4)
 
 
 def draw_helmets(b: Brush, x: float, y: float, s: float) -> None:
     """Draw three helmets or caps on a shelf."""
-    b.draw_box(x - s * 1.1, y - s * 0.05, x + s * 1.1, y + s * 0.05, WOOD, 8)
+    b.draw_box(x - s * 1.1, y - s * 0.05, x + s * 1.1, y + s * 0.05, WOOD, radius=8)
     for index, colour in enumerate((YELLOW, BLUE, RED)):
         helmet_x = x - s * 0.68 + index * s * 0.68
         b.draw.pieslice((helmet_x - s * 0.28, y - s * 0.62, helmet_x + s * 0.28, y + s * 0.5), 180, 360, fill=colour)
-        b.draw_box(helmet_x - s * 0.3, y - s * 0.1, helmet_x + s * 0.36, y - s * 0.04, INK, 6)
+        b.draw_box(helmet_x - s * 0.3, y - s * 0.1, helmet_x + s * 0.36, y - s * 0.04, INK, radius=6)

@@ -35,25 +35,25 @@ def draw_street_lamps(b: Brush, x: float, y: float, s: float) -> None:
         pole_x = x + offset * s
         height = s * (1.25 - 0.25 * (offset + 0.75))
         b.draw_glow(pole_x + s * 0.2, y - height + s * 0.08, s * 0.38)
-        b.draw_line([(pole_x, y), (pole_x, y - height), (pole_x + s * 0.2, y - height)], DARK_STEEL, s * 0.045)
-        b.draw_box(pole_x + s * 0.12, y - height, pole_x + s * 0.3, y - height + s * 0.06, SURFACE, 6)
+        b.draw_line([(pole_x, y), (pole_x, y - height), (pole_x + s * 0.2, y - height)], DARK_STEEL, width=s * 0.045)
+        b.draw_box(pole_x + s * 0.12, y - height, pole_x + s * 0.3, y - height + s * 0.06, SURFACE, radius=6)
 
 
 def draw_fence(b: Brush, x: float, y: float, s: float) -> None:
     for post in range(9):
         post_x = x - s + post * s * 0.25
-        b.draw_line([(post_x, y), (post_x, y - s * 0.62)], WOOD, s * 0.05)
+        b.draw_line([(post_x, y), (post_x, y - s * 0.62)], WOOD, width=s * 0.05)
     for rail_height in (0.55, 0.3):
-        b.draw_line([(x - s * 1.1, y - s * rail_height), (x + s * 1.1, y - s * rail_height)], "#8c6240", s * 0.06)
+        b.draw_line([(x - s * 1.1, y - s * rail_height), (x + s * 1.1, y - s * rail_height)], "#8c6240", width=s * 0.06)
 
 
 def draw_park_bench(b: Brush, x: float, y: float, s: float) -> None:
     for offset in (-0.7, 0.7):
-        b.draw_line([(x + offset * s, y), (x + offset * s, y - s * 0.42)], INK, s * 0.07)
-    b.draw_box(x - s * 0.95, y - s * 0.48, x + s * 0.95, y - s * 0.38, WOOD, 10)
-    b.draw_box(x - s * 0.95, y - s * 0.8, x + s * 0.95, y - s * 0.68, "#b98a60", 10)
+        b.draw_line([(x + offset * s, y), (x + offset * s, y - s * 0.42)], INK, width=s * 0.07)
+    b.draw_box(x - s * 0.95, y - s * 0.48, x + s * 0.95, y - s * 0.38, WOOD, radius=10)
+    b.draw_box(x - s * 0.95, y - s * 0.8, x + s * 0.95, y - s * 0.68, "#b98a60", radius=10)
     for offset in (-0.8, 0.8):
-        b.draw_line([(x + offset * s, y - s * 0.4), (x + offset * s, y - s * 0.8)], WOOD, s * 0.05)
+        b.draw_line([(x + offset * s, y - s * 0.4), (x + offset * s, y - s * 0.8)], WOOD, width=s * 0.05)
 
 
 def draw_water(b: Brush, x: float, y: float, s: float) -> None:
@@ -63,7 +63,9 @@ def draw_water(b: Brush, x: float, y: float, s: float) -> None:
     for _ in range(16):
         ripple_x = x + b.chance.uniform(-2, 2) * s
         ripple_y = y + b.chance.uniform(-0.4, 0.9) * s
-        b.draw_line([(ripple_x, ripple_y), (ripple_x + s * b.chance.uniform(0.15, 0.5), ripple_y)], RIPPLE, s * 0.022)
+        b.draw_line(
+            [(ripple_x, ripple_y), (ripple_x + s * b.chance.uniform(0.15, 0.5), ripple_y)], RIPPLE, width=s * 0.022
+        )
 
 
 def draw_boat(b: Brush, x: float, y: float, s: float) -> None:
@@ -72,7 +74,7 @@ def draw_boat(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_polygon(
         [(x - s, y - s * 0.35), (x + s, y - s * 0.35), (x + s * 0.95, y - s * 0.27), (x - s * 0.95, y - s * 0.27)], WOOD
     )
-    b.draw_line([(x + s * 0.1, y - s * 1.3), (x + s * 0.75, y + s * 0.1)], "#c9a35a", s * 0.04)
+    b.draw_line([(x + s * 0.1, y - s * 1.3), (x + s * 0.75, y + s * 0.1)], "#c9a35a", width=s * 0.04)
 
 
 def draw_fruit_tree(b: Brush, x: float, y: float, s: float) -> None:
@@ -80,7 +82,8 @@ def draw_fruit_tree(b: Brush, x: float, y: float, s: float) -> None:
         [(x - s * 0.12, y), (x + s * 0.12, y), (x + s * 0.06, y - s * 0.8), (x - s * 0.06, y - s * 0.8)], "#7b5535"
     )
     for offset_x, offset_y, radius in ((-0.35, -0.9, 0.36), (0.35, -0.9, 0.36), (0, -1.2, 0.45), (0, -0.85, 0.38)):
-        b.draw_disc(x + offset_x * s, y + offset_y * s, radius * s, MOSS if radius > 0.4 else LEAF)
+        colour = MOSS if radius > 0.4 else LEAF
+        b.draw_disc(x + offset_x * s, y + offset_y * s, radius * s, colour)
     for _ in range(9):
         b.draw_disc(x + b.chance.uniform(-0.5, 0.5) * s, y - b.chance.uniform(0.75, 1.4) * s, s * 0.035, YELLOW)
 
@@ -90,7 +93,8 @@ def draw_bamboo(b: Brush, x: float, y: float, s: float) -> None:
     for stalk in range(11):
         stalk_x = x - s + stalk * s * 0.2 + b.chance.uniform(-0.05, 0.05) * s
         height = s * b.chance.uniform(1.0, 1.6)
-        b.draw_line([(stalk_x, y), (stalk_x + s * 0.05, y - height)], (LEAF, MOSS)[stalk % 2], s * 0.05)
+        colour = MOSS if stalk % 2 else LEAF
+        b.draw_line([(stalk_x, y), (stalk_x + s * 0.05, y - height)], colour, width=s * 0.05)
         for leaf_level in (0.5, 0.75, 0.95):
             b.draw_polygon(
                 [
@@ -120,12 +124,13 @@ def draw_repaired_roof(b: Brush, x: float, y: float, s: float) -> None:
             is_new = row < 2 and 3 < column < 7
             tile_x = x - s * 0.86 + column * s * 0.2
             tile_y = y - s * (0.7 + row * 0.14)
-            b.draw_disc(tile_x + row * s * 0.03, tile_y, s * 0.075, "#d98d63" if is_new else "#75807f", 0.6)
+            colour = "#d98d63" if is_new else "#75807f"
+            b.draw_disc(tile_x + row * s * 0.03, tile_y, s * 0.075, colour, flat=0.6)
 
 
 def draw_van(b: Brush, x: float, y: float, s: float) -> None:
     body_colour = b.chance.choice((SURFACE, "#d7e0dc", "#e2c79a"))
-    b.draw_box(x - s, y - s * 0.72, x + s * 0.75, y - s * 0.14, body_colour, 26)
+    b.draw_box(x - s, y - s * 0.72, x + s * 0.75, y - s * 0.14, body_colour, radius=26)
     b.draw_polygon(
         [
             (x + s * 0.7, y - s * 0.14),
@@ -136,7 +141,7 @@ def draw_van(b: Brush, x: float, y: float, s: float) -> None:
         ],
         body_colour,
     )
-    b.draw_box(x + s * 0.35, y - s * 0.62, x + s * 0.7, y - s * 0.36, "#a9c4c0", 8)
+    b.draw_box(x + s * 0.35, y - s * 0.62, x + s * 0.7, y - s * 0.36, "#a9c4c0", radius=8)
     b.draw_box(x - s * 0.9, y - s * 0.36, x + s * 0.25, y - s * 0.3, GREEN)
     for wheel_offset in (-0.6, 0.6):
         b.draw_disc(x + wheel_offset * s, y - s * 0.12, s * 0.17, INK)
@@ -147,13 +152,13 @@ def draw_ambulance(b: Brush, x: float, y: float, s: float) -> None:
     draw_van(b, x, y, s)
     b.draw_box(x - s * 0.47, y - s * 0.66, x - s * 0.35, y - s * 0.4, RED)
     b.draw_box(x - s * 0.54, y - s * 0.59, x - s * 0.28, y - s * 0.47, RED)
-    b.draw_box(x + s * 0.1, y - s * 0.8, x + s * 0.3, y - s * 0.71, BLUE, 8)
+    b.draw_box(x + s * 0.1, y - s * 0.8, x + s * 0.3, y - s * 0.71, BLUE, radius=8)
 
 
 def draw_wheelchair_ramp(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a wheelchair or pram on a ramp with a yellow line."""
     b.draw_polygon([(x - s * 1.2, y + s * 0.16), (x + s * 1.2, y + s * 0.16), (x + s * 1.2, y - s * 0.12)], STONE)
-    b.draw_line([(x - s * 1.2, y + s * 0.16), (x + s * 1.2, y - s * 0.12)], YELLOW, s * 0.05)
+    b.draw_line([(x - s * 1.2, y + s * 0.16), (x + s * 1.2, y - s * 0.12)], YELLOW, width=s * 0.05)
     b.draw.ellipse((x - s * 0.42, y - s * 0.78, x + s * 0.3, y - s * 0.06), outline=INK, width=round(s * 0.05))
     b.draw_line(
         [
@@ -163,7 +168,7 @@ def draw_wheelchair_ramp(b: Brush, x: float, y: float, s: float) -> None:
             (x + s * 0.45, y - s * 0.1),
         ],
         GREEN,
-        s * 0.07,
+        width=s * 0.07,
     )
     b.draw_disc(x + s * 0.45, y - s * 0.08, s * 0.09, INK)
 
@@ -179,9 +184,9 @@ def draw_people(b: Brush, x: float, y: float, s: float) -> None:
         coat = coats[(start + index) % len(coats)]
         hair = ("#3a3430", "#8c8a86", "#d3d0ca")[(start + index) % 3]
 
-        b.draw_box(person_x - radius * 1.35, top + radius * 0.9, person_x + radius * 1.35, y, coat, int(radius))
+        b.draw_box(person_x - radius * 1.35, top + radius * 0.9, person_x + radius * 1.35, y, coat, radius=int(radius))
         b.draw_disc(person_x, top, radius, hair)
-        b.draw_disc(person_x, top + radius * 0.55, radius * 0.6, SKIN, 0.7)
+        b.draw_disc(person_x, top + radius * 0.55, radius * 0.6, SKIN, flat=0.7)
 
 
 def draw_rubbish_bins(b: Brush, x: float, y: float, s: float) -> None:
@@ -195,19 +200,20 @@ def draw_rubbish_bins(b: Brush, x: float, y: float, s: float) -> None:
             ],
             colour,
         )
+        lid_colour = INK if height > 0.6 else "#8d5236"
         b.draw_box(
             x + (offset - 0.3) * s,
             y - (height + 0.08) * s,
             x + (offset + 0.3) * s,
             y - height * s,
-            INK if height > 0.6 else "#8d5236",
-            8,
+            lid_colour,
+            radius=8,
         )
 
 
 def draw_manhole_cover(b: Brush, x: float, y: float, s: float) -> None:
-    b.draw_disc(x, y - s * 0.12, s * 0.8, "#4a5552", 0.42)
-    b.draw_disc(x, y - s * 0.16, s * 0.74, DARK_STEEL, 0.4)
+    b.draw_disc(x, y - s * 0.12, s * 0.8, "#4a5552", flat=0.42)
+    b.draw_disc(x, y - s * 0.16, s * 0.74, DARK_STEEL, flat=0.4)
     for groove in range(-3, 4):
         half_width = math.sqrt(1 - (groove / 4.2) ** 2) * 0.66
         b.draw_line(
@@ -216,7 +222,7 @@ def draw_manhole_cover(b: Brush, x: float, y: float, s: float) -> None:
                 (x + half_width * s, y - s * 0.16 + groove * s * 0.075),
             ],
             "#4a5552",
-            s * 0.022,
+            width=s * 0.022,
         )
 
 
@@ -244,7 +250,7 @@ def draw_lane(b: Brush, x: float, y: float, s: float) -> None:
             PAPER,
         )
 
-    b.draw_line([(x - s * 1.35, y + s * 0.7), (x - s * 0.2, y - s * 0.75)], YELLOW, s * 0.05)
+    b.draw_line([(x - s * 1.35, y + s * 0.7), (x - s * 0.2, y - s * 0.75)], YELLOW, width=s * 0.05)
 
 
 def draw_sitting_cat(b: Brush, x: float, y: float, s: float) -> None:
@@ -252,7 +258,7 @@ def draw_sitting_cat(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_polygon(
         [(x - s * 0.35, y), (x + s * 0.35, y), (x + s * 0.18, y - s * 0.65), (x - s * 0.18, y - s * 0.65)], coat
     )
-    b.draw_disc(x, y - s * 0.1, s * 0.36, coat, 0.45)
+    b.draw_disc(x, y - s * 0.1, s * 0.36, coat, flat=0.45)
     b.draw_disc(x, y - s * 0.75, s * 0.22, coat)
     for side in (-1, 1):
         b.draw_polygon(
@@ -265,18 +271,20 @@ def draw_sitting_cat(b: Brush, x: float, y: float, s: float) -> None:
         )
         b.draw_disc(x + side * s * 0.08, y - s * 0.78, s * 0.03, INK)
 
-    b.draw_line([(x + s * 0.3, y - s * 0.1), (x + s * 0.6, y - s * 0.2), (x + s * 0.62, y - s * 0.45)], coat, s * 0.09)
+    b.draw_line(
+        [(x + s * 0.3, y - s * 0.1), (x + s * 0.6, y - s * 0.2), (x + s * 0.62, y - s * 0.45)], coat, width=s * 0.09
+    )
 
 
 def draw_quilts(b: Brush, x: float, y: float, s: float) -> None:
     """Draw flowered quilts on a drying rack."""
     for pole_offset in (-1.0, 1.0):
-        b.draw_line([(x + pole_offset * s, y), (x + pole_offset * s, y - s * 1.15)], STEEL, s * 0.06)
+        b.draw_line([(x + pole_offset * s, y), (x + pole_offset * s, y - s * 1.15)], STEEL, width=s * 0.06)
 
-    b.draw_line([(x - s, y - s * 1.12), (x + s, y - s * 1.12)], STEEL, s * 0.05)
+    b.draw_line([(x - s, y - s * 1.12), (x + s, y - s * 1.12)], STEEL, width=s * 0.05)
     for index, colour in enumerate((WARM, BLUE, "#c9a35a")):
         left = x - s * 0.9 + index * s * 0.63
-        b.draw_box(left, y - s * 1.14, left + s * 0.52, y - s * 0.3, colour, 14)
+        b.draw_box(left, y - s * 1.14, left + s * 0.52, y - s * 0.3, colour, radius=14)
         for _ in range(9):
             b.draw_disc(
                 left + b.chance.uniform(0.08, 0.44) * s, y - b.chance.uniform(0.4, 1.02) * s, s * 0.05, "#f6dcc0"
@@ -284,24 +292,25 @@ def draw_quilts(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def draw_stacked_stones(b: Brush, x: float, y: float, s: float) -> None:
+    colours = (STONE, "#a69e8e", "#c7c0b1")
     for stone in range(14):
-        row = stone // 5
-        stone_x = x - s * 0.95 + (stone % 5) * s * 0.46 + row * s * 0.16
+        row, column = divmod(stone, 5)
+        stone_x = x - s * 0.95 + column * s * 0.46 + row * s * 0.16
         b.draw_box(
             stone_x - s * 0.2,
             y - s * (0.24 + row * 0.25),
             stone_x + s * 0.22,
             y - s * row * 0.25,
-            (STONE, "#a69e8e", "#c7c0b1")[stone % 3],
-            26,
+            colours[stone % 3],
+            radius=26,
         )
 
 
 def draw_arrow_sign(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a wooden sign with an arrow."""
-    b.draw_line([(x, y), (x, y - s * 0.8)], "#7b5535", s * 0.09)
-    b.draw_box(x - s * 0.75, y - s * 1.3, x + s * 0.75, y - s * 0.75, WOOD, 14)
-    b.draw_line([(x - s * 0.45, y - s * 1.02), (x + s * 0.4, y - s * 1.02)], PAPER, s * 0.07)
+    b.draw_line([(x, y), (x, y - s * 0.8)], "#7b5535", width=s * 0.09)
+    b.draw_box(x - s * 0.75, y - s * 1.3, x + s * 0.75, y - s * 0.75, WOOD, radius=14)
+    b.draw_line([(x - s * 0.45, y - s * 1.02), (x + s * 0.4, y - s * 1.02)], PAPER, width=s * 0.07)
     b.draw_line(
-        [(x + s * 0.2, y - s * 1.17), (x + s * 0.42, y - s * 1.02), (x + s * 0.2, y - s * 0.87)], PAPER, s * 0.07
+        [(x + s * 0.2, y - s * 1.17), (x + s * 0.42, y - s * 1.02), (x + s * 0.2, y - s * 0.87)], PAPER, width=s * 0.07
     )
