@@ -60,7 +60,7 @@ class _Font(NamedTuple):
 @cache
 def _load_font(file: Path | str, number: int) -> _Font:
     font = TTFont(file, fontNumber=number, lazy=True)
-    return _Font(font.getBestCmap() or {}, font.getGlyphSet(), 1 / font["head"].unitsPerEm)
+    return _Font(names=font.getBestCmap() or {}, glyphs=font.getGlyphSet(), scale=1 / font["head"].unitsPerEm)
 
 
 class Letters:
@@ -84,13 +84,19 @@ class Letters:
         return [char for char in dict.fromkeys(text) if self._find_font_with_char(char) is None]
 
     def _find_font_with_char(self, char: str) -> _Font | None:
-        fonts = (_load_font(*file) for file in self._files)  # one after the other: the first has nearly everything
-        return next((font for font in fonts if ord(char) in font.names), None)
+        for file, face_number in self._files:  # opened one after the other: the first has nearly everything
+            font = _load_font(file, face_number)
+            if ord(char) in font.names:
+                return font
+        return None
 
     def _draw_glyph(self, char: str) -> Line:
         font = self._find_font_with_char(char)
         if font is None:
-            return self._drawn(MISSING_GLYPH) if char != MISSING_GLYPH else Line(Outline(()), 1)
+            if char == MISSING_GLYPH:  # no font has even that: leave a space
+                return Line(Outline(()), wide=1)
+            return self._drawn(MISSING_GLYPH)
+
         with _FONT_LOCK:
             glyph = font.glyphs[font.names[ord(char)]]
             pen = _OutlinePen(font.glyphs, font.scale)
@@ -99,7 +105,8 @@ class Letters:
 
     def wide(self, text: str, size: float, spacing: float = 0) -> float:
         """Return the width of a line of text; `spacing` is the letter spacing as a fraction of the size."""
-        return size * (sum(self._drawn(char).wide for char in text) + spacing * max(0, len(text) - 1))
+        gap_count = max(0, len(text) - 1)
+        return size * (sum(self._drawn(char).wide for char in text) + spacing * gap_count)
 
     def _build_svg_path(self, text: str, size: float, spacing: float, at: Point) -> str:
         """Return the SVG path data of a line of text that begins at `at`."""
@@ -113,7 +120,9 @@ class Letters:
             glyph = self._drawn(char)
             parts.append(glyph.outline.scaled(size).moved(right, 0))
             right += size * (glyph.wide + spacing)
-        return Line(join_outlines(parts), right - size * spacing if text else 0)
+
+        width = right - size * spacing if text else 0  # no spacing after the last character
+        return Line(join_outlines(parts), width)
 
 
 @dataclass(frozen=True)

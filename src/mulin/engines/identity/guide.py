@@ -30,13 +30,14 @@ def _draw_colour_swatches(drawing: Drawing, face: Face, type_: Type, y: float) -
     )
     for number, (name, colour, text_colour) in enumerate(swatches):
         x = 20 + number * 37.6
-        drawing.fill(build_rectangle(x, y, 36, 25, 1.6), colours.line)
-        drawing.fill(build_rectangle(x + 0.2, y + 0.2, 35.6, 24.6, 1.5), colour)
+        # The swatch lies on a slightly larger rectangle, which shows as its border.
+        drawing.fill(build_rectangle(x, y, wide=36, high=25, corner=1.6), colours.line)
+        drawing.fill(build_rectangle(x + 0.2, y + 0.2, wide=35.6, high=24.6, corner=1.5), colour)
+
+        contrast_text = f"{compute_contrast(colour, text_colour):.1f} : 1"
         drawing.words(name, (x + 3, y + 8.4), 5, type_.bold, text_colour)
         drawing.words(format_hex_colour(colour), (x + 3, y + 14.6), 3.5, type_.plain, text_colour)
-        drawing.words(
-            f"{compute_contrast(colour, text_colour):.1f} : 1", (x + 3, y + 20), 3.2, type_.plain, text_colour
-        )
+        drawing.words(contrast_text, (x + 3, y + 20), 3.2, type_.plain, text_colour)
 
 
 def guide(
@@ -53,24 +54,26 @@ def guide(
     sheet = Drawing(420, 297, f"{face.name} 标识")
     sheet.ground(PAPER)
 
-    sheet.place(lockups.lying(face, type_), (15.5, 11), 150)
+    # The head: logo, title and the community's choices.
+    sheet.place(lockups.lying(face, type_), (15.5, 11), wide=150)
     sheet.words("社区标识使用规范", (400, 27), 6.4, type_.bold, colours.main, anchor="end")
     choices_text = " · ".join(filter(None, (face.name, face.name_en, f"色相 {face.hue}°", MOTIFS[face.motif].name)))
     sheet.words(choices_text, (400, 34), 3.6, type_.plain, colours.quiet, anchor="end", most=190)
 
-    _draw_colour_swatches(sheet, face, type_, 58)
-    sheet.place(lockups.draw_vertical_logo(face, type_, "reversed"), (20, 91), 52)
-    sheet.fill(build_rectangle(76, 91, 52, 46), WHITE)
-    sheet.place(lockups.lying(face, type_, "ink"), (78, 94), 48)
-    sheet.place(lockups.draw_small_logo(face, type_), (78, 115), 48)
+    _draw_colour_swatches(sheet, face, type_, y=58)
 
-    sheet.place(stationery.badge(face, type_, Bearer()), (132, 91), 54)
-    sheet.place(stationery.card(face, type_, Bearer(), contact), (190, 91), 54)
+    # A row of the other logos, the badge and the card.
+    sheet.place(lockups.draw_vertical_logo(face, type_, "reversed"), (20, 91), wide=52)
+    sheet.fill(build_rectangle(76, 91, wide=52, high=46), WHITE)
+    sheet.place(lockups.lying(face, type_, "ink"), (78, 94), wide=48)
+    sheet.place(lockups.draw_small_logo(face, type_), (78, 115), wide=48)
+    sheet.place(stationery.badge(face, type_, Bearer()), (132, 91), wide=54)
+    sheet.place(stationery.card(face, type_, Bearer(), contact), (190, 91), wide=54)
+
+    # Two door plates below them, a signpost of four lines on the right, and the board's header at the foot.
     for number, room in enumerate(rooms[:2]):
-        sheet.place(plates.door(face, type_, room), (20 + number * 114, 148), 110)
-
+        sheet.place(plates.door(face, type_, room), (20 + number * 114, 148), wide=110)
     if pointers:
-        sheet.place(post(face, type_, in_order(pointers)[:4]), (252, 58), 148)
-
-    sheet.place(stationery.draw_notice_board_header(face, type_, contact, board), (20, 209), 380)
+        sheet.place(post(face, type_, in_order(pointers)[:4]), (252, 58), wide=148)
+    sheet.place(stationery.draw_notice_board_header(face, type_, contact, board), (20, 209), wide=380)
     return sheet

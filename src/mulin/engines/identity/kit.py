@@ -49,14 +49,9 @@ def kit(
         Drawings by the names of their files, without an ending.
 
     """
+    draw_by_name = {"lying": lockups.lying, "standing": lockups.draw_vertical_logo, "small": lockups.draw_small_logo}
     drawings = {
-        f"logo/{name}-{look}": draw(face, type_, look)
-        for name, draw in (
-            ("lying", lockups.lying),
-            ("standing", lockups.draw_vertical_logo),
-            ("small", lockups.draw_small_logo),
-        )
-        for look in lockups.LOOKS
+        f"logo/{name}-{look}": draw(face, type_, look) for name, draw in draw_by_name.items() for look in lockups.LOOKS
     }
 
     drawings |= {
@@ -108,9 +103,9 @@ def parcel(files: Mapping[str, bytes]) -> bytes:
     with zipfile.ZipFile(buffer, "w") as archive:
         for name, data in files.items():
             entry = zipfile.ZipInfo(name, FIXED_ZIP_DATE)
-            entry.external_attr = 0o644 << 16
+            entry.external_attr = 0o644 << 16  # a ZIP keeps the Unix file mode in the upper 16 bits
             # A PDF is compressed already.
             compression = zipfile.ZIP_STORED if name.endswith(".pdf") else zipfile.ZIP_DEFLATED
-            archive.writestr(entry, data, compression, 6)
+            archive.writestr(entry, data, compression, compresslevel=6)
 
     return buffer.getvalue()

@@ -19,7 +19,9 @@ def _get_logo_text_colours(face: Face, look: Look) -> tuple[Rgb, Rgb]:
     """Return the text colours of the Chinese name and of the English name under it."""
     if look == "ink":
         return BLACK, BLACK
-    return (PAPER, face.palette.soft) if look == "reversed" else (face.palette.main, face.palette.quiet)
+    if look == "reversed":
+        return PAPER, face.palette.soft
+    return face.palette.main, face.palette.quiet
 
 
 def _create_blank_logo_drawing(face: Face, look: Look, width: float, height: float) -> Drawing:
@@ -31,22 +33,24 @@ def _create_blank_logo_drawing(face: Face, look: Look, width: float, height: flo
 
 def lying(face: Face, type_: Type, look: Look = "colour") -> Drawing:
     """Draw the horizontal logo, 30 mm high: the mark on the left and both names on the right."""
-    size, english_size = (17.0, 5.6) if face.name_en else (19.0, 0.0)
-    name_width = type_.serif.wide(face.name, size, 0.04)
-    english_width = type_.plain.wide(face.name_en, english_size, 0.03)
+    mark_side = 30
+    gap = 6
+    if face.name_en:
+        size, english_size, name_baseline = 17.0, 5.6, 17.6
+    else:
+        size, english_size, name_baseline = 19.0, 0.0, 22
+    name_width = type_.serif.wide(face.name, size, spacing=0.04)
+    english_width = type_.plain.wide(face.name_en, english_size, spacing=0.03)
 
-    drawing = _create_blank_logo_drawing(face, look, 30 + 6 + max(name_width, english_width), 30)
+    drawing = _create_blank_logo_drawing(face, look, mark_side + gap + max(name_width, english_width), mark_side)
     name_ink, english_ink = _get_logo_text_colours(face, look)
-    draw_logo_mark(drawing, face, (CLEAR_SPACE, CLEAR_SPACE), 30, look)
+    draw_logo_mark(drawing, face, (CLEAR_SPACE, CLEAR_SPACE), mark_side, look)
 
-    left = CLEAR_SPACE + 36
-    drawing.words(
-        face.name, (left, CLEAR_SPACE + (17.6 if english_size else 22)), size, type_.serif, name_ink, spacing=0.04
-    )
-    if english_size:
-        drawing.words(
-            face.name_en, (left + 0.6, CLEAR_SPACE + 26.6), english_size, type_.plain, english_ink, spacing=0.03
-        )
+    left = CLEAR_SPACE + mark_side + gap
+    drawing.words(face.name, (left, CLEAR_SPACE + name_baseline), size, type_.serif, name_ink, spacing=0.04)
+    if face.name_en:
+        english_position = (left + 0.6, CLEAR_SPACE + 26.6)
+        drawing.words(face.name_en, english_position, english_size, type_.plain, english_ink, spacing=0.03)
 
     return drawing
 
@@ -55,12 +59,16 @@ def draw_vertical_logo(face: Face, type_: Type, look: Look = "colour") -> Drawin
     """Draw the vertical logo: the mark above and the names centred below."""
     size = 13.0
     english_size = 4.8
-    width = max(44.0, type_.serif.wide(face.name, size, 0.04), type_.plain.wide(face.name_en, english_size, 0.03))
-    drawing = _create_blank_logo_drawing(face, look, width, 66 if face.name_en else 59)
+    mark_side = 40
+    name_width = type_.serif.wide(face.name, size, spacing=0.04)
+    english_width = type_.plain.wide(face.name_en, english_size, spacing=0.03)
+    width = max(44.0, name_width, english_width)
+    height = 66 if face.name_en else 59
+    drawing = _create_blank_logo_drawing(face, look, width, height)
     name_ink, english_ink = _get_logo_text_colours(face, look)
 
     middle = CLEAR_SPACE + width / 2
-    draw_logo_mark(drawing, face, (middle - 20, CLEAR_SPACE), 40, look)
+    draw_logo_mark(drawing, face, (middle - mark_side / 2, CLEAR_SPACE), mark_side, look)
     drawing.words(face.name, (middle, CLEAR_SPACE + 56), size, type_.serif, name_ink, anchor="middle", spacing=0.04)
     drawing.words(
         face.name_en, (middle, CLEAR_SPACE + 64), english_size, type_.plain, english_ink, anchor="middle", spacing=0.03
@@ -70,11 +78,16 @@ def draw_vertical_logo(face: Face, type_: Type, look: Look = "colour") -> Drawin
 
 def draw_small_logo(face: Face, type_: Type, look: Look = "colour") -> Drawing:
     """Draw the compact logo: the mark and the Chinese name on one line."""
-    name_width = type_.serif.wide(face.name, 9, 0.03)
-    drawing = _create_blank_logo_drawing(face, look, 12 + 3 + name_width, 12)
-    draw_logo_mark(drawing, face, (CLEAR_SPACE, CLEAR_SPACE), 12, look, ring=False)
+    size = 9
+    mark_side = 12
+    gap = 3
+    name_width = type_.serif.wide(face.name, size, spacing=0.03)
+    drawing = _create_blank_logo_drawing(face, look, mark_side + gap + name_width, mark_side)
+    draw_logo_mark(drawing, face, (CLEAR_SPACE, CLEAR_SPACE), mark_side, look, ring=False)
+
     name_ink, _english_ink = _get_logo_text_colours(face, look)
-    drawing.words(face.name, (CLEAR_SPACE + 15, CLEAR_SPACE + 9.3), 9, type_.serif, name_ink, spacing=0.03)
+    name_position = (CLEAR_SPACE + mark_side + gap, CLEAR_SPACE + 9.3)
+    drawing.words(face.name, name_position, size, type_.serif, name_ink, spacing=0.03)
     return drawing
 
 

@@ -76,7 +76,8 @@ def parse_svg_path(data: str) -> Outline:
     pieces = []
     for kind, arguments in PATH_COMMAND.findall(data):
         numbers = [float(number) for number in NUMBER.findall(arguments)]
-        pieces.append((kind, tuple(zip(numbers[::2], numbers[1::2], strict=True))))
+        points = tuple(zip(numbers[::2], numbers[1::2], strict=True))  # the numbers are x, y, x, y, ...
+        pieces.append((kind, points))
     return Outline(tuple(pieces))
 
 
@@ -96,7 +97,7 @@ def build_petal(long: float, wide: float, belly: float = 0.5) -> Outline:
     """Build a petal or leaf pointing up from the origin; `belly` (0 to 1) is how far up it is widest."""
     lower_handle = max(0.0, belly - 0.25) * long
     upper_handle = min(1.0, belly + 0.25) * long
-    handle_offset = wide / 1.5
+    handle_offset = wide / 1.5  # each side's curve reaches three quarters of the way to its handles
     return parse_svg_path(
         f"M0 0C{handle_offset} {-lower_handle} {handle_offset} {-upper_handle} 0 {-long}"
         f"C{-handle_offset} {-upper_handle} {-handle_offset} {-lower_handle} 0 0Z"

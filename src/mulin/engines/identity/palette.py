@@ -14,6 +14,7 @@ WHITE: Final[Rgb] = (255, 255, 255)
 MIN_TEXT_CONTRAST: Final = 7.0  # WCAG AAA for text of any size
 # The accent differs from the main colour in lightness, so colour-blind readers can tell them apart.
 MIN_ACCENT_CONTRAST: Final = 4.5
+_LIGHTNESS_STEP: Final = 0.004
 
 
 @dataclass(frozen=True)
@@ -59,7 +60,7 @@ def _darken_until_legible(
         colour = oklch_to_rgb(lightness, chroma, hue)
         if min(compute_contrast(colour, ground) for ground in grounds) >= min_contrast:
             return colour
-        lightness -= 0.004
+        lightness -= _LIGHTNESS_STEP
 
 
 @cache
@@ -89,24 +90,29 @@ def palette(hue: int) -> Palette:
     if degrees != hue:
         return palette(degrees)
 
-    tint = oklch_to_rgb(0.952, 0.018, degrees)
-    soft = oklch_to_rgb(0.93, 0.03, degrees)
-    main = _darken_until_legible(0.115, degrees, (PAPER, WHITE, tint, soft), MIN_TEXT_CONTRAST, 0.56)
+    tint = oklch_to_rgb(lightness=0.952, chroma=0.018, hue=degrees)
+    soft = oklch_to_rgb(lightness=0.93, chroma=0.03, hue=degrees)
+    main = _darken_until_legible(
+        chroma=0.115, hue=degrees, grounds=(PAPER, WHITE, tint, soft), min_contrast=MIN_TEXT_CONTRAST, start=0.56
+    )
 
-    gold_hue = 78 + 18 * math.cos(math.radians(degrees - 130))
+    gold_hue = 78 + 18 * math.cos(math.radians(degrees - 130))  # 96 (straw) beside green, 60 (peach) beside purple
+    gold_chroma = 0.105
     lightness = 0.84
-    gold = oklch_to_rgb(lightness, 0.105, gold_hue)
+    gold = oklch_to_rgb(lightness, gold_chroma, gold_hue)
     while compute_contrast(gold, main) < MIN_ACCENT_CONTRAST:
-        lightness += 0.004
-        gold = oklch_to_rgb(lightness, 0.105, gold_hue)
+        lightness += _LIGHTNESS_STEP
+        gold = oklch_to_rgb(lightness, gold_chroma, gold_hue)
 
     return Palette(
         main=main,
-        deep=_darken_until_legible(0.09, degrees, (PAPER,), 10.5, 0.45),
+        deep=_darken_until_legible(chroma=0.09, hue=degrees, grounds=(PAPER,), min_contrast=10.5, start=0.45),
         tint=tint,
-        line=oklch_to_rgb(0.86, 0.04, degrees),
+        line=oklch_to_rgb(lightness=0.86, chroma=0.04, hue=degrees),
         soft=soft,
         gold=gold,
-        ink=oklch_to_rgb(0.27, 0.02, degrees),
-        quiet=_darken_until_legible(0.02, degrees, (PAPER, tint), MIN_TEXT_CONTRAST, 0.5),
+        ink=oklch_to_rgb(lightness=0.27, chroma=0.02, hue=degrees),
+        quiet=_darken_until_legible(
+            chroma=0.02, hue=degrees, grounds=(PAPER, tint), min_contrast=MIN_TEXT_CONTRAST, start=0.5
+        ),
     )

@@ -12,6 +12,8 @@ from mulin.engines.identity.outline import Point, build_rectangle, parse_svg_pat
 from mulin.engines.identity.palette import PAPER, WHITE
 from mulin.engines.identity.symbols import get_pictogram
 
+_PICTOGRAM_SIDE = 44  # in the units that `symbols` draws in
+
 
 class Room(NamedTuple):
     """The text of a door plate; `symbol` is the pictogram's code and `hours` the opening hours as shown."""
@@ -45,7 +47,7 @@ class Floor(NamedTuple):
 
 def draw_pictogram(drawing: Drawing, code: str, at: Point, side: float, inks: tuple[Rgb, Rgb]) -> None:
     """Draw a pictogram centred in a square; `inks` are the foreground and background colours."""
-    scale = side / 44
+    scale = side / _PICTOGRAM_SIDE
     foreground, background = inks
     for shape in get_pictogram(code):
         colour = background if shape.tone == "ground" else foreground
@@ -61,16 +63,19 @@ def door(face: Face, type_: Type, room: Room) -> Drawing:
     colours = face.palette
     drawing = Drawing(320, 140, room.name)
     drawing.ground(PAPER)
-    drawing.fill(build_rectangle(-3, -3, 117, 146), colours.main)
-    draw_pictogram(drawing, room.symbol, (57, 70), 78, (WHITE, colours.main))
+
+    # The pictogram's panel, which runs over the edge into the bleed.
+    drawing.fill(build_rectangle(-3, -3, wide=117, high=146), colours.main)
+    draw_pictogram(drawing, room.symbol, (57, 70), side=78, inks=(WHITE, colours.main))
 
     drawing.words(room.name, (130, 48), 33, type_.bold, colours.main, most=176)
     drawing.words(room.name_en, (130.8, 66), 13.5, type_.plain, colours.quiet, most=176)
     hours_and_phone = "　".join(filter(None, (room.hours, room.phone)))
     drawing.words(hours_and_phone, (130.6, 88), 12, type_.plain, colours.ink, most=176)
 
+    # The foot: a rule, the logo and the community's name.
     drawing.stroke(parse_svg_path("M131 101L306 101"), colours.gold, 0.8)
-    draw_logo_mark(drawing, face, (131, 108), 21, ring=False)
+    draw_logo_mark(drawing, face, (131, 108), side=21, ring=False)
     name_room = 115 if room.link else 149  # the QR code takes the rest
     drawing.words(face.name, (157, 122.6), 11.5, type_.serif, colours.main, most=name_room, spacing=0.03)
     if room.link:
@@ -85,24 +90,27 @@ def house(face: Face, type_: Type, plate: House) -> Drawing:
     drawing = Drawing(400, 300, f"{plate.estate}{plate.number}{plate.kind}")
     drawing.ground(colours.main)
 
-    kind_width = 8 + type_.bold.wide(plate.kind, 50)
-    size = min(196.0, (328 - kind_width) / type_.bold.wide(plate.number, 1))
+    # The number and its counting word, centred together; a long number is set smaller.
+    kind_width = 8 + type_.bold.wide(plate.kind, size=50)
+    size = min(196.0, (328 - kind_width) / type_.bold.wide(plate.number, size=1))
     number_width = type_.bold.wide(plate.number, size)
     left = (400 - number_width - kind_width) / 2
     baseline = 110 + 0.36 * size  # however long the number is, it stands in the middle
     drawing.words(plate.number, (left, baseline), size, type_.bold, PAPER)
     drawing.words(plate.kind, (left + number_width + 8, baseline), 50, type_.bold, colours.gold)
 
+    # The foot: the estate on the left and, if there is room, the community on the right; English below.
     drawing.stroke(parse_svg_path("M34 216L366 216"), colours.gold, 0.9)
-    draw_logo_mark(drawing, face, (34, 230), 46, "reversed")
-    used_width = drawing.words(plate.estate or face.name, (92, 251), 25, type_.bold, PAPER, most=272, spacing=0.03)
-    if plate.estate and used_width < 200:
+    draw_logo_mark(drawing, face, (34, 230), side=46, look="reversed")
+    name_width = drawing.words(plate.estate or face.name, (92, 251), 25, type_.bold, PAPER, most=272, spacing=0.03)
+    if plate.estate and name_width < 200:
         drawing.words(
-            face.name, (366, 250), 15, type_.serif, colours.soft, most=252 - used_width, anchor="end", spacing=0.03
+            face.name, (366, 250), 15, type_.serif, colours.soft, most=252 - name_width, anchor="end", spacing=0.03
         )
 
-    used_width = drawing.words(plate.estate_en or face.name_en, (92.6, 273), 14, type_.plain, colours.soft, most=180)
-    drawing.words(plate.english, (366, 273), 14, type_.plain, colours.soft, most=260 - used_width, anchor="end")
+    english_name = plate.estate_en or face.name_en
+    english_width = drawing.words(english_name, (92.6, 273), 14, type_.plain, colours.soft, most=180)
+    drawing.words(plate.english, (366, 273), 14, type_.plain, colours.soft, most=260 - english_width, anchor="end")
     return drawing
 
 
@@ -111,24 +119,26 @@ def storey(face: Face, type_: Type, floor: Floor) -> Drawing:
     colours = face.palette
     drawing = Drawing(200, 240, f"{floor.house or face.name} {floor.number}层")
     drawing.ground(PAPER)
-    drawing.fill(build_rectangle(-3, -3, 206, 41), colours.main)
-    draw_logo_mark(drawing, face, (14, 8), 22, "reversed")
+
+    # The head band, which runs over the edge into the bleed.
+    drawing.fill(build_rectangle(-3, -3, wide=206, high=41), colours.main)
+    draw_logo_mark(drawing, face, (14, 8), side=22, look="reversed")
     if floor.house:
         drawing.words(floor.house, (44, 25.6), 18, type_.bold, PAPER, most=144)
     else:
         drawing.words(face.name, (44, 25), 16, type_.serif, PAPER, most=144, spacing=0.04)
 
+    # The number and 层, centred together; a long number is set smaller.
     text = str(floor.number)
-    size = min(138.0, 126 / type_.bold.wide(text, 1))
+    size = min(138.0, 126 / type_.bold.wide(text, size=1))
     number_width = type_.bold.wide(text, size)
     left = (200 - number_width - 36) / 2
     baseline = 102 + 0.36 * size
     drawing.words(text, (left, baseline), size, type_.bold, colours.main)
     drawing.words("层", (left + number_width + 6, baseline), 30, type_.bold, colours.main)
 
-    drawing.words(
-        floor.doors or f"Floor {floor.number}", (100, 183), 20, type_.plain, colours.ink, most=172, anchor="middle"
-    )
+    caption = floor.doors or f"Floor {floor.number}"
+    drawing.words(caption, (100, 183), 20, type_.plain, colours.ink, most=172, anchor="middle")
     drawing.stroke(parse_svg_path("M14 197L186 197"), colours.gold, 0.8)
     if floor.phone:
         drawing.words("服务电话", (14, 219), 12, type_.plain, colours.ink)

@@ -83,7 +83,8 @@ def turn(towards: int, heading: int) -> int:
     >>> turn(90, 0), turn(0, 90), turn(350, 0), turn(180, 0), turn(100, 80)
     (90, 270, 0, 180, 0)
     """
-    return round(((towards - heading) % 360) / 45) * 45 % 360
+    angle = (towards - heading) % 360
+    return round(angle / 45) * 45 % 360
 
 
 def in_order(pointers: Sequence[Pointer]) -> list[Pointer]:
@@ -92,10 +93,37 @@ def in_order(pointers: Sequence[Pointer]) -> list[Pointer]:
     >>> [one.turn for one in in_order([Pointer(t, "", "", "", 1) for t in (180, 270, 90, 0, 45)])]
     [0, 45, 90, 270, 180]
     """
-    return sorted(
-        pointers,
-        key=lambda pointer: (min(pointer.turn, 360 - pointer.turn), pointer.turn, pointer.minutes, pointer.name),
-    )
+
+    def get_sort_key(pointer: Pointer) -> tuple[int, int, int, str]:
+        size_of_turn = min(pointer.turn, 360 - pointer.turn)
+        return size_of_turn, pointer.turn, pointer.minutes, pointer.name
+
+    return sorted(pointers, key=get_sort_key)
+
+
+def _draw_pointer_row(drawing: Drawing, face: Face, type_: Type, pointer: Pointer, top: float) -> None:
+    """Draw one destination under a rule: arrow, pictogram and names on the left, minutes and steps on the right."""
+    colours = face.palette
+    middle = top + ROW_HEIGHT / 2
+    drawing.stroke(parse_svg_path(f"M30 {top}L{PANEL_WIDTH - 30} {top}"), colours.gold, 0.8)
+    drawing.fill(build_arrow(pointer.turn).scaled(1.62).moved(68, middle), colours.gold)
+    draw_pictogram(drawing, pointer.symbol, (152, middle), side=58, inks=(PAPER, colours.main))
+    drawing.words(pointer.name, (204, top + 60), 44, type_.bold, PAPER, most=318)
+    drawing.words(pointer.name_en, (205, top + 91), 18, type_.plain, colours.soft, most=296)
+
+    drawing.words("分钟", (PANEL_WIDTH - 30, top + 45), 19, type_.bold, PAPER, anchor="end")
+    drawing.words("min", (PANEL_WIDTH - 68, top + 62), 15, type_.plain, colours.soft)
+    drawing.words(str(pointer.minutes), (PANEL_WIDTH - 76, top + 62), 60, type_.bold, PAPER, anchor="end")
+    if pointer.step_free is None:
+        return
+
+    # From the right edge leftwards: the English label, the Chinese label, the pictogram.
+    symbol, label, english = STEP_FREE_LABEL if pointer.step_free else STEPS_LABEL
+    labels_width = drawing.words(english, (PANEL_WIDTH - 30, top + 94), 15, type_.plain, colours.soft, anchor="end")
+    label_position = (PANEL_WIDTH - 38 - labels_width, top + 94.6)
+    labels_width += drawing.words(label, label_position, 19, type_.bold, colours.gold, anchor="end")
+    symbol_position = (PANEL_WIDTH - 57 - labels_width, top + 87.4)
+    draw_pictogram(drawing, symbol, symbol_position, side=25, inks=(colours.gold, colours.main))
 
 
 def post(face: Face, type_: Type, pointers: Sequence[Pointer], note: str = "") -> Drawing:
@@ -113,9 +141,8 @@ def post(face: Face, type_: Type, pointers: Sequence[Pointer], note: str = "") -
     """
     colours = face.palette
     shown_pointers = pointers[:MAX_POINTERS]
-    drawing = Drawing(
-        PANEL_WIDTH, HEADER_HEIGHT + ROW_HEIGHT * len(shown_pointers) + FOOTER_HEIGHT, f"{face.name} 指路牌"
-    )
+    height = HEADER_HEIGHT + ROW_HEIGHT * len(shown_pointers) + FOOTER_HEIGHT
+    drawing = Drawing(PANEL_WIDTH, height, f"{face.name} 指路牌")
     drawing.ground(colours.main)
 
     draw_logo_mark(drawing, face, (30, 17), 62, "reversed")
@@ -123,28 +150,7 @@ def post(face: Face, type_: Type, pointers: Sequence[Pointer], note: str = "") -
     drawing.words(face.name_en, (PANEL_WIDTH - 30, 57), 15, type_.plain, colours.soft, most=214, anchor="end")
 
     for row, pointer in enumerate(shown_pointers):
-        top = HEADER_HEIGHT + row * ROW_HEIGHT
-        middle = top + ROW_HEIGHT / 2
-        drawing.stroke(parse_svg_path(f"M30 {top}L{PANEL_WIDTH - 30} {top}"), colours.gold, 0.8)
-        drawing.fill(build_arrow(pointer.turn).scaled(1.62).moved(68, middle), colours.gold)
-        draw_pictogram(drawing, pointer.symbol, (152, middle), 58, (PAPER, colours.main))
-        drawing.words(pointer.name, (204, top + 60), 44, type_.bold, PAPER, most=318)
-        drawing.words(pointer.name_en, (205, top + 91), 18, type_.plain, colours.soft, most=296)
-
-        drawing.words("分钟", (PANEL_WIDTH - 30, top + 45), 19, type_.bold, PAPER, anchor="end")
-        drawing.words("min", (PANEL_WIDTH - 68, top + 62), 15, type_.plain, colours.soft)
-        drawing.words(str(pointer.minutes), (PANEL_WIDTH - 76, top + 62), 60, type_.bold, PAPER, anchor="end")
-        if pointer.step_free is not None:
-            symbol, label, english = STEP_FREE_LABEL if pointer.step_free else STEPS_LABEL
-            labels_width = drawing.words(
-                english, (PANEL_WIDTH - 30, top + 94), 15, type_.plain, colours.soft, anchor="end"
-            )
-            labels_width += drawing.words(
-                label, (PANEL_WIDTH - 38 - labels_width, top + 94.6), 19, type_.bold, colours.gold, anchor="end"
-            )
-            draw_pictogram(
-                drawing, symbol, (PANEL_WIDTH - 57 - labels_width, top + 87.4), 25, (colours.gold, colours.main)
-            )
+        _draw_pointer_row(drawing, face, type_, pointer, top=HEADER_HEIGHT + row * ROW_HEIGHT)
 
     footer_top = drawing.high - FOOTER_HEIGHT
     drawing.stroke(parse_svg_path(f"M30 {footer_top}L{PANEL_WIDTH - 30} {footer_top}"), colours.gold, 0.8)

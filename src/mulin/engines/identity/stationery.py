@@ -34,9 +34,11 @@ def _draw_community_names(
     """Draw the community's Chinese and English names beside a logo mark centred at the height of `at`."""
     left, middle = at
     name_ink, english_ink = inks
-    size = min(size, most / type_.serif.wide(face.name, 1, 0.04))
+    largest_size_that_fits = most / type_.serif.wide(face.name, size=1, spacing=0.04)
+    size = min(size, largest_size_that_fits)
 
-    baseline = middle + size * (0.14 if face.name_en else 0.37)
+    baseline_drop = 0.14 if face.name_en else 0.37  # of the size; the name moves up above an English one
+    baseline = middle + size * baseline_drop
     drawing.words(face.name, (left, baseline), size, type_.serif, name_ink, spacing=0.04)
 
     english_position = (left + size * 0.03, middle + size * 0.8)
@@ -70,7 +72,7 @@ def draw_notice_board_header(face: Face, type_: Type, contact: Contact, parts: s
     draw_logo_mark(drawing, face, (40, 25), 140, "reversed")
     _draw_community_names(drawing, face, type_, (208, 95), 66, inks=(PAPER, colours.soft), most=424)
 
-    right = 1160.0
+    right = 1160.0  # where the texts on the right end; a QR code moves them to the left
     if contact.link:
         drawing.fill(build_rectangle(1022, 26, 138, 138, 6), WHITE)
         drawing.code(contact.link, (1036, 40), 110, colours.ink)
@@ -110,15 +112,16 @@ def card(face: Face, type_: Type, bearer: Bearer, contact: Contact) -> Drawing:
     draw_logo_mark(drawing, face, (6, 5), 10)
     _draw_community_names(drawing, face, type_, (19, 10), 6, inks=(colours.main, colours.quiet), most=65)
 
-    name_width = drawing.words(
-        bearer.name or "有事找我们", (6, 27.6), 7.8, type_.bold, colours.ink, most=50, spacing=0.03
-    )
+    name = bearer.name or "有事找我们"
+    name_width = drawing.words(name, (6, 27.6), 7.8, type_.bold, colours.ink, most=50, spacing=0.03)
     drawing.words(bearer.role, (9 + name_width, 27.2), 4, type_.plain, colours.quiet, most=75 - name_width)
 
-    drawing.fill(build_rectangle(-3, 33, 96, 24), colours.main)
-    drawing.words(_get_phone_label(bearer.phone or contact.phone), (6, 39.6), 3.4, type_.plain, colours.soft)
+    # The foot band, which runs over the edge into the bleed.
+    phone = bearer.phone or contact.phone
+    drawing.fill(build_rectangle(-3, 33, wide=96, high=24), colours.main)
+    drawing.words(_get_phone_label(phone), (6, 39.6), 3.4, type_.plain, colours.soft)
     drawing.words(contact.address, (84, 39.6), 3.4, type_.plain, colours.soft, most=62, anchor="end")
-    drawing.words(bearer.phone or contact.phone, (6, 49.4), 9.6, type_.bold, PAPER, most=78, spacing=0.02)
+    drawing.words(phone, (6, 49.4), 9.6, type_.bold, PAPER, most=78, spacing=0.02)
     return drawing
 
 

@@ -29,7 +29,8 @@ def compute_balances_after(src: Account, dst: Account, phase: str, minutes: int)
     else:  # settled, voided or expired: the reservation is released
         held_change = -minutes
 
-    # The first seven fields (id to status) do not change.
+    # Built by position, which is faster than `_replace`. The first seven fields (id to status) do not change;
+    # then come seq, posted, held_out, held_in and owed.
     return (
         Account(*src[:7], src.seq + 1, src.posted - moved_minutes, src.held_out + held_change, src.held_in, src.owed),
         Account(*dst[:7], dst.seq + 1, dst.posted + moved_minutes, dst.held_out, dst.held_in + held_change, dst.owed),
@@ -62,7 +63,8 @@ def apply_journal_row_to_account(account: Account | None, row: Row) -> Account:
         settings = parse_account_settings(row)
         account = account._replace(floor=settings["floor"], ceiling=settings["ceiling"])
 
-    status = {"freeze": "frozen", "thaw": "open", "close": "closed"}.get(row.kind, account.status)
+    status_by_kind = {"freeze": "frozen", "thaw": "open", "close": "closed"}
+    status = status_by_kind.get(row.kind, account.status)
     return account._replace(status=status, seq=account.seq + 1)
 
 
@@ -113,6 +115,7 @@ class CommandRowWriter:
         visit_columns = (
             (visit.id, turn, visit.helper, visit.beneficiary, visit.checkin, visit.checkout) if visit else (None,) * 6
         )
+        # The values of `Row`, in its order and without the hash.
         row = draft.append(
             (
                 draft.number + 1,

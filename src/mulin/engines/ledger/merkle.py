@@ -29,7 +29,8 @@ def _hash_subtree(leaves: Sequence[bytes]) -> bytes:
     level = list(leaves)
     while len(level) > 1:  # pairing upward and lifting the odd one gives the same tree as cutting downward
         parents = [_hash_inner_node(level[index], level[index + 1]) for index in range(0, len(level) - 1, 2)]
-        level = parents + level[len(parents) * 2 :]
+        unpaired = level[len(parents) * 2 :]
+        level = parents + unpaired
     return level[0]
 
 

@@ -144,4 +144,5 @@ def flaws(policies: Iterable[Policy]) -> list[Flaw]:
 def compute_lookback_seconds(policies: Iterable[Policy]) -> int:
     """Return how many seconds of a helper's history any rule of these policies may need."""
     longest_days = max((max(policy.circle_days, policy.late_days) for policy in policies), default=0)
-    return (longest_days + 2) * DAY + max((policy.burst_seconds for policy in policies), default=0)
+    longest_burst_seconds = max((policy.burst_seconds for policy in policies), default=0)
+    return (longest_days + 2) * DAY + longest_burst_seconds

@@ -24,8 +24,9 @@ def replay_row(accounts: dict[int, Account], row: Row) -> None:
         The row names an account that was never opened.
 
     """
-    if row.dst is None:
-        accounts[row.src] = apply_journal_row_to_account(accounts[row.src] if row.kind != "open" else None, row)
+    if row.dst is None:  # an account command
+        account = None if row.kind == "open" else accounts[row.src]
+        accounts[row.src] = apply_journal_row_to_account(account, row)
         return
 
     src, dst = compute_balances_after(accounts[row.src], accounts[row.dst], row.phase, row.minutes)

@@ -28,7 +28,7 @@ class Posted(NamedTuple):
     @property
     def row(self) -> Row:
         """Return the command's main journal row, which carries its idempotency key."""
-        return next(row for row in self.rows if "#" not in row.key)
+        return next(row for row in self.rows if "#" not in row.key)  # the engine's own rows have keys such as "key#1"
 
 
 class Exists(NamedTuple):
