@@ -17,10 +17,10 @@ from mulin.core.people.history import HistoryItem
 from mulin.core.people.models import Person
 
 
-def _list_visit_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_visit_history(person: Person, viewer: Viewer, limit: int) -> Iterator[HistoryItem]:
     person_visits = Visit.objects.filter(Q(pair__person=person) | Q(pair__helper__person=person))
     visits = gate.filter_visible(person_visits, viewer, "list").select_related("pair__person", "pair__helper__person")
-    for visit in visits.order_by("-starts_at", "-pk")[:most]:
+    for visit in visits.order_by("-starts_at", "-pk")[:limit]:
         resident = visit.pair.person
         if resident == person:
             text = _("%(name)s上门看望") % {"name": visit.pair.helper.person.name}

@@ -38,8 +38,8 @@ life_events.register(
                 "care.Pair.person",
                 "her helper is told, and visits are cancelled",
                 _select_open_pairs,
-                OnMerge.ONE,
-                ("helper",),
+                merged=OnMerge.ONE,
+                once=("helper",),
             ),
             build_dormant_link(
                 "care.Helper.person", "her pairs end, and their households wait for another helper", OnMerge.ONE

@@ -31,7 +31,8 @@ def _describe_care_shortfalls(span: NewsPeriod) -> Iterator[str]:
         "次走访经核实未上门": visits.filter(state=Visit.State.DENIED).count(),
     }
     if any(counts.values()):
-        yield "不足之处：" + "；".join(f"{count}{phrase}" for phrase, count in counts.items() if count) + "。"
+        shortfalls = "；".join(f"{count}{phrase}" for phrase, count in counts.items() if count)
+        yield "不足之处：" + shortfalls + "。"
 
 
 def build_care_stories(span: NewsPeriod) -> Iterator[Story]:

@@ -130,7 +130,8 @@ def _erase_care_data(person: Person, by: Viewer, now: datetime) -> ErasureResult
         FollowUp.objects.filter(contact__person=person),
         *own_rows,
     ):
-        deleted_count += rows.delete()[0]
+        row_count, _by_model = rows.delete()
+        deleted_count += row_count
 
     return ErasureResult(deleted_count)
 

@@ -50,17 +50,11 @@ def enter_signed_pair_agreements(request: Request) -> HttpResponse:
                 sides_by_pair.setdefault(pair_uuid, []).append(side)
 
         proposed_uuids = {str(uuid) for uuid in proposed_pairs.values_list("uuid", flat=True)}
+        willing = {pair_uuid: sides for pair_uuid, sides in sides_by_pair.items() if pair_uuid in proposed_uuids}
         with refusal_as_message(request, messages.WARNING):
-            begun_count = pairing.record_pair_agreements(
-                willing={pair_uuid: sides for pair_uuid, sides in sides_by_pair.items() if pair_uuid in proposed_uuids},
-                by=viewer,
-                now=now,
-            )
-            messages.success(
-                request,
-                ngettext("已保存，%(n)s 对从今天起结对。", "已保存，%(n)s 对从今天起结对。", begun_count)
-                % {"n": begun_count},
-            )
+            begun_count = pairing.record_pair_agreements(willing=willing, by=viewer, now=now)
+            message = ngettext("已保存，%(n)s 对从今天起结对。", "已保存，%(n)s 对从今天起结对。", begun_count)
+            messages.success(request, message % {"n": begun_count})
             return redirect("care:answers")
 
     page = Paginator(proposed_pairs, ROWS).get_page(request.GET.get("page"))
@@ -165,7 +159,8 @@ def enter_paper_visit_reports(request: Request) -> HttpResponse:
     shows_lapsed = bool(request.GET.get("late"))
     awaited_visits = weekly_visits_queries.select_visits_awaiting_paper_reports(viewer, now)
     lapsed_visits = weekly_visits_queries.select_lapsed_visits(viewer)
-    page = Paginator(lapsed_visits if shows_lapsed else awaited_visits, ROWS).get_page(request.GET.get("page"))
+    listed_visits = lapsed_visits if shows_lapsed else awaited_visits
+    page = Paginator(listed_visits, ROWS).get_page(request.GET.get("page"))
     page_visits = list(page)
 
     if request.method == "POST":
@@ -177,7 +172,9 @@ def enter_paper_visit_reports(request: Request) -> HttpResponse:
             messages.success(
                 request, ngettext("已录入 %(n)s 张回条。", "已录入 %(n)s 张回条。", len(slips)) % {"n": len(slips)}
             )
-            return redirect(f"{request.path}?late=1" if shows_lapsed else "care:slips")
+            if shows_lapsed:
+                return redirect(f"{request.path}?late=1")
+            return redirect("care:slips")
 
     lines = [(visit, _get_visit_report_form_values(visit, request.POST)) for visit in page_visits]
     context = {"page": page, "lines": lines, "outcomes": OUTCOMES, "late": shows_lapsed}

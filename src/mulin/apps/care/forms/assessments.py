@@ -84,7 +84,8 @@ class HelperOfferForm(forms.Form):
     def get_photo_kwargs(self) -> dict[str, Any]:
         """Return the uploaded photo and the helper's consent to show it, as keyword arguments."""
         photo = self.cleaned_data["photo"]
-        return {"photo": photo.read() if photo else b"", "agreed": self.cleaned_data["agreed"]}
+        photo_bytes = photo.read() if photo else b""
+        return {"photo": photo_bytes, "agreed": self.cleaned_data["agreed"]}
 
 
 class BanForm(forms.Form):

@@ -69,12 +69,13 @@ class EmergencyAccessForm(CommunityChoicesMixin):
         if place and place.kind == Kind.DOOR:
             residents = list(list_residents_by_name(cleaned_data["name"], place.path))
 
-        namesakes = [Namesake(resident, resident.place.title, resident.birth_year, "") for resident in residents]
-        person = (
-            residents[0]
-            if len(residents) == 1
-            else disambiguation.find_chosen_person(cleaned_data["person"], namesakes)
-        )
+        namesakes = [Namesake(resident, resident.place.title, resident.birth_year, phone="") for resident in residents]
+        person: Person | None
+        if len(residents) == 1:
+            person = residents[0]
+        else:
+            person = disambiguation.find_chosen_person(cleaned_data["person"], namesakes)
+
         if person is not None:
             self.resident = person
         elif residents:

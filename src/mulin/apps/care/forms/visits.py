@@ -82,7 +82,8 @@ class PairSideForm(forms.Form):
     def __init__(self, *args: Any, sides: dict[str, str], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["side"].choices = list(sides.items())  # type: ignore[attr-defined]
-        self.fields["side"].initial = next(iter(sides)) if len(sides) == 1 else None
+        only_side = next(iter(sides)) if len(sides) == 1 else None
+        self.fields["side"].initial = only_side
 
 
 class VisitForm(forms.Form):

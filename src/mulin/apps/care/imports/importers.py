@@ -45,12 +45,13 @@ _YES = {"是", "是的", "同意", "已签", "已签字", "签了", "yes", "y", 
 _SEX = {"f": "女", "m": "男"}
 _CAPACITIES = {1: "1", 2: "2", 3: "3"}
 _SYNONYMS = {"志愿者": "volunteer", "女性": "f", "男性": "m"}
+_NUMBER_SUFFIX = re.compile(r"(?<=\d)(?:\.0|户)$")  # as in "2.0" and "2户"
 
 
 def _normalize_choice_text(text: str) -> str:
     """Normalise a choice's text for comparison, so that 每周1次 equals 每周一次 and 两户 equals 2."""
     normalized_text = convert_chinese_numerals(normalize_input(_SEPARATORS.sub(" ", text)))
-    return build_name_key(re.sub(r"(?<=\d)(?:\.0|户)$", "", normalized_text))
+    return build_name_key(_NUMBER_SUFFIX.sub("", normalized_text))
 
 
 class ChoiceParser:
@@ -107,10 +108,10 @@ class _CareImport(ABC):
         self._now = now
         self._today = to_local_date(now)
         self._reader = PersonRowParser(by=by, now=now, community=community, verb=assessments.CARE_PERMISSION)
-        self._words = {name: ChoiceParser(name, codes) for name, codes in self.coded.items()}
+        self._choice_parsers = {name: ChoiceParser(name, codes) for name, codes in self.coded.items()}
         self._living = Person.objects.filter(left_on=None).in_bulk()
         self._rows: list[tuple[Person, Any]] = []
-        self._taken: set[int] = set()
+        self._taken: set[int] = set()  # the people of earlier rows
         self._ending: list[Person] = []
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
@@ -150,7 +151,8 @@ class _CareImport(ABC):
         match = self._residents.match_row(parsed_person.said, has_left=bool(row.text(ENDED)))
         if match.ask:
             question = self._residents.format_match_question(match, parsed_person.name, self._reader)
-            raise Wrong("door" if match.why == MatchDoubt.SEVERAL else "name", question)
+            faulty_field = "door" if match.why == MatchDoubt.SEVERAL else "name"
+            raise Wrong(faulty_field, question)
 
         person = self._living.get(match.person.pk) if match.person else None
         if person is None and row.text(ENDED):
@@ -169,7 +171,7 @@ class _CareImport(ABC):
         self._taken.add(person.pk)
 
     def _parse_choice_cell(self, row: ImportRow, name: str) -> list[Any]:
-        return row.parse_field(name, [], self._words[name].parse_choices, row.text(name))
+        return row.parse_field(name, [], self._choice_parsers[name].parse_choices, row.text(name))
 
     def _list_affected_person_ids(self) -> list[int]:
         return [person.pk for person in self._ending] + [person.pk for person, _input in self._rows]
@@ -208,10 +210,13 @@ class HelpersImport(_CareImport):
 
     def _validate_and_queue_row(self, row: ImportRow) -> str:
         person = row.parse_field("name", None, self._find_row_resident, row)
-        kind = row.parse_field("kind", "", self._words["kind"].parse_choice, row.text("kind") or "volunteer")
-        capacity = row.parse_field("capacity", 1, self._words["capacity"].parse_choice, row.text("capacity") or "1")
+        parsers = self._choice_parsers
+        kind = row.parse_field("kind", "", parsers["kind"].parse_choice, row.text("kind") or "volunteer")
+        capacity = row.parse_field("capacity", 1, parsers["capacity"].parse_choice, row.text("capacity") or "1")
         skills, slots, dialects = (self._parse_choice_cell(row, name) for name in ("skills", "slots", "dialects"))
-        sex = row.parse_field("sex", "", self._words["sex"].parse_choice, row.text("sex")) if row.text("sex") else ""
+        sex = ""
+        if row.text("sex"):
+            sex = row.parse_field("sex", "", parsers["sex"].parse_choice, row.text("sex"))
         trained_until = row.parse_field(
             "trained_until", self._today, parsing.parse_typed_date, row.text("trained_until")
         )
@@ -238,17 +243,15 @@ class HelpersImport(_CareImport):
 
 
 def _is_helper_unchanged(helper: Helper, offer: HelperOffer) -> bool:
-    codes = (join_codes(offer.skills, NEEDS), join_codes(offer.dialects, DIALECTS), join_codes(offer.slots, SLOTS))
-    stored_values = (
-        helper.kind,
-        helper.capacity,
-        helper.sex,
-        helper.trained_until,
-        helper.skills,
-        helper.dialects,
-        helper.slots,
+    return (
+        helper.kind == offer.kind
+        and helper.capacity == offer.capacity
+        and helper.sex == offer.sex
+        and helper.trained_until == offer.trained_until
+        and helper.skills == join_codes(offer.skills, NEEDS)
+        and helper.dialects == join_codes(offer.dialects, DIALECTS)
+        and helper.slots == join_codes(offer.slots, SLOTS)
     )
-    return stored_values == (offer.kind, offer.capacity, offer.sex, offer.trained_until, *codes)
 
 
 class CareNeedsImport(_CareImport):
@@ -269,8 +272,8 @@ class CareNeedsImport(_CareImport):
 
     def _validate_and_queue_row(self, row: ImportRow) -> str:
         person = row.parse_field("name", None, self._find_row_resident, row)
-        risk = row.parse_field("risk", 1, self._words["risk"].parse_choice, row.text("risk"))
-        every = row.parse_field("every", 7, self._words["every"].parse_choice, row.text("every"))
+        risk = row.parse_field("risk", 1, self._choice_parsers["risk"].parse_choice, row.text("risk"))
+        every = row.parse_field("every", 7, self._choice_parsers["every"].parse_choice, row.text("every"))
         needs, tips, slots = (self._parse_choice_cell(row, name) for name in ("needs", "tips", "slots"))
         expires_on = self._today + HALF_YEAR
         if row.text("expires_on"):
@@ -285,7 +288,8 @@ class CareNeedsImport(_CareImport):
         facts = [join_codes(needs, NEEDS), risk, every, join_codes(tips, TIPS), join_codes(slots, SLOTS)]
         if stored_values:
             *stored_facts, stored_expiry = stored_values
-            if stored_facts == facts and (stored_expiry == expires_on or not row.text("expires_on")):
+            keeps_expiry = stored_expiry == expires_on or not row.text("expires_on")
+            if stored_facts == facts and keeps_expiry:
                 return "same"
 
         row.parse_field("expires_on", None, assessments.validate_assessment, person, assessment_input, self._today)

@@ -89,7 +89,9 @@ class Pair(models.Model):
 
     def covers_day(self, day: date) -> bool:
         """Return whether a visit may fall on a day; a stand-in comes only during the absence."""
-        return (self.first_on or day) <= day <= (self.last_on or day)
+        if self.first_on and day < self.first_on:
+            return False
+        return self.last_on is None or day <= self.last_on
 
     class Meta:
         indexes = [models.Index(fields=["state", "next_due"], name="care_pair_due")]
