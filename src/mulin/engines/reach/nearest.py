@@ -32,7 +32,14 @@ def round_up_to_seconds(ms: NDArray[np.int32] | Ints) -> Times:
     >>> round_up_to_seconds(np.array([0, 1, 1000, 600001, UNREACHED])).tolist()
     [0, 1, 1, 601, -1]
     """
-    return np.where(ms >= UNREACHED, -1, -(-ms.astype(np.int64) // 1000)).astype(np.int32)
+    seconds = -(-ms.astype(np.int64) // 1000)  # rounded up
+    return np.where(ms >= UNREACHED, -1, seconds).astype(np.int32)
+
+
+def _mark_run_starts(numbers: Ints) -> NDArray[np.bool_]:
+    """Return a mask of the non-negative numbers that differ from the one before; the first always does."""
+    is_start: NDArray[np.bool_] = np.diff(numbers, prepend=-1) != 0
+    return is_start
 
 
 def convert_limit_to_ms(limit_s: int) -> int:
@@ -78,8 +85,9 @@ def find_network_entry_junctions(
             point, station_index = find_pairs_on_same_edge(points, stations)
             ms_parts.append(compute_same_edge_times(points, foot, stations, station_costs, (point, station_index)))
 
+        station_nodes = np.array([station.node for station in net.stations], np.int64)
         point_parts.append(point)
-        node_parts.append(np.array([station.node for station in net.stations], np.int64)[station_index])
+        node_parts.append(station_nodes[station_index])
 
     all_points = np.concatenate(point_parts)
     all_nodes = np.concatenate(node_parts)
@@ -159,11 +167,15 @@ class Reach:
     def seconds(self, doors: Snap) -> Times:
         """Return the walking seconds for every home and facility type, shape (D, C); -1 is out of reach."""
         foot = compute_times_to_edge_ends(self.cost, doors)
-        columns = [
-            compute_home_to_facility_times(self, number, doors, foot, facility=False)[0]
-            for number in range(len(self.needs))
-        ]
-        return round_up_to_seconds(np.stack(columns, axis=1)) if columns else np.empty((len(doors), 0), np.int32)
+        if not self.needs:
+            return np.empty((len(doors), 0), np.int32)
+
+        columns = []
+        for number in range(len(self.needs)):
+            time, _facilities, _junctions = compute_home_to_facility_times(self, number, doors, foot, facility=False)
+            columns.append(time)
+
+        return round_up_to_seconds(np.stack(columns, axis=1))
 
 
 def compute_home_to_facility_times(
@@ -177,9 +189,9 @@ def compute_home_to_facility_times(
 
     """
     net = reach.cost.net
-    labels_ms = reach.time_ms[number]
+    junction_ms = reach.time_ms[number]
     entry_door, node, ms = find_network_entry_junctions(reach.cost, doors, foot, towards=False)
-    total = ms + np.where(labels_ms[node] < UNREACHED, labels_ms[node].astype(np.int64), BLOCKED)
+    total = ms + np.where(junction_ms[node] < UNREACHED, junction_ms[node].astype(np.int64), BLOCKED)
 
     points = reach.places[number]
     pairs = find_pairs_on_same_edge(doors, points)
@@ -187,8 +199,8 @@ def compute_home_to_facility_times(
     # A facility on the home's own edge is reached without passing any junction, so the search misses it.
     direct_ms = compute_same_edge_times(doors, foot, points, compute_times_to_edge_ends(reach.cost, points), pairs)
     if facility:
-        _, root = reach.tree(number)
-        facility_index = np.concatenate([root[node], direct_facility])
+        _parent, facility_of_junction = reach.tree(number)
+        facility_index = np.concatenate([facility_of_junction[node], direct_facility])
     else:
         facility_index = np.zeros(len(node) + len(direct_facility), np.int64)
 
@@ -196,9 +208,9 @@ def compute_home_to_facility_times(
     door = np.concatenate([entry_door, direct_door])
     total = np.concatenate([total, direct_ms])
 
-    # Keep the fastest way of each door.
+    # Keep the fastest way of each door: lexsort orders by its last key first.
     order = np.lexsort((first_junction, facility_index, total, door))
-    best = order[np.flatnonzero(np.diff(door[order], prepend=-1))]
+    best = order[_mark_run_starts(door[order])]
     best = best[total[best] <= reach.limit_ms]
 
     time = np.full(len(doors), UNREACHED, np.int32)
@@ -207,13 +219,14 @@ def compute_home_to_facility_times(
     time[door[best]] = total[best]
     nearest_facility[door[best]] = facility_index[best]
     next_junction[door[best]] = first_junction[best]
-    assert net.size == len(labels_ms)  # noqa: S101  an answer of another network would be read without an error
+    assert net.size == len(junction_ms)  # noqa: S101  an answer of another network would be read without an error
     return time, nearest_facility, next_junction
 
 
 def _build_shortest_path_tree(cost: Costs, points: Snap, time: Times) -> tuple[Ints, Ints]:
     topology = cost.net.topology
     time64 = np.where(time < UNREACHED, time.astype(np.int64), BLOCKED)
+    # An arc is tight if a fastest way uses it: its cost is just the difference between the times at its ends.
     tight_arcs = np.flatnonzero(time64[topology.rows] + cost.to_goal == time64[topology.indices])
     parent = np.full(cost.net.size, -1, np.int64)
     # Slots ascend by row; assigned backwards, the lowest row is written last and stays.
@@ -223,8 +236,9 @@ def _build_shortest_path_tree(cost: Costs, points: Snap, time: Times) -> tuple[I
     entry_facility, node, ms = find_network_entry_junctions(
         cost, points, compute_times_to_edge_ends(cost, points), towards=True
     )
+    # A junction whose time is that of walking straight to a facility is a root of the tree.
     order = np.lexsort((entry_facility, ms, node))
-    fastest_entries = order[np.flatnonzero(np.diff(node[order], prepend=-1))]
+    fastest_entries = order[_mark_run_starts(node[order])]
     fastest_entries = fastest_entries[ms[fastest_entries] == time64[node[fastest_entries]]]
     facility = np.full(cost.net.size, -1, np.int64)
     parent[node[fastest_entries]] = -1
@@ -270,7 +284,7 @@ def nearest(
         _, node, ms = find_network_entry_junctions(cost, points, compute_times_to_edge_ends(cost, points), towards=True)
         starts.append((node, ms))
     time = compute_junction_times(cost, starts, limit_ms) if starts else []
-    return Reach(cost, limit_ms, tuple(sources), tuple(sources.values()), tuple(time))
+    return Reach(cost, limit_ms, needs=tuple(sources), places=tuple(sources.values()), time_ms=tuple(time))
 
 
 def select_k_nearest_per_group(group: Ints, time: Ints, item: Ints, k: int) -> Ints:
@@ -279,13 +293,16 @@ def select_k_nearest_per_group(group: Ints, time: Ints, item: Ints, k: int) -> I
     >>> select_k_nearest_per_group(np.array([0, 0, 0, 1]), np.array([5, 3, 4, 9]), np.array([7, 7, 8, 7]), 2).tolist()
     [1, 2, 3]
     """
+    # Keep the fastest row of each item in each group: lexsort orders by its last key first.
     order = np.lexsort((time, item, group))
-    is_first_of_item = (np.diff(group[order], prepend=-1) != 0) | (np.diff(item[order], prepend=-1) != 0)
+    is_first_of_item = _mark_run_starts(group[order]) | _mark_run_starts(item[order])
     order = order[is_first_of_item]
 
+    # Number each group's rows from 0, fastest first.
     order = order[np.lexsort((item[order], time[order], group[order]))]
-    group_starts = np.flatnonzero(np.diff(group[order], prepend=-1))
-    rank = np.arange(len(order)) - np.repeat(group_starts, np.diff(np.append(group_starts, len(order))))
+    group_starts = np.flatnonzero(_mark_run_starts(group[order]))
+    group_sizes = np.diff(np.append(group_starts, len(order)))
+    rank = np.arange(len(order)) - np.repeat(group_starts, group_sizes)
     nearest_rows: Ints = order[rank < k]
     return nearest_rows
 
@@ -315,8 +332,11 @@ class Several:
         """Return each home's k nearest times (ms) and facilities, shape (D, k), padded with `UNREACHED` and -1."""
         foot = compute_times_to_edge_ends(self.cost, doors)
         entry_door, node, ms = find_network_entry_junctions(self.cost, doors, foot, towards=False)
+
+        # List the entries of every junction that a door leads to, one junction after another.
         count = np.diff(self.indptr)[node]
-        row = np.repeat(self.indptr[node] - (np.cumsum(count) - count), count) + np.arange(int(count.sum()))
+        listed_before = np.cumsum(count) - count
+        row = np.repeat(self.indptr[node] - listed_before, count) + np.arange(int(count.sum()))
 
         pairs = find_pairs_on_same_edge(doors, self.places)
         direct_door, direct_facility = pairs
@@ -333,9 +353,11 @@ class Several:
 
         time = np.full((len(doors), self.k), UNREACHED, np.int32)
         facilities = np.full((len(doors), self.k), -1, np.int32)
-        rank = np.arange(len(nearest_rows)) - np.searchsorted(door[nearest_rows], door[nearest_rows])
-        time[door[nearest_rows], rank] = total[nearest_rows]
-        facilities[door[nearest_rows], rank] = facility[nearest_rows]
+        sorted_doors = door[nearest_rows]
+        first_row_of_door = np.searchsorted(sorted_doors, sorted_doors)
+        rank = np.arange(len(nearest_rows)) - first_row_of_door
+        time[sorted_doors, rank] = total[nearest_rows]
+        facilities[sorted_doors, rank] = facility[nearest_rows]
         return time, facilities
 
 
@@ -360,13 +382,19 @@ def several(
 
     limit_ms = convert_limit_to_ms(limit_s)
     starts = list_search_start_junctions(cost, points, towards=True)
-    rows: list[tuple[Ints, Ints, Ints]] = []
-    for number, node, ms in search_from_each_start(cost, starts, limit_ms):
-        rows.append((node, ms.astype(np.int64), np.full(len(node), number)))
 
-    empty = np.empty(0, np.int64)
-    columns = zip(*rows, strict=True) if rows else [()] * 3
-    node, ms_all, facility = (np.concatenate([empty, *column]) for column in columns)
+    empty = np.empty(0, np.int64)  # something to concatenate if no search runs
+    node_parts = [empty]
+    ms_parts = [empty]
+    facility_parts = [empty]
+    for number, reached_nodes, ms in search_from_each_start(cost, starts, limit_ms):
+        node_parts.append(reached_nodes)
+        ms_parts.append(ms.astype(np.int64))
+        facility_parts.append(np.full(len(reached_nodes), number))
+
+    node = np.concatenate(node_parts)
+    ms_all = np.concatenate(ms_parts)
+    facility = np.concatenate(facility_parts)
     nearest_rows = select_k_nearest_per_group(node, ms_all, facility, k)
     indptr = np.searchsorted(node[nearest_rows], np.arange(cost.net.size + 1))
     return Several(cost, limit_ms, k, points, indptr, ms_all[nearest_rows], facility[nearest_rows])
@@ -376,6 +404,10 @@ def list_search_start_junctions(cost: Costs, points: Snap, *, towards: bool) -> 
     """Return the starting junctions and times of one search for each snapped point."""
     access_costs = compute_times_to_edge_ends(cost, points)
     point, node, ms = find_network_entry_junctions(cost, points, access_costs, towards=towards)
+    if not len(points):
+        return []
+
+    # Sort the entries by point, and cut them where the next point begins.
     order = np.argsort(point, kind="stable")
     cuts = np.searchsorted(point[order], np.arange(1, len(points)))
-    return list(zip(np.split(node[order], cuts), np.split(ms[order], cuts), strict=True)) if len(points) else []
+    return list(zip(np.split(node[order], cuts), np.split(ms[order], cuts), strict=True))

@@ -150,25 +150,36 @@ class Network:
         columns = np.concatenate([self.u, self.v])
         key = rows * self.size + columns
         arcs = np.argsort(key, kind="stable")
-        arcs = arcs[rows[arcs] != columns[arcs]]
+        arcs = arcs[rows[arcs] != columns[arcs]]  # without loops
 
+        # Parallel arcs have the same key; a slot begins wherever the key changes.
         first = np.flatnonzero(np.diff(key[arcs], prepend=-1))
         slot_rows = rows[arcs[first]]
+        slot_columns = columns[arcs[first]]
         counts = np.bincount(slot_rows, minlength=self.size)
         indptr = np.concatenate([[0], np.cumsum(counts)]).astype(np.int32)
-        return Topology(indptr, columns[arcs[first]].astype(np.int32), slot_rows.astype(np.int32), arcs, first)
+        return Topology(
+            indptr=indptr,
+            indices=slot_columns.astype(np.int32),
+            rows=slot_rows.astype(np.int32),
+            arcs=arcs,
+            first=first,
+        )
 
     @cached_property
     def pieces(self) -> tuple[Ints, scipy.spatial.cKDTree]:
         """Cut surveyed segments into pieces of at most `PIECE_M`; return their segments and a midpoint k-d tree."""
         a = self.xy[self.seg_a[: self.surveyed]]
         b = self.xy[self.seg_b[: self.surveyed]]
-        piece_counts = np.maximum(np.ceil(np.hypot(*(b - a).T) / PIECE_M), 1).astype(np.int64)
-        owner = np.repeat(np.arange(len(a)), piece_counts)
-        piece_index = np.arange(len(owner)) - np.repeat(np.cumsum(piece_counts) - piece_counts, piece_counts)
-        share = (piece_index + 0.5) / piece_counts[owner]
-        midpoints = a[owner] + (b - a)[owner] * share[:, None]
-        return owner, scipy.spatial.cKDTree(midpoints)
+        east, north = (b - a).T
+        piece_counts = np.maximum(np.ceil(np.hypot(east, north) / PIECE_M), 1).astype(np.int64)
+
+        segment = np.repeat(np.arange(len(a)), piece_counts)
+        first_piece = np.cumsum(piece_counts) - piece_counts
+        index_in_segment = np.arange(len(segment)) - np.repeat(first_piece, piece_counts)
+        share = (index_in_segment + 0.5) / piece_counts[segment]
+        midpoints = a[segment] + (b - a)[segment] * share[:, None]
+        return segment, scipy.spatial.cKDTree(midpoints)
 
     @cached_property
     def barriers(self) -> tuple[Ints, shapely.STRtree]:
@@ -189,7 +200,7 @@ class Network:
         sizes = np.bincount(self.component)
         messages = [outcome.sentence for outcome in self.outcomes if not outcome.applied]
         if len(sizes) > 1:
-            cut_off_count = int(sizes[1:].sum())
+            cut_off_count = int(sizes[1:].sum())  # part 0 is the main network
             messages.append(
                 f"有 {len(sizes) - 1} 片路没有和主路网连上，共 {cut_off_count} 个路口（全部 {self.size} 个）"
             )
@@ -236,17 +247,17 @@ def build(raw: RawWays, edits: Sequence[Edit] = ()) -> Network:
     order = chains.order
     forward = chains.forward
     return Network(
-        raw,
-        junctions,
-        u,
-        v,
-        chains.start,
-        np.where(forward, a[order], b[order]),
-        np.where(forward, b[order], a[order]),
-        way[order],
-        length[order],
-        label_connected_components(u, v, len(junctions)),
-        outcomes,
+        raw=raw,
+        node_point=junctions,
+        u=u,
+        v=v,
+        seg_start=chains.start,
+        seg_a=np.where(forward, a[order], b[order]),
+        seg_b=np.where(forward, b[order], a[order]),
+        seg_way=way[order],
+        length_mm=length[order],
+        component=label_connected_components(u, v, len(junctions)),
+        outcomes=outcomes,
     )
 
 

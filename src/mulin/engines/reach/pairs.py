@@ -72,9 +72,8 @@ def many_to_many(
     few_indexes = []
     many_indexes = []
     walk_times = []
-    for number, reached_nodes, time in search_from_each_start(
-        cost, list_search_start_junctions(cost, few, towards=not starts_at_a), limit_ms, towards=not starts_at_a
-    ):
+    starts = list_search_start_junctions(cost, few, towards=not starts_at_a)
+    for number, reached_nodes, time in search_from_each_start(cost, starts, limit_ms, towards=not starts_at_a):
         junction_ms[reached_nodes] = time
         sums = junction_ms[node] + ms
         within_limit = np.flatnonzero(sums <= limit_ms)
@@ -84,18 +83,23 @@ def many_to_many(
         # Reset only what this search touched, so that one array serves all searches.
         junction_ms[reached_nodes] = BLOCKED
 
+    # Two points on one edge reach each other without passing any junction, so the searches miss them.
     a_costs = compute_times_to_edge_ends(cost, a)
     b_costs = compute_times_to_edge_ends(cost, b)
     pairs = find_pairs_on_same_edge(a, b)
     direct_ms = compute_same_edge_times(a, a_costs, b, b_costs, pairs)
-    sides = (few_indexes, many_indexes) if starts_at_a else (many_indexes, few_indexes)
-    a_index, b_index = (
-        np.concatenate([np.empty(0, np.int64), *side, end]) for side, end in zip(sides, pairs, strict=True)
-    )
-    pair_ms = np.concatenate([np.empty(0, np.int64), *walk_times, direct_ms])
+    direct_a, direct_b = pairs
 
+    a_indexes, b_indexes = (few_indexes, many_indexes) if starts_at_a else (many_indexes, few_indexes)
+    empty = np.empty(0, np.int64)
+    a_index = np.concatenate([empty, *a_indexes, direct_a])
+    b_index = np.concatenate([empty, *b_indexes, direct_b])
+    pair_ms = np.concatenate([empty, *walk_times, direct_ms])
+
+    # Sorted by a, then b, then time, a pair's fastest walk is the row at which a or b changes.
     order = np.lexsort((pair_ms, b_index, a_index))
     order = order[pair_ms[order] <= min(limit_ms, UNREACHED - 1)]
-    is_fastest = (np.diff(a_index[order], prepend=-1) != 0) | (np.diff(b_index[order], prepend=-1) != 0)
-    order = order[is_fastest]
+    is_new_a = np.diff(a_index[order], prepend=-1) != 0
+    is_new_b = np.diff(b_index[order], prepend=-1) != 0
+    order = order[is_new_a | is_new_b]
     return Pairs((len(a), len(b)), a_index[order], b_index[order], round_up_to_seconds(pair_ms[order]))

@@ -35,9 +35,12 @@ def compute_junction_times(
         `UNREACHED` beyond the limit.
 
     """
-    graph = add_virtual_sources(cost.goal_graph if towards else cost.start_graph, starts)
+    walking_graph = cost.goal_graph if towards else cost.start_graph
+    graph = add_virtual_sources(walking_graph, starts)
     size = cost.net.size
-    distances = scipy.sparse.csgraph.dijkstra(graph, indices=np.arange(size, size + len(starts)), limit=limit_ms + 1.0)
+    virtual_sources = np.arange(size, size + len(starts))
+    distances = scipy.sparse.csgraph.dijkstra(graph, indices=virtual_sources, limit=limit_ms + 1.0)
+
     rows = []
     for line in np.atleast_2d(distances):
         row = line[:size]
@@ -60,8 +63,9 @@ def add_virtual_sources(graph: scipy.sparse.csr_array, starts: Sequence[SearchSt
     indptr = [graph.indptr]
     end = int(graph.indptr[-1])
     for node, entry_ms in starts:
-        order = np.lexsort((entry_ms, node))
-        fastest = order[np.flatnonzero(np.diff(node[order], prepend=-1))]
+        order = np.lexsort((entry_ms, node))  # by junction, then time
+        is_first_of_junction = np.diff(node[order], prepend=-1) != 0
+        fastest = order[is_first_of_junction]
         weights.append(entry_ms[fastest] + 1.0)
         indices.append(node[fastest].astype(np.int32))
         end += len(fastest)
@@ -71,6 +75,16 @@ def add_virtual_sources(graph: scipy.sparse.csr_array, starts: Sequence[SearchSt
     return scipy.sparse.csr_array(
         (np.concatenate(weights), np.concatenate(indices), np.concatenate(indptr)), shape=shape
     )
+
+
+def _compute_frame_metres(graph: scipy.sparse.csr_array, xy: NDArray[np.float64], limit_ms: int) -> float:
+    """Return a straight distance that no walk within the limit exceeds, from the pace on the fastest arc."""
+    rows = np.repeat(np.arange(graph.shape[0]), np.diff(graph.indptr))
+    is_passable = np.isfinite(graph.data)
+    arc_vectors = xy[rows[is_passable]] - xy[graph.indices[is_passable]]
+    arc_metres = np.hypot(arc_vectors[:, 0], arc_vectors[:, 1])
+    metres_per_ms = float((arc_metres / graph.data[is_passable]).max(initial=0.0))
+    return max(metres_per_ms * limit_ms, 1.0) * 1.001
 
 
 def search_from_each_start(
@@ -89,12 +103,7 @@ def search_from_each_start(
     """
     graph = cost.goal_graph if towards else cost.start_graph
     xy = cost.net.xy[cost.net.node_point]
-
-    rows = np.repeat(np.arange(graph.shape[0]), np.diff(graph.indptr))
-    finite = np.isfinite(graph.data)
-    arc_vectors = xy[rows[finite]] - xy[graph.indices[finite]]
-    pace = float((np.hypot(arc_vectors[:, 0], arc_vectors[:, 1]) / graph.data[finite]).max(initial=0.0))
-    frame = max(pace * limit_ms, 1.0) * 1.001
+    frame = _compute_frame_metres(graph, xy, limit_ms)
 
     non_empty_starts = [(number, node, entry_ms) for number, (node, entry_ms) in enumerate(starts) if len(node)]
     tiles: dict[tuple[int, int], list[tuple[int, Ints, Ints]]] = {}
@@ -108,8 +117,12 @@ def search_from_each_start(
         start_xy = xy[np.concatenate([node for _, node, _ in tile_starts])]
         low = start_xy.min(axis=0) - frame
         high = start_xy.max(axis=0) + frame
-        strip = by_x[np.searchsorted(sorted_x, low[0]) : np.searchsorted(sorted_x, high[0], side="right")]
-        local_nodes = np.sort(strip[(xy[strip, 1] >= low[1]) & (xy[strip, 1] <= high[1])])
+        # The junctions in the frame: a strip of x by binary search, then those of the strip whose y fits.
+        low_x, low_y = low
+        high_x, high_y = high
+        strip = by_x[np.searchsorted(sorted_x, low_x) : np.searchsorted(sorted_x, high_x, side="right")]
+        strip_y = xy[strip, 1]
+        local_nodes = np.sort(strip[(strip_y >= low_y) & (strip_y <= high_y)])
 
         local_graph = graph[local_nodes][:, local_nodes]
         # Rows are dense: a few million numbers at a time are enough.
@@ -124,4 +137,5 @@ def search_from_each_start(
 
             for (number, _, _), line in zip(batch, np.atleast_2d(distances), strict=True):
                 reached = np.flatnonzero(np.isfinite(line[: len(local_nodes)]))
+                # Take off the extra millisecond that the arcs from the virtual source carry.
                 yield number, local_nodes[reached], (line[reached] - 1).astype(np.int32)

@@ -104,7 +104,8 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
     said (it has a gate that nobody has drawn), water is not.
 
     """
-    x7, y7 = (np.atleast_1d(np.asarray(axis, np.int64)) for axis in (lon7, lat7))
+    x7 = np.atleast_1d(np.asarray(lon7, np.int64))
+    y7 = np.atleast_1d(np.asarray(lat7, np.int64))
     if x7.shape != y7.shape:
         raise BadPlace(f"经度有 {len(x7)} 个，纬度有 {len(y7)} 个，对不上")
     if len(x7) and (np.abs(x7).max() > 180 * 10**7 or np.abs(y7).max() > 85 * 10**7):
@@ -135,14 +136,14 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
 
     edge = np.where(attached, net.seg_edge[segment], -1)
     return Snap(
-        edge,
-        np.where(attached, segment, -1),
-        np.where(attached, np.rint(share * net.length_mm[segment]).astype(np.int64), 0),
-        np.rint(metres * 1000).astype(np.int64),
-        x7,
-        y7,
-        attached & (net.component[net.u[edge]] > 0),
-        across,
+        edge=edge,
+        segment=np.where(attached, segment, -1),
+        along_mm=np.where(attached, np.rint(share * net.length_mm[segment]).astype(np.int64), 0),
+        offset_mm=np.rint(metres * 1000).astype(np.int64),
+        lon7=x7,
+        lat7=y7,
+        island=attached & (net.component[net.u[edge]] > 0),  # part 0 is the main network
+        across=across,
     )
 
 
@@ -150,10 +151,15 @@ def find_pairs_on_same_edge(doors: Snap, points: Snap) -> tuple[Ints, Ints]:
     """Return every (home, facility) index pair whose two points lie on the same edge."""
     order = np.argsort(points.edge, kind="stable")
     edges = points.edge[order]
+
+    # The points on a door's edge are one run of the sorted edges: `count` of them, from `first` on.
     first = np.searchsorted(edges, doors.edge, side="left")
-    count = np.where(doors.edge >= 0, np.searchsorted(edges, doors.edge, side="right") - first, 0)
+    past_last = np.searchsorted(edges, doors.edge, side="right")
+    count = np.where(doors.edge >= 0, past_last - first, 0)
+
     door = np.repeat(np.arange(len(doors)), count)
-    offset = np.arange(len(door)) - np.repeat(np.cumsum(count) - count, count)
+    first_pair_of_door = np.cumsum(count) - count
+    offset = np.arange(len(door)) - np.repeat(first_pair_of_door, count)
     return door, order[np.repeat(first, count) + offset]
 
 
@@ -162,20 +168,27 @@ def compute_same_edge_times(
 ) -> Ints:
     """Return the milliseconds from each home to a point along their common edge, off-way distances included."""
     door, point = pairs
-    is_point_ahead = (points.segment[point] > doors.segment[door]) | (
-        (points.segment[point] == doors.segment[door]) & (points.along_mm[point] >= doors.along_mm[door])
-    )
+    is_on_later_segment = points.segment[point] > doors.segment[door]
+    is_on_same_segment = points.segment[point] == doors.segment[door]
+    is_point_ahead = is_on_later_segment | (is_on_same_segment & (points.along_mm[point] >= doors.along_mm[door]))
     on_way = np.where(is_point_ahead, goal.ahead[point] - foot.ahead[door], foot.back[door] - goal.back[point])
     return on_way + foot.offset_ms[door] + goal.offset_ms[point]
 
 
 def snap_mid_edge_junctions(net: Network) -> Snap:
     """Return the junctions that what-if links added inside edges, as points snapped to those edges."""
-    columns = [[getattr(station, key) for station in net.stations] for key in ("edge", "segment", "along_mm")]
-    edge, segment, along = (np.array(column, np.int64) for column in columns)
-    point = net.node_point[[station.node for station in net.stations]]
-    zero = np.zeros(len(edge), np.int64)
-    return Snap(edge, segment, along, zero, net.raw.lon7[point], net.raw.lat7[point], zero > 0, zero > 0)
+    stations = net.stations
+    point = net.node_point[[station.node for station in stations]]
+    return Snap(
+        edge=np.array([station.edge for station in stations], np.int64),
+        segment=np.array([station.segment for station in stations], np.int64),
+        along_mm=np.array([station.along_mm for station in stations], np.int64),
+        offset_mm=np.zeros(len(stations), np.int64),
+        lon7=net.raw.lon7[point],
+        lat7=net.raw.lat7[point],
+        island=np.zeros(len(stations), bool),
+        across=np.zeros(len(stations), bool),
+    )
 
 
 @dataclass(frozen=True)
@@ -208,6 +221,7 @@ def compute_times_to_edge_ends(cost: Costs, points: Snap) -> AccessCosts:
     """Compute the times between snapped points and the ends of their edges; unattached points are blocked."""
     net = cost.net
     is_attached = points.edge >= 0
+    # An unattached point borrows edge 0 for the arithmetic; its offset then blocks it.
     edge = np.where(is_attached, points.edge, 0)
     segment = np.where(is_attached, points.segment, 0)
     part_ahead, part_back = cost.part(segment, points.along_mm)
@@ -216,6 +230,7 @@ def compute_times_to_edge_ends(cost: Costs, points: Snap) -> AccessCosts:
 
     first = net.seg_start[edge]
     last = net.seg_start[edge + 1]
+    # Running sums over all segments: the difference of two is the time of the segments between them.
     ahead = cost.sum_ahead
     back = cost.sum_back
     offset = np.where(is_attached, points.offset_mm * 1000 // cost.walker.speed_mm_s, BLOCKED)

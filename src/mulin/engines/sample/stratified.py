@@ -49,7 +49,7 @@ def proportional(counts: Mapping[str, int], total: int, *, least: int = 2) -> di
 
 
 def _cap_stratum_sample_sizes(sizes: Mapping[str, int], budget: int) -> dict[str, int]:
-    """Trim the strata's sample sizes, serving the largest first, so that their sum is at most `left`."""
+    """Trim the strata's sample sizes, serving the largest first, so that their sum is at most `budget`."""
     capped_sizes = {}
     for stratum in sorted(sizes, key=lambda stratum: (-sizes[stratum], stratum)):
         capped_sizes[stratum] = min(sizes[stratum], budget)

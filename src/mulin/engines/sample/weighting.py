@@ -62,7 +62,7 @@ def weigh(base: Sequence[int], margins: Sequence[tuple[Sequence[str], Mapping[st
     """
     count = len(base)
     if not count:
-        return Weights((), 0, 0, 1000, 0)
+        return Weights(weights=(), trimmed=0, effective_tenths=0, design_permille=1000, off_permille=0)
 
     weights = np.asarray(base, dtype=np.float64)
     weights *= count / weights.sum()
@@ -70,7 +70,8 @@ def weigh(base: Sequence[int], margins: Sequence[tuple[Sequence[str], Mapping[st
     for _round in range(ROUNDS):
         largest_change = 0.0
         for members, target_totals in targets:
-            current_totals = np.bincount(members, weights, len(target_totals))
+            current_totals = np.bincount(members, weights, minlength=len(target_totals))
+            # A group without any weight keeps the factor 1.
             factor = np.divide(target_totals, current_totals, out=np.ones_like(target_totals), where=current_totals > 0)
             weights *= factor[members]
             largest_change = max(largest_change, float(np.abs(factor - 1).max(initial=0)))
@@ -81,10 +82,11 @@ def weigh(base: Sequence[int], margins: Sequence[tuple[Sequence[str], Mapping[st
     trimmed_count = int((np.abs(clipped - weights) > TOLERANCE).sum())
     # Trimming changed the total, so scale back to a mean weight of 1.
     clipped *= count / clipped.sum()
-    margin_errors = [
-        np.abs(np.bincount(members, clipped, len(target_totals)) - target_totals).max(initial=0) / count
-        for members, target_totals in targets
-    ]
+
+    margin_errors = []
+    for members, target_totals in targets:
+        final_totals = np.bincount(members, clipped, minlength=len(target_totals))
+        margin_errors.append(np.abs(final_totals - target_totals).max(initial=0) / count)
     off_permille = round(float(max(margin_errors, default=0.0)) * 1000)
 
     millionths = [int(weight) for weight in np.rint(clipped * MILLION).astype(np.int64)]

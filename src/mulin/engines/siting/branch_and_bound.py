@@ -16,6 +16,7 @@ from mulin.engines.siting.relaxation import refine_dual_prices_by_lp
 
 Ints = NDArray[np.int64]
 SMALL_GAP_DIVISOR = 1000  # a thousandth is little
+_LEAF = -1  # in a certificate's branches: the case is not split
 
 
 @dataclass(frozen=True)
@@ -83,11 +84,13 @@ def run_branch_and_bound(
     while True:
         try:
             certificate, lower, nodes = _search_branch_and_bound_tree(
-                problem, root, upper, scale, (max_nodes - restarts, deadline), kernel=kernel
+                problem, root, upper, scale, max_nodes=max_nodes - restarts, deadline=deadline, kernel=kernel
             )
         except _CheaperChoiceFound as cheaper_choice:
             # Where one better choice was, there may be others: look round before starting again.
-            chosen = run_local_search(problem, 400, seed=restarts + 1, start=cheaper_choice.chosen, kernel=kernel)
+            chosen = run_local_search(
+                problem, rounds=400, seed=restarts + 1, start=cheaper_choice.chosen, kernel=kernel
+            )
             upper = problem.compute_total_cost(chosen)
             restarts = restarts + 1
             continue
@@ -100,14 +103,15 @@ def _search_branch_and_bound_tree(
     root: AscentResult,
     upper: int,
     scale: int,
-    limits: tuple[int, float | None],
     *,
+    max_nodes: int,
+    deadline: float | None,
     kernel: bool,
 ) -> tuple[Certificate, int, int]:
-    max_nodes, deadline = limits
+    """Search the tree once; return its certificate, the lower bound it proves and its number of cases."""
     status = np.where(problem.fixed, IN, FREE).astype(np.int8)
     bound, status = compute_branch_node_bound(problem.cost, root.price, status, scale=scale, p=problem.p, upper=upper)
-    branches = [-1]
+    branches = [_LEAF]
     prices = [root.price]
     if bound >= upper:
         return Certificate(scale, np.array(branches), np.array(prices)), upper, 1
@@ -115,12 +119,9 @@ def _search_branch_and_bound_tree(
     kept_columns = np.flatnonzero(status != OUT)
     reduced_problem = problem.restrict_to_sites(kept_columns)
     status = status[kept_columns]
-    reduced_problem = MedianProblem(
-        reduced_problem.cost, reduced_problem.sites, reduced_problem.fixed, reduced_problem.p
-    )
     lower = upper
     branch_site = _choose_branching_site(status, root.often[kept_columns])
-    branches[0] = int(reduced_problem.sites[branch_site])
+    branches[0] = int(reduced_problem.sites[branch_site])  # the root is split after all
 
     # Where little is missing, prices that are a little better may close both halves at once.
     start_price = root.price
@@ -135,9 +136,7 @@ def _search_branch_and_bound_tree(
         status, price, site, state = stack.pop()
         status = status.copy()
         status[site] = state
-        is_out_of_budget = len(branches) + len(stack) >= max_nodes or (
-            deadline is not None and time.monotonic() > deadline
-        )
+        is_out_of_budget = len(branches) + len(stack) >= max_nodes or _has_passed(deadline)
         ascent = None
         if not is_out_of_budget:
             ascent = run_subgradient_ascent(
@@ -153,12 +152,11 @@ def _search_branch_and_bound_tree(
         )
         prices.append(price)
         if bound >= upper or ascent is None:
-            branches.append(-1)
+            branches.append(_LEAF)
             lower = min(lower, bound)
             if bound < upper and _has_one_site_selection_left(status, problem.p):
-                raise _CheaperChoiceFound(
-                    bound, kept_columns[np.flatnonzero(_get_sites_not_ruled_out(status, problem.p))]
-                )
+                only_choice = np.flatnonzero(_get_sites_not_ruled_out(status, problem.p))
+                raise _CheaperChoiceFound(bound, kept_columns[only_choice])
             continue
 
         branch_site = _choose_branching_site(status, ascent.often)
@@ -166,6 +164,10 @@ def _search_branch_and_bound_tree(
         stack += [(status, price, branch_site, OUT), (status, price, branch_site, IN)]
 
     return Certificate(scale, np.array(branches), np.array(prices)), lower, len(branches)
+
+
+def _has_passed(deadline: float | None) -> bool:
+    return deadline is not None and time.monotonic() > deadline
 
 
 def _has_one_site_selection_left(status: SiteStatus, p: int) -> bool:

@@ -69,9 +69,8 @@ def compute_certified_lower_bound(problem: MedianProblem, certificate: Certifica
     column_of_site = {int(site): column for column, site in enumerate(problem.sites)}
     status = np.where(problem.fixed, IN, FREE).astype(np.int8)
     proven_bound = upper
-    # Columns that are out at the root are out in every case.
-    columns = np.arange(len(problem.sites))
-    stack: list[tuple[SiteStatus, int, int]] = [(status, 0, 0)]
+    # A case is its parent's status, with one site and the state it is given; the root changes no site.
+    stack: list[tuple[SiteStatus, int, int]] = [(status, 0, FREE)]
     cost = problem.cost
     for node in range(certificate.cases):
         if not stack:
@@ -89,6 +88,7 @@ def compute_certified_lower_bound(problem: MedianProblem, certificate: Certifica
         )
         branch = int(certificate.branch[node])
         if node == 0:
+            # Columns that are out at the root are out in every case.
             columns = np.flatnonzero(status != OUT)
             cost = cost[:, columns]
             status = status[columns]
@@ -103,7 +103,9 @@ def compute_certified_lower_bound(problem: MedianProblem, certificate: Certifica
         stack.append((status, column_of_site[branch], OUT))
         stack.append((status, column_of_site[branch], IN))
 
-    return proven_bound if not stack else 0
+    if stack:  # some cases were never looked at
+        return 0
+    return proven_bound
 
 
 def compute_branch_node_bound(
@@ -117,7 +119,8 @@ def compute_branch_node_bound(
     if _is_site_selection_forced(status, p):
         return min(upper, compute_forced_selection_cost(cost, status, p)), status
 
-    earn = compute_lagrangian_site_gains(cost, price, scale) if earn is None else earn
+    if earn is None:
+        earn = compute_lagrangian_site_gains(cost, price, scale)
     bound = compute_lagrangian_bound(price, earn, status, p)
     # Costs are integers, so any bound above `upper - 1` rules out a cheaper choice.
     target = (upper - 1) * scale + 1
@@ -129,7 +132,8 @@ def compute_branch_node_bound(
     if _is_site_selection_forced(status, p):
         return min(upper, compute_forced_selection_cost(cost, status, p)), status
 
-    return min(upper, -(-bound // scale)), status
+    unscaled_bound = -(-bound // scale)  # rounded up
+    return min(upper, unscaled_bound), status
 
 
 def _is_site_selection_forced(status: SiteStatus, p: int) -> bool:
