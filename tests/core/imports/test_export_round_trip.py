@@ -64,7 +64,8 @@ def export_list(browser: Client, address: str, form: str = "xlsx") -> bytes:
 
 
 def read_xlsx_rows(content: bytes) -> list[tuple[object, ...]]:
-    return list(openpyxl.load_workbook(io.BytesIO(content)).active.iter_rows(values_only=True))
+    sheet = openpyxl.load_workbook(io.BytesIO(content)).active
+    return list(sheet.iter_rows(values_only=True))
 
 
 @pytest.fixture
@@ -91,12 +92,15 @@ def town() -> Street:
     Facility.objects.create(need="park", name="小游园", hours="24/7", step_free="yes", **facts)
     Facility.objects.create(need="market", name="菜场", hours="Mo-Sa 08:00-18:00; PH off", phone="0571-1", **facts)
 
+    # Two of the texts begin as a spreadsheet's formulas do.
     for minutes, words in enumerate(("路灯不亮", "=楼道里的灯\n也不亮", "-3 楼漏水"), start=3):
         heard_at = NOW - timedelta(minutes=minutes)
         intake.record_voice(by=SYSTEM, now=NOW, words=words, channel="phone", place=street.door, heard_at=heard_at)
 
-    assert import_file("helpers", HELPERS.encode()).new == 1
-    assert import_file("homes", HOMES.encode()).new == 1
+    helpers_plan = import_file("helpers", HELPERS.encode())
+    homes_plan = import_file("homes", HOMES.encode())
+    assert helpers_plan.new == 1
+    assert homes_plan.new == 1
 
     return street
 
@@ -104,39 +108,54 @@ def town() -> Street:
 @pytest.mark.parametrize("form", ["xlsx", "csv"])
 @pytest.mark.parametrize("kind", PAGES)
 def test_a_saved_list_comes_in_as_nothing_new(town: Street, kind: str, form: str) -> None:
-    content = export_list(sign_in_with_role("secretary", town.gh), PAGES[kind], form)
+    secretary = sign_in_with_role("secretary", town.gh)
+    content = export_list(secretary, PAGES[kind], form)
+    row_count = len(read_spreadsheet(content).lines)
+
     plan = import_file(kind, content)
 
     assert plan.problems == []
-    assert (plan.new, plan.changed, plan.same) == (0, 0, len(read_spreadsheet(content).lines))
+    assert (plan.new, plan.changed, plan.same) == (0, 0, row_count)
     assert plan.same
 
 
 def test_everything_below_a_place_is_saved_from_its_page(town: Street) -> None:
-    content = export_list(sign_in_with_role("secretary", town.gh), f"/desk/places/{town.gh.uuid}/")
-    assert import_file("places", content).same == 9
-    assert read_xlsx_rows(content)[1][:4] == ("楼栋", "3", "3幢", "BG/GH")
+    secretary = sign_in_with_role("secretary", town.gh)
+    content = export_list(secretary, f"/desk/places/{town.gh.uuid}/")
+
+    plan = import_file("places", content)
+
+    assert plan.same == 9  # 2 estates, 4 buildings and 3 doors
+    _head, first_row, *_ = read_xlsx_rows(content)
+    assert first_row[:4] == ("楼栋", "3", "3幢", "BG/GH")
 
 
 def test_a_name_that_begins_like_a_formula_stays_text(town: Street) -> None:
     add_person(name="=1+1", place=town.gh, by=SYSTEM, now=NOW)
-    content = export_list(sign_in_with_role("secretary", town.gh), "/desk/people/")
-    book = openpyxl.load_workbook(io.BytesIO(content))
-    cells = {row[0].value: row[0] for row in book.active.iter_rows()}
+    secretary = sign_in_with_role("secretary", town.gh)
 
-    assert cells["=1+1"].data_type == "s"
+    content = export_list(secretary, "/desk/people/")
+
+    book = openpyxl.load_workbook(io.BytesIO(content))
+    name_cells = {cell.value: cell for cell in book.active["A"]}
+    assert name_cells["=1+1"].data_type == "s"  # a string, not a formula
     assert book.active.freeze_panes == "A2"
 
-    csv_content = export_list(sign_in_with_role("secretary", town.gh, "other"), "/desk/people/", "csv")
+    other_secretary = sign_in_with_role("secretary", town.gh, username="other")
+    csv_content = export_list(other_secretary, "/desk/people/", "csv")
     assert b"\n'=1+1," in csv_content.replace(b"\r", b"")
 
 
 def test_telephones_stay_masked_and_an_import_keeps_the_real_ones(town: Street) -> None:
-    content = export_list(sign_in_with_role("secretary", town.gh), "/desk/people/")
-    assert "138****1234" in {row[3] for row in read_xlsx_rows(content)}
+    secretary = sign_in_with_role("secretary", town.gh)
+    content = export_list(secretary, "/desk/people/")
+    exported_phones = {phone for _name, _community, _door, phone, *_ in read_xlsx_rows(content)}
+    assert "138****1234" in exported_phones
 
+    # Without her birth year, the import has something to write to the record.
     Person.objects.filter(birth_year=1944).update(birth_year=None)
-    assert import_file("people", content).changed == 1
+    plan = import_file("people", content)
+    assert plan.changed == 1
     assert Person.objects.get(birth_year=1944).phone == "13800001234"
 
 
@@ -148,7 +167,9 @@ def test_a_masked_telephone_of_somebody_new_is_named(town: Street) -> None:
         (remark,) = import_type.remarks(sheet, mapping)
     assert "row 2" in remark
     assert "new ones have none" in remark
-    assert import_type.remarks(sheet.slice_rows(1, 1), mapping) == []
+
+    no_rows = sheet.slice_rows(start=1, end=1)
+    assert import_type.remarks(no_rows, mapping) == []
 
     upload = io.BytesIO("姓名,社区,电话\n赵小兰,GH,139****0001\n".encode())
     upload.name = "名单.csv"
@@ -167,21 +188,26 @@ def test_nobody_is_asked_which_map_saved_points_are_from(town: Street) -> None:
 
 
 def test_dates_are_exported_as_date_cells(town: Street) -> None:
-    rows = read_xlsx_rows(export_list(sign_in_with_role("secretary", town.gh), PAGES["homes"]))
-    due = rows[1][8]
-    assert due == datetime.fromisoformat(LATER)
+    secretary = sign_in_with_role("secretary", town.gh)
+
+    content = export_list(secretary, PAGES["homes"])
+
+    _head, first_row, *_ = read_xlsx_rows(content)
+    reassessment_due = first_row[8]
+    assert reassessment_due == datetime.fromisoformat(LATER)
 
 
 def test_the_list_is_filtered_as_the_page_and_holds_only_ones_own(town: Street) -> None:
     secretary = sign_in_with_role("secretary", town.gh)
 
     filtered_rows = read_xlsx_rows(export_list(secretary, "/desk/people/?q=王桂芳"))
-    assert [row[0] for row in filtered_rows] == ["姓名", *["王桂芳"] * 3]
+    assert [name for name, *_ in filtered_rows] == ["姓名", "王桂芳", "王桂芳", "王桂芳"]
 
     all_rows = read_xlsx_rows(export_list(secretary, "/desk/people/"))
-    assert "张银" not in {row[0] for row in all_rows}
+    assert "张银" not in {name for name, *_ in all_rows}  # lives in the other community
 
-    assert secretary.get("/desk/people/?save=exe").headers["Content-Type"].startswith("text/html")
+    unknown_format_response = secretary.get("/desk/people/?save=exe")
+    assert unknown_format_response.headers["Content-Type"].startswith("text/html")
 
 
 def test_who_may_not_see_a_list_does_not_get_it(town: Street) -> None:
@@ -192,19 +218,28 @@ def test_who_may_not_see_a_list_does_not_get_it(town: Street) -> None:
 
 
 def test_exporting_care_needs_is_recorded_in_the_access_log(town: Street) -> None:
-    export_list(sign_in_with_role("secretary", town.gh), PAGES["homes"])
-    assert Look.objects.filter(subject=Person.objects.get(birth_year=1944).uuid, field="care").exists()
+    secretary = sign_in_with_role("secretary", town.gh)
+
+    export_list(secretary, PAGES["homes"])
+
+    resident = Person.objects.get(birth_year=1944)
+    assert Look.objects.filter(subject=resident.uuid, field="care").exists()
 
 
 def test_a_saved_voice_with_other_words_is_named_and_one_entered_by_mistake_is_new(town: Street) -> None:
     voice = Voice.objects.latest("pk")
     number = voice.thread.number
-    csv_template = f"台账号,社区,说了什么\n{number},GH,%s\n"
-    plan = import_file("voices", (csv_template % "五楼漏水").encode())
 
-    assert [(problem.line, problem.column) for problem in plan.problems] == [(2, "说了什么")]
-    assert number in plan.problems[0].what
-    assert import_file("voices", (csv_template % "-3 楼漏水").encode()).same == 1
+    def import_voice(words: str) -> ImportPlan:
+        return import_file("voices", f"台账号,社区,说了什么\n{number},GH,{words}\n".encode())
+
+    other_words_plan = import_voice("五楼漏水")
+    assert [(problem.line, problem.column) for problem in other_words_plan.problems] == [(2, "说了什么")]
+    assert number in other_words_plan.problems[0].what
+
+    same_words_plan = import_voice("-3 楼漏水")
+    assert same_words_plan.same == 1
 
     Voice.objects.filter(pk=voice.pk).update(state=Voice.State.MISTAKE)
-    assert import_file("voices", (csv_template % "-3 楼漏水").encode()).new == 1
+    plan_after_mistake = import_voice("-3 楼漏水")
+    assert plan_after_mistake.new == 1

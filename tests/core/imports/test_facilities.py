@@ -40,7 +40,8 @@ def import_facilities(text: str) -> ImportPlan:
 def test_the_same_list_again_makes_no_doubles_and_a_better_one_corrects(world: World) -> None:
     plan = import_facilities(LIST)
 
-    assert (plan.new, plan.problems) == (2, [])
+    assert plan.new == 2
+    assert plan.problems == []
 
     market = Facility.objects.get(name="惠民菜场")
     assert (market.need, market.lat_e7, market.step_free, market.place_path) == ("market", 300010000, "yes", "BG/GH/")
@@ -57,7 +58,10 @@ def test_the_same_list_again_makes_no_doubles_and_a_better_one_corrects(world: W
 
 def test_kinds_are_known_by_what_people_call_them(world: World) -> None:
     text = '设施名称,类别,社区,经纬度\n大众药房,药房,GH,"120.002,30.001"\n东门公厕,公厕,GH,"30.002, 120.003"\n'
-    assert import_facilities(text).problems == []
+
+    plan = import_facilities(text)
+
+    assert plan.problems == []
 
     stored_facilities = Facility.objects.order_by("pk").values_list("need", "lat_e7", "lon_e7")
     assert list(stored_facilities) == [("pharmacy", 300010000, 1200020000), ("toilet", 300020000, 1200030000)]
@@ -69,13 +73,23 @@ def test_latitude_and_longitude_the_wrong_way_round_are_named(world: World) -> N
     assert "填反了" in plan.problems[0].what
 
 
-def test_a_head_may_say_which_map_the_points_come_from() -> None:
-    heads = [("纬度（高德）", "经度（高德）"), ("百度坐标",), ("百度评分", "纬度"), ("高德坐标", "百度坐标")]
-    assert [detect_coordinate_system(head) for head in heads] == ["gcj02", "bd09", "", ""]
+@pytest.mark.parametrize(
+    ("head", "system"),
+    [
+        (("纬度（高德）", "经度（高德）"), "gcj02"),
+        (("百度坐标",), "bd09"),
+        (("百度评分", "纬度"), ""),
+        (("高德坐标", "百度坐标"), ""),
+    ],
+    ids=["amap", "baidu", "map_named_in_another_column", "two_maps"],
+)
+def test_a_head_may_say_which_map_the_points_come_from(head: tuple[str, ...], system: str) -> None:
+    assert detect_coordinate_system(head) == system
 
 
 def test_zero_coordinates_mean_no_point(world: World) -> None:
-    assert import_one_facility("名称,哪一样,社区,纬度,经度\n药房,药店,GH,0,0\n").point is None
+    pharmacy = import_one_facility("名称,哪一样,社区,纬度,经度\n药房,药店,GH,0,0\n")
+    assert pharmacy.point is None
 
 
 def import_one_facility(text: str) -> Facility:
@@ -83,18 +97,19 @@ def import_one_facility(text: str) -> Facility:
     kind = IMPORT_TYPES["facilities"]
     importer = kind.make(by=SYSTEM, now=NOON)
 
-    assert importer.check(sheet, guess_column_mapping(kind.fields, sheet.head)).problems == []
+    plan = importer.check(sheet, guess_column_mapping(kind.fields, sheet.head))
+    assert plan.problems == []
 
     importer.write(ImportJournal())
     return Facility.objects.get()
 
 
 def test_a_list_needs_no_coordinates_and_keeps_those_that_are_known(world: World) -> None:
-    assert import_one_facility("名称,类别,社区\n药房,药店,GH\n").point is None
-    assert import_one_facility("名称,类别,社区,纬度,经度\n药房,药店,GH,30.001,120.002\n").point == (
-        1200020000,
-        300010000,
-    )
+    pharmacy = import_one_facility("名称,类别,社区\n药房,药店,GH\n")
+    assert pharmacy.point is None
+
+    pharmacy = import_one_facility("名称,类别,社区,纬度,经度\n药房,药店,GH,30.001,120.002\n")
+    assert pharmacy.point == (1200020000, 300010000)  # longitude and latitude, times 10^7
 
     pharmacy = import_one_facility("名称,类别,社区,开放时间\n药房,药店,GH,每天 8:00-20:00\n")
     assert (pharmacy.point, pharmacy.hours) == ((1200020000, 300010000), "Mo-Su 08:00-20:00")
@@ -105,7 +120,8 @@ def test_gcj02_coordinates_are_converted(world: World) -> None:
     kind = IMPORT_TYPES["facilities"]
     importer = kind.make(by=SYSTEM, now=NOON, coordinates="gcj02")
 
-    assert importer.check(sheet, guess_column_mapping(kind.fields, sheet.head)).problems == []
+    plan = importer.check(sheet, guess_column_mapping(kind.fields, sheet.head))
+    assert plan.problems == []
 
     importer.write(ImportJournal())
     pharmacy = Facility.objects.get()
@@ -127,7 +143,8 @@ def test_the_page_asks_which_map_the_points_come_from(world: World) -> None:
     assert "请先在上方选择坐标来源" not in answered_page
 
     columns = {"name": "0", "need": "1", "community": "2", "lat": "3", "lon": "4"}
-    assert client.post(staged_url, columns).status_code == 302
+    response = client.post(staged_url, columns)
+    assert response.status_code == 302
 
     pharmacy = Facility.objects.get()
     assert (pharmacy.lat_e7, pharmacy.lon_e7) == pytest.approx((302741000, 1201551000), abs=50)
@@ -145,6 +162,11 @@ def test_every_error_is_reported_and_nothing_is_stored(world: World) -> None:
 
 def test_facilities_page_links_to_the_import_and_its_template(world: World) -> None:
     client = signed_in("office-1", "office", world.street)
-    assert reverse("imports:facilities") in client.get(reverse("nearby:facilities")).content.decode()
-    assert client.get(reverse("imports:facilities")).status_code == 200
-    assert "哪一样" in client.get(reverse("imports:facilities_form")).content.decode()
+
+    facilities_page = client.get(reverse("nearby:facilities"))
+    import_page = client.get(reverse("imports:facilities"))
+    template = client.get(reverse("imports:facilities_form"))
+
+    assert reverse("imports:facilities") in facilities_page.content.decode()
+    assert import_page.status_code == 200
+    assert "哪一样" in template.content.decode()

@@ -21,18 +21,25 @@ def town() -> Street:
 
 
 def list_links() -> dict[str, str]:
+    """Return the grid of each building ("3/") or door ("3/303/") that has one of its own."""
     return {path.removeprefix("BG/GH/"): grid.name for path, grid in GridMap().by_path.items()}
 
 
 def test_a_list_makes_grids_of_buildings_and_of_doors_that_differ(town: Street) -> None:
     source, plan = import_and_record("people", HEAD + ROWS, by=town.worker)
 
-    assert (plan.new, plan.problems) == (5, [])
+    assert plan.new == 5
+    assert plan.problems == []
     assert list_links() == {"3/": "第一网格", "3/303/": "第2网格", "4/": "第2网格"}
     assert Grid.objects.count() == 2
-    assert import_and_record("people", HEAD + ROWS, by=town.worker)[1].same == 5
-    assert undo_and_get_state(source, by=town.worker) == Import.State.UNDONE
-    assert (Grid.objects.count(), GridPlace.objects.count()) == (0, 0)
+
+    _source, repeated_plan = import_and_record("people", HEAD + ROWS, by=town.worker)
+    assert repeated_plan.same == 5
+
+    state = undo_and_get_state(source, by=town.worker)
+    assert state == Import.State.UNDONE
+    assert Grid.objects.count() == 0
+    assert GridPlace.objects.count() == 0
 
 
 def test_a_later_list_moves_only_what_it_names_and_is_undone(town: Street) -> None:
@@ -48,7 +55,9 @@ def test_a_later_list_moves_only_what_it_names_and_is_undone(town: Street) -> No
         ("乙一", "第2网格", "第1网格"),
     ]
     assert list_links() == {"3/": "第一网格", "3/301/": "第3网格", "3/303/": "第2网格", "4/": "第一网格"}
-    assert undo_and_get_state(source) == Import.State.UNDONE
+
+    state = undo_and_get_state(source)
+    assert state == Import.State.UNDONE
     assert list_links() == links_before
 
 
@@ -66,10 +75,13 @@ def test_the_exported_list_comes_in_again_unchanged(town: Street) -> None:
     import_and_record(
         "people", "姓名,社区,门牌,网格,性别,出生日期\n甲一,GH,3-301,1,女,1946-06-30\n甲二,GH,4-101,2,,1950\n"
     )
-    exported_csv = sign_in_with_role("worker", town.gh).get("/desk/people/?save=csv").getvalue().decode("utf-8-sig")
+    worker = sign_in_with_role("worker", town.gh)
+    exported_csv = worker.get("/desk/people/?save=csv").getvalue().decode("utf-8-sig")
 
     assert exported_csv.splitlines()[:2] == [
         "姓名,社区,门牌,电话,出生日期,编号,性别,网格",
         "甲一,桂花新村社区,3幢301,,1946-06-30,,女,第1网格",
     ]
-    assert import_and_record("people", exported_csv)[1].same == 2
+
+    _source, plan = import_and_record("people", exported_csv)
+    assert plan.same == 2

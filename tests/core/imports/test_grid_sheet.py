@@ -65,7 +65,8 @@ def test_a_grid_sheet_comes_in_with_nothing_dropped_unasked(street):
         "contact_phone": "13800000004",
         "remark": "晚归",
     }
-    assert (get_person("冉来顺").hukou_kind, get_person("冉来顺").hukou_area) == ("newcomer", "rural")
+    newcomer = get_person("冉来顺")
+    assert (newcomer.hukou_kind, newcomer.hukou_area) == ("newcomer", "rural")
     assert read_dwellings() == [
         ("3幢501", "let", ("禹大成", "13800000001")),
         ("3幢502", "let", ("钱有房", "13800000009")),
@@ -75,11 +76,12 @@ def test_a_grid_sheet_comes_in_with_nothing_dropped_unasked(street):
 
 def test_the_same_sheet_again_changes_nothing_and_the_first_is_undone_whole(street):
     result_page = import_list(street, SHEET)
-    assert preview_list(street, SHEET).response.context["plan"].same == 5
+    repeated_preview = preview_list(street, SHEET)
+    assert repeated_preview.response.context["plan"].same == 5
 
     undo_import(result_page)
 
-    assert Person.records.count() == Household.objects.count() == 11
+    assert Person.records.count() == Household.objects.count() == 11  # those that the street began with
     assert not Dwelling.objects.exists()
     assert not Place.objects.filter(name__startswith="3幢5").exists()
 
@@ -114,22 +116,26 @@ def test_a_remark_about_a_diagnosis_is_named_and_not_stored(street):
     preview = preview_list(street, "姓名,门牌,备注\n甄一心,3-901,有高血压\n")
 
     assert "无法导入：有高血压" in preview.text
-    finish_import(preview.submit(**preview.choose("继续导入，忽略这些内容"), do="check"))
+    preview = preview.submit(**preview.choose("继续导入，忽略这些内容"), do="check")
+    finish_import(preview)
     assert read_columns("甄一心") == {}
 
 
 def test_a_new_row_that_says_he_died_is_stored_as_a_death(street):
     preview = preview_list(street, "姓名,门牌,状态\n甄一心,3-901,已去世\n禹二喜,3-902,\n")
 
-    finish_import(preview.submit(**preview.choose("导入，并登记为已迁出或去世"), do="check"))
+    preview = preview.submit(**preview.choose("导入，并登记为已迁出或去世"), do="check")
+    finish_import(preview)
 
     assert get_person("甄一心").died
 
 
 def correct_everything(street):
+    """Import OLD_ROW, then correct its name, door, telephone and remark on the desk's pages."""
     import_list(street, OLD_ROW)
     open_record(street, "甄一心", "edit/").submit(name="甄一新", door="3-902", phone="13800000002")
-    save_cell(street.open("/desk/people/", "worker"), "甄一新", "mark.remark", "周末在家", was="白天在家")
+    people_page = street.open("/desk/people/", "worker")
+    save_cell(people_page, "甄一新", "mark.remark", "周末在家", was="白天在家")
 
 
 def test_an_older_list_keeps_the_corrected_name_door_telephone_and_remark(street):
@@ -140,11 +146,8 @@ def test_an_older_list_keeps_the_corrected_name_door_telephone_and_remark(street
     finish_import(preview)
 
     person = get_person("甄一新")
-    assert (person.place.name, person.phone, read_columns("甄一新")) == (
-        "3幢902",
-        "13800000002",
-        {"remark": "周末在家"},
-    )
+    assert (person.place.name, person.phone) == ("3幢902", "13800000002")
+    assert read_columns("甄一新") == {"remark": "周末在家"}
     assert not Person.objects.filter(name="甄一心").exists()
 
 
@@ -152,14 +155,12 @@ def test_the_worker_can_say_that_the_list_is_newer(street):
     correct_everything(street)
     preview = preview_list(street, OLD_ROW)
 
-    finish_import(preview.submit(**preview.choose("名单较新"), do="check"))
+    preview = preview.submit(**preview.choose("名单较新"), do="check")
+    finish_import(preview)
 
     person = get_person("甄一心")
-    assert (person.place.name, person.phone, read_columns("甄一心")) == (
-        "3幢901",
-        "13800000001",
-        {"remark": "白天在家"},
-    )
+    assert (person.place.name, person.phone) == ("3幢901", "13800000001")
+    assert read_columns("甄一心") == {"remark": "白天在家"}
 
 
 def test_an_older_list_does_not_undo_a_newer_one(street):
@@ -169,7 +170,8 @@ def test_an_older_list_does_not_undo_a_newer_one(street):
     import_list(street, OLD_ROW)
 
     assert get_person("甄一心").phone == "13800000002"
-    assert "13800000001" not in str(list(FormerValue.objects.values()))
+    former_values = list(FormerValue.objects.values())
+    assert "13800000001" not in str(former_values)
 
 
 def test_an_older_list_keeps_the_use_that_a_worker_entered(street):
@@ -177,7 +179,9 @@ def test_an_older_list_keeps_the_use_that_a_worker_entered(street):
     import_list(street, table)
     open_door(street, "901").follow("编辑房屋信息").submit(use="let")
 
-    assert "3幢901的房屋使用" in preview_list(street, table).text
+    preview = preview_list(street, table)
+    assert "3幢901的房屋使用" in preview.text
+
     import_list(street, table)
 
     assert Dwelling.objects.get().use == "let"
@@ -199,7 +203,7 @@ def test_an_older_list_skips_somebody_who_was_handed_to_another_community(street
 
 def test_a_list_asks_about_a_namesake_with_the_same_birthday_in_another_community(street):
     add_neighbouring_community(street)
-    import_list(street, "姓名,门牌,出生日期\n甄一心,1-101,1950-03-08\n", "neighbour")
+    import_list(street, "姓名,门牌,出生日期\n甄一心,1-101,1950-03-08\n", role="neighbour")
 
     preview = preview_list(street, "姓名,门牌,出生日期\n甄一心,3-901,1950-03-08\n")
 

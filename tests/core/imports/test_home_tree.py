@@ -53,6 +53,7 @@ def prepare_draft(text, **given):
 
 
 def import_residents(text, **given):
+    """Import the list, with `given` as the answers to its questions, and return the plan and the import's record."""
     draft = prepare_draft(text, **given)
     by_and_now = {"by": SYSTEM, "now": timezone.now()}
     source = history.create_import_record(kind="people", name="名单", data=text.encode(), **by_and_now)
@@ -70,28 +71,36 @@ def list_homes():
 def test_one_address_column_makes_the_tree_once_and_is_undone():
     plan, source = import_residents(MIXED)
 
-    assert (plan.problems, list_homes()) == ([], list(HOMES.values()))
-    assert [find_place_by_address("BG/GH/", text).name for text in ("人民路12号", "3组5号")] == ["人民路12号", "3组5号"]
+    assert plan.problems == []
+    assert list_homes() == list(HOMES.values())
+    assert find_place_by_address("BG/GH/", "人民路12号").name == "人民路12号"
+    assert find_place_by_address("BG/GH/", "3组5号").name == "3组5号"
 
     second_plan, _source = import_residents(MIXED)
-    assert (second_plan.problems, second_plan.same, Place.objects.count()) == ([], 6, 12)
+    assert second_plan.problems == []
+    assert second_plan.same == 6
+    assert Place.objects.count() == 12
 
     undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
-    assert Place.objects.count() == 2
+    assert Place.objects.count() == 2  # the street and the community
 
 
 def test_separate_columns_are_shown_as_a_tree():
     text = "姓名,小区,楼栋,单元,房号\n赵春兰,桂花园,3,2,201\n钱秋生,桂花园,3,2,201\n孙冬梅,桂花园,3,1,101\n"
-    assert prepare_draft(text).tree == [("桂花社区 · 桂花园", [("3幢", "1、2", 2, 3)])]
+
+    draft = prepare_draft(text)
+
+    # Each building has its name, its units, its number of doors and its number of rows.
+    assert draft.tree == [("桂花社区 · 桂花园", [("3幢", "1、2", 2, 3)])]
 
 
-@pytest.mark.parametrize(("answer", "second"), [("same", "BG/GH/GHY/3/202/"), ("other", "BG/GH/GHYA/3/202/")])
-def test_two_spellings_of_an_estate_are_asked_about(answer, second):
+@pytest.mark.parametrize(("answer", "second_home"), [("same", "BG/GH/GHY/3/202/"), ("other", "BG/GH/GHYA/3/202/")])
+def test_two_spellings_of_an_estate_are_asked_about(answer, second_home):
     text = "姓名,住址\n赵春兰,桂花园3幢201\n钱秋生,桂花院3幢202\n"
     (question,) = prepare_draft(text).open_questions
     import_residents(text, **{question.key: answer})
 
-    assert list_homes() == ["BG/GH/GHY/3/201/", second]
+    assert list_homes() == ["BG/GH/GHY/3/201/", second_home]
 
 
 def test_a_later_list_adds_a_building_only_when_told_to():
@@ -129,10 +138,12 @@ def test_an_address_makes_these_places_and_finds_them_again(written, names):
 
     plan, _source = import_residents(text)
     assert plan.problems == []
-    assert list(Place.objects.order_by("path").values_list("name", flat=True))[2:] == names
+    _street, _community, *new_names = Place.objects.order_by("path").values_list("name", flat=True)
+    assert new_names == names
 
     second_plan, _source = import_residents(text)
-    assert (second_plan.same, Place.objects.count()) == (1, 2 + len(names))
+    assert second_plan.same == 1
+    assert Place.objects.count() == 2 + len(names)
 
 
 @pytest.mark.parametrize("written", ["201", "201室", "在外地", "3幢201、202", "12号", "1948"])
@@ -168,7 +179,7 @@ def test_a_sheet_named_after_an_estate_is_asked_about():
         IMPORT_TYPES["people"], sheet, {"name": 0, "door": 1}, by=SYSTEM, community=community, given=given
     )
 
-    assert draft.tree == [("桂花社区 · 银河苑", [("3幢", "", 1, 1)])]
+    assert draft.tree == [("桂花社区 · 银河苑", [("3幢", "", 1, 1)])]  # no units, one door, one row
 
 
 def test_the_address_may_name_the_community():
@@ -196,8 +207,9 @@ def test_a_ditto_is_the_address_of_the_row_above_but_not_across_a_gap():
     plan, _source = import_residents(rows)
     assert [problem.line for problem in plan.problems] == [7]
 
-    import_residents(rows.partition("\n,\n")[0])
-    assert list_homes() == [*["BG/GH/3/201/"] * 3, "BG/GH/3/202/"]
+    rows_above_gap, _, _ = rows.partition("\n,\n")
+    import_residents(rows_above_gap)
+    assert list_homes() == ["BG/GH/3/201/", "BG/GH/3/201/", "BG/GH/3/201/", "BG/GH/3/202/"]
 
 
 def test_a_ditto_in_returned_rows_is_not_filled_from_a_stranger():

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 import pytest
 
 from mulin.apps.voice.imports.columns import VOICES
@@ -12,6 +14,14 @@ from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.core.imports.test_deduplication import count_outcomes, import_voices
 from tests.world import World, build_world
+
+
+class Outcomes(NamedTuple):
+    """The expected result of `count_outcomes`."""
+
+    new: int
+    same: int
+    refused: int
 
 
 @pytest.fixture
@@ -40,33 +50,44 @@ def world(db: None) -> World:
     ],
 )
 def test_headings_of_other_cities_are_recognized(world: World, head: str, row: str, expected: tuple[str, ...]) -> None:
-    assert count_outcomes(import_voices(f"{head}\n{row}\n", world.gh)) == (1, 0, 0)
+    plan = import_voices(f"{head}\n{row}\n", world.gh)
+    assert count_outcomes(plan) == Outcomes(new=1, same=0, refused=0)
 
     voice = Voice.objects.select_related("words").get()
     heard_at = f"{voice.heard_at.astimezone(ZONE):%m-%d %H:%M}"
     assert (voice.ticket, heard_at, voice.speaker_name, voice.speaker_phone, voice.where, voice.words.text) == expected
 
 
-@pytest.mark.parametrize("time", ["9:05", "下午3点", "上午", "11月3日 9:05"])
-def test_a_time_without_a_day_is_sent_back(world: World, time: str) -> None:
+@pytest.mark.parametrize(
+    ("time", "day_is_asked_for"), [("9:05", True), ("下午3点", True), ("上午", False), ("11月3日 9:05", False)]
+)
+def test_a_time_without_a_day_is_sent_back(world: World, time: str, *, day_is_asked_for: bool) -> None:
     plan = import_voices(f"时间,内容\n{time},停水了\n", world.gh)
-    assert count_outcomes(plan) == (0, 0, 1)
-    assert time in plan.problems[0].what
-    assert ("缺少具体日期" in plan.problems[0].what) == (time in {"9:05", "下午3点"})
+
+    assert count_outcomes(plan) == Outcomes(new=0, same=0, refused=1)
+    message = plan.problems[0].what
+    assert time in message
+    assert ("缺少具体日期" in message) == day_is_asked_for
 
 
 @pytest.mark.parametrize(
     "time", ["2025/11/3 下午3:05", "2025年11月3日 下午3时5分", "2025-11-03 03:05:00 PM", "2025.11.3 15:05"]
 )
 def test_the_afternoon_is_read(world: World, time: str) -> None:
-    assert count_outcomes(import_voices(f"受理时间,内容\n{time},停水了\n", world.gh)) == (1, 0, 0)
-    assert Voice.objects.get().heard_at.isoformat() == "2025-11-03T07:05:00+00:00"
+    plan = import_voices(f"受理时间,内容\n{time},停水了\n", world.gh)
+
+    assert count_outcomes(plan) == Outcomes(new=1, same=0, refused=0)
+    assert Voice.objects.get().heard_at.isoformat() == "2025-11-03T07:05:00+00:00"  # 15:05 in China
 
 
 def test_morning_and_afternoon_are_two_calls(world: World) -> None:
     text = "日期,时间,内容\n2025-11-03,上午,停水了\n2025-11-03,下午,停水了\n"
-    assert count_outcomes(import_voices(text, world.gh)) == (2, 0, 0)
-    assert count_outcomes(import_voices(text, world.gh)) == (0, 2, 0)
+
+    first_plan = import_voices(text, world.gh)
+    repeated_plan = import_voices(text, world.gh)
+
+    assert count_outcomes(first_plan) == Outcomes(new=2, same=0, refused=0)
+    assert count_outcomes(repeated_plan) == Outcomes(new=0, same=2, refused=0)
 
 
 @pytest.mark.parametrize("callers", [("王女士", "李先生"), ("匿名", "匿名"), ("热心市民", "热心市民")])
@@ -74,12 +95,15 @@ def test_two_callers_may_say_the_same_in_the_same_minute(world: World, callers: 
     rows = [f"2025/11/14 9:05,{name},停水了\n" for name in callers]
     text = "时间,来电人,内容\n" + "".join(rows)
 
-    assert count_outcomes(import_voices(text, world.gh)) == (2, 0, 0)
-    assert count_outcomes(import_voices(text, world.gh)) == (0, 2, 0)
+    first_plan = import_voices(text, world.gh)
+    repeated_plan = import_voices(text, world.gh)
+
+    assert count_outcomes(first_plan) == Outcomes(new=2, same=0, refused=0)
+    assert count_outcomes(repeated_plan) == Outcomes(new=0, same=2, refused=0)
 
 
 @pytest.mark.parametrize(
-    ("tickets", "left"),
+    ("tickets", "stored_tickets"),
     [
         (("2.02511E+13", "2.02511E+13"), {""}),
         (("2.02511e+13", "2.02511e+13"), {""}),
@@ -89,26 +113,37 @@ def test_two_callers_may_say_the_same_in_the_same_minute(world: World, callers: 
     ],
 )
 def test_only_tickets_that_a_spreadsheet_rounded_are_left_out_and_named(
-    world: World, tickets: tuple[str, str], left: set[str]
+    world: World, tickets: tuple[str, str], stored_tickets: set[str]
 ) -> None:
     rows = "".join(f"{ticket},2025/11/3 9:0{index},第 {index} 盏灯不亮\n" for index, ticket in enumerate(tickets))
     text = f"工单编号,受理时间,诉求内容\n{rows}"
     sheet = read_spreadsheet(text.encode())
 
     remarks = IMPORT_TYPES["voices"].remarks(sheet, guess_column_mapping(VOICES, sheet.head))
-    has_rounded_tickets = "" in left
-    assert ["2 行" in remark for remark in remarks] == ([True] if has_rounded_tickets else [])
+    has_rounded_tickets = "" in stored_tickets
+    if has_rounded_tickets:
+        (remark,) = remarks
+        assert "2 行" in remark
+    else:
+        assert not remarks
 
-    assert count_outcomes(import_voices(text, world.gh, size=1)) == (2, 0, 0)
-    assert set(Voice.objects.values_list("ticket", flat=True)) == left
-    assert count_outcomes(import_voices(text, world.gh)) == (0, 2, 0)
+    row_by_row_plan = import_voices(text, world.gh, size=1)
+    assert count_outcomes(row_by_row_plan) == Outcomes(new=2, same=0, refused=0)
+    assert set(Voice.objects.values_list("ticket", flat=True)) == stored_tickets
+
+    repeated_plan = import_voices(text, world.gh)
+    assert count_outcomes(repeated_plan) == Outcomes(new=0, same=2, refused=0)
 
 
 @pytest.mark.parametrize("ticket", ["20251103001.0", '"20,251,103,001"', "２０２５１１０３００１", "'20251103001"])
 def test_a_ticket_is_known_however_a_program_saved_it_again(world: World, ticket: str) -> None:
     text = "工单编号,受理时间,诉求内容\n{},2025/11/3 9:05,停水了\n"
-    assert count_outcomes(import_voices(text.format("20251103001"), world.gh)) == (1, 0, 0)
-    assert count_outcomes(import_voices(text.format(ticket), world.gh)) == (0, 1, 0)
+
+    first_plan = import_voices(text.format("20251103001"), world.gh)
+    resaved_plan = import_voices(text.format(ticket), world.gh)
+
+    assert count_outcomes(first_plan) == Outcomes(new=1, same=0, refused=0)
+    assert count_outcomes(resaved_plan) == Outcomes(new=0, same=1, refused=0)
 
 
 def test_a_telephone_saved_as_a_decimal_gains_no_digit(world: World) -> None:

@@ -41,6 +41,7 @@ def get_body(page):
 
 
 def read_form_fields(page):
+    """Return the column numbers and the community that the preview's form would post."""
     form = re.search(r'<form method="post">.*?</form>', get_body(page), re.DOTALL).group(0)
     return dict(re.findall(r'name="(\w+)" value="(\d+|GH)"', form))
 
@@ -61,22 +62,27 @@ def test_uploaded_list_is_mapped_previewed_and_imported(town, worker):
     assert "新增 2" in get_body(result_page)
     assert list(Person.objects.order_by("pk").values_list("place_path", flat=True)) == ["BG/GH/3/201/", "BG/GH/4/101/"]
 
-    result_url = result_page.redirect_chain[-1][0]
-    assert worker.post(staged_url, mapped)["Location"] == result_url  # pressed twice
-    assert "撤销本次导入" in get_body(worker.get(staged_url))  # the browser's back button
+    result_url, _status = result_page.redirect_chain[-1]
+    second_press = worker.post(staged_url, mapped)
+    assert second_press["Location"] == result_url
+
+    page_after_back_button = worker.get(staged_url)
+    assert "撤销本次导入" in get_body(page_after_back_button)
     assert list(staging.get_uploads_folder().iterdir()) == []
 
 
 def test_good_rows_come_in_and_bad_ones_go_back(town, worker):
-    rows = "".join(f"人{index},99-1,\n" for index in range(150))
-    staged_url = upload(worker, f"姓名,门牌,手机\n王桂芳,3-201,\n{rows}")["Location"]
+    bad_rows = "".join(f"人{index},99-1,\n" for index in range(150))  # there is no building 99
+    staged_url = upload(worker, f"姓名,门牌,手机\n王桂芳,3-201,\n{bad_rows}")["Location"]
     page = worker.get(staged_url)
 
     assert "有 150 行需要修改" in get_body(page)
     assert "第 3 行" in get_body(page)
     assert "下一页" in get_body(page)
-    assert "第 152 行" in get_body(worker.get(staged_url, {"page": "2"}))
     assert "确认导入" not in get_body(page)
+
+    second_page = worker.get(staged_url, {"page": "2"})
+    assert "第 152 行" in get_body(second_page)
 
     result_page = worker.post(staged_url, {"name": "0", "door": "1", "whose": "GH"}, follow=True)
     assert "有 150 行未导入" in get_body(result_page)
@@ -85,19 +91,27 @@ def test_good_rows_come_in_and_bad_ones_go_back(town, worker):
     rejected_file = worker.get(f"{staged_url}left-out.csv")
     assert rejected_file["Content-Type"] == "text/csv; charset=gb18030"
 
-    lines = rejected_file.content.decode("gb18030").splitlines()
-    assert (len(lines), lines[0]) == (151, "姓名,门牌,手机,哪里不对")
+    rejected_text = rejected_file.content.decode("gb18030")
+    head, *rejected_rows = rejected_text.splitlines()
+    assert head == "姓名,门牌,手机,哪里不对"
+    assert len(rejected_rows) == 150
 
-    corrected_content = rejected_file.content.decode("gb18030").replace("99-1", "3-305").encode("gb18030")
+    corrected_content = rejected_text.replace("99-1", "3-305").encode("gb18030")
     staged_url = upload(worker, corrected_content)["Location"]
-    assert "新增 150" in get_body(worker.post(staged_url, read_form_fields(worker.get(staged_url)), follow=True))
+    page = worker.get(staged_url)
+    result_page = worker.post(staged_url, read_form_fields(page), follow=True)
+    assert "新增 150" in get_body(result_page)
 
 
 def test_nothing_is_stored_when_every_row_is_wrong(town, worker):
     staged_url = upload(worker, "姓名,门牌\n王桂芳,99-1\n")["Location"]
     assert "仅导入无误的行" not in get_body(worker.get(staged_url))
-    assert worker.post(staged_url, {"name": "0", "door": "1", "whose": "GH"}).status_code == 422
-    assert (Person.objects.count(), Import.objects.count()) == (0, 0)
+
+    response = worker.post(staged_url, {"name": "0", "door": "1", "whose": "GH"})
+
+    assert response.status_code == 422
+    assert Person.objects.count() == 0
+    assert Import.objects.count() == 0
 
 
 @pytest.mark.parametrize(
@@ -106,12 +120,16 @@ def test_nothing_is_stored_when_every_row_is_wrong(town, worker):
         (b"\xd0\xcf\x11\xe0" + b"x" * 99, "另存后重新上传"), (b"PK\x03\x04no", "损坏"), (b"\x00\x01\x02" * 99, "CSV"),
         ("王,3-201,1\n".encode(), "列名"), (b"a" * (10 * 1024 * 1024 + 1), "10 MB"), (b"", "文件"),
     ],
+    ids=["damaged_xls", "damaged_xlsx", "binary", "no_headings", "too_large", "empty"],
 )  # fmt: skip
 def test_files_that_are_no_lists_are_refused_kindly(town, worker, data, words):
     page = upload(worker, data)
     assert page.status_code == 422
     assert words in get_body(page)
-    assert not staging.get_uploads_folder().exists() or not list(staging.get_uploads_folder().iterdir())
+
+    uploads_folder = staging.get_uploads_folder()
+    if uploads_folder.exists():
+        assert list(uploads_folder.iterdir()) == []
 
 
 def test_invalid_column_mapping_cannot_be_confirmed(town, worker):
@@ -127,33 +145,43 @@ def test_invalid_column_mapping_cannot_be_confirmed(town, worker):
         assert page.status_code == 200
         assert "确认导入" not in get_body(page)
 
-    assert worker.post(staged_url, {"name": "99"}).status_code == 422
+    response = worker.post(staged_url, {"name": "99"})
+    assert response.status_code == 422
 
 
 def test_upload_is_visible_only_to_its_uploader(town, worker):
     staged_url = upload(worker)["Location"]
     colleague = sign_in_with_role("worker", town.gh, "colleague")
 
-    assert colleague.get(staged_url).status_code == 404
-    assert colleague.post(staged_url, {"name": "0"}).status_code == 404
-    assert colleague.post(f"{staged_url}drop/").status_code == 404
-    assert worker.post(f"{staged_url}drop/").status_code == 302
+    colleague_preview = colleague.get(staged_url)
+    colleague_import = colleague.post(staged_url, {"name": "0"})
+    colleague_drop = colleague.post(f"{staged_url}drop/")
+    assert colleague_preview.status_code == 404
+    assert colleague_import.status_code == 404
+    assert colleague_drop.status_code == 404
+
+    own_drop = worker.post(f"{staged_url}drop/")
+    assert own_drop.status_code == 302
     assert worker.get(staged_url).status_code == 404
 
 
 def test_uploads_expire_after_a_day(town, worker):
     staged_url = upload(worker)["Location"]
-    uuid = staged_url.rstrip("/").rpartition("/")[2]
-    owner = "login:x"
+    _, _, uuid = staged_url.rstrip("/").rpartition("/")
+    somebody_else = "login:x"
     later = timezone.now() + timedelta(days=1, minutes=1)
 
-    assert staging.find_staged_upload(uuid, owner=owner, now=timezone.now()) is None
-    assert staging.delete_expired_uploads(now=later) == 1
+    assert staging.find_staged_upload(uuid, owner=somebody_else, now=timezone.now()) is None
+
+    deleted_count = staging.delete_expired_uploads(now=later)
+    assert deleted_count == 1
     assert worker.get(staged_url).status_code == 404
     assert list(staging.get_uploads_folder().iterdir()) == []
 
+    # An unreadable file is deleted at once.
     (staging.get_uploads_folder() / "x.json").write_text("{")
-    assert staging.delete_expired_uploads(now=timezone.now()) == 1
+    deleted_count = staging.delete_expired_uploads(now=timezone.now())
+    assert deleted_count == 1
 
 
 def test_import_pages_require_the_matching_permission(town, worker, client):
@@ -165,25 +193,30 @@ def test_import_pages_require_the_matching_permission(town, worker, client):
 
 def test_filled_in_template_is_mapped_and_imported(town):
     secretary = sign_in_with_role("secretary", town.gh)
-    for address, row in (
-        ("/desk/import/people/people.csv", "王桂芳,桂花新村,3-201,,1944,A1"),
-        ("/desk/import/form/places.csv", "楼栋,9,9幢,GH,,,,"),
-        ("/desk/import/form/units.csv", "新物业,物业,GH,,,,"),
+    for kind, address, row in (
+        ("people", "/desk/import/people/people.csv", "王桂芳,桂花新村,3-201,,1944,A1"),
+        ("places", "/desk/import/form/places.csv", "楼栋,9,9幢,GH,,,,"),
+        ("units", "/desk/import/form/units.csv", "新物业,物业,GH,,,,"),
     ):
         template = secretary.get(address)
         assert template["Content-Disposition"].startswith("attachment")
-        kind = re.search(r"(places|people|units)\.csv", address).group(1)
+
         staged_url = upload(secretary, template.content + row.encode(), f"/desk/import/{kind}/")["Location"]
         page = secretary.get(staged_url)
         assert "校验通过 1 行" in get_body(page), address
-        assert "新增 1" in get_body(secretary.post(staged_url, read_form_fields(page), follow=True))
+
+        result_page = secretary.post(staged_url, read_form_fields(page), follow=True)
+        assert "新增 1" in get_body(result_page)
 
     assert Place.objects.filter(path="BG/GH/9/").exists()
     assert secretary.get("/desk/import/form/castle.csv").status_code == 404
 
 
 def test_a_list_without_rows_is_named(town, worker):
-    page = get_body(worker.get(upload(worker, "姓名,门牌\n")["Location"]))
+    staged_url = upload(worker, "姓名,门牌\n")["Location"]
+
+    page = get_body(worker.get(staged_url))
+
     assert "没有数据" in page
     assert 'value="store"' not in page
 
@@ -193,4 +226,6 @@ def test_preview_makes_no_query_per_row(town, worker, rows):
     text = "姓名,门牌\n" + "".join(f"人{index},3-{index + 300}\n" for index in range(rows))
     staged_url = upload(worker, text)["Location"]
     with no_query_per_row():
-        assert f"校验通过 {rows} 行" in get_body(worker.get(staged_url))
+        page = worker.get(staged_url)
+
+    assert f"校验通过 {rows} 行" in get_body(page)

@@ -18,7 +18,9 @@ def import_with_journal(kind, text):
     journal = ImportJournal()
     importer = IMPORT_TYPES[kind].make(by=SYSTEM, now=NOW)
 
-    assert not importer.check(sheet, guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)).problems
+    mapping = guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)
+    plan = importer.check(sheet, mapping)
+    assert not plan.problems
 
     importer.write(journal)
     return list(journal.list_written_rows())
@@ -54,11 +56,13 @@ def test_journal_records_places_and_units():
 
 def test_the_first_twenty_changes_are_kept_and_all_are_counted():
     plan = ImportPlan()
-    for line in range(2, 32):
-        row = ImportRow({}, line)
-        row.note_change("王桂芳", "电话", None, "13800001234")
-        row.note_change("王桂芳", "出生年份", 1944, 1944)
+    for line in range(2, 32):  # 30 rows below the head
+        row = ImportRow(texts={}, line=line)
+        row.note_change("王桂芳", "电话", old=None, new="13800001234")
+        row.note_change("王桂芳", "出生年份", old=1944, new=1944)
         plan.add_changes(row.changes)
 
-    assert (len(plan.changes), plan.altered) == (FIRST_CHANGES, 30)
-    assert (plan.changes[0].line, plan.changes[0].old, plan.changes[0].new) == (2, "", "13800001234")
+    assert len(plan.changes) == FIRST_CHANGES
+    assert plan.altered == 30
+    first_change = plan.changes[0]
+    assert (first_change.line, first_change.old, first_change.new) == (2, "", "13800001234")

@@ -67,10 +67,14 @@ def test_a_roll_that_is_there_already_changes_nothing(tmp_path: Path) -> None:
         assert people_before.count("BG/GH/") == len(PEOPLE)
 
         for people in (PEOPLE, PEOPLE[::-1]):  # as it was, and numbered anew
-            assert "新增 0，更新 0，无变化 4" in run_people_import(home, tmp_path / "roll.csv", people)
+            output = run_people_import(home, tmp_path / "roll.csv", people)
+            assert "新增 0，更新 0，无变化 4" in output
 
         assert home.ask(PRINT) == people_before
 
         other_people = [("周阿婆", "6-1", "1939", ""), ("竺大伯", "6-2", "1950", "")]  # 1 and 2 in another community
-        assert "新增 2，更新 0，无变化 0" in run_people_import(home, tmp_path / "roll.csv", other_people, "YX")
+        output = run_people_import(home, tmp_path / "roll.csv", other_people, community="YX")
+        assert "新增 2，更新 0，无变化 0" in output
+
+        # The new list begins as the old one does, up to its closing bracket.
         assert home.ask(PRINT).startswith(people_before[:-1])

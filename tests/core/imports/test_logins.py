@@ -58,8 +58,15 @@ def sign_in_with_password(username, password):
 
 def test_roles_and_places_are_read_and_namesakes_need_a_username(world):
     rows = (
-        "王芳,党委书记、主任兼回访员,GH,,\n王芳,社工,YX,,\n王芳,网格员,YX,ＷＦ2,\n王芳,社工,GH,wf2,\n李明,社工,,,\n"
-        f"周强,街道办,,,\n吴师傅,单位人员,,,{world.property.name}\n郑好,主任,GH,,\n冯一,社工,GH,gh-worker,\n"
+        "王芳,党委书记、主任兼回访员,GH,,\n"  # line 2
+        "王芳,社工,YX,,\n"  # 3: a namesake without a username
+        "王芳,网格员,YX,ＷＦ2,\n"
+        "王芳,社工,GH,wf2,\n"
+        "李明,社工,,,\n"  # 6: no community
+        "周强,街道办,,,\n"
+        f"吴师傅,单位人员,,,{world.property.name}\n"
+        "郑好,主任,GH,,\n"  # 9: no known role
+        "冯一,社工,GH,gh-worker,\n"  # 10: somebody else's username
     )
     plan, _source = import_logins(rows)
     expected_problems = [(3, "登录名"), (6, "在哪里工作"), (9, "角色"), (10, "登录名")]
@@ -83,34 +90,45 @@ def test_roles_and_places_are_read_and_namesakes_need_a_username(world):
 def test_a_steward_of_one_community_stays_in_it(world):
     local_steward = Viewer(ref=world.worker.ref, grants=(Grant("access.manage", world.gh.path),))
     import_logins("周强,社工,GH,zq,\n周强,街道办,,zq,\n")
-    plan, _source = import_logins("王芳,社工,GH,,\n李明,社工,YX,,\n郑好,管理员,,,\n", local_steward)
+    plan, _source = import_logins("王芳,社工,GH,,\n李明,社工,YX,,\n郑好,管理员,,,\n", by=local_steward)
 
     assert [problem.line for problem in plan.problems] == [3, 4]
-    assert {"王芳", "zq"} & {login.username for login in list_logins_without_password(local_steward)} == {"王芳"}
+    waiting_usernames = {login.username for login in list_logins_without_password(local_steward)}
+    assert "王芳" in waiting_usernames
+    assert "zq" not in waiting_usernames  # also holds a role for the whole street
 
 
 def test_printed_passwords_work_until_the_import_is_undone(world):
     Login.objects.update(password="their own")
     steward = sign_in_with_role("steward", world.street)
     _plan, source = import_logins("王芳,社工,GH,,\n李明,社工,YX,,\n")
-    key = re.search(r'name="key" value="(.*?)"', steward.get("/desk/logins/slips/").text)[1]
+
+    # The slips are printed once; the same key prints no second set.
+    form_page = steward.get("/desk/logins/slips/")
+    key = re.search(r'name="key" value="(.*?)"', form_page.text).group(1)
     slips_page = steward.post("/desk/logins/slips/", {"key": key})
 
     assert "no-store" in slips_page["Cache-Control"]
 
     passwords = dict(re.findall(r'登录名 <b>(.*?)</b>.*?"number">(.*?)</b>', compact_markup(slips_page.text)))
-    assert steward.post("/desk/logins/slips/", {"key": key, "again": world.gh.title}).status_code == 302
+    second_response = steward.post("/desk/logins/slips/", {"key": key, "again": world.gh.title})
+    assert second_response.status_code == 302
 
+    # 王芳 signs in with her slip and chooses a password of her own.
     login = sign_in_with_password("王芳", passwords["王芳"])
     actions.set_password(login, password="桂花开了满街都很香啊", by=SYSTEM)
     street_steward = Viewer(grants=(Grant("access.manage", "BG/"),))
     assert "王芳" not in {waiting_login.username for waiting_login in list_logins_without_password(street_steward)}
 
+    # The undo keeps her login but ends both roles, and the unused slip stops working.
     undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
     assert [row.who for row in undoing.list_unreverted_rows(source)] == ["王芳"]
     assert not RoleGrant.objects.filter(role="worker", ended_at=None).exists()
 
     with pytest.raises(WrongPassword):
         sign_in_with_password("李明", passwords["李明"])
-    assert import_logins("李明,社工,GH,,\n")[0].new == 1
-    assert not [finding for finding in checks.run_integrity_checks() if "worker" in str(finding)]
+
+    plan, _source = import_logins("李明,社工,GH,,\n")
+    assert plan.new == 1
+    worker_findings = [finding for finding in checks.run_integrity_checks() if "worker" in str(finding)]
+    assert worker_findings == []

@@ -23,11 +23,12 @@ from tests.core.street_setup import build, sign_in_with_role
 
 pytestmark = pytest.mark.django_db
 CHOICES = (("all", "都要"), ("first", "只要第一位"), ("back", "退回第二位"), ("born", "第二位生于 1950 年"))
-FIELD = ImportQuestion("which", "", ()).field_name
+FIELD = ImportQuestion(key="which", text="", choices=()).field_name
 LIST = "姓名,门牌\n王桂芳,3-201\n李四,3-202\n"
 
 
 def ask_which(draft):
+    """Ask which rows to take. 都要 in the sheet's title preselects "all", and 旧表 makes it the default."""
     title = draft.sheet.title
     second_line = draft.sheet.lines[1].number
     preselection = {"preselected": "all", "evidence": "标题说都要。"} if "都要" in title else {}
@@ -54,7 +55,12 @@ def worker(town):
 
 
 def upload_list(browser, text=LIST):
-    return browser.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", text.encode())})["Location"]
+    response = browser.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", text.encode())})
+    return response["Location"]
+
+
+def open_preview(browser, text=LIST):
+    return browser.get(upload_list(browser, text))
 
 
 def press_button(browser, page, button, **answers):
@@ -69,7 +75,7 @@ def press_button(browser, page, button, **answers):
 
 
 def import_with_answer(browser, answer, text=LIST):
-    page = press_button(browser, browser.get(upload_list(browser, text)), "check", **{FIELD: answer})
+    page = press_button(browser, open_preview(browser, text), "check", **{FIELD: answer})
     return press_button(browser, page, "store")
 
 
@@ -88,7 +94,8 @@ def test_an_open_question_stops_the_import(town, worker):
     assert "要哪几位？" in page.text
     assert 'value="store"' not in page.text
     for answer in ({}, {FIELD: "no choice"}):
-        assert worker.post(staged_url, {"name": "0", "door": "1", "whose": "GH", **answer}).status_code == 422
+        response = worker.post(staged_url, {"name": "0", "door": "1", "whose": "GH", **answer})
+        assert response.status_code == 422
 
     plan = import_list(
         IMPORT_TYPES["people"],
@@ -102,7 +109,7 @@ def test_an_open_question_stops_the_import(town, worker):
     assert list_stored_names() == []
 
 
-@pytest.mark.parametrize("quick", [500, 0])
+@pytest.mark.parametrize(("max_inline_rows", "runs_as_job"), [(500, False), (0, True)], ids=["at_once", "background"])
 @pytest.mark.parametrize(
     ("answer", "stored", "returned"),
     [
@@ -111,19 +118,25 @@ def test_an_open_question_stops_the_import(town, worker):
         ("born", [("王桂芳", None), ("李四", 1950)], 0),
     ],
 )
-def test_answers_reach_the_rows_at_once_and_in_the_background(worker, monkeypatch, *, quick, answer, stored, returned):
-    page = press_button(worker, worker.get(upload_list(worker)), "check", **{FIELD: answer})
-    monkeypatch.setattr(preview, "MAX_INLINE_ROWS", quick)
-    press_button(worker, page, "store")
+def test_answers_reach_the_rows_at_once_and_in_the_background(
+    worker, monkeypatch, *, max_inline_rows, runs_as_job, answer, stored, returned
+):
+    page = press_button(worker, open_preview(worker), "check", **{FIELD: answer})
+    monkeypatch.setattr(preview, "MAX_INLINE_ROWS", max_inline_rows)
 
-    assert (run_next_job(timezone.now) is not None) == (quick == 0)
+    press_button(worker, page, "store")
+    job = run_next_job(timezone.now)
+
+    assert (job is not None) == runs_as_job
     assert list(Person.objects.order_by("pk").values_list("name", "birth_year")) == stored
     assert Import.objects.get().left_out == returned
-    assert list_checked_answers(worker.get(upload_list(worker))) == [answer]
+
+    next_preview = open_preview(worker)
+    assert list_checked_answers(next_preview) == [answer]
 
 
 def test_a_changed_answer_is_shown_before_it_is_stored(worker):
-    page = worker.get(upload_list(worker, f"都要\n{LIST}"))
+    page = open_preview(worker, f"都要\n{LIST}")
 
     assert list_checked_answers(page) == ["all"]
     assert "标题说都要。" in page.text
@@ -138,7 +151,7 @@ def test_a_changed_answer_is_shown_before_it_is_stored(worker):
 
 
 def test_a_default_has_to_be_chosen_on_the_page(worker):
-    page = worker.get(upload_list(worker, f"旧表\n{LIST}"))
+    page = open_preview(worker, f"旧表\n{LIST}")
 
     assert list_checked_answers(page) == []
 
@@ -152,18 +165,24 @@ def test_a_default_has_to_be_chosen_on_the_page(worker):
 
 def test_a_remembered_answer_yields_to_new_evidence_and_is_forgotten_by_undoing(town, worker):
     import_with_answer(worker, "first")
-    page = worker.get(upload_list(worker))
+    page = open_preview(worker)
 
     assert list_checked_answers(page) == ["first"]
     assert "上次导入同类表格" in page.text
-    assert list_checked_answers(worker.get(upload_list(worker, f"都要\n{LIST}"))) == ["all"]
-    assert list_checked_answers(worker.get(upload_list(worker, LIST.replace("门牌", "住址")))) == []
+
+    page_with_evidence = open_preview(worker, f"都要\n{LIST}")
+    assert list_checked_answers(page_with_evidence) == ["all"]
+
+    page_with_other_headings = open_preview(worker, LIST.replace("门牌", "住址"))
+    assert list_checked_answers(page_with_other_headings) == []
 
     colleague = sign_in_with_role("worker", town.gh, "colleague")
-    assert list_checked_answers(colleague.get(upload_list(colleague))) == []
+    colleagues_page = open_preview(colleague)
+    assert list_checked_answers(colleagues_page) == []
 
     worker.post(f"/desk/import/past/{Import.objects.get().uuid}/undo/")
-    assert list_checked_answers(worker.get(upload_list(worker))) == []
+    page_after_undo = open_preview(worker)
+    assert list_checked_answers(page_after_undo) == []
 
 
 def test_column_choices_are_remembered(worker):
@@ -171,7 +190,7 @@ def test_column_choices_are_remembered(worker):
     page = worker.get(upload_list(worker, text), {"mapped": "1", "name": "0", "door": "1", "whose": "GH"})
     press_button(worker, page, "store")
 
-    page = worker.get(upload_list(worker, text.replace("王桂芳", "赵五")))
+    page = open_preview(worker, text.replace("王桂芳", "赵五"))
 
     assert "已沿用您上次导入同类表格时的列对应关系" in page.text
 

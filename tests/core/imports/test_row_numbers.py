@@ -1,5 +1,7 @@
 """Two lists that both count their rows from 1: the second never overwrites the first."""
 
+from typing import NamedTuple
+
 import pytest
 
 from mulin.core.gate import SYSTEM
@@ -15,6 +17,13 @@ from tests.core.street_setup import NOW, build
 pytestmark = pytest.mark.django_db
 
 
+class Outcome(NamedTuple):
+    new: int
+    changed: int
+    same: int
+    problems: tuple[str, ...] = ()
+
+
 @pytest.fixture
 def import_lines():
     community = build().gh
@@ -25,7 +34,7 @@ def import_lines():
         plan = import_list(
             kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=SYSTEM, now=NOW, community=community
         )
-        return (plan.new, plan.changed, plan.same, *(problem.what for problem in plan.problems))
+        return Outcome(plan.new, plan.changed, plan.same, tuple(problem.what for problem in plan.problems))
 
     return run
 
@@ -36,11 +45,14 @@ def test_residents_of_a_second_form_are_other_people(import_lines, prefix):
     import_lines("people", head, f"{prefix}1,王秀兰,3-201", f"{prefix}2,李建国,3-202")
     second_rows = (f"{prefix}1,赵小明,4-101", f"{prefix}2,孙玉梅,4-102")
 
-    assert import_lines("people", head, *second_rows) == (2, 0, 0)
-    assert import_lines("people", head, *second_rows) == (0, 0, 2)
+    second_form = import_lines("people", head, *second_rows)
+    assert second_form == Outcome(new=2, changed=0, same=0)
 
-    outcome = import_lines("people", head, f"{prefix}1,王秀兰,4-301", f"{prefix}2,周大伯,4-302")
-    assert "门牌不同" in outcome[3]
+    repeated = import_lines("people", head, *second_rows)
+    assert repeated == Outcome(new=0, changed=0, same=2)
+
+    third_form = import_lines("people", head, f"{prefix}1,王秀兰,4-301", f"{prefix}2,周大伯,4-302")
+    assert "门牌不同" in third_form.problems[0]
     assert Person.objects.get(name="王秀兰").place_path == "BG/GH/3/201/"
 
 
@@ -48,8 +60,11 @@ def test_a_row_number_moves_a_resident_only_within_its_own_list(import_lines):
     head = "编号,姓名,门牌"
     import_lines("people", head, "1,王秀兰,3-201", "2,李建国,3-202")
 
-    assert "门牌不同" in import_lines("people", head, "1,王秀兰,4-301")[3]
-    assert import_lines("people", head, "1,王秀兰,4-301", "2,李建国,3-202") == (0, 1, 1)
+    row_alone = import_lines("people", head, "1,王秀兰,4-301")
+    assert "门牌不同" in row_alone.problems[0]
+
+    whole_list = import_lines("people", head, "1,王秀兰,4-301", "2,李建国,3-202")
+    assert whole_list == Outcome(new=0, changed=1, same=1)
 
 
 def test_units_of_a_second_form_are_other_units(import_lines):
@@ -58,11 +73,21 @@ def test_units_of_a_second_form_are_other_units(import_lines):
     import_lines("units", head, *first_rows, "3,红叶饭店,企业,88003333")
     second_rows = ("1,金桥修车行,企业,", "2,蓝天干洗店,企业,")
 
-    assert import_lines("units", head, *second_rows) == (2, 0, 0)
-    assert import_lines("units", head, *second_rows) == (0, 0, 2)
-    assert "代号 3 已被红叶饭店使用" in import_lines("units", head, *first_rows, "3,绿地花店,企业,88004444")[3]
-    assert import_lines("units", head, *first_rows, "3,绿地花店,企业,", "4,红叶饭店,企业,") == (1, 0, 3)
-    assert import_lines("units", head, *first_rows, "3,红叶酒楼,企业,88003333") == (0, 1, 2)
+    second_form = import_lines("units", head, *second_rows)
+    assert second_form == Outcome(new=2, changed=0, same=0)
+
+    repeated = import_lines("units", head, *second_rows)
+    assert repeated == Outcome(new=0, changed=0, same=2)
+
+    # The first form again, with three different changes to its third row.
+    replaced = import_lines("units", head, *first_rows, "3,绿地花店,企业,88004444")
+    assert "代号 3 已被红叶饭店使用" in replaced.problems[0]
+
+    moved_down = import_lines("units", head, *first_rows, "3,绿地花店,企业,", "4,红叶饭店,企业,")
+    assert moved_down == Outcome(new=1, changed=0, same=3)
+
+    renamed_with_same_phone = import_lines("units", head, *first_rows, "3,红叶酒楼,企业,88003333")
+    assert renamed_with_same_phone == Outcome(new=0, changed=1, same=2)
 
     names = Group.objects.filter(key__in=["1", "2", "3"]).order_by("key").values_list("name", flat=True)
     assert list(names) == ["青松超市", "白云药房", "红叶酒楼"]
@@ -72,25 +97,41 @@ def test_a_place_is_not_renamed_by_the_row_number_of_another_form(import_lines):
     head = "类别,代号,名称"
     import_lines("places", head, "小区,1,桂花苑")
 
-    assert "代号 1 已被桂花苑使用" in import_lines("places", head, "小区,1,翠竹苑")[3]
-    assert "代号 3 已被3幢使用" in import_lines("places", head, "楼栋,3,13幢")[3]
-    assert import_lines("places", head, "小区,1,桂花苑小区", "楼栋,3,3号楼", "楼栋,4,敬老楼") == (0, 3, 0)
+    other_estate = import_lines("places", head, "小区,1,翠竹苑")
+    assert "代号 1 已被桂花苑使用" in other_estate.problems[0]
+
+    other_building = import_lines("places", head, "楼栋,3,13幢")
+    assert "代号 3 已被3幢使用" in other_building.problems[0]
+
+    renamed = import_lines("places", head, "小区,1,桂花苑小区", "楼栋,3,3号楼", "楼栋,4,敬老楼")
+    assert renamed == Outcome(new=0, changed=3, same=0)
     assert Place.objects.get(path="BG/GH/1/").name == "桂花苑小区"
 
 
-@pytest.mark.parametrize(("surnames", "doors"), [("赵钱孙李周", 1), ("王" * 8, 1), ("赵钱孙李周吴", 3), ("赵钱", 1)])
-def test_one_telephone_for_a_care_home_does_not_make_its_newcomers_ambiguous(import_lines, surnames, doors):
+@pytest.mark.parametrize(
+    ("surnames", "door_count", "years"),
+    [
+        ("赵钱孙李周", 1, range(1936, 1944)),
+        ("王" * 8, 1, range(1936, 1944)),
+        ("赵钱孙李周吴", 3, range(1936, 1944)),
+        ("赵钱", 1, [1936, 1936]),
+    ],
+    ids=["one_door", "one_surname", "three_doors", "two_of_one_year"],
+)
+def test_one_telephone_for_a_care_home_does_not_make_its_newcomers_ambiguous(import_lines, surnames, door_count, years):
     head = "姓名,门牌,出生年份,电话"
     given_names = ("春兰", "大海", "水根", "秋月", "冬青", "玉梅", "永康", "金宝")
-    years = [1936] * 2 if len(surnames) == 2 else range(1936, 1944)
-    rows = [
-        f"{surname}{given_names[index]},3-20{index % doors + 1},{years[index]},0571-88001234"
-        for index, surname in enumerate(surnames)
-    ]
+    rows = []
+    for index, surname in enumerate(surnames):
+        door = f"3-20{index % door_count + 1}"
+        rows.append(f"{surname}{given_names[index]},{door},{years[index]},0571-88001234")
     import_lines("people", head, *rows)
 
-    assert import_lines("people", head, "缪志强,3-201,1936,0571-88001234") == (1, 0, 0)
-    assert import_lines("people", head, *rows) == (0, 0, len(rows))
+    newcomer = import_lines("people", head, "缪志强,3-201,1936,0571-88001234")
+    assert newcomer == Outcome(new=1, changed=0, same=0)
 
-    misspelt_outcome = import_lines("people", head, f"{surnames[0]}春蓝,3-201,1936,0571-88001234")
-    assert f"{surnames[0]}春兰" in misspelt_outcome[3]
+    repeated = import_lines("people", head, *rows)
+    assert repeated == Outcome(new=0, changed=0, same=len(rows))
+
+    misspelt = import_lines("people", head, f"{surnames[0]}春蓝,3-201,1936,0571-88001234")
+    assert f"{surnames[0]}春兰" in misspelt.problems[0]
