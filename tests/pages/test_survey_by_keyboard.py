@@ -40,10 +40,13 @@ def desk(live_server: LiveServer, windows: Callable[..., Page]) -> tuple[Page, s
     cache.clear()
     world = street.build_world()
     surveys.create_households(6)
-    survey = surveys.open_street_survey(world, 6)
+    survey = surveys.open_street_survey(world, total=6)
     Survey.objects.filter(pk=survey.pk).update(closes_on=date(2099, 1, 1))
-    cookies = {name: cookie.value for name, cookie in signed_in("office-1", "office", world.street).cookies.items()}
-    return windows(live_server, "m", width=1280, cookies=cookies), live_server.url, survey
+
+    office = signed_in("office-1", "office", world.street)
+    cookies = {name: cookie.value for name, cookie in office.cookies.items()}
+    page = windows(live_server, "m", width=1280, cookies=cookies)
+    return page, live_server.url, survey
 
 
 def test_paper_form_is_typed_with_the_fewest_keys_and_its_draft_is_kept(desk: tuple[Page, str, Survey]) -> None:
@@ -53,7 +56,11 @@ def test_paper_form_is_typed_with_the_fewest_keys_and_its_draft_is_kept(desk: tu
     page.get_by_role("button", name="录入纸质问卷").press("Enter")
     page.wait_for_url("**/stack/**")
 
-    for turn, code in enumerate(codes[:2], 1):
+    # The eight characters of the code, a Tab before each answer, its digits, and Enter.
+    fewest_keys = 8 + len(ON_PAPER) + sum(len(number) for number in ON_PAPER) + 1
+    assert fewest_keys == 26
+
+    for turn, code in enumerate(codes[:2], start=1):
         expect(page.locator("[name=code]")).to_be_focused()
         keys = Keys(page)
         keys.type(code.replace("-", ""))
@@ -62,7 +69,7 @@ def test_paper_form_is_typed_with_the_fewest_keys_and_its_draft_is_kept(desk: tu
             keys.type(number)
         keys.press("Enter")
         expect(page.get_by_text(f"本批已录 {turn} 份")).to_be_visible()
-        assert keys.pressed <= 8 + sum(len(number) for number in ON_PAPER) + len(ON_PAPER) + 1 == 26
+        assert keys.pressed <= fewest_keys
 
     stored_answers = SurveyAnswer.objects.values_list("values", "age", "door")
     assert set(stored_answers) == {('{"q1":[1],"q2":[1,3],"q3":[5],"q4":[2],"q5":[2,1,3],"q6":[2]}', "60-74", "paper")}
@@ -94,7 +101,9 @@ def test_invalid_answer_is_focused_and_replaced_by_typing(desk: tuple[Page, str,
     page, url, survey = desk
     page.goto(f"{url}/desk/survey/{survey.thread.number}/stack/7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c003/")
     keys = Keys(page)
-    for text in (surveys.list_invitation_codes(survey)[0], "9", "1"):
+    code = surveys.list_invitation_codes(survey)[0]
+    invalid_age = "9"
+    for text in (code, invalid_age, "1"):
         keys.type(text)
         keys.press("Tab")
 

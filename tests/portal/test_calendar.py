@@ -28,7 +28,8 @@ def fetch_text(address: str, browser: Client | None = None) -> str:
 
 def parse_events(text: str) -> dict[str, str]:
     """Each meeting of a feed by its number."""
-    events = re.findall(r"BEGIN:VEVENT.*?END:VEVENT", text.replace("\r\n ", ""), re.DOTALL)
+    unfolded_text = text.replace("\r\n ", "")
+    events = re.findall(r"BEGIN:VEVENT.*?END:VEVENT", unfolded_text, re.DOTALL)
     return {re.search(r"UID:(.+?)@", event)[1]: event for event in events}  # type: ignore[index]
 
 
@@ -64,7 +65,8 @@ def test_cancelled_meeting_is_marked_cancelled_in_the_feed(story: Story) -> None
     cancel_meeting(number=number, reason="下雨", by=SYSTEM, now=now + timedelta(minutes=1))
     after = parse_events(fetch_text("/calendar.ics"))[number]
 
-    assert ("STATUS:CONFIRMED" in before, "STATUS:CANCELLED" in after) == (True, True)
+    assert "STATUS:CONFIRMED" in before
+    assert "STATUS:CANCELLED" in after
     assert "下雨" in fetch_text(f"/meetings/{number}/")
 
 
@@ -78,8 +80,9 @@ def test_month_begins_with_today_and_folds_past_days_away(story: Story) -> None:
         facts = {"works": False, "source": "通知", "set_by": "system", "set_at": timezone.now()}
         CalendarDay.objects.create(year=day.year, day=day, name=name, **facts)
 
-    text = fetch_text("/calendar/").partition("<main")[2]
-    folded_part = text.partition("<details")[2]
+    _head, _tag, main = fetch_text("/calendar/").partition("<main")
+    open_part, _tag, folded_part = main.partition("<details")
+    is_first_day_past = today.day > 1
 
-    assert "今天放假" in text.partition("<details")[0]
-    assert ("头一天" in folded_part) == (today.day > 1)
+    assert "今天放假" in open_part
+    assert ("头一天" in folded_part) is is_first_day_past

@@ -13,8 +13,8 @@ from tests.markup import compact_markup
 
 
 @given(st.lists(st.integers(0, 10**9), min_size=1, max_size=4), st.integers(0, 10**9))
-def test_parts_lie_end_to_end_and_never_leave_the_drawing(values: list[int], more: int) -> None:
-    maximum = sum(values) + more
+def test_parts_lie_end_to_end_and_never_leave_the_drawing(values: list[int], headroom: int) -> None:
+    maximum = sum(values) + headroom
     segments = charts.compute_bar_segments(values, maximum)
 
     assert [segment.value for segment in segments] == values
@@ -25,7 +25,7 @@ def test_parts_lie_end_to_end_and_never_leave_the_drawing(values: list[int], mor
         assert segment.width >= 0
         edge += segment.width
     assert edge <= charts.WIDTH
-    if not more and maximum:
+    if headroom == 0 and maximum > 0:
         assert edge == charts.WIDTH
 
 
@@ -42,6 +42,7 @@ def test_bars_carry_their_figures_and_names() -> None:
 def test_stacked_bars_keep_the_order_of_the_key() -> None:
     markup = charts.render_stacked_bar_chart("办得怎样", ["解决了", "没解决"], [("甲", [3, 1]), ("乙", [0, 2])])
 
+    # Part, left edge and width; the longest bar is 1000 wide.
     assert re.findall(r'class="chart__part--(\d)" x="(\d+)" y="2" width="(\d+)"', markup) == [
         ("1", "0", "750"),
         ("2", "750", "250"),
@@ -49,7 +50,8 @@ def test_stacked_bars_keep_the_order_of_the_key() -> None:
         ("2", "0", "500"),
     ]
 
-    cell = compact_markup(markup).partition('data-label="没解决">')[2].partition("</td>")[0]
+    _before, _label, from_cell = compact_markup(markup).partition('data-label="没解决">')
+    cell, _end_tag, _after = from_cell.partition("</td>")
     assert cell.endswith(">1")
     assert "chart__swatch" in cell, "the key stands beside the figure where the heads are folded away"
 

@@ -47,6 +47,12 @@ def fetch_text(address: str, browser: Client | None = None) -> str:
     return response.content.decode()
 
 
+def fetch_main(address: str) -> str:
+    """Return a page from its `<main>` on."""
+    _head, _tag, main = fetch_text(address).partition("<main")
+    return main
+
+
 def schedule_talk(town: world.World, title: str = "晾衣绳放在哪里", ahead: timedelta = timedelta(days=9)) -> str:
     now = timezone.now()
     number = create_meeting(kind="talk", title=title, place=town.gh, by=SYSTEM, now=now).thread.number
@@ -56,7 +62,7 @@ def schedule_talk(town: world.World, title: str = "晾衣绳放在哪里", ahead
 
 def test_community_page_shows_the_phone_number_first(town: world.World) -> None:
     schedule_talk(town)
-    text = fetch_text("/community/GH/").partition("<main")[2]
+    text = fetch_main("/community/GH/")
 
     assert 0 < text.index("tel:00000000011") < text.index("查进度、作评价") < text.index("晾衣绳放在哪里")
     assert "方素琴，主任" in text
@@ -67,7 +73,8 @@ def test_community_page_shows_the_phone_number_first(town: world.World) -> None:
 
 def test_a_community_says_what_belongs_to_it_and_how_to_get_back(town: world.World) -> None:
     Place.objects.create(kind="compound", parent=town.gh, code="B", path="BG/GH/B/", name="桂花北院", name_key="-")
-    about = fetch_text("/community/GH/").partition('id="about"')[2].partition("</section>")[0]
+    _before, _id, from_about = fetch_text("/community/GH/").partition('id="about"')
+    about, _end_tag, _after = from_about.partition("</section>")
 
     assert 'href="/#homes"' in about
     assert "桂花北院" in about
@@ -76,7 +83,7 @@ def test_a_community_says_what_belongs_to_it_and_how_to_get_back(town: world.Wor
 def test_what_comes_next_stands_on_the_first_page_today_included(town: world.World) -> None:
     schedule_talk(town)
     schedule_talk(town, "车棚的钥匙")
-    text = fetch_text("/").partition("<main")[2]
+    text = fetch_main("/")
 
     assert text.index('id="coming"') < text.index("晾衣绳放在哪里") < text.index("车棚的钥匙")
 
@@ -114,7 +121,8 @@ def test_public_page_needs_few_queries_and_is_small(town: world.World, address: 
 def test_a_page_that_did_not_change_is_not_sent_again(town: world.World) -> None:
     first_response = Client().get("/community/GH/")
 
-    assert (first_response["Cache-Control"], "Cookie" in first_response["Vary"]) == ("no-cache", True)
+    assert first_response["Cache-Control"] == "no-cache"
+    assert "Cookie" in first_response["Vary"]
 
     with_etag = {"headers": {"If-None-Match": first_response["ETag"]}}
     assert Client().get("/community/GH/", **with_etag).status_code == 304
@@ -143,18 +151,19 @@ def test_a_page_that_did_not_change_is_not_built_again(
     assert (plain_response.content, plain_response["ETag"]) == (first_response.content, first_response["ETag"])
 
     schedule_talk(town, "新的一件事", ahead=timedelta(minutes=1))  # within the month that the calendar shows
-    assert "新的一件事" in Client().get(address, headers={"If-None-Match": first_response["ETag"]}).content.decode()
+    changed_response = Client().get(address, headers={"If-None-Match": first_response["ETag"]})
+    assert "新的一件事" in changed_response.content.decode()
 
 
 def test_everybody_finds_places_meetings_and_matters(town: world.World) -> None:
     number = schedule_talk(town)
+    talk_results = fetch_text(f"/search/?q={quote('晾衣绳')}")
+    resident_results = fetch_text(f"/search/?q={quote('王桂芳')}")
 
-    assert f"/meetings/{number}/" in fetch_text(f"/search/?q={quote('晾衣绳')}")
-    assert "未找到相关内容" in fetch_text(f"/search/?q={quote('王桂芳')}"), (
-        "a neighbour is found by nobody who does not work there"
-    )
+    assert f"/meetings/{number}/" in talk_results
+    assert "/desk/" not in talk_results
+    assert "未找到相关内容" in resident_results, "a neighbour is found by nobody who does not work there"
     assert Client().get("/search/", {"q": number})["Location"] == f"/meetings/{number}/"
-    assert "/desk/" not in fetch_text(f"/search/?q={quote('晾衣绳')}")
 
 
 def test_search_engines_are_kept_from_what_may_be_taken_back(town: world.World) -> None:

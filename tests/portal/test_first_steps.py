@@ -72,8 +72,11 @@ def test_every_empty_page_has_a_purpose_and_a_first_step(role: str) -> None:
 
         page = lxml.html.fromstring(response.content.decode())
         empty_page_count += 1
-        purpose, step = (page.xpath(f"string(//*[@data-{part}])") for part in ("purpose", "step"))
-        if url != "/gallery/" and not (purpose and step and "请先由完成" not in step):
+        purpose = page.xpath("string(//*[@data-purpose])")
+        step = page.xpath("string(//*[@data-step])")
+        names_no_role = "请先由完成" in step  # "请先由…完成" with nobody in it
+        is_complete = purpose and step and not names_no_role
+        if url != "/gallery/" and not is_complete:
             faults.append(response.resolver_match.view_name)
 
         step_urls |= set(page.xpath("//a[@data-step]/@href"))
@@ -85,7 +88,8 @@ def test_every_empty_page_has_a_purpose_and_a_first_step(role: str) -> None:
 
 
 def test_the_step_is_a_link_for_who_may_take_it() -> None:
-    page = lxml.html.fromstring(sign_in_to_empty_street("secretary").get("/meetings/").content.decode())
+    secretary = sign_in_to_empty_street("secretary")
+    page = lxml.html.fromstring(secretary.get("/meetings/").content.decode())
     assert page.xpath("//a[@data-step]/@href") == ["/desk/meetings/new/"]
 
 
@@ -96,4 +100,5 @@ def test_others_are_told_who_takes_it_and_a_search_is_no_empty_page() -> None:
 
 
 def test_every_step_belongs_to_a_page_that_exists() -> None:
-    assert set(BY_PAGE) - {name.removeprefix("portal:") for name in read_expected_audiences()} == set()
+    page_names = {name.removeprefix("portal:") for name in read_expected_audiences()}
+    assert set(BY_PAGE) - page_names == set()

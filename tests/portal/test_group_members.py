@@ -25,6 +25,7 @@ def list_member_names(street: NewStreet) -> list[str]:
 
 
 def read_year_row(page: Page, label: str) -> list[str]:
+    """Return a row of the year's table: how often it is due, then "held / due" for each quarter."""
     cells = page.main.xpath(".//tr[th[normalize-space()=$label]]/td", label=label)
     return [" ".join(cell.text_content().split()) for cell in cells]
 
@@ -34,7 +35,9 @@ def test_a_pasted_list_is_shown_first_and_asks_only_about_namesakes(street: NewS
 
     preview = street.open_branch().follow("添加成员").submit(text="1. 钱美芳 第一党小组\n2. 王建国\n3. 林晓舟\n4. 贺敏")
     assert all(words in preview.text for words in ("3幢302", "无居民档案，仅登记姓名", "已是成员，跳过", "添加 3 人"))
-    assert preview.send().status == 422
+
+    unanswered_page = preview.send()
+    assert unanswered_page.status == 422
 
     page = preview.submit(**preview.choose("王建国 · 3幢402"))
     assert list_member_names(street) == ["贺敏", "钱美芳", "王建国", "林晓舟"]
@@ -46,7 +49,9 @@ def test_a_pasted_list_is_shown_first_and_asks_only_about_namesakes(street: NewS
 def test_an_uploaded_roll_adds_only_its_party_members(street: NewStreet) -> None:
     table = "姓名,楼栋,房号,政治面貌\n王建国,3,402,中共党员\n贺敏,3,102,群众\n孙国平,3,303,预备党员\n"
 
-    street.open_branch().follow("添加成员").submit(file=SimpleUploadedFile("名册.csv", table.encode("gbk"))).submit()
+    form = street.open_branch().follow("添加成员")
+    preview = form.submit(file=SimpleUploadedFile("名册.csv", table.encode("gbk")))
+    preview.submit()
 
     assert {membership.person for membership in street.branch.memberships.all()} == {
         street.people["王建国"],
@@ -88,9 +93,8 @@ def test_a_membership_is_ended_with_a_date_restored_and_deleted(street: NewStree
 def test_the_list_says_who_is_housebound_and_who_brings_the_lessons(street: NewStreet) -> None:
     branch = street.add_members()
 
-    branch.open(f"?do=member&person={street.people['吕福生'].uuid}").submit(
-        status="housebound", lesson_bringer="段建军"
-    )
+    form = branch.open(f"?do=member&person={street.people['吕福生'].uuid}")
+    form.submit(status="housebound", lesson_bringer="段建军")
 
     assert "吕福生 3幢301 行动不便 段建军送学" in branch.open("?members=housebound").text
     assert "吕福生" in branch.follow("打印签到表").text
@@ -141,12 +145,15 @@ def test_a_choirs_leader_counts_towards_the_quorum_and_is_not_named(street: NewS
 
     record = street.open("/desk/meetings/new/").submit(way="party_council", title="车棚的事")
     record = record.submit(starts_at="2026-12-27T19:00", room="车棚", convenor="第二党支部", entitled=3)
-    record.open("item/").submit(title="车棚怎么改").open("posted/").submit(posted_at="2026-12-10T09:00", where="公开栏")
+    record_with_item = record.open("item/").submit(title="车棚怎么改")
+    record_with_item.open("posted/").submit(posted_at="2026-12-10T09:00", where="公开栏")
 
     room = record.open("room/").submit("/sheet/", sheet="贺敏\n高立群").submit("/open/")
 
     assert " 符合法定人数" in room.text
-    assert "贺敏" not in street.open(record.url.removeprefix("/desk"), "").text
+
+    public_page = street.open(record.url.removeprefix("/desk"), role="")
+    assert "贺敏" not in public_page.text
 
 
 def test_the_year_shows_held_beside_due(street: NewStreet) -> None:
@@ -159,8 +166,8 @@ def test_the_year_shows_held_beside_due(street: NewStreet) -> None:
 
     assert read_year_row(page, "支委会") == ["每月", "0 / 3", "0 / 3", "0 / 3", "2 / 3 12月暂无记录"]
     assert read_year_row(page, "党员大会") == ["每季度", "0 / 1", "0 / 1", "1 / 1", "0 / 1"]
-    assert read_year_row(page, "党课")[3] == "1 / 1"
-    assert read_year_row(page, "党小组会")[:2] == ["每组每月", "0 / 6"]
+    assert read_year_row(page, "党课")[3] == "1 / 1"  # the third quarter
+    assert read_year_row(page, "党小组会")[:2] == ["每组每月", "0 / 6"]  # two subgroups, three months
     assert "共 2 场" in page.follow("2 / 3").text
 
 
@@ -169,7 +176,9 @@ def test_a_new_rule_counts_from_its_day_and_future_quarters_show_a_dash(
 ) -> None:
     street.add_members("贺敏\n高立群")
     form = street.open("/desk/procedures/branch_meetings/GH/")
-    assert form.send(assembly="每年", starts_on="2027-02-01", source="社区党委").status == 422
+    refused_page = form.send(assembly="每年", starts_on="2027-02-01", source="社区党委")
+    assert refused_page.status == 422
+
     form.submit(lecture="每月", starts_on="2027-02-01", source="社区党委")
     time_machine.move_to(datetime(2027, 4, 10, 9, tzinfo=ZONE))
     street.sign_everybody_out()
@@ -184,12 +193,14 @@ def test_a_new_rule_counts_from_its_day_and_future_quarters_show_a_dash(
 def test_a_photo_of_the_roll_is_refused_with_its_cause(street: NewStreet) -> None:
     page = street.open_branch().follow("添加成员").send(file=build_photo())
 
-    assert (page.status, "该文件是图片，不是表格" in page.text) == (422, True)
+    assert page.status == 422
+    assert "该文件是图片，不是表格" in page.text
 
 
 def test_an_uploaded_roll_may_pad_names_and_number_subgroups_in_chinese(street: NewStreet) -> None:
     roll = SimpleUploadedFile("名册.csv", "姓名,党小组\n钱 美芳,二\n".encode())
 
-    street.open_branch().follow("添加成员").submit(file=roll).submit()
+    preview = street.open_branch().follow("添加成员").submit(file=roll)
+    preview.submit()
 
     assert list(street.branch.memberships.values_list("person", "subgroup")) == [(street.people["钱美芳"].pk, "第二组")]

@@ -109,9 +109,10 @@ def test_a_matter_is_called_solved_only_when_its_reporter_has_said_so(world: Wor
 
 def test_a_draw_gives_codes_and_no_names_and_stands_before_the_notice(world: World) -> None:
     course = Class(world.gh, day=-2, seats=2, dates=6)
-    people = add_neighbours(world.door, 3)
+    people = add_neighbours(world.door, many=3)
     codes = course.sign_up(*people)
-    draw, notice = read_posts(course.draw().number)
+    course.draw()
+    draw, notice = read_posts(course.number)
 
     assert draw.splitlines()[:3] == [
         "【桂花新村社区 · 抽签结果】",
@@ -120,7 +121,8 @@ def test_a_draw_gives_codes_and_no_names_and_stands_before_the_notice(world: Wor
     ]
     assert all(code in draw for code in codes)
     assert not [person.name for person in people if person.name in draw + notice]
-    assert (notice.count("09:00–11:00"), "时间：\n每次 09:00–11:00\n" in notice) == (1, True)
+    assert notice.count("09:00–11:00") == 1
+    assert "时间：\n每次 09:00–11:00\n" in notice
     assert "之后还有 2 次\n地点：二楼\n报名须知：报名已截止。" in notice
 
 
@@ -143,17 +145,20 @@ def test_a_meeting_and_its_resolution_say_what_passed_and_who_does_it(world: Wor
     parking.hold_debate(story)
     parking.assign_duties(story, (start + timedelta(days=17)).date())
 
-    assert "划出四十个车位，消防通道一律不停车。" in read_posts(story.council)[0].partition("表决通过：")[2]
+    _before, _label, passed_part = read_posts(story.council)[0].partition("表决通过：")
+    assert "划出四十个车位，消防通道一律不停车。" in passed_part
 
     (text,) = read_posts(story.resolution)
+    _before, _label, units_part = text.partition("承办单位：")
     assert "划出四十个车位，消防通道一律不停车。" in text
-    assert world.property.name in text.partition("承办单位：")[2]
+    assert world.property.name in units_part
 
 
 def test_only_a_published_notice_has_a_post(world: World) -> None:
     content = ArticleContent("周五停水", (Paragraph("上午八点到十一点。"), Paragraph("请不要用电梯。")), kind="notice")
+    draft = create_draft(world, content)
 
-    assert Client().get(f"/post/{create_draft(world, content).thread.number}/").status_code == 404
+    assert Client().get(f"/post/{draft.thread.number}/").status_code == 404
 
     article = publish_article(world, content)
     number = article.thread.number
@@ -193,7 +198,8 @@ def test_public_pages_have_open_graph_tags_once(world: World) -> None:
 
     for path in ("/", "/calendar/", "/matters/", "/community/GH/"):
         names = [name for name, content in read_tags(path) if content]
-        assert [names.count(name) for name in ("og:title", "og:type", "og:url", "og:image")] == [1, 1, 1, 1], path
+        for name in ("og:title", "og:type", "og:url", "og:image"):
+            assert names.count(name) == 1, (path, name)
 
 
 def test_a_post_keeps_its_address_while_its_practice_is_off(world: World) -> None:

@@ -122,7 +122,8 @@ def test_matter_counts_as_unsolved_from_the_evaluation_until_it_is_solved(world:
     assert "近 30 天：已解决 0 件，未解决 1 件，未评价 0 件。" in read_text("/", "tally")
     assert "0 已解决 1 未解决 0 待评价 1 在办" in read_text("/community/GH/", "tally")
     assert count_recent_matter_ratings("BG/YX/", now=later(days=1))["unsolved"] == 0
-    assert [count_recent_matter_ratings("", now=later(days=days))["unsolved"] for days in (30, 31)] == [1, 0]
+    assert count_recent_matter_ratings("", now=later(days=30))["unsolved"] == 1
+    assert count_recent_matter_ratings("", now=later(days=31))["unsolved"] == 0
 
     promise_and_deliver(world, slip.voice.thread.number, by=world.worker, start=5)
     assert count_recent_matter_ratings("", now=later(days=1)) == {"solved": 0, "unsolved": 1, "unjudged": 0}
@@ -138,6 +139,7 @@ def test_each_figure_leads_to_as_many_rows(world: World, monkeypatch: pytest.Mon
     monkeypatch.setattr(timezone, "now", lambda: later(days=90))
     links = find_elements("/community/GH/", "tally")[0].findall("a")
 
+    # Solved, not solved, waiting for an evaluation, under way, overdue.
     assert [int(link.findtext("b")) for link in links] == [1, 1, 1, 2, 2]
     assert [Client().get(link.get("href")).text.count('href="/t/GH-') for link in links] == [1, 1, 1, 2, 2]
 
@@ -151,6 +153,7 @@ def test_empty_parts_are_left_out(world: World) -> None:
 
 
 def upload_photo(client: Client, data: bytes, address: str = UPLOAD, **changes: str) -> int:
+    """Upload a photo and return the status of the response."""
     fields = {"do": "upload", "file": SimpleUploadedFile("a.jpg", data), "caption": "桂花树", "nobody": "on"}
     return client.post(address, fields | changes).status_code
 
@@ -164,16 +167,21 @@ def test_staff_replace_the_drawing_by_a_photo_and_take_it_away(world: World) -> 
     assert 'href="/desk/face/GH/photo/"' in secretary.get("/community/GH/").text
     assert "/photo/" not in secretary.get("/community/YX/").text
 
-    assert upload_photo(secretary, build_jpeg()) == upload_photo(secretary, build_jpeg(3000), caption="新大门") == 302
+    first_status = upload_photo(secretary, build_jpeg())
+    second_status = upload_photo(secretary, build_jpeg(width=3000), caption="新大门")
+    assert first_status == second_status == 302
+
     attachment = Attachment.objects.get()
-    assert (attachment.width, attachment.height, read_hero_alt("/community/GH/")) == (1280, 640, "新大门")
+    assert (attachment.width, attachment.height) == (1280, 640)
+    assert read_hero_alt("/community/GH/") == "新大门"
     assert Client().get(f"/photo/{attachment.uuid}/").status_code == 200
     assert read_hero_alt("/").startswith("插画")
     assert read_hero_alt("/community/YX/").startswith("插画")
     assert "已更换首页照片" in Client().get("/register/").text
 
     for _press in range(2):
-        assert secretary.post("/desk/face/GH/photo/", {"do": "remove"}).status_code == 302
+        response = secretary.post("/desk/face/GH/photo/", {"do": "remove"})
+        assert response.status_code == 302
     assert read_hero_alt("/community/GH/").startswith("插画")
     assert Client().get(f"/photo/{attachment.uuid}/").status_code == 404
     assert not list(checks.run_integrity_checks())
@@ -181,8 +189,13 @@ def test_staff_replace_the_drawing_by_a_photo_and_take_it_away(world: World) -> 
 
 def test_only_the_office_sets_the_photo_of_the_sub_district(world: World) -> None:
     address = "/desk/face/BG/photo/"
-    assert upload_photo(signed_in("gh-colleague", "secretary", world.gh), build_jpeg(), address) == 404
-    assert upload_photo(signed_in("office-1", "office", world.street), build_jpeg(), address) == 302
+    secretary = signed_in("gh-colleague", "secretary", world.gh)
+    secretary_status = upload_photo(secretary, build_jpeg(), address)
+    assert secretary_status == 404
+
+    office = signed_in("office-1", "office", world.street)
+    office_status = upload_photo(office, build_jpeg(), address)
+    assert office_status == 302
     assert read_hero_alt("/") == "桂花树"
 
 
@@ -195,5 +208,7 @@ def test_a_refused_photo_leaves_the_earlier_one(world: World, data: bytes, chang
     secretary = signed_in("gh-colleague", "secretary", world.gh)
     upload_photo(secretary, build_jpeg(), caption="老照片")
 
-    assert upload_photo(secretary, data, **changes) == 422
+    status = upload_photo(secretary, data, **changes)
+
+    assert status == 422
     assert read_hero_alt("/community/GH/") == "老照片"

@@ -38,14 +38,15 @@ def world(db: None) -> World:
 
 def test_questionnaires_are_typed_in_until_somebody_closes_the_survey(world: World) -> None:
     surveys.create_households(5)
-    survey = surveys.open_street_survey(world, 6)
+    survey = surveys.open_street_survey(world, total=6)
     first, second = surveys.list_invitation_codes(survey)[:2]
     submission = {"number": survey.thread.number, "filled": FilledForm("60-74", {"q1": [1]}), "now": later(days=15)}
     for door, by, message in (("web", ANONYMOUS, "本问卷已结束"), ("phone", world.clerk, "纸质表")):
         with pytest.raises(Refusal, match=message):
             answers.record_survey_answer(code=first, door=door, by=by, **submission)
 
-    assert answers.record_survey_answer(code=first, door="paper", by=world.clerk, **submission)
+    paper_answer = answers.record_survey_answer(code=first, door="paper", by=world.clerk, **submission)
+    assert paper_answer
 
     office = signed_in("office-1", "office", world.street)
     assert "纸质问卷是否已全部收齐并录入" in office.get(f"/desk/survey/{survey.thread.number}/", {"do": "close"}).text
@@ -82,23 +83,25 @@ def test_a_judgement_written_in_time_counts_after_the_window(
     matter = evaluations.record_evaluation(how="paper", now=morning, **evaluation)
     first_round = matter.rounds.get(number=1)
 
-    assert (matter.phase, first_round.result, first_round.judged) == (phase, result, 1)
+    assert matter.phase == phase
+    assert (first_round.result, first_round.judged) == (result, 1)
     assert not list(checks.run_integrity_checks())
 
 
 def test_sign_ups_from_paper_join_the_draw_until_the_night(world: World) -> None:
     course = Class(world.gh, seats=2)
-    *early, on_paper, walk_in, by_phone, next_day = add_neighbours(world.door, 7)
+    *early, on_paper, walk_in, by_phone, next_day = add_neighbours(world.door, many=7)
     course.sign_up(*early)
     course.close()
 
-    sign_ups.sign_up_party(party=[on_paper], on_paper=True, **course.build_arguments(1, 20, world.worker))
-    sign_ups.sign_up_party(party=[walk_in], **course.build_arguments(1, 20, world.worker))
-    sign_ups.sign_up_party(
-        party=[by_phone], on_paper=True, **course.build_arguments(1, 20, build_card_viewer(by_phone))
-    )
+    worker_in_the_evening = course.build_arguments(days=1, hour=20, by=world.worker)
+    sign_ups.sign_up_party(party=[on_paper], on_paper=True, **worker_in_the_evening)
+    sign_ups.sign_up_party(party=[walk_in], **worker_in_the_evening)
+    resident_in_the_evening = course.build_arguments(days=1, hour=20, by=build_card_viewer(by_phone))
+    sign_ups.sign_up_party(party=[by_phone], on_paper=True, **resident_in_the_evening)
+
     course.draw()
-    sign_ups.sign_up_party(party=[next_day], on_paper=True, **course.build_arguments(2, 9, world.worker))
+    sign_ups.sign_up_party(party=[next_day], on_paper=True, **course.build_arguments(days=2, hour=9, by=world.worker))
 
     assert {sign_up.person for sign_up in course.row.sign_ups.exclude(rank=None)} == {*early, on_paper}
     assert not list(checks.run_integrity_checks())
@@ -108,10 +111,15 @@ def test_past_year_and_its_certificate_stay_on_the_residents_page(world: World, 
     claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
     time_machine.move_to(date(2028, 1, 2))
     browser = sign_in_by_card(world.li)
-    this_year, past_year = (browser.get(reverse("my-year"), {"year": year}).text for year in ("", "2026"))
+    this_year = browser.get(reverse("my-year"), {"year": ""}).text
+    past_year = browser.get(reverse("my-year"), {"year": "2026"}).text
 
-    assert ("?year=2026" in this_year, "上门看望" in this_year, "上门看望" in past_year) == (True, False, True)
-    assert browser.post(reverse("timebank:certify"), {"year": "2026"}, follow=True).content.startswith(b"%PDF")
+    assert "?year=2026" in this_year
+    assert "上门看望" not in this_year
+    assert "上门看望" in past_year
+
+    certificate_response = browser.post(reverse("timebank:certify"), {"year": "2026"}, follow=True)
+    assert certificate_response.content.startswith(b"%PDF")
     assert "我的证明" in browser.get(reverse("my-year"), {"year": "2026"}).text
 
 

@@ -61,9 +61,9 @@ def test_the_day_of_an_import_is_no_opening_or_closing(world: World) -> None:
     now = timezone.now()
     today = to_local_date(now)
     day = today - timedelta(days=1)
-    street_map.add_map_facility("market", "老菜场", 0, key="list", starts_on=day)
-    street_map.add_map_facility("pharmacy", "早关了的药店", 0, key="list", starts_on=day, ends_on=day)
-    street_map.add_map_facility("canteen", "新食堂", 0, starts_on=day)
+    street_map.add_map_facility("market", "老菜场", east=0, key="list", starts_on=day)
+    street_map.add_map_facility("pharmacy", "早关了的药店", east=0, key="list", starts_on=day, ends_on=day)
+    street_map.add_map_facility("canteen", "新食堂", east=0, starts_on=day)
 
     changed_facilities = list_facility_changes(today - timedelta(days=9), today)
     assert [facility.name for facility in changed_facilities] == ["新食堂"]
@@ -80,7 +80,8 @@ def test_staff_pages_of_a_new_street_state_no_default(world: World) -> None:
     assert "待上会" not in office.get("/office/").text
 
     month = office.get("/office/month/2020-01/").text
-    assert ("0 仅表示未登记" in month, "召开会议0次" in month) == (True, False)
+    assert "0 仅表示未登记" in month
+    assert "召开会议0次" not in month
     assert "data-purpose" in office.get("/desk/matters/?state=running").text
     assert "data-purpose" not in office.get("/desk/matters/?state=late").text
 

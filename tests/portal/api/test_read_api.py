@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import csv
 import io
 import json
@@ -46,36 +47,42 @@ def list_matter_numbers(path: str) -> list[str]:
     return [matter["number"] for matter in fetch_json(path)["items"]]
 
 
+def get_next_path(page: dict[str, object]) -> str:
+    """Return the path of a list's next part as `fetch_json` takes it, or "" after the last."""
+    next_url = page["next"] or ""
+    return next_url.removeprefix(f"{API}/")
+
+
 def test_matters_are_filtered_by_category_text_place_and_state(world: World) -> None:
     first, second, tree = create_sample_matters(world)
 
     assert list_matter_numbers("matters") == [tree, second, first]
     assert list_matter_numbers("matters?category=green") == [tree]
-    assert list_matter_numbers("matters?q=%E8%B7%AF%E7%81%AF") == [second]
+    assert list_matter_numbers("matters?q=%E8%B7%AF%E7%81%AF") == [second]  # 路灯
     assert list_matter_numbers("matters?place=BG/GH/&state=running") == [tree, second, first]
     assert list_matter_numbers("matters?place=BG/YX/") == []
     assert list_matter_numbers("matters?state=solved") == []
 
 
 def test_paging_returns_each_row_once_while_the_list_grows(world: World) -> None:
-    expected_numbers = [create_matter(world, f"第 {index} 件") for index in range(5)][::-1]
+    created_numbers = [create_matter(world, f"第 {index} 件") for index in range(5)]
     numbers = []
     path = "matters?limit=2"
     while path:
         page = fetch_json(path)
         numbers += [matter["number"] for matter in page["items"]]
-        path = (page["next"] or "").removeprefix(f"{API}/")
+        path = get_next_path(page)
         if len(numbers) == 2:
             create_matter(world, "后来的")
 
-    assert numbers == expected_numbers
+    assert numbers == list(reversed(created_numbers))
 
     seqs = []
     path = "register?limit=7"
     while path:
         page = fetch_json(path)
         seqs += [entry["seq"] for entry in page["items"]]
-        path = (page["next"] or "").removeprefix(f"{API}/")
+        path = get_next_path(page)
     assert seqs == list(range(Entry.objects.count(), 0, -1))
 
 
@@ -123,10 +130,12 @@ def test_nothing_private_is_in_any_answer_whoever_asks(world: World) -> None:
         for path in paths:
             response = client.get(f"{API}/{path}")
             body = b"".join(response) if response.streaming else response.content
-            assert bodies.setdefault(path, body) == body, "a cookie changed the answer"
+            first_body = bodies.setdefault(path, body)
+            assert body == first_body, "a cookie changed the answer"
             for private in (WORDS, NAME, PHONE, "3 幢 201", "GH/3/"):
                 assert private.encode() not in body, path
-            assert client.cookies or not response.cookies  # a sign-in is at most prolonged
+            if not client.cookies:  # a sign-in is at most prolonged
+                assert not response.cookies
 
 
 def test_unchanged_resource_returns_304(world: World) -> None:
@@ -140,7 +149,8 @@ def test_unchanged_resource_returns_304(world: World) -> None:
     list_response = Client().get(f"{API}/matters")
     create_matter(world, "新的一件")
 
-    assert Client().get(f"{API}/matters", headers={"If-None-Match": list_response["ETag"]}).status_code == 200
+    changed_response = Client().get(f"{API}/matters", headers={"If-None-Match": list_response["ETag"]})
+    assert changed_response.status_code == 200
 
 
 @pytest.mark.parametrize(
@@ -202,7 +212,7 @@ def test_csv_export_has_a_bom_and_escapes_formulas(world: World) -> None:
     response = Client().get(f"{API}/matters.csv")
     body = b"".join(response)
 
-    assert body.startswith(b"\xef\xbb\xbf")
+    assert body.startswith(codecs.BOM_UTF8)
 
     rows = list(csv.DictReader(io.StringIO(body.decode("utf-8-sig"))))
     assert [row["title"] for row in rows] == ["河边的树", '路灯，"一排"不亮', "'=1+1 楼道灯"]
@@ -220,16 +230,19 @@ def test_csv_export_is_built_once_for_each_register_head(world: World) -> None:
     assert Client().get(f"{API}/matters.csv", headers=etag_header).status_code == 304
 
     create_matter(world, "新的一件")
-    assert "新的一件" in Client().get(f"{API}/matters.csv", headers=etag_header).getvalue().decode()
+    changed_response = Client().get(f"{API}/matters.csv", headers=etag_header)
+    assert "新的一件" in changed_response.getvalue().decode()
 
 
 @pytest.mark.parametrize("path", ["/api/v1/matters", "/api/v1/matters.csv", "/open311/v2/requests.json", "/matters/"])
 def test_search_engines_are_kept_from_matters(world: World, client: Client, path: str) -> None:
     rules = client.get("/robots.txt").content.decode().splitlines()
-    assert f"Disallow: /{path.split('/')[1]}/" in rules
+    top_folder, _slash, _rest = path.removeprefix("/").partition("/")
+    assert f"Disallow: /{top_folder}/" in rules
 
     response = client.get(path)
-    assert (response.status_code, "noindex" in response["X-Robots-Tag"]) == (200, True)
+    assert response.status_code == 200
+    assert "noindex" in response["X-Robots-Tag"]
     assert "X-Robots-Tag" not in client.get("/")
 
 
