@@ -114,11 +114,13 @@ class QuickNoteForm(BaseEntryForm):
     def clean(self) -> dict[str, Any]:
         """Require text or a recording for a voice; a diary note may be only a photo or a visit's result."""
         data = self.cleaned_data
-        if not (self.errors or data["text"].strip() or data["recording"]):
-            if data["keep_as"] == self.REPORT:
-                self.add_error("text", _("登记为诉求时，请填写情况说明。"))
-            elif not (data["photos"] or data["result"]):
-                self.add_error("text", _("请填写内容或拍摄照片。"))
+        if self.errors or data["text"].strip() or data["recording"]:
+            return data
+
+        if data["keep_as"] == self.REPORT:
+            self.add_error("text", _("登记为诉求时，请填写情况说明。"))
+        elif not (data["photos"] or data["result"]):
+            self.add_error("text", _("请填写内容或拍摄照片。"))
         return data
 
 
@@ -133,9 +135,9 @@ class TagPeopleForm(forms.Form):
         label_with_year = _("%(name)s（%(year)s 年生）")
         person_choices = []
         for person in people:
-            label = (
-                label_with_year % {"name": person.name, "year": person.birth_year} if person.birth_year else person.name
-            )
+            label = person.name
+            if person.birth_year:
+                label = label_with_year % {"name": person.name, "year": person.birth_year}
             person_choices.append((str(person.uuid), label))
         self.fields["person"].widget.choices = person_choices
 

@@ -86,6 +86,7 @@ def redact_person_from_entry(entry: DiaryEntry, person: Person) -> None:
         addition.save(update_fields=["text"])
 
     for issue in entry.things.filter(Q(what__contains=person.name) | Q(whom__contains=person.name)):
+        # The replacement may be longer than the name, so the texts are cut to their columns.
         issue.what = issue.what.replace(person.name, REDACTED_NAME)[:300]
         issue.whom = issue.whom.replace(person.name, REDACTED_NAME)[:120]
         issue.save(update_fields=["what", "whom"])

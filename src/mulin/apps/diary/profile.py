@@ -25,14 +25,14 @@ def _select_own_diary_entries(viewer: Viewer) -> QuerySet[DiaryEntry]:
     return gate.filter_visible(DiaryEntry.objects.filter(author=viewer.ref), viewer, "list")
 
 
-def _list_diary_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_diary_history(person: Person, viewer: Viewer, limit: int) -> Iterator[HistoryItem]:
     """Yield the viewer's diary entries that tag a resident or were written at the resident's door."""
     is_about_person = Q(pk__in=DiaryEntry.objects.filter(people=person).values("pk"))
     if person.left_on is None:
         is_about_person |= Q(place=person.place_id, place__kind=Kind.DOOR)
 
     entries = _select_own_diary_entries(viewer).filter(is_about_person).order_by("-heard_at", "-pk")
-    for entry in entries[:most]:
+    for entry in entries[:limit]:
         url = reverse("diary:entry", args=[entry.uuid])
         yield HistoryItem(entry.heard_at, _("民情日记"), entry.text, url=url, icon="lock", private=True)
 

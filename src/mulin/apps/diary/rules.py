@@ -86,7 +86,5 @@ def is_name_mentioned(name: str, text: str) -> bool:
         return False
     surname = re.escape(name[0])  # 王奶奶
     compound_surname = re.escape(name[:2])  # 欧阳奶奶
-    return (
-        name in text
-        or re.search(f"(?:{surname}|{compound_surname})(?:{FORMS_OF_ADDRESS})|[老小]{surname}", text) is not None
-    )
+    neighbourly_address = f"(?:{surname}|{compound_surname})(?:{FORMS_OF_ADDRESS})|[老小]{surname}"
+    return name in text or re.search(neighbourly_address, text) is not None

@@ -25,11 +25,11 @@ from mulin.core.web.offline import OfflineShell
 from mulin.core.web.pages import Request, declare_page_access
 
 SHELL = OfflineShell(
-    "diary",
-    "diary:shell",
-    "^/desk/diary/",
-    ("voice/diary.js",),  # phones keep the script under this path
-    ("diary/shell.html", "diary/line.html"),
+    name="diary",
+    address="diary:shell",
+    pages="^/desk/diary/",
+    files=("voice/diary.js",),  # phones keep the script under this path
+    templates=("diary/shell.html", "diary/line.html"),
 )
 
 

@@ -124,7 +124,7 @@ def load_due_diary_items(keys: Iterable[tuple[date, datetime, int, int | None]],
     )
     issues = DiaryThing.objects.in_bulk({issue_id for *_rest, issue_id in keys if issue_id})
     return [
-        DueDiaryItem(entries[entry_id], issues.get(issue_id), due_on, due_on < today)
+        DueDiaryItem(entries[entry_id], issues.get(issue_id), on=due_on, late=due_on < today)
         for due_on, _heard_at, entry_id, issue_id in keys
     ]
 
@@ -141,8 +141,8 @@ def list_residents_at_diary_address(entry: DiaryEntry, viewer: Viewer) -> tuple[
     households = list(gate.filter_visible(households_at_door, viewer, "read").order_by("label", "pk"))
 
     is_tagged = Q(pk__in=entry.people.values("pk"))
-    residents = list_current_residents().filter(Q(place=entry.place_id) | is_tagged)
-    residents = residents.filter(Q(place__kind="door") | is_tagged)
+    lives_at_door = Q(place=entry.place_id, place__kind="door")
+    residents = list_current_residents().filter(lives_at_door | is_tagged)
     people = list(gate.filter_visible(residents, viewer, "read").order_by("birth_year", "pk")[:50])
     return households, people
 

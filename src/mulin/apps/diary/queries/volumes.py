@@ -20,7 +20,7 @@ from mulin.core.dates import ZONE
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 
-_ADDED = DiaryAddition.objects.order_by("pk")
+_ADDITIONS = DiaryAddition.objects.order_by("pk")
 # About 250 pages: as many as can be bound, and printed within ten seconds.
 ENTRIES_PER_VOLUME = 2000
 
@@ -57,7 +57,7 @@ def list_diary_volume_entries(
     entries = _prefetch_diary_entries_with_additions(filter_entries_by_year(entries, year), until)
     entries = entries.order_by("heard_at", "written_at", "pk")
 
-    start = max(0, part - 1) * ENTRIES_PER_VOLUME
+    start = max(0, part - 1) * ENTRIES_PER_VOLUME  # parts count from 1; a year's only volume is part 0
     volume_entries = list(entries[start : start + ENTRIES_PER_VOLUME])
     if not volume_entries:
         raise Http404
@@ -73,7 +73,7 @@ def get_person_and_diary_mentions(viewer: Viewer, person: UUID) -> tuple[Person,
 
     own_entries = select_entries_mentioning_person(resident).filter(author=viewer.ref)
     entries = gate.filter_visible(own_entries, viewer, "print").select_related("place")
-    prefetches = [Prefetch("things", DiaryThing.objects.order_by("pk")), Prefetch("additions", _ADDED)]
+    prefetches = [Prefetch("things", DiaryThing.objects.order_by("pk")), Prefetch("additions", _ADDITIONS)]
     return resident, entries.prefetch_related("people", *prefetches)
 
 
@@ -85,5 +85,5 @@ def filter_selected_diary_entries(entries: QuerySet[DiaryEntry], selected_uuids:
 def _prefetch_diary_entries_with_additions(
     entries: QuerySet[DiaryEntry], until: datetime | None = None
 ) -> QuerySet[DiaryEntry]:
-    additions = _ADDED.filter(at__lte=until) if until else _ADDED
+    additions = _ADDITIONS.filter(at__lte=until) if until else _ADDITIONS
     return prefetch_diary_entry_relations(entries, until).prefetch_related(Prefetch("additions", additions))

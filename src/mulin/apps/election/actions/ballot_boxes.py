@@ -55,7 +55,8 @@ def remove_ballot_box(*, number: str, box: int, by: Viewer, now: datetime, key: 
 
         require(not locked.state.rules.in_hall, _("此类选举只在会场投票。"))
         locked.apply_entry("box_removed", {"box": box})
-        require(not locked.state.running or not all(locked.state.boxes.values()), _("请先设置投票站。"))
+        has_polling_station = not all(locked.state.boxes.values())  # the values say whether each box is mobile
+        require(not locked.state.running or has_polling_station, _("请先设置投票站。"))
 
         box_voters = locked.row.voters.filter(box__order=box)
         locked.notify_people(
@@ -74,7 +75,9 @@ def record_ballots_printed(*, number: str, printed: int, by: Viewer, now: dateti
         require(not name_problems, "".join(name_problems))
 
         listed_count, present_count = locked.headcount
-        minimum_ballots = locked.state.rules.turnout.least(listed_count) if present_count else listed_count
+        minimum_ballots = listed_count
+        if present_count:  # known only for an election at a meeting
+            minimum_ballots = locked.state.rules.turnout.least(listed_count)
         require(printed >= minimum_ballots, _("至少需印制 %(n)s 张。") % {"n": minimum_ballots})
 
         names_by_post = {
@@ -105,25 +108,22 @@ def record_ballot_box_custody(
 
         vote = voting.get_running_vote(locked.state, "voting")
         names = ballot_marks.split_typed_names(keepers)
-        require(box in locked.state.boxes and _normalize_seal_number(seal), _("请选择票箱并填写封条号。"))
-        require(len(set(map(build_name_key, names))) == len(names) >= 2, _("请填写至少两名保管人员，姓名用顿号分隔。"))
+        seal_number = _normalize_seal_number(seal)
+        require(box in locked.state.boxes and seal_number, _("请选择票箱并填写封条号。"))
+        are_names_distinct = len({build_name_key(name) for name in names}) == len(names)
+        require(len(names) >= 2 and are_names_distinct, _("请填写至少两名保管人员，姓名用顿号分隔。"))
         for name in names:
             locked.require_no_conflict(name)
 
         previous_custody = locked.boxes[box].custody.filter(vote=vote.number).last()
         moment = at or now
         require(moment <= now + timedelta(minutes=5), _("时间不能晚于当前时间。"))
-        require(
-            previous_custody is None or previous_custody.at.replace(second=0, microsecond=0) <= moment,
-            _("时间不能早于上一次交接时间。"),
-        )
+        if previous_custody is not None:
+            previous_minute = previous_custody.at.replace(second=0, microsecond=0)
+            require(previous_minute <= moment, _("时间不能早于上一次交接时间。"))
 
         custody = Custody(
-            box=locked.boxes[box],
-            vote=vote.number,
-            keepers="、".join(names),
-            seal=_normalize_seal_number(seal),
-            at=moment,
+            box=locked.boxes[box], vote=vote.number, keepers="、".join(names), seal=seal_number, at=moment
         )
         require(len(custody.keepers) <= 400 and len(custody.seal) <= 40, _("填写的内容过长。"))
 
@@ -186,7 +186,7 @@ def begin_ballot_count(*, number: str, mixed: bool, by: Viewer, now: datetime, k
         if locked.is_replay:
             return
 
-        voting.get_running_vote(locked.state, "voting")
+        voting.get_running_vote(locked.state, "voting")  # refuses unless a vote is in that phase
         locked.apply_entry("count_begun", {**_build_voter_attendance_payload(locked)})
 
         # Ballots of several boxes are mixed first: counting a small box alone would show who voted for whom.
@@ -197,11 +197,12 @@ def begin_ballot_count(*, number: str, mixed: bool, by: Viewer, now: datetime, k
 def declare_running_vote_void(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Declare the running vote void. The reason is public."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
-        if not locked.is_replay:
-            # Otherwise the organiser could annul a published result by ordering a recount first.
-            is_recount = locked.state.running and locked.state.running.recounts
-            require(
-                not is_recount or by.ref == SYSTEM.ref or may_oversee_election(by, locked.row),
-                _("选举无效须由街道（乡镇）认定。"),
-            )
-            locked.apply_entry("ballots_voided", {"reason": clean_required_line(reason, 200, _("请填写原因。"))})
+        if locked.is_replay:
+            return
+
+        # Otherwise the organiser could annul a published result by ordering a recount first.
+        is_recount = locked.state.running and locked.state.running.recounts
+        if is_recount and by.ref != SYSTEM.ref:
+            require(may_oversee_election(by, locked.row), _("选举无效须由街道（乡镇）认定。"))
+
+        locked.apply_entry("ballots_voided", {"reason": clean_required_line(reason, 200, _("请填写原因。"))})

@@ -63,8 +63,9 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
             setattr(self.row, name, value)
 
         self.row.save(update_fields=changed_values)
-        if (self.row.thread.state, self.row.thread.changed_at) != (self.row.phase, self.writer.now):
-            self.writer.update_thread(self.row.thread, state=self.row.phase)
+        thread = self.row.thread
+        if thread.state != self.row.phase or thread.changed_at != self.writer.now:
+            self.writer.update_thread(thread, state=self.row.phase)
 
         # Three different kinds of entry can void a vote, so this is noticed here.
         if before.running and self.state.votes[-1].phase == "void":
@@ -116,11 +117,9 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
 
 def get_person_record_and_name(person_or_name: PersonOrName) -> tuple[Person | None, str]:
     """Return the person record, if there is one, and the name of a resident or of somebody known by name only."""
-    return (
-        (person_or_name, person_or_name.name)
-        if isinstance(person_or_name, Person)
-        else (None, clean_place_name(person_or_name, 60))
-    )
+    if isinstance(person_or_name, Person):
+        return person_or_name, person_or_name.name
+    return None, clean_place_name(person_or_name, 60)
 
 
 @contextmanager
@@ -138,9 +137,8 @@ def election_transaction(
         if by.ref != SYSTEM.ref:
             gate.require_permission(by, "run", locked.row)
 
-    with action_transaction(
-        lock_election, require_run_permission if check_permission else None, by=by, now=now, key=key
-    ) as locked:
+    permission_check = require_run_permission if check_permission else None
+    with action_transaction(lock_election, permission_check, by=by, now=now, key=key) as locked:
         yield locked
 
 

@@ -60,20 +60,20 @@ def _build_election_cell(election: Election, runnable_ids: set[int]) -> Cell:
     return Cell(str(election), reverse("election:election", args=[number]), RECUSED)
 
 
-def _build_committee_terms_listing(request: Request, own_election_ids: set[int], **common: Any) -> Listing:
-    # `hers` holds the ids of the elections that the viewer may run.
+def _build_committee_terms_listing(request: Request, runnable_ids: set[int], **common: Any) -> Listing:
     by = request.viewer
     today = timezone.localdate()
     is_current_office = Q(offices__starts_on__lte=today, offices__ends_on__gte=today)
     groups = Group.objects.filter(by.build_scope_filter(RUN_PERMISSION), kind=GroupKind.COMMITTEE, ended_on=None)
     elections = list_visible_elections(by).filter(by.build_scope_filter(RUN_PERMISSION, "place__path"))
+    # Oldest first, so that each group's latest election overwrites its earlier ones.
     latest_by_group = {election.group_id: election for election in elections.reverse()}
 
     def build_latest_election_cell(group: Group) -> Cell:
         election = latest_by_group.get(group.pk)
         if not election:
             return Cell(_("暂无记录"))
-        return Cell(timezone.localdate(election.starts_at), _build_election_cell(election, own_election_ids).href)
+        return Cell(timezone.localdate(election.starts_at), _build_election_cell(election, runnable_ids).href)
 
     return Listing(
         rows=groups.annotate(until=Min("offices__ends_on", filter=is_current_office)).order_by("place_path", "pk"),
@@ -113,6 +113,9 @@ def list_managed_elections(request: Request) -> HttpResponse:
     community_choices = [
         (community.code, community.title) for community in list_permitted_communities(by, RUN_PERMISSION)
     ]
+    if len(community_choices) == 1:  # nothing to choose between
+        community_choices = []
+
     listing = Listing(
         rows=list_visible_elections(by).filter(by.build_scope_filter(RUN_PERMISSION, "place__path")),
         columns=[
@@ -128,9 +131,7 @@ def list_managed_elections(request: Request) -> HttpResponse:
         filters=[
             SearchFilter(_("组织名称或编号"), ["group__name", "thread__number"], storable=True),
             ChoiceFilter("phase", _("状态"), Election.Phase.choices),
-            ChoiceFilter(
-                "community", _("社区"), community_choices if len(community_choices) > 1 else [], "place__code"
-            ),
+            ChoiceFilter("community", _("社区"), community_choices, lookup="place__code"),
             DateFilter(_("投票时间"), "starts_at__date"),
         ],
         empty=_("暂无选举记录。"),
@@ -169,7 +170,7 @@ def manage_election(request: Request, number: str) -> HttpResponse:
         return {
             "dates": schedule.list_election_dates(file.state),
             "unhung": schedule.list_overdue_notices(file.state, timezone.localdate()),
-            "reports": count.list_vote_reports(file)[-1:],
+            "reports": count.list_vote_reports(file)[-1:],  # the latest vote's, if there is one
             "elected": schedule.list_winners_by_office(file),
             "rulings": count.describe_result_objection_rulings(file),
             "history": list_election_history(file),

@@ -53,6 +53,7 @@ def download_election_ballots(request: Request, number: str, order: int) -> Http
         missing_glyphs = ()  # `render_pdf_response` reports the missing font
 
     if missing_glyphs and "anyway" not in request.GET:
+        # Each is described as "U+1F600 GRINNING FACE".
         code_points = [glyph.split()[0].replace("U+", "") for glyph in missing_glyphs]
         characters = "、".join(chr(int(code_point, 16)) for code_point in code_points)
         message = _(
