@@ -274,7 +274,7 @@ def test_half_a_character_in_a_list_is_named_with_its_line(secretary: Client) ->
 
 @pytest.mark.parametrize(
     ("name", "status"),
-    [("王" * 500, 422), ("𠮷𣑊𠀀", 302), ("阿依古丽·买买提", 302), ("王🏮芳", 422), ("<b>王</b>", 302)],
+    [("王" * 500, 422), ("𠮷𣑊𠀀", 302), ("阿依古丽·买买提", 302), ("王🏮芳", 302), ("<b>王</b>", 302)],
 )
 def test_unusual_name_is_stored_or_refused_beside_its_field(
     worker: Client, world: World, name: str, status: int
@@ -284,8 +284,7 @@ def test_unusual_name_is_stored_or_refused_beside_its_field(
     page = response.content.decode()
     is_stored = Person.objects.filter(name=name).exists()
 
-    fitting_status = 302 if is_stored else 422
-    assert response.status_code in {status, fitting_status}
+    assert response.status_code == status
     assert is_stored is (response.status_code == 302)
     if response.status_code == 422:
         assert html.escape(name)[:120] in page

@@ -6,7 +6,9 @@ from typing import Any
 
 import pytest
 from django.apps import apps
+from django.db import connection
 from django.http import Http404
+from django.test.utils import CaptureQueriesContext
 
 from mulin.core.access.actions.cards import issue_neighbour_card, sign_in_by_card
 from mulin.core.access.viewers import build_login_viewer
@@ -50,6 +52,18 @@ def merge_records(keep, other, by=SYSTEM, **options):
 
 def unmerge_record(other, by=SYSTEM):
     return actions.unmerge_people(merge=Merge.objects.get(other=other), by=by, now=later(hours=1))
+
+
+def test_rows_are_moved_in_one_update(town):
+    for name in ("王一", "王二", "王三"):
+        add_resident(town, name)
+    residents = Person.objects.filter(name__in=["王一", "王二", "王三"])
+
+    with CaptureQueriesContext(connection) as captured:
+        merging.update_with_undo([], residents, {"birth_year": 1950})
+
+    assert sum(query["sql"].startswith("UPDATE") for query in captured) == 1
+    assert [resident.birth_year for resident in residents] == [1950, 1950, 1950]
 
 
 def list_person_foreign_keys() -> set[str]:

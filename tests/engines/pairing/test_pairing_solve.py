@@ -176,6 +176,7 @@ def test_a_forged_plan_is_not_proven() -> None:
         ({"cols": int_array(7)}, "not there"),
         ({"cost": int_array(1, 2)}, "lengths"),
         ({"load_cost": (5, 1, 2)}, "load_cost"),
+        ({"load_cost": ()}, "load_cost"),
         ({"wanted": int_array(-1)}, "wanted"),
         ({"cost": int_array(2**60)}, "64 bits"),
         ({"rows": int_array(0, 0), "cols": int_array(0, 0), "cost": int_array(1, 2)}, "same two"),

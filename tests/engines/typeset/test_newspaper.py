@@ -137,6 +137,16 @@ def test_the_file_is_tagged_and_tells_what_photos_show(layout):
     assert len(render_issue_pngs(PAPER, layout, ppi=20)) == 2
 
 
+def test_single_page_carries_both_the_imprint_and_the_proof():
+    paper = replace(PAPER, imprint="准印证号 L0001")
+
+    pdf = render_issue_pdf(paper, fit_to_one_page(ISSUE[0])).pdf
+
+    text = remove_whitespace(extract_pdf_text(pdf))
+    assert "准印证号L0001" in text
+    assert remove_whitespace(PAPER.proof) in text
+
+
 def test_every_line_stands_where_it_was_foreseen(layout):
     assert_lines_end_as_planned(layout)
 

@@ -116,7 +116,8 @@ def update_with_undo(steps: list[UndoStep], rows: QuerySet[Any], values: Mapping
         column = _get_model_field(model, name)
         old_values = dict(_get_unfiltered_queryset(model).filter(pk__in=keys).values_list("pk", column.attname))
         # Rows that the database refused are dropped, so that no undo step is recorded for them.
-        keys = [key for key in keys if key in _update_rows_skipping_conflicts(model, keys, name, value)]
+        updated_keys = _update_rows_skipping_conflicts(model, keys, name, value)
+        keys = [key for key in keys if key in updated_keys]
 
         keys_by_old_value: dict[str | None, list[int]] = defaultdict(list)
         for key in keys:

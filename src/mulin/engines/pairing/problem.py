@@ -93,8 +93,6 @@ class Problem:
 
     def _validate_values(self) -> None:
         loads = self.load_cost
-        highest_penalty = 2 * RISK_CLASSES * self.unmet  # the most that `unmet_cost` returns
-
         if not loads or loads[0] < 0 or list(loads) != sorted(loads):
             raise ValueError("load_cost must ascend from 0 or more")
         if ((self.capacity < 0) | (self.capacity > len(loads))).any():
@@ -107,6 +105,8 @@ class Problem:
             raise ValueError("current has another length than the edges")
         if self.nodes is not None and len(self.nodes) != len(self.helpers):
             raise ValueError("nodes has another length than the helpers")
+
+        highest_penalty = 2 * RISK_CLASSES * self.unmet  # the most that `unmet_cost` returns
         if highest_penalty * max(1, self.units) >= 2**62:
             raise ValueError("costs too large for 64 bits")
 

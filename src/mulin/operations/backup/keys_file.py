@@ -192,8 +192,7 @@ def _parse_keys_file_header(path: Path, header: dict[str, Any]) -> KeysFile:
 
 def _add_parsed_keys_file_record(keys_file: KeysFile, record: dict[str, Any]) -> None:
     if "key" in record:
-        text_uuid = record["key"][0]
-        secret = record["key"][1]
+        text_uuid, secret = record["key"]
         keys_file.keys[UUID(text_uuid)] = base64.b64decode(secret)
     elif "living" in record:
         keys_file.living[record["model"]] = {UUID(uuid) for uuid in record["living"]}

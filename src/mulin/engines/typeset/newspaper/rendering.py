@@ -97,18 +97,21 @@ def build_page_elements(paper: Newspaper, layout: Layout, ink: TextSanitizer) ->
 
 
 def _draw_page_foot(paper: Newspaper, layout: Layout, number: int, sanitizer: TextSanitizer) -> Iterator[PageElement]:
-    """Draw the imprint below the front page, or else the proof line below the last page."""
+    """Draw the imprint below the front page and the proof line below the last page."""
     grid = layout.grid
     left = grid.get_column_left(0)
     bottom = grid.get_row_top(grid.rows)
     width = grid.get_span_width(COLUMNS)
+    proof_top = bottom + 5
 
     if paper.imprint and number == 0:
         lines = [sanitizer.make_printable(paper.imprint)]
         yield _build_text_element(left, bottom + 2, width, lines, size=7.5 / grid.times, align="center")
-    elif paper.proof and number == len(layout.pages) - 1:
+        proof_top = bottom + 11  # a single page has both lines
+
+    if paper.proof and number == len(layout.pages) - 1:
         lines = [sanitizer.make_printable(paper.proof)]
-        yield _build_text_element(left, bottom + 5, width, lines, size=8, align="center", colour=SOFT)
+        yield _build_text_element(left, proof_top, width, lines, size=8, align="center", colour=SOFT)
 
 
 def _build_typst_compiler(
