@@ -136,4 +136,6 @@ class Rating(models.Model):
     @property
     def result(self) -> str:
         """Return the member's grade, or the dismissal, in words."""
-        return str(_("连续两次不称职，职务终止") if self.dismissed else rules.GRADES[self.grade])
+        if self.dismissed:
+            return str(_("连续两次不称职，职务终止"))
+        return str(rules.GRADES[self.grade])

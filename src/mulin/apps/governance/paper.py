@@ -32,16 +32,18 @@ def _build_governance_printout(
 
 
 def _build_equal_columns(*titles: object) -> list[typeset.Column]:
-    return [typeset.Column(str(title), 2) for title in titles]
+    return [typeset.Column(str(title), share=2) for title in titles]
 
 
 def build_signature_sheet(demand: Demand, day: date, link: str) -> typeset.Record:
     """Build a blank sheet for collecting a demand's signatures from door to door."""
+    columns = _build_equal_columns(_("姓名"), _("门牌"), _("签名"), _("日期"))
+    blank_row = [""] * len(columns)
     blocks: list[typeset.Block] = [
         typeset.Facts(
             [(_("会议类别"), f"{demand.area.title} {demand.get_body_display()}"), (_("提议的议题"), demand.topic)]
         ),
-        typeset.Table(_build_equal_columns(_("姓名"), _("门牌"), _("签名"), _("日期")), [[""] * 4] * 10, row_mm=12),
+        typeset.Table(columns, [blank_row] * 10, row_mm=12),
         typeset.Paragraph(_("请本人签名，签好后交到服务台。")),
     ]
     return _build_governance_printout(demand, _("联名提议开会"), blocks, day, link)
@@ -49,7 +51,8 @@ def build_signature_sheet(demand: Demand, day: date, link: str) -> typeset.Recor
 
 def build_appraisal_ballot(meeting: Meeting, names: Iterable[str], day: date) -> typeset.Record:
     """Build the secret ballot for appraising all committee members."""
-    columns = [typeset.Column(_("姓名"), 4), *(typeset.Column(str(grade), 2, "center") for grade in GRADES.values())]
+    grade_columns = [typeset.Column(str(grade), share=2, align="center") for grade in GRADES.values()]
+    columns = [typeset.Column(_("姓名"), share=4), *grade_columns]
     table = typeset.Table(columns, [[name, "", "", ""] for name in names], row_mm=14)
     ballot = _build_governance_printout(
         meeting, _("民主评议票"), [typeset.Paragraph(_("每行限勾选一项，不记名。")), table], day

@@ -34,7 +34,8 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 def _erase_personal_data(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
     signature_count = Signature.objects.filter(person=person).update(person=None, recorded_by="")
     rating_count = Rating.objects.filter(person=person).update(person=None)
-    return ErasureResult(signature_count, ((rating_count, str(RETENTION_REASON)),) if rating_count else ())
+    kept_counts = ((rating_count, str(RETENTION_REASON)),) if rating_count else ()
+    return ErasureResult(signature_count, kept_counts)
 
 
 def register_personal_data() -> None:

@@ -52,7 +52,8 @@ def count_valid_demand_signatures(demand: Demand, day: date) -> Iterator[rules.D
     if share:
         electorate = count_electorate(demand.area.path, day)
         homes = {signer.place for signer in signers if signer.place_path.startswith(demand.area.path)}
-        household_counts = sum(home.kind == Kind.DOOR for home in homes), electorate["households"]
+        signed_households = sum(home.kind == Kind.DOOR for home in homes)
+        household_counts = (signed_households, electorate["households"])
 
         # Each counting method maps to the number signed and the total.
         if demand.body == Demand.Body.OWNERS:
@@ -67,9 +68,16 @@ def count_valid_demand_signatures(demand: Demand, day: date) -> Iterator[rules.D
                 yield rules.DemandSupport(method, signed, total, share.least(total))
 
     share = procedure.demand_representatives
-    if share and (members := list_representatives(demand.place, day)):
-        signed = sum(any(member.is_same_person(signer.pk, signer.name) for signer in signers) for member in members)
+    if not share:
+        return
+
+    if members := list_representatives(demand.place, day):
+        signed = sum(_is_among_signers(member, signers) for member in members)
         yield rules.DemandSupport("representatives", signed, len(members), share.least(len(members)))
+
+
+def _is_among_signers(member: ServingMember, signers: list[Person]) -> bool:
+    return any(member.is_same_person(signer.pk, signer.name) for signer in signers)
 
 
 def list_demanded_meetings(number: str | OuterRef, body: str | OuterRef) -> QuerySet[Meeting]:
@@ -88,8 +96,12 @@ def build_last_meeting_subquery(body: str) -> Subquery:
 def find_meetings_under_way(place: Place) -> dict[str, str]:
     """Return the number of a place's oldest meeting that is planned or sitting, for each procedure's code."""
     meetings = Meeting.objects.filter(place=place).exclude(state__in=[*HELD_STATES, Meeting.State.CANCELLED])
-    rows = meetings.order_by("-pk").values_list("procedure", "thread__number")
-    return {version.partition("@")[0]: number for version, number in rows}
+    numbers_by_code = {}
+    for procedure, number in meetings.order_by("-pk").values_list("procedure", "thread__number"):
+        code, _at, _version = procedure.partition("@")
+        numbers_by_code[code] = number  # the oldest comes last, and so stays
+
+    return numbers_by_code
 
 
 @dataclass(frozen=True)
@@ -109,7 +121,8 @@ def list_regular_meetings(places: QuerySet[Place], today: date) -> Iterator[tupl
     }
     switches = get_feature_switches()
 
-    for place in places.annotate(**{body: build_last_meeting_subquery(body) for body in rules.REGULAR}):
+    last_meeting_by_body = {body: build_last_meeting_subquery(body) for body in rules.REGULAR}
+    for place in places.annotate(**last_meeting_by_body):
         regular_meetings = []
         for body in rules.REGULAR:
             code = rules.PROCEDURES[body][place.kind]

@@ -24,16 +24,14 @@ def _anonymize_signatures(rows: Sequence[Signature], _now: datetime) -> int:
 
 
 def register_retention() -> None:
-    title = _("联名名单")
-    source = _("按本地规定，随会议记录保存")
     retention.register(
         retention.RetentionCategory(
-            "governance.signatures",
-            title,
-            retention.FOREVER,
-            source,
-            _list_expired_signatures,
-            _anonymize_signatures,
+            name="governance.signatures",
+            title=_("联名名单"),
+            days=retention.FOREVER,
+            source=_("按本地规定，随会议记录保存"),
+            due=_list_expired_signatures,
+            remove=_anonymize_signatures,
             archive=True,
         )
     )

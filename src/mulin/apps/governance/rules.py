@@ -66,7 +66,7 @@ class DemandSupport:
 
 def compute_period_end(day: date, months: int) -> date:
     """Return the last day of a day's calendar quarter, half-year or year; `months` must divide twelve."""
-    months_left = -day.month % months
+    months_left = -day.month % months  # up to the next month whose number is a multiple of `months`
     return last_day_of_month(shift_month(day, months_left))
 
 

@@ -64,7 +64,9 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         self, event_type: str, payload: dict[str, Any], *, on_behalf_of: str | None = None
     ) -> rules.MediationState:
         """Write a register entry and return the case's new state; a resubmitted form writes nothing."""
-        return self.state if self.is_replay else super().apply_entry(event_type, payload, on_behalf_of=on_behalf_of)
+        if self.is_replay:
+            return self.state
+        return super().apply_entry(event_type, payload, on_behalf_of=on_behalf_of)
 
     def check_entry(self, entry: EntryData) -> rules.MediationState:
         """Return the mediation's state after an entry, refusing an entry that the rules forbid."""
@@ -105,8 +107,12 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
                 name=party_identity.name, phone=party_identity.phone, place_path=path, now=self.writer.now
             )
 
-        person = party_identity if isinstance(party_identity, Person) else None
-        name = party_identity.name if isinstance(party_identity, Person) else clean_place_name(party_identity, 120)
+        if isinstance(party_identity, Person):
+            person = party_identity
+            name = party_identity.name
+        else:
+            person = None
+            name = clean_place_name(party_identity, 120)
 
         parties = self.case.parties
         require(not parties.filter(person=person, name=name).exists(), _("%(name)s已是当事人。") % {"name": name})
@@ -122,6 +128,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         family = Person.objects.filter(household__in=self.case.parties.values("person__household"))
         names = [*self.case.parties.values_list("name", flat=True), *family.values_list("name", flat=True)]
 
+        # The field may name several mediators, so the whole text and each part of it are compared.
         typed_names = (mediator, *mediator.replace("、", " ").replace("，", " ").split())
         mediator_keys = {build_name_key(name) for name in typed_names}
         require(mediator_keys.isdisjoint(map(build_name_key, names)), _("当事人及其同户成员不能担任调解员。"))
@@ -135,7 +142,8 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         action_arguments: dict[str, Any] = {"number": meeting.thread.number, "by": SYSTEM, "now": self.writer.now}
         record_mediation_consent(given=self.state.public, **action_arguments)
 
-        is_declined = self.state.outcome == "ended" or self.state.agreed != self.state.openly
+        has_private_consent = self.state.agreed != self.state.openly
+        is_declined = self.state.outcome == "ended" or has_private_consent
         if is_declined and meeting.state != Meeting.State.OPEN:
             meetings.cancel_meeting(reason="不公开调解", **action_arguments)
 
@@ -152,8 +160,10 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
     def _notify_parties(self) -> None:
         with translation.override("zh-hans"):
             text = PHASE_NOTIFICATIONS[self.case.phase].format(court=rules.COURT, other_ways=rules.OTHER_WAYS)
+
         # While consent is being sought, only the parties who have not yet agreed are notified.
-        parties = self.case.parties.exclude(order__in=self.state.agreed if self.case.phase == "asking" else ())
+        skipped_orders = self.state.agreed if self.case.phase == "asking" else ()
+        parties = self.case.parties.exclude(order__in=skipped_orders)
         recipients = [
             audience.Recipient(direct_recipients.build_person_addressee(party.person))
             for party in parties
@@ -170,10 +180,12 @@ def _case_transaction(
 
     def lock_case(writer: RegisterWriter) -> _CaseTransaction:
         case = lock_row_or_404(Case, "thread", "place", thread__number=number)
-        return _CaseTransaction(writer, rules.compute_mediation_state(writer.list_thread_entries(case.thread)), case)
+        state = rules.compute_mediation_state(writer.list_thread_entries(case.thread))
+        return _CaseTransaction(writer, state, case)
 
     def require_case_permission(locked: _CaseTransaction) -> None:
-        if not (by.person and locked.case.parties.filter(order=party, person__uuid=by.person).exists()):
+        is_that_party = by.person and locked.case.parties.filter(order=party, person__uuid=by.person).exists()
+        if not is_that_party:
             gate.require_permission(by, "work", locked.case)
 
     with action_transaction(lock_case, require_case_permission, by=by, now=now, key=key) as locked:

@@ -37,12 +37,13 @@ class CaseForm(TokenForm):
 
     def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
+        only_place = places[0] if len(places) == 1 else None
         self.fields["place"] = forms.ModelChoiceField(
             places,
             label=_("社区"),
             to_field_name="path",
             empty_label=_("请选择"),
-            initial=places[0] if len(places) == 1 else None,
+            initial=only_place,
         )
         limit_place_choices(self.fields["place"], places)
 

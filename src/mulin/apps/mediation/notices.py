@@ -36,10 +36,10 @@ def build_party_addressees(parties: QuerySet[Party]) -> list[Addressee]:
     return addressees
 
 
-def _find_unregistered_party_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
+def _find_unregistered_party_names(party_uuids: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
     for number, order, name in Party.objects.filter(person=None).values_list("case__thread__number", "order", "name"):
         party_uuid = _compute_party_uuid(number, order)
-        if party_uuid in lines:
+        if party_uuid in party_uuids:
             yield party_uuid, name
 
 

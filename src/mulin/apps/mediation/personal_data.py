@@ -49,7 +49,8 @@ def _erase_party_data(person: Person, by: Viewer, now: datetime) -> ErasureResul
     own_parties = Party.objects.filter(person=person)
     erased_count = anonymize_parties(own_parties.filter(case__phase="ended"), by, now)
     kept_count = own_parties.update(person=None)
-    return ErasureResult(erased_count, ((kept_count, str(RETENTION_REASON)),) if kept_count else ())
+    kept_counts = ((kept_count, str(RETENTION_REASON)),) if kept_count else ()
+    return ErasureResult(erased_count, kept_counts)
 
 
 def _require_not_opposing_parties(work: merging.MergeContext) -> None:

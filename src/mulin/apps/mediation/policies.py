@@ -51,6 +51,6 @@ class CaseFilePolicy:
 
 
 def register_policies() -> None:
-    gate.register(Case, CaseFilePolicy("pk", Q()))
-    gate.register(Party, CaseFilePolicy("case", Q()))
-    gate.register(Note, CaseFilePolicy("case", Q(kind__in=[Note.Kind.DISPUTE, Note.Kind.TERMS])))
+    gate.register(Case, CaseFilePolicy(case="pk", shared=Q()))
+    gate.register(Party, CaseFilePolicy(case="case", shared=Q()))
+    gate.register(Note, CaseFilePolicy(case="case", shared=Q(kind__in=[Note.Kind.DISPUTE, Note.Kind.TERMS])))

@@ -17,15 +17,12 @@ from mulin.core.records.retention_laws import VILLAGES_EXEMPT
 
 
 def _list_expired_cases(now: datetime, days: int) -> QuerySet[Case]:
-    closed_cases = Case.objects.filter(
-        due_on=None, thread__changed_at__lt=retention.compute_retention_cutoff(now, days)
-    )
-    # An empty mediator marks a case that has already been anonymised.
-    return (
-        closed_cases.exclude(Q(mediator="") | build_village_filter("place__path"))
-        .select_related("thread")
-        .order_by("pk")
-    )
+    cutoff = retention.compute_retention_cutoff(now, days)
+    closed_cases = Case.objects.filter(due_on=None, thread__changed_at__lt=cutoff)
+
+    is_anonymised = Q(mediator="")
+    is_in_village = build_village_filter("place__path")  # a village's archives are kept whatever period is set
+    return closed_cases.exclude(is_anonymised | is_in_village).select_related("thread").order_by("pk")
 
 
 def _anonymize_cases(rows: Sequence[Case], now: datetime) -> int:
@@ -37,12 +34,12 @@ def register_retention() -> None:
     source = _("调解协议永久保存（村级档案管理办法附表）；城市社区的保管期限表尚未核对")
     retention.register(
         retention.RetentionCategory(
-            "mediation.files",
-            _("调解卷宗"),
-            retention.FOREVER,
-            source,
-            _list_expired_cases,
-            _anonymize_cases,
+            name="mediation.files",
+            title=_("调解卷宗"),
+            days=retention.FOREVER,
+            source=source,
+            due=_list_expired_cases,
+            remove=_anonymize_cases,
             archive=True,
             exempt=VILLAGES_EXEMPT,
         )

@@ -20,11 +20,10 @@ from mulin.core.records.models import Entry
 
 def _list_cases_with_departed_party(viewer: Viewer, _now: datetime) -> QuerySet[Case]:
     """Return the unsigned cases with no entry since a party died or moved away."""
-    parties = Party.objects.filter(case=OuterRef(OuterRef("pk"))).values("person")
+    parties = Party.objects.filter(case=OuterRef(OuterRef("pk"))).values("person")  # the case is two queries up
     latest_departure = Departure.objects.filter(person__in=parties).order_by("-noted_at").values("noted_at")[:1]
-    cases = gate.filter_visible(Case.objects.filter(phase__in=UNSIGNED), viewer, "work").annotate(
-        gone_at=Subquery(latest_departure)
-    )
+    unsigned_cases = gate.filter_visible(Case.objects.filter(phase__in=UNSIGNED), viewer, "work")
+    cases = unsigned_cases.annotate(gone_at=Subquery(latest_departure))
     later_entries = Entry.objects.filter(thread=OuterRef("thread"), at__gt=OuterRef("gone_at"))
     return cases.filter(~Exists(later_entries), gone_at__isnull=False)
 

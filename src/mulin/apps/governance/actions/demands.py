@@ -48,7 +48,9 @@ def start_meeting_demand(
     key: str = "",
 ) -> Demand:
     """Start collecting signatures for a meeting, with `person` first; only an owners' meeting has an `area`."""
-    require((body == Demand.Body.OWNERS) == (area is not None), _("业主大会须选择小区或楼栋，其他会议无需选择。"))
+    is_owners_meeting = body == Demand.Body.OWNERS
+    has_area = area is not None
+    require(is_owners_meeting == has_area, _("业主大会须选择小区或楼栋，其他会议无需选择。"))
     topic = clean_required_line(topic, LONGEST_TITLE, _("请填写议题。"))
     with write_to_register(by=by, now=now) as writer:
         if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
@@ -103,7 +105,7 @@ def stop_meeting_demand(*, number: str, reason: str, by: Viewer, now: datetime) 
     with write_to_register(by=by, now=now) as writer:
         demand = lock_governance_record(Demand, number)
         require_permission_at(by, "office.see", demand.place.path)
-        _require_editable_demand(demand, by, [])
+        _require_editable_demand(demand, by, people=[])
 
         demand.reason = clean_required_line(reason, 200, _("请填写原因。"))
         # The notification quotes the topic, so it is sent before the topic is erased.
@@ -134,10 +136,8 @@ def convene_demanded_meeting(*, number: str, by: Viewer, now: datetime) -> Meeti
 def list_demand_signer_recipients(topics: audience.AgendaTopics) -> Iterator[audience.Recipient]:
     """Yield the signers of the demands on a meeting's agenda, who are notified of its date and result."""
     for demand in Demand.objects.filter(thread__number__in=topics.numbers):
-        yield from (
-            audience.Recipient(direct_recipients.build_person_addressee(signer))
-            for signer in queries.list_demand_signers(demand)
-        )
+        for signer in queries.list_demand_signers(demand):
+            yield audience.Recipient(direct_recipients.build_person_addressee(signer))
 
 
 def _require_editable_demand(demand: Demand, by: Viewer, people: Sequence[Person]) -> None:
@@ -154,12 +154,12 @@ def _add_signatures(
     representatives = queries.list_representatives(demand.place, day)
     for person in people:
         require_eligible_voter(person, path=demand.area.path, age=ADULT, day=day, of_age=of_age)
-        require(
-            demand.body != Demand.Body.DELEGATES
-            or any(representative.is_same_person(person.pk, person.name) for representative in representatives),
-            _("%(name)s 不是已登记的代表，不能提议召开代表会议，可以提议召开居民（村民）会议。")
-            % {"name": person.name},
-        )
+        if demand.body == Demand.Body.DELEGATES:
+            require(
+                any(representative.is_same_person(person.pk, person.name) for representative in representatives),
+                _("%(name)s 不是已登记的代表，不能提议召开代表会议，可以提议召开居民（村民）会议。")
+                % {"name": person.name},
+            )
 
     Signature.objects.bulk_create(
         Signature(demand=demand, person=signer, first=first, recorded_by=writer.by.ref, at=writer.now)

@@ -85,14 +85,13 @@ def show_meeting_demand(request: Request, number: str) -> HttpResponse:
     people = list(dict.fromkeys(signature.person for signature in signatures if signature.person))
     procedure = get_procedure_in_force(demand.procedure, to_local_date(demand.thread.changed_at), demand.place.path)
     has_signed = any(str(person.uuid) == by.person for person in people)
+    procedure_rules = list_procedure_rules_for_display(procedure)
 
     context = {
         "demand": demand,
         "signed": has_signed,
         "meeting": queries.list_demanded_meetings(number, demand.body).select_related("thread").first(),
-        "figures": [
-            figure for figure in list_procedure_rules_for_display(procedure) if figure.name.startswith("demand_")
-        ],
+        "figures": [figure for figure in procedure_rules if figure.name.startswith("demand_")],
         "provisions": rules.DEMANDS,
     }
 
