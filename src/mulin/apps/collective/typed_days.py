@@ -36,9 +36,8 @@ def _on_posting_date_corrected(statement: Statement, _was: Mapping[str, Any], wr
         to_local_date(statement.thread.opened_at) <= statement.posted_on,
         _("张贴日期不能早于公示生成日期，也不能晚于今天。"),
     )
-    statement.objections_on = statement.posted_on + timedelta(
-        days=LocalRule.get_in_force(statement.posted_on).objection_days
-    )
+    objection_days = LocalRule.get_in_force(statement.posted_on).objection_days
+    statement.objections_on = statement.posted_on + timedelta(days=objection_days)
     BooksTransaction(writer, statement.books).save_with_entry(statement, APPLIED)
 
 
@@ -68,7 +67,8 @@ def _list_correctable_stake_dates(stake: Stake) -> list[CorrectableDate]:
 
 
 def _on_stake_dates_corrected(stake: Stake, old_dates: Mapping[str, Any], writer: RegisterWriter) -> None:
-    require(stake.starts_on <= (stake.ends_on or stake.starts_on), _("终止日期不能早于份额起始日期，也不能晚于今天。"))
+    is_in_order = stake.ends_on is None or stake.starts_on <= stake.ends_on
+    require(is_in_order, _("终止日期不能早于份额起始日期，也不能晚于今天。"))
     if "starts_on" in old_dates:
         validate_stake_start(stake, old_dates["starts_on"], writer.by)
 

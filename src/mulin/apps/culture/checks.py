@@ -46,11 +46,12 @@ def replay_activity_entries(lines: list[EntryData]) -> RegisteredActivity:
 
         new_occasions = [payload["occasion"]] if "occasion" in payload else payload.get("occasions", ())
         for serialized in new_occasions:
-            order = serialized[0]
+            order, *_details = serialized
             registered.occasions[order] = RegisteredOccasion(serialized, cancelled=False, attendee_count=0)
 
         if entry.verb in ("occasion_cancelled", "roll_taken"):
             order = payload["order"]
+            # Only a roll has `came`.
             registered.occasions[order] = registered.occasions[order]._replace(
                 cancelled="came" not in payload, attendee_count=payload.get("came", 0)
             )
@@ -89,7 +90,7 @@ def _find_lottery_inconsistencies(activity: Activity, registered: RegisteredActi
     day = sign_up_lists.find_sealed_sign_up_closing_day(activity) if draw else None
     registered_code = draw["code"] if draw else ""
     closing_day_code = day.code if day else ""
-    if not activity.day_code == registered_code == closing_day_code:
+    if activity.day_code != registered_code or registered_code != closing_day_code:
         yield "抽签未使用截止日的校验码"
     elif draw:
         yield from _find_wrong_lottery_results(activity, tickets)
@@ -117,7 +118,8 @@ def _find_activity_inconsistencies(
         yield "活动的场次和台账不一致"
 
     for occasion in occasions:
-        if occasion.came != vars(occasion)["named"] + occasion.guests:
+        named_count = vars(occasion)["named"]  # annotated in `_verify_activities`
+        if occasion.came != named_count + occasion.guests:
             yield f"第 {occasion.order} 场的点名册和台账里的人数不一致"
 
     if activity.places:
@@ -130,9 +132,8 @@ def _verify_activities() -> Iterator[int | checks.Finding]:
         for thread_id, entries in group_entries_by_thread(Entry.objects.filter(thread__kind=THREAD))
     }
     occasions_by_activity: dict[int, list[Occasion]] = defaultdict(list)
-    for occasion in Occasion.objects.select_related("room").annotate(
-        named=build_count_subquery(Presence.objects.all())
-    ):
+    occasions = Occasion.objects.select_related("room").annotate(named=build_count_subquery(Presence.objects.all()))
+    for occasion in occasions:
         occasions_by_activity[occasion.activity_id].append(occasion)
 
     for activity in Activity.objects.select_related("thread"):
@@ -143,9 +144,8 @@ def _verify_activities() -> Iterator[int | checks.Finding]:
         yield 1
 
     # The threads that are left have register entries but no activity row any more.
-    for number in (
-        Entry.objects.filter(thread__in=registered_by_thread).values_list("thread__number", flat=True).distinct()
-    ):
+    orphaned_entries = Entry.objects.filter(thread__in=registered_by_thread)
+    for number in orphaned_entries.values_list("thread__number", flat=True).distinct():
         yield checks.Finding(number, "台账中有该活动，但活动记录已丢失")
 
 

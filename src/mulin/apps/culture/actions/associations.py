@@ -14,6 +14,7 @@ from datetime import date, datetime
 from typing import Any
 
 from django.db import transaction
+from django.db.models import QuerySet
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -81,15 +82,15 @@ def _apply_association_transition(writer: RegisterWriter, association: Associati
 
 def _find_unfiled_group_by_name(name: str, path: str) -> Group | None:
     """Return an unfiled association or team of this name at the place; refuse any other group so named."""
-    namesake = Group.objects.filter(
-        name_key=build_name_key(name, groups.LONGEST_NAME), place_path=path, ended_on=None
-    ).first()
-    if namesake is not None:
-        require(namesake.kind in {GroupKind.ASSOCIATION, GroupKind.TEAM}, associations.EXCLUDED)
-        if association := queries.get_association_queryset().filter(group=namesake).first():
-            raise Refusal(
-                _("已有同名社团“%(name)s”，编号 %(number)s。") % {"name": association, "number": association.number}
-            )
+    name_key = build_name_key(name, groups.LONGEST_NAME)
+    namesake = Group.objects.filter(name_key=name_key, place_path=path, ended_on=None).first()
+    if namesake is None:
+        return None
+
+    require(namesake.kind in {GroupKind.ASSOCIATION, GroupKind.TEAM}, associations.EXCLUDED)
+    if association := queries.get_association_queryset().filter(group=namesake).first():
+        message = _("已有同名社团“%(name)s”，编号 %(number)s。")
+        raise Refusal(message % {"name": association, "number": association.number})
     return namesake
 
 
@@ -146,8 +147,8 @@ def found_association(
 
         association = Association.objects.create(thread=thread, group=group, **_clean_profile_fields(about))
         writer.add_entry(thread, "association_begun", {"kind": association.kind, "field": association.field})
-        _appoint_leader(association, leader, now, new=is_new_group)
-        _create_memberships(association, [leader, *members], now, new=is_new_group)
+        _appoint_leader(association, leader, now, is_new_group=is_new_group)
+        _create_memberships(association, [leader, *members], now, is_new_group=is_new_group)
         idempotency.store_form_token_result(key, thread.number)
 
     return association
@@ -188,19 +189,25 @@ def update_association(
         Association.objects.filter(pk=association.pk).update(**_clean_profile_fields(about))
 
 
-def _appoint_leader(association: Association, person: Person, now: datetime, *, new: bool = False) -> None:
+def _list_leader_offices(association: Association, today: date) -> QuerySet[Office]:
+    """Return the terms of the association's leaders, without one that was ended today."""
+    return list_office_holders(association.group, today).filter(title=LEADER).exclude(ends_on=today)
+
+
+def _appoint_leader(association: Association, person: Person, now: datetime, *, is_new_group: bool = False) -> None:
     today = to_local_date(now)
     require(not may_be_under_14(person.birth_year, today, person.birth_date), _("不满十四周岁的居民不能担任负责人。"))
 
-    leader_offices: list[Office] = []
-    if not new:
-        leader_offices = list(list_office_holders(association.group, today).filter(title=LEADER).exclude(ends_on=today))
-    if [office.person_id for office in leader_offices] == [person.pk]:
+    leader_offices = [] if is_new_group else list(_list_leader_offices(association, today))
+    is_sole_leader = [office.person_id for office in leader_offices] == [person.pk]
+    if is_sole_leader:
         return
 
     for office in leader_offices:
-        end_office = groups.delete_mistaken_office if office.starts_on == today else groups.end_office_term
-        end_office(office=office, by=SYSTEM, now=now)
+        if office.starts_on == today:
+            groups.delete_mistaken_office(office=office, by=SYSTEM, now=now)
+        else:
+            groups.end_office_term(office=office, by=SYSTEM, now=now)
 
     groups.appoint_to_office(group=association.group, title=LEADER, person=person, starts_on=today, by=SYSTEM, now=now)
 
@@ -214,8 +221,13 @@ def change_association_leader(*, number: str, leader: Person, by: Viewer, now: d
         _create_memberships(association, [leader], now)
 
 
-def _create_memberships(association: Association, people: Sequence[Person], now: datetime, *, new: bool = False) -> int:
-    member_ids = set() if new else set(queries.list_current_memberships(association).values_list("person", flat=True))
+def _create_memberships(
+    association: Association, people: Sequence[Person], now: datetime, *, is_new_group: bool = False
+) -> int:
+    member_ids: set[int] = set()
+    if not is_new_group:
+        member_ids = set(queries.list_current_memberships(association).values_list("person", flat=True))
+
     new_members = [person for person in dict.fromkeys(people) if person.pk not in member_ids]
     common_fields = {"group_id": association.group_id, "starts_on": to_local_date(now)}
     Membership.objects.bulk_create(Membership(person_id=person.pk, **common_fields) for person in new_members)
@@ -234,10 +246,7 @@ def remove_association_member(*, number: str, person: Person, by: Viewer, now: d
     """Remove a person from an association; its leader must be replaced first."""
     with transaction.atomic():
         association = lock_association(number, by)
-        today = to_local_date(now)
-        leader_offices = (
-            list_office_holders(association.group, today).filter(title=LEADER, person=person).exclude(ends_on=today)
-        )
+        leader_offices = _list_leader_offices(association, to_local_date(now)).filter(person=person)
         require(not leader_offices.exists(), _("%(name)s是负责人，请先更换负责人。") % {"name": person.name})
         groups.end_group_membership(group=association.group, person=person, by=SYSTEM, now=now)
 
@@ -248,6 +257,11 @@ def _notify_officers(association: Association, text: str, by: Viewer, now: datet
     private_notices.queue_personal_notes(
         [private_notices.PersonalNote(person, association.number, text) for person in officers], by=by, now=now
     )
+
+
+def _notify_officers_of_new_state(association: Association, by: Viewer, now: datetime) -> None:
+    text = _("%(name)s：%(state)s。") % {"name": association, "state": association.get_state_display()}
+    _notify_officers(association, text, by, now)
 
 
 def request_association_filing(*, number: str, by: Viewer, now: datetime) -> None:
@@ -277,9 +291,8 @@ def send_back_filing_request(*, number: str, why: str, by: Viewer, now: datetime
         association.applied_at = None
         association.why = collapse_whitespace(why)
         _apply_association_transition(writer, association, "association_returned")
-        _notify_officers(
-            association, _("%(name)s的备案申请已退回：%(why)s") % {"name": association, "why": association.why}, by, now
-        )
+        text = _("%(name)s的备案申请已退回：%(why)s") % {"name": association, "why": association.why}
+        _notify_officers(association, text, by, now)
 
 
 def record_association_filing(
@@ -334,14 +347,10 @@ def record_association_filing(
             fen=fen,
             terms=requirements,
         )
+        # Checked after the transition, whose refusal of an outdated page comes first; a refusal rolls it all back.
         associations.require_filing_requirements_met(terms, members=member_count, fen=fen, papers=papers)
         if day == today:
-            _notify_officers(
-                association,
-                _("%(name)s：%(state)s。") % {"name": association, "state": association.get_state_display()},
-                by,
-                now,
-            )
+            _notify_officers_of_new_state(association, by, now)
 
 
 def reactivate_association(*, number: str, by: Viewer, now: datetime) -> None:
@@ -359,47 +368,46 @@ def suspend_or_close_association(*, number: str, why: str, for_good: bool, by: V
     """
     require(why.strip(), _("请填写原因。"))
     with write_to_register(by=by, now=now) as writer:
-        association = lock_association(number, by, RUN if for_good else KEEP)
-        upcoming_count = Occasion.objects.filter(
+        permission = RUN if for_good else KEEP
+        association = lock_association(number, by, permission)
+        upcoming_occasions = Occasion.objects.filter(
             activity__group=association.group, ends_at__gt=now, cancelled=False
-        ).count()
+        )
+        upcoming_count = upcoming_occasions.count()
         require(
             not upcoming_count,
             _("该社团还有 %(n)s 场活动未举办。请先取消这些场次，以便通知已报名的居民。") % {"n": upcoming_count},
         )
 
-        former_state = association.state
+        was_filed = association.state != associations.IDEA
         association.why = collapse_whitespace(why)
         association.applied_at = None
-        _apply_association_transition(writer, association, "association_closed" if for_good else "association_asleep")
-        if for_good:
-            require(
-                former_state == associations.IDEA or by.can(FILE, association.group.place_path),
-                _("已备案的社团须由街道办解散。"),
-            )
-            _notify_officers(
-                association,
-                _("%(name)s：%(state)s。") % {"name": association, "state": association.get_state_display()},
-                by,
-                now,
-            )
-            if former_state != associations.IDEA:
-                _store_annual_account(writer, association, to_local_date(now).year)
-            if association.group.ended_on is None:
-                groups.dissolve_group(group=association.group, by=SYSTEM, now=now)
+        verb = "association_closed" if for_good else "association_asleep"
+        _apply_association_transition(writer, association, verb)
+        if not for_good:
+            return
+
+        require(not was_filed or by.can(FILE, association.group.place_path), _("已备案的社团须由街道办解散。"))
+        _notify_officers_of_new_state(association, by, now)
+        if was_filed:
+            _store_annual_account(writer, association, to_local_date(now).year)
+        if association.group.ended_on is None:
+            groups.dissolve_group(group=association.group, by=SYSTEM, now=now)
 
 
 def _store_annual_account(writer: RegisterWriter, association: Association, year: int) -> None:
     today = to_local_date(writer.now)
     figures = asdict(queries.compute_annual_figures(association, year, today))
     is_final = year < today.year or association.state == associations.CLOSED
-    if not association.accounts.filter(year=year, figures=canon.to_canonical_json(figures), whole=is_final).exists():
-        defaults = {"figures": canon.to_canonical_json(figures), "whole": is_final, "posted_on": today}
-        YearAccount.objects.update_or_create(association=association, year=year, defaults=defaults)
-        writer.add_entry(
-            association.thread, "association_account", {"year": year, "whole": is_final, "figures": figures}
-        )
-        writer.update_thread(association.thread)
+    figures_json = canon.to_canonical_json(figures)
+    is_posted_already = association.accounts.filter(year=year, figures=figures_json, whole=is_final).exists()
+    if is_posted_already:
+        return
+
+    defaults = {"figures": figures_json, "whole": is_final, "posted_on": today}
+    YearAccount.objects.update_or_create(association=association, year=year, defaults=defaults)
+    writer.add_entry(association.thread, "association_account", {"year": year, "whole": is_final, "figures": figures})
+    writer.update_thread(association.thread)
 
 
 def post_annual_account(*, number: str, year: int, by: Viewer, now: datetime) -> None:

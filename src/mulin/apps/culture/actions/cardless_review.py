@@ -66,8 +66,10 @@ def _drop_duplicate_sign_up(locked: ActivityTransaction, sign_up: SignUp, person
     if twin:
         twin_is_as_good = not twin.secret_mac and twin.state in (State.IN, State.OFFERED, sign_up.state)
         keep_twin = sign_up.state == State.PENDING or twin.pk < sign_up.pk or twin_is_as_good
-        _close_sign_up(locked, sign_up if keep_twin else twin, State.DOUBLE)
+        duplicate = sign_up if keep_twin else twin
+        _close_sign_up(locked, duplicate, State.DOUBLE)
     elif shift and person != sign_up.person and shift.ends_at > locked.writer.now:
+        # The shift passes to another person, who must be free at that time.
         availability.require_helpers_available([availability.BusyPeriod(person.pk, shift.starts_at, shift.ends_at)])
 
 
@@ -96,7 +98,8 @@ def _confirm_sign_up(locked: ActivityTransaction, sign_up: SignUp, guest: Person
         cardless.resolve_pending_sign_up(locked, sign_up, cardless.choose_sign_up_state(locked, sign_up.occasion))
 
     closes_at = locked.activity.closes_at
-    if closes_at and sign_up.signed_at < closes_at and not sign_up.occasion:
+    signed_up_in_time = closes_at and sign_up.signed_at < closes_at
+    if signed_up_in_time and not sign_up.occasion:
         paper_sign_ups.add_sign_ups_to_lottery(locked, [sign_up.code])
 
 
@@ -123,7 +126,8 @@ def confirm_or_decline_unverified_sign_ups(
                 _close_sign_up(locked, sign_up, State.DECLINED)
                 drop_date_notices_for_leavers(locked, [sign_up.person])
             elif sign_up.person:
-                _confirm_sign_up(locked, sign_up, sign_up.person, answer if isinstance(answer, Person) else None)
+                resident = answer if isinstance(answer, Person) else None
+                _confirm_sign_up(locked, sign_up, guest=sign_up.person, resident=resident)
 
         lottery.advance_lottery(locked)
         for shift in dict.fromkeys(sign_up.occasion for sign_up in answered_sign_ups):

@@ -38,7 +38,8 @@ def _close_sign_up_list(locked: ActivityTransaction) -> None:
     entrants_by_slips: dict[int, list[SignUp]] = {}
     for party in sign_up_lists.group_sign_ups_into_parties(entrants):
         # A party gets one ticket, plus one for each lost draw that counts for its first person.
-        slips = 1 + lost_draws.get(party[0].person_id or 0, 0)
+        first_person_id = party[0].person_id or 0  # 0 for a sign-up without a person, which has lost nothing
+        slips = 1 + lost_draws.get(first_person_id, 0)
         entrants_by_slips.setdefault(slips, []).extend(party)
 
     for slips, slip_holders in entrants_by_slips.items():
@@ -48,7 +49,8 @@ def _close_sign_up_list(locked: ActivityTransaction) -> None:
     activity.closed_on = today
     activity.drawn_for = (activity.places or 0) - activity.kept
     pending_count = activity.sign_ups.filter(occasion=None, state=State.PENDING).count()  # they may still join today
-    activity.stage = Stage.FITS if len(entrants) + pending_count <= activity.drawn_for else Stage.CLOSED
+    everybody_fits = len(entrants) + pending_count <= activity.drawn_for
+    activity.stage = Stage.FITS if everybody_fits else Stage.CLOSED
 
     facts = {"codes": len(tickets), "people": len(entrants), "places": activity.drawn_for}
     locked.writer.add_entry(activity.thread, "sign_up_closed", facts | {"list": sample.list_hash(tickets)})
@@ -98,32 +100,37 @@ def _draw_lots_for_seats(locked: ActivityTransaction, day: Day) -> None:
     private_notices.queue_personal_notes(notes, now=locked.writer.now)
 
 
+def _run_due_lottery_steps(locked: ActivityTransaction) -> datetime | None:
+    """Run the steps that are due, and return when the activity must be looked at next."""
+    activity = locked.activity
+    now = locked.writer.now
+    if activity.thread.state == CANCELLED:
+        waiting_list_offers.withdraw_all_seat_offers(locked)
+        return None
+
+    # Each of these two steps moves the activity on to its next stage.
+    if activity.stage == Stage.OPEN and activity.closes_at and activity.closes_at <= now:
+        _close_sign_up_list(locked)
+    if activity.stage == Stage.CLOSED:
+        sealed_day = sign_up_lists.find_sealed_sign_up_closing_day(activity)
+        if sealed_day:
+            _draw_lots_for_seats(locked, sealed_day)
+
+    if activity.stage == Stage.OPEN:
+        return activity.closes_at
+    if activity.stage == Stage.CLOSED:
+        return end_of_day(activity.closed_on or to_local_date(now))
+    return waiting_list_offers.advance_waiting_list(locked)
+
+
 def advance_lottery(locked: ActivityTransaction) -> None:
     """Run an activity's due lottery steps as the system user: close sign-up, draw seats, offer free ones."""
     activity = locked.activity
-    now = locked.writer.now
     if activity.places is None:
         return
 
-    with write_to_register(by=SYSTEM, now=now) as writer:
-        as_system = ActivityTransaction(writer, activity)
-        look_at = None
-        if activity.thread.state != CANCELLED:
-            if activity.stage == Stage.OPEN and activity.closes_at and activity.closes_at <= now:
-                _close_sign_up_list(as_system)
-            if activity.stage == Stage.CLOSED and (day := sign_up_lists.find_sealed_sign_up_closing_day(activity)):
-                _draw_lots_for_seats(as_system, day)
-
-            if activity.stage == Stage.OPEN:
-                look_at = activity.closes_at
-            elif activity.stage == Stage.CLOSED:
-                look_at = end_of_day(activity.closed_on or to_local_date(now))
-            else:
-                look_at = waiting_list_offers.advance_waiting_list(as_system)
-        else:
-            waiting_list_offers.withdraw_all_seat_offers(as_system)
-
-        activity.look_at = look_at
+    with write_to_register(by=SYSTEM, now=locked.writer.now) as writer:
+        activity.look_at = _run_due_lottery_steps(ActivityTransaction(writer, activity))
         activity.save(update_fields=["stage", "closed_on", "drawn_for", "day_code", "look_at"])
 
 

@@ -50,16 +50,16 @@ def add_sign_ups_to_lottery(locked: ActivityTransaction, codes: Collection[str])
     """
     activity = locked.activity
     waiting_sign_ups = activity.sign_ups.filter(code__in=codes, state=SignUp.State.WAITING)
-    if not (
-        can_paper_sign_ups_join_lottery(activity, locked.writer.by, locked.writer.now) and waiting_sign_ups.exists()
-    ):
+    if not can_paper_sign_ups_join_lottery(activity, locked.writer.by, locked.writer.now):
+        return
+    if not waiting_sign_ups.exists():
         return
 
     lost_draws = sign_up_lists.count_lost_seat_lotteries(waiting_sign_ups.values("person"))
     for code, person_id in list(waiting_sign_ups.filter(first=True).values_list("code", "person")):
-        waiting_sign_ups.filter(code=code).update(
-            state=SignUp.State.ENTERED, slips=1 + lost_draws.get(person_id or 0, 0)
-        )
+        # A party gets one ticket, plus one for each lost draw that counts for its first person.
+        slips = 1 + lost_draws.get(person_id or 0, 0)
+        waiting_sign_ups.filter(code=code).update(state=SignUp.State.ENTERED, slips=slips)
 
     tickets = sign_up_lists.list_lottery_tickets(activity)
     facts = {"codes": len(tickets), "people": sum(ticket.people for ticket in tickets), "places": activity.drawn_for}

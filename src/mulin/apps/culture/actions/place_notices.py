@@ -29,13 +29,15 @@ def _build_admission_message(activity: Activity, sign_up: SignUp, next_occasion:
             f"“{activity.title}”：{news}目前暂无场次安排。", ShortMessage("有名额，暂无场次", title=activity.title)
         )
 
-    place = f"{next_occasion.room.name if next_occasion.room else ''}{next_occasion.spot}"
+    room_name = next_occasion.room.name if next_occasion.room else ""
+    place = f"{room_name}{next_occasion.spot}"
     request = "如不能参加请告知社区。" if was_drawn else ""
     text = f"“{activity.title}”：{news}请{format_spoken_time(next_occasion.starts_at)}到{place}。{request}"
     brief = f"有名额，{format_brief_time(next_occasion.starts_at)}到{place}"
-    return MessageWording(
-        text, ShortMessage(brief, TemplateKind.DATE, activity.title, "报名成功", next_occasion.starts_at, place=place)
+    short = ShortMessage(
+        brief, form=TemplateKind.DATE, title=activity.title, event="报名成功", when=next_occasion.starts_at, place=place
     )
+    return MessageWording(text, short)
 
 
 def notify_admitted_people(locked: ActivityTransaction, sign_ups: Sequence[SignUp]) -> None:
@@ -80,10 +82,12 @@ def _refresh_admission_messages(messages: Sequence[Notification], now: datetime)
     wordings: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
     for message in messages:
         sign_up = sign_ups_by_reference.get(message.about)
-        if sign_up and (next_occasion := next_occasions.get(sign_up.activity_id)):
-            wordings[message.pk] = _build_admission_message(
-                sign_up.activity, sign_up, None if next_occasion.cancelled else next_occasion
-            )
+        if sign_up is None or sign_up.activity_id not in next_occasions:
+            continue
+
+        next_occasion = next_occasions[sign_up.activity_id]
+        occasion_to_name = None if next_occasion.cancelled else next_occasion
+        wordings[message.pk] = _build_admission_message(sign_up.activity, sign_up, occasion_to_name)
 
     return wordings
 

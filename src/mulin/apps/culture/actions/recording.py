@@ -24,6 +24,8 @@ from mulin.core.places.permission import require_permission_at
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import require
 
+_LONGEST_SPOT = 60
+
 
 @dataclass(frozen=True, kw_only=True)
 class PastActivity:
@@ -64,12 +66,14 @@ def _save_recorded_facts(locked: ActivityTransaction, past: PastActivity) -> Non
 
     occasion = activity.occasions.first() or Occasion(activity=activity, order=1)
     occasion.starts_at = past.starts_at
-    occasion.ends_at = past.starts_at + (timedelta(minutes=past.minutes) or UNKNOWN_LENGTH)
+    length = timedelta(minutes=past.minutes) if past.minutes else UNKNOWN_LENGTH
+    occasion.ends_at = past.starts_at + length
     occasion.spot = past.spot
     occasion.changed_at = locked.writer.now
     occasion.save()
 
-    locked.writer.update_thread(activity.thread, title=past.title, holder=past.group.name if past.group else "")
+    holder = past.group.name if past.group else ""
+    locked.writer.update_thread(activity.thread, title=past.title, holder=holder)
     payload = {"kind": past.kind, "words": "", "occasion": serialize_occasion(occasion)}
     locked.writer.add_entry(activity.thread, "activity_recorded", payload)
 
@@ -82,7 +86,7 @@ def _save_actual_time_and_spot(locked: ActivityTransaction, order: int, past: Pa
 
     if occasion.where != past.spot:
         occasion.room = None
-        occasion.spot = past.spot[:60]
+        occasion.spot = past.spot[:_LONGEST_SPOT]
     occasion.ends_at += past.starts_at - occasion.starts_at
     occasion.starts_at = past.starts_at
     occasion.changed_at = locked.writer.now
@@ -92,26 +96,29 @@ def _save_actual_time_and_spot(locked: ActivityTransaction, order: int, past: Pa
 
 def _save_attendance(locked: ActivityTransaction, order: int, past: PastActivity) -> None:
     occasion = locked.get_occasion(order)
-    presences = occasion.presences.filter(person=None)
-    erased_count = presences.filter(name="").count()
+    presences_without_person = occasion.presences.filter(person=None)
+    erased_count = presences_without_person.filter(name="").count()
 
     # A name that stands for a sign-up is sent as that sign-up, so that its attendance row is kept.
     sign_ups = {
-        presence.name: presence.sign_up for presence in presences.exclude(sign_up=None).select_related("sign_up")
+        presence.name: presence.sign_up
+        for presence in presences_without_person.exclude(sign_up=None).select_related("sign_up")
     }
     came: list[Person | SignUp | str] = []
     for attendee in past.attendees:
         sign_up = sign_ups.get(attendee) if isinstance(attendee, str) else None
         came.append(sign_up or attendee)
+
     expected_sign_ups = list_expected_sign_ups(occasion, names=False)
     excused = [expected for expected in expected_sign_ups if str(order) in expected.excused.split()]
+    unnamed_count = max(past.headcount - len(came) - erased_count, 0)
 
     record_attendance(
         number=locked.activity.number,
         order=order,
         came=came,
         excused=excused,
-        guests=max(past.headcount - len(came) - erased_count, 0),
+        guests=unnamed_count,
         by=locked.writer.by,
         now=locked.writer.now,
     )
@@ -125,7 +132,9 @@ def record_past_activity(
     require(past.starts_at + timedelta(minutes=past.minutes) <= now, _("服务尚未结束，请在结束后登记。"))
 
     with write_to_register(by=by, now=now) as writer:
-        number = number or _create_private_activity(past, writer).number
+        if not number:
+            number = _create_private_activity(past, writer).number
+
         with activity_transaction(number, by=by, now=now) as locked:
             if locked.activity.thread.public:
                 _save_actual_time_and_spot(locked, order, past)

@@ -44,8 +44,12 @@ def restore_sign_up(
 
     if sign_up.kept and sign_up_lists.compute_sign_up_totals(activity).reserved < activity.kept:
         return _save_sign_up_state(sign_up, state=State.IN)
-    if activity.stage == Stage.OPEN or (activity.stage == Stage.CLOSED and sign_up.slips):
+
+    is_in_closed_list = activity.stage == Stage.CLOSED and sign_up.slips
+    if activity.stage == Stage.OPEN or is_in_closed_list:  # the draw is still to come
         return _save_sign_up_state(sign_up, state=State.ENTERED, kept=False)
+
+    # It was waiting for a draw, which it has lost or missed meanwhile.
     if state == State.ENTERED and activity.stage != Stage.FITS and not _has_won_seat_lottery(activity, sign_up):
         state = State.WAITING
         sign_up.lost = bool(sign_up.slips)
@@ -64,7 +68,8 @@ def _restore_activity_seat(
 ) -> str:
     if locked.activity.stage != Stage.CLOSED and _try_to_free_seat(locked, since, offered):
         # An offer is made again, because the time to answer it was cut short.
-        return _save_sign_up_state(sign_up, state=State.WAITING if state == State.OFFERED else State.IN, kept=False)
+        new_state = State.WAITING if state == State.OFFERED else State.IN
+        return _save_sign_up_state(sign_up, state=new_state, kept=False)
     return _save_sign_up_state(sign_up, state=State.WAITING, kept=False, rank=SignUp.FIRST_IN_LINE)
 
 

@@ -51,11 +51,9 @@ def build_activity_state_cell(activity: Activity, *, over: bool) -> Cell:
     if over:
         return Cell(_("已结束"), style=DONE)
     waiting_labels: dict[str, Text] = {Activity.Stage.OPEN: _("报名中"), Activity.Stage.CLOSED: _("待抽签")}
-    return (
-        Cell(waiting_labels[activity.stage], style=WAITING)
-        if activity.stage in waiting_labels
-        else Cell(_("已排期"), style=DOING)
-    )
+    if activity.stage in waiting_labels:
+        return Cell(waiting_labels[activity.stage], style=WAITING)
+    return Cell(_("已排期"), style=DOING)
 
 
 def list_activity_history(activity: Activity, order: int | None = None) -> list[TimelineItem]:
@@ -63,7 +61,8 @@ def list_activity_history(activity: Activity, order: int | None = None) -> list[
 
     def describe_entry(line: EntryData) -> str:
         sentence = str(entry_text.ENTRY_TEXTS.get(line.verb, ""))
-        return sentence % line.payload if "%(" in sentence else ""
+        has_placeholders = "%(" in sentence
+        return sentence % line.payload if has_placeholders else ""
 
     return build_register_timeline(
         activity.thread,
@@ -87,21 +86,23 @@ class ActivityDesk:
 
     def list_paste_links(self) -> list[Link]:
         """Return the link for pasting a chat list (接龙), for staff only: the preview shows addresses."""
+        if not self.request.viewer.can_somewhere(RUN_PERMISSION):
+            return []
+
         if self.occasion:
             url = self.build_page_url("paste_helpers", self.occasion.order)
         else:
             url = self.build_page_url("paste_sign_ups")
-        return [Link(_("粘贴接龙"), url, "clipboard-list")] if self.request.viewer.can_somewhere(RUN_PERMISSION) else []
+        return [Link(_("粘贴接龙"), url, "clipboard-list")]
 
     def list_sign_up_check_links(self) -> list[Link]:
         """Return the link for verifying sign-ups made without a neighbour card, if any wait and the viewer may."""
         activity = self.file.row
-        if (
-            may_verify_sign_up_identities(self.request.viewer, activity.place_path)
-            and list_unverified_sign_ups(self.file.now).filter(activity=activity).exists()
-        ):
-            return [Link(_("核对扫码报名"), self.build_page_url("check_sign_ups"), "shield-check")]
-        return []
+        if not may_verify_sign_up_identities(self.request.viewer, activity.place_path):
+            return []
+        if not list_unverified_sign_ups(self.file.now).filter(activity=activity).exists():
+            return []
+        return [Link(_("核对扫码报名"), self.build_page_url("check_sign_ups"), "shield-check")]
 
     def build_action(
         self,
@@ -118,11 +119,12 @@ class ActivityDesk:
 
         def submit_and_redirect(bound_form: ActivityActionForm) -> str:
             arguments = {"number": details.row.number, "by": viewer, "now": details.now}
-            return then(step(**arguments | bound_form.build_action_arguments()))
+            arguments |= bound_form.build_action_arguments()
+            result = step(**arguments)
+            return then(result)
 
-        return Action(
-            label, submit_and_redirect, partial(form, file=details, viewer=viewer, occasion=self.occasion), **options
-        )
+        build_form = partial(form, file=details, viewer=viewer, occasion=self.occasion)
+        return Action(label, submit_and_redirect, build_form, **options)
 
     @property
     def parent(self) -> Link:
@@ -137,4 +139,6 @@ class ActivityDesk:
         sections = [
             (label, self.build_page_url(name), name == section) for name, label in labels.items() if is_shown[name]
         ]
-        return {"file": self.file, "row": activity, "sections": sections if len(sections) > 1 else []}
+        if len(sections) == 1:
+            sections = []
+        return {"file": self.file, "row": activity, "sections": sections}

@@ -69,8 +69,5 @@ def verify_sign_up_identities(request: Request, number: str) -> HttpResponse:
     )
     back_url = reverse("culture:keep", args=[number])
     parent = Link(_("活动课程"), reverse("culture:desk"))
-    return serve_action(
-        request,
-        ActionSubject(title=activity.title, url=back_url, number=number, parent=parent, context=build_context),
-        action,
-    )
+    subject = ActionSubject(title=activity.title, url=back_url, number=number, parent=parent, context=build_context)
+    return serve_action(request, subject, action)

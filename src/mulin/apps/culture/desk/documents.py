@@ -55,7 +55,8 @@ def download_activity_document(request: Request, number: str, name: str) -> Http
     if name == "slip":
         code = parse_sign_up_code(request.GET.get("code", ""))
         for party in sign_up_lists.find_sign_up_parties_for_viewer(activity, viewer, code):
-            if party.head.code == code and party.head.activity_id == activity.pk and party.shown:
+            is_requested = party.head.code == code and party.head.activity_id == activity.pk
+            if is_requested and party.shown:
                 receipt = personal_documents.build_sign_up_receipt(print_context, party)
                 return to_pdf("poster", receipt, [sign_up.person for sign_up in party.shown])
     elif name == "certificate":

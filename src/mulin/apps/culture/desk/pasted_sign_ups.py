@@ -96,9 +96,11 @@ class SignUpTarget:
 def paste_sign_ups(request: Request, number: str, order: int | None = None) -> HttpResponse:
     """Import attendees from a pasted group-chat list (接龙), or with `order` the helpers of that occasion."""
     activity = activities.get_activity_or_404(number, request.viewer, timezone.now(), "run").row
-    occasion = activity.occasions.filter(order=order).first() if order is not None else None
-    if order is not None and occasion is None:
-        raise Http404
+    occasion = None
+    if order is not None:
+        occasion = activity.occasions.filter(order=order).first()
+        if occasion is None:
+            raise Http404
 
     if occasion:
         title = _("第 %(n)s 场") % {"n": order}
