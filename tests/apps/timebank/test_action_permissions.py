@@ -55,7 +55,13 @@ def name_the_parties(s: Scene) -> None:
 
 def plan_for_tomorrow(s: Scene, helper: Person | None = None, served: Person | None = None) -> helping.HelpPlan:
     starts = s.now + timedelta(days=1)
-    return helping.HelpPlan("visit", helper or s.world.li, served or s.world.wang, starts, starts + timedelta(hours=2))
+    return helping.HelpPlan(
+        service="visit",
+        helper=helper or s.world.li,
+        recipient=served or s.world.wang,
+        starts=starts,
+        ends=starts + timedelta(hours=2),
+    )
 
 
 def create_confirmed_help(s: Scene, **people: Person) -> Help:
@@ -101,9 +107,8 @@ def test_who_may_ask_for_and_give_help(s: Scene) -> None:
     plan = plan_for_tomorrow(s)
     help_session = do(helping.schedule_help_session, plan=plan, place_path=path)
     s.now = plan.ends
-    do(
-        helping.record_help_given, row=help_session, began=plan.starts, ended=plan.ends
-    )  # so the arranger is its recorder too
+    # The worker records it, and so is both its arranger and its recorder.
+    do(helping.record_help_given, row=help_session, began=plan.starts, ended=plan.ends)
     do(helping.confirm_help, row=help_session, by=s.colleague)
     do(objections.object_to_help, row=help_session, objection="no")
     do(objections.answer_help_objection, row=help_session, counts=True, why="问过邻居", by=s.secretary)
@@ -134,6 +139,7 @@ def test_who_may_decide_on_claims(s: Scene) -> None:
     s.party("approver", s.colleague)
     do = partial(s.do, by=s.colleague)
 
+    # Approving, and reporting what was approved.
     first_help = do(claims.approve_help, row=create_confirmed_help(s))
     second_help = create_confirmed_help(s)
     do(claims.approve_help_batch, uuids=[second_help.uuid], succeeded=lambda refused: not refused)
@@ -141,6 +147,7 @@ def test_who_may_decide_on_claims(s: Scene) -> None:
     do(certificates.issue_hours_certificate, person=s.world.li, year=first_help.ended.year)
     do(volunteer_system.mark_hours_reported, before=s.today, succeeded=bool)
 
+    # Correcting help that is credited.
     do(
         corrections.correct_help_times,
         row=first_help,
@@ -153,8 +160,10 @@ def test_who_may_decide_on_claims(s: Scene) -> None:
     s.party("right helper", right_helper)
     do(corrections.correct_help_people, row=first_help, helper=right_helper, recipient=s.world.wang)
 
+    # Correcting help that was objected to, which its recorder may not do.
     objected_help = objections.object_to_help(row=create_confirmed_help(s), objection="no", by=s.worker, now=s.now)
-    objected_help.recorder = s.party("recorder", s.clerk).ref.removeprefix("login:")
+    recorder = s.party("recorder", s.clerk)
+    objected_help.recorder = recorder.ref.removeprefix("login:")
     objected_help.save()
     shorter_times = {"began": objected_help.began, "ended": objected_help.ended - timedelta(minutes=30)}
     do(corrections.correct_help_times, row=objected_help, **shorter_times, allowed=f"{NEITHER_SIDE} or recorder")
@@ -191,7 +200,8 @@ def test_who_may_act_on_a_card(s: Scene) -> None:
     do(accounts.freeze_or_thaw_account, row=card, kind="thaw", allowed="hours.keep but not helper")
     do(accounts.replace_lost_card, row=card, lost=card.number)
     do(transfers.donate_minutes_to_public_pool, holder=card, minutes=10)
-    do(transfers.reverse_ledger_posting, holder=card, number=Posting.objects.get(kind="donate").pk, by=s.colleague)
+    donation = Posting.objects.get(kind="donate")
+    do(transfers.reverse_ledger_posting, holder=card, number=donation.pk, by=s.colleague)
 
     gift = {"person": li, "kind": "gift", "minutes": 10, "to": s.person("李小强"), "relation": "child"}
     gift_application = do(applications.create_card_application, **gift)
@@ -226,22 +236,23 @@ def test_who_may_settle_between_communities(s: Scene) -> None:
     draft = s.do(settlements.create_settlement, by=s.clerk)
     s.do(settlements.discard_settlement, row=draft, by=s.clerk)
 
-    settlement = settlements.create_settlement(by=s.party("drawer", s.clerk), now=s.now)
-    other_keeper = s.party("other keeper", _create_viewer("yx-keeper", "worker", s.world.yx, None))
+    drawer = s.party("drawer", s.clerk)
+    settlement = settlements.create_settlement(by=drawer, now=s.now)
+    other_keeper = s.party("other keeper", _create_viewer("yx-keeper", "worker", s.world.yx, group=None))
     settlements.sign_settlement(row=settlement, path=s.world.yx.path, by=other_keeper, now=s.now)
     s.do(settlements.sign_settlement, row=settlement, path=s.world.gh.path, by=s.worker)
-    s.do(
-        settlements.post_settlement_to_ledger,
-        row=settlement,
-        by=_create_viewer("office-2", "office", s.world.street, None),
-    )
+
+    second_clerk = _create_viewer("office-2", "office", s.world.street, group=None)
+    s.do(settlements.post_settlement_to_ledger, row=settlement, by=second_clerk)
 
 
 @who_may({past_help.record_past_help: KEEPER})
 def test_who_may_record_past_help(s: Scene) -> None:
     earn_hours(s)
     began = s.wait(days=1)
+    helper = s.person("老周")
+    ended = s.wait(hours=1)
     past = past_help.PastHelp(
-        service="activity", helpers=[s.person("老周")], began=began, ended=s.wait(hours=1), place_path=s.world.gh.path
+        service="activity", helpers=[helper], began=began, ended=ended, place_path=s.world.gh.path
     )
     s.do(past_help.record_past_help, past=past, by=s.worker)

@@ -51,6 +51,10 @@ def get_balance(number: int) -> int:
     return Account.objects.get(pk=number).posted
 
 
+def read_proof_page(number: str) -> str:
+    return Client().get("/hours/proof/", {"number": number}).content.decode()
+
+
 def test_time_is_donated_and_used_but_never_twice(world: World, card: Holder) -> None:  # noqa: F811
     key = str(uuid.uuid4())
     now = later(days=3)
@@ -60,9 +64,8 @@ def test_time_is_donated_and_used_but_never_twice(world: World, card: Holder) ->
 
     transfers.redeem_hours(holder=card, minutes=10, by=world.worker, now=now, key="use")
 
-    assert [get_balance(number) for number in (card.account, ledger_store.POOL)] == [90, 30], (
-        "redeemed hours stay until she is helped"
-    )
+    assert get_balance(card.account) == 90, "redeemed hours stay until she is helped"
+    assert get_balance(ledger_store.POOL) == 30
 
     with pytest.raises(Refusal, match="最多可用 1 小时 30 分钟"):
         transfers.donate_minutes_to_public_pool(holder=card, minutes=91, by=by, now=now, key="more")
@@ -82,10 +85,13 @@ def test_a_card_of_somebody_who_moved_away_is_paused_then_closed(world: World, c
     accounts.freeze_or_thaw_account(row=card, kind="thaw", by=world.worker, now=later(days=3))
     account_closure.close_time_bank_card(row=card, by=world.worker, now=later(days=4))
 
-    assert (get_balance(card.account), get_balance(ledger_store.POOL)) == (0, 120)
+    assert get_balance(card.account) == 0
+    assert get_balance(ledger_store.POOL) == 120
 
     with pytest.raises(Refusal, match="已注销"):
-        claims.approve_help(row=create_confirmed_help(world, 1, 200), by=world.colleague, now=later(days=20))
+        claims.approve_help(
+            row=create_confirmed_help(world, hours=1, start=200), by=world.colleague, now=later(days=20)
+        )
 
     with pytest.raises(Http404):
         accounts.freeze_or_thaw_account(row=card, kind="thaw", by=world.stranger, now=later(days=4))
@@ -97,7 +103,9 @@ def test_no_card_is_opened_for_a_deceased_resident(world: World) -> None:  # noq
     address = reverse("timebank:account", args=[world.wang.uuid])
 
     assert "?do=open" not in desk.get(address).content.decode()
-    assert desk.post(address, {"do": "open"}).status_code == 422
+
+    response = desk.post(address, {"do": "open"})
+    assert response.status_code == 422
     assert not Holder.objects.filter(person=world.wang).exists()
 
 
@@ -105,26 +113,24 @@ def test_a_certificate_is_taken_from_the_ledger_and_tells_of_later_corrections(w
     certificate = certificates.issue_hours_certificate(
         person=world.li, year=2026, by=as_resident(world.li), now=later(days=4)
     )
+    reissued = certificates.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4))
 
-    assert (
-        certificates.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4))
-        == certificate
-    )
+    assert reissued == certificate
     assert (certificate.times, certificate.minutes) == (1, 120)
 
     with pytest.raises(Refusal, match="暂无已入账的时长"):
         certificates.issue_hours_certificate(person=world.wang, year=2026, by=world.worker, now=later(days=4))
 
-    page = Client().get("/hours/proof/", {"number": certificate.number.lower().replace("-", " ")}).content.decode()
+    loosely_typed_number = certificate.number.lower().replace("-", " ")
+    page = read_proof_page(loosely_typed_number)
     assert "与当前账本一致" in page
     assert "李**" in page
     assert world.li.name not in page
 
     help_session = Help.objects.get()
-    claims.approve_help(row=create_confirmed_help(world, 3, 50), by=world.colleague, now=later(days=4, hours=1))
-    assert (
-        "真实有效。开具后又有时长入账" in Client().get("/hours/proof/", {"number": certificate.number}).content.decode()
-    )
+    later_help = create_confirmed_help(world, hours=3, start=50)
+    claims.approve_help(row=later_help, by=world.colleague, now=later(days=4, hours=1))
+    assert "真实有效。开具后又有时长入账" in read_proof_page(certificate.number)
 
     claims.correct_help_times(
         row=help_session,
@@ -133,7 +139,7 @@ def test_a_certificate_is_taken_from_the_ledger_and_tells_of_later_corrections(w
         by=world.worker,
         now=later(days=5),
     )
-    assert "此后有更正" in Client().get("/hours/proof/", {"number": certificate.number}).content.decode()
+    assert "此后有更正" in read_proof_page(certificate.number)
     assert Client().get("/hours/proof/", {"number": "MGSW-HEM3-20E7"}).status_code == 422
 
 
@@ -142,10 +148,10 @@ def test_few_helpers_are_no_public_figure(world: World, card: Holder, monkeypatc
     assert "不足 10 位" in Client().get("/hours/?year=2026").content.decode()
 
     monkeypatch.setattr(totals, "MIN_PUBLIC_HELPERS", 1)
-    assert totals.compute_yearly_help_totals(2026) == (
-        totals.HoursTotal(1, 120, 1),
-        [("桂花新村社区", totals.HoursTotal(1, 120, 1))],
-    )
+    overall, by_community = totals.compute_yearly_help_totals(2026)
+    lis_two_hours = totals.HoursTotal(times=1, minutes=120, helpers=1)
+    assert overall == lis_two_hours
+    assert by_community == [("桂花新村社区", lis_two_hours)]
 
 
 def test_erasing_a_holder_keeps_the_ledger_intact_and_anonymous(world: World, card: Holder) -> None:  # noqa: F811
@@ -155,7 +161,9 @@ def test_erasing_a_holder_keeps_the_ledger_intact_and_anonymous(world: World, ca
     assert any(str(card.account) in row.text for row in store.lines(world.li))
 
     erasure = store.erase(world.li, world.worker, later(days=5))
-    assert (erasure.gone, erasure.kept[0][0]) == (3, 1)
+    kept_postings, _reason = erasure.kept[0]
+    assert erasure.gone == 3  # the card, the help and the certificate
+    assert kept_postings == 1
     assert not list(store.lines(world.li))
     assert not Holder.objects.exists()
     assert not Proof.objects.exists()
@@ -165,6 +173,7 @@ def test_erasing_a_holder_keeps_the_ledger_intact_and_anonymous(world: World, ca
 
 
 def test_ledger_is_append_only_and_tampering_without_triggers_is_detected(world: World, card: Holder) -> None:  # noqa: F811
+    # The ledger's last hash is sealed with the day, and is published on the page and in the news.
     anchoring.anchor_latest_ledger_hash()
     assert Chain.objects.get(name="hours").seq == Posting.objects.count()
     checksum = record_daily_checksum(NOON.date(), now=later(days=3))
@@ -173,13 +182,14 @@ def test_ledger_is_append_only_and_tampering_without_triggers_is_detected(world:
     last_posting = Posting.objects.order_by("number").last()
     assert last_posting is not None
     assert find_last_sealed_ledger_hash() == AnchoredHead(
-        checksum.date, last_posting.number, last_posting.hash[:16], checksum.code
+        day=checksum.date, rows=last_posting.number, head=last_posting.hash[:16], code=checksum.code
     )
     assert last_posting.hash[:16] in Client().get(f"/hours/?row={last_posting.number}").content.decode()
 
     stories = news.build_timebank_stories(NewsPeriod(world.street.path, NOON, later(days=9)))
     assert last_posting.hash[:16] in "".join(text for story in stories for text in story.text)
 
+    # The database refuses a change; one made without the triggers is found.
     update_sql = "UPDATE timebank_row SET minutes = 999 WHERE kind = 'earn'"
     with pytest.raises(DatabaseError), transaction.atomic():
         connection.cursor().execute(update_sql)
@@ -195,27 +205,27 @@ def test_ledger_is_append_only_and_tampering_without_triggers_is_detected(world:
 
 
 def test_expired_help_on_hold_is_not_credited(world: World, card: Holder) -> None:  # noqa: F811
+    # Wang helps Li in return, which puts the help on hold.
     world.li, world.wang = world.wang, world.li
-    help_session = claims.approve_help(row=create_confirmed_help(world, 1, 60), by=world.colleague, now=later(days=4))
+    help_in_return = create_confirmed_help(world, hours=1, start=60)
+    help_session = claims.approve_help(row=help_in_return, by=world.colleague, now=later(days=4))
 
-    assert claims.reject_expired_help_on_hold(now=later(days=20)) == 0
-    assert claims.reject_expired_help_on_hold(now=later(days=35)) == 1
+    rejected_on_day_20 = claims.reject_expired_help_on_hold(now=later(days=20))
+    rejected_on_day_35 = claims.reject_expired_help_on_hold(now=later(days=35))
+
+    assert rejected_on_day_20 == 0
+    assert rejected_on_day_35 == 1
 
     help_session.refresh_from_db()
-    assert (help_session.state, build_card_statement(Holder.objects.get(person=world.li).account).balance) == (
-        "refused",
-        0,
-    )
+    helpers_card = Holder.objects.get(person=world.li)
+    assert help_session.state == "refused"
+    assert build_card_statement(helpers_card.account).balance == 0
     assert not list_findings()
 
 
 def test_person_is_resolved_by_card_number_name_or_door(world: World, card: Holder) -> None:  # noqa: F811
-    assert resolve_person_or_card(str(card.account), world.worker) == world.li
-    assert (
-        resolve_person_or_card("李志强", world.worker)
-        == resolve_person_or_card("李志强 3-202", world.worker)
-        == world.li
-    )
+    for text in (str(card.account), "李志强", "李志强 3-202"):
+        assert resolve_person_or_card(text, world.worker) == world.li
 
     for text in ("李志强 3-201", "没有的人", "100061", ""):
         with pytest.raises(Refusal, match="未找到"):
@@ -234,7 +244,10 @@ def test_the_rules_of_today_stand_on_the_public_page(world: World) -> None:  # n
         pack="nanjing", starts_on=(now + timedelta(days=2)).date(), by=world.clerk, now=now
     )
     assert "南京" not in Client().get("/hours/").content.decode()
-    assert [step for step in checks._verify_each_day_has_rules() if not isinstance(step, int)] == []
+
+    # The check yields its findings, and the number of rows it has read.
+    findings = [step for step in checks._verify_each_day_has_rules() if not isinstance(step, int)]
+    assert findings == []
 
 
 def test_team_has_a_total_but_no_figures_for_its_members(world: World, card: Holder) -> None:  # noqa: F811
@@ -242,6 +255,8 @@ def test_team_has_a_total_but_no_figures_for_its_members(world: World, card: Hol
     for person in (world.li, world.wang):
         groups.add_group_member(group=team, person=person, by=world.clerk, now=NOON)
 
-    assert totals.compute_team_totals(2026, Group.objects.filter(pk=team.pk)) == [
-        (team, 2, totals.HoursTotal(1, 120, 1))
-    ]
+    [(listed_team, member_count, total)] = totals.compute_team_totals(2026, Group.objects.filter(pk=team.pk))
+
+    assert listed_team == team
+    assert member_count == 2
+    assert total == totals.HoursTotal(times=1, minutes=120, helpers=1)

@@ -27,7 +27,10 @@ def _days_later(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def read_next_step(client: Client, address: str) -> str:
     button = read_filled_button(client.get(address).text)
-    return button[0] if button else ""
+    if button is None:
+        return ""
+    label, _address = button
+    return label
 
 
 def test_a_signed_slip_is_approved_by_a_colleague_and_not_by_who_recorded_it(world: World) -> None:
@@ -36,8 +39,11 @@ def test_a_signed_slip_is_approved_by_a_colleague_and_not_by_who_recorded_it(wor
     colleague = signed_in("gh-colleague", "worker", world.gh)
     times = worker.get(address, {"do": "next"}).context["form"].initial
 
-    assert worker.post(address, {"do": "given", "signed": "yes", **times}).status_code == 302
-    assert (read_next_step(worker, address), read_next_step(colleague, address)) == ("", "审核通过")
+    response = worker.post(address, {"do": "given", "signed": "yes", **times})
+
+    assert response.status_code == 302
+    assert read_next_step(worker, address) == ""
+    assert read_next_step(colleague, address) == "审核通过"
     assert worker.get(address, {"do": "next"}).url == address
     assert 'name="do" value="approve"' in colleague.get(address, {"do": "next"}).text
 
@@ -48,7 +54,9 @@ def test_a_signed_slip_is_approved_by_a_colleague_and_not_by_who_recorded_it(wor
 def test_the_list_follows_its_search(world: World) -> None:
     create_confirmed_help(world)
     worker = signed_in("gh-worker", "worker", world.gh)
-    assert [len(worker.get("/desk/hours/", {"q": name}).context["page"]) for name in ("王桂芳", "孙")] == [1, 0]
+
+    assert len(worker.get("/desk/hours/", {"q": "王桂芳"}).context["page"]) == 1
+    assert len(worker.get("/desk/hours/", {"q": "孙"}).context["page"]) == 0
 
 
 def test_a_donation_is_reversed_and_a_lost_card_replaced_once(world: World, card: Holder) -> None:
@@ -59,11 +67,14 @@ def test_a_donation_is_reversed_and_a_lost_card_replaced_once(world: World, card
     colleague = signed_in("office-1", "office", world.street)
 
     assert "捐给公益时间池" in colleague.get(address, {"do": "undo", "line": line.undo}).text
-    assert colleague.post(address, {"undo": line.undo}).status_code == 302
+
+    reversal = colleague.post(address, {"undo": line.undo})
+    assert reversal.status_code == 302
     assert Account.objects.get(pk=card.account).posted == 120
 
     for _press in range(2):
-        assert worker.post(address, {"lost": card.number}).status_code == 302
+        response = worker.post(address, {"lost": card.number})
+        assert response.status_code == 302
     assert [lost.number for lost in card.lost.all()] == [card.number]
 
 
@@ -72,9 +83,12 @@ def test_a_member_joins_and_leaves_a_team(world: World) -> None:
     worker = signed_in("gh-worker", "secretary", world.gh)
     address = reverse("timebank:team", args=[team.uuid])
 
-    assert worker.post(address, {"name": "王桂芳"}).status_code == 302
+    joined = worker.post(address, {"name": "王桂芳"})
+    assert joined.status_code == 302
     assert len(worker.get(address).context["page"]) == 1
-    assert worker.post(address, {"leave": world.wang.uuid}).status_code == 302
+
+    left = worker.post(address, {"leave": world.wang.uuid})
+    assert left.status_code == 302
     assert not Membership.objects.filter(group=team, ends_on=None).exists()
 
 
@@ -90,10 +104,16 @@ def test_a_settlement_is_offered_to_the_office_once_both_communities_signed(worl
     city = signed_in("gh-worker", "worker", world.gh)
     village = signed_in("yx-worker", "worker", world.yx)
 
-    assert (read_next_step(city, address), read_next_step(office, address)) == ("核对签字", "")
-    assert city.post(address, {"do": "sign", "path": "BG/YX/"}).status_code == 422
-    assert city.post(address, {"do": "discard"}).status_code == 404
+    assert read_next_step(city, address) == "核对签字"
+    assert read_next_step(office, address) == ""
+
+    signed_for_the_village = city.post(address, {"do": "sign", "path": "BG/YX/"})
+    assert signed_for_the_village.status_code == 422
+
+    discarded_by_the_city = city.post(address, {"do": "discard"})
+    assert discarded_by_the_city.status_code == 404
 
     city.post(address, {"do": "sign", "path": "BG/GH/"})
     village.post(reverse("timebank:clearings"), {"do": "sign", "row": settlement.uuid, "path": "BG/YX/"})
-    assert (read_next_step(city, address), read_next_step(office, address)) == ("", "结清")
+    assert read_next_step(city, address) == ""
+    assert read_next_step(office, address) == "结清"

@@ -22,12 +22,17 @@ LEDGER = {"timebank.Account", "timebank.Posting", "timebank.Head"}
 
 
 def earn_hours(world: World, start: int = 24) -> int:  # noqa: F811
+    """Credit two hours to whoever `world.li` is now, and return that person's account."""
     claims.approve_help(row=create_confirmed_help(world, start=start), by=world.colleague, now=later(days=3))
     return Holder.objects.get(person=world.li).account
 
 
 def get_balance(account: int) -> int:
     return Account.objects.get(pk=account).posted
+
+
+def dump_tables_but_ledger() -> dict[str, object]:
+    return {name: rows for name, rows in dump_tables().items() if name not in LEDGER}
 
 
 def merge_records(world: World, keep: Person, other: Person) -> None:  # noqa: F811
@@ -44,7 +49,7 @@ def test_merging_moves_the_hours_and_undoing_returns_them(world: World) -> None:
     li = world.li
     world.li = duplicate
     second_account = earn_hours(world, start=30)
-    rows_before = {name: rows for name, rows in dump_tables().items() if name not in LEDGER}
+    rows_before = dump_tables_but_ledger()
     merge_records(world, li, duplicate)
 
     assert [get_balance(first_account), get_balance(second_account)] == [240, 0]
@@ -53,8 +58,9 @@ def test_merging_moves_the_hours_and_undoing_returns_them(world: World) -> None:
 
     undo_merge(world)
     assert [get_balance(first_account), get_balance(second_account)] == [120, 120]
-    assert {name: rows for name, rows in dump_tables().items() if name not in LEDGER} == rows_before
+    assert dump_tables_but_ledger() == rows_before
 
+    # Of the merged 240 minutes 200 are given away, so undoing can return only 40.
     merge_records(world, li, duplicate)
     transfers.donate_minutes_to_public_pool(
         holder=Holder.objects.get(person=li), minutes=200, by=world.worker, now=later(days=5), key="d"
@@ -103,4 +109,8 @@ def test_a_team_counts_the_hours_of_both_records_as_one_helper(world: World) -> 
     earn_hours(world, start=30)
     merge_records(world, li, world.li)
 
-    assert totals.compute_team_totals(2026, [team]) == [(team, 1, totals.HoursTotal(2, 240, 1))]
+    [(listed_team, member_count, total)] = totals.compute_team_totals(2026, [team])
+
+    assert listed_team == team
+    assert member_count == 1
+    assert total == totals.HoursTotal(times=2, minutes=240, helpers=1)

@@ -21,6 +21,7 @@ from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Help, Holder
 from mulin.apps.timebank.queries.person_lookup import find_person_id_by_card
 from mulin.core.people.actions.moves import record_departure, undo_departure
+from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import (
     add_neighbour,
@@ -35,7 +36,12 @@ from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
 NOW = later(days=3)
-OVER = later(days=4, hours=1)
+HELP_ENDS = later(days=4, hours=1)
+
+
+def plan_haircut(helper: Person, recipient: Person) -> HelpPlan:
+    """An hour, paid from the recipient's card."""
+    return HelpPlan("hair", helper=helper, recipient=recipient, starts=later(days=4), ends=HELP_ENDS, from_card=True)
 
 
 @pytest.fixture
@@ -45,13 +51,13 @@ def booked_help(world: World, card: Holder) -> Help:
         person=world.li, kind="redeem", minutes=60, service="hair", by=build_card_viewer(world.li), now=NOW
     )
     applications.approve_card_application(row=application, by=world.worker, now=NOW)
-    plan = HelpPlan("hair", add_neighbour(world, "钱师傅"), card.person, later(days=4), OVER, from_card=True)
+    plan = plan_haircut(helper=add_neighbour(world, "钱师傅"), recipient=card.person)
     return helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOW)
 
 
 def record_signed_help(world: World, help_session: Help) -> Help:
     return helping.record_help_given(
-        row=help_session, began=help_session.planned_from, ended=OVER, signed=True, by=world.worker, now=OVER
+        row=help_session, began=help_session.planned_from, ended=HELP_ENDS, signed=True, by=world.worker, now=HELP_ENDS
     )
 
 
@@ -62,7 +68,7 @@ def test_the_hours_go_to_whoever_gave_the_help(world: World, card: Holder, booke
     with pytest.raises(Refusal, match="最多可用 1 小时"):
         redemptions.redeem_hours(holder=card, minutes=61, by=world.worker, now=NOW)
 
-    claims.approve_help(row=record_signed_help(world, booked_help), by=world.colleague, now=OVER)
+    claims.approve_help(row=record_signed_help(world, booked_help), by=world.colleague, now=HELP_ENDS)
     assert [accounts.get_account_balance(holder.account) for holder in Holder.objects.all()] == [60, 60]
     assert not list_findings()
 
@@ -81,29 +87,33 @@ def test_hours_stay_on_the_card_when_the_help_falls_through(
 
     helping.cancel_help(row=booked_help, by=world.worker, now=NOW)
     assert "未能安排" in read_pending_news(world.li)
-    assert redemptions.redeem_hours(holder=card, minutes=120, by=world.worker, now=NOW).state == "asked"
+
+    whole_balance = redemptions.redeem_hours(holder=card, minutes=120, by=world.worker, now=NOW)
+    assert whole_balance.state == "asked"
 
 
-@pytest.mark.parametrize("counts", [False, True])
+@pytest.mark.parametrize(("counts", "next_task"), [(False, "hours.asked"), (True, "hours.approve")])
 def test_objection_after_payment_returns_the_hours(
-    world: World, card: Holder, booked_help: Help, *, counts: bool
+    world: World, card: Holder, booked_help: Help, next_task: str, *, counts: bool
 ) -> None:
-    claims.approve_help(row=record_signed_help(world, booked_help), by=world.colleague, now=OVER)
-    objections.object_to_help(row=booked_help, objection="no", by=build_card_viewer(world.li), now=OVER)
+    claims.approve_help(row=record_signed_help(world, booked_help), by=world.colleague, now=HELP_ENDS)
+    objections.object_to_help(row=booked_help, objection="no", by=build_card_viewer(world.li), now=HELP_ENDS)
     for involved in (world.worker, world.colleague):
         with pytest.raises(Refusal, match="其他同事"):
-            objections.answer_help_objection(row=booked_help, counts=True, why="没有错", by=involved, now=OVER)
+            objections.answer_help_objection(row=booked_help, counts=True, why="没有错", by=involved, now=HELP_ENDS)
 
-    objections.answer_help_objection(row=booked_help, counts=counts, why="两边都问过了", by=world.clerk, now=OVER)
+    objections.answer_help_objection(row=booked_help, counts=counts, why="两边都问过了", by=world.clerk, now=HELP_ENDS)
 
     assert accounts.get_account_balance(card.account) == 120
-    assert all("两边都问过了" in read_pending_news(party) for party in (world.li, booked_help.helper))
-    assert list_tasks_of_kind(world.colleague, "hours.approve" if counts else "hours.asked")
+    for party in (world.li, booked_help.helper):
+        assert "两边都问过了" in read_pending_news(party)
+    assert list_tasks_of_kind(world.colleague, next_task)
     assert not list_findings()
 
 
 def test_objection_blocks_approval_until_the_times_are_corrected(world: World, card: Holder, booked_help: Help) -> None:
-    url = reverse("timebank:own_help", args=[record_signed_help(world, booked_help).uuid])
+    record_signed_help(world, booked_help)
+    url = reverse("timebank:own_help", args=[booked_help.uuid])
     sign_in_by_card(world.li).post(url, {"do": "object", "objection": "other", "words": "只待了半个钟头"})
     helper_page = sign_in_by_card(booked_help.helper).get(url).content.decode()
 
@@ -111,26 +121,24 @@ def test_objection_blocks_approval_until_the_times_are_corrected(world: World, c
     assert "半个钟头" not in helper_page
 
     with pytest.raises(Refusal, match="已提出异议"):
-        claims.approve_help(row=booked_help, by=world.colleague, now=OVER)
+        claims.approve_help(row=booked_help, by=world.colleague, now=HELP_ENDS)
 
     corrections.correct_help_times(
-        row=booked_help, began=OVER - timedelta(minutes=30), ended=OVER, by=world.clerk, now=OVER
+        row=booked_help, began=HELP_ENDS - timedelta(minutes=30), ended=HELP_ENDS, by=world.clerk, now=HELP_ENDS
     )
-    helping.confirm_help(row=booked_help, by=build_card_viewer(world.li), now=OVER)
-    claims.approve_help(row=booked_help, by=world.colleague, now=OVER)
+    helping.confirm_help(row=booked_help, by=build_card_viewer(world.li), now=HELP_ENDS)
+    claims.approve_help(row=booked_help, by=world.colleague, now=HELP_ENDS)
     assert accounts.get_account_balance(card.account) == 90
 
 
 def test_a_lost_card_gets_one_new_number_and_keeps_its_savings(world: World, card: Holder) -> None:
-    new_card, repeated_card = (
-        accounts.replace_lost_card(row=card, lost=card.number, by=world.worker, now=NOW) for _ in range(2)
-    )
+    new_card = accounts.replace_lost_card(row=card, lost=card.number, by=world.worker, now=NOW)
+    repeated_card = accounts.replace_lost_card(row=card, lost=card.number, by=world.worker, now=NOW)
 
-    assert card.number != new_card.number == repeated_card.number
-    assert (find_person_id_by_card(str(card.number)), find_person_id_by_card(str(new_card.number))) == (
-        None,
-        world.li.pk,
-    )
+    assert new_card.number != card.number
+    assert repeated_card.number == new_card.number
+    assert find_person_id_by_card(str(card.number)) is None
+    assert find_person_id_by_card(str(new_card.number)) == world.li.pk
     assert accounts.get_account_balance(new_card.account) == 120
 
     response = signed_in("gh-worker", "worker", world.gh).get(f"/hours/card/{card.number}/", follow=True)
@@ -141,7 +149,7 @@ def test_helper_wrongly_entered_as_dead_is_told_that_the_appointment_is_cancelle
     world: World, booked_help: Help
 ) -> None:
     record_departure(person=booked_help.helper, by=world.worker, now=NOW)
-    other_plan = HelpPlan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
+    other_plan = plan_haircut(helper=world.wang, recipient=world.li)
     helping.schedule_help_session(
         plan=other_plan, row=Help.objects.get(pk=booked_help.pk), place_path=world.gh.path, by=world.worker, now=NOW
     )
@@ -170,7 +178,7 @@ def test_an_offer_that_meets_a_redemption_settles_it(world: World, card: Holder)
     offer = helping.request_or_offer_help(
         person=world.wang, service="hair", words="", is_offer=True, by=world.worker, now=NOW
     )
-    plan = HelpPlan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
+    plan = plan_haircut(helper=world.wang, recipient=world.li)
 
     help_session = helping.schedule_help_session(
         plan=plan, row=offer, place_path=world.gh.path, by=world.worker, now=NOW
@@ -184,18 +192,21 @@ def test_changing_the_time_starts_from_the_agreed_one_and_leaves_the_people(worl
     desk = signed_in("gh-worker", "worker", world.gh)
     form = desk.get(reverse("timebank:plan"), {"for": booked_help.uuid}).context["form"]
 
-    assert form.initial["day"] == OVER.date()
+    assert form.initial["day"] == HELP_ENDS.date()
     assert [name for name, field in form.fields.items() if field.disabled] == ["helper", "served"]
 
 
 def test_namesake_question_does_not_block_a_retyped_name(world: World, booked_help: Help) -> None:
     desk = signed_in("office-1", "office", world.street)
-    url = reverse("timebank:help", args=[record_signed_help(world, booked_help).uuid])
+    record_signed_help(world, booked_help)
+    url = reverse("timebank:help", args=[booked_help.uuid])
     fields = {"do": "people", "served": "李志强"}
     for _namesake in range(2):
         add_neighbour(world, "孙师傅")
 
-    assert "required" not in str(desk.post(url, fields | {"helper": "孙师傅"}).context["form"]["helper_is"])
+    question = desk.post(url, fields | {"helper": "孙师傅"})
+    namesake_field = question.context["form"]["helper_is"]
+    assert "required" not in str(namesake_field)
 
     desk.post(url, fields | {"helper": "王桂芳"})
     assert Help.objects.get(pk=booked_help.pk).helper == world.wang
@@ -224,7 +235,7 @@ def test_hours_that_were_redeemed_are_not_given_away(world: World, card: Holder,
     for _twice in range(2):
         transfers.donate_minutes_to_public_pool(holder=card, minutes=60, key="the-rest", **as_holder)
 
-    claims.approve_help(row=record_signed_help(world, booked_help), by=world.colleague, now=OVER)
+    claims.approve_help(row=record_signed_help(world, booked_help), by=world.colleague, now=HELP_ENDS)
 
     assert accounts.get_account_balance(card.account) == 0
     assert not list_findings()

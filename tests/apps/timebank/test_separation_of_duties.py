@@ -20,7 +20,7 @@ NOW = later(days=3)
 
 
 def test_arranger_cannot_approve_even_after_the_help_was_rearranged(world: World) -> None:
-    plan = HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
+    plan = HelpPlan("visit", helper=world.li, recipient=world.wang, starts=later(hours=30), ends=later(hours=31))
     help_session = helping.schedule_help_session(
         plan=plan, row=create_planned_help(world), place_path=world.gh.path, by=world.colleague, now=NOON
     )
@@ -32,19 +32,20 @@ def test_arranger_cannot_approve_even_after_the_help_was_rearranged(world: World
     for arranger in (world.worker, world.colleague):
         with pytest.raises(Refusal, match="安排"):
             claims.approve_help(row=help_session, by=arranger, now=NOW)
-        assert claims.approve_help_batch(uuids=[help_session.uuid], by=arranger, now=NOW)
+        refused_in_batch = claims.approve_help_batch(uuids=[help_session.uuid], by=arranger, now=NOW)
+        assert refused_in_batch
 
-    assert claims.approve_help(row=help_session, by=world.clerk, now=NOW).state == "credited"
+    approved_help = claims.approve_help(row=help_session, by=world.clerk, now=NOW)
+    assert approved_help.state == "credited"
 
 
 def test_a_keeper_does_not_audit_her_own_card(world: World, card: Holder) -> None:
     keeper_and_holder = replace(world.clerk, person=str(world.li.uuid))
     transfers.donate_minutes_to_public_pool(holder=card, minutes=30, by=world.worker, now=NOW, key="given")
+    donation = Posting.objects.get(key="given")
 
     with pytest.raises(Refusal, match="您本人"):
-        transfers.reverse_ledger_posting(
-            holder=card, number=Posting.objects.get(key="given").number, by=keeper_and_holder, now=NOW
-        )
+        transfers.reverse_ledger_posting(holder=card, number=donation.number, by=keeper_and_holder, now=NOW)
 
     accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="您本人"):
@@ -61,25 +62,25 @@ def test_each_community_signs_its_own_line(world: World) -> None:
     drawer = replace(world.clerk, grants=all_grants)
     settlements.sign_settlement(row=settlement, path=world.gh.path, by=signer, now=NOW)
 
-    assert [
-        len(list_tasks_of_kind(viewer, "hours.clearing")) for viewer in (world.worker, world.stranger, second_clerk)
-    ] == [
-        0,
-        1,
-        1,
-    ]
+    assert len(list_tasks_of_kind(world.worker, "hours.clearing")) == 0
+    assert len(list_tasks_of_kind(world.stranger, "hours.clearing")) == 1
+    assert len(list_tasks_of_kind(second_clerk, "hours.clearing")) == 1
 
+    # Nobody else signs for the second community: not even the first signer or the drawer, who have the permission.
     for viewer, error in ((second_clerk, Http404), (world.colleague, Http404), (signer, Refusal), (drawer, Refusal)):
         with pytest.raises(error):
             settlements.sign_settlement(row=settlement, path=world.yx.path, by=viewer, now=NOW)
 
+    # An objection is no signature.
     settlements.sign_settlement(row=settlement, path=world.yx.path, objection="少算了一次", by=world.stranger, now=NOW)
     with pytest.raises(Refusal, match="银杏里社区尚未签字"):
         settlements.post_settlement_to_ledger(row=settlement, by=second_clerk, now=NOW)
 
+    # Once both have signed, somebody who neither signed nor drew it posts it.
     settlements.sign_settlement(row=settlement, path=world.yx.path, by=world.stranger, now=NOW)
     for viewer in (signer, drawer):
         with pytest.raises(Refusal, match="其他同事"):
             settlements.post_settlement_to_ledger(row=settlement, by=viewer, now=NOW)
-    assert settlements.post_settlement_to_ledger(row=settlement, by=second_clerk, now=NOW).agreed_at
+    posted_settlement = settlements.post_settlement_to_ledger(row=settlement, by=second_clerk, now=NOW)
+    assert posted_settlement.agreed_at
     assert not list_findings()

@@ -15,16 +15,17 @@ def build_march_moment(text: str) -> datetime:
 
 def apply_entry(state, verb: str, at: str = "03T12:00", **fact):
     payload = {name: value.isoformat() if isinstance(value, datetime) else value for name, value in fact.items()}
-    return matter.apply_matter_entry(state, EntryData(verb, "system", "", build_march_moment(at), payload))
+    entry = EntryData(verb=verb, actor="system", on_behalf_of="", at=build_march_moment(at), payload=payload)
+    return matter.apply_matter_entry(state, entry)
 
 
 def build_opened_state(**more):
     """Heard on the 2nd at noon and due by the end of the 9th."""
     fact = {"title": "灯", "class": "ordinary", "holder": "物业", "level": 0, "voices": ["a"], "category": "shared"}
     return apply_entry(
-        None,
-        "opened",
-        "02T12:00",
+        state=None,
+        verb="opened",
+        at="02T12:00",
         due=build_march_moment("10T00:00"),
         clock_start=build_march_moment("02T12:00"),
         **fact | more,

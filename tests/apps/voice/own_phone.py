@@ -28,8 +28,10 @@ class Phone:
 
     def _show(self, response: Any, url: str) -> None:
         self.status = response.status_code
-        final_url = response.redirect_chain[-1][0] if response.redirect_chain else url
-        self.url = final_url.partition("#")[0]
+        final_url = url
+        if response.redirect_chain:
+            final_url, _status = response.redirect_chain[-1]
+        self.url, _hash, _fragment = final_url.partition("#")
         self.source = response.text
         self.page = html.fromstring(self.source).find(".//main")
 
@@ -58,6 +60,7 @@ class Phone:
         self._show(self.client.post(url, values, follow=True), url)
 
     def report(self, world: World, words: str = WORDS, **typed: str) -> str:
+        """Send words to the community, and return the number in the address of the page that follows."""
         self.open("/say/").press("发给社区", words=words, community=str(world.gh.pk), **typed)
         return self.url.split("/")[-2]
 

@@ -27,12 +27,12 @@ def build_square(lon: float, lat: float, size: float) -> str:
 
 def build_outlined_world() -> World:
     world = build_world()
-    for place, shape, lat, lon in (
-        (world.street, build_square(121.1, 31.1, 0.04), 311100000, 1211100000),
-        (world.gh, build_square(121.1, 31.1, 0.01), 311050000, 1211050000),
-        (world.yx, build_square(121.12, 31.1, 0.01), 311050000, 1211250000),
+    for place, shape, lat_e7, lon_e7 in (
+        (world.street, build_square(lon=121.1, lat=31.1, size=0.04), 311100000, 1211100000),
+        (world.gh, build_square(lon=121.1, lat=31.1, size=0.01), 311050000, 1211050000),
+        (world.yx, build_square(lon=121.12, lat=31.1, size=0.01), 311050000, 1211250000),
     ):
-        Place.objects.filter(pk=place.pk).update(shape=shape, lat_e7=lat, lon_e7=lon)
+        Place.objects.filter(pk=place.pk).update(shape=shape, lat_e7=lat_e7, lon_e7=lon_e7)
     return world
 
 
