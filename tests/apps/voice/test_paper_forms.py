@@ -66,8 +66,9 @@ def photograph_qr_code(link: str, *, turned: float = 7, scale: int = 6) -> bytes
     segno.make(link).save(code, kind="png", scale=scale)
     sheet = Image.new("RGB", (1240, 900), "white")
     sheet.paste(Image.open(code).convert("RGB"), (900, 60))
+    turned_sheet = sheet.rotate(turned, expand=True, fillcolor="white", resample=Image.Resampling.BICUBIC)
     buffer = io.BytesIO()
-    sheet.rotate(turned, expand=True, fillcolor="white", resample=Image.Resampling.BICUBIC).save(buffer, "JPEG")
+    turned_sheet.save(buffer, "JPEG")
     return buffer.getvalue()
 
 
@@ -145,7 +146,8 @@ def test_sheets_of_another_community_stay_closed(world: World) -> None:
     (sheet,) = create_forms(world)
     stranger = signed_in("yx-worker", "worker", world.yx)
 
-    assert stranger.post("/desk/paper/", {"code": sheet.code}).status_code == 422
+    lookup_response = stranger.post("/desk/paper/", {"code": sheet.code})
+    assert lookup_response.status_code == 422
     assert stranger.get(f"/desk/paper/{sheet.code}/").status_code == 404
 
     with pytest.raises(Http404):
@@ -206,7 +208,8 @@ def test_evaluation_from_paper_is_marked_as_such_and_reopens_the_matter(world: W
     fields = {"number": number, "solved": "no", "heard": "yes", "satisfied": "2", "comment": "", "key": "a"}
     client = signed_in("gh-worker", "worker", world.gh)
 
-    assert client.post(f"/desk/paper/{sheet.code}/", {**fields, "number": "GH-1"}).status_code == 422
+    wrong_number_response = client.post(f"/desk/paper/{sheet.code}/", {**fields, "number": "GH-1"})
+    assert wrong_number_response.status_code == 422
 
     response = client.post(f"/desk/paper/{sheet.code}/", fields)
     assert response.status_code == 302, response.content.decode()
@@ -230,24 +233,29 @@ def test_speaker_adds_confirms_and_withdraws_at_the_counter(world: World) -> Non
     number = slip.voice.thread.number
     client = signed_in("gh-worker", "worker", world.gh)
     url = f"/desk/hers/{number}/"
-    refused_response = client.post(
-        url, {"what": "confirm", "text": "", "key": "1"}
-    )  # who wrote it down does not confirm it
 
+    # The worker who wrote the words down cannot confirm them; a colleague can.
+    refused_response = client.post(url, {"what": "confirm", "text": "", "key": "1"})
     assert refused_response.status_code == 422
-
     intake.confirm_transcribed_voice_text(number=number, by=world.colleague, now=timezone.now())
-    assert client.post(url, {"what": "more", "text": "", "key": "2"}).status_code == 422
+
+    empty_addition_response = client.post(url, {"what": "more", "text": "", "key": "2"})
+    assert empty_addition_response.status_code == 422
+
     for action, text in (("more", "是三楼"), ("show", ""), ("hide", ""), ("withdraw", "")):
-        assert client.post(url, {"what": action, "text": text, "key": action}).status_code == 302, action
+        response = client.post(url, {"what": action, "text": text, "key": action})
+        assert response.status_code == 302, action
 
     verbs = ["confirmed", "corrected", "consented", "consent_withdrawn", "withdrawn"]
     entries = [entry for entry in Entry.objects.order_by("seq") if entry.verb in verbs]
     assert [entry.verb for entry in entries] == verbs
     assert {entry.on_behalf_of for entry in entries} == {str(world.wang.uuid)}  # both names are kept
     assert all(entry.actor.startswith("login:") for entry in entries)
-    assert json.loads(entries[1].payload)["words"]["mac"]
-    assert client.post(url, {"what": "again", "text": "又坏了", "key": "z"}).status_code == 422
+    correction_entry = entries[verbs.index("corrected")]
+    assert json.loads(correction_entry.payload)["words"]["mac"]
+
+    recurrence_response = client.post(url, {"what": "again", "text": "又坏了", "key": "z"})
+    assert recurrence_response.status_code == 422
 
 
 def test_speaker_confirms_the_words_once_by_slip(world: World) -> None:
@@ -278,7 +286,9 @@ def test_a_unit_speaks_up_and_follows_what_becomes_of_it(world: World) -> None:
     assert number in client.get("/unit/say/").content.decode()
     assert client.get(f"/slip/{number}/").status_code == 200
     assert signed_in("unit-water", None, world.street).get(f"/slip/{number}/").status_code == 404
-    assert client.post("/unit/say/", {"text": "", "key": "v"}).status_code == 422
+
+    empty_response = client.post("/unit/say/", {"text": "", "key": "v"})
+    assert empty_response.status_code == 422
 
 
 def test_units_name_typed_at_the_counter_is_recorded_as_the_unit(world: World) -> None:

@@ -1,4 +1,7 @@
-"""How long a matter's clock may be paused, how its deadline moves, and when it is escalated as late."""
+"""How long a matter's clock may be paused, how its deadline moves, and when it is escalated as late.
+
+A moment is a day of March and a time, such as `03T12:00`. An opened matter is due at `10T00:00`.
+"""
 
 from __future__ import annotations
 
@@ -11,44 +14,48 @@ from tests.apps.voice.matter_states import apply_entry, build_march_moment, buil
 
 
 def pause_clock(state, until, at="03T12:00", **payload):
+    """Pause the clock until the end of day `until` of March."""
     return apply_entry(state, "paused", at, until=f"2026-03-{until:02}", **payload)
 
 
 def test_a_pause_lasts_at_least_until_the_end_of_today():
-    assert pause_clock(build_opened_state(), 3, "03T23:59:59").paused_days == 1
+    state = pause_clock(build_opened_state(), until=3, at="03T23:59:59")
+    assert state.paused_days == 1
+
     with pytest.raises(Refusal, match="不能早于今天"):
-        pause_clock(build_opened_state(), 3, "04T00:00")
+        pause_clock(build_opened_state(), until=3, at="04T00:00")
 
 
 def test_all_pauses_together_keep_to_the_limit_of_the_class():
-    state = apply_entry(pause_clock(build_opened_state(pause_days=7), 4), "resumed", "05T00:00")
+    # The first pause uses two of the seven days.
+    state = pause_clock(build_opened_state(pause_days=7), until=4)
+    state = apply_entry(state, "resumed", "05T00:00")
     with pytest.raises(Refusal, match="最多挂起 7 天，剩余 5 天，最晚可挂起至 2026-03-10"):
-        pause_clock(state, 11, "06T12:00")
-    one_day_left, no_days_left = (
-        apply_entry(pause_clock(state, last_day, "06T12:00"), "resumed", "12T00:00") for last_day in (9, 10)
-    )
+        pause_clock(state, until=11, at="06T12:00")
 
-    assert (one_day_left.paused_days, no_days_left.paused_days) == (6, 7)
+    one_day_left = apply_entry(pause_clock(state, until=9, at="06T12:00"), "resumed", "12T00:00")
+    no_days_left = apply_entry(pause_clock(state, until=10, at="06T12:00"), "resumed", "12T00:00")
+    assert one_day_left.paused_days == 6
+    assert no_days_left.paused_days == 7
 
     for used_state, message in ((one_day_left, "剩余 1 天，最晚可挂起至 2026-03-12"), (no_days_left, "已达上限")):
         with pytest.raises(Refusal, match=message):
-            pause_clock(used_state, 20, "12T12:00")
+            pause_clock(used_state, until=20, at="12T12:00")
 
 
 def test_a_pause_never_brings_the_end_forward():
     for due in ("10T00:00", "13T00:00"):
-        state = pause_clock(build_opened_state(), 5, due=build_march_moment(due))
-        assert (state.due, state.unpaused_due, state.paused_at) == (
-            build_march_moment(due),
-            build_march_moment("10T00:00"),
-            build_march_moment("03T12:00"),
-        )
+        state = pause_clock(build_opened_state(), until=5, due=build_march_moment(due))
+        assert state.due == build_march_moment(due)
+        assert state.unpaused_due == build_march_moment("10T00:00")
+        assert state.paused_at == build_march_moment("03T12:00")
+
     with pytest.raises(Refusal, match="不能使办理时限提前"):
-        pause_clock(build_opened_state(), 5, due=build_march_moment("09T23:59:59"))
+        pause_clock(build_opened_state(), until=5, due=build_march_moment("09T23:59:59"))
 
 
 def test_a_pause_broken_off_counts_the_days_it_took_and_ends_between_both_ends():
-    state = pause_clock(build_opened_state(), 9, due=build_march_moment("17T00:00"))
+    state = pause_clock(build_opened_state(), until=9, due=build_march_moment("17T00:00"))
     for accepted_due, refused_due in (("10T00:00", "09T23:59:59"), ("17T00:00", "17T00:00:01")):
         resumed_state = apply_entry(state, "resumed", "05T09:00", due=build_march_moment(accepted_due))
         assert (resumed_state.due, resumed_state.paused_days) == (build_march_moment(accepted_due), 2)
@@ -58,27 +65,26 @@ def test_a_pause_broken_off_counts_the_days_it_took_and_ends_between_both_ends()
 
 
 def test_a_pause_that_ran_out_keeps_its_end_and_all_its_days():
-    resumed_state = apply_entry(
-        pause_clock(build_opened_state(), 9, due=build_march_moment("17T00:00")),
-        "resumed",
-        "10T00:00",
-        due=build_march_moment("12T00:00"),
-    )
+    paused_state = pause_clock(build_opened_state(), until=9, due=build_march_moment("17T00:00"))
+
+    resumed_state = apply_entry(paused_state, "resumed", "10T00:00", due=build_march_moment("12T00:00"))
+
     assert (resumed_state.due, resumed_state.paused_days) == (build_march_moment("17T00:00"), 7)
 
 
 def test_entries_without_an_end_move_the_clock_by_the_time_itself():
-    state = pause_clock(build_opened_state(), 5)
-    assert (state.due, apply_entry(state, "resumed", "04T18:00").due) == (
-        build_march_moment("12T12:00"),
-        build_march_moment("11T06:00"),
-    )
+    state = pause_clock(build_opened_state(), until=5)
+    assert state.due == build_march_moment("12T12:00")  # paused for two and a half days
+
+    resumed_state = apply_entry(state, "resumed", "04T18:00")
+    assert resumed_state.due == build_march_moment("11T06:00")  # paused for 30 hours
 
 
 def test_a_pause_moves_each_promise_and_remembers_its_day():
-    state = pause_clock(
-        build_promised_state(6, 20), 5, due=build_march_moment("07T00:00"), days={"6": "2026-03-09", "20": "2026-03-23"}
-    )
+    promised_state = build_promised_state(6, 20)  # promises for 6 and 20 March, whose ids are their days
+    moved_days = {"6": "2026-03-09", "20": "2026-03-23"}
+
+    state = pause_clock(promised_state, until=5, due=build_march_moment("07T00:00"), days=moved_days)
 
     assert state.due == build_march_moment("10T00:00")
     assert [promise.unpaused for promise in state.promises] == [date(2026, 3, 6), date(2026, 3, 20)]
@@ -90,21 +96,25 @@ def test_a_pause_moves_each_promise_and_remembers_its_day():
 
 def test_lateness_is_escalated_after_the_deadline_one_step_at_a_time():
     escalated_state = apply_entry(build_opened_state(), "late_told", "10T00:00", step=1)
+    assert escalated_state.told == 1
 
-    assert (escalated_state.told, apply_entry(escalated_state, "late_told", "13T00:00", step=2).told) == (1, 2)
+    escalated_twice_state = apply_entry(escalated_state, "late_told", "13T00:00", step=2)
+    assert escalated_twice_state.told == 2
 
-    for state, at, number in (
+    for state, at, step in (
         (build_opened_state(), "09T23:59:59", 1),
         (escalated_state, "13T00:00", 1),
         (escalated_state, "13T00:00", 3),
     ):
         with pytest.raises(Refusal, match="逾期"):
-            apply_entry(state, "late_told", at, step=number)
-    assert pause_clock(escalated_state, 20, "11T12:00").told == 0
+            apply_entry(state, "late_told", at, step=step)
+
+    paused_state = pause_clock(escalated_state, until=20, at="11T12:00")
+    assert paused_state.told == 0
 
 
 def test_the_clock_of_a_matter_that_waits_for_a_meeting_is_not_paused():
     explained_state = apply_entry(build_promised_state(6), "explained", window_ends=build_march_moment("11T00:00"))
     waiting_state = apply_entry(explained_state, "reopened", level=3, holder="街道", due=build_march_moment("30T00:00"))
     with pytest.raises(Refusal, match="未在计时"):
-        pause_clock(waiting_state, 20)
+        pause_clock(waiting_state, until=20)

@@ -13,7 +13,8 @@ from mulin.core.refusals import Refusal
 
 
 def build_entry(verb, day, **payload):
-    return EntryData(verb, "system", "", datetime.fromisoformat(f"2026-{day}T00:30+08:00").astimezone(UTC), payload)
+    at = datetime.fromisoformat(f"2026-{day}T00:30+08:00").astimezone(UTC)
+    return EntryData(verb, "system", "", at, payload)
 
 
 def build_served_entry(day, today="", way="hand"):
@@ -21,19 +22,19 @@ def build_served_entry(day, today="", way="hand"):
 
 
 def compute_state(*entries):
-    return petition.compute_petition_state_from_entries(
-        [build_entry(RECEIVED, "03-05", on="2026-03-02", limits=list(petition.STATUTORY)), *entries]
-    )
+    receipt_entry = build_entry(RECEIVED, "03-05", on="2026-03-02", limits=list(petition.STATUTORY))
+    return petition.compute_petition_state_from_entries([receipt_entry, *entries])
 
 
-ACCEPTED_AND_SERVED = (build_entry(ACCEPTED, "03-10"), build_served_entry("03-12"))
+ACCEPTANCE = build_entry(ACCEPTED, "03-10")
+ACCEPTED_AND_SERVED = (ACCEPTANCE, build_served_entry("03-12"))
 
 
 @pytest.mark.parametrize(
     ("entries", "due_on"),
     [
         ((), date(2026, 3, 17)),
-        (ACCEPTED_AND_SERVED[:1], date(2026, 3, 17)),
+        ((ACCEPTANCE,), date(2026, 3, 17)),
         (ACCEPTED_AND_SERVED, date(2026, 5, 9)),
         ((*ACCEPTED_AND_SERVED, build_entry(EXTENDED, "05-09", days=1)), date(2026, 5, 9)),
         (
@@ -47,6 +48,16 @@ ACCEPTED_AND_SERVED = (build_entry(ACCEPTED, "03-10"), build_served_entry("03-12
         ((*ACCEPTED_AND_SERVED, build_entry(ANSWERED, "04-01"), build_served_entry("04-03")), None),
         ((build_entry(DECLINED, "03-10"), build_served_entry("03-12")), None),
     ],
+    ids=[
+        "received",
+        "accepted",
+        "acceptance served",
+        "extended",
+        "extension by a day served",
+        "extension by thirty days served",
+        "answer served",
+        "refusal served",
+    ],
 )
 def test_a_deadline_stands_until_its_letter_is_served(entries, due_on):
     assert compute_state(*entries).due_on == due_on
@@ -55,7 +66,8 @@ def test_a_deadline_stands_until_its_letter_is_served(entries, due_on):
 def test_extensions_come_before_the_end_and_make_thirty_days_together():
     extended_once = (*ACCEPTED_AND_SERVED, build_entry(EXTENDED, "05-01", days=20), build_served_entry("05-01"))
 
-    assert compute_state(*extended_once, build_entry(EXTENDED, "05-29", days=10)).answer_by == date(2026, 6, 8)
+    state = compute_state(*extended_once, build_entry(EXTENDED, "05-29", days=10))
+    assert state.answer_by == date(2026, 6, 8)
 
     for day, days, message in (
         ("05-29", 11, "还可延长 10 天"),
@@ -68,17 +80,20 @@ def test_extensions_come_before_the_end_and_make_thirty_days_together():
 
 @pytest.mark.parametrize(("accepted_day", "refused_day"), [("03-10", "03-09"), ("03-12", "03-13")])
 def test_a_letter_is_served_between_its_day_and_today(accepted_day, refused_day):
-    assert not compute_state(ACCEPTED_AND_SERVED[0], build_served_entry(accepted_day, today="03-12")).unserved
+    state = compute_state(ACCEPTANCE, build_served_entry(accepted_day, today="03-12"))
+    assert not state.unserved
+
     with pytest.raises(Refusal, match="送达日期"):
-        compute_state(ACCEPTED_AND_SERVED[0], build_served_entry(refused_day, today="03-12"))
+        compute_state(ACCEPTANCE, build_served_entry(refused_day, today="03-12"))
 
 
 def test_thirty_days_for_a_review_run_from_receiving_the_answer():
     answered_entries = (*ACCEPTED_AND_SERVED, build_entry(ANSWERED, "04-01"))
-    assert compute_state(*answered_entries, build_served_entry("04-03", today="04-10", way="post")).review_by == date(
-        2026, 5, 3
-    )
-    assert (
-        compute_state(*answered_entries, build_served_entry("04-03", way="unreachable")).review_by,
-        compute_state(*ACCEPTED_AND_SERVED).review_by,
-    ) == (None, None)
+
+    served_by_post = compute_state(*answered_entries, build_served_entry("04-03", today="04-10", way="post"))
+    unreachable = compute_state(*answered_entries, build_served_entry("04-03", way="unreachable"))
+    unanswered = compute_state(*ACCEPTED_AND_SERVED)
+
+    assert served_by_post.review_by == date(2026, 5, 3)
+    assert unreachable.review_by is None
+    assert unanswered.review_by is None

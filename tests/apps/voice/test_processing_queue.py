@@ -41,7 +41,9 @@ def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
     assert f"{last_number} 已答复" in list_page.text
 
     colleague = signed_in("gh-colleague", "worker", world.gh)
-    assert "刚被同事处理" in colleague.post(f"/desk/voice/{last_number}/open/", fields).text
+    late_response = colleague.post(f"/desk/voice/{last_number}/open/", fields)
+    assert "刚被同事处理" in late_response.text
+
     blank_response = colleague.post(f"/desk/voice/{skipped_number}/answer/", {"text": " "})
     assert blank_response.context["form"]["text"].label == "答复内容（不公开）"
 
@@ -56,11 +58,12 @@ def test_the_public_title_is_proposed_from_listed_words_only() -> None:
         "我住3幢，菜场的路灯坏了": "路灯损坏",
     }
     for words, title in titles.items():
-        voice = intake.record_voice(
-            by=world.worker, now=later(), words=words, channel="counter", place=world.door
-        ).voice
-        form = worker.get(f"/desk/voice/{voice.thread.number}/?do=open").context["form"]
-        assert [form[name].value() or "" for name in ("title", "description", "message")] == [title, "", ""]
+        receipt = intake.record_voice(by=world.worker, now=later(), words=words, channel="counter", place=world.door)
+        form = worker.get(f"/desk/voice/{receipt.voice.thread.number}/?do=open").context["form"]
+
+        assert (form["title"].value() or "") == title
+        assert not form["description"].value()
+        assert not form["message"].value()
 
 
 def test_the_public_location_is_prefilled_only_with_the_name_of_a_known_place() -> None:
@@ -89,7 +92,8 @@ def test_promise_and_result_stand_above_the_question(client) -> None:
     session = client.session
     session[RECEIPTS_SESSION_KEY] = [town.first]
     session.save()
-    evaluation_section = client.get(f"/slip/{town.first}/").text.partition('id="judge"')[2]
-    above_question = evaluation_section.partition("这件事解决了吗")[0]
+    page = client.get(f"/slip/{town.first}/").text
+    _before_section, _marker, evaluation_section = page.partition('id="judge"')
+    above_question, _question, _below_question = evaluation_section.partition("这件事解决了吗")
 
     assert above_question.index("换灯") < above_question.index("装了声控灯") < above_question.index("<img")

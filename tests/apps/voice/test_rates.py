@@ -5,8 +5,10 @@ from __future__ import annotations
 import random
 import re
 from datetime import timedelta
+from typing import NamedTuple
 
 import pytest
+from django.core.cache import cache
 from django.test import Client
 from hypothesis import given
 from hypothesis import strategies as st
@@ -21,7 +23,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.records import checks
 from tests.world import NOON, World, build_jpeg, later
 
-MARCH = RateScope((202603,))
+MARCH = RateScope(months=(202603,))
 PHOTO = Photo(build_jpeg())
 
 
@@ -36,7 +38,7 @@ def test_the_interval_holds_the_share_and_narrows_with_more(n: int, data: st.Dat
     assert narrow_high - narrow_low <= high - low
 
 
-def test_known_intervals() -> None:
+def test_intervals_match_published_figures() -> None:
     """Newcombe (1998), table I: 81 of 263, 15 of 148, 1 of 29; 95 in 100."""
     assert Rate(81, 263).interval == (25, 37)  # 0.2553 to 0.3662
     assert Rate(15, 148).interval == (6, 17)  # 0.0624 to 0.1605
@@ -44,9 +46,9 @@ def test_known_intervals() -> None:
 
 
 def test_rate_of_too_few_cases_is_not_shown() -> None:
-    assert not Rate(9, 9).enough
-    assert Rate(9, 10).enough
-    assert Rate(2, 3, least=3).enough
+    assert not Rate(good=9, n=9).enough
+    assert Rate(good=9, n=10).enough
+    assert Rate(good=2, n=3, least=3).enough
 
 
 def test_months_go_back_over_the_year() -> None:
@@ -60,11 +62,13 @@ class Street:
         self.world = world
 
     def record_voice(self, now=NOON) -> str:
-        return intake.record_voice(
+        receipt = intake.record_voice(
             by=self.world.worker, now=now, words="灯", channel="counter", place=self.world.door
-        ).voice.thread.number
+        )
+        return receipt.voice.thread.number
 
     def open_matter(self, now=NOON, voices: int = 1, category: str = "shared") -> tuple[str, list[str]]:
+        """Return the number of the matter, and the numbers of its voices."""
         numbers = [self.record_voice(now) for _ in range(voices)]
         matters.open_matter(
             number=numbers[0],
@@ -111,22 +115,42 @@ def street(world: World) -> Street:
     return Street(world)
 
 
-def compute_rate_counts(now, scope: RateScope = MARCH) -> list[tuple[int, int, int]]:
-    """The (good, all, silent) counts of the answered, solved and satisfied rates."""
+class Counts(NamedTuple):
+    good: int
+    total: int
+    silent: int
+
+
+class RateCounts(NamedTuple):
+    answered: Counts
+    solved: Counts
+    satisfied: Counts
+
+
+NOTHING = Counts(good=0, total=0, silent=0)
+
+
+def compute_rate_counts(now, scope: RateScope = MARCH) -> RateCounts:
     performance_rates = rates.compute_performance_rates(scope, now=now, least=10)
-    return [(rate.good, rate.n, rate.silent) for rate in performance_rates]
+    answered, solved, satisfied = (Counts(rate.good, rate.n, rate.silent) for rate in performance_rates)
+    return RateCounts(answered, solved, satisfied)
 
 
 def test_a_matter_not_due_yet_counts_nowhere_and_one_overdue_counts_as_unanswered(street: Street) -> None:
     number, _voices = street.open_matter()
 
-    assert compute_rate_counts(NOON) == [(0, 0, 0)] * 3
+    assert compute_rate_counts(NOON) == RateCounts(answered=NOTHING, solved=NOTHING, satisfied=NOTHING)
 
+    # It is late from the very second of its deadline.
     end = Matter.objects.get(thread__number=number).due_at
-    assert compute_rate_counts(end) == [(0, 1, 1), (0, 0, 0), (0, 0, 0)]  # late from the very second
+    counts = compute_rate_counts(end)
+    assert counts.answered == Counts(good=0, total=1, silent=1)
+    assert counts.solved == counts.satisfied == NOTHING
 
     street.make_commitment(number, later(days=20))
-    assert compute_rate_counts(later(days=20)) == [(0, 1, 0), (0, 0, 0), (0, 0, 0)]
+    counts = compute_rate_counts(later(days=20))
+    assert counts.answered == Counts(good=0, total=1, silent=0)
+    assert counts.solved == counts.satisfied == NOTHING
 
 
 def test_answered_at_the_last_second_is_in_time(street: Street) -> None:
@@ -134,19 +158,19 @@ def test_answered_at_the_last_second_is_in_time(street: Street) -> None:
     end = Matter.objects.get(thread__number=number).due_at
     street.make_commitment(number, end - timedelta(seconds=1))
 
-    assert compute_rate_counts(later(days=1))[0] == (1, 1, 0)
+    assert compute_rate_counts(later(days=1)).answered == Counts(good=1, total=1, silent=0)
 
 
-def test_a_pause_is_no_lateness(street: Street, world: World) -> None:
+def test_paused_days_do_not_make_an_answer_late(street: Street, world: World) -> None:
     number, _voices = street.open_matter()
     deadlines.pause_matter_clock(
         number=number, reason="party", until=to_local_date(later(days=12)), text="", by=world.worker, now=later(days=1)
     )
 
-    assert compute_rate_counts(later(days=14))[0] == (0, 0, 0)
+    assert compute_rate_counts(later(days=14)).answered == NOTHING
 
     street.make_commitment(number, later(days=15))
-    assert compute_rate_counts(later(days=15))[0] == (1, 1, 0)
+    assert compute_rate_counts(later(days=15)).answered == Counts(good=1, total=1, silent=0)
 
 
 def test_silence_is_non_response_and_never_solved(street: Street) -> None:
@@ -155,7 +179,9 @@ def test_silence_is_non_response_and_never_solved(street: Street) -> None:
     street.deliver_commitment(number, later(hours=2))
     evaluations.close_evaluation_windows(now=later(days=9))
 
-    assert compute_rate_counts(later(days=9)) == [(1, 1, 0), (0, 0, 1), (0, 0, 1)]
+    counts = compute_rate_counts(later(days=9))
+    assert counts.answered == Counts(good=1, total=1, silent=0)
+    assert counts.solved == counts.satisfied == Counts(good=0, total=0, silent=1)
 
 
 def test_each_round_counts_and_a_recurrence_undoes_solved(street: Street, world: World) -> None:
@@ -165,16 +191,25 @@ def test_each_round_counts_and_a_recurrence_undoes_solved(street: Street, world:
     street.record_evaluation(first_voice, solved=False, satisfied=2, now=later(hours=3))
     street.record_evaluation(second_voice, solved=False, satisfied=4, now=later(hours=4))
 
-    assert compute_rate_counts(later(hours=4)) == [(1, 1, 0), (0, 1, 0), (0, 1, 0)]
+    counts = compute_rate_counts(later(hours=4))
+    assert counts.answered == Counts(good=1, total=1, silent=0)
+    assert counts.solved == counts.satisfied == Counts(good=0, total=1, silent=0)
 
+    # The second round solves it.
     street.make_commitment(number, later(days=1))
     street.deliver_commitment(number, later(days=2))
     street.record_evaluation(first_voice, solved=True, satisfied=5, now=later(days=3))
     street.record_evaluation(second_voice, solved=True, satisfied=4, now=later(days=3))
-    assert compute_rate_counts(later(days=3)) == [(2, 2, 0), (1, 2, 0), (1, 2, 0)]
+    counts = compute_rate_counts(later(days=3))
+    assert counts.answered == Counts(good=2, total=2, silent=0)
+    assert counts.solved == counts.satisfied == Counts(good=1, total=2, silent=0)
 
+    # It breaks again.
     evaluations.reopen_closed_matter(voice=first_voice, text="又暗了", by=world.worker, now=later(days=10))
-    assert compute_rate_counts(later(days=10)) == [(2, 2, 0), (0, 2, 0), (1, 2, 0)]
+    counts = compute_rate_counts(later(days=10))
+    assert counts.answered == Counts(good=2, total=2, silent=0)
+    assert counts.solved == Counts(good=0, total=2, silent=0)
+    assert counts.satisfied == Counts(good=1, total=2, silent=0)
     assert [matter_round.result for matter_round in Round.objects.order_by("number")] == ["not_solved", "again", ""]
     assert not list(checks.run_integrity_checks())
 
@@ -186,7 +221,10 @@ def test_accepted_explanation_counts_as_evaluated_but_not_solved(street: Street,
     )
     street.record_evaluation(voice, solved=True, satisfied=4, now=later(hours=2))
 
-    assert compute_rate_counts(later(hours=2)) == [(1, 1, 0), (0, 1, 0), (1, 1, 0)]
+    counts = compute_rate_counts(later(hours=2))
+    assert counts.answered == Counts(good=1, total=1, silent=0)
+    assert counts.solved == Counts(good=0, total=1, silent=0)
+    assert counts.satisfied == Counts(good=1, total=1, silent=0)
 
 
 def test_what_was_merged_counts_once(street: Street, world: World) -> None:
@@ -194,10 +232,10 @@ def test_what_was_merged_counts_once(street: Street, world: World) -> None:
     other_number, _other_voices = street.open_matter()
     matter_merging.merge_matters(number=other_number, into=number, by=world.worker, now=later(hours=1), reason="同一件")
 
-    assert compute_rate_counts(later(days=30))[0] == (0, 1, 1)
+    assert compute_rate_counts(later(days=30)).answered == Counts(good=0, total=1, silent=1)
 
     matter_merging.unmerge_matter(number=other_number, by=world.worker, now=later(hours=2), reason="两件")
-    assert compute_rate_counts(later(days=30))[0] == (0, 2, 2)
+    assert compute_rate_counts(later(days=30)).answered == Counts(good=0, total=2, silent=2)
     assert not list(checks.run_integrity_checks())
 
 
@@ -207,20 +245,30 @@ def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
     end = later(days=27)
     for index in range(24):
         start = later(hours=index)
-        number, voices = street.open_matter(start, dice.choice([1, 1, 3]), dice.choice(["shared", "noise"]))
+        number, voices = street.open_matter(
+            start, voices=dice.choice([1, 1, 3]), category=dice.choice(["shared", "noise"])
+        )
         if dice.random() < 0.85:
             street.make_commitment(number, start + timedelta(days=dice.choice([1, 2, 9])))
             street.deliver_commitment(number, start + timedelta(days=10))
-            for voice in voices[: dice.choice([0, 1, 3])]:
+            evaluator_count = dice.choice([0, 1, 3])
+            for voice in voices[:evaluator_count]:
                 if Matter.objects.get(thread__number=number).phase == "done":
-                    street.record_evaluation(voice, dice.random() < 0.7, dice.randint(1, 5), start + timedelta(days=11))
+                    street.record_evaluation(
+                        voice, solved=dice.random() < 0.7, satisfied=dice.randint(1, 5), now=start + timedelta(days=11)
+                    )
 
     evaluations.close_evaluation_windows(now=end)
 
-    assert all(sum(rate_counts) for rate_counts in compute_rate_counts(end))
+    assert NOTHING not in compute_rate_counts(end)
 
-    scopes = [MARCH, RateScope((202603,), place="BG/GH/"), RateScope((202603,), unit=str(world.property.uuid))]
-    scopes += [RateScope((202603,), category="noise"), RateScope((202603, 202602))]
+    scopes = [
+        MARCH,
+        RateScope(months=(202603,), place="BG/GH/"),
+        RateScope(months=(202603,), unit=str(world.property.uuid)),
+        RateScope(months=(202603,), category="noise"),
+        RateScope(months=(202603, 202602)),
+    ]
     for scope in scopes:
         overall_rates = rates.compute_performance_rates(scope, now=end, least=1)
         for kind, rate in overall_rates.list_rates_with_kinds():
@@ -230,9 +278,9 @@ def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
 
         for grouping in GROUPINGS:
             group_rates = rates.compute_rates_by_group(grouping, scope, now=end, least=1).values()
-            for index in range(3):
-                assert sum(group[index].n for group in group_rates) == overall_rates[index].n
-                assert sum(group[index].good for group in group_rates) == overall_rates[index].good
+            for rate_index, overall_rate in enumerate(overall_rates):
+                assert sum(group[rate_index].n for group in group_rates) == overall_rate.n
+                assert sum(group[rate_index].good for group in group_rates) == overall_rate.good
     assert not list(checks.run_integrity_checks())
 
 
@@ -250,8 +298,6 @@ def test_the_page_shows_no_share_of_few_and_links_lead_to_as_many_rows(world: Wo
     assert "%</b>" not in page
 
     RateRule.objects.update(least=3)
-    from django.core.cache import cache
-
     cache.clear()
     page = Client().get("/rates/").content.decode()
     cache.clear()

@@ -19,9 +19,10 @@ pytestmark = pytest.mark.django_db
 
 
 def record_paper_voice(world: World, door_text: str, words: str, name: str = "") -> str:
-    place = (
-        get_or_create_door(community=world.gh, text=door_text, by=world.worker, now=later()) if door_text else world.gh
-    )
+    place = world.gh
+    if door_text:
+        place = get_or_create_door(community=world.gh, text=door_text, by=world.worker, now=later())
+
     speaker = intake.Speaker(name=name)
     receipt = intake.record_voice(
         by=world.worker, now=later(), words=words, channel="paper", place=place, speaker=speaker, with_slip=False
@@ -40,10 +41,13 @@ def test_slips_are_printed_in_walking_order_and_anonymous_ones_can_be_left_out(w
     assert re.findall(r'class="number">([^<]+)', page) == [lower_floor_number, upper_floor_number]
     assert Voice.objects.get(thread__number=lower_floor_number).place.name in page
     assert re.findall(r'class="number">[^<]+</p><p>([^<]+)', compact_markup(page)) == ["反映问题", "反映问题"]
-    assert not {word for word in ("楼道灯", "不敢下楼", "王大爷") if word in page}
+    for words in ("楼道灯", "不敢下楼", "王大爷"):
+        assert words not in page
     assert Voice.objects.get(slip_printed_at=None).thread.number == anonymous_number
 
-    assert worker.post("/desk/slips/", {"number": anonymous_number, "named_only": "on"}).status_code == 302
+    response = worker.post("/desk/slips/", {"number": anonymous_number, "named_only": "on"})
+    assert response.status_code == 302
+
     page = worker.post("/desk/slips/", run).content.decode()
     assert re.findall(r'class="number">([^<]+)', page) == [lower_floor_number, upper_floor_number, anonymous_number]
 
@@ -86,13 +90,19 @@ def test_a_stack_is_printed_again_only_after_a_page_that_warns(world: World) -> 
         "words": "垃圾桶没有人倒",
         "key": "k" * 32,
     }
-    assert worker.post(stack_url, fields).status_code == 302
+    response = worker.post(stack_url, fields)
+    assert response.status_code == 302
 
     worker.post("/desk/slips/", {"number": Voice.objects.get().thread.number, "key": "first"})
     first_slip_mac = Voice.objects.get().slip_mac
     assert 'href="?do=reprint"' in worker.get(stack_url).text
     assert "不可撤销" in worker.get(stack_url + "?do=reprint").text
-    assert worker.post(stack_url, {"do": "reprint", "named_only": "on", "key": "named"}).status_code == 422
+
+    # The only slip is anonymous, so there is nothing to print for named speakers.
+    named_only_response = worker.post(stack_url, {"do": "reprint", "named_only": "on", "key": "named"})
+    assert named_only_response.status_code == 422
     assert Voice.objects.get().slip_mac == first_slip_mac
-    assert worker.post(stack_url, {"do": "reprint", "key": "all"})["Content-Type"] == "application/pdf"
+
+    reprint_response = worker.post(stack_url, {"do": "reprint", "key": "all"})
+    assert reprint_response["Content-Type"] == "application/pdf"
     assert Voice.objects.get().slip_mac not in {first_slip_mac, ""}

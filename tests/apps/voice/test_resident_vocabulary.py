@@ -25,12 +25,15 @@ def test_public_pages_never_use_the_words_of_the_staff(world: World, client: Cli
         number=number, what="换灯", due=NOON.date() + timedelta(days=1), by=world.unit, now=NOON
     )
     deliver_promise(world, number, "换灯", NOON)
-    assert STAFF_WORDS.search(signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").text)
+    staff_page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").text
+    assert STAFF_WORDS.search(staff_page)
 
-    public_pages = [
-        page for page in samples.PAGES if not (page.desk or page.sign_in) and not page.name.startswith("gallery")
-    ]
-    urls = {page.url() for page in public_pages if page.arguments is samples.Sample.arguments}
+    urls = set()
+    for page in samples.PAGES:
+        is_public = not page.desk and not page.sign_in
+        takes_no_arguments = page.arguments is samples.Sample.arguments  # the field's default
+        if is_public and takes_no_arguments and not page.name.startswith("gallery"):
+            urls.add(page.url())
     urls |= {reverse("voice:thread", args=[number]), reverse("voice:rates")}
 
     responses = {url: client.get(url) for url in urls}

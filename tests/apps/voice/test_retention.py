@@ -98,14 +98,23 @@ def test_words_of_a_closed_matter_may_go_after_thirty_years(world: World, age: i
     waiting_voice = record_voice(world, NOON, "还没有人理")
     is_expired = age > THIRTY_YEARS_IN_DAYS
 
-    assert delete_expired_voice_data(later(days=age)) == ({"voice.words": 1} if is_expired else {})
-    assert read_stored_texts() == ({"还没有人理"} if is_expired else {"还没有人理", "灯坏了", "亮了"})
-    assert Voice.objects.filter(speaker=None).count() == is_expired
+    deleted_counts = delete_expired_voice_data(later(days=age))
+
+    if is_expired:
+        assert deleted_counts == {"voice.words": 1}
+        assert read_stored_texts() == {"还没有人理"}
+        assert Voice.objects.filter(speaker=None).count() == 1
+    else:
+        assert deleted_counts == {}
+        assert read_stored_texts() == {"还没有人理", "灯坏了", "亮了"}
+        assert Voice.objects.filter(speaker=None).count() == 0
     assert not list(checks.run_integrity_checks())
 
     waiting_voice.refresh_from_db()
     assert waiting_voice.state == Voice.State.WAITING
-    assert delete_expired_voice_data(later(days=age)) == {}
+
+    second_run_counts = delete_expired_voice_data(later(days=age))
+    assert second_run_counts == {}
 
 
 def test_a_matter_that_is_open_keeps_its_words(world: World) -> None:
@@ -121,7 +130,9 @@ def test_a_matter_that_is_open_keeps_its_words(world: World) -> None:
         now=NOON,
     )
 
-    assert delete_expired_voice_data(later(days=THIRTY_YEARS_IN_DAYS * 2)) == {}
+    deleted_counts = delete_expired_voice_data(later(days=THIRTY_YEARS_IN_DAYS * 2))
+
+    assert deleted_counts == {}
     assert read_stored_texts() == {"灯坏了"}
 
 
@@ -131,9 +142,12 @@ def test_answered_and_withdrawn_words_go_too(world: World) -> None:
     intake.answer_voice_directly(number=answered_voice.thread.number, text="这样办", by=world.worker, now=NOON)
     intake.withdraw_voice(number=withdrawn_voice.thread.number, by=world.worker, now=later(days=10))
 
-    assert delete_expired_voice_data(later(days=THIRTY_YEARS_IN_DAYS + 1)) == {"voice.words": 1}
+    deleted_counts = delete_expired_voice_data(later(days=THIRTY_YEARS_IN_DAYS + 1))
+    assert deleted_counts == {"voice.words": 1}
     assert read_stored_texts() == {"二"}
-    assert delete_expired_voice_data(later(days=THIRTY_YEARS_IN_DAYS + 11)) == {"voice.words": 1}
+
+    deleted_counts = delete_expired_voice_data(later(days=THIRTY_YEARS_IN_DAYS + 11))
+    assert deleted_counts == {"voice.words": 1}
     assert read_stored_texts() == set()
     assert not list(checks.run_integrity_checks())
 
@@ -148,8 +162,11 @@ def test_files_of_what_was_taken_back_go_after_thirty_days(world: World) -> None
 
     intake.withdraw_voice(number=withdrawn_voice.thread.number, by=world.worker, now=NOON)
 
-    assert delete_expired_voice_data(later(days=30)) == {}
-    assert delete_expired_voice_data(later(days=31)) == {"voice.files": 1}
+    deleted_on_day_30 = delete_expired_voice_data(later(days=30))
+    deleted_on_day_31 = delete_expired_voice_data(later(days=31))
+
+    assert deleted_on_day_30 == {}
+    assert deleted_on_day_31 == {"voice.files": 1}
     assert Attachment.objects.get().thread == kept_voice.thread
     assert Entry.objects.filter(thread=withdrawn_voice.thread, verb="redacted").exists()
     assert not list(checks.run_integrity_checks())
@@ -165,8 +182,14 @@ def test_departed_person_is_kept_as_long_as_the_words_are(world: World) -> None:
     assert deleted_counts["people.left"] == 0
 
     intake.answer_voice_directly(number=voice.thread.number, text="这样办", by=world.worker, now=later(days=800))
-    assert dict(retention.delete_all_expired(now=later(days=801)))["people.left"] == 0
-    assert retention.delete_expired_batch(WORDS, now=later(days=801 + THIRTY_YEARS_IN_DAYS)) == 1
-    assert dict(retention.delete_all_expired(now=later(days=801 + THIRTY_YEARS_IN_DAYS)))["people.left"] == 1
+    deleted_counts = dict(retention.delete_all_expired(now=later(days=801)))
+    assert deleted_counts["people.left"] == 0
+
+    # The person goes once the words have gone, thirty years after the answer.
+    thirty_years_later = later(days=801 + THIRTY_YEARS_IN_DAYS)
+    deleted_word_count = retention.delete_expired_batch(WORDS, now=thirty_years_later)
+    deleted_counts = dict(retention.delete_all_expired(now=thirty_years_later))
+    assert deleted_word_count == 1
+    assert deleted_counts["people.left"] == 1
     assert not Person.objects.filter(pk=world.wang.pk).exists()
     assert not list(checks.run_integrity_checks())

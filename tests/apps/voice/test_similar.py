@@ -5,7 +5,7 @@ open.
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 from types import SimpleNamespace
 
 import pytest
@@ -60,18 +60,19 @@ def test_an_open_matter_and_a_waiting_voice_are_shown_with_the_words_they_share(
     shared_words = {piece.text for similar in similar_items for piece in similar.pieces if piece.shared}
     assert {"楼道灯", "不亮"} <= shared_words
     assert unrelated_slip.voice.thread.number not in list_numbers(similar_items)
-    assert list_numbers(find_similar(world, without=waiting_slip.voice.thread.number)) == [
-        lamp_slip.voice.thread.number
-    ]
+
+    other_items = find_similar(world, without=waiting_slip.voice.thread.number)
+    assert list_numbers(other_items) == [lamp_slip.voice.thread.number]
 
 
 def test_whoever_does_not_read_a_voice_never_sees_it_as_alike(world: World) -> None:
     record_sample_voice(world, PLANTED)
 
-    assert len(find_similar(world, text=PLANTED)) == len(find_similar(world, world.clerk, PLANTED)) == 1
+    for reader in (world.worker, world.clerk):
+        assert len(find_similar(world, reader, text=PLANTED)) == 1
 
-    everybody_else = [world.stranger, world.unit, Viewer(), replace(world.worker, grants=())]
-    assert not [similar for viewer in everybody_else for similar in find_similar(world, viewer, PLANTED)]
+    for outsider in (world.stranger, world.unit, Viewer(), replace(world.worker, grants=())):
+        assert not find_similar(world, outsider, text=PLANTED)
     assert not find_similar(world, text=PLANTED, public=True)
 
     page = signed_in("yx-worker", "worker", world.yx).get("/desk/say/")
@@ -109,36 +110,41 @@ def test_matter_of_another_community_is_shown_only_if_very_similar(world: World)
 
 def test_index_is_rebuilt_for_another_register_or_another_day(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     keeper = similarity_index.OpenTextIndex()
+    next_day = NOON + timedelta(days=1)
+
+    def count_similar(now: datetime) -> int:
+        return len(keeper.find_similar(SAID, now=now, most=9, least=0.1))
+
     record_sample_voice(world)
+    assert count_similar(NOON) == 1
 
-    assert len(keeper.find_similar(SAID, now=NOON, most=9, least=0.1)) == 1
-
+    # It is kept within a day, and rebuilt on the next.
     first_memory = keeper._memory
-    assert len(keeper.find_similar(SAID, now=later(hours=1), most=9, least=0.1)) == 1
+    assert count_similar(later(hours=1)) == 1
     assert keeper._memory is first_memory
 
-    keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)
+    count_similar(next_day)
     assert keeper._memory is not first_memory
 
+    # It is rebuilt for another register.
     keeper._memory.seq = 1
     keeper._memory.head = "another register"
-    assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 1
+    assert count_similar(next_day) == 1
     assert keeper._memory.head != "another register"
 
+    # Many new texts are indexed in a thread, which is run by hand below.
     monkeypatch.setattr(similarity_index, "MAX_INLINE_TEXTS", 1)
     started_threads: list[similarity_index.Thread] = []
     monkeypatch.setattr(similarity_index.Thread, "start", lambda self: started_threads.append(self))  # noqa: PLW0108 - a method
     for _ in range(3):
         record_sample_voice(world)
-    assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 1, (
-        "the old one serves meanwhile"
-    )
+    assert count_similar(next_day) == 1, "the old one serves meanwhile"
 
     (builder,) = started_threads
     # The builder would otherwise close the test's own connection.
     monkeypatch.setattr(similarity_index, "connection", SimpleNamespace(close=lambda: None))
     builder.run()
-    assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 4
+    assert count_similar(next_day) == 4
 
 
 YARD = "北门外那个收购站天不亮就砸铁皮，纸板堆得比围墙还高，老鼠都跑到楼里来了。"
@@ -157,9 +163,8 @@ def test_only_staff_who_read_the_linked_words_get_a_hint_from_them(world: World)
 
     assert list_numbers(find_similar(world, text=YARD_AGAIN)) == [number]
     assert not find_similar(world, text=YARD_AGAIN, public=True)
-    assert not [
-        similar for viewer in (world.stranger, world.unit, Viewer()) for similar in find_similar(world, viewer, YARD)
-    ]
+    for outsider in (world.stranger, world.unit, Viewer()):
+        assert not find_similar(world, outsider, text=YARD)
 
 
 @pytest.mark.parametrize("index_lags", [False, True])

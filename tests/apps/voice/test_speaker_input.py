@@ -6,6 +6,7 @@ import re
 from datetime import timedelta
 
 import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.http import HttpResponse
 from django.test import Client
 from django.utils import timezone
@@ -40,15 +41,24 @@ def build_photos(count: int) -> list[Photo]:
 
 
 def record_evaluation(world: World, number: str, **more: object) -> Matter:
-    slip = build_slip_holder(intake.Receipt(Voice.objects.get(thread__number=number), ""))
+    voice = Voice.objects.get(thread__number=number)
+    slip_holder = build_slip_holder(intake.Receipt(voice, secret=""))
     answers = {"heard": True, "solved": False, "satisfied": 2, "how": "slip", "comment": REASON, **more}
-    return evaluations.record_evaluation(voice=number, by=slip, now=later(hours=5), **answers)  # type: ignore[arg-type]
+    return evaluations.record_evaluation(voice=number, by=slip_holder, now=later(hours=5), **answers)  # type: ignore[arg-type]
 
 
 def read_unit_page(world: World, number: str) -> str:
     response: HttpResponse = signed_in("unit-gh-property", None, world.gh).get(f"/unit/matter/{number}/")
     assert response.status_code == 200
     return response.content.decode()
+
+
+def open_client_with_slip(number: str) -> Client:
+    client = Client()
+    session = client.session
+    session["slips"] = [number]
+    session.save()
+    return client
 
 
 def test_speakers_reason_comes_first_on_the_units_page_and_is_answered(world: World) -> None:
@@ -59,13 +69,15 @@ def test_speakers_reason_comes_first_on_the_units_page_and_is_answered(world: Wo
         number=number, words=MORE, for_unit=True, by=world.worker, now=later(hours=4), photos=build_photos(1), key="m"
     )
 
-    assert record_evaluation(world, number, for_unit=True, photos=build_photos(2)).level == 1
+    matter = record_evaluation(world, number, for_unit=True, photos=build_photos(2))
+    assert matter.level == 1
 
     page = read_unit_page(world, number)
     assert page.index(REASON) < page.index(MORE) < page.index("基本信息")
     assert "王桂芳" not in page
     assert "3 幢 201" not in page
 
+    # The three photos are open to this unit and to no outsider.
     unit = signed_in("unit-gh-property", None, world.gh)
     photo_urls = re.findall(r'src="(/say/photo/[^"]+)"', page)
     assert len(photo_urls) == 3
@@ -73,15 +85,13 @@ def test_speakers_reason_comes_first_on_the_units_page_and_is_answered(world: Wo
     for outsider in (Client(), signed_in("unit-water", None, world.street), signed_in("yx-worker", "worker", world.yx)):
         assert {outsider.get(url).status_code for url in photo_urls} == {404}
 
+    # The speaker reads the reply, but only with the slip.
     response = unit.post(f"/unit/matter/{number}/reply/", {"text": "明天再来修另一半", "key": "r"})
     assert response.status_code == 302
 
-    speaker_client = Client()
-    assert speaker_client.get(f"/slip/{number}/").status_code == 404
+    assert Client().get(f"/slip/{number}/").status_code == 404
 
-    session = speaker_client.session
-    session["slips"] = [number]
-    session.save()
+    speaker_client = open_client_with_slip(number)
     slip_page = speaker_client.get(f"/slip/{number}/").content.decode()
     assert slip_page.index("明天再来修另一半") < slip_page.index(REASON)
     assert {speaker_client.get(url).status_code for url in photo_urls} == {200}
@@ -96,7 +106,7 @@ def test_what_was_written_before_stays_private(world: World) -> None:
     intake.add_voice_supplement(number=number, words=MORE, by=world.worker, now=later(hours=4))
     record_evaluation(world, number)
 
-    assert {*Correction.objects.values_list("for_unit", flat=True)} == {False}
+    assert set(Correction.objects.values_list("for_unit", flat=True)) == {False}
 
     page = read_unit_page(world, number)
     for words in (REASON, MORE, "三幢二楼"):
@@ -131,7 +141,8 @@ def test_recurrence_text_is_read_by_the_unit_and_erased_with_the_voice(world: Wo
         voice=number, text=AGAIN, for_unit=True, by=build_slip_holder(slip), now=later(days=3)
     )
 
-    assert read_unit_page(world, number).index(AGAIN) < read_unit_page(world, number).index("基本信息")
+    page = read_unit_page(world, number)
+    assert page.index(AGAIN) < page.index("基本信息")
 
     intake.withdraw_voice(number=number, by=build_slip_holder(slip), now=later(days=4), forget=True)
     assert AGAIN not in read_unit_page(world, number)
@@ -146,8 +157,14 @@ def test_a_fourth_photo_is_refused_and_nothing_is_recorded(world: World) -> None
 
 def test_no_public_text_names_the_door_of_whoever_spoke(world: World) -> None:
     number = record_sample_voice(world).voice.thread.number
-    descriptions = ({"description": text} for text in ("3-201 的水管", "3号楼的201", "三幢二楼201室", "3幢，201室"))
-    for wording in ({"title": "3幢201漏水"}, *descriptions, {"where": "3 幢 201 室"}):
+    for wording in (
+        {"title": "3幢201漏水"},
+        {"description": "3-201 的水管"},
+        {"description": "3号楼的201"},
+        {"description": "三幢二楼201室"},
+        {"description": "3幢，201室"},
+        {"where": "3 幢 201 室"},
+    ):
         with pytest.raises(Refusal, match="不能包含反映人的门牌"):
             open_sample_matter(world, number, **wording)
 
@@ -187,10 +204,7 @@ def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: W
     assert worker.get(f"/desk/voice/{number}/").status_code == 404
     assert signed_in("yx-worker", "worker", world.yx).get(f"/desk/voice/{number}/").status_code == 200
 
-    speaker_client = Client()
-    session = speaker_client.session
-    session["slips"] = [number]
-    session.save()
+    speaker_client = open_client_with_slip(number)
     assert "已转交银杏里社区继续办理" in speaker_client.get(f"/slip/{number}/").content.decode()
 
     with pytest.raises(Refusal, match="不能包含反映人的门牌"):
@@ -213,7 +227,7 @@ def test_a_worker_writes_down_where_it_is_for_whoever_goes_there(world: World) -
     location.set_voice_location(number=number, text="厨房水槽下面", at_home=True, by=world.worker, now=later(hours=2))
     page = read_unit_page(world, number)
     assert "厨房水槽下面" in page
-    assert "3 幢 201" in page, "she agreed"
+    assert "3 幢 201" in page, "the speaker agreed"
     assert not DOOR.search(Client().get(f"/t/{number}/").content.decode())
     assert not DOOR.search("".join(Entry.objects.values_list("payload", flat=True)))
 
@@ -234,24 +248,28 @@ def test_speakers_own_door_typed_as_the_place_is_not_marked_as_home(world: World
 def test_resident_reports_location_and_photos_by_phone(world: World) -> None:
     files = [build_jpeg("olive"), build_jpeg("navy"), build_jpeg("teal"), build_jpeg("red")]
 
-    def post_report(count: int, **more: object) -> HttpResponse:
-        from django.core.files.uploadedfile import SimpleUploadedFile
-
-        uploads = [SimpleUploadedFile(f"{index}.jpg", content) for index, content in enumerate(files[:count])]
+    def post_report(photo_count: int, **more: object) -> HttpResponse:
+        uploads = [SimpleUploadedFile(f"{index}.jpg", content) for index, content in enumerate(files[:photo_count])]
         fields = {"community": world.gh.pk, "kind": "complaint", "words": "楼道灯不亮", "where": "3幢楼下", **more}
-        return Client().post("/say/", {**fields, "photos": uploads, "key": f"k{count}{len(more)}"})
+        form_key = f"k{photo_count}{len(more)}"  # differs for each report below
+        return Client().post("/say/", {**fields, "photos": uploads, "key": form_key})
 
-    response = post_report(4)
+    response = post_report(photo_count=4)
     assert response.status_code == 422
     assert "您选了 4 张" in response.content.decode()
     assert "楼道灯不亮" in response.content.decode()
-    assert "请填写门牌" in post_report(1, at_home="on").content.decode()
 
-    assert post_report(3, door="3-201").status_code == 302
+    response = post_report(photo_count=1, at_home="on")
+    assert "请填写门牌" in response.content.decode()
+
+    response = post_report(photo_count=3, door="3-201")
+    assert response.status_code == 302
     voice = Voice.objects.get()
     assert (voice.where, voice.spot, voice.place, voice.for_unit) == ("3幢楼下", world.door.parent, world.door, True)
 
-    assert post_report(0, door="9-999", at_home="on").status_code == 302
+    # A door that is not known is kept as text.
+    response = post_report(photo_count=0, door="9-999", at_home="on")
+    assert response.status_code == 302
     voice = Voice.objects.latest("pk")
     assert (voice.address, voice.where, voice.place) == ("9-999", "9-999 3幢楼下", world.gh)
 
@@ -265,15 +283,14 @@ def test_comment_of_an_evaluation_by_slip_reaches_the_unit(world: World) -> None
     unit_actions.deliver_commitment(
         number=number, commitment=promise.uuid, text="好了", photos=build_photos(1), by=world.unit, now=timezone.now()
     )
-    speaker_client = Client()
-    session = speaker_client.session
-    session["slips"] = [number]
-    session.save()
+    speaker_client = open_client_with_slip(number)
     page = speaker_client.get(f"/slip/{number}/").content.decode()
 
     assert "承办单位能看到这些内容，看不到您的姓名" in page
 
     answers = {"solved": "no", "heard": "yes", "satisfied": "2", "comment": REASON, "key": "j"}
-    assert speaker_client.post(f"/slip/{number}/judge/", answers).status_code == 302
+    response = speaker_client.post(f"/slip/{number}/judge/", answers)
+
+    assert response.status_code == 302
     assert Evaluation.objects.get().for_unit
     assert REASON in read_unit_page(world, number)
