@@ -29,8 +29,9 @@ def _on_case_date_corrected(case: Case, _was: Mapping[str, Any], writer: Registe
     entries = writer.list_thread_entries(case.thread)
     case.due_on = rules.compute_mediation_state(entries).due_on
     case.save(update_fields=["due_on"])
-    for payload in (entry.payload for entry in entries if entry.verb == "session_noted"):
-        case.notes.filter(text__uuid=payload["text"]["sealed"]).update(on=payload["on"])
+    for entry in entries:
+        if entry.verb == "session_noted":
+            case.notes.filter(text__uuid=entry.payload["text"]["sealed"]).update(on=entry.payload["on"])
 
 
 register(

@@ -55,6 +55,7 @@ def _verify_siting_studies() -> Iterator[int | Finding]:
         elif payload_of_study["proven"] and not is_stored_siting_study_verified(study):
             yield Finding(study.thread.number, "选址证明未通过重新验证")
 
+    # What is left was recorded in the register but has no study.
     yield from (Finding(number, "台账中已完成的选址测算缺失") for number in payloads_by_number)
 
 

@@ -52,25 +52,35 @@ def _draw_labels(labels: list[tuple[str, Spot]]) -> SafeString:
     return format_html(template, LABEL_FONT_SIZE, map_svg.GREEN, texts)
 
 
+def _draw_path(path_data: str, *, colour: str, width: int) -> SafeString:
+    """Draw a solid line with round ends."""
+    return format_html(map_svg.STROKE, colour, width, "none", "round", path_data)
+
+
 def build_map_preview(map_file: MapFile) -> MapPreview:
     """Draw a map file's paths, waters and names, with a dot for everything already positioned."""
     network = walking_network.deserialize_walking_network(bytes(map_file.data))
     west, south, east, north = measure_map_extent(network)
-    middle = (west + east) // 2, (south + north) // 2
-    scale = np.array(metres_per_degree(np.array(middle[1] / 1e7))) / 1e7
+    middle_lon = (west + east) // 2
+    middle_lat = (south + north) // 2
+    middle = (middle_lon, middle_lat)
+    # Coordinates are in ten-millionths of a degree.
+    scale = np.array(metres_per_degree(np.array(middle_lat / 1e7))) / 1e7
 
-    def project_to_drawing(points: object) -> list[tuple[float, float]]:
-        return [(x, y) for x, y in ((np.array(points).reshape(-1, 2) - middle) * scale).tolist()]
+    def to_local_metres(points: object) -> list[tuple[float, float]]:
+        offsets = np.array(points).reshape(-1, 2) - middle  # one row of longitude and latitude for each point
+        return [(x, y) for x, y in (offsets * scale).tolist()]
 
-    north_east_corner = project_to_drawing([(east, north)])[0]
-    frame = Frame(0, 0, max(*north_east_corner, 100) * 1.05)
-    node_metres = project_to_drawing(np.stack([network.lon7, network.lat7], axis=1))
+    [(half_width, half_height)] = to_local_metres([(east, north)])
+    frame = Frame(x=0, y=0, half=max(half_width, half_height, 100) * 1.05)
+    node_metres = to_local_metres(np.stack([network.lon7, network.lat7], axis=1))
 
     water_lines: list[str] = []
     way_lines: list[str] = []
     streets = []
     for way, flags in enumerate(network.flags.tolist()):
-        course = [node_metres[node] for node in network.refs[network.start[way] : network.start[way + 1]].tolist()]
+        nodes = network.refs[network.start[way] : network.start[way + 1]].tolist()
+        course = [node_metres[node] for node in nodes]
         drawing_points = list(dict.fromkeys(map(frame.to_drawing_units, course)))
         if len(drawing_points) > 1 and not flags & reach.Way.WALL:
             lines = water_lines if flags & reach.Way.WATER else way_lines
@@ -78,23 +88,26 @@ def build_map_preview(map_file: MapFile) -> MapPreview:
         if name := network.names[int(network.name[way])]:
             streets.append((name, course))
 
-    settlements = [(name, project_to_drawing([(lon, lat)])[0]) for name, lon, lat in json.loads(map_file.settlements)]
-    labels = [(name, frame.to_drawing_units(point)) for name, point in settlements if frame.contains_point(point, 0.9)]
+    settlements = [(name, to_local_metres([(lon, lat)])[0]) for name, lon, lat in json.loads(map_file.settlements)]
+    labels = [
+        (name, frame.to_drawing_units(point)) for name, point in settlements if frame.contains_point(point, beyond=0.9)
+    ]
     labels += [(label.text, (label.x, label.y)) for label in place_street_labels(frame, streets)]
 
-    positioned = project_to_drawing(list_place_and_facility_coordinates())
+    positioned = to_local_metres(list_place_and_facility_coordinates())
     dots = sorted({frame.to_drawing_units(point) for point in positioned if frame.contains_point(point)})
 
+    dot_path = "".join(f"M{x} {y}h1" for x, y in dots)
     parts = [
-        format_html(map_svg.STROKE, "#7fb2c9", 3, "none", "round", "".join(water_lines)),
-        format_html(map_svg.STROKE, "#9c8f76", 2, "none", "round", "".join(way_lines)),
-        format_html(map_svg.STROKE, map_svg.WARM, 9, "none", "round", "".join(f"M{x} {y}h1" for x, y in dots)),
+        _draw_path("".join(water_lines), colour="#7fb2c9", width=3),
+        _draw_path("".join(way_lines), colour="#9c8f76", width=2),
+        _draw_path(dot_path, colour=map_svg.WARM, width=9),
         _draw_labels(labels),
     ]
     return MapPreview(
         picture=map_svg.render_svg(_("地图预览：道路、河流和地名"), parts),
         ways=len(network.flags),
-        width_km=f"{frame.half / 500:.1f}",
+        width_km=f"{2 * frame.half / 1000:.1f}",
         middle=format_map_points([middle]),
         placed=len(positioned),
         outside=sum(not frame.contains_point(point) for point in positioned),

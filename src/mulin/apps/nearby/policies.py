@@ -19,7 +19,9 @@ class StudyPolicy:
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the studies of the viewer's places, plus the published ones unless the purpose is `desk`."""
         in_scope = viewer.build_scope_filter(MAP_EDIT_PERMISSION)
-        return rows.filter(in_scope if purpose == "desk" else in_scope | Q(thread__public=True))
+        if purpose == "desk":
+            return rows.filter(in_scope)
+        return rows.filter(in_scope | Q(thread__public=True))
 
     def may(self, viewer: Viewer, verb: str, row: Study) -> bool:
         """Allow reading as in `visible`, publishing for those who call meetings, the rest for map editors."""

@@ -70,7 +70,8 @@ def add_facility(*, said: FacilityDetails, by: Viewer, now: datetime, key: str =
     """Create a facility and record it in the register."""
     require_permission_at(by, MAP_EDIT_PERMISSION, said.place_path)
     with map_transaction(said.place_path, by=by, now=now) as entry_writer:
-        if (earlier_uuid := idempotency.claim_form_token(key, now=now)) is not None:
+        earlier_uuid = idempotency.claim_form_token(key, now=now)
+        if earlier_uuid is not None:
             return Facility.objects.get(uuid=earlier_uuid)
 
         facility = _apply_facility_details(said, Facility(starts_on=to_local_date(now)))

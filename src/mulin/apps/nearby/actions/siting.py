@@ -156,10 +156,10 @@ def publish_siting_study(*, number: str, by: Viewer, now: datetime) -> Study:
 
         if not study.thread.public:
             # A result for fewer than ten people would let readers tell who they are.
-            has_too_few_people = (
-                study.answer and json.loads(study.answer)["after"]["people"] < rules.MIN_PEOPLE_TO_PUBLISH
-            )
-            require(not has_too_few_people, _("测算涉及的居民不足十人，公开后可能识别出个人，因此不能公开。"))
+            if study.answer:
+                people_count = json.loads(study.answer)["after"]["people"]
+                message = _("测算涉及的居民不足十人，公开后可能识别出个人，因此不能公开。")
+                require(people_count >= rules.MIN_PEOPLE_TO_PUBLISH, message)
             _apply_siting_study_transition(writer, study, rules.SHOWN)
             writer.update_thread(study.thread, public=True)
 

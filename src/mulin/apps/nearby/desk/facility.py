@@ -113,7 +113,9 @@ def _build_facility_actions(request: Request, facility: Facility) -> dict[str, A
             icon="rotate-ccw",
         ),
     }
-    return actions | {name: add_dependency_check(request, actions[name], facility) for name in ("close", "reopen")}
+    for name in ("close", "reopen"):
+        actions[name] = add_dependency_check(request, actions[name], facility)
+    return actions
 
 
 def _edit_facility(request: Request, facility: Facility, record: Record) -> HttpResponse:
@@ -124,11 +126,10 @@ def _edit_facility(request: Request, facility: Facility, record: Record) -> Http
 
     initial = {name: getattr(facility, name) for name in facilities.EDITABLE_FIELDS}
     initial["hours"] = describe_opening_hours(parse_opening_hours(facility.hours)) if facility.hours else ""
-    initial |= {
-        "community": community.code if community else "",
-        "based_on": facilities.compute_facility_version(facility),
-    }
-    initial["points"] = format_map_points([facility.point] if facility.point else [])
+    initial["community"] = community.code if community else ""
+    initial["based_on"] = facilities.compute_facility_version(facility)
+    points = [facility.point] if facility.point else []
+    initial["points"] = format_map_points(points)
 
     communities = list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
     build_form = partial(
@@ -141,7 +142,8 @@ def _edit_facility(request: Request, facility: Facility, record: Record) -> Http
     form = bind_edit_form(build_form, request)
 
     status = 200
-    if not handle_map_click(request, form, picker) and request.method == "POST":
+    was_map_clicked = handle_map_click(request, form, picker)
+    if request.method == "POST" and not was_map_clicked:
         status = INVALID_FORM_STATUS
         if form.is_valid():
             based_on = form.cleaned_data["based_on"]
@@ -170,8 +172,8 @@ def show_facility_staff_page(request: Request, uuid: UUID) -> HttpResponse:
     """Show a facility's staff page; a submitted form that names no action edits the facility."""
     facility = get_editable_facility_or_404(request, uuid)
     record = _build_facility_staff_page(facility)
-    name = get_requested_action(request)
-    if name == "edit" or (request.method == "POST" and not name):
+    action_name = get_requested_action(request)
+    if action_name == "edit" or (request.method == "POST" and not action_name):
         return _edit_facility(request, facility, record)
 
     actions = _build_facility_actions(request, facility)

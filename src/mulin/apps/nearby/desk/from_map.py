@@ -42,7 +42,7 @@ class MapSelectionForm(TokenForm):
         super().__init__(*args, **kwargs)
         if homes:
             choices = [(home.code, home.title) for home in homes]
-            placeholder = [("", _("请选择"))] if homes[1:] else []
+            placeholder = [("", _("请选择"))] if len(homes) > 1 else []
             self.fields["community"] = forms.ChoiceField(label=_("社区或村"), choices=[*placeholder, *choices])
 
         help_text = ""

@@ -41,8 +41,11 @@ class HoursField(ParsedTextField):
 
 def _tokenize_opening_hours(hours: str) -> list[str]:
     """Return the days and numbers in opening hours, ignoring punctuation and leading zeros."""
-    normalized = re.sub(r"(?<=\d) ?[至到]|每天", " ", parsing.normalize_input(hours)).replace("到", "至")
-    return [part.lstrip("0") for part in re.findall(r"\d+|[^\W\d]", normalized.lower())]
+    typed = parsing.normalize_input(hours)
+    # 每天 and the "to" between two times carry nothing; between two days, 到 and 至 are the same word.
+    normalized = re.sub(r"(?<=\d) ?[至到]|每天", " ", typed).replace("到", "至")
+    numbers_and_characters = re.findall(r"\d+|[^\W\d]", normalized.lower())
+    return [part.lstrip("0") for part in numbers_and_characters]
 
 
 class PointsField(forms.CharField):

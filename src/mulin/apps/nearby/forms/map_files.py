@@ -34,7 +34,8 @@ class MapAreaForm(forms.Form):
         cleaned_data: dict[str, Any] = super().clean() or {}
         text = normalize_input(cleaned_data.get("where", ""))
         coordinate_system = cleaned_data.pop("coordinates", "")
-        if not re.fullmatch(r"[-\d.,\s]+", text):
+        is_place_name = not re.fullmatch(r"[-\d.,\s]+", text)
+        if is_place_name:
             return cleaned_data
 
         points = parse_map_points(text)
@@ -47,7 +48,8 @@ class MapAreaForm(forms.Form):
         elif not coordinate_system:
             self.add_error("coordinates", _("请选择经纬度来源。高德、腾讯和百度地图的坐标有数百米偏移。"))
         else:
-            cleaned_data["where"] = format_map_points([convert_to_wgs84(*points[0], coordinate_system)])
+            lon, lat = points[0]
+            cleaned_data["where"] = format_map_points([convert_to_wgs84(lon, lat, coordinate_system)])
 
         return cleaned_data
 

@@ -123,7 +123,12 @@ class CentreForm(TokenForm):
         cleaned = self.cleaned_data
         wishes = tuple((code, cleaned[code]) for code in ROOMS)
         return RoomPlanQuestion(
-            cleaned["area_m2"], cleaned["points"], wishes, cleaned["pace"], cleaned["people"] or 0, cleaned["source"]
+            area_m2=cleaned["area_m2"],
+            at=cleaned["points"],
+            wishes=wishes,
+            pace=cleaned["pace"],
+            people=cleaned["people"] or 0,
+            source=cleaned["source"],
         )
 
 

@@ -82,7 +82,8 @@ def list_documents_needed_for_errands(home: str, now: datetime) -> list[ErrandPa
     errand_papers: dict[tuple[str, tuple[str, ...]], ErrandPapers] = {}
     for counter in list_facility_hours(list(errands_by_facility), home, now):
         for errand in errands_by_facility[counter.facility]:
-            title_and_papers = (errand.title, tuple(errand.to_bring))
-            errand_papers.setdefault(title_and_papers, ErrandPapers(*title_and_papers)).counters.append(counter)
+            to_bring = tuple(errand.to_bring)
+            papers = errand_papers.setdefault((errand.title, to_bring), ErrandPapers(errand.title, to_bring))
+            papers.counters.append(counter)
 
     return list(errand_papers.values())

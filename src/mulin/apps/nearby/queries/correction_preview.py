@@ -31,10 +31,11 @@ def preview_map_correction(walking_map: WalkingMap, correction: WayEdit, *, now:
     edit = convert_map_edit_for_engine(correction)
     is_ramp = isinstance(edit, reach.Ramp)
     edited_map = preview_walking_map_edit(walking_map, edit)
-    if not edited_map.net.outcomes[-1].applied:
-        raise Refusal(
-            _("所选位置附近没有台阶，请点选台阶所在位置。") if is_ramp else _("所选位置离道路太远，请靠近道路点选。")
-        )
+    edit_outcome = edited_map.net.outcomes[-1]  # the preview reports only this edit
+    if not edit_outcome.applied:
+        if is_ramp:
+            raise Refusal(_("所选位置附近没有台阶，请点选台阶所在位置。"))
+        raise Refusal(_("所选位置离道路太远，请靠近道路点选。"))
 
     # Walking times without a moment ignore opening hours, so a gate with hours is previewed as shut.
     if isinstance(edit, reach.Gate) and edit.hours:
@@ -42,14 +43,15 @@ def preview_map_correction(walking_map: WalkingMap, correction: WayEdit, *, now:
 
     people = count_residents_by_building(walking_map, now)
     pace = "wheelchair" if is_ramp else "old"
+    everywhere = [""]  # every path begins with it
     shortfalls_before, shortfalls_after = (
-        count_unserved_people_per_service(compute_walking_times(ground, pace), people, [""])
+        count_unserved_people_per_service(compute_walking_times(ground, pace), people, everywhere)
         for ground in (walking_map, edited_map)
     )
     pairs = zip(shortfalls_before, shortfalls_after, strict=True)
     changes = [(old, new) for old, new in pairs if old.people != new.people]
     if not isinstance(edit, reach.Closed):
-        return CorrectionEffect("", 0, changes)
+        return CorrectionEffect(way="", metres=0, changes=changes)
 
     closed_before = _get_closed_path_segments(walking_map.net)
     closed_after = _get_closed_path_segments(edited_map.net)
@@ -63,7 +65,8 @@ def _get_closed_path_segments(net: reach.Network) -> dict[frozenset[int], tuple[
     """Return the name and length in millimetres of each closed segment, keyed by its two end points."""
     raw = net.raw
     segments: dict[frozenset[int], tuple[str, int]] = {}
-    for segment in np.flatnonzero(raw.flags[net.seg_way] & reach.Way.CLOSED):
+    closed_segments = np.flatnonzero(raw.flags[net.seg_way] & reach.Way.CLOSED)
+    for segment in closed_segments:
         ends = frozenset((net.seg_a[segment], net.seg_b[segment]))
         way_name = raw.names[raw.name[net.seg_way[segment]]]
         segments[ends] = (way_name, int(net.length_mm[segment]))

@@ -43,7 +43,8 @@ class Coverage:
 def count_reachable_service_types(times: WalkingTimes) -> Ints:
     """Count, for each building, the scored kinds of service (needs) within a ten-minute walk."""
     scored_columns = [column for column, need in enumerate(times.ground.needs) if need.counts]
-    seconds = times.doors[0][:, scored_columns]
+    door_seconds, _facility_indexes = times.doors
+    seconds = door_seconds[:, scored_columns]  # -1 where nothing can be reached
     service_counts: Ints = ((seconds >= 0) & (seconds <= WALK_LIMIT_SECONDS)).sum(axis=1)
     return service_counts
 
@@ -53,7 +54,8 @@ def compute_walking_coverage(
 ) -> Coverage:
     """Compute the walking coverage of the selected buildings, or of all."""
     counted_people = people if building_mask is None else people * building_mask
-    return Coverage(int(service_counts @ counted_people), int(counted_people.sum()))
+    reachable_needs = service_counts @ counted_people  # each building's count times its people, summed
+    return Coverage(needs=int(reachable_needs), people=int(counted_people.sum()))
 
 
 def compute_community_coverage(
