@@ -30,12 +30,14 @@ def _verify_printed_issues() -> Iterator[int | Finding]:
 
     for issue in Issue.objects.exclude(printed_at=None).prefetch_related("outputs__file").defer("content", "sheet"):
         files = {output.kind: output.file.sha256 for output in issue.outputs.all()}
-        if hashes_by_issue.pop((issue.place_path, issue.number), None) != files:
+        recorded_files = hashes_by_issue.pop((issue.place_path, issue.number), None)
+        if recorded_files != files:
             yield Finding(str(issue), "报纸文件与台账不一致")
         yield 1
 
     # The issues still left are in the register but not in the database.
-    yield from (Finding(f"{path} {number}", "台账中已出版的报纸缺失") for path, number in hashes_by_issue)
+    for path, number in hashes_by_issue:
+        yield Finding(f"{path} {number}", "台账中已出版的报纸缺失")
 
 
 def register_issue_checks() -> None:

@@ -43,7 +43,9 @@ class IssuePolicy:
     def may(self, viewer: Viewer, verb: str, row: Issue) -> bool:
         """Allow reading a printed issue (an internal one only for staff); the rest needs the permission."""
         if verb == "read":
-            return row.printed_at is not None and (not row.internal or viewer.can("press.write", row.place_path))
+            if row.printed_at is None:
+                return False
+            return not row.internal or viewer.can("press.write", row.place_path)
         return viewer.ref == SYSTEM.ref or viewer.can(verb, row.place_path)
 
 

@@ -36,6 +36,10 @@ def register_search() -> None:
     published = Article.objects.filter(state=State.PUBLISHED)
     search.register(
         SearchKind(
-            ARTICLE, _("文章"), published.count, _list_article_search_texts, ("title", "deck", "byline", "blocks")
+            name=ARTICLE,
+            title=_("文章"),
+            size=published.count,
+            texts=_list_article_search_texts,
+            columns=("title", "deck", "byline", "blocks"),
         )
     )

@@ -56,8 +56,8 @@ class LogoForm(forms.Form):
         current_hue = str(self.data.get("hue") or self.initial.get("hue", ""))
         hues = dict(HUES)
         # A valid hue that is not among the presets stays selectable, as the current colour.
-        if current_hue.isdecimal() and 0 <= int(current_hue) < 360 and int(current_hue) not in hues:
-            hues[int(current_hue)] = _("当前颜色")
+        if current_hue.isdecimal() and int(current_hue) < 360:
+            hues.setdefault(int(current_hue), _("当前颜色"))
 
         hue_choices = [
             (hue, format_html(HUE_SWATCH_HTML, format_hex_colour(identity.palette(hue).main), name))
@@ -66,11 +66,8 @@ class LogoForm(forms.Form):
         self.fields["hue"].choices = hue_choices  # type: ignore[attr-defined]
 
         sprite = reverse("press:motifs")
-        motif_choices = [
-            (
-                motif.code,
-                format_html(MOTIF_SWATCH_HTML, sprite, motif.code, choose_localized_name(motif.name, motif.name_en)),
-            )
-            for motif in identity.MOTIFS.values()
-        ]
+        motif_choices = []
+        for motif in identity.MOTIFS.values():
+            name = choose_localized_name(motif.name, motif.name_en)
+            motif_choices.append((motif.code, format_html(MOTIF_SWATCH_HTML, sprite, motif.code, name)))
         self.fields["motif"].choices = motif_choices  # type: ignore[attr-defined]

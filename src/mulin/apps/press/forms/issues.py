@@ -91,9 +91,12 @@ class SlotForm(forms.Form):
         """Set up a newspaper piece's fields; `pictured` means it has a matter's photo whose people must be named."""
         initial = {name: getattr(slot, name) for name in ("version", *PieceEdit.__dataclass_fields__)}
         offered_texts = {"title": slot.offered, "deck": slot.offered_deck, "text": slot.offered_text}
-        initial |= {name: initial[name] or offered_text for name, offered_text in offered_texts.items()}
+        for name, offered_text in offered_texts.items():
+            if not initial[name]:
+                initial[name] = offered_text
 
-        super().__init__(*args, **kwargs | {"initial": initial})
+        kwargs["initial"] = initial
+        super().__init__(*args, **kwargs)
         self._slot = slot
         if not pictured:
             del self.fields["people"], self.fields["shown"]

@@ -66,5 +66,6 @@ class SignForm(forms.Form):
 def _parse_sign_position(community: Place, position: str) -> tuple[int, int]:
     parts = position.replace("，", ",").split(",")
     if len(parts) == 2:
-        return parse_degrees(parts[0], 180), parse_degrees(parts[1], 90)
+        longitude, latitude = parts
+        return parse_degrees(longitude, limit=180), parse_degrees(latitude, limit=90)
     return geocode_address(community.path, position)

@@ -21,6 +21,7 @@ HINTS = {
     "result": _("实际取得的成效。数据在下方选择，无需填写"),
     "why": _("与原做法的不同之处及调整原因"),
 }
+_TITLE_LABEL, _MAX_TITLE_LENGTH = PARTS["title"]
 
 
 def _build_textarea_field(name: str, rows: int) -> forms.CharField:
@@ -32,24 +33,24 @@ def _build_textarea_field(name: str, rows: int) -> forms.CharField:
 class MethodForm(forms.Form):
     """The form for a working method; the reason for changes (`why`) is asked only for a copied one."""
 
-    title = forms.CharField(label=cast("str", PARTS["title"][0]), max_length=PARTS["title"][1])
-    problem = _build_textarea_field("problem", 3)
+    title = forms.CharField(label=cast("str", _TITLE_LABEL), max_length=_MAX_TITLE_LENGTH)
+    problem = _build_textarea_field("problem", rows=3)
     steps = forms.CharField(
         label=_("具体做法"),
         help_text=_("每行一个步骤，请写具体，便于他人参照"),
-        max_length=(MAX_STEP_LENGTH + 2) * MAX_STEPS,
+        max_length=(MAX_STEP_LENGTH + len("\r\n")) * MAX_STEPS,
         widget=forms.Textarea(attrs={"rows": 7}),
     )
-    people = _build_textarea_field("people", 2)
-    cost = _build_textarea_field("cost", 2)
-    result = _build_textarea_field("result", 3)
+    people = _build_textarea_field("people", rows=2)
+    cost = _build_textarea_field("cost", rows=2)
+    result = _build_textarea_field("result", rows=3)
     figures = forms.MultipleChoiceField(
         label=_("展示的数据"),
         required=False,
         widget=forms.CheckboxSelectMultiple,
         help_text=_("由系统自动统计"),
     )
-    why = _build_textarea_field("why", 3)
+    why = _build_textarea_field("why", rows=3)
     based_on = forms.IntegerField(required=False, widget=forms.HiddenInput)
     key = TokenField(required=False, max_length=40)
 

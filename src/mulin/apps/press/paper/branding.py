@@ -16,19 +16,22 @@ GROUPS = ("logo", "paper", "wall", "house", "stairs", "street")  # one PDF each;
 def load_logo_fonts() -> identity.Type:
     """Load the machine's fonts for logos and signs, once per process."""
     book = typeset.FontBook.of_machine()
-    serif = book.files("serif", 700)
-    bold = book.files("sans", 700)
-    plain = book.files("sans", 400)
+    serif = book.files("serif", weight=700)
+    bold = book.files("sans", weight=700)
+    plain = book.files("sans", weight=400)
     return identity.Type(identity.Letters(serif), identity.Letters(bold), identity.Letters(plain))
 
 
 @cache
 def build_pdf_style(face: identity.Face) -> typeset.Look:
     """Build the colours and logo that a community's PDFs use."""
-    main, tint, gold = (format_hex_colour(getattr(face.palette, name)) for name in ("main", "tint", "gold"))
-    on_colour = lockups.draw_logo_without_text(face, "reversed").svg()
+    palette = face.palette
     return typeset.Look(
-        main=main, tint=tint, gold=gold, mark=lockups.draw_logo_without_text(face).svg(), reversed=on_colour
+        main=format_hex_colour(palette.main),
+        tint=format_hex_colour(palette.tint),
+        gold=format_hex_colour(palette.gold),
+        mark=lockups.draw_logo_without_text(face).svg(),
+        reversed=lockups.draw_logo_without_text(face, "reversed").svg(),
     )
 
 

@@ -45,8 +45,8 @@ def list_published_articles(
     if place:
         in_place = Q(place_path__below=place)
         if above:
-            subdistrict_path = place.split("/", 1)[0] + "/"
-            in_place |= Q(place_path=subdistrict_path)
+            subdistrict_code, _slash, _rest = place.partition("/")
+            in_place |= Q(place_path=f"{subdistrict_code}/")
         articles = articles.filter(in_place)
 
     if kinds:

@@ -8,7 +8,7 @@ from mulin.core.places import address
 from mulin.core.places.models import Kind, Place
 from mulin.engines import identity
 
-NUMBERED = re.compile(r"(\d{1,4}[A-Za-z]?) ?(\D{1,3})")
+NUMBERED = re.compile(r"(\d{1,4}[A-Za-z]?) ?(\D{1,3})")  # a building's number and its kind: 12A 幢, 3号楼
 DOOR = re.compile(r"(?:.*-)?(\d{1,2})\d\d")  # 201 and 2-1203: the storey is what precedes the last two digits
 
 
@@ -23,9 +23,11 @@ def list_building_plates(place: Place) -> list[identity.House]:
 
         number, kind = match.groups()
         if building.parent == place:
-            estate, estate_en = "", place.name_en
+            estate = ""
+            estate_en = place.name_en
         else:
-            estate, estate_en = building.parent.name, building.parent.name_en
+            estate = building.parent.name
+            estate_en = building.parent.name_en
 
         plate = identity.House(number, kind, estate, estate_en, address.translate_address_name(f"{number}{kind}"))
         digits = re.sub(r"\D", "", number)

@@ -44,20 +44,23 @@ def _compute_nearest_facilities(walking_map: WalkingMap, pace: str) -> tuple[rea
         walker = reach.walkers()[pace]
         numbers: dict[str, list[int]] = {need.code: [] for need in walking_map.needs}
         for number, facility in enumerate(walking_map.facilities):
-            if facility.need in numbers and not (walker.wheels and facility.step_free == StepFree.NO):
+            is_inaccessible = walker.wheels and facility.step_free == StepFree.NO
+            if facility.need in numbers and not is_inaccessible:
                 numbers[facility.need].append(number)
 
         places = {
             code: walking_map.places.take(np.array(need_numbers, np.int64)) for code, need_numbers in numbers.items()
         }
-        return reach.nearest(reach.costs(walking_map.net, walker), places, MAX_WALK_MINUTES * 60), numbers
+        cost = reach.costs(walking_map.net, walker)
+        return reach.nearest(cost, places, limit_s=MAX_WALK_MINUTES * 60), numbers
 
     return walking_map.memoize(("sign", pace), search_walking_network)
 
 
 def _compute_arrow_direction(walking_map: WalkingMap, route: reach.Route, heading: int) -> int | None:
-    lon7, lat7 = (np.array(axis, np.int64) for axis in zip(*route.points, strict=True))
-    bearing = identity.bearing([(float(x), float(y)) for x, y in walking_map.net.project(lon7, lat7).tolist()])
+    longitudes, latitudes = zip(*route.points, strict=True)
+    route_metres = walking_map.net.project(np.array(longitudes, np.int64), np.array(latitudes, np.int64))
+    bearing = identity.bearing([(float(x), float(y)) for x, y in route_metres.tolist()])
     return None if bearing is None else identity.turn(bearing, heading)
 
 
@@ -68,11 +71,8 @@ def _assess_step_free_route(walking_map: WalkingMap, door: reach.Snap, need: str
 
     facility = walking_map.facilities[number]
     is_same_facility = route.facility >= 0 and numbers[need][route.facility] == number
-    if (
-        is_same_facility
-        and facility.step_free == StepFree.YES
-        and _compute_arrow_direction(walking_map, route, 0) == turn
-    ):
+    reaches_step_free_door = is_same_facility and facility.step_free == StepFree.YES
+    if reaches_step_free_door and _compute_arrow_direction(walking_map, route, heading=0) == turn:
         return "yes"
 
     return "no" if facility.step_free == StepFree.NO else ""
@@ -85,21 +85,26 @@ def compute_sign_arrows(walking_map: WalkingMap, spot: SignPosition, needs: Sequ
 
     arrows = []
     for need in needs:
-        route = reach.explain(walking_reach, door, need) if need in numbers else None
-        if route is None or route.facility < 0:
+        if need not in numbers:
+            continue
+
+        route = reach.explain(walking_reach, door, need)
+        if route.facility < 0:  # none within reach
             continue
 
         number = numbers[need][route.facility]
         facility = walking_map.facilities[number]
-        turn_from_north = _compute_arrow_direction(walking_map, route, 0)
+        turn_from_north = _compute_arrow_direction(walking_map, route, heading=0)
         if turn_from_north is None:
             continue  # the sign stands at the facility
 
-        step_free = (
-            "no" if route.stairs_m else _assess_step_free_route(walking_map, door, need, number, turn_from_north)
-        )
+        if route.stairs_m:
+            step_free = "no"
+        else:
+            step_free = _assess_step_free_route(walking_map, door, need, number, turn_from_north)
+
         turn = _compute_arrow_direction(walking_map, route, spot.heading)
-        minutes = max(1, -(-route.seconds // 60))
+        minutes = max(1, -(-route.seconds // 60))  # rounded up
         arrows.append(Arrow(str(facility.uuid), need, facility.name, facility.name_en, turn or 0, minutes, step_free))
 
     return tuple(arrows[:MAX_ARROWS])

@@ -41,8 +41,10 @@ def build_sign_surroundings(
 
     is_node_near: NDArray[np.bool_] = np.all(np.abs(net.xy - sign_point) <= FAR_M, axis=1)
     near_refs = np.flatnonzero(is_node_near[raw.refs])
-    lines = []
+    # A way's points are the `refs` from its `start` on, so a ref belongs to the last way that starts at or before it.
     near_ways = np.unique(np.searchsorted(raw.start, near_refs, side="right") - 1)
+
+    lines = []
     for way in near_ways.tolist():
         points = net.xy[raw.refs[raw.start[way] : raw.start[way + 1]]]
         kind = _classify_map_line(int(raw.flags[way]))
@@ -54,23 +56,24 @@ def build_sign_surroundings(
     for arrow in arrows:
         if (number := facility_numbers.get(arrow.facility)) is not None:
             facility_point = net.project(walking_map.places.lon7[[number]], walking_map.places.lat7[[number]])
+            [position] = to_metres_from_sign(facility_point)
             goals.append(
                 identity.Goal(
-                    to_metres_from_sign(facility_point)[0],
-                    arrow.need,
-                    arrow.name,
-                    arrow.minutes,
-                    arrow.name_en,
-                    STEP_FREE_VALUES[arrow.step_free],
+                    at=position,
+                    symbol=arrow.need,
+                    name=arrow.name,
+                    minutes=arrow.minutes,
+                    name_en=arrow.name_en,
+                    step_free=STEP_FREE_VALUES[arrow.step_free],
                 )
             )
 
     return identity.Surroundings(
-        lines,
-        [house for house in houses if max(map(abs, house)) <= FAR_M],
-        goals,
-        _compute_walking_area(walking_map, spot, to_metres_from_sign),
-        MINUTES,
+        lines=lines,
+        houses=[(x, y) for x, y in houses if abs(x) <= FAR_M and abs(y) <= FAR_M],
+        goals=goals,
+        reached=_compute_walking_area(walking_map, spot, to_metres_from_sign),
+        reached_minutes=MINUTES,
     )
 
 
@@ -78,11 +81,12 @@ def _compute_walking_area(
     walking_map: WalkingMap, spot: SignPosition, to_metres: Callable[[NDArray[np.float64]], list[Metres]]
 ) -> list[list[Metres]]:
     door = reach.snap(walking_map.net, [spot.lon_e7], [spot.lat_e7])
-    if door.edge[0] < 0:
+    if door.edge[0] < 0:  # the sign is too far from any way
         return []
 
     cost = reach.costs(walking_map.net, reach.walkers()[OLD])
-    shape = reach.isochrone(cost, door, [MINUTES * 60])[0].shape
+    [walking_area] = reach.isochrone(cost, door, [MINUTES * 60])
+    shape = walking_area.shape
     polygons = [shape] if shape.geom_type == "Polygon" else list(getattr(shape, "geoms", []))
     rings = []
     for polygon in polygons:

@@ -12,9 +12,10 @@ from mulin.core.laws import Provision
 
 SAMPLE_COPY_DEADLINE = timedelta(days=10)
 RENEWAL_LEAD_TIME = timedelta(days=30)
+# 报 or 刊 that ends a name or a word of it (also 报纸, 报社), and the other words of the registered press.
 RESERVED_NAME_PATTERN = re.compile(r"[报報刊](?:$|[\W\d纸社])|杂志|记者|期刊|刊号")
-SELF_REFERENCE_PATTERN = re.compile("本报(?![告名销到警])|本刊")
-SERIAL = re.compile(r"CN ?\d{2}-\d{4}(/\S+)?")
+SELF_REFERENCE_PATTERN = re.compile("本报(?![告名销到警])|本刊")  # but not 本报告, 本报名 and the like
+SERIAL = re.compile(r"CN ?\d{2}-\d{4}(/\S+)?")  # a national serial number, such as CN 33-0001
 PROVISIONS = (
     Provision(_("介绍本单位基本情况的宣传资料，无需准印证。"), laws.INTERNAL_PUBLICATIONS, (9,)),
     Provision(
@@ -42,4 +43,5 @@ def is_reserved_newspaper_name(name: str) -> bool:
 
 def is_within_one_year(first: date, last: date) -> bool:
     """Return whether `last` lies between `first` and the same day of the following year."""
+    # Compared as tuples, because 29 February has no date in the following year.
     return first <= last and (last.year - 1, last.month, last.day) <= (first.year, first.month, first.day)

@@ -47,6 +47,10 @@ def show_working_method(request: Request, number: str) -> HttpResponse:
     if len(tree) > 1:
         results = queries.build_statistics_comparison_table([related for _depth, related in tree], today)
 
+    copy_form = None
+    if viewer.can_somewhere(WRITE):
+        copy_form = TargetPlaceForm(places=list_permitted_places(viewer, WRITE))
+
     context = {
         "method": method,
         "card": method.card,
@@ -55,7 +59,7 @@ def show_working_method(request: Request, number: str) -> HttpResponse:
         "beside": queries.list_changes_from_original(method),
         "tree": tree,
         "results": results,
-        "take": TargetPlaceForm(places=list_permitted_places(viewer, WRITE)) if viewer.can_somewhere(WRITE) else None,
+        "take": copy_form,
         "may_write": gate.has_permission(viewer, WRITE, method),
     }
     return render(request, "press/method.html", context)
@@ -74,7 +78,7 @@ def download_working_method_pdf(request: Request, number: str) -> HttpResponse:
 @declare_page_access(everybody=True)
 def download_working_method_file(request: Request, number: str) -> HttpResponse:
     """Serve a working method and its ancestors as a JSON file for another installation."""
-    method = get_working_method_or_404(request, number, "list")
+    method = get_working_method_or_404(request, number, purpose="list")
     data = queries.export_working_method_file(method, to_local_date(timezone.now()))
     response = HttpResponse(data, content_type="application/json")
     return mark_as_download(response, f"method-{number}.json", discloses=NOBODY)
