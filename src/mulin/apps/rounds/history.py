@@ -16,9 +16,9 @@ from mulin.core.people.history import HistoryItem
 from mulin.core.people.models import Person
 
 
-def _list_answer_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_answer_history(person: Person, viewer: Viewer, limit: int) -> Iterator[HistoryItem]:
     tried_stops = Stop.objects.filter(build_resident_filter(person), noted_at__isnull=False).select_related("round")
-    stops = list(gate.filter_visible(tried_stops, viewer, "list").order_by("-noted_at", "-pk")[:most])
+    stops = list(gate.filter_visible(tried_stops, viewer, "list").order_by("-noted_at", "-pk")[:limit])
     facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
 
     for progress in load_progress(stops).values():

@@ -10,10 +10,11 @@ from mulin.core.people.merging import MergeContext, MergeRules
 
 def _join_stops(work: MergeContext) -> None:
     """Move the attempts and replies of the merged record's stops to the kept record's; the emptied stops remain."""
-    kept_stops = {stop.round_id: stop for stop in Stop.objects.filter(person=work.kept)}
-    for stop in Stop.objects.filter(person=work.other, round__in=kept_stops).order_by("pk"):
-        work.update_rows(stop.attempts.all(), stop=kept_stops[stop.round_id])
-        work.update_rows(stop.replies.all(), stop=kept_stops[stop.round_id])
+    kept_stops_by_round = {stop.round_id: stop for stop in Stop.objects.filter(person=work.kept)}
+    for stop in Stop.objects.filter(person=work.other, round__in=kept_stops_by_round).order_by("pk"):
+        kept_stop = kept_stops_by_round[stop.round_id]
+        work.update_rows(stop.attempts.all(), stop=kept_stop)
+        work.update_rows(stop.replies.all(), stop=kept_stop)
 
 
 def _refresh_both_records(work: MergeContext) -> None:

@@ -61,13 +61,14 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 def _erase_round_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     shared_count = _select_shared_stops(person).count()
     own_stops = Stop.objects.filter(person=person)
-    deleted_count = _select_replies(person).delete()[0] + own_stops.count()
+    reply_count, _counts_by_model = _select_replies(person).delete()
+    deleted_count = reply_count + own_stops.count()
     own_stops.delete()
 
     # The person may have signed for somebody else at the same door.
     at_door = Q(attempt__stop__place=person.place_id) | Q(attempt__stop__person__place=person.place_id)
     contains_name = Q(value__contains=person.name) | Q(note__contains=person.name)
-    if len(person.name) > 1:
+    if len(person.name) > 1:  # a single character would match ordinary words
         redacted_columns = {
             column: Replace(column, Value(person.name), Value(REDACTED_NAME)) for column in ("value", "note")
         }

@@ -26,22 +26,24 @@ def _select_expired_earlier_rounds(now: datetime, days: int) -> QuerySet[Round]:
 
 
 def register_retention() -> None:
-    own_period_ground = _("保存期限在创建任务时设定，期满次日删除（个人信息保护法第十九条）")
     retention.register(
         RetentionCategory(
-            "rounds.answers",
-            _("超过保存期限的上门任务"),
-            1,
-            own_period_ground,
-            _select_expired_rounds,
-            retention.delete_rows,
+            name="rounds.answers",
+            title=_("超过保存期限的上门任务"),
+            days=1,
+            source=_("保存期限在创建任务时设定，期满次日删除（个人信息保护法第十九条）"),
+            due=_select_expired_rounds,
+            remove=retention.delete_rows,
             most=1,
         )
     )
-
-    ground = _("处理目的实现后不再保存（个人信息保护法第十九条），具体天数由本地设定")
     retention.register(
         RetentionCategory(
-            "care.rounds", _("走访和电话名单"), TWO_YEARS, ground, _select_expired_earlier_rounds, retention.delete_rows
+            name="care.rounds",
+            title=_("走访和电话名单"),
+            days=TWO_YEARS,
+            source=_("处理目的实现后不再保存（个人信息保护法第十九条），具体天数由本地设定"),
+            due=_select_expired_earlier_rounds,
+            remove=retention.delete_rows,
         )
     )

@@ -36,7 +36,7 @@ def open_value(sealed: bytes | memoryview) -> Any:
 
 def _derive_private_key(secret: str | bytes) -> ec.EllipticCurvePrivateKey:
     scalar = derive_secret_bytes("rounds.phone", "P-256", secret)[:SCALAR_BYTES]
-    return ec.derive_private_key(int.from_bytes(scalar) + 1, ec.SECP256R1())
+    return ec.derive_private_key(int.from_bytes(scalar) + 1, ec.SECP256R1())  # a private key is never zero
 
 
 def get_public_key() -> str:
@@ -52,7 +52,8 @@ def open_phone_part(sealed: bytes, phone_key: str) -> bytes:
             public_key = ec.EllipticCurvePublicKey.from_encoded_point(ec.SECP256R1(), bytes.fromhex(phone_key))
             shared_secret = _derive_private_key(secret).exchange(ec.ECDH(), public_key)
             cipher = AESGCM(hashlib.sha256(shared_secret).digest())
-            return cipher.decrypt(sealed[:NONCE_BYTES], sealed[NONCE_BYTES:], None)
+            nonce, encrypted = sealed[:NONCE_BYTES], sealed[NONCE_BYTES:]
+            return cipher.decrypt(nonce, encrypted, associated_data=None)
         except (InvalidTag, ValueError):
             continue
 

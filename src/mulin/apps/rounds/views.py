@@ -58,7 +58,7 @@ def _render_reply_form(
 @declare_page_access(signed_in=True)
 def show_own_rounds(request: Request) -> HttpResponse:
     """Show the resident's open questions, and what was noted on earlier visits."""
-    get_signed_in_resident(request.viewer)
+    get_signed_in_resident(request.viewer)  # only as a check that the viewer is a resident
     return render(request, "rounds/own.html", {"stops": list_own_stops(request.viewer)})
 
 
@@ -105,8 +105,11 @@ def reply_by_link(request: Request, code: str) -> HttpResponse:
     round_ = Round.objects.filter(link_code=code).first()
     if round_ is None:
         raise Http404
-    if "sent" in request.GET or (request.method != "POST" and not round_.takes_replies):
-        return render(request, "rounds/reply_sent.html", {"round": round_, "was_sent": "sent" in request.GET})
+
+    was_sent = "sent" in request.GET
+    is_opened_too_late = request.method != "POST" and not round_.takes_replies
+    if was_sent or is_opened_too_late:
+        return render(request, "rounds/reply_sent.html", {"round": round_, "was_sent": was_sent})
 
     sheet = AnswerSheet(questions=round_.questions, facts=get_asked_facts(round_.questions), by_resident=True)
     data = request.POST if request.method == "POST" else None

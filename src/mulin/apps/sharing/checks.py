@@ -22,29 +22,29 @@ def _verify_loans() -> Iterator[int | Finding]:
     free_copies = Copy.objects.filter(
         ~is_taken, item=OuterRef("item"), station=OuterRef("station"), state=Copy.State.KEPT
     )
+    needs_copy = Q(state=State.OUT) | (Q(state=State.READY) & is_book)
+    holds_copy = Q(state__in=HOLDING_STATES, copy__isnull=False)
+    copy_is_in_stock = Q(copy__state__in=(Copy.State.KEPT, Copy.State.BROKEN))
     fault_conditions = {
-        "已借出或已预留，但未记录是哪一件": Q(copy=None) & (Q(state=State.OUT) | (Q(state=State.READY) & is_book)),
+        "已借出或已预留，但未记录是哪一件": Q(copy=None) & needs_copy,
         "所借的馆藏不属于该条目": Q(copy__isnull=False) & ~Q(copy__item=F("item")),
-        "在借的馆藏同时记为遗失、剔除或运送中": Q(state__in=HOLDING_STATES, copy__isnull=False)
-        & ~Q(copy__state__in=(Copy.State.KEPT, Copy.State.BROKEN)),
+        "在借的馆藏同时记为遗失、剔除或运送中": holds_copy & ~copy_is_in_stock,
         "有书在架，但读者仍在排队": Q(Exists(free_copies), state=State.ASKED) & is_book,
         "借用已结束但缺少结束日期，无法按期匿名": Q(closed_at=None) & ~Q(state__in=OPEN_STATES),
     }
     for fault, condition in fault_conditions.items():
-        yield from (Finding(str(uuid), fault) for uuid in Loan.objects.filter(condition).values_list("uuid", flat=True))
+        for uuid in Loan.objects.filter(condition).values_list("uuid", flat=True):
+            yield Finding(str(uuid), fault)
 
-    holder_counts = Counter(
-        Loan.objects.filter(state__in=HOLDING_STATES, copy__isnull=False).values_list("copy", "copy__barcode")
-    )
-    yield from (
-        Finding(barcode, "同时借给或预留给两人") for (_copy_id, barcode), count in holder_counts.items() if count > 1
-    )
+    holder_counts = Counter(Loan.objects.filter(holds_copy).values_list("copy", "copy__barcode"))
+    for (_copy_id, barcode), count in holder_counts.items():
+        if count > 1:
+            yield Finding(barcode, "同时借给或预留给两人")
 
     stray_copies = Copy.objects.filter(state=Copy.State.TRAVELLING, box__sent_at=None)
-    yield from (
-        Finding(barcode, "记为运送中，但不在已发出的书箱内")
-        for barcode in stray_copies.values_list("barcode", flat=True)
-    )
+    for barcode in stray_copies.values_list("barcode", flat=True):
+        yield Finding(barcode, "记为运送中，但不在已发出的书箱内")
+
     yield Loan.objects.count()
 
 
@@ -57,7 +57,8 @@ def _verify_room_bookings() -> Iterator[int | Finding]:
         period = room_loans.aggregate(first=Min("starts_at"), last=Max("ends_at"))
         for room_id, room_bookings in bookings.group_bookings_by_room(room_titles, **period).items():
             for booking, other in combinations(room_bookings, 2):
-                if booking.overlaps(other) and loan_uuids & {booking.what, other.what}:
+                involves_loan = booking.what in loan_uuids or other.what in loan_uuids
+                if involves_loan and booking.overlaps(other):
                     yield Finding(
                         room_titles[room_id],
                         f"同一时段重复预约：{bookings.describe_booking(booking)}；{bookings.describe_booking(other)}",

@@ -34,6 +34,7 @@ LONGEST_TITLE = 40
 LONGEST_PURPOSE = 60
 MOST_STOPS = 5000  # of one community
 MAX_ROUND_DURATION = timedelta(days=366)
+_LINK_CODE_BYTES = 9
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -58,12 +59,12 @@ def _clean_terms(terms: RoundTerms, target: str) -> dict[str, Any]:
     require(terms.keep_months in PERIODS, _("请从列表中选择。"))
 
     validate_questions(terms.questions)
-    door_facts = {DOOR_USE.key} if target != Round.Target.BUILDINGS else set()
-    personal_titles = [question.title for question in terms.questions if question.fact not in {"", *door_facts}]
-    message = _("以下问题仅适用于居民：%(questions)s。请删除这些问题，或将对象改为居民。")
-    require(
-        target == Round.Target.PEOPLE or not personal_titles, message % {"questions": _("、").join(personal_titles)}
-    )
+    # A question is not personal if it asks for no fact, or for the door's use, which a building does not have.
+    impersonal_facts = {""} if target == Round.Target.BUILDINGS else {"", DOOR_USE.key}
+    personal_titles = [question.title for question in terms.questions if question.fact not in impersonal_facts]
+    if target != Round.Target.PEOPLE:
+        message = _("以下问题仅适用于居民：%(questions)s。请删除这些问题，或将对象改为居民。")
+        require(not personal_titles, message % {"questions": _("、").join(personal_titles)})
 
     return {
         "title": title,
@@ -81,10 +82,11 @@ def _validate_deadline(due_on: date, today: date) -> None:
 
 
 def _validate_handler(handler: str, community_path: str, by: Viewer, today: date) -> None:
-    is_known = (
-        handler in {"", by.ref} or handler in list_grid_worker_candidates([community_path], today)[community_path]
-    )
-    require(is_known, _("该同事目前不在本社区工作，请另选他人。"))
+    if handler in {"", by.ref}:
+        return
+
+    colleagues = list_grid_worker_candidates([community_path], today)[community_path]
+    require(handler in colleagues, _("该同事目前不在本社区工作，请另选他人。"))
 
 
 def _build_stop(round_: Round, target: Target) -> Stop:
@@ -118,7 +120,7 @@ def create_rounds(
 
     require(kind in Round.Kind.values and by_community, _("所选范围内没有对象，请重新选择。"))
     too_many = _("每个社区单次最多 %(n)s 个对象，请按楼栋分批安排。") % {"n": MOST_STOPS}
-    require(max(map(len, by_community.values())) <= MOST_STOPS, too_many)
+    require(all(len(own_targets) <= MOST_STOPS for own_targets in by_community.values()), too_many)
     _validate_deadline(terms.due_on, to_local_date(now))
     columns = _clean_terms(terms, targets.target)
 
@@ -216,7 +218,7 @@ def set_round_link(*, round_: Round, enabled: bool, by: Viewer) -> None:
         if not enabled:
             locked_round.link_code = ""
         elif not locked_round.link_code:
-            locked_round.link_code = secrets.token_urlsafe(9)
+            locked_round.link_code = secrets.token_urlsafe(_LINK_CODE_BYTES)
         locked_round.save(update_fields=["link_code"])
 
 

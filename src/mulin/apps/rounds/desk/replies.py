@@ -32,8 +32,12 @@ def _build_context(reply: Reply, viewer: Viewer, now: datetime) -> dict[str, Any
     """Return each answer beside the roll's value, and who can be rung about it."""
     stop = reply.stop
     questions = reply.round.questions
-    roll = load_roll_values([stop], viewer, now) if stop else RollValues(get_asked_facts(questions), {})
-    people = load_people_at_stops([stop])[stop.pk] if stop else []
+    if stop:
+        roll = load_roll_values([stop], viewer, now)
+        people = load_people_at_stops([stop])[stop.pk]
+    else:
+        roll = RollValues(get_asked_facts(questions), {})
+        people = []
     log_round_access(people, viewer, now)
 
     answers = {}
@@ -44,7 +48,8 @@ def _build_context(reply: Reply, viewer: Viewer, now: datetime) -> dict[str, Any
     for question in questions:
         if answer := answers.get(question.key):
             fact = roll.facts.get(question.fact)
-            value = roll.describe(question, mask_fact_text(fact, answer.value) if fact else answer.value)
+            masked_answer = mask_fact_text(fact, answer.value) if fact else answer.value
+            value = roll.describe(question, masked_answer)
             roll_text = roll.describe(question, roll.get_masked_text(stop, question)) if stop else ""
             lines.append((question.title, value, answer.note, roll_text))
 
@@ -76,6 +81,7 @@ def show_reply(request: Request, uuid: UUID) -> HttpResponse:
         return find_next_url()
 
     is_place = is_round_of_places(round_)
+    typed_target = reply.door if is_place else reply.name
     actions = {
         "confirm": Action(
             _("确认"), confirm, offered=reply.stop is not None, success=_("已确认，无需再上门。"), in_menu=False
@@ -83,7 +89,7 @@ def show_reply(request: Request, uuid: UUID) -> HttpResponse:
         "assign": Action(
             _("指定填写人"),
             lambda form: assign_reply(reply=reply, target=resolve_target(round_, form, viewer), by=viewer),
-            partial(TargetForm, is_place=is_place, typed=reply.door if is_place else reply.name),
+            partial(TargetForm, is_place=is_place, typed=typed_target),
             note=_("不在名单中的居民将加入本任务。"),
             button=_("保存"),
         ),
@@ -99,4 +105,5 @@ def show_reply(request: Request, uuid: UUID) -> HttpResponse:
         facts="rounds/reply_facts.html",
         context=partial(_build_context, reply, viewer, now),
     )
-    return serve_record(request, record, actions, next_step="" if reply.stop else "assign")
+    next_step = "" if reply.stop else "assign"
+    return serve_record(request, record, actions, next_step=next_step)

@@ -52,7 +52,8 @@ def create_book_box(
         if (earlier_uuid := idempotency.claim_form_token(key, now=now)) is not None:
             return Box.objects.get(uuid=earlier_uuid)
 
-        box = Box.objects.create(barcode=allocate_barcodes(station, 1)[0], station=station, target=target)
+        [barcode] = allocate_barcodes(station, 1)
+        box = Box.objects.create(barcode=barcode, station=station, target=target)
         items_at_target = Copy.objects.filter(station=target, state=Copy.State.KEPT).values("item")
         requested_items = Loan.objects.filter(station=station, state__in=WAITING_STATES).values("item")
         candidates = (
@@ -131,6 +132,7 @@ def send_or_receive_book_box(*, box: Box, station: Station, by: Viewer, now: dat
 
         box.save()
         assign_copies_to_waiting_readers(box.copies.values_list("item", flat=True), now)
-        entries.add_entry("box_sent" if is_leaving else "box_arrived", count=book_count, **route)
+        verb = "box_sent" if is_leaving else "box_arrived"
+        entries.add_entry(verb, count=book_count, **route)
 
     return box, book_count

@@ -34,6 +34,8 @@ from mulin.core.refusals import require
 
 BATCH = 500
 MOST_COPIES = 200
+_KEY_LENGTH = 32
+_LONGEST_TITLE_KEY = 200
 
 
 @dataclass(frozen=True)
@@ -55,7 +57,8 @@ class ItemDetails:
         edition = self.isbn or build_name_key(f"{self.author}|{self.publisher}|{self.year}")
         # A book is one item across all stations; any other item belongs to its own station.
         distinction = edition if self.kind == ItemKind.BOOK else station.number
-        return hashlib.sha256(f"{self.kind}|{build_name_key(self.title, 200)}|{distinction}".encode()).hexdigest()[:32]
+        identity = f"{self.kind}|{build_name_key(self.title, _LONGEST_TITLE_KEY)}|{distinction}"
+        return hashlib.sha256(identity.encode()).hexdigest()[:_KEY_LENGTH]
 
     def build_field_values(self, key: str) -> dict[str, object]:
         """Return the details as field values for an `Item` row."""
@@ -147,9 +150,12 @@ def add_catalogue_item(
     require_station_keeper(by, station, now)
     is_valid_count = 1 <= count <= MOST_COPIES and (count == 1 or not barcode)
     require(is_valid_count, _("一个条码只能对应一件。登记多件时，请将条码留空。"))
-    require((facts.kind == ItemKind.ROOM) == bool(facts.facility), _("登记场地须选择对应的设施，其他类别无需选择。"))
+    is_room = facts.kind == ItemKind.ROOM
+    require(is_room == bool(facts.facility), _("登记场地须选择对应的设施，其他类别无需选择。"))
 
-    with open_lending_register_transaction(station.place_path, by=by, now=now) if picture else transaction.atomic():
+    # Only a picture writes a register entry.
+    atomic = open_lending_register_transaction(station.place_path, by=by, now=now) if picture else transaction.atomic()
+    with atomic:
         if (earlier_uuid := idempotency.claim_form_token(key, now=now)) is not None:
             return Copy.objects.get(uuid=earlier_uuid)
 
@@ -202,7 +208,9 @@ def update_copy_state_and_barcode(*, copy: Copy, state: str, barcode: str, by: V
     """Set a copy's state and barcode; without a barcode the copy gets a new label."""
     require_station_keeper(by, copy.home, now)
     with transaction.atomic():
-        barcode = barcode or allocate_barcodes(copy.home, 1)[0]
+        if not barcode:
+            [barcode] = allocate_barcodes(copy.home, 1)
+
         item = lock_item(copy.item_id)
         copy = Copy.objects.get(pk=copy.pk)
         if state != copy.state:

@@ -23,14 +23,15 @@ Why = Loan.Why
 
 
 def _build_expiry_filter(today: date) -> Q:
-    unconfirmed = Q(confirm_by__lt=today) | Q(confirm_by__lte=today + CONFIRMATION_NOTICE, reminded=False)
+    confirmation_is_over = Q(confirm_by__lt=today)
+    reminder_is_due = Q(confirm_by__lte=today + CONFIRMATION_NOTICE, reminded=False)
+    unconfirmed = (confirmation_is_over | reminder_is_due) & Q(due_on__gt=F("confirm_by"))
+
     to_be_brought = Q(state=State.READY, to_door=True)  # the borrower is not to blame for a missed delivery
-    has_ended = (
-        (Q(due_on__lt=today) & ~to_be_brought)
-        | Q(person__left_on__isnull=False)
-        | Q(item__facility__ends_on__lt=F("due_on"))
-    )
-    return Q(state__in=WAITING_STATES) & (has_ended | (unconfirmed & Q(due_on__gt=F("confirm_by"))))
+    has_lapsed = Q(due_on__lt=today) & ~to_be_brought
+    borrower_has_left = Q(person__left_on__isnull=False)
+    room_closes_first = Q(item__facility__ends_on__lt=F("due_on"))
+    return Q(state__in=WAITING_STATES) & (has_lapsed | borrower_has_left | room_closes_first | unconfirmed)
 
 
 def expire_loan_requests(*, now: datetime) -> None:
@@ -63,6 +64,7 @@ def expire_loan_requests(*, now: datetime) -> None:
 
 def _reopen_room_booking_requests(now: datetime) -> None:
     """Reopen, in their old order, the requests that ended with a room's closure, once the room is open again."""
+    # The stored answer is always in Chinese.
     with override("zh-hans"):
         ended_requests = Loan.objects.filter(state=State.MISSED, why=Why.DECLINED, answer=str(notices.CLOSED))
 
@@ -83,23 +85,31 @@ def _reopen_room_booking_requests(now: datetime) -> None:
                 notices.notify_borrower(loan, notices.REOPENED, now)
 
 
+def _does_room_close_before_loan(loan: Loan) -> bool:
+    room = loan.item.facility
+    return room is not None and room.ends_on is not None and room.ends_on < loan.due_on
+
+
 def _advance_waiting_loan_request(loan: Loan, today: date, now: datetime) -> str | Promise:
     """Close or advance a waiting loan request as is now due; return the message for the borrower, if any."""
+    needs_confirmation = loan.confirm_by is not None and loan.confirm_by < loan.due_on
+    confirmation_is_over = loan.confirm_by is not None and loan.confirm_by < today
+
     if loan.person and loan.person.left_on:
         close_loan(loan, State.DROPPED, now, Why.LEFT)
-    elif loan.item.facility and (loan.item.facility.ends_on or date.max) < loan.due_on:
+    elif _does_room_close_before_loan(loan):
         with override("zh-hans"):
             loan.answer = str(notices.CLOSED)
         close_loan(loan, State.MISSED, now, Why.DECLINED)
         return notices.MISSED
-    elif loan.confirm_by and loan.confirm_by < loan.due_on and not loan.reminded:
+    elif needs_confirmation and not loan.reminded:
         # Even if the server was off for a long time, the borrower gets the full period to answer.
         loan.confirm_by = response_deadlines.compute_response_deadline(loan, now)
         loan.reminded = True
         loan.untold = True
         loan.save()
         return response_deadlines.CONFIRM
-    elif loan.confirm_by and loan.confirm_by < min(today, loan.due_on):
+    elif needs_confirmation and confirmation_is_over:
         close_loan(loan, State.DROPPED, now, Why.SILENT)
         return notices.MISSED
     elif loan.state == State.ASKED:

@@ -41,7 +41,8 @@ def compute_response_deadline(
     deadline = deadlines.compute_response_deadline(
         allowance, now, rung=rung, place=loan.station.facility, open_days=open_days
     )
-    return max(to_deadline_day(deadline), loan.confirm_by or date.min)
+    last_day = to_deadline_day(deadline)
+    return max(last_day, loan.confirm_by) if loan.confirm_by else last_day
 
 
 def build_deadline_wording(loan: Loan, last_day: date) -> MessageWording:
@@ -51,13 +52,23 @@ def build_deadline_wording(loan: Loan, last_day: date) -> MessageWording:
     if loan.confirm_by is None:
         text = f"您预约的书已在{station_name}留好，请在{deadline}前领取。"
         short_message = ShortMessage(
-            f"书已留好，请{deadline}前领取", TemplateKind.ANSWER, "您预约的书", "请领取", last_day, place=station_name
+            f"书已留好，请{deadline}前领取",
+            form=TemplateKind.ANSWER,
+            title="您预约的书",
+            event="请领取",
+            when=last_day,
+            place=station_name,
         )
         return MessageWording(text, short_message)
 
     text = f"您每周预约的“{loan.item.title}”如需继续使用，请在{deadline}前告知{station_name}，否则将让给他人。"
     short_message = ShortMessage(
-        f"续用请在{deadline}前确认", TemplateKind.ANSWER, loan.item.title, "请确认", last_day, place=station_name
+        f"续用请在{deadline}前确认",
+        form=TemplateKind.ANSWER,
+        title=loan.item.title,
+        event="请确认",
+        when=last_day,
+        place=station_name,
     )
     return MessageWording(text, short_message)
 
@@ -137,14 +148,17 @@ def extend_unnotified_borrower_deadlines(now: datetime, open_days: OpenDays) -> 
             loan.person and not loan.person.left_on and not is_permanently_closed(loan.station.facility, today)
         )
         needs_message = is_reachable and (reference, loan.person_id) not in undelivered[_get_notification_kind(loan)]
-        if needs_message or last_day != (loan.confirm_by or loan.due_on):
-            with transaction.atomic():
-                Item.objects.select_for_update(no_key=True).get(pk=loan.item_id)
-                # Check again under the item's lock: the loan may have changed since it was read.
-                if _list_unnotified_loans().filter(pk=loan.pk).exists():
-                    _store_deadline(loan, last_day, untold=True)
-                    if needs_message:
-                        notify_of_deadline(loan, now)
+        stored_last_day = loan.confirm_by or loan.due_on
+        if last_day == stored_last_day and not needs_message:
+            continue
+
+        with transaction.atomic():
+            Item.objects.select_for_update(no_key=True).get(pk=loan.item_id)
+            # Check again under the item's lock: the loan may have changed since it was read.
+            if _list_unnotified_loans().filter(pk=loan.pk).exists():
+                _store_deadline(loan, last_day, untold=True)
+                if needs_message:
+                    notify_of_deadline(loan, now)
 
 
 def register_deadline_notifications() -> None:

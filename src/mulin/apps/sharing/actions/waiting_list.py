@@ -89,6 +89,18 @@ def recheck_item_reservations(item: Item, now: datetime) -> None:
         arrangement_checks.check_arrangements(now=now, only=WATCH, on=item)
 
 
+def _require_terms_allow_request(
+    item: Item, person: Person, station: Station, borrower_loans: list[Loan], *, by: Viewer, now: datetime
+) -> None:
+    """Refuse a borrower of the wrong age, or one with too many requests unless a keeper enters it."""
+    terms = get_lending_terms(item, station, to_local_date(now))
+    objection = terms.describe_age_objection(person.birth_year, to_local_date(now), person.birth_date)
+    if not objection and not is_station_keeper(by, station, now):
+        waiting_count = sum(loan.state in WAITING_STATES for loan in borrower_loans)
+        objection = terms.describe_quantity_objection(waiting_count)
+    require(not objection, objection)
+
+
 def request_book(
     *, item: Item, person: Person, station: Station, by: Viewer, now: datetime, to_door: bool = False
 ) -> Loan:
@@ -104,12 +116,7 @@ def request_book(
         )
         loan = next((other for other in borrower_loans if other.item_id == item.pk), None)
         if loan is None:
-            terms = get_lending_terms(item, station, to_local_date(now))
-            objection = terms.describe_age_objection(person.birth_year, to_local_date(now), person.birth_date)
-            if not objection and not is_station_keeper(by, station, now):
-                waiting_count = sum(other.state in WAITING_STATES for other in borrower_loans)
-                objection = terms.describe_quantity_objection(waiting_count)
-            require(not objection, objection)
+            _require_terms_allow_request(item, person, station, borrower_loans, by=by, now=now)
             loan = build_loan_request(item, person, station, now)
 
         require(loan.state != State.OUT, _("该读者已借阅此书。"))
@@ -139,6 +146,7 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
     lent_copy_ids = [loan.copy_id for loan in open_loans if loan.state == State.OUT]
     station_by_free_copy = dict(lendable_copies.exclude(pk__in=lent_copy_ids).values_list("pk", "station"))
 
+    # First, each reader keeps the held copy if it is still there, or else goes back into the queue.
     holding_a_copy = [loan for loan in waiting_loans if loan.copy_id]
     for loan in holding_a_copy:
         if loan.copy_id and station_by_free_copy.get(loan.copy_id) == loan.station_id:
@@ -152,10 +160,14 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
             notices.withdraw_loan_notices(loan, now)
             _cancel_home_delivery(loan, now)
 
+    # Then the copies that are left go to the queue, in its order.
     for loan in waiting_loans:
+        if loan.state != State.ASKED:
+            continue
+
         free_ids = (free_id for free_id, station_id in station_by_free_copy.items() if station_id == loan.station_id)
         copy_id = next(free_ids, None)
-        if loan.state == State.ASKED and copy_id:
+        if copy_id:
             del station_by_free_copy[copy_id]
             loan.due_on = response_deadlines.compute_response_deadline(loan, now)
             loan.state = State.READY
@@ -167,7 +179,7 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
                 _request_home_delivery(loan, now)
             else:
                 response_deadlines.notify_of_deadline(loan, now, by=by)
-        elif loan.state == State.ASKED and loan in holding_a_copy:
+        elif loan in holding_a_copy:
             notices.notify_borrower(loan, notices.NO_LONGER_THERE, now, by=by)
 
 
@@ -220,7 +232,10 @@ def close_loan(loan: Loan, state: str, now: datetime, reason: str = "") -> None:
 
 def require_no_competing_request(ended_loans: list[Loan], by: Viewer, now: datetime) -> None:
     """Refuse if the keeper who ends somebody's reservation has a request of their own for the same dates."""
-    open_loans = loans.list_open_loans(ended_loans[0].item) if ended_loans else []
+    if not ended_loans:
+        return
+
+    open_loans = loans.list_open_loans(ended_loans[0].item)
     own_requests = [loan for loan in open_loans if is_actor_this_person(loan.person, by)]
     is_competing = any(loans.list_competing_requests(loan, own_requests, now) for loan in ended_loans)
     require(not is_competing, _("您也申请了同一天，须由其他人审核。"))
@@ -242,7 +257,7 @@ def cancel_loan_request(*, loan: Loan, by: Viewer, now: datetime, whole_series: 
             close_loan(request, State.DROPPED, now)
 
         if dates_to_cancel:
-            if not waiting_dates.all().exists():
+            if not waiting_dates.all().exists():  # `all` asks the database again, past the cached rows
                 notices.withdraw_loan_notices(loan, now)
             notices.notify_borrower(loan, notices.DROPPED, now, by=by)
 

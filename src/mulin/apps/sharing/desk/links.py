@@ -18,4 +18,6 @@ def build_lending_counter_link(station: Station) -> Link:
 def build_station_pdf_link(label: str, station: Station, sheet_name: str, **query: str) -> Link:
     """Build the link to one of a station's PDFs."""
     url = reverse("sharing:sheet", args=[station.uuid, sheet_name])
-    return Link(label, f"{url}?{urlencode(query)}" if query else url, "printer")
+    if query:
+        url = f"{url}?{urlencode(query)}"
+    return Link(label, url, "printer")
