@@ -60,6 +60,7 @@ def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
 
     today = format_chinese_date(to_local_date(span.until))
     total = format_minutes_in_chinese(sums["minutes"])
+    helpers = format_chinese_count(sums["helpers"])
     top_services = (
         credited_help.values_list("service").annotate(n=Count("pk")).order_by("-n", "service")[:MAX_SERVICES_LISTED]
     )
@@ -67,8 +68,8 @@ def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
     paragraphs = [
         choose_wording(
             f"{span.path}{today}",
-            f"自上期至{today}，{format_chinese_count(sums['helpers'])}位邻居提供志愿服务{sums['times']}次，共{total}，均已记入爱心储蓄卡。",
-            f"截至{today}，爱心储蓄卡本期新增{total}，来自{format_chinese_count(sums['helpers'])}位邻居的{sums['times']}次志愿服务。",
+            f"自上期至{today}，{helpers}位邻居提供志愿服务{sums['times']}次，共{total}，均已记入爱心储蓄卡。",
+            f"截至{today}，爱心储蓄卡本期新增{total}，来自{helpers}位邻居的{sums['times']}次志愿服务。",
         ),
         f"最多的几项服务是：{top_services_text}。存下的时长，今后自己需要帮助时可以使用。",
         *_describe_rejected_and_unmet_help(span),

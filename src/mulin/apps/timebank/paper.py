@@ -43,7 +43,9 @@ def format_local_date(at: datetime) -> str:
 
 def format_print_date(day: date) -> str:
     """Format a date for print, as 2026年12月3日 or, in English, 3/12/2026."""
-    return f"{day.day}/{day.month}/{day.year}" if is_english_active() else f"{day.year}年{day.month}月{day.day}日"
+    if is_english_active():
+        return f"{day.day}/{day.month}/{day.year}"
+    return f"{day.year}年{day.month}月{day.day}日"
 
 
 def render_timebank_card(request: HttpRequest, holder: Holder) -> HttpResponse:
@@ -119,9 +121,9 @@ def render_help_time_slip(request: HttpRequest, help_session: Help) -> HttpRespo
         title=_("志愿服务单"),
         intro=intro,
         fields=[
-            typeset.Blank(_("起止时间"), 1),
+            typeset.Blank(_("起止时间"), lines=1),
             typeset.Choice(_("服务对象意见"), [_("服务属实"), *map(str, Help.Objection.labels)]),
-            typeset.Blank(_("服务对象签名"), 1, _("无签名无效")),
+            typeset.Blank(_("服务对象签名"), lines=1, hint=_("无签名无效")),
         ],
         hand_in=_("社区服务窗口"),
         link=request.build_absolute_uri(reverse("timebank:help", args=[help_session.uuid])),
@@ -144,7 +146,10 @@ def render_hours_certificate(request: HttpRequest, proof: Proof) -> HttpResponse
     facts = [
         (_("姓名"), proof.person.name),
         (_("起止日期"), f"{format_print_date(proof.first_on)} — {format_print_date(proof.last_on)}"),
-        *([(_("服务内容"), _("、").join(proof.kinds))] if proof.kinds else []),
+    ]
+    if proof.kinds:
+        facts.append((_("服务内容"), _("、").join(proof.kinds)))
+    facts += [
         (_("服务次数"), str(proof.times)),
         (_("合计"), format_minutes(proof.minutes)),
         (_("编号"), proof.number),

@@ -15,7 +15,8 @@ from mulin.core.workbench import Link
 
 def _build_timebank_profile_section(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
     link = Link(_("爱心储蓄卡"), reverse("timebank:account", args=[person.uuid]), "piggy-bank", _("服务"))
-    return profile.ProfileSection(links=[link] if viewer.can("hours.keep", person.place_path) else [])
+    links = [link] if viewer.can("hours.keep", person.place_path) else []
+    return profile.ProfileSection(links=links)
 
 
 def register_profile() -> None:

@@ -41,18 +41,21 @@ def register_retention() -> None:
     source = _("服务完成后不再需要保存（个人信息保护法第十九条），具体天数由本地设定")
     retention.register(
         RetentionCategory(
-            "timebank.words",
-            _("求助时填写的说明"),
-            HALF_A_YEAR,
-            source,
-            _select_help_with_expired_text,
-            _erase_help_record_texts,
+            name="timebank.words",
+            title=_("求助时填写的说明"),
+            days=HALF_A_YEAR,
+            source=source,
+            due=_select_help_with_expired_text,
+            remove=_erase_help_record_texts,
         )
     )
-
-    title = _("储蓄卡申请（申请公益时长、转赠亲属等）")
     retention.register(
         RetentionCategory(
-            "timebank.applications", title, HALF_A_YEAR, source, _select_expired_applications, _delete_card_applications
+            name="timebank.applications",
+            title=_("储蓄卡申请（申请公益时长、转赠亲属等）"),
+            days=HALF_A_YEAR,
+            source=source,
+            due=_select_expired_applications,
+            remove=_delete_card_applications,
         )
     )

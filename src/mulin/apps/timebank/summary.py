@@ -21,7 +21,8 @@ def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
     credited_help = helps.filter(state=Help.State.CREDITED)
     totals = credited_help.aggregate(total=Sum("minutes", default=0), helpers=Count("helper", distinct=True))
     hours = f"{round(totals['total'] / 60, 1):.1f}".removesuffix(".0")
-    sentences = join_counted_clauses((totals["helpers"], f"{{}}名志愿者经审核计入服务时长{hours}小时"))
+    clause = "{}" + f"名志愿者经审核计入服务时长{hours}小时"  # the count of helpers takes the place of {}
+    sentences = join_counted_clauses((totals["helpers"], clause))
 
     pending_count = helps.filter(state__in=PENDING_STATES).count()
     problems = join_counted_clauses((pending_count, "志愿服务时长有{}人次尚待确认或审核"))

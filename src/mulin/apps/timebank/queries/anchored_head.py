@@ -11,6 +11,7 @@ from mulin.apps.timebank.models import Posting
 from mulin.core.records.queries import find_latest_day_with_checksum
 
 HASH_PREFIX_LENGTH = 16  # characters of a hash that people compare
+_MAX_ROW_NUMBER_DIGITS = 15
 
 
 @dataclass(frozen=True)
@@ -32,12 +33,12 @@ def find_last_sealed_ledger_hash() -> AnchoredHead | None:
     head = json.loads(day.heads).get(CHAIN)
     if not head or not head["seq"]:
         return None
-    return AnchoredHead(day.date, head["seq"], head["head"][:HASH_PREFIX_LENGTH], day.code)
+    return AnchoredHead(day=day.date, rows=head["seq"], head=head["head"][:HASH_PREFIX_LENGTH], code=day.code)
 
 
 def find_ledger_row_hash(typed: str) -> tuple[int, str] | None:
     """Return the number and current hash prefix of the ledger row whose number was typed, or None."""
-    if not (typed.isascii() and typed.isdecimal() and len(typed) < HASH_PREFIX_LENGTH):
+    if not (typed.isascii() and typed.isdecimal() and len(typed) <= _MAX_ROW_NUMBER_DIGITS):
         return None
 
     number_and_hash = Posting.objects.filter(number=int(typed)).values_list("number", "hash").first()

@@ -37,13 +37,12 @@ def compute_community_balances() -> list[CommunityBalance]:
     minutes_given = defaultdict[str, int](int)
     minutes_received = defaultdict[str, int](int)
     credited_help = Help.objects.filter(state=Help.State.CREDITED).exclude(home_path="").order_by()
-    for helper_community, place_path, minutes in credited_help.values_list("home_path", "place_path").annotate(
-        all=Sum("minutes")
-    ):
+    minutes_by_places = credited_help.values_list("home_path", "place_path").annotate(all=Sum("minutes"))
+    for helper_community, place_path, minutes in minutes_by_places:
         served_community = get_community_path(place_path)
-        if (
-            served_community != helper_community and {served_community, helper_community} <= community_paths
-        ):  # help for the street itself is owed by nobody
+        # Help for the street itself is owed by nobody.
+        are_both_communities = served_community in community_paths and helper_community in community_paths
+        if are_both_communities and served_community != helper_community:
             minutes_given[helper_community] += minutes
             minutes_received[served_community] += minutes
 
@@ -51,11 +50,11 @@ def compute_community_balances() -> list[CommunityBalance]:
     minutes_settled = {owner.removeprefix("place:"): posted for owner, posted in accounts}
     return [
         CommunityBalance(
-            community.path,
-            community.title,
-            minutes_given[community.path],
-            minutes_received[community.path],
-            minutes_settled.get(community.path, 0),
+            path=community.path,
+            title=community.title,
+            gave=minutes_given[community.path],
+            got=minutes_received[community.path],
+            settled=minutes_settled.get(community.path, 0),
         )
         for community in communities
     ]

@@ -39,4 +39,4 @@ def list_unmet_requests(home: str = "") -> list[ServiceDemand]:
     request_counts = Counter((get_community_path(path), service) for path, service in places_and_services)
 
     demands = [ServiceDemand(path, service, count) for (path, service), count in request_counts.items()]
-    return sorted(demands, key=lambda demand: demand.path != home)
+    return sorted(demands, key=lambda demand: demand.path != home)  # False sorts first; the rest keep their order

@@ -55,7 +55,10 @@ def summarise_rule_set(rule_set: RuleSet) -> RuleSetSummary:
 
 
 def _describe_timebank_rule_limits(rules: Policy) -> str:
-    space, comma = (" ", ", ") if is_english_active() else ("", "、")
+    is_english = is_english_active()
+    space = " " if is_english else ""
+    comma = ", " if is_english else "、"
+
     sentences = []
     if rules.day_cap:
         sentences.append(_("每天最多计 %(time)s。") % {"time": format_minutes(rules.day_cap)})

@@ -71,15 +71,16 @@ def compute_yearly_help_totals(year: int) -> tuple[HoursTotal | None, list[tuple
     totals_by_community: dict[str, HoursTotal] = defaultdict(HoursTotal)
     for account, times, minutes in postings.annotate(times=Count("number"), all=Sum("minutes")):
         community_path = get_community_path(home_paths[account]) if account in home_paths else ""
-        totals_by_community[community_path] += HoursTotal(times, minutes, 1)
+        totals_by_community[community_path] += HoursTotal(times, minutes, helpers=1)
 
     publishable_totals = filter_publishable_totals(totals_by_community)
     overall_total = reduce(add, totals_by_community.values(), HoursTotal())
-    return overall_total.shown, [
+    community_totals = [
         (place.title, publishable_totals[place.path])
         for place in list_communities()
         if place.path in publishable_totals
     ]
+    return overall_total.shown, community_totals
 
 
 def filter_publishable_totals(totals: dict[str, HoursTotal]) -> dict[str, HoursTotal]:
@@ -157,7 +158,8 @@ def compute_team_totals(year: int, groups: QuerySet[Group] | list[Group]) -> lis
 
     totals_by_helper: dict[str, HoursTotal] = {}
     for helper, times, minutes in postings.annotate(times=Count("number"), all=Sum("minutes")):
-        helper_uuid = kept_uuids.get(helper or "", helper or "")
+        recorded_uuid = helper or ""
+        helper_uuid = kept_uuids.get(recorded_uuid, recorded_uuid)
         running_total = totals_by_helper.get(helper_uuid, HoursTotal(helpers=1))
         totals_by_helper[helper_uuid] = running_total + HoursTotal(times, minutes)
 

@@ -48,12 +48,16 @@ class RulePack:
 @cache
 def load_city_rule_packs() -> dict[str, RulePack]:
     """Return every city's preset time-bank rules by code, the default preset first."""
+    paths = sorted(FOLDER.glob("*.toml"), key=lambda path: path.stem)
+    paths.sort(key=lambda path: path.stem != DEFAULT_PACK)  # False sorts first; the rest keep their order
+
     packs = []
-    for path in sorted(FOLDER.glob("*.toml"), key=lambda path: (path.stem != DEFAULT_PACK, path.stem)):
-        settings = tomllib.loads(path.read_text(encoding="utf-8"))
-        rates = dict.fromkeys(Service.values, ONE_TO_ONE_RATE) | settings["figures"].pop("rates", {})
-        figures = {"rates": rates, "grace": GRACE, **settings.pop("figures")}
-        packs.append(RulePack(path.stem, settings, figures))
+    for path in paths:
+        texts = tomllib.loads(path.read_text(encoding="utf-8"))
+        own_figures = texts.pop("figures")
+        rates = dict.fromkeys(Service.values, ONE_TO_ONE_RATE) | own_figures.pop("rates", {})
+        figures = {"rates": rates, "grace": GRACE, **own_figures}
+        packs.append(RulePack(path.stem, texts, figures))
     return {pack.code: pack for pack in packs}
 
 

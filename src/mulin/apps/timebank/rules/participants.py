@@ -11,7 +11,8 @@ def strip_ref_prefix(ref: str) -> str:
     >>> strip_ref_prefix("login:7"), strip_ref_prefix("7")
     ('7', '7')
     """
-    return ref.rpartition(":")[2]
+    _kind, _colon, bare_ref = ref.rpartition(":")
+    return bare_ref
 
 
 def get_actor_ledger_id(viewer: Viewer) -> str:

@@ -33,11 +33,12 @@ def _submit_donation_or_application(use: str, person: Person, form: CardUseForm,
         )
         return _("已捐入公益时间池，谢谢您。")
 
+    recipient = get_relative_by_card(cleaned["to"]) if "to" in cleaned else None
     applications.create_card_application(
         person=person,
         kind=use,
         minutes=form.get_total_minutes(),
-        to=get_relative_by_card(cleaned["to"]) if "to" in cleaned else None,
+        to=recipient,
         relation=cleaned.get("relation", ""),
         service=cleaned.get("service", ""),
         words=cleaned.get("words", ""),

@@ -115,7 +115,8 @@ def show_skill(request: Request, uuid: UUID) -> HttpResponse:
         messages.success(request, _("已撤下。"))
         return redirect("timebank:skills")
 
-    form = None if str(skill.person.uuid) == viewer.person else _build_skill_form(request, SkillRequestForm)
+    is_own_skill = str(skill.person.uuid) == viewer.person
+    form = None if is_own_skill else _build_skill_form(request, SkillRequestForm)
     if form and form.is_valid():
         with refusal_as_form_error(form):
             request_fields = {name: form.cleaned_data[name] for name in ("words", "key")}
@@ -123,7 +124,9 @@ def show_skill(request: Request, uuid: UUID) -> HttpResponse:
                 skill=skill, person=_get_person_acted_for(form, viewer), by=viewer, now=timezone.now(), **request_fields
             )
             messages.success(request, _("已收到。社区会和您约时间，服务完成后时长记入对方的爱心储蓄卡。"))
-            return redirect("timebank:help" if "who" in form.fields else "timebank:own_help", help_request.uuid)
+            is_entered_by_worker = "who" in form.fields
+            page_name = "timebank:help" if is_entered_by_worker else "timebank:own_help"
+            return redirect(page_name, help_request.uuid)
 
     community_title = get_community_title(skill.person.place_path)
     may_withdraw = gate.has_permission(viewer, "withdraw", skill)

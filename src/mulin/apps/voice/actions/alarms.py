@@ -44,7 +44,9 @@ def _build_alarm_message(voice: Voice, whom: str, recipient: Recipient, now: dat
         title = f"紧急诉求（{voice.danger_label}）"
     news = "请立即打开待办处置" if whom == DUTY else f"{minutes}分钟无人接手，请立即安排"
 
-    key = hashlib.sha256(f"{voice.uuid} {voice.danger_since} {whom} {recipient.address}".encode()).hexdigest()[:32]
+    # A retried job gives the same message the same key.
+    alarm_identity = f"{voice.uuid} {voice.danger_since} {whom} {recipient.address}"
+    key = hashlib.sha256(alarm_identity.encode()).hexdigest()[:32]
     text = f"{community_name}{title}：{news}。（{number}）"
     message = build_text_message(recipient.address, text, key, now, ShortMessage(news, title=title))
     variables = {"community": community_name, "phone": get_duty_phone(community), "number": number}
@@ -90,7 +92,8 @@ def escalate_untaken_dangers(*, now: datetime) -> int:
         if is_danger_task_claimed(voice):
             continue
         with transaction.atomic():
-            if overdue.filter(pk=voice.pk).update(escalates_at=None, escalated_at=now):
+            escalated_count = overdue.filter(pk=voice.pk).update(escalates_at=None, escalated_at=now)
+            if escalated_count:
                 queue_danger_alarm(voice, SECRETARY, now)
                 count += 1
     return count

@@ -49,7 +49,8 @@ def _ask_unit_to_assist(locked: MatterTransaction, unit: Group, part: str) -> No
 def carry_over_assistance(away: MatterTransaction, home: MatterTransaction) -> None:
     """Ask the units that still assist on a merged matter to do their parts on the matter that absorbs it."""
     waiting = {uuid for uuid, part in away.state.assistants.items() if not part.done}
-    waiting -= {home.state.holder, *(uuid for uuid, part in home.state.assistants.items() if not part.done)}
+    already_assisting = {uuid for uuid, part in home.state.assistants.items() if not part.done}
+    waiting -= {home.state.holder, *already_assisting}
     if not waiting or home.state.phase not in LIVE:
         return
 

@@ -108,7 +108,7 @@ def activate_classifier_version(*, version: int, by: Viewer, now: datetime) -> L
 
     with transaction.atomic():
         classifiers = list(Learnt.objects.select_for_update().defer("data").order_by("-version"))
-        classifier = next((classifier for classifier in classifiers if classifier.version == version), None)
+        classifier = next((candidate for candidate in classifiers if candidate.version == version), None)
         if classifier is None:
             raise Http404
         if classifier.forgotten_at is not None:
@@ -116,7 +116,8 @@ def activate_classifier_version(*, version: int, by: Viewer, now: datetime) -> L
 
         Learnt.objects.filter(in_use=True).update(in_use=False, held_by="")
         classifier.in_use = True
-        classifier.held_by = "" if classifier is classifiers[0] else by.ref
+        is_newest = classifier is classifiers[0]
+        classifier.held_by = "" if is_newest else by.ref
         classifier.save(update_fields=["in_use", "held_by"])
     shared_cache.drop_cached_value(categories.IN_USE)
     return classifier
