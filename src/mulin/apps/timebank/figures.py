@@ -17,12 +17,9 @@ from mulin.core.records.figures import QuotableFigure
 def _sum_volunteer_hours(place: str, since: date, until: date) -> int | None:
     """Return the whole hours that a place's residents earned in a period, or None if too few people earned them."""
     accounts = Holder.objects.filter(place_path__below=place).values("account")
-    sums = (
-        select_credited_postings(since, until)
-        .filter(dst__in=accounts)
-        .aggregate(all=Sum("minutes"), by=Count("dst", distinct=True))
-    )
-    return sums["all"] // 60 if sums["by"] >= MIN_PUBLIC_HELPERS else None
+    postings = select_credited_postings(since, until).filter(dst__in=accounts)
+    totals = postings.aggregate(total_minutes=Sum("minutes"), helper_count=Count("dst", distinct=True))
+    return totals["total_minutes"] // 60 if totals["helper_count"] >= MIN_PUBLIC_HELPERS else None
 
 
 def register_figures() -> None:

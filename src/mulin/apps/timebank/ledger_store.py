@@ -80,10 +80,10 @@ def open_ledger_store(policies: tuple[Policy, ...] = ()) -> SqliteStore | Postgr
 def _build_open_system_accounts_commands(at: int) -> list[Command]:
     """Build the commands that open every ledger's system accounts: issue, debt, public pool and fund."""
     settings = {
-        "issue": Settings("issue", "issue", None),
-        "debt": Settings("debt", "debt", None),
-        "pool": Settings("pool", "pool"),
-        "fund": Settings("fund", "fund"),
+        "issue": Settings(kind="issue", owner="issue", floor=None),
+        "debt": Settings(kind="debt", owner="debt", floor=None),
+        "pool": Settings(kind="pool", owner="pool"),
+        "fund": Settings(kind="fund", owner="fund"),
     }
     return [
         Command(f"open-{kind}", "open", number, at=at, made_by=SYSTEM, settings=settings[kind])

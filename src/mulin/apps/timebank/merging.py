@@ -70,6 +70,11 @@ def _transfer_minutes_between_merged_cards(work: MergeContext, source: Account, 
     post_ledger_commands([*thaw_commands, transfer], now=work.now)
 
 
+def _sum_minutes_moved_by_merges(source: Account, target: Account) -> int:
+    postings = Posting.objects.filter(kind=JOIN, src=source.id, dst=target.id)
+    return postings.aggregate(n=Sum("minutes"))["n"] or 0
+
+
 def _undo_timebank_card_merge(work: MergeContext) -> None:
     """Transfer back the minutes that a merge moved between two time-bank cards, as far as they are unspent."""
     cards = _find_accounts_of_merged_people(work)
@@ -77,14 +82,10 @@ def _undo_timebank_card_merge(work: MergeContext) -> None:
         return
 
     kept_account, other_account = cards
-    merge_postings = Posting.objects.filter(kind=JOIN)
-    minutes_moved = (
-        merge_postings.filter(src=other_account.id, dst=kept_account.id).aggregate(n=Sum("minutes"))["n"] or 0
-    )
-    minutes_returned = (
-        merge_postings.filter(src=kept_account.id, dst=other_account.id).aggregate(n=Sum("minutes"))["n"] or 0
-    )
-    minutes = min(minutes_moved - minutes_returned, kept_account.posted - kept_account.held_out)
+    minutes_moved = _sum_minutes_moved_by_merges(other_account, kept_account)
+    minutes_returned = _sum_minutes_moved_by_merges(kept_account, other_account)
+    unspent_minutes = kept_account.posted - kept_account.held_out
+    minutes = min(minutes_moved - minutes_returned, unspent_minutes)
     if minutes > 0:
         _transfer_minutes_between_merged_cards(work, kept_account, other_account, minutes)
 

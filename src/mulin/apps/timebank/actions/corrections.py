@@ -44,7 +44,12 @@ def correct_help_times(*, row: Help, began: datetime, ended: datetime, by: Viewe
         row.began = began
         row.ended = ended
         row.save()
-        publish_event(HelpMoved(str(row.uuid), "", "", row.recorder, now, (began, ended), by.ref))
+
+        publish_event(
+            HelpMoved(
+                str(row.uuid), helper="", served="", recorder=row.recorder, at=now, times=(began, ended), by=by.ref
+            )
+        )
 
     return row
 
@@ -67,8 +72,9 @@ def correct_help_people(*, row: Help, helper: Person, recipient: Person | None, 
         row.helper = helper
         row.served = recipient
         row.save()
+        recipient_uuid = str(recipient.uuid) if recipient else ""
         publish_event(
-            HelpMoved(str(row.uuid), str(helper.uuid), str(recipient.uuid) if recipient else "", row.recorder, now)
+            HelpMoved(str(row.uuid), helper=str(helper.uuid), served=recipient_uuid, recorder=row.recorder, at=now)
         )
 
     return row
@@ -125,9 +131,9 @@ def reverse_help_credit(help_session: Help, by: Viewer, now: datetime) -> None:
                 approved_by=actor_id,
             )
         else:
-            credit_key = (
-                f"{help_session.key}:yes" if help_session.why else help_session.key
-            )  # a held credit was posted by its review, under that key
+            # A held credit was posted by its review, under another key.
+            was_held = bool(help_session.why)
+            credit_key = f"{help_session.key}:yes" if was_held else help_session.key
             command = Command(
                 f"{help_session.key}:back",
                 "reversal",

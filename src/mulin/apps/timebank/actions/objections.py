@@ -39,7 +39,8 @@ def object_to_help(*, row: Help, objection: str, by: Viewer, now: datetime, word
     """Record a recipient's objection, even after signing or crediting; the help is blocked until answered."""
     actor_is_recipient = row.served is not None and str(row.served.uuid) == by.person
     with transaction.atomic():
-        row = lock_help_session(row, by, "read" if actor_is_recipient else MANAGE_HOURS_PERMISSION)
+        verb = "read" if actor_is_recipient else MANAGE_HOURS_PERMISSION
+        row = lock_help_session(row, by, verb)
         if row.objected_at is not None:
             return row
 
@@ -49,7 +50,8 @@ def object_to_help(*, row: Help, objection: str, by: Viewer, now: datetime, word
         row.objection = objection
         row.objection_words = collapse_whitespace(words)[:200]
         row.objected_at = now
-        row.answer = row.answered_by = ""
+        row.answer = ""
+        row.answered_by = ""
         row.save()
 
         notices.withdraw_pending_notices(row, now)

@@ -49,8 +49,9 @@ def _list_helps_at_the_time(past: PastHelp) -> QuerySet[Help]:
 
 def _create_unbooked_helps(past: PastHelp, by: Viewer, now: datetime, occasion: str = "") -> list[Help]:
     require(past.recipient not in past.helpers, _("志愿者和服务对象是同一个人，不能计入时长。"))
-    has_rules = in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(past.began)) is not None
-    require(has_rules, _("当天没有适用的时长规则，无法入账。请先设置规则，或不登记时长。"))
+    began_timestamp = ledger_store.to_ledger_timestamp(past.began)
+    policy = in_force(ledger_store.list_ledger_policies(), began_timestamp)
+    require(policy is not None, _("当天没有适用的时长规则，无法入账。请先设置规则，或不登记时长。"))
 
     busy_names = sorted(set(_list_helps_at_the_time(past).values_list("helper__name", flat=True)))
     if busy_names:
@@ -98,10 +99,8 @@ def on_service_recorded(event: events.ServiceRecorded) -> None:
     helps = Help.objects.filter(occasion=event.occasion, helper__isnull=False).exclude(state=State.DROPPED)
 
     for help_session in helps.select_for_update(of=("self",)).select_related("helper").order_by("pk"):
-        is_unchanged = help_session.helper in helpers and (help_session.planned_from, help_session.planned_until) == (
-            event.began,
-            event.ended,
-        )
+        has_same_times = help_session.planned_from == event.began and help_session.planned_until == event.ended
+        is_unchanged = help_session.helper in helpers and has_same_times
         if is_unchanged or help_session.state == State.REFUSED:
             helpers.discard(cast("Person", help_session.helper))
             continue
@@ -110,6 +109,7 @@ def on_service_recorded(event: events.ServiceRecorded) -> None:
         require(help_session.state in {State.GIVEN, State.CONFIRMED}, message % {"name": help_session.helper})
         Help.objects.filter(pk=help_session.pk).update(state=State.DROPPED, decided_at=event.at)
 
+    # Those who are left are new, or their times have changed.
     if helpers:
         past = PastHelp(
             service=Service.ACTIVITY,

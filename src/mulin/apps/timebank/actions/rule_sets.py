@@ -49,7 +49,7 @@ def create_initial_rules(*, using: str, **_: Any) -> None:
     if not RuleSet.objects.using(using).exists():
         pack = load_city_rule_packs()[DEFAULT_PACK]
         rule_set = _build_time_bank_rule_set(
-            pack, INITIAL_RULES_START, None, "system", datetime(2000, 1, 1, tzinfo=UTC)
+            pack, starts_on=INITIAL_RULES_START, ends_on=None, by="system", now=datetime(2000, 1, 1, tzinfo=UTC)
         )
         rule_set.save(using=using)
 
@@ -83,22 +83,22 @@ def adopt_time_bank_rule_pack(
 
     with transaction.atomic():
         latest_rule_set = RuleSet.objects.select_for_update().order_by("-starts_on").first()
-        if latest_rule_set is not None and latest_rule_set.starts_on >= starts_on:
-            raise Refusal(
-                _("已有自 %(day)s 起生效的规则，新规则的生效日期须晚于该日。")
-                % {"day": format_day(latest_rule_set.starts_on)}
-            )
-        if latest_rule_set is not None and (latest_rule_set.ends_on is None or latest_rule_set.ends_on >= starts_on):
-            latest_rule_set.ends_on = starts_on - timedelta(days=1)
-            latest_rule_set.save(update_fields=["ends_on"])
+        if latest_rule_set is not None:
+            if latest_rule_set.starts_on >= starts_on:
+                message = _("已有自 %(day)s 起生效的规则，新规则的生效日期须晚于该日。")
+                raise Refusal(message % {"day": format_day(latest_rule_set.starts_on)})
+            if latest_rule_set.ends_on is None or latest_rule_set.ends_on >= starts_on:
+                latest_rule_set.ends_on = starts_on - timedelta(days=1)
+                latest_rule_set.save(update_fields=["ends_on"])
 
         rule_set = _build_time_bank_rule_set(rule_pack, starts_on, ends_on, by.ref, now)
         rule_set.save()
+
         # Checked after saving: the refusal rolls the transaction back.
-        for gap_start, gap_end in list_rule_set_gaps_and_overlaps(ledger_store.list_ledger_policies()):
-            raise Refusal(
-                _("%(first)s 至 %(until)s 没有适用的规则，期间的时长将无法入账。请调整日期，使前后衔接。")
-                % {"first": format_day(gap_start), "until": format_day(gap_end) if gap_end else ""}
-            )
+        if gaps := list_rule_set_gaps_and_overlaps(ledger_store.list_ledger_policies()):
+            gap_start, gap_end = gaps[0]
+            until = format_day(gap_end) if gap_end else ""
+            message = _("%(first)s 至 %(until)s 没有适用的规则，期间的时长将无法入账。请调整日期，使前后衔接。")
+            raise Refusal(message % {"first": format_day(gap_start), "until": until})
 
     return rule_set

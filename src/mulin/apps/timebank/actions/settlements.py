@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
+from functools import partial
 
 from django.db import transaction
 from django.http import Http404
@@ -89,6 +90,29 @@ def sign_settlement(*, row: Clearing, path: str, by: Viewer, now: datetime, obje
     return signature
 
 
+def _build_settlement_commands(settlement: Clearing, approver: str, now: datetime) -> list[Command]:
+    """Build a transfer for each community of a settlement, after opening its account if it has none."""
+    commands: list[Command] = []
+    accounts_by_owner = dict(Account.objects.filter(kind="partner").values_list("owner", "id"))
+    minutes_by_path = community_balances.parse_settlement_lines(settlement)
+    timestamp = ledger_store.to_ledger_timestamp(now)
+    build_command = partial(Command, at=timestamp, made_by=settlement.drawn_by, approved_by=approver)
+
+    for index, (path, minutes) in enumerate(sorted(minutes_by_path.items())):
+        owner = f"place:{path}"
+        if owner not in accounts_by_owner:
+            new_account = max([PARTNER_ACCOUNTS_ABOVE, *accounts_by_owner.values()]) + 1
+            accounts_by_owner[owner] = new_account
+            account_settings = Settings(kind="partner", owner=owner, floor=None)
+            commands.append(build_command(f"open-{new_account}", "open", new_account, settings=account_settings))
+
+        account = accounts_by_owner[owner]
+        source, target = (ledger_store.ISSUE, account) if minutes > 0 else (account, ledger_store.ISSUE)
+        commands.append(build_command(f"{settlement.uuid}:{index}", "clear", source, target, abs(minutes)))
+
+    return commands
+
+
 def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Clearing:
     """Post a settlement that every community has signed, as one linked posting over their accounts."""
     _require_time_bank_manager(by)
@@ -107,41 +131,7 @@ def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Cl
             _("您已代表社区签字，请交由其他同事结清。"),
         )
 
-        commands = list[Command]()
-        accounts = dict(Account.objects.filter(kind="partner").values_list("owner", "id"))
-        minutes_by_path = community_balances.parse_settlement_lines(row)
-        for index, (path, minutes) in enumerate(sorted(minutes_by_path.items())):
-            owner = f"place:{path}"
-            key = f"{row.uuid}:{index}"
-            timestamp = ledger_store.to_ledger_timestamp(now)
-            if owner not in accounts:
-                accounts[owner] = max([PARTNER_ACCOUNTS_ABOVE, *accounts.values()]) + 1
-                account_settings = Settings("partner", owner, None)
-                commands.append(
-                    Command(
-                        f"open-{accounts[owner]}",
-                        "open",
-                        accounts[owner],
-                        at=timestamp,
-                        made_by=row.drawn_by,
-                        approved_by=get_actor_ledger_id(by),
-                        settings=account_settings,
-                    )
-                )
-
-            sides = (ledger_store.ISSUE, accounts[owner]) if minutes > 0 else (accounts[owner], ledger_store.ISSUE)
-            commands.append(
-                Command(
-                    key,
-                    "clear",
-                    *sides,
-                    abs(minutes),
-                    at=timestamp,
-                    made_by=row.drawn_by,
-                    approved_by=get_actor_ledger_id(by),
-                )
-            )
-
+        commands = _build_settlement_commands(row, get_actor_ledger_id(by), now)
         post_ledger_commands(commands, now=now)
         row.agreed_by = get_actor_ledger_id(by)
         row.agreed_at = now

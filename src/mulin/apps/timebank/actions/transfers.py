@@ -64,15 +64,16 @@ def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: date
 
     parties = Holder.objects.filter(account__in=[posting.src, posting.dst])
     require_uninvolved_worker(by, *(party.person for party in parties))
-    if is_viewer_among_participants(by, {posting.approved_by or posting.made_by}):
+    responsible_id = posting.approved_by or posting.made_by
+    if is_viewer_among_participants(by, {responsible_id}):
         raise Refusal(_("该记录由您登记，请交由其他同事更正。"))
 
     reversal = Command(
-        f"{posting.key}:back"[-64:],
+        f"{posting.key}:back"[-64:],  # the longest key that the ledger takes
         "reversal",
         reverses=posting.key,
         at=ledger_store.to_ledger_timestamp(now),
-        made_by=posting.approved_by or posting.made_by,
+        made_by=responsible_id,
         approved_by=get_actor_ledger_id(by),
         reason="correction",
     )

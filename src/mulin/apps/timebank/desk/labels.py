@@ -73,7 +73,8 @@ def build_state_label_cell(states: dict[str, tuple[Text, str]], code: str) -> Ce
 
 def build_help_state_cell(help_session: Help) -> Cell:
     """Build a table cell for the state of a session of help; an open objection takes precedence."""
-    return build_state_label_cell(HELP_STATES, DISPUTED if help_session.objected_at else help_session.state)
+    code = DISPUTED if help_session.objected_at else help_session.state
+    return build_state_label_cell(HELP_STATES, code)
 
 
 def with_staff_labels(build: Callable[..., forms.Form]) -> Callable[..., forms.Form]:

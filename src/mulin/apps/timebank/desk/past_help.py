@@ -76,12 +76,13 @@ def build_past_help_action(request: Request) -> Action:
         require(helpers, _("请填写志愿者姓名。"))
         recipient = resolve_person_field(form, "recipient", viewer) if cleaned["recipient"] else None
 
+        place_path = recipient.place_path if recipient else get_community_path(helpers[0].place_path)
         past = PastHelp(
             service=cleaned["service"],
             helpers=helpers,
             began=datetime.combine(cleaned["day"], cleaned["began"], ZONE),
             ended=datetime.combine(cleaned["day"], cleaned["ended"], ZONE),
-            place_path=recipient.place_path if recipient else get_community_path(helpers[0].place_path),
+            place_path=place_path,
             recipient=recipient,
         )
         record_past_help(past=past, by=viewer, now=timezone.now(), key=cleaned["key"])
