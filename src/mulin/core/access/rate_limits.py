@@ -11,11 +11,13 @@ from django.http import HttpRequest
 from mulin.core.access import tokens
 from mulin.core.access.models import Attempt
 
+_LONGEST_KIND = 40
+
 
 def _build_bucket_key(bucket: str) -> str:
     """Return a bucket's stored name: its kind in clear and its subject as a MAC, so no name or IP is kept."""
     kind, _colon, subject = bucket.partition(":")
-    return f"{kind[:40]}:{tokens.compute_mac('bucket', subject)}"
+    return f"{kind[:_LONGEST_KIND]}:{tokens.compute_mac('bucket', subject)}"
 
 
 def consume_rate_limit_attempt(bucket: str, *, limit: int, window: timedelta, now: datetime) -> bool:
@@ -59,15 +61,21 @@ def reset_rate_limit(bucket: str) -> None:
 def delete_expired_rate_limits(*, now: datetime) -> int:
     """Delete the rate limit counters whose window has ended, and return how many."""
     expired_counters = Attempt.objects.filter(window_ends_at__lte=now)
-    return expired_counters.delete()[0] if expired_counters.exists() else 0
+    if not expired_counters.exists():  # this runs every minute, and so usually writes nothing
+        return 0
+
+    deleted_count, _counts_by_model = expired_counters.delete()
+    return deleted_count
 
 
 def get_client_ip(request: HttpRequest) -> str:
     """Return the client's IP address; behind the proxy, the last one in X-Forwarded-For."""
     peer = str(request.META.get("REMOTE_ADDR", ""))
-    if settings.SECURE_PROXY_SSL_HEADER or (settings.PRODUCTION and peer in {"127.0.0.1", "::1"}):
+    is_local_proxy = settings.PRODUCTION and peer in {"127.0.0.1", "::1"}
+    if settings.SECURE_PROXY_SSL_HEADER or is_local_proxy:
         forwarded = request.headers.get("X-Forwarded-For", "")
         if forwarded:
             # Only the last address was written by our proxy; the client can forge the earlier ones.
-            return forwarded.rsplit(",", 1)[-1].strip()
+            _earlier, _comma, last_address = forwarded.rpartition(",")
+            return last_address.strip()
     return peer

@@ -15,12 +15,13 @@ from mulin.core.access.models import Login, SecondFactor
 
 LIFETIME = timedelta(days=30)
 SALT = "mulin.access.remembered"
+_NAME_DIGITS = 12  # of the login's uuid, in the cookie's name
 
 
 def _get_cookie_name(login: Login) -> str:
     """Return the login's own cookie name, because colleagues share a computer."""
     prefix = "__Host-" if settings.SESSION_COOKIE_SECURE else ""
-    return f"{prefix}remembered-{login.uuid.hex[:12]}"
+    return f"{prefix}remembered-{login.uuid.hex[:_NAME_DIGITS]}"
 
 
 def _compute_cookie_value(login: Login, factor: SecondFactor) -> str:

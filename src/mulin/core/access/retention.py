@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from datetime import datetime
+from typing import Any
 
 from django.contrib.sessions.models import Session
 from django.db.models import QuerySet
@@ -14,7 +15,7 @@ from mulin.core.access.models import Absence, Attempt, Card, LookSeal, OneTimeLi
 from mulin.core.dates import to_local_date
 from mulin.core.records import retention
 from mulin.core.records.models import Once
-from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
+from mulin.core.records.retention import RetentionCategory, Text, compute_retention_cutoff
 
 SIX_MONTHS = 184
 _LEAST_NEEDED = _("使用后无需保留（个人信息保护法第十九条），期限由本地设定")
@@ -58,56 +59,42 @@ def _list_expired_form_tokens(now: datetime, days: int) -> QuerySet[Once]:
     return expired_tokens.exclude(key__startswith="demo:").order_by("pk")
 
 
+def _register_transient_rows(
+    name: str, title: Text, *, days: int, due: Callable[[datetime, int], QuerySet[Any]]
+) -> None:
+    """Register rows that are not needed after use, and are simply deleted."""
+    retention.register(RetentionCategory(name, title, days, _LEAST_NEEDED, due, retention.delete_rows))
+
+
 def register_retention() -> None:
     """Register the retention rules of `core.access`, and that for the register's form tokens."""
     retention.register(
         RetentionCategory(
-            "access.looks",
-            _("资料查阅记录"),
-            366,
-            _("供本人查询；依法至少保存六个月"),
-            _list_expired_access_log_seals,
-            _delete_sealed_access_log,
+            name="access.looks",
+            title=_("资料查阅记录"),
+            days=366,
+            source=_("供本人查询；依法至少保存六个月"),
+            due=_list_expired_access_log_seals,
+            remove=_delete_sealed_access_log,
             floor=SIX_MONTHS,
             floor_source=_("网络安全法第二十三条，网络日志至少六个月"),
         )
     )
-
-    delete_rows = retention.delete_rows
     retention.register(
         RetentionCategory(
-            "access.attempts",
-            _("密码错误次数"),
-            1,
-            _LEAST_NEEDED,
-            _list_expired_rate_limit_counters,
-            delete_rows,
+            name="access.attempts",
+            title=_("密码错误次数"),
+            days=1,
+            source=_LEAST_NEEDED,
+            due=_list_expired_rate_limit_counters,
+            remove=retention.delete_rows,
             most=1,
         )
     )
-    retention.register(
-        RetentionCategory(
-            "access.links", _("过期的一次性链接"), 30, _LEAST_NEEDED, _list_expired_sign_in_links, delete_rows
-        )
-    )
-    retention.register(
-        RetentionCategory("access.sessions", _("过期的登录状态"), 1, _LEAST_NEEDED, _list_expired_sessions, delete_rows)
-    )
-    retention.register(
-        RetentionCategory(
-            "access.cards", _("已停用的邻里卡"), 366, _LEAST_NEEDED, _list_cards_revoked_long_ago, delete_rows
-        )
-    )
-    retention.register(
-        RetentionCategory("access.tasks", _("待办认领记录"), 90, _LEAST_NEEDED, _list_expired_task_claims, delete_rows)
-    )
-    retention.register(
-        RetentionCategory(
-            "access.absences", _("已结束的请假代岗记录"), 30, _LEAST_NEEDED, _list_past_absences, delete_rows
-        )
-    )
-    retention.register(
-        RetentionCategory(
-            "records.once", _("防重复提交标识"), 30, _LEAST_NEEDED, _list_expired_form_tokens, delete_rows
-        )
-    )
+
+    _register_transient_rows("access.links", _("过期的一次性链接"), days=30, due=_list_expired_sign_in_links)
+    _register_transient_rows("access.sessions", _("过期的登录状态"), days=1, due=_list_expired_sessions)
+    _register_transient_rows("access.cards", _("已停用的邻里卡"), days=366, due=_list_cards_revoked_long_ago)
+    _register_transient_rows("access.tasks", _("待办认领记录"), days=90, due=_list_expired_task_claims)
+    _register_transient_rows("access.absences", _("已结束的请假代岗记录"), days=30, due=_list_past_absences)
+    _register_transient_rows("records.once", _("防重复提交标识"), days=30, due=_list_expired_form_tokens)

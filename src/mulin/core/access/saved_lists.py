@@ -9,7 +9,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people.facts import Selection
 from mulin.core.refusals import catch_refusal
 
-_HARMLESS = {"sort", "page", "on", "also", "age_from", "age_to"}  # other parameters of the residents' list
+_IGNORED_PARAMETERS = {"sort", "page", "on", "also", "age_from", "age_to"}  # other parameters of the residents' list
 
 
 def list_saved_resident_lists(viewer: Viewer) -> list[tuple[str, str]]:
@@ -20,11 +20,12 @@ def list_saved_resident_lists(viewer: Viewer) -> list[tuple[str, str]]:
     views = SavedView.objects.filter(path=reverse("people:list"), login__uuid=viewer.ref.removeprefix("login:"))
     saved_lists = []
     for view in views.order_by("name"):
-        with catch_refusal():
+        with catch_refusal():  # a view whose query is refused is left out
             selection = Selection.from_query(view.query)
             parameters = (parameter.partition("=") for parameter in view.query.split("&"))
-            filter_keys = {key for key, _equals, value in parameters if value} - _HARMLESS
-            if filter_keys <= {condition.key for condition in selection.conditions}:
+            filter_keys = {key for key, _equals, value in parameters if value} - _IGNORED_PARAMETERS
+            selection_keys = {condition.key for condition in selection.conditions}
+            if filter_keys.issubset(selection_keys):
                 query = Selection(selection.conditions).to_query().urlencode()
                 saved_lists.append((query, view.name))
 

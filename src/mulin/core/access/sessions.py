@@ -134,9 +134,9 @@ def is_privileged_session(request: HttpRequest, login: Login) -> bool:
         return False
     if login.kind != Login.Kind.STAFF or settings.MULIN_MODE == "demo":
         return True
-    verified_device_id = str(request.session.get(DEVICE_ID_SESSION_KEY, "")).rpartition("/")[
-        2
-    ]  # "otp_totp.totpdevice/7"
+
+    verified_device = str(request.session.get(DEVICE_ID_SESSION_KEY, ""))  # such as "otp_totp.totpdevice/7"
+    _model_label, _slash, verified_device_id = verified_device.rpartition("/")
     return verified_device_id != "" and verified_device_id == str(login.factor)
 
 
@@ -156,7 +156,8 @@ def _read_last_request_time(request: HttpRequest) -> int:
     except BadSignature:
         return 0
 
-    timestamp = int(value.partition(".")[0])
+    timestamp_text, _dot, _mac = value.partition(".")
+    timestamp = int(timestamp_text)
     valid_values = _build_last_seen_cookie_values(request, timestamp)
     is_for_this_session = any(constant_time_compare(value, valid_value) for valid_value in valid_values)
     return timestamp if is_for_this_session else 0
@@ -183,9 +184,10 @@ def set_last_seen_cookie(request: HttpRequest, response: HttpResponse) -> None:
     if timestamp - max(_read_last_request_time(request), 0) < LAST_SEEN_REFRESH_SECONDS:
         return
 
+    current_value, *_under_former_keys = _build_last_seen_cookie_values(request, timestamp)
     response.set_cookie(
         _get_last_seen_cookie_name(),
-        Signer(salt="mulin.access.seen").sign(_build_last_seen_cookie_values(request, timestamp)[0]),
+        Signer(salt="mulin.access.seen").sign(current_value),
         secure=bool(settings.SESSION_COOKIE_SECURE),
         httponly=True,
         samesite="Lax",

@@ -36,14 +36,14 @@ def build_login_export_rows(rows: QuerySet[Login]) -> Iterator[tuple[object, ...
     """Yield the heading and one row per login for a spreadsheet."""
     yield "姓名", "登录名", "什么人", "哪里的", "角色", "能不能进门"
     for login in rows.iterator(chunk_size=500):
-        cells = (
+        yield (
             login.display_name,
             login.username,
             login.get_kind_display(),
             get_workplace_name(login),
             "、".join(describe_login_roles(login)),
+            "能" if login.is_active else "停用了",
         )
-        yield *cells, "能" if login.is_active else "停用了"
 
 
 def build_data_request_export_rows(rows: QuerySet[DataRequest]) -> Iterator[tuple[object, ...]]:
@@ -51,5 +51,11 @@ def build_data_request_export_rows(rows: QuerySet[DataRequest]) -> Iterator[tupl
     yield "号码", "谁", "要什么", "哪天申请", "哪天前答复", "办得怎样"
     for data_request in rows:
         person_name = data_request.person.name if data_request.person else "已删除"
-        cells = data_request.thread.number, person_name, data_request.get_kind_display()
-        yield *cells, to_local_date(data_request.asked_at), data_request.due_on, data_request.get_state_display()
+        yield (
+            data_request.thread.number,
+            person_name,
+            data_request.get_kind_display(),
+            to_local_date(data_request.asked_at),
+            data_request.due_on,
+            data_request.get_state_display(),
+        )

@@ -30,7 +30,7 @@ MOVED = {
     "surveys.SurveyAnswer": "voice.SurveyAnswer",
     "surveys.SurveyWords": "voice.SurveyWords",
 }
-_TODAY = {stored: label for label, stored in MOVED.items()}
+_CURRENT_BY_STORED_LABEL = {stored: label for label, stored in MOVED.items()}
 
 
 def get_stored_label(model: type[Model]) -> str:
@@ -41,4 +41,4 @@ def get_stored_label(model: type[Model]) -> str:
 
 def get_model_by_stored_label(stored: str) -> type[Model]:
     """Return the model that a stored label names."""
-    return apps.get_model(_TODAY.get(stored, stored))
+    return apps.get_model(_CURRENT_BY_STORED_LABEL.get(stored, stored))

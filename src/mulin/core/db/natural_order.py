@@ -23,12 +23,14 @@ def pad_numbers(text: str) -> str:
     return _NUMBER.sub(lambda number: number[0].zfill(DIGITS), text)
 
 
+def _pad_numbers_in_column(text: str | None) -> str | None:
+    return pad_numbers(text) if text else text
+
+
 @receiver(connection_created)
 def _add_sqlite_function(connection: BaseDatabaseWrapper, **_signal: Any) -> None:
     if connection.vendor == "sqlite":
-        connection.connection.create_function(
-            "PAD_NUMBERS", 1, lambda text: text and pad_numbers(text), deterministic=True
-        )
+        connection.connection.create_function("PAD_NUMBERS", 1, _pad_numbers_in_column, deterministic=True)
 
 
 class NaturalOrder(Func):
@@ -39,7 +41,8 @@ class NaturalOrder(Func):
 
     def _compile(self, compiler: Any, connection: Any, text_template: str) -> Any:
         is_text = isinstance(self.output_field, CharField | TextField)
-        return self.as_sql(compiler, connection, template=text_template if is_text else self.template)
+        template = text_template if is_text else self.template
+        return self.as_sql(compiler, connection, template=template)
 
     def as_sqlite(self, compiler: Any, connection: Any, **_context: Any) -> Any:
         """Compile to the function that each connection gets."""

@@ -14,6 +14,7 @@ from django.db import Error, OperationalError, connection
 TICK = 1
 JOINING = 2
 FIRST_TOKEN = 16
+_SERVER_ID_LENGTH = 16
 
 
 def supports_multiple_servers() -> bool:
@@ -28,7 +29,7 @@ def describe_server() -> str:
 
 def get_server_id() -> str:
     """Return a short hash that identifies this server in a job or a file."""
-    return hashlib.sha256(describe_server().encode()).hexdigest()[:16]
+    return hashlib.sha256(describe_server().encode()).hexdigest()[:_SERVER_ID_LENGTH]
 
 
 @contextmanager

@@ -57,7 +57,8 @@ def find_disclosure(response: HttpResponseBase) -> Disclosure | None:
 
 def mark_as_download(response: AnyResponse, name: str, *, discloses: Disclosure, inline: bool = False) -> AnyResponse:
     """Give a response a file name and declare whose personal data it holds; `inline` shows it in the browser."""
-    response["Content-Disposition"] = content_disposition_header(not inline, name) or "attachment"
+    header = content_disposition_header(as_attachment=not inline, filename=name)
+    response["Content-Disposition"] = header or "attachment"
     return attach_disclosure(response, discloses)
 
 

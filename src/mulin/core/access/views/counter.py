@@ -65,28 +65,18 @@ def download_card_pdf(request: Request, card: UUID, what: str) -> HttpResponse:
     token = request.POST.get("token", "")
     pin = tokens.normalize_pin(request.POST.get("pin", ""))
     # The secrets are not stored, so the page posts them back; the token proves it is that page.
-    if issued_card.token_mac not in tokens.compute_macs_for_all_keys("card", token) or not tokens.is_well_formed_pin(
-        pin
-    ):
+    is_token_valid = issued_card.token_mac in tokens.compute_macs_for_all_keys("card", token)
+    if not is_token_valid or not tokens.is_well_formed_pin(pin):
         raise Http404
 
     disclosure = Disclosure([issued_card.person.uuid], "address", gettext_noop("打印邻里卡"))
+    place_path = issued_card.person.place_path
     if what == "card":
-        return paper.render_pdf_or_explain(
-            "card",
-            "card",
-            paper.build_card_document(issued_card, build_card_qr_code_url(request, token)),
-            issued_card.person.place_path,
-            discloses=disclosure,
-        )
+        card_document = paper.build_card_document(issued_card, build_card_qr_code_url(request, token))
+        return paper.render_pdf_or_explain("card", "card", card_document, place_path, discloses=disclosure)
 
-    return paper.render_pdf_or_explain(
-        "letter",
-        "letter",
-        paper.build_pin_letter(issued_card, pin),
-        issued_card.person.place_path,
-        discloses=disclosure,
-    )
+    letter = paper.build_pin_letter(issued_card, pin)
+    return paper.render_pdf_or_explain("letter", "letter", letter, place_path, discloses=disclosure)
 
 
 @declare_page_access(verb="card.issue", post=True)

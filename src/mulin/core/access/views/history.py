@@ -15,4 +15,5 @@ from mulin.core.web.pages import Request, declare_page_access
 @declare_page_access(verb="people.read")
 def redirect_to_person_timeline(request: Request, uuid: UUID) -> HttpResponse:
     """Redirect to the timeline on a resident's record, keeping the query string."""
-    return redirect(reverse("people:person", args=[get_person_or_404(request.viewer, uuid).uuid], query=request.GET))
+    person = get_person_or_404(request.viewer, uuid)
+    return redirect(reverse("people:person", args=[person.uuid], query=request.GET))

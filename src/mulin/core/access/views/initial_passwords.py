@@ -36,6 +36,7 @@ def print_initial_passwords(request: Request) -> HttpResponse:
     logins = list(
         actions.list_logins_without_password(viewer).prefetch_related(Prefetch("role_grants", current_grants))
     )
+    # `first_until` is when a printed initial password expires.
     unprinted_logins = [login for login in logins if not login.first_until]
     printed_logins = [login for login in logins if login.first_until]
 
@@ -59,15 +60,10 @@ def print_initial_passwords(request: Request) -> HttpResponse:
                 logins_to_print[: actions.BATCH_SIZE], by=viewer, now=now, key=key
             )
             slips = [_build_password_printout_context(request, login, password) for login, password in issued_passwords]
-            disclosure = Disclosure(
-                [login.uuid for login, _password in issued_passwords], "login", gettext_noop("打印第一次的密码")
-            )
-            return render_printout(
-                request,
-                "access/slips_sheet.html",
-                {"slips": slips, "left": len(logins_to_print) - len(issued_passwords)},
-                discloses=disclosure,
-            )
+            login_uuids = [login.uuid for login, _password in issued_passwords]
+            disclosure = Disclosure(login_uuids, "login", gettext_noop("打印第一次的密码"))
+            context = {"slips": slips, "left": len(logins_to_print) - len(issued_passwords)}
+            return render_printout(request, "access/slips_sheet.html", context, discloses=disclosure)
 
         messages.warning(request, _("没有待打印的密码。如刚才未打印成功，请在下方重新打印。"))
 

@@ -56,6 +56,5 @@ def download_resident_access_log(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     person = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
-    return access_log_pdf.render_access_log_pdf(
-        person, now=now, complete=may_see_sensitive_data(request.viewer, person)
-    )
+    complete = may_see_sensitive_data(viewer, person)
+    return access_log_pdf.render_access_log_pdf(person, now=now, complete=complete)

@@ -103,12 +103,13 @@ def request_correction_or_erasure(request: Request, what: str) -> HttpResponse:
     form = _FORMS[what](request.POST or None)
     if request.method == "POST" and form.is_valid():
         with refusal_as_form_error(form):
+            correction = form.build_correction() if isinstance(form, OwnCorrectionForm) else None
             data_request = actions.create_data_request(
                 person=person,
                 kind=what,
                 proof=DataRequest.Proof.CARD,
                 channel=DataRequest.Channel.CARD,
-                wrong=form.build_correction() if isinstance(form, OwnCorrectionForm) else None,
+                wrong=correction,
                 note=form.cleaned_data.get("note", ""),
                 key=form.cleaned_data["key"],
                 by=viewer,
@@ -121,6 +122,5 @@ def request_correction_or_erasure(request: Request, what: str) -> HttpResponse:
             return redirect("access:me")
 
     plan = personal_data.preview_person_erasure(person) if what == Kind.ERASURE else []
-    return render(
-        request, "access/ask.html", {"form": form, "what": what, "plan": plan}, status=get_form_status_code(request)
-    )
+    context = {"form": form, "what": what, "plan": plan}
+    return render(request, "access/ask.html", context, status=get_form_status_code(request))

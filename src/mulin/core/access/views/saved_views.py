@@ -49,4 +49,4 @@ def save_or_delete_list_view(request: Request) -> HttpResponse:
         SavedViewForm,
         note=_("视图仅自己可见，保存筛选条件和排序，不保存查找居民的关键词。"),
     )
-    return serve_action(request, ActionSubject(title=_("返回列表"), url=url_match[0]), action)
+    return serve_action(request, ActionSubject(title=_("返回列表"), url=f"{path}?{query}"), action)

@@ -38,7 +38,8 @@ def _start_new_sheet(request: Request, login: Login, now: datetime) -> None:
 
 def _find_new_sheet(request: Request, login: Login) -> CodeSheet | None:
     """Return the sheet that was made in this session; once a code of it is used, it is never shown again."""
-    return login.code_sheets.filter(pk=request.session.get(NEW_SHEET, 0), used=0).first()
+    sheet_id = request.session.get(NEW_SHEET, 0)  # no sheet has the key 0
+    return login.code_sheets.filter(pk=sheet_id, used=0).first()
 
 
 def _render_sheet(request: Request, sheet: CodeSheet, form: CodeForm, back_url: str) -> HttpResponse:
@@ -71,8 +72,12 @@ def ask_second_factor_code(request: Request) -> HttpResponse:
     """Ask for a code; the first time, offer to set up an app or to print a sheet."""
     now = timezone.now()
     login = pending_sign_in.find_pending_login(request, now=now)
-    factor = SecondFactor.objects.filter(user=login).order_by("-confirmed", "pk").first() if login else None
-    if login is None or factor is None or login.first_until is not None:
+    if login is None:
+        return redirect("access:door")
+
+    factor = SecondFactor.objects.filter(user=login).order_by("-confirmed", "pk").first()
+    must_replace_password = login.first_until is not None
+    if factor is None or must_replace_password:
         return redirect("access:door")
 
     if get_posted_action(request) == "print" and not factor.confirmed:
@@ -89,9 +94,11 @@ def ask_second_factor_code(request: Request) -> HttpResponse:
         form.fields["code"].widget.attrs["autofocus"] = True
         context["has_app"] = factor.name != SecondFactor.PAPER_ONLY
         context["sheet"] = _find_sheet_in_use(login)
-    elif "paper" in request.GET and (sheet := _find_new_sheet(request, login)):
-        return _render_sheet(request, sheet, form, reverse("access:second"))
     else:
+        new_sheet = _find_new_sheet(request, login) if "paper" in request.GET else None
+        if new_sheet:
+            return _render_sheet(request, new_sheet, form, reverse("access:second"))
+
         context["qr"] = qr.render_qr_svg(factor.config_url, _("验证器绑定二维码"))
         context["secret"] = factor.written_key
 
@@ -123,6 +130,7 @@ def manage_second_factor(request: Request) -> HttpResponse:
     if form.is_valid():
         with refusal_as_form_error(form, "password"):
             password = form.cleaned_data["password"]
+            # This only verifies the password; it starts no session.
             actions.sign_in_by_password(
                 username=login.username, password=password, address=get_client_ip(request), now=now
             )
@@ -148,6 +156,7 @@ def confirm_new_code_sheet(request: Request) -> HttpResponse:
     if form.is_valid():
         with refusal_as_form_error(form, "code"):
             actions.verify_second_factor_code(login, code=form.cleaned_data["code"], now=timezone.now())
+            # A code of the old sheet or of the app is valid too, but leaves the new sheet unused.
             if _find_new_sheet(request, login) is None:
                 messages.success(request, _("新验证码纸已启用，旧验证码纸已作废。"))
                 return redirect("access:verification")

@@ -64,7 +64,7 @@ def _continue_sign_in(request: Request, login: Login, *, onward: str, now: datet
         factor = SecondFactor.objects.filter(user=login, confirmed=True).first()
         if factor and remembered_computers.is_computer_remembered(request, login, factor):
             return complete_sign_in(request, login, method=sessions.PASSWORD, onward=onward, factor=factor)
-        if factor or settings.MULIN_MODE != "demo":
+        if factor or settings.MULIN_MODE != "demo":  # the demo does not make anybody set one up
             if factor is None:
                 actions.start_second_factor_setup(login)
             pending_sign_in.start_pending_sign_in(request, login, onward=onward, now=now)
@@ -99,9 +99,8 @@ def replace_initial_password(request: Request) -> HttpResponse:
             actions.set_password(login, password=form.cleaned_data["password"], by=by)
             return _continue_sign_in(request, login, onward=pending_sign_in.get_pending_next_url(request), now=now)
 
-    return render(
-        request, "access/new_password.html", {"form": form, "login": login}, status=get_form_status_code(request)
-    )
+    context = {"form": form, "login": login}
+    return render(request, "access/new_password.html", context, status=get_form_status_code(request))
 
 
 @declare_page_access(everybody=True, get=False, post=True)

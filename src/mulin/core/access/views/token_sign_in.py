@@ -65,9 +65,10 @@ def sign_in_with_card(request: Request) -> HttpResponse:
             if not rate_limits.consume_rate_limit_attempt(bucket, limit=TRIES, window=WINDOW, now=now):
                 raise TooManyTries
 
-            card = (
-                queries.find_card_by_token_hmacs(macs) if macs else queries.find_card_by_number(cleaned_data["number"])
-            )
+            if macs:
+                card = queries.find_card_by_token_hmacs(macs)
+            else:
+                card = queries.find_card_by_number(cleaned_data["number"])
             login = actions.sign_in_by_card(card, pin=cleaned_data["pin"], now=now)
             # Only wrong attempts count: everybody at a service centre shares one IP address.
             rate_limits.refund_rate_limit_attempt(bucket)

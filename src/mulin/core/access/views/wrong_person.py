@@ -62,7 +62,8 @@ def serve_record_reassignment_page(
         button=_("确认更正"),
         intro="access/wrong_person_intro.html",
     )
-    return serve_action(request, replace(subject, facts="access/wrong_person_facts.html", context=context.copy), action)
+    subject = replace(subject, facts="access/wrong_person_facts.html", context=context.copy)
+    return serve_action(request, subject, action)
 
 
 @declare_page_access(verb="people.edit", post=True)
