@@ -12,13 +12,19 @@ pytestmark = pytest.mark.django_db  # a list of assets is compared with the stor
 
 
 def prepare_draft_with_column(kind, head, *cells, answers=None):
-    first_heading = FIRST_HEADINGS.get(kind, "姓名" if kind in KINDS_ABOUT_PEOPLE else "名称")
+    """Prepare a list whose last column is `head`, with one row for each cell, beginning on line 2."""
+    name_heading = "姓名" if kind in KINDS_ABOUT_PEOPLE else "名称"
+    first_heading = FIRST_HEADINGS.get(kind, name_heading)
     rows = "".join(f'某{number},1,"{cell}"\n' for number, cell in enumerate(cells))
     return prepare_draft(kind, f"{first_heading},股数,{head}\n{rows}", answers)
 
 
 def list_status_questions(draft):
     return [key for key in draft.asked_questions if key.startswith("state:")]
+
+
+def list_choice_values(question):
+    return [value for value, _label in question.choices]
 
 
 def test_every_import_type_has_ending_words():
@@ -79,8 +85,10 @@ def test_every_import_type_has_ending_words():
     ],
 )
 def test_a_word_that_may_end_a_row_is_asked_about(kind, head, cell, word, offered):
-    question = prepare_draft_with_column(kind, head, "", cell).asked_questions[f"state:{head}:{word}"].question
-    assert " ".join(dict(question.choices)) == offered
+    draft = prepare_draft_with_column(kind, head, "", cell)
+
+    question = draft.asked_questions[f"state:{head}:{word}"].question
+    assert list_choice_values(question) == offered.split()
     assert f"“{head}”的内容为“{cell}”（第 3 行）" in question.text
 
 
@@ -107,21 +115,22 @@ def test_a_word_that_may_end_a_row_is_asked_about(kind, head, cell, word, offere
     ],
 )
 def test_a_harmless_word_is_not_asked_about(kind, head, cells):
-    assert list_status_questions(prepare_draft_with_column(kind, head, *cells.split())) == []
+    draft = prepare_draft_with_column(kind, head, *cells.split())
+    assert list_status_questions(draft) == []
 
 
 def test_an_ended_lease_is_not_imported_unasked():
-    assert [
-        question.key for question in prepare_draft_with_column("contracts", "合同状态", "已解除").open_questions
-    ] == ["state:合同状态:已解除"]
+    draft = prepare_draft_with_column("contracts", "合同状态", "已解除")
+    assert [question.key for question in draft.open_questions] == ["state:合同状态:已解除"]
 
 
 def test_thousands_of_remarks_make_one_question_for_each_word():
-    remarks = [f"第{number}次走访，{('情况良好', '已去世', '已迁出')[number % 3]}" for number in range(3000)]
-    assert list_status_questions(prepare_draft_with_column("people", "备注", *remarks)) == [
-        "state:备注:去世",
-        "state:备注:迁出",
-    ]
+    findings = ["情况良好", "已去世", "已迁出"] * 1000
+    remarks = [f"第{number}次走访，{finding}" for number, finding in enumerate(findings)]
+
+    draft = prepare_draft_with_column("people", "备注", *remarks)
+
+    assert list_status_questions(draft) == ["state:备注:去世", "state:备注:迁出"]
 
 
 def test_a_widow_and_a_death_get_different_answers():
@@ -131,17 +140,20 @@ def test_a_widow_and_a_death_get_different_answers():
     )
 
     assert list_status_questions(draft) == ["state:备注:老伴去世", "state:备注:去世"]
-    assert [line for line, texts in draft.sheet.texts.items() if texts.get("ended")] == [4, 5]
+    ended_lines = [line for line, texts in draft.sheet.texts.items() if texts.get("ended")]
+    assert ended_lines == [4, 5]  # the last two remarks
 
 
 def test_rare_remarks_that_share_a_question_cannot_all_be_called_deaths():
-    draft = prepare_draft_with_column(
-        "people", "备注", *(f"{chr(0x4E00 + number)}某告知去世" for number in range(100, 140))
-    )
+    surnames = [chr(0x4E00 + number) for number in range(100, 140)]  # 40 different Chinese characters
+    remarks = [f"{surname}某告知去世" for surname in surnames]
+
+    draft = prepare_draft_with_column("people", "备注", *remarks)
 
     keys = list_status_questions(draft)
-    assert len(keys) == 31
-    assert list(dict(draft.asked_questions[keys[-1]].question.choices)) == ["skip", "keep", "back"]
+    assert len(keys) == 31  # 30 remarks have a question of their own, and the rest share the last
+    shared_question = draft.asked_questions[keys[-1]].question
+    assert list_choice_values(shared_question) == ["skip", "keep", "back"]
 
 
 def test_the_rare_words_of_a_state_column_share_a_question_that_other_words_do_not_inherit():
@@ -149,9 +161,14 @@ def test_the_rare_words_of_a_state_column_share_a_question_that_other_words_do_n
     draft = prepare_draft_with_column("people", "状态", *words, "代码1999")
     keys = list_status_questions(draft)
 
-    assert (len(keys), keys[0]) == (9, "state:状态:代码1999")
-    assert "等 1992 行" in draft.asked_questions[keys[-1]].question.text
-    assert keys[-1] not in prepare_draft_with_column("people", "状态", *words[1:]).asked_questions
+    # Eight words have a question of their own, led by the one that occurs twice; the other 1,992 share the last.
+    assert len(keys) == 9
+    assert keys[0] == "state:状态:代码1999"
+    shared_key = keys[-1]
+    assert "等 1992 行" in draft.asked_questions[shared_key].question.text
+
+    draft_with_other_words = prepare_draft_with_column("people", "状态", *words[1:])
+    assert shared_key not in draft_with_other_words.asked_questions
 
 
 def test_a_row_is_asked_about_once():
@@ -162,4 +179,6 @@ def test_a_row_is_asked_about_once():
 def test_rows_that_are_left_out_are_named():
     answers = {"state:馆藏状态:丢失": "skip", "state:馆藏状态:剔旧": "keep"}
     sheet = prepare_draft_with_column("books", "馆藏状态", "在馆", "丢失", "剔旧", "丢失", answers=answers).sheet
-    assert ([line.number for line in sheet.lines], sheet.told) == ([2, 4], ("已按您的选择跳过：第 3、5 行。",))
+
+    assert [line.number for line in sheet.lines] == [2, 4]
+    assert sheet.told == ("已按您的选择跳过：第 3、5 行。",)

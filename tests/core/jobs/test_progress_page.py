@@ -42,17 +42,17 @@ def get_progress_url(job: Job) -> str:
 
 
 def test_only_the_requester_and_the_operator_see_the_progress_page(world: World, worker: Client, job: Job) -> None:
-    status_by_client = {
-        signed_in("yx-worker", "worker", world.yx): 404,
-        signed_in("office-1", "office", world.street): 404,
-        signed_in("callback", "steward", world.street): 200,
-        worker: 200,
-        Client(): 302,
-    }
+    other_worker = signed_in("yx-worker", "worker", world.yx)
+    office = signed_in("office-1", "office", world.street)
+    operator = signed_in("callback", "steward", world.street)
+    visitor = Client()
+    url = get_progress_url(job)
 
-    assert [client.get(get_progress_url(job)).status_code for client in status_by_client] == list(
-        status_by_client.values()
-    )
+    assert other_worker.get(url).status_code == 404
+    assert office.get(url).status_code == 404
+    assert operator.get(url).status_code == 200
+    assert worker.get(url).status_code == 200
+    assert visitor.get(url).status_code == 302
 
 
 def test_progress_is_shown_with_and_without_javascript(worker: Client, job: Job) -> None:
@@ -69,7 +69,8 @@ def test_progress_is_shown_with_and_without_javascript(worker: Client, job: Job)
 
     run_next_job(timezone.now)
     Job.objects.update(state=State.DONE)
-    assert worker.get(get_progress_url(job), headers={"HX-Request": "true"})["HX-Refresh"] == "true"
+    final_fragment = worker.get(get_progress_url(job), headers={"HX-Request": "true"})
+    assert final_fragment["HX-Refresh"] == "true"
 
 
 def test_finished_job_shows_its_counters_and_stops_polling(worker: Client, job: Job) -> None:

@@ -26,7 +26,7 @@ def minutes_after_start(count):
 
 
 def build_seats(count, **seat_fields):
-    return {f"s{index}": Seat("member", "", START, **seat_fields) for index in range(count)}
+    return {f"s{index}": Seat("member", office="", came_at=START, **seat_fields) for index in range(count)}
 
 
 def build_meeting_state(present=14, entitled=21, **overrides):
@@ -48,9 +48,8 @@ def build_meeting_state(present=14, entitled=21, **overrides):
 
 def mark_seats_left(state, *leaving_seats, at):
     """Return a copy of the meeting state in which the given seats left at that moment."""
-    return replace(
-        state,
-        seats={
-            uuid: replace(seat, left_at=at) if uuid in leaving_seats else seat for uuid, seat in state.seats.items()
-        },
-    )
+    seats = dict(state.seats)
+    for uuid, seat in state.seats.items():
+        if uuid in leaving_seats:
+            seats[uuid] = replace(seat, left_at=at)
+    return replace(state, seats=seats)

@@ -12,11 +12,12 @@ from tests.core.meetings.procedures import START, build_meeting_state
 
 
 def build_roll(**capacities):
-    return {
-        f"{capacity}{index}": RollLineState(capacity)
-        for capacity, count in capacities.items()
-        for index in range(count)
-    }
+    """Build a roll with the given number of lines for each capacity."""
+    roll = {}
+    for capacity, count in capacities.items():
+        for index in range(count):
+            roll[f"{capacity}{index}"] = RollLineState(capacity)
+    return roll
 
 
 @pytest.mark.parametrize(
@@ -32,10 +33,15 @@ def build_roll(**capacities):
     ],
 )
 def test_four_fifths_are_representatives_and_a_third_women(lines, women, words):
-    violations = list_representative_roll_violations(
-        SHIPPED["village_delegates"], build_meeting_state(roll=build_roll(**lines), women=women)
-    )
-    assert [words in violation for violation in violations] == ([True] if words else [])
+    state = build_meeting_state(roll=build_roll(**lines), women=women)
+
+    violations = list(list_representative_roll_violations(SHIPPED["village_delegates"], state))
+
+    if words is None:
+        assert violations == []
+    else:
+        (violation,) = violations
+        assert words in violation
 
 
 def test_a_hearing_says_how_many_affected_are_missing():
@@ -60,5 +66,8 @@ def test_announcement_needs_the_facts_that_its_procedure_requires(code, accepted
     valid_meeting = build_meeting_state(**accepted)
     invalid_meeting = replace(valid_meeting, **refused)
 
-    assert len(list(list_meeting_announcement_faults(SHIPPED[code], valid_meeting))) == 0
-    assert len(list(list_meeting_announcement_faults(SHIPPED[code], invalid_meeting))) == 1
+    faults_of_valid = list(list_meeting_announcement_faults(SHIPPED[code], valid_meeting))
+    faults_of_invalid = list(list_meeting_announcement_faults(SHIPPED[code], invalid_meeting))
+
+    assert faults_of_valid == []
+    assert len(faults_of_invalid) == 1

@@ -30,17 +30,19 @@ from mulin.core.meetings.rules.shipped_procedures import SHIPPED
     ],
 )
 def test_which_figures_fall_short_of_the_law(code, name, allowed, lax):
-    verdicts = [is_laxer_than_law(SHIPPED[code], name, value) for value in (*allowed, *lax)]
-    assert verdicts == [False] * len(allowed) + [True] * len(lax)
+    for value in allowed:
+        assert is_laxer_than_law(SHIPPED[code], name, value) is False, value
+    for value in lax:
+        assert is_laxer_than_law(SHIPPED[code], name, value) is True, value
 
 
 def test_stricter_subdistrict_figure_binds_only_where_a_law_sets_it():
-    statutory_procedure, local_procedure = (
-        replace(SHIPPED[code], notice_days=12, sources={}) for code in ("assembly", "delegates")
-    )
-    assert [is_laxer_than_subdistrict(statutory_procedure, "notice_days", days) for days in (12, 11)] == [False, True]
+    statutory_procedure = replace(SHIPPED["assembly"], notice_days=12, sources={})
+    local_procedure = replace(SHIPPED["delegates"], notice_days=12, sources={})
+
+    assert is_laxer_than_subdistrict(statutory_procedure, "notice_days", 12) is False
+    assert is_laxer_than_subdistrict(statutory_procedure, "notice_days", 11) is True
     assert not is_laxer_than_subdistrict(local_procedure, "notice_days", 1)
-    assert (is_notice_period_statutory(statutory_procedure), is_notice_period_statutory(local_procedure)) == (
-        True,
-        False,
-    )
+
+    assert is_notice_period_statutory(statutory_procedure) is True
+    assert is_notice_period_statutory(local_procedure) is False

@@ -30,8 +30,11 @@ def test_primary_button_leads_to_the_next_step(town, desk):
     )
 
     for label, part, form_data in steps:
-        assert read_filled_button(desk.get(meeting_url).text) == (label, meeting_url + part)
-        assert desk.post(meeting_url + part, form_data).status_code == 302
+        html = desk.get(meeting_url).text
+        assert read_filled_button(html) == (label, meeting_url + part)
+
+        response = desk.post(meeting_url + part, form_data)
+        assert response.status_code == 302
 
     html = desk.get(meeting_url).text
     assert read_filled_button(html) == ("进入会场", meeting_url + "room/")
@@ -50,16 +53,20 @@ def test_a_cancelled_meeting_offers_no_change(town, desk):
 
     assert read_filled_button(html) is None
     assert "下大雪" in html
-    assert [part for part in ("call/", "item/", "cancel/", "room/") if meeting_url + part in html] == []
+    for part in ("call/", "item/", "cancel/", "room/"):
+        assert meeting_url + part not in html
 
 
 def test_the_list_is_filtered_by_state_and_kind(town, desk):
     create_and_call_meeting(desk, town)
     desk.post("/desk/meetings/new/", {"way": "free:talk", "title": "春季恳谈", "place": town.gh.pk})
 
-    for query, expected in (("state=wanted", "待安排"), ("kind=council", "待召开")):
-        assert [row[1] for row in read_rows(desk.get(f"/desk/meetings/?{query}").text)] == [expected]
-    assert desk.get("/desk/meetings/?state=wanted&save=csv").content.decode().count("\n") == 2
+    for query, expected_state in (("state=wanted", "待安排"), ("kind=council", "待召开")):
+        rows = read_rows(desk.get(f"/desk/meetings/?{query}").text)
+        assert [state for _meeting, state, *_ in rows] == [expected_state]
+
+    exported_csv = desk.get("/desk/meetings/?state=wanted&save=csv").content.decode()
+    assert exported_csv.count("\n") == 2  # the head and one meeting
 
 
 def test_several_lines_of_the_roll_are_named_and_removed_at_once(town, desk):
@@ -67,7 +74,10 @@ def test_several_lines_of_the_roll_are_named_and_removed_at_once(town, desk):
     desk.post(roll_url, {"names": "周师傅\n吴阿姨\n李老师", "capacity": "member"})
     selection_query = "&".join(f"id={line.uuid}" for line in Listed.objects.exclude(name="李老师"))
 
-    assert desk.post(f"{roll_url}?do=name&{selection_query}", {"named": "yes"}).status_code == 302
+    response = desk.post(f"{roll_url}?do=name&{selection_query}", {"named": "yes"})
+    assert response.status_code == 302
     assert set(Listed.objects.filter(named=True).values_list("name", flat=True)) == {"周师傅", "吴阿姨"}
-    assert desk.post(f"{roll_url}?do=strike&{selection_query}").status_code == 302
+
+    response = desk.post(f"{roll_url}?do=strike&{selection_query}")
+    assert response.status_code == 302
     assert list(Meeting.objects.get().roll.values_list("name", flat=True)) == ["李老师"]

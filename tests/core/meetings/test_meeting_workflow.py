@@ -26,25 +26,32 @@ def assert_integrity():
 
 
 def test_a_council_loses_its_quorum_is_called_again_and_decides():
+    # The sitting opens with 14 of 21 members, exactly the quorum.
     hall = call_council()
     hall.sign_in(*hall.people[:14])
     hall.run_action(actions.record_meeting_chair, at_minute(-1), seat=hall.seats[hall.people[0]])
+    state = hall.run_action(actions.open_meeting_sitting, at_minute(0))
 
-    assert hall.run_action(actions.open_meeting_sitting, at_minute(0)).phase == "open"
-    assert queries.list_procedure_violations(hall.row, "vote", at_minute(41), 1) == []
+    assert state.phase == "open"
+    assert queries.list_procedure_violations(hall.row, "vote", at_minute(41), item=1) == []
     with pytest.raises(Refusal, match="已达法定人数"):
         hall.run_action(actions.adjourn_without_quorum, at_minute(41))
 
+    # One member leaves, and the sitting is adjourned.
     hall.run_action(actions.sign_out_attendee, at_minute(42), seat=hall.seats[hall.people[13]])
-    (quorum_violation,) = queries.list_procedure_violations(hall.row, "vote", at_minute(50), 1)
+    (quorum_violation,) = queries.list_procedure_violations(hall.row, "vote", at_minute(50), item=1)
     assert quorum_violation.words == "19:42 起不足法定人数：应到 21 人，在场 13 人，至少需 14 人。"
-    broken_sitting = hall.run_action(actions.adjourn_without_quorum, at_minute(50)).broken[0]
-    assert (broken_sitting.entitled, broken_sitting.present, hall.row.state) == (21, 13, "inquorate")
+
+    state = hall.run_action(actions.adjourn_without_quorum, at_minute(50))
+    broken_sitting = state.broken[0]
+    assert (broken_sitting.entitled, broken_sitting.present) == (21, 13)
+    assert hall.row.state == "inquorate"
     assert_integrity()
 
     with pytest.raises(Refusal, match="另定时间"):
         hall.run_action(actions.sign_in_attendee, at_minute(55), person=hall.people[20])
 
+    # The second sitting keeps the agenda but needs a notice of its own.
     second_start = START + timedelta(days=7)
     hall.run_action(actions.call_meeting, at_minute(60), starts_at=second_start, room="二楼")
     assert list(hall.row.agenda.values_list("title", flat=True)) == ["北门装道闸"]
@@ -64,20 +71,17 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
     assert hall.row.thread.due is not None  # the deadline for the minutes
     assert_integrity()
 
-    descriptions = [
-        entry_text.describe_entry("meeting", entry)[1]
-        for entry in load_thread_entries(hall.row.thread)
-        if entry.verb == "broken_off"
-    ]
-    assert descriptions == ["应到 21 人，在场 13 人"]
+    # The history still gives the figures of the first sitting.
+    (adjournment,) = [entry for entry in load_thread_entries(hall.row.thread) if entry.verb == "broken_off"]
+    _sentence, detail = entry_text.describe_entry("meeting", adjournment)
+    assert detail == "应到 21 人，在场 13 人"
 
 
 def test_late_notice_is_refused_and_a_new_date_needs_a_new_notice():
-    hall = call_council(3, posted=False)
+    hall = call_council(members=3, posted=False)
+    day_before = START - timedelta(days=1)
     with pytest.raises(Refusal, match="通知期还差 2 天：须提前 3 天"):
-        hall.run_action(
-            actions.record_notice_posted, START - timedelta(days=1), posted_at=START - timedelta(days=1), where="东门"
-        )
+        hall.run_action(actions.record_notice_posted, day_before, posted_at=day_before, where="东门")
 
     with pytest.raises(Refusal, match="不能晚于当前时间"):
         hall.run_action(actions.record_notice_posted, NOW, posted_at=NOW + timedelta(hours=1), where="东门")
@@ -100,30 +104,29 @@ def test_late_notice_is_refused_and_a_new_date_needs_a_new_notice():
 
 
 def test_item_added_after_the_notice_cannot_be_voted_on():
-    hall = call_council(3)
+    hall = call_council(members=3)
     hall.run_action(actions.add_agenda_item, NOW, title="再加一件")
     hall.run_action(actions.publish_agenda_item_material, START - timedelta(days=1), order=2, text="昨天才写好")
     hall.sign_in(*hall.people)
     hall.run_action(actions.open_meeting_sitting, at_minute(0))
 
-    assert queries.list_procedure_violations(hall.row, "vote", at_minute(1), 1) == []
-    assert [violation.code for violation in queries.list_procedure_violations(hall.row, "vote", at_minute(1), 2)] == [
-        "unannounced",
-        "material",
-    ]
+    first_item_violations = queries.list_procedure_violations(hall.row, "vote", at_minute(1), item=1)
+    added_item_violations = queries.list_procedure_violations(hall.row, "vote", at_minute(1), item=2)
+
+    assert first_item_violations == []
+    assert [violation.code for violation in added_item_violations] == ["unannounced", "material"]
 
 
 def test_material_handed_out_on_paper_counts_from_that_day():
-    hall = call_council(3)
+    hall = call_council(members=3)
     hall.run_action(actions.add_agenda_item, NOW, title="再加一件")
     day_before = START - timedelta(days=1)
     hall.run_action(actions.publish_agenda_item_material, day_before, order=2, text="上个月就发过", handed_at=NOW)
     hall.sign_in(*hall.people)
     hall.run_action(actions.open_meeting_sitting, at_minute(0))
 
-    assert [violation.code for violation in queries.list_procedure_violations(hall.row, "vote", at_minute(1), 2)] == [
-        "unannounced"
-    ]
+    violations = queries.list_procedure_violations(hall.row, "vote", at_minute(1), item=2)
+    assert [violation.code for violation in violations] == ["unannounced"]
 
     with pytest.raises(Refusal, match="不能晚于当前时间"):
         hall.run_action(
@@ -132,7 +135,7 @@ def test_material_handed_out_on_paper_counts_from_that_day():
 
 
 def test_attendees_leave_return_and_recuse_themselves_with_one_seat_each():
-    hall = call_council(3)
+    hall = call_council(members=3)
     hall.sign_in(*hall.people)
     person = hall.people[0]
     with pytest.raises(actions.AlreadyThere, match="已签到") as refusal:
@@ -145,11 +148,15 @@ def test_attendees_leave_return_and_recuse_themselves_with_one_seat_each():
     assert returned_seat.uuid == hall.seats[person]  # signing in again records the return
 
     state = queries.load_meeting_state(hall.row)
-    assert [compute_meeting_headcount(state, at_minute(minute)).present for minute in (5, 15, 25)] == [3, 2, 3]
+    assert compute_meeting_headcount(state, at_minute(5)).present == 3
+    assert compute_meeting_headcount(state, at_minute(15)).present == 2
+    assert compute_meeting_headcount(state, at_minute(25)).present == 3
 
     hall.run_action(actions.record_attendee_recusal, at_minute(26), seat=hall.seats[person], order=1)
-    assert compute_meeting_headcount(hall.row, at_minute(27), 1).words() == "应到 3 人，在场 3 人，其中回避 1 人"
+    headcount = compute_meeting_headcount(hall.row, at_minute(27), item=1)
+    assert headcount.words() == "应到 3 人，在场 3 人，其中回避 1 人"
 
+    # A guest's sign-in that is sent twice under one `act` makes one seat.
     act = uuid4()
     for _attempt in range(2):
         guest = hall.run_action(
@@ -162,7 +169,7 @@ def test_attendees_leave_return_and_recuse_themselves_with_one_seat_each():
 
 
 def test_offline_sign_ins_are_accepted_until_the_minutes_are_posted():
-    hall = call_council(3)
+    hall = call_council(members=3)
     hall.sign_in(*hall.people[:2])
     hall.run_action(actions.open_meeting_sitting, at_minute(0))
     hall.run_action(actions.record_agenda_item_result, at_minute(50), order=1, text="留到下次", postponed=True)
@@ -183,9 +190,9 @@ def test_offline_sign_ins_are_accepted_until_the_minutes_are_posted():
 
 
 def test_household_assembly_counts_one_per_door_and_allows_no_proxy():
-    hall = call_council(2, "household_assembly", posted=False)
-    hall.run_action(actions.remove_from_meeting_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
-    hall.run_action(actions.remove_from_meeting_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
+    hall = call_council(members=2, procedure="household_assembly", posted=False)
+    for _member in hall.people:
+        hall.run_action(actions.remove_from_meeting_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
     hall.run_action(actions.call_meeting, NOW, starts_at=START, room="二楼", entitled=2)
     hall.sign_in(*hall.people)
 
@@ -196,10 +203,13 @@ def test_household_assembly_counts_one_per_door_and_allows_no_proxy():
 
 
 def test_invitees_answers_and_attendance_are_listed():
-    hall = call_council(3)
+    hall = call_council(members=3)
     head_invitation = hall.run_action(actions.invite_to_meeting, NOW, office=hall.town.head)
     bureau_invitation = hall.run_action(actions.invite_to_meeting, NOW, unit=hall.town.bureau)
-    for invalid_target in ({"office": hall.town.head}, {}, {"office": hall.town.head, "unit": hall.town.bureau}):
+    already_invited = {"office": hall.town.head}
+    nobody = {}
+    two_at_once = {"office": hall.town.head, "unit": hall.town.bureau}
+    for invalid_target in (already_invited, nobody, two_at_once):
         with pytest.raises(Refusal):
             hall.run_action(actions.invite_to_meeting, NOW, **invalid_target)
 
@@ -228,7 +238,7 @@ def test_invitees_answers_and_attendance_are_listed():
 
 
 def test_new_date_clears_acceptances_but_not_refusals():
-    hall = call_council(3)
+    hall = call_council(members=3)
     head_invitation = hall.run_action(actions.invite_to_meeting, NOW, office=hall.town.head)
     bureau_invitation = hall.run_action(actions.invite_to_meeting, NOW, unit=hall.town.bureau)
     hall.run_action(actions.answer_invitation, NOW, invited=head_invitation.uuid, answer="comes", words="一定到")
@@ -253,12 +263,13 @@ def hold_meeting(hall):
 
 
 def test_minutes_are_corrected_objected_to_confirmed_and_then_only_added_to():
-    hall = call_council(3)
+    hall = call_council(members=3)
     hold_meeting(hall)
     seat = hall.seats[hall.people[0]]
     with pytest.raises(Refusal, match="纪要尚未公布"):
         hall.run_action(actions.confirm_minutes, at_minute(50), version=1)
 
+    # Version 1 is posted, objected to and corrected; only the latest version can be confirmed.
     hall.run_action(actions.post_minutes, at_minute(50), text="定了装道闸。")
     hall.run_action(actions.object_to_minutes, at_minute(60), seat=seat, text="我说的是先试三个月")
     with pytest.raises(Changed):
@@ -271,7 +282,9 @@ def test_minutes_are_corrected_objected_to_confirmed_and_then_only_added_to():
     with pytest.raises(Refusal, match="尚未确认"):
         hall.run_action(actions.annotate_minutes, at_minute(70), text="补一句")
 
-    confirmed_minutes = hall.run_action(actions.confirm_minutes, at_minute(70), version=2, signed=[seat]).minutes
+    # Once confirmed, the minutes take nothing but annotations.
+    state = hall.run_action(actions.confirm_minutes, at_minute(70), version=2, signed=[seat])
+    confirmed_minutes = state.minutes
 
     assert confirmed_minutes.sha256 == hashlib.sha256("定了装道闸，先试三个月。".encode()).hexdigest()
     assert len(confirmed_minutes.objections) == 1
@@ -299,9 +312,10 @@ def test_minutes_are_corrected_objected_to_confirmed_and_then_only_added_to():
         lambda: Objection.objects.all().delete(),
         lambda: Attendance.objects.update(left_at=START),
     ],
+    ids=["minutes_changed", "minutes_deleted", "roll", "invitation", "objection", "attendance"],
 )
 def test_verify_finds_what_was_changed_behind_the_register(tamper):
-    hall = call_council(3)
+    hall = call_council(members=3)
     hall.run_action(actions.invite_to_meeting, NOW, office=hall.town.head)
     hold_meeting(hall)
     for text in ("甲", "乙"):
@@ -315,13 +329,13 @@ def test_verify_finds_what_was_changed_behind_the_register(tamper):
 
 
 def test_personal_data_is_erased_on_request_and_names_after_retention():
-    hall = call_council(3)
+    hall = call_council(members=3)
     hold_meeting(hall)
     hall.run_action(actions.post_minutes, at_minute(50), text="甲")
     hall.run_action(actions.object_to_minutes, at_minute(60), seat=hall.seats[hall.people[0]], text="我没有这样说")
     store = personal_data.find_personal_data_store("meetings")
 
-    assert {line.text for line in store.lines(hall.people[0])} >= {"我没有这样说"}
+    assert "我没有这样说" in {line.text for line in store.lines(hall.people[0])}
 
     store.erase(hall.people[0], SYSTEM, at_minute(90))
     assert list(store.lines(hall.people[0])) == []
@@ -344,7 +358,8 @@ def test_shipped_procedures_are_in_force_with_their_sources():
     assert procedures_by_code["council"].source("quorum").startswith("?")
     assert procedures_by_code["council"].source("majority") == "local"
 
-    for multi_step_procedure in (procedure for procedure in procedures_by_code.values() if procedure.steps):
+    multi_step_procedures = [procedure for procedure in procedures_by_code.values() if procedure.steps]
+    for multi_step_procedure in multi_step_procedures:
         assert set(multi_step_procedure.steps) <= set(procedures_by_code)
         with pytest.raises(Refusal, match="包含多次会议"):
             queries.get_procedure_in_force(multi_step_procedure.code, NOW.date())
@@ -357,6 +372,6 @@ def test_shipped_procedures_are_in_force_with_their_sources():
 
 
 def test_only_an_allowed_convenor_may_call_the_meeting():
-    hall = call_council(3)
+    hall = call_council(members=3)
     with pytest.raises(Refusal, match="由居（村）委会、党支部、街道办事处召集"):
         hall.run_action(actions.call_meeting, NOW, starts_at=START, room="二楼", convenor=hall.town.property)

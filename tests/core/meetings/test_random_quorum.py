@@ -12,6 +12,7 @@ from tests.core.meetings.procedures import COUNCIL, build_meeting_state, minutes
 
 PROCEDURE = replace(COUNCIL, proxies=1)
 PEOPLE = st.integers(0, 8)
+# Each act is (what happens, to whom, who represents them); the last matters only for "proxy".
 ACTS = st.lists(st.tuples(st.sampled_from(["in", "out", "back", "aside", "proxy"]), PEOPLE, PEOPLE), max_size=40)
 
 
@@ -75,28 +76,32 @@ class AttendanceModel:
             self.present.add(person)
 
     def count_present_and_recused(self):
-        counted_people = {
-            person
-            for person in self.present
-            if person not in self.proxy_by_person or self.proxy_by_person[person] in self.present
-        }
-        recused_people = {
-            person for person in counted_people if {person, self.proxy_by_person.get(person)} & self.recused
-        }
+        counted_people = set()
+        recused_people = set()
+        for person in self.present:
+            proxy = self.proxy_by_person.get(person)
+            if proxy is not None and proxy not in self.present:
+                continue  # somebody who is represented counts only while the proxy is there
+
+            counted_people.add(person)
+            if person in self.recused or proxy in self.recused:
+                recused_people.add(person)
+
         return len(counted_people), len(recused_people)
 
 
 @given(ACTS)
 @settings(max_examples=150, deadline=None, derandomize=True)
 def test_headcount_of_every_minute_matches_the_model(acts):
-    state = build_meeting_state(0, 9, procedure=PROCEDURE)
+    state = build_meeting_state(present=0, entitled=9, procedure=PROCEDURE)
     model = AttendanceModel()
-    counts_by_minute = [(0, 0)]
+    counts_by_minute = [(0, 0)]  # present, recused
     for minute, (act, person, proxy) in enumerate(acts, start=1):
         verb, payload = build_entry(act, person, proxy, minute)
+        entry = EntryData(verb, actor="login:x", on_behalf_of="", at=minutes_after_start(minute), payload=payload)
         allowed = model.allows(act, person, proxy)
         try:
-            state = apply_meeting_entry(state, EntryData(verb, "login:x", "", minutes_after_start(minute), payload))
+            state = apply_meeting_entry(state, entry)
         except Refusal:
             assert not allowed, (act, person, proxy)
         else:
@@ -108,7 +113,7 @@ def test_headcount_of_every_minute_matches_the_model(acts):
     for minute, (present, _recused) in enumerate(counts_by_minute):
         assert compute_headcount_at(PROCEDURE, state, minutes_after_start(minute)).present == present
 
-    final_headcount = compute_headcount_at(PROCEDURE, state, minutes_after_start(len(acts)), 1)
+    final_headcount = compute_headcount_at(PROCEDURE, state, minutes_after_start(len(acts)), item=1)
     assert (final_headcount.present, final_headcount.conflicted) == counts_by_minute[-1]
 
     # The quorum is two thirds of nine.

@@ -27,13 +27,19 @@ def test_share_is_reached_exactly_at_its_threshold(share, n, total, enough):
 @pytest.mark.parametrize("strictly", [False, True])
 def test_the_least_number_is_the_first_that_reaches_it(strictly):
     for out_of in range(1, 8):
-        for of in range(1, out_of + (not strictly)):
+        largest_of = out_of - 1 if strictly else out_of  # more than the whole is no share
+        for of in range(1, largest_of + 1):
             share = Share(of, out_of, strictly)
             for total in range(1, 60):
-                least = next(count for count in range(total + 2) if share.reached(count, total))
-                assert share.least(total) == least <= total
+                least = min(count for count in range(total + 2) if share.reached(count, total))
+                assert share.least(total) == least
+                assert least <= total
+
                 exact_threshold = Fraction(of * total, out_of)
-                assert (least > exact_threshold) if strictly else (least >= exact_threshold)
+                if strictly:
+                    assert least > exact_threshold
+                else:
+                    assert least >= exact_threshold
 
 
 @pytest.mark.parametrize(("of", "out_of", "strictly"), [(0, 2, False), (3, 2, False), (1, 0, False), (2, 2, True)])
