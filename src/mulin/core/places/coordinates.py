@@ -74,17 +74,19 @@ def _compute_gcj02_offset(lon: float, lat: float) -> tuple[float, float]:
     x = lon - 105
     y = lat - 35
 
+    # The coefficients are those that define GCJ-02; they give the offset in metres.
     shared_term = _sum_sine_terms(x, ((20, 6), (20, 2))) + 0.1 * x * y
     north = -100 + 2 * x + 3 * y + 0.2 * y * y + 0.2 * sqrt(abs(x)) + shared_term
     north += _sum_sine_terms(y, ((20, 1), (40, 1 / 3), (160, 1 / 12), (320, 1 / 30)))
     east = 300 + x + 2 * y + 0.1 * x * x + 0.1 * sqrt(abs(x)) + shared_term
     east += _sum_sine_terms(x, ((20, 1), (40, 1 / 3), (150, 1 / 12), (300, 1 / 30)))
 
+    # Metres become degrees by the ellipsoid's radii at this latitude.
     lat_radians = lat / 180 * pi
     curvature = 1 - ECCENTRICITY * sin(lat_radians) ** 2
-    metres_north = AXIS * (1 - ECCENTRICITY) / (curvature * sqrt(curvature))
-    metres_east = AXIS / sqrt(curvature) * cos(lat_radians)
-    return east * 180 / pi / metres_east, north * 180 / pi / metres_north
+    meridian_radius = AXIS * (1 - ECCENTRICITY) / (curvature * sqrt(curvature))
+    parallel_radius = AXIS / sqrt(curvature) * cos(lat_radians)
+    return east * 180 / pi / parallel_radius, north * 180 / pi / meridian_radius
 
 
 def _convert_bd09_to_gcj02(lon: float, lat: float) -> tuple[float, float]:

@@ -11,7 +11,7 @@ from mulin.core.records.indicator_definitions import MonthRange
 def _load_door_paths(within: str) -> dict[str, list[str]]:
     paths_by_building = defaultdict(list)
     for path in Place.objects.filter(kind=Kind.DOOR, path__startswith=within).values_list("path", flat=True):
-        building_path = path.rsplit("/", 2)[0] + "/"
+        building_path = path.rsplit("/", 2)[0] + "/"  # "BG/GH/3/201/" gives "BG/GH/3/"
         paths_by_building[building_path].append(path)
     return paths_by_building
 

@@ -30,11 +30,11 @@ class PointForm(forms.Form):
 
     def clean_lat(self) -> int | None:
         """Return the latitude in units of 1e-7 degree."""
-        return self._clean_coordinate("lat", 90)
+        return self._clean_coordinate("lat", limit=90)
 
     def clean_lon(self) -> int | None:
         """Return the longitude in units of 1e-7 degree."""
-        return self._clean_coordinate("lon", 180)
+        return self._clean_coordinate("lon", limit=180)
 
 
 class PlaceForm(PointForm):

@@ -25,7 +25,8 @@ def build_place_filter(
 def build_community_filter(viewer: Viewer, verb: str) -> ChoiceFilter:
     """Return a filter of the communities where the viewer holds the permission; no choices if only one."""
     communities = list(list_permitted_communities(viewer, verb))
-    return build_place_filter(communities if len(communities) > 1 else [], name="community")
+    offered_communities = communities if len(communities) > 1 else []
+    return build_place_filter(offered_communities, name="community")
 
 
 def build_compound_filters(viewer: Viewer, verb: str, column: str = "place_path") -> list[ChoiceFilter]:

@@ -14,9 +14,14 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path, list_path_prefixes
 
 
+def _get_last_code(path: str) -> str:
+    _parent_path, _slash, code = path.rstrip("/").rpartition("/")
+    return code
+
+
 def _find_estates_of_namesakes(building_paths: set[str]) -> dict[str, Place]:
     """Return the estate of each of these buildings that shares its number with another of its community."""
-    codes = {path.rstrip("/").rpartition("/")[2] for path in building_paths}
+    codes = {_get_last_code(path) for path in building_paths}
     communities = {get_community_path(path) for path in building_paths}
     is_in_communities = reduce(or_, (Q(path__below=community) for community in communities))
     buildings = list(
@@ -39,10 +44,13 @@ def name_places(places: Iterable[Place]) -> dict[str, str]:
     It sends at most one query, however many places are given.
     """
     places_by_path = {place.path: place for place in places}
-    building_paths = {path: path for path, place in places_by_path.items() if place.kind == Kind.BUILDING}
-    building_paths |= {
-        path: list_path_prefixes(path)[-2] for path, place in places_by_path.items() if place.kind == Kind.DOOR
-    }
+    building_paths = {}  # by the path of the building itself, or of one of its doors
+    for path, place in places_by_path.items():
+        if place.kind == Kind.BUILDING:
+            building_paths[path] = path
+        elif place.kind == Kind.DOOR:
+            *_higher_paths, parent_path, _own_path = list_path_prefixes(path)
+            building_paths[path] = parent_path
     estates = _find_estates_of_namesakes(set(building_paths.values())) if building_paths else {}
 
     names = {}

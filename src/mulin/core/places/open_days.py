@@ -37,7 +37,9 @@ class OpenDays:
         hours = _parse_hours(facility.hours)
         if hours is None:
             return not self._is_holiday(day)
-        return bool(hours.days[day.weekday()]) and (hours.holidays or not self._is_holiday(day))
+        if not hours.days[day.weekday()]:
+            return False
+        return hours.holidays or not self._is_holiday(day)
 
     def find_next_open_day(self, facility: Facility, day: date) -> date | None:
         """Return a facility's first open day from the given day on, or None if there is none within 60 days."""

@@ -30,17 +30,18 @@ def delete_unused_places(
     """
     users_by_place_id: dict[int, str] = {}
     with transaction.atomic():
-        for _level, level_group in groupby(sorted(places, key=_get_place_level, reverse=True), key=_get_place_level):
+        lowest_first = sorted(places, key=_get_place_level, reverse=True)
+        for _level, level_group in groupby(lowest_first, key=_get_place_level):
             level_places = list(level_group)
             for place in level_places:
-                if place.kind != Kind.DOOR or not by.can("people.edit", place.path):
+                may_delete_door = place.kind == Kind.DOOR and by.can("people.edit", place.path)
+                if not may_delete_door:
                     require_permission_at(by, "places.edit", place.path)
 
             users_by_place_id |= find_referenced_rows(level_places, but=[*but, "places.GridPlace"])
             users_by_place_id |= _find_places_referenced_by_path(level_places, but)
-            Place.objects.filter(
-                pk__in=[place.pk for place in level_places if place.pk not in users_by_place_id]
-            ).delete()
+            unused_ids = [place.pk for place in level_places if place.pk not in users_by_place_id]
+            Place.objects.filter(pk__in=unused_ids).delete()
 
         queries.NAMES.invalidate_cache()
         if any(place.lat_e7 is not None for place in places):

@@ -17,7 +17,7 @@ def build_place_table(rows: QuerySet[Place]) -> Iterator[tuple[object, ...]]:
     """Yield the headings and rows of a place export, parents before children as the import needs."""
     yield "类别", "代号", "名称", "上级", "英文名", "电话", *POINT
     for place in rows.defer("shape").order_by("path").iterator(chunk_size=2000):
-        parent_path = place.path.rstrip("/").rpartition("/")[0]
+        parent_path, _slash, _code = place.path.rstrip("/").rpartition("/")
         point = geometry.format_degrees(place.lat_e7), geometry.format_degrees(place.lon_e7)
         yield place.get_kind_display(), place.code, place.name, parent_path, place.name_en, place.phone, *point
 
@@ -33,5 +33,6 @@ class HomeAddressFormatter:
         """Return a home's address with its compound, or "" for a place that is no building or door."""
         if place.kind not in (Kind.BUILDING, Kind.DOOR):
             return ""
-        compound_path = "/".join(place.path.split("/")[:3]) + "/"
+        compound_codes = place.path.split("/")[:3]  # sub-district, community and compound
+        compound_path = "/".join(compound_codes) + "/"
         return self._compounds.get(compound_path, "") + place.name

@@ -45,7 +45,9 @@ class SummaryScope:
         """Return the conditions on a row's time and place; `actor` says that the viewer recorded it."""
         is_in_period = Q((f"{at}__gte", start_of_day(self.first_day)), (f"{at}__lt", end_of_day(self.last_day)))
         condition = is_in_period & Q((f"{path}__startswith", self.path))
-        return condition & actor if self.own_work else condition
+        if self.own_work:
+            condition &= actor
+        return condition
 
 
 @dataclass(frozen=True)

@@ -80,16 +80,24 @@ def _build_tombstone_trigger_sql(table: str) -> list[str]:
     ]
 
 
-def _build_trigger_sql(connection: BaseDatabaseWrapper, table: str) -> list[str]:
-    has_tombstone = _build_tombstone_condition(table)
-    if connection.vendor == "sqlite":
-        conditions = {"UPDATE": "", "DELETE": f"WHEN NOT {has_tombstone} " if has_tombstone else ""}
-        drop = [f"DROP TRIGGER IF EXISTS {table}_no_delete"] if has_tombstone else []
-        return drop + [
+def _build_sqlite_trigger_sql(table: str) -> list[str]:
+    statements = []
+    delete_condition = ""
+    if has_tombstone := _build_tombstone_condition(table):
+        statements.append(f"DROP TRIGGER IF EXISTS {table}_no_delete")
+        delete_condition = f"WHEN NOT {has_tombstone} "
+
+    for verb, condition in (("UPDATE", ""), ("DELETE", delete_condition)):
+        statements.append(
             f"CREATE TRIGGER IF NOT EXISTS {table}_no_{verb.lower()} BEFORE {verb} ON {table} "
-            f"{conditions[verb]}BEGIN SELECT RAISE(ABORT, '{MESSAGE}'); END"
-            for verb in ("UPDATE", "DELETE")
-        ]
+            f"{condition}BEGIN SELECT RAISE(ABORT, '{MESSAGE}'); END"
+        )
+    return statements
+
+
+def _build_trigger_sql(connection: BaseDatabaseWrapper, table: str) -> list[str]:
+    if connection.vendor == "sqlite":
+        return _build_sqlite_trigger_sql(table)
 
     statements = [
         (
@@ -107,7 +115,9 @@ def _build_trigger_sql(connection: BaseDatabaseWrapper, table: str) -> list[str]
             "FOR EACH STATEMENT EXECUTE FUNCTION mulin_only_grows()"
         ),
     ]
-    return statements + (_build_tombstone_trigger_sql(table) if has_tombstone else [])
+    if _build_tombstone_condition(table):
+        statements += _build_tombstone_trigger_sql(table)
+    return statements
 
 
 def list_trigger_names(connection: BaseDatabaseWrapper, table: str) -> list[str]:
@@ -123,7 +133,9 @@ def install_append_only_triggers(using: str = DEFAULT_DB_ALIAS) -> None:
 
     with connection.cursor() as cursor:
         for table in _list_tables_with_standard_triggers():
-            if table in existing and _tombstone_tables.get(table, table) in existing:
+            tombstones = _tombstone_tables.get(table)
+            lacks_tombstones = tombstones is not None and tombstones not in existing
+            if table in existing and not lacks_tombstones:
                 for statement in _build_trigger_sql(connection, table):
                     cursor.execute(statement)
 
@@ -154,15 +166,16 @@ def remove_append_only_triggers(using: str = DEFAULT_DB_ALIAS) -> None:
 def list_missing_triggers(using: str = DEFAULT_DB_ALIAS) -> list[str]:
     """Return the append-only triggers that are absent or disabled."""
     connection = connections[using]
-    query = (
-        "SELECT name FROM sqlite_master WHERE type = 'trigger'"
-        if connection.vendor == "sqlite"
-        else "SELECT tgname FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid "
-        "WHERE NOT tgisinternal AND tgenabled <> 'D' AND c.relnamespace = to_regnamespace(current_schema())"
-    )
+    if connection.vendor == "sqlite":
+        query = "SELECT name FROM sqlite_master WHERE type = 'trigger'"
+    else:
+        query = (
+            "SELECT tgname FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid "
+            "WHERE NOT tgisinternal AND tgenabled <> 'D' AND c.relnamespace = to_regnamespace(current_schema())"
+        )
     with connection.cursor() as cursor:
         cursor.execute(query)
-        present = {row[0] for row in cursor.fetchall()}
+        present = {name for (name,) in cursor.fetchall()}
 
     expected = [
         name for table in _list_tables_with_standard_triggers() for name in list_trigger_names(connection, table)

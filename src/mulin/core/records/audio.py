@@ -63,10 +63,12 @@ def _write_temporary_file(data: bytes) -> Iterator[Path]:
 
 def _is_audio_silent(samples: bytes, per_second: int) -> bool:
     """Return whether 16-bit samples are silent, measured by deviation so that a constant offset counts as silence."""
-    values = np.frombuffer(samples, "<i2", len(samples) // 2)
-    size = max(per_second // 50, 1)
-    windows = values[: len(values) // size * size].reshape(-1, size)
-    return not bool((windows.std(axis=1) > SILENCE_THRESHOLD).any())
+    values = np.frombuffer(samples, dtype="<i2", count=len(samples) // 2)
+    window_size = max(per_second // 50, 1)  # a fiftieth of a second
+    window_count = len(values) // window_size
+    windows = values[: window_count * window_size].reshape(-1, window_size)
+    is_window_loud = windows.std(axis=1) > SILENCE_THRESHOLD
+    return not is_window_loud.any()
 
 
 def _measure_audio_with_ffmpeg(data: bytes) -> tuple[float, bool]:
@@ -76,7 +78,8 @@ def _measure_audio_with_ffmpeg(data: bytes) -> tuple[float, bool]:
             "ffmpeg", *ffmpeg.SAFE_INPUT_ARGS, "-i", source, "-map", "0:a:0", "-t", str(MAX_SECONDS + 2), "-ac", "1",
             "-ar", str(RATE), "-f", "s16le", "-", patience=FFMPEG_TIMEOUT_SECONDS,
         )  # fmt: skip
-    return len(samples) / 2 / RATE, _is_audio_silent(samples, RATE)
+    sample_count = len(samples) / 2  # of 16 bits each
+    return sample_count / RATE, _is_audio_silent(samples, RATE)
 
 
 def _measure_audio_from_headers(data: bytes, content_type: str) -> tuple[float, bool]:
@@ -90,8 +93,12 @@ def _measure_audio_from_headers(data: bytes, content_type: str) -> tuple[float, 
     if content_type == "audio/wav":
         with suppress(wave.Error, EOFError, RuntimeError), wave.open(io.BytesIO(data)) as file:
             if file.getsampwidth() == 2:
-                return seconds, _is_audio_silent(file.readframes(len(data)), file.getframerate() * file.getnchannels())
-    return seconds, not seconds and content_type not in {"audio/webm", "audio/mp4"}  # a short stream has no duration
+                samples_per_second = file.getframerate() * file.getnchannels()
+                return seconds, _is_audio_silent(file.readframes(len(data)), samples_per_second)
+
+    may_lack_duration = content_type in {"audio/webm", "audio/mp4"}  # a short stream has none
+    is_silent = not seconds and not may_lack_duration
+    return seconds, is_silent
 
 
 def validate_audio_upload(recording: bytes | ValidatedRecording) -> ValidatedRecording:
@@ -113,11 +120,10 @@ def validate_audio_upload(recording: bytes | ValidatedRecording) -> ValidatedRec
         raise BadSound(_("文件过大，不能超过 %(most)s MB。") % {"most": attachments.MEGABYTES})
 
     try:
-        seconds, silent = (
-            _measure_audio_with_ffmpeg(recording)
-            if ffmpeg.is_ffmpeg_installed()
-            else _measure_audio_from_headers(recording, content_type)
-        )
+        if ffmpeg.is_ffmpeg_installed():
+            seconds, silent = _measure_audio_with_ffmpeg(recording)
+        else:
+            seconds, silent = _measure_audio_from_headers(recording, content_type)
     except formats.Broken as error:
         raise BadSound(not_audio_message) from error
 

@@ -81,7 +81,10 @@ def get_cached_calendar() -> WorkingCalendar:
 
 def list_years_without_holidays(today: date, chosen: date | None = None) -> list[int]:
     """Return the years that matter to a date set today but whose holidays have not been entered."""
-    years = {today.year, (today + DEFAULT_PLANNING_HORIZON).year, max(chosen or today, today).year}
+    years = {today.year, (today + DEFAULT_PLANNING_HORIZON).year}
+    if chosen and chosen > today:
+        years.add(chosen.year)
+
     years -= {notice.year for notice in NOTICES}  # always provided, so the database need not be asked
     return sorted(years - get_cached_calendar().years) if years else []
 
@@ -133,7 +136,7 @@ def seed_official_holidays(*, using: str, **_kwargs: Any) -> None:
     """Add this version's holiday notices after a migration, leaving days that are already entered alone."""
     entered_days = set(CalendarDay.objects.using(using).values_list("day", flat=True))
     for notice in NOTICES:
-        if days := [EnteredDay(day, works, name) for day, works, name in notice.days() if day not in entered_days]:
-            _insert_calendar_days(
-                notice.year, days, notice.source, SYSTEM.ref, datetime(notice.year, 1, 1, tzinfo=UTC), using=using
-            )
+        days = [EnteredDay(day, works, name) for day, works, name in notice.days() if day not in entered_days]
+        if days:
+            set_at = datetime(notice.year, 1, 1, tzinfo=UTC)
+            _insert_calendar_days(notice.year, days, notice.source, SYSTEM.ref, set_at, using=using)

@@ -116,9 +116,10 @@ def _verify_hash_chain() -> Iterator[int | Finding]:
         yield 1
 
     chain = Chain.objects.filter(name=REGISTER).first()
-    stored = (chain.seq, chain.head) if chain else (0, canon.GENESIS)
-    if stored != (seq, head):
-        yield Finding("台账", f"台账末尾异常：应有 {stored[0]} 条，实有 {seq} 条；可能被截短")
+    stored_seq = chain.seq if chain else 0
+    stored_head = chain.head if chain else canon.GENESIS
+    if stored_seq != seq or stored_head != head:
+        yield Finding("台账", f"台账末尾异常：应有 {stored_seq} 条，实有 {seq} 条；可能被截短")
 
 
 def _verify_daily_checksums() -> Iterator[int | Finding]:
@@ -143,21 +144,24 @@ def _verify_sealed_texts() -> Iterator[int | Finding]:
     for payload in Entry.objects.filter(verb="redacted").values_list("payload", flat=True).iterator():
         redacted.update(json.loads(payload)["sealed"])
 
-    keys = {str(name): bytes(key) for name, key in SealKey.objects.values_list("sealed__uuid", "secret").iterator()}
-    texts = {str(name): text for name, text in Sealed.objects.values_list("uuid", "text").iterator()}
+    keys = {
+        str(text_uuid): bytes(key)
+        for text_uuid, key in SealKey.objects.values_list("sealed__uuid", "secret").iterator()
+    }
+    texts = {str(text_uuid): text for text_uuid, text in Sealed.objects.values_list("uuid", "text").iterator()}
     entries = Entry.objects.filter(payload__contains='"sealed":"').annotate(shown=SHOWN_PAYLOAD)
 
     for row in entries.values_list("seq", "thread__number", "shown", named=True).iterator():
         for value in json.loads(row.shown).values():
             if not (isinstance(value, dict) and "sealed" in value):
                 continue
-            name = value["sealed"]
-            if name in redacted:
-                if name in keys or texts.get(name):
+            text_uuid = value["sealed"]
+            if text_uuid in redacted:
+                if text_uuid in keys or texts.get(text_uuid):
                     yield Finding(row.thread__number, f"第 {row.seq} 条的原话已登记删除，但仍存在")
-            elif name not in keys or name not in texts:
+            elif text_uuid not in keys or text_uuid not in texts:
                 yield Finding(row.thread__number, f"第 {row.seq} 条的原话缺失，且没有删除记录")
-            elif compute_text_mac(keys[name], texts[name]) != value["mac"]:
+            elif compute_text_mac(keys[text_uuid], texts[text_uuid]) != value["mac"]:
                 yield Finding(row.thread__number, f"第 {row.seq} 条的原话被改动过")
         yield 1
 
@@ -169,7 +173,7 @@ def _verify_append_only_triggers() -> Iterator[int | Finding]:
 
 
 def _verify_threads_have_entries() -> Iterator[int | Finding]:
-    empty_threads = Thread.objects.annotate(said=Count("entries")).filter(said=0)
+    empty_threads = Thread.objects.annotate(entry_count=Count("entries")).filter(entry_count=0)
     for number in empty_threads.values_list("number", flat=True):
         yield Finding(number, f"{number} 在台账里没有任何条目")
     yield 1

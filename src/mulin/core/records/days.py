@@ -39,9 +39,8 @@ def record_daily_checksum(day: date, *, now: datetime) -> Day:
             heads[REGISTER] = {"seq": seq, "head": head}
 
         heads_json = canon.to_canonical_json(heads)
-        code = canon.compute_check_code(
-            build_daily_checksum_input(day, heads_json, previous_day.code if previous_day else "")
-        )
+        previous_code = previous_day.code if previous_day else ""
+        code = canon.compute_check_code(build_daily_checksum_input(day, heads_json, previous_code))
         return Day.objects.create(date=day, heads=heads_json, code=code, sealed_at=now)
 
 

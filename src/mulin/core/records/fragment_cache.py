@@ -21,9 +21,8 @@ SECONDS = 60
 def get_cached_fragment(name: str, make: Callable[[], SafeString]) -> SafeString:
     """Return a cached HTML fragment, building it if needed; `make` must not depend on the viewer."""
     register_hash = get_latest_register_hash()
-    key = (
-        f"mulin.built.{register_hash}.{get_feature_switches().seq}.{get_language()}.{sha256(name.encode()).hexdigest()}"
-    )
+    name_digest = sha256(name.encode()).hexdigest()
+    key = f"mulin.built.{register_hash}.{get_feature_switches().seq}.{get_language()}.{name_digest}"
     fragment: SafeString | None = cache.get(key)
     if fragment is None:
         with pin_latest_register_hash(register_hash):

@@ -28,8 +28,8 @@ class HolidayNotice:
 
     year: int
     source: str
-    free: tuple[tuple[str, str, str], ...]
-    worked: tuple[str, ...]
+    free: tuple[tuple[str, str, str], ...]  # each holiday's name, first day and last day, as MM-DD
+    worked: tuple[str, ...]  # the make-up working days
 
     def days(self) -> Iterator[tuple[date, bool, str]]:
         """Yield each day that the notice names, as (date, is a working day, name)."""

@@ -23,7 +23,9 @@ def claim_form_token(key: str, *, now: datetime) -> str | None:
         return None
     with connection.cursor() as cursor:
         cursor.execute(_CLAIM_SQL, [key, connection.ops.adapt_datetimefield_value(now)])
-        return Once.objects.get(key=key).result if cursor.rowcount == 0 else None
+        if cursor.rowcount == 0:  # nothing was inserted, so the token has been used
+            return Once.objects.get(key=key).result
+    return None
 
 
 def is_form_token_used(key: str) -> bool:

@@ -75,4 +75,6 @@ class Place(models.Model):
             return self.name
         if self.name_en:
             return self.name_en
-        return address.translate_address_name(self.name) if self.kind in (Kind.BUILDING, Kind.DOOR) else self.name
+        if self.kind in (Kind.BUILDING, Kind.DOOR):
+            return address.translate_address_name(self.name)
+        return self.name
