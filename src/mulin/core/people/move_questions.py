@@ -67,8 +67,8 @@ def ask_about_destination(form: forms.Form, people: Sequence[Person], place: Pla
     Nothing is asked of a whole household, or of one person, who moves to a door where nobody lives.
     """
     households = _list_households_to_join(people, place)
-    if not households and (len(people) == 1 or do_relations_still_hold(people, None)):
-        return Destination(None, {})
+    if not households and (len(people) == 1 or do_relations_still_hold(people, household=None)):
+        return Destination(joins=None, relations={})
 
     relation_names = {person.pk: f"relation-{person.uuid}" for person in people}
     if households:
@@ -77,6 +77,7 @@ def ask_about_destination(form: forms.Form, people: Sequence[Person], place: Pla
         label = _("%(name)s与户主关系") % {"name": person.name}
         form.fields[relation_names[person.pk]] = build_relation_field(label)
 
+    # The form comes back with a hidden note of what was asked, so that answers about another door do not count.
     data = form.data.copy()  # type: ignore[attr-defined]
     subject = f"{place.uuid} {len(people)}"
     was_asked = data.get(ASKED) == subject
@@ -91,8 +92,9 @@ def ask_about_destination(form: forms.Form, people: Sequence[Person], place: Pla
         raise Question(text % {"door": place.title})
 
     relations = {pk: data.get(name, "") for pk, name in relation_names.items()}
-    if chosen_household is None and not any(relations.values()) and do_relations_still_hold(people, None):
-        return Destination(None, {})
+    is_nothing_given = chosen_household is None and not any(relations.values())
+    if is_nothing_given and do_relations_still_hold(people, household=None):
+        return Destination(joins=None, relations={})
     return Destination(chosen_household, relations)
 
 

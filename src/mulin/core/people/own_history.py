@@ -19,11 +19,15 @@ from mulin.core.people.models import Consent, Person
 def _list_person_history_events(person: Person, viewer: Viewer) -> Iterator[HistoryItem]:
     yield HistoryItem(person.added_at, _("建立档案"), "")
     if person.left_on:
-        text = _("%(day)s去世") if person.died else _("%(day)s起不在此居住")
-        description = text % {"day": format_short_date(person.left_on)}
-        description = _("日期不详") if person.left_day_unknown else description
+        if person.left_day_unknown:
+            description = _("日期不详")
+        else:
+            text = _("%(day)s去世") if person.died else _("%(day)s起不在此居住")
+            description = text % {"day": format_short_date(person.left_on)}
+
         title = _("登记去世") if person.died else _("迁出或去世登记")
-        yield HistoryItem(person.left_noted_at or start_of_day(person.left_on), title, description)
+        noted_at = person.left_noted_at or start_of_day(person.left_on)
+        yield HistoryItem(noted_at, title, description)
 
     for consent in gate.filter_visible(Consent.objects.filter(person=person), viewer, "read"):
         yield HistoryItem(consent.given_at, _("授权同意"), consent.get_purpose_display())

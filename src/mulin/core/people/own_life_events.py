@@ -31,22 +31,22 @@ def build_delegate_vacancy_key(principal: Person) -> str:
 
 def _list_active_delegations(now: datetime) -> QuerySet[Delegation]:
     """Return the delegations that are still in force and whose end can be brought forward."""
-    return Delegation.objects.filter(
-        Q(ends_on=None) | Q(ends_on__gt=to_local_date(now)) & Q(ends_on__gt=F("starts_on"))
-    )
+    can_end_earlier = Q(ends_on__gt=to_local_date(now)) & Q(ends_on__gt=F("starts_on"))
+    return Delegation.objects.filter(Q(ends_on=None) | can_end_earlier)
 
 
 def _end_delegations(departure: DepartureContext) -> None:
     # A principal who only moved away may still send a delegate to the counter; a death ends that too.
-    affected = Q(delegate=departure.person) | (Q(principal=departure.person) if departure.died else Q(pk__in=[]))
-    for delegation in (
-        _list_active_delegations(departure.now).filter(affected).select_related("principal").order_by("pk")
-    ):
+    affected = Q(delegate=departure.person)
+    if departure.died:
+        affected |= Q(principal=departure.person)
+
+    delegations = _list_active_delegations(departure.now).filter(affected)
+    for delegation in delegations.select_related("principal").order_by("pk"):
         # A consent that the delegate gave counts only if the delegation covered its day.
-        last_consent = Consent.objects.filter(person=delegation.principal, given_by=delegation.delegate_id).aggregate(
-            at=Max("given_at")
-        )
-        consent_day = to_local_date(last_consent["at"]) if last_consent["at"] else delegation.starts_on
+        consents = Consent.objects.filter(person=delegation.principal, given_by=delegation.delegate_id)
+        last_consent_at = consents.aggregate(at=Max("given_at"))["at"]
+        consent_day = to_local_date(last_consent_at) if last_consent_at else delegation.starts_on
         last_day = max(delegation.starts_on, departure.day - timedelta(days=1), consent_day)
         departure.update_rows(Delegation.objects.filter(pk=delegation.pk), ends_on=last_day)
 

@@ -43,6 +43,7 @@ def _keep_fuller_course_certificate(merge: MergeContext) -> None:
 
         fuller = theirs if theirs.minutes > own.minutes else own
         if certificate != fuller:
+            # The lesser one must end up with the merged-away record: it stays there, or is moved there.
             merge.exclude_from_move(certificate)
             merge.update_rows(Proof.objects.filter(pk=certificate.pk, person=merge.kept), person=merge.other)
 

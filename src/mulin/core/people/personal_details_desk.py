@@ -79,7 +79,8 @@ class PersonalDetailsForm(forms.Form):
             _get_column_field_name(kind): forms.CharField(label=kind.title, max_length=LONGEST_VALUE, required=False)
             for kind in kinds
         }
-        self.fields = {fact.column: _build_detail_field(fact) for fact in details} | columns | self.fields
+        detail_fields = {fact.column: _build_detail_field(fact) for fact in details}
+        self.fields = detail_fields | columns | self.fields
 
 
 def _read_column_texts(person: Person, kinds: list[MarkKind], viewer: Viewer, now: datetime) -> dict[str, str]:
@@ -147,7 +148,8 @@ def edit_personal_details(request: Request, uuid: UUID) -> HttpResponse:
     initial["based_on"] = actions.compute_personal_details_version(person)
 
     kinds = list_mark_kinds_for_places([person.place_path]) if may_see_sensitive_data(viewer, person) else []
-    kinds = sorted((kind for kind in kinds if not kind.is_flag), key=lambda kind: not kind.is_shipped)
+    kinds = [kind for kind in kinds if not kind.is_flag]
+    kinds.sort(key=lambda kind: not kind.is_shipped)  # the shipped ones first
     initial |= _read_column_texts(person, kinds, viewer, now)
 
     @transaction.atomic

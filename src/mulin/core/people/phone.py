@@ -27,7 +27,7 @@ __all__ = [
     "split_off_phone",
 ]
 
-_HIDDEN = re.compile(r"[*＊×xX]{2,}")
+_MASK_CHARACTERS = re.compile(r"[*＊×xX]{2,}")  # a single x marks an extension
 
 
 def build_phone_digits_expression(column: str) -> Any:
@@ -44,7 +44,7 @@ def is_masked_phone(text: str) -> bool:
     >>> [is_masked_phone(text) for text in ("138****1234", "138XXXX1234", "138 0000 1234", "0571-88001234x801")]
     [True, True, False, False]
     """
-    return _HIDDEN.search(text) is not None
+    return _MASK_CHARACTERS.search(text) is not None
 
 
 def parse_imported_phone(text: str) -> str:
@@ -63,7 +63,8 @@ def mask_phone(text: str) -> str:
     ('138****1234', '****34', '****', '')
     """
     digits = extract_phone_digits(text)
-    if len(digits) == 11 and digits.startswith("1"):
+    is_mobile = len(digits) == 11 and digits.startswith("1")
+    if is_mobile:
         return f"{digits[:3]}****{digits[-4:]}"
     if len(digits) >= 7:
         return f"****{digits[-2:]}"
@@ -76,8 +77,10 @@ def split_off_phone(text: str) -> tuple[str, str]:
     >>> split_off_phone("韩冬（儿子）138 0000 1234"), split_off_phone("韩冬（13800001234）"), split_off_phone("住3-201")
     (('韩冬（儿子）', '138 0000 1234'), ('韩冬', '13800001234'), ('住3-201', ''))
     """
-    for number in re.finditer(r"\+?\d[\d -]{5,}\d", text):
-        if looks_like_phone_number(number[0]):
-            rest = re.sub(r"[(（]\s*[)）]|(?:电话|手机)[:：]?", "", text.replace(number[0], ""))
-            return rest.strip(" ,，:：、/;；-"), number[0]
+    for match in re.finditer(r"\+?\d[\d -]{5,}\d", text):
+        number = match.group()
+        if looks_like_phone_number(number):
+            # The brackets that the number leaves empty go with it, and so does its label.
+            rest = re.sub(r"[(（]\s*[)）]|(?:电话|手机)[:：]?", "", text.replace(number, ""))
+            return rest.strip(" ,，:：、/;；-"), number
     return text, ""

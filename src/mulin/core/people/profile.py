@@ -128,12 +128,13 @@ def build_visits_visible_filter(viewer: Viewer) -> Q:
 
 def build_visited_since_filter(viewer: Viewer, since: datetime | None) -> Q:
     """Return a `Q` for people with a visit visible to the viewer at or after a time, or at any time."""
-    conditions = (
-        build_condition(viewer, since)
-        for name, build_condition in _visited.items()
-        if viewer.can_somewhere(_visits[name][0])
-    )
-    return reduce(or_, conditions, Q(pk__in=[]))
+    is_visited = Q(pk__in=[])
+    for name, build_condition in _visited.items():
+        verb, _source = _visits[name]
+        if viewer.can_somewhere(verb):
+            is_visited |= build_condition(viewer, since)
+
+    return is_visited
 
 
 def find_last_visits(people: Sequence[Person], viewer: Viewer, now: datetime) -> dict[int, datetime]:

@@ -29,13 +29,17 @@ def _is_whole_household(people: Sequence[Person]) -> bool:
         return False
 
     household_id = household_ids.pop()
-    others = list_current_residents().filter(household=household_id).exclude(pk__in=[person.pk for person in people])
-    return household_id is None or not others.exists()
+    if household_id is None:
+        return True
+
+    members = list_current_residents().filter(household=household_id)
+    return not members.exclude(pk__in=[person.pk for person in people]).exists()
 
 
 def do_relations_still_hold(people: Sequence[Person], household: Household | None) -> bool:
     """Return whether some residents keep their relations to the head when they move into a household together."""
-    if all(person.household_id == (household and household.pk) for person in people):
+    household_id = household.pk if household else None
+    if all(person.household_id == household_id for person in people):
         return True
     if household and list_current_residents().filter(household=household).exists():
         # Somebody who had no door yet only gets the household that the recorded relation refers to.
@@ -61,7 +65,8 @@ def relocate_people(
         person.place = place
         person.place_path = place.path
         person.household = household
-        person.relation = relations.get(person.pk, person.relation if keeps_relations else "")
+        old_relation = person.relation if keeps_relations else ""
+        person.relation = relations.get(person.pk, old_relation)
         person.save(update_fields=["place", "place_path", "household", "relation"])
         former_values.record_corrections(person, before, now)
         former_values.record_corrected_field(person.pk, former_values.HOUSEHOLD, now)

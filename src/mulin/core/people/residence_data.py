@@ -77,11 +77,11 @@ def register_residence_data() -> None:
     )
     retention.register(
         RetentionCategory(
-            "people.former_values",
-            gettext_lazy("档案修改前的内容"),
-            TWO_YEARS,
-            gettext_lazy("用于识别过时的名单；本地设定为两年"),
-            _list_expired_former_values,
-            retention.delete_rows,
+            name="people.former_values",
+            title=gettext_lazy("档案修改前的内容"),
+            days=TWO_YEARS,
+            source=gettext_lazy("用于识别过时的名单；本地设定为两年"),
+            due=_list_expired_former_values,
+            remove=retention.delete_rows,
         )
     )

@@ -19,7 +19,8 @@ from mulin.core.records.retention import RetentionCategory, compute_retention_cu
 from mulin.core.refusals import Refusal
 
 THREE_YEARS = 1096
-_PROOF = _("用于证明授权和委托情况，保存三年（民法典第一百八十八条，诉讼时效）")
+_TWO_YEARS = 731
+_PROOF_OF_CONSENT_GROUND = _("用于证明授权和委托情况，保存三年（民法典第一百八十八条，诉讼时效）")
 
 
 def _list_expired_consents(now: datetime, days: int) -> QuerySet[Consent]:
@@ -31,9 +32,8 @@ def _list_expired_delegations(now: datetime, days: int) -> QuerySet[Delegation]:
 
 
 def _list_expired_data_requests(now: datetime, days: int) -> QuerySet[DataRequest]:
-    data_requests = DataRequest.objects.filter(answered_at__lt=compute_retention_cutoff(now, days)).exclude(
-        state=DataRequest.State.OPEN
-    )
+    cutoff = compute_retention_cutoff(now, days)
+    data_requests = DataRequest.objects.filter(answered_at__lt=cutoff).exclude(state=DataRequest.State.OPEN)
     return data_requests.select_related("thread", "words", "reason").order_by("pk")
 
 
@@ -53,7 +53,8 @@ def _list_long_departed_people(now: datetime, days: int) -> QuerySet[Person]:
 def _list_inactive_guests(now: datetime, days: int) -> QuerySet[Person]:
     cutoff = compute_retention_cutoff(now, days)
     old_guests = guests.list_guests().filter(added_at__lt=cutoff).exclude(data_requests__state=DataRequest.State.OPEN)
-    return personal_data.exclude_people_with_open_items(guests.exclude_active_guests(old_guests, cutoff)).order_by("pk")
+    inactive_guests = guests.exclude_active_guests(old_guests, cutoff)
+    return personal_data.exclude_people_with_open_items(inactive_guests).order_by("pk")
 
 
 def _erase_expired_people(people: Sequence[Person], now: datetime) -> int:
@@ -84,66 +85,77 @@ def _delete_data_handovers(handovers: Sequence[Handover], now: datetime) -> int:
 def register_retention() -> None:
     retention.register(
         RetentionCategory(
-            "people.consents", _("已撤回的授权"), THREE_YEARS, _PROOF, _list_expired_consents, retention.delete_rows
+            name="people.consents",
+            title=_("已撤回的授权"),
+            days=THREE_YEARS,
+            source=_PROOF_OF_CONSENT_GROUND,
+            due=_list_expired_consents,
+            remove=retention.delete_rows,
         )
     )
     retention.register(
         RetentionCategory(
-            "people.delegations",
-            _("已终止的委托"),
-            THREE_YEARS,
-            _PROOF,
-            _list_expired_delegations,
-            retention.delete_rows,
+            name="people.delegations",
+            title=_("已终止的委托"),
+            days=THREE_YEARS,
+            source=_PROOF_OF_CONSENT_GROUND,
+            due=_list_expired_delegations,
+            remove=retention.delete_rows,
         )
     )
     retention.register(
         RetentionCategory(
-            "people.requests",
-            _("已答复的资料申请"),
-            THREE_YEARS,
-            _("用于证明已答复本人；本地设定为三年"),
-            _list_expired_data_requests,
-            _delete_data_requests,
+            name="people.requests",
+            title=_("已答复的资料申请"),
+            days=THREE_YEARS,
+            source=_("用于证明已答复本人；本地设定为三年"),
+            due=_list_expired_data_requests,
+            remove=_delete_data_requests,
             floor=THREE_YEARS,
             floor_source=_("参照三年的诉讼时效（民法典第一百八十八条）"),
         )
     )
     retention.register(
         RetentionCategory(
-            "people.left",
-            _("已迁出居民的档案"),
-            731,
-            _("处理目的实现后不再保留（个人信息保护法第十九条）；本地设定为两年"),
-            _list_long_departed_people,
-            _erase_expired_people,
+            name="people.left",
+            title=_("已迁出居民的档案"),
+            days=_TWO_YEARS,
+            source=_("处理目的实现后不再保留（个人信息保护法第十九条）；本地设定为两年"),
+            due=_list_long_departed_people,
+            remove=_erase_expired_people,
         )
     )
-
-    source = _("自最后一次参加活动起算；处理目的实现后不再保留（个人信息保护法第十九条），本地设定为两年")
     retention.register(
         RetentionCategory(
-            "people.guests", _("来宾姓名和电话"), 731, source, _list_inactive_guests, _erase_expired_people
+            name="people.guests",
+            title=_("来宾姓名和电话"),
+            days=_TWO_YEARS,
+            source=_("自最后一次参加活动起算；处理目的实现后不再保留（个人信息保护法第十九条），本地设定为两年"),
+            due=_list_inactive_guests,
+            remove=_erase_expired_people,
+        )
+    )
+    retention.register(
+        RetentionCategory(
+            name="people.marks",
+            title=_("已结束或逾期未核实的标签"),
+            days=_TWO_YEARS,
+            source=_("不再准确的信息不应保留（个人信息保护法第八条、第十九条）；本地设定为两年"),
+            due=_list_expired_resident_marks,
+            remove=retention.delete_rows,
         )
     )
 
-    title = _("已结束或逾期未核实的标签")
-    source = _("不再准确的信息不应保留（个人信息保护法第八条、第十九条）；本地设定为两年")
-    retention.register(
-        RetentionCategory("people.marks", title, 731, source, _list_expired_resident_marks, retention.delete_rows)
-    )
-
-    title = _("对外提供记录")
     law = _("网络数据安全管理条例第十二条，至少三年")
     retention.register(
         RetentionCategory(
-            "people.handovers",
-            title,
-            THREE_YEARS,
-            law,
-            _list_expired_data_handovers,
-            _delete_data_handovers,
-            THREE_YEARS,
+            name="people.handovers",
+            title=_("对外提供记录"),
+            days=THREE_YEARS,
+            source=law,
+            due=_list_expired_data_handovers,
+            remove=_delete_data_handovers,
+            floor=THREE_YEARS,
             floor_source=law,
         )
     )

@@ -32,8 +32,8 @@ def _build_arrival_action(request: Request, review: RecordReview) -> Action:
     """Build the action that records the door of a resident from another community, or leaves it unknown."""
     move = build_move_action(request, [review.person])
 
-    def build_form(*sent: Any) -> forms.BaseForm:
-        form = move.form(*sent)
+    def build_form(*form_args: Any) -> forms.BaseForm:
+        form = move.form(*form_args)
         form.fields["people"].widget = forms.MultipleHiddenInput()
         return form
 
@@ -68,7 +68,7 @@ def answer_record_review(request: Request, uuid: UUID) -> HttpResponse:
     person = review.person
     log_person_access([person.uuid], field="address", purpose=REVIEW_PURPOSE, viewer=viewer, now=timezone.now())
 
-    subject = build_person_action_page_header(
-        person, review=review, other_community=find_community_of_path(review.other_path) if review.other_path else None
-    )
-    return serve_action(request, subject, replace(_build_review_action(request, review), intro="people/review.html"))
+    other_community = find_community_of_path(review.other_path) if review.other_path else None
+    subject = build_person_action_page_header(person, review=review, other_community=other_community)
+    action = replace(_build_review_action(request, review), intro="people/review.html")
+    return serve_action(request, subject, action)

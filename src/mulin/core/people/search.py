@@ -35,7 +35,11 @@ by_phone = DeprecatedList(register_phone_lookup)
 
 def find_card_holder(text: str) -> int | None:
     """Return the primary key of the person whose card or other numbered document has this number, or None."""
-    return next((pk for lookup in _number_lookups.values() if (pk := lookup(text))), None)
+    for lookup in _number_lookups.values():
+        if pk := lookup(text):
+            return pk
+
+    return None
 
 
 def list_phone_match_subqueries(digits: str) -> list[QuerySet[Any, Any]]:
@@ -44,7 +48,10 @@ def list_phone_match_subqueries(digits: str) -> list[QuerySet[Any, Any]]:
 
 
 def _list_person_index_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
-    people = Person.objects.order_by("pk") if keys is None else Person.objects.filter(pk__in=keys).order_by("pk")
+    people = Person.objects.order_by("pk")
+    if keys is not None:
+        people = people.filter(pk__in=keys)
+
     for pk, name in people.values_list("pk", "name_key").iterator(chunk_size=2000):
         yield SearchText(pk, name)
 

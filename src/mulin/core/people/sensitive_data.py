@@ -45,7 +45,9 @@ def _preview_sensitive_data_erasure(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _erase_sensitive_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    return ErasureResult(IdentityNumber.objects.filter(person=person).delete()[0] + person.marks.all().delete()[0])
+    number_count, _numbers_by_model = IdentityNumber.objects.filter(person=person).delete()
+    mark_count, _marks_by_model = person.marks.all().delete()
+    return ErasureResult(number_count + mark_count)
 
 
 def _list_person_data_handovers(person: Person) -> Iterator[PersonalDataRow]:
@@ -58,7 +60,8 @@ def _preview_data_handover_erasure(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _erase_person_from_data_handovers(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    return ErasureResult(HandoverSubject.objects.filter(person=person).delete()[0])
+    deleted_count, _counts_by_model = HandoverSubject.objects.filter(person=person).delete()
+    return ErasureResult(deleted_count)
 
 
 def _resolve_sensitive_merge_conflicts(merge: MergeContext) -> None:

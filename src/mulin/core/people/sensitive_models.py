@@ -98,7 +98,8 @@ class MarkQuerySet(models.QuerySet["Mark"]):
         """Exclude tags of one community's custom kind if the resident now lives in another community."""
         home = models.ExpressionWrapper(models.OuterRef("person__place_path"), models.CharField())
         kinds = MarkKind.objects.filter(code=models.OuterRef("kind")).alias(home=home)
-        return self.filter(~models.Exists(kinds.exclude(home__startswith=models.F("place_path"))))
+        kinds_of_other_places = kinds.exclude(home__startswith=models.F("place_path"))
+        return self.filter(~models.Exists(kinds_of_other_places))
 
 
 class Mark(models.Model):

@@ -29,7 +29,8 @@ def authorize_sensitive_read(
     `field` is one of `FIELDS`. `purpose` is a set phrase marked with `gettext_noop`, and names no mark.
     """
     paths = tuple(grant.path for grant in viewer.grants if grant.verb == SENSITIVE)
-    allowed = list({person.pk: person for person in people if person.place_path.startswith(paths)}.values())
+    allowed_by_pk = {person.pk: person for person in people if person.place_path.startswith(paths)}  # each once
+    allowed = list(allowed_by_pk.values())
     log_person_access([person.uuid for person in allowed], field=field, purpose=purpose, viewer=viewer, now=now)
     return allowed
 

@@ -106,8 +106,10 @@ def add_place(
     shape: str = "",
 ) -> Place:
     """Add a place under a parent; being reference data, it is not logged in the register."""
-    validate_place_level(parent.kind if parent else None, kind)
-    require_permission_at(by, "places.edit", parent.path if parent else "")
+    parent_kind = parent.kind if parent else None
+    parent_path = parent.path if parent else ""
+    validate_place_level(parent_kind, kind)
+    require_permission_at(by, "places.edit", parent_path)
     return _create_place(parent, kind, code, name, name_en=name_en, phone=phone, point=(lat_e7, lon_e7), shape=shape)
 
 
@@ -141,10 +143,8 @@ def _create_place(
 
     try:
         with transaction.atomic():
-            if (
-                kind in queries.COMMUNITIES
-                and Place.objects.filter(kind__in=queries.COMMUNITIES, code=clean_code).exists()
-            ):
+            communities_with_code = Place.objects.filter(kind__in=queries.COMMUNITIES, code=clean_code)
+            if kind in queries.COMMUNITIES and communities_with_code.exists():
                 raise Refusal(_("代号 %(code)s 已被其他社区使用。") % {"code": clean_code})
 
             queries.NAMES.invalidate_cache()
@@ -239,10 +239,7 @@ def rename_place(
 
     with transaction.atomic():
         locked_place = _lock_place_for_edit(place, based_on)
-        is_whole_site = locked_place.kind in TOP_KINDS and _list_top_place_names() == [
-            locked_place.name,
-            locked_place.name,
-        ]
+        is_whole_site = _is_whole_site(locked_place)
         if locked_place.kind == Kind.DOOR and locked_place.parent:
             clean_name = derive_door_name(
                 clean_name, locked_place.code, locked_place.parent.name, locked_place.parent.code
@@ -274,6 +271,11 @@ def rename_place(
             transaction.on_commit(queries.clear_community_cache)
 
     return locked_place
+
+
+def _is_whole_site(place: Place) -> bool:
+    """Return whether a place is the only community or the top of the tree above it, and the two share their name."""
+    return place.kind in TOP_KINDS and _list_top_place_names() == [place.name, place.name]
 
 
 def _list_top_place_names() -> list[str]:

@@ -34,9 +34,8 @@ def get_places_by_path(paths: Sequence[str]) -> dict[str, Place]:
     """Return the places with these paths, keyed by path."""
     places_by_path: dict[str, Place] = {}
     for start in range(0, len(paths), BATCH):
-        places_by_path.update(
-            {place.path: place for place in Place.objects.filter(path__in=paths[start : start + BATCH])}
-        )
+        batch = paths[start : start + BATCH]
+        places_by_path |= {place.path: place for place in Place.objects.filter(path__in=batch)}
     return places_by_path
 
 
@@ -60,15 +59,22 @@ def bulk_create_doors(*, wanted: Sequence[tuple[Place, Address]], by: Viewer, no
         return get_places_by_path(list(doors_by_path))
 
 
+def _get_parent_path(path: str) -> str:
+    """Return the path of a place's parent; the top of the tree gives "/", which no place has."""
+    parent_path, _slash, _code = path.rstrip("/").rpartition("/")
+    return f"{parent_path}/"
+
+
 def bulk_create_places(*, rows: Sequence[Place], by: Viewer, now: datetime) -> None:
     """Validate and save unsaved places that have a path and kind; each parent is stored or among the rows."""
-    parent_paths = {place.path: place.path.rstrip("/").rpartition("/")[0] for place in rows}
+    parent_paths = {_get_parent_path(place.path) for place in rows} - {"/"}
     with transaction.atomic():
-        stored_places = get_places_by_path(sorted({f"{path}/" for path in parent_paths.values() if path}))
+        stored_places = get_places_by_path(sorted(parent_paths))
+        # Level by level from the top, so that each parent is stored before its children.
         for _level, level_group in groupby(sorted(rows, key=_get_place_level), key=_get_place_level):
             new_places = list(level_group)
             for place in new_places:
-                place.parent = stored_places.get(f"{parent_paths[place.path]}/")
+                place.parent = stored_places.get(_get_parent_path(place.path))
                 _clean_new_place(place, by)
 
             duplicates = get_places_by_path([place.path for place in new_places])
@@ -76,9 +82,8 @@ def bulk_create_places(*, rows: Sequence[Place], by: Viewer, now: datetime) -> N
                 duplicate = next(iter(duplicates.values()))
                 raise Refusal(_("同一上级下已有代号 %(code)s，请更换。") % {"code": duplicate.code})
 
-            stored_places.update(
-                {place.path: place for place in Place.objects.bulk_create(new_places, batch_size=BATCH)}
-            )
+            created_places = Place.objects.bulk_create(new_places, batch_size=BATCH)
+            stored_places |= {place.path: place for place in created_places}
 
         if any(place.lat_e7 is not None for place in rows):
             walking_network.invalidate_walking_map()
@@ -92,8 +97,10 @@ def _get_place_level(place: Place) -> int:
 
 
 def _clean_new_place(place: Place, by: Viewer) -> None:
-    require_permission_at(by, "places.edit", place.parent.path if place.parent else "")
-    validate_place_level(place.parent.kind if place.parent else None, place.kind)
+    parent_path = place.parent.path if place.parent else ""
+    parent_kind = place.parent.kind if place.parent else None
+    require_permission_at(by, "places.edit", parent_path)
+    validate_place_level(parent_kind, place.kind)
     validate_coordinates(place.lat_e7, place.lon_e7)
 
     place.name = clean_place_name(place.name)
