@@ -34,15 +34,17 @@ GPS_LOCATION = b"+31.2304+121.4737"
 
 
 def build_box(name: bytes, *contents: bytes) -> bytes:
-    return (8 + sum(map(len, contents))).to_bytes(4) + name + b"".join(contents)
+    """Build an MP4 box: four bytes of length, four of name, and the contents."""
+    body = b"".join(contents)
+    return (8 + len(body)).to_bytes(4) + name + body
 
 
 def build_mp4(codec: bytes) -> bytes:
     """Build a minimal MP4 file as a phone writes it, with the index (`moov`) last."""
-    table = build_box(
-        b"minf", build_box(b"hdlr", bytes(8), b"alis"), build_box(b"stbl", build_box(b"stsd", bytes(12), codec))
-    )
-    track = build_box(b"trak", build_box(b"mdia", build_box(b"hdlr", bytes(8), b"vide"), table))
+    sample_table = build_box(b"stbl", build_box(b"stsd", bytes(12), codec))
+    media_information = build_box(b"minf", build_box(b"hdlr", bytes(8), b"alis"), sample_table)
+    media = build_box(b"mdia", build_box(b"hdlr", bytes(8), b"vide"), media_information)
+    track = build_box(b"trak", media)
     return (
         build_box(b"ftyp", b"qt  ")
         + build_box(b"mdat", bytes(5000))
@@ -63,6 +65,7 @@ def number(world: World) -> str:
 
 @pytest.fixture
 def bare(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A machine without ffmpeg."""
     monkeypatch.setattr(ffmpeg, "is_ffmpeg_installed", lambda: False)
 
 
@@ -92,33 +95,55 @@ def test_interrupted_upload_resumes_at_its_offset(world: World, number: str) -> 
     client = signed_in("gh-worker", "worker", world.gh)
 
     def send(offset: int, until: int, mark: str = "a") -> int:
-        piece = {"piece": SimpleUploadedFile("piece", MP3[offset:until])} if until else {}
-        form_values = {"size": len(MP3), "mark": mark, "offset": offset, **piece}
-        return int(client.post(f"/desk/lessons/{number}/piece/", form_values).json()["have"])
+        """Send the bytes from `offset` to `until`, if any; return how many bytes the server has."""
+        form_values = {"size": len(MP3), "mark": mark, "offset": offset}
+        if until:
+            form_values["piece"] = SimpleUploadedFile("piece", MP3[offset:until])
+        response = client.post(f"/desk/lessons/{number}/piece/", form_values)
+        return int(response.json()["have"])
 
-    assert [send(0, 0), send(0, 1000), send(0, 1000), send(5000, 6000), send(0, 0)] == [0, 1000, 1000, 1000, 1000]
-    assert send(1000, 2000, mark="another") == 0
+    at_first = send(offset=0, until=0)
+    after_first_piece = send(offset=0, until=1000)
+    after_repeated_piece = send(offset=0, until=1000)
+    after_piece_beyond_a_gap = send(offset=5000, until=6000)
+    on_resuming = send(offset=0, until=0)
+    of_another_file = send(offset=1000, until=2000, mark="another")
+
+    assert at_first == 0
+    assert after_first_piece == after_repeated_piece == after_piece_beyond_a_gap == on_resuming == 1000
+    assert of_another_file == 0
 
     with pytest.raises(Refusal, match="尚未上传或转换完成"):
         lessons.submit_lesson_for_review(number=number, by=world.worker, now=NOON)
 
-    assert [send(1000, len(MP3)), send(1000, len(MP3))] == [len(MP3)] * 2
-    assert run_all_jobs() == 1
-    assert (recording_storage.get_recordings_folder() / Lesson.objects.get().sound).read_bytes() == MP3
+    after_last_piece = send(offset=1000, until=len(MP3))
+    after_repeated_last_piece = send(offset=1000, until=len(MP3))
+    job_count = run_all_jobs()
+
+    assert after_last_piece == after_repeated_last_piece == len(MP3)
+    assert job_count == 1
+    sound_path = recording_storage.get_recordings_folder() / Lesson.objects.get().sound
+    assert sound_path.read_bytes() == MP3
 
 
 @pytest.mark.usefixtures("bare")
 def test_without_ffmpeg_an_iphone_film_says_what_to_set(world: World, number: str) -> None:
-    assert "兼容性最佳" in upload_recording(world, number, build_mp4(b"hvc1")).get_problem_display()
+    lesson = upload_recording(world, number, build_mp4(b"hvc1"))
+    assert "兼容性最佳" in lesson.get_problem_display()
     assert "culture.mend" in {task.kind.name for task in tasks.list_open_tasks(world.worker, now=NOON)}
-    assert upload_recording(world, number, build_mp4(b"avc1")[:3000]).problem == "broken"
+
+    cut_film = build_mp4(b"avc1")[:3000]
+    lesson = upload_recording(world, number, cut_film)
+    assert lesson.problem == "broken"
 
     with pytest.raises(Refusal, match="请选择录像或录音文件"):
         upload_recording(world, number, build_jpeg())
 
     lesson = upload_recording(world, number, build_mp4(b"avc1"))
     stored_film = (recording_storage.get_recordings_folder() / lesson.film).read_bytes()
-    assert (lesson.problem, len(stored_film), GPS_LOCATION in stored_film) == ("", len(build_mp4(b"avc1")), False)
+    assert lesson.problem == ""
+    assert len(stored_film) == len(build_mp4(b"avc1"))
+    assert GPS_LOCATION not in stored_film
     assert recordings.read_mp4_codecs(io.BytesIO(stored_film)).film == {b"avc1"}
 
 
@@ -142,12 +167,11 @@ def test_without_a_proxy_only_text_and_ranged_audio_are_served(
     assert reader.get(f"{url}print/").content.startswith(b"%PDF")
 
     partial_response = reader.get(f"{url}sound/", headers={"Range": "bytes=5-"})
-    assert (partial_response.content, partial_response["Content-Range"]) == (
-        MP3[5 : 5 + RANGE_BYTES],
-        f"bytes 5-{4 + RANGE_BYTES}/{len(MP3)}",
-    )
+    assert partial_response.content == MP3[5 : 5 + RANGE_BYTES]
+    assert partial_response["Content-Range"] == f"bytes 5-{4 + RANGE_BYTES}/{len(MP3)}"
     assert reader.get(f"{url}sound/", headers={"Range": "bytes=999999-"}).status_code == 416
 
+    # One download at a time is allowed here; reading it to its end makes room for the next.
     for _turn in range(2):
         open_download = reader.get(f"{url}sound/")
         assert reader.get(f"{url}sound/").status_code == 503
@@ -163,8 +187,10 @@ def test_the_proxy_has_only_what_is_published(
     settings.MULIN_FILMS = str(public_folder)
     film = upload_recording(world, number, build_mp4(b"avc1")).film
     recording_uploads.sweep_recordings(now=NOON)
+    job_count = run_all_jobs()
 
-    assert (run_all_jobs(), list(public_folder.iterdir())) == (0, [])
+    assert job_count == 0
+    assert list(public_folder.iterdir()) == []
 
     publish_lesson(world, number)
     run_all_jobs()
@@ -176,6 +202,7 @@ def test_the_proxy_has_only_what_is_published(
     run_all_jobs()
     assert (public_folder / film).exists()
 
+    # The film goes when somebody shown in it withdraws consent; the text stays.
     with django_capture_on_commit_callbacks(execute=True):
         withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=NOON)
     assert not (public_folder / film).exists()
@@ -230,7 +257,9 @@ def test_ffmpeg_makes_a_film_and_an_mp3_step_by_step(
     sound_path = recording_storage.get_recordings_folder() / lesson.sound
     assert recordings.detect_container_format(sound_path.read_bytes()) == recordings.MP3
 
-    assert upload_recording(world, number, build_mp4(b"avc1")[:3000]).problem == "broken"
+    cut_film = build_mp4(b"avc1")[:3000]
+    lesson = upload_recording(world, number, cut_film)
+    assert lesson.problem == "broken"
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "gbk"])

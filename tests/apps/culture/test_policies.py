@@ -73,7 +73,7 @@ def make_names(town, enter):
 
 
 @access_table(Activity, RUNNING)
-def test_activity(town):
+def test_an_announced_activity_is_public_and_run_by_staff_or_whoever_leads_it(town):
     return make_activities(town)
 
 
@@ -83,12 +83,12 @@ def test_occasion_follows_its_activity(town):
 
 
 @access_table(SignUp, NAMES)
-def test_sign_up(town):
+def test_a_sign_up_is_read_by_its_person_and_those_who_run_the_activity(town):
     return make_names(town, lambda activity, person: town.make(SignUp, activity=activity, person=person))
 
 
 @access_table(Presence, NAMES)
-def test_presence(town):
+def test_a_presence_is_read_by_its_person_and_those_who_run_the_activity(town):
     return make_names(
         town, lambda activity, person: town.make(Presence, occasion=make_occasion(town, activity), person=person)
     )
@@ -103,7 +103,7 @@ def test_presence(town):
     """,
     hers=lambda viewer: sign_up_lists.list_own_upcoming_sign_ups(viewer, NOW) if viewer.person else [],
 )
-def test_own_list_of_sign_ups(town):
+def test_own_list_of_sign_ups_leaves_out_places_given_back(town):
     activity = make_occasion(town, town.make(Activity, group=town.club)).activity
     return {
         "has a place": town.make(SignUp, activity=activity, person=town.resident, state="in"),
@@ -133,7 +133,7 @@ def test_own_list_of_sign_ups(town):
         any         office system
     """,
 )
-def test_association(town):
+def test_an_association_is_public_kept_by_its_leader_and_filed_by_the_office(town):
     return {
         "the club": town.make(Association, group=town.club, state="filed"),
         "closed": town.make(Association, group=town.make(Group, ended_on=TODAY), state="closed"),
@@ -157,5 +157,5 @@ def test_association(town):
         any         secretary office system
     """,
 )
-def test_lesson(town):
+def test_a_lesson_is_public_only_once_it_is_published(town):
     return {state: town.make(Lesson, state=state) for state in Lesson.State.values}

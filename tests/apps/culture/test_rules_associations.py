@@ -7,7 +7,9 @@ from datetime import date
 from mulin.apps.culture.rules import associations
 from tests.boundary_values import refusal_of
 
-TERMS = associations.FilingRequirements(date(2027, 1, 1), 10, 500_00, ("章程", "名单", "照片"), "区里的办法")
+TERMS = associations.FilingRequirements(
+    starts_on=date(2027, 1, 1), members=10, fen=500_00, papers=("章程", "名单", "照片"), source="区里的办法"
+)
 STEPS_TO_STATE = {
     "nothing": "",
     "idea": "begun",
@@ -47,13 +49,11 @@ def test_which_step_may_follow_which_state() -> None:
 
 
 def test_reactivation_restores_the_previous_state_and_other_entries_change_nothing() -> None:
-    assert [compute_state(""), compute_state("begun account filed registered asleep account woke")] == [
-        "",
-        "registered",
-    ]
+    assert compute_state("") == ""
+    assert compute_state("begun account filed registered asleep account woke") == "registered"
 
 
-def test_default_filing_requirements() -> None:
+def test_registering_needs_more_members_funds_and_papers_than_filing() -> None:
     defaults = {
         step: (terms.members, terms.fen, len(terms.papers)) for step, terms in associations.DEFAULT_REQUIREMENTS.items()
     }
@@ -64,10 +64,14 @@ def test_requirements_are_met_at_their_limits_and_every_shortfall_is_named() -> 
     def lacks(members: int, fen: int, papers: tuple[str, ...] = TERMS.papers) -> str:
         return refusal_of(associations.require_filing_requirements_met, TERMS, members=members, fen=fen, papers=papers)
 
-    assert lacks(10, 500_00) == lacks(11, 500_01) == ""
-    assert lacks(9, 500_00) == "成员须达到 10 人，现有 9 人。 依据：区里的办法。"
-    assert lacks(10, 499_99) == "活动资金须达到 500 元。 依据：区里的办法。"
-    assert lacks(10, 0, ("名单",)) == "活动资金须达到 500 元。 缺少材料：章程、照片。 依据：区里的办法。"
+    assert lacks(members=10, fen=500_00) == ""
+    assert lacks(members=11, fen=500_01) == ""
+    assert lacks(members=9, fen=500_00) == "成员须达到 10 人，现有 9 人。 依据：区里的办法。"
+    assert lacks(members=10, fen=499_99) == "活动资金须达到 500 元。 依据：区里的办法。"
+    assert (
+        lacks(members=10, fen=0, papers=("名单",))
+        == "活动资金须达到 500 元。 缺少材料：章程、照片。 依据：区里的办法。"
+    )
 
 
 def test_committees_and_businesses_are_no_associations() -> None:
@@ -79,11 +83,10 @@ def test_committees_and_businesses_are_no_associations() -> None:
         assert "不属于社团" in refusal_of(associations.require_resident_founders, founders, "桂花合唱团")
 
 
-def test_credit_code_check_character() -> None:
+def test_check_character_follows_from_the_first_17_characters_of_a_credit_code() -> None:
     check_characters = {"91350100M000100Y4": "3", "0" * 17: "0", "1" + "0" * 16: "Y", "50000000000000000": "T"}
-    assert {
-        prefix: associations.compute_credit_check_character(prefix) for prefix in check_characters
-    } == check_characters
+    for prefix, expected_character in check_characters.items():
+        assert associations.compute_credit_check_character(prefix) == expected_character
 
 
 def test_credit_code_has_18_characters_a_valid_check_character_and_begins_with_five() -> None:

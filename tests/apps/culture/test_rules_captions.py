@@ -16,13 +16,19 @@ def test_times_are_written_in_full() -> None:
         "9:02:03,004 --> 10:05:06,007": "09:02:03.004 --> 10:05:06.007",
     }
 
-    assert {line: convert_to_webvtt(f"{line}\n好".encode()).split("\n")[2] for line in times} == times
+    for typed_line, expected_line in times.items():
+        webvtt = convert_to_webvtt(f"{typed_line}\n好".encode())
+        _header, _blank_line, time_line, *_words = webvtt.split("\n")
+        assert time_line == expected_line
 
 
 def test_a_cue_that_does_not_end_after_it_begins_is_refused_with_its_line() -> None:
     for line in ("00:02.000 --> 00:02.000", "00:02.000 --> 00:01.999", "00:59.000 --> 00:60.000", "开头 --> 结尾"):
         assert refusal_of(convert_to_webvtt, f"{CUE}\n{line}\n好".encode()) == f"字幕第 4 行的时间有误：{line}"
-    assert refusal_of(convert_to_webvtt, ("-->" + "长" * 58).encode()) == "字幕第 1 行的时间有误：-->" + "长" * 57
+
+    # The message quotes at most 60 characters of the line.
+    long_line = "-->" + "长" * 58
+    assert refusal_of(convert_to_webvtt, long_line.encode()) == "字幕第 1 行的时间有误：-->" + "长" * 57
 
 
 def test_numbers_notes_and_markup_are_dropped_and_words_stay_text() -> None:

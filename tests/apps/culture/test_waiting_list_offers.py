@@ -28,7 +28,7 @@ class Outing:
             words=ActivityDescription("看梅花"),
             place=world.gh,
             when=[self.when(day) for day in days],
-            seats=PlaceSettings(1 + kept, kept, moment("2027-03-01 17:00")),
+            seats=PlaceSettings(places=1 + kept, kept=kept, closes_at=moment("2027-03-01 17:00")),
             by=SYSTEM,
             now=moment("2027-02-25 09:00"),
         ).number
@@ -50,6 +50,7 @@ class Outing:
         return self
 
     def list_states(self, when: str) -> list[str]:
+        """Run the minute's tasks at that moment; return the states of the two who waited."""
         run_minute_tick(moment(when))
         return [SignUp.objects.filter(code=code).earliest("pk").state for code in self.codes[1:]]
 
@@ -64,7 +65,9 @@ def test_time_to_answer_starts_with_the_phone_call_and_skips_the_weekend(world):
     assert outing.list_states("2027-03-12 08:00") == ["offered", "waiting"]
     assert outing.list_task_texts("2027-03-12 08:00") == ["看梅花"]
     assert Notification.objects.filter(person=first_in_line).count() == 1
-    assert deliver_pending_notifications(first_in_line, moment("2027-03-12 09:20")) == [
+
+    delivered_texts = deliver_pending_notifications(first_in_line, moment("2027-03-12 09:20"))
+    assert delivered_texts == [
         "“看梅花”：有名额空出，已轮到您。如参加，请在3月15日（星期一）下午5点前致电社区或到窗口确认。"
     ]
     assert outing.list_task_texts("2027-03-12 09:30") == []
@@ -113,12 +116,10 @@ def test_shorter_deadline_is_notified_when_the_outing_is_brought_forward(world):
     dates.reschedule_activity_occasion(
         order=1, to=outing.when("2027-03-06"), why="花开早了", **outing.build_arguments("2027-03-05 10:00")
     )
-    outing.list_states("2027-03-05 10:01")
+    run_minute_tick(moment("2027-03-05 10:01"))
 
-    assert (
-        "3月6日（星期六）上午8点前致电社区或到窗口确认"
-        in deliver_pending_notifications(outing.people[1], moment("2027-03-05 11:00"))[-1]
-    )
+    delivered_texts = deliver_pending_notifications(outing.people[1], moment("2027-03-05 11:00"))
+    assert "3月6日（星期六）上午8点前致电社区或到窗口确认" in delivered_texts[-1]
 
 
 def test_lost_offer_notification_is_created_again(world):
@@ -156,7 +157,7 @@ def course(world):
         words=ActivityDescription("剪纸"),
         place=world.gh,
         when=[Outing.when("2027-04-20")],
-        seats=PlaceSettings(8),
+        seats=PlaceSettings(places=8),
         by=SYSTEM,
         now=moment("2027-03-01 09:00"),
     )

@@ -43,13 +43,8 @@ class Story:
 
 def begin_story(*, place: Place, committee: Group, unit: Group, start: datetime) -> Story:
     """Start a story whose council begins at `start`."""
-    return Story(
-        Viewer(ref="login:keeper", name="书记", grants=(Grant("meeting.call", place.path),)),
-        place,
-        committee,
-        unit,
-        start,
-    )
+    keeper = Viewer(ref="login:keeper", name="书记", grants=(Grant("meeting.call", place.path),))
+    return Story(keeper, place, committee, unit, start)
 
 
 def _call_meeting(story: Story, kind: str, title: str, start: datetime, **options: object) -> str:
@@ -163,13 +158,16 @@ def hold_debate(story: Story) -> None:
     def at(minutes: int) -> datetime:
         return story.start + timedelta(minutes=minutes)
 
-    for index, (side, gist) in enumerate((("for", FOR), ("against", AGAINST), ("ask", "划了线，晚上回来晚的停哪里？"))):
+    speeches = (("for", FOR), ("against", AGAINST), ("ask", "划了线，晚上回来晚的停哪里？"))
+    for index, (side, gist) in enumerate(speeches):
         actions.record_speech(
             number=number, item=1, seat=seats[index], side=side, gist=gist, seconds=90, by=by, now=at(2 + index)
         )
 
-    story.resolution = _pass_resolution(story, 1, MOTION, at(10), "照动议办。")
-    story.waiting = _pass_resolution(story, 3, "北门立一块牌子，写明消防通道。", at(30), "照动议办。")
+    story.resolution = _pass_resolution(story, item=1, text=MOTION, at=at(10), result_text="照动议办。")
+    story.waiting = _pass_resolution(
+        story, item=3, text="北门立一块牌子，写明消防通道。", at=at(30), result_text="照动议办。"
+    )
     meetings.record_agenda_item_result(
         number=number, order=2, text="没有议完，下次接着议。", postponed=True, by=by, now=at(50)
     )
@@ -184,9 +182,8 @@ def _pass_resolution(story: Story, item: int, text: str, at: datetime, result_te
     motion = actions.propose_motion(number=number, item=item, text=text, mover=mover, by=by, now=at).uuid
     actions.second_motion(number=number, motion=motion, seat=seconder, by=by, now=at)
     actions.close_debate(number=number, motion=motion, by=by, now=at + timedelta(minutes=8))
-    actions.record_vote_count(
-        number=number, motion=motion, counts=[ChannelCount("hand", 7, 2, 1)], by=by, now=at + timedelta(minutes=9)
-    )
+    counts = [ChannelCount("hand", yes=7, no=2, abstain=1)]
+    actions.record_vote_count(number=number, motion=motion, counts=counts, by=by, now=at + timedelta(minutes=9))
     meetings.record_agenda_item_result(
         number=number, order=item, text=result_text, by=by, now=at + timedelta(minutes=10)
     )

@@ -39,7 +39,7 @@ def count_hands(yes: int, no: int = 0, abstain: int = 0) -> ChannelCount:
 
 
 class Rules:
-    """Applies entries to a meeting room's state; `at` is in minutes after the opening."""
+    """Applies entries to a meeting room's state; `at` is in minutes after the opening, and `n` is a seat's number."""
 
     def __init__(
         self, members: int = 6, entitled: int = 6, procedure: Procedure | None = COUNCIL, **meeting_fields: Any
@@ -65,6 +65,7 @@ class Rules:
         self.said = 0
 
     def apply_act(self, verb: str, at: float, act: str = "", late: float = 0, **facts: Any) -> str:
+        """Apply an act that is entered `late` minutes after it happened; return its id."""
         self.said += 1
         act_id = act or f"act-{self.said}"
         moment = OPENED + timedelta(minutes=at)
@@ -90,9 +91,8 @@ class Rules:
         )
 
     def move(self, n: int, text: str, at: float, amends: str = "", item: int = 1) -> str:
-        return self.apply_act(
-            "motion_moved", at, item=item, text=text, mover=make_seat_id(n) if n else "", amends=amends
-        )
+        mover = make_seat_id(n) if n else ""
+        return self.apply_act("motion_moved", at, item=item, text=text, mover=mover, amends=amends)
 
     def prepare_motion(self, at: float = 1, amends: str = "") -> str:
         """Move and second a motion and close its debate, so that only the count is missing."""
@@ -102,6 +102,7 @@ class Rules:
         return motion
 
     def get_motion(self, motion: str, *counts: ChannelCount, at: float = 10, **overrides: Any) -> Motion:
+        """Enter the count of a motion, and return the motion as it then stands."""
         moment = OPENED + timedelta(minutes=at)
         item = self.room.motions[motion].item
         vote_result = vote_counts.compute_motion_vote_result(self.meeting, item, moment, counts)

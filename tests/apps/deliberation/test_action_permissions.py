@@ -76,8 +76,9 @@ def put_to_the_vote(s: Scene, number: str, seats: list[UUID]) -> UUID:
         series.add_meeting_to_series: CALLER,
     }
 )
-def test_in_the_room(s: Scene) -> None:
-    about = intake.record_voice(words="车没处停", channel="counter", place=s.world.gh, **s.system).voice.thread.number
+def test_who_may_record_what_happens_in_the_room(s: Scene) -> None:
+    receipt = intake.record_voice(words="车没处停", channel="counter", place=s.world.gh, **s.system)
+    about = receipt.voice.thread.number
     number, seats = open_session(s, "council", about)
     do = partial(s.do, number=number, by=s.secretary)
 
@@ -100,10 +101,16 @@ def test_in_the_room(s: Scene) -> None:
     do(actions.reopen_motion, motion=motion)
     actions.close_debate(number=number, motion=motion, **s.system)
 
-    s.party("mover", Viewer(ref=f"login:{get_or_create_resident_login(s.world.wang, now=s.now).uuid}"))
+    movers_login = get_or_create_resident_login(s.world.wang, now=s.now)
+    s.party("mover", Viewer(ref=f"login:{movers_login.uuid}"))
     s.party("named", s.colleague)
-    do(actions.record_vote_count, motion=motion, counts=[ChannelCount("hand", 3, 0, 0)])
-    do(actions.correct_vote_count, motion=motion, counts=[ChannelCount("hand", 2, 1, 0)], reason="数错了")
+    do(actions.record_vote_count, motion=motion, counts=[ChannelCount("hand", yes=3, no=0, abstain=0)])
+    do(
+        actions.correct_vote_count,
+        motion=motion,
+        counts=[ChannelCount("hand", yes=2, no=1, abstain=0)],
+        reason="数错了",
+    )
 
     meetings.record_attendee_recusal(number=number, seat=seats[0], order=1, **s.system)
     do(
@@ -135,13 +142,15 @@ def test_in_the_room(s: Scene) -> None:
         actions.revoke_resolution: CALLER,
     }
 )
-def test_a_resolution(s: Scene) -> None:
+def test_who_may_take_a_resolution_from_the_vote_to_its_appraisal(s: Scene) -> None:
     meeting, seats = open_session(s, "council")
     resolutions = []
-    for _second in range(2):
+    for _ in range(2):  # the second resolution is there to be revoked
         motion = put_to_the_vote(s, meeting, seats)
-        actions.record_vote_count(number=meeting, motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **s.system)
-        resolutions.append(s.do(actions.create_resolution, number=meeting, motion=motion, by=s.secretary).thread.number)
+        counts = [ChannelCount("hand", yes=3, no=0, abstain=0)]
+        actions.record_vote_count(number=meeting, motion=motion, counts=counts, **s.system)
+        resolution = s.do(actions.create_resolution, number=meeting, motion=motion, by=s.secretary)
+        resolutions.append(resolution.thread.number)
     meetings.record_agenda_item_result(number=meeting, order=1, text="通过", **s.system)
     meetings.close_meeting(number=meeting, **s.system)
     s.party("owner", s.world.unit)
@@ -167,21 +176,18 @@ def test_a_resolution(s: Scene) -> None:
 
 
 @who_may({actions.record_paper_vote: CALLER})
-def test_a_vote_from_paper(s: Scene) -> None:
+def test_who_may_record_a_vote_from_paper(s: Scene) -> None:
     village = Village(place=s.world.gh)
     number = village.open_meeting(village.create_lease("Z02"), ago=0)["number"]
     roll = list(village.books.group.meetings.get().roll.values_list("uuid", flat=True))
     s.wait(days=1)
-    s.do(
-        actions.record_paper_vote,
-        number=number,
-        vote=PaperVote(1, roll, *roll[:2], ChannelCount("hand", 3, 0, 0)),
-        by=s.secretary,
-    )
+    count = ChannelCount("hand", yes=3, no=0, abstain=0)
+    vote = PaperVote(item=1, present=roll, mover=roll[0], seconder=roll[1], count=count)
+    s.do(actions.record_paper_vote, number=number, vote=vote, by=s.secretary)
 
 
 @who_may({follow_ups.arrange_follow_up_meeting: CALLER})
-def test_a_follow_up_meeting(s: Scene) -> None:
+def test_who_may_arrange_a_follow_up_meeting(s: Scene) -> None:
     number, _seats = open_session(s, "talk", about=open_named_matter(s.world))
     meetings.record_agenda_item_result(number=number, order=1, text="交议事会", **s.system)
     meetings.close_meeting(number=number, **s.system)

@@ -45,17 +45,17 @@ def bring_motion_to_vote(evening: Evening, text: str = "装道闸") -> Motion:
     evening.post_act("open")
     evening.post_act("move", item=1, who="1", text=text)
     evening.post_act("second", item=1, who="2")
+    reply = evening.post_act("vote", item=1)
 
-    assert "said" in evening.post_act("vote", item=1)
-
+    assert "said" in reply
     return Motion.objects.get()
 
 
 def record_three_departures(evening: Evening) -> None:
-    for seat_number in "456":
-        assert "said" in evening.post_act(
-            "went", who=seat_number, at=(evening.began + timedelta(minutes=1)).isoformat()
-        )
+    left_at = evening.began + timedelta(minutes=1)
+    for seat_number in ("4", "5", "6"):
+        reply = evening.post_act("went", who=seat_number, at=left_at.isoformat())
+        assert "said" in reply
 
 
 def test_pasted_roll_lines_are_matched_to_residents_once(evening: Evening) -> None:
@@ -65,29 +65,34 @@ def test_pasted_roll_lines_are_matched_to_residents_once(evening: Evening) -> No
     town = evening.town
     namesake = add_person(name="王桂芳", place=town.li.place, by=SYSTEM, now=timezone.now())
     for ambiguous_line in ("王桂芳", "李志强 3-201", "楼长 李志强 3-201"):
-        assert "请核对门牌" in paste(ambiguous_line).content.decode()
+        response = paste(ambiguous_line)
+        assert "请核对门牌" in response.content.decode()
 
     response = paste("序号\t姓名\t门牌\n1\t王桂芳\t3-202\t13800001234\n王桂芳，3幢202\n陆春梅\n外来客\n外来客")
     assert response.status_code == 302
-    assert list(Listed.objects.order_by("pk").values_list("name", "person")[6:]) == [
-        ("王桂芳", namesake.pk),
-        ("外来客", None),
-    ]
+    added_lines = Listed.objects.order_by("pk").values_list("name", "person")[6:]  # the list began with six members
+    assert list(added_lines) == [("王桂芳", namesake.pk), ("外来客", None)]
 
-    assert "均已在名单中" in paste("外来客\n王桂芳 3-202\n楼长,王桂芳,68岁,3-202,党员").content.decode()
-    assert "请核对门牌" in evening.post_act("sheet", sheet="王桂芳 3-202\n李志强 3-201")["error"]
+    response = paste("外来客\n王桂芳 3-202\n楼长,王桂芳,68岁,3-202,党员")
+    assert "均已在名单中" in response.content.decode()
+
+    reply = evening.post_act("sheet", sheet="王桂芳 3-202\n李志强 3-201")
+    assert "请核对门牌" in reply["error"]
     assert list(Attendance.objects.values_list("person", "capacity")) == [(namesake.pk, "member")]
 
 
 def test_one_person_has_one_seat_however_they_sign_in(evening: Evening) -> None:
     seat = evening.post_act("come", who="陆春梅")["seat"]
 
-    assert evening.post_act("come", who="陆春梅", pick="name")["seat"] == seat
+    reply = evening.post_act("come", who="陆春梅", pick="name")
+    assert reply["seat"] == seat
 
     form_values = {"who": "陆春梅", "unit": evening.town.property.uuid}
     (choice,) = evening.post_act("unit", **form_values)["choices"]
     assert Attendance.objects.count() == 1
-    assert evening.post_act("unit", pick=choice["key"], **form_values)["seat"] != seat
+
+    reply = evening.post_act("unit", pick=choice["key"], **form_values)
+    assert reply["seat"] != seat
 
 
 def test_count_with_missing_votes_needs_confirmation(evening: Evening) -> None:
@@ -95,10 +100,16 @@ def test_count_with_missing_votes_needs_confirmation(evening: Evening) -> None:
     question = evening.post_act("count", item=1, hand_yes=4)
 
     assert "相差 2 票" in question["error"]
-    assert "相差 3 票" in evening.post_act("count", item=1, hand_yes=3, pick=question["choices"][0]["key"])["error"]
-    assert "还有动议未表决" in evening.post_act("result", item=1, text="装")["error"]
 
-    evening.post_act("count", item=1, hand_yes=4, pick=question["choices"][0]["key"])
+    # The confirmation holds for these figures only.
+    confirmation = question["choices"][0]["key"]
+    reply = evening.post_act("count", item=1, hand_yes=3, pick=confirmation)
+    assert "相差 3 票" in reply["error"]
+
+    reply = evening.post_act("result", item=1, text="装")
+    assert "还有动议未表决" in reply["error"]
+
+    evening.post_act("count", item=1, hand_yes=4, pick=confirmation)
     assert "另有 2 人在场未表决" in evening.get_page()
     assert not list_integrity_findings()
 
@@ -108,23 +119,30 @@ def test_a_typing_error_is_corrected_once_and_both_figures_stay(evening: Evening
     second_keeper = signed_in("gh-worker", "secretary", evening.town.gh)
     evening.post_act("count", item=1, hand_yes=1, hand_no=5)
 
-    assert "已登记票数" in evening.post_act("count", second_keeper, motion=motion.uuid, hand_yes=6)["error"]
+    reply = evening.post_act("count", second_keeper, motion=motion.uuid, hand_yes=6)
+    assert "已登记票数" in reply["error"]
 
     evening.post_act("result", item=1, text="不装")
     evening.post_act("end")
     url = f"/desk/meetings/{evening.number}/count/{motion.uuid}/"
     form_values = {"reason": "填反了", "based_on": 0}
-    assert "多于在场" in second_keeper.post(url, {**form_values, "hand_yes": 51}).content.decode()
-    assert evening.keeper.post(url, {**form_values, "hand_yes": 5, "hand_no": 1}).status_code == 302
-    assert "票数已被他人修改" in second_keeper.post(url, {**form_values, "hand_yes": 6}).content.decode()
+    impossible_response = second_keeper.post(url, {**form_values, "hand_yes": 51})
+    correction_response = evening.keeper.post(url, {**form_values, "hand_yes": 5, "hand_no": 1})
+    stale_response = second_keeper.post(url, {**form_values, "hand_yes": 6})
+
+    assert "多于在场" in impossible_response.content.decode()
+    assert correction_response.status_code == 302
+    assert "票数已被他人修改" in stale_response.content.decode()
 
     page = Client().get(f"/meetings/{evening.number}/").content.decode()
-    assert all(words in page for words in ("赞成 5 票，反对 1 票", "原登记为赞成 1 票、反对 5 票", "填反了"))
+    for words in ("赞成 5 票，反对 1 票", "原登记为赞成 1 票、反对 5 票", "填反了"):
+        assert words in page
     assert list_notification_texts(evening.people[0], "票数更正后，动议通过")
     assert "meetings.resolve" in get_open_tasks_by_kind(evening.town.clerk)
 
     actions.create_resolution(number=evening.number, motion=motion.uuid, by=SYSTEM, now=timezone.now())
-    assert "先撤销决议" in second_keeper.post(url, {"reason": "又错了", "hand_no": 6}).content.decode()
+    late_response = second_keeper.post(url, {"reason": "又错了", "hand_no": 6})
+    assert "先撤销决议" in late_response.content.decode()
     assert not list_integrity_findings()
 
 
@@ -132,6 +150,8 @@ def test_two_corrections_of_one_count_are_merged_figure_by_figure(evening: Eveni
     motion = bring_motion_to_vote(evening)
     evening.post_act("count", item=1, hand_yes=1, hand_no=5)
     url = f"/desk/meetings/{evening.number}/count/{motion.uuid}/"
+
+    # Two pages are opened before a third one saves its correction.
     abstention = Page(evening.keeper, url)
     other_figures = Page(evening.keeper, url)
     Page(evening.keeper, url).submit(hand_yes="4", hand_no="1", pick="missing:1", reason="填反了")
@@ -149,9 +169,11 @@ def test_two_corrections_of_one_count_are_merged_figure_by_figure(evening: Eveni
 def test_mover_and_recused_member_cannot_record_the_count(evening: Evening) -> None:
     bring_motion_to_vote(evening)
     evening.post_act("aside", item=1, who="3")
-    for person, refused in ((0, True), (2, True), (4, False)):
-        Login.objects.filter(username="gh-colleague").update(person=evening.people[person])
-        assert ("其他工作人员" in evening.post_act("count", item=1, hand_yes=5).get("error", "")) == refused
+    mover, _seconder, recused_member, _fourth_member, other_member, *_rest = evening.people
+    for person, is_refused in ((mover, True), (recused_member, True), (other_member, False)):
+        Login.objects.filter(username="gh-colleague").update(person=person)
+        error = evening.post_act("count", item=1, hand_yes=5).get("error", "")
+        assert ("其他工作人员" in error) == is_refused
 
     assert Motion.objects.get().state == "passed"
 
@@ -160,8 +182,12 @@ def test_candidate_cannot_record_the_count(evening: Evening) -> None:
     motion = bring_motion_to_vote(evening, "推选何小兰当楼长").uuid
     Login.objects.filter(username="gh-colleague").update(display_name="何小兰")
 
-    assert "您是本次表决的人选" in evening.post_act("count", item=1, hand_yes=6)["error"]
-    assert "said" in evening.post_act("count", signed_in("gh-worker", "secretary", evening.town.gh), item=1, hand_no=6)
+    reply = evening.post_act("count", item=1, hand_yes=6)
+    assert "您是本次表决的人选" in reply["error"]
+
+    second_keeper = signed_in("gh-worker", "secretary", evening.town.gh)
+    reply = evening.post_act("count", second_keeper, item=1, hand_no=6)
+    assert "said" in reply
 
     correction_response = evening.keeper.post(
         f"/desk/meetings/{evening.number}/count/{motion}/", {"hand_yes": 6, "reason": "反了"}
@@ -179,7 +205,8 @@ def test_a_motion_of_a_sitting_that_broke_off_is_open_again(evening: Evening, *,
     record_three_departures(evening)
     evening.post_act("break")
 
-    assert (Motion.objects.get().state, Speech.objects.get().state) == ("moved", "waived")
+    assert Motion.objects.get().state == "moved"
+    assert Speech.objects.get().state == "waived"
 
     arguments: dict[str, Any] = {"number": evening.number, "by": SYSTEM, "now": timezone.now() + timedelta(days=10)}
     meetings.call_meeting(starts_at=arguments["now"], room="二楼", **arguments)
@@ -189,9 +216,9 @@ def test_a_motion_of_a_sitting_that_broke_off_is_open_again(evening: Evening, *,
 
     meetings.open_meeting_sitting(**arguments)
     actions.close_debate(motion=motion, **arguments)
-    assert (
-        actions.record_vote_count(motion=motion, counts=[ChannelCount("hand", 2, 4, 0)], **arguments).state == "failed"
-    )
+    counts = [ChannelCount("hand", yes=2, no=4, abstain=0)]
+    counted_motion = actions.record_vote_count(motion=motion, counts=counts, **arguments)
+    assert counted_motion.state == "failed"
     assert not list_integrity_findings()
 
 
@@ -203,12 +230,16 @@ def test_a_vote_found_invalid_after_the_end_goes_to_another_meeting(evening: Eve
     actions.create_resolution(number=evening.number, motion=motion, by=SYSTEM, now=timezone.now())
     url = f"/desk/meetings/{evening.number}/count/{motion}/"
 
-    assert "本次表决有效" in evening.keeper.post(url, {"reopen": 1}).content.decode()
+    response = evening.keeper.post(url, {"reopen": 1})
+    assert "本次表决有效" in response.content.decode()
 
     record_three_departures(evening)
     assert "本次表决须重新进行" in evening.keeper.get(f"/meetings/{evening.number}/").text
-    assert evening.keeper.post(url, {"reopen": 1}).status_code == 302
-    assert (Motion.objects.get().state, Resolution.objects.get().state) == ("void", "revoked")
+
+    response = evening.keeper.post(url, {"reopen": 1})
+    assert response.status_code == 302
+    assert Motion.objects.get().state == "void"
+    assert Resolution.objects.get().state == "revoked"
     assert AgendaItem.objects.get(meeting__state="wanted").title == "第1件事"
     assert not list_integrity_findings()
 
@@ -225,7 +256,10 @@ def test_namesakes_on_the_list_are_told_apart_by_their_doors(evening: Evening) -
     doors = [town.wang.place.title, town.li.place.title]
 
     assert read_button_notes() == doors
-    assert [choice["note"].partition(" ")[2] for choice in evening.post_act("come", who="王桂芳")["choices"]] == doors
+
+    reply = evening.post_act("come", who="王桂芳")
+    split_notes = [choice["note"].split(" ", maxsplit=1) for choice in reply["choices"]]
+    assert [door for _first_word, door in split_notes] == doors
 
     record_departure(person=namesake, by=SYSTEM, now=timezone.now())
     assert read_button_notes() == [doors[0], "居民档案显示已不在此居住"]

@@ -24,7 +24,7 @@ def town():
 
 @pytest.fixture
 def sitting(town):
-    assembly = Sitting(town.gh, "assembly", "resident", 2)
+    assembly = Sitting(town.gh, "assembly", "resident", listed=2)
     meetings.classify_agenda_item(order=1, subject="everyday", **assembly.how)
     return assembly.open()
 
@@ -49,7 +49,7 @@ def test_minutes_and_posting_are_due_in_a_week_and_signatures_a_week_after_the_m
     assert list_due_dates(town, "meetings.minutes") == list_due_dates(town, "resolutions.post") == [date(2026, 12, 1)]
 
     meetings.post_minutes(number=sitting.number, text="议定了。", **as_system_after(2))
-    assert list_due_dates(town, "meetings.confirm", 2) == [date(2026, 12, 3)]
+    assert list_due_dates(town, "meetings.confirm", days=2) == [date(2026, 12, 3)]
 
 
 def test_due_dates_of_posting_objections_and_duties(town, sitting):
@@ -67,12 +67,16 @@ def test_due_dates_of_posting_objections_and_duties(town, sitting):
 
     resolution = actions.post_resolution(where="北门", posted_at=later(days=2), **target, **as_system_after(3))
 
-    assert list_due_dates(town, "resolutions.force", 3) == [date(2026, 12, 11)]
-    assert [list_due_dates(town, "resolutions.slips", days) for days in (17, 18)] == [[date(2026, 12, 11)], []]
+    assert list_due_dates(town, "resolutions.force", days=3) == [date(2026, 12, 11)]
+    assert list_due_dates(town, "resolutions.slips", days=17) == [date(2026, 12, 11)]
+    assert list_due_dates(town, "resolutions.slips", days=18) == []
 
+    # Objections are answered within five working days, here from a Friday.
     actions.object_to_resolution(text="太贵", channel="paper", name="老周", **target, **as_system_after(3))
-    assert list_due_dates(town, "resolutions.objections", 3) == [date(2026, 12, 4)]  # five working days from a Friday
+    assert list_due_dates(town, "resolutions.objections", days=3) == [date(2026, 12, 4)]
 
     actions.answer_objections(orders=[1], upheld=False, reason="比过价了", **target, **as_system_after(4))
     actions.put_resolution_in_force(**target, **as_system_after(26))
+
+    # In force on 20 December: a duty due earlier keeps the days it had after the posting ended on the 11th.
     assert {duty.what: duty.due_on.day for duty in resolution.duties.all()} == {"装灯": 20, "补漆": 23, "立牌子": 20}
