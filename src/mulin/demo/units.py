@@ -91,6 +91,12 @@ def seed_report_routing_rules(ground: DemoPlaces, groups: dict[str, Group], *, b
     return len(routes)
 
 
+def _name_committee(place_name: str, *, is_village: bool) -> str:
+    if is_village:
+        return place_name.removesuffix("村") + "村委会"
+    return place_name + "居委会"
+
+
 def create_demo_units(ground: DemoPlaces, now: datetime) -> dict[str, Group]:
     """Create the office, units, committees and property companies, and return the groups by key."""
     groups = {
@@ -116,23 +122,24 @@ def create_demo_units(ground: DemoPlaces, now: datetime) -> dict[str, Group]:
             now=now,
         )
 
-    for index, (name, kind, title, title_en) in enumerate(SUBDISTRICT_UNITS):
-        key = f"street:{name}"
+    for index, (code, kind, name, name_en) in enumerate(SUBDISTRICT_UNITS):
+        key = f"street:{code}"
+        parent = groups[OFFICE] if kind == GroupKind.BUREAU else None
         groups[key] = create_group(
             key=key,
             kind=kind,
-            name=title,
-            name_en=title_en,
+            name=name,
+            name_en=name_en,
             place=ground.street,
             by=SYSTEM,
             now=now,
-            parent=groups[OFFICE] if kind == GroupKind.BUREAU else None,
+            parent=parent,
             phone=f"000-0000-{index + 201:04d}",
         )
 
     for plan in COMMUNITIES:
         place = ground.communities[plan.code]
-        committee_name = place.name.removesuffix("村") + "村委会" if plan.village else place.name + "居委会"
+        committee_name = _name_committee(place.name, is_village=plan.village)
         committee = create_group(
             key=f"{plan.code}:committee",
             kind=GroupKind.COMMITTEE,

@@ -24,7 +24,7 @@ REPAIR_BUDGET_TEXT = (
 def seed_todays_council_meeting(stage: DemoContext) -> Iterator[datetime]:
     """Seed a council meeting at 9:30 today, announced in time and open for check-in."""
     council = MeetingSeeder(stage, "GH", start_of_day(stage.today) + timedelta(hours=9, minutes=30))
-    now = council.begins - timedelta(days=4, hours=-1)
+    now = council.begins - timedelta(days=4) + timedelta(hours=1)
     yield now
     council.create_meeting("council", "八千元零修费，先修哪一样", now)
     with council.batch_writes(now):
@@ -36,7 +36,7 @@ def seed_todays_council_meeting(stage: DemoContext) -> Iterator[datetime]:
             number=council.number, order=1, text=REPAIR_BUDGET_TEXT, by=council.by, now=now
         )
         council.add_to_roll(sample_adult_residents(stage, "GH", MEMBERS, "small repairs"), "member", now)
-        council.invite_units(["GH:property"], [], now)
+        council.invite_units(come=["GH:property"], away=[], now=now)
         council.announce_meeting(
             "桂花新村居民议事厅",
             "钱不够都做，哪些先做，大家先勾一勾，再举手定。说得清为什么的，请早点来。",

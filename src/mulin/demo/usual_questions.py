@@ -31,7 +31,9 @@ def list_usual_questions() -> list[dict[str, Any]]:
         day = DAYS[turn * len(DAYS) // len(questions)]
         askings.append((SHOWCASE_COMMUNITY, day, question))
 
-    repeats = [question for _turn in range(OTHER_ASKERS) for question in chance.sample(questions, len(questions))]
+    repeats = []
+    for _round in range(OTHER_ASKERS):
+        repeats += chance.sample(questions, len(questions))  # all of them, shuffled
     for turn, question in enumerate(repeats):
         day = quiet_days[turn * len(quiet_days) // len(repeats)]
         askings.append((next(other_communities), day, question))

@@ -106,13 +106,15 @@ def _seed_branch_year(stage: DemoContext, branch: Group, now: datetime) -> None:
     """Write up the branch's year; its last member is housebound, and the first brings her the lessons."""
     secretary = stage.cast.viewers[f"{HOME.lower()}-secretary"]
     *active_members, housebound_member = branch.memberships.filter(ends_on=None).select_related("person").order_by("pk")
-    details = MembershipDetails(status=Membership.Status.HOUSEBOUND, lesson_bringer=next(iter(active_members), None))
+    first_member = active_members[0] if active_members else None
+    details = MembershipDetails(status=Membership.Status.HOUSEBOUND, lesson_bringer=first_member)
     update_membership(membership=housebound_member, details=details, by=secretary, now=now)
 
     attendees = [Attendee(member.person.name, member.person) for member in active_members]
+    committee_members = attendees[:3]
     for event in _list_branch_events(stage.today):
-        is_committee = event.category == Category.PARTY_MEETING
-        _write_up(stage, event, branch, attendees[:3] if is_committee else attendees, now)
+        present = committee_members if event.category == Category.PARTY_MEETING else attendees
+        _write_up(stage, event, branch, present, now)
 
 
 def seed_work_log(stage: DemoContext, now: datetime) -> None:

@@ -37,14 +37,17 @@ def parse_street_url(typed: str) -> str:
     except ValueError as error:
         raise Refusal(invalid_message) from error
 
-    require(parts.scheme in DEFAULT_PORTS and re.fullmatch(r"[a-z0-9_.:-]+", host) and port != 0, invalid_message)
+    is_valid_host = re.fullmatch(r"[a-z0-9_.:-]+", host) is not None
+    require(parts.scheme in DEFAULT_PORTS and is_valid_host and port != 0, invalid_message)
     require("@" not in parts.netloc, _("地址中不能包含账号和密码。"))
     require(parts.scheme == "https" or is_loopback(host), _("非本机的街道必须使用 https://，以免密钥在传输中泄露。"))
 
     url_host = f"[{host}]" if ":" in host else host  # an IPv6 address needs brackets
     address = f"{parts.scheme}://{url_host}"
     require(len(address) <= MAX_ADDRESS_LENGTH - len(":65535"), invalid_message)
-    return address if port in {None, DEFAULT_PORTS[parts.scheme]} else f"{address}:{port}"
+    if port is None or port == DEFAULT_PORTS[parts.scheme]:
+        return address
+    return f"{address}:{port}"
 
 
 def parse_api_token(typed: str) -> str:

@@ -65,16 +65,19 @@ def _send_request(connection: HTTPConnection, path: str, token: str, body: bytes
             connection.request("POST", ROOT + path, body, {**headers, "Content-Type": "application/json"})
         with connection.getresponse() as response:
             status = response.status
+            # The extra byte shows that a response is too large.
             content = response.read(MAX_RESPONSE_BYTES + 1) if status == HTTPStatus.OK else b""
     except (OSError, HTTPException, ValueError) as error:
-        raise NoAnswerError(Problem.SLOW if overdue.is_set() else Problem.UNREACHABLE) from error
+        problem = Problem.SLOW if overdue.is_set() else Problem.UNREACHABLE
+        raise NoAnswerError(problem) from error
     finally:
         timer.cancel()
 
     if overdue.is_set():
         raise NoAnswerError(Problem.SLOW)
     if status != HTTPStatus.OK:
-        raise NoAnswerError(PROBLEMS.get(status) or PROBLEM_OF_CLASS.get(status // 100, Problem.INVALID))
+        problem_of_class = PROBLEM_OF_CLASS.get(status // 100, Problem.INVALID)  # 3xx or 5xx
+        raise NoAnswerError(PROBLEMS.get(status, problem_of_class))
     if len(content) > MAX_RESPONSE_BYTES:
         raise NoAnswerError(Problem.TOO_LARGE)
     return content

@@ -43,7 +43,8 @@ def fetch_street_status(address: str, token: str) -> dict[str, Any]:
     """Fetch and validate a sub-district's status, including its identity, or raise `NoAnswerError`."""
     answer = client.request_street_api(address, token, "/status")
     try:
-        if validation.conform_to_schema(answer, api_schemas.ANY_STATUS)["format"] > api_schemas.FORMAT:
+        answer_format = validation.conform_to_schema(answer, api_schemas.ANY_STATUS)["format"]
+        if answer_format > api_schemas.FORMAT:
             raise NoAnswerError(Problem.TOO_NEW)
         return dict(validation.conform_to_schema(answer, api_schemas.STATUS))
     except InvalidAnswerError as error:
@@ -63,10 +64,12 @@ def fetch_street_poll_data(question: PollRequest) -> PollResult:
         poll_result.status = fetch_street_status(address, token)
         history_answer = client.request_street_api(address, token, f"/history?entry={question.entry}")
         poll_result.history = validation.validate_register_history_response(history_answer)
-        figures_answer = client.request_street_api(address, token, f"/figures?last={months[-1]}&months={len(months)}")
+        this_month = months[-1]
+        figures_answer = client.request_street_api(address, token, f"/figures?last={this_month}&months={len(months)}")
         poll_result.figures = validation.validate_matter_statistics_response(figures_answer, months)
-        distances_answer = client.request_street_api(address, token, f"/distances?month={months[-2]}")
-        poll_result.distances = validation.validate_indicators_response(distances_answer, months[-2])
+        previous_month = months[-2]
+        distances_answer = client.request_street_api(address, token, f"/distances?month={previous_month}")
+        poll_result.distances = validation.validate_indicators_response(distances_answer, previous_month)
     except NoAnswerError as error:
         poll_result.problem = error.problem
     except InvalidAnswerError:

@@ -15,9 +15,11 @@ def list_street_alarms(now: datetime) -> Iterator[OperatorAlarm]:
     """List the alarms about streets whose history differs or that do not answer."""
     if queries.count_open_alarms():
         yield OperatorAlarm(
-            True,
-            _("有街道的历史记录与区级留存的不一致。"),
-            _("请在“全区概览”中打开告警，向街道核实原因后确认。"),
+            grave=True,
+            what=_("有街道的历史记录与区级留存的不一致。"),
+            todo=_("请在“全区概览”中打开告警，向街道核实原因后确认。"),
         )
     if queries.count_unresponsive_streets(now):
-        yield OperatorAlarm(True, _("有街道超过一天未应答。"), _("请在“街道接入”中查看具体街道和原因。"))
+        yield OperatorAlarm(
+            grave=True, what=_("有街道超过一天未应答。"), todo=_("请在“街道接入”中查看具体街道和原因。")
+        )

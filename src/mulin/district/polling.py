@@ -57,7 +57,7 @@ def _replace_stored_working_method_cards(street: Street, files: Sequence[str]) -
     cards: dict[str, dict[str, Any]] = {}
     for file in files:
         with catch_refusal():
-            sent_card = working_method_file.parse_working_method_file(file.encode())[0]
+            sent_card, *_ancestors = working_method_file.parse_working_method_file(file.encode())
             cards[sent_card.uuid] = {
                 "revision": sent_card.revision,
                 "title": sent_card.card.title,
@@ -93,9 +93,8 @@ def _update_method_card_delivery_states(
 
 def _apply_poll_result(street: Street, poll_result: PollResult, status: Mapping[str, Any], now: datetime) -> None:
     if poll_result.history is not None:
-        history_verification.record_and_compare_check_codes(
-            street, poll_result.history, now, replaced=status["identity"] != street.identity
-        )
+        is_replaced = status["identity"] != street.identity
+        history_verification.record_and_compare_check_codes(street, poll_result.history, now, replaced=is_replaced)
         street.identity = status["identity"]
 
     history_verification.raise_alarm_on_new_findings(street, status, now)
@@ -111,9 +110,8 @@ def _apply_poll_result(street: Street, poll_result: PollResult, status: Mapping[
     if poll_result.methods is not None:
         _replace_stored_working_method_cards(street, poll_result.methods["files"])
 
-    _update_method_card_delivery_states(
-        street, poll_result.delivered, poll_result.methods["offers"] if poll_result.methods else []
-    )
+    offers = poll_result.methods["offers"] if poll_result.methods else []
+    _update_method_card_delivery_states(street, poll_result.delivered, offers)
 
 
 def store_poll_result(polled_street: Street, poll_result: PollResult, now: datetime) -> None:

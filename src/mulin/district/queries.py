@@ -21,10 +21,14 @@ def list_active_streets(viewer: Viewer) -> QuerySet[Street]:
 
 def count_open_alarms() -> int:
     """Count unacknowledged alarms; outside a district installation, return 0 without a query."""
-    return Alarm.objects.filter(acknowledged_at=None).count() if settings.MULIN_DISTRICT else 0
+    if not settings.MULIN_DISTRICT:
+        return 0
+    return Alarm.objects.filter(acknowledged_at=None).count()
 
 
 def count_unresponsive_streets(now: datetime) -> int:
     """Count the sub-districts that have sent no figures for a day."""
+    if not settings.MULIN_DISTRICT:
+        return 0
     silent = Q(answered_at__lt=now - SILENT_AFTER) | Q(answered_at=None, added_at__lt=now - SILENT_AFTER)
-    return Street.objects.filter(silent, removed_at=None).count() if settings.MULIN_DISTRICT else 0
+    return Street.objects.filter(silent, removed_at=None).count()

@@ -29,15 +29,19 @@ def build_nightly_job_cell(street: Street, name: str) -> Cell:
     """Build a table cell with a sub-district's last backup or verification time, flagged if overdue or failed."""
     last_run = street.last_status.get(name)
     if not last_run:
+        if not street.last_status:
+            return Cell(UNKNOWN)
         never_text = _("暂无备份") if name == "backup" else _("尚未校验")
-        return Cell(never_text, style="late") if street.last_status else Cell(UNKNOWN)
+        return Cell(never_text, style="late")
 
     ran_at = datetime.fromisoformat(last_run["at"])
-    note = _("%(n)s 处异常") % {"n": last_run["findings"]} if last_run.get("findings") else ""
-    if not note and datetime.fromisoformat(street.last_status["made_at"]) - ran_at > NIGHTLY_INTERVAL:
-        note = _("已超过一天")
+    if last_run.get("findings"):
+        return Cell(ran_at, note=_("%(n)s 处异常") % {"n": last_run["findings"]}, style="late")
 
-    return Cell(ran_at, note=note, style="late" if note else "")
+    reported_at = datetime.fromisoformat(street.last_status["made_at"])
+    if reported_at - ran_at > NIGHTLY_INTERVAL:
+        return Cell(ran_at, note=_("已超过一天"), style="late")
+    return Cell(ran_at, note="", style="")
 
 
 def build_indicator_cell(
@@ -52,7 +56,8 @@ def build_indicator_cell(
             return _("%(n)s 分钟") % {"n": figures["median"]}
         return format_rate(Rate(figures["good"], figures["n"], least=least))
 
-    notes = [str(sums["n"]) if sums["median"] is not None else f"{sums['good']}/{sums['n']}"]
+    basis = f"{sums['good']}/{sums['n']}" if sums["median"] is None else str(sums["n"])
+    notes = [basis]
     if silent and sums["silent"]:
         notes.append(silent % {"n": sums["silent"]})
     if recounted_sums and format_value(recounted_sums) != format_value(sums):

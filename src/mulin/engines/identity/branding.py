@@ -70,7 +70,8 @@ def alike(one: Face, other: Face) -> bool:
     >>> alike(Face("荷塘村", "", 335, "lotus"), Face("莲花里", "", 22, "lotus"))
     True
     """
-    return one.motif == other.motif and abs((one.hue - other.hue + 180) % 360 - 180) < MIN_HUE_DISTANCE
+    hue_distance = abs((one.hue - other.hue + 180) % 360 - 180)  # the shorter way round the colour wheel
+    return one.motif == other.motif and hue_distance < MIN_HUE_DISTANCE
 
 
 @cache

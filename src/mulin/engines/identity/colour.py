@@ -14,7 +14,8 @@ def _srgb_to_linear(value: int) -> float:
 
 def _linear_to_srgb(light: float) -> int:
     clamped = min(1.0, max(0.0, light))
-    return round(255 * (clamped * 12.92 if clamped <= 0.0031308 else 1.055 * clamped ** (1 / 2.4) - 0.055))
+    share = clamped * 12.92 if clamped <= 0.0031308 else 1.055 * clamped ** (1 / 2.4) - 0.055
+    return round(255 * share)
 
 
 def oklch_to_rgb(lightness: float, chroma: float, hue: float) -> Rgb:
@@ -40,6 +41,7 @@ def oklch_to_rgb(lightness: float, chroma: float, hue: float) -> Rgb:
     while True:
         a = chroma * math.cos(math.radians(hue))
         b = chroma * math.sin(math.radians(hue))
+        # From Oklab to the responses of the three kinds of cone, and from those to linear sRGB.
         long = (lightness + 0.3963377774 * a + 0.2158037573 * b) ** 3
         middle = (lightness - 0.1055613458 * a - 0.0638541728 * b) ** 3
         short = (lightness - 0.0894841775 * a - 1.2914855480 * b) ** 3

@@ -123,9 +123,10 @@ class Drawing:
 
     def place(self, other: Drawing, at: Point, wide: float) -> float:
         """Embed another drawing, scaled to the given width, and return its height."""
+        x, y = at
         height = other.high * wide / other.wide
         self._parts.append(
-            f'<svg x="{format_coordinate(at[0])}" y="{format_coordinate(at[1])}" '
+            f'<svg x="{format_coordinate(x)}" y="{format_coordinate(y)}" '
             f'width="{format_coordinate(wide)}" height="{format_coordinate(height)}" '
             f'viewBox="0 0 {format_coordinate(other.wide)} {format_coordinate(other.high)}">{other.inner}</svg>'
         )
