@@ -41,7 +41,7 @@ def build_nightly_job_cell(street: Street, name: str) -> Cell:
     reported_at = datetime.fromisoformat(street.last_status["made_at"])
     if reported_at - ran_at > NIGHTLY_INTERVAL:
         return Cell(ran_at, note=_("已超过一天"), style="late")
-    return Cell(ran_at, note="", style="")
+    return Cell(ran_at)
 
 
 def build_indicator_cell(
