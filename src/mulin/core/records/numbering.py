@@ -14,7 +14,7 @@ from mulin.core.parsing import normalize_input
 from mulin.core.refusals import Refusal
 
 PATTERN = re.compile(r"([A-Z]{2,8})-(\d{4})-(\d{6,})-(\d)")
-_TYPED = re.compile(r"([A-Z]{2,8})([0-9]{4})([0-9]{6,})([0-9])")
+_NUMBER_WITHOUT_DASHES = re.compile(r"([A-Z]{2,8})([0-9]{4})([0-9]{6,})([0-9])")
 
 
 class BadNumber(Refusal, ValueError):  # noqa: N818 - named by what it is
@@ -27,6 +27,7 @@ def compute_check_digit(text: str) -> str:
     >>> compute_check_digit("GH-2026-000123")
     '4'
     """
+    # In base 36 a digit stands for itself, and A to Z for 10 to 35.
     digits = "".join(str(int(character, 36)) for character in text if character.isalnum())
     carry = 10
     for digit in digits:
@@ -49,17 +50,19 @@ def parse_register_number(typed: str) -> str:
     BadNumber
         It is no register number, or one character is wrong.
     """
-    match = _TYPED.fullmatch(re.sub(r"[\s._-]+", "", normalize_input(typed)).upper())
+    compact = re.sub(r"[\s._-]+", "", normalize_input(typed)).upper()
+    match = _NUMBER_WITHOUT_DASHES.fullmatch(compact)
     if match is None:
         raise BadNumber(_("编号格式不正确。编号印在回执顶部，如 GH-2026-000123-4。"))
 
     number = "-".join(match.groups())
-    if compute_check_digit(number[:-2]) != number[-1]:
+    body, _dash, check_digit = number.rpartition("-")
+    if compute_check_digit(body) != check_digit:
         raise BadNumber(_("编号有误，请对照回执重新输入。"))
     return number
 
 
-_NEXT = """
+_ALLOCATE_SQL = """
     INSERT INTO records_series (place_code, year, last) VALUES (%s, %s, %s)
     ON CONFLICT (place_code, year) DO UPDATE SET last = records_series.last + excluded.last RETURNING last
 """
@@ -73,6 +76,6 @@ def allocate_register_number(place_code: str, year: int) -> str:
 def allocate_register_numbers(place_code: str, year: int, many: int) -> list[str]:
     """Allocate `many` consecutive register numbers of a place and year."""
     with connection.cursor() as cursor:  # one upsert that both databases accept and the ORM cannot express
-        cursor.execute(_NEXT, [place_code, year, many])
+        cursor.execute(_ALLOCATE_SQL, [place_code, year, many])
         (last,) = cursor.fetchone()
     return [format_register_number(place_code, year, running) for running in range(last - many + 1, last + 1)]

@@ -19,7 +19,7 @@ from mulin.core.records.models import Chain, Day, Entry
 from mulin.core.records.writing import REGISTER
 
 AnyRow = TypeVar("AnyRow", bound=Model)
-_as_of: ContextVar[str] = ContextVar("register head", default="")
+_pinned_hash: ContextVar[str] = ContextVar("register head", default="")
 
 
 def list_register_entries() -> QuerySet[Entry]:
@@ -42,14 +42,15 @@ class RegisterPaginator(Paginator):  # type: ignore[type-arg]  # generic only in
         """Return one page of register entries, newest first."""
         number = self.validate_number(number)
         newest_seq = self.count - (number - 1) * self.per_page
-        return Page(
-            list_register_entries().filter(seq__lte=newest_seq, seq__gt=newest_seq - self.per_page), number, self
-        )
+        entries = list_register_entries().filter(seq__lte=newest_seq, seq__gt=newest_seq - self.per_page)
+        return Page(entries, number, self)
 
 
 def get_latest_register_hash() -> str:
     """Return the register's latest hash, or "" before its first entry."""
-    return _as_of.get() or Chain.objects.filter(name=REGISTER).values_list("head", flat=True).first() or ""
+    if pinned_hash := _pinned_hash.get():
+        return pinned_hash
+    return Chain.objects.filter(name=REGISTER).values_list("head", flat=True).first() or ""
 
 
 def annotate_latest_register_hash(rows: QuerySet[AnyRow]) -> QuerySet[AnyRow]:
@@ -61,11 +62,11 @@ def annotate_latest_register_hash(rows: QuerySet[AnyRow]) -> QuerySet[AnyRow]:
 @contextmanager
 def pin_latest_register_hash(state: str) -> Iterator[None]:
     """Make `get_latest_register_hash` return the given hash inside the block, without querying again."""
-    token = _as_of.set(state)
+    token = _pinned_hash.set(state)
     try:
         yield
     finally:
-        _as_of.reset(token)
+        _pinned_hash.reset(token)
 
 
 def find_latest_day_with_checksum() -> Day | None:
@@ -98,10 +99,12 @@ def verify_day_checksum_in_register(day: Day) -> DayVerification:
     previous_code = Day.objects.filter(date__lt=day.date).order_by("-date").values_list("code", flat=True).first() or ""
     head = json.loads(day.heads).get(REGISTER, {"seq": 0, "head": ""})
     stored_hash = Entry.objects.filter(seq=head["seq"]).values_list("hash", flat=True).first()
+    recomputed_code = compute_check_code(build_daily_checksum_input(day.date, day.heads, previous_code))
+    register_was_empty = head["seq"] == 0
     return DayVerification(
         day=day,
         seq=head["seq"],
         head=head["head"],
-        code_fits=compute_check_code(build_daily_checksum_input(day.date, day.heads, previous_code)) == day.code,
-        head_fits=head["seq"] == 0 or stored_hash == head["head"],
+        code_fits=recomputed_code == day.code,
+        head_fits=register_was_empty or stored_hash == head["head"],
     )

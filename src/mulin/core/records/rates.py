@@ -30,7 +30,9 @@ class Rate:
         >>> Rate(2, 3).percent
         67
         """
-        return (200 * self.good + self.n) // (2 * self.n) if self.n else 0
+        if not self.n:
+            return 0
+        return (200 * self.good + self.n) // (2 * self.n)  # 100 * good / n, rounded half up in whole numbers
 
     @property
     def interval(self) -> tuple[int, int]:
@@ -47,6 +49,7 @@ class Rate:
         middle = share + z2 / (2 * self.n)
         half_width = Z * sqrt(share * (1 - share) / self.n + z2 / (4 * self.n * self.n))
         scale = 100 / (1 + z2 / self.n)
+        # Rounded outwards; the 1e-9 keeps a floating-point error from adding a whole percent.
         low = floor(scale * (middle - half_width) + 1e-9)
         high = ceil(scale * (middle + half_width) - 1e-9)
         return max(0, low), min(100, high)

@@ -33,6 +33,7 @@ BATCH = 200
 YEAR = 365.25
 LONGEST = 100 * 366
 FOREVER = LONGEST  # archives that are kept for good
+_LONGEST_SOURCE = 200
 Text = str | Promise
 ExpiredRows = QuerySet[Any] | Sequence[Any]
 
@@ -85,7 +86,8 @@ class RetentionPeriod:
     @property
     def days(self) -> int:
         """Return the retention period in days, never below the legal minimum."""
-        return max(self.kept.floor, self.rule.days if self.rule else self.kept.days)
+        days = self.rule.days if self.rule else self.kept.days
+        return max(self.kept.floor, days)
 
     @property
     def span(self) -> str:
@@ -94,7 +96,8 @@ class RetentionPeriod:
             return _("永久")
 
         years = round(self.days / YEAR)
-        if years and abs(self.days - years * YEAR) < 1:
+        is_whole_years = years > 0 and abs(self.days - years * YEAR) < 1
+        if is_whole_years:
             return ngettext("%(n)s 年", "%(n)s 年", years) % {"n": years}
         return ngettext("%(n)s 天", "%(n)s 天", self.days) % {"n": self.days}
 
@@ -177,8 +180,9 @@ def create_retention_rule(
     if starts_on < to_local_date(now):
         raise Refusal(_("生效日期不能早于今天。"))
 
+    stored_source = source.strip()[:_LONGEST_SOURCE]
     return RetentionRule.objects.create(
-        kind=kept.name, days=days, starts_on=starts_on, source=source.strip()[:200], set_by=by.ref, set_at=now
+        kind=kept.name, days=days, starts_on=starts_on, source=stored_source, set_by=by.ref, set_at=now
     )
 
 
@@ -220,4 +224,5 @@ def delete_rows(rows: Sequence[Any], now: datetime) -> int:
     if not rows:
         return 0
     model = type(rows[0])
-    return int(model._default_manager.filter(pk__in=[row.pk for row in rows]).delete()[0])
+    deleted_count, _counts_by_model = model._default_manager.filter(pk__in=[row.pk for row in rows]).delete()
+    return int(deleted_count)

@@ -32,12 +32,13 @@ def run_retention_job(work: JobRun) -> None:
 
     for category, delete_batch in [*steps, *archive_disposal.list_approved_disposals()]:
         counter = _get_deletion_counter_name(category)
-        deleted = -1
-        while deleted:
+        while True:
             with work.step():
                 deleted = delete_batch(now=work.now())
-                if deleted:
-                    work.report_counters(**{counter: work.told.get(counter, 0) + deleted})
+                if not deleted:
+                    break
+                total = work.told.get(counter, 0) + deleted
+                work.report_counters(**{counter: total})
 
     with work.keep_lease_alive():
         archive_disposal.record_archives_due_for_disposal(now=work.now())
@@ -53,15 +54,14 @@ def _list_expired_jobs(now: datetime, days: int) -> QuerySet[Job]:
 
 def register_retention() -> None:
     """Register the retention category of finished background jobs."""
-    source = _("已完成的后台任务仅含统计数字，无需长期保留；期限由本地设定")
     retention.register(
         RetentionCategory(
-            "jobs.finished",
-            _("已完成的后台任务"),
-            FINISHED_JOB_RETENTION.days,
-            source,
-            _list_expired_jobs,
-            retention.delete_rows,
+            name="jobs.finished",
+            title=_("已完成的后台任务"),
+            days=FINISHED_JOB_RETENTION.days,
+            source=_("已完成的后台任务仅含统计数字，无需长期保留；期限由本地设定"),
+            due=_list_expired_jobs,
+            remove=retention.delete_rows,
             most=FINISHED_JOB_RETENTION.days,
         )
     )

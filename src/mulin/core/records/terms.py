@@ -48,10 +48,9 @@ def exceeds_tsvector_limits(terms: str) -> bool:
     (False, True)
     """
     term_list = terms.split()
-    return (
-        len(term_list) > MAX_POSITION
-        or max(map(len, compute_term_positions(term_list).values()), default=0) > MAX_POSITIONS_PER_TERM
-    )
+    if len(term_list) > MAX_POSITION:
+        return True
+    return any(len(positions) > MAX_POSITIONS_PER_TERM for positions in compute_term_positions(term_list).values())
 
 
 def format_tsvector(terms: str) -> str:
@@ -64,11 +63,12 @@ def format_tsvector(terms: str) -> str:
     """
     lexemes = []
     for term, positions in compute_term_positions(terms.split()).items():
-        if term[0] == "0":
+        if term.startswith("0"):  # a tag, or `OVERFLOW_TERM`
             lexemes.append(term)
         else:
             stored = [str(position) for position in positions[:MAX_POSITIONS_PER_TERM] if position <= MAX_POSITION]
-            lexemes.append(f"{term}:{','.join(stored) or 1}")
+            position_list = ",".join(stored) if stored else "1"
+            lexemes.append(f"{term}:{position_list}")
     return " ".join(lexemes)
 
 

@@ -22,7 +22,7 @@ def list_fts_tables() -> list[str]:
         return []
     with connection.cursor() as cursor:
         cursor.execute("SELECT name FROM sqlite_master WHERE type = 'table' AND sql LIKE 'CREATE VIRTUAL TABLE%fts5%'")
-        return [row[0] for row in cursor.fetchall()]
+        return [name for (name,) in cursor.fetchall()]
 
 
 def optimize_fts_tables() -> None:
@@ -47,5 +47,5 @@ def checkpoint_database_wal() -> None:
 def checkpoint_wal_file(file: str | Path) -> bool:
     """Checkpoint and truncate the write-ahead log of any SQLite file; return False if the file stayed busy."""
     with closing(sqlite3.connect(file, timeout=WAIT)) as database:
-        busy: int = database.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()[0]
+        busy, _log_pages, _moved_pages = database.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()
     return not busy

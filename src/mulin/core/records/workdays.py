@@ -36,7 +36,8 @@ class WorkingCalendar:
         """
         while count > 0:
             day += ONE_DAY
-            count -= self.is_working_day(day)
+            if self.is_working_day(day):
+                count -= 1
         return day
 
     def subtract_working_days(self, day: date, count: int) -> date:
@@ -47,12 +48,14 @@ class WorkingCalendar:
         """
         while count > 0:
             day -= ONE_DAY
-            count -= self.is_working_day(day)
+            if self.is_working_day(day):
+                count -= 1
         return day
 
     def count_working_days(self, first: date, last: date) -> int:
         """Count the working days from `first` to `last` inclusive; 0 if `last` is earlier."""
-        return sum(self.is_working_day(first + timedelta(days=offset)) for offset in range((last - first).days + 1))
+        days = (first + timedelta(days=offset) for offset in range((last - first).days + 1))
+        return sum(self.is_working_day(day) for day in days)
 
     def list_unknown_years(self, first: date, last: date) -> list[int]:
         """Return the years between two days whose holidays are not known."""

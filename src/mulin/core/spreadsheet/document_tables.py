@@ -25,7 +25,9 @@ class DocumentTable(NamedTuple):
     @classmethod
     def from_lines(cls, lines: Sequence[str], width: int) -> DocumentTable:
         """Build a table of one wide cell for each line, as titles and notes stand in a spreadsheet."""
-        return cls([DocumentCell(row, 1, row, width, line) for row, line in enumerate(lines, 1)])
+        return cls(
+            [DocumentCell(top=row, left=1, bottom=row, right=width, text=line) for row, line in enumerate(lines, 1)]
+        )
 
     @property
     def width(self) -> int:

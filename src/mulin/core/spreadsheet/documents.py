@@ -21,7 +21,8 @@ from mulin.engines.workbook.package import OfficePackage
 from mulin.engines.workbook.word import WordPassage
 from mulin.engines.workbook.word_tables import list_word_blocks
 
-_OLD_WORD = (b"\xd0\xcf\x11\xe0", b"{\\rtf")
+_OLE_SIGNATURE = b"\xd0\xcf\x11\xe0"  # of both .doc and .xls
+_RTF_SIGNATURE = b"{\\rtf"
 MOST_CELLS = 200_000
 
 
@@ -43,18 +44,20 @@ def convert_document_to_workbook(data: bytes) -> bytes:
             data = libreoffice.convert_office_file(data, "doc", "docx")
         except BadFile as error:
             raise BadTable(str(error)) from error
-    return _build_workbook(list(_read_word_blocks(data))) if _is_word_file(data) else data
+
+    if not _is_word_file(data):
+        return data
+    return _build_workbook(list(_read_word_blocks(data)))
 
 
 def _is_old_word_file(data: bytes) -> bool:
-    ole_signature, rtf_signature = _OLD_WORD
-    if data.startswith(rtf_signature):
+    if data.startswith(_RTF_SIGNATURE):
         return True
-    return (
-        data.startswith(ole_signature)
-        and "WordDocument".encode("utf-16-le") in data
-        and "Workbook".encode("utf-16-le") not in data
-    )
+    if not data.startswith(_OLE_SIGNATURE):
+        return False
+
+    # An OLE file names its streams in UTF-16.
+    return "WordDocument".encode("utf-16-le") in data and "Workbook".encode("utf-16-le") not in data
 
 
 def _is_word_file(data: bytes) -> bool:
@@ -78,10 +81,11 @@ def _read_word_blocks(data: bytes) -> Iterator[Block]:
             yield block.plain
             continue
 
-        passages = ((area, cell.passage) for area, cell in block.list_areas())
-        yield DocumentTable(
-            [DocumentCell(*area, passage.plain, passage.is_struck_through) for area, passage in passages]
-        )
+        cells = []
+        for area, cell in block.list_areas():
+            passage = cell.passage
+            cells.append(DocumentCell(*area, passage.plain, passage.is_struck_through))
+        yield DocumentTable(cells)
 
 
 def _build_workbook(blocks: Sequence[Block]) -> bytes:
@@ -122,12 +126,18 @@ def _build_workbook(blocks: Sequence[Block]) -> bytes:
 def _write_table(sheet: Any, table: DocumentTable, last_row: int) -> int:
     """Write a table below a row, and return its own last row."""
     for cell in table.cells:
-        target = sheet.cell(last_row + cell.top, cell.left, ILLEGAL_CHARACTERS_RE.sub("", cell.text).strip())
+        text = ILLEGAL_CHARACTERS_RE.sub("", cell.text).strip()
+        target = sheet.cell(last_row + cell.top, cell.left, text)
         target.data_type = "s"  # =王 is no formula
         if cell.is_struck_through:
             target.font = Font(strike=True)
 
     for cell in table.cells:
         if (cell.top, cell.left) != (cell.bottom, cell.right):
-            sheet.merge_cells(None, last_row + cell.top, cell.left, last_row + cell.bottom, cell.right)
+            sheet.merge_cells(
+                start_row=last_row + cell.top,
+                start_column=cell.left,
+                end_row=last_row + cell.bottom,
+                end_column=cell.right,
+            )
     return last_row + table.height

@@ -14,6 +14,8 @@ MIN_CHARACTERS_PER_ERROR = 200  # characters for each broken one: with more of t
 ENCODINGS = ("utf-8", "gb18030")
 _UTF16_BOMS = {codecs.BOM_UTF16_LE: "utf-16-le", codecs.BOM_UTF16_BE: "utf-16-be"}
 _SEPARATOR_BYTES = b"\n\r,;\t"  # between cells and rows
+_SAMPLE_BYTES = 4000
+_MIN_CHARACTERS_PER_NUL = 8  # with more NULs than that, the file is no text
 
 
 def decode_unknown_encoding(data: bytes) -> str:
@@ -41,7 +43,9 @@ def decode_unknown_encoding(data: bytes) -> str:
 
     candidates = (data.decode(encoding, "replace") for encoding in ENCODINGS)
     text = min(candidates, key=lambda candidate: candidate.count(REPLACEMENT_CHARACTER))
-    if text.count(REPLACEMENT_CHARACTER) * MIN_CHARACTERS_PER_ERROR > max(len(text), MIN_CHARACTERS_PER_ERROR):
+    broken_count = text.count(REPLACEMENT_CHARACTER)
+    # One broken character is allowed in a text of any length.
+    if broken_count > 1 and broken_count * MIN_CHARACTERS_PER_ERROR > len(text):
         raise BadTable(_("无法识别文件的文字编码。请在 Excel 中另存为“CSV UTF-8”后重新上传。"))
 
     return _strip_bom_and_nuls(text)
@@ -49,7 +53,7 @@ def decode_unknown_encoding(data: bytes) -> str:
 
 def _detect_utf16_without_bom(data: bytes) -> str:
     """Detect UTF-16 without a byte order mark, from the NUL bytes beside line ends and separators."""
-    start = data[:4000]
+    start = data[:_SAMPLE_BYTES]
     if b"\x00" not in start:
         return ""
 
@@ -59,9 +63,9 @@ def _detect_utf16_without_bom(data: bytes) -> str:
         separator_count = sum(
             byte in _SEPARATOR_BYTES and not high_byte for byte, high_byte in zip(low_bytes, high_bytes, strict=False)
         )
-        if separator_count > sum(
-            byte in _SEPARATOR_BYTES for byte in high_bytes
-        ):  # a NUL beside one of them may stand in any text
+        # A NUL beside a separator may stand in any text, so such pairs must outnumber the misplaced separators.
+        misplaced_count = sum(byte in _SEPARATOR_BYTES for byte in high_bytes)
+        if separator_count > misplaced_count:
             return encoding
 
     return ""
@@ -69,4 +73,5 @@ def _detect_utf16_without_bom(data: bytes) -> str:
 
 def _strip_bom_and_nuls(text: str) -> str:
     text = text.lstrip("\ufeff")
-    return text if text.count("\x00") * 8 > len(text) else text.replace("\x00", "")
+    is_full_of_nuls = text.count("\x00") * _MIN_CHARACTERS_PER_NUL > len(text)
+    return text if is_full_of_nuls else text.replace("\x00", "")

@@ -58,5 +58,5 @@ def format_column_letters(column: int) -> str:
     column = column + 1
     while column:
         column, letter_index = divmod(column - 1, 26)
-        name = chr(65 + letter_index) + name
+        name = chr(ord("A") + letter_index) + name
     return name

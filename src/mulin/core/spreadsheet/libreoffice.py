@@ -32,6 +32,8 @@ _SETTINGS = (
 _LINKING_TAGS = ("img", "link", "iframe", "frame", "object", "embed", "script", "applet", "meta", "base", "input")
 _LINKING_ATTRIBUTES = ("src", "href", "background", "data")
 _INHERITED_VARIABLES = ("PATH", "LANG", "LC_ALL", "SYSTEMROOT")
+_BINARY_OFFICE_SIGNATURES = (b"PK", b"\xd0\xcf")  # ZIP and OLE
+_HTML_SAMPLE_CHARS = 3000
 
 
 def find_libreoffice() -> str | None:
@@ -73,8 +75,8 @@ def _write_source(path: Path, data: bytes, target: str) -> list[str]:
     """Save the file to convert, and return the options that it needs."""
     from mulin.core.spreadsheet import markup  # its libraries are slow to load
 
-    text = "" if data.startswith((b"PK", b"\xd0\xcf")) else decode_unknown_encoding(data)
-    if target not in _HTML_FILTERS or not markup.is_html_document(text[:3000]):
+    text = "" if data.startswith(_BINARY_OFFICE_SIGNATURES) else decode_unknown_encoding(data)
+    if target not in _HTML_FILTERS or not markup.is_html_document(text[:_HTML_SAMPLE_CHARS]):
         path.write_bytes(data)
         return []
 

@@ -27,14 +27,11 @@ def iter_batches(many: Iterable[One]) -> Iterator[list[One]]:
 
 def build_index_row(kind: str, search_text: SearchText, vendor: str) -> Findable:
     """Build the unsaved search index row of a text."""
+    key = compute_search_key_offset(kind) + search_text.pk
     terms = build_search_terms(search_text.text, search_text.marks)
     if vendor == "postgresql" and exceeds_tsvector_limits(terms):
-        return Findable(
-            id=compute_search_key_offset(kind) + search_text.pk,
-            terms=f"{OVERFLOW_TERM} {terms}",
-            text=normal(search_text.text),
-        )
-    return Findable(id=compute_search_key_offset(kind) + search_text.pk, terms=terms, text="")
+        return Findable(id=key, terms=f"{OVERFLOW_TERM} {terms}", text=normal(search_text.text))
+    return Findable(id=key, terms=terms, text="")
 
 
 def index_search_texts(kind: str, texts: Iterable[SearchText], *, using: str = DEFAULT_DB_ALIAS) -> None:

@@ -62,7 +62,8 @@ def compute_search_key_offset(kind: str) -> int:
     >>> start % KEYS_PER_KIND, start < 2**62, start != compute_search_key_offset("matter")
     (0, True, True)
     """
-    return zlib.crc32(kind.encode()) % KINDS * KEYS_PER_KIND
+    range_number = zlib.crc32(kind.encode()) % KINDS
+    return range_number * KEYS_PER_KIND
 
 
 def register(kind: SearchKind) -> None:
@@ -73,11 +74,8 @@ def register(kind: SearchKind) -> None:
     ValueError
         Its range is already another's: it needs another name.
     """
-    if any(
-        compute_search_key_offset(other) == compute_search_key_offset(kind.name)
-        for other in _kinds
-        if other != kind.name
-    ):
+    taken_offsets = {compute_search_key_offset(name) for name in _kinds if name != kind.name}
+    if compute_search_key_offset(kind.name) in taken_offsets:
         raise ValueError(kind.name)
     _kinds.add(kind.name, kind)
 

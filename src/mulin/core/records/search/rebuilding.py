@@ -74,13 +74,15 @@ def verify_search_kind(kind: SearchKind) -> Iterator[int | Finding]:
             yield _build_search_index_finding(kind, key - start, "检索里还有它，原文已经没有了")
         for key in sorted(set(expected) - indexed_keys):
             yield _build_search_index_finding(kind, key - start, "检索里找不到它")
-        for key in _list_stale_index_keys(kind.name, [text for text in batch if start + text.pk in indexed_keys]):
+        indexed_texts = [text for text in batch if start + text.pk in indexed_keys]
+        for key in _list_stale_index_keys(kind.name, indexed_texts):
             yield _build_search_index_finding(kind, key - start, "检索里的字和原文不一样")
 
         checked_up_to = last_key
         yield len(batch)
 
-    for key in Findable.objects.filter(id__gt=checked_up_to, id__lt=start + KEYS_PER_KIND).values_list("id", flat=True):
+    rows_past_last_text = Findable.objects.filter(id__gt=checked_up_to, id__lt=start + KEYS_PER_KIND)
+    for key in rows_past_last_text.values_list("id", flat=True):
         yield _build_search_index_finding(kind, key - start, "检索里还有它，原文已经没有了")
 
 
@@ -91,15 +93,17 @@ def _build_search_index_finding(kind: SearchKind, pk: int, problem: str) -> Find
 def _list_stale_index_keys(kind: str, texts: list[SearchText]) -> list[int]:
     """Return the keys of index rows whose terms differ from their texts; PostgreSQL compares in SQL."""
     connection = connections[DEFAULT_DB_ALIAS]
-    expected = {row.id: row for row in (build_index_row(kind, text, connection.vendor) for text in texts)}
+    expected_rows = [build_index_row(kind, text, connection.vendor) for text in texts]
+    expected = {row.id: row for row in expected_rows}
     if connection.vendor == "sqlite":
         stored = Findable.objects.filter(id__in=list(expected)).values_list("id", "terms", "text")
         return sorted(key for key, terms, text in stored if (terms, text) != (expected[key].terms, expected[key].text))
 
     field = Findable._meta.get_field("terms")
-    terms = [field.get_db_prep_save(row.terms, connection) for row in expected.values()]
+    expected_terms = [field.get_db_prep_save(row.terms, connection) for row in expected.values()]
+    expected_texts = [row.text for row in expected.values()]
     with connection.cursor() as cursor:
-        cursor.execute(STALE, [list(expected), terms, [row.text for row in expected.values()]])
+        cursor.execute(STALE, [list(expected), expected_terms, expected_texts])
         return [key for (key,) in cursor.fetchall()]
 
 
@@ -141,7 +145,8 @@ def restore_index_after_migrate(using: str = DEFAULT_DB_ALIAS, **_: Any) -> None
         return
     for kind in list_search_kinds():
         start = compute_search_key_offset(kind.name)
-        if not Findable.objects.filter(id__gte=start, id__lt=start + KEYS_PER_KIND).exists() and kind.size():
+        is_indexed = Findable.objects.filter(id__gte=start, id__lt=start + KEYS_PER_KIND).exists()
+        if not is_indexed and kind.size():
             with transaction.atomic():
                 index_search_texts(kind.name, kind.texts(None))
 
