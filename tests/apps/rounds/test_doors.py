@@ -42,13 +42,14 @@ NO_FAULT = {"燃气": "正常", "电线": "正常", "消防": "正常"}
 
 
 def read_phone(street: NewStreet, name: str) -> str:
-    return open_record(street, name).press("拨打").main.xpath('string(.//a[starts-with(@href, "tel:")]/@href)')[4:]
+    call_page = open_record(street, name).press("拨打")
+    phone_link = call_page.main.xpath('string(.//a[starts-with(@href, "tel:")]/@href)')
+    return phone_link.removeprefix("tel:")
 
 
 def press_correction(door: Page, label: str) -> Page:
-    button = door.main.xpath(
-        './/button[@form="door-corrections"][starts-with(normalize-space(), $label)]', label=label
-    )[0]
+    buttons = './/button[@form="door-corrections"][starts-with(normalize-space(), $label)]'
+    button = door.main.xpath(buttons, label=label)[0]
     return Page(door.client, door.url, {button.get("name"): button.get("value")})
 
 
@@ -85,7 +86,8 @@ def test_a_door_is_knocked_on_once_for_all_rounds(street: NewStreet) -> None:
     assert "还好 正常 已完成" in read_table(welfare)["高立群"]
     assert "已完成" in read_table(check)["高立群"]
     assert ContactRecord.objects.count() == 1
-    assert (read_last_visit(street, "高立群"), read_phone(street, "高立群")) == ("今天", "13800138000")
+    assert read_last_visit(street, "高立群") == "今天"
+    assert read_phone(street, "高立群") == "13800138000"
     assert list_verify_findings() == []
 
 
@@ -105,7 +107,8 @@ def test_a_form_that_is_sent_twice_counts_once(street: NewStreet) -> None:
     for _time in range(2):
         answer_door(door, {"领到": "已领取"})
 
-    assert (Attempt.objects.count(), get_stop("高立群").receipt_count) == (1, 1)
+    assert Attempt.objects.count() == 1
+    assert get_stop("高立群").receipt_count == 1
 
 
 def test_a_second_hand_out_is_shown(street: NewStreet) -> None:
@@ -113,7 +116,9 @@ def test_a_second_hand_out_is_shown(street: NewStreet) -> None:
     colleagues_door = open_stop_door(street, "高立群", "colleague")
     answer_door(open_stop_door(street, "高立群"), {"领到": "已领取", "数量": "2"})
 
-    assert "这是第 2 次领取" in answer_door(colleagues_door, {"领到": "已领取"}).text
+    second_hand_out = answer_door(colleagues_door, {"领到": "已领取"})
+
+    assert "这是第 2 次领取" in second_hand_out.text
     assert "已领 2 次" in read_table(table)["高立群"]
 
     start_round(street, "handout", "高立群", title="春节慰问")
@@ -128,7 +133,8 @@ def test_a_call_for_help_is_urgent_until_it_is_taken_back(street: NewStreet) -> 
     press_correction(open_stop_door(street, "高立群"), "撤回")
 
     assert list_urgent_tasks(street) == []
-    assert (list_walk(street), read_last_visit(street, "高立群")) == (["101"], "无走访记录")
+    assert list_walk(street) == ["101"]
+    assert read_last_visit(street, "高立群") == "无走访记录"
 
 
 def test_the_alarm_says_what_is_needed_although_helpers_are_switched_off(street: NewStreet) -> None:
@@ -150,7 +156,8 @@ def test_no_answer_is_urgent_only_from_somebody_at_risk(street: NewStreet) -> No
     open_stop_door(street, "高立群").press("无人，下一户").press("无人，下一户")
 
     assert [name for name, _cause in list_urgent_tasks(street)] == ["高立群"]
-    assert (list_walk(street), list_walk(street, query="?state=missed")) == ([], ["101", "102"])
+    assert list_walk(street) == []
+    assert list_walk(street, query="?state=missed") == ["101", "102"]
 
 
 def test_declining_finishes_the_door_and_has_no_consequence(street: NewStreet) -> None:
@@ -159,8 +166,13 @@ def test_declining_finishes_the_door_and_has_no_consequence(street: NewStreet) -
 
     answer_door(open_stop_door(street, "高立群"), dict.fromkeys(ALL_WELL, "不愿回答"))
 
-    assert (list_walk(street), list_urgent_tasks(street)) == ([], [])
-    assert read_csv(table.follow("CSV"))[1][:4] == ["高立群", "3幢101", "", ""]
+    assert list_walk(street) == []
+    assert list_urgent_tasks(street) == []
+
+    _headings, row, *_rest = read_csv(table.follow("CSV"))
+    name, door, well_answer, heating_answer, *_other_cells = row
+    assert (name, door) == ("高立群", "3幢101")
+    assert (well_answer, heating_answer) == ("", "")
 
 
 def test_a_fault_becomes_one_report_with_its_photo(street: NewStreet) -> None:
@@ -174,7 +186,8 @@ def test_a_fault_becomes_one_report_with_its_photo(street: NewStreet) -> None:
     colleague_page = answer_door(street.open(door_url, "colleague"), {"燃气": "有隐患"})
 
     voice = Voice.objects.get()
-    assert (voice.words.text, voice.thread.attachments.count()) == ("安全检查：燃气软管和阀门，有隐患。软管开裂", 1)
+    assert voice.words.text == "安全检查：燃气软管和阀门，有隐患。软管开裂"
+    assert voice.thread.attachments.count() == 1
     assert f"已登记为诉求，编号 {voice.thread.number}" in saved_page.text
     assert "”已登记为诉求" in colleague_page.text
     assert list_verify_findings() == []
@@ -202,7 +215,8 @@ def test_an_answer_does_not_replace_a_newer_value(street: NewStreet, button: str
     saved_page = answer_door(stale_door, {"电话": "13800138000", "独居": "是"})
 
     assert "“电话”在档案中已有更新，未覆盖" in saved_page.text
-    assert (read_phone(street, "高立群"), list(read_columns("高立群"))) == ("13900139000", ["alone"])
+    assert read_phone(street, "高立群") == "13900139000"
+    assert list(read_columns("高立群")) == ["alone"]
     assert "核实上门记录" in street.open("/desk/", "worker").text
 
     press_correction(open_stop_door(street, "高立群"), button)
@@ -212,14 +226,15 @@ def test_an_answer_does_not_replace_a_newer_value(street: NewStreet, button: str
 
 
 def test_taking_a_visit_back_restores_the_roll(street: NewStreet) -> None:
-    add_resident(street, "周德明", "501", 1940, "13700137000")
+    add_resident(street, "周德明", "501", birth_year=1940, phone="13700137000")
     start_round(street, "check", "周德明")
     start_round(street, "welfare", "周德明")
     answer_door(open_stop_door(street, "周德明"), ALL_WELL | {"电话": "13800138000", "独居": "是"})
 
     press_correction(open_stop_door(street, "周德明"), "撤回")
 
-    assert (read_phone(street, "周德明"), read_columns("周德明")) == ("13700137000", {})
+    assert read_phone(street, "周德明") == "13700137000"
+    assert read_columns("周德明") == {}
     assert not Attempt.objects.exists()
 
 
@@ -230,11 +245,12 @@ def test_a_wrong_answer_is_shown_again_with_everything_typed(street: NewStreet) 
 
     assert refusal_page.status == 422
     assert {"高小明", "1380013800"} <= set(refusal_page.main.xpath(".//input/@value"))
-    assert (Attempt.objects.count(), read_columns("高立群")) == (0, {})
+    assert Attempt.objects.count() == 0
+    assert read_columns("高立群") == {}
 
 
 def test_dialling_keeps_the_answers_and_makes_the_contact_a_call(street: NewStreet) -> None:
-    add_resident(street, "周德明", "501", 1940, "13700137000")
+    add_resident(street, "周德明", "501", birth_year=1940, phone="13700137000")
     start_round(street, "welfare", "周德明")
     door = open_stop_door(street, "周德明")
 
@@ -242,7 +258,8 @@ def test_dialling_keeps_the_answers_and_makes_the_contact_a_call(street: NewStre
     answer_door(dialled_page, {"取暖": "正常"})
 
     assert "13700137000" in dialled_page.text
-    assert (get_stop("周德明").outcome, ContactRecord.objects.get().channel) == ("reached", "call")
+    assert get_stop("周德明").outcome == "reached"
+    assert ContactRecord.objects.get().channel == "call"
 
 
 def test_answer_is_kept_although_the_resident_died_or_the_round_was_closed(street: NewStreet) -> None:
@@ -258,7 +275,7 @@ def test_answer_is_kept_although_the_resident_died_or_the_round_was_closed(stree
 
 
 def test_an_answer_follows_a_merge_and_does_not_revive_somebody_erased(street: NewStreet) -> None:
-    duplicate = add_resident(street, "高力群", "101", 1950)
+    duplicate = add_resident(street, "高力群", "101", birth_year=1950)
     start_round(street, "welfare", "高力群", "贺敏")
     doors = [open_stop_door(street, name) for name in ("高力群", "贺敏")]
     people.merge_people(keep=get_person("高立群"), other=duplicate, by=SYSTEM, now=timezone.now())
@@ -293,7 +310,8 @@ def test_a_worker_of_another_community_cannot_answer(street: NewStreet) -> None:
 def test_a_refused_subject_makes_no_round(street: NewStreet, form_values: dict[str, str], cause: str) -> None:
     refusal_page = street.open("/desk/rounds/new/welfare/", "worker").send(targets="people", **form_values)
 
-    assert (refusal_page.status, Round.objects.count()) == (422, 0)
+    assert refusal_page.status == 422
+    assert Round.objects.count() == 0
     assert cause in refusal_page.text
 
 
@@ -305,7 +323,9 @@ def test_a_new_question_reopens_the_doors_and_an_answered_one_stays(street: NewS
     table = start_round(street, "welfare", "高立群")
     answer_door(open_stop_door(street, "高立群"), ALL_WELL)
 
-    assert "已有回答，不能删除" in table.follow("编辑任务").send(ask_well="").text
+    refusal_page = table.follow("编辑任务").send(ask_well="")
+    assert "已有回答，不能删除" in refusal_page.text
+
     table.follow("编辑任务").submit(label_new1="要棉被吗？", options_new1="要、不要")
 
     assert "还缺 1 项" in read_table(table)["高立群"]
@@ -313,9 +333,9 @@ def test_a_new_question_reopens_the_doors_and_an_answered_one_stays(street: NewS
     assert "还好 正常 要 已完成" in read_table(table)["高立群"]
 
 
-@pytest.mark.parametrize(("days", "rounds_left"), [(90, 1), (92, 0)])
+@pytest.mark.parametrize(("days", "rounds_left", "answers_left"), [(90, 1, 2), (92, 0, 0)])
 def test_answers_go_after_the_period_and_the_visit_stays(
-    street: NewStreet, time_machine: TimeMachineFixture, days: int, rounds_left: int
+    street: NewStreet, time_machine: TimeMachineFixture, days: int, rounds_left: int, answers_left: int
 ) -> None:
     start_round(street, "welfare", "高立群")
     answer_door(open_stop_door(street, "高立群"), ALL_WELL)
@@ -323,16 +343,15 @@ def test_answers_go_after_the_period_and_the_visit_stays(
 
     list(delete_all_expired(now=timezone.now()))
 
-    assert (Round.objects.count(), Answer.objects.count(), ContactRecord.objects.count()) == (
-        rounds_left,
-        2 * rounds_left,
-        1,
-    )
+    assert Round.objects.count() == rounds_left
+    assert Answer.objects.count() == answers_left
+    assert ContactRecord.objects.count() == 1
 
 
 def test_a_shop_without_residents_is_inspected(street: NewStreet) -> None:
     system = {"by": SYSTEM, "now": timezone.now()}
-    update_dwelling(door=get_or_create_door(community=street.community, text="3-105", **system), use="shop", **system)
+    shop_door = get_or_create_door(community=street.community, text="3-105", **system)
+    update_dwelling(door=shop_door, use="shop", **system)
     table = start_round(street, "inspection", targets="shops")
 
     answer_door(table.follow("3幢105"), NO_FAULT | {"消防": "有隐患"})

@@ -27,9 +27,13 @@ def test_the_sheet_is_in_walking_order_and_names_no_round_or_tag(street: NewStre
     sheet = street.open("/desk/rounds/doors/", "worker").follow("打印")
     lines = [" ".join(row.text_content().split()) for row in sheet.main.xpath(".//tbody/tr")]
 
-    assert [line.split()[1] for line in lines] == ["高立群", "贺敏", "钱美芳"]
-    assert lines[0] == "3幢101 高立群 取暖、用水正常吗？ □ 正常 □ 需要帮助 □ 不愿回答 □ 无人在家"
-    assert ["独居 □ 是 □ 否 □ 不愿回答" in line for line in lines[1:]] == [True, True]
+    names = [name for _door, name, *_questions in map(str.split, lines)]
+    assert names == ["高立群", "贺敏", "钱美芳"]
+
+    welfare_line, *check_lines = lines
+    assert welfare_line == "3幢101 高立群 取暖、用水正常吗？ □ 正常 □ 需要帮助 □ 不愿回答 □ 无人在家"
+    for line in check_lines:
+        assert "独居 □ 是 □ 否 □ 不愿回答" in line
     assert "低保" not in sheet.text
 
 
@@ -38,20 +42,26 @@ def test_cells_finish_a_stop_and_can_be_emptied_again(street: NewStreet) -> None
 
     type_cell(table, "高立群", "well", "还好")
     assert "还缺 1 项" in read_table(table)["高立群"]
+
     type_cell(table, "高立群", "heating", "需要帮助")
-    assert (list_walk(street), len(list_urgent_tasks(street))) == ([], 1)
+    assert list_walk(street) == []
+    assert len(list_urgent_tasks(street)) == 1
 
     type_cell(table, "高立群", "heating", "", was="需要帮助")
     type_cell(table, "高立群", "well", "", was="还好")
-    assert (list_walk(street), list_urgent_tasks(street)) == (["101"], [])
-    assert (Attempt.objects.count(), ContactRecord.objects.count()) == (0, 0)
+    assert list_walk(street) == ["101"]
+    assert list_urgent_tasks(street) == []
+    assert Attempt.objects.count() == 0
+    assert ContactRecord.objects.count() == 0
 
 
 def test_a_cell_that_a_colleague_has_filled_is_not_overwritten(street: NewStreet) -> None:
     table = start_round(street, "welfare", "高立群")
     answer_door(open_stop_door(street, "高立群", "colleague"), {"身体还好": "不舒服"})
 
-    assert type_cell(table, "高立群", "well", "还好")["error"]
+    result = type_cell(table, "高立群", "well", "还好")
+
+    assert result["error"]
     assert "不舒服" in read_table(table)["高立群"]
 
 
@@ -64,7 +74,8 @@ def test_a_cell_updates_the_roll_and_its_undo_restores_it(street: NewStreet) -> 
 
     type_cell(table, "高立群", "contact", "高小明", was="高小红")
     type_cell(table, "高立群", "contact", "", was="高小明")
-    assert (read_columns("高立群"), Attempt.objects.count()) == ({}, 0)
+    assert read_columns("高立群") == {}
+    assert Attempt.objects.count() == 0
 
 
 def test_an_old_sheet_gets_its_day_and_does_not_undo_a_newer_correction(
@@ -79,7 +90,8 @@ def test_an_old_sheet_gets_its_day_and_does_not_undo_a_newer_correction(
     type_cell(table, "高立群", "contact", "高小明")
     type_cell(table, "贺敏", "contact", "贺平", was="贺军")
 
-    assert (read_columns("高立群"), read_columns("贺敏")) == ({"contact": "高小明"}, {"contact": "贺军"})
+    assert read_columns("高立群") == {"contact": "高小明"}
+    assert read_columns("贺敏") == {"contact": "贺军"}
     assert read_last_visit(street, "高立群") == "2 天前"
     assert "待核实" in read_table(table)["贺敏"]
 

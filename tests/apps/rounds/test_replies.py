@@ -18,8 +18,10 @@ ALL_WELL = {"身体还好": "还好", "取暖": "正常"}
 
 
 def open_link(street: NewStreet, table: Page) -> Page:
-    post = table.follow("请居民自填").press("生成链接")
-    return street.open(re.findall(r"/rounds/link/\S+", post.text)[0], "")
+    """Create the round's link, and open it as somebody who is not signed in."""
+    link_page = table.follow("请居民自填").press("生成链接")
+    link = re.findall(r"/rounds/link/\S+", link_page.text)[0]
+    return street.open(link, "")
 
 
 def test_an_answer_by_card_counts_once_a_worker_has_confirmed_it(street: NewStreet) -> None:
@@ -28,10 +30,12 @@ def test_an_answer_by_card_counts_once_a_worker_has_confirmed_it(street: NewStre
 
     thanks_page = form.submit(**pick_answers(form, {"紧急联系人": "高小明"}))
     assert "已收到您的回答，等待社区确认" in thanks_page.text
-    assert (read_columns("高立群"), list_walk(street)) == ({}, ["101"])
+    assert read_columns("高立群") == {}
+    assert list_walk(street) == ["101"]
 
     table.open(table.url).follow("去确认").press("确认")
-    assert (read_columns("高立群"), list_walk(street)) == ({"contact": "高小明"}, [])
+    assert read_columns("高立群") == {"contact": "高小明"}
+    assert list_walk(street) == []
     assert read_last_visit(street, "高立群") == "无走访记录"
 
 
@@ -44,22 +48,25 @@ def test_resident_reads_their_own_answers_and_nobody_elses(street: NewStreet) ->
 
     assert "寒潮关爱 身体还好吗：还好；取暖、用水正常吗：正常" in own_page.text
     assert "不舒服" not in own_page.text
-    assert own_page.open(open_stop_door(street, "贺敏").url.replace("/desk/rounds/doors/", "/rounds/")).status == 404
+
+    neighbours_url = open_stop_door(street, "贺敏").url.replace("/desk/rounds/doors/", "/rounds/")
+    assert own_page.open(neighbours_url).status == 404
 
 
 def test_the_link_shows_nothing_stored_and_answers_a_stranger_alike(street: NewStreet) -> None:
-    add_resident(street, "周德明", "501", 1940, "13700137000")
+    add_resident(street, "周德明", "501", birth_year=1940, phone="13700137000")
     form = open_link(street, start_round(street, "check", "周德明", title="低保户核对"))
     answers = pick_answers(form, {"紧急联系人": "周小明"})
 
-    thanks = [
-        form.submit(name=name, door="3-501", key=key * 22, **answers).text
-        for name, key in (("周德明", "a"), ("路人", "b"))
-    ]
+    residents_thanks = form.submit(name="周德明", door="3-501", key="a" * 22, **answers)
+    strangers_thanks = form.submit(name="路人", door="3-501", key="b" * 22, **answers)
 
     assert not re.search("周德明|137|低保", form.text)
-    assert thanks[0] == thanks[1]
-    assert [reply.stop is not None for reply in Reply.objects.order_by("pk")] == [True, False]
+    assert residents_thanks.text == strangers_thanks.text
+
+    residents_reply, strangers_reply = Reply.objects.order_by("pk")
+    assert residents_reply.stop is not None
+    assert strangers_reply.stop is None
     assert read_columns("周德明") == {}
 
 
@@ -69,11 +76,14 @@ def test_a_reply_of_somebody_not_on_the_round_is_assigned_or_discarded(street: N
     for name, key in (("贺敏", "a"), ("路人", "b")):
         form.submit(name=name, door="3-102", key=key * 22, **pick_answers(form, ALL_WELL))
 
-    next_reply = table.open(table.url).follow("去确认").follow("指定填写人").submit().press("确认")
+    first_reply = table.open(table.url).follow("去确认")
+    assigned_reply = first_reply.follow("指定填写人").submit()
+    next_reply = assigned_reply.press("确认")
     next_reply.follow("不采用").submit()
 
     assert "还好 正常 已完成" in read_table(table)["贺敏"]
-    assert (Reply.objects.count(), Attempt.objects.count()) == (0, 1)
+    assert Reply.objects.count() == 0
+    assert Attempt.objects.count() == 1
 
 
 def test_a_call_for_help_is_urgent_before_it_is_confirmed(street: NewStreet) -> None:
@@ -90,7 +100,9 @@ def test_the_link_ends_with_the_round_or_when_it_is_switched_off(street: NewStre
     form = open_link(street, table)
 
     table.follow("提前结束").submit()
-    assert "本次登记已结束" in form.send(name="高立群", door="3-101", **pick_answers(form, ALL_WELL)).text
+    too_late = form.send(name="高立群", door="3-101", **pick_answers(form, ALL_WELL))
+    assert "本次登记已结束" in too_late.text
 
     table.follow("请居民自填").press("停用链接")
-    assert (form.open(form.url).status, Reply.objects.count()) == (404, 0)
+    assert form.open(form.url).status == 404
+    assert Reply.objects.count() == 0

@@ -30,12 +30,12 @@ ROLL = """姓名,住址,性别,出生日期,电话,户籍类别
 顾秀珍,5-101,女,1942-11-30,13700137004,本地户籍
 """
 HEADINGS = "序号 姓名 性别 出生日期 年龄 所在社区 家庭住址 联系电话 紧急联系人 是否安装燃气报警器 取暖方式 助餐需求"
-ROLES = {"1": "worker", "2": "colleague", "4": "secretary", "5": "office"}
+ROLE_BY_BUILDING = {"1": "worker", "2": "colleague", "4": "secretary", "5": "office"}
 ANSWERS = {"紧急联系人": "周小明", "是否安装": "是", "取暖方式": "空调", "助餐需求": "午餐"}
 
 
 def import_roll(street: NewStreet) -> None:
-    for code in ROLES:
+    for code in ROLE_BY_BUILDING:
         add_place(parent=street.community, kind="building", code=code, name=f"{code}幢", by=SYSTEM, now=timezone.now())
     import_list(street, ROLL)
 
@@ -57,7 +57,7 @@ def download_form(street: NewStreet, table_url: str, role: str) -> list[str]:
 def form(street: NewStreet) -> Page:
     """The office's form, in a community whose four grids each have one resident for it."""
     import_roll(street)
-    for code, role in ROLES.items():
+    for code, role in ROLE_BY_BUILDING.items():
         building = Place.objects.get(kind="building", code=code)
         add_grid(street.community, f"第{code}网格", building, worker=f"login:{street.logins[role].uuid}")
     return upload_form(street)
@@ -74,7 +74,8 @@ def test_four_grid_workers_complete_the_offices_own_file(
 
     time_machine.move_to(NOW + timedelta(days=3))
     street.sign_everybody_out()
-    assert [list_walk(street, role) for role in ROLES.values()] == [["101"]] * 4
+    for role in ROLE_BY_BUILDING.values():
+        assert list_walk(street, role) == ["101"], role
 
     answer_door(open_stop_door(street, "周德明"), ANSWERS | {"身体还好": "还好", "取暖、": "正常"})
     answer_door(
@@ -82,6 +83,7 @@ def test_four_grid_workers_complete_the_offices_own_file(
         {"紧急联系人": "没有", "是否安装": "否", "取暖方式": "无", "助餐需求": "不愿回答"},
     )
     answer_door(open_stop_door(street, "蒋宝林", "secretary"), ANSWERS | {"紧急联系人": "蒋丽", "电话": "13700137003"})
+    # The office types its resident's four missing columns into the table.
     for column, value in (("c2", "顾伟"), ("c3", "是"), ("c4", "电暖器"), ("c5", "=1+1")):
         type_cell(street.open(url, "office"), "顾秀珍", column, value)
 
@@ -105,7 +107,9 @@ def test_who_dies_meanwhile_leaves_the_walk_and_the_file(
     people.record_departure(person=get_person("沈桂英"), by=SYSTEM, now=timezone.now())
 
     assert list_walk(street, "colleague", "?grid=mine") == []
-    assert [row.split()[1] for row in download_form(street, url, "worker")] == ["周德明", "蒋宝林", "顾秀珍"]
+
+    rows = download_form(street, url, "worker")
+    assert [name for _serial, name, *_cells in map(str.split, rows)] == ["周德明", "蒋宝林", "顾秀珍"]
 
 
 def test_the_same_form_next_month_has_the_answers_and_asks_only_the_rest(
@@ -130,9 +134,10 @@ def test_a_refused_subject_on_the_form_is_not_asked(street: NewStreet) -> None:
     start_page.submit()
 
     assert "不得询问" in start_page.text
-    assert open_stop_door(street, "周德明").main.xpath(
-        './/fieldset[contains(@class, "question")]/legend/label/text()'
-    ) == ["助餐需求"]
+
+    door = open_stop_door(street, "周德明")
+    questions = door.main.xpath('.//fieldset[contains(@class, "question")]/legend/label/text()')
+    assert questions == ["助餐需求"]
 
 
 def test_a_kept_file_is_encrypted_and_goes_when_somebody_in_it_is_erased(street: NewStreet) -> None:
@@ -142,7 +147,7 @@ def test_a_kept_file_is_encrypted_and_goes_when_somebody_in_it_is_erased(street:
     street.open(desk.url, "worker").follow("上门补齐").submit()
 
     assert len(list_walk(street)) == 1
-    assert not bytes(Fill.objects.get().file).startswith(b"PK")
+    assert not bytes(Fill.objects.get().file).startswith(b"PK"), "a plain XLSX file begins with these letters"
 
     erase_person(person=get_person("沈桂英"), by=SYSTEM, now=timezone.now())
     assert not Fill.objects.get().file

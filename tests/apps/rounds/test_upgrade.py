@@ -29,27 +29,34 @@ def test_the_results_of_an_earlier_round_stay_and_can_be_taken_back(street: NewS
         Stop.objects.create(round=round_, person=get_person(name), outcome=outcome, noted_at=now)
     Stop.objects.create(round=round_, person=get_person("程嘉敏"))
 
-    import_module("mulin.apps.rounds.migrations.0003_attempts_of_stops").write_attempts(
-        apps, connection.schema_editor()
-    )
+    migration = import_module("mulin.apps.rounds.migrations.0003_attempts_of_stops")
+    migration.write_attempts(apps, connection.schema_editor())
 
     table = street.open(f"/desk/rounds/{round_.uuid}/")
-    assert [row.split()[1][:3] for row in read_table(table).values()] == ["已见到", "未见到", "无需上", "未登记"]
-    assert [read_last_visit(street, name) for name in ("高立群", "贺敏")] == ["今天", "无走访记录"]
-    assert (list_walk(street), list_urgent_tasks(street)) == (["201"], [])
+    expected_states = ("已见到", "未见到", "无需上", "未登记")
+    for row, expected_state in zip(read_table(table).values(), expected_states, strict=True):
+        _door, state, *_other_cells = row.split()
+        assert state.startswith(expected_state)
+    assert read_last_visit(street, "高立群") == "今天"
+    assert read_last_visit(street, "贺敏") == "无走访记录"
+    assert list_walk(street) == ["201"]
+    assert list_urgent_tasks(street) == []
 
-    (withdrawal, *_others) = table.main.xpath('.//button[starts-with(normalize-space(), "撤回")]/@formaction')
-    table.client.post(withdrawal)
-    assert (list_walk(street), read_last_visit(street, "高立群")) == (["101", "201"], "无走访记录")
+    first_withdrawal_url = table.main.xpath('.//button[starts-with(normalize-space(), "撤回")]/@formaction')[0]
+    table.client.post(first_withdrawal_url)
+    assert list_walk(street) == ["101", "201"]
+    assert read_last_visit(street, "高立群") == "无走访记录"
 
 
 def test_an_earlier_note_counts_for_its_author_only(street: NewStreet) -> None:
     street.open("/desk/diary/note/", "worker").submit(text="敲门没人应", door="3-101")
     mark_as_alone("高立群")
 
-    import_module("mulin.apps.diary.migrations.0005_private_contacts").write_contacts(apps, connection.schema_editor())
+    migration = import_module("mulin.apps.diary.migrations.0005_private_contacts")
+    migration.write_contacts(apps, connection.schema_editor())
 
-    assert [read_last_visit(street, "高立群", role) for role in ("worker", "secretary")] == ["今天", "无走访记录"]
+    assert read_last_visit(street, "高立群", "worker") == "今天"
+    assert read_last_visit(street, "高立群", "secretary") == "无走访记录"
     assert list_urgent_tasks(street) == []
 
 
@@ -60,6 +67,7 @@ def test_a_call_stays_with_the_worker_who_had_taken_it(street: NewStreet) -> Non
     earlier_mark = sha256(f"rounds.call {task.key}".encode()).hexdigest()
     TakenTask.objects.create(mark=earlier_mark, login=street.logins["colleague"], at=timezone.now())
 
-    import_module("mulin.apps.rounds.migrations.0003_attempts_of_stops").move_claims(apps, connection.schema_editor())
+    migration = import_module("mulin.apps.rounds.migrations.0003_attempts_of_stops")
+    migration.move_claims(apps, connection.schema_editor())
 
     assert "我的 1" in street.open("/desk/", "colleague").text

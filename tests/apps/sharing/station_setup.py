@@ -40,15 +40,18 @@ def as_resident(person: Person) -> Viewer:
 def sign_in_with_card(person: Person) -> Client:
     client = Client()
     issued_card = issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
+    response = client.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin})
 
-    assert client.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin}).status_code == 302
+    assert response.status_code == 302
 
     return client
 
 
 def get_card_number(person: Person) -> str:
-    current_card = Card.objects.filter(person=person, revoked_at=None).first()
-    return (current_card or issue_neighbour_card(person, by=SYSTEM, now=timezone.now()).card).number
+    card = Card.objects.filter(person=person, revoked_at=None).first()
+    if card is None:
+        card = issue_neighbour_card(person, by=SYSTEM, now=timezone.now()).card
+    return card.number
 
 
 def is_register_consistent() -> bool:
@@ -69,6 +72,7 @@ class Town:
 
     @property
     def how(self) -> dict[str, Any]:
+        """The `by` and `now` of an action that the clerk takes at the town's current time."""
         return {"by": self.world.clerk, "now": self.now}
 
     def advance_clock(self, **span: float) -> Town:
@@ -111,12 +115,15 @@ class Town:
     def reserve(
         self, copy: Copy, person: Person, first: str, last: str = "", *, hours: tuple[int, ...] = (), weeks: int = 1
     ) -> list[Loan]:
-        wish = reservations.RequestedPeriod(day(first), day(last or first), *map(time, hours), weeks=weeks)
+        """Reserve from the `first` to the `last` day; for a room, `hours` are when it begins and ends."""
+        times = [time(hour) for hour in hours]
+        wish = reservations.RequestedPeriod(day(first), day(last or first), *times, weeks=weeks)
         return reservations.reserve_item(item=copy.item, person=person, wish=wish, by=as_resident(person), now=self.now)
 
     def reserve_and_approve(self, *args: Any, **kwargs: Any) -> list[Loan]:
         """Reserve, and have the keeper agree."""
-        return reservations.approve_reservation(loan=self.reserve(*args, **kwargs)[0], **self.how).approved
+        first_loan = self.reserve(*args, **kwargs)[0]
+        return reservations.approve_reservation(loan=first_loan, **self.how).approved
 
     def record_past_loans(self, copy: Copy, count: int = 1, **columns: Any) -> None:
         """Write past loans directly, for tests of sums."""

@@ -145,7 +145,7 @@ def test_reserving_a_tool(s: Scene) -> None:
         for title in ("梯子", "电钻", "锯子")
     )
     day = s.today + timedelta(days=3)
-    loan = reserve(item=ladder, wish=reservations.RequestedPeriod(day, day, weeks=2))[0]
+    loan, _next_week = reserve(item=ladder, wish=reservations.RequestedPeriod(day, day, weeks=2))
     do(reservations.approve_reservation, loan=loan)
     do(reservations.confirm_weekly_reservation, loan=loan)
     do(reservations.decline_reservation, loan=loan, answer="梯子坏了")

@@ -42,7 +42,8 @@ def photograph_barcode(code: str, kind: str = "Code128") -> io.BytesIO:
     symbol = zxingcpp.create_barcode(code, getattr(zxingcpp.BarcodeFormat, kind))
     image = Image.fromarray(zxingcpp.write_barcode_to_image(symbol, scale=5))
     file = io.BytesIO()
-    image.rotate(7, expand=True, fillcolor=255).filter(ImageFilter.GaussianBlur(1)).save(file, "JPEG")
+    tilted_image = image.rotate(7, expand=True, fillcolor=255)
+    tilted_image.filter(ImageFilter.GaussianBlur(1)).save(file, "JPEG")
     file.seek(0)
     file.name = "photo.jpg"
     return file
@@ -61,27 +62,44 @@ def test_two_scans_lend_and_one_scan_returns(town: Town, desk: Desk) -> None:
     book = town.add_item("老街", town.village)
     ladder = town.add_item("梯子", town.village, kind="tool")
 
-    assert "借给王桂芳" in desk.scan(get_card_number(town.world.wang))
-    assert "借出：《老街》" in desk.scan(book.barcode)
-    assert "如需归还，请先按回车" in desk.scan(book.barcode)
-    assert "借给李志强" in desk.scan(get_card_number(town.world.li)), "a card where the book belongs"
+    page = desk.scan(get_card_number(town.world.wang))
+    assert "借给王桂芳" in page
+
+    page = desk.scan(book.barcode)
+    assert "借出：《老街》" in page
+
+    page = desk.scan(book.barcode)
+    assert "如需归还，请先按回车" in page
+
+    page = desk.scan(get_card_number(town.world.li))
+    assert "借给李志强" in page, "a card where the book belongs"
 
     desk.scan(ladder.barcode)
     assert get_borrowers_by_title() == {"老街": "王桂芳", "梯子": "李志强"}
 
+    # An empty scan ends the reader's turn, so the next scans are returns.
     desk.scan()
-    assert "归还：《老街》" in desk.scan(book.barcode)
-    assert "登记验收情况" in desk.scan(ladder.barcode)
-    assert "未借出。如需办理借出" in desk.scan(book.barcode)
+    page = desk.scan(book.barcode)
+    assert "归还：《老街》" in page
+
+    page = desk.scan(ladder.barcode)
+    assert "登记验收情况" in page
+
+    page = desk.scan(book.barcode)
+    assert "未借出。如需办理借出" in page
     assert not get_borrowers_by_title()
     assert is_register_consistent()
 
 
 def test_a_reader_who_left_the_counter_gets_nothing_more(town: Town, desk: Desk, monkeypatch: Any) -> None:
     book = town.add_item("老街", town.village)
+
+    # The search for another reader ends her turn, even if it finds nobody.
     desk.scan(get_card_number(town.world.wang))
     desk.scan("没这个人 9-999")
     desk.scan(book.barcode)
+
+    # So does the passing of time.
     desk.scan(get_card_number(town.world.wang))
     monkeypatch.setattr(counter, "READER_TOKEN_LIFETIME", -DAY)
     desk.scan(book.barcode)
@@ -97,13 +115,16 @@ def test_without_a_card_a_keeper_needs_name_and_door_and_is_shown_no_door(town: 
 
     page = desk.scan("王桂芳 ３－２０１")
     assert "借给王桂芳" in page
-    assert "201" not in page.partition("<main")[2].partition("<form")[0]
+    _header, _tag, main = page.partition("<main")
+    above_the_form, _tag, _form = main.partition("<form")
+    assert "201" not in above_the_form
 
 
 def test_typed_line_and_photos_of_barcodes_lend_too(town: Town, desk: Desk) -> None:
-    typed_book, photographed_book, isbn_book = (
-        town.add_item(title, town.village, isbn=isbn) for title, isbn in (("甲", ""), ("乙", ""), ("丙", ISBN))
-    )
+    typed_book = town.add_item("甲", town.village)
+    photographed_book = town.add_item("乙", town.village)
+    isbn_book = town.add_item("丙", town.village, isbn=ISBN)
+
     desk.scan(f"{get_card_number(town.world.wang)} {typed_book.barcode}")
     desk.scan(photo=photograph_barcode(photographed_book.barcode))
     desk.scan(photo=photograph_barcode(isbn_book.item.isbn, "EAN13"))
@@ -119,8 +140,9 @@ def test_a_rule_names_its_reason_and_the_keeper_may_lend_all_the_same(town: Town
     assert "每次限借 5 件" in page
     assert len(get_borrowers_by_title()) == 5
 
-    desk.scan(copy=str(books[5].uuid), anyway="1")
-    assert Loan.objects.get(overruled=True).copy == books[5]
+    sixth_book = books[-1]
+    desk.scan(copy=str(sixth_book.uuid), anyway="1")
+    assert Loan.objects.get(overruled=True).copy == sixth_book
 
 
 def test_a_barcode_printed_twice_shows_both(town: Town, desk: Desk) -> None:
@@ -130,7 +152,10 @@ def test_a_barcode_printed_twice_shows_both(town: Town, desk: Desk) -> None:
     desk.scan(get_card_number(town.world.wang))
     page = desk.scan("0001")
 
-    assert ("甲书" in page, "乙书" in page, "别处的书" in page, get_borrowers_by_title()) == (True, True, False, {})
+    assert "甲书" in page
+    assert "乙书" in page
+    assert "别处的书" not in page
+    assert get_borrowers_by_title() == {}
 
     desk.scan(copy=str(second_book.uuid))
     assert set(get_borrowers_by_title()) == {"乙书"}
@@ -139,17 +164,21 @@ def test_a_barcode_printed_twice_shows_both(town: Town, desk: Desk) -> None:
 def test_a_known_isbn_is_one_more_copy_and_a_wrong_one_asks_five_fields(town: Town, desk: Desk) -> None:
     path = reverse("sharing:add", args=[town.village.uuid])
 
-    assert desk.client.post(path, {"code": "7-02-000220-X"}).context["form"]["isbn"].value() == ISBN
+    response = desk.client.post(path, {"code": "7-02-000220-X"})
+    assert response.context["form"]["isbn"].value() == ISBN
 
     book_form = {"title": "红楼梦", "year": "１９９６年", "call_number": "文学", "isbn": ISBN, "count": "1"}
     desk.client.post(f"{path}?what=book", book_form)
     desk.client.post(path, {"photo": photograph_barcode(ISBN, "EAN13")})
     assert list(Copy.objects.values_list("item__year", "item__call_number")) == [(1996, "I")] * 2
 
-    response = desk.client.post(path, {"code": "9787020002208"})
+    response = desk.client.post(path, {"code": "9787020002208"})  # a wrong check digit
     assert "不是有效的书号" in response.content.decode()
     assert not response.context["form"]["isbn"].value()
-    assert "这是邻里卡" in desk.client.post(path, {"code": get_card_number(town.world.wang)}).content.decode()
+
+    response = desk.client.post(path, {"code": get_card_number(town.world.wang)})
+    assert "这是邻里卡" in response.content.decode()
+
     for query in ("红楼", "978-7-02-000220-7"):
         assert list(Client().get("/borrow/", {"q": query}).context["page"]) == [Item.objects.get()]
 
@@ -159,9 +188,13 @@ def test_labels_can_be_scanned(town: Town, desk: Desk) -> None:
     town.add_item("老街" * 30, town.village, count=2, call_number="I247.5/12")
     path = reverse("sharing:sheet", args=[town.village.uuid, "labels"])
     pdf = desk.client.get(path, {"since": "2020-01-01", "part": "1"}).content
-    page = subprocess.run(["pdftoppm", "-r", "200", "-H", "400", "-png"], input=pdf, capture_output=True, check=True)
+    rendering = subprocess.run(
+        ["pdftoppm", "-r", "200", "-H", "400", "-png"], input=pdf, capture_output=True, check=True
+    )
 
-    assert set(scanning.read_barcodes_from_photo(page.stdout)) == set(Copy.objects.values_list("barcode", flat=True))
+    scanned_barcodes = scanning.read_barcodes_from_photo(rendering.stdout)
+
+    assert set(scanned_barcodes) == set(Copy.objects.values_list("barcode", flat=True))
 
 
 def test_borrower_who_moved_away_is_on_the_late_list_and_hidden_from_neighbours(town: Town, desk: Desk) -> None:
@@ -172,8 +205,12 @@ def test_borrower_who_moved_away_is_on_the_late_list_and_hidden_from_neighbours(
     path = reverse("sharing:sheet", args=[town.village.uuid, "late"])
     keeper_sheet = extract_pdf_text(desk.client.get(path).content)
 
-    assert ("王桂芳" in keeper_sheet, wang.phone in keeper_sheet) == (True, False)
-    assert wang.phone in extract_pdf_text(signed_in("yx-worker", "worker", town.world.yx).get(path).content)
+    assert "王桂芳" in keeper_sheet
+    assert wang.phone not in keeper_sheet
+
+    worker = signed_in("yx-worker", "worker", town.world.yx)
+    worker_sheet = extract_pdf_text(worker.get(path).content)
+    assert wang.phone in worker_sheet
     assert list(Look.objects.order_by("pk").values_list("subject", "field")) == [
         (wang.uuid, "loans"),
         (wang.uuid, "phone"),

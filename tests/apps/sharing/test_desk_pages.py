@@ -21,7 +21,9 @@ def test_a_keeper_with_a_card_gets_the_residents_frame_and_no_telephones(town: T
     assert "desk.html" not in template_names
     assert "王桂芳" in page.text
     assert "拨打" not in page.text
-    assert "拨打" in signed_in("office-1", "office", town.world.street).get(address).text
+
+    office = signed_in("office-1", "office", town.world.street)
+    assert "拨打" in office.get(address).text
 
 
 def test_the_export_follows_the_search_and_is_logged_for_the_borrower(town: Town) -> None:
@@ -33,25 +35,24 @@ def test_the_export_follows_the_search_and_is_logged_for_the_borrower(town: Town
 
     worker = signed_in("office-1", "office", town.world.street)
     csv_text = worker.get(address, {"q": "老街", "save": "csv"}).content.decode()
-    assert ("王桂芳" in csv_text, "李志强" in csv_text) == (True, False)
+    assert "王桂芳" in csv_text
+    assert "李志强" not in csv_text
     assert list(Look.objects.values_list("subject", "field")) == [(town.world.wang.uuid, "loans")]
 
 
 def test_several_loans_are_renewed_at_once_and_a_refusal_names_its_book(town: Town) -> None:
-    renewable_loan, exhausted_loan = (
-        town.lend(town.add_item(title, town.village), town.world.wang).loan for title in ("老街", "新街")
-    )
+    renewable_loan = town.lend(town.add_item("老街", town.village), town.world.wang).loan
+    exhausted_loan = town.lend(town.add_item("新街", town.village), town.world.wang).loan
     Loan.objects.filter(pk=exhausted_loan.pk).update(renewals=9)
     Loan.objects.update(due_on=town.now.date(), out_at=town.now - 9 * DAY)
     form_values = {"do": "renew", "id": [renewable_loan.uuid, exhausted_loan.uuid]}
-    page = (
-        sign_in_with_card(town.keeper)
-        .post(reverse("sharing:loans", args=[town.village.uuid]), form_values, follow=True)
-        .text
-    )
+    keeper = sign_in_with_card(town.keeper)
+
+    page = keeper.post(reverse("sharing:loans", args=[town.village.uuid]), form_values, follow=True).text
 
     assert list(Loan.objects.order_by("pk").values_list("renewals", flat=True)) == [1, 9]
-    assert ("《老街》已续借至" in page, "《新街》：" in page) == (True, True)
+    assert "《老街》已续借至" in page
+    assert "《新街》：" in page
 
 
 def test_a_box_is_packed_sent_and_taken_in_from_its_record(town: Town) -> None:
@@ -59,9 +60,8 @@ def test_a_box_is_packed_sent_and_taken_in_from_its_record(town: Town) -> None:
     unpacked_book = town.add_item("新街")
     city_keeper = signed_in("gh-worker", "worker", town.world.gh)
     village_keeper = sign_in_with_card(town.keeper)
-    address = city_keeper.post(
-        reverse("sharing:boxes", args=[town.city.uuid]), {"target": town.village.uuid, "fill": 0}
-    ).url
+    boxes_url = reverse("sharing:boxes", args=[town.city.uuid])
+    address = city_keeper.post(boxes_url, {"target": town.village.uuid, "fill": 0}).url
     city_keeper.post(address, {"do": "pack", "code": f"{book.barcode}\n{unpacked_book.barcode}"})
     city_keeper.post(address, {"do": "unpack", "code": unpacked_book.barcode})
 
@@ -71,7 +71,8 @@ def test_a_box_is_packed_sent_and_taken_in_from_its_record(town: Town) -> None:
     assert village_keeper.get(address).context["action_menu"].primary.label == "签收书箱"
 
     village_keeper.post(address, {"do": "move"})
-    assert (Box.objects.get().sent_at, list(Copy.objects.filter(station=town.village))) == (None, [book])
+    assert Box.objects.get().sent_at is None
+    assert list(Copy.objects.filter(station=town.village)) == [book]
     assert is_register_consistent()
 
 
@@ -94,12 +95,14 @@ def test_no_list_sends_a_query_per_row(town: Town) -> None:
     keeper = sign_in_with_card(town.keeper)
     for name in ("loans", "stock"):
         with no_query_per_row():
-            assert len(keeper.get(reverse(f"sharing:{name}", args=[town.village.uuid])).context["page"]) == 5
+            response = keeper.get(reverse(f"sharing:{name}", args=[town.village.uuid]))
+            assert len(response.context["page"]) == 5
 
 
 def test_the_history_of_rules_gives_the_terms_on_one_line(town: Town) -> None:
     town.set_rule("2027-03-05", least_age=6)
 
-    page = signed_in("office-1", "office", town.world.street).get(reverse("sharing:rules", args=[town.city.uuid]))
+    office = signed_in("office-1", "office", town.world.street)
+    page = office.get(reverse("sharing:rules", args=[town.city.uuid]))
 
     assert "<p>每次限借 5 件，借期 30 天。 可续借 2 次。 须年满 6 岁。<br>居委会定的</p>" in page.text

@@ -25,8 +25,10 @@ def list_loan_rows() -> list[tuple[object, ...]]:
 
 
 def undo_and_verify(town: Town, person: Person) -> list[str]:
+    """Undo a departure five minutes later, and return what the undoing reports."""
     messages: list[str] = []
-    undo_departure(person=person, report=messages.append, **town.advance_clock(minutes=5).how)
+    town.advance_clock(minutes=5)
+    undo_departure(person=person, report=messages.append, **town.how)
 
     assert is_register_consistent()
 
@@ -41,10 +43,13 @@ def test_undone_departure_restores_held_books_and_agreed_days(town: Town) -> Non
     town.reserve_and_approve(town.add_room("活动室"), wang, "2027-03-05", hours=(9, 11), weeks=3)
     town.reserve_and_approve(town.add_item("梯子", kind="tool"), wang, "2027-03-06")
     rows_before = list_loan_rows()
-    record_departure(person=wang, **town.advance_clock(minutes=5).how)
+    town.advance_clock(minutes=5)
+    record_departure(person=wang, **town.how)
 
     assert Loan.objects.get(person=town.world.li).state == "ready"
-    assert undo_and_verify(town, wang) == []
+
+    messages = undo_and_verify(town, wang)
+    assert messages == []
     assert list_loan_rows() == rows_before
     assert not Notification.objects.filter(person=town.world.li, done_at=None)
 
@@ -55,21 +60,26 @@ def test_what_was_given_to_another_meanwhile_stays_given(town: Town) -> None:
     wang = town.world.wang
     book_request = town.request_book(book, wang)
     (ladder_reservation,) = town.reserve_and_approve(ladder, wang, "2027-03-06")
-    record_departure(person=wang, **town.advance_clock(minutes=5).how)
+    town.advance_clock(minutes=5)
+    record_departure(person=wang, **town.how)
     town.lend(book, town.world.li)
     town.reserve_and_approve(ladder, town.world.li, "2027-03-06")
 
-    assert undo_and_verify(town, wang) == [
+    messages = undo_and_verify(town, wang)
+
+    assert messages == [
         "原预留的图书期间已借给他人。该居民按原顺序继续排队，将通知本人。",
         "2027年3月6日的“梯子”期间已被他人预约，未能恢复，将通知本人。",
     ]
-    assert [reload_loan(book_request).state, reload_loan(ladder_reservation).state] == ["asked", "missed"]
+    assert reload_loan(book_request).state == "asked"
+    assert reload_loan(ladder_reservation).state == "missed"
 
 
 def test_a_group_hears_that_its_room_went_with_whoever_booked_it(town: Town) -> None:
     room = town.add_room("活动室")
     team = town.village.group
-    wish = reservations.RequestedPeriod(*[day("2027-03-05")] * 2, time(9), time(11))
+    friday = day("2027-03-05")
+    wish = reservations.RequestedPeriod(first=friday, last=friday, begins=time(9), ends=time(11))
     reservations.reserve_item(item=room.item, person=town.world.wang, group=team, wish=wish, **town.how)
     record_departure(person=town.world.wang, **town.how)
 
@@ -84,18 +94,20 @@ def test_a_merge_leaves_one_turn_and_the_freed_copy_goes_to_the_next(town: Town)
     book = town.add_item("老街", count=2)
     wang = town.world.wang
     twin = town.add_resident("王桂芳")
-    twin_request, wang_request, li_request = (
-        town.advance_clock(minutes=1).request_book(book, person) for person in (twin, wang, town.world.li)
-    )
+    twin_request = town.advance_clock(minutes=1).request_book(book, twin)
+    wang_request = town.advance_clock(minutes=1).request_book(book, wang)
+    li_request = town.advance_clock(minutes=1).request_book(book, town.world.li)
+
     merge_people(keep=wang, other=twin, **town.how)
 
-    assert [reload_loan(loan).state for loan in (twin_request, wang_request, li_request)] == [
-        "ready",
-        "dropped",
-        "ready",
-    ]
+    assert reload_loan(twin_request).state == "ready"
+    assert reload_loan(wang_request).state == "dropped"
+    assert reload_loan(li_request).state == "ready"
     assert reload_loan(twin_request).person == wang
     assert is_register_consistent()
 
-    unmerge_people(merge=Merge.objects.get(), **town.advance_clock(minutes=1).how)
-    assert [reload_loan(loan).state for loan in (twin_request, wang_request, li_request)] == ["ready", "asked", "ready"]
+    town.advance_clock(minutes=1)
+    unmerge_people(merge=Merge.objects.get(), **town.how)
+    assert reload_loan(twin_request).state == "ready"
+    assert reload_loan(wang_request).state == "asked"
+    assert reload_loan(li_request).state == "ready"

@@ -46,9 +46,8 @@ def test_shelf_order_is_by_class_characters_and_then_by_numeric_value() -> None:
 
 
 def test_shelf_keys_stay_as_they_are_stored() -> None:
-    assert [compute_shelf_sort_key(call_number) for call_number in ("", "I", "I2.5/12")] == [
-        "",
-        "41",
-        "411821001616161718",
-    ]
-    assert len(compute_shelf_sort_key("I/" + "1A" * 19)) == 160
+    # A character becomes two digits, counted from the space; a book number is padded with zeros.
+    assert compute_shelf_sort_key("") == ""
+    assert compute_shelf_sort_key("I") == "41"
+    assert compute_shelf_sort_key("I2.5/12") == "411821001616161718"
+    assert len(compute_shelf_sort_key("I/" + "1A" * 19)) == 160, "a longer key is cut"

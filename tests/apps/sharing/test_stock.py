@@ -36,12 +36,15 @@ def test_each_station_numbers_its_labels_from_one_without_gaps(town: Town) -> No
     town.add_item("渡口", town.village)
     codes = list(Copy.objects.order_by("pk").values_list("barcode", flat=True))
 
+    # A label is the station's number, a serial of six digits and a check digit.
     assert codes == ["1010000011", "1010000028", "TS001", "1010000035", "1020000018"]
 
 
 def test_one_to_200_copies_are_listed_at_once_and_a_barcode_is_for_one(town: Town) -> None:
-    is_refused = [bool(refusal_of(town.add_item, "老街", count=count)) for count in (0, 1, 200, 201)]
-    assert (is_refused, Copy.objects.count()) == ([True, False, False, True], 201)
+    refused_counts = [count for count in (0, 1, 200, 201) if refusal_of(town.add_item, "老街", count=count)]
+
+    assert refused_counts == [0, 201]
+    assert Copy.objects.count() == 1 + 200
     assert "一个条码只能对应一件" in refusal_of(town.add_item, "渡口", barcode="TS001", count=2)
 
 
@@ -62,6 +65,7 @@ def test_the_newspaper_counts_the_new_books_of_its_time_and_names_the_latest_six
     town.set_clock("2027-04-01 00:01").add_item("下一期的")
     (story,) = news.list_new_book_stories(NewsPeriod("BG/GH/", moment("2027-03-01"), moment("2027-04-01")))
 
+    # Two copies each of books 1 to 6, and one of book 7.
     assert story.text[0] == "桂花图书室新上架13本书，有《书7》《书6》《书5》《书4》《书3》《书2》。"
 
 
@@ -71,11 +75,12 @@ def test_a_box_is_filled_with_the_longest_unread_titles_that_the_target_lacks(to
     town.request_book(town.add_item("有人等", count=2), town.world.wang)
     for title, when in (("丙", "2027-03-04"), ("乙", "2027-03-03"), ("甲", "2027-03-02")):
         town.set_clock(when).add_item(title, count=2)
-    filled_boxes = [
-        boxes.create_book_box(station=town.city, target=town.village, fill=fill, **town.how) for fill in (0, 2)
-    ]
 
-    assert list(map(list_box_titles, filled_boxes)) == [[], ["乙", "甲"]]
+    unfilled_box = boxes.create_book_box(station=town.city, target=town.village, fill=0, **town.how)
+    filled_box = boxes.create_book_box(station=town.city, target=town.village, fill=2, **town.how)
+
+    assert list_box_titles(unfilled_box) == []
+    assert list_box_titles(filled_box) == ["乙", "甲"]
 
 
 def test_many_copies_of_one_title_do_not_leave_a_box_short(town: Town) -> None:
@@ -92,23 +97,27 @@ def test_a_box_holds_200_books_and_is_to_be_taken_in_within_seven_days(town: Tow
     town.add_item("老街", count=200)
     all_copies = list(Copy.objects.all())
     extra_copy = town.add_item("渡口")
-    box = boxes.create_book_box(station=town.village, target=town.city, **town.how)
+    empty_box = boxes.create_book_box(station=town.village, target=town.city, **town.how)
 
-    assert "书箱为空" in refusal_of(boxes.send_or_receive_book_box, box=box, station=town.village, **town.how)
+    assert "书箱为空" in refusal_of(boxes.send_or_receive_book_box, box=empty_box, station=town.village, **town.how)
 
     box = boxes.create_book_box(station=town.city, target=town.village, **town.how)
-    assert boxes.pack_book_box(box=box, copies=all_copies, **town.how) == []
+    refused_copies = boxes.pack_book_box(box=box, copies=all_copies, **town.how)
+    assert refused_copies == []
     assert refusal_of(boxes.pack_book_box, box=box, copies=[extra_copy], **town.how) == "每个书箱最多装 200 册。"
 
     boxes.pack_book_box(box=box, copies=all_copies[:3], out=True, **town.how)
     assert town.due_days("sharing.box") == []
-    assert boxes.send_or_receive_book_box(box=box, station=town.city, **town.how)[1] == 197
+
+    _box, sent_count = boxes.send_or_receive_book_box(box=box, station=town.city, **town.how)
+    assert sent_count == 197
     assert town.due_days("sharing.box") == ["2027-03-08"]
-    assert (
-        boxes.send_or_receive_book_box(box=box, station=town.village, **town.set_clock("2027-03-03 10:00").how)[1]
-        == 197
-    )
-    assert (town.due_days("sharing.box"), Copy.objects.filter(seen_at=town.now).count()) == ([], 197)
+
+    town.set_clock("2027-03-03 10:00")
+    _box, received_count = boxes.send_or_receive_book_box(box=box, station=town.village, **town.how)
+    assert received_count == 197
+    assert town.due_days("sharing.box") == []
+    assert Copy.objects.filter(seen_at=town.now).count() == 197
 
 
 def test_a_book_leaves_its_box_when_it_is_scanned_elsewhere_or_on_the_way(town: Town) -> None:
@@ -143,21 +152,22 @@ def test_no_more_is_written_off_than_was_seen(town: Town) -> None:
     first_barcode, second_barcode, _third = Copy.objects.order_by("pk").values_list("barcode", flat=True)
     stocktaking.record_stocktake_scans(station=town.city, scans=[first_barcode], **town.how)
 
-    assert "未盘数量多于已盘数量" in refusal_of(
-        stocktaking.finish_stocktake, station=town.city, write_off=True, **town.how
-    )
+    refusal = refusal_of(stocktaking.finish_stocktake, station=town.city, write_off=True, **town.how)
+    assert "未盘数量多于已盘数量" in refusal
 
     town.add_item("乙")
     stocktaking.record_stocktake_scans(station=town.city, scans=[second_barcode], **town.how)
     finished_stocktake = stocktaking.finish_stocktake(station=town.city, write_off=True, **town.how)
-    assert (finished_stocktake.seen, finished_stocktake.missing, Copy.objects.filter(state="lost").count()) == (2, 2, 2)
+    assert (finished_stocktake.seen, finished_stocktake.missing) == (2, 2)
+    assert Copy.objects.filter(state="lost").count() == 2
 
 
 def test_imported_books_are_not_reported_as_new(town: Town) -> None:
     sheet = read_spreadsheet("书名,借用点\n三十年前买的,桂花图书室\n".encode())
-    plan = import_list(
-        IMPORT_TYPES["books"], sheet, guess_column_mapping(BOOKS, sheet.head), by=SYSTEM, now=moment("2027-03-02")
-    )
+    column_mapping = guess_column_mapping(BOOKS, sheet.head)
+
+    plan = import_list(IMPORT_TYPES["books"], sheet, column_mapping, by=SYSTEM, now=moment("2027-03-02"))
 
     assert (plan.problems, plan.new) == ([], 1)
-    assert list(news.list_new_book_stories(NewsPeriod("BG/GH/", moment("2027-03-01"), moment("2027-04-01")))) == []
+    march = NewsPeriod("BG/GH/", moment("2027-03-01"), moment("2027-04-01"))
+    assert list(news.list_new_book_stories(march)) == []
