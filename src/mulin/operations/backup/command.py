@@ -84,7 +84,9 @@ def run_backup_command(args: argparse.Namespace) -> int:
     if args.new_key:
         return create_backup_key(args.new_key)
     prepare()
-    return _print_recovery_key() if args.recovery_key else _create_and_copy_backup(args)
+    if args.recovery_key:
+        return _print_recovery_key()
+    return _create_and_copy_backup(args)
 
 
 def _create_and_copy_backup(args: argparse.Namespace) -> int:
@@ -165,5 +167,10 @@ def run_restore_drill_command(args: argparse.Namespace) -> int:
         )
     for problem in drill.wrong:
         print_error(problem)
-    print_line("✓ 演练成功 · the drill passed" if drill.good else "✗ 演练未通过 · the drill failed")
-    return DONE if drill.good else WRONG
+
+    if not drill.good:
+        print_line("✗ 演练未通过 · the drill failed")
+        return WRONG
+
+    print_line("✓ 演练成功 · the drill passed")
+    return DONE

@@ -75,45 +75,47 @@ def _require_usable_backup_mirror(mirror: BackupFolder, backup: BackupResult) ->
 
     sort_keys = [order.read_sort_key_from_manifest(folder / MANIFEST) for folder in mirror.list_complete_sets()]
     installations = {installation for installation, _rank in sort_keys}
-    if installations - {"", backup.manifest.first}:
+    other_installations = installations - {"", backup.manifest.first}  # "" stands for an unreadable manifest
+    if other_installations:
         raise Unusable("该位置已有其他街道的备份，请另选文件夹。 It holds the backups of another installation.")
 
 
-def _copy_keys_file_of_backup(backup: BackupResult, shelf: BackupFolder) -> Path:
-    return _copy_keys_file(backup.keys, shelf)
+def _copy_keys_file_of_backup(backup: BackupResult, mirror: BackupFolder) -> Path:
+    return _copy_keys_file(backup.keys, mirror)
 
 
 def _copy_keys_file(keys: Path, mirror: BackupFolder) -> Path:
     partial_path = mirror.keys / f".making-{keys.name}"
     target = mirror.keys / keys.name
-    size, sha256 = write_backup_part(partial_path, read_file_chunks(keys), None)
+    size, sha256 = write_backup_part(partial_path, read_file_chunks(keys), recipient=None)
     manifest.require_intact_backup_file(partial_path, size, sha256)
     replace_path(partial_path, target)
     sync_to_disk(mirror.keys)
     return target
 
 
-def _copy_backup_set(backup: BackupResult, shelf: BackupFolder) -> Path:
-    partial_folder = shelf.sets / f".making-{backup.folder.name}"
-    target = shelf.sets / backup.folder.name
-    previous_set = shelf.find_last_made_set()
+def _copy_backup_set(backup: BackupResult, mirror: BackupFolder) -> Path:
+    partial_folder = mirror.sets / f".making-{backup.folder.name}"
+    target = mirror.sets / backup.folder.name
+    previous_set = mirror.find_last_made_set()
 
     partial_folder.mkdir(mode=0o700)
-    write_backup_part(partial_folder / MANIFEST, read_file_chunks(backup.folder / MANIFEST), None)
+    write_backup_part(partial_folder / MANIFEST, read_file_chunks(backup.folder / MANIFEST), recipient=None)
 
     parts = [(part.name, part.size, part.sha256) for part in backup.manifest.parts]
     parts += [(f"{FILES}/{name}", size, sha) for name, size, sha in opening.list_backup_set_attachments(backup.folder)]
     for name, size, sha in parts:
         (partial_folder / name).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        # An attachment that the mirror's last set already holds is linked, not copied.
         if previous_set is not None and name.startswith(f"{FILES}/"):
             with suppress(OSError, Unusable):  # new, damaged, or a file system without hard links
                 manifest.require_intact_backup_file(previous_set / name, size, sha)
                 os.link(previous_set / name, partial_folder / name)
                 continue
-        write_backup_part(partial_folder / name, read_file_chunks(backup.folder / name), None)
+        write_backup_part(partial_folder / name, read_file_chunks(backup.folder / name), recipient=None)
         manifest.require_intact_backup_file(partial_folder / name, size, sha)
 
     # The copy gets its real name last, so an interrupted copy is never taken for a set.
     replace_path(partial_folder, target)
-    sync_to_disk(shelf.sets)
+    sync_to_disk(mirror.sets)
     return target

@@ -49,7 +49,9 @@ def reapply_erasures_after_restore(keys: KeysFile, *, now: datetime, wrong: list
 def _find_erased_uuids(model: Any, keys: KeysFile) -> set[UUID]:
     """Return the uuids of a model's restored rows that the keys file no longer lists."""
     listed_uuids = keys.living.get(get_stored_label(model))
-    return set() if listed_uuids is None else set(model._base_manager.values_list("uuid", flat=True)) - listed_uuids
+    if listed_uuids is None:  # the keys file says nothing about this model
+        return set()
+    return set(model._base_manager.values_list("uuid", flat=True)) - listed_uuids
 
 
 def _fetch_rows_by_uuids(rows: QuerySet[Any], uuids: set[UUID]) -> Iterator[Any]:
@@ -102,7 +104,9 @@ def _reapply_personal_text_erasures(keys: KeysFile, now: datetime) -> int:
         for sealed_text in texts_to_erase.values():
             erase_sealed_text(sealed_text, now=now)
 
-    return len(keyless_uuids) + sum(voice.words.uuid not in keyless_uuids for voice in withdrawn_voices)
+    # A withdrawal whose words were erased too is already counted among the texts.
+    withdrawn_with_words_count = sum(voice.words.uuid not in keyless_uuids for voice in withdrawn_voices)
+    return len(keyless_uuids) + withdrawn_with_words_count
 
 
 def _group_personal_texts_by_thread(uuids: set[UUID]) -> dict[Thread, set[UUID]]:
@@ -164,7 +168,8 @@ def _clear_fields_emptied_since_backup(keys: KeysFile) -> int:
     for field_label, emptied_uuids in keys.emptied.items():
         label, _, field_name = field_label.rpartition(".")
         rows: Any = get_model_by_stored_label(label)._base_manager
-        empty_value = {field_name: None if rows.model._meta.get_field(field_name).null else ""}
+        is_nullable = rows.model._meta.get_field(field_name).null
+        empty_value = {field_name: None if is_nullable else ""}
         filled_uuids = [
             uuid for uuid in rows.exclude(**empty_value).values_list("uuid", flat=True) if uuid in emptied_uuids
         ]

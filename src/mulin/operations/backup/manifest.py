@@ -119,7 +119,8 @@ def read_manifest(folder: Path) -> Manifest:
             raise changed_error
         del body["app"]
         body["sequence"] = order.get_backup_sequence_number(body)
-        return Manifest(**{**body, "parts": [BackupPart(**part) for part in body["parts"]]})
+        body["parts"] = [BackupPart(**part) for part in body["parts"]]
+        return Manifest(**body)
     except (KeyError, TypeError, canon.NotCanonical) as error:
         raise changed_error from error
 

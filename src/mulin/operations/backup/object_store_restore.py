@@ -37,7 +37,11 @@ def require_empty_object_store(entry: dict[str, Any] | None) -> None:
     Unusable
         There are files.
     """
-    if entry and (store := _open_object_store(entry)).list_files():
+    if not entry:
+        return
+
+    store = _open_object_store(entry)
+    if store.list_files():
         raise Unusable(
             f"{store.describe()} 中已有文件，不会覆盖。请另设 MULIN_S3_PREFIX。 "
             "The object store holds files there; name a new MULIN_S3_PREFIX."

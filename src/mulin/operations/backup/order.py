@@ -34,8 +34,9 @@ def get_backup_sequence_number(header: Mapping[str, Any]) -> int:
 
 def compute_backup_sort_key(heads: Mapping[str, list[Any]], sequence: int) -> BackupRank:
     """Compute a backup's sort key from the heads of its hash chains and its sequence number."""
-    register_length = int(heads.get("register", [0])[0])
-    total_length = sum(int(head[0]) for head in heads.values())
+    length_by_chain = {name: int(head[0]) for name, head in heads.items()}  # a head is [sequence number, hash]
+    register_length = length_by_chain.get("register", 0)
+    total_length = sum(length_by_chain.values())
     return BackupRank(register_length, total_length, sequence)
 
 

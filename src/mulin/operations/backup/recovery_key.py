@@ -52,7 +52,7 @@ def encrypt_secret_keys(secret_keys: Sequence[str]) -> bytes:
     """Encrypt the present secret key and the former ones under the recovery key of the first."""
     nonce = secrets.token_bytes(NONCE_BYTES)
     cipher = _build_cipher(derive_recovery_key(secret_keys[0]))
-    return nonce + cipher.encrypt(nonce, json.dumps(list(secret_keys)).encode(), None)
+    return nonce + cipher.encrypt(nonce, json.dumps(list(secret_keys)).encode(), associated_data=None)
 
 
 def decrypt_secret_keys(data: bytes, typed: str) -> list[str]:
@@ -65,8 +65,10 @@ def decrypt_secret_keys(data: bytes, typed: str) -> list[str]:
     """
     from cryptography.exceptions import InvalidTag
 
+    nonce = data[:NONCE_BYTES]
+    cipher_text = data[NONCE_BYTES:]
     try:
-        plain_text = _build_cipher(typed).decrypt(data[:NONCE_BYTES], data[NONCE_BYTES:], None)
+        plain_text = _build_cipher(typed).decrypt(nonce, cipher_text, associated_data=None)
         return list(json.loads(plain_text))
     except InvalidTag as error:
         raise Unusable(WRONG_KEY) from error

@@ -35,7 +35,8 @@ def run_restore_command(args: argparse.Namespace) -> int:
     """Run `mulin restore`: restore a backup set into a new or unused home, or an empty database."""
     role = migrating.switch_to_owner_role()
     store = object_store_restore.pop_object_store_settings()
-    plan = restore_plan.choose_restore_target(args.to_home, args.settings_path, None)
+    # The home is chosen twice: now to find an interrupted restore, and again once the backup has been read.
+    plan = restore_plan.choose_restore_target(args.to_home, args.settings_path, backup=None)
     work_folder = plan.home / restore_marker.WORK_FOLDER
     if (work_folder / restore_marker.SETTLING).exists():
         return _resume_restore(work_folder, plan.home, store)

@@ -63,7 +63,7 @@ def discard_unfinished_restore() -> None:
         cursor.execute(
             "SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE application_name = %s "
             "AND datname = current_database() AND pid <> pg_backend_pid()",
-            [format_postgres_application_name(target)[:63]],
+            [format_postgres_application_name(target)[:63]],  # PostgreSQL cuts the name to 63 bytes
         )
         for name in {schemas.get_schema_comment(cursor, marker_schema), target} - {""}:
             cursor.execute(f'DROP SCHEMA IF EXISTS "{schemas.validate_schema_name(name)}" CASCADE')

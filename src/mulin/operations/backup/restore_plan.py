@@ -6,6 +6,7 @@ import os
 import secrets
 import shutil
 import tempfile
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
@@ -47,6 +48,10 @@ class BackupKeys:
     secret_keys: list[str]
 
 
+def _list_fallback_keys(stored_settings: Mapping[str, str]) -> list[str]:
+    return [key for key in stored_settings.get("MULIN_SECRET_KEY_FALLBACKS", "").split(",") if key]
+
+
 def _read_secret_keys(folder: Path, set_manifest: Manifest, typed: str) -> list[str]:
     """Return a set's secret keys for a recovery key as typed, or in a file, or from the former settings."""
     path = Path(typed.strip().strip('"'))
@@ -55,7 +60,7 @@ def _read_secret_keys(folder: Path, set_manifest: Manifest, typed: str) -> list[
         if secret_key := former_settings.get("MULIN_SECRET_KEY"):
             if fingerprint_secret_key(secret_key) != set_manifest.secret:
                 raise Unusable(recovery_key.WRONG_KEY)
-            return [secret_key, *filter(None, former_settings.get("MULIN_SECRET_KEY_FALLBACKS", "").split(","))]
+            return [secret_key, *_list_fallback_keys(former_settings)]
         typed = path.read_text(encoding="utf-8-sig")
 
     part = next((part for part in set_manifest.parts if part.name == recovery_key.PART), None)
@@ -82,19 +87,22 @@ def is_configured() -> bool:
     return any(os.environ.get(name) for name in CONFIGURING_VARIABLES)
 
 
+def _has_demo_secret_key(backup: BackupKeys) -> bool:
+    return backup.manifest.secret == fingerprint_secret_key(settings_file.DEMO_SECRET_KEY)
+
+
 def choose_restore_target(to_home: Path | None, settings_path: Path, backup: BackupKeys | None) -> RestorePlan:
     """Choose the folder and the settings file; a computer without settings gets those that `mulin init` would use."""
     path = settings_path.resolve()
-    if (
-        backup
-        and not is_configured()
-        and backup.manifest.secret != fingerprint_secret_key(settings_file.DEMO_SECRET_KEY)
-    ):
-        return RestorePlan((to_home or operating_system.get_data_folder()).resolve(), path, is_new_computer=True)
+    if backup and not is_configured() and not _has_demo_secret_key(backup):
+        new_home = to_home or operating_system.get_data_folder()
+        return RestorePlan(new_home.resolve(), path, is_new_computer=True)
 
     configured_home = Path(os.environ.get("MULIN_HOME", ".mulin")).resolve()
     home = to_home.resolve() if to_home else configured_home
-    return RestorePlan(home, path if home == configured_home else home / settings_file.NAME)
+    if home == configured_home:
+        return RestorePlan(home, path)
+    return RestorePlan(home, home / settings_file.NAME)
 
 
 def plan_settings(plan: RestorePlan, backup: BackupKeys) -> None:
@@ -111,11 +119,13 @@ def plan_settings(plan: RestorePlan, backup: BackupKeys) -> None:
 
     if backup.secret_keys:
         plan.choices["kept_key"] = backup.manifest.secret
-        if backup.secret_keys[0] != os.environ.get("MULIN_SECRET_KEY"):
+        present_key, *former_keys = backup.secret_keys
+        environment_key = os.environ.get("MULIN_SECRET_KEY")
+        if present_key != environment_key:
             stored_key = settings_file.read_settings_file(plan.settings_path).get("MULIN_SECRET_KEY")
-            plan.is_key_overridden = os.environ.get("MULIN_SECRET_KEY") not in {None, stored_key}
-            plan.new_settings["MULIN_SECRET_KEY"] = backup.secret_keys[0]
-            plan.new_settings["MULIN_SECRET_KEY_FALLBACKS"] = ",".join(backup.secret_keys[1:])
+            plan.is_key_overridden = environment_key is not None and environment_key != stored_key
+            plan.new_settings["MULIN_SECRET_KEY"] = present_key
+            plan.new_settings["MULIN_SECRET_KEY_FALLBACKS"] = ",".join(former_keys)
 
     # Elsewhere an operator has written the settings, and may still put the former key into them.
     if plan.is_new_computer or plan.replaces_empty or os.environ.get("MULIN_DESKTOP"):
@@ -153,10 +163,9 @@ def add_former_keys(plan: RestorePlan, backup: BackupKeys) -> bool:
         return False
 
     stored_settings = settings_file.read_settings_file(plan.settings_path)
-    fallbacks = list(filter(None, stored_settings.get("MULIN_SECRET_KEY_FALLBACKS", "").split(",")))
-    missing_keys = [
-        key for key in backup.secret_keys if key not in {stored_settings.get("MULIN_SECRET_KEY"), *fallbacks}
-    ]
+    fallbacks = _list_fallback_keys(stored_settings)
+    stored_keys = {stored_settings.get("MULIN_SECRET_KEY"), *fallbacks}
+    missing_keys = [key for key in backup.secret_keys if key not in stored_keys]
     if not missing_keys or "MULIN_SECRET_KEY" not in stored_settings:
         return False
 

@@ -55,12 +55,10 @@ def run_restore_drill_job(work: JobRun) -> None:
         backup_settings = status.read_backup_settings()
         latest_backup = status.find_latest_backup()
         other_server_id = latest_backup.server_id if latest_backup else ""
-        if (
-            other_server_id
-            and work.now() - work.job.asked_at < OTHER_SERVER_WAIT
-            and peer_checks.is_server_running(other_server_id)
-        ):
-            raise ForAnotherServer
+        if other_server_id:
+            may_still_wait = work.now() - work.job.asked_at < OTHER_SERVER_WAIT
+            if may_still_wait and peer_checks.is_server_running(other_server_id):
+                raise ForAnotherServer
 
         with work.keep_lease_alive():
             if other_server_id:  # the newest set is on an unreachable server, so make one here
@@ -81,12 +79,18 @@ def run_restore_drill_job(work: JobRun) -> None:
         raise Refusal(_("恢复演练未通过，请运行 mulin drill 查看原因。"))
 
 
+def _is_asked_by_hand(job: Job) -> bool:
+    return job.asked_by.startswith("login:")
+
+
 def _get_backup_job_title(job: Job) -> Text:
-    return _("手动备份") if job.asked_by.startswith("login:") else _("夜间备份")
+    return _("手动备份") if _is_asked_by_hand(job) else _("夜间备份")
 
 
 def _find_setup_checklist_link(job: Job) -> tuple[str, Text] | None:
-    return (reverse("checklist:steps"), _("开通清单")) if job.asked_by.startswith("login:") else None
+    if not _is_asked_by_hand(job):
+        return None
+    return reverse("checklist:steps"), _("开通清单")
 
 
 def register_backup_jobs() -> None:

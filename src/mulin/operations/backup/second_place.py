@@ -23,17 +23,21 @@ def parse_typed_folder(typed: str) -> Path:
     >>> [str(parse_typed_folder(typed)) for typed in ('“/media/备份”', "e：", "E盘")]
     ['/media/备份', 'E:\\', 'E:\\']
     """
-    text = typed.strip().strip("\"'“”‘’\u202a")
-    drive = re.fullmatch(r"([A-Za-z])(?::[\\/]?|\s*盘)", unicodedata.normalize("NFKC", text))
-    return Path(f"{drive[1].upper()}:\\" if drive else re.sub("^([A-Za-z])：", r"\1:", text))
+    text = typed.strip().strip("\"'“”‘’\u202a")  # Windows puts U+202A before a path copied from a file's properties
+    bare_drive = re.fullmatch(r"(?P<letter>[A-Za-z])(?::[\\/]?|\s*盘)", unicodedata.normalize("NFKC", text))
+    if bare_drive:
+        return Path(f"{bare_drive['letter'].upper()}:\\")
+
+    return Path(re.sub("^([A-Za-z])：", r"\1:", text))
 
 
 def _require_no_other_installation(folder: Path) -> None:
     own_installation = Entry.objects.filter(seq=1).values_list("hash", flat=True).first()
-    installations = {
-        order.read_sort_key_from_manifest(path / MANIFEST)[0] for path in BackupFolder(folder).list_complete_sets()
-    }
-    if installations - {"", own_installation}:
+    sort_keys = [
+        order.read_sort_key_from_manifest(path / MANIFEST) for path in BackupFolder(folder).list_complete_sets()
+    ]
+    installations = {installation for installation, _rank in sort_keys}
+    if installations - {"", own_installation}:  # "" stands for an unreadable manifest
         raise Refusal(_("%(folder)s 中已有另一套睦邻的备份，不能覆盖。请更换磁盘或文件夹。") % {"folder": folder})
 
 

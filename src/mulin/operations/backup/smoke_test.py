@@ -24,7 +24,8 @@ def _list_parameterless_urls(resolver: Any, prefix: str = "/") -> Iterator[tuple
         if isinstance(pattern, URLResolver):
             yield from _list_parameterless_urls(pattern, prefix + route)
         elif pattern.callback.__module__.startswith("mulin."):
-            owner = ".".join(pattern.callback.__module__.split(".")[1:3])
+            _mulin, *package_parts = pattern.callback.__module__.split(".")
+            owner = ".".join(package_parts[:2])  # such as apps.voice
             yield owner, prefix + route
 
 
@@ -74,10 +75,8 @@ def run_smoke_test() -> dict[str, Any]:
     from mulin.core.access.models import Login
 
     login_uuid = _sign_in_as_staff(client)
-    if (
-        not login_uuid
-        and Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, role_grants__isnull=False).exists()
-    ):
+    staff_with_roles = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, role_grants__isnull=False)
+    if not login_uuid and staff_with_roles.exists():
         problems.append("工作人员无法登录。 No worker can sign in.")
 
     opened_pages: dict[str, str] = {}

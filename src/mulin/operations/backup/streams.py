@@ -104,7 +104,7 @@ def read_file_chunks(path: Path) -> Iterator[bytes]:
 
 def gzip_chunks(plain: Iterable[bytes]) -> Iterator[bytes]:
     """Compress a stream of byte chunks with gzip."""
-    compressor = zlib.compressobj(1, zlib.DEFLATED, GZIP)
+    compressor = zlib.compressobj(level=1, method=zlib.DEFLATED, wbits=GZIP)
     for chunk in plain:
         yield compressor.compress(chunk)
     yield compressor.flush()
