@@ -116,7 +116,9 @@ class PublicPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
         """Allow reading to everybody, and other operations to holders of the policy's permission."""
-        return verb == "read" or (bool(self.verb) and viewer.can(self.verb, _get_place_path(row, self.column)))
+        if verb == "read":
+            return True
+        return bool(self.verb) and viewer.can(self.verb, _get_place_path(row, self.column))
 
 
 @dataclass(frozen=True)
@@ -172,9 +174,10 @@ def get_visible_or_404(rows: QuerySet[AnyModel], viewer: Viewer, purpose: str, *
     Hidden and missing rows both answer 404.
     """
     # Not `first()`: the lookup names one row, and Django takes twice as long to compile an ordered query with joins.
-    for row in filter_visible(rows, viewer, purpose).filter(**lookup).order_by()[:1]:
-        return row
-    raise Http404
+    matches = list(filter_visible(rows, viewer, purpose).filter(**lookup).order_by()[:1])
+    if not matches:
+        raise Http404
+    return matches[0]
 
 
 def require_permission(viewer: Viewer, verb: str, row: Model) -> None:

@@ -17,5 +17,6 @@ def reduce_garbage_collection() -> Iterator[None]:
     try:
         yield
     finally:
-        if previous_thresholds[0] != GC_THRESHOLD:  # otherwise an enclosing block raised it, and will restore it
+        previous_threshold, *_older_generations = previous_thresholds
+        if previous_threshold != GC_THRESHOLD:  # otherwise an enclosing block raised it, and will restore it
             gc.set_threshold(*previous_thresholds)

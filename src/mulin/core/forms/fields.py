@@ -22,6 +22,7 @@ from mulin.core.forms.readback import ReadbackField
 from mulin.core.parsing import amounts, phones
 from mulin.core.refusals import Refusal
 
+_MIDNIGHT = time(0)
 DAWN = time(5)  # an earlier hour is probably AM chosen by mistake for PM in the picker
 _PLAIN_FIGURE = r"[\d,]+(?:\.\d{1,2})? ?"
 _PLAIN_SUM = re.compile(rf"¥? ?{_PLAIN_FIGURE}(?:元|块|yuan)?")
@@ -148,10 +149,10 @@ class _TimeReadbackField(_ParsedField, ReadbackField):
             clock = value
             day_prefix = ""
 
-        is_doubtful = self.doubts_the_night and time() < clock < DAWN
+        is_doubtful = self.doubts_the_night and _MIDNIGHT < clock < DAWN
         if is_doubtful and self.bound and self.has_changed(self.bound.initial, text):
             return day_prefix + _("凌晨 %(time)s（不是下午）") % {"time": f"{clock:%H:%M}"}
-        if clock == time() or _PLAIN_CLOCK.fullmatch(parsing.normalize_for_parsing(text)):
+        if clock == _MIDNIGHT or _PLAIN_CLOCK.fullmatch(parsing.normalize_for_parsing(text)):
             return ""
         return f"{day_prefix}{clock:%H:%M}"
 
@@ -243,14 +244,17 @@ class AmountField(_HundredthsField):
 
     def describe(self, text: str, value: int) -> str:
         """Return the sum in digits for confirmation, or "" if it was typed in plain digits."""
-        return "" if _PLAIN_SUM.fullmatch(parsing.normalize_for_parsing(text)) else amounts.format_amount(value)
+        if _PLAIN_SUM.fullmatch(parsing.normalize_for_parsing(text)):
+            return ""
+        return amounts.format_amount(value)
 
 
 class AreaField(_HundredthsField):
     """An area field in hundredths of a square metre; a bare number is in `unit`, or refused if that is empty."""
 
     def __init__(self, *, unit: str = "平方米", required: bool = False, empty: int | None = 0, **kwargs: Any) -> None:
-        widget = forms.TextInput(attrs={"inputmode": "decimal"} if unit else {})
+        attrs = {"inputmode": "decimal"} if unit else {}
+        widget = forms.TextInput(attrs=attrs)
         super().__init__(required=required, empty=empty, widget=widget, **kwargs)
         self.unit = unit
 
@@ -288,8 +292,9 @@ class PhoneField(ParsedTextField):
 
     def read(self, text: str) -> str:
         """Normalise a telephone number; the field's initial number is accepted even if invalid."""
+        stored_numbers = [self.bound.initial] if self.bound else []
         with refusal_as_validation_error("telephone"):
-            return phones.clean_phone_number(text, stored=[self.bound.initial] if self.bound else [])
+            return phones.clean_phone_number(text, stored=stored_numbers)
 
 
 class TokenField(forms.CharField):

@@ -44,11 +44,12 @@ class RecordingInput(forms.FileInput):
         """Add the time limit and the carried-over recording to the widget's context."""
         context = super().get_context(name, value, {"accept": "audio/*", "data-kept": True, **(attrs or {})})
         kept_base64 = base64.b64encode(self.kept).decode() if len(self.kept) <= MAX_REDISPLAYED_BYTES else ""
+        kept_type = audio_lengths.detect_audio_type(self.kept) if kept_base64 else ""
         context["widget"] |= {
             "seconds": audio.MAX_SECONDS,
             "kept": kept_base64,
             "send_label": self.send_label,
-            "kept_type": audio_lengths.detect_audio_type(self.kept) if kept_base64 else "",
+            "kept_type": kept_type,
         }
         return context
 

@@ -149,6 +149,8 @@ def dissolve_group(*, group: Group, by: Viewer, now: datetime, on: date | None =
         locked_group.save(update_fields=["ended_on"])
         Membership.objects.filter(group=locked_group, ends_on=None, starts_on__lte=day).update(ends_on=day)
         Office.objects.filter(group=locked_group, ends_on=None, starts_on__lt=day).update(ends_on=day)
+
+        # The empty title stands for a vacant seat among delegates, who are members without an office.
         for title in {"", *locked_group.offices.values_list("title", flat=True)}:
             fill_vacancy(build_office_vacancy_key(locked_group, title))
 
@@ -171,7 +173,7 @@ def add_group_member(*, group: Group, person: Person, by: Viewer, now: datetime,
             return existing_membership
 
         if locked_group.kind == GroupKind.DELEGATES:
-            fill_vacancy(build_office_vacancy_key(locked_group, ""))
+            fill_vacancy(build_office_vacancy_key(locked_group, title=""))
         return Membership.objects.create(group=locked_group, person=person, starts_on=day)
 
 
@@ -286,10 +288,9 @@ def appoint_unless_terms_overlap(
         same_offices = Office.objects.filter(
             group=locked_group, title=new_office.title, starts_on__lt=ends_on or date.max
         )
+        new_holder = ServingMember(person, new_office.holder_name)
         for other_office in same_offices.exclude(pk=new_office.pk).exclude(ends_on__lte=starts_on):
-            if ServingMember(person, new_office.holder_name).is_same_person(
-                other_office.person_id, other_office.holder_name
-            ):
+            if new_holder.is_same_person(other_office.person_id, other_office.holder_name):
                 message = _("%(name)s 在此期间已担任%(title)s。如需连任，请先结束上一任期。")
                 raise Refusal(message % {"name": new_office.holder_name, "title": new_office.title})
 

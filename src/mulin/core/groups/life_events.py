@@ -78,10 +78,12 @@ def _open_find_successor_task(work: DepartureContext, group: Group, title: str) 
 def _end_offices_and_memberships(work: DepartureContext) -> None:
     last_day = work.day - A_DAY
     today = to_local_date(work.now)
-    for office in _list_active_offices(work.now).filter(person=work.person).select_related("group").order_by("pk"):
+    offices = _list_active_offices(work.now).filter(person=work.person)
+    for office in offices.select_related("group").order_by("pk"):
         work.update_rows(Office.objects.filter(pk=office.pk), ends_on=max(last_day, office.starts_on + A_DAY))
         group = office.group
-        if group.ended_on is None and (office.ends_on is None or office.ends_on > today):
+        would_have_continued = office.ends_on is None or office.ends_on > today
+        if group.ended_on is None and would_have_continued:
             # The newest office's primary key lets an undo recognise successors appointed afterwards.
             work.add_undo_note([office.pk, Office.objects.latest("pk").pk])
             _open_find_successor_task(work, group, office.title)
@@ -92,12 +94,11 @@ def _end_offices_and_memberships(work: DepartureContext) -> None:
                 subject=build_office_vacancy_key(group, office.title),
             )
 
-    for membership in (
-        _list_active_memberships(work.now).filter(person=work.person).select_related("group").order_by("pk")
-    ):
+    memberships = _list_active_memberships(work.now).filter(person=work.person)
+    for membership in memberships.select_related("group").order_by("pk"):
         work.update_rows(Membership.objects.filter(pk=membership.pk), ends_on=max(last_day, membership.starts_on))
         if membership.group.kind == GroupKind.DELEGATES:
-            _open_find_successor_task(work, membership.group, "")
+            _open_find_successor_task(work, membership.group, title="")
 
 
 def _restore_offices_and_memberships(work: DepartureUndoContext) -> None:

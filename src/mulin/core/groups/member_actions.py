@@ -108,7 +108,7 @@ def add_group_members(
             )
 
         if new_memberships and group.kind == GroupKind.DELEGATES:
-            fill_vacancy(build_office_vacancy_key(group, ""))
+            fill_vacancy(build_office_vacancy_key(group, title=""))
         return Membership.objects.bulk_create(new_memberships)
 
 
@@ -158,7 +158,12 @@ def update_membership(
 
         if details.status != locked_membership.status:
             locked_membership.status_since = today if details.status else None
-        locked_membership.starts_on = details.starts_on or min(locked_membership.starts_on, details.ends_on or today)
+
+        if details.starts_on:
+            locked_membership.starts_on = details.starts_on
+        else:  # the day of joining is unknown, so the stored one stays unless it lies after the end
+            latest_start = details.ends_on or today
+            locked_membership.starts_on = min(locked_membership.starts_on, latest_start)
         locked_membership.start_unknown = details.starts_on is None
         locked_membership.ends_on = details.ends_on
         locked_membership.subgroup = collapse_whitespace(details.subgroup)

@@ -41,7 +41,8 @@ def _preview_membership_erasure(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _erase_memberships(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    return ErasureResult(person.memberships.all().delete()[0])
+    deleted_count, _by_model = person.memberships.all().delete()
+    return ErasureResult(deleted_count)
 
 
 def _describe_why_officer_name_is_kept() -> str:

@@ -39,9 +39,9 @@ def _save_corrected_office_term(row: Office, old_dates: Mapping[str, Any], _writ
 
     one_day = timedelta(days=1)
     added_periods: list[tuple[date, date]] = []
-    if starts_on < old_dates.get("starts_on", starts_on):
+    if "starts_on" in old_dates and starts_on < old_dates["starts_on"]:
         added_periods.append((starts_on, old_dates["starts_on"] - one_day))
-    if ends_on and ends_on > old_dates.get("ends_on", ends_on):
+    if ends_on and "ends_on" in old_dates and ends_on > old_dates["ends_on"]:
         added_periods.append((old_dates["ends_on"] + one_day, ends_on))
 
     for since, until in added_periods:
