@@ -37,8 +37,14 @@ def create_ways_and_facilities() -> None:
     MapFile.objects.create(place_path="BG/", name="OpenStreetMap，map.osm", state="ready", data=ways, added_at=now)
 
     Place.objects.create(kind="building", code="77", parent=home, path=f"{home.path}77/", name="77幢", name_key="77幢")
-    spot = street_map.build_point(700, 20).values()
-    features = {"facilities": [["node/1", "bus", "桂花路口", *spot]], "buildings": [["77幢", home.name, *spot]]}
+    # The second map file is in use, and names a bus stop and building 77, which can be taken over from it.
+    spot = street_map.build_point(east=700, north=20)
+    lon_e7 = spot["lon_e7"]
+    lat_e7 = spot["lat_e7"]
+    features = {
+        "facilities": [["node/1", "bus", "桂花路口", lon_e7, lat_e7]],
+        "buildings": [["77幢", home.name, lon_e7, lat_e7]],
+    }
     active_map_fields = {
         "survey": Survey.objects.latest("pk"),
         "features": json.dumps(features),
@@ -87,13 +93,19 @@ def create_siting_studies() -> None:
         )  # fmt: skip
 
     search.index_people(Person.objects.filter(household=household))
+
+    # One study is answered, and one is still waiting.
     study = siting.request_siting_study(asked=SitingQuestion("clinic"), place=place, by=SYSTEM, now=now)
     siting.compute_siting_study(number=study.thread.number, now=now)
-    siting.request_siting_study(asked=SitingQuestion("clinic", 2), place=place, by=SYSTEM, now=now)
+    siting.request_siting_study(asked=SitingQuestion("clinic", count=2), place=place, by=SYSTEM, now=now)
 
-    spot = street_map.build_point(450)
+    spot = street_map.build_point(east=450)
     question = RoomPlanQuestion(
-        5000, (spot["lon_e7"], spot["lat_e7"]), tuple((code, WANTED) for code in ROOMS), "adult", source="问卷"
+        area_m2=5000,
+        at=(spot["lon_e7"], spot["lat_e7"]),
+        wishes=tuple((code, WANTED) for code in ROOMS),
+        pace="adult",
+        source="问卷",
     )
     room_plan = siting.request_community_centre_room_plan(asked=question, place=place, by=SYSTEM, now=now)
     siting.compute_siting_study(number=room_plan.thread.number, now=now)
@@ -101,7 +113,13 @@ def create_siting_studies() -> None:
 
 def study_arguments_for(*, answered: bool = True, kind: str = SITING) -> Callable[[], Mapping[str, Any]]:
     studies = Study.objects.filter(thread__kind=kind).select_related("thread").order_by("pk")
-    return lambda: {"number": (studies.exclude(answer="") if answered else studies.filter(answer=""))[0].thread.number}
+    studies = studies.exclude(answer="") if answered else studies.filter(answer="")
+    return lambda: {"number": studies[0].thread.number}
+
+
+def get_study_site_arguments() -> Mapping[str, Any]:
+    get_study_arguments = study_arguments_for()
+    return {**get_study_arguments(), "site": 1}
 
 
 def house_arguments_for(code: str, **more: str) -> Callable[[], Mapping[str, Any]]:
@@ -152,7 +170,7 @@ page("nearby:standing", sign_in=as_office, desk=True)
 page("nearby:study", study_arguments_for(), sign_in=as_worker, desk=True)
 page("nearby:study", study_arguments_for(answered=False), query="?state=asked", sign_in=as_worker, desk=True)
 page("nearby:dossier", study_arguments_for(), query="?check=1", sign_in=as_worker)
-page("nearby:study_try", lambda: {**study_arguments_for()(), "site": 1}, sign_in=as_worker, desk=True)
+page("nearby:study_try", get_study_site_arguments, sign_in=as_worker, desk=True)
 page("nearby:new_centre", sign_in=as_worker, desk=True)
 page("nearby:study", study_arguments_for(kind=CENTRE), query="?what=centre", sign_in=as_worker, desk=True)
 page("nearby:dossier", study_arguments_for(kind=CENTRE), query="?what=centre", sign_in=as_worker)

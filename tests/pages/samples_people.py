@@ -37,24 +37,29 @@ def get_wang_arguments() -> dict[str, Any]:
 
 def get_departed_person_arguments() -> dict[str, Any]:
     """Somebody moved away."""
-    person = Person.objects.filter(name="孟秋月").first() or add_person(
-        name="孟秋月", place=Person.objects.get(name="王桂芳").place, by=SYSTEM, now=NOON
-    )
-    return {"uuid": record_departure(person=person, by=SYSTEM, now=NOON).uuid}
+    person = Person.objects.filter(name="孟秋月").first()
+    if person is None:
+        home = Person.objects.get(name="王桂芳").place
+        person = add_person(name="孟秋月", place=home, by=SYSTEM, now=NOON)
+
+    departed_person = record_departure(person=person, by=SYSTEM, now=NOON)
+    return {"uuid": departed_person.uuid}
 
 
 def get_consent_arguments() -> dict[str, Any]:
     """A resident's consent to the use of a photo."""
-    consent_fields = {"purpose": "photo", "wording": "可以用我的照片", "by": SYSTEM, "now": NOON}
-    return {"uuid": record_consent(person=Person.objects.get(name="王桂芳"), **consent_fields).uuid}
+    person = Person.objects.get(name="王桂芳")
+    consent = record_consent(person=person, purpose="photo", wording="可以用我的照片", by=SYSTEM, now=NOON)
+    return {"uuid": consent.uuid}
 
 
 def get_merged_person_arguments() -> dict[str, Any]:
     """Somebody whose second record was merged into her first."""
     if not Person.objects.filter(name="祝双全").exists():
         home = Person.objects.get(name="王桂芳").place
-        keep, other = (add_person(name="祝双全", place=home, by=SYSTEM, now=NOON) for _twice in range(2))
-        merge_people(keep=keep, other=other, by=SYSTEM, now=NOON)
+        first_record = add_person(name="祝双全", place=home, by=SYSTEM, now=NOON)
+        second_record = add_person(name="祝双全", place=home, by=SYSTEM, now=NOON)
+        merge_people(keep=first_record, other=second_record, by=SYSTEM, now=NOON)
     return {"uuid": Person.objects.get(name="祝双全").uuid}
 
 
@@ -62,9 +67,11 @@ def get_delegation_arguments() -> dict[str, Any]:
     """A neighbour acts for the merged resident."""
     principal = Person.objects.get(uuid=get_merged_person_arguments()["uuid"])
     proxy = Person.objects.get(name="王桂芳")
-    delegation = principal.delegations_given.first() or create_delegation(
-        principal=principal, delegate=proxy, purposes=["photo"], starts_on=NOON.date(), by=SYSTEM, now=NOON
-    )
+    delegation = principal.delegations_given.first()
+    if delegation is None:
+        delegation = create_delegation(
+            principal=principal, delegate=proxy, purposes=["photo"], starts_on=NOON.date(), by=SYSTEM, now=NOON
+        )
     return {"uuid": delegation.uuid}
 
 
@@ -72,7 +79,8 @@ def get_vacancy_arguments() -> dict[str, Any]:
     """Somebody's proxy has moved away."""
     if not Vacancy.objects.exists():
         home = Person.objects.get(name="王桂芳").place
-        principal, proxy = (add_person(name=name, place=home, by=SYSTEM, now=NOON) for name in ("车玉英", "车向远"))
+        principal = add_person(name="车玉英", place=home, by=SYSTEM, now=NOON)
+        proxy = add_person(name="车向远", place=home, by=SYSTEM, now=NOON)
         create_delegation(
             principal=principal, delegate=proxy, purposes=["voice"], starts_on=NOON.date(), by=SYSTEM, now=NOON
         )
@@ -83,11 +91,18 @@ def get_vacancy_arguments() -> dict[str, Any]:
 def get_guest_arguments() -> dict[str, Any]:
     """A guest who has a resident's name."""
     register_duplicate_person()
-    home = Person.objects.get(name="王桂芳").place_path
-    return {"uuid": get_or_create_guest(name="柳春燕", phone="13800009876", place_path=home, now=NOON).uuid}
+    home_path = Person.objects.get(name="王桂芳").place_path
+    guest = get_or_create_guest(name="柳春燕", phone="13800009876", place_path=home_path, now=NOON)
+    return {"uuid": guest.uuid}
 
 
-page("people:guests", lambda: get_guest_arguments() and {}, sign_in=as_worker, desk=True)
+def create_guest() -> dict[str, Any]:
+    """Make sure that there is a guest, for a page that takes no arguments."""
+    get_guest_arguments()
+    return {}
+
+
+page("people:guests", create_guest, sign_in=as_worker, desk=True)
 page("people:person", get_guest_arguments, sign_in=as_worker, desk=True)
 page("people:edit_guest", get_guest_arguments, sign_in=as_worker, desk=True)
 page("people:vacancy", get_vacancy_arguments, sign_in=as_worker, desk=True)
@@ -113,7 +128,8 @@ def get_marked_person_arguments() -> dict[str, Any]:
 
 
 def get_mark_arguments() -> dict[str, Any]:
-    return {"uuid": Mark.objects.get(person__uuid=get_marked_person_arguments()["uuid"], kind="dibao").uuid}
+    person_uuid = get_marked_person_arguments()["uuid"]
+    return {"uuid": Mark.objects.get(person__uuid=person_uuid, kind="dibao").uuid}
 
 
 def create_due_mark() -> dict[str, Any]:
@@ -123,10 +139,17 @@ def create_due_mark() -> dict[str, Any]:
 
 def get_proposed_mark_kind_arguments() -> dict[str, Any]:
     """A column of the community's own waits for approval."""
-    proposal_fields: dict[str, Any] = {"purpose": "安排节日探访", "ground": "居民委员会组织法第十条", "months": 12}
-    kind = MarkKind.objects.filter(name="空巢").first() or propose_resident_mark_kind(
-        place=Place.objects.get(path="BG/GH/"), name="空巢", by=SYSTEM, now=NOON, **proposal_fields
-    )
+    kind = MarkKind.objects.filter(name="空巢").first()
+    if kind is None:
+        kind = propose_resident_mark_kind(
+            place=Place.objects.get(path="BG/GH/"),
+            name="空巢",
+            purpose="安排节日探访",
+            ground="居民委员会组织法第十条",
+            months=12,
+            by=SYSTEM,
+            now=NOON,
+        )
     return {"uuid": kind.uuid}
 
 

@@ -31,14 +31,14 @@ NUMBERS: dict[str, str] = {}
 def create_method_cards() -> None:
     now = timezone.now()
     by = Viewer(ref="login:press", grants=(Grant("press.write"), Grant("press.publish")))
-    guihua, yinxing = (Place.objects.get(path=path) for path in ("BG/GH/", "BG/YX/"))
+    guihua = Place.objects.get(path="BG/GH/")
+    yinxing = Place.objects.get(path="BG/YX/")
 
     original_number = working_methods.create_working_method(card=CARD, place=guihua, by=by, now=now).thread.number
     working_methods.publish_working_method(number=original_number, by=by, now=now)
 
-    copy_number = working_methods.copy_working_method(
-        number=original_number, place=yinxing, by=by, now=now
-    ).thread.number
+    copied_method = working_methods.copy_working_method(number=original_number, place=yinxing, by=by, now=now)
+    copy_number = copied_method.thread.number
     adapted_card = replace(
         CARD, title="党务公开三会", steps=(*CARD.steps[:2], "请能做主的人到场"), why="要有人当场答应"
     )
@@ -62,4 +62,4 @@ page("press:method_new", sign_in=as_office, desk=True)
 page("press:method_desk", number_arguments_for("second"), sign_in=as_office, desk=True)
 not_a_page("press:method_pdf", "a PDF")
 not_a_page("press:method_file", "a file for another installation")
-page("press:method_do", lambda: {**number_arguments_for("first")(), "what": "withdraw"}, sign_in=as_office, desk=True)
+page("press:method_do", lambda: {"number": NUMBERS["first"], "what": "withdraw"}, sign_in=as_office, desk=True)

@@ -33,28 +33,39 @@ def create_help_in_every_state() -> None:
     """Everything between two neighbours: asked, planned, given, to approve, credited, and held because of a circle."""
     wang = Person.objects.get(name="王桂芳")
     li = Person.objects.get(name="李志强")
-    planner, confirmer, approver = (_build_hours_keeper(name) for name in "abc")
+    planner = _build_hours_keeper("a")
+    confirmer = _build_hours_keeper("b")
+    approver = _build_hours_keeper("c")
     now = timezone.now()
 
-    def help_given(helper: Person, served: Person, days_ago: int, steps: int) -> None:
+    def record_visit(helper: Person, recipient: Person, *, days_ago: int, last_step: str) -> None:
+        """Take a visit of one hour through the steps "plan", "give", "confirm" and "approve", up to the last."""
         began_at = now - timedelta(days=days_ago)
-        plan = HelpPlan("visit", helper, served, began_at, began_at + HOUR)
+        ended_at = began_at + HOUR
+        plan = HelpPlan("visit", helper, recipient, began_at, ended_at)
         session = helping.schedule_help_session(plan=plan, place_path="BG/GH/3/", by=planner, now=began_at - HOUR)
-        if steps > 0:
-            session = helping.record_help_given(
-                row=session, began=began_at, ended=began_at + HOUR, by=planner, now=began_at + HOUR
-            )
-        if steps > 1:
-            session = helping.confirm_help(row=session, by=confirmer, now=began_at + HOUR)
-        if steps > 2:
-            claims.approve_help(row=session, by=approver, now=began_at + HOUR)
+        if last_step == "plan":
+            return
 
-    for days, steps in ((5, 3), (4, 2), (3, 1), (2, 0)):
-        help_given(wang, li, days, steps)
-    help_given(li, wang, 1, 3)
+        session = helping.record_help_given(row=session, began=began_at, ended=ended_at, by=planner, now=ended_at)
+        if last_step == "give":
+            return
+
+        session = helping.confirm_help(row=session, by=confirmer, now=ended_at)
+        if last_step == "confirm":
+            return
+
+        claims.approve_help(row=session, by=approver, now=ended_at)
+
+    record_visit(wang, li, days_ago=5, last_step="approve")
+    record_visit(wang, li, days_ago=4, last_step="confirm")
+    record_visit(wang, li, days_ago=3, last_step="give")
+    record_visit(wang, li, days_ago=2, last_step="plan")
+    record_visit(li, wang, days_ago=1, last_step="approve")  # closes the circle
 
     # The help above is up to five days old, so in the first days of January it falls into last year.
-    year = now.year - 1 if now.timetuple().tm_yday < 6 else now.year
+    day_of_year = now.timetuple().tm_yday
+    year = now.year - 1 if day_of_year < 6 else now.year
     certificates.issue_hours_certificate(person=wang, year=year, by=planner, now=now)
 
     helping.request_or_offer_help(

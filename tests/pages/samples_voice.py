@@ -123,7 +123,7 @@ def create_voices_and_matters() -> None:
         number=recategorised_matter.thread.number, category="shared", reason="是公共设施", by=town.worker, now=now
     )
 
-    assert learnt.right_share == "89.1 %"
+    assert learnt.right_share == "89.1 %"  # shares are stored in thousandths
 
     duty = {"category": "green", "starts_on": to_local_date(now), "source": "物业服务合同", "set_by": town.clerk.ref}
     Route.objects.create(place=town.gh, place_path=town.gh.path, unit=town.property, set_at=now, **duty)
@@ -191,7 +191,8 @@ def name_voice(which: str) -> dict[str, Any]:
 
 
 def _sign_in(client: Client, name: str, role: str | None, path: str) -> None:
-    client.cookies.update(signed_in(name, role, Place.objects.get(path=path)).cookies)
+    browser = signed_in(name, role, Place.objects.get(path=path))
+    client.cookies.update(browser.cookies)
 
 
 def as_worker(client: Client) -> None:
@@ -199,7 +200,7 @@ def as_worker(client: Client) -> None:
 
 
 def as_unit(client: Client) -> None:
-    _sign_in(client, "unit-gh-property", None, "BG/GH/")
+    _sign_in(client, "unit-gh-property", role=None, path="BG/GH/")
 
 
 def as_office(client: Client) -> None:
@@ -213,7 +214,9 @@ def with_slip(which: str, client: Client) -> None:
     client.cookies["session"] = session.session_key
 
 
-running, done, waiting = (partial(name_voice, state) for state in ("running", "done", "waiting"))
+running = partial(name_voice, "running")
+done = partial(name_voice, "done")
+waiting = partial(name_voice, "waiting")
 her_slip = partial(with_slip, "done")
 
 page("voice:say")

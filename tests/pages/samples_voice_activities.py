@@ -28,21 +28,22 @@ FESTIVAL = "桂花睦邻节"
 def create_activities() -> None:
     community = Place.objects.get(path="BG/GH/")
     now = timezone.now()
-    people = add_neighbours(community, 5)
+    leader, pupil, grandparent, other_pupil, helper = add_neighbours(community, many=5)
 
     description = ActivityDescription(COURSE, "带上自己的手机和老花镜。")
-    course = Class(community, day=-4, seats=3, kept=1, dates=4, helpers=2, leader=people[0], words=description)
-    course.sign_up(people[1], [people[2], "小孙女"], people[3])
-    sign_ups.sign_up_helpers(order=1, people=[people[4]], **course.build_arguments())
+    course = Class(community, day=-4, seats=3, kept=1, dates=4, helpers=2, leader=leader, words=description)
+    course.sign_up(pupil, [grandparent, "小孙女"], other_pupil)
+    sign_ups.sign_up_helpers(order=1, people=[helper], **course.build_arguments())
     course.draw()
-    attendance.record_attendance(order=1, came=[people[4], "路过的邻居"], number=course.number, by=SYSTEM, now=now)
+    attendance.record_attendance(order=1, came=[helper, "路过的邻居"], number=course.number, by=SYSTEM, now=now)
 
     for name in (NAMES[4], "马兰"):
         details = {"name": name, "door": "3 幢 201", "phone": "00000001077"}
         cardless.sign_up_without_card(number=course.number, by=ANONYMOUS, now=now, **details)
 
     description = ActivityDescription(FESTIVAL, rain_plan="搬进活动室", hope="新老邻居认识一下", hoped=200)
-    festival = Class(community, day=0, kind="festival", room=get_or_create_room("桂花园", None), words=description)
+    garden = get_or_create_room("桂花园", seats=None)
+    festival = Class(community, day=0, kind="festival", room=garden, words=description)
     Class(
         community,
         day=0,
@@ -53,7 +54,8 @@ def create_activities() -> None:
     )
 
     money_lines = [
-        money.MoneyLineInput("food", 12_000, to_local_date(now), False, "茶叶", planned) for planned in (True, False)
+        money.MoneyLineInput("food", fen=12_000, day=to_local_date(now), incoming=False, what="茶叶", planned=planned)
+        for planned in (True, False)
     ]
     planning.record_activity_money(sums=money_lines, number=festival.number, by=SYSTEM, now=now)
 
@@ -64,13 +66,15 @@ def name_activity(title, **more):
 
 def as_pupil(client: Client) -> None:
     issued = issue_neighbour_card(Person.objects.get(name=NAMES[2]), by=SYSTEM, now=timezone.now())
-    assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
+    response = client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
+    assert response.status_code == 302
 
 
 def with_receipt(client: Client) -> None:
     details = {"name": "杨小梅", "door": "5 幢 302", "phone": "00000001078", "key": "sample"}
     number = Activity.objects.get(title=COURSE).number
-    assert client.post(f"/activities/{number}/join/", details).status_code == 302
+    response = client.post(f"/activities/{number}/join/", details)
+    assert response.status_code == 302
 
 
 office = partial(page, sign_in=as_office, desk=True)

@@ -26,10 +26,9 @@ from tests.pages.samples_voice import as_office, as_worker, name_voice
 @world
 def create_duty_records() -> None:
     place = Place.objects.get(path="BG/GH/")
-    by = Viewer(
-        ref=f"login:{Login.objects.get(username='gh-colleague').uuid}",
-        grants=tuple(gate.Grant(verb, "BG/") for verb in ROLES["office"].verbs),
-    )
+    colleague = Login.objects.get(username="gh-colleague")
+    office_grants = tuple(gate.Grant(verb, "BG/") for verb in ROLES["office"].verbs)
+    by = Viewer(ref=f"login:{colleague.uuid}", grants=office_grants)
     acting = {"by": by, "now": timezone.now()}
 
     slip = intake.record_voice(words="征地补偿没有给够", channel="counter", place=place, **acting)

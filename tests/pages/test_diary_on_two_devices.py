@@ -30,12 +30,13 @@ def devices(
 ) -> Iterator[tuple[Phone, Phone]]:
     cache.clear()
     street.build_world()
-    phones = [
-        Phone(playwright, tmp_path / name, browser_type_launch_args, live_server.url) for name in ("phone", "tablet")
-    ]
-    yield phones[0], phones[1]
-    for phone in phones:
-        phone.context.close()
+    phone = Phone(playwright, tmp_path / "phone", browser_type_launch_args, live_server.url)
+    tablet = Phone(playwright, tmp_path / "tablet", browser_type_launch_args, live_server.url)
+
+    yield phone, tablet
+
+    phone.context.close()
+    tablet.context.close()
 
     cache.clear()
 
@@ -55,7 +56,8 @@ def test_offline_entries_of_two_devices_arrive_once_and_complete(devices: tuple[
     write_draft(phone, "两处都有的一条", "2026-03-02T09:00")  # first in the list
     (shared_draft,) = phone.evaluate("async o => kept.of(o)", get_store_owner(phone))
     tablet.evaluate("async one => kept.put(one)", shared_draft)  # what a new device takes over from the old one
-    tablet = devices[1].open()
+    _phone_device, tablet_device = devices
+    tablet = tablet_device.open()
 
     for page, name in ((phone, "手机"), (tablet, "平板")):
         edit_first_draft(page, f"两处都有的一条，{name}上改过")
@@ -74,10 +76,10 @@ def test_offline_entries_of_two_devices_arrive_once_and_complete(devices: tuple[
         page.evaluate("() => void dispatchEvent(new Event('online'))")
         wait_until_all_sent(page)
 
-    assert DiaryEntry.objects.count() == 7
+    assert DiaryEntry.objects.count() == 7  # three from each device, and the shared one
     shared_entry = DiaryEntry.objects.get(uuid=shared_draft["uuid"])
     words = [shared_entry.text, *(addition.text for addition in shared_entry.additions.all())]
     assert sorted(words) == ["两处都有的一条，平板上改过", "两处都有的一条，手机上改过"]
 
     other_texts = DiaryEntry.objects.exclude(pk=shared_entry.pk).values_list("text", flat=True)
-    assert sorted(other_texts) == [f"{name}{minute}" for name in ("平板", "手机") for minute in range(3)]
+    assert sorted(other_texts) == ["平板0", "平板1", "平板2", "手机0", "手机1", "手机2"]

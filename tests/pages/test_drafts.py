@@ -8,7 +8,7 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 from django.contrib.sessions.models import Session
 from django.utils import timezone
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Page, Request, expect
 from pytest_django.live_server_helper import LiveServer
 
 from mulin.core.gate import SYSTEM
@@ -101,7 +101,12 @@ def test_secret_fields_are_never_kept(window: Page) -> None:
 
 def test_form_is_sent_once(window: Page) -> None:
     posted_urls = []
-    window.on("request", lambda request: posted_urls.append(request.url) if request.method == "POST" else None)
+
+    def note_post(request: Request) -> None:
+        if request.method == "POST":
+            posted_urls.append(request.url)
+
+    window.on("request", note_post)
     type_draft(window)
     window.locator("#id_door").fill("3-201")
     window.locator("#id_about").select_option("repair")
@@ -130,7 +135,7 @@ def test_words_typed_past_the_end_of_a_session_are_there_after_signing_in(
 
     answer_form = page.locator("form:has(#id_text)")
     answer_form.get_by_role("textbox").fill(WORDS)
-    Session.objects.all().delete()
+    Session.objects.all().delete()  # the session ends while the worker types
     answer_form.get_by_role("button", name="当场答复").click()
     expect(page.locator("textarea[readonly]")).to_have_value(WORDS)
 
@@ -139,9 +144,12 @@ def test_words_typed_past_the_end_of_a_session_are_there_after_signing_in(
     page.get_by_role("link", name="重新登录").click()
     assert parse_qs(urlsplit(page.url).query) == {"next": [answer_url]}
 
-    windows(server, "m", cookies=sample.cookies(), width=1280).goto(server.url + answer_url)
+    page = windows(server, "m", cookies=sample.cookies(), width=1280)  # the same window, signed in again
+    page.goto(server.url + answer_url)
     expect(answer_form.get_by_role("textbox")).to_be_visible()
     expect(answer_form.get_by_role("textbox")).to_have_value(WORDS)
+
+    # Another form of the same voice does not get the words.
     page.goto(f"{server.url}{sample.url()}?do=refer")
     expect(answer_form.get_by_role("textbox")).to_have_value("")
 
@@ -157,7 +165,8 @@ def test_a_draft_belongs_to_the_resident_for_whom_it_was_begun(
     server: LiveServer, windows: Callable[..., Page]
 ) -> None:
     home = Person.objects.get(name="王桂芳").place
-    first, second = (add_person(name=name, place=home, by=SYSTEM, now=timezone.now()) for name in ("甄一心", "禹二喜"))
+    first = add_person(name="甄一心", place=home, by=SYSTEM, now=timezone.now())
+    second = add_person(name="禹二喜", place=home, by=SYSTEM, now=timezone.now())
     page = open_as_worker(server, windows, f"/desk/say/?person={first.uuid}")
     page.locator("[name=words]").fill(WORDS)
     expect(page.locator(".draft")).to_have_text("草稿已保存在本机")
@@ -179,9 +188,11 @@ def test_an_edit_sent_again_after_signing_in_keeps_a_colleagues_change(
 
     page = open_as_worker(server, windows, url)
     page.locator("[name=name]").fill("祁松林")
-    Session.objects.all().delete()
+    Session.objects.all().delete()  # the session ends while the worker types
     page.get_by_role("button", name="保存").click()
     expect(page.get_by_role("link", name="重新登录")).to_be_visible()
+
+    # Meanwhile a colleague corrects the birth year.
     update_person(person=person, name="祁松年", birth_year=1942, **system)
 
     page = open_as_worker(server, windows, url)

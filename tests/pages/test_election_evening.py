@@ -18,7 +18,9 @@ from tests.pages.offline_phone import CONTEXT, cut_off
 from tests.world import build_world
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+# A ballot has one mark for each candidate: "o" in favour, "x" against, "-" none.
 PAPERS = ["o-ooo--"] * 4 + ["ox-ooo-"] * 2 + ["-oo--oo"]
+KEY_PRESSES = {"-": 0, "o": 1, "x": 2}  # how often the candidate's number is typed for each mark
 
 
 def submit_action(page: Page, do: str, **fields: object) -> None:
@@ -28,7 +30,8 @@ def submit_action(page: Page, do: str, **fields: object) -> None:
     form = page.locator(f"form:has([name=do][value={do}])")
     for name, value in fields.items():
         field = form.locator(f"[name={name}]")
-        if field.count() > 1:
+        is_radio_group = field.count() > 1
+        if is_radio_group:
             form.locator(f"[name={name}][value={value}]").check()
         elif value is True:
             field.check()
@@ -46,9 +49,8 @@ def press_button(page: Page, label: str) -> None:
 
 def type_ballot(page: Page, number: int, marks: str) -> None:
     expect(page.locator("[data-typing][data-open] [data-number]")).to_have_text(str(number))
-    for line, mark in enumerate(marks, 1):
-        # A candidate's number is typed once for a vote in favour ("o"), twice for one against ("x").
-        page.keyboard.type(str(line) * "-ox".index(mark))
+    for candidate, mark in enumerate(marks, start=1):
+        page.keyboard.type(str(candidate) * KEY_PRESSES[mark])
     page.keyboard.press("Enter")
     expect(page.locator("[data-number]")).to_have_text(str(number + 1))
 
@@ -67,7 +69,7 @@ def test_committee_is_elected_despite_a_typing_difference_and_a_lost_connection(
     live_server: LiveServer, devices: list[Page]
 ) -> None:
     world = build_world()
-    poll = Poll(world.committee).list_representatives(7, 7).nominate_seven()
+    poll = Poll(world.committee).list_representatives(listed=7, came=7).nominate_seven()
     url = live_server.url
     keeper, first, second, scrutineer = devices
     cookies = signed_in("office-1", "office", world.street).cookies.items()
@@ -96,26 +98,32 @@ def test_committee_is_elected_despite_a_typing_difference_and_a_lost_connection(
         press_button(scrutineer, "完成本桌计票")
         submit_action(open_desk("keep"), "announce")
 
+    # First vote: the second typist mistypes ballot 2, and is offline from then on.
     begin_count()
     open_desk("wall")
     second.evaluate("navigator.serviceWorker.ready")
-    for number, marks in enumerate(PAPERS, 1):
+    for number, marks in enumerate(PAPERS, start=1):
         type_ballot(first, number, marks)
-        type_ballot(second, number, "o-oo-o-" if number == 2 else marks)
+        second_marks = "o-oo-o-" if number == 2 else marks
+        type_ballot(second, number, second_marks)
         if number == 2:
             expect(keeper.get_by_text("第 1 桌第 2 张：两人录入不一致")).to_be_visible()
             press_button(scrutineer, "以甲为准")
             cut_off(second)
         if number == 4:
             second.reload()  # as after a power cut: the device alone knows where it was
-    assert not Sheet.objects.filter(number__gt=2).exclude(second="").exists()
+
+    later_sheets = Sheet.objects.filter(number__gt=2)
+    assert not later_sheets.exclude(second="").exists()  # nothing that was typed offline has arrived yet
 
     second.context.set_offline(False)
     end_count()
     expect(keeper.get_by_text("尚有 1 个缺额")).to_be_visible()
 
+    # Second vote: two candidates for the seat that is left.
     begin_count()
-    for number, marks in enumerate(["o-"] * 3 + ["-o"] * 2 + ["xx"] * 2, 1):
+    second_papers = ["o-"] * 3 + ["-o"] * 2 + ["xx"] * 2
+    for number, marks in enumerate(second_papers, start=1):
         for page in (first, second):
             type_ballot(page, number, marks)
     end_count()

@@ -16,14 +16,15 @@ pytestmark = pytest.mark.browser
 
 
 def get_worker_cookies() -> dict[str, str]:
-    return next(sample for sample in samples.PAGES if sample.name == "menu").cookies()
+    sample = next(sample for sample in samples.PAGES if sample.name == "menu")
+    return sample.cookies()
 
 
 def test_menu_counts_are_fetched_once_and_again_after_a_form(server: LiveServer, windows: Callable[..., Page]) -> None:
     page = windows(server, "m", cookies=get_worker_cookies(), width=1280)
     page.goto(server.url + "/privacy/")
     page.evaluate("sessionStorage.clear()")
-    answers = iter([{"desk": 7}, {"desk": 6}])
+    answers = iter([{"desk": 7}, {"desk": 6}])  # the server's replies to the first and the second request
     page.route("**/desk/menu/counts/", lambda route: route.fulfill(json=next(answers)))
     badge = page.locator(".side [data-count=desk]")
 
@@ -47,7 +48,8 @@ def test_with_a_mouse_the_frame_keeps_its_measures_and_menus_close(server: LiveS
         page = context.new_page()
         page.route("**/desk/menu/counts/", lambda route: route.fulfill(json={}))
         check_page(page, server.url + "/gallery/?density=desk", "m", desk=True)
-        assert page.locator(".timeline time").first.evaluate("(one) => getComputedStyle(one).fontSize") == "14px"
+        font_size = page.locator(".timeline time").first.evaluate("(one) => getComputedStyle(one).fontSize")
+        assert font_size == "14px"
 
         account_menu = page.locator(".me > summary")
         sign_out_button = page.get_by_role("button", name="退出登录")

@@ -56,6 +56,7 @@ def enter_text(page: Page, field: str, text: str) -> None:
 
 
 def enter_remark(page: Page, speaker: str, words: str) -> None:
+    """Record a remark; the speaker is given by name or by seat number."""
     page.fill("#who", speaker)
     page.fill("#words", words)
     page.click("#say [value=remark]")
@@ -83,7 +84,8 @@ def test_remarks_and_a_motion_written_without_a_connection_are_there_once(laptop
     expect(page.locator("[data-drafts] li")).to_have_count(4)
     expect(page.locator("#motion")).to_contain_text("北门装道闸")
     enter_text(page, "seconder", "2")
-    assert (Remark.objects.count(), Motion.objects.count()) == (0, 0)
+    assert Remark.objects.count() == 0
+    assert Motion.objects.count() == 0
 
     laptop.context.set_offline(False)
     expect(page.locator("[data-drafts]")).to_have_text("", timeout=45_000)
@@ -129,6 +131,7 @@ def test_whole_evening_recorded_offline_arrives_on_reconnecting(laptop: Laptop) 
     assert list(checks.run_integrity_checks()) == []
 
 
+# Holds back every reply of the server for 1.5 seconds.
 SLOW = """
   const quick = window.fetch, late = () => new Promise((go) => setTimeout(go, 1500));
   window.fetch = async (...asked) => { const answer = await quick(...asked); await late(); return answer; };
@@ -150,14 +153,14 @@ def test_on_a_slow_line_seats_are_given_in_the_order_of_coming(laptop: Laptop) -
 def test_meeting_is_recorded_by_keyboard(laptop: Laptop) -> None:
     page = laptop.open()
     expect(page.locator("#coming")).to_be_focused()
-    for letters in ("lcm", "sgq", "gxy", "fjp"):
-        page.keyboard.type(letters)
+    for initials in ("lcm", "sgq", "gxy", "fjp"):  # of four names, in pinyin
+        page.keyboard.type(initials)
         page.keyboard.press("Enter")
         expect(page.locator("#coming")).to_have_value("")
 
     page.click("#begin button")
     expect(page.locator("#who")).to_be_focused()
-    for hand in ("1+", "2+", "3-"):
+    for hand in ("1+", "2+", "3-"):  # seats 1 and 2 ask to speak in favour, seat 3 against
         page.keyboard.type(hand)
         page.keyboard.press("Enter")
         expect(page.locator("#who")).to_have_value("")
