@@ -47,9 +47,10 @@ def _verify_confirmed_visits() -> Iterator[int | Finding]:
         if str(helper_uuid) == confirmer:
             yield Finding(str(visit_uuid), "走访由帮扶人本人核实")
         if began and ended:
-            if began < busy_until.get(helper_id, began):
+            last_end = busy_until.get(helper_id)
+            if last_end and began < last_end:
                 yield Finding(str(visit_uuid), "同一帮扶人的走访时间重叠")
-            busy_until[helper_id] = max(ended, busy_until.get(helper_id, ended))
+            busy_until[helper_id] = max(ended, last_end) if last_end else ended
 
 
 def register_checks() -> None:

@@ -70,7 +70,8 @@ def record_assessment(
     *, person: Person, said: AssessmentInput, by: Viewer, now: datetime, wording: str = ""
 ) -> Assessment:
     """Record a resident's needs, ending the previous assessment; `wording` is the consent just given."""
-    return record_assessments(listed=[(person, said)], wording=wording, by=by, now=now)[0]
+    [assessment] = record_assessments(listed=[(person, said)], wording=wording, by=by, now=now)
+    return assessment
 
 
 def record_assessments(
@@ -140,7 +141,7 @@ def enlist_helper(
 ) -> Helper:
     """Create or update a helper; with consent, `photo` is shown to the households that the helper visits."""
     with transaction.atomic():
-        helper = enlist_helpers(listed=[(person, said)], by=by, now=now)[0]
+        [helper] = enlist_helpers(listed=[(person, said)], by=by, now=now)
         require(
             helper.capacity == said.capacity,
             _("该帮扶人现已结对 %(n)s 户。如需减少户数，请先结束相应结对。") % {"n": helper.capacity},
@@ -173,7 +174,8 @@ def enlist_helpers(*, listed: Sequence[tuple[Person, HelperOffer]], by: Viewer, 
         for person, offer in listed:
             helper = existing_helpers.get(person.pk) or Helper(person=person, added_at=now, added_by=by.ref)
             helper.kind = offer.kind
-            helper.capacity = max(offer.capacity, min(pair_counts[helper.pk], MAX_CAPACITY))
+            least_capacity = min(pair_counts[helper.pk], MAX_CAPACITY)
+            helper.capacity = max(offer.capacity, least_capacity)
             helper.sex = offer.sex
             helper.skills = join_codes(offer.skills, NEEDS)
             helper.slots = join_codes(offer.slots, SLOTS)
@@ -198,5 +200,5 @@ def lock_people_for_care(people: Sequence[Person], *, by: Viewer) -> Sequence[Pe
         require_permission_at(by, CARE_PERMISSION, path)
 
     people_to_lock = Person.objects.select_for_update(no_key=True).filter(pk__in=[person.pk for person in people])
-    list(people_to_lock.order_by("pk").values_list("pk"))
+    list(people_to_lock.order_by("pk").values_list("pk"))  # `list` runs the query, which takes the locks
     return people

@@ -25,7 +25,6 @@ def suppress_small_count(count: int) -> int:
 @contextmanager
 def care_transaction(path: str, *, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
     """Open a transaction for writing to the care log (thread) of the community that contains a place path."""
-    with write_place_register_entries(
-        get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True
-    ) as entries:
+    community_path = get_community_path(path)
+    with write_place_register_entries(community_path, kind=KIND, title=TITLE, by=by, now=now, public=True) as entries:
         yield entries

@@ -79,10 +79,16 @@ def _save_grid_worker_as_contact(worker: Contact) -> Contact:
     """
     # `set_by` names the grid, which never changes its community, so a worker with two grids gets two rows.
     identity = {"set_by": worker.set_by, "name": worker.name, "phone": worker.phone, "role": worker.role}
-    location = {"place": worker.place, "place_path": worker.place_path}
-    dates = {"starts_on": worker.starts_on, "ends_on": worker.starts_on}
-    return Contact.objects.filter(**identity).order_by("pk").first() or Contact.objects.create(
-        **identity, **location, **dates
+    stored_contact = Contact.objects.filter(**identity).order_by("pk").first()
+    if stored_contact:
+        return stored_contact
+
+    return Contact.objects.create(
+        **identity,
+        place=worker.place,
+        place_path=worker.place_path,
+        starts_on=worker.starts_on,
+        ends_on=worker.starts_on,
     )
 
 

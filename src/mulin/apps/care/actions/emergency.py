@@ -64,7 +64,7 @@ def open_emergency_access(*, person: Person, reason: str, by: Viewer, now: datet
             app=KIND,
             about=number,
             text=_("%(who)s紧急调阅了一户居民的资料：%(why)s。请在 %(hours)s 小时内复核。") % message_values,
-            drafts=[notifications.Addressee(number, None, community_path, phone=True)],
+            drafts=[notifications.Addressee(number, person=None, place_path=community_path, phone=True)],
             now=now,
         )
 

@@ -19,6 +19,7 @@ from mulin.core.refusals import Refusal, require
 
 FIRST_ASSESSMENT_VALIDITY = timedelta(days=30)  # a worker is then asked to assess the needs properly
 DEFAULT_INTERVAL = 30
+_EARLIEST_PAIRING = date(1980, 1, 1)  # an earlier day is taken for a typing error
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -46,17 +47,14 @@ def validate_existing_pair(pair: ExistingPair, today: date, *, added_load: int =
     require(pair.helper != pair.person, _("帮扶人和帮扶对象不能是同一个人。"))
     for person in (pair.helper, pair.person):
         require(person.left_on is None, _("档案显示，%(name)s 已迁出或去世。") % {"name": person.name})
-    require(pair.since is None or date(1980, 1, 1) <= pair.since <= today, _("请核对结对日期。"))
+    require(pair.since is None or _EARLIEST_PAIRING <= pair.since <= today, _("请核对结对日期。"))
     require(not Ban.objects.filter(helper__person=pair.helper, person=pair.person).exists(), _("两人已设置回避。"))
 
     other_active_pairs = Pair.objects.filter(state=Pair.State.ACTIVE).exclude(
         helper__person=pair.helper, person=pair.person
     )
-    if (
-        rival_pair := other_active_pairs.filter(person=pair.person, last_on=None)
-        .select_related("helper__person")
-        .first()
-    ):
+    rival_pair = other_active_pairs.filter(person=pair.person, last_on=None).select_related("helper__person").first()
+    if rival_pair:
         names = {"name": pair.person.name, "helper": rival_pair.helper.person.name}
         raise Refusal(_("%(name)s已与%(helper)s结对。如需换人，请先结束原结对。") % names)
 
@@ -70,7 +68,8 @@ def _get_or_enlist_helper(pair: ExistingPair, by: Viewer, now: datetime) -> Help
     helper, _is_new = Helper.objects.select_for_update().get_or_create(person=pair.helper, defaults=defaults)
 
     pair_count = helper.pairs.filter(state=Pair.State.ACTIVE).count()
-    helper.capacity = min(max(helper.capacity, pair_count + 1), MAX_CAPACITY)
+    needed_capacity = max(helper.capacity, pair_count + 1)
+    helper.capacity = min(needed_capacity, MAX_CAPACITY)
     helper.left_at = None
     helper.save(update_fields=["capacity", "left_at"])
     return helper
@@ -80,6 +79,7 @@ def _get_or_create_assessment(pair: ExistingPair, by: Viewer, now: datetime) -> 
     if assessment := Assessment.objects.filter(person=pair.person, ended_at=None).first():
         return assessment
 
+    # Until somebody assesses the resident: only company is needed, at the lowest risk.
     needs = AssessmentInput(
         needs=["company"], risk=1, every=pair.every, expires_on=to_local_date(now) + FIRST_ASSESSMENT_VALIDITY
     )

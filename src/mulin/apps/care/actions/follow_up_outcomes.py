@@ -38,9 +38,11 @@ def report_resident_missing(*, row: FollowUp, escalate: bool, by: Viewer, now: d
         cause = {"pair": row.pair, "visit": row.visit, "contact": row.contact}
         was_tried_before = FollowUp.objects.filter(**cause, result=Result.MISSING).exists()
         escalate = escalate or was_tried_before or row.kind == Kind.MISSING
-        row = _close_urgent_follow_up(row, Result.ESCALATED if escalate else Result.MISSING, by, now)
+        result = Result.ESCALATED if escalate else Result.MISSING
+        row = _close_urgent_follow_up(row, result, by, now)
 
-        successor = FollowUp(**cause, kind=Kind.NOT_MET if row.pair else Kind.UNREACHED, owner=row.owner, raised_at=now)
+        kind = Kind.NOT_MET if row.pair else Kind.UNREACHED
+        successor = FollowUp(**cause, kind=kind, owner=row.owner, raised_at=now)
         if escalate:
             successor.kind = Kind.MISSING
             successor.owner = follow_ups.find_escalation_recipient(row, by)
@@ -103,6 +105,7 @@ def resume_visits(*, person: Person, by: Viewer, now: datetime) -> None:
         assessment.save(update_fields=["paused_until"])
 
         pairs = Pair.objects.filter(person=person, state=Pair.State.ACTIVE)
-        pairs.update(next_due=to_local_date(now) + min(VISIT_DUE_AFTER_PAUSE, timedelta(days=assessment.every)))
+        due_in = min(VISIT_DUE_AFTER_PAUSE, timedelta(days=assessment.every))
+        pairs.update(next_due=to_local_date(now) + due_in)
         for pair in pairs:
             notices.notify_pair_resumed(pair, now)

@@ -33,7 +33,8 @@ def delete_imported_rows(
         kept_rows = find_referenced_rows(rows, but=but)
         unused_ids = [row.pk for row in rows if row.pk not in kept_rows]
         if unused_ids:
-            type(rows[0])._default_manager.filter(pk__in=unused_ids).delete()
+            model = type(rows[0])
+            model._default_manager.filter(pk__in=unused_ids).delete()
     return kept_rows
 
 

@@ -57,6 +57,7 @@ def _get_visit_placeholders(visit: Visit) -> dict[str, str]:
 
 
 def _build_helper_and_resident_messages(row: Pair | Visit, to_home: str, to_helper: str) -> list[PersonalNote]:
+    """Build a note for the resident and one for the helper; a side whose text is empty gets none."""
     if isinstance(row, Pair):
         pair = row
         placeholders = _get_pair_names(row)
@@ -70,21 +71,26 @@ def _build_helper_and_resident_messages(row: Pair | Visit, to_home: str, to_help
 
 def withdraw_pending_notices(rows: Iterable[Pair | Visit], now: datetime) -> None:
     """Withdraw the unsent notifications and appointment reminders about these pairs or visits."""
-    references = {build_notice_reference(row): isinstance(row, Visit) for row in rows}
-    private_notices.cancel_pending_private_notices(list(references), now=now)
-    if visit_references := [reference for reference, is_visit in references.items() if is_visit]:
+    is_visit_by_reference = {build_notice_reference(row): isinstance(row, Visit) for row in rows}
+    private_notices.cancel_pending_private_notices(list(is_visit_by_reference), now=now)
+
+    visit_references = [reference for reference, is_visit in is_visit_by_reference.items() if is_visit]
+    if visit_references:
         appointments.cancel_pending_date_messages(visit_references, now=now)
 
 
-def _notify_visits_planned_or_cancelled(visits: Iterable[Visit], by: Viewer, now: datetime, *, on: bool) -> None:
-    """Tell helper and resident that visits are planned or, if `on` is false, cancelled."""
+def _notify_visits_planned_or_cancelled(visits: Iterable[Visit], by: Viewer, now: datetime, *, planned: bool) -> None:
+    """Tell helper and resident that visits are planned, or else that they are cancelled."""
     notices = []
     for visit in visits:
         resident = visit.pair.person
         helper = visit.pair.helper.person
         for person, style, other_person in ((resident, TO_HOME, helper), (helper, TO_HELPER, resident)):
             slot = Slot(visit.starts_at, visit.ends_at, other_person.name)
-            change = DateChange("visit", None, slot) if on else DateChange("visit", slot, None)
+            if planned:
+                change = DateChange("visit", before=None, after=slot)
+            else:
+                change = DateChange("visit", before=slot, after=None)
             addressee = direct_recipients.build_person_addressee(person)
             subject = AppointmentSubject(build_notice_reference(visit), style)
             notices.append(DateChangeNotice(addressee, subject, change))
@@ -97,7 +103,7 @@ def notify_visits_called_off(visits: Iterable[Visit], now: datetime) -> None:
 
     Later notifications about the pair do not replace this one.
     """
-    _notify_visits_planned_or_cancelled(visits, SYSTEM, now, on=False)
+    _notify_visits_planned_or_cancelled(visits, SYSTEM, now, planned=False)
 
 
 def record_pair_notified_in_person(pair: Pair, by: Viewer, now: datetime) -> None:
@@ -151,12 +157,10 @@ def notify_stand_in_ended(pair: Pair, now: datetime) -> None:
     """Tell the substitute helper and the resident that the substitution is over."""
     withdraw_pending_notices([pair], now)
     with override("zh-hans"):
-        private_notices.queue_personal_notes(
-            _build_helper_and_resident_messages(
-                pair, _("%(helper)s的替班已结束。"), _("%(name)s家的替班已结束，您不用再上门了，谢谢。")
-            ),
-            now=now,
+        notes = _build_helper_and_resident_messages(
+            pair, to_home=_("%(helper)s的替班已结束。"), to_helper=_("%(name)s家的替班已结束，您不用再上门了，谢谢。")
         )
+        private_notices.queue_personal_notes(notes, now=now)
 
 
 def notify_pair_resumed(pair: Pair, now: datetime) -> None:
@@ -166,12 +170,10 @@ def notify_pair_resumed(pair: Pair, now: datetime) -> None:
     """
     withdraw_pending_notices([pair], now)
     with override("zh-hans"):
-        private_notices.queue_personal_notes(
-            _build_helper_and_resident_messages(
-                pair, _("%(helper)s会继续上门看望您。"), _("您与%(name)s的结对已恢复，请继续上门看望。")
-            ),
-            now=now,
+        notes = _build_helper_and_resident_messages(
+            pair, to_home=_("%(helper)s会继续上门看望您。"), to_helper=_("您与%(name)s的结对已恢复，请继续上门看望。")
         )
+        private_notices.queue_personal_notes(notes, now=now)
 
     notify_helper_absence(pair, now)
 
@@ -181,7 +183,7 @@ def notify_pair_end_undone(pair: Pair, visits: Sequence[Visit], ended_at: dateti
     references = [build_notice_reference(pair), *map(build_notice_reference, visits)]
     retracting.restore_lapsed_notifications(references, ended_at)
     planned_visits = [visit for visit in visits if visit.began_at is None]
-    _notify_visits_planned_or_cancelled(planned_visits, SYSTEM, now, on=True)
+    _notify_visits_planned_or_cancelled(planned_visits, SYSTEM, now, planned=True)
 
     with override("zh-hans"):
         text = _("抱歉，刚才社区操作有误。%(helper)s会继续看望%(name)s，已约的走访不变。") % _get_pair_names(pair)
@@ -212,7 +214,8 @@ def notify_helper_absence(pair: Pair, now: datetime, *, changed: bool = False) -
     """Tell a resident the days on which the helper is away; with `changed` this replaces the earlier message."""
     first_on = pair.helper.away_from
     last_on = pair.helper.away_until
-    if first_on is None or last_on is None or pair.last_on is not None:
+    is_stand_in = pair.last_on is not None
+    if first_on is None or last_on is None or is_stand_in:
         return
 
     with override("zh-hans"):
@@ -225,60 +228,50 @@ def notify_helper_absence(pair: Pair, now: datetime, *, changed: bool = False) -
             private_notices.cancel_pending_private_notices([build_notice_reference(pair)], now=now, kind=AWAY)
             text = _("请假时间有变：%(news)s") % {"news": text}
 
-    private_notices.queue_personal_notes(
-        [PersonalNote(pair.person, build_notice_reference(pair), text, kind=AWAY, until=end_of_day(last_on))], now=now
-    )
+    note = PersonalNote(pair.person, build_notice_reference(pair), text, kind=AWAY, until=end_of_day(last_on))
+    private_notices.queue_personal_notes([note], now=now)
+
+
+def _notify_helper_only(row: Pair | Visit, text: str, now: datetime) -> None:
+    notes = _build_helper_and_resident_messages(row, to_home="", to_helper=text)
+    private_notices.queue_personal_notes(notes, now=now)
 
 
 def notify_visits_paused(pair: Pair, now: datetime) -> None:
     """Tell a helper that the resident is not at home, without saying why."""
     withdraw_pending_notices([pair], now)
     with override("zh-hans"):
-        text = _("%(name)s近期不在家，走访暂停，已约的走访已取消。恢复时社区会通知您。")
-        private_notices.queue_personal_notes(_build_helper_and_resident_messages(pair, "", text), now=now)
+        _notify_helper_only(pair, _("%(name)s近期不在家，走访暂停，已约的走访已取消。恢复时社区会通知您。"), now)
 
 
 def notify_visits_planned(visits: Sequence[Visit], by: Viewer, now: datetime, *, rung: bool = False) -> None:
     """Tell helper and resident of planned visits; nobody is called if they just agreed by phone (`rung`)."""
-    _notify_visits_planned_or_cancelled(visits, by, now, on=True)
+    _notify_visits_planned_or_cancelled(visits, by, now, planned=True)
     if rung:
         private_notices.mark_calls_as_made([build_notice_reference(visit) for visit in visits], by_ref=by.ref, now=now)
 
 
 def notify_visit_cancelled(visit: Visit, by: Viewer, now: datetime) -> None:
     """Tell both sides that a visit is cancelled."""
-    _notify_visits_planned_or_cancelled([visit], by, now, on=False)
+    _notify_visits_planned_or_cancelled([visit], by, now, planned=False)
 
 
 def notify_visit_denied(visit: Visit, now: datetime) -> None:
     """Tell a helper that a visit could not be confirmed."""
     with override("zh-hans"):
-        private_notices.queue_personal_notes(
-            _build_helper_and_resident_messages(
-                visit, "", _("您 %(when)s 到%(name)s家的走访未通过核实，社工会向您了解情况。")
-            ),
-            now=now,
-        )
+        _notify_helper_only(visit, _("您 %(when)s 到%(name)s家的走访未通过核实，社工会向您了解情况。"), now)
 
 
 def notify_visit_reassigned(visit: Visit, now: datetime) -> None:
     """Tell a helper that a visit recorded under the wrong name was corrected."""
     with override("zh-hans"):
-        private_notices.queue_personal_notes(
-            _build_helper_and_resident_messages(
-                visit, "", _("%(when)s 的走访人员登记有误，现已更正，服务时长将重新计算。")
-            ),
-            now=now,
-        )
+        _notify_helper_only(visit, _("%(when)s 的走访人员登记有误，现已更正，服务时长将重新计算。"), now)
 
 
 def notify_follow_up_done(visit: Visit, now: datetime) -> None:
     """Tell a helper that the problem reported on a visit was dealt with."""
     with override("zh-hans"):
-        private_notices.queue_personal_notes(
-            _build_helper_and_resident_messages(visit, "", _("您反映的%(name)s家的情况，社区已处理，谢谢您。")),
-            now=now,
-        )
+        _notify_helper_only(visit, _("您反映的%(name)s家的情况，社区已处理，谢谢您。"), now)
 
 
 def notify_partner_erased(pair: Pair, person: int, now: datetime) -> None:

@@ -51,10 +51,10 @@ def run_pairing_job(work: JobRun) -> None:
 
     def report_progress(done: int, size: int) -> None:
         if done % HEARTBEAT_INTERVAL == 0:
-            with work.step(done=done, size=size):
+            with work.step(done=done, size=size):  # an empty step saves the progress and renews the lease
                 pass
 
-    with work.step(size=0):
+    with work.step(size=0):  # renews the lease before the long computation
         pass
 
     proposal = compute_pairing_proposal(path, work.now(), alive=report_progress)

@@ -60,7 +60,9 @@ def _validate_past_visit(visit: PastVisit, by: Viewer, now: datetime) -> None:
 def _get_or_create_pair(visit: PastVisit, visitor: Person, by: Viewer, now: datetime) -> Pair:
     """Return the two people's pair; for a single visit, one that has ended at once."""
     pairs = Pair.objects.select_related("person", "helper__person").filter(helper__person=visitor, person=visit.person)
-    pair = pairs.filter(state=Pair.State.ACTIVE).first() or pairs.exclude(began_at=None).order_by("pk").last()
+    pair = pairs.filter(state=Pair.State.ACTIVE).first()
+    if pair is None:
+        pair = pairs.exclude(began_at=None).order_by("pk").last()
     if pair:
         return pair
 
@@ -80,18 +82,20 @@ def _get_booked_or_new_visit(visit: PastVisit, pair: Pair, by: Viewer, now: date
     )
 
     recorded_visits = visits_that_day.exclude(ended_at=None).exclude(state=State.DENIED).exclude(outcome=NOT_MET)
+    # Two visits on one day can be told apart only if both have a length.
     is_second_visit = visit.minutes and not recorded_visits.filter(began_at=F("ended_at")).exists()
     require(is_second_visit or not recorded_visits.exists(), _("当天已登记过这次走访。"))
 
     ends_at = visit.began_at + timedelta(minutes=visit.minutes or 1)
-    stored_visit = visits_that_day.filter(Q(state=State.PLANNED) | Q(lapsed=True)).first()
-    stored_visit = stored_visit or Visit(pair=pair, service="company", planned_at=now, planned_by=by.ref)
+    booked_visit = visits_that_day.filter(Q(state=State.PLANNED) | Q(lapsed=True)).first()
+    if booked_visit and booked_visit.starts_at < ends_at and visit.began_at < booked_visit.ends_at:
+        return booked_visit
 
     # A booking caps the hours at its own times, so one that was not kept to gives way to what happened.
-    if stored_visit.pk is None or not (stored_visit.starts_at < ends_at and visit.began_at < stored_visit.ends_at):
-        stored_visit.unbooked = True
-        stored_visit.starts_at = visit.began_at
-        stored_visit.ends_at = ends_at
+    stored_visit = booked_visit or Visit(pair=pair, service="company", planned_at=now, planned_by=by.ref)
+    stored_visit.unbooked = True
+    stored_visit.starts_at = visit.began_at
+    stored_visit.ends_at = ends_at
     return stored_visit
 
 

@@ -20,9 +20,12 @@ def set_portrait(*, row: Contact | Helper, photo: bytes, agreed: bool, by: Viewe
     A contact's photo is public; a helper's is shown to the households that the helper visits.
     """
     require(agreed, _("上传照片须经本人同意。"))
-    is_helper = isinstance(row, Helper)
-    path = row.person.place_path if isinstance(row, Helper) else row.place_path
-    audience = Attachment.STAFF if is_helper else Attachment.PUBLIC
+    if isinstance(row, Helper):
+        path = row.person.place_path
+        audience = Attachment.STAFF
+    else:
+        path = row.place_path
+        audience = Attachment.PUBLIC
 
     with care_transaction(path, by=by, now=now) as entries:
         delete_portrait(row=row, by=by, now=now)

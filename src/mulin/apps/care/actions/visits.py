@@ -105,13 +105,13 @@ def end_visit(*, visit: Visit, outcome: str, by: Viewer, now: datetime) -> Visit
     with transaction.atomic():
         locked_visit = _lock_visit(visit, by)
         require(locked_visit.state != State.CANCELLED, _("这次走访已取消，无需登记。"))
-        require(locked_visit.state == State.BEGUN and locked_visit.began_at, _("请先登记到达，再登记离开。"))
-        require(locked_visit.began_at and now >= locked_visit.began_at, _("离开时间不能早于到达时间。"))
-        require(
-            locked_visit.began_at and now - locked_visit.began_at <= CHECK_OUT_LIMIT,
-            _("已超过签退时间。请把离开时间告诉社区，由社工补记。"),
-        )
-        _record_visit_end(locked_visit, outcome, now, by, now)
+        began_at = locked_visit.began_at
+        if locked_visit.state != State.BEGUN or began_at is None:
+            raise Refusal(_("请先登记到达，再登记离开。"))
+
+        require(now >= began_at, _("离开时间不能早于到达时间。"))
+        require(now - began_at <= CHECK_OUT_LIMIT, _("已超过签退时间。请把离开时间告诉社区，由社工补记。"))
+        _record_visit_end(locked_visit, outcome, left_at=now, by=by, now=now)
 
     return locked_visit
 
@@ -185,7 +185,8 @@ def cancel_lapsed_visits(*, now: datetime) -> int:
     """
     open_visits = Visit.objects.filter(state=State.BEGUN).exclude(follow_ups__kind=FollowUp.Kind.LEFT_OPEN)
     for visit in open_visits.select_related("pair__person", "pair__helper__person"):
-        if visit.began_at and now > visit.began_at + (visit.ends_at - visit.starts_at) + OVERSTAYED:
+        agreed_length = visit.ends_at - visit.starts_at
+        if visit.began_at and now > visit.began_at + agreed_length + OVERSTAYED:
             follow_ups.create_follow_up(FollowUp.Kind.LEFT_OPEN, visit.pair, now, visit)
 
     overdue_visits = Visit.objects.filter(
@@ -197,7 +198,8 @@ def cancel_lapsed_visits(*, now: datetime) -> int:
         return 0
 
     lapsed_count = overdue_visits.filter(state=State.PLANNED).update(state=State.CANCELLED, lapsed=True)
-    return lapsed_count + overdue_visits.update(state=State.CANCELLED)
+    unended_count = overdue_visits.update(state=State.CANCELLED)  # only the begun ones still match
+    return lapsed_count + unended_count
 
 
 def cancel_visit(*, visit: Visit, by: Viewer, now: datetime) -> None:
@@ -227,23 +229,21 @@ def confirm_or_deny_visit(*, visit: Visit, happened: bool, by: Viewer, now: date
     """
     with transaction.atomic():
         locked_visit = lock_row(Visit, "pair__helper__person", "pair__person", pk=visit.pk)
-        is_visited_person = (
-            locked_visit is not None and bool(by.person) and by.person == str(locked_visit.pair.person.uuid)
-        )
-        if locked_visit is None or not (
-            is_visited_person or by.can(CONFIRM_PERMISSION, locked_visit.pair.person.place_path)
-        ):
+        if locked_visit is None:
+            raise Http404
+
+        resident = locked_visit.pair.person
+        is_visited_person = by.person == str(resident.uuid)
+        if not is_visited_person and not by.can(CONFIRM_PERMISSION, resident.place_path):
             raise Http404
 
         is_denied_later = locked_visit.state == State.CONFIRMED and not happened
         require(locked_visit.state == State.ENDED or is_denied_later, _("这次走访不是待核实状态。"))
-        vouchers = (
-            (locked_visit.recorder, locked_visit.began_by) if happened else ()
-        )  # whoever hears a denial may write it down
-        require(
-            not is_actor_among_people(by, locked_visit.pair.helper.person.uuid, *vouchers),
-            _("走访人和记录人不能自行核实，请交由他人核实。"),
-        )
+
+        # Whoever recorded the visit may not confirm it, but may write down a denial.
+        recorders = (locked_visit.recorder, locked_visit.began_by) if happened else ()
+        is_involved = is_actor_among_people(by, locked_visit.pair.helper.person.uuid, *recorders)
+        require(not is_involved, _("走访人和记录人不能自行核实，请交由他人核实。"))
 
         locked_visit.state = State.CONFIRMED if happened else State.DENIED
         if not is_denied_later:

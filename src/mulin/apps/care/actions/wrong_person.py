@@ -68,7 +68,8 @@ def reassign_visit(*, visit: Visit, helper: Person, person: Person, by: Viewer, 
             notices.notify_visit_cancelled(locked_visit, by, now)
             locked_visit.pair = right_pair
             locked_visit.save(update_fields=["pair"])
-            notices.notify_visits_planned([locked_visit] if locked_visit.starts_at > now else [], by, now)
+            upcoming_visits = [locked_visit] if locked_visit.starts_at > now else []
+            notices.notify_visits_planned(upcoming_visits, by, now)
 
         for old_person, new_person in ((old_pair.helper.person, helper), (old_pair.person, person)):
             if old_person != new_person:
