@@ -39,10 +39,12 @@ class _CarePolicy:
         """Allow reading whatever `visible` returns; anything else needs the permission at the row's place."""
         if verb == "read":
             return self.visible(type(row)._default_manager.filter(pk=row.pk), viewer, verb).exists()
-        place = row
+
+        # Follow the lookup through the row's relations, down to the path of its place.
+        value = row
         for name in self.path.split("__"):
-            place = getattr(place, name)
-        return viewer.can(verb, str(place))
+            value = getattr(value, name)
+        return viewer.can(verb, str(value))
 
 
 class AssessmentPolicy(_CarePolicy):
@@ -105,7 +107,8 @@ class FollowUpPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: FollowUp) -> bool:
         """Check a permission at the resident's place; reading needs the care permission."""
-        return viewer.can(CARE_PERMISSION if verb == "read" else verb, row.person.place_path)
+        permission = CARE_PERMISSION if verb == "read" else verb
+        return viewer.can(permission, row.person.place_path)
 
 
 class RunPolicy:
@@ -116,7 +119,8 @@ class RunPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Run) -> bool:
         """Check a permission at a pairing run's place; reading needs the care permission."""
-        return viewer.can(CARE_PERMISSION if verb == "read" else verb, row.place_path)
+        permission = CARE_PERMISSION if verb == "read" else verb
+        return viewer.can(permission, row.place_path)
 
 
 class ContactPolicy:

@@ -34,9 +34,9 @@ def _select_expired_assessments(now: datetime, days: int) -> QuerySet[Assessment
 
 def _select_expired_pairs(now: datetime, days: int) -> QuerySet[Pair]:
     ended_pairs = Pair.objects.filter(state=Pair.State.ENDED, ended_at__lt=compute_retention_cutoff(now, days))
-    return ended_pairs.exclude(
-        build_village_filter("person__place_path"), ended_at__gte=compute_retention_cutoff(now, THIRTY_YEARS)
-    ).order_by("pk")
+    # Villages must keep welfare records for thirty years, whatever period is configured.
+    village_cutoff = compute_retention_cutoff(now, THIRTY_YEARS)
+    return ended_pairs.exclude(build_village_filter("person__place_path"), ended_at__gte=village_cutoff).order_by("pk")
 
 
 def _select_expired_pairing_runs(now: datetime, days: int) -> QuerySet[Run]:
@@ -52,46 +52,36 @@ def _select_expired_emergency_accesses(now: datetime, days: int) -> QuerySet[Eme
 
 
 def register_retention() -> None:
-    delete_rows = retention.delete_rows
     welfare_basis = _("帮困救助材料保存三十年（村级档案管理办法附表）")
-    title = _("历史帮扶评估")
     retention.register(
         RetentionCategory(
-            "care.assessments",
-            title,
-            THIRTY_YEARS,
-            welfare_basis,
-            _select_expired_assessments,
-            delete_rows,
-            archive=True,
-            exempt=VILLAGES_EXEMPT,
-        )
-    )
-    title = _("已结束的结对和走访")
-    retention.register(
-        RetentionCategory(
-            "care.pairs",
-            title,
-            THIRTY_YEARS,
-            welfare_basis,
-            _select_expired_pairs,
-            delete_rows,
+            name="care.assessments",
+            title=_("历史帮扶评估"),
+            days=THIRTY_YEARS,
+            source=welfare_basis,
+            due=_select_expired_assessments,
+            remove=retention.delete_rows,
             archive=True,
             exempt=VILLAGES_EXEMPT,
         )
     )
     retention.register(
         RetentionCategory(
-            "care.runs", _("结对方案"), TWO_YEARS, _LEGAL_BASIS, _select_expired_pairing_runs, delete_rows
+            name="care.pairs",
+            title=_("已结束的结对和走访"),
+            days=THIRTY_YEARS,
+            source=welfare_basis,
+            due=_select_expired_pairs,
+            remove=retention.delete_rows,
+            archive=True,
+            exempt=VILLAGES_EXEMPT,
         )
     )
-    retention.register(
-        RetentionCategory(
-            "care.asks", _("回电申请记录"), YEAR, _LEGAL_BASIS, _select_expired_contact_requests, delete_rows
+    for name, title, days, select_expired in (
+        ("care.runs", _("结对方案"), TWO_YEARS, _select_expired_pairing_runs),
+        ("care.asks", _("回电申请记录"), YEAR, _select_expired_contact_requests),
+        ("care.emergencies", _("紧急调阅记录"), YEAR, _select_expired_emergency_accesses),
+    ):
+        retention.register(
+            RetentionCategory(name, title, days, source=_LEGAL_BASIS, due=select_expired, remove=retention.delete_rows)
         )
-    )
-    retention.register(
-        RetentionCategory(
-            "care.emergencies", _("紧急调阅记录"), YEAR, _LEGAL_BASIS, _select_expired_emergency_accesses, delete_rows
-        )
-    )

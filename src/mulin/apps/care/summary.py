@@ -21,13 +21,13 @@ def _describe_helper_visits(scope: SummaryScope) -> SummaryPart:
     visit_count = visits.count()
     resident_count = visits.values("pair__person").distinct().count()
     helper_count = visits.values("pair__helper").distinct().count()
-    sentence = (
-        f"{'登记' if scope.own_work else ''}{helper_count}名帮扶人上门走访{visit_count}次，看望居民{resident_count}人。"
-    )
+    opening = "登记" if scope.own_work else ""
+    sentence = f"{opening}{helper_count}名帮扶人上门走访{visit_count}次，看望居民{resident_count}人。"
+    sentences = [sentence] if visit_count else []
 
     unconfirmed_count = visits.filter(state=Visit.State.ENDED).count()
     problems = join_counted_clauses((unconfirmed_count, "帮扶走访有{}次尚待核实"))
-    return SummaryPart(SummaryTopic.VISITS, [sentence] if visit_count else [], problems)
+    return SummaryPart(SummaryTopic.VISITS, sentences, problems)
 
 
 def _describe_unpaired_residents(scope: SummaryScope) -> SummaryPart:

@@ -50,7 +50,7 @@ def export_household_rows(rows: Iterable[Pair | Assessment]) -> Iterator[tuple[o
     assessments = load_current_assessments(person.pk for person in rows_by_person)
     for person, person_rows in rows_by_person.items():
         assessment = assessments.get(person.pk)
-        assessment_cells: tuple[object, ...] = ("",) * 7
+        assessment_cells: tuple[object, ...] = ("",) * 7  # from 需要帮什么 to 本人签了字
         if assessment:
             assessment_cells = (
                 _join_code_labels(assessment.needs, NEEDS),

@@ -17,41 +17,50 @@ from mulin.core.records.models import SHOWN_PAYLOAD, Entry, Money, Thread
 MODELS = (Books, Asset, Contract, Amendment, Stake, Payout, Statement)
 
 
-def _verify_collective_rows() -> Iterator[int | Finding]:
+def _verify_row_digests() -> Iterator[int | Finding]:
     recorded_digests: dict[str, tuple[str, str]] = {}  # thread number and digest, by the row's uuid
     entries = Entry.objects.filter(thread__kind__in=KINDS, verb__in=ENTRY_TITLES).order_by("seq")
     for number, payload in entries.values_list("thread__number", SHOWN_PAYLOAD).iterator():
-        recorded_digests |= {
-            row_uuid: (number, digest) for row_uuid, digest in json.loads(payload).get("rows", {}).items()
-        }
+        for row_uuid, digest in json.loads(payload).get("rows", {}).items():
+            recorded_digests[row_uuid] = (number, digest)
 
     for model in MODELS:
         for row in model.objects.iterator():
+            # A row that no entry names is reported under its uuid.
             number, digest = recorded_digests.pop(str(row.uuid), (str(row.uuid), ""))
             if digest != row.compute_digest():
                 yield Finding(number, "集体资产记录与台账不一致")
             yield 1
 
-    yield from (
-        Finding(number, "台账中的一条集体资产记录缺失") for number, digest in recorded_digests.values() if digest
-    )
+    # What is left has no row; an empty digest says that the row was deleted on purpose.
+    for number, digest in recorded_digests.values():
+        if digest:
+            yield Finding(number, "台账中的一条集体资产记录缺失")
+
+
+def _verify_collective_rows() -> Iterator[int | Finding]:
+    yield from _verify_row_digests()
 
     for contract in Contract.objects.iterator():
         if contract.next_due != queries.find_next_due_date(contract, queries.get_rent_paid(contract)):
             yield Finding(contract.thread.number, "下一交租日与已收租金不符")
 
     for payout in Payout.objects.iterator():
-        portions = list(payout.portions.select_related("stake").order_by("stake"))
-        shares = [portion.stake.shares for portion in portions]
-        expected_amounts = apportion_by_stakes(payout.shared, shares) if portions else []
-        expected_proof = hash_payout_portions(portions) if portions else ""
-        if [portion.fen for portion in portions] != expected_amounts or expected_proof != payout.proof:
-            yield Finding(payout.thread.number, "成员分红金额与重新核算的结果不一致")
+        yield from _verify_payout(payout)
 
-        net = Money.objects.filter(thread=payout.thread_id).aggregate(net=queries.NET_AMOUNT)["net"] or 0
-        unpaid_fen = sum(portion.fen for portion in portions if portion.unpaid)
-        if -net != payout.paid or unpaid_fen != payout.unpaid:
-            yield Finding(payout.thread.number, "已发、未发金额与账目不符")
+
+def _verify_payout(payout: Payout) -> Iterator[Finding]:
+    portions = list(payout.portions.select_related("stake").order_by("stake"))
+    shares = [portion.stake.shares for portion in portions]
+    expected_amounts = apportion_by_stakes(payout.shared, shares) if portions else []
+    expected_proof = hash_payout_portions(portions) if portions else ""
+    if [portion.fen for portion in portions] != expected_amounts or expected_proof != payout.proof:
+        yield Finding(payout.thread.number, "成员分红金额与重新核算的结果不一致")
+
+    net = Money.objects.filter(thread=payout.thread_id).aggregate(net=queries.NET_AMOUNT)["net"] or 0
+    unpaid_fen = sum(portion.fen for portion in portions if portion.unpaid)
+    if -net != payout.paid or unpaid_fen != payout.unpaid:
+        yield Finding(payout.thread.number, "已发、未发金额与账目不符")
 
 
 def _list_approvals_without_exact_motion() -> Iterator[Finding]:

@@ -99,8 +99,12 @@ def describe_collective_entry(line: EntryData) -> str:
     return " · ".join(filter(None, phrases))
 
 
+def _get_entry_title_and_text(line: EntryData) -> tuple[str, str]:
+    title = str(ENTRY_TITLES[line.verb])
+    if statement_hash := line.payload.get("sha256"):
+        return title, statement_hash
+    return title, describe_collective_entry(line)
+
+
 def register_entry_text() -> None:
-    entry_text.register(
-        KINDS,
-        lambda line: (str(ENTRY_TITLES[line.verb]), line.payload.get("sha256") or describe_collective_entry(line)),
-    )
+    entry_text.register(KINDS, _get_entry_title_and_text)

@@ -27,11 +27,12 @@ def filter_pairs_responsible_for_visit(rows: QuerySet[Pair], today: date) -> Que
     During a helper's absence that is the stand-in's pair; while visits are paused it is none.
     """
     stand_in_pairs = Pair.objects.filter(covers__isnull=False, state=Pair.State.ACTIVE)
-    covered_ids = stand_in_pairs.filter(Q(first_on__lte=today) | Q(first_on__lte=F("covers__next_due"))).values(
-        "covers"
-    )
+    has_taken_over = Q(first_on__lte=today) | Q(first_on__lte=F("covers__next_due"))
+    covered_ids = stand_in_pairs.filter(has_taken_over).values("covers")
+
     rows = rows.exclude(person__in=select_paused_assessments().values("person"))
-    return rows.filter(Q(last_on=None) | Q(next_due__lte=F("last_on")), ~Q(pk__in=covered_ids), state=Pair.State.ACTIVE)
+    is_due_before_it_ends = Q(last_on=None) | Q(next_due__lte=F("last_on"))
+    return rows.filter(is_due_before_it_ends, ~Q(pk__in=covered_ids), state=Pair.State.ACTIVE)
 
 
 def filter_overdue_pairs(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
@@ -51,7 +52,8 @@ def filter_pairs_soon_overdue(rows: QuerySet[Pair], today: date) -> QuerySet[Pai
         .annotate(lapsing=Exists(expiring_assessments))
     )
     is_unplanned = Q(next_due__lte=today + VISIT_WARNING_PERIOD) & ~Exists(open_visits)
-    return rows.filter(is_unplanned | Q(helper__trained_until__lte=today + TRAINING_WARNING_PERIOD) | Q(lapsing=True))
+    is_training_expiring = Q(helper__trained_until__lte=today + TRAINING_WARNING_PERIOD)
+    return rows.filter(is_unplanned | is_training_expiring | Q(lapsing=True))
 
 
 def filter_pairs_with_reported_problems(rows: QuerySet[Pair]) -> QuerySet[Pair]:
@@ -69,6 +71,6 @@ def list_soon_overdue_reasons(pair: Pair, today: date) -> list[str | Promise]:
     reasons: list[str | Promise] = []
     if pair.helper.trained_until <= today + TRAINING_WARNING_PERIOD:
         reasons.append(_("帮扶人培训即将到期"))
-    if getattr(pair, "lapsing", False):
+    if getattr(pair, "lapsing", False):  # annotated by `filter_pairs_soon_overdue`
         reasons.append(_("需重新评估"))
     return reasons or [_("即将到期，尚未安排走访")]

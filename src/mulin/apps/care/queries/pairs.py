@@ -71,12 +71,10 @@ def count_managed_pairs(viewer: Viewer, today: date) -> PairCounts:
 
 def filter_unplanned_pairs(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the pairs whose next visit is late or due within a week, and not yet planned."""
-    planned_ids = Visit.objects.filter(state__in=RUNNING).values(
-        "pair"
-    )  # read once: SQLite would scan them for each pair
-    return (
-        filter_pairs_responsible_for_visit(rows, today).filter(next_due__lte=today + A_WEEK).exclude(pk__in=planned_ids)
-    )
+    # Read once: SQLite would scan them for each pair.
+    planned_ids = Visit.objects.filter(state__in=RUNNING).values("pair")
+    due_pairs = filter_pairs_responsible_for_visit(rows, today).filter(next_due__lte=today + A_WEEK)
+    return due_pairs.exclude(pk__in=planned_ids)
 
 
 def filter_pairs_living_far_apart(rows: QuerySet[Pair]) -> QuerySet[Pair]:

@@ -34,5 +34,9 @@ def is_at_risk(person: Person, today: date, *, tried_both_ways: bool) -> bool:
     if mark_kinds.ALONE in marks or Assessment.objects.filter(person=person, ended_at=None).exists():
         return True
 
-    is_frail = mark_kinds.DISABLED in marks or (compute_age(person, today) or 0) >= FRAIL_AGE
-    return is_frail and (tried_both_ways or not _lives_with_younger_adult(person, today))
+    age = compute_age(person, today) or 0
+    is_frail = mark_kinds.DISABLED in marks or age >= FRAIL_AGE
+    if not is_frail:
+        return False
+
+    return tried_both_ways or not _lives_with_younger_adult(person, today)

@@ -67,14 +67,14 @@ def list_stand_in_candidates(pair: Pair, now: datetime) -> list[StandInCandidate
 
     resident_building = get_building_path(person.place)
     helper_buildings = [get_building_path(helper.person.place) for helper in free_helpers]
-    walks = compute_walk_seconds([resident_building], helper_buildings, now)[0].tolist()
+    [walks] = compute_walk_seconds([resident_building], helper_buildings, now).tolist()
     unmapped_buildings = list_unmapped_buildings([resident_building, *helper_buildings], now)
     candidates = [
         StandInCandidate(
-            helper,
-            int(walk),
-            helper.load >= helper.capacity,
-            not unmapped_buildings.isdisjoint((resident_building, building)),
+            helper=helper,
+            walk=int(walk),
+            full=helper.load >= helper.capacity,
+            guessed=resident_building in unmapped_buildings or building in unmapped_buildings,
         )
         for helper, building, walk in zip(free_helpers, helper_buildings, walks, strict=True)
         if 0 <= walk < TOO_FAR_S

@@ -29,10 +29,11 @@ def list_pairs_within_capacity(
     remaining = list(ready)
     while True:
         ending_ids = {pair_id for candidate in remaining for pair_id in candidate.ends}
-        room_by_helper = {
-            candidate.helper: capacity[candidate.helper] - len(active.get(candidate.helper, set()) - ending_ids)
-            for candidate in remaining
-        }
+        room_by_helper = {}
+        for candidate in remaining:
+            staying_ids = active.get(candidate.helper, set()) - ending_ids
+            room_by_helper[candidate.helper] = capacity[candidate.helper] - len(staying_ids)
+
         fitting_pairs = []
         for candidate in remaining:
             room_by_helper[candidate.helper] -= 1

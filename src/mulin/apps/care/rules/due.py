@@ -24,4 +24,5 @@ def compute_next_visit_due(visited: date, every: int, outcome: str) -> date:
     >>> compute_next_visit_due(date(2026, 3, 2), 14, "well"), compute_next_visit_due(date(2026, 3, 2), 14, "nobody")
     (datetime.date(2026, 3, 16), datetime.date(2026, 3, 3))
     """
-    return visited + timedelta(days=1 if outcome == NOT_MET else every)
+    days = 1 if outcome == NOT_MET else every
+    return visited + timedelta(days=days)

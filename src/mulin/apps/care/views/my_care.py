@@ -58,7 +58,9 @@ def _get_own_pair_or_404(request: Request, uuid: UUID) -> Pair:
     """Return a pair that the viewer is in or is asked to join; raise 404 for anybody else."""
     viewer = request.viewer
     pairs = Pair.objects.select_related("person", "helper__person").filter(uuid=uuid)
-    pair = gate.filter_visible(pairs, viewer, "read").first() or gate.filter_visible(pairs, viewer, "asked").first()
+    pair = gate.filter_visible(pairs, viewer, "read").first()
+    if pair is None:
+        pair = gate.filter_visible(pairs, viewer, "asked").first()
     if pair is None and viewer.person:  # a resident can still answer for a visit after the pair has ended
         pair = pairs.filter(person__uuid=viewer.person).first()
     if pair is None or not viewer.person:

@@ -38,19 +38,14 @@ def open_account_books(*, place: Place, kind: str, name: str, by: Viewer, now: d
         group = Group.objects.filter(place=place, kind=kind, name_key=build_name_key(name), ended_on=None).first()
         if group is None:
             group_number = Group.objects.filter(place=place, kind=kind).count() + 1
-            group_key = f"{place.path}{kind}{group_number}"[-60:]
+            group_key = f"{place.path}{kind}{group_number}"[-60:]  # the end is what tells keys apart
             group = create_group(key=group_key, kind=kind, name=name, place=place, by=by, now=now)
         if existing_books := Books.objects.filter(group=group).first():
             return existing_books
 
         today = to_local_date(now)
-        books = Books(
-            group=group,
-            place_path=place.path,
-            months=months,
-            opened_on=today,
-            next_on=rent.get_accounting_period(today, months)[1],
-        )
+        _period_start, period_end = rent.get_accounting_period(today, months)
+        books = Books(group=group, place_path=place.path, months=months, opened_on=today, next_on=period_end)
         locked = BooksTransaction(writer, books)
         books.thread = locked.open_thread("books", group.name, "open")
         locked.save_with_entry(books, "books_opened")
@@ -63,7 +58,8 @@ def set_account_posting_interval(*, books: Books, months: int, by: Viewer, now: 
     with books_transaction(books, by=by, now=now, key=key) as locked:
         if not locked.is_replay and months != books.months:
             books.months = months
-            books.next_on = rent.get_accounting_period(min(books.next_on, locked.today), months)[1]
+            _period_start, period_end = rent.get_accounting_period(min(books.next_on, locked.today), months)
+            books.next_on = period_end
             locked.save_with_entry(books, "books_changed")
 
 

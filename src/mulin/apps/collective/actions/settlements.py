@@ -33,7 +33,8 @@ def cancel_contract_before_start(
 
         require_actor_not_tenant(contract, by)
         require(contract.state == State.SIGNED and on < contract.starts_on, _("合同已起租，请使用“提前终止”。"))
-        require((contract.signed_on or on) <= on <= locked.today, _("解除日期不能早于签订日期，也不能晚于今天。"))
+        earliest_day = contract.signed_on or on
+        require(earliest_day <= on <= locked.today, _("解除日期不能早于签订日期，也不能晚于今天。"))
         require(
             contract.starts_on > rent.get_public_arrears_cutoff(locked.today),
             _("起租已超过一个月，减免租金须经会议表决。"),

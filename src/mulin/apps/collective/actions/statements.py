@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from mulin import canon
 from mulin.apps.collective import board, queries
 from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
-from mulin.apps.collective.models import Books, LocalRule, Statement
+from mulin.apps.collective.models import Books, LocalRule, Stake, Statement
 from mulin.apps.collective.rules import rent
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
@@ -59,13 +59,26 @@ def create_member_statement(*, books: Books, by: Viewer, now: datetime) -> State
             "stakes": [stake.uuid.hex for stake in stakes],
             "shares": sum(stake.shares for stake in stakes),
         }
-        if any(stake.kind for stake in stakes):
-            content["members"] = sum(not stake.kind for stake in stakes)
+        member_count = sum(stake.kind == Stake.Kind.MEMBER for stake in stakes)
+        if member_count != len(stakes):
+            content["members"] = member_count
 
         statement = Statement(
             kind=Statement.Kind.MEMBERS, first=locked.today, last=locked.today, content=canon.to_canonical_json(content)
         )
         return _get_or_create_statement(locked, statement, "的成员名单")
+
+
+def _advance_next_posting_date(books: Books) -> None:
+    """Move `next_on` past every period that a posted statement covers; periods may be posted out of order."""
+    posted_statements = books.statements.filter(kind=Statement.Kind.ACCOUNT).exclude(posted_on=None)
+    while True:
+        period_start, _period_end = rent.get_accounting_period(books.next_on, books.months)
+        if not posted_statements.filter(first__lte=period_start, last__gte=books.next_on).exists():
+            return
+
+        _next_start, next_end = rent.get_accounting_period(books.next_on + rent.DAY, books.months)
+        books.next_on = next_end
 
 
 def record_statement_posting(
@@ -93,13 +106,7 @@ def record_statement_posting(
         statement.thread.state = "posted"
         locked.save_with_entry(statement, "statement_posted", sha256=statement.sha256, photo=statement.photo.sha256)
 
-        posted_statements = books.statements.filter(kind=Statement.Kind.ACCOUNT).exclude(posted_on=None)
         old_next_on = books.next_on
-        # Periods may be posted out of order: skip every period that a posted statement already covers.
-        while posted_statements.filter(
-            first__lte=rent.get_accounting_period(books.next_on, books.months)[0], last__gte=books.next_on
-        ).exists():
-            books.next_on = rent.get_accounting_period(books.next_on + rent.DAY, books.months)[1]
-
+        _advance_next_posting_date(books)
         if books.next_on != old_next_on:
             locked.save_with_entry(books, "books_posted")

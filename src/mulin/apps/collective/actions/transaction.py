@@ -47,7 +47,8 @@ class BooksTransaction(ActionTransaction):
         }
         threads = [Thread(title=title[:200], state=state, public=True, **shared_fields) for title, state in faces]
         if threads:
-            self.writer.open_threads(threads, place_code=group.place_path.split("/")[1], year=self.today.year)
+            _subdistrict_code, community_code, *_rest = group.place_path.split("/")
+            self.writer.open_threads(threads, place_code=community_code, year=self.today.year)
             self.store_result(threads[-1].number)
         return threads
 
