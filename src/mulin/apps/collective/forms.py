@@ -20,7 +20,8 @@ from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
-CHOOSE = ("", _("请选择"))
+_PLEASE_CHOOSE = _("请选择")
+CHOOSE = ("", _PLEASE_CHOOSE)
 PERIODS_OFFERED = 8
 
 
@@ -83,7 +84,7 @@ class OpenBooksForm(PlaceChoicesMixin):
         label=_("组织类型"), choices=[(kind.value, kind.label) for kind in (GroupKind.COLLECTIVE, GroupKind.OWNERS)]
     )
     place = forms.ModelChoiceField(
-        label=_("所在村或小区"), queryset=Place.objects.none(), to_field_name="path", empty_label=CHOOSE[1]
+        label=_("所在村或小区"), queryset=Place.objects.none(), to_field_name="path", empty_label=_PLEASE_CHOOSE
     )
     name = forms.CharField(label=_("组织名称"), max_length=80, help_text=_("已登记的组织，请按登记名称填写"))
 
@@ -192,7 +193,8 @@ class PeriodForm(forms.Form):
         today = timezone.localdate()
         self.periods = {}
         for periods_back in range(PERIODS_OFFERED):
-            first, last = rent.get_accounting_period(add_months(today, -periods_back * books.months), books.months)
+            day_in_period = add_months(today, -periods_back * books.months)
+            first, last = rent.get_accounting_period(day_in_period, books.months)
             self.periods[first.isoformat()] = first, min(last, today)
 
         # The oldest unposted period is always offered, however far back it lies.
@@ -201,9 +203,8 @@ class PeriodForm(forms.Form):
         kwargs["initial"] = {"period": oldest_first.isoformat()}
 
         super().__init__(*args, **kwargs)
-        set_field_choices(
-            self, "period", ((name, board_text.format_date_range(*days)) for name, days in self.periods.items())
-        )
+        choices = [(key, board_text.format_date_range(first, last)) for key, (first, last) in self.periods.items()]
+        set_field_choices(self, "period", choices)
 
 
 class StatementPostingForm(TokenForm):

@@ -37,7 +37,8 @@ def _list_news_on_posted_accounts(span: news.NewsPeriod) -> Iterator[news.Story]
         period = board_text.format_date_range(statement.first, statement.last)
         closing = board_text.format_yuan(board["closing"])
         summary = f"{period}，收入 {income}，支出 {spending}，结余 {closing}。"
-        latest_payout = [text for _number, text in board_text.describe_recent_payouts(board)[:1]]
+        recent_payouts = board_text.describe_recent_payouts(board)
+        latest_payout = [text for _number, text in recent_payouts[:1]]  # one sentence, or none
 
         yield news.Story(
             key=f"account:{number}",

@@ -58,7 +58,12 @@ def _build_wall_notice(
 
 
 def _build_money_lines_table(lines: Iterable[Money]) -> Table:
-    columns = [Column(_("日期"), 5), Column(_("摘要"), 10), Column(_("金额"), 5, "right"), Column(_("票据"), 2)]
+    columns = [
+        Column(_("日期"), share=5),
+        Column(_("摘要"), share=10),
+        Column(_("金额"), share=5, align="right"),
+        Column(_("票据"), share=2),
+    ]
     rows = []
     for line in lines:
         category = _("冲销") if line.counters_id else KINDS[line.kind].title
@@ -75,14 +80,19 @@ def _build_money_lines_table(lines: Iterable[Money]) -> Table:
 
 
 def _build_totals_table(board: board_text.BoardData) -> Table:
-    return Table([Column(_("摘要"), 2), Column(_("金额"), 1, "right")], board_text.list_account_totals(board))
+    columns = [Column(_("摘要"), share=2), Column(_("金额"), share=1, align="right")]
+    return Table(columns, board_text.list_account_totals(board))
 
 
 def _build_lease_pdf_blocks(board: board_text.BoardData) -> Iterator[typeset.Block]:
     leases = [board_text.build_lease_description(lease) for lease in board["leases"]]
     if leases:
         yield Heading(_("合同及交租情况"))
-        columns = [Column(_("合同"), 6), Column(_("租期和租金"), 7), Column(_("交租情况和决策依据"), 7)]
+        columns = [
+            Column(_("合同"), share=6),
+            Column(_("租期和租金"), share=7),
+            Column(_("交租情况和决策依据"), share=7),
+        ]
         rows = []
         for lease in leases:
             cells = (
@@ -142,11 +152,14 @@ def build_member_list_notice(statement: Statement, day: date, link: str) -> type
     names = []
     for stake in list_frozen_member_list_stakes(statement):
         if stake.kind != Stake.Kind.COLLECTIVE:
-            parts = (stake.name, households.describe_member_home(stake), _("（已故）") if stake.kind else "")
+            deceased_note = "" if stake.kind == Stake.Kind.MEMBER else _("（已故）")
+            parts = (stake.name, households.describe_member_home(stake), deceased_note)
             names.append(" ".join(filter(None, parts)))
 
-    padded_names = [*names, *[""] * MEMBERS_PER_ROW]
-    rows = [padded_names[start : start + MEMBERS_PER_ROW] for start in range(0, max(1, len(names)), MEMBERS_PER_ROW)]
+    # The last row is filled up with blanks, and an empty list still gets one row.
+    padded_names = names + [""] * MEMBERS_PER_ROW
+    row_starts = range(0, max(1, len(names)), MEMBERS_PER_ROW)
+    rows = [padded_names[start : start + MEMBERS_PER_ROW] for start in row_starts]
 
     template = _("成员 %(members)s 人，共 %(shares)s。您可凭邻里卡登录查看本人份额，也可到服务台查询。")
     member_count = content.get("members", len(content["stakes"]))
@@ -162,7 +175,8 @@ def _select_payments_to_print(payout: Payout, portions: Sequence[Portion]) -> li
 
 
 def _describe_payment_calculation(payout: Payout, payment: households.HouseholdPayment) -> str:
-    if [portion.stake for portion in payment.portions] == [payment.payee]:
+    is_for_payee_alone = [portion.stake for portion in payment.portions] == [payment.payee]
+    if is_for_payee_alone:
         return board_text.describe_member_payout_calculation(payment.portions[0], payout)
 
     parts = (
@@ -174,7 +188,7 @@ def _describe_payment_calculation(payout: Payout, payment: households.HouseholdP
 
 def build_payout_receipts(payout: Payout, portions: Sequence[Portion], day: date) -> typeset.Record:
     """Build a sheet of receipt strips, one per household, to be cut apart so that no signer sees another's."""
-    columns = [Column(_("领款人"), 4), Column(_("计算明细"), 9), Column(_("签名、日期"), 5)]
+    columns = [Column(_("领款人"), share=4), Column(_("计算明细"), share=9), Column(_("签名、日期"), share=5)]
     payments = _select_payments_to_print(payout, portions)
     rows = [
         [payment.title, f"{payout.title} · {_describe_payment_calculation(payout, payment)}", ""]
@@ -194,4 +208,5 @@ def list_bank_transfer_rows(payout: Payout, portions: Sequence[Portion]) -> Iter
     """Yield a payout in the banks' payroll format: a header and one row per household, without totals."""
     yield ("序号", "户名", "账号", "金额", "用途")
     for order, payment in enumerate(_select_payments_to_print(payout, portions), 1):
-        yield (order, payment.payee.name, payment.payee.account, Decimal(payment.fen).scaleb(-2), payout.title)
+        yuan = Decimal(payment.fen).scaleb(-2)
+        yield (order, payment.payee.name, payment.payee.account, yuan, payout.title)

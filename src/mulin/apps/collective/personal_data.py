@@ -80,18 +80,21 @@ def _erase_member_data(person: Person, _by: Viewer, _now: datetime) -> ErasureRe
     """Clear a person's bank accounts and unlink the stakes; the name stays on the member list."""
     cleared_count = Stake.objects.filter(person=person).exclude(account="").update(account="")
     kept_count = Stake.objects.filter(person=person).update(person=None)
-    return ErasureResult(cleared_count, ((kept_count, str(RETENTION_REASON)),) if kept_count else ())
+    if not kept_count:
+        return ErasureResult(cleared_count, ())
+    kept_with_reason = (kept_count, str(RETENTION_REASON))
+    return ErasureResult(cleared_count, (kept_with_reason,))
 
 
-def _list_person_history_items(person: Person, viewer: Viewer, most: int) -> list[history.HistoryItem]:
+def _list_person_history_items(person: Person, viewer: Viewer, limit: int) -> list[history.HistoryItem]:
     history_items = []
-    stakes = list(gate.filter_visible(_list_person_stakes(person), viewer, "counter")[:most])
+    stakes = list(gate.filter_visible(_list_person_stakes(person), viewer, "counter")[:limit])
     for stake in stakes:
         url = reverse("collective:board", args=[stake.books.thread.number])
         history_items.append(history.HistoryItem(start_of_day(stake.starts_on), STAKE, _describe_stake(stake), url=url))
 
     if stakes:
-        for portion in gate.filter_visible(_list_person_payout_portions(person), viewer, "counter")[:most]:
+        for portion in gate.filter_visible(_list_person_payout_portions(person), viewer, "counter")[:limit]:
             payout = portion.payout
             text = f"{payout.title} · {board_text.describe_member_payout_calculation(portion, payout)}"
             url = reverse("collective:payout", args=[payout.thread.number])

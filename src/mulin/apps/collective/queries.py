@@ -65,8 +65,10 @@ def list_contract_instalments(contract: Contract, since: date | None = None) -> 
 
 def get_agreed_end_date(contract: Contract) -> date:
     """Return a contract's end date before any early termination; older releases kept it only in the entry."""
-    if contract.agreed_until or not contract.why:
-        return contract.agreed_until or contract.ends_on
+    if contract.agreed_until:
+        return contract.agreed_until
+    if not contract.why:  # it was neither dropped nor ended early
+        return contract.ends_on
 
     ending_entry = contract.thread.entries.filter(verb="contract_ended").order_by("seq").first()
     if not ending_entry:

@@ -37,18 +37,18 @@ _ENDINGS = {  # by the last word, first match wins: 机动地 is land, 地磅 a 
     Kind.LAND: "(?<!场)[地田]|[山林滩]|[果茶菜桑竹]园",
 }
 _CLASS_ENDING = re.compile(r"[(（].*|(?:类|资产|资源|等)+$")
-_BROAD = "(?:非?经营性|资源性|固定|公益性)(?:资产)?"  # accounting classes, which do not reveal an asset's kind
+_ACCOUNTING_CLASS = "(?:非?经营性|资源性|固定|公益性)(?:资产)?"  # these do not reveal an asset's kind
 USES = {  # the words for an asset that is gone are in `columns.py`
     State.IDLE: "闲置|空置|空闲|未出租|待租|未使用",
     State.LET: "已?(?:出租|发包|承包|租赁|租出)中?|在租",
     State.USED: "自用|在用|使用中?|自营|正常(?:使用)?",
 }
-_PAID = "(?:一?(?:交|付|缴|结|支付|缴纳|交纳|收取))?(?:一次)?"
+_PAYMENT_WORDS = "(?:一?(?:交|付|缴|结|支付|缴纳|交纳|收取))?(?:一次)?"
 _MONTHS = {
-    6: f"(?:每|按)?(?:半年|[6六]个月){_PAID}",
-    3: f"(?:每|按|一)?(?:季度?|[3三]个月){_PAID}",
-    1: f"(?:每|按|一)?月{_PAID}",
-    12: f"(?:每|按|一)?(?:年度?|12个月){_PAID}",
+    6: f"(?:每|按)?(?:半年|[6六]个月){_PAYMENT_WORDS}",
+    3: f"(?:每|按|一)?(?:季度?|[3三]个月){_PAYMENT_WORDS}",
+    1: f"(?:每|按|一)?月{_PAYMENT_WORDS}",
+    12: f"(?:每|按|一)?(?:年度?|12个月){_PAYMENT_WORDS}",
     0: "一次性?(?:[交付缴结]清|支付|缴纳|交纳)?",
 }
 _NO_DENIAL = "(?!.*[非未不没无])"  # rules out negations such as 未经招标
@@ -74,8 +74,8 @@ def _match_text_to_choice_code(text: str, patterns: Mapping[Code, str], choices:
 def parse_asset_kind(text: str, name: str) -> str:
     """Parse an asset's kind; if the sheet gives only an accounting class, infer it from the asset's name."""
     kind_words = build_name_key(text)
-    if re.fullmatch(_BROAD, kind_words):
-        kind_words = build_name_key(name)[-3:]
+    if re.fullmatch(_ACCOUNTING_CLASS, kind_words):
+        kind_words = build_name_key(name)[-3:]  # a Chinese name ends with the word for what the thing is
     stem = _CLASS_ENDING.sub("", kind_words[:40])
 
     for kind, pattern in _ENDINGS.items():
@@ -111,4 +111,5 @@ def parse_tenant_selection(text: str) -> str:
 
 def is_household_land_contract(text: str) -> bool:
     """Return whether a contract type means land contracted to households rather than a lease."""
+    # 家庭 or "household", but not 非家庭, "non-household" or a family farm (家庭农场).
     return re.search("(?<!非)家庭(?!农场)|(?<!non-)household", text.lower()) is not None

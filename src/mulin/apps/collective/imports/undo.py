@@ -24,9 +24,8 @@ def _build_collective_rows_undo_handler(
         kept_reasons: dict[int, str] = {}
         for books in Books.objects.filter(pk__in={row.books_id for row in rows}).order_by("pk"):
             rows_of_books = [row for row in rows if row.books_id == books.pk]
-            kept_reasons |= {
-                row.pk: str(kept_reason) for row in remove(books=books, rows=rows_of_books, by=by, now=now)
-            }
+            kept_rows = remove(books=books, rows=rows_of_books, by=by, now=now)
+            kept_reasons |= {row.pk: str(kept_reason) for row in kept_rows}
         return kept_reasons
 
     return remove_per_collective

@@ -15,7 +15,7 @@ TOTAL = "total"
 PRICE = "price"
 _QUANTITY = re.compile(r".{0,4}(?:数量|面积|[亩间个台套件]数|平方数)|平方米|亩")
 _PER_UNIT = re.compile(r"单价|标准|(?:每|[/／])\s*(?:[亩间个台套件㎡m]|平)")
-_WHOLE = re.compile("总|合计")
+_TOTAL_WORD = re.compile("总|合计")
 _FIGURE = re.compile(r"(\d{1,12}(?:\.\d{1,6})?)\s*(?:[元亩间个台套件㎡]|平方米?|平米)?")
 
 
@@ -27,7 +27,7 @@ def ask_about_unit_prices(draft: ImportDraft) -> None:
     heading = draft.sheet.head[draft.mapped["yearly"]]
     quantity_column = _find_quantity_column(draft)
     has_price_column = any(_PER_UNIT.search(name) for name in draft.unread_columns)
-    if quantity_column is None or has_price_column or _WHOLE.search(heading):
+    if quantity_column is None or has_price_column or _TOTAL_WORD.search(heading):
         return
 
     names = {"column": heading, "quantity": draft.sheet.head[quantity_column]}
@@ -63,6 +63,7 @@ def _multiply_prices(draft: ImportDraft, quantity_column: int) -> None:
         quantity = _FIGURE.fullmatch(line.cells[quantity_column].text)
         if price and quantity:
             total = Decimal(price[1]) * Decimal(quantity[1])
-            draft.set_text(line.number, "yearly", f"{total.normalize():f}{price_text[price.end(1) :]}")
+            unit = price_text[price.end(1) :]
+            draft.set_text(line.number, "yearly", f"{total.normalize():f}{unit}")
         elif price_text:
             draft.reject_row(line.number, "yearly", _("请填写该合同的租金总额。"))

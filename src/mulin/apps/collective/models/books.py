@@ -57,7 +57,8 @@ class Entered(models.Model):
     def compute_digest(self) -> str:
         """Return the SHA-256 hash of the row's essential fields (`FACTS`) and of any optional ones that are set."""
         facts = [str(getattr(self, name)) for name in ("uuid", *self.FACTS.split())]
-        facts += [f"{name}={value}" for name in self.OPTIONAL.split() if (value := getattr(self, name))]
+        optional_values = [(name, getattr(self, name)) for name in self.OPTIONAL.split()]
+        facts += [f"{name}={value}" for name, value in optional_values if value]
         return hashlib.sha256(canon.encode_json_unchecked(facts).encode()).hexdigest()
 
 

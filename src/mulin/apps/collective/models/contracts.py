@@ -23,7 +23,8 @@ def build_rent_terms(*columns: Any) -> rent.RentTerms:
     adjustments = tuple(
         rent.RentAdjustment(kind, date.fromisoformat(day), fen) for kind, day, fen in stored_adjustments
     )
-    return rent.RentTerms(*[*plain_terms, adjustments])
+    all_terms = [*plain_terms, adjustments]
+    return rent.RentTerms(*all_terms)
 
 
 class Contract(Decided):
