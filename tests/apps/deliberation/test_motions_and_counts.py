@@ -19,16 +19,18 @@ def test_motion_passes_only_with_more_than_half() -> None:
     rules = Rules()
     motion = rules.prepare_motion()
 
-    assert rules.get_motion(motion, count_hands(4, 1, 1)).state == "passed"
+    counted_motion = rules.get_motion(motion, count_hands(yes=4, no=1, abstain=1))
+    assert counted_motion.state == "passed"
 
     other_motion = rules.prepare_motion(at=11)
-    assert rules.get_motion(other_motion, count_hands(3, 3), at=12).state == "failed"  # half is not more than half
+    tied_motion = rules.get_motion(other_motion, count_hands(yes=3, no=3), at=12)
+    assert tied_motion.state == "failed"  # half is not more than half
 
 
 def test_motion_needs_a_voting_mover_and_a_different_seconder() -> None:
     rules = Rules()
     with expect_refusal("请选择动议人"):
-        rules.move(0, "装道闸", at=1)
+        rules.move(0, "装道闸", at=1)  # seat 0 is nobody
 
     with expect_refusal("请填写动议"):
         rules.move(1, "", at=1)
@@ -41,14 +43,14 @@ def test_motion_needs_a_voting_mover_and_a_different_seconder() -> None:
 
     motion = rules.move(1, "装道闸", at=1)
     with expect_refusal("为自己的动议附议"):
-        rules.apply_act("motion_seconded", 2, motion=motion, seat=make_seat_id(1))
+        rules.apply_act("motion_seconded", at=2, motion=motion, seat=make_seat_id(1))
 
     with expect_refusal("附议"):
-        rules.apply_act("debate_closed", 2, motion=motion)
+        rules.apply_act("debate_closed", at=2, motion=motion)
 
-    rules.apply_act("motion_seconded", 2, motion=motion, seat=make_seat_id(2))
+    rules.apply_act("motion_seconded", at=2, motion=motion, seat=make_seat_id(2))
     with expect_refusal("无需附议"):
-        rules.apply_act("motion_seconded", 3, motion=motion, seat=make_seat_id(3))
+        rules.apply_act("motion_seconded", at=3, motion=motion, seat=make_seat_id(3))
 
 
 def test_one_motion_at_a_time_on_each_item() -> None:
@@ -58,19 +60,19 @@ def test_one_motion_at_a_time_on_each_item() -> None:
         rules.move(2, "画车位", at=2)
 
     rules.move(2, "换灯", at=2, item=2)
-    rules.apply_act("motion_withdrawn", 3, motion=first_motion)
+    rules.apply_act("motion_withdrawn", at=3, motion=first_motion)
     rules.move(2, "画车位", at=4)
     with expect_refusal("不能撤回"):
-        rules.apply_act("motion_withdrawn", 5, motion=first_motion)
+        rules.apply_act("motion_withdrawn", at=5, motion=first_motion)
 
 
 def test_an_amendment_is_voted_first_and_changes_the_text() -> None:
     rules = Rules()
     main_motion = rules.move(1, "装道闸", at=1)
-    rules.apply_act("motion_seconded", 1, motion=main_motion, seat=make_seat_id(2))
+    rules.apply_act("motion_seconded", at=1, motion=main_motion, seat=make_seat_id(2))
     amendment = rules.move(3, "装道闸，三轮车免费", at=2, amends=main_motion)
     with expect_refusal("还有修正"):
-        rules.apply_act("debate_closed", 3, motion=main_motion)
+        rules.apply_act("debate_closed", at=3, motion=main_motion)
 
     with expect_refusal("前一个"):
         rules.move(4, "装道闸，都免费", at=3, amends=main_motion)
@@ -78,24 +80,26 @@ def test_an_amendment_is_voted_first_and_changes_the_text() -> None:
     with expect_refusal("正在审议的"):
         rules.move(4, "再改", at=3, amends=amendment)
 
-    rules.apply_act("motion_seconded", 3, motion=amendment, seat=make_seat_id(4))
-    rules.apply_act("debate_closed", 4, motion=amendment)
-    rules.get_motion(amendment, count_hands(5), at=5)
+    rules.apply_act("motion_seconded", at=3, motion=amendment, seat=make_seat_id(4))
+    rules.apply_act("debate_closed", at=4, motion=amendment)
+    rules.get_motion(amendment, count_hands(yes=5), at=5)
 
     assert rules.room.motions[main_motion].text == "装道闸，三轮车免费"
 
-    rules.apply_act("motion_amended", 6, motion=main_motion, text="装道闸，三轮车和来客免费")
-    rules.apply_act("debate_closed", 7, motion=main_motion)
+    rules.apply_act("motion_amended", at=6, motion=main_motion, text="装道闸，三轮车和来客免费")
+    rules.apply_act("debate_closed", at=7, motion=main_motion)
     with expect_refusal("正在审议"):
-        rules.apply_act("motion_amended", 8, motion=main_motion, text="别的")
-    assert rules.get_motion(main_motion, count_hands(6), at=9).text == "装道闸，三轮车和来客免费"
+        rules.apply_act("motion_amended", at=8, motion=main_motion, text="别的")
+
+    counted_motion = rules.get_motion(main_motion, count_hands(yes=6), at=9)
+    assert counted_motion.text == "装道闸，三轮车和来客免费"
 
 
 def test_withdrawing_takes_the_amendment_along() -> None:
     rules = Rules()
     main_motion = rules.move(1, "装道闸", at=1)
     amendment = rules.move(3, "装道闸，三轮车免费", at=2, amends=main_motion)
-    rules.apply_act("motion_withdrawn", 3, motion=main_motion)
+    rules.apply_act("motion_withdrawn", at=3, motion=main_motion)
 
     assert rules.room.motions[amendment].state == "withdrawn"
     assert rules.room.undecided == []
@@ -104,16 +108,17 @@ def test_withdrawing_takes_the_amendment_along() -> None:
 def test_everybody_who_waits_is_heard_before_the_vote() -> None:
     rules = Rules()
     motion = rules.move(1, "装道闸", at=1)
-    rules.apply_act("motion_seconded", 1, motion=motion, seat=make_seat_id(2))
+    rules.apply_act("motion_seconded", at=1, motion=motion, seat=make_seat_id(2))
     floor_request = rules.ask_to_speak(3, "against", at=2)
     with expect_refusal("还有 1 人"):
-        rules.apply_act("debate_closed", 3, motion=motion)
+        rules.apply_act("debate_closed", at=3, motion=motion)
 
-    rules.apply_act("speech_waived", 4, speech=floor_request)
-    rules.apply_act("debate_closed", 5, motion=motion)
+    rules.apply_act("speech_waived", at=4, speech=floor_request)
+    rules.apply_act("debate_closed", at=5, motion=motion)
+
+    other_motion = rules.move(1, "换灯", at=6, item=2)
     with expect_refusal("先结束讨论"):
-        other_motion = rules.move(1, "换灯", at=6, item=2)
-        rules.get_motion(other_motion, count_hands(5))
+        rules.get_motion(other_motion, count_hands(yes=5))
 
 
 def test_quorum_is_checked_at_the_time_of_the_vote() -> None:
@@ -122,10 +127,11 @@ def test_quorum_is_checked_at_the_time_of_the_vote() -> None:
     for seat_number in (4, 5, 6):
         rules.record_leaving(seat_number, at=42)
     with expect_refusal("19:42 起不足法定人数：应到 6 人，在场 3 人"):
-        rules.get_motion(motion, count_hands(3), at=45)
-    assert (
-        rules.get_motion(motion, count_hands(5, 1), at=41).state == "passed"
-    )  # counted before they went, written down after
+        rules.get_motion(motion, count_hands(yes=3), at=45)
+
+    # Counted before they went, written down after.
+    counted_motion = rules.get_motion(motion, count_hands(yes=5, no=1), at=41)
+    assert counted_motion.state == "passed"
 
 
 def test_recused_member_is_excluded_on_that_item_only() -> None:
@@ -133,20 +139,20 @@ def test_recused_member_is_excluded_on_that_item_only() -> None:
     rules.update_seat(5, conflicts=frozenset({2}))
     first_motion = rules.prepare_motion()
     with expect_refusal("多于在场"):
-        rules.get_motion(first_motion, count_hands(6))
+        rules.get_motion(first_motion, count_hands(yes=6))
 
-    vote = rules.get_motion(first_motion, count_hands(3, 2)).vote
+    vote = rules.get_motion(first_motion, count_hands(yes=3, no=2)).vote
 
     assert vote is not None
     assert (vote.entitled, vote.present, vote.conflicted, vote.needed, vote.of) == (6, 5, 0, 3, 5)
 
     other_motion = rules.move(1, "换灯", at=11, item=2)
-    rules.apply_act("motion_seconded", 11, motion=other_motion, seat=make_seat_id(2))
-    rules.apply_act("debate_closed", 11, motion=other_motion)
+    rules.apply_act("motion_seconded", at=11, motion=other_motion, seat=make_seat_id(2))
+    rules.apply_act("debate_closed", at=11, motion=other_motion)
     with expect_refusal("多于在场"):
-        rules.get_motion(other_motion, count_hands(5), at=12)
+        rules.get_motion(other_motion, count_hands(yes=5), at=12)
 
-    vote = rules.get_motion(other_motion, count_hands(4), at=12).vote
+    vote = rules.get_motion(other_motion, count_hands(yes=4), at=12).vote
     assert vote is not None
     assert (vote.present, vote.conflicted, vote.counted) == (5, 1, 4)
 
@@ -155,16 +161,19 @@ def test_ballots_and_hands_together_cannot_exceed_those_present() -> None:
     rules = Rules()
     motion = rules.prepare_motion()
     with expect_refusal("领票和举手的共 7 人"):
-        rules.get_motion(motion, count_hands(3), ChannelCount("secret", 2, 0, 0, issued=4))
+        rules.get_motion(motion, count_hands(yes=3), ChannelCount("secret", yes=2, no=0, abstain=0, issued=4))
     with expect_refusal("收回 3 张，多于发出的 2 张"):
-        rules.get_motion(motion, count_hands(3), ChannelCount("secret", 3, 0, 0, issued=2))
-    assert rules.get_motion(motion, count_hands(2), ChannelCount("secret", 2, 1, 0, 1, issued=4)).state == "passed"
+        rules.get_motion(motion, count_hands(yes=3), ChannelCount("secret", yes=3, no=0, abstain=0, issued=2))
+
+    secret_count = ChannelCount("secret", yes=2, no=1, abstain=0, invalid=1, issued=4)
+    counted_motion = rules.get_motion(motion, count_hands(yes=2), secret_count)
+    assert counted_motion.state == "passed"
 
 
 def test_departure_recorded_late_invalidates_the_vote_until_it_is_retaken() -> None:
     rules = Rules(members=5, entitled=6)
     motion = rules.prepare_motion()
-    rules.get_motion(motion, count_hands(5), at=10)
+    rules.get_motion(motion, count_hands(yes=5), at=10)
 
     assert not vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
 
@@ -176,12 +185,14 @@ def test_departure_recorded_late_invalidates_the_vote_until_it_is_retaken() -> N
     assert "多于在场" in vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
 
     with expect_refusal("多于在场"):
-        rules.get_motion(motion, count_hands(5), at=20)
-    assert rules.get_motion(motion, count_hands(2, 2), at=20).state == "failed"
+        rules.get_motion(motion, count_hands(yes=5), at=20)
+
+    retaken_motion = rules.get_motion(motion, count_hands(yes=2, no=2), at=20)
+    assert retaken_motion.state == "failed"
     assert not vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
 
     with expect_refusal("已登记票数"):
-        rules.get_motion(motion, count_hands(4), at=21)
+        rules.get_motion(motion, count_hands(yes=4), at=21)
 
 
 @pytest.mark.parametrize("wrong", [{"passed": False}, {"present": 5}, {"needed": 1}, {"procedure": "talk@2000-01-01"}])
@@ -189,7 +200,7 @@ def test_an_entry_that_says_other_figures_than_the_rules_is_refused(wrong: dict[
     rules = Rules()
     motion = rules.prepare_motion()
     with expect_refusal("与计算结果不一致"):
-        rules.get_motion(motion, count_hands(6), **wrong)
+        rules.get_motion(motion, count_hands(yes=6), **wrong)
 
 
 def test_an_item_that_may_not_be_voted_takes_no_motion() -> None:
@@ -217,16 +228,16 @@ def test_after_closing_only_remarks_from_before_the_end_are_accepted() -> None:
     rules = Rules()
     ends = OPENED + timedelta(minutes=60)
     rules.meeting = replace(rules.meeting, phase=MeetingPhase.HELD, closed_at=ends)
-    rules.apply_act("remark_noted", 59, late=10, item=1, seat=make_seat_id(1), voice="GH-2026-000001-0", text="")
+    rules.apply_act("remark_noted", at=59, late=10, item=1, seat=make_seat_id(1), voice="GH-2026-000001-0", text="")
     with expect_refusal("未在进行中"):
-        rules.apply_act("remark_noted", 61, late=10, item=1, seat=make_seat_id(1), voice="GH-2026-000002-0", text="")
+        rules.apply_act("remark_noted", at=61, late=10, item=1, seat=make_seat_id(1), voice="GH-2026-000002-0", text="")
 
     with expect_refusal("未在进行中"):
         rules.move(1, "装道闸", at=59)
 
     rules.meeting = replace(rules.meeting, phase=MeetingPhase.MINUTES)
     with expect_refusal("未在进行中"):
-        rules.apply_act("remark_noted", 59, late=10, item=1, seat=make_seat_id(1), voice="GH-2026-000003-0", text="")
+        rules.apply_act("remark_noted", at=59, late=10, item=1, seat=make_seat_id(1), voice="GH-2026-000003-0", text="")
 
 
 SHARES = st.sampled_from([Share(1, 2, strictly=True), Share(2, 3), Share(1, 3), Share(4, 5)])
@@ -253,15 +264,22 @@ def test_nobody_counts_twice_and_the_verdict_is_what_the_figures_say(
     votes: list[int],
     unreturned: int,
 ) -> None:
-    rules = Rules(present, present + absent, replace(COUNCIL, quorum=quorum, majority=majority, base=base))
-    for seat_number in range(1, min(aside, present) + 1):
+    entitled = present + absent
+    recused_count = min(aside, present)
+    procedure = replace(COUNCIL, quorum=quorum, majority=majority, base=base)
+    rules = Rules(members=present, entitled=entitled, procedure=procedure)
+    for seat_number in range(1, recused_count + 1):
         rules.update_seat(seat_number, conflicts=frozenset({1}))
 
-    voter_count = present - min(aside, present)
-    hands = ChannelCount("hand", *votes[:3])
-    secret = ChannelCount("secret", *votes[3:], issued=sum(votes[3:]) + unreturned)
+    hand_votes = votes[:3]  # yes, no, abstain
+    secret_votes = votes[3:]
+    hands = ChannelCount("hand", *hand_votes)
+    secret = ChannelCount("secret", *secret_votes, issued=sum(secret_votes) + unreturned)
+
+    voter_count = present - recused_count
     participant_count = sum(votes) + unreturned
-    has_quorum = voter_count * quorum.out_of >= quorum.of * (present + absent) + (1 if quorum.strictly else 0)
+    quorum_margin = voter_count * quorum.out_of - quorum.of * entitled
+    has_quorum = quorum_margin > 0 if quorum.strictly else quorum_margin >= 0
     try:
         vote = vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=1), (hands, secret))
     except Refusal:
@@ -271,8 +289,8 @@ def test_nobody_counts_twice_and_the_verdict_is_what_the_figures_say(
     assert has_quorum
     assert participant_count <= voter_count
 
-    yes_votes = votes[0] + votes[3]
-    base_count = {"present": voter_count, "entitled": present + absent, "cast": sum(votes)}[base]
+    yes_votes = hands.yes + secret.yes
+    base_count = {"present": voter_count, "entitled": entitled, "cast": sum(votes)}[base]
     margin = yes_votes * majority.out_of - majority.of * base_count
     has_majority = margin > 0 if majority.strictly else margin >= 0
     assert vote.passed == (base_count > 0 and has_majority)

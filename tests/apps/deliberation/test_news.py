@@ -26,7 +26,10 @@ def test_news_story_reports_a_meeting_with_its_outcome(story: Story) -> None:
     assert "通过。" in text
     assert set(council_story.about) - {council_story.number}, "its matters, by which the paper tells a story once"
     assert "会议明确了分工和时限" in text
-    assert not any(name in "".join(news_story.text) for news_story in news_stories for name in ("王桂芳", "李建国"))
+    for news_story in news_stories:
+        story_text = "".join(news_story.text)
+        assert "王桂芳" not in story_text
+        assert "李建国" not in story_text
 
 
 def test_only_meetings_within_the_period_are_reported(story: Story) -> None:

@@ -42,9 +42,8 @@ def test_speaker_and_invited_unit_are_notified_of_each_step_once(story: Story) -
     wang = Person.objects.get(name="王桂芳")
 
     for word in ("开会通知", "公示至", "已生效"):
-        assert (len(list_notification_texts(wang, word)), len(list_notification_texts(story.unit, word))) == (1, 1), (
-            word
-        )
+        assert len(list_notification_texts(wang, word)) == 1, word
+        assert len(list_notification_texts(story.unit, word)) == 1, word
     assert len(list_notification_texts(wang, "照动议办")) == 1
     assert list_notification_texts(story.unit, "留待下次")
     assert not list_notification_texts(Person.objects.get(name="李志强"))
@@ -61,8 +60,12 @@ def test_a_duty_without_a_matter_is_on_its_units_page_until_it_is_done(story: St
     url = get_open_tasks_by_kind(story.keeper)["resolutions.duty"].url
 
     assert url in unit.get("/unit/").content.decode()
-    assert signed_in("unit-water", None, story.place).post(url, {"text": "数了"}).status_code == 404
-    assert unit.post(url, {"text": "数了，十二辆"}).status_code == 302
+
+    other_unit_response = signed_in("unit-water", None, story.place).post(url, {"text": "数了"})
+    assert other_unit_response.status_code == 404
+
+    response = unit.post(url, {"text": "数了，十二辆"})
+    assert response.status_code == 302
     assert url not in unit.get("/unit/").content.decode()
     assert list_notification_texts(Person.objects.get(name="王桂芳"), "十二辆")
 
@@ -84,7 +87,9 @@ def test_postponed_item_returns_and_rescheduling_asks_invitees_again(story: Stor
     meetings.call_meeting(starts_at=now + timedelta(days=9), room="三楼", **arguments)
     meetings.invite_to_meeting(unit=story.unit, **arguments)
     url = get_open_tasks_by_kind(story.keeper)["meetings.invitation"].url
-    assert unit.post(url, {"answer": "comes"}).status_code == 302
+
+    response = unit.post(url, {"answer": "comes"})
+    assert response.status_code == 302
     assert "参加会议" in unit.get("/unit/").content.decode()
     assert "meetings.invitation" not in get_open_tasks_by_kind(story.keeper)
 
@@ -113,13 +118,13 @@ def test_minutes_and_posting_ask_for_the_next_step(story: Story) -> None:
 
     meetings.confirm_minutes(number=story.council, version=1, signed=story.seats[:2], by=story.keeper, now=now)
     assert not list_tasks_for(story.council)
-    assert list_tasks_for(story.waiting)[0][0] == "resolutions.post"
+    task_kind, _due = list_tasks_for(story.waiting)[0]
+    assert task_kind == "resolutions.post"
 
     post_second_resolution(story, now)
-    assert list_tasks_for(story.waiting)[0] == (
-        "resolutions.force",
-        Resolution.objects.get(state="posted").posted_until,
-    )
+    task_kind, due = list_tasks_for(story.waiting)[0]
+    assert task_kind == "resolutions.force"
+    assert due == Resolution.objects.get(state="posted").posted_until
 
     other_keeper = Viewer(grants=(Grant("meeting.call", "BG/YX/"),))
     assert not {name for name in get_open_tasks_by_kind(other_keeper) if name.startswith("resol")}
@@ -200,14 +205,14 @@ def test_residents_slip_shows_the_meeting_call_and_the_posting(story: Story, cli
 
 def test_notice_and_material_are_asked_for_before_it_is_too_late(story: Story) -> None:
     def days_before() -> int | None:
+        """Return how many days before the meeting its preparation is due, if any is left to do."""
         task = get_open_tasks_by_kind(story.keeper).get("meetings.prepare")
         return (to_local_date(start) - task.due).days if task else None
 
     arguments: dict[str, Any] = {"by": story.keeper, "now": timezone.now()}
     start = arguments["now"] + timedelta(days=12)
-    arguments["number"] = meetings.create_meeting(
-        title="晾衣架", place=story.place, procedure="council", **arguments
-    ).thread.number
+    meeting = meetings.create_meeting(title="晾衣架", place=story.place, procedure="council", **arguments)
+    arguments["number"] = meeting.thread.number
     meetings.add_agenda_item(title="装在哪里", **arguments)
     meetings.call_meeting(starts_at=start, room="三楼", **arguments)
     assert days_before() == 3
@@ -255,7 +260,6 @@ def test_a_corrected_day_of_posting_replaces_the_last_day_that_people_were_given
     corrected_last_day = resolution.posted_until - timedelta(days=1)
     pending_notices = Notification.objects.filter(about=story.waiting, done_at=None)
     assert sorted(notice.number for notice in pending_notices) == sorted(number for number, _stale_at in notices_before)
-    assert all(
-        f"张贴日期已更正：张贴在北门，公示至{corrected_last_day.month}月{corrected_last_day.day}日" in notice.text
-        for notice in pending_notices
-    )
+    expected_text = f"张贴日期已更正：张贴在北门，公示至{corrected_last_day.month}月{corrected_last_day.day}日"
+    for notice in pending_notices:
+        assert expected_text in notice.text

@@ -50,15 +50,17 @@ def test_resolution_is_not_in_force_until_every_objection_is_answered(
 
     assert f"{url}object/" in worker.get("/desk/").content.decode()
 
+    # Three objections: one from the web, sent twice, and two through the worker.
     for _twice in range(2):
         objection = {"text": "挡我家窗", "name": "老周", "phone": "00000001009", "key": "once"}
-        assert Client().post(f"{url}object/", objection).status_code == 302
+        response = Client().post(f"{url}object/", objection)
+        assert response.status_code == 302
     for channel in ("paper", "counter"):
-        assert worker.post(f"{url}object/", {"text": "太贵", "who": "李志强", "channel": channel}).status_code == 302
-    assert (
-        get_open_tasks_by_kind(story.keeper)["resolutions.objections"].due
-        == ResolutionObjection.objects.get(order=1).due_on
-    )
+        response = worker.post(f"{url}object/", {"text": "太贵", "who": "李志强", "channel": channel})
+        assert response.status_code == 302
+
+    task = get_open_tasks_by_kind(story.keeper)["resolutions.objections"]
+    assert task.due == ResolutionObjection.objects.get(order=1).due_on
 
     actions.answer_objections(orders=[1, 2], upheld=False, reason="立在墙边", **action_args)
     with pytest.raises(Refusal, match="还有 1 条异议"):
@@ -67,12 +69,15 @@ def test_resolution_is_not_in_force_until_every_objection_is_answered(
     actions.answer_objections(orders=[3], upheld=False, reason="比过三家", **action_args)
     actions.put_resolution_in_force(**action_args)
     public_page = Client().get(url).content.decode()
-    assert [word for word in ("立在墙边", "挡我家窗", "老周", "李志强") if word in public_page] == ["立在墙边"]
+    assert "立在墙边" in public_page
+    for private_words in ("挡我家窗", "老周", "李志强"):
+        assert private_words not in public_page
     assert list_notification_texts(Person.objects.get(name="李志强"), "比过三家")
     assert "老周" in worker.get("/desk/told/").content.decode()
 
     late_response = Client().post(f"{url}object/", {"text": "来晚了"})
-    assert (late_response.status_code, "来晚了" in late_response.content.decode()) == (422, True)
+    assert late_response.status_code == 422
+    assert "来晚了" in late_response.content.decode()
     assert not list_integrity_findings()
 
 
@@ -99,11 +104,11 @@ def test_revoking_during_posting_ends_objections_and_notifies_everybody(
     actions.revoke_resolution(reason="街道统一做", **action_args)
 
     assert ResolutionObjection.objects.get().answer == "moot"
-    assert all(
-        list_notification_texts(recipient, "街道统一做")
-        for recipient in (li, story.unit, Person.objects.get(name="王桂芳"))
-    )
-    assert not {"resolutions.force", "resolutions.objections"} & get_open_tasks_by_kind(story.keeper).keys()
+    for recipient in (li, story.unit, Person.objects.get(name="王桂芳")):
+        assert list_notification_texts(recipient, "街道统一做")
+    open_tasks = get_open_tasks_by_kind(story.keeper)
+    assert "resolutions.force" not in open_tasks
+    assert "resolutions.objections" not in open_tasks
 
     with pytest.raises(Refusal, match="已撤销"):
         actions.put_resolution_in_force(**action_args)
@@ -116,13 +121,12 @@ def test_revoking_during_posting_ends_objections_and_notifies_everybody(
 
 def test_nobody_answers_her_own_objection(story: Story, action_args: dict[str, Any]) -> None:
     li_uuid = str(Person.objects.get(name="李志强").uuid)
-    actions.object_to_resolution(
-        text="不同意", channel="web", **(action_args | {"by": Viewer(ref="login:card", person=li_uuid)})
-    )
+    li_by_card = Viewer(ref="login:card", person=li_uuid)
+    li_as_keeper = replace(story.keeper, person=li_uuid)
+    actions.object_to_resolution(text="不同意", channel="web", **(action_args | {"by": li_by_card}))
+
     with pytest.raises(Refusal, match="本人提出的"):
-        actions.answer_objections(
-            orders=[1], upheld=True, reason="对", **(action_args | {"by": replace(story.keeper, person=li_uuid)})
-        )
+        actions.answer_objections(orders=[1], upheld=True, reason="对", **(action_args | {"by": li_as_keeper}))
 
     with pytest.raises(Http404):
         actions.object_to_resolution(text="替人提", channel="counter", **(action_args | {"by": ANONYMOUS}))
@@ -141,7 +145,7 @@ def test_erasure_takes_her_words_and_leaves_the_answer(action_args: dict[str, An
 def test_an_assemblys_revoked_resolution_shows_on_its_matter_and_returns_to_an_assembly(story: Story) -> None:
     now = timezone.now()
     request_meeting(number=story.matter, title="车位", place_path=story.place.path, now=now)
-    sitting = Sitting(story.place, "assembly", "resident", 3, start=now, about=story.matter)
+    sitting = Sitting(story.place, "assembly", "resident", listed=3, start=now, about=story.matter)
     classify_agenda_item(order=1, subject="everyday", **sitting.how)
     number = sitting.open().resolve()
     sitting.close()
@@ -172,6 +176,6 @@ def test_the_posting_period_follows_a_corrected_day_of_posting(story: Story) -> 
             row=resolution, days={"resolution_posted_0": now + days * day}, by=story.keeper, now=now + 6 * day
         )
         resolution.refresh_from_db()
-        assert resolution.posted_until == original_last_day + (days - 1) * day
+        assert resolution.posted_until == original_last_day + (days - 1) * day  # it was first posted on day 1
 
     assert not list(checks.run_integrity_checks())

@@ -49,7 +49,8 @@ def test_ambiguous_ballot_is_refused(typed: str) -> None:
 
 
 def test_option_ballots_lead_to_a_motion_and_a_published_result(evening: Evening) -> None:
-    assert "暂无选项" in evening.submit_form("slips", item=1, text="1")
+    refusal_page = evening.submit_form("slips", item=1, text="1")
+    assert "暂无选项" in refusal_page
 
     evening.submit_form("options", **OPTIONS_FORM)
     assert evening.keeper.get(f"/meetings/{evening.number}/paper/options/").text.count("1. 长凳") == 5
@@ -65,14 +66,16 @@ def test_option_ballots_lead_to_a_motion_and_a_published_result(evening: Evening
     assert priorities.list_budget_results(evening.number, ANONYMOUS) == []
 
     evening.submit_form("result", item=1, text=text)
-    assert "已登记结果" in evening.post_act("slips", item=1, text="2")["error"]
+    reply = evening.post_act("slips", item=1, text="2")
+    assert "已登记结果" in reply["error"]
 
     evening.submit_form("end")
-    pages = [Client().get(f"/meetings/{evening.number}/{path_suffix}").text for path_suffix in ("", "paper/result/")]
-    for page in (*pages, draft_minutes(load_meeting_record(Meeting.objects.get()), now=timezone.now())):
-        assert all(
-            part in page for part in ("还差 3,000 元", "再多 2 票", "收回勾选票 4 张", "作废 1 张", "结余 1,000 元")
-        )
+    meeting_page = Client().get(f"/meetings/{evening.number}/").text
+    result_poster = Client().get(f"/meetings/{evening.number}/paper/result/").text
+    minutes = draft_minutes(load_meeting_record(Meeting.objects.get()), now=timezone.now())
+    for output in (meeting_page, result_poster, minutes):
+        for part in ("还差 3,000 元", "再多 2 票", "收回勾选票 4 张", "作废 1 张", "结余 1,000 元"):
+            assert part in output
 
     budget_result = priorities.list_budget_results(evening.number, ANONYMOUS)[0]
     assert [option.name for option in budget_result.rows] == ["长凳", "坡道", "路灯"]
@@ -80,6 +83,7 @@ def test_option_ballots_lead_to_a_motion_and_a_published_result(evening: Evening
 
 
 def read_listed_options() -> tuple[int, list[str], int]:
+    """Return the sum in fen, the names of the options, and how many of them one ballot may tick."""
     poll = load_meeting_record(Meeting.objects.get()).room_state.tickings[1]
     return poll.money, [name for name, _cost in poll.options], poll.most
 
@@ -102,26 +106,38 @@ def test_two_recorders_changes_to_the_options_are_merged(evening: Evening) -> No
 
 
 def test_mistakes_in_options_and_ballots_are_refused_or_corrected(evening: Evening) -> None:
-    assert "路灯 800-900</textarea>" in evening.submit_form(
-        "options", **OPTIONS_FORM | {"text": "长凳 5000\n路灯 800-900"}
-    )
+    refusal_page = evening.submit_form("options", **OPTIONS_FORM | {"text": "长凳 5000\n路灯 800-900"})
+    assert "路灯 800-900</textarea>" in refusal_page
 
+    # Ballots are typed a line each, with the numbers that were ticked.
     evening.submit_form("options", **OPTIONS_FORM)
-    assert "超过 2 项" in evening.submit_form("slips", item=1, text="1\n123")
-    assert "重复的序号" in evening.submit_form("slips", item=1, text="11")
+    refusal_page = evening.submit_form("slips", item=1, text="1\n123")
+    assert "超过 2 项" in refusal_page
+    refusal_page = evening.submit_form("slips", item=1, text="11")
+    assert "重复的序号" in refusal_page
 
+    # Five ballots sent twice count once, and there is no sixth voter.
     act = uuid4()
     for _again in range(2):
-        assert evening.post_act("slips", act=act, item=1, text="1\n1\n1\n2\n2")["said"] == "第 5 张：2"
-    assert "多于有表决权的 5 人" in evening.submit_form("slips", item=1, text="3")
-    assert "第 6 张不存在" in evening.submit_form("slip", item=1, slip=6, text="1")
+        reply = evening.post_act("slips", act=act, item=1, text="1\n1\n1\n2\n2")
+        assert reply["said"] == "第 5 张：2"
+    refusal_page = evening.submit_form("slips", item=1, text="3")
+    assert "多于有表决权的 5 人" in refusal_page
+    refusal_page = evening.submit_form("slip", item=1, slip=6, text="1")
+    assert "第 6 张不存在" in refusal_page
 
+    # Deleting a ballot makes room for another.
     evening.submit_form("slip", item=1, slip=3, text="删")
     assert "“长凳”、“路灯”票数相同" in evening.get_page()
-    assert evening.post_act("slips", item=1, text="2")["said"] == "第 6 张：2"
-    assert "重新勾" in evening.post_act("options", **OPTIONS_FORM)["error"]
+    reply = evening.post_act("slips", item=1, text="2")
+    assert reply["said"] == "第 6 张：2"
+
+    # Once there are ballots, the options change only by starting anew.
+    reply = evening.post_act("options", **OPTIONS_FORM)
+    assert "重新勾" in reply["error"]
 
     before_reset = timezone.now()
     evening.submit_form("options", **OPTIONS_FORM, anew="1")
     assert "收回" not in evening.get_page()
-    assert "已重新设置" in evening.post_act("slips", item=1, text="1", at=before_reset.isoformat())["error"]
+    reply = evening.post_act("slips", item=1, text="1", at=before_reset.isoformat())
+    assert "已重新设置" in reply["error"]

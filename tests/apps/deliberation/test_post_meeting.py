@@ -36,7 +36,8 @@ def keeper(story: Story) -> Client:
 
 
 def test_drafted_minutes_have_the_customary_form(story: Story) -> None:
-    text = draft_minutes(load_meeting_record(Meeting.objects.get(thread__number=story.council)), now=timezone.now())
+    record = load_meeting_record(Meeting.objects.get(thread__number=story.council))
+    text = draft_minutes(record, now=timezone.now())
     parsed_minutes = minutes.parse_minutes(text)
     facts = dict(parsed_minutes.facts)
 
@@ -52,9 +53,9 @@ def test_drafted_minutes_have_the_customary_form(story: Story) -> None:
     assert f"赞成意见：{FOR}" in parsed_minutes.parts[0].paragraphs
     assert f"动议：{MOTION}" in parsed_minutes.parts[0].paragraphs
     assert "邻居0" not in text
-    assert "".join(minutes.format_minutes_text(parsed_minutes).split()) == "".join(text.split()), (
-        "what is read is what was written"
-    )
+
+    rewritten_text = minutes.format_minutes_text(parsed_minutes)
+    assert "".join(rewritten_text.split()) == "".join(text.split()), "what is read is what was written"
 
 
 def test_minutes_that_two_corrected_show_the_differences_and_count_once(story: Story, keeper: Client) -> None:
@@ -84,34 +85,40 @@ def test_minutes_are_corrected_posted_objected_to_and_confirmed(story: Story, ke
     assert FOR in keeper.get(f"{address}minutes/", follow=True).text
 
     form_values = {"text": "桂花新村会议纪要\n时间：那天晚上\n一、停车\n划线。", "based_on": 0}
-    assert keeper.post(f"{address}minutes/", form_values).status_code == 302
+    response = keeper.post(f"{address}minutes/", form_values)
+    assert response.status_code == 302
 
     stale_response = keeper.post(f"{address}minutes/", form_values | {"text": "另一个人写的"})
     assert stale_response.status_code == 422
     assert "另一个人写的" in stale_response.content.decode(), "what was typed stays"
 
     seat = str(story.seats[0])
-    assert keeper.post(f"{address}objection/", {"seat": seat, "text": "还说到了自行车"}).status_code == 302
-    assert keeper.post(f"{address}confirm/", {"version": 1, "signed": [seat]}).status_code == 302
-    assert keeper.post(f"{address}annotate/", {"text": "自行车另外议"}).status_code == 302
+    objection_response = keeper.post(f"{address}objection/", {"seat": seat, "text": "还说到了自行车"})
+    confirmation_response = keeper.post(f"{address}confirm/", {"version": 1, "signed": [seat]})
+    annotation_response = keeper.post(f"{address}annotate/", {"text": "自行车另外议"})
+    assert objection_response.status_code == 302
+    assert confirmation_response.status_code == 302
+    assert annotation_response.status_code == 302
 
     refusal_page = keeper.post(f"{address}minutes/", form_values | {"based_on": 1}).content.decode()
-    assert ("纪要已确认" in refusal_page, "那天晚上" in refusal_page) == (True, True)
+    assert "纪要已确认" in refusal_page
+    assert "那天晚上" in refusal_page
 
     public_page = get_page_text(f"/meetings/{story.council}/minutes/")
     for word in ("桂花新村会议纪要", "那天晚上", "还说到了自行车", "自行车另外议"):
         assert word in public_page
     assert "邻居01" not in public_page
-    assert Client().get(f"/meetings/{story.council}/paper/minutes.pdf").content[:5] == b"%PDF-"
+    assert Client().get(f"/meetings/{story.council}/paper/minutes.pdf").content.startswith(b"%PDF-")
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_resolution_is_posted_only_when_every_opinion_of_the_hearing_is_answered(story: Story, keeper: Client) -> None:
     now = timezone.now()
     by = story.keeper
-    number = meetings.create_meeting(
-        kind="hearing", title="停车听证", place=story.place, by=SYSTEM, now=now
-    ).thread.number
+
+    # A hearing on the resolution's matter leaves two opinions.
+    hearing = meetings.create_meeting(kind="hearing", title="停车听证", place=story.place, by=SYSTEM, now=now)
+    number = hearing.thread.number
     meetings.add_agenda_item(number=number, title="停车", about=story.matter, by=SYSTEM, now=now)
     meetings.call_meeting(number=number, starts_at=now - timedelta(hours=1), room="二楼", by=SYSTEM, now=now)
     seat = meetings.sign_in_attendee(number=number, name="老周", by=SYSTEM, now=now).uuid
@@ -121,27 +128,34 @@ def test_resolution_is_posted_only_when_every_opinion_of_the_hearing_is_answered
     resolution_url = f"/desk/resolutions/{story.waiting}/"
     duty = {"what": "立牌子", "owner": story.unit.uuid, "due": (now + timedelta(days=9)).date(), "budget": "120.50"}
 
-    assert keeper.post(f"{resolution_url}duty/", duty | {"matter": story.matter}).status_code == 302
+    response = keeper.post(f"{resolution_url}duty/", duty | {"matter": story.matter})
+    assert response.status_code == 302
     assert "¥120.50" in get_page_text(resolution_url, keeper)
 
     early_response = keeper.post(f"{resolution_url}post/", {"where": "公开栏"})
     assert "还有 2 条意见未答复" in early_response.content.decode()
 
+    # Each is answered, with a reason.
     address = f"/desk/meetings/{number}/opinions/"
     for index in range(2):
         page = get_page_text(address, keeper)
         opinion = re.search(r'name="opinion" value="([0-9a-f-]{36})"', page)[1]  # type: ignore[index]
         empty_response = keeper.post(address, {"opinion": opinion, "answer": "partly", "reason": ""})
-        assert (empty_response.status_code, "老周" in empty_response.content.decode()) == (422, True)
-        assert (
-            keeper.post(address, {"opinion": opinion, "answer": "partly", "reason": f"理由{index}"}).status_code == 302
-        )
-    assert "待答复" not in get_page_text(f"/meetings/{number}/")
-    assert "理由0" in get_page_text(f"/meetings/{number}/")
-    assert "老周" not in get_page_text(f"/meetings/{number}/")
+        assert empty_response.status_code == 422
+        assert "老周" in empty_response.content.decode()
 
+        response = keeper.post(address, {"opinion": opinion, "answer": "partly", "reason": f"理由{index}"})
+        assert response.status_code == 302
+
+    public_page = get_page_text(f"/meetings/{number}/")
+    assert "待答复" not in public_page
+    assert "理由0" in public_page
+    assert "老周" not in public_page
+
+    # Now the resolution can be posted.
     wall_photo = SimpleUploadedFile("wall.jpg", build_jpeg(), "image/jpeg")
-    assert keeper.post(f"{resolution_url}post/", {"where": "公开栏", "photo": wall_photo}).status_code == 302
+    response = keeper.post(f"{resolution_url}post/", {"where": "公开栏", "photo": wall_photo})
+    assert response.status_code == 302
     assert "已张贴的决议照片" in get_page_text(f"/resolutions/{story.waiting}/")
     assert "?do=force" not in get_page_text(resolution_url, keeper), "its days are not over"
     assert list(checks.run_integrity_checks()) == []
@@ -159,7 +173,10 @@ def test_resolution_is_posted_only_when_every_opinion_of_the_hearing_is_answered
 def test_invalid_resolution_input_is_explained(
     story: Story, keeper: Client, action: str, form_values: dict[str, str], expected_text: str
 ) -> None:
-    post_data = form_values if action == "revoke" else {"owner": story.unit.uuid, "matter": ""} | form_values
+    post_data = form_values
+    if action == "duty":
+        post_data = {"owner": story.unit.uuid, "matter": ""} | form_values
+
     page = keeper.post(f"/desk/resolutions/{story.waiting}/{action}/", post_data)
 
     assert page.status_code == 422
@@ -172,20 +189,22 @@ def test_the_next_meeting_takes_up_what_is_left(story: Story, keeper: Client) ->
     form_values = {"procedure": "appraisal", "title": "停车办得怎么样", "key": "once"}
 
     for _press in range(2):
-        assert keeper.post(f"{address}carry/", form_values).status_code == 302
+        response = keeper.post(f"{address}carry/", form_values)
+        assert response.status_code == 302
 
     follow_up = Meeting.objects.get(title="停车办得怎么样")
     assert AgendaItem.objects.get(meeting=follow_up, about=story.matter).title == "消防通道上停满了车"
 
     for number in (story.talk, story.council, follow_up.thread.number):
         text = get_page_text(f"/meetings/{number}/")
-        assert [name for name in ("停车恳谈会", "桂花新村的车怎么停", "停车办得怎么样") if name not in text] == []
+        for title in ("停车恳谈会", "桂花新村的车怎么停", "停车办得怎么样"):
+            assert title in text
     assert "相关会议" in get_page_text(f"/t/{story.matter}/")
 
 
 def test_every_figure_of_a_year_leads_to_its_rows(story: Story, keeper: Client) -> None:
     year = timezone.localtime(story.start).year
-    keeper.get("/office/meetings/")
+    keeper.get("/office/meetings/")  # fills the caches that all pages share
     with no_query_per_row():
         page = get_page_text(f"/office/meetings/?year={year}", keeper)
 
@@ -197,8 +216,9 @@ def test_every_figure_of_a_year_leads_to_its_rows(story: Story, keeper: Client) 
 
     for link, name, count in links:
         detail_page = get_page_text(link.replace("&amp;", "&"), keeper)
-        counts_people = name in {"residents", "power", "others"}
-        total = sum(int(row[-1]) if counts_people else 1 for row in read_rows(detail_page))
+        rows = read_rows(detail_page)
+        counts_people = name in {"residents", "power", "others"}  # whose number stands in the last column
+        total = sum(int(row[-1]) for row in rows) if counts_people else len(rows)
         assert total == int(count), name
     assert keeper.get("/office/meetings/nothing/").status_code == 404
 
@@ -212,4 +232,5 @@ def test_secretary_of_another_community_is_refused(story: Story) -> None:
         f"/desk/resolutions/{story.resolution}/",
     ):
         assert stranger.get(address).status_code == 404
-        assert stranger.post(address, {}).status_code == 404
+        response = stranger.post(address, {})
+        assert response.status_code == 404

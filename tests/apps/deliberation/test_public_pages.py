@@ -60,12 +60,12 @@ def test_meeting_page_sends_no_query_per_row_for_its_keeper(story: Story, meetin
     number = getattr(story, meeting_name)
     address = f"/meetings/{number}/"
     manage_url = reverse("meetings:keep", args=[number])
-    keeper.get(address)
+    keeper.get(address)  # fills the caches that all pages share
     with no_query_per_row():
         assert f'href="{manage_url}"' in get_page_text(address, keeper)
 
 
-def test_a_resolution_and_the_list_of_them(story: Story) -> None:
+def test_a_resolution_shows_its_vote_and_duties_and_is_listed_by_state_and_place(story: Story) -> None:
     address = f"/resolutions/{story.resolution}/"
     with no_query_per_row():
         text = get_page_text(address)
@@ -95,8 +95,8 @@ def test_missing_and_hidden_pages_both_answer_404(story: Story, address: str) ->
 
 def test_meeting_list_query_count_does_not_grow(story: Story) -> None:
     query_counts = []
-    for first, last in ((0, 5), (5, 25)):
-        for index in range(first, last):
+    for indexes in (range(5), range(5, 25)):
+        for index in indexes:
             create_meeting(kind="talk", title=f"恳谈{index:02}", place=story.place, by=SYSTEM, now=timezone.now())
         get_page_text("/meetings/")  # fills the caches that all pages share
         with no_query_per_row() as queries:
@@ -116,7 +116,8 @@ def test_a_paper_is_a_page_and_a_pdf(story: Story, name: str) -> None:
     assert "桂花新村" in get_page_text(f"{address}/")
 
     sheet = Client().get(f"{address}.pdf")
-    assert (sheet.status_code, sheet.content[:5]) == (200, b"%PDF-")
+    assert sheet.status_code == 200
+    assert sheet.content.startswith(b"%PDF-")
 
 
 def test_papers_of_the_room_are_for_those_who_keep_it(story: Story) -> None:
@@ -136,9 +137,8 @@ def test_papers_of_the_room_are_for_those_who_keep_it(story: Story) -> None:
 
 
 def test_the_longest_texts_still_go_onto_paper(story: Story) -> None:
-    page = build_meeting_page(
-        load_meeting_record(Meeting.objects.get(thread__number=story.council)), ANONYMOUS, now=timezone.now()
-    )
+    record = load_meeting_record(Meeting.objects.get(thread__number=story.council))
+    page = build_meeting_page(record, ANONYMOUS, now=timezone.now())
     topic = page.topics[0]
     words = "字" * 4000
     item = replace(topic.item, disposition=words, material=words * 5)

@@ -34,14 +34,16 @@ def test_the_filled_button_leads_from_the_duties_to_an_objection(story: Story, k
     for label, address, form_values in steps:
         assert read_filled_button(keeper.get(url).text) == (label, address)
         assert keeper.get(address).status_code == 200
-        assert keeper.post(address, form_values).url == url
+        response = keeper.post(address, form_values)
+        assert response.url == url
 
     final_page = keeper.get(url).text
-    assert ("已撤销" in final_page, read_filled_button(final_page)) == (True, None)
+    assert "已撤销" in final_page
+    assert read_filled_button(final_page) is None
 
 
 def test_the_list_is_filtered_by_state_and_unit(story: Story, keeper: Client) -> None:
-    keeper.get("/desk/resolutions/")
+    keeper.get("/desk/resolutions/")  # fills the caches that all pages share
     for query, number in (("state=passed", story.waiting), (f"unit={story.unit.uuid}", story.resolution)):
         with no_query_per_row():
             (row,) = read_rows(keeper.get(f"/desk/resolutions/?{query}").text)

@@ -43,11 +43,10 @@ def build_posted_state(at="11-24T20:00", **duty):
 
 def test_a_duty_is_due_no_earlier_than_the_day_of_the_vote_and_costs_nothing_or_more():
     duty = build_passed_state("2026-11-24", passed_at="11-24T00:30").duties["d"]
-    assert (duty.due, duty.budget, build_passed_state(budget=500_00).duties["d"].budget) == (
-        date(2026, 11, 24),
-        0,
-        500_00,
-    )
+    assert (duty.due, duty.budget) == (date(2026, 11, 24), 0)
+
+    funded_duty = build_passed_state(budget=500_00).duties["d"]
+    assert funded_duty.budget == 500_00
 
     for mistake, message in (({"due": "2026-11-23"}, "不能早于决议通过"), ({"budget": -1}, "不能为负数")):
         with pytest.raises(Refusal, match=message):
@@ -64,9 +63,8 @@ def test_posting_time_lies_between_the_vote_and_now(accepted, refused):
 
 
 def test_it_comes_into_force_on_the_day_the_posting_is_over():
-    assert apply_entry(build_posted_state(), "resolution_in_force", "12-09T00:00").in_force_at == parse_local_time(
-        "12-09T00:00"
-    )
+    state_in_force = apply_entry(build_posted_state(), "resolution_in_force", "12-09T00:00")
+    assert state_in_force.in_force_at == parse_local_time("12-09T00:00")
 
     for state, at, message in (
         (build_posted_state(), "12-08T23:59:59", "至 12月9日 届满"),
@@ -77,12 +75,10 @@ def test_it_comes_into_force_on_the_day_the_posting_is_over():
 
 
 def test_it_comes_into_force_only_once():
+    state = apply_entry(build_posted_state(), "resolution_in_force", "12-09T10:00")
+
     with pytest.raises(Refusal, match="先张贴公示"):
-        apply_entry(
-            apply_entry(build_posted_state(), "resolution_in_force", "12-09T10:00"),
-            "resolution_in_force",
-            "12-10T10:00",
-        )
+        apply_entry(state, "resolution_in_force", "12-10T10:00")
 
 
 def test_every_objection_is_answered_before_it_comes_into_force():
@@ -98,22 +94,27 @@ def test_every_objection_is_answered_before_it_comes_into_force():
         with pytest.raises(Refusal, match=f"还有 {unanswered_count} 条异议"):
             apply_entry(state, "resolution_in_force", "12-09T10:00")
         state = apply_entry(state, "objection_answered", order=order, reason="查过了", upheld=False)
-    assert apply_entry(state, "resolution_in_force", "12-09T10:00").state == "in_force"
+
+    state = apply_entry(state, "resolution_in_force", "12-09T10:00")
+    assert state.state == "in_force"
 
 
 @pytest.mark.parametrize(
-    ("in_force", "first", "before"), [(None, "2026-12-09", "2026-12-08"), ("12-15T00:30", "2026-12-15", "2026-12-14")]
+    ("in_force_at", "first_day", "day_before"),
+    [(None, "2026-12-09", "2026-12-08"), ("12-15T00:30", "2026-12-15", "2026-12-14")],
+    ids=["still_posted", "put_in_force_late"],
 )
-def test_only_a_due_date_before_entry_into_force_is_postponed_and_only_to_a_day_in_force(in_force, first, before):
+def test_only_a_due_date_before_entry_into_force_is_postponed_and_only_to_a_day_in_force(
+    in_force_at, first_day, day_before
+):
     def put_off(old_due, due):
-        state = (
-            apply_entry(build_posted_state(due=old_due), "resolution_in_force", in_force)
-            if in_force
-            else build_posted_state(due=old_due)
-        )
-        return apply_entry(state, "duty_put_off", duty="d", due=due).duties["d"].due
+        state = build_posted_state(due=old_due)
+        if in_force_at:
+            state = apply_entry(state, "resolution_in_force", in_force_at)
+        state = apply_entry(state, "duty_put_off", duty="d", due=due)
+        return state.duties["d"].due
 
-    assert put_off(before, first) == date.fromisoformat(first)
-    for old_due, due in ((first, "2026-12-31"), ("2026-12-01", before)):
+    assert put_off(old_due=day_before, due=first_day) == date.fromisoformat(first_day)
+    for old_due, due in ((first_day, "2026-12-31"), ("2026-12-01", day_before)):
         with pytest.raises(Refusal, match="不能修改分工和时限"):
             put_off(old_due, due)

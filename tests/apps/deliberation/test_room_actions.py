@@ -76,19 +76,15 @@ def test_a_speech_is_sealed_and_its_gist_can_be_forgotten(town, keeper, talk):
         now=at(5),
     )
 
-    assert (speech.pk, speech.state, speech.seconds, speech.gist.text) == (
-        floor_request.pk,
-        "spoken",
-        95,
-        "三轮车没有地方停",
-    )
+    assert speech.pk == floor_request.pk
+    assert (speech.state, speech.seconds, speech.gist.text) == ("spoken", 95, "三轮车没有地方停")
     assert "三轮车" not in "".join(Entry.objects.values_list("payload", flat=True))
 
     assert_integrity()
-    descriptions = [
-        entry_text.describe_entry("meeting", entry)[0] for entry in load_thread_entries(speech.meeting.thread)
-    ]
-    assert descriptions[-2:] == ["1 人申请发言", "1 人发言"]
+    entries = load_thread_entries(speech.meeting.thread)
+    descriptions = [entry_text.describe_entry("meeting", entry) for entry in entries]
+    sentences = [sentence for sentence, _detail in descriptions]
+    assert sentences[-2:] == ["1 人申请发言", "1 人发言"]
 
     exported_texts = [row.text for store in personal_data.collect_personal_data(town.wang) for row in store.rows]
     assert "三轮车没有地方停" in exported_texts
@@ -133,9 +129,8 @@ def test_a_remark_is_a_voice_of_who_said_it(town, keeper, talk):
 
     assert (voice.thread.number, voice.channel, voice.heard_at) == (remark.number, "talk", at(8))
     assert (voice.speaker, voice.words.text, voice.state) == (town.wang, "北门晚上没有灯", "waiting")
-    assert (remark.text, remark.seat_id) == (voice.words, Attendance.objects.get(uuid=wang_seat).pk), (
-        "said once, kept once"
-    )
+    assert remark.text == voice.words, "said once, kept once"
+    assert remark.seat_id == Attendance.objects.get(uuid=wang_seat).pk
 
     guest = meetings.sign_in_attendee(number=talk, name="路过的人", by=keeper, now=at(9))
     actions.record_meeting_remark(number=talk, words="我要发言", seat=guest.uuid, by=keeper, now=at(10))
@@ -151,9 +146,8 @@ def test_a_remark_is_a_voice_of_who_said_it(town, keeper, talk):
 
 def test_a_remark_on_the_item_of_a_matter_joins_that_matter(town, keeper, talk):
     wang_seat = sign_in(talk, keeper, town.wang)
-    matter_number = actions.record_meeting_remark(
-        number=talk, words="北门没有灯", seat=wang_seat, by=keeper, now=at(1)
-    ).number
+    first_remark = actions.record_meeting_remark(number=talk, words="北门没有灯", seat=wang_seat, by=keeper, now=at(1))
+    matter_number = first_remark.number
     matters.open_matter(
         number=matter_number,
         title="北门的灯",
@@ -206,6 +200,7 @@ def test_nothing_is_noted_before_the_meeting_or_by_others(town, keeper, talk):
         lambda: Speech.objects.all().delete(),
         lambda: Remark.objects.update(number="GH-2026-000009-9"),
     ],
+    ids=["seconds", "side", "speech_deleted", "remark_number"],
 )
 def test_the_nightly_check_sees_what_was_changed(town, keeper, talk, tamper):
     wang_seat = sign_in(talk, keeper, town.wang)
