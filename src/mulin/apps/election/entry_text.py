@@ -45,7 +45,8 @@ ENTRY_SENTENCES = {
 
 
 def _describe_election_entry(line: EntryData) -> tuple[str, str]:
-    return str(ENTRY_SENTENCES.get(line.verb, ENTRY_SENTENCES["redacted"])), line.payload.get("reason", "")
+    sentence = ENTRY_SENTENCES.get(line.verb, ENTRY_SENTENCES["redacted"])
+    return str(sentence), line.payload.get("reason", "")
 
 
 def register_entry_text() -> None:

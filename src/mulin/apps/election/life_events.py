@@ -37,11 +37,9 @@ def _handle_person_departure(work: DepartureContext) -> None:
         election = seat.table.election
         open_replacement_task(seat, election, "计票人员", reverse("election:tables", args=[election.thread.number]))
 
-    proxy_givers = Voter.objects.filter(holder__person=work.person, election__phase__in=RUNNING).select_related(
-        "person"
-    )
+    proxy_givers = Voter.objects.filter(holder__person=work.person, election__phase__in=RUNNING)
     work.notify_affected(
-        [voter.person for voter in proxy_givers.order_by("pk") if voter.person],
+        [voter.person for voter in proxy_givers.select_related("person").order_by("pk") if voter.person],
         "您的受托人已无法代您投票。请您本人投票，或另行委托。",
         undone="此前通知有误，您的委托投票仍然有效。",
     )

@@ -138,12 +138,15 @@ class Candidate(models.Model):
         constraints = [models.UniqueConstraint(fields=["election", "order"], name="election_candidate_order")]
 
     def __str__(self) -> str:
-        return gettext("%(name)s（%(note)s）") % {"name": self.name, "note": self.note} if self.note else self.name
+        if not self.note:
+            return self.name
+        return gettext("%(name)s（%(note)s）") % {"name": self.name, "note": self.note}
 
     @property
     def stands(self) -> bool:
         """Return whether the candidacy is active; a write-in's is active only after an eligibility check."""
-        return not self.withdrawn and bool(self.checker or self.proposer != self.Proposer.BALLOT)
+        is_unchecked_write_in = self.proposer == self.Proposer.BALLOT and not self.checker
+        return not self.withdrawn and not is_unchecked_write_in
 
 
 class Pledge(models.Model):

@@ -21,11 +21,12 @@ def list_household_candidacies(name: str, person: str = "") -> QuerySet[Candidat
     """Return the active candidacies of a person or of anybody at the same door; without a record, match by name."""
     lives_at_door = Q(person__place__kind=Kind.DOOR, person__place__people__left_on=None)
     if person:
-        in_household = (
-            Q(person__uuid=person) | (lives_at_door & Q(person__place__people__uuid=person)) | Q(person=None, name=name)
-        )
+        is_own = Q(person__uuid=person)
+        is_housemate = lives_at_door & Q(person__place__people__uuid=person)
+        in_household = is_own | is_housemate | Q(person=None, name=name)
     else:
-        in_household = Q(name=name) | (lives_at_door & Q(person__place__people__name_key=build_name_key(name)))
+        is_housemate = lives_at_door & Q(person__place__people__name_key=build_name_key(name))
+        in_household = Q(name=name) | is_housemate
 
     # An unchecked write-in does not count: a name on one ballot must not lock out whoever runs the count.
     return Candidate.objects.filter(in_household, withdrawn=False).exclude(
@@ -53,9 +54,8 @@ def may_oversee_election(viewer: Viewer, election: Election) -> bool:
 
 def _build_may_run_election_filter(viewer: Viewer) -> Q:
     recused_elections = list_household_candidacies(viewer.name, viewer.person).values("election")
-    return viewer.build_scope_filter(RUN_PERMISSION, "place__path") & (
-        Q(phase=Election.Phase.DONE) | ~Q(pk__in=recused_elections)
-    )
+    is_not_recused = Q(phase=Election.Phase.DONE) | ~Q(pk__in=recused_elections)
+    return viewer.build_scope_filter(RUN_PERMISSION, "place__path") & is_not_recused
 
 
 class ElectionRowPolicy:

@@ -41,16 +41,14 @@ def _erase_election_names(rows: Sequence[Election], now: datetime) -> int:
 
 
 def register_retention() -> None:
-    source = _("选举文件永久保存（村级档案管理办法附表）；城市社区的保管期限表尚未核对")
-    title = _("选民名单和计票人员")
     retention.register(
         retention.RetentionCategory(
-            "election.names",
-            title,
-            retention.FOREVER,
-            source,
-            _list_expired_elections,
-            _erase_election_names,
+            name="election.names",
+            title=_("选民名单和计票人员"),
+            days=retention.FOREVER,
+            source=_("选举文件永久保存（村级档案管理办法附表）；城市社区的保管期限表尚未核对"),
+            due=_list_expired_elections,
+            remove=_erase_election_names,
             archive=True,
             exempt=VILLAGES_EXEMPT,
         )

@@ -59,7 +59,8 @@ class ElectionDesk:
                 messages.warning(request, heading + "".join(refusals[:MAX_WARNINGS_SHOWN]))
             return then() if callable(then) else then
 
-        return Action(label, run_election_step, partial(form, file=file, viewer=request.viewer, about=about), **options)
+        build_form = partial(form, file=file, viewer=request.viewer, about=about)
+        return Action(label, run_election_step, build_form, **options)
 
     def build_notice_action(self, **options: Any) -> Action:
         """Return the action that records a posted notice; `?kind=` preselects the notice."""

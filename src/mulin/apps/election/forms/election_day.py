@@ -49,12 +49,13 @@ class BoxForm(StepForm):
 
     def adapt_fields(self) -> None:
         """Offer the community's compounds and buildings as places to serve."""
-        self.parts = {place.path: (place, title) for place, title in voter_register.list_community_subplaces(self.file)}
-        self.set_choices("places", [(path, title) for path, (_place, title) in self.parts.items()])
+        titled_places = voter_register.list_community_subplaces(self.file)
+        self.places_by_path = {place.path: place for place, _title in titled_places}
+        self.set_choices("places", [(place.path, title) for place, title in titled_places])
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the chosen paths replaced by `Place` rows."""
-        places = [self.parts[path][0] for path in self.cleaned_data.get("places", [])]
+        places = [self.places_by_path[path] for path in self.cleaned_data.get("places", [])]
         return {**self.cleaned_data, "places": places}
 
 
@@ -132,7 +133,7 @@ class CountingTableForm(StepForm):
     on_paper = forms.TypedChoiceField(
         label=_("计票方式"),
         choices=[("yes", _("纸面画“正”字，两人分别录入合计")), ("no", _("两人逐张录入（更严格）"))],
-        coerce="yes".__eq__,
+        coerce=lambda value: value == "yes",
         required=False,
         empty_value=None,
         initial="yes",
@@ -217,7 +218,10 @@ class BallotEntryForm(BallotNumberForm):
 
     def signs(self) -> list[tuple[str, str, str]]:
         """Return each kind of mark that a voter can make on a ballot, with its button symbol and its name."""
-        return [(mark, sign, str(name)) for (mark, name), sign in zip(ballot_marks.MARKS.items(), "○×–?", strict=True)]
+        symbols = "○×–?"  # in the order of `MARKS`
+        return [
+            (mark, symbol, str(name)) for (mark, name), symbol in zip(ballot_marks.MARKS.items(), symbols, strict=True)
+        ]
 
     def written(self) -> list[forms.BoundField]:
         """Return the fields for write-in names."""
@@ -238,7 +242,7 @@ class BallotEntryForm(BallotNumberForm):
         """Require a blank ballot to be marked as such, so that a double tap on the button does not enter one."""
         reading = self.build_reading()
         whole_ballot_mark = self.cleaned_data.get("whole")
-        is_empty = not reading.marks.strip(tally.BLANK) and not reading.written
+        is_empty = all(mark == tally.BLANK for mark in reading.marks) and not reading.written
         if is_empty and not whole_ballot_mark:
             raise forms.ValidationError(ballot_marks.NOTHING)
         if whole_ballot_mark == "blank" and not is_empty:

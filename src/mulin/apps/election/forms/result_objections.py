@@ -14,7 +14,7 @@ from mulin.apps.election.rules import result_text
 class OwnResultObjectionForm(StepForm):
     """The form for a resident's own objection to an election result."""
 
-    text = build_multiline_field(_("异议内容"), 1000)
+    text = build_multiline_field(_("异议内容"), most=1000)
 
 
 class ResultObjectionForm(ObjectionForm):
@@ -31,7 +31,7 @@ class ResultRulingForm(StepForm):
 
     order = forms.TypedChoiceField(label=_("异议"), coerce=int, widget=forms.RadioSelect)
     upheld = build_yes_no_field(_("处理结果"), _("成立"), _("不成立"))
-    reason = build_multiline_field(_("原因（公开）"), 200, help_text=_("请勿填写异议人姓名"))
+    reason = build_multiline_field(_("原因（公开）"), most=200, help_text=_("请勿填写异议人姓名"))
 
     def adapt_fields(self) -> None:
         """Offer the objections that await a ruling."""

@@ -25,7 +25,9 @@ def build_multiline_field(label: Any, most: int, rows: int = 3, **options: Any) 
 def build_yes_no_field(label: Any, yes: Any, no: Any) -> forms.Field:
     """Build a required yes/no radio field that cleans to a boolean."""
     choices = [("yes", yes), ("no", no)]
-    return forms.TypedChoiceField(label=label, choices=choices, coerce="yes".__eq__, widget=forms.RadioSelect)
+    return forms.TypedChoiceField(
+        label=label, choices=choices, coerce=lambda value: value == "yes", widget=forms.RadioSelect
+    )
 
 
 class StepForm(TokenForm):

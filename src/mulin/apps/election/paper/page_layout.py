@@ -19,7 +19,8 @@ from mulin.engines.typeset import Block, Column, ListSheet, Poster, Record
 
 def format_long_date(day: date) -> str:
     """Format a date in full, as in 2026年12月25日."""
-    return dateformat.format(day, "j F Y" if is_english_active() else "Y年n月j日")
+    date_format = "j F Y" if is_english_active() else "Y年n月j日"
+    return dateformat.format(day, date_format)
 
 
 @dataclass
@@ -52,11 +53,11 @@ class ElectionLetterhead:
     def build_poster(self, kind: object, blocks: Sequence[Block], **options: Any) -> Poster:
         """Build a wall notice, set on one page if it stays legible."""
         election = self.file.row
-        signer = (
-            election.group.title
-            if self.file.state.rules.party
-            else _("%(place)s选举委员会") % {"place": election.place.title}
-        )
+        if self.file.state.rules.party:
+            signer = election.group.title
+        else:
+            signer = _("%(place)s选举委员会") % {"place": election.place.title}
+
         options |= {"link": self.link, "day_code": self.day_code, "number": self.file.number, "signed": signer}
         return Poster(kind=str(kind), title=str(election), blocks=blocks, dense=True, **self.head, **options)
 

@@ -40,5 +40,6 @@ def list_obstacles_to_taking_office(file: ElectionFile, today: date) -> Iterator
 
     related_pairs = {frozenset(pair) for pair in state.relatives}
     for first, second in combinations(winners, 2):
-        if {str(first.order), str(second.order)} in related_pairs or are_living_together(first.person, second.person):
+        are_relatives = {str(first.order), str(second.order)} in related_pairs
+        if are_relatives or are_living_together(first.person, second.person):
             yield _("%(name)s 与 %(other)s 是近亲属或同住，任职前须有一人退出。") % {"name": first, "other": second}

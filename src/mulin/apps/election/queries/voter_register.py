@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from typing import Any
 
 from django.db.models import Count, Q, QuerySet
 
@@ -63,11 +64,13 @@ def list_visible_voters(file: ElectionFile, viewer: Viewer, words: str = "") -> 
 
 def list_voters_by_door(file: ElectionFile) -> list[Voter]:
     """Return the whole voter register in door order, for printouts."""
-    voters = file.row.voters.select_related("person__place__parent", "holder")
-    # "~" sorts the voters without a record last.
-    return sorted(
-        voters, key=lambda voter: (build_natural_sort_key(voter.person.place_path) if voter.person else ["~"], voter.pk)
-    )
+
+    def get_sort_key(voter: Voter) -> tuple[Any, int]:
+        # "~" sorts the voters without a record last.
+        door_key = build_natural_sort_key(voter.person.place_path) if voter.person else ["~"]
+        return door_key, voter.pk
+
+    return sorted(file.row.voters.select_related("person__place__parent", "holder"), key=get_sort_key)
 
 
 class StationAssigner:
@@ -82,20 +85,23 @@ class StationAssigner:
 
     def find_voter_box(self, voter: Voter) -> Box | None:
         """Return a voter's ballot box, or None while there is no polling station."""
-        return self._find_box_for_home(voter.box_id, voter.person.place_path if voter.person else "")
+        home_path = voter.person.place_path if voter.person else ""
+        return self._find_box_for_home(voter.box_id, home_path)
 
     def count_ballots_by_box(self, voters: QuerySet[Voter]) -> Counter[Box | None]:
         """Count the ballots that each box may issue; a proxy's ballot is issued where its holder votes."""
         ballot_counts: Counter[Box | None] = Counter()
-        rows = voters.filter(holder=None).values_list("box", "person__place_path").order_by()
-        for box_id, home_path, voter_count, proxy_count in rows.annotate(
-            own=Count("pk", distinct=True), proxies=Count("held")
-        ):
+        homes = voters.filter(holder=None).values_list("box", "person__place_path").order_by()
+        rows = homes.annotate(own=Count("pk", distinct=True), proxies=Count("held"))
+        for box_id, home_path, voter_count, proxy_count in rows:
             ballot_counts[self._find_box_for_home(box_id, home_path or "")] += voter_count + proxy_count
         return ballot_counts
 
     def _find_box_for_home(self, mobile_box_id: int | None, home_path: str) -> Box | None:
         if mobile_box_id:
             return next(box for box in self.boxes if box.pk == mobile_box_id)
-        first_station = next((box for box in self.boxes if not box.mobile), None)
-        return next((box for path, box in self.places if home_path.startswith(path)), first_station)
+
+        for path, box in self.places:
+            if home_path.startswith(path):
+                return box
+        return next((box for box in self.boxes if not box.mobile), None)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from datetime import datetime
-from functools import reduce
 
 from django.utils.translation import gettext_lazy as _
 
@@ -62,4 +61,7 @@ def apply_election_entry(state: ElectionState, line: EntryData) -> ElectionState
 
 def compute_election_state(entries: Sequence[EntryData]) -> ElectionState:
     """Compute an election's state from all its entries."""
-    return reduce(apply_election_entry, entries[1:], preparation.build_initial_election_state(entries[0].payload))
+    state = preparation.build_initial_election_state(entries[0].payload)  # the entry that opened the election
+    for entry in entries[1:]:
+        state = apply_election_entry(state, entry)
+    return state

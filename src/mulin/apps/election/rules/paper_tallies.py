@@ -84,8 +84,12 @@ def convert_tally_sheet_to_sums(
         votes_by_post[post] += votes
         votes_by_name[key] += votes
         message = _("%(name)s的票数多于有效票 %(valid)s 张，请核对。") % {"name": name_of(key), "valid": valid_count}
-        require(votes + against <= valid_count and votes_by_name[key] <= sums.papers - sums.void, message)
-        lines.append(tally.Line(post, key, votes, against, valid_count - votes - against, void_by_post[post]))
+        fits_post = votes + against <= valid_count
+        fits_all_posts = votes_by_name[key] <= sums.papers - sums.void
+        require(fits_post and fits_all_posts, message)
+
+        blank_count = valid_count - votes - against
+        lines.append(tally.Line(post, key, yes=votes, no=against, blank=blank_count, void=void_by_post[post]))
 
     for ballot_post in ballot.posts:
         counts = {

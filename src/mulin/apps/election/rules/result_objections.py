@@ -66,20 +66,21 @@ def apply_recount_ordered(state: ElectionState, fact: Fact, at: datetime) -> Ele
     if old_vote is None:
         raise Refusal(_("本次投票当前没有可重新计票的结果。"))
 
-    later_votes = {vote.number: "follows" for vote in state.counted if vote.number > old_vote.number}
-    state = _invalidate_counted_votes(state, {old_vote.number: "recount", **later_votes}, fact, at)
+    kinds = {old_vote.number: "recount"}
+    kinds |= {vote.number: "follows" for vote in state.counted if vote.number > old_vote.number}
+    state = _invalidate_counted_votes(state, kinds, fact, at)
 
     recount = Vote(
-        len(state.votes) + 1,
-        old_vote.ballot,
-        old_vote.printed,
-        old_vote.recommending,
-        "counting",
-        old_vote.due,
-        old_vote.present,
+        number=len(state.votes) + 1,
+        ballot=old_vote.ballot,
+        printed=old_vote.printed,
+        recommending=old_vote.recommending,
+        phase="counting",
+        due=old_vote.due,
+        present=old_vote.present,
         seals=old_vote.seals,
         boxes=old_vote.boxes,
-        recounts=old_vote.recounts or old_vote.number,
+        recounts=old_vote.recounts or old_vote.number,  # a second recount names the original vote too
     )
     return replace(state, votes=(*state.votes, recount))
 

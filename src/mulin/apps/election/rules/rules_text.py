@@ -66,7 +66,7 @@ CHOICES = {
         "free": gettext_lazy("不专设名额"),
     },
 }
-_WHO = {
+_ELECTORATES = {
     "residents": gettext_lazy("登记参加选举的全体居民"),
     "households": gettext_lazy("每户一名代表"),
     "representatives": gettext_lazy("居民代表"),
@@ -132,7 +132,7 @@ def _describe_each_election_rule(rules: ElectionRules) -> dict[str, str]:
     majority = _("应到人员%(share)s赞成") if rules.base == "entitled" else _("参加投票人员%(share)s赞成")
     keepers = rules.mobile_keepers
     descriptions = {
-        "code": str(_WHO[rules.code]),
+        "code": str(_ELECTORATES[rules.code]),
         "seats": _("%(least)s 至 %(most)s 人") % {"least": rules.least_seats, "most": rules.most_seats},
         "term_years": ngettext("%(n)s 年", "%(n)s 年", rules.term_years) % {"n": rules.term_years},
         "proposers": _describe_proposers(rules),
@@ -141,9 +141,10 @@ def _describe_each_election_rule(rules: ElectionRules) -> dict[str, str]:
         "majority": majority % {"share": format_required_vote_share(rules.majority)},
         "second": _("得票较多者再次投票，当选票数要求不变"),
         "proxies": _("不能委托"),
-        "mobile_keepers": ngettext("%(n)s 人", "%(n)s 人", keepers) % {"n": keepers} if keepers else "",
     }
 
+    if keepers:
+        descriptions["mobile_keepers"] = ngettext("%(n)s 人", "%(n)s 人", keepers) % {"n": keepers}
     if rules.surplus:
         descriptions["surplus"] = _("比应选名额多%(share)s") % {"share": format_required_vote_share(rules.surplus)}
     if rules.second:
@@ -175,26 +176,30 @@ def list_election_rule_descriptions(rules: ElectionRules) -> Iterator[ProcedureF
     """Yield every rule of this kind of election, in words and with its legal source."""
     descriptions = _describe_each_election_rule(rules)
     for name, title in LABELS.items():
-        if descriptions.get(name):
-            source = rules.sources.get(name, "")
-            citation = parse_citation(source)
-            is_verified = source != UNVERIFIED
-            verified_source = source if is_verified else ""
-            source_text = str(citation) if citation else verified_source
+        if not descriptions.get(name):
+            continue
 
-            default_citation = parse_citation(SHIPPED[rules.code].get_legal_source(name))
-            if default_citation and not citation:  # a stricter local figure
+        source = rules.sources.get(name, "")
+        is_verified = source != UNVERIFIED
+        citation = parse_citation(source)
+        default_citation = parse_citation(SHIPPED[rules.code].get_legal_source(name))
+
+        if citation:
+            source_text = str(citation)
+        else:
+            source_text = source if is_verified else ""
+            if default_citation:  # a stricter local figure
                 source_text = f"{source_text} · {default_citation}"
 
-            yield ProcedureFigure(
-                name,
-                str(title),
-                descriptions[name],
-                source_text,
-                is_verified,
-                bool(default_citation),
-                default_citation.law.since if default_citation else None,
-            )
+        yield ProcedureFigure(
+            name=name,
+            title=str(title),
+            words=descriptions[name],
+            source=source_text,
+            checked=is_verified,
+            binds=bool(default_citation),
+            since=default_citation.law.since if default_citation else None,
+        )
 
 
 def get_election_rule_description(rules: ElectionRules, name: str) -> ProcedureFigure:

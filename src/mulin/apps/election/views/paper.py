@@ -50,11 +50,8 @@ def _build_printout_disclosure(file: ElectionFile, name: str) -> Disclosure:
         return Disclosure(people, "name", gettext_noop("打印委托投票的名单"))
 
     if name == "seats":
-        return Disclosure(
-            iter_column_uuids(voting.list_active_counting_seats(file), "person__uuid"),
-            "name",
-            gettext_noop("打印计票人的座位条"),
-        )
+        people = iter_column_uuids(voting.list_active_counting_seats(file), "person__uuid")
+        return Disclosure(people, "name", gettext_noop("打印计票人的座位条"))
 
     return NOBODY
 

@@ -42,7 +42,10 @@ def record_committee_ratings(
         review = _get_or_create_editable_appraisal(locked, day)
         require(set(votes) == set(meeting.roll.filter(capacity=Capacity.COMMITTEE)), _("请填写每位成员的评议票数。"))
 
-        recorder_id = Person.objects.filter(uuid=by.person).values_list("pk", flat=True).first() if by.person else None
+        recorder_id = None
+        if by.person:
+            recorder_id = Person.objects.filter(uuid=by.person).values_list("pk", flat=True).first()
+
         review.ratings.all().delete()
         for roll_entry, (fit, fair, unfit) in votes.items():
             member = ServingMember(roll_entry.person, roll_entry.name)
@@ -91,10 +94,11 @@ def _get_or_create_editable_appraisal(locked: MeetingTransaction, day: date) -> 
         return review
 
     require_supervisor_in_chair(state, day)
-    # Closing signs everybody out, so votes typed in afterwards are measured at the moment before.
-    counted_at = (
-        max(state.opened_at, state.closed_at - timedelta(microseconds=1)) if state.closed_at else locked.writer.now
-    )
+    counted_at = locked.writer.now
+    if state.closed_at:
+        # Closing signs everybody out, so votes typed in afterwards are measured at the moment before.
+        counted_at = max(state.opened_at, state.closed_at - timedelta(microseconds=1))
+
     quorum_problem = rules.describe_missing_quorum(state.procedure, state, counted_at)
     require(not quorum_problem, quorum_problem)
 
@@ -123,7 +127,8 @@ def _dismiss_committee_member(review: Review, member: ServingMember, day: date, 
     }
     for office in Office.objects.filter(**committee_lookups).exclude(ends_on__lte=day):
         if member.is_same_person(office.person_id, office.holder_name):
-            end_office_term(office=office, on=max(day, office.starts_on + timedelta(days=1)), by=SYSTEM, now=now)
+            last_day = max(day, office.starts_on + timedelta(days=1))  # a term must end after its first day
+            end_office_term(office=office, on=last_day, by=SYSTEM, now=now)
 
     for membership in Membership.objects.filter(**committee_lookups, ends_on=None):
         if member.is_same_person(membership.person_id, membership.person.name):
