@@ -56,18 +56,25 @@ def create_commitment(
 
 def _get_first_commitment_day(locked: MatterTransaction, now: datetime) -> date:
     """Return the day on which a matter's responsible unit first named a due date, or today if it has not yet."""
-    first_named_at = before_acceptance = None
+    first_named_at = None
+    before_acceptance = None  # its value at the last acceptance, to go back to if that is undone
     for entry in locked.writer.list_thread_entries(locked.matter.thread):
         if entry.verb in handovers.ACCEPTANCE_EVENT_TYPES:
             before_acceptance = first_named_at
+
+        names_own_date = entry.verb in {"promised", "milestone"} and "resolution" not in entry.payload
         if entry.verb == handovers.ACCEPTANCE_UNDONE:
             first_named_at = before_acceptance
         elif entry.verb in RESTARTING_EVENT_TYPES:
             first_named_at = None
-        elif first_named_at is None and entry.verb in {"promised", "milestone"} and "resolution" not in entry.payload:
+        elif first_named_at is None and names_own_date:
             first_named_at = entry.at
 
     return to_local_date(first_named_at or now)
+
+
+def _keep_letters_and_digits(text: str) -> str:
+    return "".join(filter(str.isalnum, normalize_input(text)))
 
 
 def is_same_wording(text: str, other: str) -> bool:
@@ -76,7 +83,7 @@ def is_same_wording(text: str, other: str) -> bool:
     >>> is_same_wording("修凳", "修 凳。"), is_same_wording("修凳", "修门")
     (True, False)
     """
-    return [*filter(str.isalnum, normalize_input(text))] == [*filter(str.isalnum, normalize_input(other))]
+    return _keep_letters_and_digits(text) == _keep_letters_and_digits(other)
 
 
 def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) -> date:
@@ -95,7 +102,10 @@ def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) 
 
     today = to_local_date(now)
     max_span = timedelta(days=get_matter_response_class(locked).promise_days)
-    return min(today + max_span, max(_get_first_commitment_day(locked, now) + max_span, today, *agreed_days))
+    limit_from_first_date = _get_first_commitment_day(locked, now) + max_span
+    # Today and the days already agreed stay allowed, but nothing further off than the span from today.
+    latest_day = max(limit_from_first_date, today, *agreed_days)
+    return min(latest_day, today + max_span)
 
 
 def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: date, now: datetime) -> None:
@@ -104,17 +114,19 @@ def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: d
     holder = locked.matter.holder
     for promise in locked.state.open_promises:
         if promise.owner == str(holder.uuid) and is_same_wording(promise.what, what):
-            reschedule_commitment(locked, promise, due, "", now)
+            reschedule_commitment(locked, promise, due, text="", now=now)
             return
 
     commitment_id = str(uuid.uuid4())
     latest_allowed = compute_max_date_without_approval(locked, now)
-    late_payload = {"late": True} if latest_allowed < to_local_date(now) else {}
+    is_late = latest_allowed < to_local_date(now)
+    late_payload = {"late": True} if is_late else {}
     create_commitment(locked, name=commitment_id, owner=holder, what=what, due=min(due, latest_allowed), **late_payload)
 
     if due > latest_allowed:
-        reason = _("已超过办理时限") if late_payload else _("超出单位可自行承诺的期限")
-        reschedule_commitment(locked, locked.state.promises[-1], due, reason, now)
+        reason = _("已超过办理时限") if is_late else _("超出单位可自行承诺的期限")
+        new_promise = locked.state.promises[-1]
+        reschedule_commitment(locked, new_promise, due, reason, now)
 
 
 def reschedule_commitment(
@@ -182,6 +194,10 @@ def find_extension_requester(locked: MatterTransaction, promise: CommitmentState
     verbs = ["date_proposed"] if promise else ["date_proposed", "milestone"]
     entries = locked.matter.thread.entries.filter(verb__in=verbs).order_by("-seq")
     for actor, payload in entries.values_list("actor", "payload"):
-        if promise is None or json.loads(payload).get("id", promise.id) == promise.id:
+        if promise is None:
+            return actor
+        facts = json.loads(payload)
+        # A request made before commitments had dates of their own names none of them.
+        if "id" not in facts or facts["id"] == promise.id:
             return actor
     return None

@@ -17,13 +17,14 @@ def unlink_confidential_caller(voice: Voice) -> None:
     if voice.speaker is not None:
         voice.speaker_name = voice.speaker.name
         voice.speaker_phone = voice.telephone
-    if voice.speaker is not None and voice.spot_id in {voice.place_id, voice.speaker.place_id}:
-        voice.spot = None
+        if voice.spot_id in {voice.place_id, voice.speaker.place_id}:
+            voice.spot = None
 
     voice.place = find_community_of_path(voice.place_path) or voice.place
     voice.place_path = voice.place.path
     voice.address = ""
-    voice.speaker = voice.spoken_by = None
+    voice.speaker = None
+    voice.spoken_by = None
 
     voice.confidential = True
     voice.for_unit = False
@@ -33,11 +34,9 @@ def unlink_confidential_caller(voice: Voice) -> None:
 def forbid_naming_confidential_callers(texts: Iterable[str], voices: Iterable[Voice]) -> None:
     """Refuse public texts that contain the name or phone number of a confidential caller."""
     text = "\n".join(texts)
-    if any(
-        voice.confidential and redact_caller_details(text, voice.speaker_name, voice.speaker_phone) != text
-        for voice in voices
-    ):
-        raise Refusal(_("来电人要求保密。此处内容将公开，请删除来电人的姓名和电话。"))
+    for voice in voices:
+        if voice.confidential and redact_caller_details(text, voice.speaker_name, voice.speaker_phone) != text:
+            raise Refusal(_("来电人要求保密。此处内容将公开，请删除来电人的姓名和电话。"))
 
 
 def forbid_exposing_matter_hotline_callers(matter: int, *texts: str) -> None:

@@ -44,7 +44,8 @@ def build_correction_payload(
 
     for name, text in (("because", clean_limited_text(reason)), ("wrong", was), ("right", right)):
         if text:
-            payload[name] = store_sealed_text(text)[1]
+            _sealed, text_ref = store_sealed_text(text)
+            payload[name] = text_ref
     return payload
 
 

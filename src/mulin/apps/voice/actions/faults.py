@@ -18,6 +18,7 @@ def on_fault_found(event: events.FaultFound) -> None:
     place = Place.objects.get(path=event.place_path)
     spot = place if place.kind in {Kind.DOOR, Kind.BUILDING} else None
     person = Person.objects.filter(uuid=event.person, left_on=None).first() if event.person else None
+    photos = [Photo(event.photo)] if event.photo else ()
 
     receipt = intake.record_voice(
         by=Viewer(ref=event.by, grants=(Grant("voice.record", place.path),)),
@@ -27,7 +28,7 @@ def on_fault_found(event: events.FaultFound) -> None:
         place=place,
         speaker=Speaker(person=person),
         where=ProblemLocation(place=spot, for_unit=True),
-        photos=[Photo(event.photo)] if event.photo else (),
+        photos=photos,
         heard_at=event.found_at,
         urgent=event.urgent,
         with_slip=False,

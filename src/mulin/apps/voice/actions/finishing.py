@@ -110,8 +110,10 @@ def _choose_commitments(
 
 
 def _identify_commitments(promises: Sequence[CommitmentState]) -> dict[str, Any]:
-    first, *others = (promise.id for promise in promises)
-    return {"id": first, "also": others} if others else {"id": first}
+    first_id, *further_ids = (promise.id for promise in promises)
+    if further_ids:
+        return {"id": first_id, "also": further_ids}
+    return {"id": first_id}
 
 
 def _identify_unpromised_work(locked: MatterTransaction, unit: Group) -> dict[str, Any]:
@@ -125,7 +127,8 @@ def _clean_completion_time(locked: MatterTransaction, relayed: RelayedAnswer) ->
     """Return when relayed work counts as done: as the worker says, within the current round."""
     round_start = locked.state.clock_start
     require(to_local_date(relayed.at) >= to_local_date(round_start), _("办结日期不能早于反映或重办日期，请核对。"))
-    return min(max(relayed.at, round_start), locked.writer.now)
+    not_before_round = max(relayed.at, round_start)
+    return min(not_before_round, locked.writer.now)
 
 
 def _create_unpromised_work(locked: MatterTransaction, unit: Group, done_at: datetime) -> None:

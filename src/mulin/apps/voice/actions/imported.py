@@ -26,7 +26,8 @@ def close_imported_voice(*, voice: Voice, state: str, reply: str, by: Viewer, no
         voice.replied_at = now if voice.ticket else None
         voice.save(update_fields=["state", "due_at", "replied_at"])
         if state == Voice.State.ANSWERED:
-            writer.add_entry(voice.thread, "answered", {"text": store_sealed_text(reply)[1], ELSEWHERE: True})
+            _sealed, reply_ref = store_sealed_text(reply)
+            writer.add_entry(voice.thread, "answered", {"text": reply_ref, ELSEWHERE: True})
         else:
             writer.add_entry(voice.thread, "withdrawn", {ELSEWHERE: True})
         writer.update_thread(voice.thread, state=state, due=None)
@@ -34,5 +35,5 @@ def close_imported_voice(*, voice: Voice, state: str, reply: str, by: Viewer, no
 
 def is_voice_closed_by_import(voice: Voice) -> bool:
     """Return whether a voice was closed by its import and has had no entry since."""
-    last = Entry.objects.filter(thread=voice.thread_id).order_by("-seq").first()
-    return last is not None and last.verb == voice.state and ELSEWHERE in json.loads(last.payload)
+    last_entry = Entry.objects.filter(thread=voice.thread_id).order_by("-seq").first()
+    return last_entry is not None and last_entry.verb == voice.state and ELSEWHERE in json.loads(last_entry.payload)

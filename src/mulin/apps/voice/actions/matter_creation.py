@@ -83,9 +83,9 @@ def create_matter(
 
     The clock starts when that voice was recorded.
     """
-    first = voices[0]
+    first_voice = voices[0]
     response_class = get_response_class_on_date(text.klass, to_local_date(writer.now))
-    due = compute_response_deadline(response_class, first.recorded_at)
+    due = compute_response_deadline(response_class, first_voice.recorded_at)
     numbers = [voice.thread.number for voice in voices]
     voice_deadlines = {voice.thread.number: voice.hotline_limit for voice in voices if voice.hotline_limit}
     hotline_deadlines = extra_payload.pop("limits", voice_deadlines)
@@ -99,7 +99,7 @@ def create_matter(
         "class_from": response_class.starts_on.isoformat(),
         "pause_days": response_class.pause_days,
         "due": due.isoformat(),
-        "clock_start": first.recorded_at.isoformat(),
+        "clock_start": first_voice.recorded_at.isoformat(),
         "holder": str(holder.uuid),
         "level": level,
         "voices": numbers,
@@ -114,13 +114,13 @@ def create_matter(
     if repeat_speakers:
         payload["same"] = repeat_speakers
     forbid_publishing_speaker_addresses(payload, Voice.objects.filter(pk__in=[voice.pk for voice in voices]))
-    opened_entry = writer.add_entry(first.thread, "opened", payload)
+    opened_entry = writer.add_entry(first_voice.thread, "opened", payload)
 
     # A matter is public, and the exact place may be a speaker's own door.
-    public_place = coarsen_place_to_building(first.spot or first.place)
-    writer.update_thread(first.thread, place_path=public_place.path)
+    public_place = coarsen_place_to_building(first_voice.spot or first_voice.place)
+    writer.update_thread(first_voice.thread, place_path=public_place.path)
     matter = Matter.objects.create(
-        thread=first.thread,
+        thread=first_voice.thread,
         title=text.title,
         description=text.description,
         category=text.category,
@@ -133,16 +133,16 @@ def create_matter(
         phase=Phase.OPEN,
         level=level,
         holder=holder,
-        clock_start=first.recorded_at,
+        clock_start=first_voice.recorded_at,
         due_at=due,
     )
 
     search_index.index_search_texts(search.MATTER, [search.build_matter_search_text(matter)])
-    if first.state == Voice.State.WAITING:
-        attention.end_tasks_on_triage(first)
+    if first_voice.state == Voice.State.WAITING:
+        attention.end_tasks_on_triage(first_voice)
     create_voice_links(matter, voices, by=writer.by, now=writer.now, reason=extra_payload.get("reason", ""))
 
-    locked = lock_matter(writer, first.thread.number)
+    locked = lock_matter(writer, first_voice.thread.number)
     # Neither the first round nor the speaker marks have rows yet; `save_and_notify` will create them.
     locked.saved_rounds = ()
     locked.saved_marks = {}

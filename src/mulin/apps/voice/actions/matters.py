@@ -77,10 +77,9 @@ def open_matter(
         if ask is not None:
             _apply_unit_assignment(locked, ask, message, why)
 
+        further_voices = lock_voices_to_link_together(voice, by=by, together=together, same=same)
         # This also saves the matter and notifies its speakers.
-        attach_voices_to_matter(
-            writer, locked, lock_voices_to_link_together(voice, by=by, together=together, same=same), ""
-        )
+        attach_voices_to_matter(writer, locked, further_voices, reason="")
         idempotency.store_form_token_result(key, number)
         publish_event(MatterOpened(number, text.title, locked.matter.place_path, now))
     return locked.matter
@@ -149,8 +148,9 @@ def assign_matter_to_unit(
 ) -> Matter:
     """Ask a unit to take on a matter; a returned matter is reassigned by the sub-district office only."""
     with matter_transaction(number, None, by=by, now=now, key=key) as locked:
-        returned = locked.state.phase is Phase.RETURNED
-        gate.require_permission(by, "matter.steer" if returned else "matter.open", locked.matter)
+        is_returned = locked.state.phase is Phase.RETURNED
+        permission = "matter.steer" if is_returned else "matter.open"
+        gate.require_permission(by, permission, locked.matter)
         if locked.is_replay:
             return locked.matter
         if locked.state.phase in HANDOVER_PHASES:
@@ -177,9 +177,11 @@ def decide_extension_request(
             raise Refusal(_("该延期申请由您代单位提交，请由其他同事审核。"))
 
         if promise is not None:
+            # The state holds the date of a request made before commitments had dates of their own.
             day = promise.wanted or locked.state.proposal or promise.due
             payload |= {"id": promise.id, "what": promise.what, "was": promise.due.isoformat(), "due": day.isoformat()}
-        locked.apply_entry("date_agreed" if agreed else "date_refused", payload)
+        verb = "date_agreed" if agreed else "date_refused"
+        locked.apply_entry(verb, payload)
         save_commitment_dates(locked.matter, locked.state)
         return locked.save_and_notify()
 

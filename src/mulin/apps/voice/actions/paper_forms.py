@@ -45,7 +45,7 @@ def create_coded_paper_forms(
 
     return Sheet.objects.bulk_create(
         Sheet(
-            code=canon.compute_check_code(secrets.token_hex(32), CODE_LENGTH, 4),
+            code=canon.compute_check_code(secrets.token_hex(32), CODE_LENGTH, group=4),
             form=form,
             place=place,
             place_path=place.path,

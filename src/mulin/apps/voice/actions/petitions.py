@@ -112,13 +112,12 @@ def issue_petition_letter(
             return
         petition = _lock_petition(number, by)
 
-        require(
-            verb == rules.ACCEPTED or (text.strip() and authority.strip()),
-            _("请填写理由或处理意见，以及有关机关或负责人。"),
-        )
+        if verb != rules.ACCEPTED:
+            require(text.strip() and authority.strip(), _("请填写理由或处理意见，以及有关机关或负责人。"))
 
+        _sealed, text_ref = store_sealed_text(text.strip())
         payload = {
-            "text": store_sealed_text(text.strip())[1],
+            "text": text_ref,
             "authority": authority.strip(),
             "days": days,
             "sender": get_subdistrict_office().name,
@@ -132,8 +131,10 @@ def record_petition_letter_delivery(
 ) -> None:
     """Record when and how a petition's latest letter reached the speaker."""
     with write_to_register(by=by, now=now) as writer:
-        if idempotency.claim_form_token(key, now=now) is None:
-            _apply_petition_entry(writer, _lock_petition(number, by), rules.SERVED, {"on": on.isoformat(), "way": way})
+        if idempotency.claim_form_token(key, now=now) is not None:
+            return
+        petition = _lock_petition(number, by)
+        _apply_petition_entry(writer, petition, rules.SERVED, {"on": on.isoformat(), "way": way})
 
 
 def recuse_petition_staff(*, number: str, aside: Sequence[str], by: Viewer, now: datetime) -> None:

@@ -35,7 +35,8 @@ class Receipt:
 
 
 def _compute_hmac(purpose: str, text: str, key: str = "") -> bytes:
-    return hmac.new((key or settings.SECRET_KEY).encode(), f"{purpose}\n{text}".encode(), hashlib.sha256).digest()
+    secret_key = key or settings.SECRET_KEY
+    return hmac.new(secret_key.encode(), f"{purpose}\n{text}".encode(), hashlib.sha256).digest()
 
 
 def derive_receipt_secret(number: str, key: str) -> str:
@@ -44,7 +45,7 @@ def derive_receipt_secret(number: str, key: str) -> str:
     Written in two groups of four (`8K3Q-7M2D`).
     """
     seed = _compute_hmac("slip-secret", f"{number}\n{key}").hex() if key else secrets.token_hex(32)
-    return canon.compute_check_code(seed, SECRET_LENGTH, 4)
+    return canon.compute_check_code(seed, SECRET_LENGTH, group=4)
 
 
 def compute_secret_hmac(number: str, secret: str, key: str = "") -> str:

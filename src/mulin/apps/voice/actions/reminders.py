@@ -25,7 +25,9 @@ def _record_reminder_or_supervision(
 
         holder = locked.matter.holder
         payload = {"text": text.strip(), "to": str(holder.uuid), "to_name": holder.name}
-        locked.apply_entry(verb, payload | ({"due": clean_due_date(due, now)} if due else {}))
+        if due:
+            payload["due"] = clean_due_date(due, now)
+        locked.apply_entry(verb, payload)
         return locked.save_and_notify()
 
 

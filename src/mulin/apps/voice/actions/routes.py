@@ -67,8 +67,7 @@ def end_assignment_route(*, route: Route, by: Viewer, now: datetime) -> None:
     if not by.can(VERB, route.place_path):
         raise Http404
     yesterday = to_local_date(now) - timedelta(days=1)
+    day_before_start = route.starts_on - timedelta(days=1)  # the end of a route that has not begun
     with transaction.atomic():
-        Route.objects.filter(pk=route.pk, ends_on=None).update(
-            ends_on=max(yesterday, route.starts_on - timedelta(days=1))
-        )
+        Route.objects.filter(pk=route.pk, ends_on=None).update(ends_on=max(yesterday, day_before_start))
         invalidate_assignment_route_cache(to_local_date(now))

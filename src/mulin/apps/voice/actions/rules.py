@@ -48,7 +48,8 @@ def add_response_class_version(
     """Add a version of a response class from a date on; matters opened earlier keep their version."""
     if not by.can_somewhere(VERB):
         raise Http404
-    if sum(bool(count) for count in (version.hours, version.days, version.working_days)) != 1:
+    filled_units = [count for count in (version.hours, version.days, version.working_days) if count]
+    if len(filled_units) != 1:
         raise Refusal(_("小时、天、工作日只需填写一项，其余填 0。"))
     if version.hours > LONGEST_HOURS or max(version.days, version.working_days) > LONGEST_DAYS:
         raise Refusal(_("时限过长，请核对。"))

@@ -56,10 +56,9 @@ def _validate_hotline_ticket(ticket: HotlineTicket, now: datetime, voice: Voice 
         if not is_unchanged:
             raise Refusal(_("热线时限距今超过一年，请核对年份。"))
 
-    others = Voice.objects.filter(ticket=number, recorded_at__gt=now - MAX_DEADLINE_DISTANCE).exclude(
-        state__in=Voice.GONE
-    )
-    if not (voice and voice.ticket == number) and others.exists():
+    recent_voices = Voice.objects.filter(recorded_at__gt=now - MAX_DEADLINE_DISTANCE).exclude(state__in=Voice.GONE)
+    keeps_own_number = voice is not None and voice.ticket == number
+    if not keeps_own_number and recent_voices.filter(ticket=number).exists():
         raise Refusal(_("工单 %(ticket)s 已登记，请按工单号搜索。") % {"ticket": number})
     return number
 
@@ -85,6 +84,7 @@ def record_hotline_ticket(
         if earlier_number is not None:
             return Voice.objects.select_related("thread").get(thread__number=earlier_number)
 
+        spot = find_place_by_description(community.path, where) if where else None
         voice = intake.record_voice(
             by=by,
             now=now,
@@ -93,9 +93,7 @@ def record_hotline_ticket(
             place=community,
             speaker=Speaker(name=name, phone=phone),
             heard_at=heard_at,
-            where=ProblemLocation(
-                where, find_place_by_description(community.path, where) if where else None, for_unit=True
-            ),
+            where=ProblemLocation(where, spot, for_unit=True),
             with_slip=False,
             ticket=_validate_hotline_ticket(ticket, now),
             ticket_due_at=ticket.due_at,
@@ -117,7 +115,8 @@ def _save_voice_with_hotline_deadline(
     voice.save()
 
     if locked is not None and limit != previous_limit:
-        locked.apply_entry(TICKET_DUE_SET, {"voice": voice.thread.number, "due": limit.isoformat() if limit else ""})
+        due = limit.isoformat() if limit else ""
+        locked.apply_entry(TICKET_DUE_SET, {"voice": voice.thread.number, "due": due})
         locked.save_and_notify()
 
 
@@ -187,9 +186,11 @@ def mark_ticket_replied(*, number: str, by: Viewer, now: datetime, replied: bool
     with write_to_register(by=by, now=now) as writer:
         locked = speakers.lock_matter_of_voice(writer, number)
         voice = _lock_hotline_ticket_voice(number, by)
-        if replied != (voice.replied_at is not None):
+        was_replied = voice.replied_at is not None
+        if replied != was_replied:
             previous_limit = voice.hotline_limit
             voice.replied_at = now if replied else None
-            writer.add_entry(voice.thread, "ticket_replied" if replied else "ticket_reply_taken_back", {})
+            verb = "ticket_replied" if replied else "ticket_reply_taken_back"
+            writer.add_entry(voice.thread, verb, {})
             _save_voice_with_hotline_deadline(writer, voice, locked, previous_limit)
     return voice

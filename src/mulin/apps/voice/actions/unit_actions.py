@@ -121,7 +121,7 @@ def propose_commitment_date(
     A reason is required. Without `commitment`, the one that is due last is meant.
     """
     clean_reason = _require_non_blank_text(text, _("请填写延期原因。"))
-    with _lock_matter_for_unit(number, by, now, key, "owe") as locked:
+    with _lock_matter_for_unit(number, by, now, key, permission="owe") as locked:
         if locked.is_replay:
             return locked.matter
         promise = commitments.get_commitment_to_reschedule(locked, commitment, by)
@@ -180,7 +180,7 @@ def report_matter_progress(
         A photo is invalid.
     """
     clean_text = _require_non_blank_text(text, _("请填写进展情况。"))
-    with _lock_matter_for_unit(number, by, now, key, "owe") as locked:
+    with _lock_matter_for_unit(number, by, now, key, permission="owe") as locked:
         if not locked.is_replay:
             photo_hashes = store_public_photos(locked.matter, photos, role="before", now=now)
             locked.apply_entry("progress", {"text": clean_text, "photos": photo_hashes})
@@ -240,9 +240,11 @@ def reply_to_evaluation(*, number: str, text: str, by: Viewer, now: datetime, ke
     clean_text = _require_non_blank_text(text, _("请填写答复内容。"))
     with matter_transaction(number, None, by=by, now=now, key=key) as locked:
         involved_units = by.groups & locked.state.owners
-        if not involved_units:
+        if involved_units:
+            unit = Group.objects.get(uuid=min(involved_units))
+        else:
             gate.require_permission(by, "answer", locked.matter)
-        unit = Group.objects.get(uuid=min(involved_units)) if involved_units else locked.matter.holder
+            unit = locked.matter.holder
         if str(unit.uuid) not in by.groups:
             locked.writer.on_behalf_of = f"unit:{unit.uuid}"
 
@@ -299,7 +301,8 @@ def undo_matter_acceptance(*, number: str, by: Viewer, now: datetime) -> int:
     with matter_transaction(number, "answer", by=by, now=now) as locked:
         matter = locked.matter
         state = locked.state
-        accepted_at = undo_window.require_undo_window(state.acceptance.at if state.acceptance else None, now)
+        acceptance_time = state.acceptance.at if state.acceptance else None
+        accepted_at = undo_window.require_undo_window(acceptance_time, now)
         require(_may_undo_acceptance(state, by), _("该事项由单位自行签收，须由该单位撤回。"))
 
         if state.holder not in by.groups:
@@ -349,5 +352,6 @@ def accept_or_refuse_handover(*, number: str, agreed: bool, text: str, by: Viewe
         if unit is None:
             raise Http404
         payload = {"to": str(unit.uuid), "to_name": unit.name, "level": unit.level, "text": text.strip()[:300]}
-        locked.apply_entry("handover_accepted" if agreed else "handover_refused", payload)
+        verb = "handover_accepted" if agreed else "handover_refused"
+        locked.apply_entry(verb, payload)
         return locked.save_and_notify()
