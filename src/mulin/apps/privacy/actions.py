@@ -52,7 +52,8 @@ def create_compliance_sheet(
     if not by.can_somewhere(SET_RULES_PERMISSION):
         raise Http404
 
-    require(subject.strip() and all(answers.get(name, "").strip() for name in QUESTIONS[kind]), _("请填写所有项目。"))
+    is_all_answered = all(answers.get(name, "").strip() for name in QUESTIONS[kind])
+    require(subject.strip() and is_all_answered, _("请填写所有项目。"))
     require(kind != SheetKind.AUDIT or year <= to_local_date(now).year, _("该年度尚未开始，不能审计。"))
 
     approvers = queries.list_staff_with_permission({SET_RULES_PERMISSION}, to_local_date(now)).keys() - {by.ref}
@@ -60,8 +61,9 @@ def create_compliance_sheet(
     require(not approvers or approvers - set(staff), _("所有审批人都在名单中。请留出一位审批人，并为其另行填表。"))
 
     facts = canon.to_canonical_json(queries.compute_compliance_sheet_statistics(kind, year, staff))
+    token = f"sheet:{key}" if key else ""
     with transaction.atomic():
-        if (earlier_uuid := idempotency.claim_form_token(key and f"sheet:{key}", now=now)) is not None:
+        if (earlier_uuid := idempotency.claim_form_token(token, now=now)) is not None:
             return Sheet.objects.get(uuid=earlier_uuid)
 
         sheet = Sheet.objects.create(
@@ -74,7 +76,7 @@ def create_compliance_sheet(
             made_by=by.ref,
             made_at=now,
         )
-        idempotency.store_form_token_result(key and f"sheet:{key}", str(sheet.uuid))
+        idempotency.store_form_token_result(token, str(sheet.uuid))
 
     return sheet
 
@@ -101,9 +103,8 @@ def record_audit_filing(*, uuid: UUID, authority: str, on: date, by: Viewer, now
     with transaction.atomic():
         sheet = gate.get_visible_or_404(Sheet.objects.select_for_update(), by, "read", uuid=uuid)
         require(sheet.unfiled, _("该表不是待报送状态。"))
-        require(
-            to_local_date(sheet.decided_at or now) <= on <= to_local_date(now), _("报送日期须在批准日期至今天之间。")
-        )
+        approved_on = to_local_date(sheet.decided_at or now)
+        require(approved_on <= on <= to_local_date(now), _("报送日期须在批准日期至今天之间。"))
         sheet.filed_with = authority
         sheet.filed_on = on
         sheet.save()

@@ -60,4 +60,8 @@ class Sheet(models.Model):
         """Return the compliance sheet's status as display text."""
         if self.unfiled:
             return str(_("已批准，待报送"))
-        return str({None: _("待审批"), True: _("已批准"), False: _("已退回")}[self.approved])
+        if self.approved is None:
+            return str(_("待审批"))
+        if self.approved:
+            return str(_("已批准"))
+        return str(_("已退回"))

@@ -21,12 +21,12 @@ def register_retention() -> None:
     law = _("个人信息保护法第五十六条，至少三年")
     retention.register(
         retention.RetentionCategory(
-            "privacy.sheets",
-            _("评估、审批和审计表"),
-            THREE_YEARS,
-            law,
-            _list_expired_compliance_sheets,
-            retention.delete_rows,
+            name="privacy.sheets",
+            title=_("评估、审批和审计表"),
+            days=THREE_YEARS,
+            source=law,
+            due=_list_expired_compliance_sheets,
+            remove=retention.delete_rows,
             floor=THREE_YEARS,
             floor_source=law,
             archive=True,

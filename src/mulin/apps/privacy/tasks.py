@@ -32,9 +32,8 @@ def _list_missing_audits(_viewer: Viewer, now: datetime) -> QuerySet[Place]:
     """Return the sub-district, as the object of a staff task, if its annual privacy audit is missing."""
     year = get_due_audit_year(to_local_date(now))
     audits = Sheet.objects.filter(kind=SheetKind.AUDIT, year=year).exclude(approved=False)
-    subdistricts = Place.objects.filter(
-        Exists(list_minors(year).filter(added_at__year__lte=year)), ~Exists(audits), kind=PlaceKind.STREET
-    )
+    has_minors = Exists(list_minors(year).filter(added_at__year__lte=year))
+    subdistricts = Place.objects.filter(has_minors, ~Exists(audits), kind=PlaceKind.STREET)
     return subdistricts.annotate(year=Value(str(year)), last_day=Value(f"{year}-12-31"))
 
 

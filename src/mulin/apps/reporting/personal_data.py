@@ -24,7 +24,7 @@ RETENTION_REASON = gettext_lazy("属于履行法定义务的凭据，保存期�
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     if Report.objects.filter(person=person).exists():
-        yield PersonalDataRow(None, str(TITLE), _("内容保密"), "", str(RETENTION_REASON))
+        yield PersonalDataRow(when=None, what=str(TITLE), text=_("内容保密"), where="", stays=str(RETENTION_REASON))
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
@@ -34,7 +34,7 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 def _unlink_reports_from_person(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
     count = Report.objects.filter(person=person).update(person=None)
     retained = ((count, str(RETENTION_REASON)),) if count else ()
-    return ErasureResult(0, retained)
+    return ErasureResult(gone=0, kept=retained)
 
 
 def register_personal_data() -> None:

@@ -30,6 +30,7 @@ def _build_own_reports_filter(viewer: Viewer) -> Q:
     if viewer.grants:
         grants_at_the_time = grants_at_the_time.filter(Q(place=OuterRef("place")) | Q(place=OuterRef("place__parent")))
 
+    # Either it was not recorded at work, or the viewer still has a role at its place.
     allowed = Q(~Exists(grants_at_the_time))
     for path in {grant.path for grant in viewer.grants}:
         allowed |= Q(place__in=Place.objects.filter(path__startswith=path))

@@ -31,15 +31,14 @@ def _shred_and_delete_reports(rows: Sequence[Report], now: datetime) -> int:
 
 
 def register_retention() -> None:
-    source = _("参照救助材料保存三十年，年限为本地规定")
     retention.register(
         retention.RetentionCategory(
-            "reporting.reports",
-            _("强制报告"),
-            THIRTY_YEARS,
-            source,
-            _list_expired_reports,
-            _shred_and_delete_reports,
+            name="reporting.reports",
+            title=_("强制报告"),
+            days=THIRTY_YEARS,
+            source=_("参照救助材料保存三十年，年限为本地规定"),
+            due=_list_expired_reports,
+            remove=_shred_and_delete_reports,
             archive=True,
         )
     )

@@ -41,7 +41,8 @@ def submit_mandatory_report(request: Request) -> HttpResponse:
         return reverse("reporting:report", args=[report.uuid])
 
     if viewer.grants:
-        back_url = reverse("reporting:desk" if viewer.can_somewhere(CARE_WORK_PERMISSION) else "desk")
+        back_page = "reporting:desk" if viewer.can_somewhere(CARE_WORK_PERMISSION) else "desk"
+        back_url = reverse(back_page)
         action = Action(
             _("登记强制报告"),
             save_report,

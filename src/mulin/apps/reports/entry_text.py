@@ -13,10 +13,8 @@ from mulin.core.records.writing import EntryData
 
 def _describe_brief_publication(fact: dict[str, Any]) -> tuple[str, str]:
     matter_count = len(fact["matters"])
-    headline = ngettext("公布了建议，依据 %(n)d 件事项", "公布了建议，依据 %(n)d 件事项", matter_count) % {
-        "n": matter_count
-    }
-    return headline, _("提请%(asked)s办理") % {"asked": fact["asked"]}
+    headline = ngettext("公布了建议，依据 %(n)d 件事项", "公布了建议，依据 %(n)d 件事项", matter_count)
+    return headline % {"n": matter_count}, _("提请%(asked)s办理") % {"asked": fact["asked"]}
 
 
 ENTRY_DESCRIBERS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {

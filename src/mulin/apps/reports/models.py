@@ -120,4 +120,5 @@ class Topic(models.Model):
     @property
     def warmth(self) -> str:
         """Return the topic's heat score formatted with one decimal."""
-        return f"{self.heat // 100}.{self.heat % 100 // 10}"
+        whole, hundredths = divmod(self.heat, 100)
+        return f"{whole}.{hundredths // 10}"

@@ -42,8 +42,9 @@ from mulin.engines.typeset import NoFont
 
 def _add_numbered_heading(document: Document, title: str, index: int) -> None:
     """Add the numbered heading of the Word report's part `index`, counted from zero."""
-    # Leave a blank line after a table.
-    if document.element.body[-2].tag == qn("w:tbl"):
+    # Leave a blank line after a table. The body's very last element holds the page settings.
+    last_block = document.element.body[-2]
+    if last_block.tag == qn("w:tbl"):
         document.add_paragraph(style=SMALL)
 
     number = index + 1
@@ -53,7 +54,7 @@ def _add_numbered_heading(document: Document, title: str, index: int) -> None:
 
 def _add_summary_section(document: Document, report: MonthReport, place_name: str) -> None:
     """Add the ten-line summary and the charts; the charts are skipped if no Chinese font is installed."""
-    _add_numbered_heading(document, _("本月概要"), 0)
+    _add_numbered_heading(document, _("本月概要"), index=0)
     for number, line in enumerate(summary.build_summary_sentences(report, place_name), 1):
         add_body_paragraph(document, f"{number}. {line}")
 
@@ -97,8 +98,10 @@ def add_month_report(document: Document, report: MonthReport, *, place_name: str
     """Add the monthly report, from its title on, to a document."""
     month = report.month
 
-    def build_figure_cell(line: ReportLine, index: int | None, line_month: Month) -> DocxCell:
-        return DocxCell("—") if index is None else DocxCell(str(index), site + line.build_rows_url(line_month))
+    def build_figure_cell(line: ReportLine, count: int | None, line_month: Month) -> DocxCell:
+        if count is None:
+            return DocxCell("—")
+        return DocxCell(str(count), site + line.build_rows_url(line_month))
 
     def build_comparison_cells(line: ReportLine) -> list[DocxCell]:
         counts_with_months = zip((line.n, *line.compared), (month, *month.compared), strict=True)
@@ -128,9 +131,12 @@ def add_month_report(document: Document, report: MonthReport, *, place_name: str
 
     if report.across:
         _add_numbered_heading(document, _("各社区"), len(report.sections) + 1)
-        document.add_paragraph(_("小字为上月 / 去年同月数据"), style=SMALL).paragraph_format.keep_with_next = True
+        legend = document.add_paragraph(_("小字为上月 / 去年同月数据"), style=SMALL)
+        legend.paragraph_format.keep_with_next = True
+
         community_rows = [(DocxCell(name), *map(build_stacked_cell, lines)) for name, lines in report.across]
-        add_table(document, [_("社区"), *report.heads], community_rows, (3, *[1.5] * len(report.heads)))
+        figure_widths = [1.5] * len(report.heads)
+        add_table(document, [_("社区"), *report.heads], community_rows, (3, *figure_widths))
 
 
 def _add_report_section_details(document: Document, report: MonthReport, code: str, site: str) -> None:
@@ -155,7 +161,9 @@ def _format_full_date(moment: datetime) -> str:
 
 def _add_rates_table(document: Document, report: MonthReport, site: str) -> None:
     month = report.month
-    scope_query = {"month": str(month.number)} | ({"place": month.place} if month.place else {})
+    scope_query = {"month": str(month.number)}
+    if month.place:
+        scope_query["place"] = month.place
 
     def build_linked_count_cell(kind: RateKind, part: str, count: int) -> DocxCell:
         query = urlencode({"rate": kind, "part": part} | scope_query)
@@ -180,9 +188,8 @@ def _add_meeting_decisions(document: Document, report: MonthReport) -> None:
     for item in report.decided:
         day = _format_full_date(item.meeting.starts_at or report.made_at)
         placeholders = {"day": day, "where": get_community_title(item.meeting.place_path), "title": item.title}
-        add_body_paragraph(
-            document, _("%(day)s，%(where)s商议“%(title)s”：") % placeholders + " ".join(item.disposition.split())
-        )
+        opening = _("%(day)s，%(where)s商议“%(title)s”：") % placeholders
+        add_body_paragraph(document, opening + " ".join(item.disposition.split()))
 
 
 def _add_overdue_table(document: Document, late: Sequence[Matter], site: str) -> None:
@@ -214,5 +221,5 @@ def _add_hot_topics(document: Document, report: MonthReport, site: str) -> None:
         add_linked_text(line, DocxCell(people, site + reverse("reports:topic", args=[topic.uuid])))
 
     if not report.topics:
-        past_month_note = _("本节为实时数据，仅列入当月月报。")
-        add_body_paragraph(document, past_month_note if report.over else _("暂无。"))
+        note = _("本节为实时数据，仅列入当月月报。") if report.over else _("暂无。")
+        add_body_paragraph(document, note)

@@ -16,6 +16,7 @@ class OverviewLinks:
     def __init__(self, place: str) -> None:
         self.place = place
         self.matters = reverse("voice:desk")
+        # The part before a figure's name, reversed once for all the links.
         self.rows = reverse("reports:figure_rows", args=["name"]).removesuffix("name/")
 
     def _build_query(self, group: str, **more: str | Sequence[str]) -> str:

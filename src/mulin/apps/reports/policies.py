@@ -14,10 +14,11 @@ class BriefPolicy:
 
     def visible(self, rows: QuerySet[Brief], viewer: Viewer, purpose: str) -> QuerySet[Brief]:
         """Return the published proposals (briefs) or, for staff pages, those the viewer may edit."""
-        editable = viewer.build_scope_filter("brief.write") & (
-            Q(made_by=viewer.ref) | viewer.build_scope_filter("office.see")
-        )
-        return rows.filter(editable) if purpose == "desk" else rows.exclude(state=Brief.State.DRAFT)
+        if purpose != "desk":
+            return rows.exclude(state=Brief.State.DRAFT)
+
+        is_author_or_office = Q(made_by=viewer.ref) | viewer.build_scope_filter("office.see")
+        return rows.filter(viewer.build_scope_filter("brief.write") & is_author_or_office)
 
     def may(self, viewer: Viewer, verb: str, row: Brief) -> bool:
         """Allow anybody to read a published brief, and only its author and the office to edit it."""

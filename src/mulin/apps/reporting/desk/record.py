@@ -24,7 +24,8 @@ from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_recor
 
 
 def _build_breadcrumb_parent_link(viewer: Viewer) -> Link:
-    return Link(TITLE, reverse("reporting:desk" if viewer.can_somewhere(CARE_WORK_PERMISSION) else "reporting:new"))
+    page_name = "reporting:desk" if viewer.can_somewhere(CARE_WORK_PERMISSION) else "reporting:new"
+    return Link(TITLE, reverse(page_name))
 
 
 def _list_report_history(report: Report) -> list[TimelineItem]:
@@ -41,9 +42,9 @@ def _list_report_history(report: Report) -> list[TimelineItem]:
         else:
             title = _("核实后撤销")
             icon = "undo-2"
-        items.insert(
-            0, TimelineItem(report.closed_at, title, names.get(report.closed_by, ""), report.outcome.text, icon=icon)
-        )
+
+        closing = TimelineItem(report.closed_at, title, names.get(report.closed_by, ""), report.outcome.text, icon=icon)
+        items.insert(0, closing)  # latest first
 
     return items
 
@@ -73,6 +74,7 @@ def serve_staff_mandatory_report_page(request: Request, report: Report) -> HttpR
             icon="undo-2",
         )
 
+    default_post = "dismiss" if "dismiss" in request.POST else "report"
     record = Record(
         title=report.get_kind_display(),
         url=request.path,
@@ -86,6 +88,6 @@ def serve_staff_mandatory_report_page(request: Request, report: Report) -> HttpR
             "history": _list_report_history(report),
             "provisions": PROVISIONS,
         },
-        default_post="dismiss" if "dismiss" in request.POST else "report",
+        default_post=default_post,
     )
     return serve_record(request, record, report_actions, next_step="report")

@@ -29,7 +29,8 @@ def save_monthly_report_comment(
     with transaction.atomic():
         lookup = {"month": month.number, "place_path": month.place, "section": section}
         note = MonthNote.objects.select_for_update().filter(**lookup).first()
-        if (note.version if note else 0) != version:
+        stored_version = note.version if note else 0
+        if stored_version != version:
             raise Changed(_("该说明已被他人修改，请查看最新内容后重新保存。"))
 
         if note is None:

@@ -141,7 +141,8 @@ class AnswerWriter:
         """Have a fault registered as a report, once for a stop; so too a call for help where nobody is registered."""
         stop = self.attempt.stop
         consequences = question.list_consequences(answer.value)
-        is_nameless_call = Consequence.HELP in consequences and not load_people_at_stops([stop])[stop.pk]
+        is_call_for_help = Consequence.HELP in consequences
+        is_nameless_call = is_call_for_help and not load_people_at_stops([stop])[stop.pk]
         if Consequence.FAULT not in consequences and not is_nameless_call:
             return
 
@@ -174,7 +175,9 @@ class AnswerWriter:
     def _check_photo(self, question: RoundQuestion, photo: bytes) -> bytes:
         """Return a usable photo. An unusable one is refused at the door, and left out of a late answer."""
         with catch_refusal() as caught:
-            require(not photo or sanitize_upload(photo)[1] == "image/jpeg", _("请上传 JPG、PNG 或 WebP 格式的照片。"))
+            if photo:
+                _cleaned, content_type, _width, _height = sanitize_upload(photo)  # it turns every photo into a JPEG
+                require(content_type == "image/jpeg", _("请上传 JPG、PNG 或 WebP 格式的照片。"))
             return photo
 
         if self.strict:

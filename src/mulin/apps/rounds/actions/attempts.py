@@ -41,10 +41,10 @@ class VisitTime:
         """Return the time of a visit on an earlier day, or at the given moment if no other day is named."""
         today = to_local_date(moment)
         if day is None or day == today:
-            return cls(moment, moment)
+            return cls(at=moment, known_at=moment)
 
         require(today - MAX_AGE <= day < today, _("日期须在过去一年以内。"))
-        return cls(start_of_day(day) + NOON, start_of_day(day))
+        return cls(at=start_of_day(day) + NOON, known_at=start_of_day(day))
 
 
 @dataclass(frozen=True)
@@ -77,10 +77,9 @@ def lock_stops(stop_uuids: Iterable[UUID], viewer: Viewer) -> dict[UUID, Stop]:
     kept_stops = {stop.uuid: find_kept_stop(stop) for stop in stops.select_related(*RELATED)}
     for stop in kept_stops.values():
         require_permission_at(viewer, ROUND_PERMISSION, stop.round.place_path)
-    locking_query = (
-        Stop.objects.filter(pk__in=[stop.pk for stop in kept_stops.values()]).order_by("pk").select_for_update()
-    )
-    list(locking_query.values_list("pk"))
+
+    stops_to_lock = Stop.objects.filter(pk__in=[stop.pk for stop in kept_stops.values()])
+    list(stops_to_lock.order_by("pk").select_for_update().values_list("pk"))
     return kept_stops
 
 
@@ -108,7 +107,8 @@ def record_door_visit(*, visit: DoorVisit, by: Viewer, now: datetime, strict: bo
         refresh_stops(receipts_before, now, [visit.uuid])
 
         for pk, count in Stop.objects.filter(pk__in=receipts_before).values_list("pk", "receipt_count"):
-            if count > max(1, receipts_before[pk]):
+            is_repeated_receipt = count > 1 and count > receipts_before[pk]
+            if is_repeated_receipt:
                 remarks.append(_("这是第 %(n)s 次领取，已在表中标出。") % {"n": count})
     return list(dict.fromkeys(remarks))
 
@@ -153,7 +153,9 @@ def record_stop_outcomes(
         attempts = []
         for stop in unfinished_stops.select_related("round"):
             is_pairing = stop.round.kind == Round.Kind.PAIRING
-            require(outcome in ([Outcome.SKIPPED] if is_pairing else Outcome.values), _("请选择结果。"))
+            allowed_outcomes = [Outcome.SKIPPED] if is_pairing else Outcome.values
+            require(outcome in allowed_outcomes, _("请选择结果。"))
+
             own_channel: str = channel or Channel.VISIT
             if stop.round.kind == Round.Kind.CALL:
                 own_channel = Channel.CALL
