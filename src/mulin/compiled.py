@@ -24,7 +24,8 @@ def _get_private_cache_folder() -> Path:
     folder = Path(root) / "mulin"
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     status = folder.stat()
-    if status.st_uid != os.getuid() or status.st_mode & 0o022:
+    is_writable_by_others = bool(status.st_mode & 0o022)  # the write bits of group and world
+    if status.st_uid != os.getuid() or is_writable_by_others:
         raise PermissionError(folder)
     return folder
 

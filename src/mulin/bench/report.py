@@ -23,7 +23,8 @@ def _get_cpu_name() -> str:
     except OSError:
         return platform.processor()
     model_lines = (line for line in lines if line.startswith("model name"))
-    return next(model_lines, "").partition(":")[2].strip()
+    _label, _colon, cpu_name = next(model_lines, "").partition(":")
+    return cpu_name.strip()
 
 
 def _get_memory_gb() -> float:
@@ -61,11 +62,13 @@ def _format_measurement_table_row(figure: Result) -> str:
     peer = ""
     if figure["peer"]:
         peer_value = figure["peer_value"]
-        peer = f"{figure['peer']}: " + ("not installed" if peer_value is None else _format_number(peer_value))
+        peer_text = "not installed" if peer_value is None else _format_number(peer_value)
+        peer = f"{figure['peer']}: {peer_text}"
 
     target = ""
     if figure["target"] is not None:
-        target = f"{'≤' if figure['at_most'] else '≥'} {_format_number(figure['target'])}"
+        sign = "≤" if figure["at_most"] else "≥"
+        target = f"{sign} {_format_number(figure['target'])}"
         target += {True: " ✓", False: " ✗", None: ""}[figure["reached"]]
 
     ratio = "" if figure["ratio"] is None else f"{figure['ratio']:.3g}"

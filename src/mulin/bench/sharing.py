@@ -23,7 +23,8 @@ def run(options: Options) -> Iterator[Figure]:
     """
     with ExitStack() as stack:
         url = stack.enter_context(provide_database_url(options, os.environ.get("DATABASE_URL", "")))
-        town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
+        folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
+        town.set_up_django_in_folder(folder, url)
         stack.callback(town.close_database_connections)
         from mulin.bench.pages import library
 

@@ -156,7 +156,9 @@ def keep_recovery_key(request: Request) -> HttpResponse:
         messages.success(request, _("已确认。请将恢复密钥与 U 盘分开保管。"))
         return redirect("checklist:steps")
 
-    key = recovery_key.derive_recovery_key(settings.SECRET_KEY) if is_at_office_computer(request) else ""
+    key = ""
+    if is_at_office_computer(request):
+        key = recovery_key.derive_recovery_key(settings.SECRET_KEY)
     context = {"form": form, "key": key, "today": timezone.localdate()}
     response = render_printout(request, "checklist/recovery_key.html", context, discloses=NOBODY)
     response.status_code = get_form_status_code(request)

@@ -47,6 +47,7 @@ def is_setup_in_progress() -> bool:
 
 def may_manage_street(viewer: Viewer) -> bool:
     """Return whether the viewer administers the whole sub-district rather than one community."""
+    # The sub-district's path has one slash ("BG/"), a community's two.
     return any(grant.verb == SETUP_PERMISSION and grant.path.count("/") <= 1 for grant in viewer.grants)
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import uuid
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import cycle
@@ -47,10 +47,6 @@ def _build_simulated_resident_browser() -> Browser:
     return build_signed_in_browser(login, method="card") if login else Browser()
 
 
-def _cycle_url_paths(paths: list[str]) -> Iterator[str]:
-    return cycle(paths)
-
-
 def _take_evenly_spaced_sample(numbers: list[str]) -> list[str]:
     step = max(1, len(numbers) // SAMPLED_MATTER_COUNT)
     return numbers[::step][:SAMPLED_MATTER_COUNT]
@@ -69,8 +65,10 @@ def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
     unit_uuid = str(Login.objects.select_related("group").get(username=UNIT).group.uuid)  # type: ignore[union-attr]
     meeting = Meeting.objects.filter(thread__public=True).select_related("thread").order_by("-pk").first()
     live_voices = Voice.objects.filter(links__matter__phase__in=[*LIVE])
-    voice_number = _take_evenly_spaced_sample(list(live_voices.values_list("thread__number", flat=True)))[0]
-    deep_page = min(500, max(2, Matter.objects.count() // 20))
+    live_voice_numbers = list(live_voices.values_list("thread__number", flat=True))
+    voice_number = live_voice_numbers[0]
+    page_count = Matter.objects.count() // 20
+    deep_page = min(500, max(2, page_count))
 
     pages = [
         _build_page_benchmark("home", resident, reverse("home"), baseline_views.list_five_matters_due_soonest),
@@ -157,6 +155,7 @@ def _list_roll_pages_to_benchmark(community: Place, worker: Browser, office: Bro
     residents_url = reverse("people:list")
     grid = Grid.objects.filter(community=community).earliest("pk")
     view = baseline_views.build_baseline_resident_list_view(community.path)
+    # Name, browser, path and, for a filtered list, the name of the plain one that it is compared with.
     pages = (
         ("residents", worker, residents_url, ""),
         ("residents_grid", worker, f"{residents_url}?grid={grid.uuid}", "residents"),
@@ -167,7 +166,9 @@ def _list_roll_pages_to_benchmark(community: Place, worker: Browser, office: Bro
     benchmarks = []
     for name, browser, path, yardstick in pages:
         benchmark = _build_page_benchmark(name, browser, path, view, COMBINED_PAGE_RATIO)
-        benchmarks.append(replace(benchmark, yardstick=yardstick, most_ratio=FILTER_RATIO) if yardstick else benchmark)
+        if yardstick:
+            benchmark = replace(benchmark, yardstick=yardstick, most_ratio=FILTER_RATIO)
+        benchmarks.append(benchmark)
     return benchmarks
 
 
@@ -185,21 +186,13 @@ def _list_round_pages_to_benchmark(office: Browser) -> list[BenchmarkedPage]:
 def _list_activity_pages_to_benchmark(resident: Browser) -> list[BenchmarkedPage]:
     """Return the pages of a thirty-item festival and of a month in a year of 3,000 sessions."""
     festival = activities.create_year_of_sample_activities()
-    pages = (
-        (
-            "activity",
-            resident,
-            reverse("culture:activity", args=[festival.number]),
-            partial(activities.show_baseline_activity_page, festival),
-        ),
-        (
-            "calendar_3000",
-            resident,
-            f"{reverse('calendar')}?month={activities.format_next_month()}",
-            activities.show_baseline_calendar_page,
-        ),
-    )
-    return [_build_page_benchmark(*page) for page in pages]
+    festival_path = reverse("culture:activity", args=[festival.number])
+    festival_view = partial(activities.show_baseline_activity_page, festival)
+    calendar_path = f"{reverse('calendar')}?month={activities.format_next_month()}"
+    return [
+        _build_page_benchmark("activity", resident, festival_path, festival_view),
+        _build_page_benchmark("calendar_3000", resident, calendar_path, activities.show_baseline_calendar_page),
+    ]
 
 
 def _list_election_pages_to_benchmark(office: Browser, resident: Browser) -> list[BenchmarkedPage]:
@@ -213,17 +206,12 @@ def _list_election_pages_to_benchmark(office: Browser, resident: Browser) -> lis
     typist.send_request(reverse("election:door"), {"code": compute_counting_seat_access_code(seat)})
 
     counting_view = partial(elections.show_baseline_vote_counting_page, election)
-    pages = (
-        ("election", resident, reverse("election:election", args=[number]), counting_view),
-        (
-            "election_register",
-            office,
-            reverse("election:register", args=[number]),
-            partial(elections.show_baseline_voter_list, election),
-        ),
-        ("election_table", typist, reverse("election:seat", args=[seat.uuid]), counting_view),
-    )
-    return [_build_page_benchmark(*page) for page in pages]
+    voters_view = partial(elections.show_baseline_voter_list, election)
+    return [
+        _build_page_benchmark("election", resident, reverse("election:election", args=[number]), counting_view),
+        _build_page_benchmark("election_register", office, reverse("election:register", args=[number]), voters_view),
+        _build_page_benchmark("election_table", typist, reverse("election:seat", args=[seat.uuid]), counting_view),
+    ]
 
 
 def _get_matter_number_of_voice(voice_number: str) -> str:
@@ -240,7 +228,7 @@ def _build_page_benchmark(
 
 
 def _build_matter_pages_benchmark(name: str, browser: Browser, url_name: str, numbers: list[str]) -> BenchmarkedPage:
-    paths = _cycle_url_paths([reverse(url_name, args=[number]) for number in numbers])
+    paths = cycle([reverse(url_name, args=[number]) for number in numbers])
     views = cycle([baseline_views.build_baseline_matter_view(number) for number in numbers])
     return BenchmarkedPage(
         name, lambda: browser.send_request(next(paths)), lambda: baseline_views.call_baseline_view(next(views), "/")
@@ -252,7 +240,7 @@ def _build_voice_intake_benchmark(browser: Browser, community: Place, day: str) 
 
     def build_intake_form_data() -> dict[str, str]:
         door = next(doors)
-        building, code = door.path.strip("/").split("/")[-2:]
+        *_higher_codes, building, code = door.path.strip("/").split("/")
         return {
             "community": community.path,
             "heard_on": day,

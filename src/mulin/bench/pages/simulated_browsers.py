@@ -86,7 +86,8 @@ class Browser:
             if name.lower() == "set-cookie":
                 self.cookies |= {key: morsel.value for key, morsel in SimpleCookie(value).items()}
 
-        if not status.startswith("200" if form is None else "302"):
+        expected_status = "200" if form is None else "302"
+        if not status.startswith(expected_status):
             raise BadAnswer(f"{path}: {status}")
 
         return body

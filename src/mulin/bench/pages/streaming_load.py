@@ -107,8 +107,13 @@ class ProxyClient:
             response = connection.getresponse()
             bytes_read = 0
             started = time.monotonic()
-            while not stop.wait(started + bytes_read / BYTES_A_SECOND - time.monotonic()):
-                if not (chunk := response.read(2**14)):
+            while True:
+                next_read_at = started + bytes_read / BYTES_A_SECOND
+                if stop.wait(next_read_at - time.monotonic()):
+                    break
+
+                chunk = response.read(2**14)
+                if not chunk:
                     raise BadAnswer(f"the film ended after {bytes_read} bytes: {response.status}")
                 bytes_read += len(chunk)
 
@@ -142,7 +147,8 @@ def bench_film_streaming(rounds: int) -> Iterator[Figure]:
     Missing
         Caddy or our Caddyfile is not here.
     """
-    if not (caddy := shutil.which("caddy")):
+    caddy = shutil.which("caddy")
+    if not caddy:
         raise Missing("Caddy is not installed. On Debian, as root: apt-get install caddy")
     if not CADDYFILE.is_file():
         raise Missing("deploy/Caddyfile is not here. Run this bench in a checkout of the source.")

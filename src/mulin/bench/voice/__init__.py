@@ -92,9 +92,11 @@ def bench_voices_at_growing_sizes(sizes: tuple[int, ...], options: Options) -> I
 
         for figure in bench_voices_at_current_size(size, options):
             yield figure
-            base_name = figure.name.partition("@")[0]
+            # A figure is named like "topics_refresh.cpu_s@1e5".
+            base_name, _at, _size_label = figure.name.partition("@")
             if figure.value and base_name.endswith(("p95_ms", "cpu_s")):
-                points_by_name.setdefault(base_name.rpartition(".")[0], []).append((size, figure.value))
+                subject, _dot, _measure = base_name.rpartition(".")
+                points_by_name.setdefault(subject, []).append((size, figure.value))
 
     for name, points in points_by_name.items():
         smallest_size, first_value = points[0]
@@ -121,8 +123,10 @@ def bench_voices_at_current_size(size: int, options: Options) -> Iterator[Figure
     yield from search_queries.bench_search_speed(queries, size_label, SEARCH_MS[options.database])
     step = 2 if size <= MILLION // 10 else 20
     yield from search_queries.bench_search_accuracy(queries[::step], texts, size_label)
-    yield counter_work.bench_voice_intake(size_label, 60 if options.quick else 300)
-    yield counter_work.bench_list_pages(size_label, 3 if options.quick else 10)
+    intake_count = 60 if options.quick else 300
+    yield counter_work.bench_voice_intake(size_label, intake_count)
+    page_count = 3 if options.quick else 10
+    yield counter_work.bench_list_pages(size_label, page_count)
     yield from counter_work.bench_similar_voice_search(size_label, query_count)
 
     cpu_start = time.process_time()

@@ -114,7 +114,8 @@ def seal_access_log_hour(hour: datetime, *, now: datetime) -> LookSeal | None:
             return existing_seal
 
         previous_seal = LookSeal.objects.order_by("-seq").first()
-        unsealed_looks = Look.objects.filter(pk__gt=previous_seal.last_id if previous_seal else 0).order_by("pk")
+        last_sealed_id = previous_seal.last_id if previous_seal else 0
+        unsealed_looks = Look.objects.filter(pk__gt=last_sealed_id).order_by("pk")
         first_later_id = unsealed_looks.filter(at__gte=start + HOUR).values_list("pk", flat=True).first()
         if first_later_id is not None:
             unsealed_looks = unsealed_looks.filter(pk__lt=first_later_id)
@@ -149,9 +150,8 @@ def seal_pending_access_log(*, now: datetime) -> list[LookSeal]:
     seals: list[LookSeal] = []
     while True:
         previous_seal = LookSeal.objects.order_by("-seq").first()
-        first_unsealed = (
-            Look.objects.filter(pk__gt=previous_seal.last_id if previous_seal else 0).order_by("pk").first()
-        )
+        last_sealed_id = previous_seal.last_id if previous_seal else 0
+        first_unsealed = Look.objects.filter(pk__gt=last_sealed_id).order_by("pk").first()
         if first_unsealed is None:
             return seals
 
@@ -197,10 +197,9 @@ def delete_expired_access_log(seals: Sequence[LookSeal], *, now: datetime) -> in
             hash_input = build_seal_hash_input(
                 seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=count, looks=looks_hash
             )
-            if (
-                canon.compute_chain_hash(seal.previous, hash_input) != seal.hash
-                or now < seal.hour + HOUR + MINIMUM_RETENTION
-            ):
+            is_intact = canon.compute_chain_hash(seal.previous, hash_input) == seal.hash
+            must_be_kept = now < seal.hour + HOUR + MINIMUM_RETENTION
+            if not is_intact or must_be_kept:
                 break
 
             LookTombstone.objects.create(

@@ -21,7 +21,8 @@ KIND = "access"
 @contextmanager
 def open_access_register_transaction(path: str, *, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
     """Open a transaction that writes register entries about logins and roles; one at a time per sub-district."""
-    root_path = path.partition("/")[0] + "/"
+    street_code, _slash, _rest = path.partition("/")
+    root_path = f"{street_code}/"
     with write_place_register_entries(root_path, kind=KIND, title="登录、授权和发卡", by=by, now=now) as entries:
         yield entries
 
@@ -43,5 +44,6 @@ def require_remaining_administrator(ending_grants: QuerySet[RoleGrant], *, now: 
     """
     admin_grants = RoleGrant.objects.current(to_local_date(now)).filter(role="steward", login__is_active=True)
     ending_admin_grants = admin_grants.filter(pk__in=ending_grants.values("pk"))
-    if ending_admin_grants.exists() and not admin_grants.exclude(pk__in=ending_admin_grants.values("pk")).exists():
+    remaining_admin_grants = admin_grants.exclude(pk__in=ending_admin_grants.values("pk"))
+    if ending_admin_grants.exists() and not remaining_admin_grants.exists():
         raise LastSteward

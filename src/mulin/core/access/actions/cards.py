@@ -57,7 +57,8 @@ def issue_neighbour_card(person: Person, *, by: Viewer, now: datetime, pin: str 
     card = Card(
         number=tokens.generate_card_number(), person=person, token_mac=tokens.compute_mac("card", token), issued_at=now
     )
-    card.pin = make_password(_compute_pin_macs(card.uuid, card_pin)[0])  # slow on purpose, so before the transaction
+    current_mac, *_former_macs = _compute_pin_macs(card.uuid, card_pin)
+    card.pin = make_password(current_mac)  # slow on purpose, so before the transaction
 
     with open_access_register_transaction(person.place_path, by=by, now=now) as entries:
         if claim_form_token(key, now=now) is not None:
@@ -93,7 +94,10 @@ def unlock_card(card: Card, *, by: Viewer, now: datetime) -> None:
     """Reset a card's failed PIN attempts, at the counter and for a person the worker knows."""
     require_permission_at(by, "card.issue", card.person.place_path)
     with open_access_register_transaction(card.person.place_path, by=by, now=now) as entries:
-        if Card.objects.filter(pk=card.pk, revoked_at=None, failures__gt=0).update(failures=0, locked_at=None):
+        reset_count = Card.objects.filter(pk=card.pk, revoked_at=None, failures__gt=0).update(
+            failures=0, locked_at=None
+        )
+        if reset_count:
             card.failures = 0
             card.locked_at = None
             entries.add_entry("card.unlocked", card=str(card.uuid))
@@ -120,16 +124,20 @@ def sign_in_by_card(card: Card | None, *, pin: str, now: datetime) -> Login:
         raise WrongCard
 
     valid_card = Card.objects.filter(pk=card.pk, revoked_at=None)
-    if not valid_card.filter(locked_at=None, failures__lt=MAX_PIN_ATTEMPTS).update(failures=F("failures") + 1):
+    unlocked_card = valid_card.filter(locked_at=None)
+    was_try_taken = unlocked_card.filter(failures__lt=MAX_PIN_ATTEMPTS).update(failures=F("failures") + 1)
+    if not was_try_taken:
         make_password(typed_pin)
         raise CardLocked if valid_card.exists() else WrongCard
 
     if not any(check_password(mac, card.pin) for mac in _compute_pin_macs(card.uuid, typed_pin)):
-        if valid_card.filter(locked_at=None, failures__gte=MAX_PIN_ATTEMPTS).update(locked_at=now):
+        was_last_try = unlocked_card.filter(failures__gte=MAX_PIN_ATTEMPTS).update(locked_at=now)
+        if was_last_try:
             raise CardLocked
         raise WrongCard
 
-    if not valid_card.filter(locked_at=None).update(failures=0):
+    is_still_unlocked = unlocked_card.update(failures=0)  # it may have been locked or revoked meanwhile
+    if not is_still_unlocked:
         raise WrongCard
 
     login = get_or_create_resident_login(card.person, now=now)
