@@ -92,7 +92,9 @@ LATER_WORDS = _build_task_type(
 
 def list_task_claims(voice: Voice, *kinds: tasks.TaskType) -> QuerySet[TakenTask]:
     """Return the claims on a report's tasks of these types."""
-    task_hashes = [compute_task_hash(tasks.Task(kind, "", voice.thread.number, date.min)) for kind in kinds]
+    # Only a task's type and key enter its hash, so the text and the due date are placeholders.
+    claimable_tasks = [tasks.Task(kind, text="", key=voice.thread.number, due=date.min) for kind in kinds]
+    task_hashes = [compute_task_hash(task) for task in claimable_tasks]
     return TakenTask.objects.filter(mark__in=task_hashes)
 
 

@@ -20,12 +20,14 @@ def _find_matter_mismatches(matter: Matter, entries: list[EntryData]) -> Iterato
     state = rules.compute_matter_state_from_entries(entries)
     if state is None:
         yield "台账中缺少该事项的受理记录"
-    else:
-        for mismatch in (
-            *find_projection_mismatches(matter, state),
-            *speaker_marks.find_evaluator_flag_mismatches(matter, state),
-        ):
-            yield f"事项和台账不一致：{mismatch}"
+        return
+
+    mismatches = (
+        *find_projection_mismatches(matter, state),
+        *speaker_marks.find_evaluator_flag_mismatches(matter, state),
+    )
+    for mismatch in mismatches:
+        yield f"事项和台账不一致：{mismatch}"
 
 
 def _verify_matters() -> Iterator[int | Finding]:
@@ -33,11 +35,10 @@ def _verify_matters() -> Iterator[int | Finding]:
     all_matters = Matter.objects.prefetch_related(
         "holder", "rounds__unit", "commitments", "assistance__unit", speaker_marks.LINKS
     )
-    matters = {matter.thread_id: matter for matter in all_matters.iterator(2000)}
+    matters = {matter.thread_id: matter for matter in all_matters.iterator(chunk_size=2000)}
     for thread_id, entries in group_entries_by_thread(Entry.objects.filter(thread__matter__isnull=False)):
-        yield from report_thread_differences(
-            matters[thread_id].thread.number, _find_matter_mismatches(matters[thread_id], entries)
-        )
+        matter = matters[thread_id]
+        yield from report_thread_differences(matter.thread.number, _find_matter_mismatches(matter, entries))
 
 
 def _verify_voices() -> Iterator[int | Finding]:
@@ -59,9 +60,12 @@ def _verify_voices() -> Iterator[int | Finding]:
     if mistaken != mistake_entries:
         yield Finding("民声", f"台账记录 {mistake_entries} 条录入有误，现有 {mistaken} 条")
 
-    linked = set(Voice.objects.filter(links__undone_at__isnull=True, links__isnull=False).values_list("pk", flat=True))
+    linked_voices = Voice.objects.filter(links__undone_at__isnull=True, links__isnull=False)
+    linked_ids = set(linked_voices.values_list("pk", flat=True))
     for voice in Voice.objects.select_related("thread").only("pk", "state", "thread__number").iterator():
-        if (voice.state == Voice.State.LINKED) != (voice.pk in linked) and voice.state != Voice.State.WITHDRAWN:
+        says_linked = voice.state == Voice.State.LINKED
+        has_link = voice.pk in linked_ids
+        if says_linked != has_link and voice.state != Voice.State.WITHDRAWN:
             yield Finding(voice.thread.number, "诉求状态与关联事项不一致")
         yield 1
 

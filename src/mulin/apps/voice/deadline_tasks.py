@@ -75,14 +75,14 @@ def _list_unit_assistance(viewer: Viewer, _now: datetime) -> QuerySet[Assistance
 
 def _build_due_date_expression() -> Case:
     """Build an expression for a commitment's due date, or the hotline's deadline if that is earlier."""
-    hotline = TruncDate(
-        ExpressionWrapper(tasks.build_last_second_expression("matter__ticket_due_at"), DateTimeField()), tzinfo=ZONE
-    )
-    return Case(When(GreaterThan(F("due_on"), hotline), then=hotline), default="due_on")
+    hotline_deadline = ExpressionWrapper(tasks.build_last_second_expression("matter__ticket_due_at"), DateTimeField())
+    hotline_day = TruncDate(hotline_deadline, tzinfo=ZONE)
+    return Case(When(GreaterThan(F("due_on"), hotline_day), then=hotline_day), default="due_on")
 
 
 def _build_task_url(page: str, action: str, number: str) -> str:
-    return reverse(f"voice:{page}", args=[number], query={"do": action} if action else None)
+    query = {"do": action} if action else None
+    return reverse(f"voice:{page}", args=[number], query=query)
 
 
 def register_deadline_tasks() -> None:
@@ -111,37 +111,37 @@ def register_deadline_tasks() -> None:
             grid_first=True,
         ),
         tasks.TaskType(
-            "voice.assign",
-            _("派单"),
-            OPEN,
-            _list_matters_to_assign,
+            name="voice.assign",
+            title=_("派单"),
+            verb=OPEN,
+            rows=_list_matters_to_assign,
             url=partial(_build_task_url, "matter_desk", "ask"),
             icon="send",
             **matter_options,
         ),
         tasks.TaskType(
-            "voice.escalated",
-            _("提级事项待派单"),
-            STEER,
-            _list_escalated_matters_to_assign,
+            name="voice.escalated",
+            title=_("提级事项待派单"),
+            verb=STEER,
+            rows=_list_escalated_matters_to_assign,
             url=partial(_build_task_url, "matter_desk", "ask"),
             icon="send",
             **matter_options,
         ),
         tasks.TaskType(
-            "voice.returned",
-            _("退单待转派"),
-            STEER,
-            partial(_list_matters_in_phase, Phase.RETURNED, STEER),
+            name="voice.returned",
+            title=_("退单待转派"),
+            verb=STEER,
+            rows=partial(_list_matters_in_phase, Phase.RETURNED, STEER),
             url=partial(_build_task_url, "matter_desk", "ask"),
             icon="undo-2",
             **matter_options,
         ),
         tasks.TaskType(
-            "voice.overdue",
-            _("跟进逾期事项"),
-            OPEN,
-            _list_overdue_matters,
+            name="voice.overdue",
+            title=_("跟进逾期事项"),
+            verb=OPEN,
+            rows=_list_overdue_matters,
             url=partial(_build_task_url, "matter_desk", ""),
             whom="holder__name",
             covers=("voice.Matter.due_at", "voice.Matter.ticket_due_at"),
@@ -163,18 +163,18 @@ def register_deadline_tasks() -> None:
             icon="send",
         ),
         tasks.TaskType(
-            "voice.unit_accept",
-            _("签收"),
-            "",
-            partial(_list_unit_matters_in_phase, Phase.ASKED),
+            name="voice.unit_accept",
+            title=_("签收"),
+            verb="",
+            rows=partial(_list_unit_matters_in_phase, Phase.ASKED),
             url=unit_url,
             **matter_options,
         ),
         tasks.TaskType(
-            "voice.unit_promise",
-            _("承诺时限"),
-            "",
-            partial(_list_unit_matters_in_phase, Phase.ACCEPTED),
+            name="voice.unit_promise",
+            title=_("承诺时限"),
+            verb="",
+            rows=partial(_list_unit_matters_in_phase, Phase.ACCEPTED),
             url=unit_url,
             **matter_options,
         ),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.utils.translation import gettext_noop
 
@@ -19,11 +19,38 @@ PROMISE_DAYS = {
     "ordinary": 60,
     "complex": 180,
 }
-CLASSES = [  # code, names, hours, days, days of pause, and so many hours late for community, office, leaders
-    ("danger", "有危险，2 小时", "Danger: 2 hours", 2, 0, 3, (0, 2, 24)),
-    ("utility", "水电气热，24 小时", "Water, power and gas: 24 hours", 24, 0, 7, (0, 24, 72)),
-    ("ordinary", "一般的事，7 天", "Ordinary: 7 days", 0, 7, 60, (24, 72, 168)),
-    ("complex", "复杂的事，15 天", "Complex: 15 days", 0, 15, 180, (24, 120, 336)),
+_STARTS_ON = date(2000, 1, 1)  # of every default: before any record
+
+
+class _DefaultClass(NamedTuple):
+    """A response class; `tell_hours` are the hours late at which the community, office and leaders are told."""
+
+    code: str
+    name: str
+    name_en: str
+    hours: int
+    days: int
+    pause_days: int
+    tell_hours: tuple[int, int, int]
+
+
+CLASSES = [
+    _DefaultClass("danger", "有危险，2 小时", "Danger: 2 hours", hours=2, days=0, pause_days=3, tell_hours=(0, 2, 24)),
+    _DefaultClass(
+        "utility",
+        "水电气热，24 小时",
+        "Water, power and gas: 24 hours",
+        hours=24,
+        days=0,
+        pause_days=7,
+        tell_hours=(0, 24, 72),
+    ),
+    _DefaultClass(
+        "ordinary", "一般的事，7 天", "Ordinary: 7 days", hours=0, days=7, pause_days=60, tell_hours=(24, 72, 168)
+    ),
+    _DefaultClass(
+        "complex", "复杂的事，15 天", "Complex: 15 days", hours=0, days=15, pause_days=180, tell_hours=(24, 120, 336)
+    ),
 ]
 
 
@@ -39,7 +66,7 @@ def _create_default_categories(using: str) -> None:
     if Category.objects.using(using).exists():
         return
     Category.objects.using(using).bulk_create(
-        Category(**category._asdict(), starts_on=date(2000, 1, 1), order=order)
+        Category(**category._asdict(), starts_on=_STARTS_ON, order=order)
         for order, category in enumerate(DEFAULT_CATEGORIES)
     )
 
@@ -48,25 +75,28 @@ def _create_default_deadline_rules(using: str) -> None:
     from mulin.apps.voice.models import RateRule, ResponseClass
 
     if not RateRule.objects.using(using).exists():
-        RateRule.objects.using(using).create(least=DEFAULT_MINIMUM_SAMPLE, source=LOCAL, starts_on=date(2000, 1, 1))
+        RateRule.objects.using(using).create(least=DEFAULT_MINIMUM_SAMPLE, source=LOCAL, starts_on=_STARTS_ON)
 
     if ResponseClass.objects.using(using).exists():
         return
-    ResponseClass.objects.using(using).bulk_create(
-        ResponseClass(
-            code=code,
-            name=name,
-            name_en=name_en,
-            hours=hours,
-            days=days,
-            pause_days=pause,
-            promise_days=PROMISE_DAYS[code],
-            tell_community=community,
-            tell_office=office,
-            tell_leaders=leaders,
+
+    response_classes = []
+    for order, default in enumerate(CLASSES):
+        tell_community, tell_office, tell_leaders = default.tell_hours
+        response_class = ResponseClass(
+            code=default.code,
+            name=default.name,
+            name_en=default.name_en,
+            hours=default.hours,
+            days=default.days,
+            pause_days=default.pause_days,
+            promise_days=PROMISE_DAYS[default.code],
+            tell_community=tell_community,
+            tell_office=tell_office,
+            tell_leaders=tell_leaders,
             source=SOURCE,
-            starts_on=date(2000, 1, 1),
+            starts_on=_STARTS_ON,
             order=order,
         )
-        for order, (code, name, name_en, hours, days, pause, (community, office, leaders)) in enumerate(CLASSES)
-    )
+        response_classes.append(response_class)
+    ResponseClass.objects.using(using).bulk_create(response_classes)

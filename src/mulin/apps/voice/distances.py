@@ -27,7 +27,7 @@ WAITING = (IndicatorLink(_("查看待办事项"), "voice:matters", query="state=
 
 
 def _list_matter_rounds_in_period(span: MonthRange, column: str) -> QuerySet[Round]:
-    months = [day.year * 100 + day.month for day in (span.first, span.last)]
+    months = [day.year * 100 + day.month for day in (span.first, span.last)]  # stored as numbers such as 202611
     rounds = Round.objects.filter(**{f"{column}__range": months}, place_path__startswith=span.path)
     return rounds.exclude(result=RoundResult.MERGED).order_by(f"-{column}", "-pk")
 

@@ -23,11 +23,14 @@ def _build_date_range_filter(column: str, since: date, until: date) -> Q:
     return Q(**{f"{column}__gte": start_of_day(since), f"{column}__lt": end_of_day(until)})
 
 
-def _build_row_counter(rows: QuerySet[Any], column: str, at: str) -> Callable[[str, date, date], int]:
-    """Return a function that counts rows within a period (by `column`) and a place (by `at`)."""
-    return lambda place, since, until: rows.filter(
-        _build_date_range_filter(column, since, until), **{f"{at}__below": place}
-    ).count()
+def _build_row_counter(rows: QuerySet[Any], time_column: str, path_column: str) -> Callable[[str, date, date], int]:
+    """Return a function that counts the rows within a period and a place."""
+
+    def count_rows(place: str, since: date, until: date) -> int:
+        in_period = _build_date_range_filter(time_column, since, until)
+        return rows.filter(in_period, **{f"{path_column}__below": place}).count()
+
+    return count_rows
 
 
 def _list_threads_of_opened_matters(place: str, since: date, until: date) -> QuerySet[Thread]:

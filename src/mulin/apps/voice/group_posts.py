@@ -24,16 +24,19 @@ def build_group_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]
     """Yield the group-chat post for a matter or, for a report, a receipt without its text, name or secret."""
     matter = find_matter_by_number(thread.number)
     if matter is None:
-        yield from map(_build_receipt_group_chat_post, Voice.objects.select_related("thread").filter(thread=thread))
+        for voice in Voice.objects.select_related("thread").filter(thread=thread):
+            yield _build_receipt_group_chat_post(voice)
         return
 
-    facts = [(_("当前进度"), str(get_public_status(matter.phase, matter.outcome)[1]))]
+    _style, status = get_public_status(matter.phase, matter.outcome)
+    facts = [(_("当前进度"), str(status))]
     if matter.phase == Phase.MERGED:
         facts.append((_("编号"), matter.merged_into))
     elif matter.holder:
         facts.append((_("承办单位"), matter.holder.title))
     if matter.phase in LIVE and matter.due_at:
-        facts.append((_("已逾期，原期限") if matter.due_at <= now else _("期限"), format_deadline(matter.due_at)))
+        label = _("已逾期，原期限") if matter.due_at <= now else _("期限")
+        facts.append((label, format_deadline(matter.due_at)))
     if matter.phase == Phase.DONE or matter.outcome == Outcome.SOLVED:
         reports = [line.text for line in build_thread_history(matter.thread) if line.verb == "delivered"]
         if reports and reports[-1]:

@@ -15,8 +15,11 @@ def build_deadline_cell(end: datetime | None, now: datetime) -> Cell:
     if end is None:
         return Cell()
 
-    cell = replace(build_due_cell(to_deadline_day(end), to_local_date(now)), note=format_deadline(end))
-    if now < end or to_deadline_day(end) < to_local_date(now):
+    last_day = to_deadline_day(end)
+    today = to_local_date(now)
+    cell = replace(build_due_cell(last_day, today), note=format_deadline(end))
+    passed_today = end <= now and last_day == today
+    if not passed_today:
         return cell
 
     late_cell = build_hours_late_cell(end, now)

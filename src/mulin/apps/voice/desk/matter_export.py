@@ -46,8 +46,13 @@ def download_matters(request: Request, form: str) -> HttpResponse:
     matters = FilterForm(request.GET, build_matter_filters(request, now)).filter_rows(list_staff_matters(request, now))
     serialized = serialize_matters(gate.filter_visible(cast("QuerySet[Matter]", matters), viewer, "export"))
 
-    lines = stream_csv(iter_matter_table_rows(serialized)) if form == "csv" else stream_json_array(serialized)
-    content_type = "text/csv" if form == "csv" else "application/json"
+    if form == "csv":
+        lines = stream_csv(iter_matter_table_rows(serialized))
+        content_type = "text/csv"
+    else:
+        lines = stream_json_array(serialized)
+        content_type = "application/json"
+
     response = StreamingHttpResponse(lines, content_type=f"{content_type}; charset=utf-8")
     mark_as_download(response, f"matters-{to_local_date(now)}.{form}", discloses=NOBODY)
     return cast("HttpResponse", response)

@@ -50,14 +50,12 @@ def act_on_behalf_of_speaker(request: Request, number: str) -> HttpResponse:
         return request.path
 
     speaker_page = build_speaker_page(voice, now=now)
-    follows_up = (
-        speaker_page.may_judge
-        and speaker_page.matter
-        and list_voices_for_follow_up(viewer, speaker_page.matter, [voice])
-    )
-    record = build_voice_detail_page(
-        viewer, voice, now, own=speaker_page, follows_up=follows_up, forms=Sheet.Form.choices[1:]
-    )
+    follows_up = False
+    if speaker_page.may_judge and speaker_page.matter:
+        follows_up = bool(list_voices_for_follow_up(viewer, speaker_page.matter, [voice]))
+
+    take_home_forms = [(value, label) for value, label in Sheet.Form.choices if value != Sheet.Form.SAY]
+    record = build_voice_detail_page(viewer, voice, now, own=speaker_page, follows_up=follows_up, forms=take_home_forms)
     action = Action(
         _("代反映人办理"),
         run_chosen_action,

@@ -44,7 +44,8 @@ KINDS = (Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE, Kind.COMPOUND, Kind.HAMLET)
 
 def _build_responsible_unit_cell(route: Route) -> Cell:
     has_stopped = route.unit.ended_on or not route.unit.answers
-    return Cell(route.unit.title, tags=((_("已停止承接"), "warm"),) if has_stopped else ())
+    tags = ((_("已停止承接"), "warm"),) if has_stopped else ()
+    return Cell(route.unit.title, tags=tags)
 
 
 def _build_end_date_cell(route: Route) -> Cell:

@@ -22,6 +22,9 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action, BulkAction, Column, Export, Link, Listing, serve_list
 
+_KEY_LENGTH = 16
+_CHOICE_LABEL_CHARS = 60
+
 
 class SavedReplyForm(forms.Form):
     """A form for adding a saved reply."""
@@ -42,7 +45,7 @@ class SavedReplyRow:
     @property
     def key(self) -> str:
         """Return a short hash that identifies the reply in a URL without revealing its text."""
-        return sha256(self.text.encode()).hexdigest()[:16]
+        return sha256(self.text.encode()).hexdigest()[:_KEY_LENGTH]
 
 
 def _read_saved_replies(request: Request) -> list[str]:
@@ -57,8 +60,8 @@ def add_saved_reply_fields(form: AnyForm, request: Request) -> AnyForm:
     names = list(form.fields)
     text_position = names.index("text")
     if saved_replies := _read_saved_replies(request):
-        choices = [("", _("不使用")), *((line, Truncator(line).chars(60)) for line in saved_replies)]
-        widget = forms.Select({"data-sentence": _("插入后修改")}, choices)
+        choices = [("", _("不使用")), *((line, Truncator(line).chars(_CHOICE_LABEL_CHARS)) for line in saved_replies)]
+        widget = forms.Select(attrs={"data-sentence": _("插入后修改")}, choices=choices)
         form.fields["sentence"] = forms.CharField(
             label=_("常用语"), required=False, max_length=max(map(len, saved_replies)), widget=widget
         )

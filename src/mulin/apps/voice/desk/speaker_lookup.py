@@ -78,9 +78,8 @@ def identify_speaker(form: IntakeForm, place: Place, viewer: Viewer, now: dateti
         return Speaker(person=present_person, phone=phone)
 
     represented_person = _resolve_or_add_person(_NameLookup(form, "for_whom", "for_person", place), viewer, now)
-    return Speaker(
-        person=represented_person, phone=phone, through=None if represented_person == present_person else present_person
-    )
+    through = None if represented_person == present_person else present_person
+    return Speaker(person=represented_person, phone=phone, through=through)
 
 
 def _resolve_or_add_person(lookup: _NameLookup, viewer: Viewer, now: datetime, phone: str = "") -> Person:
@@ -124,20 +123,21 @@ def _find_resident_by_name_and_door(lookup: _NameLookup, viewer: Viewer) -> tupl
 def _find_picked_or_identified_person(lookup: _NameLookup, viewer: Viewer) -> Person | None:
     """Return the person whose card number or initials were typed, or who was picked; None for a full name."""
     try:
-        people, is_certain = _find_resident_by_name_and_door(lookup, viewer) or find_people_by_card_or_initials(
-            lookup.name, viewer, home=lookup.home
-        )
+        found = _find_resident_by_name_and_door(lookup, viewer)
+        if found is None:
+            found = find_people_by_card_or_initials(lookup.name, viewer, home=lookup.home)
     except Refusal as refusal:
         lookup.form.add_error(lookup.field, str(refusal))
         raise Unclear from refusal
+
+    people, is_certain = found
     if is_certain:
         return people[0]
 
     candidates = [build_namesake_details(namesake) for namesake in people]
-    if lookup.answer:
-        candidates = candidates or list_visible_namesakes(
-            lookup.name, lookup.form.cleaned_data["community"].path, viewer=viewer
-        )
+    if lookup.answer and not candidates:
+        candidates = list_visible_namesakes(lookup.name, lookup.form.cleaned_data["community"].path, viewer=viewer)
+
     person = disambiguation.find_chosen_person(lookup.answer, candidates)
     if person is None and people:
         disambiguation.add_person_choice_field(lookup.form, lookup.question, candidates, other=lookup.none_of_them)

@@ -106,7 +106,10 @@ class ReportCorrectionForm(CorrectionForm):
         self.offer_photos([(photo.sha256, photo) for photo in photos], "photo")
         if not is_result:
             del self.fields["how"]
-        del self.fields["photos" if "ground" in self.initial else "ground"]
+        if "ground" in self.initial:
+            del self.fields["photos"]
+        else:
+            del self.fields["ground"]
         self.require_unless_taken_back("text", "ground")
 
 

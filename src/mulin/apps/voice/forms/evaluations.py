@@ -76,7 +76,8 @@ class AfterEvaluationForm(TokenForm):
         """Refuse an empty form, so that nobody is thanked for what was not sent."""
         data = super().clean() or {}
         has_answers = data.get("heard") is not None or data.get("satisfied") is not None
-        if not (self.errors or self.has_words() or has_answers):
+        is_empty = not self.has_words() and not has_answers
+        if is_empty and not self.errors:
             self.add_error("text", _("您的评价已提交。如需补充，请先填写内容。"))
         return data
 

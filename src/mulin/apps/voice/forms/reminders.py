@@ -21,7 +21,7 @@ class UrgeForm(TokenForm):
 
     text = forms.CharField(label=_("催办内容（公开）"), max_length=300)
     due = DayField(
-        label=_("回复期限"), planned=True, initial=_make_future_date_default(2), help_text=_("办理时限不变。")
+        label=_("回复期限"), planned=True, initial=_make_future_date_default(days=2), help_text=_("办理时限不变。")
     )
 
 
@@ -32,7 +32,7 @@ class SuperviseForm(TokenForm):
     due = DayField(
         label=_("下次检查日期"),
         planned=True,
-        initial=_make_future_date_default(7),
+        initial=_make_future_date_default(days=7),
         help_text=_("承办单位不变，结案后督办自动结束。"),
     )
 
