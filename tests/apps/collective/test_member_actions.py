@@ -19,6 +19,10 @@ def list_shares_on(day):
     return [stake.shares for stake in queries.filter_stakes_held_on_day(Stake.objects.all(), iso(day))]
 
 
+def list_collective_findings():
+    return [finding for finding in checks.run_integrity_checks() if "集体资产" in finding.what]
+
+
 @pytest.mark.parametrize(
     ("typed", "digits"), [("", ""), ("1234 5678", "12345678"), ("１２-" + "3" * 30, "12" + "3" * 30)]
 )
@@ -33,19 +37,23 @@ def test_any_other_account_is_refused(typed):
 
 
 def test_a_changed_stake_holds_from_the_next_day(coop):
-    members.change_member_shares(
-        stake=coop.add_member("荷大", 100, since="2026-02-01"), shares=250, why="继承", **as_system_on("2026-03-31")
-    )
+    stake = coop.add_member("荷大", shares=100, since="2026-02-01")
 
-    shares_by_day = [list_shares_on(day) for day in ("2026-01-31", "2026-02-01", "2026-03-31", "2026-04-01")]
-    assert shares_by_day == [[], [100], [100], [250]]
+    members.change_member_shares(stake=stake, shares=250, why="继承", **as_system_on("2026-03-31"))
+
+    assert list_shares_on("2026-01-31") == []
+    assert list_shares_on("2026-02-01") == [100]
+    assert list_shares_on("2026-03-31") == [100]
+    assert list_shares_on("2026-04-01") == [250]
 
 
 def test_changing_a_stake_that_has_not_begun_does_not_bring_it_forward(coop):
-    members.change_member_shares(
-        stake=coop.add_member("荷大", 100, since="2026-06-01"), shares=250, why="写错了", **as_system_on("2026-03-31")
-    )
-    assert [list_shares_on(day) for day in ("2026-05-31", "2026-06-01")] == [[], [250]]
+    stake = coop.add_member("荷大", shares=100, since="2026-06-01")
+
+    members.change_member_shares(stake=stake, shares=250, why="写错了", **as_system_on("2026-03-31"))
+
+    assert list_shares_on("2026-05-31") == []
+    assert list_shares_on("2026-06-01") == [250]
 
 
 def test_a_membership_ends_between_its_first_day_and_today(coop):
@@ -55,9 +63,9 @@ def test_a_membership_ends_between_its_first_day_and_today(coop):
         with pytest.raises(Refusal, match="终止日期"):
             members.end_membership(stake=stake, on=iso(refused), **leaving)
         members.end_membership(stake=stake, on=iso(accepted), **leaving)
-    days = {"2026-02-01": 2, "2026-02-02": 1, "2026-03-31": 1, "2026-04-01": 0}
 
-    assert {day: len(list_shares_on(day)) for day in days} == days
+    member_counts = {"2026-02-01": 2, "2026-02-02": 1, "2026-03-31": 1, "2026-04-01": 0}
+    assert {day: len(list_shares_on(day)) for day in member_counts} == member_counts
 
 
 def test_former_member_returns_no_earlier_than_the_day_after_leaving(coop):
@@ -91,17 +99,17 @@ def test_members_vote_from_the_year_after_they_turn_eighteen_without_being_asked
 
 def test_a_bank_account_is_kept_for_two_years_after_the_stake_ended(coop):
     ended_stake = coop.add_member("荷大")
-    _stays = coop.add_member("荷二")
+    coop.add_member("荷二")  # stays a member
     Stake.objects.update(account="12345678")
     members.end_membership(
         stake=ended_stake, on=iso("2026-01-31"), reason="left", why="申请书", **as_system_on("2026-03-31")
     )
-    expired_by_day = [
-        personal_data._list_expired_bank_accounts(moment(day), personal_data.ACCOUNT_DAYS)
-        for day in ("2028-01-31", "2028-02-01")
-    ]
 
-    assert [list(stakes) for stakes in expired_by_day] == [[], [ended_stake]]
+    def list_expired_on(day):
+        return list(personal_data._list_expired_bank_accounts(moment(day), personal_data.ACCOUNT_DAYS))
+
+    assert list_expired_on("2028-01-31") == []
+    assert list_expired_on("2028-02-01") == [ended_stake]
 
 
 def test_last_day_of_a_membership_is_corrected_but_not_into_the_next_membership(coop):
@@ -109,8 +117,9 @@ def test_last_day_of_a_membership_is_corrected_but_not_into_the_next_membership(
     members.end_membership(stake=stake, on=iso("2026-02-10"), reason="left", why="申请书", **as_system_on("2026-03-31"))
     correct_record_dates(row=stake, days={"ends_on": iso("2026-02-20")}, **as_system_on("2026-03-31"))
 
-    assert [len(list_shares_on(day)) for day in ("2026-02-20", "2026-02-21")] == [1, 0]
-    assert not [finding for finding in checks.run_integrity_checks() if "集体资产" in finding.what]
+    assert len(list_shares_on("2026-02-20")) == 1
+    assert list_shares_on("2026-02-21") == []
+    assert not list_collective_findings()
 
     stake_fields = {"books": stake.books, "person": stake.person, "name": stake.name, "shares": 100}
     Stake.objects.create(starts_on=iso("2026-03-01"), **stake_fields)
@@ -130,7 +139,8 @@ def test_first_day_of_a_membership_is_corrected_but_not_into_the_previous_member
         correct_record_dates(row=row, days={"starts_on": iso(day)}, **as_system_on("2026-03-31"))
 
     correct(stake, "2026-02-20")
-    assert [list_shares_on(day) for day in ("2026-02-19", "2026-02-20")] == [[], [100]]
+    assert list_shares_on("2026-02-19") == []
+    assert list_shares_on("2026-02-20") == [100]
 
     with pytest.raises(Refusal, match="在该日期已是成员"):
         correct(stake, "2026-01-20")
@@ -142,7 +152,7 @@ def test_first_day_of_a_membership_is_corrected_but_not_into_the_previous_member
     members.change_member_shares(stake=stake, shares=250, why="继承", **as_system_on("2026-03-31"))
     with pytest.raises(Changed):  # the new row begins where the old one ends
         correct(Stake.objects.get(shares=250), "2026-03-01")
-    assert not [finding for finding in checks.run_integrity_checks() if "集体资产" in finding.what]
+    assert not list_collective_findings()
 
 
 def test_the_last_day_of_a_changed_stake_is_not_corrected(coop):
@@ -160,12 +170,8 @@ def test_keeper_cannot_end_their_own_stake(coop, act, more):
     stake = coop.add_member("荷大")
     acting_arguments = as_system_on("2026-03-31")
     members.set_member_household(stake=stake, household="1", **acting_arguments)
+    as_the_member = acting_arguments | {"by": replace(acting_arguments["by"], name="荷大")}
+
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
-        act(
-            stake=stake,
-            on=iso("2026-03-01"),
-            why="证明",
-            **more,
-            **acting_arguments | {"by": replace(acting_arguments["by"], name="荷大")},
-        )
+        act(stake=stake, on=iso("2026-03-01"), why="证明", **more, **as_the_member)
     assert Stake.objects.get().ends_on is None

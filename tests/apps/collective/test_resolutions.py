@@ -30,7 +30,7 @@ pytestmark = pytest.mark.usefixtures("_verified")
 
 def create_plan(village, title="年度分配", **more):
     return payouts.create_payout_plan(
-        books=village.books, title=title, fen=9000_00, pay_on=day(), **more, **as_system(160)
+        books=village.books, title=title, fen=9000_00, pay_on=day(), **more, **as_system(ago=160)
     )
 
 
@@ -38,15 +38,16 @@ def test_another_motion_leaves_a_plan_undecided_and_says_so(village, keeper):
     payout = create_plan(village)
     opposing_resolution = village.pass_resolution(payout, text="今年不分红，钱留着修路")
 
-    assert (Payout.objects.get().state, Portion.objects.count()) == ("draft", 0)
+    assert Payout.objects.get().state == "draft"
+    assert Portion.objects.count() == 0
     for client in (Client(), keeper):
-        assert (
-            f"决议 {opposing_resolution} 通过的不是本草案的表决案"
-            in client.get(f"/payouts/{payout.thread.number}/").text
-        )
+        page = client.get(f"/payouts/{payout.thread.number}/").text
+        assert f"决议 {opposing_resolution} 通过的不是本草案的表决案" in page
 
     village.pass_resolution(payout)
-    assert (Payout.objects.get().state, Portion.objects.count(), checks.list_check_notes()) == ("decided", 4, [])
+    assert Payout.objects.get().state == "decided"
+    assert Portion.objects.count() == 4
+    assert checks.list_check_notes() == []
 
 
 def test_a_motion_with_another_rent_allows_no_lease(village):
@@ -68,7 +69,8 @@ def test_the_room_offers_the_drafts_motion(village, keeper):
     meetings.open_meeting_sitting(**sitting_arguments)
     room = keeper.get(f"/desk/meetings/{sitting_arguments['number']}/room/").text
 
-    assert html.unescape(re.search(r'id="moves"[^>]*>(.*?)<', room)[1]) == motions.format_draft_motion(payout)
+    offered_motion = re.search(r'id="moves"[^>]*>(?P<text>.*?)<', room)["text"]
+    assert html.unescape(offered_motion) == motions.format_draft_motion(payout)
 
 
 def test_the_body_follows_from_the_kind_of_draft_and_not_from_its_title(village):
@@ -77,13 +79,11 @@ def test_the_body_follows_from_the_kind_of_draft_and_not_from_its_title(village)
     with pytest.raises(Refusal, match="请选择会议类别"):
         resolutions.propose_draft_to_meeting(row=land_plan, procedure="member_delegates", **as_system())
 
-    for payout in (income_plan, land_plan):
-        meeting = resolutions.propose_draft_to_meeting(row=payout, procedure="member_assembly", **as_system())
+    resolutions.propose_draft_to_meeting(row=income_plan, procedure="member_assembly", **as_system())
+    meeting = resolutions.propose_draft_to_meeting(row=land_plan, procedure="member_assembly", **as_system())
 
-    assert [agenda_item.subject for agenda_item in meeting_queries.load_meeting_state(meeting).items.values()] == [
-        "collective",
-        "members_only",
-    ]
+    agenda_items = meeting_queries.load_meeting_state(meeting).items.values()
+    assert [agenda_item.subject for agenda_item in agenda_items] == ["collective", "members_only"]
 
 
 def test_verify_notes_what_an_earlier_release_took_for_consent(village, capsys):
@@ -91,12 +91,14 @@ def test_verify_notes_what_an_earlier_release_took_for_consent(village, capsys):
     resolution_number = village.pass_resolution(payout, text="今年不分红")
     with books_transaction(payout.books, payout, **as_system()) as locked:  # as that release wrote it
         payout.resolution = resolution_number
-        payout.decided_on = day(140)
-        payout.in_force_on = day(120)
+        payout.decided_on = day(ago=140)
+        payout.in_force_on = day(ago=120)
         payouts.allocate_payout_portions(locked, payout)
         locked.save_with_entry(payout, "allowed", resolution=resolution_number)
 
-    assert run_register_verification() == 0
+    exit_code = run_register_verification()
+
+    assert exit_code == 0
     assert f"· {payout.thread.number}:凭决议 {resolution_number}（“今年不分红”）" in capsys.readouterr().out
     assert Payout.objects.get().state == "decided"
 
@@ -108,16 +110,21 @@ class Secretary:
         self.place = village.place
         self.clock = time_machine
         self.forms = 0
-        self.wait(0)
+        self.wait(days=0)
 
     def wait(self, days):
         self.clock.move_to(timezone.now() + timedelta(days=days))
         self.client = signed_in("gh-colleague", "secretary", self.place)
 
     def follow(self, address):
+        """Return where the page's filled button leads."""
         page = self.client.get(address)
         assert "下一步" in page.text or page.context["turn"], address
         return page.context["action_menu"].primary.href
+
+    def take_next_step(self, address, **typed):
+        """Send the form behind the page's filled button; return where it redirects."""
+        return self.send(self.follow(address), **typed)
 
     def send(self, address, **typed):
         """Send the form as the page fills it in, with the typed values; return where it redirects."""
@@ -132,13 +139,17 @@ class Secretary:
 
 
 def hold_meeting(village, secretary):
-    payout_url = secretary.send(
-        f"/desk/collective/{village.books.thread.number}/?do=plan", title="分红", fen=9000, pay_on=day(-40)
-    )
-    meeting = secretary.send(secretary.follow(payout_url), procedure="member_assembly")
-    secretary.send(secretary.follow(meeting), starts_at=f"{day(-11)}T00:00", room="礼堂")
-    secretary.send(secretary.follow(meeting), where="公开栏", posted_at=f"{timezone.localtime():%Y-%m-%dT%H:%M}")
-    secretary.wait(12)
+    """Plan a dividend and call its meeting, in four forms; then wait until the meeting's day has passed.
+
+    Return the addresses of the payout and the meeting, the roll's uuids by name, and a vote's common fields.
+    """
+    plan_url = f"/desk/collective/{village.books.thread.number}/?do=plan"
+    today = day()
+    payout_url = secretary.send(plan_url, title="分红", fen=9000, pay_on=today + timedelta(days=40))
+    meeting = secretary.take_next_step(payout_url, procedure="member_assembly")
+    secretary.take_next_step(meeting, starts_at=f"{today + timedelta(days=11)}T00:00", room="礼堂")
+    secretary.take_next_step(meeting, where="公开栏", posted_at=f"{timezone.localtime():%Y-%m-%dT%H:%M}")
+    secretary.wait(days=12)
 
     assert secretary.follow(payout_url) == meeting
 
@@ -149,25 +160,26 @@ def hold_meeting(village, secretary):
 def test_a_dividend_takes_ten_forms_with_its_minutes_and_each_step_is_named(village, time_machine):
     secretary = Secretary(village, time_machine)
     payout_url, meeting, _roll, vote = hold_meeting(village, secretary)
-    resolution = secretary.send(secretary.follow(meeting), ticks="absent", yes=2, no=1, **vote)
+    resolution = secretary.take_next_step(meeting, ticks="absent", yes=2, no=1, **vote)
 
     assert secretary.follow(payout_url) == resolution
 
-    secretary.send(secretary.follow(meeting))  # the minutes, as they were drafted
-    secretary.send(secretary.follow(resolution), where="公开栏")
-    secretary.wait(20)
-    secretary.send(secretary.follow(resolution))
+    secretary.take_next_step(meeting)  # the minutes, as they were drafted
+    secretary.take_next_step(resolution, where="公开栏")
+    secretary.wait(days=20)
+    secretary.take_next_step(resolution)
     assert secretary.follow(resolution) == payout_url
 
-    secretary.send(secretary.follow(payout_url))
-    assert (Payout.objects.get().state, Payout.objects.get().decided_on, secretary.forms) == ("paid", day(21), 9)
+    secretary.take_next_step(payout_url)
+    payout = Payout.objects.get()
+    assert (payout.state, payout.decided_on) == ("paid", day(ago=21))
+    assert secretary.forms == 9
 
-    secretary.send(secretary.follow(resolution), text="发完了", duty=Resolution.objects.get().duties.get().uuid)
-    assert (secretary.forms, Resolution.objects.get().state, list(checks.run_integrity_checks())) == (
-        10,
-        "delivered",
-        [],
-    )
+    duty = Resolution.objects.get().duties.get()
+    secretary.take_next_step(resolution, text="发完了", duty=duty.uuid)
+    assert secretary.forms == 10
+    assert Resolution.objects.get().state == "delivered"
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_vote_from_paper_must_add_up_and_a_lost_one_decides_nothing(village, time_machine):
@@ -180,15 +192,20 @@ def test_a_vote_from_paper_must_add_up_and_a_lost_one_decides_nothing(village, t
         ({"yes": 4, "no": 0}, "多于在场"),
         ({"yes": 1, "no": 0, "people": [roll["荷大"]]}, "均须到会"),
     ):
-        assert message in secretary.client.post(f"{meeting}?do=vote", form | wrong_values).text
+        refusal = secretary.client.post(f"{meeting}?do=vote", form | wrong_values)
+        assert message in refusal.text
         assert not village.books.group.meetings.get().attendance.exists()
 
     for _press in range(2):
         secretary.client.post(f"{meeting}?do=vote", form | {"yes": 1, "no": 2})
 
     held_meeting = village.books.group.meetings.get()
-    assert (held_meeting.state, held_meeting.motions.get().state, Resolution.objects.count()) == ("held", "failed", 0)
-    assert json.loads(held_meeting.thread.entries.get(verb="disposed").payload)["text"].startswith("未通过")
+    assert held_meeting.state == "held"
+    assert held_meeting.motions.get().state == "failed"
+    assert Resolution.objects.count() == 0
+
+    disposal = json.loads(held_meeting.thread.entries.get(verb="disposed").payload)
+    assert disposal["text"].startswith("未通过")
     assert secretary.follow(payout_url) == f"{payout_url}?do=propose"
 
 
@@ -202,7 +219,10 @@ def test_the_accountant_keeps_the_books_and_calls_no_meeting(village):
         assert client.get(path).status_code == 200, path
 
     line = {"do": "money", "key": "k", "kind": "tax", "fen": 5, "day": day(), "what": "印花税"}
-    assert client.post(desk_url, line).status_code == 302
+    booking = client.post(desk_url, line)
+    assert booking.status_code == 302
+
     assert "请由书记提交会议" in client.get(payout_url).text
-    assert client.post(payout_url, {"do": "propose", "key": "p", "procedure": "member_assembly"}).status_code == 404
+    proposal = client.post(payout_url, {"do": "propose", "key": "p", "procedure": "member_assembly"})
+    assert proposal.status_code == 404
     assert client.get("/desk/meetings/").status_code == 404

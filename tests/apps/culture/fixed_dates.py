@@ -29,7 +29,8 @@ def add_room(name: str, seats: int | None = None, starts_on: str = "2020-01-01",
 def build_occasion_plan(
     starts: str, minutes: int = 120, room: Facility | None = None, helpers: int = 0
 ) -> OccasionPlan:
-    return OccasionPlan(moment(starts), moment(starts) + timedelta(minutes=minutes), room, "二楼", helpers)
+    starts_at = moment(starts)
+    return OccasionPlan(starts_at, starts_at + timedelta(minutes=minutes), room=room, spot="二楼", helpers=helpers)
 
 
 def announce_on_dates(world: World, *dates: str | OccasionPlan, now: str = NOW, **more: Any) -> Activity:

@@ -58,16 +58,12 @@ UNCHECKED = {
 def test_an_association(s: Scene) -> None:
     wang = s.world.wang
     li = s.world.li
-    profile = associations.AssociationProfile("腰鼓队", "culture", "arts", "一起打腰鼓")
+    profile = associations.AssociationProfile(name="腰鼓队", kind="culture", field="arts", purpose="一起打腰鼓")
     s.party("leader", wang)
     s.party("member", li)
 
-    s.do(
-        associations.set_filing_requirements,
-        step="filed",
-        terms=associations_rules.FilingRequirements(s.today, 1, 0, (), "本地办法"),
-        by=s.clerk,
-    )
+    terms = associations_rules.FilingRequirements(starts_on=s.today, members=1, fen=0, papers=(), source="本地办法")
+    s.do(associations.set_filing_requirements, step="filed", terms=terms, by=s.clerk)
     association = s.do(associations.found_association, about=profile, place=s.world.gh, leader=wang, by=s.worker)
     do = partial(s.do, number=association.number, by=s.worker)
 
@@ -149,7 +145,8 @@ def test_planning_an_activity(s: Scene) -> None:
     do(dates.cancel_activity_occasion, order=2, why="还下雨")
     do(dates.move_or_cancel_activity_day, day=None, why="不办了")
     do(planning.record_activity_money, sums=[money.MoneyLineInput("gift", 5000, s.today, incoming=True)])
-    do(planning.reverse_activity_money, uuid=str(money.list_money_lines(fair.thread).get().uuid), why="记错了")
+    gift_line = money.list_money_lines(fair.thread).get()
+    do(planning.reverse_activity_money, uuid=str(gift_line.uuid), why="记错了")
     do(planning.report_activity_outcome, outcome="没有办成")
 
 
@@ -170,6 +167,7 @@ def test_places_of_a_course(s: Scene) -> None:
     wang = s.world.wang
     do = partial(s.do, number=course.number, by=s.worker)
 
+    # A resident may sign herself up, but may not take a kept seat or settle a doubt about a namesake.
     code = do(sign_ups.sign_up_party, party=[wang])
     do(sign_ups.cancel_sign_up, code=code)
 

@@ -30,12 +30,12 @@ from tests.browsers import signed_in
 from tests.pending_notifications import deliver_pending_notifications, list_pending_texts
 from tests.queries import record_statements
 
-CLOSED = "“手机课”：活动室已停用，请暂勿前往。新地点确定后社区会通知您。"
+ROOM_CLOSED_TEXT = "“手机课”：活动室已停用，请暂勿前往。新地点确定后社区会通知您。"
 
 
 @pytest.fixture
 def hall(world):
-    return get_or_create_room("活动室", None)
+    return get_or_create_room("活动室", seats=None)
 
 
 @pytest.fixture
@@ -46,29 +46,32 @@ def course(world, hall):
 
 
 def list_setback_tasks(world, now=None) -> list[str]:
+    """Run the minute's jobs, by default at 11 today, and return the texts of the tasks about setbacks."""
     now = now or at_day_hour(0, 11)
     run_minute_tick(now)
     return [task.text for task in records_tasks.list_open_tasks(world.worker, now=now, only="culture.setback")]
 
 
-def change_hall(hall, hour: float, **facts) -> None:
+def change_hall(hall, at, **facts) -> None:
     hall.refresh_from_db()
     details = facilities.FacilityDetails(**{name: getattr(hall, name) for name in facilities.EDITABLE_FIELDS})
-    facilities.update_facility(facility=hall, said=replace(details, **facts), by=SYSTEM, now=at_day_hour(0, hour))
+    facilities.update_facility(facility=hall, said=replace(details, **facts), by=SYSTEM, now=at)
 
 
 def test_closing_and_reopening_a_room_are_each_announced_once(world, hall, course):
     facilities.close_facility(facility=hall, by=SYSTEM, now=at_day_hour(0, 10))
 
     assert list_setback_tasks(world) == ["手机课 · 场地已停用"]
-    assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [CLOSED]
+    assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [ROOM_CLOSED_TEXT]
 
     course.sign_up(world.li)
     assert list_setback_tasks(world, at_day_hour(1, 9)) == ["手机课 · 场地已停用"]
-    assert [list_pending_texts(person, at_day_hour(1, 9)) for person in (world.wang, world.li)] == [[], [CLOSED]]
+    assert list_pending_texts(world.wang, at_day_hour(1, 9)) == []
+    assert list_pending_texts(world.li, at_day_hour(1, 9)) == [ROOM_CLOSED_TEXT]
 
     facilities.reopen_facility(facility=hall, by=SYSTEM, now=at_day_hour(1, 10))
-    assert list_setback_tasks(world, at_day_hour(1, 11)) == list_setback_tasks(world, at_day_hour(1, 12)) == []
+    assert list_setback_tasks(world, at_day_hour(1, 11)) == []
+    assert list_setback_tasks(world, at_day_hour(1, 12)) == []
     assert list_pending_texts(world.wang, at_day_hour(1, 12)) == ["“手机课”：活动室已恢复使用，活动照常在此举办。"]
     assert list_pending_texts(world.li, at_day_hour(1, 12)) == []
 
@@ -76,50 +79,50 @@ def test_closing_and_reopening_a_room_are_each_announced_once(world, hall, cours
 def test_the_setback_ends_when_the_last_date_has_another_room(world, hall, course):
     facilities.close_facility(facility=hall, by=SYSTEM, now=at_day_hour(0, 10))
     for order, remaining_tasks in ((1, ["手机课 · 场地已停用"]), (2, [])):
-        list_setback_tasks(world)
+        run_minute_tick(at_day_hour(0, 11))
+        same_time_elsewhere = OccasionPlan(at_day_hour(2 + order, 9), at_day_hour(2 + order, 11), spot="东门")
         dates.reschedule_activity_occasion(
-            order=order,
-            to=OccasionPlan(at_day_hour(2 + order, 9), at_day_hour(2 + order, 11), spot="东门"),
-            why="换地方",
-            **course.build_arguments(0, 11),
+            order=order, to=same_time_elsewhere, why="换地方", **course.build_arguments(hour=11)
         )
         assert list_setback_tasks(world) == remaining_tasks
 
-    assert CLOSED not in list_pending_texts(world.wang, at_day_hour(0, 12))
+    assert ROOM_CLOSED_TEXT not in list_pending_texts(world.wang, at_day_hour(0, 12))
 
 
 def test_new_hours_matter_only_for_a_date_that_lay_within_the_old_ones(world, hall):
-    change_hall(hall, 7, hours="每天 8:00-10:00")
+    # A class is from 9 to 11. The first was never within the hall's hours.
+    change_hall(hall, at_day_hour(0, 7), hours="每天 8:00-10:00")
     Class(world.gh, room=hall)
-    change_hall(hall, 9, hours="每天 14:00-17:00")
+    change_hall(hall, at_day_hour(0, 9), hours="每天 14:00-17:00")
 
     assert list_setback_tasks(world) == []
 
-    change_hall(hall, 9.5, hours="每天 8:00-17:00")
+    # The second was, when it was announced.
+    change_hall(hall, at_day_hour(0, 9.5), hours="每天 8:00-17:00")
     Class(world.gh, day=1, room=hall)
-    for hour, hours in ((33, "每天 13:00-17:00"), (34, "每天 10:00-17:00")):
-        change_hall(hall, hour, hours=hours)
+    for hour, hours in ((9, "每天 13:00-17:00"), (10, "每天 10:00-17:00")):
+        change_hall(hall, at_day_hour(1, hour), hours=hours)
         assert list_setback_tasks(world, at_day_hour(1, 11)) == ["手机课 · 开放时间已调整，届时场地不开放"]
 
-    change_hall(hall, 35.5, hours="每天 9:00-11:00")
+    change_hall(hall, at_day_hour(1, 11.5), hours="每天 9:00-11:00")
     assert list_setback_tasks(world, at_day_hour(1, 12)) == []
 
 
 def test_participants_are_warned_once_of_new_opening_hours_and_told_when_they_fit_again(world, hall):
-    change_hall(hall, 7, hours="每天 8:00-17:00")
+    change_hall(hall, at_day_hour(0, 7), hours="每天 8:00-17:00")
     Class(world.gh, room=hall, dates=2).sign_up(world.wang)
-    change_hall(hall, 10, hours="每天 14:00-17:00")
-    list_setback_tasks(world)
+    change_hall(hall, at_day_hour(0, 10), hours="每天 14:00-17:00")
+    run_minute_tick(at_day_hour(0, 11))
 
     assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [
         "“手机课”：活动室的开放时间有调整，原定时间可能不开放。前往前请先致电社区。"
     ]
 
-    list_setback_tasks(world, at_day_hour(1, 9))
+    run_minute_tick(at_day_hour(1, 9))
     assert list_pending_texts(world.wang, at_day_hour(1, 9)) == []
 
-    change_hall(hall, 34, hours="每天 8:00-17:00")
-    list_setback_tasks(world, at_day_hour(1, 11))
+    change_hall(hall, at_day_hour(1, 10), hours="每天 8:00-17:00")
+    run_minute_tick(at_day_hour(1, 11))
     assert list_pending_texts(world.wang, at_day_hour(1, 11)) == ["“手机课”：活动室届时开放，请按最新通知的时间前往。"]
 
 
@@ -127,30 +130,32 @@ def test_smaller_room_is_announced_only_when_those_with_a_place_do_not_fit(world
     course = Class(world.gh, room=hall, seats=3)
     sign_ups.sign_up_party(party=[world.wang, world.li], **course.build_arguments())
     SignUp.objects.update(state=SignUp.State.IN)
-    change_hall(hall, 9.5, capacity=2)
+    change_hall(hall, at_day_hour(0, 9.5), capacity=2)
 
     assert list_setback_tasks(world, at_day_hour(0, 9.5)) == ["手机课 · 场地容量不足"]
-    assert not any("无法容纳" in text for text in deliver_pending_notifications(world.wang, at_day_hour(0, 9.5)))
+    texts = deliver_pending_notifications(world.wang, at_day_hour(0, 9.5))
+    assert not any("无法容纳" in text for text in texts)
 
-    change_hall(hall, 10, capacity=1)
-    list_setback_tasks(world)
+    change_hall(hall, at_day_hour(0, 10), capacity=1)
+    run_minute_tick(at_day_hour(0, 11))
     assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [
         "“手机课”：活动室无法容纳所有报名者，社区正在协调。前往前请先致电社区。"
     ]
 
-    change_hall(hall, 11.5, capacity=3)
+    change_hall(hall, at_day_hour(0, 11.5), capacity=3)
     assert list_setback_tasks(world, at_day_hour(0, 12)) == []
     assert list_pending_texts(world.wang, at_day_hour(0, 12)) == ["“手机课”：活动室座位已足够，有名额的居民均可参加。"]
 
 
 def test_a_handled_setback_is_a_task_again_for_another_cause(world, hall, course):
     course.sign_up(world.li)
-    change_hall(hall, 10, capacity=1)
+    change_hall(hall, at_day_hour(0, 10), capacity=1)
 
     assert list_setback_tasks(world) == ["手机课 · 场地容量不足"]
 
     arrangement_checks.mark_setback_handled(setback=Setback.objects.get(), by=world.worker, now=at_day_hour(0, 11))
-    assert (list_setback_tasks(world), Notification.objects.count()) == ([], 2)
+    assert list_setback_tasks(world) == []
+    assert Notification.objects.count() == 2
 
     facilities.close_facility(facility=hall, by=SYSTEM, now=at_day_hour(0, 11))
     assert list_setback_tasks(world) == ["手机课 · 场地已停用"]
@@ -171,10 +176,8 @@ def test_ending_the_office_of_a_leader_asks_for_another(world):
     office = appoint_to_office(group=club, title="会长", person=world.li, starts_on=date(2020, 1, 1), **as_system)
     Class(world.gh, group=club, leader=world.li)
 
-    assert [
-        arrangement.title
-        for _watch, arrangement in arrangement_checks.list_dependent_arrangements([office], at_day_hour(0, 9))
-    ] == ["手机课"]
+    dependents = arrangement_checks.list_dependent_arrangements([office], at_day_hour(0, 9))
+    assert [arrangement.title for _watch, arrangement in dependents] == ["手机课"]
     assert list_setback_tasks(world) == []
 
     end_office_term(office=office, **as_system)
@@ -190,13 +193,17 @@ def test_the_forms_of_a_room_name_what_depends_on_it(world, hall, course):
 
     for path in (f"{facility_url}close/", f"{facility_url}?do=close"):
         assert "相关安排（1）" in client.get(path).text
-    assert "手机课 · 场地已停用" in client.post(f"{facility_url}close/", follow=True).text
-    assert list_pending_texts(world.wang, timezone.now()) == [CLOSED]
+
+    closed = client.post(f"{facility_url}close/", follow=True)
+    assert "手机课 · 场地已停用" in closed.text
+    assert list_pending_texts(world.wang, timezone.now()) == [ROOM_CLOSED_TEXT]
     assert "原定场地已停用" in client.get(f"/activities/{course.number}/").text
 
     task_url = f"/desk/setbacks/{Setback.objects.get().uuid}/"
-    assert CLOSED in client.get(task_url).text
-    assert client.post(task_url, {"do": "handled"})["Location"] == "/desk/"
+    assert ROOM_CLOSED_TEXT in client.get(task_url).text
+
+    handled = client.post(task_url, {"do": "handled"})
+    assert handled["Location"] == "/desk/"
     assert list_setback_tasks(world) == []
 
 
@@ -215,12 +222,12 @@ def test_changing_the_date_of_a_festival_alone_names_the_parts_that_stay(world, 
     festival = Class(world.gh, kind="festival", dates=2, words=ActivityDescription("睦邻节"))
     Class(world.gh, kind="outing", parent=festival.row, words=ActivityDescription("百家宴"))
     worker = signed_in("gh-worker", "worker", world.gh)
-    first_page, second_page = (
-        worker.get(f"/desk/activities/{festival.number}/{order}/?do={step}").text for order in (1, 2)
-    )
+    first_page = worker.get(f"/desk/activities/{festival.number}/1/?do={step}").text
+    second_page = worker.get(f"/desk/activities/{festival.number}/2/?do={step}").text
 
     assert "整天改期或取消" in first_page
-    assert ("百家宴" in first_page, "百家宴" in second_page) == (True, False)
+    assert "百家宴" in first_page
+    assert "百家宴" not in second_page
 
 
 def test_the_class_hears_of_a_new_leader_once_and_not_that_one_is_sought(world):
@@ -229,7 +236,7 @@ def test_the_class_hears_of_a_new_leader_once_and_not_that_one_is_sought(world):
 
     def name_leader(name):
         planning.update_activity(
-            words=ActivityDescription("手机课"), leader=GuestDetails(name), **course.build_arguments(0, 11)
+            words=ActivityDescription("手机课"), leader=GuestDetails(name), **course.build_arguments(hour=11)
         )
 
     record_departure(person=world.li, by=world.worker, now=at_day_hour(0, 10))
@@ -245,23 +252,19 @@ def test_the_class_hears_of_a_new_leader_once_and_not_that_one_is_sought(world):
 
 @pytest.fixture
 def fair(world):
-    """A festival on the third day and its banquet, for which one neighbour has signed up."""
+    """A festival on the third day from 9 to 11, and its banquet, for which one neighbour has signed up."""
     festival = Class(world.gh, kind="festival", words=ActivityDescription("睦邻节"))
     banquet = Class(world.gh, kind="outing", parent=festival.row, words=ActivityDescription("百家宴"))
     banquet.sign_up(world.wang)
     return festival, banquet
 
 
-LEFT = "百家宴 · 所属活动当天已取消，本项尚未调整"
+LEFT_BEHIND_TASK = "百家宴 · 所属活动当天已取消，本项尚未调整"
 
 
 def move_activity_to(activity, day: int, hour: float = 9) -> None:
-    dates.reschedule_activity_occasion(
-        order=1,
-        to=OccasionPlan(at_day_hour(day, hour), at_day_hour(day, 11), None, "二楼"),
-        why="下雨",
-        **activity.build_arguments(0, 10),
-    )
+    plan = OccasionPlan(at_day_hour(day, hour), at_day_hour(day, 11), spot="二楼")
+    dates.reschedule_activity_occasion(order=1, to=plan, why="下雨", **activity.build_arguments(hour=10))
 
 
 def format_day(days: int) -> str:
@@ -281,14 +284,18 @@ def test_a_part_left_behind_is_a_task_and_its_people_are_warned(world, fair, ste
         "why": "下雨",
     }
 
-    assert LEFT in worker.post(f"/desk/activities/{festival.number}/1/", form, follow=True).text
-    assert list_setback_tasks(world) == [LEFT]
-    assert LEFT.partition(" · ")[2] in worker.get(f"/desk/setbacks/{Setback.objects.get().uuid}/").text
+    response = worker.post(f"/desk/activities/{festival.number}/1/", form, follow=True)
+
+    assert LEFT_BEHIND_TASK in response.text
+    assert list_setback_tasks(world) == [LEFT_BEHIND_TASK]
+
+    setback_page = worker.get(f"/desk/setbacks/{Setback.objects.get().uuid}/").text
+    assert "所属活动当天已取消，本项尚未调整" in setback_page
 
     warning = f"“百家宴”：“睦邻节”有变动，{format_day(3)}的本项目是否举办尚未确定。前往前请先致电社区。"
     assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [warning]
 
-    move_activity_to(festival, 3)
+    move_activity_to(festival, day=3)
     assert list_setback_tasks(world, at_day_hour(0, 12)) == []
     assert deliver_pending_notifications(world.wang, at_day_hour(0, 12)) == [
         f"“百家宴”：{format_day(3)}照常举办，请按最新通知的时间参加。"
@@ -297,47 +304,59 @@ def test_a_part_left_behind_is_a_task_and_its_people_are_warned(world, fair, ste
 
 def test_a_part_that_follows_its_festival_is_announced_once(world, fair):
     festival, banquet = fair
-    move_activity_to(festival, 10)
+    move_activity_to(festival, day=10)
 
-    assert list_setback_tasks(world) == [LEFT]
+    assert list_setback_tasks(world) == [LEFT_BEHIND_TASK]
 
-    move_activity_to(banquet, 10)
+    move_activity_to(banquet, day=10)
     assert list_setback_tasks(world, at_day_hour(0, 12)) == []
-    assert ["改在" in text for text in deliver_pending_notifications(world.wang, at_day_hour(0, 12))] == [True]
+    (text,) = deliver_pending_notifications(world.wang, at_day_hour(0, 12))
+    assert "改在" in text
 
     dates.move_or_cancel_activity_day(
         day=to_local_date(at_day_hour(10)),
         to=to_local_date(at_day_hour(12)),
         why="下雨",
-        **festival.build_arguments(0, 13),
+        **festival.build_arguments(hour=13),
     )
     assert list_setback_tasks(world, at_day_hour(0, 14)) == []
 
 
 def test_a_part_that_is_arranged_for_a_day_without_its_festival_is_left_alone(world, fair):
     festival, banquet = fair
-    move_activity_to(festival, 10)
-    move_activity_to(banquet, 3, hour=10)
+    move_activity_to(festival, day=10)
+    move_activity_to(banquet, day=3, hour=10)
     Class(world.gh, day=1, kind="outing", parent=festival.row, words=ActivityDescription("彩排"))
 
     assert list_setback_tasks(world, at_day_hour(1, 9)) == []
 
 
-OUTSIDE = "百家宴 · 所属活动已改期，本项不在其时间内"
+OUTSIDE_HOURS_TASK = "百家宴 · 所属活动已改期，本项不在其时间内"
 
 
 def set_hours(activity, starts: float, ends: float, day: int = 3) -> None:
-    plan = OccasionPlan(at_day_hour(day, starts), at_day_hour(day, ends), None, "二楼")
-    dates.reschedule_activity_occasion(order=1, to=plan, why="太热", **activity.build_arguments(0, 10))
+    plan = OccasionPlan(at_day_hour(day, starts), at_day_hour(day, ends), spot="二楼")
+    dates.reschedule_activity_occasion(order=1, to=plan, why="太热", **activity.build_arguments(hour=10))
 
 
-@pytest.mark.parametrize(
-    ("starts", "ends", "flagged"), [(14, 16, True), (10, 11, True), (8, 10, True), (8, 12, False), (9, 11, False)]
-)
-def test_a_part_outside_the_new_hours_of_its_festival_is_a_task(world, fair, starts, ends, flagged):
-    set_hours(fair[0], starts, ends)
-    assert list_setback_tasks(world) == [OUTSIDE] * flagged
-    assert [setback.cause for setback in Setback.objects.all()] == ["festival_hours"] * flagged
+@pytest.mark.parametrize(("starts", "ends"), [(14, 16), (10, 11), (8, 10)])
+def test_a_part_outside_the_new_hours_of_its_festival_is_a_task(world, fair, starts, ends):
+    festival, _banquet = fair
+
+    set_hours(festival, starts, ends)
+
+    assert list_setback_tasks(world) == [OUTSIDE_HOURS_TASK]
+    assert [setback.cause for setback in Setback.objects.all()] == ["festival_hours"]
+
+
+@pytest.mark.parametrize(("starts", "ends"), [(8, 12), (9, 11)])
+def test_a_part_within_the_new_hours_of_its_festival_is_no_task(world, fair, starts, ends):
+    festival, _banquet = fair
+
+    set_hours(festival, starts, ends)
+
+    assert list_setback_tasks(world) == []
+    assert not Setback.objects.exists()
 
 
 def test_participants_of_a_part_are_told_of_new_festival_hours_and_of_their_reversal(world, fair):
@@ -352,12 +371,14 @@ def test_participants_of_a_part_are_told_of_new_festival_hours_and_of_their_reve
     }
     worker = signed_in("gh-worker", "worker", world.gh)
 
-    assert OUTSIDE in worker.post(f"/desk/activities/{festival.number}/1/", form, follow=True).text
+    response = worker.post(f"/desk/activities/{festival.number}/1/", form, follow=True)
+
+    assert OUTSIDE_HOURS_TASK in response.text
 
     warning = f"“百家宴”：“睦邻节”时间有调整，{format_day(3)}的本项目具体时间尚未确定。前往前请先致电社区。"
     assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [warning]
 
-    set_hours(festival, 9, 11)
+    set_hours(festival, starts=9, ends=11)
     assert list_setback_tasks(world, at_day_hour(0, 12)) == []
     assert deliver_pending_notifications(world.wang, at_day_hour(0, 12)) == [
         f"“百家宴”：{format_day(3)}照常举办，请按最新通知的时间参加。"
@@ -365,37 +386,41 @@ def test_participants_of_a_part_are_told_of_new_festival_hours_and_of_their_reve
 
 
 def test_a_part_stays_outside_after_its_shortened_festival_has_ended(world, fair):
-    set_hours(fair[0], 7, 8)
-    assert list_setback_tasks(world) == [OUTSIDE]
-    assert list_setback_tasks(world, at_day_hour(3, 8.5)) == [OUTSIDE]
+    festival, _banquet = fair
+
+    set_hours(festival, starts=7, ends=8)
+
+    assert list_setback_tasks(world) == [OUTSIDE_HOURS_TASK]
+    assert list_setback_tasks(world, at_day_hour(3, 8.5)) == [OUTSIDE_HOURS_TASK]
 
 
 def test_a_part_arranged_outside_the_hours_of_its_festival_is_left_alone(world, fair):
     festival, banquet = fair
-    set_hours(banquet, 18, 20)
-    for hours in ((9, 21), (8, 10)):
-        set_hours(festival, *hours)
+    set_hours(banquet, starts=18, ends=20)
+    for starts, ends in ((9, 21), (8, 10)):
+        set_hours(festival, starts, ends)
         assert list_setback_tasks(world) == []
 
 
 def test_a_part_that_moved_to_another_day_before_its_festival_is_still_watched(world, fair):
     festival, banquet = fair
-    move_activity_to(banquet, 10)
-    move_activity_to(festival, 10)
+    move_activity_to(banquet, day=10)
+    move_activity_to(festival, day=10)
 
     assert list_setback_tasks(world) == []
 
-    set_hours(festival, 14, 16, day=10)
-    assert list_setback_tasks(world) == [OUTSIDE]
+    set_hours(festival, starts=14, ends=16, day=10)
+    assert list_setback_tasks(world) == [OUTSIDE_HOURS_TASK]
 
-    set_hours(banquet, 14, 16, day=10)
+    set_hours(banquet, starts=14, ends=16, day=10)
     assert list_setback_tasks(world) == []
 
 
 def test_a_setback_stored_without_a_cause_is_migrated_and_stays_handled(world, fair):
-    move_activity_to(fair[0], 10)
+    festival, _banquet = fair
+    move_activity_to(festival, day=10)
 
-    assert list_setback_tasks(world) == [LEFT]
+    assert list_setback_tasks(world) == [LEFT_BEHIND_TASK]
 
     Setback.objects.update(cause="", handled_at=at_day_hour(0, 11))
     migration = import_module("mulin.core.notifications.migrations.0005_festival_causes")

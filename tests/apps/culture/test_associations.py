@@ -27,7 +27,7 @@ from tests.browsers import signed_in
 from tests.open_tasks import list_tasks_starting_with
 from tests.world import NOON, World, build_world, later
 
-CHOIR = AssociationProfile("桂花合唱团", "culture", "leisure", "唱歌", "每周二上午")
+CHOIR = AssociationProfile(name="桂花合唱团", kind="culture", field="leisure", purpose="唱歌", meets="每周二上午")
 FILING = associations.DEFAULT_REQUIREMENTS[associations.FILED]
 REGISTERING = associations.DEFAULT_REQUIREMENTS[associations.REGISTERED]
 CODE = "51000000MJ0000001" + associations.compute_credit_check_character("51000000MJ0000001")
@@ -68,6 +68,8 @@ def test_association_is_filed_suspended_reactivated_and_closed(world: World, cho
         "by": Viewer("login:li", person=str(world.li.uuid)),
         "now": NOON,
     }
+
+    # Filing is asked for once there are ten members, the leader among them.
     add_members(world, choir, 8)
     with pytest.raises(Refusal, match=r"须达到 10 人，现有 9 人.*本地做法"):
         actions.request_association_filing(**as_leader)
@@ -77,19 +79,22 @@ def test_association_is_filed_suspended_reactivated_and_closed(world: World, cho
 
     assert get_task_due_dates(world.clerk)["culture.filing"] == date(2026, 3, 17)
 
+    # The office files it: not as one of its officers, and only with all papers.
     with pytest.raises(Http404):
         record_filing(world, choir, by=world.worker)
 
     with pytest.raises(Refusal, match="任职"):
         record_filing(world, choir, by=replace(world.clerk, person=str(world.li.uuid)))
 
+    _application_form, *other_papers = FILING.papers
     with pytest.raises(Refusal, match="缺少材料：备案申请表。"):
-        record_filing(world, choir, papers=FILING.papers[1:])
+        record_filing(world, choir, papers=tuple(other_papers))
 
     record_filing(world, choir)
     assert "culture.filing" not in get_task_due_dates(world.clerk)
     assert "已在街道备案" in Notification.objects.get().text
 
+    # Once it is filed, its leader may suspend it, but only the office renames or closes it.
     with pytest.raises(Refusal, match="如需变更请联系街道办"):
         actions.update_association(about=replace(CHOIR, name="另一个团"), **as_leader)
 
@@ -109,6 +114,7 @@ def test_association_is_filed_suspended_reactivated_and_closed(world: World, cho
     assert not queries.list_visible_associations(world.worker, "list").exists()
     assert not list(checks.run_integrity_checks())
 
+    # Verification finds both a changed account and a changed state.
     YearAccount.objects.update(figures="{}")
     Association.objects.update(state=associations.FILED)
     assert len(list(checks.run_integrity_checks())) == 2
@@ -142,7 +148,9 @@ def test_registration_requires_fifty_members_thirty_thousand_yuan_and_a_credit_c
 
 
 def test_local_filing_requirements_apply_from_their_start_date(world: World, choir: Association) -> None:
-    local_requirements = associations.FilingRequirements(date(2026, 3, 2), 1, 0, (), "区里的办法")
+    local_requirements = associations.FilingRequirements(
+        starts_on=date(2026, 3, 2), members=1, fen=0, papers=(), source="区里的办法"
+    )
     actions.set_filing_requirements(step=associations.FILED, terms=local_requirements, by=world.clerk, now=NOON)
     with pytest.raises(Refusal, match="10 人"):
         record_filing(world, choir, on=date(2026, 3, 1))
@@ -185,12 +193,13 @@ def test_the_year_is_counted_posted_and_printed(world: World, choir: Association
     thread = Thread.objects.create(number="x", kind="activity", state="open", opened_at=NOON, changed_at=NOON)
     practice = Activity.objects.create(thread=thread, kind="practice", title="排练", place=world.gh, group=choir.group)
 
+    # Only the first two count as held in 2026.
     occasion_specs: list[tuple[int, dict[str, Any]]] = [
         (1, {}),
         (8, {}),
         (15, {"cancelled": True}),
         (22, {"rolled_at": None}),
-        (310, {}),
+        (310, {}),  # in 2027
     ]
     for order, (day, overrides) in enumerate(occasion_specs):
         start = later(days=day)
@@ -208,27 +217,36 @@ def test_the_year_is_counted_posted_and_printed(world: World, choir: Association
             ]
         )
 
+    # Of the expenses only one counts: the others are reversed, only planned, or next year's.
     as_worker: dict[str, Any] = {"by": world.worker, "now": later(days=320)}
-    day = date(2026, 12, 31)
+    year_end = date(2026, 12, 31)
     expense = money.MoneyLineInput("goods", 70_00, date(2026, 5, 1), incoming=False)
     _grant, duplicate_line = money.record_money_lines(
-        choir.thread, [money.MoneyLineInput("grant", 500_00, day, incoming=True), expense], **as_worker
+        choir.thread, [money.MoneyLineInput("grant", 500_00, year_end, incoming=True), expense], **as_worker
     )
     money.reverse_money_line(choir.thread, str(duplicate_line.uuid), why="重了", **as_worker)
     money.record_money_lines(
         thread, [expense, replace(expense, planned=True), replace(expense, day=date(2027, 1, 1))], **as_worker
     )
 
-    assert get_task_due_dates(world.worker, 320)["culture.account"] == date(2027, 3, 31)
+    assert get_task_due_dates(world.worker, days=320)["culture.account"] == date(2027, 3, 31)
 
     for _twice in range(2):
         actions.post_annual_account(number=choir.number, year=2026, **as_worker)
     assert choir.thread.entries.filter(verb="association_account").count() == 1
     assert queries.parse_posted_figures(YearAccount.objects.get()) == queries.AnnualFigures(
-        10, 2, 180, 10, 2, 90, 0, 500_00, 70_00
+        members=10,
+        held=2,
+        minutes=180,
+        came=10,
+        people=2,
+        helped_minutes=90,
+        fen_before=0,
+        fen_in=500_00,
+        fen_out=70_00,
     )
     assert queries.compute_annual_figures(choir, 2027, date(2027, 2, 1)).fen_before == 430_00
-    assert "culture.account" not in get_task_due_dates(world.worker, 320)
+    assert "culture.account" not in get_task_due_dates(world.worker, days=320)
     assert Client().get(f"/associations/{choir.number}/2026.pdf").content.startswith(b"%PDF")
 
     with pytest.raises(Refusal, match="还有 4 场"):
@@ -241,11 +259,14 @@ def test_counter_reports_all_unknown_names_and_the_public_page_hides_members(wor
     response = worker.post(manage_url, {"do": "admit", "names": "王桂芳、张无名\n赵没有"})
 
     assert response.status_code == 422
-    assert min(response.text.count(name) for name in ("张无名", "赵没有")) > 1
+    for name in ("张无名", "赵没有"):
+        assert response.text.count(name) > 1, "in the field, and again in the error"
 
     worker.post(manage_url, {"do": "admit", "names": "王桂芳，王桂芳"})
     assert queries.list_current_memberships(choir).count() == 2
-    assert "请先更换负责人" in worker.post(manage_url, {"do": "release", "member": world.li.uuid}).text
+
+    refusal = worker.post(manage_url, {"do": "release", "member": world.li.uuid})
+    assert "请先更换负责人" in refusal.text
 
     worker.post(
         manage_url, {"do": "pay", "kind": "grant", "fen": "八百元", "day": "2026-03-02", "what": "扶持金", "key": "k"}
@@ -266,5 +287,7 @@ def test_erasing_the_leader_removes_the_leaders_phone_from_the_association(world
     store = personal_data.find_personal_data_store("associations")
 
     assert store
-    assert store.erase(world.li, world.clerk, NOON).gone == 1
+
+    erasure = store.erase(world.li, world.clerk, NOON)
+    assert erasure.gone == 1
     assert not Association.objects.get().group.phone
