@@ -59,6 +59,7 @@ class Course:
         return {"number": self.number, "by": self.world.worker, "now": self.now}
 
     def move(self, starts: int, ends: int, spot: str = "东门", order: int = 1, day: int = 10) -> None:
+        """Move the lesson of that `order` to these hours of that day of March."""
         dates.reschedule_activity_occasion(
             order=order,
             to=OccasionPlan(at(starts, day=day), at(ends, day=day), spot=spot),
@@ -67,6 +68,7 @@ class Course:
         )
 
     def cancel(self, *orders: int) -> None:
+        """Cancel lessons by their order in the course, counted from 1."""
         for order in orders:
             dates.cancel_activity_occasion(order=order, why="停电", **self.next_arguments())
 
@@ -76,11 +78,13 @@ class Course:
 
 
 def list_call_rows(world: World, now: datetime) -> list[queries.RecipientRow]:
-    return queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)), world.worker, now)
+    recipients = list(queries.list_recipients_to_call_or_visit(world.worker))
+    return queries.build_recipient_rows(recipients, world.worker, now)
 
 
 def call_and_mark_told(world: World, now: datetime, person: Person | None = None) -> str:
-    own_rows = [line for line in list_call_rows(world, now) if line.contact.subject == (person or world.wang).uuid]
+    called_person = person or world.wang
+    own_rows = [line for line in list_call_rows(world, now) if line.contact.subject == called_person.uuid]
     for line in own_rows:
         actions.record_contact_attempt(numbers=[line.number], reached=True, by=world.worker, now=now)
     return "".join(line.words for line in own_rows)
@@ -88,38 +92,38 @@ def call_and_mark_told(world: World, now: datetime, person: Person | None = None
 
 def test_message_after_two_moves_names_the_known_and_the_current_time(world: World) -> None:
     course = Course(world, 10)
-    course.move(9, 10)
-    course.move(9, 10, "西门")
+    course.move(starts=9, ends=10)
+    course.move(starts=9, ends=10, spot="西门")
 
     assert course.hear() == f"“剪纸”：原定{MARCH_10}下午3点的场次改在{MARCH_10}上午9点到10点，西门。有事。"
 
-    course.move(9, 10, "北门")
+    course.move(starts=9, ends=10, spot="北门")
     assert course.hear() == f"“剪纸”：{MARCH_10}上午9点到10点的场次，地点改在北门。有事。"
 
-    course.move(9, 12, "北门")
+    course.move(starts=9, ends=12, spot="北门")
     assert course.hear() == f"“剪纸”：原定{MARCH_10}上午9点到10点的场次改在{MARCH_10}上午9点到中午12点，北门。有事。"
 
 
 def test_restored_date_is_announced_only_if_the_change_was_told(world: World) -> None:
     course = Course(world, 10)
-    course.move(9, 10)
+    course.move(starts=9, ends=10)
     course.cancel(1)
-    course.move(15, 16)
+    course.move(starts=15, ends=16)
 
     assert course.hear() == ""
 
     course.cancel(1)
     assert course.hear() == f"“剪纸”：{MARCH_10}下午3点的一场已取消，请勿前往。停电。"
 
-    course.move(15, 16)
+    course.move(starts=15, ends=16)
     assert course.hear() == f"“剪纸”：{MARCH_10}下午3点到4点的一场照常举办，地点在东门。有事。"
 
 
 def test_putting_one_date_back_leaves_the_others_cancelled(world: World) -> None:
     course = Course(world, 10, 11, 12)
-    course.move(9, 10, order=2, day=11)
+    course.move(starts=9, ends=10, order=2, day=11)
     dates.move_or_cancel_activity_day(day=None, why="停电", **course.next_arguments())
-    course.move(15, 16)
+    course.move(starts=15, ends=16)
 
     assert course.hear() == "“剪纸”：3月11日（星期三）下午3点、3月12日（星期四）下午3点的2场已取消，请勿前往。停电。"
 
@@ -131,51 +135,55 @@ def test_a_whole_series_is_named_by_its_first_date(world: World) -> None:
 
 
 def test_dates_that_are_over_leave_the_message_and_then_the_list(world: World) -> None:
-    course = Course(world, 10, 50)
+    course = Course(world, 10, 50)  # day 50 of March is 19 April
     course.cancel(1, 2)
     actions.expire_stale_notifications(now=at(12, day=40))  # older than a month, but the second date is still to come
     (line,) = list_call_rows(world, at(12, day=40))
 
     assert line.words == "“剪纸”：4月19日（星期日）下午3点的一场已取消，请勿前往。停电。"
     assert list_call_rows(world, at(16, day=50)) == []
-    assert actions.expire_stale_notifications(now=at(16, day=50)) == 1
+
+    expired_count = actions.expire_stale_notifications(now=at(16, day=50))
+    assert expired_count == 1
 
 
 def test_the_news_of_a_place_names_the_date_that_holds_when_it_is_told(world: World) -> None:
     course = Course(world, 10, seats=planning.PlaceSettings(places=3, closes_at=at(17, day=3)))
     course.now = at(18, day=3)
     lottery.advance_due_lotteries(now=course.now)
-    course.move(9, 10, "西门")
+    course.move(starts=9, ends=10, spot="西门")
 
     assert course.hear().startswith(f"“剪纸”：名额充足，无需抽签，您已报名成功。请{MARCH_10}上午9点到西门。")
 
 
 def test_who_has_left_the_course_is_not_rung(world: World) -> None:
     course = Course(world, 10)
-    course.move(9, 10)
+    course.move(starts=9, ends=10)
     sign_ups.cancel_sign_up(code=course.code, **course.next_arguments())
 
     assert "改在" not in course.hear()
 
 
-@pytest.mark.parametrize(("then", "rest"), [((15, 16), "下午3点到4点"), ((13, 14), "下午1点到2点")])
-def test_a_change_during_the_call_is_still_to_be_told(world: World, then: tuple[int, int], rest: str) -> None:
+@pytest.mark.parametrize(
+    ("starts", "ends", "hours_text"), [(15, 16, "下午3点到4点"), (13, 14, "下午1点到2点")], ids=["back", "elsewhere"]
+)
+def test_a_change_during_the_call_is_still_to_be_told(world: World, starts: int, ends: int, hours_text: str) -> None:
     course = Course(world, 10)
-    course.move(9, 10)
+    course.move(starts=9, ends=10)
     (line,) = list_call_rows(world, course.now)
-    course.move(*then)
+    course.move(starts, ends)
     actions.record_contact_attempt(numbers=[line.number], reached=True, said=line.said, by=world.worker, now=course.now)
 
-    assert course.hear() == f"“剪纸”：原定{MARCH_10}上午9点的场次改在{MARCH_10}{rest}，东门。有事。"
+    assert course.hear() == f"“剪纸”：原定{MARCH_10}上午9点的场次改在{MARCH_10}{hours_text}，东门。有事。"
 
 
 def test_a_text_that_may_have_arrived_is_put_right(world: World, gateway: type[Recorder]) -> None:  # noqa: F811
     set_preference(world, Channel.SMS)
     course = Course(world, 10)
-    gateway.down = 1
-    course.move(9, 10)
+    gateway.down = 1  # the next text fails
+    course.move(starts=9, ends=10)
     run_delivery(course.now)
-    course.move(15, 16)
+    course.move(starts=15, ends=16)
     run_delivery(course.now)
     ((_to, text, _key),) = gateway.sent
 
@@ -185,19 +193,21 @@ def test_a_text_that_may_have_arrived_is_put_right(world: World, gateway: type[R
 def test_urgent_change_skips_the_digest_and_a_dead_gateway(world: World, gateway: type[Recorder]) -> None:  # noqa: F811
     set_preference(world, Channel.SMS, Pace.WEEK)
     course = Course(world, 3)
-    gateway.down = 1
-    course.move(9, 10, day=3)
+    gateway.down = 1  # the next text fails
+    course.move(starts=9, ends=10, day=3)
     run_delivery(at(16))
 
     first_task = next(iter(records_tasks.list_open_tasks(world.worker, now=at(16))))
     assert (first_task.kind.name, first_task.due.day) == ("notifications.tell", 2)
-    assert "改在3月3日（星期二）上午9点" in call_and_mark_told(world, at(16))
+
+    told_words = call_and_mark_told(world, at(16))
+    assert "改在3月3日（星期二）上午9点" in told_words
 
 
 def test_who_was_entered_as_gone_hears_what_changed_meanwhile(world: World) -> None:
     course = Course(world, 10)
     record_departure(person=world.wang, by=world.worker, now=course.next_arguments()["now"])
-    course.move(9, 10)
+    course.move(starts=9, ends=10)
 
     assert course.hear() == ""
 
@@ -240,7 +250,8 @@ def test_the_parties_hear_of_a_public_sitting(world: World) -> None:
     for day in (9, 10):
         meetings.call_meeting(number=case.meeting.thread.number, starts_at=at(19, day=day), room="二楼", **by_and_now)
 
-    assert re.findall("开会通知：(.*?)，", call_and_mark_told(world, at(12), world.li)) == [f"{MARCH_10}晚上7点"]
+    told_words = call_and_mark_told(world, at(12), world.li)
+    assert re.findall("开会通知：(.*?)，", told_words) == [f"{MARCH_10}晚上7点"]
 
 
 def test_the_end_of_a_pause_does_not_swallow_the_cancelled_visit(world: World) -> None:
@@ -249,11 +260,13 @@ def test_the_end_of_a_pause_does_not_swallow_the_cancelled_visit(world: World) -
     (pair,) = town.pair_everybody(world)
     visits.plan_visit(pair=pair, starts_at=at(9, day=10), minutes=60, service="company", by=world.worker, now=at(12))
 
-    assert "3月10日 09:00 去王桂芳家" in call_and_mark_told(world, at(12), world.li)
+    told_words = call_and_mark_told(world, at(12), world.li)
+    assert "3月10日 09:00 去王桂芳家" in told_words
 
     follow_up_outcomes.pause_visits(person=world.wang, until=at(9, day=9).date(), by=world.worker, now=at(13))
     follow_up_outcomes.resume_visits(person=world.wang, by=world.worker, now=at(14))
-    assert "3月10日 09:00 去王桂芳家的走访已取消" in call_and_mark_told(world, at(14), world.li)
+    told_words = call_and_mark_told(world, at(14), world.li)
+    assert "3月10日 09:00 去王桂芳家的走访已取消" in told_words
 
 
 def test_unreachable_person_becomes_a_task(world: World) -> None:
@@ -261,6 +274,7 @@ def test_unreachable_person_becomes_a_task(world: World) -> None:
         open_tasks = records_tasks.list_open_tasks(world.worker, now=at(13), only="notifications.unreachable")
         return {task.person.replace("-", "") for task in open_tasks}
 
+    # Li has neither a telephone nor a door; Wang becomes unreachable after three missed calls.
     Person.objects.filter(pk=world.li.pk).update(phone="", place=world.gh, place_path=world.gh.path, household=None)
     drafts = [
         direct_recipients.build_person_addressee(person)

@@ -55,6 +55,7 @@ def create_promised_matter(world: World, speaker: Speaker, now: datetime = NOON)
 
 
 def at(hour: int, minute: int = 0, day: int = 2) -> datetime:
+    """Return a local time on a day of March 2026; a day above 31 runs on into April."""
     return datetime(2026, 3, 1, hour, minute, tzinfo=ZONE) + timedelta(days=day - 1)
 
 
@@ -164,12 +165,11 @@ def test_who_has_no_telephone_is_told_at_her_door_and_who_left_nothing_by_her_sl
     create_promised_matter(world, Speaker(person=world.li))
     create_promised_matter(world, Speaker(name="过路人"))
     phone_callers_number = create_promised_matter(world, Speaker(name="过路人", phone="00000001234"))
-    ways = {
-        recipient["first"]: recipient["way"] for recipient in queries.list_recipients_to_call_or_visit(world.worker)
-    }
+    recipients = queries.list_recipients_to_call_or_visit(world.worker)
+    way_by_number = {recipient["first"]: recipient["way"] for recipient in recipients}
 
-    assert sorted(ways.values()) == [Channel.CALL, Channel.VISIT]
-    assert ways[phone_callers_number] == Channel.CALL
+    assert sorted(way_by_number.values()) == [Channel.CALL, Channel.VISIT]
+    assert way_by_number[phone_callers_number] == Channel.CALL
 
 
 def test_preference_applies_to_pending_notifications_too(world: World, outbox: Path) -> None:
@@ -223,7 +223,9 @@ def test_all_that_is_ready_goes_as_one_text_and_only_once(world: World, outbox: 
     for _minute in range(2):
         delivery.schedule_delivery_if_due(at(8, day=3))
     assert Job.objects.count() == 1
-    assert running.run_next_job(lambda: at(8, day=3)) is not None
+
+    job = running.run_next_job(lambda: at(8, day=3))
+    assert job is not None
 
     (file,) = outbox.iterdir()
     message = json.loads(file.read_text(encoding="utf-8"))
@@ -280,8 +282,12 @@ def test_misspelt_gateway_setting_falls_back_to_a_call(world: World, settings: A
 
 def test_notifications_expire_after_a_month(world: World) -> None:
     create_promised_matter(world, Speaker(person=world.wang))
-    assert actions.expire_stale_notifications(now=NOON + timedelta(days=29)) == 0
-    assert actions.expire_stale_notifications(now=NOON + timedelta(days=31)) == 2
+
+    expired_after_29_days = actions.expire_stale_notifications(now=NOON + timedelta(days=29))
+    expired_after_31_days = actions.expire_stale_notifications(now=NOON + timedelta(days=31))
+
+    assert expired_after_29_days == 0
+    assert expired_after_31_days == 2
     assert not list(queries.list_recipients_to_call_or_visit(world.worker))
 
 
@@ -295,12 +301,20 @@ def test_call_list_hides_phones_and_logs_access_to_phones_and_doors(world: World
 
     assert number in page
     assert world.wang.phone not in page
-    assert world.wang.phone in client.post(f"/desk/told/{number}/phone/").content.decode()
+
+    response = client.post(f"/desk/told/{number}/phone/")
+    assert world.wang.phone in response.content.decode()
     assert Look.objects.filter(subject=world.wang.uuid, field="phone").count() == 1
-    assert client.get("/desk/told/doors.pdf").content.startswith(b"%PDF-")
+
+    response = client.get("/desk/told/doors.pdf")
+    assert response.content.startswith(b"%PDF-")
     assert Look.objects.filter(subject=world.li.uuid, field="door").count() == 1
-    assert client.post(f"/desk/told/{number}/", {"outcome": "told"}).status_code == 302
-    assert client.post(f"/desk/told/{number}/phone/").status_code == 404
+
+    # Once the person is told, the phone is no longer shown.
+    response = client.post(f"/desk/told/{number}/", {"outcome": "told"})
+    assert response.status_code == 302
+    response = client.post(f"/desk/told/{number}/phone/")
+    assert response.status_code == 404
 
     stranger = signed_in("yx-worker", "worker", world.yx)
     assert number not in stranger.get("/desk/told/").content.decode()
@@ -311,7 +325,8 @@ def test_worker_sets_a_preference_at_the_counter(world: World) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
     url = f"/desk/people/{world.wang.uuid}/told/"
 
-    assert client.post(url, {"way": "visit", "address": "", "pace": "once"}).status_code == 302
+    response = client.post(url, {"way": "visit", "address": "", "pace": "once"})
+    assert response.status_code == 302
     assert Wish.objects.get().way == Channel.VISIT
 
     invalid_response = client.post(url, {"way": "email", "address": "x", "pace": "once"})
@@ -328,7 +343,11 @@ def test_rows_are_settled_with_one_press_or_together(world: World) -> None:
     missed_url = f"/desk/told/{first_number}/?outcome=missed"
 
     assert f'formaction="{missed_url}"' in client.get(list_url).text
-    assert client.post(missed_url, {"back": list_url})["Location"] == list_url
+
+    response = client.post(missed_url, {"back": list_url})
+    assert response["Location"] == list_url
     assert "已联系 1 次" in client.get(list_url).text
-    assert client.post(f"/desk/told/?do=told&id={first_number}&id={second_number}").status_code == 302
+
+    response = client.post(f"/desk/told/?do=told&id={first_number}&id={second_number}")
+    assert response.status_code == 302
     assert not list(queries.list_recipients_to_call_or_visit(world.worker))

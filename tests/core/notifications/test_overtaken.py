@@ -28,12 +28,14 @@ def world(db):
 def test_pending_report_drops_its_request_for_evaluation_once_the_matter_closes(world):
     deliver_matter(world, create_matter(world, "灯不亮", Speaker(person=world.wang)))
 
-    assert (
-        list_pending_texts(world.wang, later(days=5))[-1]
-        == "您反映的“楼道灯”，桂花新村物业说已办好：换了。请问解决了吗？期待您的评价。"
-    )
-    assert evaluations.close_evaluation_windows(now=later(days=25)) == 1
-    assert list_pending_texts(world.wang, later(days=25))[-3] == "您反映的“楼道灯”，桂花新村物业说已办好：换了。"
+    *_earlier_texts, report = list_pending_texts(world.wang, later(days=5))
+    assert report == "您反映的“楼道灯”，桂花新村物业说已办好：换了。请问解决了吗？期待您的评价。"
+
+    closed_count = evaluations.close_evaluation_windows(now=later(days=25))
+
+    assert closed_count == 1
+    report = list_pending_texts(world.wang, later(days=25))[-3]  # two more texts have followed it
+    assert report == "您反映的“楼道灯”，桂花新村物业说已办好：换了。"
     assert Notification.objects.get(text__contains="换了").short["news"] == "单位说已办好"
 
 
@@ -41,9 +43,8 @@ def test_a_request_to_assess_does_not_wait_for_the_weekly_digest(world, monkeypa
     monkeypatch.setattr(backends, "find_channel_backend", lambda _way: object())
     Wish.objects.create(person=world.wang, way="email", address="a@example.org", pace="week", set_at=NOON)
     deliver_matter(world, create_matter(world, "灯不亮", Speaker(person=world.wang)))
-    commitment_notification, completion_notification = (
-        Notification.objects.get(text__contains=word) for word in ("换灯", "换了")
-    )
+    commitment_notification = Notification.objects.get(text__contains="换灯")
+    completion_notification = Notification.objects.get(text__contains="换了")
 
     assert commitment_notification.ready_at > commitment_notification.at + timedelta(hours=1)
     assert completion_notification.ready_at == completion_notification.at
@@ -54,7 +55,8 @@ def test_a_candidate_is_not_told_of_her_nomination_once_the_election_is_cancelle
     assert "您已被提名为候选人" in list_pending_texts(world.li, poll.now)[0]
 
     scheduling.cancel_election(reason="社区合并", **poll.how | {"by": SYSTEM})
-    assert ["已取消" in text for text in list_pending_texts(world.li, poll.now)] == [True]
+    (pending_text,) = list_pending_texts(world.li, poll.now)
+    assert "已取消" in pending_text
 
 
 def test_a_helper_is_not_promised_a_call_once_the_time_is_agreed(world, monkeypatch):
@@ -67,4 +69,5 @@ def test_a_helper_is_not_promised_a_call_once_the_time_is_agreed(world, monkeypa
 
     plan = helping.HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
     helping.schedule_help_session(plan=plan, row=help_request, place_path=world.gh.path, **by_and_now)
-    assert [text[:3] for text in list_pending_texts(world.li, NOON)] == ["已约好"]
+    (pending_text,) = list_pending_texts(world.li, NOON)
+    assert pending_text.startswith("已约好")

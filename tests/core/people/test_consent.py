@@ -21,26 +21,32 @@ def test_consent_counts_only_for_its_purpose():
 
 
 def test_consent_for_one_subject_counts_only_for_that_subject():
-    facts = ConsentFacts(agreed=(GivenConsent("photo", NOW - DAY, "GH-2026-000001-1"),))
+    facts = ConsentFacts(agreed=(GivenConsent("photo", NOW - DAY, subject="GH-2026-000001-1"),))
     assert has_valid_consent(facts, "photo", "GH-2026-000001-1", NOW)
     assert not has_valid_consent(facts, "photo", "GH-2026-000002-1", NOW)
     assert not has_valid_consent(facts, "photo", "", NOW)
 
 
 @pytest.mark.parametrize(
-    ("given", "withdrawn", "now", "answer"),
+    ("withdrawn_day", "asked_day", "is_valid"),
     [
-        (0, None, -1, False), (0, None, 0, True), (0, 1, 0, True), (0, 1, 1, False), (0, 1, 2, False), (0, 0, 0, False),
+        pytest.param(None, -1, False, id="before_it_is_given"),
+        pytest.param(None, 0, True, id="when_it_is_given"),
+        pytest.param(1, 0, True, id="before_the_withdrawal"),
+        pytest.param(1, 1, False, id="at_the_withdrawal"),
+        pytest.param(1, 2, False, id="after_the_withdrawal"),
+        pytest.param(0, 0, False, id="withdrawn_at_once"),
     ],
-)  # fmt: skip
-def test_consent_is_valid_from_being_given_until_withdrawn(given, withdrawn, now, answer):
-    withdrawn_at = None if withdrawn is None else NOW + withdrawn * DAY
-    consent = GivenConsent("photo", NOW + given * DAY, withdrawn_at=withdrawn_at)
+)
+def test_consent_is_valid_from_being_given_until_withdrawn(withdrawn_day, asked_day, is_valid):
+    """Days are counted from the one on which the consent is given."""
+    withdrawn_at = None if withdrawn_day is None else NOW + withdrawn_day * DAY
+    consent = GivenConsent("photo", NOW, withdrawn_at=withdrawn_at)
 
-    assert has_valid_consent(ConsentFacts(agreed=(consent,)), "photo", "", NOW + now * DAY) is answer
+    assert has_valid_consent(ConsentFacts(agreed=(consent,)), "photo", "", NOW + asked_day * DAY) is is_valid
 
 
-def test_given_again_after_a_withdrawal():
+def test_consent_given_again_after_a_withdrawal_is_valid():
     withdrawn_consent = GivenConsent("photo", NOW - 9 * DAY, withdrawn_at=NOW - 5 * DAY)
     assert has_valid_consent(ConsentFacts(agreed=(withdrawn_consent, PHOTO_CONSENT)), "photo", "", NOW)
 
@@ -53,31 +59,42 @@ def test_birth_year_alone_may_mean_under_fourteen(year, child):
 
 
 def build_mothers_delegation(purposes=("photo",), start=-30, end=None):
-    day = NOW.date()
-    return DelegationTerms("mother", frozenset(purposes), day + start * DAY, None if end is None else day + end * DAY)
+    """`start` and `end` are days from today."""
+    today = NOW.date()
+    ends_on = None if end is None else today + end * DAY
+    return DelegationTerms("mother", frozenset(purposes), starts_on=today + start * DAY, ends_on=ends_on)
 
 
 def test_a_child_needs_her_guardian():
+    def is_valid_for_child(consent, entrusted=()):
+        facts = ConsentFacts(birth_year=2015, agreed=(consent,), entrusted=entrusted)
+        return has_valid_consent(facts, "photo", "", NOW)
+
+    to_mother = (build_mothers_delegation(),)
     by_mother = GivenConsent("photo", NOW - DAY, given_by="mother")
-
-    assert not has_valid_consent(ConsentFacts(2015, (PHOTO_CONSENT,)), "photo", "", NOW)
-    assert not has_valid_consent(ConsentFacts(2015, (PHOTO_CONSENT,), (build_mothers_delegation(),)), "photo", "", NOW)
-    assert has_valid_consent(ConsentFacts(2015, (by_mother,), (build_mothers_delegation(),)), "photo", "", NOW)
-    assert not has_valid_consent(ConsentFacts(2015, (by_mother,)), "photo", "", NOW)
-
     by_aunt = GivenConsent("photo", NOW - DAY, given_by="aunt")
-    assert not has_valid_consent(ConsentFacts(2015, (by_aunt,), (build_mothers_delegation(),)), "photo", "", NOW)
+
+    assert not is_valid_for_child(PHOTO_CONSENT)
+    assert not is_valid_for_child(PHOTO_CONSENT, entrusted=to_mother)
+    assert is_valid_for_child(by_mother, entrusted=to_mother)
+    assert not is_valid_for_child(by_mother)
+    assert not is_valid_for_child(by_aunt, entrusted=to_mother)
 
 
 @pytest.mark.parametrize(
-    ("purposes", "start", "end", "answer"),
+    ("purposes", "start", "end", "is_valid"),
     [
-        (("words",), -30, None, False), (("words", "photo"), -30, None, True), (("photo",), -1, None, True),
-        (("photo",), 0, None, False), (("photo",), -30, -1, True), (("photo",), -30, -2, False),
+        pytest.param(("words",), -30, None, False, id="another_purpose"),
+        pytest.param(("words", "photo"), -30, None, True, id="among_its_purposes"),
+        pytest.param(("photo",), -1, None, True, id="on_its_first_day"),
+        pytest.param(("photo",), 0, None, False, id="before_its_first_day"),
+        pytest.param(("photo",), -30, -1, True, id="on_its_last_day"),
+        pytest.param(("photo",), -30, -2, False, id="after_its_last_day"),
     ],
-)  # fmt: skip
-def test_a_delegation_covers_purposes_and_days(purposes, start, end, answer):
-    consent = GivenConsent("photo", NOW - DAY, given_by="mother")
-    facts = ConsentFacts(1944, (consent,), (build_mothers_delegation(purposes, start, end),))
+)
+def test_a_delegation_covers_purposes_and_days(purposes, start, end, is_valid):
+    yesterdays_consent = GivenConsent("photo", NOW - DAY, given_by="mother")
+    delegation = build_mothers_delegation(purposes, start, end)
+    facts = ConsentFacts(birth_year=1944, agreed=(yesterdays_consent,), entrusted=(delegation,))
 
-    assert has_valid_consent(facts, "photo", "", NOW) is answer
+    assert has_valid_consent(facts, "photo", "", NOW) is is_valid

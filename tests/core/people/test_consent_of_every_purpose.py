@@ -93,12 +93,16 @@ def test_a_delegate_agrees_only_inside_her_days(town, purpose):
     son = add_resident(town, "王小明", birth_year=1970)
     period = {"starts_on": TODAY + timedelta(days=1), "ends_on": TODAY + timedelta(days=2)}
     actions.create_delegation(principal=wang, delegate=son, purposes=[purpose], by=town.worker, now=NOW, **period)
-    for day, is_allowed in ((0, False), (1, True), (2, True), (3, False)):
-        if is_allowed:
-            assert give_consent(wang, purpose, town, given_by=son, now=later(days=day))
-        else:
-            with pytest.raises(Refusal):
-                give_consent(wang, purpose, town, given_by=son, now=later(days=day))
+
+    with pytest.raises(Refusal):
+        give_consent(wang, purpose, town, given_by=son, now=later(days=0))
+
+    for day in (1, 2):
+        consent = give_consent(wang, purpose, town, given_by=son, now=later(days=day))
+        assert consent
+
+    with pytest.raises(Refusal):
+        give_consent(wang, purpose, town, given_by=son, now=later(days=3))
 
 
 def test_every_purpose_may_be_entrusted(town, purpose):

@@ -21,7 +21,8 @@ def test_somebody_who_left_is_brought_back_under_her_old_record(street):
     open_record(street, "贺敏", "left/").submit()
 
     question = type_resident(street, name="贺敏", door="3-601")
-    question.submit(**question.choose("贺敏 · 3幢102 · 1950 年生 · 已迁出")).submit()
+    preview = question.submit(**question.choose("贺敏 · 3幢102 · 1950 年生 · 已迁出"))
+    preview.submit()
 
     person = get_person("贺敏")
     assert (person.left_on, person.place.name) == (None, "3幢601")
@@ -41,8 +42,8 @@ def test_another_communitys_resident_is_asked_for_without_her_details(street):
     import_list(street, "姓名,门牌,出生年份,电话\n甄一心,1-101,1950,13800000001\n", "neighbour")
 
     question = type_resident(street, name="甄一心", door="3-601", birth_year="1950")
-    source = question.response.text
-    assert not any(detail in source for detail in ("银杏", "1幢101", "138****", str(get_person("甄一心").uuid)))
+    for detail in ("银杏", "1幢101", "138****", str(get_person("甄一心").uuid)):
+        assert detail not in question.response.text
     question.submit(**question.choose("本街道其他社区的居民"))
 
     review = street.open(f"/desk/people/reviews/{RecordReview.objects.get().uuid}/", "neighbour")
@@ -100,7 +101,9 @@ def test_a_sign_up_of_somebody_who_moved_away_does_not_become_a_guest_unasked(st
     preview = paste_sign_ups(street, "1. 贺敏\n2. 高立群")
 
     assert "档案显示“贺敏”已迁出" in preview.text
-    assert "请为“贺敏”选择对应的人员。" in preview.send().text
+
+    refusal_page = preview.send()
+    assert "请为“贺敏”选择对应的人员。" in refusal_page.text
     assert not SignUp.objects.exists()
 
 
@@ -121,4 +124,5 @@ def test_a_sign_up_of_another_communitys_resident_is_asked_about_without_her_det
     preview = paste_sign_ups(street, "1. 甄一心 13800000001")
 
     assert "档案显示“甄一心”是其他社区的居民" in preview.text
-    assert not any(detail in preview.response.text for detail in ("银杏", "1幢101", str(get_person("甄一心").uuid)))
+    for detail in ("银杏", "1幢101", str(get_person("甄一心").uuid)):
+        assert detail not in preview.response.text

@@ -8,7 +8,10 @@ from datetime import date, timedelta
 import pytest
 from django.http import Http404
 
+from mulin.core.access.actions import create_staff_login, disable_login
+from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.actions import appoint_to_office
 from mulin.core.people import actions, personal_data, queries
 from mulin.core.people.actions.data_requests import ANSWER_DAYS, Correction
 from mulin.core.people.models import DataRequest, Person
@@ -56,19 +59,25 @@ def test_a_request_has_a_number_a_due_day_and_an_entry_without_her_name(town, wa
 
 
 def test_resubmitted_form_creates_one_request(town, wang):
-    assert create_request(wang, town.worker, key="k").pk == create_request(wang, town.worker, key="k").pk
+    first_request = create_request(wang, town.worker, key="k")
+    repeated_request = create_request(wang, town.worker, key="k")
+
+    assert repeated_request.pk == first_request.pk
     assert DataRequest.objects.count() == 1
 
 
 def test_only_the_person_or_her_workers_may_create_a_request(town, wang):
     herself = Viewer(ref="login:w", person=str(wang.uuid))
 
-    assert create_request(wang, herself, proof="card", channel="card").pk
+    own_request = create_request(wang, herself, proof="card", channel="card")
+    assert own_request.pk
     assert Entry.objects.latest("seq").on_behalf_of == ""
 
     with pytest.raises(Refusal):
         create_request(wang, herself, proof="identity")
-    for other_viewer in (town.stranger, Viewer(), Viewer(ref="login:x", person=str(add_resident(town, "李四").uuid))):
+
+    neighbour = Viewer(ref="login:x", person=str(add_resident(town, "李四").uuid))
+    for other_viewer in (town.stranger, Viewer(), neighbour):
         with pytest.raises(Http404):
             create_request(wang, other_viewer)
 
@@ -82,9 +91,9 @@ def test_request_without_valid_proof_is_refused(town, wang):
 
 def test_delegate_needs_a_current_delegation_for_data_rights(town, wang):
     son = add_resident(town, "王小明")
-    for proof, delegate in (("delegate", son), ("identity", son)):
+    for proof in ("delegate", "identity"):
         with pytest.raises(Refusal):
-            create_request(wang, town.worker, proof=proof, delegate=delegate)
+            create_request(wang, town.worker, proof=proof, delegate=son)
 
     delegation_args = {"starts_on": TODAY, "ends_on": TODAY + timedelta(days=3), "by": town.worker, "now": NOW}
     actions.create_delegation(principal=wang, delegate=son, purposes=["voice"], **delegation_args)
@@ -110,7 +119,8 @@ def test_a_child_needs_her_guardian(town):
         principal=child, delegate=mother, purposes=["rights"], starts_on=TODAY, by=town.worker, now=NOW
     )
 
-    assert create_request(child, town.worker, proof="delegate", delegate=mother).delegate == mother
+    data_request = create_request(child, town.worker, proof="delegate", delegate=mother)
+    assert data_request.delegate == mother
 
 
 def test_the_copy_is_given_once_and_that_is_an_entry(town, wang):
@@ -147,7 +157,8 @@ def test_a_correction_is_done_as_she_says(town, wang, field, right, stored):
 
 
 def test_a_wrong_address_is_put_right(town, wang):
-    data_request = create_request(wang, town.worker, "correction", wrong=Correction("address", "3-201", "4-502"))
+    correction = Correction("address", wrong="3-201", right="4-502")
+    data_request = create_request(wang, town.worker, "correction", wrong=correction)
     actions.grant_correction_request(request=data_request, by=town.worker, now=NOW)
     wang.refresh_from_db()
 
@@ -155,7 +166,8 @@ def test_a_wrong_address_is_put_right(town, wang):
 
 
 def test_a_correction_that_cannot_be_stored_changes_nothing(town, wang):
-    data_request = create_request(wang, town.worker, "correction", wrong=Correction("birth_year", "", "一九四五"))
+    correction = Correction("birth_year", wrong="", right="一九四五")
+    data_request = create_request(wang, town.worker, "correction", wrong=correction)
     with pytest.raises(Refusal):
         actions.grant_correction_request(request=data_request, by=town.worker, now=NOW)
 
@@ -165,7 +177,7 @@ def test_a_correction_that_cannot_be_stored_changes_nothing(town, wang):
     assert list_entry_verbs(data_request) == ["rights.asked"]
 
     with pytest.raises(Refusal):
-        create_request(wang, town.worker, "correction", wrong=Correction("phone", "x", " "))
+        create_request(wang, town.worker, "correction", wrong=Correction("phone", wrong="x", right=" "))
 
     with pytest.raises(Refusal):
         create_request(wang, town.worker, "correction")
@@ -199,15 +211,16 @@ def test_erasure_needs_its_permission_and_does_what_the_preview_showed(town, wan
     with pytest.raises(Http404):
         actions.grant_erasure_request(request=data_request, by=town.worker, now=NOW)
 
+    # For each store: whether anything goes, and the reasons for what stays.
     previewed = {
         part.holding.name: (part.goes, list(part.stays)) for part in personal_data.preview_person_erasure(wang)
     }
     results = actions.grant_erasure_request(request=data_request, by=town.secretary, now=NOW)
-    erased = {
-        part.holding.name: (part.done.gone > 0, [reason for _count, reason in part.done.kept])
-        for part in results
-        if part.done != personal_data.ErasureResult(0)
-    }
+    erased = {}
+    for part in results:
+        if part.done != personal_data.ErasureResult(gone=0):
+            reasons_for_keeping = [reason for _count, reason in part.done.kept]
+            erased[part.holding.name] = (part.done.gone > 0, reasons_for_keeping)
 
     assert erased == previewed, "what was shown before is what was done"
     assert not Person.objects.filter(pk=wang.pk).exists()
@@ -239,9 +252,6 @@ def test_consent_given_as_a_delegate_ends_when_the_delegate_is_erased(town, wang
 
 
 def test_who_works_here_is_not_erased_before_the_login_is_closed(town, wang):
-    from mulin.core.access.actions import create_staff_login, disable_login
-    from mulin.core.access.models import Login
-
     login = create_staff_login(username="wang", display_name="王", place=town.gh, person=wang, by=SYSTEM, now=NOW)
     data_request = create_request(wang, town.worker, "erasure")
     with pytest.raises(Refusal):
@@ -254,8 +264,6 @@ def test_who_works_here_is_not_erased_before_the_login_is_closed(town, wang):
 
 
 def test_an_office_that_is_held_stays_and_one_that_ended_goes(town, wang):
-    from mulin.core.groups.actions import appoint_to_office
-
     current_office = appoint_to_office(
         group=town.committee, title="委员", person=wang, starts_on=date(2025, 1, 1), by=SYSTEM, now=NOW
     )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import date
+from urllib.parse import urlsplit
 
 import pytest
 
@@ -130,7 +131,8 @@ def test_values_are_typed_and_unknown_is_none(world: World, roll: Roll) -> None:
     people = [roll["wu"], roll["lu"], roll["jiang"]]
     values = facts.load_fact_values(people, expected, viewer=world.worker, day=DAY, now=NOON)
 
-    assert {key: [values[person.pk][key] for person in people] for key in expected} == expected
+    for key, expected_values in expected.items():
+        assert [values[person.pk][key] for person in people] == expected_values, key
     assert sorted(Look.objects.values_list("field", flat=True)) == ["identity"] * 3 + ["marks"] * 3
 
 
@@ -148,10 +150,11 @@ def test_the_number_of_queries_is_fixed(world: World, roll: Roll) -> None:
 def test_without_permission_a_fact_is_not_offered_read_or_filtered(roll: Roll) -> None:
     keys = ["id_number", "ethnicity", "phone", "mark", "mark.alone"]
 
-    assert not {fact.key for fact in facts.list_facts(STEWARD)} & set(keys)
-    assert facts.load_fact_values([roll["shen91"]], keys, viewer=STEWARD, now=NOON) == {
-        roll["shen91"].pk: dict.fromkeys(keys)
-    }
+    offered_keys = {fact.key for fact in facts.list_facts(STEWARD)}
+    assert offered_keys.isdisjoint(keys)
+
+    values = facts.load_fact_values([roll["shen91"]], keys, viewer=STEWARD, now=NOON)
+    assert values == {roll["shen91"].pk: dict.fromkeys(keys, None)}
 
     for query in ("mark=alone", "mark.alone=no", "also=mark:dibao", "ethnicity=汉族"):
         with pytest.raises(Refusal, match="无权"):
@@ -161,7 +164,11 @@ def test_without_permission_a_fact_is_not_offered_read_or_filtered(roll: Roll) -
 
 def test_people_outside_the_viewers_permission_are_uncounted(world: World, roll: Roll) -> None:
     worker_and_steward = Viewer(ref=world.worker.ref, grants=(*world.worker.grants, *STEWARD.grants))
-    assert run_selection(roll, worker_and_steward, "mark=alone&on=2026-06-30") == ("shen68 shen91", "xu")
+
+    matching, uncounted = run_selection(roll, worker_and_steward, "mark=alone&on=2026-06-30")
+
+    assert matching == "shen68 shen91"
+    assert uncounted == "xu"
     assert sorted(Look.objects.values_list("subject", flat=True)) == sorted([roll["shen68"].uuid, roll["shen91"].uuid])
 
 
@@ -181,7 +188,7 @@ def test_a_household_has_its_heads_values_and_its_members_marks(world: World, ro
 
     keys = ["name", "household_size", "mark.disabled", "mark"]
     values = facts.load_household_values(households, keys, viewer=world.clerk, day=DAY, now=NOON)
-    assert [list(map(household_values.get, keys)) for household_values in values.values()] == [
+    assert [[household_values.get(key) for key in keys] for household_values in values.values()] == [
         ["周德明", 3, True, "低保、残疾"],
         ["许文彬", None, None, "独居"],
     ]
@@ -239,9 +246,9 @@ def test_the_nearest_grid_counts_and_who_has_no_door_is_uncounted(world: World, 
     assert run_selection(roll, world.clerk, "grid=none") == ("long xu", "")
 
     dibao_selection = Selection((Condition("grid", (str(first_grid.uuid),)), Condition("mark.dibao", ("yes",))), DAY)
-    assert [
-        dibao_selection.run(world.worker, NOON).count(households=by_household).number for by_household in (False, True)
-    ] == [4, 2]
+    dibao_result = dibao_selection.run(world.worker, NOON)
+    assert dibao_result.count(households=False).number == 4
+    assert dibao_result.count(households=True).number == 2
 
     with pytest.raises(Refusal, match="没有该选项"):
         run_selection(roll, world.stranger, f"grid={first_grid.uuid}")
@@ -253,9 +260,8 @@ def test_an_own_column_is_a_fact_of_its_community(world: World, roll: Roll) -> N
 
     assert facts.find_fact_by_heading("寄存钥匙", facts.list_facts(world.stranger)) is None
     assert facts.find_fact_by_heading("寄存钥匙", facts.list_facts(world.worker)) is not None
-    assert facts.load_fact_values([roll["lu"]], ["mark.keys"], viewer=world.worker, now=NOON) == {
-        roll["lu"].pk: {"mark.keys": "在102"}
-    }
+    values = facts.load_fact_values([roll["lu"]], ["mark.keys"], viewer=world.worker, now=NOON)
+    assert values == {roll["lu"].pk: {"mark.keys": "在102"}}
     assert run_selection(roll, world.clerk, "mark.keys=yes") == ("lu", "xu")
 
     MarkKind.objects.filter(pk=kind.pk).update(retired_at=NOON)
@@ -266,7 +272,7 @@ def test_an_own_column_is_a_fact_of_its_community(world: World, roll: Roll) -> N
 def test_selection_round_trips_through_its_url(world: World) -> None:
     selection = Selection(day=DAY).with_conditions(Condition.between("age", 60, None), Condition.between("age", 80, 89))
     assert selection.url == "/desk/people/?age=60..&also=age%3A80..89&on=2026-06-30"
-    assert Selection.from_query(selection.url.partition("?")[2]) == selection
+    assert Selection.from_query(urlsplit(selection.url).query) == selection
     assert selection.run(world.worker, NOON).describe() == "年龄：60 岁及以上；年龄：80 至 89 岁；截至 2026-06-30"
 
 

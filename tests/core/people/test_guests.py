@@ -28,7 +28,9 @@ def get_or_create_guest(name="马兰", phone=PHONE, path="BG/GH/"):
 def test_guest_is_found_again_by_name_and_phone_but_not_by_name_alone(world):
     guest = get_or_create_guest(path=world.door.path)
     assert (guest.guest, guest.place, guest.household) == (True, world.gh, None)
-    assert get_or_create_guest(" 马 兰", "+86 138-0000-1234") == guest
+
+    same_guest = get_or_create_guest(" 马 兰", "+86 138-0000-1234")
+    assert same_guest == guest
 
     others = [
         get_or_create_guest(phone=""),
@@ -42,11 +44,13 @@ def test_guest_is_found_again_by_name_and_phone_but_not_by_name_alone(world):
 
 def test_a_resident_of_that_name_and_number_is_no_guest(world):
     Person.objects.filter(pk=world.wang.pk).update(phone=PHONE)
-    assert get_or_create_guest("王桂芳", path="BG/YX/") == world.wang
+    found_person = get_or_create_guest("王桂芳", path="BG/YX/")
+    assert found_person == world.wang
 
     guest = get_or_create_guest("李师傅", "13900001111")
     actions.merge_people(keep=world.li, other=guest, by=SYSTEM, now=timezone.now())
-    assert get_or_create_guest("李师傅", "13900001111") == world.li
+    found_person = get_or_create_guest("李师傅", "13900001111")
+    assert found_person == world.li
 
 
 @pytest.mark.parametrize(("name", "phone"), [(" ", PHONE), ("马兰", "12ab")])
@@ -80,11 +84,12 @@ def test_guest_is_visible_only_to_her_community(world):
 
 
 def test_a_worker_adds_her_telephone_and_rules_out_a_namesake(world):
-    guest = get_or_create_guest("王桂芳", "")
+    guest = get_or_create_guest("王桂芳", phone="")
     desk = signed_in("gh-worker", "worker", world.gh)
     desk.post(f"/desk/people/guests/{guest.uuid}/edit/", {"name": "王桂芳", "phone": PHONE})
 
-    assert get_or_create_guest("王桂芳") == guest
+    same_guest = get_or_create_guest("王桂芳", phone=PHONE)
+    assert same_guest == guest
     assert len(tasks.list_open_tasks(world.worker, now=timezone.now(), only="people.guest")) == 1
 
     page = desk.post(f"/desk/people/{guest.uuid}/different/?other={world.wang.uuid}", follow=True)
@@ -97,7 +102,8 @@ def test_she_is_erased_at_her_request(world):
     desk = signed_in("gh-worker", "worker", world.gh)
     form_data = {"kind": "erasure", "proof": "known", "channel": "counter", "key": "k" * 32}
 
-    assert desk.post(f"/desk/people/{guest.uuid}/rights/", form_data, follow=True).status_code == 200
+    response = desk.post(f"/desk/people/{guest.uuid}/rights/", form_data, follow=True)
+    assert response.status_code == 200
 
     actions.grant_erasure_request(request=DataRequest.objects.get(), by=world.clerk, now=timezone.now())
     assert not Person.records.filter(pk=guest.pk).exists()
