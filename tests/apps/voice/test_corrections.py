@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from datetime import date, timedelta
+from datetime import date, datetime, timedelta
 
 import pytest
 from django.http import Http404
@@ -41,7 +41,9 @@ from mulin.core.records.models import Attachment, Entry, Sealed
 from mulin.core.refusals import Changed, Refusal
 from tests.world import NOON, World, build_jpeg, later
 
-SEVEN_DAYS = end_of_day(date(2026, 3, 9))
+SEVEN_DAYS = end_of_day(date(2026, 3, 9))  # the deadline of an ordinary matter that was reported at NOON
+ANY_UNIT = "u"  # what the number of every notification to a unit begins with
+ANYBODY = ""
 
 
 def record_report(world: World, photos: tuple[Photo, ...] = ()) -> str:
@@ -76,6 +78,7 @@ def ring_speaker(world: World, number: str, hours: float) -> None:
 
 
 def read_pending(recipient: str) -> str:
+    """Join the texts of the pending notifications to a voice's speaker (by its number), to ANY_UNIT or to ANYBODY."""
     pending_notifications = Notification.objects.filter(done_at=None, number__startswith=recipient).order_by("pk")
     return "".join(pending_notifications.values_list("text", flat=True))
 
@@ -114,7 +117,8 @@ def test_a_wrong_referral_goes_back_to_waiting(world: World) -> None:
 
     assert voice.state == "waiting"
     assert read_pending(number) == "您3月2日反映的事，此前处理有误，社区将重新办理。"
-    assert "供电所" not in "".join(line.text for line in build_speaker_page(voice, now=later(hours=2)).story)
+    story = build_speaker_page(voice, now=later(hours=2)).story
+    assert "供电所" not in "".join(line.text for line in story)
     assert_verifies()
 
 
@@ -132,6 +136,7 @@ def test_the_second_of_two_corrections_from_one_version_is_refused(world: World)
     number = record_report(world)
     intake.answer_voice_directly(number=number, text="周三", by=world.worker, now=NOON)
     arguments = {"number": number, "reason": "错了", "based_on": "1", "now": later(hours=1)}
+    # The same key twice is one request sent again, which is harmless.
     voice_corrections.correct_voice_ending(text="周四", by=world.worker, key="once", **arguments)
     voice_corrections.correct_voice_ending(text="周四", by=world.worker, key="once", **arguments)
 
@@ -141,10 +146,9 @@ def test_the_second_of_two_corrections_from_one_version_is_refused(world: World)
 
 
 def test_staff_must_give_a_reason(world: World) -> None:
+    number = record_report(world)
     with pytest.raises(Refusal, match="更正原因"):
-        voice_corrections.correct_voice_phone(
-            number=record_report(world), phone="13800000002", by=world.worker, now=NOON
-        )
+        voice_corrections.correct_voice_phone(number=number, phone="13800000002", by=world.worker, now=NOON)
 
 
 @pytest.mark.parametrize("heard", [False, True])
@@ -152,7 +156,7 @@ def test_a_result_taken_back_restores_the_deadline(world: World, *, heard: bool)
     number = open_matter(world)
     report_result(world, number)
     if heard:
-        ring_speaker(world, number, 2)
+        ring_speaker(world, number, hours=2)
     matter = matter_corrections.take_back_unit_result(
         number=number, report="delivered_0", reason="报到了别的事上", by=world.unit, now=later(days=3)
     )
@@ -170,15 +174,15 @@ def test_a_result_taken_back_restores_the_deadline(world: World, *, heard: bool)
 def test_a_result_can_be_reported_again_after_it_was_taken_back(world: World) -> None:
     number = open_matter(world)
     unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=NOON)
-    for nth in range(2):
-        report_result(world, number, hours=2 * nth + 1)
+    for report, reported_hour in (("delivered_0", 1), ("delivered_1", 3)):
+        report_result(world, number, hours=reported_hour)
         matter = matter_corrections.take_back_unit_result(
-            number=number, report=f"delivered_{nth}", reason="报错", by=world.worker, now=later(hours=2 * nth + 2)
+            number=number, report=report, reason="报错", by=world.worker, now=later(hours=reported_hour + 1)
         )
         assert (matter.phase, matter.due_at) == ("promised", end_of_day(date(2026, 3, 5)))
         assert Commitment.objects.get().delivered_at is None
 
-    assert "社区已撤回" in read_pending("u")
+    assert "社区已撤回" in read_pending(ANY_UNIT)
 
     assert_verifies()
 
@@ -198,16 +202,17 @@ def test_cannot_be_done_taken_back_revives_commitment_and_pause(world: World) ->
 
     assert Commitment.objects.get().dropped_at is None
     matter = deadlines.resume_matter_clock(number=number, by=world.worker, now=later(days=1))
-    assert matter.due_at == end_of_day(date(2026, 3, 6))
+    assert matter.due_at == end_of_day(date(2026, 3, 6))  # the promised day, plus one day of pause
     assert_verifies()
 
 
 def test_whoever_heard_only_of_the_closing_is_told_that_the_result_was_wrong(world: World) -> None:
     number = open_matter(world)
     report_result(world, number)
+    # The message about the result lapses, and the speaker is reached only after the matter has closed.
     Notification.objects.update(done_at=later(days=1), outcome=Notification.Outcome.LAPSED)
     evaluations.close_evaluation_windows(now=later(days=20))
-    ring_speaker(world, number, 20 * 24 + 1)
+    ring_speaker(world, number, hours=20 * 24 + 1)
 
     matter_corrections.take_back_unit_result(
         number=number, report="delivered_0", reason="报错", by=world.worker, now=later(days=21)
@@ -216,8 +221,10 @@ def test_whoever_heard_only_of_the_closing_is_told_that_the_result_was_wrong(wor
     assert "有误" in read_pending(number)
 
 
-@pytest.mark.parametrize("promised", [False, True])
-def test_the_newspaper_does_not_tell_a_result_that_was_taken_back(world: World, *, promised: bool) -> None:
+@pytest.mark.parametrize(("promised", "expected_decks"), [(False, []), (True, ["桂花新村物业承诺3月9日前办好"])])
+def test_the_newspaper_does_not_tell_a_result_that_was_taken_back(
+    world: World, *, promised: bool, expected_decks: list[str]
+) -> None:
     number = open_matter(world)
     if promised:
         unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 9), by=world.unit, now=NOON)
@@ -229,7 +236,7 @@ def test_the_newspaper_does_not_tell_a_result_that_was_taken_back(world: World, 
     stories = news.build_voice_news(NewsPeriod(world.gh.path, later(days=-1), later(days=1)))
 
     decks = [story.deck for story in stories if story.key == f"matter:{number}"]
-    assert decks == (["桂花新村物业承诺3月9日前办好"] if promised else [])
+    assert decks == expected_decks
 
 
 def test_result_cannot_be_taken_back_after_it_was_evaluated(world: World) -> None:
@@ -270,7 +277,9 @@ def test_a_corrected_result_replaces_text_and_photo(world: World, client: Client
     assert "已更正办理情况" in page
     assert not re.search("水管|贴错了", page + read_pending(number))
     assert "说已办好：灯换好了。请问解决了吗？" in read_pending(number)
-    assert client.get(re.findall(r'<img src="(/photo[^"]+)"', page)[0]).status_code == 200
+
+    new_photo_url = re.findall(r'<img src="(/photo[^"]+)"', page)[0]
+    assert client.get(new_photo_url).status_code == 200
     assert client.get(f"/photo/{wrong_photo.uuid}/").status_code == 404
     assert_verifies()
 
@@ -284,28 +293,35 @@ def test_raised_urgency_counts_from_now_and_brings_the_promise_forward(world: Wo
 
     assert (matter.klass, matter.due_at) == ("danger", later(days=1, hours=2))
     assert Commitment.objects.get().due_on == date(2026, 3, 3)
-    assert "有危险" in read_pending("u")
+    assert "有危险" in read_pending(ANY_UNIT)
     assert "有危险" in read_pending(number)
 
     matter = matter_corrections.correct_matter_urgency(
         number=number, klass="ordinary", reason="点错了", by=world.worker, now=later(days=1, minutes=1)
     )
     assert matter.due_at == end_of_day(date(2026, 3, 20))
-    assert "有危险" not in read_pending("")
+    assert "有危险" not in read_pending(ANYBODY)
     assert_verifies()
 
 
-@pytest.mark.parametrize(("hours", "was_late"), [(1, False), (3, True)])
-def test_lowered_urgency_keeps_having_been_late(world: World, hours: int, *, was_late: bool) -> None:
-    number = open_matter(world, "danger")
+@pytest.mark.parametrize(
+    ("hours", "was_late", "answer_due"),
+    [(1, False, SEVEN_DAYS), (3, True, NOON + timedelta(hours=2))],
+    ids=["within_two_hours", "after_two_hours"],
+)
+def test_lowered_urgency_keeps_having_been_late(
+    world: World, hours: int, *, was_late: bool, answer_due: datetime
+) -> None:
+    number = open_matter(world, klass="danger")
     matter = matter_corrections.correct_matter_urgency(
         number=number, klass="ordinary", reason="只是灯", by=world.worker, now=later(hours=hours)
     )
     assert matter.due_at == SEVEN_DAYS
 
     report_result(world, number, hours=4)
-    assert Round.objects.get().answer_due == (NOON + timedelta(hours=2) if was_late else SEVEN_DAYS)
-    assert Matter.objects.filter(match_matter_flag("was_late", world.worker, later(hours=5))).exists() == was_late
+    assert Round.objects.get().answer_due == answer_due
+    once_late_matters = Matter.objects.filter(match_matter_flag("was_late", world.worker, later(hours=5)))
+    assert once_late_matters.exists() == was_late
     assert ("更正前已逾期" in read_public_history()) == was_late
     assert_verifies()
 
@@ -313,7 +329,7 @@ def test_lowered_urgency_keeps_having_been_late(world: World, hours: int, *, was
 def test_what_went_to_the_wrong_phone_is_sent_again(world: World) -> None:
     number = open_matter(world)
     report_result(world, number)
-    ring_speaker(world, number, 2)
+    ring_speaker(world, number, hours=2)
     assert read_pending(number) == ""
 
     slip = Viewer(slips=frozenset({number}))
@@ -321,7 +337,7 @@ def test_what_went_to_the_wrong_phone_is_sent_again(world: World) -> None:
     assert voice.telephone == "13800000002"
     assert read_pending(number).count("请问解决了吗？") == 1
     assert not Notification.objects.filter(outcome="told").exists()
-    assert "1380000000" not in read_register()
+    assert "1380000000" not in read_register()  # what both the wrong and the right number begin with
 
     intake.withdraw_voice(number=number, forget=True, by=slip, now=later(hours=4))
     assert not Sealed.objects.filter(text__contains="1380000000").exists()
@@ -337,11 +353,11 @@ def test_replaced_photo_is_hidden_from_the_unit_until_it_is_erased(world: World)
     )
 
     supplements = load_locations_and_supplements(Matter.objects.get(), staff=False).added
-    assert [attachment.uuid for supplement in supplements for attachment in supplement.photos] == [
-        Attachment.objects.latest("pk").uuid
-    ]
+    new_photo = Attachment.objects.latest("pk")
+    shown_uuids = [photo.uuid for supplement in supplements for photo in supplement.photos]
+    assert shown_uuids == [new_photo.uuid]
     assert Voice.objects.get().state == "linked"
-    assert "反映人的照片已更正" in read_pending("u")
+    assert "反映人的照片已更正" in read_pending(ANY_UNIT)
 
     intake.withdraw_voice(number=number, forget=True, by=slip, now=later(hours=2))
     assert not Attachment.objects.exists()
@@ -355,7 +371,7 @@ def test_a_second_unit_does_its_part_while_the_first_stays_responsible(world: Wo
     number = open_matter(world)
     arguments = {"number": number, "unit": world.water, "now": later(hours=1)}
     assistance.add_assisting_unit(text="查水管", by=world.worker, **arguments)
-    assert "请贵单位协办" in read_pending("u")
+    assert "请贵单位协办" in read_pending(ANY_UNIT)
     assert list_task_names(world.water_unit) == ["voice.assist"]
     assert list_unit_matters((world.water.pk,)).count() == 1
     with pytest.raises(Http404):
@@ -386,6 +402,6 @@ def test_a_second_unit_taken_off_loses_the_matter(world: World) -> None:
     assistance.add_assisting_unit(text="查水管", **arguments)
     assistance.remove_assisting_unit(text="选错了", **arguments)
 
-    assert read_pending("u") == ""
+    assert read_pending(ANY_UNIT) == ""
     assert not list_unit_matters((world.water.pk,)).exists()
     assert_verifies()

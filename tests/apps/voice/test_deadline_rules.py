@@ -1,4 +1,7 @@
-"""The arithmetic of clocks, with the days written out. 2 March 2026 is a Monday."""
+"""The arithmetic of clocks, with the days written out.
+
+A moment such as "02T23:30" is a day of March 2026 and a local time. 2 March is a Monday.
+"""
 
 from __future__ import annotations
 
@@ -33,16 +36,17 @@ def test_allowance_is_added_to_the_start(start, allowance, end):
 
 
 def test_a_midnight_belongs_to_the_day_it_ends():
-    assert [to_deadline_day(build_march_moment(end)).day for end in ("10T00:00", "10T00:00:00.000001")] == [9, 10]
+    assert to_deadline_day(build_march_moment("10T00:00")).day == 9
+    assert to_deadline_day(build_march_moment("10T00:00:00.000001")).day == 10
 
 
 def test_pause_counts_its_first_and_last_day_but_not_the_day_it_is_broken_off():
-    assert [deadlines.count_pause_days(build_march_moment("03T00:30"), date(2026, 3, day)) for day in (3, 5)] == [1, 3]
-    elapsed_days = [
-        deadlines.count_elapsed_pause_days(build_march_moment("03T00:30"), build_march_moment(end))
-        for end in ("03T23:59", "04T00:00")
-    ]
-    assert elapsed_days == [0, 1]
+    paused_at = build_march_moment("03T00:30")
+
+    assert deadlines.count_pause_days(paused_at, until=date(2026, 3, 3)) == 1
+    assert deadlines.count_pause_days(paused_at, until=date(2026, 3, 5)) == 3
+    assert deadlines.count_elapsed_pause_days(paused_at, at=build_march_moment("03T23:59")) == 0
+    assert deadlines.count_elapsed_pause_days(paused_at, at=build_march_moment("04T00:00")) == 1
 
 
 @pytest.mark.parametrize(
@@ -68,13 +72,14 @@ def test_a_pause_from_tuesday_noon_until_monday_that_is_broken_off_on_friday(end
 
 
 @pytest.mark.parametrize(
-    ("end", "was", "now", "expected"),
+    ("end", "old_start", "new_start", "expected"),
     [("15T00:00", "12T00:00", "10T00:00", "13T00:00"), ("05T18:00", "03T12:00", "03T09:30", "05T15:30")],
 )
-def test_an_older_voice_brings_the_end_forward_and_keeps_what_pauses_added(end, was, now, expected):
-    assert deadlines.shift_deadline_to_new_start(
-        build_march_moment(end), was=build_march_moment(was), now=build_march_moment(now)
-    ) == build_march_moment(expected)
+def test_an_older_voice_brings_the_end_forward_and_keeps_what_pauses_added(end, old_start, new_start, expected):
+    shifted_end = deadlines.shift_deadline_to_new_start(
+        build_march_moment(end), was=build_march_moment(old_start), now=build_march_moment(new_start)
+    )
+    assert shifted_end == build_march_moment(expected)
 
 
 @pytest.mark.parametrize(
@@ -89,13 +94,12 @@ def test_an_older_voice_brings_the_end_forward_and_keeps_what_pauses_added(end, 
     ],
 )
 def test_a_clock_is_near_in_its_last_fifth_or_hour_and_late_from_its_end(start, now, nearness):
-    assert (
-        deadlines.classify_deadline(
-            build_march_moment("12T00:00"), start=build_march_moment(start), now=build_march_moment(now)
-        )
-        == nearness
-    )
-    assert deadlines.classify_deadline(None, start=build_march_moment(start), now=build_march_moment(now)) == "none"
+    end = build_march_moment("12T00:00")
+    started_at = build_march_moment(start)
+    asked_at = build_march_moment(now)
+
+    assert deadlines.classify_deadline(end, start=started_at, now=asked_at) == nearness
+    assert deadlines.classify_deadline(None, start=started_at, now=asked_at) == "none"
 
 
 @pytest.mark.parametrize(
@@ -110,13 +114,12 @@ def test_a_clock_is_near_in_its_last_fifth_or_hour_and_late_from_its_end(start, 
     ],
 )
 def test_each_escalation_step_is_due_after_its_own_hours(steps_told, now, expected):
-    assert (
-        deadlines.is_escalation_due(
-            build_march_moment("02T00:00"), steps_told, (24, 72, 168), now=build_march_moment(now)
-        )
-        is expected
-    )
-    assert not deadlines.is_escalation_due(None, steps_told, (24, 72, 168), now=build_march_moment(now))
+    due = build_march_moment("02T00:00")
+    hours_overdue_by_step = (24, 72, 168)
+    asked_at = build_march_moment(now)
+
+    assert deadlines.is_escalation_due(due, steps_told, hours_overdue_by_step, now=asked_at) is expected
+    assert not deadlines.is_escalation_due(None, steps_told, hours_overdue_by_step, now=asked_at)
 
 
 @pytest.mark.parametrize(
@@ -132,25 +135,27 @@ def test_each_escalation_step_is_due_after_its_own_hours(steps_told, now, expect
     ],
 )
 def test_more_than_half_of_those_who_judged_call_it_solved(judged, window_over, verdict):
-    solved_by_speaker = {speaker: mark == "y" for speaker, mark in zip("abcd", judged, strict=False)}
+    # `judged` has a letter for each of the four speakers who has judged: "y" for solved, "n" for not.
+    speakers = "abcd"
+    solved_by_speaker = {speaker: mark == "y" for speaker, mark in zip(speakers, judged, strict=False)}
     solved_by_speaker["did not speak"] = True
 
-    assert rounds.compute_joint_evaluation_verdict("abcd", solved_by_speaker, window_over=window_over) == verdict
+    assert rounds.compute_joint_evaluation_verdict(speakers, solved_by_speaker, window_over=window_over) == verdict
 
 
 def test_a_month_runs_from_local_midnight_to_local_midnight():
-    assert (Month(202603).start, Month(202602).end) == (build_march_moment("01T00:00"), build_march_moment("01T00:00"))
-    assert [Month(number).following for number in (202611, 202612)] == [202612, 202701]
+    assert Month(202603).start == build_march_moment("01T00:00")
+    assert Month(202602).end == build_march_moment("01T00:00")
+    assert Month(202611).following == 202612
+    assert Month(202612).following == 202701
     assert Month(202601, "BG/").compared == (Month(202512, "BG/"), Month(202501, "BG/"))
 
 
-@pytest.mark.parametrize(
-    ("text", "number"),
-    [
-        ("2000-01", 200001),
-        ("2999-12", 299912),
-        *((text, 0) for text in ("1999-12", "3000-01", "2026-00", "2026-13", "2026-1", "02026-01")),
-    ],
-)
+@pytest.mark.parametrize(("text", "number"), [("2000-01", 200001), ("2999-12", 299912)])
 def test_a_month_is_read_from_an_address(text, number):
     assert parse_month(text) == number
+
+
+@pytest.mark.parametrize("text", ["1999-12", "3000-01", "2026-00", "2026-13", "2026-1", "02026-01"])
+def test_an_invalid_month_is_read_as_zero(text):
+    assert parse_month(text) == 0

@@ -48,7 +48,8 @@ def test_history_is_shown_in_english_but_hashed_in_chinese(number: str) -> None:
         assert not any(UNIT in line.what + line.who for line in build_thread_history(thread))
     assert any(UNIT in line.what for line in build_thread_history(thread))
 
-    asked_entry = next(line for line in parse_entry_rows(Entry.objects.filter(thread=thread)) if line.verb == "asked")
+    entries = parse_entry_rows(Entry.objects.filter(thread=thread))
+    asked_entry = next(entry for entry in entries if entry.verb == "asked")
     assert asked_entry.payload["to_name"] == UNIT
 
 
@@ -63,10 +64,10 @@ def test_what_is_done_in_english_is_hashed_in_chinese() -> None:
 
     assert {"asked", "recategorised", "delivered"} <= set(payloads)
 
-    payload_text = re.sub(
-        r'"title_en":"[^"]*"', "", " ".join(payloads.values())
-    )  # a procedure has both titles, whoever asks
-    assert not re.findall(r"\b[A-Z][a-z]+\b", payload_text)
+    payload_text = " ".join(payloads.values())
+    payload_text = re.sub(r'"title_en":"[^"]*"', "", payload_text)  # a procedure has both titles, whoever asks
+    english_words = re.findall(r"\b[A-Z][a-z]+\b", payload_text)
+    assert not english_words
 
 
 @pytest.mark.parametrize(
@@ -112,4 +113,5 @@ def test_csv_export_has_both_names(world: World, number: str) -> None:
 def test_api_has_both_names(number: str) -> None:
     api_matter = Client().get(f"/api/v1/matters/{number}").json()
     assert (api_matter["holder"], api_matter["holder_en"]) == (UNIT, UNIT_EN)
-    assert (api_matter["place_name_en"], api_matter["promises"][0]["owner_en"]) == (PLACE_EN, UNIT_EN)
+    assert api_matter["place_name_en"] == PLACE_EN
+    assert api_matter["promises"][0]["owner_en"] == UNIT_EN

@@ -37,7 +37,8 @@ class Finger:
 
     def follow(self, number: str) -> None:
         self.presses += 1
-        self.open(self.main.xpath(f".//a[contains(@href, '/{number}/')]/@href")[0])
+        links = self.main.xpath(f".//a[contains(@href, '/{number}/')]/@href")
+        self.open(links[0])
 
     def fill(self, name: str, value: Any) -> None:
         assert self.main.xpath(f".//*[@name='{name}']")
@@ -50,7 +51,9 @@ class Finger:
         values: dict[str, Any] = {}
         for name, value in form.form_values():
             values.setdefault(name, []).append(value)
-        self._show(self.client.post(form.get("action") or self.address, values | self.typed, follow=True))
+
+        action = form.get("action") or self.address
+        self._show(self.client.post(action, values | self.typed, follow=True))
 
     def _show(self, response: Any) -> None:
         self.main = html.fromstring(response.content.decode()).xpath("//main")[0]
@@ -59,7 +62,7 @@ class Finger:
 
 
 def start_as_unit(world: World) -> Finger:
-    unit = Finger(signed_in("unit-gh-property", None, world.gh))
+    unit = Finger(signed_in("unit-gh-property", role=None, place=world.gh))
     unit.open("/unit/")
     return unit
 
@@ -87,9 +90,11 @@ def test_the_unit_finishes_in_four_presses(world: World, promises: tuple[str, ..
     unit.fill("text", "已更换灯泡")
     unit.press("办结")
 
-    assert (unit.presses, Matter.objects.get().phase) == (4, "done")
+    assert unit.presses == 4
+    assert Matter.objects.get().phase == "done"
     assert Commitment.objects.count() == len(promises)
-    assert ("签收" in unit.main.xpath("string(.//*[@class='progress'])")) == bool(promises)
+    progress_text = unit.main.xpath("string(.//*[@class='progress'])")
+    assert ("签收" in progress_text) == bool(promises)
     assert is_register_intact()
 
 
@@ -107,7 +112,9 @@ def test_the_unit_finishes_again_after_not_solved(world: World) -> None:
     matter = Matter.objects.get()
     assert (matter.phase, matter.round, matter.holder) == ("done", 2, world.committee)
     assert Commitment.with_unpromised.get(round=2).owner == world.property
-    assert signed_in("unit-water", None, world.gh).get(f"/unit/matter/{number}/").status_code == 404
+
+    other_unit = signed_in("unit-water", role=None, place=world.gh)
+    assert other_unit.get(f"/unit/matter/{number}/").status_code == 404
     assert is_register_intact()
 
 
@@ -122,7 +129,8 @@ def test_a_worker_enters_the_units_report_with_who_said_so(world: World) -> None
     worker.fill("told_at", "2026-03-03T09:00")
     worker.press("办结")
 
-    assert timezone.localtime(Commitment.with_unpromised.get().delivered_at).isoformat()[:16] == "2026-03-03T09:00"
+    delivered_at = timezone.localtime(Commitment.with_unpromised.get().delivered_at)
+    assert f"{delivered_at:%Y-%m-%dT%H:%M}" == "2026-03-03T09:00"
     assert "accepted" not in list_verbs(number)
 
 
@@ -146,7 +154,9 @@ def test_an_earlier_hour_of_today_needs_somebody_who_said_so(world: World, time_
 
     response = signed_in("gh-worker", "worker", world.gh).post(f"/desk/matter/{number}/?do=deliver", typed)
 
-    assert list(response.context["form"].errors.keys() & {"told_by", "told_at"}) == ["told_by"]
+    errors = response.context["form"].errors
+    assert "told_by" in errors
+    assert "told_at" not in errors
     assert Matter.objects.get().phase != "done"
 
 
@@ -167,14 +177,14 @@ def test_a_worker_accepts_a_plain_report_in_two_presses(world: World) -> None:
 
 
 def test_no_title_is_guessed_for_a_long_letter(world: World) -> None:
-    number = record_sample_voice(
-        world, "交房两年还办不下房产证，我们找过开发商很多次。" * 9 + "楼道灯也不亮。"
-    ).voice.thread.number
+    letter = "交房两年还办不下房产证，我们找过开发商很多次。" * 9 + "楼道灯也不亮。"
+    number = record_sample_voice(world, letter).voice.thread.number
     worker = start_as_worker(world)
 
     worker.follow(number)
 
-    assert not worker.main.xpath(".//input[@name='title']")[0].value
+    title_field = worker.main.xpath(".//input[@name='title']")[0]
+    assert not title_field.value
 
 
 def test_a_smell_of_gas_is_proposed_as_urgent(world: World) -> None:
@@ -229,8 +239,10 @@ def test_the_title_is_printed_once_and_the_picture_says_what_was_done(world: Wor
     passer_by.open(f"/t/{number}/")
     [post] = build_group_chat_posts(matter.thread, later(hours=7))
 
-    assert passer_by.main.xpath("string(.//h1/..)").count("楼道灯不亮") == 1
-    assert (post.text, post.facts[-1]) == ("", ("办理情况", "已更换灯泡"))
+    header_text = passer_by.main.xpath("string(.//h1/..)")
+    assert header_text.count("楼道灯不亮") == 1
+    assert post.text == ""
+    assert post.facts[-1] == ("办理情况", "已更换灯泡")
 
 
 @pytest.mark.parametrize("solved", [True, False])
@@ -245,6 +257,5 @@ def test_speaker_is_not_notified_of_a_verdict_just_given(world: World, *, solved
 
     record_evaluation(world, second_number, solved=solved)
 
-    assert list(Notification.objects.filter(about=first_number, done_at=None).values_list("number", flat=True)) == [
-        first_number
-    ]
+    pending_notifications = Notification.objects.filter(about=first_number, done_at=None)
+    assert list(pending_notifications.values_list("number", flat=True)) == [first_number]

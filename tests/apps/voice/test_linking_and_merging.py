@@ -67,6 +67,11 @@ def read_voice_facts(number: str) -> tuple[object, ...]:
     return voice.words.text, voice.slip_mac, voice.recorded_at, voice.heard_at, voice.recorded_by
 
 
+def record_lamp_voices(world: World, count: int, words: str = "第{}盏灯") -> list[str]:
+    """Record one voice for each of `count` lamps and return their numbers."""
+    return [record_sample_voice(world, words.format(index)).voice.thread.number for index in range(count)]
+
+
 def test_some_voices_become_a_matter_of_their_own_and_both_have_their_own_clock(world: World) -> None:
     first, second, third = open_matter_of_three_voices(world)
     facts_before = [read_voice_facts(number) for number in (first, second, third)]
@@ -89,6 +94,7 @@ def test_some_voices_become_a_matter_of_their_own_and_both_have_their_own_clock(
     assert [read_voice_facts(number) for number in (first, second, third)] == facts_before
     assert is_register_intact()
 
+    # Merging the two and undoing that leaves the voices untouched as well.
     matter_merging.merge_matters(number=second, into=first, by=world.worker, now=later(days=3), reason="还是一件")
     merged_matter = Matter.objects.get(thread__number=first)
     assert (merged_matter.voice_count, merged_matter.clock_start) == (3, NOON)
@@ -170,13 +176,11 @@ def test_a_merged_matter_is_unmerged_after_the_other_was_delivered(world: World)
     assert (unmerged_matter.phase, unmerged_matter.voice_count, unmerged_matter.clock_start) == (Phase.ASKED, 1, NOON)
     assert target_link not in worker.get(f"/desk/matter/{source_number}/").content.decode()
     assert unmerged_matter.due_at is not None
-    assert (target_matter.phase, target_matter.voice_count, target_matter.clock_start) == (
-        Phase.DONE,
-        1,
-        later(hours=1),
-    )
+    assert (target_matter.phase, target_matter.voice_count) == (Phase.DONE, 1)
+    assert target_matter.clock_start == later(hours=1)
     assert [read_voice_facts(source_number), read_voice_facts(target_number)] == facts_before
 
+    # Only the speaker of the delivered matter can evaluate.
     evaluations.record_evaluation(
         voice=target_number,
         heard=True,
@@ -202,7 +206,8 @@ def test_a_merged_matter_is_unmerged_after_the_other_was_delivered(world: World)
 
 
 def test_a_merge_never_puts_an_answer_off(world: World) -> None:
-    lamp, cable = (record_sample_voice(world, words).voice.thread.number for words in ("灯不亮", "电线掉下来了"))
+    lamp = record_sample_voice(world, "灯不亮").voice.thread.number
+    cable = record_sample_voice(world, "电线掉下来了").voice.thread.number
     open_sample_matter(world, lamp)
     open_sample_matter(world, cable, klass="danger")
     due = Matter.objects.get(thread__number=cable).due_at
@@ -221,11 +226,12 @@ def merge_two_lamps_by_mistake(world: World) -> tuple[list[Receipt], str, str]:
         record_sample_voice(world, f"第{index}盏灯不亮", now=later(minutes=index), speaker=Speaker())
         for index in range(4)
     ]
-    source_number = slips[0].voice.thread.number
-    target_number = slips[1].voice.thread.number
+    source_slip, target_slip, *linked_slips = slips
+    source_number = source_slip.voice.thread.number
+    target_number = target_slip.voice.thread.number
     open_sample_matter(world, source_number, now=later(hours=1))
     open_sample_matter(world, target_number, now=later(hours=1))
-    for slip in slips[2:]:
+    for slip in linked_slips:
         linking.link_voice_to_matter(
             voice=slip.voice.thread.number, matter=target_number, by=world.worker, now=later(hours=1), reason=""
         )
@@ -246,12 +252,13 @@ def record_evaluation(slip: Receipt, at: datetime, *, solved: bool) -> None:
 
 def test_unmerging_removes_the_leavers_evaluation_and_the_others_decide(world: World) -> None:
     slips, source_number, target_number = merge_two_lamps_by_mistake(world)
-    record_evaluation(slips[0], later(days=1), solved=False)
-    for slip in slips[1:3]:
-        record_evaluation(slip, later(days=1), solved=True)
+    leavers_slip, target_slip, linked_slip, last_slip = slips
+    record_evaluation(leavers_slip, later(days=1), solved=False)
+    record_evaluation(target_slip, later(days=1), solved=True)
+    record_evaluation(linked_slip, later(days=1), solved=True)
 
     with pytest.raises(Refusal, match="请取消合并"):
-        split_off_voices(world, target_number, [slips[2].voice.thread.number])
+        split_off_voices(world, target_number, [linked_slip.voice.thread.number])
 
     unmerged_matter = matter_merging.unmerge_matter(
         number=source_number, by=world.worker, now=later(days=2), reason="是两盏灯"
@@ -259,12 +266,8 @@ def test_unmerging_removes_the_leavers_evaluation_and_the_others_decide(world: W
     target_matter = Matter.objects.get(thread__number=target_number)
 
     assert (unmerged_matter.phase, unmerged_matter.voice_count, unmerged_matter.judged_count) == (Phase.ASKED, 1, 0)
-    assert (target_matter.phase, target_matter.voice_count, target_matter.judged_yes, target_matter.judged_count) == (
-        Phase.DONE,
-        3,
-        2,
-        2,
-    )
+    assert (target_matter.phase, target_matter.voice_count) == (Phase.DONE, 3)
+    assert (target_matter.judged_yes, target_matter.judged_count) == (2, 2)
     assert Evaluation.objects.count() == 3, "what was said stays"
 
     matter_merging.merge_matters(
@@ -273,15 +276,16 @@ def test_unmerging_removes_the_leavers_evaluation_and_the_others_decide(world: W
     assert Matter.objects.get(thread__number=target_number).judged_count == 3, "undone, it counts as before"
 
     with pytest.raises(Refusal, match="本轮已评价"):
-        record_evaluation(slips[0], later(days=2), solved=True)
+        record_evaluation(leavers_slip, later(days=2), solved=True)
 
     matter_merging.unmerge_matter(number=source_number, by=world.worker, now=later(days=2), reason="是两盏灯")
-    record_evaluation(slips[3], later(days=3), solved=False)
+    record_evaluation(last_slip, later(days=3), solved=False)
     target_matter.refresh_from_db()
     assert (target_matter.outcome, target_matter.judged_yes, target_matter.judged_count) == ("solved", 2, 3)
     assert is_register_intact()
 
 
+# One verdict for each of the four speakers; None is silence, and the first speaker leaves with the unmerged matter.
 @pytest.mark.parametrize(
     ("verdicts", "expected"),
     [
@@ -310,9 +314,7 @@ def test_closed_matter_is_recounted_after_unmerging(
 
 
 def test_what_was_promised_before_the_merge_is_promised_again_after_it_is_undone(world: World) -> None:
-    source_number, target_number = (
-        record_sample_voice(world, f"第{index}盏灯").voice.thread.number for index in range(2)
-    )
+    source_number, target_number = record_lamp_voices(world, count=2)
     for number in (source_number, target_number):
         open_sample_matter(world, number)
 
@@ -343,9 +345,7 @@ def test_what_was_promised_before_the_merge_is_promised_again_after_it_is_undone
 
 
 def test_unlinked_voice_stays_out_and_chained_merges_are_undone_from_the_last(world: World) -> None:
-    source_number, extra_number, target_number, final_number = (
-        record_sample_voice(world, f"第{index}盏灯").voice.thread.number for index in range(4)
-    )
+    source_number, extra_number, target_number, final_number = record_lamp_voices(world, count=4)
     for number in (source_number, target_number, final_number):
         open_sample_matter(world, number)
 
@@ -367,9 +367,8 @@ def test_unlinked_voice_stays_out_and_chained_merges_are_undone_from_the_last(wo
     matter_merging.unmerge_matter(number=target_number, by=world.worker, now=later(hours=6), reason="不是")
     matter_merging.unmerge_matter(number=source_number, by=world.worker, now=later(hours=7), reason="不是")
 
-    assert [
-        Matter.objects.get(thread__number=number).voice_count for number in (source_number, target_number, final_number)
-    ] == [1, 1, 1]
+    for number in (source_number, target_number, final_number):
+        assert Matter.objects.get(thread__number=number).voice_count == 1
     assert Voice.objects.get(thread__number=extra_number).state == "waiting"
     assert is_register_intact()
 
@@ -409,13 +408,13 @@ def test_a_thousand_equal_voices_are_one_row_and_one_press_joins_them_all(world:
 
 
 def test_named_voices_are_opened_together(world: World) -> None:
-    first_number, second_number, third_number = (
-        record_sample_voice(world, f"第{index}盏灯不亮").voice.thread.number for index in range(3)
-    )
+    first_number, second_number, third_number = record_lamp_voices(world, count=3, words="第{}盏灯不亮")
     with pytest.raises(Http404):
         open_sample_matter(world, first_number, together=[second_number, "GH-2026-999999-9"])
     assert Voice.objects.get(thread__number=first_number).state == "waiting", "all or nothing"
-    assert open_sample_matter(world, first_number, together=[second_number]).voice_count == 2
+
+    matter = open_sample_matter(world, first_number, together=[second_number])
+    assert matter.voice_count == 2
 
     with pytest.raises(Refusal, match="已处理"):
         open_sample_matter(world, third_number, together=[second_number])
@@ -428,10 +427,13 @@ def test_sender_over_the_daily_limit_is_refused_without_losing_any_text(world: W
     fields = {"community": world.gh.pk, "words": words, "kind": "complaint"}
     responses = [client.post("/say/", {**fields, "key": f"flood-{index}"}) for index in range(40)]
 
-    assert [response.status_code for response in responses].count(302) == Voice.objects.count() == 30
-    assert responses[-1].status_code == 422
-    assert "今日提交次数已达上限" in responses[-1].content.decode()
-    assert words in responses[-1].content.decode()
+    accepted_count = [response.status_code for response in responses].count(302)
+    assert accepted_count == Voice.objects.count() == 30
+
+    last_response = responses[-1]
+    assert last_response.status_code == 422
+    assert "今日提交次数已达上限" in last_response.content.decode()
+    assert words in last_response.content.decode()
 
 
 @pytest.mark.parametrize(
@@ -449,9 +451,11 @@ def test_odd_input_gets_a_clear_answer(world: World, fields: dict[str, str], sta
 
     assert response.status_code == status
     assert message in response.content.decode()
-    assert Voice.objects.count() == (status == 302)
     if status == 422:
+        assert Voice.objects.count() == 0
         assert fields["words"][:20] in response.content.decode(), "what was typed is kept"
+    else:
+        assert Voice.objects.count() == 1
 
 
 def test_emoji_alone_are_kept_and_find_nothing(world: World) -> None:
@@ -478,14 +482,15 @@ def test_resident_links_an_own_voice_to_a_running_matter(world: World) -> None:
     assert "点“查看进度”" in suggestions_html
     assert suggestions_html.count(f"/t/{number}/") == 1
     assert "<form" not in suggestions_html
-    assert Client().post(f"/said/{own_voice.thread.number}/me-too/", {"number": number}).status_code == 404
-    assert "只能关注进展，不能评价" in client.get(f"/said/{own_voice.thread.number}/").text
+
+    said_url = f"/said/{own_voice.thread.number}/"
+    strangers_response = Client().post(f"{said_url}me-too/", {"number": number})
+    assert strangers_response.status_code == 404
+    assert "只能关注进展，不能评价" in client.get(said_url).text
     assert "只能关注进展，不能评价" in Client().get("/say/", {"about": number}).text
 
-    joined_page = client.post(
-        f"/said/{own_voice.thread.number}/me-too/", {"number": number}, follow=True
-    ).content.decode()
-    assert f"（{number}）合并办理" in joined_page
+    joined_page = client.post(f"{said_url}me-too/", {"number": number}, follow=True)
+    assert f"（{number}）合并办理" in joined_page.content.decode()
 
     own_voice.refresh_from_db()
     assert own_voice.state == "linked"

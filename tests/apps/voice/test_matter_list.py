@@ -16,6 +16,8 @@ from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.groups.models import Group
 from mulin.core.records.models import Entry
+from mulin.core.workbench.columns import Cell
+from mulin.core.workbench.list_request import TableRow
 from tests.browsers import signed_in
 from tests.markup import compact_markup
 from tests.world import NOON, World, build_jpeg, later
@@ -40,13 +42,19 @@ def deliver_promise(world: World, number: str, what: str, at: datetime) -> None:
     )
 
 
+def get_title_cell(row: TableRow) -> Cell:
+    _column, cell = row.cells[0]
+    return cell
+
+
 def list_titles(client: Client, query: str) -> list[str]:
     page = client.get(f"{LIST}?{query}")
     assert not page.context["asked"].form.errors, query
-    return sorted(row.cells[0][1].text for row in page.context["table_rows"])
+    return sorted(get_title_cell(row).text for row in page.context["table_rows"])
 
 
 def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
+    # "a" is not assigned, "b" is a hotline ticket, "c" was solved late, and "d" is new and of the other community.
     open_matter(world, "a", NOON)
     hotline_number = open_matter(world, "b", NOON, world.water, channel="phone")
     Voice.objects.filter(thread__number=hotline_number).update(ticket="12345-7")
@@ -62,7 +70,7 @@ def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
     evaluations.record_evaluation(voice=solved_number, by=world.callback, now=later(days=5), **answers)  # type: ignore[arg-type]
     open_matter(world, "d", timezone.now(), place=world.yx, by=world.stranger)
     office = signed_in("office-1", "office", world.street)
-    expected = {
+    titles_by_query = {
         "": "abcd",
         "state=open": "ad",
         "state=asked&state=solved": "bc",
@@ -84,10 +92,12 @@ def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
         "closed_to=2026-03-06": "",
     }
 
-    assert {query: "".join(list_titles(office, query)) for query in expected} == expected
+    for query, titles in titles_by_query.items():
+        assert list_titles(office, query) == list(titles), query
 
     worker = signed_in("gh-worker", "worker", world.gh)
-    assert (list_titles(worker, ""), list_titles(worker, "flag=mine")) == (["a", "b", "c"], ["a", "b", "c"])
+    assert list_titles(worker, "") == ["a", "b", "c"]
+    assert list_titles(worker, "flag=mine") == ["a", "b", "c"]
     assert list_titles(office, "flag=mine") == []
 
     tabs = {str(view.label): view.count for view in worker.get(LIST).context["listing"].views}
@@ -109,9 +119,11 @@ def test_one_firms_overdue_matters_of_last_month_are_two_links_from_the_overdue_
     last_months_number = open_matter(world, "上月的", last_month, world.property)
     other_units_number = open_matter(world, "别家的", last_month, world.water)
     office = signed_in("office-1", "office", world.street)
-    figures = dict(office.get(LIST, {"state": "late"}).context["overdue"])["桂花新村物业"]
 
-    assert [count for _label, count, _href in figures] == [0, 1, 1, 2]
+    figures_by_unit = dict(office.get(LIST, {"state": "late"}).context["overdue"])
+
+    figures = figures_by_unit["桂花新村物业"]
+    assert [count for _label, count, _href in figures] == [0, 1, 1, 2]  # this month, last month, earlier, in all
 
     _label, _count, last_month_url = figures[1]
     last_month_page = compact_markup(office.get(last_month_url).text)
@@ -120,26 +132,34 @@ def test_one_firms_overdue_matters_of_last_month_are_two_links_from_the_overdue_
 
     csv_query = html.unescape(download[1]).replace("xlsx", "csv").removeprefix(LIST)
     csv_text = office.get(LIST + csv_query).text
-    assert [number in csv_text for number in (last_months_number, older_number, other_units_number)] == [
-        True,
-        False,
-        False,
-    ]
+    assert last_months_number in csv_text
+    assert older_number not in csv_text
+    assert other_units_number not in csv_text
 
 
 def test_only_the_office_urges_several_at_once(world: World) -> None:
     numbers = [open_matter(world, title, NOON, world.property) for title in "ab"]
     fields = {"n": numbers, "text": "请回话", "due": timezone.localdate().isoformat()}
 
-    assert signed_in("gh-worker", "worker", world.gh).post(f"{LIST}?do=urge", fields).status_code == 404
-    assert signed_in("office-1", "office", world.street).post(f"{LIST}?do=urge", fields).status_code == 302
+    workers_response = signed_in("gh-worker", "worker", world.gh).post(f"{LIST}?do=urge", fields)
+    offices_response = signed_in("office-1", "office", world.street).post(f"{LIST}?do=urge", fields)
+
+    assert workers_response.status_code == 404
+    assert offices_response.status_code == 302
     assert Entry.objects.filter(verb="urged").count() == Matter.objects.count() == 2
 
 
 def test_a_unit_lists_its_own_matters_only(world: World) -> None:
     own_number = open_matter(world, "a", NOON, world.property)
-    _other = open_matter(world, "b", NOON, world.water)
-    unit = signed_in("unit-gh-property", None, world.gh)
-    for query, count in (("", 1), ("?state=late", 1), ("?state=asked", 1), ("?state=closed", 0)):
+    open_matter(world, "b", NOON, world.water)
+    unit = signed_in("unit-gh-property", role=None, place=world.gh)
+    own_link = f"/unit/matter/{own_number}/"
+
+    for query, expected_links in (
+        ("", [own_link]),
+        ("?state=late", [own_link]),
+        ("?state=asked", [own_link]),
+        ("?state=closed", []),
+    ):
         rows = unit.get(f"/unit/{query}").context["table_rows"]
-        assert [row.cells[0][1].href for row in rows] == [f"/unit/matter/{own_number}/"] * count
+        assert [get_title_cell(row).href for row in rows] == expected_links

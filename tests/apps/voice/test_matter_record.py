@@ -32,11 +32,13 @@ def test_the_filled_button_follows_whose_turn_it_is(world: World) -> None:
     now = timezone.now()
     today = timezone.localdate()
     number = open_matter(world, "灯", now, speaker=Speaker(person=world.wang))
-    recorder, colleague = (signed_in(name, "worker", world.gh) for name in ("gh-worker", "gh-colleague"))
-    unit = signed_in("unit-gh-property", None, world.gh)
+    recorder = signed_in("gh-worker", "worker", world.gh)
+    colleague = signed_in("gh-colleague", "worker", world.gh)
+    unit = signed_in("unit-gh-property", role=None, place=world.gh)
     desk_url = f"/desk/matter/{number}/"
 
     def read_buttons() -> tuple[str, str]:
+        """Return the filled button of the colleague's page and that of the unit's."""
         return read_button(colleague, desk_url), read_button(unit, f"/unit/matter/{number}/")
 
     assert read_button(colleague, desk_url) == "派单"
@@ -44,7 +46,8 @@ def test_the_filled_button_follows_whose_turn_it_is(world: World) -> None:
     matters.assign_matter_to_unit(number=number, unit=world.property, by=world.worker, now=now)
     assert read_buttons() == ("签收", "办结")
 
-    assert unit.post(f"/unit/matter/{number}/?do=accept").status_code == 302
+    response = unit.post(f"/unit/matter/{number}/?do=accept")
+    assert response.status_code == 302
     assert read_buttons() == ("承诺时限", "办结")
 
     unit_actions.make_commitment(
@@ -59,9 +62,13 @@ def test_the_filled_button_follows_whose_turn_it_is(world: World) -> None:
     assert read_buttons() == ("审核延期", "办结")
     assert "灯还没到" in colleague.get(f"{desk_url}?do=agree").text
 
+    # Once it is delivered, the office may call back, but the worker who recorded the voice may not.
     deliver_promise(world, number, "换灯", timezone.now())
-    assert read_button(signed_in("office-1", "office", world.street), desk_url) == "登记回访"
-    assert (read_button(recorder, desk_url), read_buttons()[1]) == ("", "")
+    office = signed_in("office-1", "office", world.street)
+    assert read_button(office, desk_url) == "登记回访"
+    assert read_button(recorder, desk_url) == ""
+    _colleagues_button, units_button = read_buttons()
+    assert units_button == ""
     for path in (desk_url, "/desk/calls/", f"/desk/hers/{number}/", f"/desk/judge/{number}/"):
         page = recorder.get(path).text
         assert f'href="/desk/judge/{number}/"' not in page
@@ -82,14 +89,19 @@ def test_silence_does_not_tick_the_last_step(world: World) -> None:
     evaluations.close_evaluation_windows(now=NOON + timedelta(days=30))
     page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/")
 
-    assert page.context["steps"][-1][::2] == ("未评价", "todo")
+    last_step = page.context["steps"][-1]
+    assert (last_step.name, last_step.state) == ("未评价", "todo")
     assert "tag--solved" not in page.text
 
 
 def test_the_office_urges_a_late_unit(world: World) -> None:
-    desk_url = f"/desk/matter/{open_matter(world, '灯', NOON, world.property)}/"
-    assert read_button(signed_in("office-1", "office", world.street), desk_url) == "催办"
-    assert read_button(signed_in("gh-worker", "worker", world.gh), desk_url) == "签收"
+    number = open_matter(world, "灯", NOON, world.property)
+    desk_url = f"/desk/matter/{number}/"
+    office = signed_in("office-1", "office", world.street)
+    worker = signed_in("gh-worker", "worker", world.gh)
+
+    assert read_button(office, desk_url) == "催办"
+    assert read_button(worker, desk_url) == "签收"
 
 
 def test_the_unit_reads_no_name_no_words_and_no_form_of_the_staff(world: World) -> None:
@@ -97,15 +109,20 @@ def test_the_unit_reads_no_name_no_words_and_no_form_of_the_staff(world: World) 
     number = intake.record_voice(by=world.worker, now=NOON, words="我不敢下楼", **voice_fields).voice.thread.number  # type: ignore[arg-type]
     wording = {"title": "灯", "description": "灯", "category": "shared", "klass": "ordinary"}
     matters.open_matter(number=number, by=world.worker, now=NOON, ask=world.property, **wording)  # type: ignore[arg-type]
-    unit = signed_in("unit-gh-property", None, world.gh)
+    unit = signed_in("unit-gh-property", role=None, place=world.gh)
     path = f"/unit/matter/{number}/"
     staff_page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").text
+    unit_pages = [unit.get(path + query).text for query in ("", "?show=words", "?do=promise")]
 
     for private_text in ("王桂芳", "我不敢下楼", "3 幢 201", f"/desk/phone/{number}/"):
         assert private_text in staff_page
-        assert all(private_text not in unit.get(path + query).text for query in ("", "?show=words", "?do=promise"))
+        assert all(private_text not in unit_page for unit_page in unit_pages)
+
     for name in ("split", "unlink", "edit", "urge", "agree"):
-        assert unit.get(path, {"do": name}).status_code == unit.post(f"{path}{name}/").status_code == 404
+        form_response = unit.get(path, {"do": name})
+        post_response = unit.post(f"{path}{name}/")
+        assert form_response.status_code == 404
+        assert post_response.status_code == 404
 
 
 def test_intake_form_opened_from_a_residents_page_records_for_that_resident(world: World) -> None:
@@ -114,14 +131,18 @@ def test_intake_form_opened_from_a_residents_page_records_for_that_resident(worl
     form = worker.get(path).context["form"]
     fields = {name: form[name].value() for name in ("community", "heard_on", "channel", "door", "name", "person")}
 
-    assert worker.post(path, {**fields, "words": "灯不亮"}).status_code == 302
+    response = worker.post(path, {**fields, "words": "灯不亮"})
+
+    assert response.status_code == 302
     assert Voice.objects.values_list("speaker", "place").get() == (world.wang.pk, world.door.pk)
     assert signed_in("yx-worker", "worker", world.yx).get(path).status_code == 404
 
 
 def test_what_the_committee_holds_is_its_workers_own_turn(world: World) -> None:
-    desk_url = f"/desk/matter/{open_matter(world, '灯', timezone.now(), world.committee)}/"
+    number = open_matter(world, "灯", timezone.now(), world.committee)
+    desk_url = f"/desk/matter/{number}/"
     worker = signed_in("yx-worker", "worker", world.gh)
     office = signed_in("office-1", "office", world.street)
 
-    assert [client.get(desk_url).context["turn"].is_viewers_turn for client in (worker, office)] == [True, False]
+    assert worker.get(desk_url).context["turn"].is_viewers_turn is True
+    assert office.get(desk_url).context["turn"].is_viewers_turn is False

@@ -19,14 +19,28 @@ pytestmark = pytest.mark.django_db
 DUTY = "7b0e51f6-37a5-4d3c-8e0d-2f5a4c8b7a10"
 
 
+def publish_resolution(world: World, number: str, what: str) -> None:
+    """A resolution gives the water company a duty on the matter."""
+    resolution = ResolutionInForce(
+        number="GH-2026-000901-2",
+        duty=DUTY,
+        matter=number,
+        unit=str(world.water.uuid),
+        what=what,
+        due=date(2026, 4, 1),
+        by=world.clerk.ref,
+        at=later(days=3),
+    )
+    publish_event(resolution)
+
+
 def publish_meeting_decision(world: World, number: str) -> None:
     """A meeting talked about it and resolved who does what by when."""
-    now = later(days=3)
-    publish_event(MeetingDecided("GH-2026-000900-1", number, "先修东门那一段", world.clerk.ref, now))
-    water = str(world.water.uuid)
-    publish_event(
-        ResolutionInForce("GH-2026-000901-2", DUTY, number, water, "修东门水管", date(2026, 4, 1), world.clerk.ref, now)
+    decision = MeetingDecided(
+        meeting="GH-2026-000900-1", number=number, disposition="先修东门那一段", by=world.clerk.ref, at=later(days=3)
     )
+    publish_event(decision)
+    publish_resolution(world, number, "修东门水管")
 
 
 def test_the_decision_and_its_promise_stand_on_the_matter(world: World) -> None:
@@ -41,7 +55,8 @@ def test_the_decision_and_its_promise_stand_on_the_matter(world: World) -> None:
 
 
 def test_decision_on_a_merged_matter_is_shown_on_the_surviving_one(world: World) -> None:
-    source_number, target_number = (create_matter(world, words, intake.ANONYMOUS) for words in ("水管漏", "东门漏水"))
+    source_number = create_matter(world, "水管漏", intake.ANONYMOUS)
+    target_number = create_matter(world, "东门漏水", intake.ANONYMOUS)
     matter_merging.merge_matters(
         number=source_number, into=target_number, by=world.worker, now=later(days=2), reason="同一根"
     )
@@ -53,7 +68,8 @@ def test_decision_on_a_merged_matter_is_shown_on_the_surviving_one(world: World)
 
 
 def test_what_a_meeting_resolved_is_not_merged_away(world: World) -> None:
-    source_number, target_number = (create_matter(world, words, intake.ANONYMOUS) for words in ("水管漏", "东门漏水"))
+    source_number = create_matter(world, "水管漏", intake.ANONYMOUS)
+    target_number = create_matter(world, "东门漏水", intake.ANONYMOUS)
     publish_meeting_decision(world, source_number)
     with pytest.raises(Refusal, match="会议决定"):
         matter_merging.merge_matters(
@@ -63,8 +79,7 @@ def test_what_a_meeting_resolved_is_not_merged_away(world: World) -> None:
 
 def test_duty_that_names_the_speakers_door_is_published_without_it(world: World) -> None:
     number = create_matter(world, "水管漏", intake.Speaker(person=world.wang))
-    duty = (DUTY, number, str(world.water.uuid), "修3幢201的水管", date(2026, 4, 1))
-    publish_event(ResolutionInForce("GH-2026-000901-2", *duty, world.clerk.ref, later(days=3)))
+    publish_resolution(world, number, "修3幢201的水管")
 
     assert Matter.objects.get().phase == "promised"
     assert "3幢201" not in Client().get(f"/t/{number}/").text
