@@ -53,8 +53,9 @@ def _verify_access_log() -> Iterator[int | Finding]:
         yield count
 
     chain = Chain.objects.filter(name=CHAIN).first()
-    stored_end = (chain.seq, chain.head) if chain else (0, canon.GENESIS)
-    if stored_end != (seq, head):
+    stored_seq = chain.seq if chain else 0
+    stored_head = chain.head if chain else canon.GENESIS
+    if stored_seq != seq or stored_head != head:
         yield Finding("查阅记录", "查阅记录的末尾不对，可能被截短")
 
     for day in Day.objects.order_by("date"):
@@ -100,11 +101,13 @@ def _verify_role_grants() -> Iterator[int | Finding]:
     for grant in RoleGrant.objects.select_related("login", "place", "stands_for").iterator():
         recorded_grant = recorded_grants.pop(str(grant.uuid), None)
         location = f"{grant.login.username} {grant.role}"
+        is_ended = grant.ended_at is not None
+        is_recorded_as_ended = str(grant.uuid) in ended_uuids
         if recorded_grant is None:
             yield Finding(location, "这项授权在台账里没有记录")
         elif recorded_grant != build_grant_payload(grant):
             yield Finding(location, "该授权与台账不一致")
-        elif (grant.ended_at is not None) != (str(grant.uuid) in ended_uuids):
+        elif is_ended != is_recorded_as_ended:
             yield Finding(location, "该授权的终止状态与台账不一致")
 
         yield 1

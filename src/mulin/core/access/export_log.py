@@ -40,8 +40,9 @@ class ExportLogMiddleware:
 
         # An anonymous visitor gets personal data only with a receipt, and so only their own.
         if disclosure is not NOBODY and request.method != "HEAD" and request.viewer.ref:
+            unique_subjects = dict.fromkeys(filter(None, disclosure.people))
             write_access_log_rows(
-                subjects=dict.fromkeys(filter(None, disclosure.people)),
+                subjects=unique_subjects,
                 field=disclosure.field,
                 purpose=disclosure.purpose,
                 by=request.viewer,

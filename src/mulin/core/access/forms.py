@@ -188,10 +188,13 @@ class _RoleAtPlaceMixin(PlaceChoicesMixin):
     def clean(self) -> dict[str, Any]:
         """Supply the place that was not asked for."""
         cleaned_data = super().clean() or {}
-        if "place" not in self.fields:
-            cleaned_data["place"] = (
-                find_subdistrict() if cleaned_data.get("role") == "steward" else list_communities().get()
-            )
+        if "place" in self.fields:
+            return cleaned_data
+
+        if cleaned_data.get("role") == "steward":
+            cleaned_data["place"] = find_subdistrict()
+        else:
+            cleaned_data["place"] = list_communities().get()
         return cleaned_data
 
 

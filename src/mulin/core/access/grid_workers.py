@@ -45,6 +45,7 @@ def list_grid_worker_candidates(paths: Iterable[str], today: date) -> dict[str, 
 
     rows = _list_grid_worker_grants(today).values_list("place__path", "login__uuid", "login__display_name")
     candidates = [_Candidate(*row) for row in rows]
+    # Longest path first: a grant for the community comes before one for the whole sub-district.
     candidates.sort(key=lambda candidate: (-len(candidate.grant_path), candidate.name, candidate.login_uuid))
 
     for candidate in candidates:
@@ -81,7 +82,7 @@ def _list_grids_whose_worker_left(viewer: Viewer, now: datetime) -> QuerySet[Gri
     worker_grants = grants.filter(who=OuterRef("who"), home__startswith=Cast("place__path", TextField()))
 
     grids = Grid.objects.filter(viewer.build_scope_filter(MANAGE)).exclude(worker="")
-    worker_uuid = _strip_dashes(Substr("worker", len(PREFIX) + 1))
+    worker_uuid = _strip_dashes(Substr("worker", len(PREFIX) + 1))  # SQL counts characters from 1
     return grids.annotate(who=worker_uuid, today=Value(today)).filter(~Exists(worker_grants))
 
 

@@ -12,5 +12,8 @@ from mulin.core.jobs.work import JobRun
 
 def get_job_viewer(job_run: JobRun) -> Viewer:
     """Return the user who asked for a job, with her permissions of today; nobody if her login is closed."""
-    login = Login.objects.filter(uuid__in=parse_ref_uuids([job_run.job.asked_by], "login:"), is_active=True).first()
-    return build_login_viewer(login, today=to_local_date(job_run.now())) if login else ANONYMOUS
+    login_uuids = parse_ref_uuids([job_run.job.asked_by], "login:")
+    login = Login.objects.filter(uuid__in=login_uuids, is_active=True).first()
+    if login is None:
+        return ANONYMOUS
+    return build_login_viewer(login, today=to_local_date(job_run.now()))

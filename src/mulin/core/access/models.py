@@ -120,7 +120,8 @@ class SecondFactor(TOTPDevice):  # type: ignore[misc]
     @property
     def bin_key(self) -> bytes:
         """The derived TOTP key that the phone was given."""
-        return tokens.derive_secret_bytes("second factor", str(self.key), self.under)[:20]
+        derived_bytes = tokens.derive_secret_bytes("second factor", str(self.key), self.under)
+        return derived_bytes[:20]  # 160 bits, the key length that RFC 4226 recommends
 
     def verify_token(self, token: str) -> bool:
         """Return whether a TOTP code is valid now, also for a device set up under a former secret key."""
@@ -169,7 +170,8 @@ class CodeSheet(models.Model):
     def compute_code(self, number: int, secret: str | bytes | None = None) -> str:
         """Return the code with a number from 1, under the server's present key or a former one."""
         key = tokens.derive_secret_bytes("code sheet", self.seed, secret)
-        return f"{hotp(key, number, self.DIGITS):0{self.DIGITS}d}"
+        code = hotp(key, number, self.DIGITS)
+        return f"{code:0{self.DIGITS}d}"
 
 
 class RoleGrantQuerySet(models.QuerySet["RoleGrant"]):

@@ -49,7 +49,8 @@ def get_pending_next_url(request: HttpRequest) -> str:
 def clean_redirect_url(request: HttpRequest, target: str) -> str:
     """Return a redirect URL if it is on this host, and "" otherwise."""
     allowed_hosts = {request.get_host()}
-    return target if url_has_allowed_host_and_scheme(target, allowed_hosts, require_https=request.is_secure()) else ""
+    is_safe = url_has_allowed_host_and_scheme(target, allowed_hosts, require_https=request.is_secure())
+    return target if is_safe else ""
 
 
 def register_landing_page(choose: Callable[[Login], str]) -> None:

@@ -30,7 +30,9 @@ class LoginPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Login) -> bool:
         """Allow an administrator anything, and the login's owner only to read."""
-        return viewer.can("access.manage", row.home) or (verb == "read" and viewer.ref == f"login:{row.uuid}")
+        if viewer.can("access.manage", row.home):
+            return True
+        return verb == "read" and viewer.ref == f"login:{row.uuid}"
 
 
 def list_viewer_person_and_login_uuids(viewer: Viewer) -> list[UUID]:
@@ -50,9 +52,9 @@ class AccessLogPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Look) -> bool:
         """Allow only reading: the access log is never changed."""
-        return verb == "read" and (
-            row.subject in list_viewer_person_and_login_uuids(viewer) or _is_subdistrict_administrator(viewer)
-        )
+        if verb != "read":
+            return False
+        return row.subject in list_viewer_person_and_login_uuids(viewer) or _is_subdistrict_administrator(viewer)
 
 
 class ApiKeyPolicy:
@@ -68,6 +70,7 @@ class ApiKeyPolicy:
 
 def _is_subdistrict_administrator(viewer: Viewer) -> bool:
     """Return whether the viewer manages access for the whole sub-district; access log rows have no place."""
+    # A sub-district's path has one slash ("BG/"); every place inside it has more.
     return any(grant.verb == "access.manage" and grant.path.count("/") <= 1 for grant in viewer.grants)
 
 

@@ -39,15 +39,14 @@ def _validate_and_save_grid(grid: Grid, name: str, places: Collection[Place], no
     require(namesake is None, _("本社区已有“%(name)s”，请更换名称。") % {"name": namesake})
 
     community_path = grid.place_path
-    require(
-        not grid.worker
-        or grid.worker in list_grid_worker_candidates([community_path], to_local_date(now))[community_path],
-        _("该同事目前不在本社区工作，请另选他人。"),
+    if grid.worker:
+        candidates = list_grid_worker_candidates([community_path], to_local_date(now))[community_path]
+        require(grid.worker in candidates, _("该同事目前不在本社区工作，请另选他人。"))
+
+    all_inside_community = all(
+        place.path.startswith(community_path) and place.path != community_path for place in places
     )
-    require(
-        all(place.path.startswith(community_path) and place.path != community_path for place in places),
-        _("网格只能包含本社区的小区、楼栋和门牌。"),
-    )
+    require(all_inside_community, _("网格只能包含本社区的小区、楼栋和门牌。"))
 
     grid.save()
     grid.links.all().delete()

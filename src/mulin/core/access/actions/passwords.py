@@ -45,9 +45,9 @@ def sign_in_by_password(*, username: str, password: str, address: str, now: date
         The password is correct, but it is an initial password that has expired.
 
     """
-    normalized_name = Login.normalize_username(
-        "".join(username.split()).casefold()
-    )  # all spellings of a name share its tries
+    compact_name = "".join(username.split()).casefold()
+    # All spellings of a name share its tries.
+    normalized_name = Login.normalize_username(compact_name)
     address_bucket = f"password:{normalized_name}@{address}"
     if not rate_limits.consume_rate_limit_attempt(address_bucket, limit=TRIES, window=WINDOW, now=now):
         raise TooManyTries

@@ -42,9 +42,8 @@ def _use_printed_code(login: Login, code: str) -> bool:
     """Use up the next code of one of a login's sheets, if that is what was typed; earlier sheets then end."""
     secret_keys = (settings.SECRET_KEY, *settings.SECRET_KEY_FALLBACKS)
     for sheet in login.code_sheets.filter(used__lt=CodeSheet.SIZE):
-        if any(
-            constant_time_compare(code, sheet.compute_code(sheet.used + 1, secret_key)) for secret_key in secret_keys
-        ):
+        expected_codes = (sheet.compute_code(sheet.used + 1, secret_key) for secret_key in secret_keys)
+        if any(constant_time_compare(code, expected_code) for expected_code in expected_codes):
             sheet.used += 1
             sheet.save(update_fields=["used"])
             login.code_sheets.filter(pk__lt=sheet.pk).delete()
@@ -83,12 +82,16 @@ def verify_second_factor_code(login: Login, *, code: str, now: datetime) -> Seco
         # The lock makes a second request with the same code wait, and then find it used.
         locked_factors = SecondFactor.objects.select_for_update().filter(user=login)
         factor: SecondFactor | None = locked_factors.order_by("-confirmed", "pk").first()
-        by_paper = factor is not None and _use_printed_code(login, normalize_pin(code))
-        is_verified = by_paper or (factor is not None and factor.verify_token(normalize_pin(code)))
-        if factor is not None and is_verified and not factor.confirmed:
+        if factor is None:
+            raise WrongCode
+
+        typed_code = normalize_pin(code)
+        by_paper = _use_printed_code(login, typed_code)
+        is_verified = by_paper or factor.verify_token(typed_code)
+        if is_verified and not factor.confirmed:
             _confirm_second_factor(factor, by_paper=by_paper)
 
-    if factor is None or not is_verified:
+    if not is_verified:
         raise WrongCode
 
     rate_limits.reset_rate_limit(bucket)

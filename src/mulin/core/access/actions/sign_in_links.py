@@ -38,7 +38,8 @@ def create_unit_sign_in_link(group: Group, *, by: Viewer, now: datetime, key: st
         The group is not a unit that handles matters, or it has ended.
     """
     require_permission_at(by, "card.issue", group.place_path)
-    if not group.answers or (group.ended_on is not None and group.ended_on < to_local_date(now)):
+    has_ended = group.ended_on is not None and group.ended_on < to_local_date(now)
+    if not group.answers or has_ended:
         raise BadLogin(_("只能为承办事项的单位生成登录链接。"))
 
     token = tokens.generate_token()
