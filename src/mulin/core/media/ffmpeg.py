@@ -40,9 +40,8 @@ def run_ffmpeg_tool(program: str, *arguments: str | Path, patience: int = TIMEOU
     except subprocess.TimeoutExpired as error:
         raise Broken from error
 
-    if (
-        process.returncode < 0 or process.returncode == 255 or b"No space left" in process.stderr
-    ):  # not the recording's fault
+    was_killed = process.returncode < 0 or process.returncode == 255  # ffmpeg exits with 255 when it catches a signal
+    if was_killed or b"No space left" in process.stderr:  # not the recording's fault
         raise OSError(f"{program} ended with {process.returncode}")
     if process.returncode:
         raise Broken

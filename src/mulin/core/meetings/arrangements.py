@@ -52,14 +52,13 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
         obstacle = None
         assert room and starts_at  # noqa: S101, PT018 - by the filter
 
+        ends_at = starts_at + timedelta(hours=meeting.hours)
         title = audience.shorten_title(meeting.title)
         if is_permanently_closed(room, to_local_date(starts_at)):
             text = f"“{title}”原定的{room.name}已停用，请暂勿前往，新地点确定后另行通知。"
             short_message = ShortMessage(f"{room.name}已停用，请暂勿前往", title=title)
             obstacle = Obstacle(Cause.ROOM_CLOSED, MessageWording(text, short_message))
-        elif history.is_now_outside_hours(
-            room, starts_at, starts_at + timedelta(hours=meeting.hours), arranged_at=meeting.thread.opened_at
-        ):
+        elif history.is_now_outside_hours(room, starts_at, ends_at, arranged_at=meeting.thread.opened_at):
             obstacle = arrangement_checks.build_opening_hours_obstacle(title, room.name)
 
         yield Arrangement(

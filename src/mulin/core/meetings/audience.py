@@ -99,7 +99,7 @@ def list_meeting_recipients(
 
 def list_meeting_date_recipients(meeting: Meeting, state: rules.MeetingState) -> list[Recipient]:
     """List everybody who must know when and where a meeting takes place, each once."""
-    return _list_agenda_recipients(meeting, state, state.items, ())
+    return _list_agenda_recipients(meeting, state, orders=state.items, numbers=())
 
 
 def _list_agenda_recipients(
@@ -109,7 +109,8 @@ def _list_agenda_recipients(
     listings: list[tuple[str, int]] = []
     for order, item in items.items():
         listings += [*item.earlier, (meeting.thread.number, order)]
-    thread_numbers = {*numbers, *(item.about for item in items.values())} - {""}
+    item_numbers = [item.about for item in items.values()]
+    thread_numbers = {number for number in (*numbers, *item_numbers) if number}
     topics = AgendaTopics(meeting.place_path, tuple(listings), tuple(sorted(thread_numbers)), meeting)
 
     app_recipients = [recipient for source in _sources.values() for recipient in source(topics)]
@@ -127,7 +128,8 @@ def _list_agenda_recipients(
 def deduplicate_recipients(recipients: Iterable[Recipient]) -> list[Recipient]:
     """Return each recipient once, preferring the record that marks a follower of the matter."""
     recipients_by_key: dict[int | str, Recipient] = {}
-    for recipient in sorted(recipients, key=lambda recipient: not recipient.follows_matter):
+    followers_first = sorted(recipients, key=lambda recipient: not recipient.follows_matter)
+    for recipient in followers_first:
         recipients_by_key.setdefault(recipient.key, recipient)
     return list(recipients_by_key.values())
 

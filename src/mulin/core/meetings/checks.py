@@ -17,8 +17,10 @@ def _describe_meeting_mismatches(meeting: Meeting | None, entries: list[EntryDat
     state = rules.replay_meeting_entries(entries)
     if meeting is None or state is None:
         yield "台账中有该会议，但会议记录缺失"
-    else:
-        yield from (f"会议和台账不一致：{mismatch}" for mismatch in list_meeting_register_mismatches(meeting, state))
+        return
+
+    for mismatch in list_meeting_register_mismatches(meeting, state):
+        yield f"会议和台账不一致：{mismatch}"
 
 
 def _verify_meetings() -> Iterator[int | Finding]:

@@ -54,13 +54,19 @@ def find_undecided_draft(kind: str, number: str) -> DraftProposal | None:
     """Return the draft document, not yet voted on, that an agenda item of this kind of meeting is about."""
     if kind not in DRAFT_MEETING_KINDS or not number:
         return None
-    proposals = (source.find(number) for source in _sources.values())
-    return next(filter(None, proposals), None)
+
+    for source in _sources.values():
+        if proposal := source.find(number):
+            return proposal
+    return None
 
 
 def find_draft_next_step(kind: str, resolution: str) -> DraftNextStep | None:
     """Return the next step for the draft document that a resolution of this kind of meeting decided."""
     if kind not in DRAFT_MEETING_KINDS:
         return None
-    next_steps = (source.follow(resolution) for source in _sources.values())
-    return next(filter(None, next_steps), None)
+
+    for source in _sources.values():
+        if next_step := source.follow(resolution):
+            return next_step
+    return None

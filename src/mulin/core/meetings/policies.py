@@ -21,7 +21,9 @@ class MeetingPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Meeting) -> bool:
         """Allow anybody to read a public meeting, and its organisers to do anything."""
-        return (verb == "read" and row.thread.public) or viewer.can("meeting.call", row.place_path)
+        if verb == "read" and row.thread.public:
+            return True
+        return viewer.can("meeting.call", row.place_path)
 
 
 class ListedPolicy:
@@ -32,7 +34,9 @@ class ListedPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Listed) -> bool:
         """Allow anybody to read a published name, and the meeting's organisers to do anything."""
-        return (verb == "read" and row.named) or viewer.can("meeting.call", row.meeting.place_path)
+        if verb == "read" and row.named:
+            return True
+        return viewer.can("meeting.call", row.meeting.place_path)
 
 
 class InvitationPolicy:
@@ -40,7 +44,7 @@ class InvitationPolicy:
 
     def visible(self, rows: QuerySet[Invitation], viewer: Viewer, purpose: str) -> QuerySet[Invitation]:
         """Return all invitations, or for the purpose `answer` only those the viewer may answer."""
-        if purpose != "answer" or viewer.can("meeting.call", ""):
+        if purpose != "answer" or viewer.can("meeting.call", ""):  # "" asks for the permission everywhere
             return rows
         to_viewers_groups = Q(unit__uuid__in=viewer.groups) | Q(office__group__uuid__in=viewer.groups)
         return rows.filter(to_viewers_groups | viewer.build_scope_filter("meeting.call", "meeting__place_path"))

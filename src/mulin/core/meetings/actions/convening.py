@@ -32,12 +32,14 @@ class CallDetails:
 
 def build_convening_details_payload(details: CallDetails | None, state: MeetingState) -> dict[str, Any]:
     """Return a meeting announcement's details as an entry payload; if none are given, keep the last ones."""
-    payload = {name: getattr(state, name) for name in ("urgent", "part", "part_name", "women", "area")}
-    if details is not None:
+    if details is None:
+        payload = {name: getattr(state, name) for name in ("urgent", "part", "part_name", "women", "area")}
+    else:
         payload = {"urgent": collapse_whitespace(details.urgent), "women": details.women, "area": details.area}
         if details.part is not None:
             require(details.part.path.startswith(state.place), _("该地点不存在。"))
             payload |= {"part": details.part.path, "part_name": details.part.name}
+
     return {name: value for name, value in payload.items() if value}
 
 
@@ -47,7 +49,9 @@ def find_applicable_procedure(state: MeetingState, code: str | None, starts_at: 
     chosen_code = current_code if code is None else code
     if (chosen_code, starts_at) == (current_code, state.starts_at):
         return state.procedure
-    return get_procedure_in_force(chosen_code, to_local_date(starts_at), state.place) if chosen_code else None
+    if not chosen_code:
+        return None
+    return get_procedure_in_force(chosen_code, to_local_date(starts_at), state.place)
 
 
 def require_valid_place_and_convenor(procedure: Procedure | None, convenor: Group | None, place: Place) -> None:

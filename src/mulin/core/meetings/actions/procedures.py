@@ -43,13 +43,15 @@ from mulin.core.places.queries import list_communities
 from mulin.core.records.calendar import VERB
 from mulin.core.refusals import Refusal
 
+_LONGEST_SOURCE = 200
+
 
 def _clean_basis_for_rule_change(source: str, starts_on: date, now: datetime) -> str:
     """Return the cleaned authority cited for a rule change; refuse an unusable one or a past start date.
 
     A source that looks like a stored citation is refused: its figure would be shown as the law's own.
     """
-    source = collapse_whitespace(source).lstrip(UNVERIFIED)[:200]
+    source = collapse_whitespace(source).lstrip(UNVERIFIED)[:_LONGEST_SOURCE]
     if not parsing.normalize_input(source) or source == LOCAL or parse_citation(source):
         raise Refusal(_("请填写依据（相关规定或决定）。"))
     if starts_on < to_local_date(now):
@@ -96,7 +98,8 @@ def create_procedure_version(
         if not changed_figures and starts_on >= newest_rules.starts_on:
             raise Refusal(_("内容未修改。"))
 
-        _refuse_rules_laxer_than_law(rule_kinds.get_rule_kind(code).shipped.get(code, newest_rules), changed_figures)
+        shipped_rules = rule_kinds.get_rule_kind(code).shipped.get(code, newest_rules)
+        _refuse_rules_laxer_than_law(shipped_rules, changed_figures)
 
         sources = {**newest_rules.sources, **dict.fromkeys(changed_figures, source)}
         new_rules = replace(newest_rules, starts_on=starts_on, sources=sources, **changed_figures)
@@ -115,10 +118,11 @@ def create_procedure_version(
 
 
 def _require_valid_local_override(street_rules: Procedure, place: Place, figures: Mapping[str, Any]) -> None:
-    require_valid_place_and_convenor(street_rules, None, place)
-    counts_in_person = (
-        is_laxer_than_law(SHIPPED.get(street_rules.code, street_rules), "quorum", None) and not street_rules.by_area
-    )
+    require_valid_place_and_convenor(street_rules, convenor=None, place=place)
+
+    shipped_rules = SHIPPED.get(street_rules.code, street_rules)
+    law_sets_quorum = is_laxer_than_law(shipped_rules, "quorum", None)  # having none would be laxer
+    counts_in_person = law_sets_quorum and not street_rules.by_area
     if counts_in_person and figures.get("proxies", 0) > street_rules.proxies:
         raise Refusal(_("此类会议按到场人数计算法定人数，社区不能自行增设委托参会。"))
 
@@ -136,15 +140,13 @@ def override_procedure_locally(
     source = _clean_basis_for_rule_change(source, starts_on, now)
     with transaction.atomic():
         gate.get_visible_or_404(list_communities().select_for_update(), by, "read", pk=place.pk)
-        street_rules = (
-            get_procedure_in_force(code, starts_on)
-            if kind is rule_kinds.MEETING_RULE_KIND
-            else get_rules_in_force(code, starts_on)
-        )
+        is_meeting_procedure = kind is rule_kinds.MEETING_RULE_KIND
+        get_street_rules = get_procedure_in_force if is_meeting_procedure else get_rules_in_force
+        street_rules = get_street_rules(code, starts_on)
 
         local_rules = get_latest_local_rules(code, place.path, to_local_date(now))
         changed_figures = {name: value for name, value in figures.items() if getattr(local_rules, name) != value}
-        if kind is rule_kinds.MEETING_RULE_KIND:
+        if is_meeting_procedure:
             _require_valid_local_override(street_rules, place, changed_figures)
         if not changed_figures and starts_on >= local_rules.starts_on:
             raise Refusal(_("内容未修改。"))
@@ -153,6 +155,7 @@ def override_procedure_locally(
 
         overrides = LocalFigures.objects.filter(place=place, code=code)
         last_override = overrides.order_by("starts_on").last()
+        # The community's figures are those of its last row that still hold, and the changed ones.
         earlier_sources = json.loads(last_override.sources) if last_override else {}
         sources = {
             name: earlier_source

@@ -14,6 +14,8 @@ from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_t
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.meetings.rules import HELD_PHASES
 
+_LONGEST_RESULT = 4000
+
 
 def record_agenda_item_result(
     *,
@@ -29,7 +31,7 @@ def record_agenda_item_result(
 ) -> AgendaItem:
     """Record an agenda item's result; unless postponed, pass it at once to the thread the item is about."""
     with meeting_transaction(number, by=by, now=now, key=key, act=act) as locked:
-        clean_text = clean_long_text(text, 4000)
+        clean_text = clean_long_text(text, _LONGEST_RESULT)
         if not locked.is_replay:
             payload = {"order": order, "text": clean_text, "postponed": postponed, "at": (at or now).isoformat()}
             locked.apply_entry("disposed", payload)

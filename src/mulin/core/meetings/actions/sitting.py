@@ -53,13 +53,14 @@ def open_meeting_sitting(
 
     A refusal names everything that the procedure misses: notice, agenda, attendance at a hearing.
     """
+    opened_at = at or now
     with meeting_transaction(number, by=by, now=now, act=act) as locked:
         if not locked.is_replay:
             eligibility.sync_ex_officio_roll(locked)
             if locked.state.procedure and locked.state.procedure.supervisor_chairs:
-                eligibility.require_supervisor_in_chair(locked.state, to_local_date(at or now))
+                eligibility.require_supervisor_in_chair(locked.state, to_local_date(opened_at))
 
-            locked.apply_entry("opened", {"at": (at or now).isoformat()})
+            locked.apply_entry("opened", {"at": opened_at.isoformat()})
             if locked.state.broken:  # a departure may have been recorded after the sitting was broken off
                 publish_event(SittingChanged(number, now))
         return locked.state

@@ -33,7 +33,10 @@ class ShareField(forms.ChoiceField):
 
     def prepare_value(self, value: Any) -> Any:
         """Convert a `Share` to its choice code."""
-        return next((code for code, (_name, share) in SHARES.items() if share == value), value)
+        for code, (_name, share) in SHARES.items():
+            if share == value:
+                return code
+        return value
 
     def clean(self, value: Any) -> Share:
         """Return the `Share` for the chosen code."""

@@ -90,7 +90,8 @@ def list_uninvited_responsible_units(meeting: Meeting, units: QuerySet[Group]) -
     numbers = meeting.agenda.exclude(about="").values("about")
     holder_refs = Thread.objects.filter(number__in=numbers).exclude(holder_ref="").values_list("holder_ref", flat=True)
     invited_unit_ids = meeting.invitations.filter(unit__isnull=False).values("unit")
-    return units.filter(uuid__in=list(holder_refs)).exclude(pk__in=invited_unit_ids).exclude(meetings=meeting)
+    uninvited_units = units.filter(uuid__in=list(holder_refs)).exclude(pk__in=invited_unit_ids)
+    return uninvited_units.exclude(meetings=meeting)  # the convenor needs no invitation
 
 
 def list_visible_meeting_roll(meeting: Meeting, viewer: Viewer) -> QuerySet[Listed]:

@@ -18,6 +18,7 @@ from mulin.core.people.queries import search_people
 from mulin.core.records.models import Thread
 
 HELD_STATES = frozenset({Meeting.State.HELD, Meeting.State.MINUTES, Meeting.State.CONFIRMED})
+_MAX_SEARCH_RESULTS = 10
 
 
 def list_visible_meetings(
@@ -50,7 +51,7 @@ def search_possible_attendees(text: str, meeting: Meeting, viewer: Viewer) -> li
     """Search the residents of a meeting's place by name or flat, for signing them in."""
     if not text.strip():
         return []
-    return list(search_people(text, viewer=viewer, within=meeting.place_path)[:10])
+    return list(search_people(text, viewer=viewer, within=meeting.place_path)[:_MAX_SEARCH_RESULTS])
 
 
 def list_offices_for_meeting(meeting: Meeting, now: datetime) -> QuerySet[Office]:
