@@ -20,9 +20,8 @@ from mulin.core.records.sealed_texts import redact_sealed_texts
 
 
 def _list_expired_meeting_names(now: datetime, days: int) -> Sequence[Any]:
-    is_expired = Q(meeting__starts_at__lt=compute_retention_cutoff(now, days)) & ~build_village_filter(
-        "meeting__place_path"
-    )
+    is_old = Q(meeting__starts_at__lt=compute_retention_cutoff(now, days))
+    is_expired = is_old & ~build_village_filter("meeting__place_path")
     seats = Attendance.objects.filter(is_expired, office=None).exclude(name=ERASED_NAME)
     lines = Listed.objects.filter(is_expired).exclude(name=ERASED_NAME)
     objections = Objection.objects.filter(is_expired, text__shredded_at=None)
@@ -46,15 +45,14 @@ def _erase_meeting_names(rows: Sequence[Any], now: datetime) -> int:
 
 
 def register_retention() -> None:
-    source = _("签到表和名单随会议记录永久保存（村级档案管理办法附表）；城市社区的保管期限表尚未核对")
     retention.register(
         RetentionCategory(
-            "meetings.names",
-            _("会议签到和名单"),
-            FOREVER,
-            source,
-            _list_expired_meeting_names,
-            _erase_meeting_names,
+            name="meetings.names",
+            title=_("会议签到和名单"),
+            days=FOREVER,
+            source=_("签到表和名单随会议记录永久保存（村级档案管理办法附表）；城市社区的保管期限表尚未核对"),
+            due=_list_expired_meeting_names,
+            remove=_erase_meeting_names,
             archive=True,
             exempt=VILLAGES_EXEMPT,
         )

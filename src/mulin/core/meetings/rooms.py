@@ -49,7 +49,8 @@ def require_room_open(room: str, place_path: str, day: date) -> None:
 
 def book_meeting_room(meeting: Meeting, room: str, starts_at: datetime, *, hours: int | None, now: datetime) -> None:
     """Assign the named facility to a meeting if it is free; a past meeting is not checked."""
-    if starts_at > now and (room, starts_at) != (meeting.room, meeting.starts_at):
+    is_moved = (room, starts_at) != (meeting.room, meeting.starts_at)
+    if starts_at > now and is_moved:
         require_room_open(room, meeting.place_path, to_local_date(starts_at))
     if room != meeting.room or meeting.facility is None:  # keep a facility that has been renamed since
         meeting.facility = bookings.find_room_by_name(room, meeting.place_path, to_local_date(starts_at))

@@ -36,12 +36,12 @@ class RuleKind:
 
 
 MEETING_RULE_KIND = RuleKind(
-    SHIPPED,
-    deserialize_procedure,
-    procedure_text.list_procedure_rules_for_display,
-    procedure_text.summarize_procedure,
-    is_laxer_than_subdistrict,
-    "meeting.call",
+    shipped=SHIPPED,
+    read=deserialize_procedure,
+    figures=procedure_text.list_procedure_rules_for_display,
+    in_short=procedure_text.summarize_procedure,
+    laxer=is_laxer_than_subdistrict,
+    verb="meeting.call",
 )
 _kinds: Registry[str, RuleKind] = Registry()
 

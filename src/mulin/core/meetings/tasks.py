@@ -19,6 +19,7 @@ CAPACITIES_KEPT_AFTER_MOVE = (Capacity.OWNER, Capacity.STAKEHOLDER, Capacity.PAR
 
 
 def _list_meetings_with_departed_voters(viewer: Viewer, _now: datetime) -> QuerySet[Meeting]:
+    # Two levels out: past the query of departures, to the meeting.
     roll = Listed.objects.filter(meeting=OuterRef(OuterRef("pk")))
     has_died = Q(died=True, person__in=roll.values("person"))
     # Owners, members of a collective and party members stay entitled after moving away.

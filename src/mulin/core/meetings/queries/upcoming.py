@@ -30,6 +30,7 @@ def list_announced_meetings(numbers: Collection[str], *, today: date) -> list[Me
     `posted_until` is None on meetings that are still to be held.
     """
     posting_ends = [posting(numbers) for posting in _postings.values()]
+    # The closing NULL gives `Coalesce` the two arguments that it needs.
     meetings = Meeting.objects.annotate(posted_until=Coalesce(*posting_ends, Value(None), output_field=DateField()))
 
     is_upcoming = Q(state=Meeting.State.NOTICED, pk__in=AgendaItem.objects.filter(about__in=numbers).values("meeting"))

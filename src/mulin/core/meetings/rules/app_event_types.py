@@ -19,7 +19,7 @@ def register_event_types(verbs: Iterable[str], app: str) -> None:
         A verb is the meeting's own, or another app has it.
     """
     for verb in verbs:
-        if _claimed.get(verb, app) != app:
+        if verb in _claimed and _claimed[verb] != app:
             message = f"{verb} is taken by {_claimed[verb]}"
             raise ValueError(message)
         _claimed.add(verb, app)

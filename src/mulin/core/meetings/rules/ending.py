@@ -116,7 +116,7 @@ def apply_minutes_objection(state: MeetingState, entry: MeetingEntry) -> Meeting
     require(state.phase is not MeetingPhase.CONFIRMED, _("纪要已确认，不能修改，可以补充说明。"))
     require(minutes is not None, _("纪要尚未公布。"))
     assert minutes is not None  # noqa: S101  asked just above
-    get_signed_in_attendee(state, payload["seat"])
+    get_signed_in_attendee(state, payload["seat"])  # refuses somebody who did not attend
     require(payload["text"], _("请填写具体内容。"))
 
     objection = ObjectionState(payload["seat"], minutes.version, payload["text"]["sealed"], entry.at)
@@ -140,7 +140,7 @@ def apply_minutes_confirmed(state: MeetingState, entry: MeetingEntry) -> Meeting
     signed = frozenset(payload["signed"])
     refused = frozenset(payload["refused"])
     for seat_uuid in signed | refused:
-        get_signed_in_attendee(state, seat_uuid)
+        get_signed_in_attendee(state, seat_uuid)  # refuses somebody who did not attend
 
     require(not signed & refused, _("同一人不能同时选为已签字和拒绝签字。"))
     signed_minutes = replace(minutes, signed=signed, refused=refused)
@@ -154,6 +154,6 @@ def apply_minutes_annotated(state: MeetingState, entry: MeetingEntry) -> Meeting
     return replace(state, annotations=(*state.annotations, Annotation(entry.payload["text"], entry.at)))
 
 
-def apply_text_redacted(state: MeetingState, _said: MeetingEntry) -> MeetingState:
+def apply_text_redacted(state: MeetingState, _entry: MeetingEntry) -> MeetingState:
     """Return the meeting's state unchanged: erasing a private text does not affect it."""
     return state

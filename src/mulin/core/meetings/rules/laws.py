@@ -19,7 +19,7 @@ LAWS = {
     "property": laws.PROPERTY_MANAGEMENT,
     "mediation": laws.MEDIATION,
 }
-_CITED = re.compile(rf"(law|like):({'|'.join(LAWS)}):([0-9]+(?:,[0-9]+)*)")
+_STORED_CITATION = re.compile(rf"(law|like):({'|'.join(LAWS)}):([0-9]+(?:,[0-9]+)*)")
 
 
 @dataclass(frozen=True)
@@ -52,7 +52,7 @@ def build_citations_by_rule(law: str, articles: Mapping[int, str]) -> dict[str, 
 
 def parse_citation(source: str) -> Citation | None:
     """Parse a stored reference to articles of a law; None if the basis is a local custom or free text."""
-    match = _CITED.fullmatch(source)
+    match = _STORED_CITATION.fullmatch(source)
     if match is None:
         return None
 

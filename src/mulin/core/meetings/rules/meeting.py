@@ -61,8 +61,12 @@ def apply_meeting_entry(state: MeetingState | None, entry: MeetingEntry) -> Meet
         return state
     if transition is None:
         raise Refusal(_("会议不支持该操作：%(verb)s。") % {"verb": entry.verb})
-    if (state is None) != (entry.verb == "wanted"):
-        raise Refusal(_("该会议不存在。") if state is None else _("该会议已创建。"))
+
+    is_first_entry = entry.verb == "wanted"
+    if state is None and not is_first_entry:
+        raise Refusal(_("该会议不存在。"))
+    if state is not None and is_first_entry:
+        raise Refusal(_("该会议已创建。"))
 
     return transition(state, entry)
 

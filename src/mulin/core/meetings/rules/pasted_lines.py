@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 
-_RUNNING = r"^\s*(?:\d+[.．、)）\s]\s*(?=[^\d\s幢栋号-])|[(（]\d+[)）]|[①-⑳])"
-_OTHER_COLUMNS = re.compile(rf"{_RUNNING}|\d[\d*]{{9,}}[\dXx]|\d+岁|(?<=\s)[男女](?=\s|$)")
+_RUNNING_NUMBER = r"^\s*(?:\d+[.．、)）\s]\s*(?=[^\d\s幢栋号-])|[(（]\d+[)）]|[①-⑳])"
+# The running number, a telephone or identity number, an age, or a sex.
+_OTHER_COLUMNS = re.compile(rf"{_RUNNING_NUMBER}|\d[\d*]{{9,}}[\dXx]|\d+岁|(?<=\s)[男女](?=\s|$)")
 _SPACED_NAME = re.compile(r"^([一-鿿]) ([一-鿿])(?: ([一-鿿]))?(?= |$)")
 
 

@@ -22,7 +22,7 @@ SUBJECTS = {
     "members_only": _("须由成员大会决定的事项：章程，成员确认，土地承包、宅基地和份额量化，土地补偿费，合并分立"),
 }
 RESERVED = ("everybody", "charter", "report")
-_DECIDES = {
+_SUBJECTS_BY_POWERS = {
     "everyday": {"everyday"},
     "advises": {"everyday"},
     "all": {"everyday", *RESERVED},
@@ -38,7 +38,7 @@ _DEFAULT_SUBJECTS = {
     "owners": "owners",
     "owners_major": "owners_major",
 }
-_MEMBERS_ONLY = (
+_MEMBERS_ONLY_PATTERN = (
     "章程|成员(?:身份|资格)|(?:确认|认定).{0,6}成员|成员.{0,2}(?:确认|认定)|土地承包|宅基地|量化|补偿费|合并|分立"
 )
 _SUBJECT_PATTERNS = {
@@ -63,9 +63,12 @@ def detect_agenda_category_in_title(title: str, kind: str = "") -> str:
     ('charter', '')
     """
     if kind == "collective":
-        return "members_only" if re.search(_MEMBERS_ONLY, title) else ""
+        return "members_only" if re.search(_MEMBERS_ONLY_PATTERN, title) else ""
     # The first match wins, so raising the repair fund is tested before merely mentioning it.
-    return next((subject for subject, pattern in _SUBJECT_PATTERNS.items() if re.search(pattern, title)), "")
+    for subject, pattern in _SUBJECT_PATTERNS.items():
+        if re.search(pattern, title):
+            return subject
+    return ""
 
 
 def get_agenda_item_category(procedure: Procedure, item: AgendaItemState) -> str:
@@ -75,7 +78,9 @@ def get_agenda_item_category(procedure: Procedure, item: AgendaItemState) -> str
 
 def list_topics_assembly_may_delegate(held_in: str) -> tuple[str, ...]:
     """List the topics an assembly may delegate; village law omits the charter (articles 27, 28, 31)."""
-    return tuple(subject for subject in RESERVED if (held_in, subject) != ("village", "charter"))
+    if held_in == "village":
+        return tuple(subject for subject in RESERVED if subject != "charter")
+    return RESERVED
 
 
 def list_obstacles_to_resolution(procedure: Procedure, item: AgendaItemState, day: date) -> Iterator[str]:
@@ -84,15 +89,20 @@ def list_obstacles_to_resolution(procedure: Procedure, item: AgendaItemState, da
         return
 
     subject = get_agenda_item_category(procedure, item)
-    if subject not in _DECIDES[procedure.powers]:
+    if subject not in _SUBJECTS_BY_POWERS[procedure.powers]:
         yield str(_WRONG_MEETING_MESSAGES[subject])
-    elif subject in RESERVED:
-        if procedure.powers == "delegated" and subject not in list_topics_assembly_may_delegate(procedure.held_in):
+        return
+    if subject not in RESERVED:
+        return
+
+    if procedure.powers == "delegated":
+        if subject not in list_topics_assembly_may_delegate(procedure.held_in):
             yield str(_WRONG_MEETING_MESSAGES[subject])
-        elif procedure.powers == "delegated" and (item.mandate_until is None or item.mandate_until < day):
+        elif item.mandate_until is None or item.mandate_until < day:
             yield str(_("代表会议须经居民（村民）会议授权，才能决定该事项。"))
-        if item.party_on is None or item.party_on > day:
-            yield str(_("该事项须先经党组织研究讨论，请登记研究日期。"))
+
+    if item.party_on is None or item.party_on > day:
+        yield str(_("该事项须先经党组织研究讨论，请登记研究日期。"))
 
 
 def list_obstacles_to_vote(procedure: Procedure, item: AgendaItemState, day: date) -> Iterator[str]:

@@ -45,7 +45,8 @@ def is_meeting_in_session(state: MeetingState, at: datetime, *, late: bool = Fal
 
     With `late`, finished sittings count too, for events that are recorded afterwards.
     """
-    is_running = state.phase is MeetingPhase.OPEN or (state.phase is MeetingPhase.NOTICED and state.procedure is None)
+    needs_no_opening = state.phase is MeetingPhase.NOTICED and state.procedure is None
+    is_running = state.phase is MeetingPhase.OPEN or needs_no_opening
     began_at = state.opened_at or state.starts_at
     if is_running and began_at is not None and at >= began_at:
         return True

@@ -16,7 +16,9 @@ def can_record_afterwards(state: MeetingState) -> bool:
     """Return whether a meeting may be finished or corrected in one step, which a binding one never is."""
     if state.phase in HELD_PHASES:
         return state.is_recorded and state.minutes is None
-    return state.phase is not MeetingPhase.CANCELLED and not (state.procedure and state.procedure.is_binding)
+
+    is_binding = state.procedure is not None and state.procedure.is_binding
+    return state.phase is not MeetingPhase.CANCELLED and not is_binding
 
 
 def apply_meeting_recorded(state: MeetingState, entry: MeetingEntry) -> MeetingState:

@@ -25,8 +25,8 @@ NANTANG = gettext_noop("南塘、文华社区所用罗伯特议事规则的做�
 SHANGHAI = gettext_noop("上海市居民委员会工作条例第十六、十七、二十三条（2020 年文本）")
 CONSULTING = format_citation("residents", 32)
 
-_DEBATE = {"speech_seconds": 120, "speeches_each": 2, "alternate": True, "neutral_chair": True}
-_DEBATED = dict.fromkeys(_DEBATE, NANTANG)
+_DEBATE_RULES = {"speech_seconds": 120, "speeches_each": 2, "alternate": True, "neutral_chair": True}
+_DEBATE_SOURCES = dict.fromkeys(_DEBATE_RULES, NANTANG)
 
 
 def _build_default_meeting_procedure(
@@ -70,9 +70,9 @@ COUNCIL = _build_default_meeting_procedure(
         "notice_days": UNVERIFIED,
         "material_days": UNVERIFIED,
         "quorum": UNVERIFIED,
-        **_DEBATED,
+        **_DEBATE_SOURCES,
     },
-    **_DEBATE,
+    **_DEBATE_RULES,
 )
 APPRAISAL = _build_default_meeting_procedure(
     "appraisal",
@@ -200,8 +200,8 @@ DEFAULT_PROCEDURES = (
         summary_days=7,
         posting_days=7,
         powers="advises",
-        sources={"quorum": UNVERIFIED, "majority": UNVERIFIED, "base": UNVERIFIED, **_DEBATED},
-        **_DEBATE,
+        sources={"quorum": UNVERIFIED, "majority": UNVERIFIED, "base": UNVERIFIED, **_DEBATE_SOURCES},
+        **_DEBATE_RULES,
     ),
     _build_default_meeting_procedure(
         "party_appraisal",

@@ -25,7 +25,7 @@ from mulin.core.meetings.rules.validity import (
     list_meeting_action_violations,
     require_no_blocking_violations,
 )
-from mulin.core.refusals import require
+from mulin.core.refusals import Refusal, require
 
 
 def _is_in_finished_sitting(state: MeetingState, at: datetime) -> bool:
@@ -45,16 +45,15 @@ def apply_attendee_signed_in(state: MeetingState, entry: MeetingEntry) -> Meetin
     """Add a person who signed in to the attendees in a meeting's state."""
     payload = entry.payload
     came_at = _get_checked_event_time(state, entry, "came_at")
-    require(state.starts_at is not None, _("尚未确定会议的时间和地点。"))
+    if state.starts_at is None:
+        raise Refusal(str(_("尚未确定会议的时间和地点。")))
 
     sitting, adjourned_at = _find_meeting_sitting_at_time(state, came_at)
     if adjourned_at is None:
         require(state.phase is not MeetingPhase.INQUORATE, _("到会人数不足，会议需另定时间。"))
-        require(
-            state.starts_at and entry.at >= state.starts_at - SIGN_IN_LEAD_TIME,
-            _("尚未到签到时间，会前 3 小时开始签到。"),
-        )
-        require(state.starts_at and came_at >= state.starts_at - SIGN_IN_LEAD_TIME, _("签到时间过早，请核对。"))
+        sign_in_opens_at = state.starts_at - SIGN_IN_LEAD_TIME
+        require(entry.at >= sign_in_opens_at, _("尚未到签到时间，会前 3 小时开始签到。"))
+        require(came_at >= sign_in_opens_at, _("签到时间过早，请核对。"))
 
     require(payload["seat"] not in state.seats, _("此人已签到。"))
     seat = Seat(
@@ -110,7 +109,8 @@ def apply_attendee_signed_out(state: MeetingState, entry: MeetingEntry) -> Meeti
     seat = get_signed_in_attendee(state, payload["seat"])
 
     adjournment_times = {adjournment.at for adjournment in state.broken}
-    require(seat.left_at is None or (seat.left_at in adjournment_times and left_at < seat.left_at), _("此人已签退。"))
+    left_before_adjournment = seat.left_at is not None and seat.left_at in adjournment_times and left_at < seat.left_at
+    require(seat.left_at is None or left_before_adjournment, _("此人已签退。"))
 
     present_since = seat.came_at
     if seat.away:
@@ -136,7 +136,7 @@ def apply_attendee_returned(state: MeetingState, entry: MeetingEntry) -> Meeting
 def apply_attendee_recused(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Exclude an attendee from the votes on an agenda item because of a personal interest."""
     payload = entry.payload
-    _get_checked_event_time(state, entry)
+    _get_checked_event_time(state, entry)  # only as a check
     item = get_agenda_item(state, payload["order"])
     require(not item.disposition, _("该议题已有结果。"))
 

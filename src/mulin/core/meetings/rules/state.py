@@ -88,9 +88,10 @@ class Seat:
 
     def is_present_at(self, moment: datetime) -> bool:
         """Return whether the attendee had arrived, and had not left or stepped out, at a moment."""
-        if moment < self.came_at or (self.left_at is not None and moment >= self.left_at):
+        has_left = self.left_at is not None and moment >= self.left_at
+        if moment < self.came_at or has_left:
             return False
-        return all(not left_at <= moment < returned_at for left_at, returned_at in self.away)
+        return not any(left_at <= moment < returned_at for left_at, returned_at in self.away)
 
 
 @dataclass(frozen=True)
@@ -242,8 +243,10 @@ class MeetingState:
     @property
     def latest_known_time(self) -> datetime | None:
         """Return the last recorded moment of the current sitting, or its start if nothing later is recorded."""
-        seat_times = (at for seat in self.sitting_seats.values() for at in (seat.came_at, seat.left_at))
-        return max(filter(None, (self.starts_at, self.opened_at, *seat_times)), default=None)
+        times = [self.starts_at, self.opened_at]
+        for seat in self.sitting_seats.values():
+            times += [seat.came_at, seat.left_at]
+        return max((at for at in times if at), default=None)
 
     @property
     def sessions(self) -> list[tuple[datetime, datetime]]:

@@ -26,12 +26,12 @@ def _copy_procedure_with_changes(
     return replace(base_procedure, code=code, title=title, title_en=title_en, **facts)
 
 
-_VOTING = Procedure(
-    "",
-    SINCE,
-    "",
-    "",
-    "assembly",
+_VOTING = Procedure(  # the base of those below, which give it a code and titles
+    code="",
+    starts_on=SINCE,
+    title="",
+    title_en="",
+    kind="assembly",
     edition=EDITION,
     phase="decide",
     convenes=("committee",),
@@ -42,6 +42,7 @@ _VOTING = Procedure(
     summary_days=7,
     posting_days=POSTING_DAYS,
 )
+# Names of rules that one article sets together.
 _CALLING = "convenes eligible least_age notice_days short_notice demand_share demand_representatives"
 _COUNTING = "quorum majority base"
 

@@ -123,15 +123,14 @@ def _evaluate_owners_vote(quorum: Share, majority: Share, tally: MotionTally) ->
         "quorum": quorum.least(tally.area),
         "needed": majority.least(area),
     }
-    params = {name: Decimal(value) / 100 for name, value in areas.items()} | {"people": quorum.least(tally.entitled)}
+    params = {name: Decimal(hundredths) / 100 for name, hundredths in areas.items()}
+    params["people"] = Decimal(quorum.least(tally.entitled))
 
     require(0 < area <= tally.area, _("请填写参与表决的面积，不能超过全体业主的 %(all)s 平方米。") % params)
-    is_consistent = (
-        0 <= area_yes <= area
-        and bool(area_yes) == bool(tally.yes)
-        and (area_yes == area) == (tally.yes == tally.returned)
-    )
-    require(is_consistent, _("赞成面积与票数不符，请重新核算。"))
+    # Nobody in favour means no area in favour, and everybody in favour means all the area.
+    agree_on_none = (area_yes == 0) == (tally.yes == 0)
+    agree_on_all = (area_yes == area) == (tally.yes == tally.returned)
+    require(0 <= area_yes <= area and agree_on_none and agree_on_all, _("赞成面积与票数不符，请重新核算。"))
 
     has_quorum = quorum.reached(tally.returned, tally.entitled) and quorum.reached(area, tally.area)
     summary = _("；参与表决面积 %(area)s 平方米，赞成 %(yes)s 平方米，通过需 %(needed)s 平方米")
@@ -147,22 +146,24 @@ def compute_motion_verdict(procedure: Procedure, tally: MotionTally) -> MotionVe
     majority = procedure.majority
     assert majority is not None  # noqa: S101  the check above refuses a procedure without votes
 
-    base_count = {
+    counts_by_base = {
         "present": tally.present,
         "entitled": tally.entitled,
         "cast": tally.valid,
         "returned": tally.returned,
-    }[procedure.base]
+    }
+    base_count = counts_by_base[procedure.base]
     needed = majority.least(base_count)
     passed = majority.reached(tally.yes, base_count)
 
     params = {"of": base_count, "yes": tally.yes, "no": tally.no, "abstain": tally.abstain, "needed": needed}
-    base_text = {
+    texts_by_base = {
         "present": _("在场有表决权的 %(of)s 人"),
         "entitled": _("按应到 %(of)s 人计"),
         "returned": _("参与表决的 %(of)s 人"),
         "cast": _("有效票 %(of)s 张"),
-    }[procedure.base] % params
+    }
+    base_text = texts_by_base[procedure.base] % params
     votes_text = _("赞成 %(yes)s 票，反对 %(no)s 票，弃权 %(abstain)s 票；通过需 %(needed)s 票赞成") % params
     if procedure.by_area and procedure.quorum:
         passed_by_area, area_text = _evaluate_owners_vote(procedure.quorum, majority, tally)
