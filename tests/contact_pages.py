@@ -30,7 +30,8 @@ def mark_as_alone(*names: str) -> None:
 
 def read_last_visit(street: NewStreet, name: str, role: str = "secretary") -> str:
     """Return what a resident's record says about the last visit."""
-    return re.findall(r"上次走访 (无走访记录|\S天|\d+ 天前)", open_record(street, name, role=role).text)[0]
+    record_text = open_record(street, name, role=role).text
+    return re.findall(r"上次走访 (无走访记录|\S天|\d+ 天前)", record_text)[0]
 
 
 def list_urgent_tasks(street: NewStreet, role: str = "secretary") -> list[tuple[str, str]]:
@@ -38,7 +39,8 @@ def list_urgent_tasks(street: NewStreet, role: str = "secretary") -> list[tuple[
     names = list(Person.objects.values_list("name", flat=True))
     tasks = []
     for row in street.open("/desk/?all=1", role).main.xpath('.//tr[contains(@class, "is-urgent")]'):
-        cause = row.xpath("normalize-space(.//a)").partition("：")[2].split()[0]
+        _task_kind, _colon, details = row.xpath("normalize-space(.//a)").partition("：")
+        cause = details.split()[0]
         resident_name = next((name for name in names if name in row.text_content()), "")
         tasks.append((resident_name, cause))
     return sorted(tasks)

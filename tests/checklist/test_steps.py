@@ -37,7 +37,8 @@ def submit_first_form(client, answer, **typed):
     page = lxml.html.fromstring(answer.content.decode())
     form = page.xpath("//main//form[@method='post']")[0]
     query = answer.request.get("QUERY_STRING", "")
-    return client.post(f"{answer.request['PATH_INFO']}?{query}", dict(form.form_values()) | typed, follow=True)
+    url = f"{answer.request['PATH_INFO']}?{query}"
+    return client.post(url, dict(form.form_values()) | typed, follow=True)
 
 
 def save_setup_step(client, step, **typed):
@@ -69,8 +70,10 @@ def test_a_backup_from_before_the_residents_ticks_nothing(admin):
 def test_each_step_is_ticked_once_it_is_done(
     admin, django_capture_on_commit_callbacks, settings, monkeypatch, tmp_path
 ):
-    assert (pending_sign_in.get_landing_url(Login.objects.get()), list_done_steps(admin)) == ("/desk/setup/", [])
+    assert pending_sign_in.get_landing_url(Login.objects.get()) == "/desk/setup/"
+    assert list_done_steps(admin) == []
 
+    # Communities.
     save_setup_step(admin, "communities", lines="1、桂花社区 0571-88001234\n荷塘村")
     assert sorted(Place.objects.values_list("path", "kind")) == [
         ("BG/", "street"),
@@ -78,10 +81,12 @@ def test_each_step_is_ticked_once_it_is_done(
         ("BG/HT/", "village"),
     ]
 
+    # Staff: the step is done only once the page of slips is confirmed.
     slips_page = save_setup_step(admin, "staff", lines="王芳 书记 桂花社区")
     assert list_done_steps(admin) == ["communities"]
     submit_first_form(admin, slips_page)
 
+    # Residents.
     upload_page = submit_first_form(admin, admin.get("/desk/setup/office/?then=imports:people"))
     assert upload_page.request["PATH_INFO"] == "/desk/import/people/"
     rows = "姓名,社区,住址\n赵春兰,桂花社区,桂花园3幢2单元201室\n钱秋生,桂花社区,银河苑3幢101\n孙冬梅,荷塘村,六组1号\n"
@@ -90,6 +95,7 @@ def test_each_step_is_ticked_once_it_is_done(
     submit_first_form(admin, preview, do="store")
     assert Place.objects.filter(kind="door").count() == 3
 
+    # Units, and the routes to them.
     save_setup_step(admin, "units", lines="安和物业 0571-88005678 桂花园")
     names = {"安和物业", "百果街道办事处", "桂花社区居委会", "荷塘村委会"}
     assert set(Group.objects.values_list("name", flat=True)) == names
@@ -97,7 +103,8 @@ def test_each_step_is_ticked_once_it_is_done(
     with django_capture_on_commit_callbacks(execute=True):
         save_setup_step(admin, "routes")
     assert suggest_unit_name("BG/GH/GHY/", "shared") == "安和物业"
-    assert suggest_unit_name("BG/GH/YHY/", "shared") == suggest_unit_name("BG/GH/GHY/", "property") == "桂花社区居委会"
+    assert suggest_unit_name("BG/GH/YHY/", "shared") == "桂花社区居委会"
+    assert suggest_unit_name("BG/GH/GHY/", "property") == "桂花社区居委会"
     assert suggest_unit_name("BG/HT/", "school") == "百果街道办事处"
 
     route_count = Route.objects.count()
@@ -108,12 +115,15 @@ def test_each_step_is_ticked_once_it_is_done(
         save_setup_step(admin, "routes", category_shared="committee")
     assert suggest_unit_name("BG/GH/GHY/", "shared") == "桂花社区居委会"
 
+    # Phones.
     submit_first_form(admin, admin.get("/desk/setup/phones/"), phone_BG="0571-88000000", phone_BG_HT="0571-88003333")
     assert Group.objects.get(name="荷塘村委会").phone == "0571-88003333"
 
+    # The backup counts once its job is done; then comes the first report.
     submit_first_form(admin, admin.get("/desk/setup/backup/"))
     assert list_done_steps(admin) == ["communities", "staff", "residents", "units", "routes", "phones"]
-    assert Job.objects.filter(kind="backup").update(state="done", ended_at=timezone.now()) == 1
+    finished_job_count = Job.objects.filter(kind="backup").update(state="done", ended_at=timezone.now())
+    assert finished_job_count == 1
 
     report_fields = {
         "community": Place.objects.get(code="GH").pk,
@@ -121,13 +131,16 @@ def test_each_step_is_ticked_once_it_is_done(
         "key": "a" * 32,
         "words": "路灯不亮了",
     }
-    assert Client().post("/say/", report_fields).status_code == 302
+    response = Client().post("/say/", report_fields)
+    assert response.status_code == 302
     assert len(list_done_steps(admin)) == 8
     assert pending_sign_in.get_landing_url(Login.objects.get(username="steward")) == "/desk/setup/"
 
+    # A second place for backups and the confirmed recovery key end the checklist.
     settings.HOME = tmp_path
     monkeypatch.setenv("MULIN_BACKUP_COPY_DIR", str(tmp_path / "copy"))
-    admin.post("/desk/setup/backup/key/", {"ending": derive_recovery_key(settings.SECRET_KEY)[-4:]})
+    recovery_key = derive_recovery_key(settings.SECRET_KEY)
+    admin.post("/desk/setup/backup/key/", {"ending": recovery_key[-4:]})
     assert len(list_done_steps(admin)) == 10
     assert pending_sign_in.get_landing_url(Login.objects.get(username="steward")) == "/desk/"
 
@@ -161,13 +174,20 @@ def test_a_doubtful_line_is_named_and_nothing_is_stored(admin):
 )
 def test_communities_are_read_as_people_write_them(admin, line, expected_places):
     save_setup_step(admin, "communities", lines=line)
-    assert list(Place.objects.order_by("path").values_list("name", "kind", "code"))[1:] == expected_places
-    assert "所填内容均已登记" in admin.post("/desk/setup/communities/", {"lines": line}).text
+
+    _street, *communities = Place.objects.order_by("path").values_list("name", "kind", "code")
+    assert communities == expected_places
+
+    response = admin.post("/desk/setup/communities/", {"lines": line})
+    assert "所填内容均已登记" in response.text
 
 
 def test_lines_changed_after_the_preview_are_shown_again(admin):
     preview = submit_first_form(admin, admin.get("/desk/setup/communities/"), lines="荷塘村")
-    assert "尚未保存" in submit_first_form(admin, preview, lines="柳园社区").text
+
+    response = submit_first_form(admin, preview, lines="柳园社区")
+
+    assert "尚未保存" in response.text
     assert Place.objects.count() == 1
 
 

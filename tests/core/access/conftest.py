@@ -52,7 +52,8 @@ class Town:
 
 
 def create_place(kind: str, code: str, name: str, parent: Place | None = None) -> Place:
-    path = f"{parent.path if parent else ''}{code}/"
+    parent_path = parent.path if parent else ""
+    path = f"{parent_path}{code}/"
     return Place.objects.create(kind=kind, parent=parent, code=code, path=path, name=name, name_key=name)
 
 
@@ -76,9 +77,8 @@ def now() -> datetime:
 @prebuilt
 def town(db: None) -> Town:
     street = create_place(Kind.STREET, "BG", "柏果街道")
-    here, there = (
-        create_place(Kind.COMMUNITY, code, name, street) for code, name in (("GH", "桂花社区"), ("YX", "银杏社区"))
-    )
+    here = create_place(Kind.COMMUNITY, "GH", "桂花社区", street)
+    there = create_place(Kind.COMMUNITY, "YX", "银杏社区", street)
     wang = create_person("王桂芳", here)
     unit = Group.objects.create(
         key="wy", kind="property", name="安居物业", name_key="安居物业", place=here, place_path=here.path, answers=True

@@ -129,6 +129,7 @@ def test_who_may_manage_cards_tasks_and_stand_ins(s: Scene) -> None:
         **cross_community,
     )
 
+    # An unanswered data request is a task that anyone may take.
     create_data_request(person=wang, kind="copy", proof="known", by=s.worker, now=s.now)
     s.wait(days=15)
     task = next(task for task in records_tasks.list_open_tasks(s.worker, now=s.now) if task.kind.whose == "anyone")

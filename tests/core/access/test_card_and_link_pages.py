@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import re
 import zlib
 from datetime import timedelta
 
@@ -32,9 +33,10 @@ def read_stored_sessions() -> str:
     """Everything in the session table, unpacked."""
     texts = []
     for session_data in Session.objects.values_list("session_data", flat=True):
-        signed_payload = session_data.rsplit(":", 2)[0]
+        signed_payload, _timestamp, _signature = session_data.rsplit(":", 2)
         encoded = signed_payload.lstrip(".")
-        content = base64.urlsafe_b64decode(encoded + "=" * (-len(encoded) % 4))
+        padding = "=" * (-len(encoded) % 4)
+        content = base64.urlsafe_b64decode(encoded + padding)
         if signed_payload.startswith("."):  # Django's mark for a compressed payload
             content = zlib.decompress(content)
         texts.append(content.decode())
@@ -48,17 +50,21 @@ def test_the_qr_code_moves_into_the_session_and_the_pin_opens(client, issued):
 
     text = client.get(response.url).content.decode()
     assert issued.token not in text
-    assert "卡号" not in text.split("<form", 1)[1].split("</form>", 1)[0]
+    first_form = re.search("<form(.*?)</form>", text, re.DOTALL).group(1)
+    assert "卡号" not in first_form
     assert issued.token not in read_stored_sessions()
     assert tokens.compute_mac("card", issued.token) in read_stored_sessions()
-    assert client.post("/card/", {"pin": issued.pin, "next": "/in/looks/"}).url == "/in/looks/"
+
+    response = client.post("/card/", {"pin": issued.pin, "next": "/in/looks/"})
+    assert response.url == "/in/looks/"
     assert client.get("/in/looks/").status_code == 200
     assert issued.pin not in read_stored_sessions()
 
 
 def test_the_number_may_be_typed(client, issued):
     number = tokens.format_code_in_groups(issued.card.number)
-    assert client.post("/card/", {"number": number, "pin": issued.pin}).url == "/"
+    response = client.post("/card/", {"number": number, "pin": issued.pin})
+    assert response.url == "/"
     assert client.get("/in/looks/").status_code == 200
 
 
@@ -71,27 +77,33 @@ def test_another_card_may_be_taken(client, issued):
 def test_the_fifth_wrong_pin_locks_here_too(client, issued):
     wrong_pin = "472905" if issued.pin != "472905" else "472906"
     client.get("/card/", {"t": issued.token})
-    pages = [client.post("/card/", {"pin": wrong_pin}).content.decode() for _ in range(5)]
 
-    assert ["已锁定。请带卡" in text for text in pages] == [False] * 4 + [True]
-    assert client.post("/card/", {"pin": issued.pin}).status_code == 422
+    for _ in range(4):
+        response = client.post("/card/", {"pin": wrong_pin})
+        assert "已锁定。请带卡" not in response.content.decode()
+
+    response = client.post("/card/", {"pin": wrong_pin})
+    assert "已锁定。请带卡" in response.content.decode()
+
+    response = client.post("/card/", {"pin": issued.pin})
+    assert response.status_code == 422
     assert client.get("/in/looks/").status_code == 302
 
 
 def test_an_unknown_card_and_a_wrong_pin_look_alike(client, issued):
-    outcomes = []
     for token, pin in ((issued.token, "000000"), ("x" * 22, issued.pin)):
         client.get("/card/", {"t": token})
         response = client.post("/card/", {"pin": pin})
-        outcomes.append((response.status_code, "卡号或密码错误" in response.content.decode()))
 
-    assert outcomes == [(422, True), (422, True)]
+        assert response.status_code == 422
+        assert "卡号或密码错误" in response.content.decode()
 
 
 def test_one_address_has_thirty_tries_in_ten_minutes(client, issued):
     for _ in range(30):
         client.post("/card/", {"number": "00000000", "pin": "1"})
-    assert "尝试次数过多" in client.post("/card/", {"number": "00000000", "pin": "1"}).content.decode()
+    response = client.post("/card/", {"number": "00000000", "pin": "1"})
+    assert "尝试次数过多" in response.content.decode()
 
 
 def test_a_revoked_card_ends_the_session(client, issued, town):
@@ -121,7 +133,9 @@ def test_a_preview_does_not_burn_the_link(client, unit_link, town):
     assert town.unit.name in client.get("/in/link/").content.decode()
     assert OneTimeLink.objects.get().used_at is None
     assert unit_link.token not in read_stored_sessions()
-    assert client.post("/in/link/").url == "/"
+
+    response = client.post("/in/link/")
+    assert response.url == "/"
     assert OneTimeLink.objects.get().used_at is not None
     assert client.get("/in/").content.decode().count(town.unit.name) >= 1
 
@@ -129,7 +143,8 @@ def test_a_preview_does_not_burn_the_link(client, unit_link, town):
 def test_a_used_link_opens_nothing(client, unit_link):
     for browser, status in ((client, 302), (Client(), 422)):
         browser.get("/in/link/", {"t": unit_link.token})
-        assert browser.post("/in/link/").status_code == status
+        response = browser.post("/in/link/")
+        assert response.status_code == status
     text = Client().get("/in/link/", {"t": unit_link.token}, follow=True).content.decode()
 
     assert "链接无效" in text
@@ -179,7 +194,9 @@ def test_the_card_and_the_letter_are_printed_apart(client, town):
         assert response.status_code == 200, response.content[:200]
         assert response.content.startswith(b"%PDF")
         assert response.headers["Cache-Control"] == "no-store"
-        assert client.post(path, {**secrets, "token": "other"}).status_code == 404
+
+        response = client.post(path, {**secrets, "token": "other"})
+        assert response.status_code == 404
         assert client.get(path).status_code == 405
 
 
@@ -202,7 +219,9 @@ def test_the_counter_makes_a_link(client, town):
     page = client.post(f"/desk/unit-link/{town.unit.uuid}/", {"key": "k"})
 
     assert page.context["address"] in page.content.decode()
-    assert client.post(f"/desk/unit-link/{town.unit.uuid}/", {"key": "k"}).status_code == 422
+
+    response = client.post(f"/desk/unit-link/{town.unit.uuid}/", {"key": "k"})
+    assert response.status_code == 422
     assert OneTimeLink.objects.count() == 1
 
 
@@ -218,7 +237,8 @@ def test_people_and_units_of_another_community_are_not_found(client, town, issue
 
     for path in ("revoke/", "unlock/", "card.pdf", "letter.pdf"):
         secrets = {"token": issued.token, "pin": issued.pin}
-        assert client.post(f"/desk/card/{issued.card.uuid}/{path}", secrets).status_code == 404
+        response = client.post(f"/desk/card/{issued.card.uuid}/{path}", secrets)
+        assert response.status_code == 404
     assert Card.objects.get().revoked_at is None
 
 

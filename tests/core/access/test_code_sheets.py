@@ -32,6 +32,7 @@ def login(db, settings) -> Login:
 
 
 def type_password(browser: Client) -> str:
+    """Sign in with the password, and return where that leads."""
     return browser.post("/in/staff/", {"username": "zhoumin", "password": PASSWORD})["Location"]
 
 
@@ -43,7 +44,8 @@ def try_code(typed: str, browser: Client | None = None, **more: str) -> str:
     """Return where a sign-in with this code leads; empty if it is refused."""
     browser = browser or Client()
     type_password(browser)
-    return browser.post("/in/second/", {"code": typed, **more}).get("Location", "")
+    response = browser.post("/in/second/", {"code": typed, **more})
+    return response.get("Location", "")
 
 
 def print_first_sheet(browser: Client) -> list[str]:
@@ -55,57 +57,89 @@ def print_first_sheet(browser: Client) -> list[str]:
 def codes(login, client) -> list[str]:
     """A sheet whose first code has signed `client` in."""
     codes = print_first_sheet(client)
-    assert client.post("/in/second/?paper=1", {"code": codes[0]})["Location"] == "/desk/"
+    response = client.post("/in/second/?paper=1", {"code": codes[0]})
+    assert response["Location"] == "/desk/"
     return codes
 
 
 def test_each_code_works_once_and_only_in_its_turn(codes):
     assert len(set(codes)) == 60
-    assert [try_code(codes[index]) for index in (0, 2, 1, 1, 2)] == ["", "", "/desk/", "", "/desk/"]
+
+    used_code_target = try_code(codes[0])
+    early_code_target = try_code(codes[2])
+    due_code_target = try_code(codes[1])
+    repeated_code_target = try_code(codes[1])
+    next_code_target = try_code(codes[2])
+
+    assert used_code_target == ""
+    assert early_code_target == ""
+    assert due_code_target == "/desk/"
+    assert repeated_code_target == ""
+    assert next_code_target == "/desk/"
 
 
 def test_the_password_alone_neither_shows_nor_replaces_the_sheet(codes):
     thief_browser = Client()
+    printed_codes = print_first_sheet(thief_browser)
 
-    assert print_first_sheet(thief_browser) == []
+    assert printed_codes == []
     assert read_codes(thief_browser.get("/in/second/?paper=1")) == []
     assert thief_browser.get("/in/verification/").status_code == 302
 
 
 def test_the_way_that_was_not_chosen_opens_nothing(login, client):
+    # The sheet is chosen, so the app's code is refused.
     codes = print_first_sheet(client)
     app_factor = SecondFactor.objects.get()
     client.post("/in/second/", {"code": codes[0]})
-    assert try_code(generate_totp_code(app_factor)) == ""
+    app_code_target = try_code(generate_totp_code(app_factor))
+    assert app_code_target == ""
 
+    # After a reset the app is chosen, so the codes of both sheets are refused.
     actions.reset_second_factor(login, by=SYSTEM, now=timezone.now())
     unused_codes = print_first_sheet(client)
-    assert client.post("/in/second/", {"code": generate_totp_code(SecondFactor.objects.get())}).status_code == 302
-    assert [try_code(typed) for typed in (unused_codes[0], codes[1])] == ["", ""]
+    response = client.post("/in/second/", {"code": generate_totp_code(SecondFactor.objects.get())})
+    assert response.status_code == 302
+    for printed_code in (unused_codes[0], codes[1]):
+        target = try_code(printed_code)
+        assert target == ""
 
 
 def test_a_sheet_printed_at_leisure_still_works(login, time_machine):
     codes = print_first_sheet(Client())
     time_machine.move_to(timezone.now() + timedelta(hours=1))
 
-    assert try_code(codes[0]) == "/desk/"
+    target = try_code(codes[0])
+
+    assert target == "/desk/"
 
 
 def test_the_old_sheet_holds_until_the_new_one_is_used(codes, client):
-    assert client.post("/in/verification/", {"password": "wrong"}).status_code == 422
-    new_codes = read_codes(client.post("/in/verification/", {"password": PASSWORD}, follow=True))
-    assert try_code(codes[1]) == "/desk/"
+    response = client.post("/in/verification/", {"password": "wrong"})
+    assert response.status_code == 422
+
+    response = client.post("/in/verification/", {"password": PASSWORD}, follow=True)
+    new_codes = read_codes(response)
+    old_code_target = try_code(codes[1])
+    assert old_code_target == "/desk/"
 
     client.post("/in/verification/sheet/", {"code": new_codes[0]})
+    old_code_target = try_code(codes[2])
+    new_code_target = try_code(new_codes[1])
 
-    assert [try_code(codes[2]), try_code(new_codes[1])] == ["", "/desk/"]
+    assert old_code_target == ""
+    assert new_code_target == "/desk/"
     assert read_codes(client.get("/in/verification/sheet/", follow=True)) == []
 
 
 def test_user_is_led_to_print_a_new_sheet_ten_codes_before_the_end(codes):
     CodeSheet.objects.update(used=48)
 
-    assert [try_code(codes[48]), try_code(codes[49])] == ["/desk/", "/in/verification/"]
+    target_with_eleven_left = try_code(codes[48])
+    target_with_ten_left = try_code(codes[49])
+
+    assert target_with_eleven_left == "/desk/"
+    assert target_with_ten_left == "/in/verification/"
 
 
 def test_a_remembered_computer_needs_only_the_password_for_thirty_days(codes, time_machine):
@@ -113,13 +147,17 @@ def test_a_remembered_computer_needs_only_the_password_for_thirty_days(codes, ti
     try_code(codes[1], office, remember="on")
     office.post("/in/out/")
     time_machine.move_to(timezone.now() + timedelta(days=29))
-    assert type_password(office) == "/desk/"
+
+    office_target = type_password(office)
+    assert office_target == "/desk/"
     assert office.get("/desk/people/").status_code == 200
-    assert type_password(Client()) == "/in/second/"
+
+    other_computer_target = type_password(Client())
+    assert other_computer_target == "/in/second/"
 
     time_machine.shift(timedelta(days=2))
-
-    assert type_password(office) == "/in/second/"
+    office_target = type_password(office)
+    assert office_target == "/in/second/"
 
 
 @pytest.mark.parametrize("way", ["forget", "reset", "password"])
@@ -136,4 +174,5 @@ def test_a_remembered_computer_can_be_revoked(codes, login, client, way):
         actions.set_password(login, password=PASSWORD, by=SYSTEM)
 
     assert office.get("/desk/people/").status_code == 302
-    assert type_password(office) == "/in/second/"
+    office_target = type_password(office)
+    assert office_target == "/in/second/"

@@ -77,20 +77,26 @@ def test_the_copy_is_printed_only_after_it_was_given_and_only_by_who_gave_it(wan
 
     assert PHONE not in read_text(worker.get(url))
     assert worker.get(f"{url}copy/").status_code == 404
-    assert worker.post(f"{url}give/").status_code == 302
+
+    response = worker.post(f"{url}give/")
+    assert response.status_code == 302
     assert PHONE in read_text(worker.get(f"{url}copy/"))
 
     pdf = worker.get(f"{url}copy.pdf")
-    assert pdf.status_code in {200, 503}
-    assert pdf.status_code == 503 or pdf.content.startswith(b"%PDF-")
+    assert pdf.status_code in {200, 503}  # 503 on a machine without a Chinese font
+    if pdf.status_code == 200:
+        assert pdf.content.startswith(b"%PDF-")
 
     file = worker.get(f"{url}copy.json")
     assert "attachment" in file["Content-Disposition"]
 
-    rows = [copy_row["text"] for part in json.loads(read_text(file))["parts"] for copy_row in part["rows"]]
+    parts = json.loads(read_text(file))["parts"]
+    rows = [copy_row["text"] for part in parts for copy_row in part["rows"]]
     assert PHONE in rows
     for kind in ("copy/", "copy.pdf", "copy.json"):
         assert secretary.get(url + kind).status_code == 404
+
+    # The page, the PDF and the JSON file each logged a look.
     assert Look.objects.filter(subject=wang.uuid, field="everything", purpose=data_request.thread.number).count() == 3
 
     DataRequest.objects.update(answered_at=timezone.now() - timedelta(hours=3))
@@ -127,7 +133,8 @@ def test_correction_request_keeps_its_text_when_refused_and_is_applied_when_vali
     data_request = create_request(
         worker, wang, "correction", field="phone", right_text="139 0000 4321", channel="paper"
     )
-    assert worker.post(f"/desk/rights/{data_request.uuid}/correct/").status_code == 302
+    response = worker.post(f"/desk/rights/{data_request.uuid}/correct/")
+    assert response.status_code == 302
 
     wang.refresh_from_db()
     assert wang.phone == "139 0000 4321"
@@ -148,11 +155,17 @@ def test_a_refusal_needs_words_and_can_be_printed(wang, worker):
     url = f"/desk/rights/{data_request.uuid}/"
 
     assert worker.get(f"{url}answer.pdf").status_code == 404
-    assert worker.post(f"{url}refuse/", {"reason": " "}).status_code == 422
-    assert worker.post(f"{url}refuse/", {"reason": "官司还没有打完，法律要求留着"}).status_code == 302
+
+    response = worker.post(f"{url}refuse/", {"reason": " "})
+    assert response.status_code == 422
+
+    response = worker.post(f"{url}refuse/", {"reason": "官司还没有打完，法律要求留着"})
+    assert response.status_code == 302
     assert "官司还没有打完" in read_text(worker.get(url))
     assert worker.get(f"{url}answer.pdf").status_code in {200, 503}
-    assert worker.post(f"{url}nonsense/").status_code == 404
+
+    response = worker.post(f"{url}nonsense/")
+    assert response.status_code == 404
 
 
 def test_erasure_shows_first_what_goes_and_is_pressed_by_who_may(wang, worker, secretary):
@@ -162,10 +175,16 @@ def test_erasure_shows_first_what_goes_and_is_pressed_by_who_may(wang, worker, s
 
     assert "将删除的资料" in page_before
     assert "删除须由社区书记或街道办操作" in page_before
-    assert worker.post(f"{url}erase/", {"heard": "on"}).status_code == 404
-    assert secretary.post(f"{url}erase/", {}).status_code == 422
+
+    response = worker.post(f"{url}erase/", {"heard": "on"})
+    assert response.status_code == 404
+
+    response = secretary.post(f"{url}erase/", {})
+    assert response.status_code == 422
     assert Person.objects.filter(pk=wang.pk).exists()
-    assert secretary.post(f"{url}erase/", {"heard": "on"}).status_code == 302
+
+    response = secretary.post(f"{url}erase/", {"heard": "on"})
+    assert response.status_code == 302
     assert not Person.objects.filter(pk=wang.pk).exists()
 
     page_after = read_text(secretary.get(url))
@@ -193,7 +212,9 @@ def test_answer_to_a_request_is_printed_as_a_letter(wang, worker, secretary, mon
     ):
         url = f"/desk/rights/{data_request.uuid}/"
         assert secretary.get(f"{url}answer.pdf").status_code == 404
-        assert secretary.post(f"{url}{action}/", form).status_code == 302
+
+        response = secretary.post(f"{url}{action}/", form)
+        assert response.status_code == 302
         assert f"{url}answer.pdf" in read_text(secretary.get(url))
         assert secretary.get(f"{url}answer.pdf").status_code == 200
 
@@ -223,7 +244,8 @@ def test_requests_are_hidden_from_other_communities_and_roles(town, wang, worker
     for browser in (stranger, steward, Client()):
         for url in (f"/desk/people/{wang.uuid}/rights/", f"/desk/rights/{data_request.uuid}/"):
             assert browser.get(url).status_code in {302, 404}
-        assert browser.post(f"/desk/rights/{data_request.uuid}/give/").status_code in {302, 404}
+        response = browser.post(f"/desk/rights/{data_request.uuid}/give/")
+        assert response.status_code in {302, 404}
 
     assert data_request.thread.number not in read_text(stranger.get("/desk/rights/"))
 
@@ -304,9 +326,9 @@ def test_one_press_withdraws_a_consent(wang, resident_browser):
 
 def test_resident_makes_a_request_by_card_and_sees_the_answer(town, wang, worker, resident_browser):
     assert resident_browser.get("/me/ask/copy/").status_code == 404
-    assert (
-        resident_browser.post("/me/ask/correction/", {"field": "name", "right_text": "", "key": "k"}).status_code == 422
-    )
+
+    response = resident_browser.post("/me/ask/correction/", {"field": "name", "right_text": "", "key": "k"})
+    assert response.status_code == 422
 
     response = resident_browser.post("/me/ask/correction/", {"field": "name", "right_text": "王桂方", "key": "k"})
     assert response.status_code == 302

@@ -119,11 +119,9 @@ def test_roles_hold_between_their_days_and_end_at_once(town, now):
     repeated_grant = actions.grant_role(town.worker, role="secretary", place=town.here, by=town.by, now=now, key="g")
     assert repeated_grant.pk == grant.pk
 
-    may_call_by_day = [
-        build_login_viewer(town.worker, today=today + timedelta(days=days_ahead)).can("meeting.call", town.here.path)
-        for days_ahead in range(4)
-    ]
-    assert may_call_by_day == [False, True, True, False]
+    for days_ahead, may_call in ((0, False), (1, True), (2, True), (3, False)):
+        viewer = build_login_viewer(town.worker, today=today + timedelta(days=days_ahead))
+        assert viewer.can("meeting.call", town.here.path) is may_call, days_ahead
 
     actions.revoke_role(grant, by=town.by, now=now)
     actions.revoke_role(grant, by=town.by, now=now)
@@ -140,7 +138,7 @@ def test_grants_that_make_no_sense_are_refused(town, now):
         (town.worker, {"role": "emperor"}),
         (unit_login, {"role": "worker"}),
         (closed_login, {"role": "worker"}),
-        (town.worker, {"role": "worker"}),
+        (town.worker, {"role": "worker"}),  # held already
         (town.worker, {"role": "office", "ends_on": yesterday}),
     ]:
         with pytest.raises(refusals.BadGrant):

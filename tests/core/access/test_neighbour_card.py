@@ -36,7 +36,8 @@ def test_first_sign_in_creates_the_login_and_later_ones_reuse_it(town, now):
     assert not login.has_usable_password()
 
     card_by_number = queries.find_card_by_number(issued.card.number.lower())
-    assert actions.sign_in_by_card(card_by_number, pin=issued.pin, now=now) == login
+    second_login = actions.sign_in_by_card(card_by_number, pin=issued.pin, now=now)
+    assert second_login == login
     assert Login.objects.filter(kind="resident").count() == 1
 
 
@@ -52,7 +53,10 @@ def test_neither_token_nor_pin_is_stored(town, now):
     assert issued.token not in stored_text
     assert issued.pin not in card.pin
     assert issued.token not in repr(issued)
-    assert issued.pin not in repr(issued).replace(card.number, "").replace(card.token_mac, "")
+
+    # Six digits could stand in the number or the MAC by chance.
+    other_repr_text = repr(issued).replace(card.number, "").replace(card.token_mac, "")
+    assert issued.pin not in other_repr_text
 
 
 @db
@@ -71,7 +75,9 @@ def test_old_cards_work_while_the_former_secret_key_is_a_fallback(town, now, set
     settings.SECRET_KEY_FALLBACKS = [settings.SECRET_KEY]
     settings.SECRET_KEY = "a new one" * 6
 
-    assert actions.sign_in_by_card(queries.find_card_by_token(issued.token), pin=issued.pin, now=now)
+    login = actions.sign_in_by_card(queries.find_card_by_token(issued.token), pin=issued.pin, now=now)
+
+    assert login
 
 
 @db
@@ -81,7 +87,8 @@ def test_the_fifth_wrong_try_locks_and_the_fourth_does_not(town, now):
         with pytest.raises(refusals.WrongCard):
             actions.sign_in_by_card(issued.card, pin=pick_wrong_pin(issued), now=now)
 
-    assert actions.sign_in_by_card(issued.card, pin=issued.pin, now=now)
+    login = actions.sign_in_by_card(issued.card, pin=issued.pin, now=now)  # which starts the count anew
+    assert login
 
     for _ in range(4):
         with pytest.raises(refusals.WrongCard):
@@ -109,7 +116,9 @@ def test_worker_unlocks_a_locked_card(town, now):
     actions.unlock_card(issued.card, by=town.at_counter, now=now)
 
     assert Entry.objects.filter(verb="card.unlocked").count() == 1
-    assert actions.sign_in_by_card(issued.card, pin=issued.pin, now=now)
+
+    login = actions.sign_in_by_card(issued.card, pin=issued.pin, now=now)
+    assert login
 
 
 @db
@@ -125,7 +134,7 @@ def test_revoked_unknown_and_replaced_cards_are_refused(town, now):
 
     actions.revoke_card(second.card, by=town.at_counter, now=now)
     actions.revoke_card(second.card, by=town.at_counter, now=now)
-    assert Entry.objects.filter(verb="card.revoked").count() == 2
+    assert Entry.objects.filter(verb="card.revoked").count() == 2  # the replaced card, and the second one once
 
     with pytest.raises(refusals.WrongCard):
         actions.sign_in_by_card(second.card, pin=second.pin, now=now)
@@ -155,7 +164,8 @@ def test_simple_pins_are_refused(town, now, pin):
 
 @db
 def test_resident_may_choose_the_pin(town, now):
-    assert issue_card(town, now, pin="472 905").pin == "472905"
+    issued = issue_card(town, now, pin="472 905")
+    assert issued.pin == "472905"
 
 
 @db

@@ -17,26 +17,24 @@ WINDOW = timedelta(minutes=15)
 
 @pytest.mark.django_db
 def test_attempts_pass_up_to_the_limit_in_each_window(now):
-    first_window = [
-        rate_limits.consume_rate_limit_attempt("card:1.2.3.4", limit=3, window=WINDOW, now=now) for _ in range(5)
-    ]
+    def attempt(bucket, at):
+        return rate_limits.consume_rate_limit_attempt(bucket, limit=3, window=WINDOW, now=at)
+
+    first_window = [attempt("card:1.2.3.4", now) for _ in range(5)]
+    passes_in_other_bucket = attempt("card:5.6.7.8", now)
+    passes_in_last_second = attempt("card:1.2.3.4", now + WINDOW - timedelta(seconds=1))
+    second_window = [attempt("card:1.2.3.4", now + WINDOW) for _ in range(4)]
 
     assert first_window == [True, True, True, False, False]
-    assert rate_limits.consume_rate_limit_attempt("card:5.6.7.8", limit=3, window=WINDOW, now=now)
-    assert not rate_limits.consume_rate_limit_attempt(
-        "card:1.2.3.4", limit=3, window=WINDOW, now=now + WINDOW - timedelta(seconds=1)
-    )
-
-    second_window = [
-        rate_limits.consume_rate_limit_attempt("card:1.2.3.4", limit=3, window=WINDOW, now=now + WINDOW)
-        for _ in range(4)
-    ]
+    assert passes_in_other_bucket
+    assert not passes_in_last_second
     assert second_window == [True, True, True, False]
 
 
 @pytest.mark.django_db
 def test_limit_of_zero_refuses_every_attempt(now):
-    assert not rate_limits.consume_rate_limit_attempt("post:x", limit=0, window=WINDOW, now=now)
+    passes = rate_limits.consume_rate_limit_attempt("post:x", limit=0, window=WINDOW, now=now)
+    assert not passes
 
 
 @pytest.mark.django_db
@@ -44,10 +42,12 @@ def test_reset_clears_the_counter_and_expired_windows_are_deleted(now):
     rate_limits.consume_rate_limit_attempt("a:1", limit=1, window=WINDOW, now=now)
     rate_limits.reset_rate_limit("a:1")
 
-    assert rate_limits.consume_rate_limit_attempt("a:1", limit=1, window=WINDOW, now=now)
+    passes_after_reset = rate_limits.consume_rate_limit_attempt("a:1", limit=1, window=WINDOW, now=now)
+    assert passes_after_reset
 
     rate_limits.consume_rate_limit_attempt("b:1", limit=1, window=2 * WINDOW, now=now)
-    assert rate_limits.delete_expired_rate_limits(now=now + WINDOW) == 1
+    deleted_count = rate_limits.delete_expired_rate_limits(now=now + WINDOW)
+    assert deleted_count == 1
     assert Attempt.objects.count() == 1
 
 
@@ -102,7 +102,10 @@ def test_two_server_processes_share_one_counter():
         process.stdin.write("go\n")
         process.stdin.flush()
 
-    passed_counts = [int(process.communicate(timeout=60)[0]) for process in processes]
+    passed_counts = []
+    for process in processes:
+        output, _errors = process.communicate(timeout=60)
+        passed_counts.append(int(output))
     assert sum(passed_counts) == 50
     assert Attempt.objects.get().count == 50
 
