@@ -37,8 +37,10 @@ class Fake:
             raise bench.Missing(self.missing)
 
 
-PLAIN = bench.Figure("post.ratio_orm", 0.5, "", 3, "ORM", 2.0, 1.0)
-NO_PEER = bench.Figure("batch.ratio_orm", 2.0, "s", 3, "pgbench", None, 1.0, note="a|b")
+PLAIN = bench.Figure("post.ratio_orm", value=0.5, rounds=3, peer="ORM", peer_value=2.0, target=1.0)
+NO_PEER = bench.Figure(
+    "batch.ratio_orm", value=2.0, unit="s", rounds=3, peer="pgbench", peer_value=None, target=1.0, note="a|b"
+)
 
 
 @pytest.fixture
@@ -57,19 +59,21 @@ def test_every_bench_has_a_title_and_its_names_are_promised() -> None:
 def test_successful_run_exits_with_0_and_reports_its_cost(fake: SimpleNamespace, tmp_path: Path) -> None:
     file = tmp_path / "f.json"
 
-    assert cli.main(["bench", "ledger", "--quick", "--json", str(file)]) == 0
+    exit_code = cli.main(["bench", "ledger", "--quick", "--json", str(file)])
+
+    assert exit_code == 0
 
     run_report = json.loads(file.read_text(encoding="utf-8"))
-    assert (run_report["bench"], run_report["data"], run_report["quick"], run_report["problem"]) == (
-        "ledger",
-        "synthetic",
-        True,
-        "",
-    )
+    assert run_report["bench"] == "ledger"
+    assert run_report["data"] == "synthetic"
+    assert run_report["quick"] is True
+    assert run_report["problem"] == ""
 
     names = [figure["name"] for figure in run_report["figures"]]
     assert names == ["post.ratio_orm", "batch.ratio_orm", "run.cpu_s", "run.peak_mb"]
-    assert (run_report["figures"][0]["ratio"], run_report["figures"][0]["reached"]) == (0.25, True)
+
+    plain_figure = run_report["figures"][0]
+    assert (plain_figure["ratio"], plain_figure["reached"]) == (0.25, True)  # 0.5 against the peer's 2.0
     assert "crash.lost" in run_report["missing"]
     assert "post.ratio_orm" not in run_report["missing"]
     assert fake.bench.figures == (PLAIN, NO_PEER)
@@ -77,7 +81,10 @@ def test_successful_run_exits_with_0_and_reports_its_cost(fake: SimpleNamespace,
 
 def test_bench_that_cannot_measure_exits_with_2(fake: SimpleNamespace, capsys: pytest.CaptureFixture[str]) -> None:
     fake.bench = Fake(missing="install it")
-    assert cli.main(["bench", "ledger", "--quick"]) == 2
+
+    exit_code = cli.main(["bench", "ledger", "--quick"])
+
+    assert exit_code == 2
     assert "install it" in capsys.readouterr().out
 
 
@@ -85,7 +92,9 @@ def test_the_page_names_gaps_and_missing_peers(fake: SimpleNamespace, tmp_path: 
     fake.bench = Fake(PLAIN, NO_PEER, missing="no server")
     page = tmp_path / "performance.md"
 
-    assert cli.main(["bench", "ledger", "--quick", "--markdown", str(page)]) == 2
+    exit_code = cli.main(["bench", "ledger", "--quick", "--markdown", str(page)])
+
+    assert exit_code == 2
 
     text = page.read_text(encoding="utf-8")
     assert "| `post.ratio_orm` | 0.5 | ORM: 2 | 0.25 | ≤ 1 ✓ |  |" in text
@@ -97,22 +106,25 @@ def test_the_page_names_gaps_and_missing_peers(fake: SimpleNamespace, tmp_path: 
 def test_the_page_keeps_the_last_result_of_each_bench(fake: SimpleNamespace, tmp_path: Path) -> None:
     page = tmp_path / "performance.md"
 
-    for name in ("ledger", "pages"):
-        assert cli.main(["bench", name, "--quick", "--markdown", str(page)]) == 0
-    assert cli.main(["bench", "pages", "--quick", "--database", "postgresql", "--markdown", str(page)]) == 0
+    def run_bench(*arguments: str) -> None:
+        exit_code = cli.main(["bench", *arguments, "--quick", "--markdown", str(page)])
+        assert exit_code == 0
 
+    run_bench("ledger")
+    run_bench("pages")
+    run_bench("pages", "--database", "postgresql")
     fake.bench = Fake(NO_PEER)
-    assert cli.main(["bench", "ledger", "--quick", "--markdown", str(page)]) == 0
+    run_bench("ledger")
 
     text = page.read_text(encoding="utf-8")
     assert [line for line in text.splitlines() if line.startswith("## ")] == [
         "## ledger, sqlite", "## pages, postgresql", "## pages, sqlite",
     ]  # fmt: skip
-    assert text.count("`post.ratio_orm` | 0.5") == 2
+    assert text.count("`post.ratio_orm` | 0.5") == 2, "only the two runs of pages still have it"
 
 
 def test_each_part_says_when_and_under_what_load() -> None:
-    text = report.describe_run_environment(datetime(2026, 3, 2, 4, 5, tzinfo=UTC), (3.21, 2.0, 1.04))
+    text = report.describe_run_environment(datetime(2026, 3, 2, 4, 5, tzinfo=UTC), load=(3.21, 2.0, 1.04))
     assert "2026-03-02 04:05 UTC" in text
     assert "3.2 (1 min), 1.0 (15 min)" in text
 
@@ -124,10 +136,13 @@ def test_a_given_database_is_used_only_if_it_is_empty_or_a_demo(
     monkeypatch.setattr(os, "environ", dict(os.environ))
     monkeypatch.setattr("django.setup", lambda: None)  # the test's own database stands for the given one
     url = "postgresql:///given"
+
+    # An empty database is used; one with a town in it is refused.
     town.set_up_django_in_folder(tmp_path, url)
     world.build_world()
     with pytest.raises(bench.Missing, match="DATABASE_URL"):
         town.set_up_django_in_folder(tmp_path, url)
 
+    # The marker of a built demo makes it usable again.
     Once.objects.create(key=build.BUILT_KEY, at=world.NOON, result=json.dumps(["2026-03-02", 1, 1, 1]))
     town.set_up_django_in_folder(tmp_path, url)

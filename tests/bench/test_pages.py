@@ -45,13 +45,18 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
         "residents.ratio_to_list",
         "grids.ratio_to_list",
     }
-    assert targets["residents_grid.ratio_to_list"] == targets["residents_grid_alone.ratio_to_list"] == 2
-    assert (targets["matter_detail.ratio_to_list"], targets["intake_post.ratio_to_list"]) == (4, None)
-    assert targets["round_table.ratio_to_list"] == targets["round_door.ratio_to_list"] == 4
+    assert targets["residents_grid.ratio_to_list"] == 2
+    assert targets["residents_grid_alone.ratio_to_list"] == 2
+    assert targets["matter_detail.ratio_to_list"] == 4
+    assert targets["round_table.ratio_to_list"] == 4
+    assert targets["round_door.ratio_to_list"] == 4
+    assert targets["intake_post.ratio_to_list"] is None
 
     query_counts_before = {figure.name: figure.value for figure in figures if figure.name.endswith(".queries")}
-    assert {name.partition(".")[0] for name in query_counts_before} >= LISTS
+    measured_pages = {name.partition(".")[0] for name in query_counts_before}
+    assert measured_pages >= LISTS
 
+    # With twice as many matters, each page sends as many queries as before.
     list(thread_clones.clone_matters_to_target_count(2 * TINY.matters, others=10, seed=SEED + 1))
     assert Matter.objects.count() == 2 * TINY.matters
     assert Voice.objects.count() > 2 * TINY.matters
@@ -60,16 +65,13 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     query_counts_after = {}
     with measuring.disable_page_caches():
         for route in routes.list_benchmarked_pages(routes.format_today()):
-            route.ours()
-            route.ours()
+            for _warm_up in range(2):
+                route.ours()
             with no_query_per_row():
                 query_counts_after[f"{route.name}.queries"] = len(measuring.capture_sql_queries(route.ours))
 
-    for page_name in (
-        *OPENED,
-        *LAST,
-        *NAMING,
-    ):  # other matters are opened now, and so small a town ends before page 500
+    # These cannot be compared: other matters are opened now, and so small a town ends before page 500.
+    for page_name in (*OPENED, *LAST, *NAMING):
         query_counts_before.pop(f"{page_name}.queries")
         query_counts_after.pop(f"{page_name}.queries")
     assert query_counts_after == query_counts_before

@@ -119,9 +119,11 @@ def test_unsolved_matter_comes_back_to_the_committee(secretary):
 def test_nobody_outside_is_said_to_have_been_told_of_a_late_matter(secretary):
     open_matter()
 
-    steps = [deadlines.escalate_overdue_matters(now=timezone.now() + timedelta(days=90)) for _minute in range(3)]
+    long_overdue = timezone.now() + timedelta(days=90)
 
-    assert steps == [1, 0, 0]
+    escalated_counts = [deadlines.escalate_overdue_matters(now=long_overdue) for _minute in range(3)]
+
+    assert escalated_counts == [1, 0, 0]
     assert Entry.objects.filter(verb="late_told").count() == 1
 
 
@@ -133,13 +135,13 @@ def test_receipt_and_group_text_give_number_and_telephone_and_no_link(secretary)
 
     receipt = extract_pdf_text(resident.get(f"{receipt_page}slip.pdf").content)
     page = lxml.html.fromstring(secretary.get(f"/post/{number}/").text)
-    post = page.xpath("string(//main//textarea)")
+    group_text = page.xpath("string(//main//textarea)")
     picture = secretary.get(page.xpath("//main//img/@src")[0])
 
     assert "88001234" in receipt
     assert "127.0.0.1" not in receipt
     assert "扫码" not in receipt
-    assert post.endswith(f"电话：0571-88001234\n编号：{number}")
+    assert group_text.endswith(f"电话：0571-88001234\n编号：{number}")
     assert picture["Content-Type"] == "image/png"
 
 
@@ -191,6 +193,5 @@ def test_a_deadline_rule_asks_only_when_the_community_is_reminded(secretary):
 def test_a_new_activity_belongs_to_the_only_community(secretary):
     page = lxml.html.fromstring(secretary.get("/desk/activities/new/").text)
 
-    assert [(field.get("type"), field.get("value")) for field in page.xpath("//form//*[@name='place']")] == [
-        ("hidden", "DXA/DX/")
-    ]
+    (place_field,) = page.xpath("//form//*[@name='place']")
+    assert (place_field.get("type"), place_field.get("value")) == ("hidden", "DXA/DX/")

@@ -20,10 +20,11 @@ from tests.browsers import signed_in
 from tests.world import World, build_jpeg
 
 pytestmark = pytest.mark.django_db
-CALLER = re.compile("甄秀兰|13900001234")
+CALLER_NAME_OR_PHONE = re.compile("甄秀兰|13900001234")
 
 
 def type_ticket(client: Client, world: World, **more: str) -> str:
+    """Type a ticket in at the desk, and return the number of its voice."""
     fields = {"ticket": "DH 2603020001", "community": world.gh.path, "words": "井盖半夜响", "where": "北门", **more}
     page = client.post("/desk/tickets/", {"do": "new", "name": "甄秀兰", "phone": "13900001234", **fields})
 
@@ -44,22 +45,33 @@ def test_a_ticket_is_typed_in_replied_to_and_extended(world: World) -> None:
     assert "办理时限（按热线）" in unit.get(f"/unit/matter/{number}/").text
     assert "延期和挂起均不影响该时限" in unit.get(f"/unit/matter/{number}/?do=promise").text
 
+    # The reply to the hotline is drafted, and counts as edited only once it differs from the draft.
     draft = worker.get(f"{desk_url}?do=ticket_reply").context["form"]["text"].value()
     assert draft.endswith("交桂花新村物业办理。目前仍在办理。")
-    assert worker.post(desk_url, {"do": "ticket_reply", "text": draft}).status_code == 302
+
+    response = worker.post(desk_url, {"do": "ticket_reply", "text": draft})
+    assert response.status_code == 302
     assert not worker.get(desk_url).context["reply"].edited
-    assert worker.post(desk_url, {"do": "ticket_reply", "text": "<b>物业明天来修。"}).status_code == 302
+
+    response = worker.post(desk_url, {"do": "ticket_reply", "text": "<b>物业明天来修。"})
+    assert response.status_code == 302
     assert "&lt;b&gt;物业明天来修。" in worker.get(desk_url).text
 
-    assert worker.post("/desk/tickets/", {"do": "replied", "id": number}).status_code == 302
+    # Once it is sent, no reply is owed.
+    response = worker.post("/desk/tickets/", {"do": "replied", "id": number})
+    assert response.status_code == 302
     assert Matter.objects.get().ticket_due_at is None
     assert "DH2603020001" not in worker.get("/desk/tickets/?reply=owed").text
 
+    # With a new deadline one is owed again.
     extension_fields = {"do": "ticket", "ticket": "DH2603020001", "due_on": str(tomorrow), "due_time": "18:00"}
-    assert worker.post(desk_url, extension_fields).status_code == 302
+    response = worker.post(desk_url, extension_fields)
+    assert response.status_code == 302
     assert Matter.objects.get().due_at == datetime.combine(tomorrow, time(18), ZONE)
     assert "DH2603020001" in worker.get("/desk/tickets/?reply=owed").text
-    assert "DH2603020001" not in signed_in("yx-worker", "worker", world.yx).get("/desk/tickets/").text
+
+    worker_elsewhere = signed_in("yx-worker", "worker", world.yx)
+    assert "DH2603020001" not in worker_elsewhere.get("/desk/tickets/").text
 
 
 def test_a_refused_ticket_comes_back_as_typed(world: World) -> None:
@@ -71,7 +83,9 @@ def test_a_refused_ticket_comes_back_as_typed(world: World) -> None:
         (fields | {"due_time": "17:00"}, "请同时填写日期"),
     ):
         page = worker.post("/desk/tickets/", posted_fields)
-        assert (page.status_code, message in page.text, "另一件事" in page.text) == (422, True, True)
+        assert page.status_code == 422
+        assert message in page.text
+        assert "另一件事" in page.text
 
     assert Voice.objects.count() == 1
 
@@ -99,9 +113,11 @@ def test_confidential_caller_is_named_only_on_the_call_page(world: World, monkey
     proof = {"commitment": Commitment.objects.get().uuid, "text": "换了", "photos": [Photo(build_jpeg())]}
     unit_actions.deliver_commitment(number=number, by=world.unit, now=now, **proof)
 
-    paths = [f"/desk/{part}/{number}/" for part in ("voice", "matter", "judge", "hers")] + [f"/desk/hers/{number}/who/"]
-    reveals_caller = {path: bool(CALLER.search(office.get(path).text)) for path in (*paths, "/desk/calls/")}
-    reveals_caller["slip"] = bool(CALLER.search(repr(slips)))
+    # Each of these places gives the caller away exactly when the ticket is not confidential.
+    paths = [f"/desk/{part}/{number}/" for part in ("voice", "matter", "judge", "hers")]
+    paths += [f"/desk/hers/{number}/who/", "/desk/calls/"]
+    reveals_caller = {path: bool(CALLER_NAME_OR_PHONE.search(office.get(path).text)) for path in paths}
+    reveals_caller["slip"] = bool(CALLER_NAME_OR_PHONE.search(repr(slips)))
     for query in ("甄秀兰", "13900001234"):
         reveals_caller[query] = number in office.get("/search/", {"q": query}, follow=True).text
 
@@ -110,7 +126,10 @@ def test_confidential_caller_is_named_only_on_the_call_page(world: World, monkey
         reveals_caller[words] = words in unit.get(f"/unit/matter/{number}/").text
 
     assert reveals_caller == dict.fromkeys(reveals_caller, not confidential)
-    assert len(set(CALLER.findall(office.post(f"/desk/phone/{number}/", follow=True).text))) == 2
+
+    call_page = office.post(f"/desk/phone/{number}/", follow=True).text
+    assert "甄秀兰" in call_page
+    assert "13900001234" in call_page
 
 
 def test_exports_mask_a_confidential_caller_in_the_words(world: World) -> None:

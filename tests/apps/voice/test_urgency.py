@@ -91,6 +91,7 @@ def outbox(world: World, settings: Any, tmp_path: Path) -> Path:
 
 
 def send_alarms(outbox: Path, now: datetime) -> list[tuple[str, str]]:
+    """Run the jobs that are due, and return every text message sent so far as its number and its text."""
     while job := run_next_job(lambda: now):
         assert job.state == "done", job.failure
     messages = [json.loads(path.read_text("utf-8")) for path in outbox.glob("*.json")]
@@ -102,7 +103,8 @@ def test_every_channel_raises_a_danger(world: World, tmp_path: Path, door_type: 
     answer = door_type(world, tmp_path).say(GAS)
     voice = Voice.objects.get()
 
-    assert (voice.danger, voice.escalates_at is not None) == ("gas", True)
+    assert voice.danger == "gas"
+    assert voice.escalates_at is not None
     if door_type in {OfficialAccount, Program}:
         assert "先到室外，再打电话：火警电话 119" in answer.said
 
@@ -112,11 +114,9 @@ def test_gas_stands_first_and_is_proposed_as_a_danger(world: World, worker: Clie
     recording_number = record_voice(world, "", recording=sounds.build_wav())
     gas_number = record_voice(world, GAS)
 
-    assert [voice.thread.number for voice in worker.get("/desk/voices/").context["page"]] == [
-        gas_number,
-        recording_number,
-        lamp_number,
-    ]
+    listed_voices = worker.get("/desk/voices/").context["page"]
+
+    assert [voice.thread.number for voice in listed_voices] == [gas_number, recording_number, lamp_number]
     assert list_tasks(world.worker) == ["voice.danger", "voice.unheard", "voice.waiting"]
     assert voices.find_next_waiting_voice_number(Voice.objects.get(danger="gas"), world.worker) == recording_number
 
@@ -153,9 +153,14 @@ def test_receipt_begins_with_whom_to_ring(world: World) -> None:
     assert "这里不是报警和急救平台，请不要等社区回复。" in page
 
     office = signed_in("office-1", "office", world.street)
-    assert office.post("/desk/emergency-phones/", {"gas_BG": "0571-88001234"}).status_code == 302
-    assert 'danger__first" href="tel:0571-88001234"' in say_online(world, Client(), GAS)[1]
-    assert "danger__first" not in say_online(world, Client(), LAMP)[1]
+    response = office.post("/desk/emergency-phones/", {"gas_BG": "0571-88001234"})
+    assert response.status_code == 302
+
+    _number, page = say_online(world, Client(), GAS)
+    assert 'danger__first" href="tel:0571-88001234"' in page
+
+    _number, page = say_online(world, Client(), LAMP)
+    assert "danger__first" not in page
 
 
 def test_resident_says_that_it_is_urgent(world: World) -> None:
@@ -166,7 +171,10 @@ def test_resident_says_that_it_is_urgent(world: World) -> None:
 
 def test_worker_who_types_it_is_told_what_to_say(worker: Client) -> None:
     form = {"community": "BG/GH/", "heard_on": timezone.localdate(), "channel": "phone", "key": uuid4().hex}
-    assert "先到室外，再打电话：火警电话 119" in worker.post("/desk/say/", {**form, "words": GAS}, follow=True).text
+
+    page = worker.post("/desk/say/", {**form, "words": GAS}, follow=True).text
+
+    assert "先到室外，再打电话：火警电话 119" in page
 
 
 def test_private_note_of_a_danger_says_that_nobody_else_sees_it(worker: Client) -> None:
@@ -195,16 +203,19 @@ def test_lowered_report_is_raised_by_a_worker_or_by_new_danger(world: World, wor
 
 
 def test_duty_worker_is_told_at_night_and_the_secretary_after_fifteen_minutes(world: World, outbox: Path) -> None:
-    night = datetime(2026, 3, 2, 18, 0, tzinfo=UTC)
+    night = datetime(2026, 3, 2, 18, 0, tzinfo=UTC)  # 02:00 in China
     number = record_voice(world, GAS, now=night)
     to_duty = ("13800000001", f"桂花新村社区紧急诉求（燃气）：请立即打开待办处置。（{number}）")
     assert send_alarms(outbox, night) == [to_duty]
 
-    counts = [alarms.escalate_untaken_dangers(now=night + timedelta(minutes=minutes)) for minutes in (14, 15, 16)]
-    assert counts == [0, 1, 0]
+    for minutes, expected_count in ((14, 0), (15, 1), (16, 0)):
+        escalated_count = alarms.escalate_untaken_dangers(now=night + timedelta(minutes=minutes))
+        assert escalated_count == expected_count, minutes
+
     to_secretary = ("13800000002", f"桂花新村社区紧急诉求（燃气）：15分钟无人接手，请立即安排。（{number}）")
     assert send_alarms(outbox, night + timedelta(minutes=16)) == [to_duty, to_secretary]
-    assert (list_tasks(world.worker), list_tasks(world.clerk)) == (["voice.danger"], ["voice.danger_untaken"])
+    assert list_tasks(world.worker) == ["voice.danger"]
+    assert list_tasks(world.clerk) == ["voice.danger_untaken"]
 
 
 def test_claimed_or_attended_danger_is_not_escalated(world: World, worker: Client) -> None:
@@ -213,11 +224,15 @@ def test_claimed_or_attended_danger_is_not_escalated(world: World, worker: Clien
     claim_or_release_tasks(tokens=[f"voice.danger {claimed_number}"], taking=True, by=world.worker, now=timezone.now())
     worker.post(f"/desk/attend/{attended_number}/", {"step": "attend"})
 
-    assert alarms.escalate_untaken_dangers(now=timezone.now() + timedelta(hours=1)) == 0
+    escalated_count = alarms.escalate_untaken_dangers(now=timezone.now() + timedelta(hours=1))
+
+    assert escalated_count == 0
 
 
 def test_page_says_that_no_message_goes_out_without_a_gateway(world: World, worker: Client) -> None:
-    assert "不会发送提醒，仅在待办中显示" in worker.get(f"/desk/voice/{record_voice(world, GAS)}/").text
+    number = record_voice(world, GAS)
+
+    assert "不会发送提醒，仅在待办中显示" in worker.get(f"/desk/voice/{number}/").text
 
 
 def test_other_community_is_alarmed_when_it_gets_the_report(world: World) -> None:
@@ -227,7 +242,8 @@ def test_other_community_is_alarmed_when_it_gets_the_report(world: World) -> Non
     )
 
     assert Job.objects.filter(kind=alarms.JOB).count() == 2
-    assert (list_tasks(world.worker), list_tasks(world.stranger)) == ([], ["voice.danger"])
+    assert list_tasks(world.worker) == []
+    assert list_tasks(world.stranger) == ["voice.danger"]
 
 
 def test_ended_ticket_and_old_report_wake_nobody(world: World) -> None:
@@ -268,9 +284,9 @@ def test_later_words_are_a_task_until_dealt_with(
         evaluate_with_comment(number, "")
 
     add_words(number, words)
-    assert [open_task.text for open_task in tasks.list_open_tasks(world.worker, now=timezone.now(), only=task)] == [
-        words
-    ]
+    open_tasks = tasks.list_open_tasks(world.worker, now=timezone.now(), only=task)
+    assert [open_task.text for open_task in open_tasks] == [words]
+
     worker.post(f"/desk/attend/{number}/", {"step": step, "seen": "1"})
     assert set(list_tasks(world.worker)) <= {"voice.waiting"}
 
@@ -296,19 +312,22 @@ def test_words_added_while_the_page_was_open_are_not_swept_away(
     world: World, worker: Client, address: str, form: dict[str, str]
 ) -> None:
     number = record_voice(world, LAMP)
-    assert 'name="seen" value="0"' in worker.get(f"/desk/voice/{number}/?do=answer").text.partition("split__side")[0]
+    page = worker.get(f"/desk/voice/{number}/?do=answer").text
+    before_side_panel, _marker, _side_panel = page.partition("split__side")
+    assert 'name="seen" value="0"' in before_side_panel
 
     add_words(number, BEAM)
-    assert "刚补充了内容" in worker.post(address.format(number), {**form, "seen": "0"}, follow=True).text
+    response = worker.post(address.format(number), {**form, "seen": "0"}, follow=True)
+    assert "刚补充了内容" in response.text
     assert list_tasks(world.worker) == ["voice.danger"]
 
 
 def test_danger_that_joins_an_ordinary_matter_keeps_its_task(world: World) -> None:
     matter_number = record_voice(world, LAMP)
     accept_voice(world, matter_number)
-    linking.link_voice_to_matter(
-        voice=record_voice(world, GAS), matter=matter_number, by=world.worker, now=timezone.now()
-    )
+    gas_number = record_voice(world, GAS)
+
+    linking.link_voice_to_matter(voice=gas_number, matter=matter_number, by=world.worker, now=timezone.now())
 
     assert list_tasks(world.worker) == ["voice.danger"]
 
@@ -323,7 +342,9 @@ def test_one_press_sends_an_answer_back(world: World, *, is_referred: bool) -> N
         intake.answer_voice_directly(number=number, text="请找物业", by=world.worker, now=timezone.now())
     address = f"/slip/{number}/disagree/"
     assert address in resident.get(f"/slip/{number}/").text
-    assert Client().post(address).status_code == 404
+
+    strangers_response = Client().post(address)
+    assert strangers_response.status_code == 404
 
     resident.post(address)
     resident.post(address)

@@ -42,18 +42,20 @@ def test_voided_voice_keeps_its_number_and_is_in_no_list_or_figure(world: World)
     listed_voices = service_requests.filter_service_requests(service_requests.ServiceRequestFilters())
     assert [voice.pk for voice in listed_voices] == [valid_voice.pk]
 
-    voices_by_number = service_requests.filter_service_requests(
-        service_requests.ServiceRequestFilters(numbers=(number,))
-    )
+    filter_by_number = service_requests.ServiceRequestFilters(numbers=(number,))
+    voices_by_number = service_requests.filter_service_requests(filter_by_number)
     assert [row["status"] for row in service_requests.serialize_service_requests(voices_by_number)] == ["closed"]
 
     day = NOON.date()
     heard_figure = figures.find_quotable_figure("heard")
     assert heard_figure
     assert heard_figure.ask("BG/GH/", day, day) == 1
-    assert month.FIGURE_TYPES["heard"].rows(Month(day.year * 100 + day.month), NOON).count() == 1
+    this_month = Month(day.year * 100 + day.month)
+    assert month.FIGURE_TYPES["heard"].rows(this_month, NOON).count() == 1
     assert compute_overview(world.clerk, span=1, now=later(minutes=6)).channels.total() == 1
-    assert len(topics.cluster_recent_voices(later(minutes=6))[1]) == 1
+
+    _clusters, clustered_voices, _place_names = topics.cluster_recent_voices(later(minutes=6))
+    assert len(clustered_voices) == 1
     assert not search.filter_by_search(Voice.objects.all(), "voice", "狗叫")
     assert list(checks.run_integrity_checks()) == []
 
@@ -67,7 +69,9 @@ def test_voiding_is_entered_in_the_register_without_words(world: World) -> None:
 
 
 def test_integrity_check_finds_a_voided_voice_without_an_entry(world: World) -> None:
-    Voice.objects.filter(pk=record_imported_voice(world).pk).update(state="mistake")
+    voice = record_imported_voice(world)
+    Voice.objects.filter(pk=voice.pk).update(state="mistake")
+
     assert any("录入有误" in finding.what for finding in checks.run_integrity_checks())
 
 
@@ -86,8 +90,9 @@ def test_voice_that_was_acted_on_cannot_be_voided(world: World) -> None:
 
 
 def test_worker_of_another_community_cannot_void_a_voice(world: World) -> None:
+    number = record_imported_voice(world).thread.number
     with pytest.raises(Http404):
-        voiding.void_mistaken_voice(number=record_imported_voice(world).thread.number, by=world.stranger, now=NOON)
+        voiding.void_mistaken_voice(number=number, by=world.stranger, now=NOON)
 
 
 def test_voided_voice_refuses_further_actions(world: World) -> None:
@@ -107,17 +112,22 @@ def test_pages_say_that_the_voice_was_voided(world: World) -> None:
 
     assert "因录入有误已撤销" in Client().get(f"/t/{voice.thread.number}/").content.decode()
 
-    page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/voice/{voice.thread.number}/").content.decode()
+    worker = signed_in("gh-worker", "worker", world.gh)
+    page = worker.get(f"/desk/voice/{voice.thread.number}/").content.decode()
     assert "录入有误" in page
-    assert not {word for word in ("当场答复了", "印回执", "看电话号码") if word in page}
+    for action_label in ("当场答复了", "印回执", "看电话号码"):
+        assert action_label not in page
 
 
 def test_words_of_a_voided_voice_are_kept_for_a_month(world: World) -> None:
     voice = record_imported_voice(world, where="三幢门口")
     voiding.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
 
-    assert "voice.mistakes" not in {name for name, count in retention.delete_all_expired(now=later(days=30)) if count}
-    assert ("voice.mistakes", 1) in retention.delete_all_expired(now=later(days=31))
+    deleted_on_day_30 = list(retention.delete_all_expired(now=later(days=30)))
+    assert "voice.mistakes" not in {name for name, count in deleted_on_day_30 if count}
+
+    deleted_on_day_31 = list(retention.delete_all_expired(now=later(days=31)))
+    assert ("voice.mistakes", 1) in deleted_on_day_31
 
     voice.refresh_from_db()
     assert (voice.where, voice.words.text) == ("", "")

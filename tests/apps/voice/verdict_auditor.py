@@ -16,7 +16,16 @@ from mulin.core.people.models import Person
 from mulin.core.records.models import Entry
 
 NEW_ROUND = {"delivered", "explained", "reopened"}
-COUNTS = NEW_ROUND | {"opened", "linked", "unlinked", "speakers_marked", "judged", "said_again", "settled", "recounted"}
+VERBS_THAT_COUNT = NEW_ROUND | {
+    "opened",
+    "linked",
+    "unlinked",
+    "speakers_marked",
+    "judged",
+    "said_again",
+    "settled",
+    "recounted",
+}
 
 
 @dataclass
@@ -30,21 +39,33 @@ class Crowd:
     said: dict[str, bool] = field(default_factory=dict)  # solved or not, by voice, in the order of evaluating
     again: bool = False  # somebody said of a closed matter that it is broken again
 
-    def is_only_voice_of_speaker(self, voice: str) -> None:
+    def set_apart(self, voice: str) -> None:
         """The voice is of somebody who said nothing else here."""
         for person in self.people:
             person.discard(voice)
-        self.people = [*filter(None, self.people), {voice}]
+        self.people = [person for person in self.people if person]
+        self.people.append({voice})
 
-    def with_(self, voice: str, other: str) -> None:
+    def join_speaker(self, voice: str, other: str) -> None:
         """The voice is of whoever spoke the other one."""
-        self.is_only_voice_of_speaker(voice)
+        self.set_apart(voice)
         self.people.remove({voice})
-        next(person for person in self.people if other in person).add(voice)
+        speaker = next(person for person in self.people if other in person)
+        speaker.add(voice)
+
+    def has_speaker_judged(self, voice: str) -> bool:
+        """Whether whoever spoke the voice has given a verdict, with it or with another."""
+        return any(person & self.said.keys() for person in self.people if voice in person)
+
+    @property
+    def with_a_say(self) -> set[str]:
+        """The voices that may evaluate."""
+        return self.here - self.gone - self.follow
 
     def count_verdicts(self) -> tuple[int, int, int]:
         """How many say solved, how many said anything, how many have a say."""
-        evaluators = [person for person in self.people if (person & self.here) - self.gone - self.follow]
+        voices_with_a_say = self.with_a_say
+        evaluators = [person for person in self.people if person & voices_with_a_say]
 
         last_verdicts = []
         for person in evaluators:
@@ -71,7 +92,7 @@ class People:
             self.seen = seq
             if verb == "opened":
                 self.crowds[number] = Crowd()
-            if verb in COUNTS:
+            if verb in VERBS_THAT_COUNT:
                 self._read(verb, self.crowds[number], json.loads(text))
                 touched_numbers.add(number)
 
@@ -80,47 +101,51 @@ class People:
 
     def _read(self, verb: str, crowd: Crowd, fact: dict[str, Any]) -> None:
         if verb in NEW_ROUND:
-            share = crowd.count_verdicts()
             if verb == "reopened":
-                yes_count, judged_count, _people = share
-                assert fact["share"] == [*share]
-                assert crowd.again or 2 * yes_count <= judged_count > 0, "reopened though most say solved"
+                yes_count, judged_count, speaker_count = crowd.count_verdicts()
+                assert fact["share"] == [yes_count, judged_count, speaker_count]
+                lacks_majority = judged_count > 0 and 2 * yes_count <= judged_count
+                assert crowd.again or lacks_majority, "reopened though most say solved"
             crowd.said = {}
             crowd.again = False
         elif verb == "said_again":
             crowd.again = True
         elif verb in {"opened", "linked"}:
             for voice in fact.get("voices", [fact.get("voice")]):
-                crowd.is_only_voice_of_speaker(voice)
+                crowd.set_apart(voice)
                 crowd.here.add(voice)
                 crowd.gone.discard(voice)
                 crowd.follow.discard(voice)
         elif verb == "unlinked":
             crowd.here.discard(fact["voice"])
         elif verb == "judged":
-            assert fact["voice"] in crowd.here - crowd.gone - crowd.follow, "judged without a say"
-            assert not any(fact["voice"] in person and person & crowd.said.keys() for person in crowd.people), (
-                "judged twice"
-            )
+            assert fact["voice"] in crowd.with_a_say, "judged without a say"
+            assert not crowd.has_speaker_judged(fact["voice"]), "judged twice"
             crowd.said[fact["voice"]] = fact["solved"]
         elif verb in {"settled", "recounted"}:
-            yes_count, judged_count, _people = crowd.count_verdicts()
-            assert fact["share"] == [*crowd.count_verdicts()]
-            assert fact["outcome"] != "solved" or 2 * yes_count > judged_count
-            assert fact["outcome"] != "unjudged" or judged_count == 0
+            self._check_outcome(crowd, fact)
 
         self._mark(verb, crowd, fact)
+
+    @staticmethod
+    def _check_outcome(crowd: Crowd, fact: dict[str, Any]) -> None:
+        yes_count, judged_count, speaker_count = crowd.count_verdicts()
+        assert fact["share"] == [yes_count, judged_count, speaker_count]
+        if fact["outcome"] == "solved":
+            assert 2 * yes_count > judged_count
+        if fact["outcome"] == "unjudged":
+            assert judged_count == 0
 
     def _mark(self, verb: str, crowd: Crowd, fact: dict[str, Any]) -> None:
         """What new entries say of who spoke."""
         same_speaker = fact.get("same", {}) if verb in {"opened", "speakers_marked"} else {}
         if verb == "speakers_marked" and "same" in fact:
-            crowd.people = [{voice} for person in crowd.people for voice in person]
+            crowd.people = [{voice} for person in crowd.people for voice in person]  # "same" replaces all grouping
         if verb == "linked" and "same_as" in fact:
             same_speaker = {fact["voice"]: fact["same_as"]}
 
         for voice, other in same_speaker.items():
-            crowd.with_(voice, other)
+            crowd.join_speaker(voice, other)
 
         for voice in fact.get("unjudged", []):
             del crowd.said[voice]  # somebody else had been asked
@@ -133,10 +158,15 @@ class People:
         else:
             crowd.gone.update(fact.get("gone", []))
             crowd.follow.update(fact.get("follow", []))
-        crowd.follow -= {*fact.get("judge", [])}
+        crowd.follow -= set(fact.get("judge", []))
 
-        self.met += Counter({"same": len(same_speaker), "gone": len(crowd.gone), "judge": len(fact.get("judge", []))})
-        self.met += Counter({"follow": len(crowd.follow), "said": len(crowd.said)})
+        self.met += Counter(
+            same=len(same_speaker),
+            gone=len(crowd.gone),
+            judge=len(fact.get("judge", [])),
+            follow=len(crowd.follow),
+            said=len(crowd.said),
+        )
 
     @staticmethod
     def _compare(matter: Matter, crowd: Crowd) -> None:
@@ -144,7 +174,7 @@ class People:
         _yes_count, judged_count, speaker_count = share
 
         assert (matter.judged_yes, matter.judged_count, matter.speaker_count) == share, matter
-        assert matter.follower_count == len(crowd.here & crowd.follow - crowd.gone)
+        assert matter.follower_count == len((crowd.here & crowd.follow) - crowd.gone)
 
         if matter.phase in {"closed", "merged"}:
             return  # a settled verdict is not recounted
@@ -157,13 +187,14 @@ def find_actual_speakers(matter: Matter, follow: set[str]) -> set[object]:
     """Who spoke of a matter and did not take it back, as the tables have it; without those who only follow."""
     links = VoiceLink.objects.filter(matter=matter, undone_at=None).exclude(voice__state="withdrawn")
     speakers: set[object] = set()
-    for number, person, name, phone in links.values_list(
-        "voice__thread__number", "voice__speaker", "voice__speaker_name", "voice__speaker_phone"
-    ):
+    rows = links.values_list("voice__thread__number", "voice__speaker", "voice__speaker_name", "voice__speaker_phone")
+    for number, linked_person, name, phone in rows:
         if number in follow:
             continue
+
+        person = linked_person
         if person is None and phone:
-            person = Person.objects.filter(name=name, phone=phone).values_list("pk", flat=True).first()  # noqa: PLW2901
+            person = Person.objects.filter(name=name, phone=phone).values_list("pk", flat=True).first()
         if person:
             speakers.add(person)
         elif phone:

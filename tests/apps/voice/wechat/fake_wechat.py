@@ -36,26 +36,29 @@ def compute_signature(*parts: str) -> str:
 
 
 def encrypt(message: bytes, app: str = APP) -> str:
+    """Encrypt 16 random bytes, the message's length in four, the message and the app's id, padded to 32."""
     plaintext = b"0123456789abcdef" + struct.pack("!I", len(message)) + message + app.encode()
     padding_length = 32 - len(plaintext) % 32
-    return base64.b64encode(CIPHER.encryptor().update(plaintext + bytes([padding_length]) * padding_length)).decode()
+    padded = plaintext + bytes([padding_length]) * padding_length
+    return base64.b64encode(CIPHER.encryptor().update(padded)).decode()
 
 
 def decrypt(text: str) -> str:
+    """Undo `encrypt`, and check the padding and the app's id."""
     plaintext = CIPHER.decryptor().update(base64.b64decode(text))
     (length,) = struct.unpack("!I", plaintext[16:20])
+    message_end = 20 + length
+    padding_length = plaintext[-1]
 
     assert len(plaintext) % 32 == 0
-    assert plaintext[20 + length : -plaintext[-1]] == APP.encode()
+    assert plaintext[message_end:-padding_length] == APP.encode()
 
-    return plaintext[20 : 20 + length].decode()
+    return plaintext[20:message_end].decode()
 
 
 def parse_xml_fields(xml: str) -> dict[str, str]:
-    return {
-        name: text or number
-        for name, text, number in re.findall(r"<(\w+)>(?:<!\[CDATA\[(.*?)]]>|(\d+))<", xml, re.DOTALL)
-    }
+    fields = re.findall(r"<(\w+)>(?:<!\[CDATA\[(.*?)]]>|(\d+))<", xml, re.DOTALL)
+    return {name: text or number for name, text, number in fields}
 
 
 class Api(HTTPServer):
@@ -75,13 +78,15 @@ class Api(HTTPServer):
             return {"access_token": self.token, "expires_in": 7200}
         if path == "/sns/oauth2/access_token":
             assert (query["appid"], query["secret"], query["grant_type"]) == (APP, "secret", "authorization_code")
-            return {"openid": self.codes.pop(query["code"])} if query["code"] in self.codes else {"errcode": 40029}
+            if query["code"] not in self.codes:
+                return {"errcode": 40029}  # invalid code
+            return {"openid": self.codes.pop(query["code"])}
         if path != "/cgi-bin/media/get" or query["access_token"] != self.token:
-            return {"errcode": 40001}
+            return {"errcode": 40001}  # invalid token
 
         if self.troubles:
             return self.troubles.pop(0)
-        return self.media.get(query["media_id"], {"errcode": 40007})
+        return self.media.get(query["media_id"], {"errcode": 40007})  # invalid media id
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -118,13 +123,15 @@ class Phone:
         return xml.encode(errors="ignore")
 
     def post(self, body: bytes, *, token: str = TOKEN, age: int = 0, app: str = APP) -> Any:
-        query = {"timestamp": str(int(timezone.now().timestamp()) - age), "nonce": "486452656", "openid": self.openid}
+        """Post a message as WeChat does, signed `age` seconds ago."""
+        timestamp = int(timezone.now().timestamp()) - age
+        query = {"timestamp": str(timestamp), "nonce": "486452656", "openid": self.openid}
         query["signature"] = compute_signature(token, query["timestamp"], query["nonce"])
         if self.safe:
             encrypted = encrypt(body, app)
             query |= {
                 "encrypt_type": "aes",
-                "msg_signature": compute_signature(token, query["timestamp"], "486452656", encrypted),
+                "msg_signature": compute_signature(token, query["timestamp"], query["nonce"], encrypted),
             }
             body = f"<xml><ToUserName>gh_1</ToUserName><Encrypt><![CDATA[{encrypted}]]></Encrypt></xml>".encode()
         return Client(enforce_csrf_checks=True).post(f"/wechat/?{urlencode(query)}", body, content_type="text/xml")
@@ -137,15 +144,13 @@ class Phone:
 
         reply = parse_xml_fields(response.content.decode())
         if self.safe:
-            assert reply["MsgSignature"] == compute_signature(
-                TOKEN, reply["TimeStamp"], reply["Nonce"], reply["Encrypt"]
-            )
+            signature = compute_signature(TOKEN, reply["TimeStamp"], reply["Nonce"], reply["Encrypt"])
+            assert reply["MsgSignature"] == signature
             reply = parse_xml_fields(decrypt(reply["Encrypt"]))
-        assert (reply["ToUserName"], reply["FromUserName"], reply["MsgType"]) == (
-            self.openid,
-            "gh_97417a04a28d",
-            "text",
-        )
+
+        assert reply["ToUserName"] == self.openid
+        assert reply["FromUserName"] == "gh_97417a04a28d"
+        assert reply["MsgType"] == "text"
         assert reply["CreateTime"].isdecimal()
         assert len(reply["Content"].encode()) <= 2048
 

@@ -43,6 +43,14 @@ def list_supplements():
     return list(Correction.objects.order_by("pk").values_list("words__text", flat=True))
 
 
+def deliver_twice(phone, body):
+    """Deliver a message again, as WeChat does when it retries; both replies must be the same."""
+    first_reply = phone.deliver(body)
+    second_reply = phone.deliver(body)
+
+    assert first_reply == second_reply
+
+
 def read_desk(world):
     number = Voice.objects.get().thread.number
     return signed_in("office-1", "office", world.street).get(f"/desk/voice/{number}/").text
@@ -56,7 +64,9 @@ def test_a_text_is_one_report_however_often_wechat_retries(world, api):
 
     assert reply.startswith(f"已收到，编号 {voice.thread.number}，已交给桂花新村社区。")
     assert (voice.words.text, voice.channel, voice.place) == ("桂花新村社区的路灯坏了 <b>&", "account", world.gh)
-    assert (voice.speaker, voice.by_another_hand, list_supplements(), api.asked) == (None, False, [], [])
+    assert (voice.speaker, voice.by_another_hand) == (None, False)
+    assert list_supplements() == []
+    assert api.asked == []
     assert "公众号" in read_desk(world)
     assert list(checks.run_integrity_checks()) == []
 
@@ -73,12 +83,15 @@ def test_two_senders_with_the_same_message_id_are_both_heard():
 
 def test_link_in_the_reply_opens_the_receipt_only_for_its_sender(api):
     phone = Phone()
-    address = re.search(r"http://\S+", phone.write("路灯坏了"))[0]
+    reply = phone.write("路灯坏了")
+    address = re.search(r"http://\S+", reply).group()
 
-    assert "路灯坏了" in phone.sign_in(api, address).text
+    own_page = phone.sign_in(api, address)
+    assert "路灯坏了" in own_page.text
 
     other_phone = Phone("B")
-    assert "该微信尚未绑定" in other_phone.sign_in(api, address).text
+    other_page = other_phone.sign_in(api, address)
+    assert "该微信尚未绑定" in other_page.text
     assert other_phone.browser.get(f"/slip/{Voice.objects.get().thread.number}/").status_code == 404
 
 
@@ -87,17 +100,20 @@ def test_follow_up_messages_are_added_until_the_sender_or_the_worker_moves_on(wo
     phone.write("路灯坏了")
     second_message = phone.compose("text", Content="在三号门")
 
-    assert phone.deliver(second_message) == phone.deliver(second_message)
-    assert (Voice.objects.count(), list_supplements()) == (1, ["在三号门"])
+    deliver_twice(phone, second_message)
 
+    assert Voice.objects.count() == 1
+    assert list_supplements() == ["在三号门"]
+
+    # Each of these is a new report: after the word 另外, after a pause, and after the worker's answer.
     phone.write("另外，井盖松了")
-    backdate_messages(6)
+    backdate_messages(minutes=6)
     phone.write("树倒了")
-    intake.answer_voice_directly(
-        number=Voice.objects.latest("pk").thread.number, text="扶好了", by=world.clerk, now=timezone.now()
-    )
+    latest_number = Voice.objects.latest("pk").thread.number
+    intake.answer_voice_directly(number=latest_number, text="扶好了", by=world.clerk, now=timezone.now())
     phone.write("又倒了")
-    assert (Voice.objects.count(), list_supplements()) == (4, ["在三号门"])
+    assert Voice.objects.count() == 4
+    assert list_supplements() == ["在三号门"]
 
 
 @pytest.mark.parametrize(
@@ -117,7 +133,9 @@ def test_community_of_an_unknown_sender_is_read_from_the_messages(world, texts, 
     replies = [Phone().write(text) for text in texts]
 
     assert list(Voice.objects.order_by("pk").values_list("place_path", flat=True)) == paths
-    assert ("请再发一条消息" in replies[-1]) == (paths[-1] == "BG/")
+    asks_for_community = "请再发一条消息" in replies[-1]
+    is_community_unknown = paths[-1] == "BG/"
+    assert asks_for_community == is_community_unknown
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -125,7 +143,8 @@ def test_the_link_for_notifications_gives_the_community_and_not_the_speaker(worl
     phone = Phone()
     Wish.objects.create(person=world.wang, way="wechat", address=phone.openid, set_at=NOON)
 
-    assert "该微信尚未绑定" in phone.sign_in(api).text
+    page = phone.sign_in(api)
+    assert "该微信尚未绑定" in page.text
 
     phone.write("路灯坏了")
     assert Voice.objects.values_list("place_path", "speaker").get() == ("BG/GH/", None)
@@ -137,22 +156,37 @@ def test_thirty_messages_a_day_and_retries_do_not_count():
     for _try in range(4):
         phone.deliver(first_message)
 
-    assert all(phone.write("快来").startswith("已补充到") for _message in range(29))
-    assert phone.write("快来").startswith("这条消息未能登记。今日提交次数已达上限")
+    for _message in range(29):
+        reply = phone.write("快来")
+        assert reply.startswith("已补充到")
+
+    reply_over_limit = phone.write("快来")
+    assert reply_over_limit.startswith("这条消息未能登记。今日提交次数已达上限")
     assert len(list_supplements()) == 29
-    assert phone.deliver(first_message).startswith("已收到")
-    assert Phone("B").write("井盖松了").startswith("已收到")
+
+    reply_to_retry = phone.deliver(first_message)
+    assert reply_to_retry.startswith("已收到")
+
+    reply_to_another_sender = Phone("B").write("井盖松了")
+    assert reply_to_another_sender.startswith("已收到")
 
 
 def test_other_messages_and_events_make_no_report():
     phone = Phone()
 
-    assert "只支持文字、照片和语音" in phone.send("video", "film")
-    assert "只支持文字、照片和语音" in phone.write("【收到不支持的消息类型，暂无法显示】")
-    assert "社区的名称" in phone.deliver(phone.compose("event", Event="subscribe"))
-    assert phone.post(phone.compose("event", Event="TEMPLATESENDJOBFINISH")).content == b"success"
-    assert "社区的名称" in phone.write("你好！")
-    assert phone.post(phone.compose("text", Content="好的，谢谢")).content == b"success"
+    reply_to_video = phone.send("video", "film")
+    reply_to_unsupported = phone.write("【收到不支持的消息类型，暂无法显示】")
+    reply_to_subscribing = phone.deliver(phone.compose("event", Event="subscribe"))
+    response_to_other_event = phone.post(phone.compose("event", Event="TEMPLATESENDJOBFINISH"))
+    reply_to_greeting = phone.write("你好！")
+    response_to_thanks = phone.post(phone.compose("text", Content="好的，谢谢"))
+
+    assert "只支持文字、照片和语音" in reply_to_video
+    assert "只支持文字、照片和语音" in reply_to_unsupported
+    assert "社区的名称" in reply_to_subscribing
+    assert response_to_other_event.content == b"success"
+    assert "社区的名称" in reply_to_greeting
+    assert response_to_thanks.content == b"success"
     assert not Voice.objects.exists()
 
 
@@ -162,17 +196,22 @@ def test_a_photo_is_answered_at_once_and_fetched_once_by_a_job(world, api):
     api.media["two"] = build_jpeg("red")
     body = phone.compose("image", MediaId="one", PicUrl="unused")
 
-    assert phone.deliver(body) == phone.deliver(body)
-    assert (api.asked, Voice.objects.get().words.text) == ([], f"（照片 {Voice.objects.get().thread.number}）")
+    deliver_twice(phone, body)
+
+    voice = Voice.objects.get()
+    assert api.asked == []
+    assert voice.words.text == f"（照片 {voice.thread.number}）"
 
     run_jobs()
+
+    # The second photo meets an expired token and a broken connection, and comes with a later try.
     api.token = "renewed"
     api.troubles = [None]
     phone.send("image", "two")
     run_jobs()
     assert Attachment.objects.count() == 1
 
-    run_jobs(1)
+    run_jobs(hours=1)
     assert read_desk(world).count('src="/say/photo/') == 2
     assert set(WeChatMessage.objects.values_list("media_key", flat=True)) == {""}
     assert list(checks.run_integrity_checks()) == []
@@ -197,21 +236,26 @@ def test_a_photo_that_does_not_come_is_told_to_the_worker(world, api, media, tro
 
     assert cause in note.removeprefix("（系统提示：从公众号发来的照片没有收到，")
     assert "从公众号发来的照片没有收到" in read_desk(world)
-    assert (Attachment.objects.count(), Job.objects.get(kind="voice.wechat_media").state) == (0, "done")
+    assert Attachment.objects.count() == 0
+    assert Job.objects.get(kind="voice.wechat_media").state == "done"
 
 
 def test_a_voice_message_becomes_a_recording_that_the_worker_hears(world, api):
     phone = Phone()
-    api.media["one"] = build_amr(3)
+    api.media["one"] = build_amr(seconds=3)
     body = phone.compose("voice", MediaId="one", Format="amr")
 
-    assert phone.deliver(body) == phone.deliver(body)
-    assert (api.asked, Voice.objects.get().only_aloud) == ([], True)
+    deliver_twice(phone, body)
+
+    assert api.asked == []
+    assert Voice.objects.get().only_aloud
 
     run_jobs()
     (address,) = set(re.findall(r'<audio[^>]* src="([^"]+)"', read_desk(world)))
-    assert signed_in("office-1", "office", world.street).get(address).status_code == 200
-    assert (Attachment.objects.count(), Client().get(address).status_code) == (1, 404)
+    office = signed_in("office-1", "office", world.street)
+    assert office.get(address).status_code == 200
+    assert Client().get(address).status_code == 404
+    assert Attachment.objects.count() == 1
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -224,7 +268,7 @@ def test_a_voice_message_that_cannot_be_played_is_told_to_the_worker(world, api)
 
 
 def test_files_of_different_senders_are_not_taken_for_the_same_words(world):
-    for letter, kind in zip("ABCD", ["image", "image", "voice", "voice"], strict=True):
+    for letter, kind in (("A", "image"), ("B", "image"), ("C", "voice"), ("D", "voice")):
         Phone(letter).send(kind, "one")
 
     assert voices.collapse_identical_voices(voices.list_unhandled_voices(world.clerk)).count() == 4
@@ -245,18 +289,21 @@ def test_the_office_hands_on_a_report_without_a_community(world):
         matters.open_matter(number=number, by=world.clerk, now=timezone.now(), **wording)
 
     location.transfer_voice_to_community(number=number, community=world.gh, text="", by=world.clerk, now=timezone.now())
+    matter = matters.open_matter(number=number, by=world.worker, now=timezone.now(), **wording)
 
-    assert matters.open_matter(number=number, by=world.worker, now=timezone.now(), **wording).holder == world.committee
+    assert matter.holder == world.committee
 
 
-@pytest.mark.parametrize("forget", [False, True])
-def test_nothing_is_fetched_for_a_withdrawn_report(world, api, forget):
+@pytest.mark.parametrize(("forget", "keeps_link"), [(False, True), (True, False)])
+def test_nothing_is_fetched_for_a_withdrawn_report(world, api, forget, keeps_link):
     api.media["one"] = build_jpeg()
     Phone().send("image", "one")
     intake.withdraw_voice(number=Voice.objects.get().thread.number, by=world.clerk, now=timezone.now(), forget=forget)
     run_jobs()
 
-    assert (api.asked, list_supplements(), WeChatLink.objects.exists()) == ([], [], not forget)
+    assert api.asked == []
+    assert list_supplements() == []
+    assert WeChatLink.objects.exists() == keeps_link
 
 
 def test_the_record_of_messages_goes_after_a_year():
@@ -276,6 +323,7 @@ def test_an_account_without_a_template_receives_and_answers_with_a_receipt(setti
     reply = phone.write("桂花新村社区的路灯坏了")
 
     number, secret = re.search(r"编号 ([\w-]+)，.*查询码 ([\w-]+)，", reply, re.DOTALL).groups()
-    assert "路灯坏了" in phone.browser.post("/slip/", {"number": number, "secret": secret}, follow=True).text
+    slip_page = phone.browser.post("/slip/", {"number": number, "secret": secret}, follow=True)
+    assert "路灯坏了" in slip_page.text
     assert phone.browser.get("/in/wechat/").status_code == 404
     assert "wechat" not in dict(backends.list_available_channels())

@@ -29,17 +29,28 @@ def phone(request, settings, world):
 
 def test_wechats_published_examples():
     envelope = WeChatEnvelope("wxba5fad812f8e6fb9", "AAAAA", "A" * 43)
-    query = {"signature": "f464b24fc39322e44b38aa78f5edd27bd1441696", "timestamp": "1714036504", "nonce": "1514711492"}
-    envelope.verify_signature(query, datetime.fromtimestamp(1714036504, UTC))
-    query = {"msg_signature": "046e02f8204d34f8ba5fa3b1db94908f3df2e9b3", "timestamp": "1714112445"}
-    envelope.verify_signature({**query, "nonce": "415670741"}, datetime.fromtimestamp(1714112445, UTC), EXAMPLE)
+
+    plain_query = {
+        "signature": "f464b24fc39322e44b38aa78f5edd27bd1441696",
+        "timestamp": "1714036504",
+        "nonce": "1514711492",
+    }
+    envelope.verify_signature(plain_query, datetime.fromtimestamp(1714036504, UTC))
+
+    encrypted_query = {
+        "msg_signature": "046e02f8204d34f8ba5fa3b1db94908f3df2e9b3",
+        "timestamp": "1714112445",
+        "nonce": "415670741",
+    }
+    envelope.verify_signature(encrypted_query, datetime.fromtimestamp(1714112445, UTC), EXAMPLE)
 
     assert envelope.decrypt(EXAMPLE).endswith(b'"Event":"debug_demo","debug_str":"hello world"}')
 
 
 def test_the_address_is_verified_by_an_echo(phone):
     query = {"timestamp": str(int(timezone.now().timestamp())), "nonce": "7", "echostr": "4375120948345356249"}
-    response = Client().get("/wechat/", {**query, "signature": compute_signature(TOKEN, query["timestamp"], "7")})
+    signature = compute_signature(TOKEN, query["timestamp"], query["nonce"])
+    response = Client().get("/wechat/", {**query, "signature": signature})
 
     assert (response.content, response["Content-Type"]) == (b"4375120948345356249", "text/plain; charset=utf-8")
 
@@ -51,11 +62,16 @@ def test_the_address_is_verified_by_an_echo(phone):
 def test_only_a_fresh_signature_with_our_token_counts(phone):
     body = phone.compose("text", Content="路灯坏了")
 
-    assert [phone.post(body, token="other").status_code, phone.post(body, age=310).status_code] == [403, 403]
-    assert phone.post(body, age=-310).status_code == 403
+    for flaw in ({"token": "other"}, {"age": 310}, {"age": -310}):
+        response = phone.post(body, **flaw)
+        assert response.status_code == 403, flaw
     assert not Voice.objects.exists()
-    assert phone.post(body, age=290).status_code == 200
-    assert "BG-" in phone.deliver(body)
+
+    response = phone.post(body, age=290)
+    assert response.status_code == 200
+
+    reply = phone.deliver(body)
+    assert "BG-" in reply
     assert Voice.objects.get().words.text == "路灯坏了"
 
 
@@ -63,14 +79,19 @@ def test_safe_mode_refuses_plain_messages_and_those_of_another_account(world, se
     settings.MULIN_GATEWAYS["MULIN_WECHAT_AES_KEY"] = KEY
     body = Phone().compose("text", Content="路灯坏了")
 
-    assert Phone().post(body).status_code == 403
-    assert Phone(safe=True).post(body, app="wxother").status_code == 403
+    plain_response = Phone().post(body)
+    assert plain_response.status_code == 403
+
+    other_account_response = Phone(safe=True).post(body, app="wxother")
+    assert other_account_response.status_code == 403
 
     swapped = f"<xml><Encrypt>{encrypt(body)}</Encrypt></xml>".encode()
-    assert Phone().post(swapped).status_code == 403, "the address's own signature does not cover the body"
+    swapped_response = Phone().post(swapped)
+    assert swapped_response.status_code == 403, "the address's own signature does not cover the body"
 
     settings.MULIN_GATEWAYS["MULIN_WECHAT_AES_KEY"] = "B" * 43
-    assert Phone(safe=True).post(body).status_code in {400, 403}
+    other_key_response = Phone(safe=True).post(body)
+    assert other_key_response.status_code in {400, 403}
     assert not Voice.objects.exists()
 
 
@@ -88,23 +109,36 @@ def test_a_body_that_is_no_message_is_refused(phone, tmp_path):
         b'<!DOCTYPE xml [<!ENTITY a "aaaa">]>' + entity,
         f'<!DOCTYPE xml [<!ENTITY a SYSTEM "{(tmp_path / "note").as_uri()}">]>'.encode() + entity,
     ):
-        assert phone.post(invalid_body).status_code == 400, invalid_body
-    assert phone.post(phone.compose("text", Content="x" * 256 * 1024)).status_code == 413
+        response = phone.post(invalid_body)
+        assert response.status_code == 400, invalid_body
+
+    oversized_response = phone.post(phone.compose("text", Content="x" * 256 * 1024))
+    assert oversized_response.status_code == 413
     assert not Voice.objects.exists()
 
 
 @pytest.mark.parametrize("gateway", ["", "file", "official"])
 def test_without_settings_nothing_is_there(world, settings, gateway):
-    assert all("用微信登录" in Client().get(page).text for page in ("/in/", "/slip/"))
+    for page in ("/in/", "/slip/"):
+        assert "用微信登录" in Client().get(page).text
 
     settings.MULIN_WECHAT = gateway
     if gateway == "official":
         del settings.MULIN_GATEWAYS["MULIN_WECHAT_TOKEN"]
-    assert [Client().get(page).status_code for page in ("/wechat/", "/in/wechat/", "/me/wechat/")] == [404] * 3
-    assert Phone().post(Phone().compose("text", Content="路灯坏了")).status_code == 404
-    assert not any("微信" in Client().get(page).text for page in ("/in/", "/slip/"))
+
+    for page in ("/wechat/", "/in/wechat/", "/me/wechat/"):
+        assert Client().get(page).status_code == 404
+    for page in ("/in/", "/slip/"):
+        assert "微信" not in Client().get(page).text
+
+    phone = Phone()
+    response = phone.post(phone.compose("text", Content="路灯坏了"))
+    assert response.status_code == 404
 
 
 def test_a_wrong_key_is_named(settings):
     settings.MULIN_GATEWAYS["MULIN_WECHAT_AES_KEY"] = "short"
-    assert backends.find_gateway_setting_error("wechat")[1] == "MULIN_WECHAT_AES_KEY must be 43 letters and digits."
+
+    _chinese, english = backends.find_gateway_setting_error("wechat")
+
+    assert english == "MULIN_WECHAT_AES_KEY must be 43 letters and digits."
