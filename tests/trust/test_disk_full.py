@@ -28,6 +28,7 @@ from tests.trust.crawler import compute_table_checksums
 from tests.world import NOON, build_jpeg, build_world
 
 CHANCE = random.Random(3)
+# Random Chinese characters: a text that needs new pages in the database and does not compress.
 WORDS = "三楼的扶手松了，" + "".join(chr(CHANCE.randrange(0x4E00, 0x9FA5)) for _sign in range(18_000))
 
 
@@ -37,12 +38,12 @@ def limit_sqlite_pages() -> Iterator[None]:
     cursor = connection.cursor()
     cursor.execute("VACUUM")  # pages that earlier tests gave back would still be room
     cursor.execute("PRAGMA wal_checkpoint(TRUNCATE)")
-    pages = cursor.execute("PRAGMA page_count").fetchone()[0]
-    cursor.execute(f"PRAGMA max_page_count = {pages}")
+    (page_count,) = cursor.execute("PRAGMA page_count").fetchone()
+    cursor.execute(f"PRAGMA max_page_count = {page_count}")
     try:
         yield
     finally:
-        cursor.execute("PRAGMA max_page_count = 4294967294")
+        cursor.execute("PRAGMA max_page_count = 4294967294")  # SQLite's maximum
 
 
 @contextmanager
@@ -60,8 +61,10 @@ def limit_file_size() -> Iterator[None]:
 def limit_postgresql_table() -> Iterator[None]:
     """Stop PostgreSQL's table of sealed texts from growing; its log goes on, as its files are always 16 MB."""
     with connection.cursor() as cursor:
+        # The table is made larger than a log file, so that a limit at its size stops only the table.
         cursor.execute("SELECT string_agg(md5(n::text), '') FROM generate_series(1, 550000) n")
-        Sealed.objects.create(text=cursor.fetchone()[0])
+        (large_text,) = cursor.fetchone()
+        Sealed.objects.create(text=large_text)
         cursor.execute(
             "SELECT pg_backend_pid(), pg_relation_size(reltoastrelid) FROM pg_class "
             "WHERE oid = 'records_sealed'::regclass"
@@ -70,12 +73,12 @@ def limit_postgresql_table() -> Iterator[None]:
 
         assert size > 2**24
 
-        limit = f"COPY (SELECT 1) TO PROGRAM 'prlimit --pid {pid} --fsize=%s:'"  # as the user it runs as
-        cursor.execute(limit % size)
+        limit_statement = f"COPY (SELECT 1) TO PROGRAM 'prlimit --pid {pid} --fsize=%s:'"  # as the user it runs as
+        cursor.execute(limit_statement % size)
         try:
             yield
         finally:
-            cursor.execute(limit % "unlimited")
+            cursor.execute(limit_statement % "unlimited")
 
 
 LIMITS = (limit_postgresql_table,) if os.environ.get("DATABASE_URL") else (limit_sqlite_pages, limit_file_size)
@@ -116,9 +119,9 @@ def test_a_full_disk_says_so_and_keeps_what_was_typed(limit: Callable[[], Abstra
     assert list(checks.run_integrity_checks()) == []
 
 
-def write_half(folder: Path, data: bytes) -> int:
+def write_half(path: Path, data: bytes) -> int:
     """Write the first half, then say what a full disk says."""
-    with folder.open("wb") as file:
+    with path.open("wb") as file:
         file.write(data[: len(data) // 2])
     raise OSError(errno.ENOSPC, "No space left on device")
 
@@ -135,11 +138,14 @@ def test_photo_that_does_not_fit_leaves_no_partial_file(monkeypatch: pytest.Monk
             attachments.create_attachment(thread, build_jpeg(), role="after", now=NOON)
     assert Attachment.objects.count() == 0
     assert not [path for path in get_media_folder().rglob("*") if path.is_file()]
-    assert attachments.create_attachment(thread, build_jpeg(), role="after", now=NOON).size > 0
+
+    attachment = attachments.create_attachment(thread, build_jpeg(), role="after", now=NOON)
+    assert attachment.size > 0
 
 
 def render_error_page(fault: BaseException, rf: RequestFactory) -> tuple[int, str]:
     request: HttpRequest = rf.post("/say/", {"words": "我写的字", "pin": "472905"})
+    # The handler reads the exception that is being handled.
     try:
         raise fault
     except type(fault):

@@ -29,7 +29,11 @@ def find_faults(main: lxml.html.HtmlElement) -> Iterator[str]:
 def list_staff_pages(ground: Ground) -> Iterator[tuple[samples.Sample, lxml.html.HtmlElement]]:
     """Give the main part of every staff sample that stands in the staff frame."""
     for sample, page in zip(samples.PAGES, ground.pages, strict=False):
-        if sample.desk and "desk.html" in {template.name for template in page.answer.templates}:
+        if not sample.desk:
+            continue
+
+        template_names = {template.name for template in page.answer.templates}
+        if "desk.html" in template_names:
             yield sample, page.tree.find(".//main")
 
 

@@ -82,7 +82,7 @@ def test_forty_say_the_same_at_the_same_moment(servers: tuple[Visit, Visit]) -> 
         thread.join()
 
     assert [answer.status for answer in answers] == [302] * 40
-    numbers = {answer.location.split("/")[2] for answer in answers}
+    numbers = {answer.location.removeprefix("/said/").split("/")[0] for answer in answers}
     assert len(numbers) == 40
     assert numbers == set(Voice.objects.values_list("thread__number", flat=True))
     assert list(checks.run_integrity_checks()) == []
