@@ -78,5 +78,5 @@ class Sheet:
 
     def slice_rows(self, start: int, end: int) -> Sheet:
         """Return a range of the sheet's rows as a sheet of its own."""
-        is_partial = self.partial or bool(start) or end < len(self.lines)
+        is_partial = self.partial or start != 0 or end < len(self.lines)
         return replace(self, lines=self.lines[start:end], partial=is_partial)

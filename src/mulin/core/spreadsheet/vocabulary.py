@@ -39,16 +39,16 @@ RESIDENCE = (
 )  # fmt: skip
 ROOM = ("房号", "房间号", "室号")
 
-_HINT = re.compile(r"(?:（写法：| \(what to write: ).*", re.DOTALL)
-_UNIT_BEHIND = re.compile(r"(?<=[值额金积])[ /／]?(?:[万千]?元|亩|平方米|㎡)$")  # 原值/万元
-_SIGNS = re.compile(r"[*＊★※:：/、\s]+")
+_TEMPLATE_HINT = re.compile(r"(?:（写法：| \(what to write: ).*", re.DOTALL)
+_TRAILING_UNIT = re.compile(r"(?<=[值额金积])[ /／]?(?:[万千]?元|亩|平方米|㎡)$")  # 原值/万元
+_SYMBOLS_AND_SPACES = re.compile(r"[*＊★※:：/、\s]+")
 # What forms put around a head: "2. 您的手机号 必填"
 _DECORATION = re.compile(r"^[*＊★※\s]*(?:\d{1,2}\s*[.、．]\s*)?(?:请(?:填写|输入))?(?:您的)?|[-—]?[必选]填项?[*＊\s]*$")
 
 
 def strip_heading_hint(head: str) -> str:
     """Remove the filling-in hint from a heading of Mulin's blank template."""
-    return _HINT.sub("", head)
+    return _TEMPLATE_HINT.sub("", head)
 
 
 def normalize_heading(head: str) -> str:
@@ -60,6 +60,6 @@ def normalize_heading(head: str) -> str:
     '手机号'
     """
     without_brackets = BRACKETED_TEXT.sub("", strip_heading_hint(head))
-    without_unit = _UNIT_BEHIND.sub("", " ".join(without_brackets.split()))
-    bare_heading = _SIGNS.sub("", _DECORATION.sub("", without_unit))
+    without_unit = _TRAILING_UNIT.sub("", " ".join(without_brackets.split()))
+    bare_heading = _SYMBOLS_AND_SPACES.sub("", _DECORATION.sub("", without_unit))
     return build_name_key(bare_heading or head)

@@ -33,7 +33,8 @@ def is_storage_local() -> bool:
 
 def save_file(name: str, content: bytes | IO[bytes]) -> None:
     """Write a stored file atomically and durably, replacing any file of that name."""
-    get_storage_backend().save(name, ContentFile(content) if isinstance(content, bytes) else File(content))
+    file = ContentFile(content) if isinstance(content, bytes) else File(content)
+    get_storage_backend().save(name, file)
 
 
 def read_file(name: str, part: range | None = None) -> bytes | None:

@@ -70,16 +70,17 @@ class DurableFileSystemStorage(Backend, FileSystemStorage):
 
     def list_files(self, prefix: str = "") -> list[StoredFile]:
         """Return the regular files with the name prefix, leaving out symbolic links."""
+        prefix_folder, _slash, _name_start = prefix.rpartition("/")
         files = []
-        for folder, _folders, names in os.walk(self.path(prefix.rpartition("/")[0])):
-            for path in (Path(folder, name) for name in names):
+        for folder, _subfolders, base_names in os.walk(self.path(prefix_folder)):
+            for base_name in base_names:
+                path = Path(folder, base_name)
                 name = path.relative_to(self.location).as_posix()
                 with suppress(FileNotFoundError):  # deleted meanwhile
                     if name.startswith(prefix) and path.is_file() and not path.is_symlink():
                         stat_result = path.stat()
-                        files.append(
-                            StoredFile(name, stat_result.st_size, datetime.fromtimestamp(stat_result.st_mtime, UTC))
-                        )
+                        modified = datetime.fromtimestamp(stat_result.st_mtime, UTC)
+                        files.append(StoredFile(name, stat_result.st_size, modified))
 
         return sorted(files, key=lambda file: file.name)
 

@@ -29,19 +29,20 @@ def _verify_takedowns() -> Iterator[int | Finding]:
 
     for mask in EntryMask.objects.select_related("entry__thread").iterator():
         entry = mask.entry
-        if recorded_masks.pop(str(entry.seq), "") != compute_sha256(mask.payload):
+        recorded_digest = recorded_masks.pop(str(entry.seq), "")
+        if recorded_digest != compute_sha256(mask.payload):
             yield Finding(entry.thread.number, f"第 {entry.seq} 条显示的内容与隐去记录不一致")
         elif not differs_only_in_text(json.loads(entry.payload), json.loads(mask.payload)):
             yield Finding(entry.thread.number, f"第 {entry.seq} 条被隐去的不只是文字")
         yield 1
 
     for seq, digest in recorded_masks.items():
-        if digest:
+        if digest:  # an empty digest records that the mask was removed
             yield Finding(f"#{seq}", f"第 {seq} 条隐去的文字重新显示，但没有恢复记录")
 
-    grounds = dict(Takedown.objects.filter(restored_at=None).values_list("pk", "ground"))
-    differences = grounds.items() ^ recorded_grounds.items()
-    for number in sorted({number for number, _ground in differences}):
+    stored_grounds = dict(Takedown.objects.filter(restored_at=None).values_list("pk", "ground"))
+    pairs_on_one_side_only = stored_grounds.items() ^ recorded_grounds.items()
+    for number in sorted({number for number, _ground in pairs_on_one_side_only}):
         yield Finding("隐去记录", f"第 {number} 号隐去记录与台账不一致")
 
 

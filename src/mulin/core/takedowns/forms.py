@@ -24,6 +24,7 @@ from mulin.core.takedowns.rewriting import compute_sha256
 from mulin.core.takedowns.texts import PublicText
 
 MOST_LINES = 20
+_TEXT_DIGEST_LENGTH = 16
 
 
 def _describe_source(public_text: PublicText) -> str:
@@ -35,7 +36,7 @@ def _describe_source(public_text: PublicText) -> str:
 
     (line,) = parse_entry_rows([public_text.entry])
     day = format_short_date(to_local_date(line.at))
-    sentence = describe_entry(public_text.entry.thread.kind, line)[0]
+    sentence, _detail = describe_entry(public_text.entry.thread.kind, line)
     return f"{day} · {sentence}"
 
 
@@ -86,7 +87,7 @@ class TakedownForm(TokenForm):
         choices_by_source: dict[str, list[tuple[str, str]]] = {}
         for public_text in public_texts:
             if not PLACEHOLDER.fullmatch(public_text.text):
-                digest = compute_sha256(public_text.text)[:16]
+                digest = compute_sha256(public_text.text)[:_TEXT_DIGEST_LENGTH]
                 self._texts_by_digest[digest] = public_text.text
                 choices_by_source.setdefault(_describe_source(public_text), []).append((digest, public_text.text))
 

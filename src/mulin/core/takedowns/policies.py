@@ -28,7 +28,9 @@ def list_allowed_grounds(viewer: Viewer, path: str) -> list[Ground]:
 def list_directory_places(viewer: Viewer) -> list[Place]:
     """Return the sub-district if the viewer may take down everywhere, else the communities where the viewer may."""
     places = Place.objects.filter(viewer.build_scope_filter(WORKER, "path")).order_by("path")
-    return list(places.filter(kind=Kind.STREET)) or list(places.filter(kind__in=[Kind.COMMUNITY, Kind.VILLAGE]))
+    if sub_districts := list(places.filter(kind=Kind.STREET)):
+        return sub_districts
+    return list(places.filter(kind__in=[Kind.COMMUNITY, Kind.VILLAGE]))
 
 
 class TakedownPolicy:

@@ -18,6 +18,7 @@ BOTTOM = 268
 GRID_LINES = 4
 SPARK_WIDTH = 120
 SPARK_HEIGHT = 30
+_SPARK_MARGIN = 4
 
 
 def choose_chart_gridline_step(most: int) -> int:
@@ -26,11 +27,14 @@ def choose_chart_gridline_step(most: int) -> int:
     >>> [choose_chart_gridline_step(most) for most in (0, 4, 5, 29, 171, 4001)]
     [1, 1, 2, 10, 50, 1500]
     """
+    for step in (1, 2, 3, 5):
+        if step * GRID_LINES >= most:
+            return step
+
     scale = 1
     while True:
-        factors = (1, 2, 3, 5) if scale == 1 else (10, 15, 20, 25, 30, 40, 50)
-        for factor in factors:
-            step = factor * max(scale // 10, 1)
+        for leading_digits in (10, 15, 20, 25, 30, 40, 50):
+            step = leading_digits * scale
             if step * GRID_LINES >= most:
                 return step
         scale *= 10
@@ -48,6 +52,7 @@ def render_trend_chart(
     The page also shows the series as a table.
     """
     step = choose_chart_gridline_step(max([0, *bars, *dashed, *solid]))
+    # Each label has an equal slot of the plot's width; its bar stands an odd number of half slots from the left.
     bar_centres = [LEFT + (WIDTH - LEFT) * (2 * index + 1) // (2 * len(labels)) for index in range(len(labels))]
 
     def scale_to_height(value: int) -> int:
@@ -59,7 +64,9 @@ def render_trend_chart(
     grid_lines = []
     for index in range(GRID_LINES + 1):
         line_y = BOTTOM - scale_to_height(index * step)
-        grid_lines.append(("grid" if index else "axis", LEFT, line_y, WIDTH, LEFT - 6, line_y, index * step))
+        style = "axis" if index == 0 else "grid"
+        label_x = LEFT - 6
+        grid_lines.append((style, LEFT, line_y, WIDTH, label_x, line_y, index * step))
     grid = format_html_join(
         "",
         '<path class="chart__{}" d="M{} {}H{}"/><text x="{}" y="{}" dy="5" text-anchor="end">{}</text>',
@@ -77,7 +84,11 @@ def render_trend_chart(
     )
     dots = format_html_join("", '<circle class="chart__dot" cx="{}" cy="{}" r="3.5"/>', compute_line_points(solid))
 
-    labelled_indexes = sorted({bars.index(max(bars)), len(bars) - 1}) if bars else []  # the peak and the latest
+    labelled_indexes = []
+    if bars:
+        peak_index = bars.index(max(bars))
+        latest_index = len(bars) - 1
+        labelled_indexes = sorted({peak_index, latest_index})
     values = format_html_join(
         "",
         '<text class="chart__value" x="{}" y="{}" text-anchor="middle">{}</text>',
@@ -106,19 +117,23 @@ def render_trend_chart(
 
 def render_sparkline(title: Text, values: Sequence[int], *, says: Text) -> SafeString:
     """Render an SVG sparkline scaled from zero to the peak; `says` is its text alternative."""
-    baseline = SPARK_HEIGHT - 4
+    plot_width = SPARK_WIDTH - 2 * _SPARK_MARGIN
+    plot_height = SPARK_HEIGHT - 2 * _SPARK_MARGIN
+    baseline = SPARK_HEIGHT - _SPARK_MARGIN
     peak = max(values, default=0) or 1
     last_index = max(len(values) - 1, 1)
     points = [
-        (4 + index * (SPARK_WIDTH - 8) // last_index, baseline - value * (SPARK_HEIGHT - 8) // peak)
+        (_SPARK_MARGIN + index * plot_width // last_index, baseline - value * plot_height // peak)
         for index, value in enumerate(values)
     ]
+
     area = []
     if points:
         first_x, _first_y = points[0]
         last_x, _last_y = points[-1]
         area = [(first_x, SPARK_HEIGHT), *points, (last_x, SPARK_HEIGHT)]
 
+    dot_on_last_point = format_html_join("", '<circle cx="{}" cy="{}" r="3"/>', points[-1:])
     return format_html(
         '<svg class="spark" viewBox="0 0 {} {}" role="img" focusable="false"><title>{}</title><desc>{}</desc>'
         '<polygon points="{}"/><polyline points="{}"/>{}</svg>',
@@ -128,7 +143,7 @@ def render_sparkline(title: Text, values: Sequence[int], *, says: Text) -> SafeS
         says,
         _format_svg_points(area),
         _format_svg_points(points),
-        format_html_join("", '<circle cx="{}" cy="{}" r="3"/>', points[-1:]),
+        dot_on_last_point,
     )
 
 

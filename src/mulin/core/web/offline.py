@@ -22,6 +22,7 @@ from django.urls import reverse
 
 from mulin import __version__
 
+_CACHE_VERSION_LENGTH = 16
 SHARED_ASSETS = (
     "css/mulin.css",
     "css/components.css",
@@ -66,7 +67,7 @@ def _compute_cache_version(shell: OfflineShell) -> str:
         digest.update(Path(cast("str", finders.find(name))).read_bytes())
     for name in ("frame/worker.js", "frame/offline.html", *shell.templates):
         digest.update(cast("Any", get_template(name)).template.source.encode())
-    return digest.hexdigest()[:16]
+    return digest.hexdigest()[:_CACHE_VERSION_LENGTH]
 
 
 def serve_service_worker(request: HttpRequest, shell: OfflineShell) -> HttpResponse:

@@ -51,7 +51,9 @@ class PageAccess:
         if self.everybody:
             return True
         if self.verb:
-            return viewer.can_somewhere(self.verb) or bool(self.or_verb and viewer.can_somewhere(self.or_verb))
+            if viewer.can_somewhere(self.verb):
+                return True
+            return bool(self.or_verb) and viewer.can_somewhere(self.or_verb)
         if self.unit:
             return bool(viewer.groups)
         return self.signed_in and bool(viewer.ref)
@@ -66,6 +68,15 @@ def _nul_as_bad_request(request: HttpRequest) -> Iterator[None]:
         if any("%00" in parameters.urlencode() for parameters in (request.GET, request.POST)):
             raise BadRequest from error
         raise
+
+
+def _turn_visitor_away(request: Request) -> HttpResponse:
+    """Raise 404 for a signed-in visitor; send an anonymous one to sign in, or raise `SignedOut` for a posted form."""
+    if request.viewer.ref:
+        raise Http404
+    if request.method in {"GET", "HEAD"}:
+        return redirect_to_login(request.get_full_path(), settings.LOGIN_URL)
+    raise SignedOut
 
 
 def declare_page_access(
@@ -109,9 +120,7 @@ def declare_page_access(
 
             viewer = request.viewer
             if not admission.admits(viewer):
-                if not viewer.ref and request.method in {"GET", "HEAD"}:
-                    return redirect_to_login(request.get_full_path(), settings.LOGIN_URL)
-                raise Http404 if viewer.ref else SignedOut
+                return _turn_visitor_away(request)
 
             is_identified = bool(viewer.ref or viewer.slips)  # read first: the view may sign in or out
             with _nul_as_bad_request(request):

@@ -30,9 +30,10 @@ def refusal_as_form_error(form: BaseForm, field: str | None = None, *, files: st
         form.add_error(field, ValidationError(caught.why, code=readback.CODE))
     elif isinstance(caught.refusal, FieldRefusal):
         form.add_error(caught.refusal.field, caught.why)
+    elif files and isinstance(caught.refusal, BadFile):
+        form.add_error(files, caught.why)
     elif caught.refusal:
-        is_upload_error = files and isinstance(caught.refusal, BadFile)
-        form.add_error(files if is_upload_error else field, caught.why)
+        form.add_error(field, caught.why)
 
 
 def update_form_version(form: BaseForm, version: object, field: str = "based_on") -> None:

@@ -35,7 +35,8 @@ def request_archive(*, events: Sequence[Event], period: Period, by: Viewer, now:
     require(len(events) <= MAX_EVENTS, _("每次最多打包 %(n)s 场，请缩短时间范围或按社区筛选。") % {"n": MAX_EVENTS})
 
     facts = {"events": [event.key for event in events], **period.query}
-    return jobs.enqueue_job(JOB, by=by, now=now, facts=facts, key=f"{JOB}:{key}" if key else "")
+    job_key = f"{JOB}:{key}" if key else ""
+    return jobs.enqueue_job(JOB, by=by, now=now, facts=facts, key=job_key)
 
 
 def get_archive_period(facts: Mapping[str, Any]) -> Period:
@@ -57,7 +58,8 @@ def _add_event(archive: zipfile.ZipFile, position: int, event: Event, viewer: Vi
 def _run_archive_job(work: JobRun) -> None:
     """Write the ZIP to a local file and store it at the end, so that a killed job simply begins again."""
     viewer = get_job_viewer(work)
-    events = queries.list_events_by_key(set(work.facts["events"]), viewer)[::-1]
+    latest_first = queries.list_events_by_key(set(work.facts["events"]), viewer)
+    events = list(reversed(latest_first))
 
     with tempfile.TemporaryFile() as zip_file:
         with zipfile.ZipFile(zip_file, "w") as archive:

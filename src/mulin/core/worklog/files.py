@@ -38,7 +38,9 @@ def store_temporary_file(file: TemporaryFile, content: bytes | IO[bytes]) -> Non
 
 def _hold_upload(upload: UploadedFile, role: str, token: str, owner: Viewer, now: datetime) -> None:
     require(list_temporary_files(token, owner).count() < MAX_FILES, _("每场最多上传 %(n)s 个文件。") % {"n": MAX_FILES})
-    content, content_type, width, height = attachments.sanitize_upload(upload.read(attachments.BYTES + 1))
+
+    data = upload.read(attachments.BYTES + 1)  # one byte over the limit is enough to refuse a larger file
+    content, content_type, width, height = attachments.sanitize_upload(data)
     require(role == SHEET or content_type == "image/jpeg", _("只能上传照片。"))
 
     # Named by its content, so that a form that is sent twice, even at the same moment, keeps the file once.

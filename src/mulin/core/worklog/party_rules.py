@@ -81,7 +81,8 @@ def _list_figures(rules: BranchRules, _earlier: Sequence[BranchRules]) -> Iterat
 
 
 def _summarize_rules(rules: BranchRules) -> str:
-    return _("；").join(_("%(title)s：%(words)s") % vars(figure) for figure in _list_figures(rules, ()))
+    figures = _list_figures(rules, _earlier=())
+    return _("；").join(_("%(title)s：%(words)s") % vars(figure) for figure in figures)
 
 
 def _is_rarer_than_required(above: BranchRules, name: str, months: int) -> bool:

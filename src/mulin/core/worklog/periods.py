@@ -51,12 +51,14 @@ class Period:
         ['2026年12月28日至2027年1月3日', '2026年12月', '2026年第四季度', '2026年']
         """
         year = f"{self.first.year}年"
-        names = {
-            MONTH: f"{year}{self.first.month}月",
-            QUARTER: f"{year}第{QUARTER_NUMERALS[(self.first.month - 1) // 3]}季度",
-            YEAR: year,
-        }
-        return names.get(self.unit) or year + format_day_range(self.first, self.last)
+        if self.unit == YEAR:
+            return year
+        if self.unit == QUARTER:
+            quarter_index = (self.first.month - 1) // MONTHS[QUARTER]
+            return f"{year}第{QUARTER_NUMERALS[quarter_index]}季度"
+        if self.unit == MONTH:
+            return f"{year}{self.first.month}月"
+        return year + format_day_range(self.first, self.last)
 
     @property
     def title(self) -> str:
@@ -97,7 +99,8 @@ def get_period_of_day(day: date, unit: str) -> Period:
         return Period(monday, monday + timedelta(days=6), WEEK)
 
     months = MONTHS[unit]
-    first = date(day.year, (day.month - 1) // months * months + 1, 1)
+    earlier_periods_in_year = (day.month - 1) // months
+    first = date(day.year, earlier_periods_in_year * months + 1, 1)
     return Period(first, add_months(first, months) - timedelta(days=1), unit)
 
 
@@ -122,7 +125,9 @@ def parse_requested_period(query: Mapping[str, Any], today: date) -> Period:
     """Return the period of `?from=&to=` or `?period=`, by default this month; refuse days that cannot be read."""
     if not (query.get("from") or query.get("to")):
         name = query.get("period", "")
-        return get_named_period(name if name in PERIOD_LABELS else MONTH, today)
+        if name not in PERIOD_LABELS:
+            name = MONTH
+        return get_named_period(name, today)
 
     last = parsing.parse_typed_date(query["to"]) if query.get("to") else today
     first = parsing.parse_typed_date(query["from"]) if query.get("from") else date(last.year, 1, 1)

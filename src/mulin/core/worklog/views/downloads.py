@@ -46,8 +46,11 @@ def serve_event_file(request: Request, number: str, order: int, file: UUID) -> H
     """Serve one of an event's photos or signed sheets."""
     event = queries.get_event_or_404(f"{number}/{order}", request.viewer)
     attachment = next((candidate for candidate in event.files if candidate.uuid == file), None)
-    content = storage.read_file(attachment.path) if attachment else None
-    if attachment is None or content is None:
+    if attachment is None:
+        raise Http404
+
+    content = storage.read_file(attachment.path)
+    if content is None:
         raise Http404
 
     response = HttpResponse(content, content_type=attachment.content_type)

@@ -28,7 +28,8 @@ from mulin.core.worklog.views.writeup import TITLE, hold_posted_uploads, serve_w
 def _build_month_url(event: Event) -> str:
     month = get_period_of_day(event.day, MONTH)
     is_current_month = month.first <= timezone.localdate() <= month.last
-    return reverse("worklog:list", query={} if is_current_month else month.query)
+    query = {} if is_current_month else month.query
+    return reverse("worklog:list", query=query)
 
 
 def _list_notes_with_reports(event: Event) -> list[tuple[Note, Thread | None]]:
