@@ -79,12 +79,19 @@ UNCHECKED = {
 
 
 def record_voice(s: Scene, speaker: Person | None = None, by: Viewer | None = None) -> Receipt:
-    fields = {"words": "楼道的灯坏了", "channel": "counter", "place": s.world.door}
-    return intake.record_voice(speaker=Speaker(person=speaker or s.world.wang), by=by or s.worker, now=s.now, **fields)
+    return intake.record_voice(
+        words="楼道的灯坏了",
+        channel="counter",
+        place=s.world.door,
+        speaker=Speaker(person=speaker or s.world.wang),
+        by=by or s.worker,
+        now=s.now,
+    )
 
 
 def record_voice_at(s: Scene, place: Place) -> str:
-    return intake.record_voice(words="路灯坏了", channel="counter", place=place, **s.system).voice.thread.number
+    receipt = intake.record_voice(words="路灯坏了", channel="counter", place=place, **s.system)
+    return receipt.voice.thread.number
 
 
 def record_voice_with_parties(s: Scene, speaker: Person | None = None) -> str:
@@ -141,9 +148,11 @@ def test_who_may_act_on_a_voice(s: Scene) -> None:
     do(intake.confirm_transcribed_voice_text, number=number, by=s.colleague)
     do(location.set_voice_location, number=number, text="三楼", at_home=False)
     do(speakers.promote_follower_to_evaluator, number=number)
+    # This action leaves out what it refuses, so success is a list that is not empty.
     do(receipts.issue_receipts_for_printing, numbers=[number], succeeded=bool)
     do(intake.withdraw_voice, number=number)
 
+    # The following actions get a new voice each.
     do(speaker_corrections.reassign_voice_speaker, number=record_voice_with_parties(s), person=s.world.li)
     do(intake.answer_voice_directly, number=record_voice_with_parties(s), text="明天就换")
     do(intake.refer_voice_elsewhere, number=record_voice_with_parties(s), where="供电所")
@@ -228,7 +237,8 @@ def test_who_may_open_link_and_merge_matters(s: Scene) -> None:
     do(linking.lock_voices_to_link_together, matter.thread.voice, together=[second_number])
     do(linking.link_voice_to_matter, voice=second_number, matter=number)
     do(linking.unlink_voice_from_matter, voice=second_number, matter=number, reason="不是一件事")
-    do(linking.link_own_voice_to_matter, voice=second_number, matter=number, by=s.party("speaker", s.world.li))
+    second_speaker = s.party("speaker", s.world.li)
+    do(linking.link_own_voice_to_matter, voice=second_number, matter=number, by=second_speaker)
     do(matter_merging.split_matter, number=number, voices=[second_number], reason="两件事", **WORDING)
     do(matter_merging.merge_matters, number=second_number, into=number, reason="还是一件事")
     do(matter_merging.unmerge_matter, number=second_number, reason="并错了")
@@ -281,7 +291,8 @@ def test_who_may_answer_a_matter(s: Scene) -> None:
     do(reminders.remind_responsible_unit, text="请快一点", due=day, by=s.clerk)
     do(reminders.supervise_matter, text="街道盯着", due=day, by=s.clerk)
     do(reminders.end_matter_supervision, text="不盯了", by=s.clerk)
-    do(deadlines.pause_matter_clock, reason=next(iter(deadlines.PAUSE_REASONS)), until=day, text="等配件", by=s.worker)
+    any_pause_reason = next(iter(deadlines.PAUSE_REASONS))
+    do(deadlines.pause_matter_clock, reason=any_pause_reason, until=day, text="等配件", by=s.worker)
     do(deadlines.resume_matter_clock, by=s.worker)
 
     call_request = do(unit_actions.request_call_to_reporting_resident, text="几楼？")
@@ -291,6 +302,8 @@ def test_who_may_answer_a_matter(s: Scene) -> None:
     do(unit_actions.make_commitment, what="换灯", due=day)
     do(unit_actions.propose_commitment_date, due=day + timedelta(days=2), text="灯没到")
     do(matters.decide_extension_request, agreed=False, by=s.worker)
+
+    # A colleague who enters a request for the unit may not decide on it.
     unit_actions.propose_commitment_date(
         number=number, due=day + timedelta(days=2), text="来电话说灯没到", by=s.colleague, now=s.now
     )
@@ -313,13 +326,15 @@ def test_who_may_answer_a_matter(s: Scene) -> None:
         locked = lock_matter(writer, shared_number)
         commitments.create_commitment(locked, name=str(uuid4()), owner=s.world.water, what="修水管", due=day)
         locked.save_and_notify()
-    first_promise = {"number": shared_number, "commitment": Commitment.objects.get(delivered_at=None, what="换灯").uuid}
+    first_units_commitment = Commitment.objects.get(delivered_at=None, what="换灯")
+    first_promise = {"number": shared_number, "commitment": first_units_commitment.uuid}
     do(unit_actions.propose_commitment_date, **first_promise, due=day + timedelta(days=2), text="灯没到")
     do(unit_actions.deliver_commitment, **first_promise, text="换了", photos=[photos.Photo(build_jpeg())])
 
     do(finishing.finish_matter, number=open_matter(s), text="换了", photos=[], without_photo=True)
     do(unit_actions.explain_why_matter_unsolvable, number=open_matter(s), text="不归我们管", ground="物业合同")
 
+    # A matter that a unit has declined is assigned again only by those who steer.
     returned_number = open_matter(s)
     do(unit_actions.decline_matter, number=returned_number, reason="不是我们的灯")
     do(matters.assign_matter_to_unit, number=returned_number, unit=s.world.property, allowed="matter.steer", by=s.clerk)
@@ -404,19 +419,27 @@ def test_who_may_handle_petitions_and_set_local_rules(s: Scene) -> None:
     do = partial(s.do, by=s.clerk)
     number = record_voice_with_parties(s)
     do(petitions.receive_petition, number=number, by=s.worker)
-    do(petitions.recuse_petition_staff, number=number, aside=[s.party("concerned", s.colleague).ref])
+    concerned_colleague = s.party("concerned", s.colleague)
+    do(petitions.recuse_petition_staff, number=number, aside=[concerned_colleague.ref])
     do(petitions.issue_petition_letter, number=number, verb=petition.ACCEPTED, allowed="matter.steer but not concerned")
-    do(petitions.record_petition_letter_delivery, number=number, on=s.today, way=next(iter(petition.SERVICE_METHODS)))
+    any_service_method = next(iter(petition.SERVICE_METHODS))
+    do(petitions.record_petition_letter_delivery, number=number, on=s.today, way=any_service_method)
     do(petitions.issue_petition_letter, number=number, verb=petition.ANSWERED, text="答复", authority="区政府")
 
     validity = {"starts_on": s.today + timedelta(days=1), "source": "街道的办法"}
     do(petitions.set_petition_time_limits, limits=petition.STATUTORY, **validity)
-    do(
-        rules.add_response_class_version,
-        code="ordinary",
-        version=rules.ResponseClassValues("一般", "Ordinary", 0, 5, 0, 10, 1, 2, 3),
-        **validity,
+    class_values = rules.ResponseClassValues(
+        name="一般",
+        name_en="Ordinary",
+        hours=0,
+        days=5,
+        working_days=0,
+        pause_days=10,
+        tell_community=1,
+        tell_office=2,
+        tell_leaders=3,
     )
+    do(rules.add_response_class_version, code="ordinary", version=class_values, **validity)
     do(rules.set_minimum_sample_size, least=5, **validity)
 
     route = do(routes.add_assignment_route, place=s.world.gh, category="shared", unit=s.world.water, **validity)
@@ -441,20 +464,23 @@ def test_who_may_handle_petitions_and_set_local_rules(s: Scene) -> None:
     }
 )
 def test_who_may_correct_voices_and_matters(s: Scene) -> None:
-    number = record_voice_with_parties(s)
-    do = partial(s.do, number=number, reason="记错了", by=s.worker)
-    intake.answer_voice_directly(number=number, text="周三换", by=s.worker, now=s.now)
-    do(voice_corrections.correct_voice_ending, text="周四换")
-    do(voice_corrections.correct_voice_phone, phone="13800000002")
-    do(voice_corrections.correct_voice_photos, photos=[photos.Photo(build_jpeg())])
+    voice_number = record_voice_with_parties(s)
+    do_on_voice = partial(s.do, number=voice_number, reason="记错了", by=s.worker)
+    intake.answer_voice_directly(number=voice_number, text="周三换", by=s.worker, now=s.now)
+    do_on_voice(voice_corrections.correct_voice_ending, text="周四换")
+    do_on_voice(voice_corrections.correct_voice_phone, phone="13800000002")
+    do_on_voice(voice_corrections.correct_voice_photos, photos=[photos.Photo(build_jpeg())])
 
-    number = open_matter(s)
-    do = partial(s.do, number=number, by=s.worker)
-    do(matter_corrections.correct_matter_urgency, klass="danger", reason="漏电")
-    finishing.finish_matter(number=number, text="好了", photos=[], without_photo=True, by=s.world.unit, now=s.now)
-    do(matter_corrections.correct_unit_report, report="delivered_0", text="换好了", reason="写错了")
-    do(matter_corrections.take_back_unit_result, report="delivered_0", reason="报错了")
+    matter_number = open_matter(s)
+    do_on_matter = partial(s.do, number=matter_number, by=s.worker)
+    do_on_matter(matter_corrections.correct_matter_urgency, klass="danger", reason="漏电")
+    finishing.finish_matter(
+        number=matter_number, text="好了", photos=[], without_photo=True, by=s.world.unit, now=s.now
+    )
+    do_on_matter(matter_corrections.correct_unit_report, report="delivered_0", text="换好了", reason="写错了")
+    do_on_matter(matter_corrections.take_back_unit_result, report="delivered_0", reason="报错了")
 
-    do(assistance.add_assisting_unit, unit=s.world.water, text="查水管")
-    do(assistance.report_assistance, unit=s.world.water, text="不漏", by=s.party("second unit", s.world.water_unit))
-    do(assistance.remove_assisting_unit, unit=s.world.water, text="办完了")
+    do_on_matter(assistance.add_assisting_unit, unit=s.world.water, text="查水管")
+    second_unit = s.party("second unit", s.world.water_unit)
+    do_on_matter(assistance.report_assistance, unit=s.world.water, text="不漏", by=second_unit)
+    do_on_matter(assistance.remove_assisting_unit, unit=s.world.water, text="办完了")

@@ -6,6 +6,7 @@ import json
 from contextlib import nullcontext
 from datetime import date, datetime, timedelta
 from types import SimpleNamespace
+from typing import NamedTuple
 
 import pytest
 from django.test import Client
@@ -33,8 +34,8 @@ from tests.browsers import signed_in
 from tests.pending_notifications import deliver_pending_notifications, list_pending_texts
 from tests.world import NOON, World, later
 
-WINDOW_ENDS = end_of_day(date(2026, 3, 9))
-LATEST = end_of_day(date(2026, 6, 7))
+WINDOW_ENDS = end_of_day(date(2026, 3, 9))  # seven days after the unit's report
+LATEST = end_of_day(date(2026, 6, 7))  # ninety days after that
 SECOND = timedelta(seconds=1)
 STILL_OPEN_NOTICE = "您反映的“3 幢楼道灯不亮”，{}仍可评价，结果会重新统计。请凭回执评价，或直接告诉社区。"
 
@@ -46,9 +47,10 @@ def report_done(world: World, speaker: Speaker | None = None, *, also: Speaker |
         speakers.append(also)
 
     slips = [record_sample_voice(world, speaker=each_speaker) for each_speaker in speakers]
-    number = slips[0].voice.thread.number
+    first_slip, *other_slips = slips
+    number = first_slip.voice.thread.number
     open_sample_matter(world, number)
-    for slip in slips[1:]:
+    for slip in other_slips:
         linking.link_voice_to_matter(
             voice=slip.voice.thread.number, matter=number, reason="同一件", by=world.worker, now=later(hours=1)
         )
@@ -58,7 +60,8 @@ def report_done(world: World, speaker: Speaker | None = None, *, also: Speaker |
 
 
 def close_evaluation_window() -> None:
-    assert evaluations.close_evaluation_windows(now=WINDOW_ENDS) == 1
+    closed_count = evaluations.close_evaluation_windows(now=WINDOW_ENDS)
+    assert closed_count == 1
 
 
 def record_assessment(slip: Receipt, now: datetime, *, solved: bool = True) -> Matter:
@@ -68,7 +71,8 @@ def record_assessment(slip: Receipt, now: datetime, *, solved: bool = True) -> M
 
 def assert_assessment_period_ends(slip: Receipt, ends: datetime) -> None:
     """Check that page and action agree on the speaker's last second, and that an answer given then counts."""
-    assert [build_speaker_page(slip.voice, now=moment).may_judge for moment in (ends - SECOND, ends)] == [True, False]
+    assert build_speaker_page(slip.voice, now=ends - SECOND).may_judge is True
+    assert build_speaker_page(slip.voice, now=ends).may_judge is False
 
     with pytest.raises(Refusal, match="现在还不能评价"):
         record_assessment(slip, ends)
@@ -83,7 +87,8 @@ def test_speaker_told_at_once_has_only_the_regular_window(world):
     deliver_pending_notifications(world.wang, later(hours=4))
     close_evaluation_window()
 
-    assert ["仍可评价" in text for text in list_pending_texts(world.wang, WINDOW_ENDS)] == [False]
+    (pending_text,) = list_pending_texts(world.wang, WINDOW_ENDS)
+    assert "仍可评价" not in pending_text
 
     with pytest.raises(Refusal, match="现在还不能评价"):
         record_assessment(slip, WINDOW_ENDS)
@@ -94,7 +99,8 @@ def test_speaker_called_on_the_last_day_has_seven_days_from_the_call(world):
     deliver_pending_notifications(world.wang, later(days=7))
     close_evaluation_window()
 
-    assert deliver_pending_notifications(world.wang, later(days=9))[-1] == STILL_OPEN_NOTICE.format("3月16日前")
+    delivered_texts = deliver_pending_notifications(world.wang, later(days=9))
+    assert delivered_texts[-1] == STILL_OPEN_NOTICE.format("3月16日前")
 
     assert_assessment_period_ends(slip, end_of_day(date(2026, 3, 16)))
 
@@ -104,17 +110,20 @@ def test_speaker_called_after_the_matter_closed_may_still_assess(world):
     close_evaluation_window()
 
     assert Matter.objects.get().outcome == "unjudged"
-    assert deliver_pending_notifications(world.wang, later(days=15))[-1] == STILL_OPEN_NOTICE.format("7天内")
+
+    delivered_texts = deliver_pending_notifications(world.wang, later(days=15))  # on 17 March
+    assert delivered_texts[-1] == STILL_OPEN_NOTICE.format("7天内")
 
     assert_assessment_period_ends(slip, end_of_day(date(2026, 3, 24)))
 
 
 def test_a_message_that_the_gateway_refused_starts_nothing(world, monkeypatch):
-    def refuse(_gateway, _message):
-        refusals.append(1)
+    refused_messages = []
+
+    def refuse(_gateway, message):
+        refused_messages.append(message)
         raise ConnectionRefusedError
 
-    refusals = []
     for module in (backends, delivery):
         monkeypatch.setattr(module, "find_channel_backend", lambda _way: object())
     monkeypatch.setattr(backends, "send_through_backend", refuse)
@@ -122,8 +131,11 @@ def test_a_message_that_the_gateway_refused_starts_nothing(world, monkeypatch):
     Wish.objects.create(person=world.wang, way="email", address="a@example.org", set_at=NOON)
     (slip,) = report_done(world)
 
-    delivery.deliver_notifications(SimpleNamespace(now=lambda: later(hours=4), step=lambda **_at: nullcontext()))
-    assert (refusals, Notification.objects.get(kind="voice.assessment").tries) == ([1], 1)
+    job_context = SimpleNamespace(now=lambda: later(hours=4), step=lambda **_at: nullcontext())
+    delivery.deliver_notifications(job_context)
+
+    assert len(refused_messages) == 1
+    assert Notification.objects.get(kind="voice.assessment").tries == 1
 
     close_evaluation_window()
     assert_assessment_period_ends(slip, LATEST)
@@ -161,7 +173,10 @@ def test_speaker_who_declined_in_a_follow_up_call_is_not_asked_again(world):
 
 def test_answer_counts_in_the_minute_before_the_tick_closes_the_matter(world):
     (slip,) = report_done(world)
-    assert record_assessment(slip, WINDOW_ENDS).outcome == "solved"
+
+    matter = record_assessment(slip, WINDOW_ENDS)
+
+    assert matter.outcome == "solved"
     assert is_register_intact()
 
 
@@ -188,10 +203,12 @@ def test_late_rejection_reopens_a_matter_that_a_neighbour_called_solved(world):
 
     matter = record_assessment(wang_slip, later(days=12), solved=False)
     first_round = matter.rounds.get(number=1)
-    assert (matter.phase, matter.level, first_round.result, first_round.judged) == ("open", 1, "not_solved", 2)
+    assert (matter.phase, matter.level) == ("open", 1)
+    assert (first_round.result, first_round.judged) == ("not_solved", 2)
 
-    entries = Entry.objects.filter(verb="judged").order_by("seq")
-    assert ["told_late" in json.loads(entry.payload) for entry in entries] == [False, True]
+    timely_entry, late_entry = Entry.objects.filter(verb="judged").order_by("seq")
+    assert "told_late" not in json.loads(timely_entry.payload)
+    assert "told_late" in json.loads(late_entry.payload)
     assert is_register_intact()
 
 
@@ -211,32 +228,44 @@ def test_explanation_also_invites_the_speaker_to_assess(world):
         number=number, text="没有电线", ground="没钱", by=world.unit, now=later(hours=2)
     )
 
-    assert (
-        "答复无法办理。没有电线。依据：没钱。请问您是否接受？期待您的评价。"
-        in deliver_pending_notifications(world.wang, later(hours=3))[-1]
-    )
+    delivered_texts = deliver_pending_notifications(world.wang, later(hours=3))
+    assert "答复无法办理。没有电线。依据：没钱。请问您是否接受？期待您的评价。" in delivered_texts[-1]
 
     close_evaluation_window()
     assert not build_speaker_page(slip.voice, now=WINDOW_ENDS).may_judge
 
 
-@pytest.mark.parametrize(("solved", "expected_counts"), [(True, (1, 1, 0)), (False, (0, 1, 0))])
+class Counts(NamedTuple):
+    good: int
+    judged: int
+    silent: int
+
+
+@pytest.mark.parametrize(
+    ("solved", "expected_counts"),
+    [(True, Counts(good=1, judged=1, silent=0)), (False, Counts(good=0, judged=1, silent=0))],
+)
 def test_the_rates_follow_a_late_answer_but_an_ended_month_stays(world, solved, expected_counts):
-    def count(until):
-        scope = RateScope((202603,), until=until)
+    def assert_march_counts(expected, *, until):
+        """Check the solved and the satisfied rate of March as they stood at `until`, overall and for the one unit."""
+        scope = RateScope(months=(202603,), until=until)
         overall_rates = compute_performance_rates(scope, now=later(days=70), least=1)
+        rates_by_unit = compute_rates_by_group("unit", scope, now=later(days=70), least=1)
 
-        assert [*compute_rates_by_group("unit", scope, now=later(days=70), least=1).values()] == [overall_rates]
+        assert list(rates_by_unit.values()) == [overall_rates]
+        _answered_rate, solved_rate, satisfied_rate = overall_rates
+        for rate in (solved_rate, satisfied_rate):
+            assert Counts(rate.good, rate.n, rate.silent) == expected
 
-        return [(rate.good, rate.n, rate.silent) for rate in overall_rates[1:]]
-
+    only_silence = Counts(good=0, judged=0, silent=1)
     (slip,) = report_done(world)
     close_evaluation_window()
-    assert count(None) == [(0, 0, 1)] * 2
+    assert_march_counts(only_silence, until=None)
 
-    record_assessment(slip, later(days=40), solved=solved)
-    assert count(None) == count(end_of_day(date(2026, 4, 30))) == [expected_counts] * 2
-    assert count(end_of_day(date(2026, 3, 31))) == [(0, 0, 1)] * 2
+    record_assessment(slip, later(days=40), solved=solved)  # on 11 April
+    assert_march_counts(expected_counts, until=None)
+    assert_march_counts(expected_counts, until=end_of_day(date(2026, 4, 30)))
+    assert_march_counts(only_silence, until=end_of_day(date(2026, 3, 31)))
 
 
 def test_speaker_assesses_by_slip_after_the_matter_closed(world, time_machine):

@@ -39,20 +39,24 @@ def test_fifty_thousand_characters_are_refused_and_given_back(door: Door) -> Non
 
     assert not answer.taken
     assert door.longest in answer.said
-    assert not door.gives_back or LONG in answer.said, "what was typed is kept, to the last sign"
+    if door.gives_back:
+        assert LONG in answer.said, "what was typed is kept, to the last sign"
     assert 'maxlength="20000"' not in answer.said, "a browser cuts what is pasted, and says nothing"
     assert Voice.objects.count() == 0
 
 
 def test_emoji_alone_are_accepted(door: Door) -> None:
-    assert door.say(EMOJI).taken
+    answer = door.say(EMOJI)
+
+    assert answer.taken
     assert Voice.objects.get().words.text == door.lead + EMOJI
 
 
 def test_phone_number_in_the_name_field_is_queried_or_stored_as_a_phone(door: Door) -> None:
     """A person is asked again; from a program or a file, the number is stored as the phone number."""
     if not door.has_name:
-        assert 'name="name"' not in door.say("").said, "nobody asks for it, so nobody can type it"
+        empty_answer = door.say("")
+        assert 'name="name"' not in empty_answer.said, "nobody asks for it, so nobody can type it"
         return
 
     answer = door.say("楼道灯坏了", PHONE_NUMBER)
@@ -71,14 +75,17 @@ def test_phone_number_in_the_name_field_is_queried_or_stored_as_a_phone(door: Do
 
 def test_unstorable_characters_are_dropped(door: Door) -> None:
     """The words around them, and the name, are still recorded."""
-    answer = door.say(BROKEN, "王\x00阿姨" if door.has_name else "")
+    name = "王\x00阿姨" if door.has_name else ""
+
+    answer = door.say(BROKEN, name)
 
     assert answer.taken, answer.said
 
     voice = Voice.objects.select_related("words", "speaker").get()
     assert voice.words.text.replace("�", "") == door.lead + "楼道灯坏了"
     if door.has_name:
-        assert (voice.speaker.name if voice.speaker else voice.speaker_name) == "王阿姨"
+        stored_name = voice.speaker.name if voice.speaker else voice.speaker_name
+        assert stored_name == "王阿姨"
 
 
 def test_flood_is_limited_per_sender_and_collapsed_into_one_row(door: Door, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -90,13 +97,12 @@ def test_flood_is_limited_per_sender_and_collapsed_into_one_row(door: Door, monk
     answers = [door.say("楼下垃圾站太臭了") for _ in range(sent_count)]
     accepted_count = SENDER_LIMIT if door.bound else sent_count
 
-    assert [answer.taken for answer in answers] == [True] * accepted_count + [False] * (sent_count - accepted_count)
-    assert all(door.refused in answer.said for answer in answers[accepted_count:])
-    assert all(
-        "楼下垃圾站太臭了" in html.unescape(answer.said)
-        for answer in answers[accepted_count:]
-        if "textarea" in answer.said
-    )
+    assert all(answer.taken is True for answer in answers[:accepted_count])
+    for refusal in answers[accepted_count:]:
+        assert refusal.taken is False
+        assert door.refused in refusal.said
+        if "textarea" in refusal.said:
+            assert "楼下垃圾站太臭了" in html.unescape(refusal.said)
 
     collapsed_voices = voices.collapse_identical_voices(voices.list_unhandled_voices(door.world.worker))
     assert list(collapsed_voices.values_list("same", flat=True)) == [accepted_count]
@@ -104,16 +110,21 @@ def test_flood_is_limited_per_sender_and_collapsed_into_one_row(door: Door, monk
 
 
 def test_signed_in_resident_is_greeted_by_name_and_sees_similar_matters_at_home(world: World, tmp_path: Path) -> None:
-    open_sample_matter(world, record_sample_voice(world, "三楼的楼道灯不亮").voice.thread.number)
+    number = record_sample_voice(world, "三楼的楼道灯不亮").voice.thread.number
+    open_sample_matter(world, number)
     door = SignedIn(world, tmp_path)
     page = door.client.get("/say/").content.decode()
 
     assert "王桂芳（3 幢 201），您好" in page
     assert 'name="community"' not in page
-    assert "已有人反映过" in door.client.post("/say/alike/", {"words": "三楼的楼道灯不亮"}).content.decode()
+
+    residents_suggestions = door.client.post("/say/alike/", {"words": "三楼的楼道灯不亮"})
+    assert "已有人反映过" in residents_suggestions.content.decode()
 
     anonymous_client = Web(world, tmp_path).client
-    assert "已有人反映过" not in anonymous_client.post("/say/alike/", {"words": "三楼的楼道灯不亮"}).content.decode()
+    anonymous_suggestions = anonymous_client.post("/say/alike/", {"words": "三楼的楼道灯不亮"})
+    assert "已有人反映过" not in anonymous_suggestions.content.decode()
 
-    assert door.say("楼道灯还是不亮").taken
+    answer = door.say("楼道灯还是不亮")
+    assert answer.taken
     assert Voice.objects.latest("pk").place == world.door

@@ -51,20 +51,25 @@ def test_ticked_identical_voices_are_answered_together_and_the_sentence_is_saved
     assert ticked_numbers == [first, duplicate, other]
 
     stranger = signed_in("yx-worker", "worker", world.yx)
-    assert "请先勾选" in stranger.post(f"{VOICES}?do=answer", {"n": ticked_numbers, "text": "不管"}, follow=True).text
+    strangers_page = stranger.post(f"{VOICES}?do=answer", {"n": ticked_numbers, "text": "不管"}, follow=True)
+    assert "请先勾选" in strangers_page.text
 
     response = worker.post(
         f"{VOICES}?do=answer&from=sort%3Ddue", {"n": ticked_numbers, "text": "下午来水。", "keep": "on"}
     )
-    assert (response["Location"], list_waiting_numbers()) == (f"{VOICES}?sort=due_at", [last])
+    assert response["Location"] == f"{VOICES}?sort=due_at"
+    assert list_waiting_numbers() == [last]
 
+    # The kept sentence is offered again, but not to the other community.
     assert 'value="下午来水。"' in worker.get(f"/desk/voice/{last}/?do=answer").text
     assert "下午来水" not in stranger.get("/desk/sentences/").text
 
     worker.post(f"/desk/voice/{last}/answer/", {"sentence": "下午来水。", "text": "灯也修。"})
     speaker_page = build_speaker_page(Voice.objects.get(thread__number=last), now=timezone.now())
     assert speaker_page.answer == "下午来水。\n灯也修。"
-    assert "下午来水" not in worker.post("/desk/sentences/", {"drop": "下午来水。"}, follow=True).text
+
+    sentences_page = worker.post("/desk/sentences/", {"drop": "下午来水。"}, follow=True)
+    assert "下午来水" not in sentences_page.text
 
 
 def test_ticked_voices_become_one_matter_and_others_join_it(world: World, worker: Client) -> None:
@@ -77,7 +82,10 @@ def test_ticked_voices_become_one_matter_and_others_join_it(world: World, worker
 
     fields = {name: form[name].value() for name in ("category", "klass", "together")}
     worker.post(action, {**fields, "title": "楼道照明维修", "ask": world.property.uuid})
-    assert worker.post(f"{VOICES}?do=join", {"n": rest, "number": second, "reason": "同一件"}).status_code == 422
+
+    # The second voice is part of the matter, but the matter has the number of the first.
+    response = worker.post(f"{VOICES}?do=join", {"n": rest, "number": second, "reason": "同一件"})
+    assert response.status_code == 422
 
     worker.post(f"{VOICES}?do=join", {"n": rest, "number": first.lower(), "reason": "同一件"})
     assert Matter.objects.values_list("voice_count", "category", "phase").get() == (4, "safety", "asked")
@@ -86,19 +94,21 @@ def test_ticked_voices_become_one_matter_and_others_join_it(world: World, worker
 
 def test_matters_are_asked_for_answered_and_merged_all_or_none(world: World, worker: Client) -> None:
     numbers = open_matters(world, "灯", "门", "窗")
-    fields = {"n": numbers, "unit": world.property.uuid}
-    worker.post(f"{MATTERS}?do=ask", {**fields, "n": numbers[-1:]})
-    worker.post(f"/desk/matter/{numbers[-1]}/accept/")
-    refusal_response = worker.post(f"{MATTERS}?do=ask", fields)
+    lamp, _door, window = numbers
 
-    assert f"{numbers[-1]} 处理失败" in refusal_response.text
+    # One of the three is already accepted, so assigning all three fails as a whole.
+    worker.post(f"{MATTERS}?do=ask", {"n": [window], "unit": world.property.uuid})
+    worker.post(f"/desk/matter/{window}/accept/")
+    refusal_response = worker.post(f"{MATTERS}?do=ask", {"n": numbers, "unit": world.property.uuid})
+
+    assert f"{window} 处理失败" in refusal_response.text
     assert sorted(Matter.objects.values_list("phase", flat=True)) == ["accepted", "open", "open"]
 
     for _press in range(2):
         worker.post(f"{MATTERS}?do=answer", {"n": numbers, "text": "周一来看", "key": "a" * 32})
     assert Matter.objects.filter(thread__entries__verb="replied").count() == 3
 
-    worker.post(f"{MATTERS}?do=join", {"n": numbers, "into": numbers[0], "reason": "一个楼道"})
+    worker.post(f"{MATTERS}?do=join", {"n": numbers, "into": lamp, "reason": "一个楼道"})
     assert Matter.objects.exclude(phase="merged").get().voice_count == 3
     assert list(checks.run_integrity_checks()) == []
 
@@ -109,23 +119,27 @@ def test_lists_sort_and_give_only_the_ticked_rows(world: World, worker: Client) 
     for sort, order in (
         ("title", [matter_a, matter_b, matter_c]),
         ("-title", [matter_c, matter_b, matter_a]),
-        ("no", [matter_c, matter_a, matter_b]),
+        ("no", [matter_c, matter_a, matter_b]),  # an unknown column: the newest comes first
     ):
-        assert [row.key for row in worker.get(MATTERS, {"sort": sort}).context["table_rows"]] == order
+        rows = worker.get(MATTERS, {"sort": sort}).context["table_rows"]
+        assert [row.key for row in rows] == order
 
     voice_y, voice_x, voice_z = record_voices(world, "y", "x😀𠮷\n\t#[" + "很长" * 400, "z")
     for sort, order in (("words", [voice_x, voice_y, voice_z]), ("-number", [voice_z, voice_x, voice_y])):
-        assert [row.key for row in worker.get(VOICES, {"sort": sort}).context["table_rows"]] == order
+        rows = worker.get(VOICES, {"sort": sort}).context["table_rows"]
+        assert [row.key for row in rows] == order
 
     for url, ticked_number, other_number in ((MATTERS, matter_a, matter_b), (VOICES, voice_x, voice_y)):
         csv_text = worker.get(url, {"n": ticked_number, "save": "csv"}).content.decode()
-        assert (ticked_number in csv_text, other_number in csv_text) == (True, False)
-        assert worker.get(url, {"n": ticked_number, "do": "print"}).content.startswith(b"%PDF")
+        assert ticked_number in csv_text
+        assert other_number not in csv_text
+
+        printout = worker.get(url, {"n": ticked_number, "do": "print"})
+        assert printout.content.startswith(b"%PDF")
 
     (unprinted_number,) = record_voices(world, "w", with_slip=False)
-    assert worker.get(VOICES, {"n": [voice_x, unprinted_number], "do": "slips"}).context["to_print"] == [
-        unprinted_number
-    ]
+    slips_page = worker.get(VOICES, {"n": [voice_x, unprinted_number], "do": "slips"})
+    assert slips_page.context["to_print"] == [unprinted_number]
 
 
 @pytest.mark.parametrize(

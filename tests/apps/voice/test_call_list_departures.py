@@ -53,8 +53,11 @@ def test_departed_speaker_known_only_by_name_and_phone_is_not_called(world: Worl
     assert "王桂芳" in worker.get("/desk/told/").text
 
     record_departure(person=world.wang, by=world.worker, now=NOON)
-    assert "王桂芳" not in read_call_list(caller) + worker.get("/desk/told/").text
-    assert "已登记为迁出或去世" in caller.post(f"/desk/phone/{number}/", follow=True).text
+    assert "王桂芳" not in read_call_list(caller)
+    assert "王桂芳" not in worker.get("/desk/told/").text
+
+    phone_page = caller.post(f"/desk/phone/{number}/", follow=True)
+    assert "已登记为迁出或去世" in phone_page.text
 
 
 def test_speaker_is_notified_once_however_name_and_phone_were_written(world: World) -> None:
@@ -70,7 +73,7 @@ def test_speaker_is_notified_once_however_name_and_phone_were_written(world: Wor
 
     unit_actions.reply_to_evaluation(number=number, text="下周来看", by=world.unit, now=NOON)
 
-    assert Notification.objects.filter(text__contains="下周来看").count() == 3
+    assert Notification.objects.filter(text__contains="下周来看").count() == 3  # 王桂芳, 赵阿三 and 钱小四
 
 
 def test_assessing_an_explanation_says_what_the_answer_means(world: World) -> None:
@@ -79,5 +82,8 @@ def test_assessing_an_explanation_says_what_the_answer_means(world: World) -> No
         number=number, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
     )
 
-    assert "接受说明请选" in signed_in("callback", "callback", world.street).get(f"/desk/judge/{number}/").text
-    assert "接受该说明" in sign_in_by_card(world.wang).get(f"/slip/{number}/").text
+    caller = signed_in("callback", "callback", world.street)
+    assert "接受说明请选" in caller.get(f"/desk/judge/{number}/").text
+
+    speaker = sign_in_by_card(world.wang)
+    assert "接受该说明" in speaker.get(f"/slip/{number}/").text

@@ -35,8 +35,11 @@ def build_intake_fields(world: World, **more: str) -> dict[str, str]:
 def test_caller_leaves_a_number_and_is_called_back(world: World) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
 
-    assert client.post("/desk/say/", build_intake_fields(world, phone="晚上打")).status_code == 422
-    assert client.post("/desk/say/", build_intake_fields(world, phone="00000007777")).status_code == 302
+    refused_response = client.post("/desk/say/", build_intake_fields(world, phone="晚上打"))
+    accepted_response = client.post("/desk/say/", build_intake_fields(world, phone="00000007777"))
+
+    assert refused_response.status_code == 422
+    assert accepted_response.status_code == 302
 
     anonymous_voice = Voice.objects.get()
     assert (anonymous_voice.speaker, anonymous_voice.telephone) == (None, "00000007777")
@@ -48,9 +51,8 @@ def test_caller_leaves_a_number_and_is_called_back(world: World) -> None:
 
     open_sample_matter(world, anonymous_voice.thread.number)
     unit_actions.accept_matter(number=anonymous_voice.thread.number, by=world.unit, now=timezone.now())
-    assert {notification.way for notification in Notification.objects.filter(number=anonymous_voice.thread.number)} == {
-        Channel.CALL
-    }
+    speakers_notifications = Notification.objects.filter(number=anonymous_voice.thread.number)
+    assert {notification.way for notification in speakers_notifications} == {Channel.CALL}
 
 
 def test_phone_given_with_a_voice_is_used_for_that_voice_only(world: World) -> None:
@@ -82,7 +84,7 @@ def test_a_neighbour_joins_from_the_page_of_the_matter(world: World) -> None:
 
     fields = {"community": world.gh.pk, "words": "我也遇到了同样的问题。", "kind": "complaint", "key": "too"}
     receipt_page = client.post(join_url, fields, follow=True).content.decode()
-    client.post(join_url, fields)
+    client.post(join_url, fields)  # sent twice, recorded once
     assert f"（{number}）合并办理" in receipt_page
     assert Matter.objects.get().voice_count == Voice.objects.filter(state="linked").count() == 2
     assert VoiceLink.objects.latest("pk").reason == linking.SELF_LINK_REASON
@@ -95,9 +97,13 @@ def test_stranger_is_warned_that_joining_gives_no_right_to_assess(world: World) 
     keeper.replace_snapshot(build_full_similarity_index(to_local_date(timezone.now())))
     fields = {"community": world.gh.pk, "words": "三楼的楼道灯不亮", "kind": "complaint"}
     for key, client, warned in (("stranger", Client(), True), ("card", sign_in_by_card(world.li), False)):
-        assert ("只能关注进展，不能评价" in client.get(f"/say/?about={number}").text) is warned
-        page = client.post("/say/", {**fields, "key": key}, follow=True).text
-        assert ("我也遇到了，合并办理" in page, "只能关注进展，不能评价" in page) == (True, warned)
+        form_page = client.get(f"/say/?about={number}").text
+        assert ("只能关注进展，不能评价" in form_page) is warned
+
+        receipt_page = client.post("/say/", {**fields, "key": key}, follow=True).text
+        assert "我也遇到了，合并办理" in receipt_page
+        assert ("只能关注进展，不能评价" in receipt_page) is warned
+
         voice = Voice.objects.latest("pk")
         client.post(reverse("voice:me_too", args=[voice.thread.number]), {"number": number})
         assert voice.links.get().judges is not warned
@@ -112,9 +118,10 @@ def test_voice_that_cannot_join_is_still_recorded(world: World) -> None:
 
     assert "我也遇到了，一起反映" not in Client().get(f"/t/{number}/").content.decode()
 
+    # A delivered matter, an unknown number and no number at all.
     for key, about in enumerate((number, "GH-2026-999999-9", "%00")):
         Client().post(f"/say/?about={about}", {**fields, "community": world.gh.pk, "key": f"k{key}"})
-    assert Voice.objects.filter(state="waiting").count() == 4
+    assert Voice.objects.filter(state="waiting").count() == 4  # these three, and the one from the other community
     assert Matter.objects.get().voice_count == 1
 
 
@@ -131,13 +138,12 @@ def test_neighbours_behind_one_address_are_all_heard(world: World, monkeypatch: 
     ]
 
     assert flood_statuses == [302, 302, 422, 422]
-    assert other_statuses == [302] * 4 + [422] * 2
+    assert other_statuses == [302] * 4 + [422] * 2  # the two accepted above count towards the address's six
 
 
 def test_merge_and_unlink_forms_offer_numbers_to_choose(world: World) -> None:
-    first_number, second_number = (
-        record_sample_voice(world, words).voice.thread.number for words in ("三楼的楼道灯不亮", "楼道灯还是不亮")
-    )
+    first_number = record_sample_voice(world, "三楼的楼道灯不亮").voice.thread.number
+    second_number = record_sample_voice(world, "楼道灯还是不亮").voice.thread.number
     open_sample_matter(world, first_number, title="三楼的楼道灯不亮")
     open_sample_matter(world, second_number, title="楼道灯不亮")
     client = signed_in("gh-worker", "worker", world.gh)
@@ -146,25 +152,27 @@ def test_merge_and_unlink_forms_offer_numbers_to_choose(world: World) -> None:
     assert f'name="into" value="{first_number}"' in page
 
     merge_url = f"/desk/matter/{second_number}/merge/"
-    assert client.post(merge_url, {"into": "", "number": "", "reason": "同一盏灯"}).status_code == 422
-    assert client.post(merge_url, {"into": first_number, "number": "", "reason": "同一盏灯"}).status_code == 302
+    response = client.post(merge_url, {"into": "", "number": "", "reason": "同一盏灯"})
+    assert response.status_code == 422
+
+    response = client.post(merge_url, {"into": first_number, "number": "", "reason": "同一盏灯"})
+    assert response.status_code == 302
     assert Matter.objects.get(thread__number=first_number).voice_count == 2
 
     extra_number = record_sample_voice(world, "单元门关不上").voice.thread.number
     linking.link_voice_to_matter(voice=extra_number, matter=first_number, by=world.worker, now=timezone.now())
-    assert (
-        f'name="number" value="{extra_number}"'
-        in client.get(f"/desk/matter/{first_number}/?do=unlink").content.decode()
-    )
-    assert (
-        client.post(f"/desk/matter/{first_number}/unlink/", {"number": extra_number, "reason": "说的是门"}).status_code
-        == 302
-    )
+    page = client.get(f"/desk/matter/{first_number}/?do=unlink").content.decode()
+    assert f'name="number" value="{extra_number}"' in page
+
+    response = client.post(f"/desk/matter/{first_number}/unlink/", {"number": extra_number, "reason": "说的是门"})
+    assert response.status_code == 302
     assert Voice.objects.get(thread__number=extra_number).state == "waiting"
 
     page = client.get(f"/desk/matter/{first_number}/").content.decode()
     assert f'href="/desk/matter/{second_number}/?do=unmerge">取消合并' in compact_markup(page)
-    assert client.post(f"/desk/matter/{second_number}/unmerge/", {"reason": "是两盏灯"}).status_code == 302
+
+    response = client.post(f"/desk/matter/{second_number}/unmerge/", {"reason": "是两盏灯"})
+    assert response.status_code == 302
     assert Matter.objects.get(thread__number=first_number).voice_count == 1
 
 

@@ -63,9 +63,8 @@ def sign_in_caller(world: World) -> Client:
 
 def list_visible_numbers(viewer: Viewer) -> set[str]:
     """The numbers of the voices that the viewer sees; lists and single rows must agree."""
-    listed_numbers = set(
-        gate.filter_visible(Voice.objects.all(), viewer, "list").values_list("thread__number", flat=True)
-    )
+    listed_voices = gate.filter_visible(Voice.objects.all(), viewer, "list")
+    listed_numbers = set(listed_voices.values_list("thread__number", flat=True))
     readable_numbers = {
         voice.thread.number for voice in Voice.objects.all() if gate.has_permission(viewer, "read", voice)
     }
@@ -77,24 +76,29 @@ def list_visible_numbers(viewer: Viewer) -> set[str]:
 def test_no_list_search_export_or_address_shows_anybody_else(world: World, numbers: Numbers) -> None:
     caller = sign_in_caller(world)
     assert list_visible_numbers(world.callback) == {numbers.first, numbers.second}
-    assert list_visible_numbers(Viewer(ref="login:elsewhere", grants=(Grant("voice.judge", world.yx.path),))) == set()
+    caller_elsewhere = Viewer(ref="login:elsewhere", grants=(Grant("voice.judge", world.yx.path),))
+    assert list_visible_numbers(caller_elsewhere) == set()
 
     forbidden_paths = ["/desk/voices/", "/desk/voices/?save=csv", "/desk/matters/", f"/desk/matter/{numbers.running}/"]
     for number in (numbers.waiting, numbers.running):
         forbidden_paths += [f"/desk/voice/{number}/", f"/desk/judge/{number}/"]
-        assert caller.post(f"/desk/phone/{number}/").status_code == 404
-        assert caller.post(f"/desk/judge/{number}/", SOLVED).status_code == 404
+        phone_response = caller.post(f"/desk/phone/{number}/")
+        judge_response = caller.post(f"/desk/judge/{number}/", SOLVED)
+        assert phone_response.status_code == 404
+        assert judge_response.status_code == 404
 
     worker = signed_in("gh-worker", "worker", world.gh)
-    statuses = {path: (worker.get(path).status_code, caller.get(path).status_code) for path in forbidden_paths}
-    assert statuses == dict.fromkeys(forbidden_paths, (200, 404))
+    for path in forbidden_paths:
+        assert worker.get(path).status_code == 200, path
+        assert caller.get(path).status_code == 404, path
 
     searches = [f"/search/?q={words}" for words in ("存折", "漏雨", "00000002000", numbers.waiting)]
     assert "被儿子拿走" in worker.get(searches[0]).text
     for path in ("/desk/", "/desk/tasks/", "/desk/calls/", "/desk/calls/?save=csv", *searches):
         response = caller.get(path, follow=True)
         text = response.getvalue().decode()
-        assert [word for word in ("儿子拿走", "发霉", "赵等待", "钱在办") if word in text] == [], path
+        for private_text in ("儿子拿走", "发霉", "赵等待", "钱在办"):
+            assert private_text not in text, path
 
     today_page = caller.get("/desk/").text
     assert "<span>待回访居民</span><b>2</b>" in today_page
@@ -106,20 +110,24 @@ def test_caller_sees_a_speaker_until_the_follow_up_is_over(world: World, numbers
     page = caller.post(f"/desk/phone/{numbers.first}/").text
     assert "tel:00000002002" in page
     assert "台阶缺了一角" in page
-    assert caller.post(f"/desk/judge/{numbers.first}/", SOLVED).status_code == 302
+
+    response = caller.post(f"/desk/judge/{numbers.first}/", SOLVED)
+    assert response.status_code == 302
 
     time_machine.move_to((timezone.now() + timedelta(days=1)).timestamp())
     caller = sign_in_caller(world)
     assert "非本人评价，删除" in caller.get(f"/desk/judge/{numbers.first}/").text  # the round is still open
     for _press in range(2):
-        assert caller.post(f"/desk/judge/{numbers.second}/", {**SOLVED, "key": "k" * 32}).status_code == 302
+        response = caller.post(f"/desk/judge/{numbers.second}/", {**SOLVED, "key": "k" * 32})
+        assert response.status_code == 302
     assert Evaluation.objects.count() == 2
     # The matter is closed, but the caller recorded this one today.
     assert list_visible_numbers(world.callback) == {numbers.second}
 
     time_machine.move_to((timezone.now() + timedelta(days=1)).timestamp())
     assert list_visible_numbers(world.callback) == set()
-    assert sign_in_caller(world).post(f"/desk/phone/{numbers.second}/").status_code == 404
+    response = sign_in_caller(world).post(f"/desk/phone/{numbers.second}/")
+    assert response.status_code == 404
 
 
 def test_a_speaker_who_judged_meanwhile_leaves_the_list_with_a_reason(world: World, numbers: Numbers) -> None:
@@ -135,17 +143,26 @@ def test_a_speaker_who_judged_meanwhile_leaves_the_list_with_a_reason(world: Wor
     for path in (f"/desk/phone/{numbers.first}/", f"/desk/judge/{numbers.first}/"):
         page = caller.post(path, SOLVED, follow=True).text
         assert "已不在回访名单中" in page
-        assert [word for word in ("孙待评", "00000002002", "缺了一角") if word in page] == []
+        for private_text in ("孙待评", "00000002002", "缺了一角"):
+            assert private_text not in page
 
 
 def test_caller_deletes_a_follow_up_on_a_confirmation_page(world: World, numbers: Numbers) -> None:
     caller = sign_in_caller(world)
     address = f"/desk/judge/{numbers.first}/"
+    undo_address = f"{address}undo/"
 
-    assert caller.post(address, SOLVED).status_code == 302
-    assert f'href="{address}undo/"' in caller.get(address).text
-    assert "不可撤销" in caller.get(f"{address}undo/").text
+    response = caller.post(address, SOLVED)
+    assert response.status_code == 302
+    assert f'href="{undo_address}"' in caller.get(address).text
+
+    confirmation_page = caller.get(undo_address)
+    assert "不可撤销" in confirmation_page.text
     assert Evaluation.objects.count() == 1
-    assert caller.post(f"{address}undo/")["Location"] == address
+
+    response = caller.post(undo_address)
+    assert response["Location"] == address
     assert Evaluation.objects.count() == 0
-    assert "没有可删除的评价" in caller.post(f"{address}undo/").text
+
+    repeated_response = caller.post(undo_address)
+    assert "没有可删除的评价" in repeated_response.text

@@ -60,7 +60,8 @@ def test_public_words_are_removed_when_consent_is_withdrawn_at_the_counter(world
     voice = record_voice(world, world.wang, public=True)
     other_voice = record_voice(world, world.li, public=True)
 
-    assert open_matter_and_list_quotes(world, voice) == [WORDS]
+    quotes = open_matter_and_list_quotes(world, voice)
+    assert quotes == [WORDS]
 
     people.withdraw_consent(person=world.wang, purpose="words", by=world.worker, now=timezone.now())
     page = build_matter_page(voice.links.get().matter, now=timezone.now())
@@ -80,7 +81,10 @@ def test_withdrawn_words_leave_a_cached_page_at_once(world: World, monkeypatch: 
     open_matter_and_list_quotes(world, voice)
     url = f"/t/{voice.thread.number}/"
 
-    assert [WORDS in Client().get(url).content.decode() for _again in range(2)] == [True, True]
+    first_page = Client().get(url).content.decode()
+    cached_page = Client().get(url).content.decode()
+    assert WORDS in first_page
+    assert WORDS in cached_page
 
     people.withdraw_consent(person=world.wang, purpose="words", by=world.worker, now=timezone.now())
     assert WORDS not in Client().get(url).content.decode()
@@ -142,10 +146,12 @@ def test_phone_number_is_hidden_after_contact_consent_is_withdrawn(world: World)
     worker = signed_in("gh-worker", "worker", world.gh)
     url = f"/desk/phone/{voice.thread.number}/"
 
-    assert world.wang.phone in worker.post(url).content.decode()
+    response = worker.post(url)
+    assert world.wang.phone in response.content.decode()
 
     people.record_consent(person=world.wang, purpose="contact", wording="可以打", by=world.worker, now=timezone.now())
-    assert world.wang.phone in worker.post(url).content.decode()
+    response = worker.post(url)
+    assert world.wang.phone in response.content.decode()
 
     people.withdraw_consent(person=world.wang, purpose="contact", by=world.worker, now=timezone.now())
     look_count = Look.objects.count()
