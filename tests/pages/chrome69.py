@@ -75,6 +75,7 @@ def _serve() -> None:
     view.show()
 
     def wait(answers: list[object], seconds: float) -> object:
+        """Let Qt work until a callback has put its answer into the list; return it, or None after that time."""
         deadline = time.monotonic() + seconds
         while not answers and time.monotonic() < deadline:
             app.processEvents()
@@ -95,7 +96,7 @@ def _serve() -> None:
             case ["run", script]:
                 page.runJavaScript(script, answers.append)
             case ["screenshot", path]:
-                wait([], 1)
+                wait(answers=[], seconds=1)  # no answer can come, so Qt has the whole second to paint
                 answers.append(view.grab().save(path))
         print(json.dumps([wait(answers, PATIENCE / 2), errors]), flush=True)  # noqa: T201
         errors.clear()

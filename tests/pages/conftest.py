@@ -66,26 +66,28 @@ def _static_files_are_cached(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture(scope="session")
 def sampled(tmp_path_factory: pytest.TempPathFactory) -> Callable[[], None]:
-    """Return a function that fills the empty database with the samples' rows and files, built once and then
-    restored.
+    """Return a function that fills the empty database with the samples' rows and files.
+
+    They are built by its first call and restored by later ones.
     """
     saved_files = tmp_path_factory.mktemp("sampled") / "files"
-    snapshots: list[Snapshot] = []
+    snapshot: Snapshot | None = None
 
-    def stand() -> None:
+    def fill_database() -> None:
+        nonlocal snapshot
         media_root = Path(plain_settings.MEDIA_ROOT)
-        if snapshots:
-            snapshots[0].restore()
+        if snapshot is not None:
+            snapshot.restore()
             shutil.copytree(saved_files, media_root, dirs_exist_ok=True)
             return
 
         for build_rows in samples.WORLD:
             build_rows()
 
-        snapshots.append(take_snapshot())
+        snapshot = take_snapshot()
         shutil.copytree(media_root, saved_files)
 
-    return stand
+    return fill_database
 
 
 @pytest.fixture

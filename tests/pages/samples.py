@@ -83,14 +83,19 @@ def iter_addresses(
     patterns: list[URLPattern | URLResolver] | None = None, space: str = ""
 ) -> Iterator[tuple[str, Any]]:
     """Yield the full name (or the route, if it has no name) and the view of every address that accepts GET."""
-    for pattern in get_resolver().url_patterns if patterns is None else patterns:
+    if patterns is None:
+        patterns = get_resolver().url_patterns
+
+    for pattern in patterns:
         if isinstance(pattern, URLResolver):
             inner_space = f"{space}{pattern.namespace}:" if pattern.namespace else space
             yield from iter_addresses(pattern.url_patterns, inner_space)
         else:
             admission = getattr(pattern.callback, "admission", None)
-            if "GET" in getattr(admission, "methods", ("GET",)):
-                yield space + (pattern.name or str(pattern.pattern)), pattern.callback
+            methods = getattr(admission, "methods", ("GET",))
+            if "GET" in methods:
+                name = pattern.name or str(pattern.pattern)
+                yield space + name, pattern.callback
 
 
 page("gallery")

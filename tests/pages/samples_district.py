@@ -22,10 +22,9 @@ from tests.pages.samples_voice import as_office
 
 def store_street_answers(street: MockStreet) -> None:
     now = timezone.now()
-    months = [month.text for month in Period.ending_this_month(now, 2).months]
-    query = {"entry": "5", "last": months[1], "month": months[0]}
-    parts = ("status", "history", "figures", "distances")
-    answers = {part: street.answer(part, query) for part in (*parts, "methods")}
+    last_month, this_month = Period.ending_this_month(now, count=2).months
+    query = {"entry": "5", "last": this_month.text, "month": last_month.text}
+    answers = {part: street.answer(part, query) for part in ("status", "history", "figures", "distances", "methods")}
     polling.store_poll_result(Street.objects.get(name=street.name), PollResult(**answers), now)
 
 
@@ -42,9 +41,10 @@ def create_streets() -> None:
         )
         store_street_answers(street)
 
+    # A day's check code that differs from the one stored before gives the samples their alarm.
     responding_street.days["2026-01-02"] = "ZZZZ-ZZZZ-ZZZZ"
     store_street_answers(responding_street)
-    polling.store_poll_result(Street.objects.get(name=refusing_street.name), PollResult("refused"), now)
+    polling.store_poll_result(Street.objects.get(name=refusing_street.name), PollResult(problem="refused"), now)
     offers.store_working_method_card_offer(file=build_card_file(), now=now)
 
 

@@ -23,12 +23,13 @@ from tests.pages.samples_voice import as_office, as_worker
 def create_outdated_sign() -> None:
     home = Place.objects.get(path="BG/GH/")
     now = timezone.now()
-    coordinates = street_map.build_point(700)
-    spot = SignPosition(coordinates["lon_e7"], coordinates["lat_e7"], 90)
+    spot = SignPosition(heading=90, **street_map.build_point(east=700))
     sign = street_signs.plan_street_sign(
         place=home, kind="post", name="三幢门口", spot=spot, needs=["market", "clinic"], by=SYSTEM, now=now
     )
     street_signs.record_sign_installed(sign=sign, by=SYSTEM, now=now)
+
+    # Renaming a facility that the sign points to makes the sign outdated.
     Facility.objects.filter(need="clinic").update(name="桂花卫生服务站")
     walking_network.invalidate_walking_map()
 

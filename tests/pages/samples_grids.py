@@ -13,8 +13,11 @@ from tests.pages.samples_voice import as_office, as_worker
 
 def make_grid() -> dict[str, Any]:
     worker = f"login:{Login.objects.get(username='gh-worker').uuid}"
-    community, building = (Place.objects.get(path=path) for path in ("BG/GH/", "BG/GH/3/"))
-    grid = Grid.objects.first() or add_grid(community, "第1网格", building, worker=worker)
+    community = Place.objects.get(path="BG/GH/")
+    building = Place.objects.get(path="BG/GH/3/")
+    grid = Grid.objects.first()
+    if grid is None:
+        grid = add_grid(community, "第1网格", building, worker=worker)
     return {"uuid": grid.uuid}
 
 

@@ -47,7 +47,8 @@ def import_arguments_for(*, undone: bool = False) -> Any:
     """
 
     def arguments() -> dict[str, Any]:
-        uuid = upload_arguments_for("姓名,门牌\n钱多多,3-203\n孙小小,99-1\n")()["uuid"]
+        stage_list = upload_arguments_for("姓名,门牌\n钱多多,3-203\n孙小小,99-1\n")
+        uuid = stage_list()["uuid"]
         now = timezone.now()
         owner = Login.objects.get(username="gh-colleague")
         by = get_viewer_by_ref(f"login:{owner.uuid}", today=to_local_date(now))

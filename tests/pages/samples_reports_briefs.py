@@ -30,7 +30,9 @@ def create_briefs() -> None:
     now = timezone.now()
     matter_numbers = list(Matter.objects.values_list("thread__number", flat=True)[:9])
     for state in ("draft", "public"):
-        text = BriefText("老小区的楼道灯", "区住房和建设局", "请把没有物业的老小区列入明年的改造。\n先装四楼以上的。")
+        text = BriefText(
+            title="老小区的楼道灯", asked="区住房和建设局", ask="请把没有物业的老小区列入明年的改造。\n先装四楼以上的。"
+        )
         new_brief = brief.create_brief(asking=text, place=Place.objects.get(path="BG/"), by=clerk, now=now)
         NUMBERS[state] = new_brief.thread.number
         brief.add_matters_to_brief(number=new_brief.thread.number, matters=matter_numbers, by=clerk)

@@ -41,50 +41,48 @@ def create_three_rooms() -> None:
         meeting = actions.create_meeting(
             procedure="council", title="北门怎么开", place=place, convenor=committee, **acting
         )
-        number = ROOMS[stage] = meeting.thread.number
+        number = meeting.thread.number
+        ROOMS[stage] = number
         for order, title in enumerate(("北门装刷卡道闸", "东边绿地划车位"), 1):
             actions.add_agenda_item(number=number, title=title, **acting)
             actions.publish_agenda_item_material(number=number, order=order, text="两种报价", **acting)
 
         actions.call_meeting(number=number, starts_at=start, room="二楼", **acting)
-        actions.add_to_meeting_roll(
-            number=number, lines=[actions.NewRollLine("member", person) for person in people], **acting
-        )
+        roll_lines = [actions.NewRollLine("member", person) for person in people]
+        actions.add_to_meeting_roll(number=number, lines=roll_lines, **acting)
         actions.record_notice_posted(number=number, posted_at=called_at, where="东门", **acting)
         if stage == "before":
             continue
 
-        acting = {"number": number, "by": SYSTEM, "now": start + timedelta(minutes=5)}
-        seats = [actions.sign_in_attendee(person=person, **acting).uuid for person in people]
-        actions.open_meeting_sitting(**acting)
-        request_floor(item=1, seat=seats[2], side="against", **acting)
-        record_meeting_remark(item=1, seat=seats[0], words="门口晚上没有灯", **acting)
-        set_spending_options(
-            item=1, money=800_000, options=[("道闸", 500_000), ("路灯", 400_000), ("坡道", 90_000)], **acting
-        )
-        record_option_ballots(item=1, text="1 2\n1 3\n1 2", **acting)
-        motion = propose_motion(item=1, text="北门装刷卡道闸，住户的车不收费", mover=seats[0], **acting)
-        second_motion(motion=motion.uuid, seat=seats[1], **acting)
+        in_sitting = {"number": number, "by": SYSTEM, "now": start + timedelta(minutes=5)}
+        mover, seconder, opponent = [actions.sign_in_attendee(person=person, **in_sitting).uuid for person in people]
+        actions.open_meeting_sitting(**in_sitting)
+        request_floor(item=1, seat=opponent, side="against", **in_sitting)
+        record_meeting_remark(item=1, seat=mover, words="门口晚上没有灯", **in_sitting)
+
+        options_with_costs = [("道闸", 500_000), ("路灯", 400_000), ("坡道", 90_000)]
+        set_spending_options(item=1, money=800_000, options=options_with_costs, **in_sitting)
+        record_option_ballots(item=1, text="1 2\n1 3\n1 2", **in_sitting)  # one ballot a line
+
+        motion = propose_motion(item=1, text="北门装刷卡道闸，住户的车不收费", mover=mover, **in_sitting)
+        second_motion(motion=motion.uuid, seat=seconder, **in_sitting)
         if stage == "few":
-            for seat in seats[1:]:
-                actions.sign_out_attendee(seat=seat, **acting)
+            for seat in (seconder, opponent):
+                actions.sign_out_attendee(seat=seat, **in_sitting)
 
 
 def name_room(stage: str) -> Any:
     return lambda: {"number": ROOMS[stage]}
 
 
+def name_seat_in_room_without_quorum() -> dict[str, Any]:
+    seats = Attendance.objects.filter(meeting__thread__number=ROOMS["few"]).values_list("uuid", flat=True)
+    return {"number": ROOMS["few"], "seat": seats[0]}
+
+
 for _which in ("before", "voting", "few"):
     page("deliberation:room", name_room(_which), sign_in=as_secretary, desk=True)
-page(
-    "deliberation:wrong_seat",
-    lambda: {
-        "number": ROOMS["few"],
-        "seat": Attendance.objects.filter(meeting__thread__number=ROOMS["few"]).values_list("uuid", flat=True)[0],
-    },
-    sign_in=as_secretary,
-    desk=True,
-)
+page("deliberation:wrong_seat", name_seat_in_room_without_quorum, sign_in=as_secretary, desk=True)
 page("deliberation:room_shell", desk=True)
 not_a_page("deliberation:room_worker", "the service worker")
 not_a_page("deliberation:room_who", "JSON for the page of the room")

@@ -34,18 +34,25 @@ def _find_viewer(username: str, sign_in: Callable[[Client], object]) -> Viewer:
 
 def _get_or_start_fill(workbook: bytes, title: str, path: str, by: Viewer) -> Fill:
     existing_fill = Fill.objects.filter(title=title, made_by=by.ref, place_path=path).order_by("pk").first()
+    if existing_fill is not None:
+        return existing_fill
+
     upload = uploads.Upload(f"{title}.xlsx", workbook)
-    return existing_fill or uploads.start_form_fill(
-        upload=upload, place=Place.objects.get(path=path), by=by, now=timezone.now()
-    )
+    return uploads.start_form_fill(upload=upload, place=Place.objects.get(path=path), by=by, now=timezone.now())
+
+
+def _get_or_start_workers_fill(workbook: bytes, title: str) -> Fill:
+    worker = _find_viewer("gh-worker", as_worker)
+    return _get_or_start_fill(workbook, title, "BG/GH/", worker)
 
 
 def name_fill(workbook: bytes, title: str) -> Callable[[], dict[str, Any]]:
-    return lambda: {"uuid": _get_or_start_fill(workbook, title, "BG/GH/", _find_viewer("gh-worker", as_worker)).uuid}
+    return lambda: {"uuid": _get_or_start_workers_fill(workbook, title).uuid}
 
 
 def name_second_sheet() -> dict[str, Any]:
-    return {**name_fill(build_workbook(), "独居老人名单")(), "number": 2}
+    fill = _get_or_start_workers_fill(build_workbook(), "独居老人名单")
+    return {"uuid": fill.uuid, "number": 2}
 
 
 def name_collection() -> dict[str, Any]:
@@ -67,7 +74,8 @@ def name_collection() -> dict[str, Any]:
 
 
 def name_answer() -> dict[str, Any]:
-    return {"uuid": Answer.objects.get(collection__uuid=name_collection()["uuid"], place_path="BG/GH/").uuid}
+    collection_uuid = name_collection()["uuid"]
+    return {"uuid": Answer.objects.get(collection__uuid=collection_uuid, place_path="BG/GH/").uuid}
 
 
 def name_resident() -> dict[str, Any]:

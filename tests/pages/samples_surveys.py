@@ -37,7 +37,12 @@ def create_surveys() -> None:
 
     for state in ("draft", "open"):
         plan = SurveyPlan(
-            f"您需要什么（{state}）", "定明年先办什么", place, today, today + timedelta(days=9), open_door=True
+            title=f"您需要什么（{state}）",
+            purpose="定明年先办什么",
+            place=place,
+            opens_on=today,
+            closes_on=today + timedelta(days=9),
+            open_door=True,
         )
         survey = lifecycle.create_survey(plan=plan, by=clerk, now=now)
         NUMBERS[state] = survey.thread.number
@@ -45,9 +50,9 @@ def create_surveys() -> None:
             lifecycle.add_survey_question(number=survey.thread.number, asked=question, by=clerk)
 
     lifecycle.open_survey(number=NUMBERS["open"], by=clerk, now=now)
-    NUMBERS["done"] = publish_answered_survey(place, clerk, 60, questions=(*QUESTIONS, *LONG)).thread.number
+    NUMBERS["done"] = publish_answered_survey(place, clerk, total=60, questions=(*QUESTIONS, *LONG)).thread.number
     NUMBERS["closed"] = close_small_survey(place, clerk).thread.number
-    NUMBERS["long"] = open_sampled_survey(place, clerk, 12, questions=LONG).thread.number
+    NUMBERS["long"] = open_sampled_survey(place, clerk, total=12, questions=LONG).thread.number
 
 
 def name_draft_survey() -> dict[str, Any]:

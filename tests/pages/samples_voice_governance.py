@@ -24,16 +24,17 @@ def create_governance_records() -> None:
     now = timezone.now()
     today = timezone.localdate()
 
-    initiator, *_others = (add_resident(f"联{name}", place) for name in "甲乙丙丁戊己庚辛壬癸子")
+    initiator, *_others = [add_resident(f"联{name}", place) for name in "甲乙丙丁戊己庚辛壬癸子"]
     demands.start_meeting_demand(place=place, body="assembly", topic="加装电梯", person=initiator, by=SYSTEM, now=now)
     mandates.record_mandate(
         place=place, subjects=["report"], record="记录本", starts_on=today, ends_on=today, by=SYSTEM, now=now
     )
 
-    sitting = Sitting(place, "yearly_appraisal", "representative", 16, now).open(appoint_supervisor(place))
-    appraisals.record_committee_ratings(
-        votes=dict.fromkeys(sitting.row.roll.filter(capacity="committee"), (12, 3, 1)), **sitting.how
-    )
+    sitting = Sitting(place, procedure="yearly_appraisal", capacity="representative", listed=16, start=now)
+    sitting = sitting.open(appoint_supervisor(place))
+    committee_members = sitting.row.roll.filter(capacity="committee")
+    votes = (12, 3, 1)  # fit, fair, unfit
+    appraisals.record_committee_ratings(votes=dict.fromkeys(committee_members, votes), **sitting.how)
 
     acting = {"by": Viewer(ref=SYSTEM.ref, grants=(Grant("matter.open", place.path),)), "now": now}
     wang = Person.objects.get(name="王桂芳")

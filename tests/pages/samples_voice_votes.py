@@ -27,6 +27,11 @@ VOTER = "宣小民"
 
 @world
 def create_elections() -> None:
+    _create_election_in_preparation()
+    _create_election_being_counted()
+
+
+def _create_election_in_preparation() -> None:
     poll = Poll(Group.objects.get(key=PREPARING), "residents", days=20).nominate_seven()
     voter = add_person(name=VOTER, place=poll.row.place, birth_year=1950, by=SYSTEM, now=poll.now)
     candidates.update_candidate_profile(
@@ -42,6 +47,9 @@ def create_elections() -> None:
     poll.post_notice("list")
     voters.object_to_voter_list(person=voter, text="名单上漏了我的邻居", **poll.how)
 
+
+def _create_election_being_counted() -> None:
+    """A ballot is written with one mark for each candidate, "o" for a vote."""
     place = Place.objects.get(path="BG/YX/")
     branch = create_group(key=COUNTING, kind="branch", name="银杏里党支部", place=place, by=SYSTEM, now=timezone.now())
     poll = Poll(branch, "party")
@@ -50,7 +58,10 @@ def create_elections() -> None:
     poll.nominate_seven(checker="").vote(["o-oooo-"] * 12)
     for order in range(1, 8):
         candidates.confirm_candidate_eligible(order=order, checker="街道党工委", **poll.how)
-    poll.vote(["o-ooo--"] * 12).print_ballots().open(12).create_table()
+    poll.vote(["o-ooo--"] * 12)
+
+    # The last vote is still being counted: the two typists disagree on the second paper.
+    poll.print_ballots().open(issued=12).create_table()
     poll.type("first", ["o-", "o-"]).type("second", ["o-", "-o"])
     poll.create_table(("唱票老吴", "小钱", "小孙", "监票老郑"), on_paper=True)
 
@@ -66,12 +77,21 @@ def get_seat(role, table=1):
 def take_seat(role, client: Client, table=1) -> None:
     counting.unbind_counting_seat_from_device(seat=get_seat(role, table))  # every sweep comes with a device of its own
     code = counting.compute_counting_seat_access_code(get_seat(role, table))
-    assert client.post("/count/", {"code": code}).status_code == 302
+    response = client.post("/count/", {"code": code})
+
+    assert response.status_code == 302
 
 
 def as_voter(client: Client) -> None:
     issued = issue_neighbour_card(Person.objects.get(name=VOTER), by=SYSTEM, now=timezone.now())
-    assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
+    response = client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
+
+    assert response.status_code == 302
+
+
+def name_first_voter():
+    election = Election.objects.get(group__key=PREPARING)
+    return {"number": election.thread.number, "uuid": Voter.objects.earliest("pk").uuid}
 
 
 office = partial(page, sign_in=as_office, desk=True)
@@ -91,7 +111,7 @@ for _role in ("first", "scrutineer"):
     )
 page(
     "election:seat",
-    lambda: {"uuid": get_seat("first", 2).uuid},
+    lambda: {"uuid": get_seat("first", table=2).uuid},
     query="?as=sums",
     prepare=partial(take_seat, "first", table=2),
 )
@@ -101,7 +121,7 @@ office("meetings:change_procedure", partial(dict, code="residents"))
 for _name in ("keep", "register", "candidates", "day"):
     office(f"election:{_name}", name_election(PREPARING))
 office("election:many", name_election(PREPARING), query="?place=BG/GH/")
-office("election:voter", lambda: name_election(PREPARING)() | {"uuid": Voter.objects.earliest("pk").uuid})
+office("election:voter", name_first_voter)
 office("election:many", name_election(PREPARING))
 office("election:register", name_election(PREPARING), query="?view=objections")
 office("election:candidate", name_election(PREPARING, order=1))

@@ -15,15 +15,15 @@ from tests.pages.samples_voice import as_office
 @world
 def create_collective_assets() -> None:
     village = Village(place=Place.objects.get(path="BG/YX/"))
-    contract = village.record_earlier_lease("Z02", counts_from=day(200))
+    contract = village.record_earlier_lease("Z02", counts_from=day(ago=200))
     village.record_earlier_lease("Z03", yearly=4000_00, years=15)
     rent_payments.record_rent_payment(contract=contract, due=contract.next_due, fen=1000_00, on=day(), **as_system())
 
     payout = payouts.create_payout_plan(
-        books=village.books, title="年度分配", fen=9000_00, pay_on=day(), **as_system(160)
+        books=village.books, title="年度分配", fen=9000_00, pay_on=day(), **as_system(ago=160)
     )
     village.pass_resolution(payout)
-    statements.create_account_statement(books=village.books, first=day(90), last=day(), **as_system())
+    statements.create_account_statement(books=village.books, first=day(ago=90), last=day(), **as_system())
 
 
 def name_first(model):

@@ -48,7 +48,7 @@ def test_thirty_cells_are_corrected_without_the_mouse_or_a_page_load(table: Page
     open_first_cell(table, "relation")
 
     for index in range(10):
-        table.keyboard.press("End")
+        table.keyboard.press("End")  # chooses the last relation, "not_kin"
         table.keyboard.press("Tab")
         table.keyboard.insert_text(f"联系人{index}")
         table.keyboard.press("Tab")

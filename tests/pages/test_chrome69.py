@@ -30,7 +30,7 @@ def test_every_page_is_styled_and_fits_a_phone(server: LiveServer, chrome: Chrom
     failures = []
     first_sample_by_name = {sample.name: sample for sample in reversed(samples.PAGES) if sample.status == 200}
     for sample in first_sample_by_name.values():
-        chrome.open(server.url + sample.url(), {**sample.cookies(), "size": "xl"}, (360, 640))
+        chrome.open(server.url + sample.url(), cookies={**sample.cookies(), "size": "xl"}, size=(360, 640))
         failures += [f"{sample}: {check}" for check in (STYLED, FITS) if not chrome.run(check)]
 
     assert "Chrome/69." in chrome.run("navigator.userAgent")

@@ -55,4 +55,5 @@ def test_enter_does_not_choose_among_namesakes(
     page.keyboard.press("ArrowDown")
     page.keyboard.press("Enter")
     expect(page.get_by_text("已登记，编号")).to_be_visible()
-    assert Voice.objects.get(speaker__in=people).speaker == people[1]
+    _first_namesake, second_namesake = people
+    assert Voice.objects.get(speaker__in=people).speaker == second_namesake
