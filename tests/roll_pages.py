@@ -41,7 +41,8 @@ def open_record(street: NewStreet, name: str, page: str = "", role: str = "worke
 
 def open_door(street: NewStreet, number: str, role: str = "worker") -> Page:
     """Open the page of a door in building 3."""
-    return street.open(f"/desk/households/{Place.objects.get(name=f'3幢{number}').uuid}/", role)
+    door = Place.objects.get(name=f"3幢{number}")
+    return street.open(f"/desk/households/{door.uuid}/", role)
 
 
 def read_columns(name: str) -> dict[str, str]:

@@ -37,15 +37,20 @@ def _get_cache_path(vendor: str) -> Path:
 def _store_in_cache(partial_file: Path, cache_path: Path) -> None:
     """Move a finished file into the cache, and delete the older ones."""
     partial_file.replace(cache_path)
-    for old_file in {*SHELF.glob(f"*{cache_path.suffix}")} - {cache_path}:
-        old_file.unlink(missing_ok=True)
+    for old_file in list(SHELF.glob(f"*{cache_path.suffix}")):
+        if old_file != cache_path:
+            old_file.unlink(missing_ok=True)
 
 
 def _run_postgres_program(program: str, *arguments: str) -> None:
     """Run one of PostgreSQL's programs with the tests' connection settings."""
     database_settings = connection.settings_dict
-    names = {"PGHOST": "HOST", "PGPORT": "PORT", "PGUSER": "USER", "PGPASSWORD": "PASSWORD"}
-    env = {**os.environ, **{name: database_settings[key] for name, key in names.items() if database_settings[key]}}
+    setting_by_variable = {"PGHOST": "HOST", "PGPORT": "PORT", "PGUSER": "USER", "PGPASSWORD": "PASSWORD"}
+    env = dict(os.environ)
+    for variable, setting in setting_by_variable.items():
+        if database_settings[setting]:
+            env[variable] = database_settings[setting]
+
     subprocess.run([binaries() / program, *arguments], env=env, check=True, stdout=subprocess.DEVNULL)
 
 

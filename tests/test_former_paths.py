@@ -39,7 +39,7 @@ def test_module_that_left_its_package_is_still_imported_from_the_former_package(
     monkeypatch.delattr("mulin.core.imports.books", raising=False)
 
     with pytest.warns(DeprecationWarning, match="was renamed to"):
-        module = __import__("mulin.project.imports", fromlist=["books"]).books
+        module = __import__("mulin.project.imports", fromlist=["books"]).books  # as `from ... import books` does
 
     assert module.__name__ == "mulin.apps.sharing.imports.books"
 
@@ -57,9 +57,12 @@ def test_every_former_name_warns_and_gives_todays_object(path: str) -> None:
     for old_name, new_name in former.NAMES[path].items():
         with pytest.warns(DeprecationWarning, match=f"{old_name} was renamed to {new_name}"):
             former_object = attrgetter(old_name)(module)
-        new_module, _colon, name = new_name.rpartition(":")
-        owner = old_name[: old_name.rfind(".") + 1]
-        assert former_object == attrgetter(owner + name)(import_module(new_module or path)), old_name
+
+        # A new name may begin with "module:" if it moved; an old name begins with "Class." if it is a member.
+        new_module_path, _colon, name = new_name.rpartition(":")
+        owner, dot, _old_member = old_name.rpartition(".")
+        todays_object = attrgetter(f"{owner}{dot}{name}")(import_module(new_module_path or path))
+        assert former_object == todays_object, old_name
 
 
 def test_an_unknown_name_is_still_an_error() -> None:

@@ -45,23 +45,32 @@ def test_a_second_call_writes_the_same_rows_without_running(add_street, calls) -
     replayed_places = run_and_undo(lambda: streets.append(add_street("A")))
 
     assert calls == ["A"]
-    assert built_places == replayed_places == [(streets[1].pk, "A")]
-    assert streets[0] is not streets[1]
+    built_street, replayed_street = streets
+    assert built_places == replayed_places == [(replayed_street.pk, "A")]
+    assert built_street is not replayed_street
 
 
 def test_other_arguments_get_new_ids_after_a_replay(add_street, calls) -> None:
+    def add_two_streets() -> None:
+        add_street("A")
+        add_street("B")
+
     run_and_undo(lambda: add_street("A"))
 
-    places = run_and_undo(lambda: (add_street("A"), add_street("B")))
+    places = run_and_undo(add_two_streets)
 
     assert calls == ["A", "B"]
     assert [code for _pk, code in places] == ["A", "B"]
 
 
 def test_nothing_is_replayed_after_another_write(add_street, calls) -> None:
+    def write_and_add_street() -> None:
+        Place.objects.update(phone="")
+        add_street("A")
+
     run_and_undo(lambda: add_street("A"))
 
-    run_and_undo(lambda: (Place.objects.update(phone=""), add_street("A")))
+    run_and_undo(write_and_add_street)
 
     assert calls == ["A", "A"]
 

@@ -9,6 +9,7 @@ pytestmark = pytest.mark.django_db
 
 
 def read_places(times: int) -> int:
+    """Send the same query so many times, each with a longer list of values; return how many were recorded."""
     with no_query_per_row() as statements:
         for count in range(1, times + 1):
             list(Place.objects.filter(pk__in=range(count)))

@@ -57,7 +57,7 @@ def test_list_makes_no_query_per_group(town: world.World, clerk: Client) -> None
             key=f"street:{number}", kind="unit", name=f"单位{number}", place=town.street, by=SYSTEM, now=world.NOON
         )
 
-    clerk.get(LIST)
+    clerk.get(LIST)  # fills the caches that all pages share
     with no_query_per_row():
         page = read_body(clerk.get(LIST))
     assert "共 55 项" in page
@@ -85,10 +85,13 @@ def test_group_is_registered_and_corrected(town: world.World, clerk: Client) -> 
 
     group = Group.objects.get(key="street:power")
     assert (group.name, group.answers, group.place) == ("供电服务站", True, town.street)
-    assert clerk.post(f"{LIST}new/", new_fields).status_code == 422  # the key is taken
+
+    response = clerk.post(f"{LIST}new/", new_fields)
+    assert response.status_code == 422  # the key is taken
 
     changed_fields = {"name": "供电所", "phone": "000-1", "hours": "每天", "answers": ""}
-    assert clerk.post(f"{LIST}{group.uuid}/", changed_fields).status_code == 302
+    response = clerk.post(f"{LIST}{group.uuid}/", changed_fields)
+    assert response.status_code == 302
 
     group.refresh_from_db()
     assert (group.name, group.phone, group.answers) == ("供电所", "000-1", False)
@@ -103,18 +106,22 @@ def test_stale_edit_is_refused(town: world.World, clerk: Client) -> None:
     update_group(group=town.water, name="自来水站", by=SYSTEM, now=world.NOON)
     response = clerk.post(address, {"name": "水厂", "based_on": version_match[1]})
     assert response.status_code == 422
-    assert "自来水站" in read_body(response).partition("登记信息")[2]
+    _above_record, _heading, record_section = read_body(response).partition("登记信息")
+    assert "自来水站" in record_section
     assert Group.objects.get(pk=town.water.pk).name == "自来水站"
 
 
 def test_dissolved_unit_is_hidden_and_cannot_be_edited(town: world.World, clerk: Client) -> None:
-    assert clerk.post(f"{LIST}{town.water.uuid}/end/").status_code == 302
+    response = clerk.post(f"{LIST}{town.water.uuid}/end/")
+    assert response.status_code == 302
 
     page = read_body(clerk.get(f"{LIST}{town.water.uuid}/"))
     assert "撤销" in page
     assert "/desk/unit-link/" not in page
     assert "自来水营业所" not in read_body(clerk.get(LIST))
-    assert clerk.post(f"{LIST}{town.water.uuid}/", {"name": "水厂"}).status_code == 404
+
+    response = clerk.post(f"{LIST}{town.water.uuid}/", {"name": "水厂"})
+    assert response.status_code == 404
 
     repeat_response = clerk.post(f"{LIST}{town.water.uuid}/end/", follow=True)
     assert " 已撤销。" in read_body(repeat_response)
@@ -123,10 +130,16 @@ def test_dissolved_unit_is_hidden_and_cannot_be_edited(town: world.World, clerk:
 def test_a_worker_changes_nothing(town: world.World, worker: Client) -> None:
     address = f"{LIST}{town.property.uuid}/"
 
-    assert worker.post(address, {"name": "别的"}).status_code == 404
-    assert worker.post(f"{address}end/").status_code == 404
+    response = worker.post(address, {"name": "别的"})
+    assert response.status_code == 404
+
+    response = worker.post(f"{address}end/")
+    assert response.status_code == 404
     assert worker.get(f"{LIST}new/").status_code == 404
 
     secretary = signed_in("gh-colleague", "secretary", town.gh)
-    assert secretary.post(f"{LIST}{town.water.uuid}/", {"name": "别的"}).status_code == 404
-    assert secretary.post(f"{LIST}{town.water.uuid}/end/").status_code == 404
+    response = secretary.post(f"{LIST}{town.water.uuid}/", {"name": "别的"})
+    assert response.status_code == 404
+
+    response = secretary.post(f"{LIST}{town.water.uuid}/end/")
+    assert response.status_code == 404

@@ -23,8 +23,9 @@ def test_yearly_summary_holds_only_the_residents_own_records() -> None:
     summary = build_resident_yearly_summary(world.li, later(days=5).date())
     today = date(2026, 3, 7)
 
-    assert summary["service"] == [("上门看望", 1, 120)]
+    assert summary["service"] == [("上门看望", 1, 120)]  # once, for 120 minutes
     assert [membership.group for membership in summary["groups"]] == [team]
 
     other_summary = build_resident_yearly_summary(world.wang, today)
-    assert not any(other_summary[part] for part in ("service", "groups", "duties", "party", "meetings", "homes"))
+    for part in ("service", "groups", "duties", "party", "meetings", "homes"):
+        assert not other_summary[part], part

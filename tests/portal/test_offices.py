@@ -38,23 +38,32 @@ def build_offices_url(key: str = "GH:committee") -> str:
 def test_an_office_is_given_once_ended_and_given_again(town: world.World, secretary: Client) -> None:
     person = add_person(name="钱月琴", place=town.gh, by=SYSTEM, now=world.NOON)
 
-    assert secretary.post(build_offices_url(), TERM).status_code == 302
-    assert "已担任委员" in secretary.post(build_offices_url(), TERM).text
+    response = secretary.post(build_offices_url(), TERM)
+    assert response.status_code == 302
+
+    response = secretary.post(build_offices_url(), TERM)
+    assert "已担任委员" in response.text
 
     office = Office.objects.get(person=person)
     end_url = f"/desk/offices/{office.uuid}/end/"
-    assert "只能结束" in secretary.post(end_url, {"mistaken": "1"}).text
-    assert "须晚于开始日期" in secretary.post(end_url, {"on": "2020-01-01"}).text
+    response = secretary.post(end_url, {"mistaken": "1"})
+    assert "只能结束" in response.text
+
+    response = secretary.post(end_url, {"on": "2020-01-01"})
+    assert "须晚于开始日期" in response.text
 
     secretary.post(end_url, {"on": "2023-05-01"})
     assert Office.objects.get(person=person).ends_on == date(2023, 5, 1)
-    assert secretary.post(build_offices_url(), {**TERM, "starts_on": "2023-05-01"}).status_code == 302
+
+    response = secretary.post(build_offices_url(), {**TERM, "starts_on": "2023-05-01"})
+    assert response.status_code == 302
 
 
 def test_an_unknown_name_needs_a_tick_and_a_mistake_can_be_removed(secretary: Client) -> None:
     term = {**TERM, "starts_on": to_local_date(timezone.now())}
 
-    assert secretary.post(build_offices_url(), term).status_code == 422
+    response = secretary.post(build_offices_url(), term)
+    assert response.status_code == 422
 
     secretary.post(build_offices_url(), {**term, "outsider": "on"})
     office = Office.objects.get(holder_name="钱月琴", person=None)
@@ -63,4 +72,5 @@ def test_an_unknown_name_needs_a_tick_and_a_mistake_can_be_removed(secretary: Cl
 
 
 def test_secretary_cannot_give_an_office_in_another_community(secretary: Client) -> None:
-    assert secretary.post(build_offices_url("YX:committee"), {**TERM, "outsider": "on"}).status_code == 404
+    response = secretary.post(build_offices_url("YX:committee"), {**TERM, "outsider": "on"})
+    assert response.status_code == 404

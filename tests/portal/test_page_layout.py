@@ -61,7 +61,8 @@ def test_every_navigation_entry_has_a_url(entry: context_processors._NavEntry) -
 def test_navigation_entry_without_a_page_is_hidden() -> None:
     known = context_processors._NavEntry("gallery", "样本")
     unknown = context_processors._NavEntry("no:such", "没有")
-    assert [link.title for link in context_processors.build_nav_links((known, unknown), "/")] == ["样本"]
+    links = context_processors.build_nav_links((known, unknown), "/")
+    assert [link.title for link in links] == ["样本"]
 
 
 def test_only_the_current_tab_is_marked() -> None:
@@ -75,8 +76,9 @@ def test_only_the_current_tab_is_marked() -> None:
 def test_workplace_is_the_place_of_the_grant() -> None:
     world.build_world()
     place = Place.objects.get(path="BG/GH/")
+    worker = Viewer(grants=(Grant("voice.read", place.path),))
 
-    assert context_processors._get_workplace_name(Viewer(grants=(Grant("voice.read", place.path),))) == place.name
+    assert context_processors._get_workplace_name(worker) == place.name
     assert context_processors._get_workplace_name(Viewer()) == "百果街道"
 
 

@@ -16,7 +16,8 @@ pytestmark = pytest.mark.django_db
 @pytest.mark.parametrize("size", ["m", "l", "xl"])
 def test_size_is_remembered_and_leads_back(client: Client, size: str) -> None:
     response = client.get(f"/size/{size}/", {"next": "/gallery/?q=路灯"})
-    assert (response.status_code, unquote(response.headers["Location"])) == (302, "/gallery/?q=路灯")
+    assert response.status_code == 302
+    assert unquote(response.headers["Location"]) == "/gallery/?q=路灯"
     assert response.cookies["size"].value == size
     assert "no-store" in response.headers["Cache-Control"]
     assert f'data-size="{size}"' in client.get("/gallery/").content.decode()

@@ -34,9 +34,8 @@ def record_voice(world: World, words: str, days_ago: int = 0, **overrides: Any) 
     now = timezone.now()
     defaults: dict[str, Any] = {"speaker": Speaker(person=world.wang), "place": world.door, "channel": "counter"}
     heard_at = now - timedelta(days=days_ago)
-    return intake.record_voice(
-        by=world.worker, now=now, words=words, heard_at=heard_at, **{**defaults, **overrides}
-    ).voice
+    receipt = intake.record_voice(by=world.worker, now=now, words=words, heard_at=heard_at, **{**defaults, **overrides})
+    return receipt.voice
 
 
 def fetch_dealings(world: World, person: Person, name: str = "gh-worker", role: str = "worker", **query: str) -> str:
@@ -72,9 +71,9 @@ def test_dealings_page_lists_everything_newest_first(world: World) -> None:
     Help.objects.create(state=Help.State.CREDITED, service="company", helper=world.wang, served=world.li, **help_fields)
     record_voice(world, "门口台阶缺一块", days_ago=1)
 
-    assert "电梯怎么装" not in fetch_dealings(
-        world, world.wang
-    )  # who came to a meeting is for those who keep its minutes
+    # Who came to a meeting is for those who keep its minutes.
+    workers_page = fetch_dealings(world, world.wang)
+    assert "电梯怎么装" not in workers_page
 
     page = fetch_dealings(world, world.wang, "gh-colleague", "secretary")
     positions = [
@@ -98,7 +97,8 @@ def test_slip_is_reprinted_from_the_dealings_page(world: World) -> None:
     assert response.content.startswith(b"%PDF")
 
     voice.refresh_from_db()
-    assert (fields["number"], voice.slip_mac != old_mac) == (voice.thread.number, True)
+    assert fields["number"] == voice.thread.number
+    assert voice.slip_mac != old_mac
 
 
 def test_dealings_page_hides_other_communities_records(world: World) -> None:
@@ -130,10 +130,9 @@ def test_phone_number_given_with_a_voice_finds_the_voice(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     page = worker.get("/search/?q=13900005678").content.decode()
 
-    assert all(
-        identifier in page
-        for identifier in (str(world.wang.uuid), resident_voice.thread.number, tenant_voice.thread.number)
-    )
+    assert str(world.wang.uuid) in page
+    assert resident_voice.thread.number in page
+    assert tenant_voice.thread.number in page
 
 
 def test_resident_is_found_by_pinyin_initials(world: World) -> None:

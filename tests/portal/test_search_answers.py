@@ -92,10 +92,12 @@ def test_an_errand_is_found_by_its_everyday_names() -> None:
         "低保申请": ["最低生活保障申请"],
         "身份证丢了": ["咨询方式"],
     }
-    assert {question: list_headings(ask_question(question)) for question in expected} == expected
+    for question, expected_headings in expected.items():
+        assert list_headings(ask_question(question)) == expected_headings, question
 
     text = ask_question("医保怎么交").text_content()
-    assert [fact in text for fact in ("所需材料：身份证", "便民中心", "8:30", "0571-8800 0004")] == [True] * 4
+    for fact in ("所需材料：身份证", "便民中心", "8:30", "0571-8800 0004"):
+        assert fact in text
 
 
 def test_phone_number_is_that_of_the_askers_community(town: World) -> None:
@@ -105,7 +107,9 @@ def test_phone_number_is_that_of_the_askers_community(town: World) -> None:
 
     assert list_phones(ask_question("物业电话", community="YX")) == ["0571-8800 0003"]
     assert list_phones(ask_question("桂花新村物业电话是多少？", community="YX")) == ["0571-8800 0001"]
-    assert list_phones(ask_question("物业电话", signed_in("gh-worker", "worker", town.gh))) == ["0571-8800 0001"]
+
+    worker = signed_in("gh-worker", "worker", town.gh)
+    assert list_phones(ask_question("物业电话", worker)) == ["0571-8800 0001"]
 
 
 @pytest.mark.usefixtures("town")
@@ -127,6 +131,7 @@ def test_whom_to_ask_follows_the_routes_but_not_for_gas(town: World) -> None:
     add_assignment_route(category="utilities", unit=add_unit(town.street, "水厂", "unit", "0571-8800 0007"), **common)
     cache.clear()
 
+    # The routed unit and the property company; for gas the committee, not the waterworks.
     assert list_phones(ask_question("灯坏了找谁", community="GH")) == ["0571-8800 0006", "0571-8800 0001"]
     assert list_phones(ask_question("煤气费找谁", community="GH")) == ["0571-8800 0002"]
 
@@ -158,13 +163,16 @@ def test_errands_are_no_answer_where_the_practice_is_off(town: World) -> None:
 @pytest.mark.usefixtures("town")
 def test_an_unanswered_question_is_carried_into_the_report_form() -> None:
     (offer,) = ask_question("<鸽子>能养几只", community="YX").xpath(".//form[@action='/say/']")
-    form = lxml.html.fromstring(Client().get("/say/", dict(offer.form_values())).text)
-    assert form.xpath("//textarea[@name='words']")[0].text.strip() == "<鸽子>能养几只"
+    response = Client().get("/say/", dict(offer.form_values()))
+
+    words_field = lxml.html.fromstring(response.text).xpath("//textarea[@name='words']")[0]
+    assert words_field.text.strip() == "<鸽子>能养几只"
 
 
 @pytest.mark.usefixtures("town")
 def test_words_of_danger_show_whom_to_ring_first() -> None:
-    assert ask_question("楼道里煤气味很重").xpath("(.//a[starts-with(@href, 'tel:')])[1]/@href") == ["tel:119"]
+    first_phone_link = ask_question("楼道里煤气味很重").xpath("(.//a[starts-with(@href, 'tel:')])[1]/@href")
+    assert first_phone_link == ["tel:119"]
     assert not ask_question("煤气费怎么交").xpath(".//a[@href='tel:119']")
 
 

@@ -44,7 +44,11 @@ def test_days_in_english() -> None:
 
 
 def test_none_is_rendered_as_empty_text() -> None:
-    assert [tags.day(None), tags.moment(None), tags.weekday(None), tags.until(None, LATE), tags.money(None)] == [""] * 5
+    assert tags.day(None) == ""
+    assert tags.moment(None) == ""
+    assert tags.weekday(None) == ""
+    assert tags.until(None, LATE) == ""
+    assert tags.money(None) == ""
     assert tags.minutes(None) == ""
 
 
@@ -75,17 +79,18 @@ def test_money_is_exact(fen: int, says: str) -> None:
     ("minutes", "says"), [(0, "0~分钟"), (45, "45~分钟"), (60, "1~小时"), (90, "1~小时 30~分钟"), (-30, "−30~分钟")]
 )
 def test_minutes_are_written_as_hours_and_minutes(minutes: int, says: str) -> None:
+    """In `says`, ~ stands for a space that does not break."""
     assert tags.minutes(minutes).replace("\u00a0", "~") == says
 
 
 def test_one_parameter_changes_and_the_filters_stay(rf: RequestFactory) -> None:
     context = Context({"request": rf.get("/", {"q": "路灯", "kind": ["a", "b"], "page": "3"})})
 
-    assert (
-        Template("{% query page=4 as there %}{{ there|safe }}").render(context)
-        == "?q=%E8%B7%AF%E7%81%AF&kind=a&kind=b&page=4"
-    )
-    assert Template("{% query page=None q='' as there %}{{ there|safe }}").render(context) == "?kind=a&kind=b"
+    next_page_query = Template("{% query page=4 as there %}{{ there|safe }}").render(context)
+    cleared_query = Template("{% query page=None q='' as there %}{{ there|safe }}").render(context)
+
+    assert next_page_query == "?q=%E8%B7%AF%E7%81%AF&kind=a&kind=b&page=4"
+    assert cleared_query == "?kind=a&kind=b"
     assert "&amp;" in Template("{% query page=4 %}").render(context)
 
 
@@ -95,12 +100,14 @@ def test_icon_name_is_escaped() -> None:
 
 
 def test_every_icon_that_is_asked_for_is_in_the_sprite() -> None:
-    sprite_icons = set(re.findall(r'<symbol id="([^"]+)"', (PORTAL / "static/icons/icons.svg").read_text()))
+    sprite = (PORTAL / "static/icons/icons.svg").read_text()
+    sprite_icons = set(re.findall(r'<symbol id="([^"]+)"', sprite))
     source = PORTAL.parent
     used_icons = set()
     for file in source.rglob("*.html"):
         text = file.read_text()
-        used_icons |= set(re.findall(r'{% icon "([^"]+)" %}', text)) | set(re.findall(r'\bicon="([a-z0-9-]+)"', text))
+        used_icons.update(re.findall(r'{% icon "([^"]+)" %}', text))
+        used_icons.update(re.findall(r'\bicon="([a-z0-9-]+)"', text))
 
     assert len(used_icons) > 20
     assert used_icons <= sprite_icons, used_icons - sprite_icons
@@ -109,6 +116,7 @@ def test_every_icon_that_is_asked_for_is_in_the_sprite() -> None:
 def test_no_style_attribute_and_no_inline_script_in_any_template() -> None:
     for file in PORTAL.parent.rglob("*.html"):
         text = file.read_text()
+        # A style attribute, a style element, a script without a source, or a handler such as onclick.
         assert not re.search(r"\sstyle\s*=|<style|<script(?![^>]*\ssrc=)|\son[a-z]+\s*=\s*[\"']", text), file
 
 

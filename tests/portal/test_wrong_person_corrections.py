@@ -57,7 +57,8 @@ def test_hours_leave_the_wrong_card_and_wait_for_approval_anew(world: World, nam
         row=session, helper=namesake, recipient=world.wang, by=world.worker, now=later(hours=31)
     )
 
-    assert (session.state, session.minutes, build_card_statement(card).balance) == ("given", 0, 0)
+    assert (session.state, session.minutes) == ("given", 0)
+    assert build_card_statement(card).balance == 0
     assert list_corrections() == [{"what": "help", "was": str(world.li.uuid), "now": str(namesake.uuid)}]
     assert passes_integrity_checks()
 
@@ -69,7 +70,9 @@ def test_correcting_a_help_asks_which_of_two_namesakes(world: World, namesake: P
     page = worker.post(f"/desk/hours/{session.uuid}/", fields).content.decode()
 
     assert page.count('type="radio" name="helper_is"') == 2
-    assert worker.post(f"/desk/hours/{session.uuid}/", {**fields, "helper_is": str(namesake.uuid)}).status_code == 302
+
+    response = worker.post(f"/desk/hours/{session.uuid}/", {**fields, "helper_is": str(namesake.uuid)})
+    assert response.status_code == 302
 
     session.refresh_from_db()
     assert (session.helper, session.served) == (namesake, world.li)
@@ -86,8 +89,11 @@ def test_seat_at_a_meeting_is_moved_to_the_right_person(world: World, namesake: 
     clerk = signed_in("gh-worker", "secretary", world.gh)
     address = f"/desk/meetings/{number}/seat/{seat.uuid}/who/"
 
-    assert "已签到" in clerk.post(address, {"who": "李志强"}).content.decode()
-    assert clerk.post(address, {"who": "王桂芳", "who_is": str(namesake.uuid)}).status_code == 302
+    response = clerk.post(address, {"who": "李志强"})
+    assert "已签到" in response.content.decode()
+
+    response = clerk.post(address, {"who": "王桂芳", "who_is": str(namesake.uuid)})
+    assert response.status_code == 302
     assert {attendance.person for attendance in Attendance.objects.all()} == {namesake, other_seat.person}
     assert list_corrections() == [{"what": "seat", "was": str(world.wang.uuid), "now": str(namesake.uuid)}]
     assert passes_integrity_checks()
@@ -100,10 +106,13 @@ def test_consent_is_moved_to_the_person_who_gave_it(world: World, namesake: Pers
     address = f"/desk/consents/{consent.uuid}/who/"
 
     assert address in worker.get(f"/desk/people/{world.wang.uuid}/").content.decode()
-    assert worker.post(address, {"who": "王桂芳", "who_is": str(namesake.uuid)}).status_code == 302
+
+    response = worker.post(address, {"who": "王桂芳", "who_is": str(namesake.uuid)})
+    assert response.status_code == 302
 
     next_year = later(hours=24 * 400)
-    assert [has_consented(person, Purpose.PHOTO, now=next_year) for person in (world.wang, namesake)] == [False, True]
+    assert not has_consented(world.wang, Purpose.PHOTO, now=next_year)
+    assert has_consented(namesake, Purpose.PHOTO, now=next_year)
     assert Consent.objects.get(person=namesake).wording == "可以用我的照片"
     assert list_corrections() == [{"what": "consent", "was": str(world.wang.uuid), "now": str(namesake.uuid)}]
     assert signed_in("yx-worker", "worker", world.yx).get(address).status_code == 404

@@ -52,15 +52,16 @@ def populate_town() -> Town:
         )
         threads.append(slip.voice.thread)
 
-    attachment = attachments.create_attachment(threads[0], build_jpeg(), role="photo", now=now)
+    first_thread, second_thread = threads
+    attachment = attachments.create_attachment(first_thread, build_jpeg(), role="photo", now=now)
     matters.open_matter(
-        number=threads[0].number, title="楼道灯", description="坏了", category="shared", klass="ordinary",
+        number=first_thread.number, title="楼道灯", description="坏了", category="shared", klass="ordinary",
         ask=world.property, by=world.worker, now=now,
     )  # fmt: skip
     unit_actions.make_commitment(
-        number=threads[0].number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now
+        number=first_thread.number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now
     )
-    return Town(world, threads[0].number, threads[1].number, attachment)
+    return Town(world, first_thread.number, second_thread.number, attachment)
 
 
 @dataclass

@@ -36,8 +36,11 @@ ARCHIVE = Path(__file__).parents[1] / "promises/installations/8ddc5fb.tar.xz"
     ],
 )
 def test_hosts_as_typed_admit_the_browser_and_nobody_else(typed: str, header: str) -> None:
-    assert validate_host(split_domain_port(header)[0], address_parsing.parse_allowed_hosts(typed))
-    assert not validate_host("other.example", address_parsing.parse_allowed_hosts(typed))
+    allowed_hosts = address_parsing.parse_allowed_hosts(typed)
+    domain, _port = split_domain_port(header)
+
+    assert validate_host(domain, allowed_hosts)
+    assert not validate_host("other.example", allowed_hosts)
 
 
 @pytest.mark.parametrize(
@@ -86,8 +89,10 @@ def test_a_stray_argument_is_quoted_without_its_password(capsys: pytest.CaptureF
 )
 def test_every_fault_ends_in_a_sentence(fault, status: int, words: str, monkeypatch, capsys) -> None:
     monkeypatch.setattr(migrating, "run_migrate_command", Mock(side_effect=fault))
-    assert main(["migrate"]) == status
 
+    exit_status = main(["migrate"])
+
+    assert exit_status == status
     stderr = capsys.readouterr().err
     assert words in stderr
     assert "hush" not in stderr
@@ -96,13 +101,20 @@ def test_every_fault_ends_in_a_sentence(fault, status: int, words: str, monkeypa
 def test_a_damaged_database_leads_to_the_backup(tmp_path: Path) -> None:
     (tmp_path / "mulin.sqlite3").write_bytes(b"no database" * 500)
     process = Home(tmp_path).run("verify")
-    assert (process.returncode, "mulin restore" in process.stderr, "Traceback" in process.stderr) == (2, True, False)
+
+    assert process.returncode == 2
+    assert "mulin restore" in process.stderr
+    assert "Traceback" not in process.stderr
 
 
 @pytest.mark.parametrize("option", ["--bind=127.0.0.1:http", "--bind=127.0.0.1:99999", "--workers=-1"])
 def test_options_that_could_never_serve_are_refused(option: str, capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["serve", option]) == 2
-    assert option.partition("=")[0] in capsys.readouterr().err
+    option_name, _value = option.split("=")
+
+    exit_status = main(["serve", option])
+
+    assert exit_status == 2
+    assert option_name in capsys.readouterr().err
 
 
 @pytest.mark.parametrize("command", [["backup", "--new-key"], ["restore", "backups-sqlite", "--to-home"]])
@@ -113,7 +125,8 @@ def test_a_place_that_cannot_be_written_is_named_before_django_starts(command: l
     arguments = [sys.executable, "-m", "mulin", *command, str(tmp_path / "file" / "below")]
     process = subprocess.run(arguments, env=env, cwd=tmp_path, capture_output=True, text=True, check=False)
 
-    assert (process.returncode, "该路径不是文件夹" in process.stderr) == (2, True)
+    assert process.returncode == 2
+    assert "该路径不是文件夹" in process.stderr
 
 
 def test_a_closed_pipe_ends_the_command_quietly(tmp_path: Path) -> None:
@@ -122,7 +135,9 @@ def test_a_closed_pipe_ends_the_command_quietly(tmp_path: Path) -> None:
     command = [sys.executable, "-m", "mulin", "bench", "--list"]
     with os.fdopen(writer, "w") as pipe:
         process = subprocess.run(command, stdout=pipe, stderr=subprocess.PIPE, env=Home(tmp_path).env(), check=False)
-    assert (process.returncode, process.stderr) == (141, b"")
+
+    assert process.returncode == 141  # 128 + SIGPIPE, as a shell reports it
+    assert process.stderr == b""
 
 
 def test_a_command_answers_in_chinese_under_an_ascii_locale(tmp_path: Path) -> None:
@@ -130,4 +145,5 @@ def test_a_command_answers_in_chinese_under_an_ascii_locale(tmp_path: Path) -> N
     command = [sys.executable, "-m", "mulin", "import", "assets", "--help"]
     process = subprocess.run(command, env=os.environ | ascii_only, capture_output=True, check=False)
 
-    assert (process.returncode, "万元" in process.stdout.decode()) == (0, True)
+    assert process.returncode == 0
+    assert "万元" in process.stdout.decode()

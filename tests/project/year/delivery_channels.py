@@ -29,8 +29,10 @@ class Network:
         outcome = cls.fate()
         if outcome in {"works", "unconfirmed"}:
             cls.arrive(to, messages)
+        if outcome == "refused":
+            raise RefusedError
         if outcome != "works":
-            raise RefusedError if outcome == "refused" else TimeoutError
+            raise TimeoutError
 
 
 class Sms(AliyunSms):
