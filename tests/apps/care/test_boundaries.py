@@ -239,9 +239,13 @@ def test_visits_are_published_from_ten_households_on_with_both_days_counted(worl
         ended = "2026-04-30 23:59" if number == 0 else "2026-04-15 09:00"
         record_visit(neighbours_pair, ended)
 
+    # A second pair of the first household makes no further household.
+    former_pair = Pair.objects.create(helper=pair.helper, person=pair.person, walk=60, made_at=NOON, state="ended")
+    record_visit(former_pair, "2026-04-03 09:00")
+
     visit_figure = figures.find_quotable_figure("visits")
     assert visit_figure.ask("BG/GH/", day("2026-04-01"), day("2026-04-29")) is None  # only nine households
-    assert visit_figure.ask("BG/GH/", day("2026-04-01"), day("2026-04-30")) == 11
+    assert visit_figure.ask("BG/GH/", day("2026-04-01"), day("2026-04-30")) == 12
 
 
 def test_an_emergency_opens_a_door_for_24_hours(world: World) -> None:
