@@ -127,6 +127,7 @@ def test_nothing_private_is_in_any_answer_whoever_asks(world: World) -> None:
     bodies = {}
 
     for client in (Client(), signed_in("gh-worker", "worker", world.gh)):
+        is_signed_in = bool(client.cookies)
         for path in paths:
             response = client.get(f"{API}/{path}")
             body = b"".join(response) if response.streaming else response.content
@@ -134,7 +135,7 @@ def test_nothing_private_is_in_any_answer_whoever_asks(world: World) -> None:
             assert body == first_body, "a cookie changed the answer"
             for private in (WORDS, NAME, PHONE, "3 幢 201", "GH/3/"):
                 assert private.encode() not in body, path
-            if not client.cookies:  # a sign-in is at most prolonged
+            if not is_signed_in:  # a sign-in is at most prolonged
                 assert not response.cookies
 
 

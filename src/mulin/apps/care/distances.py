@@ -226,7 +226,7 @@ def register_distances() -> None:
             title=_("按时走访率"),
             sentence=_("已结对的家庭中，每 100 户有 %(n)s 户全月都得到按时走访。"),
             of=DOORS,
-            silent=_("另有 %(n)s 户登记为按时走访，但尚未核实，未计入。"),
+            silent=_("另有 %(n)s 户登记为按时走访，但尚未核实，暂不算作按时。"),
             nobody=_("暂无到期的走访。"),
             how=_("两次走访的间隔不超过约定天数，首次走访在一周以内。只统计见到本人并经第三人核实的走访。"),
             count=_measure_visits_on_time,

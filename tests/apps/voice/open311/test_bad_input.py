@@ -25,7 +25,7 @@ pytestmark = pytest.mark.django_db(transaction=True)
 MakeClient = Callable[..., Client]
 # Each XML entity expands to the one before it, twice.
 BOMB = (
-    b'<?xml version="1.0"?><!DOCTYPE a [<!ENTITY a "aaaaaaaaaa">'
+    b'<?xml version="1.0"?><!DOCTYPE a [<!ENTITY b0 "aaaaaaaaaa">'
     + b"".join(b'<!ENTITY b%d "&b%d;&b%d;">' % (n, n - 1, n - 1) for n in range(1, 60))
     + b"]><request>&b59;</request>"
 )

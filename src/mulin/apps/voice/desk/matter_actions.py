@@ -180,7 +180,7 @@ class MatterActions:
                 self._run_with_all_fields(matters.assign_matter_to_unit),
                 partial(matter_forms.build_unit_assignment_form, matter),
                 offered=matter.phase in {Phase.OPEN, Phase.ASKED} or may_reassign,
-                note=_("派单后单位可在本单位事项中查看，反映人将收到通知。办理时限不变。"),
+                note=_("派单后单位可在本单位事项中查看，签收后通知反映人。办理时限不变。"),
                 icon="send",
             ),
             "refer": follow_up(

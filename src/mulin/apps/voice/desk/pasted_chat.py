@@ -71,7 +71,7 @@ class ChatForm(PasteForm):
     )
     photos = PhotosField(
         label=gettext_lazy("截图"),
-        help_text=gettext_lazy("将附在本次登记的每条诉求上，请先裁掉他人的发言。"),
+        help_text=gettext_lazy("将附在本次登记的每条诉求上，承办单位可见。请先裁掉昵称、头像和他人的发言。"),
         required=False,
         most=photos.MAX_PHOTOS,
     )
