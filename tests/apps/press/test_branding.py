@@ -34,10 +34,13 @@ def choose_test_logo(world: World, **changes: object) -> Identity:
 
 
 def test_logo_choice_is_registered_once(world: World) -> None:
-    identity = choose_test_logo(world)
+    first_choice = choose_test_logo(world)
+    same_choice = choose_test_logo(world)
+    other_choice = choose_test_logo(world, hue=180)
 
-    assert choose_test_logo(world).version == identity.version == 1
-    assert choose_test_logo(world, hue=180).version == 2
+    assert first_choice.version == 1
+    assert same_choice.version == 1
+    assert other_choice.version == 2
     assert Entry.objects.filter(verb="face_chosen").count() == 2
     assert not list(checks.run_integrity_checks())
 
@@ -63,6 +66,8 @@ def test_logo_too_similar_to_another_communitys_is_refused(world: World) -> None
     other_community = {**CHOICES, "name": "桂花苑社区", "place": world.yx, "by": world.clerk, "now": NOON}
     with pytest.raises(Refusal, match="桂花新村社区已使用"):
         choose_logo(**{**other_community, "hue": 85})  # type: ignore[arg-type]
+
+    # A hue that is far enough from 65, or another motif, is enough.
     choose_logo(**{**other_community, "hue": 200})  # type: ignore[arg-type]
     choose_logo(**{**other_community, "motif": "tea"})  # type: ignore[arg-type]
 
@@ -71,12 +76,14 @@ def test_logo_too_similar_to_another_communitys_is_refused(world: World) -> None
 def test_the_print_shop_gets_everything_in_one_parcel(world: World) -> None:
     street_map.build_street_map(world.gh)
     choose_test_logo(world)
-    spot = SignPosition(*street_map.build_point(700).values(), 90)
+    spot = SignPosition(heading=90, **street_map.build_point(east=700))
     street_signs.plan_street_sign(
         place=world.gh, kind="post", name="北门", spot=spot, needs=["market"], by=world.worker, now=NOON
     )
 
-    with zipfile.ZipFile(io.BytesIO(build_print_shop_kit(world.gh, "http://mulin.example/", NOON))) as archive:
+    kit = build_print_shop_kit(world.gh, "http://mulin.example/", NOON)
+
+    with zipfile.ZipFile(io.BytesIO(kit)) as archive:
         names = archive.namelist()
         assert {"README.txt", "logo.pdf", "paper.pdf", "wall.pdf", "web/theme.css", "web/favicon.svg"} <= set(names)
         assert {"wall/door-01.svg", "house/001.svg", "stairs/02.svg", "street/post-01.svg", "street.pdf"} <= set(names)
@@ -99,16 +106,20 @@ def test_theme_and_logo_are_served_and_cacheable(world: World, client: Client) -
     for name in ("favicon", "mark", "lying", "standing"):
         picture = client.get(f"/face/GH/{name}.svg")
         assert (picture.status_code, picture["Content-Type"]) == (200, "image/svg+xml")
-    assert client.get("/face/GH/other.svg").status_code == client.get("/face/XX/theme.css").status_code == 404
+    assert client.get("/face/GH/other.svg").status_code == 404
+    assert client.get("/face/XX/theme.css").status_code == 404
 
 
 def test_printouts_for_a_resident_use_their_communitys_branding(world: World) -> None:
     choose_test_logo(world)
     desk = signed_in("gh-worker", "worker", world.gh)
     phone = sign_in_by_card(world.wang)
+    help_session = create_planned_help(world)
 
     with mock.patch.object(typeset, "sheet", wraps=typeset.sheet) as sheet_spy:
-        desk.get(reverse("timebank:slip_pdf", args=[create_planned_help(world).uuid]))
+        desk.get(reverse("timebank:slip_pdf", args=[help_session.uuid]))
         phone.get(reverse("access:looks_sheet"))
 
-    assert [call.kwargs["look"] is not None for call in sheet_spy.call_args_list] == [True, True]
+    slip_call, looks_sheet_call = sheet_spy.call_args_list
+    assert slip_call.kwargs["look"] is not None
+    assert looks_sheet_call.kwargs["look"] is not None

@@ -12,16 +12,24 @@ TALK = Story(key="meeting:GH-2", number="GH-2", section="", title="谈灯", text
 STORY = Story(key="article:GH-3", number="GH-3", section="", title="灯亮了", text=("亮了。" * 20, "GH-1"))
 
 
+def find_dropped(stories: list[Story], edits: dict[str, PieceEdit] | None = None) -> dict[str, str]:
+    """The key of each story that is dropped, with the title of the story that replaces it."""
+    _kept, replacing_titles = drop_duplicate_stories(stories, edits or {})
+    return replacing_titles
+
+
 def test_article_replaces_the_stories_of_its_matter_and_meeting() -> None:
-    assert drop_duplicate_stories([LAMP, TALK, STORY], {})[1] == {LAMP.key: "灯亮了", TALK.key: "灯亮了"}
+    assert find_dropped([LAMP, TALK, STORY]) == {LAMP.key: "灯亮了", TALK.key: "灯亮了"}
 
 
 def test_article_that_is_left_out_or_only_mentions_a_matter_replaces_nothing() -> None:
-    assert drop_duplicate_stories([LAMP, TALK, STORY], {STORY.key: PieceEdit(out=True)})[1] == {TALK.key: "灯"}
-    assert not drop_duplicate_stories([LAMP, replace(STORY, text=("GH-1",))], {})[1]
+    assert find_dropped([LAMP, TALK, STORY], edits={STORY.key: PieceEdit(out=True)}) == {TALK.key: "灯"}
+
+    mere_mention = replace(STORY, text=("GH-1",))
+    assert not find_dropped([LAMP, mere_mention])
 
 
 def test_meeting_on_several_matters_replaces_them_unless_an_editor_insists() -> None:
     two_matter_talk = replace(TALK, about=("GH-1", "GH-4"))
-    assert drop_duplicate_stories([LAMP, two_matter_talk], {})[1] == {LAMP.key: "谈灯"}
-    assert not drop_duplicate_stories([LAMP, STORY], {LAMP.key: PieceEdit(must=True)})[1]
+    assert find_dropped([LAMP, two_matter_talk]) == {LAMP.key: "谈灯"}
+    assert not find_dropped([LAMP, STORY], edits={LAMP.key: PieceEdit(must=True)})

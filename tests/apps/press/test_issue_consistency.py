@@ -17,15 +17,16 @@ from tests.world import NOON, World, later
 
 def test_praise_is_printed_with_what_became_of_the_matter(world: World) -> None:
     number = create_matter(world, "灯坏了", Speaker(person=world.wang))
-    figure = LiveFigure("delivered", "BG/", "2026-03-01", "2026-03-31")
+    figure = LiveFigure("delivered", place="BG/", since="2026-03-01", until="2026-03-31")
     publish_article(world, ArticleContent("灯亮了", (Paragraph(f"见{number}。"), figure)))
     deliver_and_evaluate(world, number, number, solved=False)
 
     stories = news.collect_stories(news.NewsPeriod("BG/", NOON, later(days=7)))
-    text = next(story.text for story in stories if story.title == "灯亮了")
+    story = next(story for story in stories if story.title == "灯亮了")
 
-    assert text[1].startswith("单位办结次数：1；未解决重办次数：1")
-    assert text[2].endswith("未解决，重新办理。")
+    _own_paragraph, figure_text, outcome_text, *_rest = story.text
+    assert figure_text.startswith("单位办结次数：1；未解决重办次数：1")
+    assert outcome_text.endswith("未解决，重新办理。")
 
 
 def test_no_check_code_is_read_aloud() -> None:
@@ -34,6 +35,7 @@ def test_no_check_code_is_read_aloud() -> None:
         ComposedPiece(key=news.THANKS, section="", title="谁帮了忙？", text=("一共2次。", "末尾是03fa77c1e09b42d5。")),
     ]
 
-    assert editions.format_read_aloud_script("睦邻", 1, date(2026, 3, 2), pieces).split("\n\n")[1:-1] == [
-        "【1，约10秒】\n谁帮了忙？\n一共两次。\n（停顿）"
-    ]
+    script = editions.format_read_aloud_script("睦邻", issue=1, day=date(2026, 3, 2), pieces=pieces)
+
+    _greeting, *spoken_pieces, _closing = script.split("\n\n")
+    assert spoken_pieces == ["【1，约10秒】\n谁帮了忙？\n一共两次。\n（停顿）"]

@@ -17,9 +17,8 @@ def test_unpublished_issue_leaves_the_web_and_keeps_its_number_when_republished(
     publish_piece(world, "楼道灯亮了")
     proof = lay_out_issue(create_issue(world))
     arguments = {"uuid": proof.uuid, "by": world.clerk, "now": later(days=2)}
-    paper_file = (
-        issue_publishing.publish_newspaper_issue(version=proof.version, **arguments).outputs.get(kind="paper").file
-    )
+    published_issue = issue_publishing.publish_newspaper_issue(version=proof.version, **arguments)
+    paper_file = published_issue.outputs.get(kind="paper").file
 
     assert Client().get("/newspaper/GH/1/").status_code == 200
 
@@ -37,7 +36,8 @@ def test_unpublished_issue_leaves_the_web_and_keeps_its_number_when_republished(
         issue_publishing.publish_newspaper_issue(version=proof.version, **arguments)
 
     republished_issue = issue_publishing.publish_newspaper_issue(version=unpublished_issue.version, **arguments)
-    assert (republished_issue.number, republished_issue.outputs.get(kind="paper").file.sha256) == (1, paper_file.sha256)
+    assert republished_issue.number == 1
+    assert republished_issue.outputs.get(kind="paper").file.sha256 == paper_file.sha256
     assert not list(checks.run_integrity_checks())
 
     issues.create_newspaper_issue(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=2))

@@ -54,14 +54,17 @@ def test_praise_is_published_only_with_consent_to_this_article(world: World, dra
     assert not has_consent_task(world)
 
     article_review.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
+    praised_clerk = replace(world.clerk, person=str(world.li.uuid))
     with pytest.raises(Refusal, match="您是被表扬人"):
-        article_review.approve_article(uuid=draft.uuid, by=replace(world.clerk, person=str(world.li.uuid)), now=NOON)
+        article_review.approve_article(uuid=draft.uuid, by=praised_clerk, now=NOON)
 
     article_review.approve_article(uuid=draft.uuid, by=world.clerk, now=NOON)
     assert list_published_articles("BG/GH/", NOON).get().kind == "praise"
 
 
-@pytest.mark.parametrize(("days", "final_state"), [(0, State.WITHDRAWN), (2, State.DROPPED)])
+@pytest.mark.parametrize(
+    ("days", "final_state"), [(0, State.WITHDRAWN), (2, State.DROPPED)], ids=["published", "scheduled"]
+)
 def test_withdrawing_consent_ends_the_article(world: World, draft: Article, days: int, final_state: str) -> None:
     praise.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
     article_review.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
@@ -92,8 +95,9 @@ def test_a_child_does_not_agree_alone_and_erasure_reaches_a_draft(world: World, 
         praise.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
 
     store = personal_data.find_personal_data_store("press")
-
     assert store
-    assert store.erase(world.li, world.clerk, NOON).gone == 1
+
+    erasure = store.erase(world.li, world.clerk, NOON)
+    assert erasure.gone == 1
     assert "李志强" not in Article.objects.get().words
     assert not Praise.objects.exists()

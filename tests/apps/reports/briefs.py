@@ -17,7 +17,7 @@ from mulin.core.places.models import Place
 from tests.browsers import signed_in
 from tests.world import NOON, World, build_jpeg, later
 
-ASKING = BriefText("四楼以上的灯", "区住建局", "请把老小区楼道灯列入明年的改造。")
+ASKING = BriefText(title="四楼以上的灯", asked="区住建局", ask="请把老小区楼道灯列入明年的改造。")
 QUOTED = "晚上一个人不敢下楼，灯坏了半年"
 PRIVATE = "我家在三楼，别说是我讲的"
 

@@ -43,9 +43,10 @@ def test_one_character_changed_is_found(published_brief: Brief, column: str) -> 
 
 def test_one_digit_of_a_figure_is_found(published_brief: Brief) -> None:
     assert '"matters":2' in published_brief.figures
-    Brief.objects.filter(pk=published_brief.pk).update(
-        figures=published_brief.figures.replace('"matters":2', '"matters":3')
-    )
+    tampered_figures = published_brief.figures.replace('"matters":2', '"matters":3')
+
+    Brief.objects.filter(pk=published_brief.pk).update(figures=tampered_figures)
+
     assert list_findings() == [(published_brief.thread.number, CHANGED_MESSAGE)]
 
 
@@ -53,7 +54,7 @@ def test_a_cited_entry_that_is_not_there_or_another_is_named(published_brief: Br
     figures = json.loads(published_brief.figures)
     first_citation, second_citation = figures["cited"]
     number, seq, entry_hash = first_citation
-    other_seq = second_citation[1]
+    _other_number, other_seq, _other_hash = second_citation
     tampered_citations: list[tuple[list[object], str]] = [
         ([number, 9999, entry_hash], f"引用的台账第 9999 条（{number}）已丢失"),
         ([number, other_seq, entry_hash], f"引用的台账第 {other_seq} 条（{number}）与公布时不一致"),
@@ -64,6 +65,7 @@ def test_a_cited_entry_that_is_not_there_or_another_is_named(published_brief: Br
         Brief.objects.filter(pk=published_brief.pk).update(figures=tampered_figures)
         assert (published_brief.thread.number, message) in list_findings()
 
+    # The true citation is the matter's last entry before the brief was published.
     entry = Entry.objects.get(seq=seq)
     last_brief_seq = published_brief.thread.entries.last().seq
 
@@ -105,9 +107,8 @@ def test_one_character_of_an_answer_is_found(published_brief: Brief, world: Worl
 
 
 def test_a_brief_published_behind_the_registers_back_is_found(published_brief: Brief, world: World) -> None:
-    number = brief.create_brief(
-        asking=ASKING, place=world.street, by=build_deputy(world), now=later(days=9)
-    ).thread.number
+    draft = brief.create_brief(asking=ASKING, place=world.street, by=build_deputy(world), now=later(days=9))
+    number = draft.thread.number
     Brief.objects.filter(thread__number=number).update(
         state="published", figures=published_brief.figures, head=published_brief.head
     )

@@ -14,9 +14,8 @@ from tests.world import NOON, World, build_world
 
 
 def record_request(world: World, words: str) -> str:
-    return intake.record_voice(
-        by=world.worker, now=NOON, words=words, channel="counter", place=world.door
-    ).voice.thread.number
+    slip = intake.record_voice(by=world.worker, now=NOON, words=words, channel="counter", place=world.door)
+    return slip.voice.thread.number
 
 
 def test_a_petition_is_not_listed_for_a_secretary_who_stands_aside(db: None) -> None:
@@ -29,4 +28,5 @@ def test_a_petition_is_not_listed_for_a_secretary_who_stands_aside(db: None) -> 
     secretary = signed_in("gh-colleague", None, world.gh)
     page = secretary.get(reverse("reports:month_rows", args=["2026-03", "heard"])).content.decode()
 
-    assert (ordinary_number in page, petition_number in page) == (True, False)
+    assert ordinary_number in page
+    assert petition_number not in page

@@ -23,13 +23,14 @@ def build_terms(s: Scene, questions: Sequence[RoundQuestion] = ()) -> RoundTerms
 
 
 def build_target(s: Scene) -> Target:
-    return Target(s.world.wang.place_path, s.world.wang.pk)
+    return Target(path=s.world.wang.place_path, person_id=s.world.wang.pk)
 
 
 def start_round(s: Scene, kind: str) -> Round:
     terms = build_terms(s, TEMPLATES[kind].questions)
     targets = TargetList(Round.Target.PEOPLE, [build_target(s)])
-    return rounds.create_rounds(kind=kind, terms=terms, targets=targets, by=s.worker, now=s.now)[0]
+    (round_,) = rounds.create_rounds(kind=kind, terms=terms, targets=targets, by=s.worker, now=s.now)
+    return round_
 
 
 @who_may(
@@ -71,7 +72,8 @@ def test_answering(s: Scene) -> None:
     do(corrections.withdraw_attempt, attempt=Attempt.objects.get())
 
     stale_input = StopInput(stop.uuid, answers={"contact": AnswerInput("王小明", shown="an older value")})
-    do(attempts.record_door_visit, visit=DoorVisit(time=VisitTime(s.now, s.now), stops=[stale_input]))
+    visit = DoorVisit(time=VisitTime(at=s.now, known_at=s.now), stops=[stale_input])
+    do(attempts.record_door_visit, visit=visit)
     do(corrections.resolve_answer, answer=Answer.objects.get(), accept=False)
     do(corrections.set_answer, stop=stop, question=round_.questions[0], value="不愿回答")
 

@@ -14,7 +14,8 @@ from tests.boundary_values import moment
 @pytest.fixture
 def loan(town: Town, monkeypatch: pytest.MonkeyPatch) -> Loan:
     """A book that is due in two days."""
-    loan = town.set_clock("2027-03-01 10:00").lend(town.add_item("老街"), town.world.wang).loan
+    town.set_clock("2027-03-01 10:00")
+    loan = town.lend(town.add_item("老街"), town.world.wang).loan
     monkeypatch.setattr(timezone, "now", lambda: moment("2027-03-28 10:00"))
     return loan
 

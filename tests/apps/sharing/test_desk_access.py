@@ -45,5 +45,6 @@ def test_pages_of_a_loan_and_its_item(town):
     box=page_of_row("sharing:box", "uuid"),
 )
 def test_page_of_a_box(town):
-    club_station, unit_station = (town.make(Station, group=group) for group in (town.club, town.unit))
+    club_station = town.make(Station, group=town.club)
+    unit_station = town.make(Station, group=town.unit)
     return {"from the club to the unit": town.make(Box, station=club_station, target=unit_station)}

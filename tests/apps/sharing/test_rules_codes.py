@@ -7,15 +7,20 @@ from tests.boundary_values import refusal_of
 
 
 def test_barcode_has_three_to_forty_characters() -> None:
-    assert [codes.is_barcode("7" * length) for length in (2, 3, 40, 41)] == [False, True, True, False]
-    assert [codes.parse_barcode(text) for text in ("", " ", " ｔｓ-０\x00０1 ", "a.b/c")] == ["", "", "TS001", "A.B/C"]
+    assert [length for length in (2, 3, 40, 41) if codes.is_barcode("7" * length)] == [3, 40]
+
+    expected = {"": "", " ": "", " ｔｓ-０\x00０1 ": "TS001", "a.b/c": "A.B/C"}
+    assert {text: codes.parse_barcode(text) for text in expected} == expected
+
     for text in ("1-2", "7" * 41, "书123"):
         assert refusal_of(codes.parse_barcode, text) == "条码应为 3 至 40 位字母或数字。"
 
 
 def test_a_label_is_station_serial_and_check_digit() -> None:
-    labels = {(101, 1): "1010000011", (101, 4): "1010000042", (101, 8): "1010000080", (115, 123456): "1151234566"}
-    assert {key: codes.format_label_barcode(*key) for key in labels} == labels
+    assert codes.format_label_barcode(station=101, serial=1) == "1010000011"
+    assert codes.format_label_barcode(station=101, serial=4) == "1010000042"
+    assert codes.format_label_barcode(station=101, serial=8) == "1010000080"
+    assert codes.format_label_barcode(station=115, serial=123456) == "1151234566"
 
 
 def test_an_isbn_becomes_thirteen_digits() -> None:
@@ -48,6 +53,7 @@ def test_a_wrong_isbn_is_refused_with_its_cause() -> None:
     mangled_message = "书号被表格软件转换成了“9.78702E+12”。请将该列设为“文本”格式后重新填写。"
     assert refusal_of(codes.require_valid_isbn, "9.78702e+12") == mangled_message
 
+    # The message quotes at most 40 characters.
     checksum_message = f"书号“{'1' * 40}”的位数或校验位有误。请对照图书核对，也可留空。"
     assert refusal_of(codes.require_valid_isbn, "1" * 41) == checksum_message
 
@@ -72,4 +78,6 @@ def test_years_run_from_1800_to_2099() -> None:
     assert {text: codes.parse_publication_year(text) for text in expected} == expected
     for text in ("1799", "2100", "19", "20191", "去年"):
         assert refusal_of(codes.parse_publication_year, text) == f"无法识别年份“{text}”，请填写四位年份，如 2019。"
-    assert f"“{'年' * 40}”" in refusal_of(codes.parse_publication_year, "年" * 41)
+
+    refusal = refusal_of(codes.parse_publication_year, "年" * 41)
+    assert f"“{'年' * 40}”" in refusal, "the message quotes at most 40 characters"

@@ -26,7 +26,7 @@ def roll(world: World) -> Roll:
     for door in Place.objects.filter(kind="door", name__regex="^[0-9]+$").select_related("parent"):
         Place.objects.filter(pk=door.pk).update(name=door.parent.name + door.name)  # as the import names doors
 
-    for number, buildings in ((1, "12"), (2, "3")):
+    for number, buildings in ((1, ["1", "2"]), (2, ["3"])):
         grid = Grid.objects.create(
             community=world.gh, place_path=world.gh.path, name=f"第{number}网格", name_key=str(number)
         )

@@ -67,7 +67,8 @@ def test_who_may_act_on_a_collection(s: Scene) -> None:
     s.dismiss("sender")
 
     fill = s.do(collections.start_filling_requested_form, answer=Answer.objects.get(), by=s.worker)
-    completed_upload = uploads.Upload("名单.xlsx", build_sheet("高龄老人名单", "序号 姓名", "1 甄大海"), "secret")
+    completed_sheet = build_sheet("高龄老人名单", "序号 姓名", "1 甄大海")
+    completed_upload = uploads.Upload("名单.xlsx", completed_sheet, secret="secret")
     s.do(uploads.start_completed_form_fill, answer=Answer.objects.get(), upload=completed_upload, by=s.worker)
     s.party("maker", s.worker)
     s.do(submissions.submit_requested_form_to_office, **open_fill_as_arguments(s, fill, s.worker))

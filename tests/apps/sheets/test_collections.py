@@ -38,12 +38,16 @@ def list_tasks(viewer) -> list[str]:
 
 
 def test_lists_are_joined_as_they_were_reported(office, worker, other, world, roll):
-    assert "共 4 个社区，已报送 0 个" in send_form_to_communities(office, ALONE)
-    assert (list_tasks(world.worker), list_tasks(world.clerk)) == (["sheets.answer"], [])
+    page = send_form_to_communities(office, ALONE)
+
+    assert "共 4 个社区，已报送 0 个" in page
+    assert list_tasks(world.worker) == ["sheets.answer"]
+    assert list_tasks(world.clerk) == []
 
     start_filling_answer(worker, "BG/GH/")
     worker.do("columns", **{"D 经办人：统一填写的内容": "小王"})
-    assert "已报送" in worker.do("submit")
+    page = worker.do("submit")
+    assert "已报送" in page
 
     start_filling_answer(other, "BG/HB/")
     other.do("submit")
@@ -51,6 +55,7 @@ def test_lists_are_joined_as_they_were_reported(office, worker, other, world, ro
     assert "共 4 个社区，已报送 2 个" in office.read()
     assert "以下社区尚未报送，未计入汇总表：青石桥社区、银杏里社区" in office.read("?do=join")
 
+    # A later change of the roll does not change what was reported.
     Mark.objects.filter(person=roll["shen68"]).delete()
     joined_rows = ["1 桂花新村社区 沈桂英 小王", "2 桂花新村社区 沈桂英 小王", "3 河埠头社区 许文彬 _"]
     assert read_rows(office.download("join")) == joined_rows
@@ -80,7 +85,8 @@ def test_other_shapes_are_joined(office, worker, other, form, joined):
         start_filling_answer(desk, path)
         desk.do("submit")
 
-    assert read_rows(office.download("join"), 4 if form is BY_COMMUNITY else 3) == joined
+    first_row = 4 if form is BY_COMMUNITY else 3  # that form has two rows of headings
+    assert read_rows(office.download("join"), first=first_row) == joined
 
 
 def test_returned_report_reopens_the_task_and_a_closed_collection_refuses_reports(office, worker, world):
@@ -94,21 +100,26 @@ def test_returned_report_reopens_the_task_and_a_closed_collection_refuses_report
     start_filling_answer(worker, "BG/GH/")
     office.do("close")
     assert list_tasks(world.worker) == []
-    assert "街道已结束收表" in read_text(worker.post("submit"))
+
+    refusal = worker.post("submit")
+    assert "街道已结束收表" in read_text(refusal)
 
     office.do("deadline", due_on=to_local_date(timezone.now()))
-    assert (list_tasks(world.worker), list_tasks(world.clerk)) == (["sheets.answer"], ["sheets.join"])
+    assert list_tasks(world.worker) == ["sheets.answer"]
+    assert list_tasks(world.clerk) == ["sheets.join"]
 
 
 def test_what_cannot_be_joined_is_not_handed_out(office, worker):
     fields = {"do": "send", "due_on": to_local_date(timezone.now()), "communities": ["BG/GH/"]}
     office.upload(build_sheet("独居老人名单", "姓名 性别", "沈桂英 _"))
-
-    assert "请上传空白表" in read_text(office.client.post(office.url, fields))
+    response = office.client.post(office.url, fields)
+    assert "请上传空白表" in read_text(response)
 
     office.upload(build_sheet("数据表", "指标 第一网格 第二网格", "户数 _ _", "党员 _ _", free=0))
-    assert "各社区的网格不同" in read_text(office.client.post(office.url, fields))
+    response = office.client.post(office.url, fields)
+    assert "各社区的网格不同" in read_text(response)
 
     worker.upload(ALONE)
-    assert worker.client.post(worker.url, fields).status_code == 404
+    response = worker.client.post(worker.url, fields)
+    assert response.status_code == 404
     assert not Collection.objects.exists()

@@ -38,6 +38,7 @@ def read_title(data: bytes) -> str:
 
 
 def fill_in_june(world) -> bytes:
+    """Return June's filled file, into which a colleague has typed four bank accounts."""
     with time_machine.travel(JUNE):
         desk = Desk(signed_in("gh-colleague", "worker", world.gh))
         desk.upload(build_sheet("2026年6月高龄津贴花名册", HEADINGS))
@@ -64,7 +65,7 @@ def test_next_months_file_is_one_press_after_its_upload(world, roll, worker):
         "5 顾秀珍 80 _",
     ]
     assert read_title(response.content) == "2026年7月高龄津贴花名册"
-    assert "7%E6%9C%88" in response["Content-Disposition"]
+    assert "7%E6%9C%88" in response["Content-Disposition"]  # 7月
 
 
 def test_the_preview_masks_a_bank_account_and_says_that_it_is_kept(worker):
@@ -81,7 +82,7 @@ def test_bank_accounts_are_stored_only_encrypted(world, worker):
 
     fill = Fill.objects.latest("pk")
     assert fill.sealed
-    assert not bytes(fill.file).startswith(b"PK")
+    assert not bytes(fill.file).startswith(b"PK"), "a plain XLSX file begins with these letters"
     assert "620001" not in fill.setup + fill.answers + RememberedForm.objects.get().setup
     assert read_rows(bytes(RememberedForm.objects.get().blank)) == []
 
@@ -128,7 +129,9 @@ def test_an_update_that_removes_most_rows_is_asked_about(worker):
     rows = [f"{number} {name} _ _" for number, name in enumerate(("陆阿根", "顾秀珍", "周德明", "吴月娥"), 1)]
     worker.upload(build_sheet("高龄津贴花名册", HEADINGS, *rows))
 
-    assert "表中 4 行将删除 4 行" in worker.do("who", age_from=90)
+    page = worker.do("who", age_from=90)
+
+    assert "表中 4 行将删除 4 行" in page
 
 
 def test_person_entering_another_age_band_moves_with_the_bank_account(worker):
@@ -150,4 +153,5 @@ def test_a_list_in_word_is_updated_too(worker):
     worker.upload(build_document("2026年6月高龄津贴花名册", table), "表.docx")
     worker.do("who", age_from=85)
 
-    assert read_document_rows(worker.download())[1:] == ["1 蒋宝林 93 620002", "2 沈桂英 91 _", "3 周德明 85 _"]
+    _headings, *rows = read_document_rows(worker.download())
+    assert rows == ["1 蒋宝林 93 620002", "2 沈桂英 91 _", "3 周德明 85 _"]

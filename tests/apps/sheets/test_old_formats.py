@@ -18,6 +18,7 @@ from mulin.core.spreadsheet import libreoffice
 from mulin.operations.checking.machine import check_libreoffice
 from tests.apps.sheets.form_filling import build_document, build_sheet, read_document_rows, read_rows, read_text
 
+# The signature of the old Office formats, and the name of an Excel file's main stream.
 OLD_EXCEL = b"\xd0\xcf\x11\xe0" + "Workbook".encode("utf-16-le")
 LIST = build_sheet("残疾人名单", "序号 姓名 性别", lists={"C": "男,女"})
 needs_libreoffice = pytest.mark.skipif(not libreoffice.find_libreoffice(), reason="needs LibreOffice")
@@ -41,8 +42,10 @@ def test_an_upload_waits_encrypted_for_its_job_and_then_opens(worker, install_pr
     (tmp_path / "converted").write_bytes(LIST)
     install_program(f"import shutil; shutil.copy({str(tmp_path / 'converted')!r}, 'form.xlsx')")
 
-    assert "排队中" in worker.upload(OLD_EXCEL, "残疾人.et")
-    assert b"\xd0\xcf" not in bytes(Fill.objects.get().unconverted)[:40]
+    page = worker.upload(OLD_EXCEL, "残疾人.et")
+
+    assert "排队中" in page
+    assert b"\xd0\xcf" not in bytes(Fill.objects.get().unconverted)[:40], "the file's signature is not readable"
 
     run_next_job(timezone.now)
     assert read_rows(worker.download()) == ["1 吴月娥 女"]
@@ -50,14 +53,15 @@ def test_an_upload_waits_encrypted_for_its_job_and_then_opens(worker, install_pr
 
 
 @pytest.mark.parametrize(
-    ("script", "cause"),
-    [("import time; time.sleep(60)", "格式转换超过 0.2 秒"), ("raise SystemExit(1)", "文件无法转换")],
+    ("script", "time_limit", "cause"),
+    [("import time; time.sleep(60)", 0.2, "格式转换超过 0.2 秒"), ("raise SystemExit(1)", 30, "文件无法转换")],
+    ids=["hangs", "fails"],
 )
 def test_a_conversion_that_hangs_or_fails_is_refused_with_the_cause(
-    worker, install_program, monkeypatch, script, cause
+    worker, install_program, monkeypatch, *, script, time_limit, cause
 ):
     install_program(script)
-    monkeypatch.setattr(libreoffice, "TIME_LIMIT", 0.2 if "sleep" in script else 30)
+    monkeypatch.setattr(libreoffice, "TIME_LIMIT", time_limit)
     worker.upload(OLD_EXCEL, "残疾人.xls")
 
     run_next_job(timezone.now)
@@ -68,8 +72,11 @@ def test_a_conversion_that_hangs_or_fails_is_refused_with_the_cause(
 def test_without_libreoffice_the_page_and_the_check_give_advice(worker, monkeypatch, tmp_path):
     monkeypatch.setenv("PATH", str(tmp_path))
 
-    assert "另存为" in read_text(worker.send(OLD_EXCEL, "残疾人.xls"))
-    assert ["libreoffice-calc" in str(finding) for finding in check_libreoffice()] == [True]
+    response = worker.send(OLD_EXCEL, "残疾人.xls")
+    (finding,) = check_libreoffice()
+
+    assert "另存为" in read_text(response)
+    assert "libreoffice-calc" in str(finding)
 
 
 @pytest.mark.full

@@ -30,7 +30,9 @@ def test_a_part_is_counted_within_its_whole_or_stays_empty(worker, rows, merges,
     page = worker.upload(build_sheet("社区基本情况统计表", *rows, free=1, merges=merges, note=JUNE))
 
     assert read_rows(worker.download())[-1] == figures
-    assert ("无法识别以下栏目" in page) == ("_" in figures)
+    names_unknown_columns = "无法识别以下栏目" in page
+    has_empty_cell = "_" in figures
+    assert names_unknown_columns == has_empty_cell
 
 
 def test_the_preview_says_whom_each_column_counts(worker):
@@ -60,12 +62,16 @@ def test_a_part_that_exceeds_a_typed_whole_is_left_out_and_asked_about(worker):
     page = worker.do("columns", **{"B 低保人数": "typed", "B 低保人数：统一填写的内容": "1"})
 
     assert "为 2，大于“桂花新村社区 · 低保人数”的 1，未填写" in page
-    assert worker.post("download").status_code == 422
+
+    unconfirmed_download = worker.post("download")
+    assert unconfirmed_download.status_code == 422
     assert read_rows(worker.download()) == ["桂花新村社区 1 _"]
 
 
 def test_a_title_that_is_not_understood_is_asked_about(worker):
-    assert "标题中有无法识别的词" in worker.upload(build_sheet("空巢家庭统计表", "社区 低保人数", free=1, note=JUNE))
+    page = worker.upload(build_sheet("空巢家庭统计表", "社区 低保人数", free=1, note=JUNE))
+
+    assert "标题中有无法识别的词" in page
 
 
 def test_a_value_that_its_drop_down_lacks_is_not_written(worker):
@@ -146,4 +152,5 @@ def test_a_heading_is_read_by_its_core_word_and_a_guess_is_asked_about(worker, h
 def test_a_contact_is_the_emergency_contact_only_where_the_title_says_so(worker, title, mapped):
     page = worker.upload(build_sheet(title, "房间号 姓名 联系人姓名 联系人固定电话 联系人手机"))
 
-    assert ("C 联系人姓名 紧急联系人 D 联系人固定电话 留空 E 联系人手机 紧急联系电话" in page) is mapped
+    is_read_as_emergency_contact = "C 联系人姓名 紧急联系人 D 联系人固定电话 留空 E 联系人手机 紧急联系电话" in page
+    assert is_read_as_emergency_contact is mapped
