@@ -27,8 +27,11 @@ def test_outside_the_demo_it_does_not_exist(demo: build.DemoInfo, settings: obje
     settings.MULIN_MODE = mode
     client = Client()
 
-    assert client.get(path).status_code == 404
-    assert client.post(path).status_code in {404, 405}
+    get_response = client.get(path)
+    post_response = client.post(path)
+
+    assert get_response.status_code == 404
+    assert post_response.status_code in {404, 405}
 
 
 def test_start_page_offers_every_role(visitor: Client) -> None:
@@ -62,7 +65,8 @@ def test_switching_roles_ends_the_former_roles_access(visitor: Client) -> None:
 
 
 def test_unknown_role_is_not_found(visitor: Client) -> None:
-    assert visitor.post("/demo/step/mayor/").status_code == 404
+    response = visitor.post("/demo/step/mayor/")
+    assert response.status_code == 404
 
 
 def test_start_page_names_a_voter_list_date_that_allows_voting_today(visitor: Client) -> None:

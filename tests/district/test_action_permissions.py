@@ -35,7 +35,7 @@ def test_who_may_manage_streets_alarms_and_cards(s: Scene) -> None:
         source.add()
         street = s.do(actions.connect_street_server, address=target.address, token=TOKEN, by=s.steward)
         s.do(actions.change_street_server_url, street=street, address=target.address, by=s.steward)
-        target.days.clear()
+        target.days.clear()  # the street loses its history, which raises the alarm that is acknowledged below
         s.do(actions.replace_street_token, street=street, token=TOKEN + "2", by=s.steward)
         s.do(actions.change_street_display_position, street=street, position=1, by=s.steward)
         s.do(actions.queue_street_poll, by=s.clerk)

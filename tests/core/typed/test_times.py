@@ -28,12 +28,20 @@ NO_CLOCKS = (
 )
 
 
-@pytest.mark.parametrize(
-    ("text", "meant"), [(text, clock) for clock, texts in CLOCKS.items() for text in texts.split("|")]
-)
+def list_spellings_with_their_clock() -> list[tuple[str, str]]:
+    pairs = []
+    for clock, spellings in CLOCKS.items():
+        pairs += [(text, clock) for text in spellings.split("|")]
+    return pairs
+
+
+@pytest.mark.parametrize(("text", "meant"), list_spellings_with_their_clock())
 def test_a_time_is_read(text: str, meant: str) -> None:
-    assert f"{parsing.parse_time_of_day(text):%H:%M}" == meant
-    assert f"{parsing.parse_typed_datetime(f'2026年11月3日 {text}'):%d %H:%M}" == f"03 {meant}"
+    clock = parsing.parse_time_of_day(text)
+    moment = parsing.parse_typed_datetime(f"2026年11月3日 {text}")
+
+    assert f"{clock:%H:%M}" == meant
+    assert f"{moment:%d %H:%M}" == f"03 {meant}"
 
 
 @pytest.mark.parametrize("text", NO_CLOCKS.split("|"))
@@ -73,17 +81,22 @@ def test_24_hour_option_applies_to_digits_but_not_to_words() -> None:
 @pytest.mark.parametrize(
     "text",
     [
-        *(
-            "2027年元月9日",
-            "二O二七年一月九日",
-            "2027。1。9",
-            "2027\\1\\9",
-            "2027年1.9",
-            "2027.1.9日",
-            "2027年1月9日下午",
-        ),
-        *("自2027年1月9日起", "截至2027年1月9日", "2027年1月9日止", "2027年1月9日之前", "2027-01-0914:30"),
-        *("9 Jan 2027", "9-Jan-2027", "January 9, 2027", "Sat Jan 09 14:30:00 CST 2027"),
+        "2027年元月9日",
+        "二O二七年一月九日",
+        "2027。1。9",
+        "2027\\1\\9",
+        "2027年1.9",
+        "2027.1.9日",
+        "2027年1月9日下午",
+        "自2027年1月9日起",
+        "截至2027年1月9日",
+        "2027年1月9日止",
+        "2027年1月9日之前",
+        "2027-01-0914:30",
+        "9 Jan 2027",
+        "9-Jan-2027",
+        "January 9, 2027",
+        "Sat Jan 09 14:30:00 CST 2027",
     ],
 )
 def test_unusual_date_spellings_are_parsed(text: str) -> None:
@@ -93,24 +106,20 @@ def test_unusual_date_spellings_are_parsed(text: str) -> None:
 @pytest.mark.parametrize(
     "text",
     [
-        *(
-            "2027年一二月9日",
-            "2027年1月二三日",
-            "2027年1月9、10日",
-            "2027年1月9日-10日",
-            "2027.1.9/10",
-            "2027.1.9.10",
-            "2027-1-910",
-        ),
-        *(
-            "2027年1月9日后",
-            "2027年1月9日左右",
-            "2027年1月上旬",
-            "农历2027年1月9日",
-            "2027年正月初九",
-            "9-Jan-27",
-            "2027年1 2月9日",
-        ),
+        "2027年一二月9日",
+        "2027年1月二三日",
+        "2027年1月9、10日",
+        "2027年1月9日-10日",
+        "2027.1.9/10",
+        "2027.1.9.10",
+        "2027-1-910",
+        "2027年1月9日后",
+        "2027年1月9日左右",
+        "2027年1月上旬",
+        "农历2027年1月9日",
+        "2027年正月初九",
+        "9-Jan-27",
+        "2027年1 2月9日",
     ],
 )
 def test_vague_lunar_or_multiple_dates_are_refused(text: str) -> None:
@@ -119,8 +128,8 @@ def test_vague_lunar_or_multiple_dates_are_refused(text: str) -> None:
 
 
 def test_birth_year_in_republican_or_lunar_form_is_parsed_unless_ambiguous() -> None:
-    spellings = ("民国三十三年", "1944年三月初五", "1944年正月初一生")
-    assert [parsing.parse_birth_year(text) for text in spellings] == [1944] * 3
+    for text in ("民国三十三年", "1944年三月初五", "1944年正月初一生"):
+        assert parsing.parse_birth_year(text) == 1944
 
     for text in ("民国83年", "1944年腊月初八", "1944年12月初八"):
         with pytest.raises(Refusal):

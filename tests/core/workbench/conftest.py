@@ -25,14 +25,16 @@ def world(db: None, settings: Any) -> World:
 def people(world: World) -> dict[str, Person]:
     """Four residents registered at 00:30 local time, which is the day before in UTC."""
     Person.objects.all().delete()
-    rows = [("赵一", 1960, 1), ("=钱二", None, 2), ("赵三", 1950, 3), ("孙四", 1970, 4)]
-    home = {"place": world.door, "place_path": world.door.path}
-    return {
-        name: Person.objects.create(
-            name=name, birth_year=year, added_at=datetime(2026, 3, day, 16, 30, tzinfo=UTC), **home
+    people_by_name = {}
+    for name, birth_year, utc_day in [("赵一", 1960, 1), ("=钱二", None, 2), ("赵三", 1950, 3), ("孙四", 1970, 4)]:
+        people_by_name[name] = Person.objects.create(
+            name=name,
+            birth_year=birth_year,
+            added_at=datetime(2026, 3, utc_day, 16, 30, tzinfo=UTC),
+            place=world.door,
+            place_path=world.door.path,
         )
-        for name, year, day in rows
-    }
+    return people_by_name
 
 
 @pytest.fixture

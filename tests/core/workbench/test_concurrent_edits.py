@@ -27,7 +27,9 @@ OPENED = {
     "needs": ["a", "b"],
     "based_on": "1",
 }
-UNTOUCHED = {**OPENED, "text": "一\r\n二", "public": "on"}
+UNTOUCHED = {**OPENED, "text": "一\r\n二", "public": "on"}  # the same values, as a browser posts them
+ABSENT = "0"  # a mark in a roll call: 未到
+EXCUSED = "2"  # 请假
 
 
 class EventForm(forms.Form):
@@ -47,23 +49,26 @@ def send_stale_form(colleague_changes, own_changes):
 
 @pytest.mark.parametrize("theirs", [{"day": date(2026, 12, 2)}, {"text": ""}, {"text": "三"}, {"public": False}])
 def test_an_untouched_field_takes_the_colleagues_value(theirs):
-    form = send_stale_form(theirs, {"title": "义诊"})
+    form = send_stale_form(colleague_changes=theirs, own_changes={"title": "义诊"})
 
     assert form.is_valid()
     assert form.cleaned_data["title"] == "义诊"
     assert form.cleaned_data["based_on"] == "2"
-    assert theirs.items() <= form.cleaned_data.items()
+    for name, value in theirs.items():
+        assert form.cleaned_data[name] == value
 
 
 def test_ticks_are_merged_one_by_one():
-    form = send_stale_form({"needs": ["b", "c"]}, {"needs": ["a", "d"]})
+    # "a" and "b" were ticked. The colleague swaps "a" for "c", and the user swaps "b" for "d".
+    form = send_stale_form(colleague_changes={"needs": ["b", "c"]}, own_changes={"needs": ["a", "d"]})
 
     assert form.is_valid()
     assert sorted(form.cleaned_data["needs"]) == ["c", "d"]
 
 
 def test_the_same_change_by_both_is_no_conflict():
-    assert send_stale_form({"title": "义诊"}, {"title": "义诊"}).is_valid()
+    form = send_stale_form(colleague_changes={"title": "义诊"}, own_changes={"title": "义诊"})
+    assert form.is_valid()
 
 
 def test_conflict_shows_both_values_and_a_second_submit_saves_the_own(street):
@@ -92,7 +97,9 @@ def test_a_duty_phone_that_both_replaced_shows_both(street):
     own_form = street.open("/desk/emergency-phones/", "office")
     street.open("/desk/emergency-phones/", "office").submit(duty_BG_GH="13800000001")
 
-    assert "改为“13800000001”，您填写的是“13900000002”" in own_form.send(duty_BG_GH="13900000002").text
+    conflict = own_form.send(duty_BG_GH="13900000002")
+
+    assert "改为“13800000001”，您填写的是“13900000002”" in conflict.text
 
 
 def test_a_new_spot_keeps_a_colleagues_postponement(street):
@@ -104,7 +111,8 @@ def test_a_new_spot_keeps_a_colleagues_postponement(street):
         "ends": "10:00",
         "spot": "东门",
     }
-    url = street.open("/desk/activities/new/", "worker").submit(**plan, then_post=[]).url + "1/?do=move"
+    activity_page = street.open("/desk/activities/new/", "worker").submit(**plan, then_post=[])
+    url = activity_page.url + "1/?do=move"  # its first occasion
     own_form = street.open(url, "worker")
     street.open(url).submit(day="2027-01-21", why="老师改期")
 
@@ -140,7 +148,9 @@ def test_an_article_that_both_rewrote_shows_the_differences_before_it_is_saved(s
 
     assert conflict.main.xpath(".//del/text()") == ["北门的路灯修好了，"]
     assert conflict.main.xpath(".//ins/text()") == ["西门的路灯修好了，"]
-    assert "北门的路灯修好了" in conflict.submit().text
+
+    saved_page = conflict.submit()
+    assert "北门的路灯修好了" in saved_page.text
 
 
 def test_a_logo_keeps_a_colleagues_colour_and_names_both_where_they_differ(street):
@@ -157,6 +167,7 @@ def test_a_logo_keeps_a_colleagues_colour_and_names_both_where_they_differ(stree
 
 
 def open_roll_call_twice(street):
+    """Record that two people came, and return the form for correcting that as a worker and a colleague opened it."""
     course = Class(street.community, day=-5)
     course.sign_up(street.people["贺敏"], street.people["高立群"])
     url = f"/desk/activities/{course.number}/1/?do=roll"
@@ -174,20 +185,20 @@ def list_attendees():
 
 def test_two_corrections_of_a_roll_call_are_both_kept(street):
     own_form, colleague_form = open_roll_call_twice(street)
-    colleague_form.submit(**build_roll_call_field("贺敏", "0"), others="段建军", guests="3")
+    colleague_form.submit(**build_roll_call_field("贺敏", ABSENT), others="段建军", guests="3")
 
-    own_form.submit(**build_roll_call_field("高立群", "2"))
+    own_form.submit(**build_roll_call_field("高立群", EXCUSED))
 
     assert list_attendees() == ["段建军"]
-    assert Occasion.objects.get().came == 4
-    assert SignUp.objects.get(person__name="高立群").excused == "1"
+    assert Occasion.objects.get().came == 4  # 段建军 and three guests
+    assert SignUp.objects.get(person__name="高立群").excused == "1"  # from the first occasion
 
 
 def test_a_mark_that_both_changed_shows_both(street):
     own_form, colleague_form = open_roll_call_twice(street)
-    colleague_form.submit(**build_roll_call_field("贺敏", "0"), others="段建军")
+    colleague_form.submit(**build_roll_call_field("贺敏", ABSENT), others="段建军")
 
-    conflict = own_form.send(**build_roll_call_field("贺敏", "2"))
+    conflict = own_form.send(**build_roll_call_field("贺敏", EXCUSED))
     assert "贺敏：同事刚将此项改为“未到”，您填写的是“请假”" in conflict.text.replace(" ", "")
 
     conflict.submit()
@@ -212,4 +223,6 @@ def test_a_summary_that_both_wrote_is_quoted_in_one_line(street):
     own_form = street.open(url, "worker")
     street.open(url).submit(outcome="来了三位\n都学会了")
 
-    assert "改为“来了三位 都学会了”，您填写的是“下月再办”" in own_form.send(outcome="下月再办").response.text
+    conflict = own_form.send(outcome="下月再办")
+
+    assert "改为“来了三位 都学会了”，您填写的是“下月再办”" in conflict.response.text

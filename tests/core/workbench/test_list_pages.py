@@ -24,13 +24,15 @@ def url(request: pytest.FixtureRequest) -> str:
 
 
 def select_xpath(response: HttpResponse, xpath: str) -> list[str]:
-    return lxml.html.fromstring(compact_markup(response.content.decode())).xpath(xpath)
+    markup = compact_markup(response.content.decode())
+    return lxml.html.fromstring(markup).xpath(xpath)
 
 
 def list_names(response: HttpResponse) -> list[str]:
     return select_xpath(response, "//tbody/tr/th/a/text()")
 
 
+# The list has three rows to a page.
 @pytest.mark.parametrize(
     ("query", "names"),
     [
@@ -95,7 +97,7 @@ def test_only_ticked_rows_are_exported(worker: Client, url: str, people: People)
 
 
 def test_a_bulk_action_shows_and_changes_the_ticked_rows(worker: Client, url: str, people: People) -> None:
-    action_url = f"{url}?q=%E8%B5%B5&do=year&id={people['赵一'].uuid}&id={people['赵三'].uuid}"
+    action_url = f"{url}?q=%E8%B5%B5&do=year&id={people['赵一'].uuid}&id={people['赵三'].uuid}"  # q is 赵
     assert select_xpath(worker.get(action_url), "//ul[@class='lines']//div/text()") == ["赵一", "赵三"]
 
     response = worker.post(action_url, {"do": "year", "year": "1944"})
@@ -118,30 +120,40 @@ def test_a_row_hidden_by_the_gate_cannot_be_ticked(world: World, url: str, peopl
 
 def test_saved_view_is_private_and_keeps_no_residents_name(worker: Client, world: World, url: str) -> None:
     (save_url,) = select_xpath(worker.get(f"{url}?q=赵&year=1960"), "//a[contains(., '存为视图')]/@href")
-    assert worker.post(save_url, {"name": "六〇年生"}).url == f"{url}?year=1960"
+    response = worker.post(save_url, {"name": "六〇年生"})
+    assert response.url == f"{url}?year=1960"
+
     tabs_xpath = "//nav[@aria-label='视图']/a/text()"
     assert select_xpath(worker.get(url), tabs_xpath) == ["全部", "五〇年生", "六〇年生"]
 
     colleague = signed_in("gh-colleague", "worker", world.gh)
     (delete_url,) = select_xpath(worker.get(f"{url}?year=1960"), "//a[contains(., '删除视图')]/@href")
     assert select_xpath(colleague.get(url), tabs_xpath) == ["全部", "五〇年生"]
-    assert colleague.post(delete_url).status_code == 404
+    colleagues_response = colleague.post(delete_url)
+    assert colleagues_response.status_code == 404
 
-    assert worker.post(delete_url).status_code == 302
+    own_response = worker.post(delete_url)
+    assert own_response.status_code == 302
     assert not SavedView.objects.exists()
 
 
 def test_the_eleventh_view_is_refused_but_one_can_be_replaced(worker: Client) -> None:
     save_url = f"/desk/views/?list={quote('/people/queryset/?year=1950')}"
-    assert [worker.post(save_url, {"name": number}).status_code for number in range(11)] == [302] * 10 + [422]
-    assert worker.post(save_url, {"name": "3"}).status_code == 302
+    statuses = [worker.post(save_url, {"name": number}).status_code for number in range(11)]
+    assert statuses == [302] * 10 + [422]
+
+    replacing_response = worker.post(save_url, {"name": "3"})
+    assert replacing_response.status_code == 302
 
 
 @pytest.mark.parametrize("address", ["//example.org/?a=1", "https://example.org/?a=1", "/nowhere/?a=1", "/desk/"])
 def test_only_a_filtered_page_of_ours_can_be_saved(worker: Client, address: str) -> None:
-    assert worker.post(f"/desk/views/?list={quote(address)}", {"name": "别处"}).status_code == 404
+    response = worker.post(f"/desk/views/?list={quote(address)}", {"name": "别处"})
+    assert response.status_code == 404
 
 
 def test_a_form_posted_without_a_name_runs_the_default_action(worker: Client, url: str, people: People) -> None:
-    assert worker.post(url, {"id": people["孙四"].uuid, "year": "1944"}).url == url
+    response = worker.post(url, {"id": people["孙四"].uuid, "year": "1944"})
+
+    assert response.url == url
     assert Person.objects.get(name="孙四").birth_year == 1944

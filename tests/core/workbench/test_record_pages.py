@@ -14,24 +14,32 @@ def url(people: dict[str, Person]) -> str:
     return f"/person/{people['=钱二'].uuid}/"
 
 
+def open_main(worker: Client, url: str) -> lxml.html.HtmlElement:
+    page = lxml.html.fromstring(worker.get(url).content.decode())
+    (main,) = page.xpath("//main")
+    return main
+
+
 def test_a_record_has_one_filled_button_and_no_form(worker: Client, url: str) -> None:
-    (main,) = lxml.html.fromstring(worker.get(url).content.decode()).xpath("//main")
+    main = open_main(worker, url)
     assert main.xpath(".//a[contains(@class, 'button--primary')]/@href") == [f"{url}?do=year"]
     assert main.xpath(".//details//a/@href") == [f"{url}?do=leave", "/"]
     assert main.xpath(".//form") == []
 
 
 def test_an_action_has_one_form_and_leads_back_to_the_record(worker: Client, url: str) -> None:
-    (main,) = lxml.html.fromstring(worker.get(f"{url}?do=year").content.decode()).xpath("//main")
+    main = open_main(worker, f"{url}?do=year")
     assert main.xpath(".//form//input/@name") == ["csrfmiddlewaretoken", "do", "year"]
     assert "不公开。" in main.text_content()
 
-    assert worker.post(url, {"do": "year", "year": "1955"}).url == url
+    response = worker.post(url, {"do": "year", "year": "1955"})
+    assert response.url == url
     assert Person.objects.get(name="=钱二").birth_year == 1955
 
 
 def test_an_action_can_name_the_next_page(worker: Client, url: str) -> None:
-    assert worker.post(url, {"do": "leave"}).url == "/people/queryset/"
+    response = worker.post(url, {"do": "leave"})
+    assert response.url == "/people/queryset/"
 
 
 def test_a_refused_action_keeps_what_was_typed(worker: Client, url: str) -> None:

@@ -25,6 +25,7 @@ def test_deceased_is_recognised_only_for_days_before_his_death(street: NewStreet
     form = street.open_branch().follow("补记").submit(day="2026-12-15", list_members="1")
     form.submit(category="party_day", title="清理楼道", **form.choose("吕福生"))
     street.write_up(category="activity", title="剪纸课", day="2026-12-18", names="吕福生")
+    # For a day after his death the form asks back, and stores the name without the person.
     question = street.write_up(category="activity", title="包饺子", day="2026-12-26", names="吕福生")
     question.submit(**question.choose("是，仅登记姓名"))
 

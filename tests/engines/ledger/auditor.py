@@ -26,7 +26,8 @@ class Auditor:
 
     def take(self, row) -> None:
         """Check the next row and add it to the totals."""
-        text = json.dumps(list(row)[:-1], ensure_ascii=False, separators=(",", ":"))
+        *hashed_fields, _hash = row
+        text = json.dumps(hashed_fields, ensure_ascii=False, separators=(",", ":"))
         self.head = hashlib.sha256(f"{self.head}\n{text}".encode()).hexdigest()
 
         assert row.hash == self.head, "chain"
@@ -51,20 +52,26 @@ class Auditor:
             assert target not in self.answered, "answered twice"
             self.answered.add(target)
 
-        if row.phase in {"posted", "settled"}:
-            self.balance[row.src] -= row.minutes
-            self.balance[row.dst] += row.minutes
-        if row.phase != "posted":
-            self.out[row.src] += row.minutes if row.phase == "held" else -row.minutes
-        if row.kind == "debt":
-            self.owed[row.dst] += row.minutes
-        if row.kind == "repay":
-            self.owed[row.src] -= row.minutes
+        self._add_to_totals(row)
         assert (row.src_after, row.dst_after) == (self.balance[row.src], self.balance[row.dst]), "balance after"
 
         for account in (row.src, row.dst):
             floor = self.floor[account]
-            assert floor is None or self.balance[account] - self.out[account] >= floor, "floor"
+            if floor is not None:
+                assert self.balance[account] - self.out[account] >= floor, "floor"
+
+    def _add_to_totals(self, row) -> None:
+        if row.phase in {"posted", "settled"}:
+            self.balance[row.src] -= row.minutes
+            self.balance[row.dst] += row.minutes
+        if row.phase == "held":
+            self.out[row.src] += row.minutes
+        elif row.phase != "posted":  # a hold has ended
+            self.out[row.src] -= row.minutes
+        if row.kind == "debt":
+            self.owed[row.dst] += row.minutes
+        if row.kind == "repay":
+            self.owed[row.src] -= row.minutes
 
     def compare(self, accounts) -> None:
         """Assert that the stored accounts match the auditor's own totals."""

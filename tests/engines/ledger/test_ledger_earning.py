@@ -17,11 +17,16 @@ def store() -> MemoryStore:
 
 
 def post_for_code(store: MemoryStore, command: Command) -> str:
-    return sample_ledger.get_result_code(post(store, [command])[0])
+    (result,) = post(store, [command])
+    return sample_ledger.get_result_code(result)
 
 
 def post_for_codes(store: MemoryStore, commands: list[Command]) -> list[str]:
     return [sample_ledger.get_result_code(result) for result in post(store, commands)]
+
+
+def get_posted_minutes(store: MemoryStore) -> dict[int, int]:
+    return {account.id: account.posted for account in store.accounts()}
 
 
 def build_earning_with_visit(**changes: object) -> Command:
@@ -61,17 +66,25 @@ def build_earning_with_visit(**changes: object) -> Command:
 )
 def test_a_way_to_cheat_is_refused(store: MemoryStore, expected: str, command: Command) -> None:
     head_before = store.head()
-    assert post_for_code(store, command) == expected
+
+    code = post_for_code(store, command)
+
+    assert code == expected
     assert store.head() == head_before
 
 
 def test_grace_counts_and_the_rate_is_rounded_down(store: MemoryStore) -> None:
+    # An hour was planned, and the rules allow five minutes more; the checkout is after 64 minutes and 59 seconds.
     late_checkout = build_earning_with_visit(checkout=BEGIN + 64 * 60 + 59)._replace(minutes=64)
-    assert post_for_code(store, late_checkout) == "Posted"
-
+    # A meal counts half: 59 minutes earn 29.
     meal = sample_ledger.build_earning("m", BOB)
     meal = meal._replace(visit=meal.visit._replace(service="meal", checkout=BEGIN + 59 * 60), minutes=29)
-    assert post_for_code(store, meal) == "Posted"
+
+    late_checkout_code = post_for_code(store, late_checkout)
+    meal_code = post_for_code(store, meal)
+
+    assert late_checkout_code == "Posted"
+    assert meal_code == "Posted"
 
 
 def test_a_visit_earns_once_and_again_only_after_a_whole_reversal(store: MemoryStore) -> None:
@@ -84,15 +97,20 @@ def test_a_visit_earns_once_and_again_only_after_a_whole_reversal(store: MemoryS
 
     rows = store.find(["a", "b"])
     assert (rows["a"].turn, rows["b"].turn) == (1, 2)
-    assert post_for_code(store, sample_ledger.build_follow_up("r2", "reversal", "a")) == "reversed"
+
+    code = post_for_code(store, sample_ledger.build_follow_up("r2", "reversal", "a"))
+    assert code == "reversed"
 
 
 def test_the_same_slip_at_two_desks_is_harmless(store: MemoryStore) -> None:
     slip = sample_ledger.build_earning("slip", ANNA)
     first, second = post(store, [slip, slip._replace(at=NOW + 99, made_by="other desk")])
 
-    assert (sample_ledger.get_result_code(second), second.row) == ("Exists", first.row)
-    assert post_for_code(store, slip._replace(minutes=59)) == "key_reused"
+    assert sample_ledger.get_result_code(second) == "Exists"
+    assert second.row == first.row
+
+    code = post_for_code(store, slip._replace(minutes=59))
+    assert code == "key_reused"
 
 
 def test_visits_of_one_helper_do_not_overlap_but_may_touch(store: MemoryStore) -> None:
@@ -103,20 +121,21 @@ def test_visits_of_one_helper_do_not_overlap_but_may_touch(store: MemoryStore) -
         sample_ledger.build_earning("d", BOB, begin=BEGIN),
     ]
 
-    assert post_for_codes(store, commands) == ["Posted", "overlap", "Posted", "Posted"]
+    codes = post_for_codes(store, commands)
+
+    assert codes == ["Posted", "overlap", "Posted", "Posted"]
 
 
 def test_daily_cap_resets_at_midnight_in_shanghai(store: MemoryStore) -> None:
-    midnight = NOW - (NOW + 8 * HOUR) % (24 * HOUR)
-
-    evening = sample_ledger.build_earning("a", ANNA, minutes=240, begin=midnight - 5 * HOUR)
-    assert post_for_code(store, evening) == "Posted"
-
+    seconds_since_midnight = (NOW + 8 * HOUR) % (24 * HOUR)  # Shanghai is eight hours ahead of UTC
+    midnight = NOW - seconds_since_midnight
+    evening = sample_ledger.build_earning("a", ANNA, minutes=240, begin=midnight - 5 * HOUR)  # the whole cap
     before_midnight = sample_ledger.build_earning("b", ANNA, minutes=30, begin=midnight - HOUR)
-    assert post_for_code(store, before_midnight) == "day_cap"
-
     next_day = sample_ledger.build_earning("c", ANNA, minutes=240, begin=midnight)._replace(at=midnight + 5 * HOUR)
-    assert post_for_code(store, next_day) == "Posted"
+
+    codes = [post_for_code(store, earning) for earning in (evening, before_midnight, next_day)]
+
+    assert codes == ["Posted", "day_cap", "Posted"]
 
 
 def test_mutual_visits_are_held_until_a_third_person_approves(store: MemoryStore) -> None:
@@ -124,14 +143,18 @@ def test_mutual_visits_are_held_until_a_third_person_approves(store: MemoryStore
     bob_helps_anna = sample_ledger.build_earning("b", BOB, served=f"p{ANNA}", begin=BEGIN + 2 * HOUR)
     first, second = post(store, [anna_helps_bob, bob_helps_anna])
 
-    assert (first.review, second.review, second.row.phase) == (None, "circle", "held")
-    assert store.accounts()[6].posted == 0
+    assert first.review is None
+    assert (second.review, second.row.phase) == ("circle", "held")
+    assert get_posted_minutes(store)[BOB] == 0
 
     settle = sample_ledger.build_follow_up("s", "settle", "b")
     for approver in ("", "clerk", "head", f"p{BOB}", f"p{ANNA}", "neighbour"):
-        assert post_for_code(store, settle._replace(approved_by=approver)) == "not_approved"
-    assert post_for_code(store, settle) == "Posted"
-    assert {account.id: account.posted for account in store.accounts()}[BOB] == 60
+        code = post_for_code(store, settle._replace(approved_by=approver))
+        assert code == "not_approved"
+
+    code = post_for_code(store, settle)
+    assert code == "Posted"
+    assert get_posted_minutes(store)[BOB] == 60
 
 
 def test_a_burst_goes_to_review(store: MemoryStore) -> None:
@@ -143,10 +166,9 @@ def test_a_burst_goes_to_review(store: MemoryStore) -> None:
 
     assert [result.review for result in results if isinstance(result, Posted)] == [None] * 4 + ["burst"]
 
-    later_earning = sample_ledger.build_earning("later", CLEO, minutes=30, begin=BEGIN + 4 * HOUR)._replace(
-        at=NOW + 600
-    )
-    assert post(store, [later_earning])[0].review is None
+    later_earning = sample_ledger.build_earning("later", CLEO, minutes=30, begin=BEGIN + 4 * HOUR)
+    (later_result,) = post(store, [later_earning._replace(at=NOW + 600)])
+    assert later_result.review is None
 
 
 def test_an_exchange_is_paid_by_the_one_served(store: MemoryStore) -> None:
@@ -154,8 +176,11 @@ def test_an_exchange_is_paid_by_the_one_served(store: MemoryStore) -> None:
     evidence = sample_ledger.build_visit("x", ANNA, f"p{BOB}")
     exchange = sample_ledger.build_transfer("x", "exchange", BOB, ANNA, 60, visit=evidence)
 
-    assert post_for_code(store, exchange._replace(key="y", src=CLEO)) == "not_the_payer"
-    assert post_for_code(store, exchange) == "Posted"
+    other_payers_code = post_for_code(store, exchange._replace(key="y", src=CLEO))
+    own_code = post_for_code(store, exchange)
+
+    assert other_payers_code == "not_the_payer"
+    assert own_code == "Posted"
     assert {account.id: account.posted for account in store.accounts() if account.posted} == {ISSUE: -60, ANNA: 60}
 
 

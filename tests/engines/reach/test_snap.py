@@ -13,17 +13,19 @@ def test_the_foot_is_on_the_nearest_way(seed):
     lon7 = WEST + rng.integers(-4000, 20_000, 80)
     lat7 = SOUTH + rng.integers(-4000, 20_000, 80)
     snapped = reach.snap(net, lon7, lat7, max_m=40)
+    is_attached = snapped.edge >= 0
+
+    # Shapely measures the distance of each point to every segment.
     lines = shapely.linestrings(np.stack([net.xy[net.seg_a], net.xy[net.seg_b]], axis=1))
     for number, place in enumerate(net.project(lon7, lat7)):
         metres = shapely.distance(lines, shapely.Point(place)).min()
         assert snapped.offset_mm[number] == pytest.approx(metres * 1000, abs=30)
-        assert (snapped.edge[number] >= 0) == (snapped.offset_mm[number] <= 40_000)
-
-    is_attached = snapped.edge >= 0
+        assert is_attached[number] == (snapped.offset_mm[number] <= 40_000)
 
     assert 0 < is_attached.sum() < 80
-    assert (net.seg_edge[snapped.segment[is_attached]] == snapped.edge[is_attached]).all()
-    assert (snapped.along_mm[is_attached] <= net.length_mm[snapped.segment[is_attached]]).all()
+    segments = snapped.segment[is_attached]
+    assert (net.seg_edge[segments] == snapped.edge[is_attached]).all()
+    assert (snapped.along_mm[is_attached] <= net.length_mm[segments]).all()
 
 
 def test_long_segments_are_found_from_their_middle():
@@ -33,19 +35,22 @@ def test_long_segments_are_found_from_their_middle():
     snapped = reach.snap(net, [WEST + 400_000], [SOUTH + 900])
 
     assert snapped.edge[0] >= 0
-    assert int(snapped.offset_mm[0]) == pytest.approx(9_977, abs=20)
+    assert int(snapped.offset_mm[0]) == pytest.approx(9_977, abs=20)  # 900e-7 degree to the north
 
 
 def test_a_door_two_kilometres_away_is_reported_and_not_attached():
     net = generate_town(1)
     snapped = reach.snap(net, [WEST, WEST - 210_000], [SOUTH, SOUTH])
+    near, far = 0, 1  # the two doors
 
-    assert snapped.edge[1] == -1
-    assert snapped.report() == [(1, f"离最近的路 {int(snapped.offset_mm[1]) // 1000:,} 米，没有接上路网")]
-    assert snapped.offset_mm[1] > 1_900_000
+    assert snapped.edge[far] == -1
+    metres = int(snapped.offset_mm[far]) // 1000
+    assert snapped.report() == [(far, f"离最近的路 {metres:,} 米，没有接上路网")]
+    assert snapped.offset_mm[far] > 1_900_000
 
-    nearest = reach.nearest(reach.costs(net, reach.walkers()["old"]), {"a": snapped.take([0])}, 3600)
-    assert nearest.seconds(snapped)[1, 0] == -1
+    cost = reach.costs(net, reach.walkers()["old"])
+    nearest = reach.nearest(cost, sources={"a": snapped.take([near])}, limit_s=3600)
+    assert nearest.seconds(snapped)[far, 0] == -1
 
 
 def test_no_points_are_accepted_and_invalid_points_refused():

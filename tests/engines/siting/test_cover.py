@@ -8,23 +8,32 @@ from tests.engines.siting.sample_problems import find_least_score, generate_walk
 
 @pytest.mark.parametrize("seed", range(12))
 def test_no_plan_covers_more(seed):
-    cost, people = generate_walk_times(seed)
-    plan = siting.max_cover(cost, 2, 300, weight=people, forbidden=[0])
-    best = find_least_score(lambda choice: int(people @ (cost[:, choice].min(axis=1) > 300)), 9, 2, forbidden=[0])
+    cost, people = generate_walk_times(seed, m=9)
+    question = {"p": 2, "radius": 300, "weight": people, "forbidden": [0]}
 
-    assert plan.siting.value == best
-    assert plan.covered == int(people.sum()) - best
+    def count_people_out_of_reach(sites):
+        is_out_of_reach = cost[:, sites].min(axis=1) > 300
+        return int(people @ is_out_of_reach)
+
+    plan = siting.max_cover(cost, **question)
+    fewest_left_out = find_least_score(count_people_out_of_reach, m=9, p=2, forbidden=[0])
+
+    assert plan.siting.value == fewest_left_out
+    assert plan.covered == int(people.sum()) - fewest_left_out
     assert plan.siting.proven
-    assert siting.verify_cover(cost, 2, 300, plan, weight=people, forbidden=[0])
-    assert not siting.verify_cover(cost, 2, 300, replace(plan, covered=plan.covered + 1), weight=people, forbidden=[0])
+    assert siting.verify_cover(cost, plan=plan, **question)
+
+    forged_plan = replace(plan, covered=plan.covered + 1)
+    assert not siting.verify_cover(cost, plan=forged_plan, **question)
 
 
 def test_everybody_counts_once_without_weights():
-    cost, _ = generate_walk_times(1)
-    plan = siting.max_cover(cost, 3, 400)
+    cost, _ = generate_walk_times(seed=1, n=14)
+    plan = siting.max_cover(cost, p=3, radius=400)
 
     assert plan.total == 14
-    assert plan.covered == int((cost[:, plan.siting.sites].min(axis=1) <= 400).sum())
+    is_within_reach = cost[:, plan.siting.sites].min(axis=1) <= 400
+    assert plan.covered == int(is_within_reach.sum())
 
     with pytest.raises(siting.BadCosts, match="半径"):
-        siting.max_cover(cost, 3, -1)
+        siting.max_cover(cost, p=3, radius=-1)

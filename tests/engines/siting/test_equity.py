@@ -19,55 +19,60 @@ def compute_ede(cost, people, kappa, choice):
 def test_the_plan_has_the_least_equivalent_of_all(seed):
     cost, people = generate_walk_times(seed)
     kappa = [0.001, 0.004, 0.02][seed % 3]
-    plan = siting.equity(cost, 3, kappa=kappa, weight=people)
+    plan = siting.equity(cost, p=3, kappa=kappa, weight=people)
 
     assert plan.siting.proven
 
-    best = find_least_score(lambda choice: compute_ede(cost, people, kappa, choice), 9, 3)
+    best = find_least_score(lambda choice: compute_ede(cost, people, kappa, choice), m=9, p=3)
     assert compute_ede(cost, people, kappa, list(plan.siting.sites)) == pytest.approx(best, rel=1e-6)
     assert plan.ede_s == pytest.approx(best, abs=1)
-    assert plan.mean_s <= plan.ede_s + 1 <= plan.worst_s + 2
-    assert siting.verify_equity(cost, 3, plan, weight=people)
-    assert not siting.verify_equity(cost, 3, replace(plan, ede_s=plan.ede_s - 1), weight=people)
-    assert not siting.verify_equity(cost, 3, replace(plan, kappa=kappa * 2), weight=people)
+    assert plan.mean_s <= plan.ede_s + 1 <= plan.worst_s + 2  # each with a second to spare for rounding
+    assert siting.verify_equity(cost, p=3, plan=plan, weight=people)
+
+    for forged_plan in (replace(plan, ede_s=plan.ede_s - 1), replace(plan, kappa=kappa * 2)):
+        assert not siting.verify_equity(cost, p=3, plan=forged_plan, weight=people)
 
 
 def test_more_aversion_looks_after_the_worst_off():
+    # Site 0 is at the door of nine people and far from the tenth; site 1 is a fair walk for everybody.
     cost = np.array([[0, 500]] * 9 + [[1500, 600]])
-    mild, strong = (siting.equity(cost, 1, kappa=kappa) for kappa in (0.0001, 0.02))
 
-    assert (mild.siting.sites, strong.siting.sites) == ((0,), (1,))
+    mild = siting.equity(cost, p=1, kappa=0.0001)
+    strong = siting.equity(cost, p=1, kappa=0.02)
+
+    assert mild.siting.sites == (0,)
+    assert strong.siting.sites == (1,)
     assert strong.worst_s < mild.worst_s
 
 
 def test_somebody_nearly_out_of_reach_does_not_break_the_arithmetic():
-    cost, people = generate_walk_times(3)
+    cost, people = generate_walk_times(seed=3)
     cost[0] = 10**7
-    plan = siting.equity(cost, 2, kappa=0.01, weight=people)
+    plan = siting.equity(cost, p=2, kappa=0.01, weight=people)
 
-    assert siting.verify_equity(cost, 2, plan, weight=people)
+    assert siting.verify_equity(cost, p=2, plan=plan, weight=people)
     assert plan.worst_s == 10**7
 
 
 def test_zero_aversion_or_no_people_is_refused():
-    cost, people = generate_walk_times(1)
+    cost, people = generate_walk_times(seed=1)
     with pytest.raises(siting.BadCosts, match="kappa"):
-        siting.equity(cost, 2, kappa=0)
+        siting.equity(cost, p=2, kappa=0)
     with pytest.raises(siting.BadCosts, match="没有要服务的人"):
-        siting.equity(cost, 2, weight=people * 0)
+        siting.equity(cost, p=2, weight=people * 0)
 
 
 def test_prices_that_steps_never_reach_are_found_by_the_relaxation(monkeypatch):
-    cost = generate_street_matrix(0, 80)
-    plan = siting.equity(cost, 27)
+    cost = generate_street_matrix(seed=0, n=80)
+    plan = siting.equity(cost, p=27)
 
     assert plan.siting.proven
     assert plan.siting.nodes <= 5
-    assert siting.verify_equity(cost, 27, plan)
+    assert siting.verify_equity(cost, p=27, plan=plan)
 
     monkeypatch.setattr(relaxation, "MAX_PAIRS", 0)
-    plan_without_relaxation = siting.equity(cost, 27)
+    plan_without_relaxation = siting.equity(cost, p=27)
     assert plan_without_relaxation.siting.value == plan.siting.value
-    assert plan_without_relaxation.siting.nodes > (
-        100 if load_siting_c_library() else 5
-    )  # the NumPy ascent takes other steps
+
+    nodes_exceeded = 100 if load_siting_c_library() else 5  # the NumPy ascent takes other steps
+    assert plan_without_relaxation.siting.nodes > nodes_exceeded

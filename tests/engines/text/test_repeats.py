@@ -25,7 +25,9 @@ def index() -> RepeatIndex:
 
 @pytest.mark.parametrize("text", ["10幢楼道灯", "12幢楼道里堆满了纸箱", PLEAS + "幼儿园的伙食不好。", "", "。。。"])
 def test_a_place_or_a_plea_in_common_is_no_repeat(index: RepeatIndex, text: str) -> None:
-    assert not {"gas", "yard"} & {*list_repeated(index, text)}
+    repeated_keys = list_repeated(index, text)
+    assert "gas" not in repeated_keys
+    assert "yard" not in repeated_keys
 
 
 @pytest.mark.parametrize("text", ["三号楼楼道灯又不亮了", "3栋楼道的灯不亮", "楼道灯坏了"])
@@ -72,7 +74,8 @@ def test_a_flood_of_unsorted_reports_changes_no_score(index: RepeatIndex) -> Non
     for number in range(50):
         index.add(str(number), ["楼道灯不亮"], distinct=False)
 
-    assert [likeness for likeness in index.search("楼道灯不亮", most=1) if likeness.key == "lamp"] == matches_before
+    matches_after = index.search("楼道灯不亮", most=1)
+    assert [likeness for likeness in matches_after if likeness.key == "lamp"] == matches_before
 
 
 def test_a_discarded_item_leaves_no_trace(index: RepeatIndex) -> None:
@@ -87,4 +90,5 @@ def test_sorting_the_terms_changes_no_score(index: RepeatIndex, monkeypatch: pyt
     matches_before = index.search("废品站的灯不亮")
     monkeypatch.setattr(repeats, "_MAX_UNSORTED_TERMS", 0)
 
-    assert index.search("废品站的灯不亮") == matches_before != []
+    assert matches_before != []
+    assert index.search("废品站的灯不亮") == matches_before

@@ -39,7 +39,8 @@ def test_spans_are_names_in_order_without_overlap(text: str) -> None:
     previous_end = 0
     for span in places(text, STREET):
         assert previous_end <= span.start < span.end <= len(text)
-        assert places(text[span.start : span.end], STREET) == [Span(0, span.end - span.start, span.places)]
+        name = text[span.start : span.end]
+        assert places(name, STREET) == [Span(0, len(name), span.places)]
         previous_end = span.end
 
 
