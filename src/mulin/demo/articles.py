@@ -43,23 +43,29 @@ def load_articles() -> list[dict[str, Any]]:
 def compute_next_weekday(weekday: str, after: date) -> date:
     """Return the first date with the given weekday (such as 周四) at least two days after `after`."""
     weekday_number = WEEKDAYS.index(weekday[-1])
-    return after + timedelta(days=2 + (weekday_number - after.weekday() - 2) % 7)
+    earliest = after + timedelta(days=2)
+    return earliest + timedelta(days=(weekday_number - earliest.weekday()) % 7)
 
 
 def fill_article_placeholders(text: str, published: date) -> str:
-    """Fill dates and reference numbers into an article, dropping lines about stories that were not seeded."""
+    """Fill dates and reference numbers into an article, dropping lines about stories that were not seeded.
+
+    `{#key}` is a story's number, `{周四}` the next such weekday, and `{30}` the thirty days before publication.
+    """
 
     def resolve_placeholder(match: re.Match[str]) -> str:
         placeholder = match[1]
         if placeholder.startswith("#"):
-            return get_story_reference_number(placeholder[1:])
+            return get_story_reference_number(placeholder.removeprefix("#"))
         if placeholder.startswith("周"):
             day = compute_next_weekday(placeholder, published)
             return f"{day.month}月{day.day}日星期{placeholder[-1]}"
         last_day = published - timedelta(days=1)
-        return f"{last_day - timedelta(days=int(placeholder) - 1)} 到 {last_day}"
+        first_day = last_day - timedelta(days=int(placeholder) - 1)
+        return f"{first_day} 到 {last_day}"
 
     lines = (PLACEHOLDER.sub(resolve_placeholder, line) for line in text.strip().splitlines())
+    # A story that was not seeded has no number, which leaves its line as a bare 【编号】.
     return "\n".join(line for line in lines if not line.endswith("】"))
 
 
@@ -99,10 +105,12 @@ class ArticleSeeder:
         vocabulary = article_display.build_markup_vocabulary(self.place.path)
         text = fill_figure_titles(fill_article_placeholders(raw["text"], self.day), vocabulary)
         headings = {name: raw.get(name, "") for name in ("title", "title_en", "deck", "section")}
+        kind = raw.get("kind", "story")
+        default_byline = "" if kind == "notice" else self.writer.name
         return ArticleContent(
             blocks=article_markup.parse_article_markup(text, vocabulary),
-            kind=raw.get("kind", "story"),
-            byline=raw.get("byline", self.writer.name if raw.get("kind") != "notice" else ""),
+            kind=kind,
+            byline=raw.get("byline", default_byline),
             until=last_day,
             **headings,
         )
@@ -110,10 +118,10 @@ class ArticleSeeder:
     @property
     def person(self) -> Person | None:
         """The resident who is recognisable in the article's last photo and consented to it, if any."""
-        story = next(
-            (candidate for candidate in stories.load_all_demo_stories() if candidate.key == self.raw.get("shown")), None
-        )
-        return self.stage.get_speaker(story.first) if story else None
+        for story in stories.load_all_demo_stories():
+            if story.key == self.raw.get("shown"):
+                return self.stage.get_speaker(story.first)
+        return None
 
     def _add_photos(self, article: Article, now: datetime) -> None:
         captions = self.raw.get("photos", [])
@@ -129,15 +137,14 @@ class ArticleSeeder:
     def seed_article(self) -> Iterator[datetime]:
         """Write the article in the afternoon, review it the next morning, then apply any later changes."""
         now = start_of_day(self.day) - timedelta(days=1) + WRITTEN
-        step = self.raw.get("step", "")
+        step = self.raw.get("step", "")  # where the article stops: "review", "draft", "scheduled", or "" if published
 
         yield now
         correct_text, wrong_text = self.raw.get("before", ("", ""))
-        first_draft = (
-            self.build_content(text=self.raw["text"].replace(correct_text, wrong_text))
-            if correct_text
-            else self.build_content()
-        )
+        if correct_text:
+            first_draft = self.build_content(text=self.raw["text"].replace(correct_text, wrong_text))
+        else:
+            first_draft = self.build_content()
         article = articles.create_article(said=first_draft, place=self.place, by=self.writer, now=now)
         self._add_photos(article, now)
         article_review.submit_article_for_review(uuid=article.uuid, by=self.writer, now=now)
@@ -152,7 +159,8 @@ class ArticleSeeder:
             article_review.return_article_to_writer(uuid=article.uuid, note=self.raw["note"], by=self.reader, now=now)
             return
 
-        article_review.approve_article(uuid=article.uuid, by=self.reader, now=now, on=now + NEXT_WEEK if step else None)
+        scheduled_for = now + NEXT_WEEK if step else None
+        article_review.approve_article(uuid=article.uuid, by=self.reader, now=now, on=scheduled_for)
         yield from self._seed_changes_after_publication(article, self.reader, now + LATER)
 
     def _seed_changes_after_publication(self, article: Article, by: Viewer, now: datetime) -> Iterator[datetime]:

@@ -31,8 +31,8 @@ ABOUT = {LIGHTS: "shared", STREETS: "parking"}  # the category of the matters th
 ANSWER = "来件收到。其中三个小区已经列入明年的改造计划，四月前公布方案，请街道组织居民看图纸；其余的排在后年。"
 
 
-def _get_demo_datetime(stage: DemoContext, day: int, minutes: int) -> datetime:
-    return start_of_day(get_demo_date(stage.today, day)) + timedelta(minutes=minutes)
+def _get_demo_datetime(stage: DemoContext, day: int, *, hour: int, minute: int = 0) -> datetime:
+    return start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=hour, minutes=minute)
 
 
 def _publish_demo_briefing(stage: DemoContext, brief_text: BriefText, by: Viewer, now: datetime) -> str:
@@ -52,15 +52,15 @@ def _publish_demo_briefing(stage: DemoContext, brief_text: BriefText, by: Viewer
 def seed_briefings_on_matters(stage: DemoContext) -> Iterator[datetime]:
     """Seed a deputy's briefing on residents' matters, its answer four weeks later, and a recent office one."""
     deputy = stage.cast.viewers[DEPUTY]
-    now = _get_demo_datetime(stage, 290, 600)
+    now = _get_demo_datetime(stage, day=290, hour=10)
     yield now
     number = _publish_demo_briefing(stage, LIGHTS, deputy, now)
     if number:
-        now = _get_demo_datetime(stage, 318, 640)
+        now = _get_demo_datetime(stage, day=318, hour=10, minute=40)
         yield now
         brief.record_brief_answer(number=number, text=ANSWER, on=to_local_date(now), by=deputy, now=now)
         stage.done += 1
 
-    now = _get_demo_datetime(stage, 355, 630)
+    now = _get_demo_datetime(stage, day=355, hour=10, minute=30)
     yield now
     _publish_demo_briefing(stage, STREETS, stage.cast.get_office_member(0), now)

@@ -104,7 +104,7 @@ class FacilitySchedule:
         def add_services_to_stations(now: datetime) -> None:
             for station in Facility.objects.filter(need="service", place_path=path):
                 for raw in raw_errands:
-                    if code not in raw.get("communities", [code]):
+                    if "communities" in raw and code not in raw["communities"]:
                         continue
                     papers = {name: "\n".join(raw[name]) for name in ("papers", "papers_en")}
                     names = {name: raw[name] for name in ("name", "name_en")}
@@ -132,18 +132,17 @@ class FacilitySchedule:
             else:
                 wishes.append((code, WANTED if index % 2 else MAY))
 
-        spot = interpolate_point(self.town.get_community_layout(ESTATE).outline, 50, 50)
+        spot = interpolate_point(self.town.get_community_layout(ESTATE).outline, across=50, up=50)
         question = RoomPlanQuestion(
-            5000,
-            (compute_longitude_e7(spot), compute_latitude_e7(spot)),
-            tuple(wishes),
+            area_m2=5000,
+            at=(compute_longitude_e7(spot), compute_latitude_e7(spot)),
+            wishes=tuple(wishes),
             people=9600,
             source="香樟家园恳谈会上举手数的",
         )
 
-        number = siting.request_community_centre_room_plan(
-            asked=question, place=estate, by=office, now=now
-        ).thread.number
+        study = siting.request_community_centre_room_plan(asked=question, place=estate, by=office, now=now)
+        number = study.thread.number
         siting.compute_siting_study(number=number, now=now)
         siting.publish_siting_study(number=number, by=office, now=now)
 

@@ -118,12 +118,15 @@ def _build_demo_and_print_summary(args: argparse.Namespace) -> None:
 
     print_line("正在生成演示数据，约需两三分钟。 Building the demo, which takes two or three minutes.")
     pictures.prerender_photos(build.list_needed_demo_photos(options))
-    info = build.build_demo(options, progress=_draw_progress_bar if sys.stderr.isatty() else ProgressLines())
-    if sys.stderr.isatty():
-        sys.stderr.write("\r" + " " * 86 + "\r")
+    is_terminal = sys.stderr.isatty()
+    progress = _draw_progress_bar if is_terminal else ProgressLines()
+    info = build.build_demo(options, progress=progress)
+    if is_terminal:
+        sys.stderr.write("\r" + " " * 86 + "\r")  # erase the progress bar
 
     seconds = time.monotonic() - started
-    chinese_verdict, english_verb = ("核对无误，", "Built and verified") if options.verify else ("", "Built")
+    chinese_verdict = "核对无误，" if options.verify else ""
+    english_verb = "Built and verified" if options.verify else "Built"
     print_line(
         f"演示数据已生成：{info.residents} 位居民，{info.actions} 次操作，{chinese_verdict}用时 {seconds:.0f} 秒。\n"
         f"{english_verb}: {info.residents} residents, {info.actions} actions, {seconds:.0f} s."
@@ -132,7 +135,8 @@ def _build_demo_and_print_summary(args: argparse.Namespace) -> None:
 
 def _draw_progress_bar(stage: str, hundredths: int) -> None:
     filled_width = WIDTH * hundredths // 100
-    sys.stderr.write(f"\r[{'█' * filled_width}{' ' * (WIDTH - filled_width)}] {hundredths:3}%  {stage:<38}")
+    bar = "█" * filled_width + " " * (WIDTH - filled_width)
+    sys.stderr.write(f"\r[{bar}] {hundredths:3}%  {stage:<38}")
     sys.stderr.flush()
 
 
@@ -146,7 +150,11 @@ def _describe_existing_demo(demo_info: DemoInfo, args: argparse.Namespace) -> st
     line = f"演示数据生成于 {demo_info.today}。 Built on {demo_info.today}."
     if demo_info.today < to_local_date(compute_demo_end_time(timezone.now())):
         line += "\n更新到今天：mulin demo --fresh builds the year up to today."
-    if (args.seed, args.residents) not in {(SEED, RESIDENTS), (demo_info.seed, demo_info.residents)}:
+
+    requested_options = (args.seed, args.residents)
+    default_options = (SEED, RESIDENTS)
+    built_options = (demo_info.seed, demo_info.residents)
+    if requested_options not in {default_options, built_options}:
         line += "\n--seed 和 --residents 仅在重新生成时有效。 --seed and --residents need --fresh."
     return line
 

@@ -63,10 +63,12 @@ def seed_branding_and_signs(stage: DemoContext, communities: set[str]) -> Iterat
         place = stage.ground.communities[code]
         by = stage.cast.get_worker(code, 0)
         area = town.get_community_layout(code)
-        name, position = ELSEWHERE.get(code, VILLAGE if area.plan.village else CROSSING)
+        default_location = VILLAGE if area.plan.village else CROSSING
+        name, position = ELSEWHERE.get(code, default_location)
         corner = interpolate_point(area.outline, *position)
-        for kind in ("post", "map") if code == "GH" else ("post",):
-            spot = SignPosition(compute_longitude_e7(corner), compute_latitude_e7(corner), 90)
+        kinds = ("post", "map") if code == "GH" else ("post",)
+        for kind in kinds:
+            spot = SignPosition(compute_longitude_e7(corner), compute_latitude_e7(corner), heading=90)
             sign = street_signs.plan_street_sign(
                 place=place, kind=kind, name=name, spot=spot, needs=SIGNPOSTED_NEEDS, by=by, now=now
             )

@@ -38,4 +38,6 @@ def build_story_form_token(story: str, voice: int = 0) -> str:
 
 def get_story_reference_number(story: str, voice: int = 0) -> str:
     """Return the reference number of a demo story's voice, or an empty string if it was not seeded."""
-    return Once.objects.filter(key=build_story_form_token(story, voice)).values_list("result", flat=True).first() or ""
+    token = build_story_form_token(story, voice)
+    number = Once.objects.filter(key=token).values_list("result", flat=True).first()
+    return number or ""

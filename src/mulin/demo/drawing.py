@@ -62,12 +62,14 @@ class Brush:
 
     def draw_glow(self, x: float, y: float, radius: float) -> None:
         """Draw a patch of light that fades towards its edge."""
-        layer = Image.new("L", (32, 32))
-        pixels = ImageDraw.Draw(layer)
+        # A small mask of rings, each more opaque than the one around it, is scaled up to the patch's size.
+        mask = Image.new("L", (32, 32))
+        mask_draw = ImageDraw.Draw(mask)
         for ring in range(16, 0, -1):
-            pixels.ellipse((16 - ring, 16 - ring, 15 + ring, 15 + ring), fill=round(190 * (1 - ring / 17) ** 1.6))
-        layer = layer.resize((int(2 * radius), int(2 * radius)), Image.Resampling.BILINEAR)
-        self.image.paste(Image.new("RGB", layer.size, GLOW), (int(x - radius), int(y - radius)), layer)
+            opacity = round(190 * (1 - ring / 17) ** 1.6)
+            mask_draw.ellipse((16 - ring, 16 - ring, 15 + ring, 15 + ring), fill=opacity)
+        mask = mask.resize((int(2 * radius), int(2 * radius)), Image.Resampling.BILINEAR)
+        self.image.paste(Image.new("RGB", mask.size, GLOW), (int(x - radius), int(y - radius)), mask)
 
 
 ObjectPainter = Callable[[Brush, float, float, float], None]

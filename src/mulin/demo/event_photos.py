@@ -50,7 +50,7 @@ def _render_signed_sheet(signatures: int) -> bytes:
     rng = random.Random(f"sheet {signatures}")
     image = Image.new("RGB", (420, 594), SURFACE)
     draw = ImageDraw.Draw(image)
-    draw.rectangle((140, 36, 280, 50), INK)
+    draw.rectangle((140, 36, 280, 50), INK)  # the title
 
     for x in (40, 90, 250, 380):
         draw.line((x, 80, x, 80 + 30 * SHEET_ROWS), STEEL)
@@ -58,7 +58,9 @@ def _render_signed_sheet(signatures: int) -> bytes:
         top = 80 + 30 * row
         draw.line((40, top, 380, top), STEEL)
         if row < min(signatures, SHEET_ROWS):
-            draw.line([(x, top + rng.randint(7, 23)) for x in range(105, rng.randint(170, 230), 6)], BLUE, 2)
+            scribble_end = rng.randint(170, 230)
+            scribble = [(x, top + rng.randint(7, 23)) for x in range(105, scribble_end, 6)]
+            draw.line(scribble, BLUE, width=2)
 
     output = io.BytesIO()
     image.save(output, "JPEG")
@@ -75,7 +77,8 @@ def _choose_caption(title: str) -> str:
 def hold_event_files(title: str, day: date, token: str, by: Viewer, now: datetime, *, signatures: int = 0) -> None:
     """Upload a photo that suits a title under a form's token, and a sheet if anybody signed one."""
     variant = random.Random(f"{title} {day}").randrange(VARIANTS)
-    uploads = {PHOTO: [SimpleUploadedFile("photo.jpg", _render_event_photo(_choose_caption(title), variant))]}
+    photo = _render_event_photo(_choose_caption(title), variant)
+    uploads = {PHOTO: [SimpleUploadedFile("photo.jpg", photo)]}
     if signatures:
         uploads[SHEET] = [SimpleUploadedFile("sheet.jpg", _render_signed_sheet(signatures))]
     hold_uploads(uploads, token, by, now)
@@ -94,10 +97,12 @@ def seed_event_photos(stage: DemoContext) -> Iterator[datetime]:
             if event.photos:
                 continue
             # Not every worker may see a meeting of the Party branch.
-            community = event.place.path.split("/")[1]
+            _street, community, *_rest = event.place.path.split("/")
             secretary = stage.cast.viewers[f"{community.lower()}-secretary"]
             token = f"demo-photo-{event.key}"
-            hold_event_files("" if event.category == Category.TALK else event.title, event.day, token, secretary, now)
+            # Without a title the photo is that of a meeting, whatever the talk was about.
+            title = "" if event.category == Category.TALK else event.title
+            hold_event_files(title, event.day, token, secretary, now)
             # Its attendance is already recorded, so no signed sheet is needed.
             update_event_files(event_key=event.key, needs_sheet=False, key=token, by=secretary, now=now)
             stage.done += 1

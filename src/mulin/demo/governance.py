@@ -27,23 +27,26 @@ def seed_self_government(stage: DemoContext, now: datetime) -> None:
         place = stage.ground.communities[code]
         action_kwargs: dict[str, Any] = {"by": stage.cast.viewers[f"{code.lower()}-secretary"], "now": now}
 
-        supervisors, delegates = (
-            create_group(
-                key=f"{code}:{kind}",
-                kind=kind,
-                name=place.name + name,
-                name_en=f"{place.name_en} {name_en}",
-                place=place,
-                **action_kwargs,
-            )
-            for kind, name, name_en in (
-                (GroupKind.SUPERVISORS, "监督委员会", "Supervising Committee"),
-                (GroupKind.DELEGATES, "代表", "Representatives"),
-            )
+        supervisors = create_group(
+            key=f"{code}:{GroupKind.SUPERVISORS}",
+            kind=GroupKind.SUPERVISORS,
+            name=place.name + "监督委员会",
+            name_en=f"{place.name_en} Supervising Committee",
+            place=place,
+            **action_kwargs,
+        )
+        delegates = create_group(
+            key=f"{code}:{GroupKind.DELEGATES}",
+            kind=GroupKind.DELEGATES,
+            name=place.name + "代表",
+            name_en=f"{place.name_en} Representatives",
+            place=place,
+            **action_kwargs,
         )
 
-        for group, names in ((stage.cast.groups[f"{code}:committee"], COMMITTEE), (supervisors, SUPERVISORS)):
-            for name in names[code]:
+        committee = stage.cast.groups[f"{code}:committee"]
+        for group, names in ((committee, COMMITTEE[code]), (supervisors, SUPERVISORS[code])):
+            for name in names:
                 appoint_to_office(
                     group=group, title=gettext_noop("委员"), holder_name=name, starts_on=starts_on, **action_kwargs
                 )
@@ -51,7 +54,8 @@ def seed_self_government(stage: DemoContext, now: datetime) -> None:
         adults = (
             list_adult_residents(place.path, stage.today).filter(birth_year__lt=stage.today.year - 30).order_by("-pk")
         )
-        people = list({adult.place_id: adult for adult in adults}.values())[:count]
+        one_adult_by_home = {adult.place_id: adult for adult in adults}
+        people = list(one_adult_by_home.values())[:count]
         for person in people:
             add_group_member(group=delegates, person=person, on=starts_on, **action_kwargs)
 

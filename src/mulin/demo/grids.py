@@ -25,17 +25,21 @@ def _create_management_grids(stage: DemoContext, code: str, now: datetime) -> li
     community_buildings = Place.objects.filter(kind=Kind.BUILDING, path__below=community.path).defer("shape")
     buildings = sorted(community_buildings, key=lambda place: build_natural_sort_key(place.path))
     count = min(GRIDS, len(buildings))
-    return [
-        create_grid(
+
+    grids = []
+    for index in range(count):
+        start = index * len(buildings) // count
+        end = (index + 1) * len(buildings) // count
+        grid = create_grid(
             community=community,
             name=f"第{index + 1}网格",
-            places=buildings[index * len(buildings) // count : (index + 1) * len(buildings) // count],
+            places=buildings[start:end],
             worker=stage.cast.get_worker(code, index).ref,
             by=stage.cast.get_office_member(0),
             now=now,
         )
-        for index in range(count)
-    ]
+        grids.append(grid)
+    return grids
 
 
 def _build_management_grid_filter(grid: Grid) -> Condition:
@@ -45,18 +49,17 @@ def _build_management_grid_filter(grid: Grid) -> Condition:
 def seed_grids_and_saved_lists(stage: DemoContext, now: datetime) -> None:
     """Divide each community into management grids; seed saved lists and rounds in the first."""
     grids_by_community = {code: _create_management_grids(stage, code, now) for code in stage.ground.communities}
-    grids = grids_by_community[HOME]
+    last_grid = grids_by_community[HOME][-1]
 
     worker = stage.cast.get_worker(HOME, 0)
     saved_lists = {
-        f"{grids[-1].name}独居": (_build_management_grid_filter(grids[-1]), Condition("mark", ("alone",))),
+        f"{last_grid.name}独居": (_build_management_grid_filter(last_grid), Condition("mark", ("alone",))),
         "久未走访的高龄老人": (VERY_OLD, Condition("last_visit", ("over-90",))),
         "今年满 60 岁": (Condition("birthday", ("60-year",)),),
     }
     for viewer in (worker, stage.cast.viewers[f"{HOME.lower()}-secretary"]):
         for name, conditions in saved_lists.items():
-            create_saved_view(
-                name=name, path=reverse("people:list"), query=Selection(conditions).to_query().urlencode(), by=viewer
-            )
+            query = Selection(conditions).to_query().urlencode()
+            create_saved_view(name=name, path=reverse("people:list"), query=query, by=viewer)
 
     seed_door_rounds(stage, HOME, now)

@@ -14,13 +14,14 @@ from mulin.demo.context import DemoContext
 from mulin.demo.schedule import get_demo_date
 
 FILE = Path(__file__).with_suffix(".toml")
-AT = timedelta(minutes=640)
+AT = timedelta(hours=10, minutes=40)
 
 
 def seed_demo_working_methods(stage: DemoContext) -> Iterator[datetime]:
     """Write or adapt, then publish, each demo guide to a way of working on its day, as the secretary."""
     numbers: dict[str, str] = {}
-    for raw in sorted(tomllib.loads(FILE.read_text("utf-8"))["method"], key=lambda raw: raw["day"]):
+    methods = tomllib.loads(FILE.read_text("utf-8"))["method"]
+    for raw in sorted(methods, key=lambda raw: raw["day"]):
         code = raw["community"]
         card = parse_working_method_card(raw)
         now = start_of_day(get_demo_date(stage.today, raw["day"])) + AT
@@ -28,13 +29,14 @@ def seed_demo_working_methods(stage: DemoContext) -> Iterator[datetime]:
         by = stage.cast.viewers[f"{code.lower()}-secretary"]
         place = stage.ground.communities[code]
         if "from" in raw:
-            number = working_methods.copy_working_method(
-                number=numbers[raw["from"]], place=place, by=by, now=now
-            ).thread.number
+            copy = working_methods.copy_working_method(number=numbers[raw["from"]], place=place, by=by, now=now)
+            number = copy.thread.number
             working_methods.update_working_method(number=number, card=card, based_on=1, by=by, now=now)
+            action_count = 3
         else:
             number = working_methods.create_working_method(card=card, place=place, by=by, now=now).thread.number
+            action_count = 2
 
         working_methods.publish_working_method(number=number, by=by, now=now)
         numbers[raw["key"]] = number
-        stage.done += 2 + ("from" in raw)
+        stage.done += action_count

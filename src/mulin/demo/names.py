@@ -43,14 +43,15 @@ class NameGenerator:
 
     def __init__(self, chance: random.Random) -> None:
         self.chance = chance
-        self.signs = [character for characters, _ in SURNAMES for character in characters]
+        self.surnames = [character for characters, _ in SURNAMES for character in characters]
         self.weights = [weight for characters, weight in SURNAMES for _ in characters]
 
     def pick_surname(self) -> str:
         """Pick a random surname; one in 120 has two characters."""
         if self.chance.random() < 1 / 120:
             return self.chance.choice(TWO_CHARACTER_SURNAMES)
-        return self.chance.choices(self.signs, self.weights)[0]
+        [surname] = self.chance.choices(self.surnames, self.weights)
+        return surname
 
     def pick_given_name(self, born: int, *, woman: bool) -> str:
         """Pick a random given name that was fashionable in the birth year."""
@@ -58,9 +59,11 @@ class NameGenerator:
             return self.chance.choice(RARE_GIVEN)
 
         names_by_period = WOMEN if woman else MEN
-        period_start = max(year for year in names_by_period if year <= max(born, 1920))
+        birth_year = max(born, min(names_by_period))  # those born earlier get the names of the first period
+        period_start = max(year for year in names_by_period if year <= birth_year)
         given_names = names_by_period[period_start].split()
         name = self.chance.choice(given_names)
+        # For variety, some names take their second character from another name of the period.
         if len(name) == 2 and self.chance.random() < 0.35:
             other_name = self.chance.choice(given_names)
             if name[0] != other_name[-1]:
@@ -72,4 +75,5 @@ class NameGenerator:
         """Pick a random full name, occasionally an ethnic minority name written with a middle dot."""
         if not surname and self.chance.random() < 1 / 250:
             return self.chance.choice(MINORITY)
-        return (surname or self.pick_surname()) + self.pick_given_name(born, woman=woman)
+        surname = surname or self.pick_surname()
+        return surname + self.pick_given_name(born, woman=woman)

@@ -38,7 +38,8 @@ def print_quarterly_issues(site: str, quarters: int) -> bool:
     issue_days = list(demo_issues.values_list("day", flat=True))
     for quarters_back in reversed(range(quarters)):
         until = latest_entry_at - quarters_back * QUARTER
-        if all(abs(to_local_date(until) - day) > QUARTER / 2 for day in issue_days):
+        has_issue = any(abs(to_local_date(until) - day) <= QUARTER / 2 for day in issue_days)
+        if not has_issue:
             _print_backdated_issue(place, site, until)
 
     return True
@@ -59,7 +60,7 @@ def enqueue_latest_issue(port: int) -> None:
 
 def _print_latest_issue(work: JobRun) -> None:
     with work.keep_lease_alive():
-        print_quarterly_issues(f"http://127.0.0.1:{work.facts['port']}", 1)
+        print_quarterly_issues(f"http://127.0.0.1:{work.facts['port']}", quarters=1)
 
 
 def register_newspaper_job() -> None:
@@ -68,8 +69,10 @@ def register_newspaper_job() -> None:
 
 def _print_backdated_issue(place: Place, site: str, until: datetime) -> None:
     """Lay out and print one newspaper issue as it would have been made at `until`."""
-    shape = IssueSettings(name=DEFAULT_NAME, day=to_local_date(until), motto=DEFAULT_MOTTO, leaflet=True)
-    issue = issues.create_newspaper_issue(place=place, shape=shape, by=SYSTEM, now=until, since=until - QUARTER)
+    issue_settings = IssueSettings(name=DEFAULT_NAME, day=to_local_date(until), motto=DEFAULT_MOTTO, leaflet=True)
+    issue = issues.create_newspaper_issue(
+        place=place, shape=issue_settings, by=SYSTEM, now=until, since=until - QUARTER
+    )
     Issue.objects.filter(pk=issue.pk).update(site=site)
     issues.lay_out_newspaper_issue(uuid=issue.uuid, version=issue.version, now=until)
     issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=SYSTEM, now=timezone.now())

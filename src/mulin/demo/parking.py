@@ -85,46 +85,47 @@ class DutySpec(NamedTuple):
 
 DUTIES = (
     DutySpec(
-        "XZ:property",
-        "从大门到最远一幢刷红线，装两处拖车提示牌",
-        9,
-        5,
-        "红线一千一百米刷完，提示牌立好。",
-        "弯弯的一道红线",
+        unit="XZ:property",
+        what="从大门到最远一幢刷红线，装两处拖车提示牌",
+        days=9,
+        took=5,
+        text="红线一千一百米刷完，提示牌立好。",
+        shown="弯弯的一道红线",
     ),
     DutySpec(
-        "XZ:committee",
-        "办好头一次抽签，贴出名单和下一次的日子",
-        12,
-        9,
-        "三百七十二个号当众抽完，名单贴满一面墙。",
-        "抽签箱",
+        unit="XZ:committee",
+        what="办好头一次抽签，贴出名单和下一次的日子",
+        days=12,
+        took=9,
+        text="三百七十二个号当众抽完，名单贴满一面墙。",
+        shown="抽签箱",
     ),
     DutySpec(
-        "street:construction",
-        "外场铺石子、装灯，安排夜里值守",
-        14,
-        19,  # five days late, and it says so
-        "石子铺平，灯装了两盏；变压器晚到，迟了五天。",
-        "石子地上停进第一排车",
+        unit="street:construction",
+        what="外场铺石子、装灯，安排夜里值守",
+        days=14,
+        took=19,  # five days late, and it says so
+        text="石子铺平，灯装了两盏；变压器晚到，迟了五天。",
+        shown="石子地上停进第一排车",
     ),
 )
 DUTY_AFTER_REOPENING = DutySpec(
-    "street:office",
-    "从外场到一期的围墙上开一道小门，路上加四盏灯",
-    13,
-    10,
-    "小门开了，走回家五分钟；四盏灯，一路不黑。",
-    "围墙上新开的小门",
+    unit="street:office",
+    what="从外场到一期的围墙上开一道小门，路上加四盏灯",
+    days=13,
+    took=10,
+    text="小门开了，走回家五分钟；四盏灯，一路不黑。",
+    shown="围墙上新开的小门",
 )
 
 
-def _get_demo_datetime(stage: DemoContext, day: int, minutes: int) -> datetime:
-    return start_of_day(get_demo_date(stage.today, day)) + timedelta(minutes=minutes)
+def _get_demo_datetime(stage: DemoContext, day: int, *, hour: int, minute: int = 0) -> datetime:
+    return start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=hour, minutes=minute)
 
 
 def seed_parking_story(stage: DemoContext, story: Story) -> Iterator[datetime]:
     """Seed the meetings, duties and assessments that follow the forty parking complaints."""
+    # Wait until the talk is called: the story has no number before its first voice is seeded.
     yield get_demo_evening(stage, TALK_DAY) - timedelta(days=3, hours=2)
     matter = get_story_reference_number(STORY)
     yield from _seed_parking_discussion_meeting(stage, matter)
@@ -142,7 +143,7 @@ def _seed_parking_discussion_meeting(stage: DemoContext, matter: str) -> Iterato
     talk.create_meeting("talk", "停车，先把话说完", now)
     with talk.batch_writes(now):
         talk.add_agenda_items([matter], "hear", now)
-        talk.invite_units(["XZ:property", "street:construction"], ["street:police"], now)
+        talk.invite_units(come=["XZ:property", "street:construction"], away=["street:police"], now=now)
         talk.announce_meeting(
             "香樟家园篮球场", "有车的、没车的、开三轮的都来。今晚不定办法，只把每个人的难处说完。", now
         )
@@ -176,7 +177,7 @@ def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: st
     with hearing.batch_writes(now):
         hearing.add_agenda_items([matter], "hear", now)
         hearing.add_to_roll(people, "representative", now, affected=7)
-        hearing.invite_units(["XZ:property", "street:construction"], [], now)
+        hearing.invite_units(come=["XZ:property", "street:construction"], away=[], now=now)
         meetings.publish_agenda_item_material(number=hearing.number, order=1, text=MOTION, by=hearing.by, now=now)
         hearing.announce_meeting(
             "香樟家园活动室", "草案贴在门口，听证以前谁都可以在边上写字。代表每幢楼推选，有车没车各半。", now
@@ -201,7 +202,7 @@ def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: st
         hearing.record_item_outcome(1, "六条意见记下，三天内逐条答复，再交议事会表决。", now)
         hearing.close_meeting(now)
 
-    yield (now := _get_demo_datetime(stage, HEARING_DAY + 2, 600))
+    yield (now := _get_demo_datetime(stage, HEARING_DAY + 2, hour=10))
     with hearing.batch_writes(now):
         for opinion, answer, reason in opinions:
             deliberation.answer_opinion(
@@ -220,7 +221,7 @@ def _seed_parking_council_meeting(stage: DemoContext, council: MeetingSeeder, ma
     with council.batch_writes(now):
         council.add_agenda_items([matter], "decide", now)
         council.add_to_roll(members, "member", now)
-        council.invite_units(["XZ:property", "street:construction"], ["street:police"], now)
+        council.invite_units(come=["XZ:property", "street:construction"], away=["street:police"], now=now)
         meetings.publish_agenda_item_material(number=council.number, order=1, text=MOTION, by=council.by, now=now)
         council.announce_meeting(
             "香樟家园议事厅", "听证会的六条意见都有了答复，附在后面。今晚表决。", now, "公告栏上的议事会通知"
@@ -243,7 +244,7 @@ def _seed_parking_council_meeting(stage: DemoContext, council: MeetingSeeder, ma
     _expect_quorum_refusal(council, motion, now)
     meetings.adjourn_without_quorum(number=council.number, by=council.by, now=now)
 
-    yield (now := _get_demo_datetime(stage, FIRST_COUNCIL_DAY + 1, 560))
+    yield (now := _get_demo_datetime(stage, FIRST_COUNCIL_DAY + 1, hour=9, minute=20))
     council.begins = get_demo_evening(stage, SECOND_COUNCIL_DAY)
     council.announce_meeting(
         "香樟家园议事厅", "上一回走了两位，人数不够，没有表决。这一回请说好能坐到最后。", now, "单元门上重新贴的通知"
@@ -256,9 +257,8 @@ def _seed_parking_council_meeting(stage: DemoContext, council: MeetingSeeder, ma
     yield (now := council.begins + timedelta(minutes=9))
     with council.batch_writes(now):
         deliberation.close_debate(number=council.number, motion=motion, by=council.by, now=now)
-        deliberation.record_vote_count(
-            number=council.number, motion=motion, counts=[ChannelCount("hand", 13, 3, 1)], by=council.by, now=now
-        )
+        hands = ChannelCount("hand", yes=13, no=3, abstain=1)
+        deliberation.record_vote_count(number=council.number, motion=motion, counts=[hands], by=council.by, now=now)
         council.record_item_outcome(1, "表决通过。谁来办、哪天办完，写在决议里，张贴十五天。", now)
         council.close_meeting(now + timedelta(minutes=2))
 
@@ -273,9 +273,10 @@ def _seed_motion_debate(
     by = council.by
     now = council.begins + timedelta(minutes=6)
     yield now
-    motion = deliberation.propose_motion(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
-    deliberation.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
-    for seat, (side, gist) in zip(seats[2:], DEBATE, strict=False):
+    mover, seconder, *speakers = seats
+    motion = deliberation.propose_motion(number=number, item=1, text=MOTION, mover=mover, by=by, now=now).uuid
+    deliberation.second_motion(number=number, motion=motion, seat=seconder, by=by, now=now)
+    for seat, (side, gist) in zip(speakers, DEBATE, strict=False):
         yield (now := now + timedelta(minutes=5))
         council.record_speech(seat, side, gist, now)
 
@@ -287,10 +288,9 @@ def _seed_motion_debate(
 
 def _expect_quorum_refusal(council: MeetingSeeder, motion: UUID, now: datetime) -> None:
     """Try to count a vote without a quorum; fail the demo build unless the refusal says it was lost at 19:42."""
+    hands = ChannelCount("hand", yes=12, no=1, abstain=0)
     try:
-        deliberation.record_vote_count(
-            number=council.number, motion=motion, counts=[ChannelCount("hand", 12, 1, 0)], by=council.by, now=now
-        )
+        deliberation.record_vote_count(number=council.number, motion=motion, counts=[hands], by=council.by, now=now)
     except Refusal as refusal:
         if "19:42" not in str(refusal):
             raise
@@ -304,7 +304,7 @@ def _seed_parking_resolution(
     """Record the resolution and its duties, post it for fifteen days, and put it in force."""
     by = council.by
     groups = stage.cast.groups
-    yield (now := _get_demo_datetime(stage, POSTING_DAY, 590))
+    yield (now := _get_demo_datetime(stage, POSTING_DAY, hour=9, minute=50))
     resolution = deliberation.create_resolution(number=council.number, motion=motion, by=by, now=now)
     number = resolution.thread.number
     for duty in DUTIES:
@@ -315,7 +315,7 @@ def _seed_parking_resolution(
 
     deliberation.post_resolution(number=number, where=NOTICE_LOCATION, by=by, now=now)
     council.post_drafted_minutes(now, signed=council.seats)
-    yield (now := _get_demo_datetime(stage, IN_FORCE_DAY, 570))
+    yield (now := _get_demo_datetime(stage, IN_FORCE_DAY, hour=9, minute=30))
     deliberation.put_resolution_in_force(number=number, by=by, now=now)
     stage.done += 3 + len(DUTIES)
 
@@ -323,7 +323,7 @@ def _seed_parking_resolution(
 def _seed_fulfilled_parking_duties(stage: DemoContext, matter: str) -> Iterator[datetime]:
     """Record the parking resolution's three duties as fulfilled, two on time and one late."""
     for duty in DUTIES:
-        yield (now := _get_demo_datetime(stage, IN_FORCE_DAY + duty.took, 900))
+        yield (now := _get_demo_datetime(stage, IN_FORCE_DAY + duty.took, hour=15))
         _record_commitment_fulfilled(stage, matter, duty, now)
 
 
@@ -347,7 +347,7 @@ def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> It
     meeting.create_meeting("appraisal", "停车办法，说的人来评", now)
     with meeting.batch_writes(now):
         meeting.add_agenda_items([matter], "evaluate", now)
-        meeting.invite_units(["XZ:property", "street:construction"], [], now)
+        meeting.invite_units(come=["XZ:property", "street:construction"], away=[], now=now)
         meeting.announce_meeting(
             "香樟家园篮球场", "当初说过话的四十位都请到。三件事一件一件评，办的人坐在边上听。", now
         )
@@ -358,13 +358,13 @@ def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> It
     seats = meeting.sign_in_attendees(people[:12], now)
     yield (now := meeting.begins)
     meeting.open_meeting_session(now)
-    duties = [Duty.objects.get(number=matter, what=spec.what) for spec in DUTIES]
+    red_line, lottery, outer_car_park = (Duty.objects.get(number=matter, what=spec.what) for spec in DUTIES)
     yield (now := now + timedelta(minutes=len(seats)))
     with meeting.batch_writes(now):
         for index, seat in enumerate(seats):
             is_solved = index % 3 == 0  # a third of them find it bright enough
-            _record_attendee_rating_of_duty(meeting, seat, duties[2], now, solved=is_solved)
-        for duty in duties[:2]:
+            _record_attendee_rating_of_duty(meeting, seat, outer_car_park, now, solved=is_solved)
+        for duty in (red_line, lottery):
             for seat in seats[:3]:
                 _record_attendee_rating_of_duty(meeting, seat, duty, now, solved=True)
 
@@ -395,21 +395,24 @@ def _record_attendee_rating_of_duty(
 
 def _seed_final_parking_solution(stage: DemoContext, matter: str, voice_count: int) -> Iterator[datetime]:
     """Seed the parking story's solution, a new gate in a wall, and calls in which most residents say solved."""
-    yield (now := _get_demo_datetime(stage, APPRAISAL_DAY + 11, 620))
-    due = get_demo_date(stage.today, APPRAISAL_DAY + 11 + DUTY_AFTER_REOPENING.days)
+    promised_day = APPRAISAL_DAY + 11
+    yield (now := _get_demo_datetime(stage, promised_day, hour=10, minute=20))
+    due = get_demo_date(stage.today, promised_day + DUTY_AFTER_REOPENING.days)
     unit_actions.make_commitment(
         number=matter, what=DUTY_AFTER_REOPENING.what, due=due, by=stage.cast.get_office_member(0), now=now
     )
-    yield (now := _get_demo_datetime(stage, APPRAISAL_DAY + 11 + DUTY_AFTER_REOPENING.took, 950))
+
+    fulfilled_day = promised_day + DUTY_AFTER_REOPENING.took
+    yield (now := _get_demo_datetime(stage, fulfilled_day, hour=15, minute=50))
     _record_commitment_fulfilled(stage, matter, DUTY_AFTER_REOPENING, now)
 
-    now = _get_demo_datetime(stage, APPRAISAL_DAY + 12 + DUTY_AFTER_REOPENING.took, 540)
+    now = _get_demo_datetime(stage, fulfilled_day + 1, hour=9)
     by = stage.cast.viewers[CALLBACK]
     for batch_start in range(0, voice_count, CALLS_PER_BATCH):
         yield (now := now + CALLS_PER_BATCH * timedelta(minutes=11))
         with write_to_register(by=by, now=now):
             for index in range(batch_start, min(batch_start + CALLS_PER_BATCH, voice_count)):
-                solved = index % 9 != 4
+                solved = index % 9 != 4  # all but one in nine
                 evaluations.record_evaluation(
                     voice=get_story_reference_number(STORY, index),
                     heard=True,

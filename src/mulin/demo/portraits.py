@@ -25,26 +25,33 @@ def render_portrait(name: str) -> bytes:
     if has_long_hair:
         brush.draw_box(middle - 235, 250, middle + 235, 690, hair, 190)
 
+    # Shoulders, neck and collar.
     brush.draw_disc(middle, 1060, 400, rng.choice((GREEN, MOSS, BLUE, WARM)), 0.85)
     brush.draw_box(middle - 70, 600, middle + 70, 790, "#c99a76", 60)
     brush.draw_polygon([(middle - 110, 735), (middle, 860), (middle + 110, 735)], PAPER)
+
+    # The head, with a fringe that is parted on the left, in the middle or on the right.
     brush.draw_disc(middle, 460, 195, hair, 1.12)
     brush.draw_disc(middle, 490, 180, SKIN, 1.12)
     parting = rng.choice((-70, 0, 70))
     brush.draw.pieslice((middle - 192, 250, middle + 192, 590), 180, 360, fill=hair)
     brush.draw_disc(middle + parting, 440, 105, SKIN, 0.5)
+
+    # Eyes, eyebrows and cheeks.
     for side in (-1, 1):
         brush.draw_disc(middle + side * 72, 500, 15, INK)
         brush.draw_line([(middle + side * 45, 462), (middle + side * 100, 456)], hair, 11)
         brush.draw_disc(middle + side * 108, 562, 27, "#e0a184", 0.8)
 
-    if rng.random() < 0.4:
+    wears_glasses = rng.random() < 0.4
+    if wears_glasses:
         for side in (-1, 1):
             lens = (middle + side * 72 - 52, 450, middle + side * 72 + 52, 550)
             brush.draw.rounded_rectangle(lens, 40, outline=INK, width=9)
         brush.draw_line([(middle - 20, 495), (middle + 20, 495)], INK, 9)
 
-    brush.draw.arc((middle - 70, 520, middle + 70, 625), 25, 155, fill="#9a4a36", width=13)
+    brush.draw.arc((middle - 70, 520, middle + 70, 625), 25, 155, fill="#9a4a36", width=13)  # the smile
+
     output = io.BytesIO()
     image.reduce(3).save(output, "JPEG", quality=88)
     return output.getvalue()

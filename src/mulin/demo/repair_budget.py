@@ -22,7 +22,7 @@ from mulin.demo.meeting_seeder import (
 )
 
 DAY = 300
-MONEY = 600_000
+MONEY = 600_000  # in fen
 TITLE = "六千元先办哪几样"
 OPTIONS = "楼道扶手 2400\n凉亭补漏 3800\n晾衣架 1500\n乒乓球台 2800\n门口坡道 1800"
 TICKED_BALLOTS = ("1 2", "1 5", "1 2 5", "1 3", "2 4", "1 2 3", "1 5", "1 2 5", "2 3")
@@ -68,9 +68,8 @@ def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
         motion = deliberation.propose_motion(number=number, item=1, text=text, mover=seats[0], by=by, now=now).uuid
         deliberation.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
         deliberation.close_debate(number=number, motion=motion, by=by, now=now)
-        deliberation.record_vote_count(
-            number=number, motion=motion, counts=[ChannelCount("hand", 8, 0, 1)], by=by, now=now
-        )
+        hands = ChannelCount("hand", yes=8, no=0, abstain=1)
+        deliberation.record_vote_count(number=number, motion=motion, counts=[hands], by=by, now=now)
         council.record_item_outcome(1, text, now)
         council.close_meeting(now)
 

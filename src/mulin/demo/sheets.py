@@ -44,12 +44,15 @@ def _save_document_with_fixed_timestamps(document: Any) -> bytes:
 def _build_workbook(title: str, rows: Sequence[Sequence[object]], note: str, widths: Sequence[int]) -> Any:
     import openpyxl  # loaded on first use
     from openpyxl.styles import Alignment, Border, Font, Side
+    from openpyxl.utils import get_column_letter
 
     book = openpyxl.Workbook()
-    border = Border(*[Side(style="thin")] * 4)
-    centred = Alignment("center", "center")
+    thin = Side(style="thin")
+    border = Border(left=thin, right=thin, top=thin, bottom=thin)
+    centred = Alignment(horizontal="center", vertical="center")
     sheet = book.active
 
+    # The table starts in row 3, with two merged lines of text above it and two below.
     last_row = len(rows) + 4
     for row_number, text in ((1, title), (2, "填报单位（盖章）："), (last_row - 1, note), (last_row, SIGNATURES)):
         sheet.cell(row_number, 1, text)
@@ -59,12 +62,13 @@ def _build_workbook(title: str, rows: Sequence[Sequence[object]], note: str, wid
 
     for column, width in enumerate(widths, 1):
         for row_number, row in enumerate(rows, 3):
-            cell = sheet.cell(row_number, column, row[column - 1] if column <= len(row) else None)
+            value = row[column - 1] if column <= len(row) else None
+            cell = sheet.cell(row_number, column, value)
             cell.border = border
             cell.alignment = centred
-        sheet.column_dimensions[sheet.cell(3, column).column_letter].width = width
+        sheet.column_dimensions[get_column_letter(column)].width = width
 
-    sheet.print_area = f"A1:{sheet.cell(3, len(widths)).column_letter}{last_row}"
+    sheet.print_area = f"A1:{get_column_letter(len(widths))}{last_row}"
     sheet.page_setup.orientation = "landscape"
     return book
 
@@ -73,9 +77,13 @@ def build_old_age_allowance_spreadsheet() -> bytes:
     """Build the old-age allowance spreadsheet, with a drop-down, a formula in each row and a total."""
     from openpyxl.worksheet.datavalidation import DataValidation
 
+    # Rows 4 to 8 are to be filled in; the allowance in column H follows from the age in column F.
     blank_rows = [(*[None] * 7, f'=IF(F{row}="","",IF(F{row}>=90,200,100))') for row in range(4, 9)]
-    rows = [ALLOWANCE_HEADS, *blank_rows, ("合计", *[None] * 6, "=SUM(H4:H8)")]
-    book = _build_workbook(ALLOWANCE, rows, "说明：出生年月写成1940.03的样子。", (6, 10, 6, 22, 11, 6, 24, 14, 20))
+    total_row = ("合计", *[None] * 6, "=SUM(H4:H8)")
+    rows = [ALLOWANCE_HEADS, *blank_rows, total_row]
+    book = _build_workbook(
+        ALLOWANCE, rows, note="说明：出生年月写成1940.03的样子。", widths=(6, 10, 6, 22, 11, 6, 24, 14, 20)
+    )
     sexes = ",".join("男女")
     book.active.add_data_validation(DataValidation(type="list", formula1=f'"{sexes}"', sqref="C4:C8"))
     return _save_document_with_fixed_timestamps(book)
@@ -83,11 +91,12 @@ def build_old_age_allowance_spreadsheet() -> bytes:
 
 def build_blank_population_spreadsheet(communities: Sequence[str]) -> bytes:
     """Build a blank population spreadsheet with a row for each community."""
-    total = ("合计", *(f"=SUM({letter}4:{letter}{len(communities) + 3})" for letter in "BCDEF"))
-    rows = [COUNT_HEADS, *((name,) for name in communities), total]
-    return _save_document_with_fixed_timestamps(
-        _build_workbook("人口情况统计表", rows, "说明：没有数据的不填。", (20, 10, 15, 15, 11, 11))
-    )
+    community_rows = [(name,) for name in communities]
+    last_row = len(communities) + 3  # the first community is in row 4
+    sums = [f"=SUM({letter}4:{letter}{last_row})" for letter in "BCDEF"]
+    rows = [COUNT_HEADS, *community_rows, ("合计", *sums)]
+    book = _build_workbook("人口情况统计表", rows, note="说明：没有数据的不填。", widths=(20, 10, 15, 15, 11, 11))
+    return _save_document_with_fixed_timestamps(book)
 
 
 def build_application_form() -> bytes:
@@ -95,8 +104,8 @@ def build_application_form() -> bytes:
     import docx  # loaded on first use
 
     document = docx.Document()
-    document.add_heading("高龄津贴申请审批表", 1)
-    table = document.add_table(len(APPLICATION), 4, "Table Grid")
+    document.add_heading("高龄津贴申请审批表", level=1)
+    table = document.add_table(rows=len(APPLICATION), cols=4, style="Table Grid")
     for row, texts in zip(table.rows, APPLICATION, strict=True):
         for cell, text in zip(row.cells, texts, strict=True):
             cell.text = text
@@ -109,13 +118,13 @@ def seed_form_templates(stage: DemoContext, now: datetime) -> None:
     home = stage.ground.communities["GH"]
     worker = stage.cast.viewers["gh-worker"]
     names = [place.name for place in stage.ground.communities.values()]
-    plans = [
+    forms = [
         ("高龄津贴申请审批表.docx", build_application_form(), 120),
         ("人口情况统计表.xlsx", build_blank_population_spreadsheet(names), 100),
         ("高龄津贴花名册.xlsx", build_old_age_allowance_spreadsheet(), 91),
     ]
-    for name, content, days in plans:
-        filled_at = now - timedelta(days=days)
+    for name, content, days_ago in forms:
+        filled_at = now - timedelta(days=days_ago)
         fill = uploads.start_form_fill(upload=uploads.Upload(name, content), place=home, by=worker, now=filled_at)
         form_file = open_stored_form_file(fill, worker, filled_at)
         assert form_file is not None  # noqa: S101 - it was made this moment
