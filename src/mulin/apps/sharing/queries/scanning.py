@@ -37,9 +37,11 @@ def read_barcodes_from_photo(photo: bytes) -> list[str]:
 
     cards = [code for code in scans if "://" in code]  # a card's code is a link
     barcodes = [code for code in scans if code not in cards]
-    isbns = [code for code in barcodes if len(code) >= _ISBN_BARCODE_LENGTH and codes.parse_isbn(code)]
+    isbns = [code for code in scans if len(code) >= _ISBN_BARCODE_LENGTH and codes.parse_isbn(code)]
     labels = [code for code in barcodes if code not in isbns]
-    return cards + (labels or isbns)
+    if labels:
+        return [code for code in cards if code not in isbns] + labels
+    return cards + barcodes
 
 
 def split_scans(line: str) -> list[str]:
