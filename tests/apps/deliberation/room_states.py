@@ -101,7 +101,7 @@ class Rules:
         self.apply_act("debate_closed", at, motion=motion)
         return motion
 
-    def get_motion(self, motion: str, *counts: ChannelCount, at: float = 10, **overrides: Any) -> Motion:
+    def count_motion(self, motion: str, *counts: ChannelCount, at: float = 10, **overrides: Any) -> Motion:
         """Enter the count of a motion, and return the motion as it then stands."""
         moment = OPENED + timedelta(minutes=at)
         item = self.room.motions[motion].item

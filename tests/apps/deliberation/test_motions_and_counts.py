@@ -19,11 +19,11 @@ def test_motion_passes_only_with_more_than_half() -> None:
     rules = Rules()
     motion = rules.prepare_motion()
 
-    counted_motion = rules.get_motion(motion, count_hands(yes=4, no=1, abstain=1))
+    counted_motion = rules.count_motion(motion, count_hands(yes=4, no=1, abstain=1))
     assert counted_motion.state == "passed"
 
     other_motion = rules.prepare_motion(at=11)
-    tied_motion = rules.get_motion(other_motion, count_hands(yes=3, no=3), at=12)
+    tied_motion = rules.count_motion(other_motion, count_hands(yes=3, no=3), at=12)
     assert tied_motion.state == "failed"  # half is not more than half
 
 
@@ -82,7 +82,7 @@ def test_an_amendment_is_voted_first_and_changes_the_text() -> None:
 
     rules.apply_act("motion_seconded", at=3, motion=amendment, seat=make_seat_id(4))
     rules.apply_act("debate_closed", at=4, motion=amendment)
-    rules.get_motion(amendment, count_hands(yes=5), at=5)
+    rules.count_motion(amendment, count_hands(yes=5), at=5)
 
     assert rules.room.motions[main_motion].text == "装道闸，三轮车免费"
 
@@ -91,7 +91,7 @@ def test_an_amendment_is_voted_first_and_changes_the_text() -> None:
     with expect_refusal("正在审议"):
         rules.apply_act("motion_amended", at=8, motion=main_motion, text="别的")
 
-    counted_motion = rules.get_motion(main_motion, count_hands(yes=6), at=9)
+    counted_motion = rules.count_motion(main_motion, count_hands(yes=6), at=9)
     assert counted_motion.text == "装道闸，三轮车和来客免费"
 
 
@@ -118,7 +118,7 @@ def test_everybody_who_waits_is_heard_before_the_vote() -> None:
 
     other_motion = rules.move(1, "换灯", at=6, item=2)
     with expect_refusal("先结束讨论"):
-        rules.get_motion(other_motion, count_hands(yes=5))
+        rules.count_motion(other_motion, count_hands(yes=5))
 
 
 def test_quorum_is_checked_at_the_time_of_the_vote() -> None:
@@ -127,10 +127,10 @@ def test_quorum_is_checked_at_the_time_of_the_vote() -> None:
     for seat_number in (4, 5, 6):
         rules.record_leaving(seat_number, at=42)
     with expect_refusal("19:42 起不足法定人数：应到 6 人，在场 3 人"):
-        rules.get_motion(motion, count_hands(yes=3), at=45)
+        rules.count_motion(motion, count_hands(yes=3), at=45)
 
     # Counted before they went, written down after.
-    counted_motion = rules.get_motion(motion, count_hands(yes=5, no=1), at=41)
+    counted_motion = rules.count_motion(motion, count_hands(yes=5, no=1), at=41)
     assert counted_motion.state == "passed"
 
 
@@ -139,9 +139,9 @@ def test_recused_member_is_excluded_on_that_item_only() -> None:
     rules.update_seat(5, conflicts=frozenset({2}))
     first_motion = rules.prepare_motion()
     with expect_refusal("多于在场"):
-        rules.get_motion(first_motion, count_hands(yes=6))
+        rules.count_motion(first_motion, count_hands(yes=6))
 
-    vote = rules.get_motion(first_motion, count_hands(yes=3, no=2)).vote
+    vote = rules.count_motion(first_motion, count_hands(yes=3, no=2)).vote
 
     assert vote is not None
     assert (vote.entitled, vote.present, vote.conflicted, vote.needed, vote.of) == (6, 5, 0, 3, 5)
@@ -150,9 +150,9 @@ def test_recused_member_is_excluded_on_that_item_only() -> None:
     rules.apply_act("motion_seconded", at=11, motion=other_motion, seat=make_seat_id(2))
     rules.apply_act("debate_closed", at=11, motion=other_motion)
     with expect_refusal("多于在场"):
-        rules.get_motion(other_motion, count_hands(yes=5), at=12)
+        rules.count_motion(other_motion, count_hands(yes=5), at=12)
 
-    vote = rules.get_motion(other_motion, count_hands(yes=4), at=12).vote
+    vote = rules.count_motion(other_motion, count_hands(yes=4), at=12).vote
     assert vote is not None
     assert (vote.present, vote.conflicted, vote.counted) == (5, 1, 4)
 
@@ -161,19 +161,19 @@ def test_ballots_and_hands_together_cannot_exceed_those_present() -> None:
     rules = Rules()
     motion = rules.prepare_motion()
     with expect_refusal("领票和举手的共 7 人"):
-        rules.get_motion(motion, count_hands(yes=3), ChannelCount("secret", yes=2, no=0, abstain=0, issued=4))
+        rules.count_motion(motion, count_hands(yes=3), ChannelCount("secret", yes=2, no=0, abstain=0, issued=4))
     with expect_refusal("收回 3 张，多于发出的 2 张"):
-        rules.get_motion(motion, count_hands(yes=3), ChannelCount("secret", yes=3, no=0, abstain=0, issued=2))
+        rules.count_motion(motion, count_hands(yes=3), ChannelCount("secret", yes=3, no=0, abstain=0, issued=2))
 
     secret_count = ChannelCount("secret", yes=2, no=1, abstain=0, invalid=1, issued=4)
-    counted_motion = rules.get_motion(motion, count_hands(yes=2), secret_count)
+    counted_motion = rules.count_motion(motion, count_hands(yes=2), secret_count)
     assert counted_motion.state == "passed"
 
 
 def test_departure_recorded_late_invalidates_the_vote_until_it_is_retaken() -> None:
     rules = Rules(members=5, entitled=6)
     motion = rules.prepare_motion()
-    rules.get_motion(motion, count_hands(yes=5), at=10)
+    rules.count_motion(motion, count_hands(yes=5), at=10)
 
     assert not vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
 
@@ -185,14 +185,14 @@ def test_departure_recorded_late_invalidates_the_vote_until_it_is_retaken() -> N
     assert "多于在场" in vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
 
     with expect_refusal("多于在场"):
-        rules.get_motion(motion, count_hands(yes=5), at=20)
+        rules.count_motion(motion, count_hands(yes=5), at=20)
 
-    retaken_motion = rules.get_motion(motion, count_hands(yes=2, no=2), at=20)
+    retaken_motion = rules.count_motion(motion, count_hands(yes=2, no=2), at=20)
     assert retaken_motion.state == "failed"
     assert not vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
 
     with expect_refusal("已登记票数"):
-        rules.get_motion(motion, count_hands(yes=4), at=21)
+        rules.count_motion(motion, count_hands(yes=4), at=21)
 
 
 @pytest.mark.parametrize("wrong", [{"passed": False}, {"present": 5}, {"needed": 1}, {"procedure": "talk@2000-01-01"}])
@@ -200,7 +200,7 @@ def test_an_entry_that_says_other_figures_than_the_rules_is_refused(wrong: dict[
     rules = Rules()
     motion = rules.prepare_motion()
     with expect_refusal("与计算结果不一致"):
-        rules.get_motion(motion, count_hands(yes=6), **wrong)
+        rules.count_motion(motion, count_hands(yes=6), **wrong)
 
 
 def test_an_item_that_may_not_be_voted_takes_no_motion() -> None:

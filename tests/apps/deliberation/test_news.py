@@ -29,7 +29,7 @@ def test_news_story_reports_a_meeting_with_its_outcome(story: Story) -> None:
     for news_story in news_stories:
         story_text = "".join(news_story.text)
         assert "王桂芳" not in story_text
-        assert "李建国" not in story_text
+        assert "李志强" not in story_text
 
 
 def test_only_meetings_within_the_period_are_reported(story: Story) -> None:

@@ -52,7 +52,7 @@ class Thread(models.Model):
 
 
 class Chain(models.Model):
-    """The latest hash of one hash chain (register, access log, ledger, ballots); this row is locked last."""
+    """The latest hash of one hash chain (register, access log, ledger); this row is locked last."""
 
     name = models.CharField(max_length=20, unique=True)
     seq = models.PositiveBigIntegerField(default=0)  # the sequence number of the chain's last entry
