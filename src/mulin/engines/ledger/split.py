@@ -11,10 +11,11 @@ def _split_by_largest_remainder(total: int, weights: Sequence[int]) -> list[int]
         return [0] * len(weights)
 
     parts = [total * weight // total_weight for weight in weights]
-    largest_remainder_first = sorted(
-        range(len(weights)), key=lambda index: (-(total * weights[index] % total_weight), index)
-    )
-    for index in largest_remainder_first[: total - sum(parts)]:
+    remainders = [total * weight % total_weight for weight in weights]
+    # The sort is stable, so that earlier claims win ties.
+    largest_remainder_first = sorted(range(len(weights)), key=lambda index: -remainders[index])
+    leftover = total - sum(parts)
+    for index in largest_remainder_first[:leftover]:
         parts[index] += 1
     return parts
 
@@ -74,4 +75,6 @@ def pool_split(total: int, claims: Sequence[int], rule: str = "proportional") ->
         raise ValueError(f"unknown rule {rule}")
     if total >= sum(claims):
         return list(claims)
-    return _split_by_largest_remainder(total, claims) if rule == "proportional" else _split_equally(total, claims)
+    if rule == "proportional":
+        return _split_by_largest_remainder(total, claims)
+    return _split_equally(total, claims)

@@ -9,6 +9,9 @@ from typing import NamedTuple
 from mulin.engines.ledger.policy import DAY, Policy
 from mulin.engines.ledger.row import Row
 
+# Whether a row of this phase reserves its minutes (1) or ends a reservation (-1).
+_HELD_SIGN_BY_PHASE = {"held": 1, "settled": -1, "voided": -1, "expired": -1}
+
 
 class StatementLine(NamedTuple):
     """One line of an account statement; minutes are signed and `balance` is the balance afterwards."""
@@ -31,7 +34,7 @@ class Statement(NamedTuple):
         Number of the account.
     as_of : int
         Seconds since 1970-01-01 UTC; rows at that moment are included.
-    lines : tuple of Line
+    lines : tuple of StatementLine
         In the order of the journal.
     balance, held_out, held_in : int
         Minutes posted and reserved at that moment.
@@ -61,7 +64,7 @@ def statement(rows: Iterable[Row], account: int, as_of: int) -> Statement:
         if account not in {row.src, row.dst} or row.at > as_of:
             continue
 
-        held_change = {"held": 1, "settled": -1, "voided": -1, "expired": -1}.get(row.phase, 0) * row.minutes
+        held_change = _HELD_SIGN_BY_PHASE.get(row.phase, 0) * row.minutes
         if row.src == account:
             signed_minutes = -row.minutes
             balance_after: int | None = row.src_after

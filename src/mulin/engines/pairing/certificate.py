@@ -58,7 +58,8 @@ def _compute_missing_helper_penalties(problem: Problem) -> tuple[Ints, Ints]:
     """Return each household's penalty for missing one of several helpers, and for having no helper at all."""
     base_penalty = problem.risk * problem.unmet
     any_wants_several = problem.wanted is not None and bool((problem.demand > 1).any())
-    return base_penalty, base_penalty + (RISK_CLASSES * problem.unmet if any_wants_several else 0)
+    no_helper_surcharge = RISK_CLASSES * problem.unmet if any_wants_several else 0
+    return base_penalty, base_penalty + no_helper_surcharge
 
 
 def compute_dual_bound(problem: Problem, plan: Plan) -> int:
@@ -67,6 +68,9 @@ def compute_dual_bound(problem: Problem, plan: Plan) -> int:
     For any prices u (households) and p (helpers) the cost of every plan is at least::
 
         sum_i [k_i u_i - sum_t max(0, u_i - g_it)] - sum_h sum_s max(0, p_h - f_s) - sum_e max(0, u_i - c_e - p_h)
+
+    Household i wants k_i helpers and pays g_it for the t-th that is missing; f_s is the load cost of a helper's
+    slot s, and c_e the cost of the edge e between household i and helper h.
     """
     problem = problem.without(plan.left)
     u = plan.household_price
@@ -79,11 +83,15 @@ def compute_dual_bound(problem: Problem, plan: Plan) -> int:
         np.maximum(0, u - base_penalty) * np.maximum(problem.demand - 1, 0)
         + np.maximum(0, u - last_penalty) * wants_helper
     )
-    total = int((problem.demand * u - left_out).sum())
-    for slot, load in enumerate(problem.load_cost):
-        total -= int(np.maximum(0, p - load)[problem.capacity > slot].sum())
+    household_term = int((problem.demand * u - left_out).sum())
 
-    return total - int(np.maximum(0, u[problem.rows] - cost - p[problem.cols]).sum())
+    helper_term = 0
+    for slot, load_cost in enumerate(problem.load_cost):
+        has_slot = problem.capacity > slot
+        helper_term += int(np.maximum(0, p - load_cost)[has_slot].sum())
+
+    edge_term = int(np.maximum(0, u[problem.rows] - cost - p[problem.cols]).sum())
+    return household_term - helper_term - edge_term
 
 
 def verify(problem: Problem, plan: Plan) -> Certificate:
@@ -111,22 +119,21 @@ def verify(problem: Problem, plan: Plan) -> Certificate:
         problems.append("an edge is used twice")
 
     served, load = _count_household_and_helper_pairs(problem, plan)
-    problems += [
-        f"helper {problem.helpers[index]} above capacity" for index in np.flatnonzero(load > problem.capacity).tolist()
-    ]
-    problems += [
-        f"household {problem.households[index]} above what it wants"
-        for index in np.flatnonzero(served > problem.demand).tolist()
-    ]
+    overloaded = np.flatnonzero(load > problem.capacity).tolist()
+    overserved = np.flatnonzero(served > problem.demand).tolist()
+    problems += [f"helper {problem.helpers[index]} above capacity" for index in overloaded]
+    problems += [f"household {problem.households[index]} above what it wants" for index in overserved]
     if problems:
         return Certificate(feasible=False, cost=0, objective=0, bound=0, cover={}, problems=tuple(problems))
 
-    total_load_costs = np.concatenate(([0], np.cumsum(np.array(problem.load_cost, np.int64))))
-    cost = int(discount_costs_of_current_pairs(problem, plan.stability)[edges].sum() + total_load_costs[load].sum())
+    total_cost_by_load = np.concatenate(([0], np.cumsum(np.array(problem.load_cost, np.int64))))
+    pair_costs = discount_costs_of_current_pairs(problem, plan.stability)[edges]
+    cost = int(pair_costs.sum() + total_cost_by_load[load].sum())
 
     base_penalty, last_penalty = _compute_missing_helper_penalties(problem)
     missing = problem.demand - served
     is_unserved = (served == 0) & (problem.demand > 0)
+    # A household with no helper pays `last_penalty` for one of those it misses, and `base_penalty` for the others.
     penalty = int((base_penalty * (missing - is_unserved) + last_penalty * is_unserved).sum())
 
     cover = {}

@@ -18,7 +18,8 @@ FAR = np.int64(2**62)
 def _compute_extra_household_costs(problem: Problem, load: Ints) -> Ints:
     """Return each helper's cost of taking one more household, or FAR if the helper is full."""
     load_costs = np.append(np.array(problem.load_cost, np.int64), FAR)
-    return np.where(load < problem.capacity, load_costs[np.minimum(load, len(load_costs) - 1)], FAR)
+    next_slot = np.minimum(load, len(load_costs) - 1)
+    return np.where(load < problem.capacity, load_costs[next_slot], FAR)
 
 
 def _compute_helper_loss_costs(problem: Problem, served: Ints) -> Ints:
@@ -32,7 +33,8 @@ def _compute_helper_loss_costs(problem: Problem, served: Ints) -> Ints:
 def _compute_extra_helper_gains(problem: Problem, served: Ints) -> Ints:
     """Return each household's saving from one more helper, or -FAR if it lacks none."""
     any_wants_several = problem.wanted is not None and bool((problem.demand > 1).any())
-    cost = (problem.risk + np.where((served == 0) & any_wants_several, RISK_CLASSES, 0)) * problem.unmet
+    is_first_helper = (served == 0) & any_wants_several
+    cost = (problem.risk + np.where(is_first_helper, RISK_CLASSES, 0)) * problem.unmet
     return np.where(served < problem.demand, cost, -FAR)
 
 
@@ -52,7 +54,7 @@ def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 
     ----------
     problem : Problem
         The problem.
-    links : Links
+    links : EdgeArrays
         The edges that count.
     most_rounds : int
         Give up after so many rounds: the plan has a negative cycle, so it is not optimal.
@@ -78,6 +80,7 @@ def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 
     pair_cost = cost[edges]
     edges_by_helper = np.zeros(0, np.int64)
     starts = np.zeros(0, np.int64)
+    # Each round lowers the helpers' prices along the pairs, then the households' along those helpers' other edges.
     for _ in range(most_rounds):
         offered_price = np.where(household_price[pair_row] < FAR, household_price[pair_row] - pair_cost, FAR)
         is_better = offered_price < helper_price[pair_col]
@@ -86,7 +89,7 @@ def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 
 
         np.minimum.at(helper_price, pair_col[is_better], offered_price[is_better])
         changed_helpers = np.unique(pair_col[is_better])
-        if not len(starts):
+        if not len(starts):  # the edges are grouped by helper only once a round needs them
             edges_by_helper = np.argsort(cols, kind="stable")
             starts = np.searchsorted(cols[edges_by_helper], np.arange(len(problem.helpers) + 1))
 
@@ -103,12 +106,14 @@ def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 
         np.minimum.at(household_price, pair_row, pair_cost + helper_price[pair_col])
 
     max_helper_price = compute_prohibitive_helper_price(problem, cost)
-    return np.minimum(household_price, 2 * RISK_CLASSES * problem.unmet), np.minimum(helper_price, max_helper_price)
+    max_household_price = 2 * RISK_CLASSES * problem.unmet
+    return np.minimum(household_price, max_household_price), np.minimum(helper_price, max_helper_price)
 
 
 def compute_prohibitive_helper_price(problem: Problem, cost: Ints) -> int:
     """Return a helper price so high that leaving any household unserved is cheaper, on any edge."""
-    return 2 * RISK_CLASSES * problem.unmet - (min(0, int(cost.min())) if len(cost) else 0)
+    lowest_cost = int(cost.min(initial=0))  # never above 0
+    return 2 * RISK_CLASSES * problem.unmet - lowest_cost
 
 
 def compute_marginal_savings(problem: Problem, links: EdgeArrays, most_rounds: int = 10_000) -> tuple[Ints, Ints]:
@@ -131,15 +136,17 @@ def compute_marginal_savings(problem: Problem, links: EdgeArrays, most_rounds: i
     served = np.bincount(rows[edges], minlength=len(problem.households)).astype(np.int64)
     load = np.bincount(cols[edges], minlength=len(problem.helpers)).astype(np.int64)
 
-    load_costs = np.array((0, *problem.load_cost), np.int64)
+    load_costs = np.array((0, *problem.load_cost), np.int64)  # by load: what the helper's last household costs
     household_saving = _compute_extra_helper_gains(problem, served)
     helper_saving = np.where(load > 0, load_costs[load], -FAR)
     for _ in range(most_rounds):
         previous_saving = helper_saving.copy()
-        reached_edges = edges[helper_saving[cols[edges]] > -FAR]
-        np.maximum.at(household_saving, rows[reached_edges], cost[reached_edges] + helper_saving[cols[reached_edges]])
-        reached_edges = unused[household_saving[rows[unused]] > -FAR]
-        np.maximum.at(helper_saving, cols[reached_edges], household_saving[rows[reached_edges]] - cost[reached_edges])
+        reached_pairs = edges[helper_saving[cols[edges]] > -FAR]
+        np.maximum.at(household_saving, rows[reached_pairs], cost[reached_pairs] + helper_saving[cols[reached_pairs]])
+
+        reached_unused = unused[household_saving[rows[unused]] > -FAR]
+        offered_saving = household_saving[rows[reached_unused]] - cost[reached_unused]
+        np.maximum.at(helper_saving, cols[reached_unused], offered_saving)
         if (previous_saving == helper_saving).all():
             return np.maximum(household_saving, 0), np.maximum(helper_saving, 0)
 

@@ -82,7 +82,8 @@ def explain(problem: Problem, plan: Plan, household: str, *, most: int = 3) -> W
     edges = edges[problem.capacity[problem.cols[edges]] > 0]
     cost = discount_costs_of_current_pairs(problem, plan.stability)[edges]
     price = plan.helper_price[problem.cols[edges]]
-    used = np.searchsorted(plan.edges, edges, side="right") > np.searchsorted(plan.edges, edges)  # `isin` is slower
+    # Whether each edge is among the plan's, which are sorted; `np.isin` is slower.
+    used = np.searchsorted(plan.edges, edges, side="right") > np.searchsorted(plan.edges, edges)
 
     load = np.bincount(problem.cols[plan.edges], minlength=len(problem.helpers))
     # What the household saves by giving up the dearest of its helpers, or by no longer being left out.
@@ -98,7 +99,7 @@ def explain(problem: Problem, plan: Plan, household: str, *, most: int = 3) -> W
     chosen_options = []
     other_options = []
     for extra_cost, pair_cost, helper_id, helper_price, is_used in ranking:
-        option = Option(helper_id, pair_cost, helper_price, extra_cost)
+        option = Option(helper=helper_id, cost=pair_cost, price=helper_price, more=extra_cost)
         if is_used:
             chosen_options.append(option)
         else:
@@ -151,6 +152,7 @@ def shadow_prices(problem: Problem, plan: Plan) -> dict[int, int]:
     used[plan.edges] = True
 
     household_saving, _ = compute_marginal_savings(problem, EdgeArrays(problem.rows, problem.cols, cost, used))
+    # A new helper has the edges of the one at the same node, and takes the household that gains most.
     gain = np.zeros(len(problem.helpers), np.int64)
     np.maximum.at(gain, problem.cols, household_saving[problem.rows] - cost - problem.load_cost[0])
 

@@ -17,7 +17,8 @@ HELPER = 0
 HOUSEHOLD = 1
 SINK = 2
 Node = tuple[int, int]
-Arc = tuple[Node, int, int]  # to (or from) where, reduced cost, edge or -1
+NO_EDGE = -1  # an arc to or from the sink
+Arc = tuple[Node, int, int]  # to (or from) where, reduced cost, edge or NO_EDGE
 GOAL: Node = (SINK, 0)
 
 
@@ -45,9 +46,10 @@ class ResidualNetwork:
         self.toll = toll
         self.price = {HOUSEHOLD: household_price.copy(), HELPER: helper_price.copy()}
         self.unmet = np.zeros(len(problem.households), np.int64)  # units of each household that were left out
-        self._edges_of: dict[int, Ints] = {}
-        self._at_helper: dict[int, dict[int, int]] = {}
-        self._of_household: dict[int, dict[int, int]] = {}
+        # Filled as searches reach a node.
+        self._edges_of: dict[int, Ints] = {}  # helper -> all candidate edges
+        self._at_helper: dict[int, dict[int, int]] = {}  # helper -> household -> edge of the pair
+        self._of_household: dict[int, dict[int, int]] = {}  # household -> helper -> edge of the pair
         self._index_initial_pairs(np.zeros(0, np.int64))
 
     def _index_initial_pairs(self, edges: Ints) -> None:
@@ -56,7 +58,7 @@ class ResidualNetwork:
         cols = self.problem.cols[edges]
         self._given_by_helper = edges[np.argsort(cols, kind="stable")]
         self._given_cols = self.problem.cols[self._given_by_helper]
-        self._changed: dict[int, bool] = {}
+        self._changed: dict[int, bool] = {}  # edge -> whether it is a pair now
 
     def set_initial_pairs(self, edges: Ints) -> None:
         """Start from the given pairs (edges ascending), which are read only when a search reaches them."""
@@ -90,7 +92,8 @@ class ResidualNetwork:
         """Separate the helper and the household of an edge."""
         household = int(self.problem.rows[edge])
         helper = int(self.problem.cols[edge])
-        del self.get_households_of(helper)[household], self.get_helpers_of(household)[helper]
+        del self.get_households_of(helper)[household]
+        del self.get_helpers_of(household)[helper]
         self._changed[edge] = False
 
     def list_paired_edges(self) -> Ints:
@@ -105,7 +108,9 @@ class ResidualNetwork:
 
     def _get_extra_household_cost(self, helper: int) -> int | None:
         load = self.count_households_of(helper)
-        return self.problem.load_cost[load] if load < int(self.problem.capacity[helper]) else None
+        if load >= int(self.problem.capacity[helper]):
+            return None
+        return self.problem.load_cost[load]
 
     def _iter_outgoing_arcs(self, node: Node) -> Iterator[Arc]:
         """Yield the residual arcs out of a node, with their reduced costs."""
@@ -114,7 +119,7 @@ class ResidualNetwork:
         if kind == HELPER:
             load_cost = self._get_extra_household_cost(index)
             if load_cost is not None:
-                yield GOAL, load_cost - price, -1
+                yield GOAL, load_cost - price, NO_EDGE
             for household, edge in self.get_households_of(index).items():
                 reverse_cost = int(self.price[HOUSEHOLD][household]) - int(self.cost[edge]) - price
                 yield (HOUSEHOLD, household), reverse_cost + self.toll, edge
@@ -131,7 +136,7 @@ class ResidualNetwork:
 
         left_out = int(self.unmet[index])
         if left_out < int(self.problem.demand[index]):
-            yield GOAL, self.problem.unmet_cost(index, left_out) - price, -1
+            yield GOAL, self.problem.unmet_cost(index, left_out) - price, NO_EDGE
 
     def _iter_incoming_arcs(self, node: Node) -> Iterator[Arc]:
         """Yield the residual arcs into a node; an arc from the sink unloads a helper or serves an unmet need."""
@@ -150,7 +155,7 @@ class ResidualNetwork:
 
             load = self.count_households_of(index)
             if load:
-                yield GOAL, price - self.problem.load_cost[load - 1], -1
+                yield GOAL, price - self.problem.load_cost[load - 1], NO_EDGE
 
             return
 
@@ -160,13 +165,14 @@ class ResidualNetwork:
 
         left_out = int(self.unmet[index])
         if left_out:
-            yield GOAL, price - self.problem.unmet_cost(index, left_out - 1), -1
+            yield GOAL, price - self.problem.unmet_cost(index, left_out - 1), NO_EDGE
 
     def _run_dijkstra(
         self, origin: Node, arcs: Callable[[Node], Iterator[Arc]]
     ) -> tuple[dict[Node, int], dict[Node, tuple[Node, int]]]:
+        """Search as far as the sink; return the settled nodes' distances, and the node and edge before each node."""
         tentative_distances = {origin: 0}
-        distances = dict[Node, int]()
+        distances: dict[Node, int] = {}
         predecessors: dict[Node, tuple[Node, int]] = {}
         heap = [(0, origin)]
         while heap:
@@ -181,9 +187,12 @@ class ResidualNetwork:
             for target, reduced_cost, edge in arcs(node):
                 if node == origin and target == GOAL and arcs == self._iter_incoming_arcs:
                     continue  # the direct arc between the free slot and the sink moves nobody
+                if target in distances:
+                    continue
+
                 # A toll may have left prices a little off; a cost below 0 then counts as 0.
                 new_distance = distance + max(0, reduced_cost)
-                if target not in distances and new_distance < tentative_distances.get(target, new_distance + 1):
+                if target not in tentative_distances or new_distance < tentative_distances[target]:
                     tentative_distances[target] = new_distance
                     predecessors[target] = (node, edge)
                     heappush(heap, (new_distance, target))
@@ -211,7 +220,9 @@ class ResidualNetwork:
             self.add_pair(edge)
 
     def _is_edge_currently_paired(self, edge: int) -> bool:
-        return self.get_helpers_of(int(self.problem.rows[edge])).get(int(self.problem.cols[edge])) == edge
+        household = int(self.problem.rows[edge])
+        helper = int(self.problem.cols[edge])
+        return self.get_helpers_of(household).get(helper) == edge
 
     def assign_helper_to(self, household: int) -> list[int]:
         """Give a household one more helper by the cheapest direct pair or chain of moves.
@@ -229,9 +240,9 @@ class ResidualNetwork:
             if kind != SINK:
                 self.price[kind][index] += path_cost - distance
 
-        path, (kind, index) = self._trace_augmenting_path(origin, predecessors)
-        if kind == HOUSEHOLD:
-            self.unmet[index] += 1
+        path, (last_kind, last_index) = self._trace_augmenting_path(origin, predecessors)
+        if last_kind == HOUSEHOLD:  # the chain ends by leaving that household without a helper it wants
+            self.unmet[last_index] += 1
 
         path.reverse()
         self._augment_along_path(path)
@@ -262,9 +273,9 @@ class ResidualNetwork:
         if path_cost == surplus:
             return None
 
-        path, (kind, index) = self._trace_augmenting_path(origin, predecessors)
-        if kind == HOUSEHOLD:
-            self.unmet[index] -= 1
+        path, (last_kind, last_index) = self._trace_augmenting_path(origin, predecessors)
+        if last_kind == HOUSEHOLD:  # the chain ends by serving a household that was left out
+            self.unmet[last_index] -= 1
 
         path.reverse()
         self._augment_along_path(path)

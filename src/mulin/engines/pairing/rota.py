@@ -81,12 +81,12 @@ def _group_simultaneous_slots(slots: Sequence[Slot]) -> dict[str, int]:
         if slot.end <= slot.begin:
             raise ValueError(f"slot {slot.id} ends before it begins")
 
-        if previous is not None and (previous.day, previous.begin, previous.end) == (slot.day, slot.begin, slot.end):
-            block_of[slot.id] = max(block_of.values())
-        elif previous is not None and previous.day == slot.day and slot.begin < previous.end:
-            raise ValueError(f"slot {slot.id} overlaps another in part")
+        if previous is None or previous.day != slot.day or previous.end <= slot.begin:
+            block_of[slot.id] = len(set(block_of.values()))  # a new block
+        elif (previous.begin, previous.end) == (slot.begin, slot.end):
+            block_of[slot.id] = max(block_of.values())  # the latest block
         else:
-            block_of[slot.id] = len(set(block_of.values()))
+            raise ValueError(f"slot {slot.id} overlaps another in part")
         previous = slot
 
     return block_of
@@ -144,40 +144,42 @@ def _schedule_helper_week(
     wishes: Sequence[Wish], slots_by_id: dict[str, Slot], block_of: dict[str, int], free_slot_ids: set[str]
 ) -> tuple[list[Duty], list[tuple[str, str, int]]]:
     """Schedule one helper's week as a network flow from wanted visits through days to blocks of time."""
+    # The nodes are numbered: source, sink, the wishes, each wish's days, then the blocks of time.
     source = 0
     sink = 1
     first_wish = 2
-    day_nodes: dict[tuple[int, int], int] = {}
-    block_nodes: dict[int, int] = {}
+    day_keys: list[tuple[int, int]] = []  # a wish's index and a day
+    blocks: list[int] = []
     for index, wish in enumerate(wishes):
         for slot_id in sorted(wish.slots & free_slot_ids):
-            day_nodes.setdefault((index, slots_by_id[slot_id].day), 0)
-            block_nodes.setdefault(block_of[slot_id], 0)
+            day_keys.append((index, slots_by_id[slot_id].day))
+            blocks.append(block_of[slot_id])
 
     first_day = first_wish + len(wishes)
-    day_nodes = {key: first_day + rank for rank, key in enumerate(day_nodes)}
-    block_nodes = {key: first_day + len(day_nodes) + rank for rank, key in enumerate(block_nodes)}
-    net = MinCostFlow(first_day + len(day_nodes) + len(block_nodes))
+    day_nodes = {key: node for node, key in enumerate(dict.fromkeys(day_keys), first_day)}
+    first_block = first_day + len(day_nodes)
+    block_nodes = {block: node for node, block in enumerate(dict.fromkeys(blocks), first_block)}
+    net = MinCostFlow(first_block + len(block_nodes))
     for node in block_nodes.values():
-        net.add_arc(node, sink, 1, 0)
+        net.add_arc(node, sink, capacity=1, cost=0)
 
     arcs: list[tuple[int, Duty]] = []
     for index, wish in enumerate(wishes):
-        net.add_arc(source, first_wish + index, max(0, wish.visits), 0)
+        wish_node = first_wish + index
+        visits = max(0, wish.visits)
+        net.add_arc(source, wish_node, capacity=visits, cost=0)
         # This costly bypass takes the visits that find no time, so that the lowest risks are left out first.
-        net.add_arc(first_wish + index, sink, max(0, wish.visits), LEFT_OUT * wish.risk)
-        for slot_id in sorted(
-            wish.slots & free_slot_ids,
-            key=lambda slot_id: (slots_by_id[slot_id].day, slots_by_id[slot_id].begin, slot_id),
-        ):
-            node = day_nodes[index, slots_by_id[slot_id].day]
-            cost = 0 if slot_id in wish.usual else CHANGED_TIME
-            arc = net.add_arc(node, block_nodes[block_of[slot_id]], 1, cost)
-            arcs.append((arc, Duty(wish.helper, wish.household, slot_id)))
+        net.add_arc(wish_node, sink, capacity=visits, cost=LEFT_OUT * wish.risk)
 
-        for (wish_index, _), node in day_nodes.items():
+        suitable_slots = [slots_by_id[slot_id] for slot_id in wish.slots & free_slot_ids]
+        for slot in sorted(suitable_slots, key=lambda slot: (slot.day, slot.begin, slot.id)):
+            cost = 0 if slot.id in wish.usual else CHANGED_TIME
+            arc = net.add_arc(day_nodes[index, slot.day], block_nodes[block_of[slot.id]], capacity=1, cost=cost)
+            arcs.append((arc, Duty(wish.helper, wish.household, slot.id)))
+
+        for (wish_index, _day), node in day_nodes.items():
             if wish_index == index:
-                net.add_arc(first_wish + index, node, 1, 0)
+                net.add_arc(wish_node, node, capacity=1, cost=0)  # one visit a day
 
     net.send(source, sink, sum(max(0, wish.visits) for wish in wishes))
     duties = [duty for arc, duty in arcs if net.get_arc_flow(arc)]

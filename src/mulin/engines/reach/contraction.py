@@ -57,9 +57,11 @@ def contract_segments(a: Ints, b: Ints, keep: Bools) -> Chains:
 
     """
     size = len(a)
-    tail = np.stack([a, b], axis=1).ravel()
-    successor = np.arange(2 * size)
-    through_points = np.flatnonzero((np.bincount(tail, minlength=len(keep)) == 2) & ~keep)
+    # `half ^ 1` is the same segment in the other direction, and `half >> 1` the segment's number.
+    tail = np.stack([a, b], axis=1).ravel()  # the point at which each half-edge starts
+    successor = np.arange(2 * size)  # the last half-edge of a chain is its own successor
+    segments_at_point = np.bincount(tail, minlength=len(keep))
+    through_points = np.flatnonzero((segments_at_point == 2) & ~keep)
 
     # Of two half-edges at a point one is written last; their sum gives the other.
     at_point = np.zeros(len(keep), np.int64)
@@ -74,19 +76,26 @@ def contract_segments(a: Ints, b: Ints, keep: Bools) -> Chains:
     # A ring has no junction at which an edge could end: keep one of its points and contract again.
     if len(rings):
         keep = keep.copy()
-        keep[_pick_one_point_per_closed_loop(a, b, np.unique(rings >> 1), len(keep))] = True
+        ring_segments = np.unique(rings >> 1)
+        keep[_pick_one_point_per_closed_loop(a, b, ring_segments, len(keep))] = True
         return contract_segments(a, b, keep)
 
-    pairs = last.reshape(size, 2)
-    forward = pairs[:, 0] < pairs[:, 1]
+    # Every chain is found in both directions: keep the one whose last half-edge has the lower number.
+    end_ahead, end_back = last.reshape(size, 2).T
+    forward = end_ahead < end_back
     chosen_halves = 2 * np.arange(size) + ~forward
+
+    # Sort by chain, and within a chain by falling distance to its end. An edge starts wherever the chain changes.
     chain_end = last[chosen_halves]
     order = np.lexsort((-rank[chosen_halves], chain_end))
-    start = np.concatenate([np.flatnonzero(np.diff(chain_end[order], prepend=-1)), [size]])
-    ordered_halves = chosen_halves[order]
+    chain_starts = np.flatnonzero(np.diff(chain_end[order], prepend=-1))
+    start = np.concatenate([chain_starts, [size]])
 
-    edge_tails = tail[ordered_halves[start[:-1]]]
-    edge_heads = tail[ordered_halves[start[1:] - 1] ^ 1]
+    ordered_halves = chosen_halves[order]
+    first_halves = ordered_halves[start[:-1]]
+    last_halves = ordered_halves[start[1:] - 1]
+    edge_tails = tail[first_halves]
+    edge_heads = tail[last_halves ^ 1]
     return Chains(order, forward[order], start, edge_tails, edge_heads)
 
 
@@ -98,7 +107,7 @@ def _compute_half_edge_chain_positions(successor: Ints) -> tuple[Ints, Ints, Int
     while True:
         unfinished = np.flatnonzero(successor[jump] != jump)
         # A chain with a far half-edge has all the nearer ones too: no progress means only rings are left.
-        if len(unfinished) in {0, previous_unfinished_count}:
+        if len(unfinished) == 0 or len(unfinished) == previous_unfinished_count:
             return jump, rank, unfinished
         previous_unfinished_count = len(unfinished)
         rank += rank[jump]

@@ -76,7 +76,8 @@ class Costs:
     def from_start(self) -> Times:
         """Return the arc weights for searching forwards from a starting point, shape (slots,)."""
         edge_count = len(self.net.u)
-        return self._min_over_parallel_arcs(np.concatenate([self.arc_ms[edge_count:], self.arc_ms[:edge_count]]))
+        reversed_arc_ms = np.concatenate([self.arc_ms[edge_count:], self.arc_ms[:edge_count]])
+        return self._min_over_parallel_arcs(reversed_arc_ms)
 
     def _min_over_parallel_arcs(self, arc_ms: Times) -> Times:
         topology = self.net.topology
@@ -107,6 +108,7 @@ class Costs:
         def compute_partial_ms(whole_ms: Ints) -> Ints:
             # Any millimetre of a blocked segment costs more than a day, so that entering it gives no way through.
             blocked_ms = np.where(along_mm >= length, BLOCKED, BLOCKED // length * along_mm)
+            # A blocked segment counts as 0 here, so that the product cannot overflow.
             open_ms = np.minimum(whole_ms, BLOCKED) % BLOCKED * along_mm // length
             return np.where(whole_ms >= BLOCKED, blocked_ms, open_ms)
 
@@ -143,7 +145,8 @@ def costs(net: Network, walker: Walker, minute: int | None = None) -> Costs:
     delay_ms = _compute_crossing_delays(net, walker, flags)
 
     times_by_direction = []
-    for factor, too_steep in _compute_slope_factors(net, walker, (flags & Way.STEPS) > 0):
+    steps = (flags & Way.STEPS) > 0
+    for factor, too_steep in _compute_slope_factors(net, walker, steps):
         walking_ms = np.rint(flat_ms * factor).astype(np.int64) + delay_ms
         times_by_direction.append(np.where(blocked | too_steep, BLOCKED, walking_ms))
 
@@ -159,16 +162,17 @@ def compute_flat_ground_walking_times(
     steps = (flags & Way.STEPS) > 0
     ramp = (flags & Way.RAMP) > 0
     on_ramp = steps & ramp & walker.wheels
-    flat_ms = np.where(((flags & Way.ROUGH) > 0) | on_ramp, flat_ms * (walker.rough_permille / 1000), flat_ms)
+    rough = (flags & Way.ROUGH) > 0
+    flat_ms = np.where(rough | on_ramp, flat_ms * (walker.rough_permille / 1000), flat_ms)
 
     climbed = steps & ~on_ramp
     blocked = (flags & Way.CLOSED) > 0
-    if walker.stairs_ms_per_m is None:
+    if walker.stairs_ms_per_m is None:  # cannot climb stairs
         blocked |= climbed
     else:
         flat_ms = np.where(climbed, length_mm * (walker.stairs_ms_per_m / 1000), flat_ms)
 
-    if walker.kerb_ms is None:
+    if walker.kerb_ms is None:  # cannot get over a kerb
         blocked |= (flags & Way.NO_WHEELS) > 0
 
     return flat_ms, blocked
@@ -197,7 +201,8 @@ def _compute_slope_factors(
     factors = []
     for slope in (grade, -grade):
         tobler = np.exp(3.5 * np.abs(slope + 0.05) - 0.175) if walker.slope == "tobler" else np.ones(len(slope))
-        factors.append((np.where(has_grade, tobler, 1.0), has_grade & (np.abs(slope) > limit)))
+        too_steep = has_grade & (np.abs(slope) > limit)
+        factors.append((np.where(has_grade, tobler, 1.0), too_steep))
 
     return factors
 
@@ -210,7 +215,8 @@ def _find_impassable_junctions(net: Network, walker: Walker, minute: int | None)
 
     if minute is not None:
         for node, hours in gates(net).items():
-            if hours and not any(start <= minute < end for start, end in hours):
+            is_open = not hours or any(start <= minute < end for start, end in hours)
+            if not is_open:
                 shut[node] = True
 
     return shut

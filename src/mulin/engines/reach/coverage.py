@@ -36,12 +36,14 @@ class Circle:
     def gaps(self, need: int) -> list[int]:
         """Return the homes that cannot reach a type of facility in time, those with most residents first."""
         unserved_doors = np.flatnonzero(~self.served[:, need] & (self.weights > 0))
-        return unserved_doors[np.lexsort((unserved_doors, -self.weights[unserved_doors]))].tolist()  # type: ignore[no-any-return]
+        order = np.lexsort((unserved_doors, -self.weights[unserved_doors]))  # the last key sorts first
+        return unserved_doors[order].tolist()  # type: ignore[no-any-return]
 
     def worst(self, count: int = 10) -> list[int]:
         """Return the homes with the fewest facility types in reach, those with most residents first among equals."""
         doors = np.flatnonzero(self.weights > 0)
-        order = np.lexsort((doors, -self.weights[doors], self.served[doors].sum(axis=1)))
+        needs_in_reach = self.served[doors].sum(axis=1)
+        order = np.lexsort((doors, -self.weights[doors], needs_in_reach))  # the last key sorts first
         return doors[order[:count]].tolist()  # type: ignore[no-any-return]
 
 
@@ -78,4 +80,5 @@ def circle(seconds: ArrayLike, weights: ArrayLike, limit_s: int = 600) -> Circle
 
     served = (times >= 0) & (times <= limit_s)
     total = int(people.sum())
-    return Circle(served, people @ served, total, int(people[served.all(axis=1)].sum()), people)
+    complete = int(people[served.all(axis=1)].sum())
+    return Circle(served=served, people=people @ served, total=total, complete=complete, weights=people)

@@ -104,43 +104,59 @@ def _apply_map_edit(raw: RawWays, edit: Edit, reach_m: float) -> tuple[bool, Raw
     required_flags = int(Way.STEPS) if isinstance(edit, Ramp) else 0
     nearest = _find_nearest_segment(raw, edit.at, required_flags)
     if nearest is None or nearest.metres > reach_m:
-        edit_label = {Gate: "小区门", Ramp: "坡道", Closed: "封闭施工"}[type(edit)]
-        way_label = "台阶" if required_flags else "路"
-        if nearest is None:
-            reason = f"附近 {reach_m:.0f} 米内没有{way_label}"
-        else:
-            reason = f"离最近的{way_label} {nearest.metres:.0f} 米"
-        return False, raw, f"{edit_label}没有放上路网：{reason}"
+        return False, raw, _describe_edit_out_of_reach(edit, nearest, reach_m)
 
     if isinstance(edit, Gate):
         raw, point = _insert_gate_point_off_junction(raw, edit.at, nearest)
         spot = raw.spot.copy()
-        spot[point] |= int(Spot.GATE | Spot.SHUT if edit.shut else Spot.GATE)
-        return True, replace(raw, spot=spot, hours={**(raw.hours or {}), point: edit.hours}), "已加小区门"
+        gate_flags = Spot.GATE | Spot.SHUT if edit.shut else Spot.GATE
+        spot[point] |= int(gate_flags)
+        hours = dict(raw.hours or {})
+        hours[point] = edit.hours
+        return True, replace(raw, spot=spot, hours=hours), "已加小区门"
 
     raw, way = _split_way_at_junctions(raw, nearest.step)
     flags = raw.flags.copy()
-    flags[way] |= int(Way.RAMP if isinstance(edit, Ramp) else Way.CLOSED)
+    new_flag = Way.RAMP if isinstance(edit, Ramp) else Way.CLOSED
+    flags[way] |= int(new_flag)
     name = raw.names[int(raw.name[way])] or "无名路"
     message_start = "坡道已标在" if isinstance(edit, Ramp) else "已封闭"
     return True, replace(raw, flags=flags), f"{message_start}{name}"
 
 
+def _describe_edit_out_of_reach(edit: Gate | Ramp | Closed, nearest: _NearestSegment | None, reach_m: float) -> str:
+    edit_label = {Gate: "小区门", Ramp: "坡道", Closed: "封闭施工"}[type(edit)]
+    way_label = "台阶" if isinstance(edit, Ramp) else "路"
+    if nearest is None:
+        reason = f"附近 {reach_m:.0f} 米内没有{way_label}"
+    else:
+        reason = f"离最近的{way_label} {nearest.metres:.0f} 米"
+    return f"{edit_label}没有放上路网：{reason}"
+
+
+def _find_way_of_segment(raw: RawWays, step: int) -> int:
+    return int(np.searchsorted(raw.start, step, side="right")) - 1
+
+
 def _find_junction_points(raw: RawWays) -> NDArray[np.bool_]:
     """Return a mask of the points where three or more walkable segments meet, shape (P,)."""
     steps = raw.steps()
-    return np.bincount(np.concatenate([raw.refs[steps], raw.refs[steps + 1]]), minlength=len(raw.lon7)) > 2
+    segment_ends = np.concatenate([raw.refs[steps], raw.refs[steps + 1]])
+    return np.bincount(segment_ends, minlength=len(raw.lon7)) > 2
 
 
 def _split_way_at_junctions(raw: RawWays, step: int) -> tuple[RawWays, int]:
     """Make the stretch between the junctions around a segment a way of its own, and return its index."""
-    way = int(np.searchsorted(raw.start, step, side="right")) - 1
+    way = _find_way_of_segment(raw, step)
     inner_positions = np.arange(raw.start[way] + 1, raw.start[way + 1] - 1)
-    crossings = inner_positions[_find_junction_points(raw)[raw.refs[inner_positions]]]
+    is_junction = _find_junction_points(raw)
+    crossings = inner_positions[is_junction[raw.refs[inner_positions]]]
 
+    # The nearest crossing on each side, as an array that is empty if there is none.
     cut_before = crossings[crossings <= step][-1:]
     cut_after = crossings[crossings > step][:1]
     for at in (*cut_after, *cut_before):  # the later cut first, so that the earlier position still holds
+        # The crossing's point is doubled: it ends one way and begins a new one.
         raw = replace(
             raw,
             refs=np.insert(raw.refs, at, raw.refs[at]),
@@ -170,14 +186,18 @@ def _find_nearest_segment(raw: RawWays, at: Point, only: int = 0) -> _NearestSeg
     if not len(steps):
         return None
 
-    east, north = metres_per_degree(np.array(at[1] / 1e7))
-    ax = (raw.lon7[raw.refs[steps]] - at[0]) * east / 1e7
-    ay = (raw.lat7[raw.refs[steps]] - at[1]) * north / 1e7
-    bx = (raw.lon7[raw.refs[steps + 1]] - at[0]) * east / 1e7
-    by = (raw.lat7[raw.refs[steps + 1]] - at[1]) * north / 1e7
+    # The ends a and b of every segment, in metres east (x) and north (y) of the point.
+    lon7, lat7 = at
+    east, north = metres_per_degree(np.array(lat7 / 1e7))
+    ax = (raw.lon7[raw.refs[steps]] - lon7) * east / 1e7
+    ay = (raw.lat7[raw.refs[steps]] - lat7) * north / 1e7
+    bx = (raw.lon7[raw.refs[steps + 1]] - lon7) * east / 1e7
+    by = (raw.lat7[raw.refs[steps + 1]] - lat7) * north / 1e7
 
+    # Project the point onto each segment: `share` is 0 at a and 1 at b.
     squared_length = (bx - ax) ** 2 + (by - ay) ** 2
-    share = np.clip(-(ax * (bx - ax) + ay * (by - ay)) / np.where(squared_length > 0, squared_length, 1.0), 0.0, 1.0)
+    divisor = np.where(squared_length > 0, squared_length, 1.0)
+    share = np.clip(-(ax * (bx - ax) + ay * (by - ay)) / divisor, 0.0, 1.0)
     metres = np.hypot(ax + share * (bx - ax), ay + share * (by - ay))
     index = int(np.argmin(metres))
     return _NearestSegment(float(metres[index]), int(steps[index]), float(share[index]))
@@ -193,19 +213,22 @@ def _insert_point_on_segment(
     lon7 = raw.lon7[a] + round(share * int(raw.lon7[b] - raw.lon7[a]))
     lat7 = raw.lat7[a] + round(share * int(raw.lat7[b] - raw.lat7[a]))
 
-    east, north = metres_per_degree(np.array(at[1] / 1e7))
+    _at_lon7, at_lat7 = at
+    east, north = metres_per_degree(np.array(at_lat7 / 1e7))
     for end in (a, b):
-        if np.hypot((raw.lon7[end] - lon7) * east, (raw.lat7[end] - lat7) * north) < within_m * 1e7:
+        distance_e7 = np.hypot((raw.lon7[end] - lon7) * east, (raw.lat7[end] - lat7) * north)  # in 1e-7 metre
+        if distance_e7 < within_m * 1e7:
             return raw, end
 
     height_a = int(raw.height_cm[a])
     height_b = int(raw.height_cm[b])
-    height = NO_HEIGHT if NO_HEIGHT in {height_a, height_b} else round(height_a + share * (height_b - height_a))
+    has_heights = NO_HEIGHT not in {height_a, height_b}
+    height = round(height_a + share * (height_b - height_a)) if has_heights else NO_HEIGHT
     raw, point = _append_point(raw, (int(lon7), int(lat7)), height)
 
     given_length = int(raw.length_mm[step])
     lengths = raw.length_mm.copy()
-    is_later_way = np.arange(len(raw.start)) > np.searchsorted(raw.start, step, side="right") - 1
+    is_later_way = np.arange(len(raw.start)) > _find_way_of_segment(raw, step)
     # A split step of given length keeps at least 1 mm on each side, for 0 means "straight line".
     first_length = second_length = 0
     if given_length:
@@ -223,12 +246,13 @@ def _insert_point_on_segment(
 
 
 def _append_point(raw: RawWays, at: Point, height: int = NO_HEIGHT) -> tuple[RawWays, int]:
+    lon7, lat7 = at
     point = len(raw.lon7)
     lowest_id = min(0, int(raw.point_id.min(initial=0)))  # added points get negative ids
     raw = replace(
         raw,
-        lon7=np.append(raw.lon7, at[0]),
-        lat7=np.append(raw.lat7, at[1]),
+        lon7=np.append(raw.lon7, lon7),
+        lat7=np.append(raw.lat7, lat7),
         height_cm=np.append(raw.height_cm, height),
         spot=np.append(raw.spot, 0),
         point_id=np.append(raw.point_id, lowest_id - 1),
@@ -241,17 +265,15 @@ def _add_drawn_path(raw: RawWays, edit: Path, reach_m: float) -> tuple[bool, Raw
         return False, raw, "手画的路至少要有两个点"
 
     original_ways = raw
-    joined_points = {}
-    joined_ends = []
+    joined_points = {}  # by position in the drawn path
     is_wall = edit.flags & BARRIERS
     if not is_wall:
         for position in (0, len(edit.points) - 1):
             nearest = _find_nearest_segment(raw, edit.points[position])
             if nearest is not None and nearest.metres <= reach_m:
                 raw, joined_points[position] = _insert_point_on_segment(raw, edit.points[position], nearest)
-                joined_ends.append(position)
 
-    if not joined_ends and not is_wall:
+    if not joined_points and not is_wall:
         return False, original_ways, f"手画的路两头 {reach_m:.0f} 米内都没有路，没有接上"
 
     refs = []
@@ -263,17 +285,19 @@ def _add_drawn_path(raw: RawWays, edit: Path, reach_m: float) -> tuple[bool, Raw
             refs.append(index)
 
     names = raw.names if edit.name in raw.names else (*raw.names, edit.name)
+    lowest_id = min(0, int(raw.way_id.min(initial=0)))  # drawn ways get negative ids
     raw = replace(
         raw,
         refs=np.concatenate([raw.refs, refs]).astype(np.int64),
         length_mm=np.concatenate([raw.length_mm, np.zeros(len(refs), np.int64)]),
         start=np.append(raw.start, raw.start[-1] + len(refs)),
         flags=np.append(raw.flags, edit.flags | int(Way.DRAWN)),
-        way_id=np.append(raw.way_id, min(0, int(raw.way_id.min(initial=0))) - 1),
+        way_id=np.append(raw.way_id, lowest_id - 1),
         name=np.append(raw.name, names.index(edit.name)),
         names=names,
     )
     if is_wall:
         return True, raw, "已画上围墙"
-
-    return True, raw, "手画的路两头都接上了" if len(joined_ends) == 2 else "手画的路只接上了一头"
+    if len(joined_points) == 2:
+        return True, raw, "手画的路两头都接上了"
+    return True, raw, "手画的路只接上了一头"

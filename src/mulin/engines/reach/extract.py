@@ -30,6 +30,9 @@ _FILE_SIGNATURES = (  # the first that fits; those after `opl` are files that pe
     ("page", rb"(?is).*?<html|You requested too many"),
     ("other-map", rb"(?s)(?:\xef\xbb\xbf)?\s*\{|.*?<(?:kml|gpx)|\x00\x00\x27\x0a|SQLite format"),
 )
+_GZIP_SIGNATURE = b"\x1f\x8b"
+_BZIP2_SIGNATURE = b"BZh"
+_XZ_SIGNATURE = b"\xfd7zXZ\x00"
 READABLE_FORMATS = frozenset({"pbf", "o5m", "osm", "opl"})
 _SETTLEMENTS = frozenset({"city", "town", "borough", "suburb", "quarter", "neighbourhood", "village", "hamlet"})
 _DECOMPRESSION_ERRORS = (EOFError, OSError, lzma.LZMAError, zlib.error)
@@ -45,13 +48,15 @@ class Settlement(NamedTuple):
 
 def _open_decompressed_file(file: IO[bytes]) -> IO[bytes] | gzip.GzipFile:
     file.seek(0)
-    head = file.read(6)
+    head = file.read(len(_XZ_SIGNATURE))  # the longest of the three
     file.seek(0)
-    if head.startswith(b"\x1f\x8b"):
+    if head.startswith(_GZIP_SIGNATURE):
         return gzip.GzipFile(fileobj=file, mode="rb")
-    if head.startswith(b"BZh"):
+    if head.startswith(_BZIP2_SIGNATURE):
         return bz2.BZ2File(file)
-    return lzma.LZMAFile(file) if head == b"\xfd7zXZ\x00" else file
+    if head == _XZ_SIGNATURE:
+        return lzma.LZMAFile(file)
+    return file
 
 
 def detect_map_file_format(file: IO[bytes]) -> str:
@@ -75,7 +80,11 @@ def detect_map_file_format(file: IO[bytes]) -> str:
         head = _open_decompressed_file(file).read(HEADER_BYTES)
     except _DECOMPRESSION_ERRORS:
         return "cut"
-    return next((name for name, signature in _FILE_SIGNATURES if re.match(signature, head)), "unknown")
+
+    for name, signature in _FILE_SIGNATURES:
+        if re.match(signature, head):
+            return name
+    return "unknown"
 
 
 def unpack_osm_extract(file: IO[bytes], folder: Path) -> Path:
@@ -122,7 +131,7 @@ def read_town_and_village_names(path: Path) -> list[Settlement]:
     settlements = []
     try:
         for node in osmium.FileProcessor(str(path), osmium.osm.NODE).with_filter(osmium.filter.KeyFilter("place")):
-            names = dict.fromkeys(node.tags.get(key) for key in ("name:zh", "name"))
+            names = dict.fromkeys(node.tags.get(key) for key in ("name:zh", "name"))  # once if they are the same
             is_settlement = node.tags.get("place") in _SETTLEMENTS
             if is_settlement and isinstance(node, osmium.osm.Node) and node.location.valid():
                 settlements += [Settlement(name, node.location.x, node.location.y) for name in names if name]
