@@ -43,18 +43,22 @@ def test_a_plan_takes_no_more_than_is_there(funded):
     funded.record_money("tax", 100_00, "2026-03-01")
     with pytest.raises(Refusal, match=r"结余仅 900\.00 元"):
         create_plan(funded, 900_01, reserve=500_00)
-    assert create_plan(funded, 900_00).shared == 900_00
+
+    payout = create_plan(funded, 900_00)
+    assert payout.shared == 900_00
 
 
 def test_plans_that_wait_hold_their_money_and_dropped_or_paid_ones_do_not(funded):
     create_plan(funded, 100_00, reserve=30_00)
     decide_plan(create_plan(funded, 200_00))
-    payouts.withdraw_payout(payout=create_plan(funded, 50_00), why="不分了", **as_system_on("2026-03-01"))
-    payouts.record_payout_payment(
-        payout=decide_plan(create_plan(funded, 400_00, reserve=10_00)),
-        on=iso("2026-04-16"),
-        **as_system_on("2026-04-16"),
-    )
+
+    dropped_plan = create_plan(funded, 50_00)
+    payouts.withdraw_payout(payout=dropped_plan, why="不分了", **as_system_on("2026-03-01"))
+
+    paid_plan = decide_plan(create_plan(funded, 400_00, reserve=10_00))
+    payouts.record_payout_payment(payout=paid_plan, on=iso("2026-04-16"), **as_system_on("2026-04-16"))
+
+    # 1,000 yuan, less the 100 and 200 that wait and the 390 that were paid out.
     with pytest.raises(Refusal, match=r"结余仅 310\.00 元"):
         payouts.create_payout_plan(
             books=funded.books, title="再分", fen=310_01, pay_on=iso("2026-05-01"), **as_system_on("2026-05-01")
@@ -64,13 +68,17 @@ def test_plans_that_wait_hold_their_money_and_dropped_or_paid_ones_do_not(funded
 def test_the_funds_leave_at_least_a_fen_to_share(funded):
     with pytest.raises(Refusal, match="已无可分配金额"):
         create_plan(funded, 100_00, reserve=60_00, welfare=40_00)
-    assert create_plan(funded, 100_00, reserve=60_00, welfare=39_99).shared == 1
+
+    payout = create_plan(funded, 100_00, reserve=60_00, welfare=39_99)
+    assert payout.shared == 1
 
 
 def test_a_plan_is_paid_today_at_the_earliest(funded):
     with pytest.raises(Refusal, match="不能早于今天"):
         create_plan(funded, 100_00, pay_on="2026-02-28")
-    assert create_plan(funded, 100_00, pay_on="2026-03-01").state == "draft"
+
+    payout = create_plan(funded, 100_00, pay_on="2026-03-01")
+    assert payout.state == "draft"
 
 
 def test_a_plan_needs_a_member_on_its_day(coop):
@@ -81,18 +89,20 @@ def test_a_plan_needs_a_member_on_its_day(coop):
 
 
 def test_the_stakes_on_the_day_of_the_vote_share_and_the_first_entered_wins_a_tie(funded):
+    # The vote is on 1 April, and everybody begins with 100 shares.
     funded.add_member("当天加入", since="2026-04-01")
     funded.add_member("次日加入", since="2026-04-02")
-    for name, last in (("前一天终止", "2026-03-31"), ("当天终止", "2026-04-01")):
-        members.end_membership(
-            stake=funded.add_member(name), on=iso(last), reason="left", why="申请书", **as_system_on("2026-04-10")
-        )
+    for name, last_day in (("前一天终止", "2026-03-31"), ("当天终止", "2026-04-01")):
+        stake = funded.add_member(name)
+        members.end_membership(stake=stake, on=iso(last_day), reason="left", why="申请书", **as_system_on("2026-04-10"))
 
     for name, day in (("前一天改的", "2026-03-31"), ("当天改的", "2026-04-01")):
-        members.change_member_shares(stake=funded.add_member(name), shares=200, why="继承", **as_system_on(day))
+        stake = funded.add_member(name)
+        members.change_member_shares(stake=stake, shares=200, why="继承", **as_system_on(day))
 
     payout = decide_plan(create_plan(funded, 700_02, reserve=70_00, welfare=30_00))
 
+    # 600.02 yuan are left for 600 shares: one yuan a share, and two odd fen.
     assert dict(payout.portions.values_list("stake__name", "fen")) == {
         "荷大": 100_01,
         "当天加入": 100_00,
@@ -113,12 +123,8 @@ def test_the_payment_is_dated_from_the_day_in_force_and_leaves_the_funds_in_the_
     content = board.build_public_accounts_content(funded.books, iso(OPENED), iso("2026-04-20"), iso("2026-04-20"))
     (summary,) = content["payouts"]
 
-    assert (summary["state"], summary["day"], summary["fen"], get_balance(funded)) == (
-        "paid",
-        "2026-04-16",
-        600_00,
-        400_00,
-    )
+    assert (summary["state"], summary["day"], summary["fen"]) == ("paid", "2026-04-16", 600_00)
+    assert get_balance(funded) == 400_00  # 1,000 yuan less the 600 that were paid out
 
     with pytest.raises(Refusal, match="不能重复发放"):
         payouts.record_payout_payment(payout=payout, on=iso("2026-04-20"), **as_system_on("2026-04-20"))
@@ -129,8 +135,11 @@ def test_a_payment_written_by_mistake_returns_to_the_account_each_time(funded):
     for _time in range(2):
         payouts.record_payout_payment(payout=payout, on=iso("2026-04-16"), **as_system_on("2026-04-20"))
         assert get_balance(funded) == 300_00
+
         payouts.withdraw_payout(payout=payout, why="还没有发", **as_system_on("2026-04-21"))
-        assert (payout.state, payout.portions.get().fen, get_balance(funded)) == ("decided", 700_00, 1000_00)
+        assert payout.state == "decided"
+        assert payout.portions.get().fen == 700_00
+        assert get_balance(funded) == 1000_00
 
 
 def test_a_form_sent_twice_plans_and_pays_once(funded):
@@ -147,4 +156,5 @@ def test_a_form_sent_twice_plans_and_pays_once(funded):
     for _press in range(2):
         payouts.record_payout_payment(payout=payout, on=iso("2026-04-16"), key="b", **as_system_on("2026-04-16"))
 
-    assert (funded.books.payouts.count(), get_balance(funded)) == (1, 600_00)
+    assert funded.books.payouts.count() == 1
+    assert get_balance(funded) == 600_00

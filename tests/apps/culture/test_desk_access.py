@@ -17,7 +17,7 @@ from tests.access.views import page_of_row
     occasion=page_of_row("culture:occasion", "activity.thread.number", "order"),
     sign_ups=page_of_row("culture:sign_ups", "activity.thread.number"),
 )
-def test_pages_of_an_activity(town):
+def test_who_may_open_the_pages_of_an_activity(town):
     activity = town.make(Activity, thread=town.make(Thread, public=True), kind="course", group=town.club)
     return {"the club's": town.make(Occasion, activity=activity, order=1, starts_at=NOW, ends_at=NOW + HOUR)}
 
@@ -30,5 +30,5 @@ def test_pages_of_an_activity(town):
     """,
     keep=page_of_row("culture:association_keep", "thread.number"),
 )
-def test_page_of_an_association(town):
+def test_who_may_open_the_page_of_an_association(town):
     return {"the club": town.make(Association, kind="culture", group=town.club, state="filed")}

@@ -24,6 +24,7 @@ def number(world: World) -> str:
 
 
 def try_begin_upload(world: World, number: str, size: int) -> str:
+    """Send the first chunk of an upload, and return the refusal's message, or "" if it is accepted."""
     chunk = {"size": size, "mark": "m", "offset": 0, "data": [b"ID3"]}
     return refusal_of(recording_uploads.receive_upload_chunk, number=number, by=world.worker, now=moment(NOW), **chunk)
 
@@ -31,19 +32,24 @@ def try_begin_upload(world: World, number: str, size: int) -> str:
 def test_an_upload_has_at_most_4_gb_and_needs_thrice_its_size_and_1_gb_free(
     world: World, number: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    disk = SimpleNamespace(free=13 * GB)
+    disk = SimpleNamespace(free=13 * GB)  # an upload of 4 GB needs more than this
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: disk)
 
-    assert try_begin_upload(world, number, 0) == "文件为空。"
-    assert try_begin_upload(world, number, 4 * GB + 1) == "文件不能超过 4 GB，请拆分为多个课时。"
-    assert try_begin_upload(world, number, 4 * GB) == "磁盘空间不足，请联系系统管理员。"
+    for size, expected_refusal in (
+        (0, "文件为空。"),
+        (4 * GB + 1, "文件不能超过 4 GB，请拆分为多个课时。"),
+        (4 * GB, "磁盘空间不足，请联系系统管理员。"),
+    ):
+        refusal = try_begin_upload(world, number, size)
+        assert refusal == expected_refusal
 
     disk.free += 1
-    assert try_begin_upload(world, number, 4 * GB) == ""
+    refusal = try_begin_upload(world, number, size=4 * GB)
+    assert refusal == ""
 
 
 def test_an_unfinished_upload_is_kept_for_seven_days(world: World, number: str) -> None:
-    try_begin_upload(world, number, 9999)
+    try_begin_upload(world, number, size=9999)  # on 1 March at 07:00
     for now, expected_count in (("2027-03-08 07:00", 1), ("2027-03-08 07:01", 0)):
         recording_uploads.sweep_recordings(now=moment(now))
         assert Upload.objects.count() == expected_count

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from django.utils.translation import override
 
 from mulin.apps.culture.rules import formatting
@@ -24,9 +25,12 @@ def test_date_with_year_is_formatted_in_both_languages() -> None:
         assert formatting.format_date_with_year(boundary_values.day("2027-03-02")) == "2 March 2027"
 
 
-def test_durations_are_formatted_as_hours_and_minutes() -> None:
-    expected = {0: "0 小时", 59: "59 分钟", 60: "1 小时", 61: "1 小时 1 分钟", 119: "1 小时 59 分钟", 1500: "25 小时"}
-    assert {minutes: formatting.format_duration(minutes) for minutes in expected} == expected
+@pytest.mark.parametrize(
+    ("minutes", "text"),
+    [(0, "0 小时"), (59, "59 分钟"), (60, "1 小时"), (61, "1 小时 1 分钟"), (119, "1 小时 59 分钟"), (1500, "25 小时")],
+)
+def test_durations_are_formatted_as_hours_and_minutes(minutes: int, text: str) -> None:
+    assert formatting.format_duration(minutes) == text
 
 
 def test_announced_lottery_rules_match_the_applied_ones() -> None:

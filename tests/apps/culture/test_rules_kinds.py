@@ -5,8 +5,8 @@ from __future__ import annotations
 from mulin.apps.culture.rules import kinds, money
 
 
-def test_the_traits_of_the_kinds() -> None:
-    traits = {
+def test_each_trait_belongs_to_its_kinds_of_activity() -> None:
+    kinds_by_trait = {
         "signs_up": "course outing",
         "earns": "course lecture outing festival campaign show stall shift",
         "learning": "course lecture",
@@ -15,7 +15,8 @@ def test_the_traits_of_the_kinds() -> None:
         "takes_room": "course lecture outing festival campaign show stall practice",
     }
 
-    assert {trait: " ".join(kinds.list_kinds_with_trait(trait)) for trait in traits} == traits
+    for trait, expected_kinds in kinds_by_trait.items():
+        assert list(kinds.list_kinds_with_trait(trait)) == expected_kinds.split(), trait
     assert kinds.list_activity_kind_choices()[:2] == [("course", "科普大学课程"), ("lecture", "讲座")]
 
 

@@ -26,12 +26,13 @@ def test_signing_up_ends_at_five_three_days_before_and_lasts_at_least_six_hours(
 
 
 def test_seed_phrase_keeps_only_letters_and_digits() -> None:
-    expected = {
+    phrase_by_typed_text = {
         "活到老， 学到老！２０２６": "活到老学到老2026",
         " ": "远亲不如近邻",
         "Ａ-b": "Ab",
         "好，" * 40: "好" * 40,
     }
-    assert {text: sign_up_period.normalize_lottery_seed_phrase(text) for text in expected} == expected
+    for typed_text, phrase in phrase_by_typed_text.items():
+        assert sign_up_period.normalize_lottery_seed_phrase(typed_text) == phrase
     assert refusal_of(sign_up_period.normalize_lottery_seed_phrase, "好" * 41) == "最多 40 字，当前 41 字。"
     assert refusal_of(sign_up_period.normalize_lottery_seed_phrase, "……") == "抽签用语须包含文字或数字。"

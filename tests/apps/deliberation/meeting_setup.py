@@ -44,7 +44,9 @@ class Evening:
         """Submit a form without JavaScript and return the redirect's target, or the page with the refusal."""
         response = self.keeper.post(f"{self.address}{what}/", form_values)
         assert response.status_code in {302, 422}, response.status_code
-        return response["Location"] if response.status_code == 302 else response.content.decode()
+        if response.status_code == 302:
+            return response["Location"]
+        return response.content.decode()
 
     def post_act(self, what: str, client: Client | None = None, **form_values: Any) -> Any:
         """Post an act as the room page's script does and return the JSON response."""

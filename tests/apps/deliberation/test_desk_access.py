@@ -12,10 +12,10 @@ TO_THE_UNIT = """
 
 
 @access_table(Invitation, TO_THE_UNIT, page=page_of_row("deliberation:invitation", "uuid"))
-def test_page_of_an_invitation(town):
+def test_who_may_open_the_page_of_an_invitation(town):
     return {"the unit's": town.make(Invitation, unit=town.unit)}
 
 
 @access_table(Duty, TO_THE_UNIT, page=page_of_row("deliberation:duty", "uuid"))
-def test_page_of_a_duty(town):
+def test_who_may_open_the_page_of_a_duty(town):
     return {"the unit's": town.make(Duty, owner=town.unit)}

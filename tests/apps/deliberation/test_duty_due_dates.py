@@ -39,8 +39,10 @@ def test_no_duty_falls_due_before_the_posting_ends(story: Story, action_args: di
     keeper = signed_in("gh-worker", "secretary", story.place)
     mistaken_duty = Duty.objects.get(what="立牌子")
 
-    assert keeper.post(f"/desk/resolutions/{story.waiting}/strike/", {"duty": mistaken_duty.uuid}).status_code == 302
+    response = keeper.post(f"/desk/resolutions/{story.waiting}/strike/", {"duty": mistaken_duty.uuid})
+    assert response.status_code == 302
 
+    # A duty that would fall due during the posting is moved to its end.
     actions.add_resolution_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=2), **action_args)
     posted_until = actions.post_resolution(where="北门", **action_args).posted_until
     assert Duty.objects.get(what="立牌子").due_on == posted_until
@@ -63,9 +65,14 @@ def test_due_date_that_passed_before_entry_into_force_is_publicly_postponed(
 
     assert posted_until is not None
 
-    actions.put_resolution_in_force(**action_args | {"now": action_args["now"] + timedelta(days=30)})
+    late_arguments = action_args | {"now": action_args["now"] + timedelta(days=30)}
+    actions.put_resolution_in_force(**late_arguments)
+
+    # The duty whose day has passed keeps the days that it had after the posting.
     due_dates = dict(Commitment.objects.values_list("what", "due_on"))
-    assert due_dates["补漆"] - (today + timedelta(days=30)) == today + timedelta(days=20) - posted_until
+    in_force_on = today + timedelta(days=30)
+    time_after_posting = today + timedelta(days=20) - posted_until
+    assert due_dates["补漆"] == in_force_on + time_after_posting
     assert due_dates["立牌子"] == today + timedelta(days=90)
     assert Client().get(f"/resolutions/{story.waiting}/").text.count("顺延至") == 1
     assert not list_integrity_findings()

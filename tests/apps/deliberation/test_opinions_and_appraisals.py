@@ -11,7 +11,7 @@ def expect_refusal(message: str):
 def give_opinion(rules: Rules, seat_number: int = 1) -> str:
     return rules.apply_act(
         "opinion_given",
-        1,
+        at=1,
         item=1,
         seat=make_seat_id(seat_number),
         side="against",
@@ -22,41 +22,41 @@ def give_opinion(rules: Rules, seat_number: int = 1) -> str:
 def test_each_opinion_is_answered_once_with_a_reason() -> None:
     rules = Rules()
     first_opinion = give_opinion(rules)
-    second_opinion = give_opinion(rules, 2)
+    second_opinion = give_opinion(rules, seat_number=2)
 
-    assert len(rules.room.list_unanswered_opinions(1)) == 2
+    assert len(rules.room.list_unanswered_opinions(item=1)) == 2
 
     for answer, reason, message in (("adopted", "", "请填写理由"), ("maybe", "好", "请选择处理结果")):
         with expect_refusal(message):
-            rules.apply_act("opinion_answered", 2, opinion=first_opinion, answer=answer, reason=reason)
+            rules.apply_act("opinion_answered", at=2, opinion=first_opinion, answer=answer, reason=reason)
 
-    rules.apply_act("opinion_answered", 2, opinion=first_opinion, answer="refused", reason="消防通道不能停车")
+    rules.apply_act("opinion_answered", at=2, opinion=first_opinion, answer="refused", reason="消防通道不能停车")
     with expect_refusal("已答复"):
-        rules.apply_act("opinion_answered", 3, opinion=first_opinion, answer="adopted", reason="行")
-    assert [opinion.text for opinion in rules.room.list_unanswered_opinions(1)] == [
-        rules.room.opinions[second_opinion].text
-    ]
+        rules.apply_act("opinion_answered", at=3, opinion=first_opinion, answer="adopted", reason="行")
+
+    (unanswered_opinion,) = rules.room.list_unanswered_opinions(item=1)
+    assert unanswered_opinion.text == rules.room.opinions[second_opinion].text
 
     with expect_refusal("该意见不存在"):
-        rules.apply_act("opinion_answered", 3, opinion="none", answer="adopted", reason="行")
+        rules.apply_act("opinion_answered", at=3, opinion="none", answer="adopted", reason="行")
 
 
 def appraise_duty(rules: Rules, seat_number: int, duty: str = "d", satisfied: int = 4) -> str:
     facts = {"duty": duty, "number": "GH-2026-000001-0", "heard": True, "solved": True, "satisfied": satisfied}
-    return rules.apply_act("appraised", 1, item=1, seat=make_seat_id(seat_number), **facts)
+    return rules.apply_act("appraised", at=1, item=1, seat=make_seat_id(seat_number), **facts)
 
 
 def test_those_concerned_judge_once_and_never_their_own_work() -> None:
     rules = Rules()
-    appraise_duty(rules, 1)
+    appraise_duty(rules, seat_number=1)
     with expect_refusal("已评议过"):
-        appraise_duty(rules, 1)
+        appraise_duty(rules, seat_number=1)
 
-    appraise_duty(rules, 1, duty="other")
+    appraise_duty(rules, seat_number=1, duty="other")
     for capacity in ("unit", "office", "worker"):
         rules.update_seat(2, capacity=capacity)
         with expect_refusal("不参加评议"):
-            appraise_duty(rules, 2)
+            appraise_duty(rules, seat_number=2)
 
     with expect_refusal("1 至 5"):
-        appraise_duty(rules, 3, satisfied=6)
+        appraise_duty(rules, seat_number=3, satisfied=6)

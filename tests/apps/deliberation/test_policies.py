@@ -24,7 +24,7 @@ PUBLIC = (Speech, Motion, Opinion, Resolution, Series)
         any     secretary office
     """,
 )
-def test_speeches_motions_and_resolutions(town):
+def test_speeches_motions_and_resolutions_are_public(town):
     return {model.__name__: town.make(model) for model in PUBLIC}
 
 
@@ -35,7 +35,7 @@ def test_speeches_motions_and_resolutions(town):
         any     secretary office
     """,
 )
-def test_appraisal(town):
+def test_who_sees_an_appraisal(town):
     return {"appraisal": town.make(Appraisal)}
 
 
@@ -50,7 +50,7 @@ def test_appraisal(town):
         the club's          secretary office
     """,
 )
-def test_duty(town):
+def test_who_sees_and_reports_on_a_duty(town):
     return {
         "the unit's": town.make(Duty, owner=town.unit),
         "the other unit's": town.make(Duty, owner=town.other_unit),
@@ -68,7 +68,7 @@ def test_duty(town):
         any             secretary office
     """,
 )
-def test_objection_to_a_resolution(town):
+def test_who_sees_an_objection_to_a_resolution(town):
     return {
         "the resident's": town.make(ResolutionObjection, person=town.resident),
         "by name only": town.make(ResolutionObjection, name="resident"),

@@ -42,15 +42,18 @@ def test_attendee_appraises_a_delivered_duty_in_the_room(story: Story) -> None:
     room_url = f"/desk/meetings/{number}/room/"
 
     for action, form_values in (("come", {"who": "王桂芳"}), ("open", {})):
-        assert keeper.post(f"{room_url}{action}/", form_values).status_code == 302
+        response = keeper.post(f"{room_url}{action}/", form_values)
+        assert response.status_code == 302
     assert "划车位线" in keeper.get(room_url).content.decode()
 
-    duty = Duty.objects.get(number=story.matter).uuid
-    form_values = {"item": 1, "duty": duty, "who": "1", "heard": "1"}
+    duty = Duty.objects.get(number=story.matter)
+    form_values = {"item": 1, "duty": duty.uuid, "who": "1", "heard": "1"}
     response = keeper.post(f"{room_url}appraise/", form_values)
-    assert (response.status_code, "满意度请选择 1 至 5" in response.content.decode()) == (422, True)
-    assert keeper.post(f"{room_url}appraise/", {**form_values, "satisfied": 2}).status_code == 302
-    assert [(appraisal.heard, appraisal.solved, appraisal.satisfied) for appraisal in Appraisal.objects.all()] == [
-        (True, False, 2)
-    ]
+    assert response.status_code == 422
+    assert "满意度请选择 1 至 5" in response.content.decode()
+
+    response = keeper.post(f"{room_url}appraise/", {**form_values, "satisfied": 2})
+    assert response.status_code == 302
+    appraisal = Appraisal.objects.get()
+    assert (appraisal.heard, appraisal.solved, appraisal.satisfied) == (True, False, 2)
     assert "认为未解决，满意度 2 分" in keeper.get(room_url).content.decode()

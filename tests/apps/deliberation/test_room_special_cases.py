@@ -51,7 +51,9 @@ def test_member_signed_in_by_card_photo_counts_as_a_member():
     seat = Attendance.objects.get()
 
     assert (seat.person, seat.capacity) == (evening.people[0], "member")
-    assert "无法识别照片中的二维码" in evening.submit_form("card", photo=BytesIO(build_jpeg()))
+
+    refusal_page = evening.submit_form("card", photo=BytesIO(build_jpeg()))
+    assert "无法识别照片中的二维码" in refusal_page
 
 
 def test_listed_members_are_signed_in_by_their_buttons():
@@ -66,7 +68,9 @@ def test_listed_members_are_signed_in_by_their_buttons():
         evening.submit_form("come", pick=pick)
     assert list(Attendance.objects.order_by("pk").values_list("name", flat=True)) == list(NAMES)
     assert "人未到" not in evening.get_page()
-    assert "请填写签到人" in evening.submit_form("come")
+
+    refusal_page = evening.submit_form("come")
+    assert "请填写签到人" in refusal_page
 
 
 def test_whoever_comes_for_a_unit_has_no_vote():
@@ -75,8 +79,10 @@ def test_whoever_comes_for_a_unit_has_no_vote():
     seat = Attendance.objects.get(name="郑师傅")
 
     assert (seat.unit, seat.capacity) == (evening.town.property, "unit")
-    assert "<dd><b>6</b></dd>" in evening.get_page()
-    assert "请选择所代表的单位" in evening.submit_form("unit", who="郑师傅")
+    assert "<dd><b>6</b></dd>" in evening.get_page()  # only the six members are counted
+
+    refusal_page = evening.submit_form("unit", who="郑师傅")
+    assert "请选择所代表的单位" in refusal_page
 
 
 def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
@@ -89,17 +95,21 @@ def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
     main_motion = Motion.objects.get()
     evening.submit_form("move", item=1, who="3", text="北门、南门都装道闸", motion=main_motion.uuid)
     assert "表决票" in evening.get_page()
-    ballots_url = f"/meetings/{evening.number}/paper/ballots/"
-    assert evening.keeper.get(ballots_url).content.decode().count("北门、南门都装道闸") == 6, "what is voted on first"
+    ballots = evening.keeper.get(f"/meetings/{evening.number}/paper/ballots/").content.decode()
+    assert ballots.count("北门、南门都装道闸") == 6, "what is voted on first"
 
+    # The amendment passes and becomes the text of the main motion.
     evening.submit_form("second", item=1, who="4")
     evening.submit_form("vote", item=1)
     evening.submit_form("count", item=1, hand_yes=4, hand_no=1)
     main_motion.refresh_from_db()
     assert (main_motion.text, main_motion.state) == ("北门、南门都装道闸", "moved")
 
+    # The main motion: six ballots are refused, because only five may vote.
     evening.submit_form("vote", item=1)
-    assert "5" in evening.submit_form("count", item=1, paper_issued=2, paper_yes=2, secret_issued=4, secret_yes=4)
+    refusal_page = evening.submit_form("count", item=1, paper_issued=2, paper_yes=2, secret_issued=4, secret_yes=4)
+    assert "5" in refusal_page
+
     evening.submit_form(
         "count", item=1, paper_issued=2, paper_yes=1, paper_no=1, secret_issued=3, secret_yes=2, secret_invalid=1
     )
@@ -110,16 +120,18 @@ def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
 
 
 def test_a_meeting_without_a_procedure_is_kept_in_the_same_room():
-    evening = create_evening("")
+    evening = create_evening(procedure="")
     evening.submit_form("come", who=NAMES[0])
     evening.submit_form("come", who="过路的𠮷田", pick="name")
     evening.submit_form("say", item=1, who="1", words="楼道里堆着纸箱", usual="remark")
     evening.submit_form("result", item=1, text="周日一起清")
     evening.submit_form("result", item=2, postponed="1")
 
-    assert "请填写会议纪要" in evening.submit_form("end")
+    refusal_page = evening.submit_form("end")
+    assert "请填写会议纪要" in refusal_page
 
     evening.submit_form("end", summary="周日上午一起清楼道")
+    # The postponed item waits for a second meeting.
     assert [meeting.state for meeting in Meeting.objects.order_by("pk")] == ["held", "wanted"]
 
     page = evening.keeper.get(f"/desk/meetings/{evening.number}/").content.decode()

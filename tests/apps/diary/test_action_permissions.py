@@ -29,17 +29,19 @@ AUTHOR = "author"
         handover.revoke_diary_handover: AUTHOR,
     }
 )
-def test_a_diary(s: Scene) -> None:
+def test_who_may_write_in_and_hand_over_a_diary(s: Scene) -> None:
     place = s.world.gh
-    note = entries.DiaryInput("王阿婆说灯坏了", s.world.gh, s.now, s.now)
+    note = entries.DiaryInput("王阿婆说灯坏了", community=place, heard_at=s.now, written_at=s.now)
     s.do(entries.save_diary_entry, note=note, by=s.worker)
-    s.do(entries.save_note_as_voice, note=entries.DiaryInput("路灯不亮", place, s.now, s.now), by=s.worker)
+    voice_note = entries.DiaryInput("路灯不亮", community=place, heard_at=s.now, written_at=s.now)
+    s.do(entries.save_note_as_voice, note=voice_note, by=s.worker)
 
     s.party("author", s.worker)
     s.party("successor", s.colleague)
     # The author's device sends the same note again.
     s.do(entries.save_diary_entry, note=note, allowed="author and voice.record", by=s.worker)
-    s.do(handover.hand_over_diary, successor=UUID(s.colleague.ref.removeprefix("login:")), by=s.worker)
+    colleagues_uuid = UUID(s.colleague.ref.removeprefix("login:"))
+    s.do(handover.hand_over_diary, successor=colleagues_uuid, by=s.worker)
 
     do = partial(s.do, uuid=note.uuid, by=s.worker)
     do(entries.lock_own_diary_entry)

@@ -6,6 +6,11 @@ from tests.access.tables import access_table
 from tests.access.town import HOUR, NOW, TODAY
 
 
+def list_due_entries(viewer):
+    open_items = entries.select_open_diary_items(viewer)
+    return [due_item.entry for due_item in entries.load_due_diary_items(open_items, today=TODAY)]
+
+
 @access_table(
     DiaryEntry,
     """
@@ -28,11 +33,9 @@ from tests.access.town import HOUR, NOW, TODAY
         any other               NOBODY
     """,
     handed_at=lambda viewer, entry: entries.get_diary_handover_time(viewer, entry.author),
-    due=lambda viewer: [
-        due.entry for due in entries.load_due_diary_items(entries.select_open_diary_items(viewer), today=TODAY)
-    ],
+    due=list_due_entries,
 )
-def test_entry(town):
+def test_who_reads_a_diary_entry(town):
     worker = town.ref("worker")
     handed_at = NOW - 2 * HOUR
     town.make(DiaryHandOver, author=worker, successor=town.ref("other_worker"), at=handed_at)

@@ -26,7 +26,8 @@ def build_recording_form(world: World, audio: bytes, **overrides: str) -> dict[s
 @pytest.mark.parametrize("kept_as", ["audio/wav", pytest.param("audio/mp4", marks=pytest.mark.full)])
 def test_only_the_author_hears_a_note(world: World, kept_as: str) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    (url,) = list_sources(worker.post(NOTE, build_recording_form(world, build_wav()), follow=True).text)
+    entry_page = worker.post(NOTE, build_recording_form(world, build_wav()), follow=True)
+    (url,) = list_sources(entry_page.text)
     run_jobs()
     response = worker.get(url, headers={"Range": "bytes=0-1"})
 
@@ -42,13 +43,14 @@ def test_a_report_takes_the_recording_and_erasing_it_erases_both(world: World) -
     note_uuid = str(uuid4())
 
     for _time in range(2):
-        assert (
-            worker.post(SEND, build_recording_form(world, build_wav(), keep_as="report", uuid=note_uuid)).status_code
-            == 200
-        )
+        form = build_recording_form(world, build_wav(), keep_as="report", uuid=note_uuid)
+        response = worker.post(SEND, form)
+        assert response.status_code == 200
 
     voice = Voice.objects.get()
-    assert (voice.only_aloud, voice.thread.attachments.count(), DiaryRecording.objects.count()) == (True, 1, 1)
+    assert voice.only_aloud is True
+    assert voice.thread.attachments.count() == 1
+    assert DiaryRecording.objects.count() == 1
 
     intake.withdraw_voice(number=voice.thread.number, by=world.worker, now=timezone.now(), forget=True)
     assert not DiaryRecording.objects.exists()
@@ -66,6 +68,10 @@ def test_drawing_a_voice_later_asks_about_the_recording(
 
 
 def test_a_silent_note_is_sent_back(world: World) -> None:
-    response = signed_in("gh-worker", "worker", world.gh).post(SEND, build_recording_form(world, build_wav(loud=0)))
+    worker = signed_in("gh-worker", "worker", world.gh)
+    silence = build_wav(loud=0)
+
+    response = worker.post(SEND, build_recording_form(world, silence))
+
     assert response.status_code == 422
     assert "录音没有声音" in response.json()["error"]

@@ -51,8 +51,8 @@ def nominate_a_resident(s: Scene, poll: Poll) -> None:
         candidates.withdraw_candidate: RUNNER,
     }
 )
-def test_preparing_an_election(s: Scene) -> None:
-    poll = Poll(s.world.committee, "residents", days=25).register(3, hung=None)
+def test_who_may_prepare_an_election(s: Scene) -> None:
+    poll = Poll(s.world.committee, "residents", days=25).register(many=3, hung=None)
     nominate_a_resident(s, poll)
     s.party("voter", poll.people[0])
     do = partial(s.do, number=poll.number, by=s.secretary)
@@ -116,8 +116,8 @@ def test_preparing_an_election(s: Scene) -> None:
         result_objections.annul_election: "election.run and election.oversee but not candidate or candidate's family",
     }
 )
-def test_voting_and_counting(s: Scene) -> None:
-    poll = Poll(s.world.committee, "residents").register(3)
+def test_who_may_run_the_vote_and_the_count(s: Scene) -> None:
+    poll = Poll(s.world.committee, "residents").register(many=3)
     nominate_a_resident(s, poll)
     poll.nominate("王二", "head")
     for name in ("冯三", "刘四", "李五", "陈六", "黄七"):
@@ -127,21 +127,23 @@ def test_voting_and_counting(s: Scene) -> None:
     do = partial(s.do, number=poll.number, by=s.secretary)
     do(ballot_boxes.record_ballots_printed, printed=3)
     do(ballot_boxes.declare_running_vote_void, reason="印错了")
-    poll.print_ballots(3)
+    poll.print_ballots(printed=3)
     do(ballot_boxes.record_ballot_box_custody, box=1, seal="A1", keepers="老周、老严")
     do(ballot_boxes.record_ballot_box_opened, issued=3, spoiled=0, left=0, returned=3, seal="A1")
     do(ballot_boxes.begin_ballot_count, mixed=True)
-    do(counting.create_counting_table, **dict(zip(Seat.Role.values, CREW, strict=True)), declared=True)
+    crew_by_role = dict(zip(Seat.Role.values, CREW, strict=True))
+    do(counting.create_counting_table, **crew_by_role, declared=True)
     poll.seats = {seat.role: seat for seat in Seat.objects.all()}
     do(counting.replace_counting_table_member, seat=poll.seats["caller"].uuid, who="唱票小钱", declared=True)
-    papers = ["-ooooo-"] * 3
+    papers = ["-ooooo-"] * 3  # one mark for each of the seven candidates: "o" in favour, "-" none
     poll.type("first", papers).type("second", papers)
     counting.close_counting_table(seat=poll.seats["scrutineer"], now=s.now)
 
     do(results.announce_vote_result)
     do(result_objections.object_to_result, person=None, text="念错了一张")
     do(result_objections.order_recount, vote=2, reason="有人说念错了")
-    results.announce_vote_result(**poll.count(papers).how)
+    poll.count(papers)
+    results.announce_vote_result(**poll.how)
     do(result_objections.rule_on_result_objection, order=1, upheld=False, reason="重计的票数一样")
     do(results.install_elected_officers, where="公告栏")
     do(results.record_committee_handover, on=s.today)

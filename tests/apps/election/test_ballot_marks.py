@@ -28,9 +28,9 @@ def test_how_many_names_a_field_holds(typed, names):
 def test_equal_readings_give_one_text_whatever_the_order_of_the_names_written_in():
     write_ins = (("member", "Li Ming"), ("head", "王五"), ("member", "Li Ming"))
     assert ballot_marks.serialize_ballot_reading(Reading("ox-", write_ins)) == "ox-\nhead 王五\nmember Li Ming"
-    assert ballot_marks.parse_ballot_reading("ox-\nhead 王五\nmember Li Ming", str.upper) == Reading(
-        "ox-", (("head", "王五"), ("member", "LI MING"))
-    )
+
+    parsed = ballot_marks.parse_ballot_reading("ox-\nhead 王五\nmember Li Ming", key_of=str.upper)
+    assert parsed == Reading("ox-", (("head", "王五"), ("member", "LI MING")))
 
 
 def test_a_void_ballot_keeps_no_marks():

@@ -33,7 +33,8 @@ def appoint_member(body: Group, name: str = "", **fields: Any) -> Office:
 
 
 def appoint_supervisor(place: Place) -> Office:
-    return appoint_member(make_group(place, f"{place.code}:supervisors", "supervisors", "居务监督委员会"), "严监督")
+    supervisors = make_group(place, f"{place.code}:supervisors", "supervisors", "居务监督委员会")
+    return appoint_member(supervisors, "严监督")
 
 
 class Sitting:
@@ -69,7 +70,8 @@ class Sitting:
             for roll_line in self.row.roll.order_by("pk")
         ]
         if chair:
-            actions.record_meeting_chair(seat=actions.sign_in_attendee(office=chair, **self.how).uuid, **self.how)
+            chairs_seat = actions.sign_in_attendee(office=chair, **self.how)
+            actions.record_meeting_chair(seat=chairs_seat.uuid, **self.how)
         actions.open_meeting_sitting(**self.how)
         return self
 
@@ -80,7 +82,8 @@ class Sitting:
 
     def resolve(self) -> str:
         motion = self.move().uuid
-        floor.record_vote_count(motion=motion, counts=[ChannelCount("hand", len(self.seats), 0, 0)], **self.how)
+        all_in_favour = ChannelCount("hand", yes=len(self.seats), no=0, abstain=0)
+        floor.record_vote_count(motion=motion, counts=[all_in_favour], **self.how)
         return floor.create_resolution(motion=motion, **self.how).thread.number
 
     def close(self) -> None:

@@ -25,7 +25,7 @@ SIGNER = "voice.record or signer"
         demands.convene_demanded_meeting: "meeting.call",
     }
 )
-def test_demanding_a_meeting(s: Scene) -> None:
+def test_who_may_demand_a_meeting(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     wang = s.world.wang
     li = s.world.li
@@ -54,22 +54,22 @@ def test_demanding_a_meeting(s: Scene) -> None:
         appraisals.record_committee_ratings: "meeting.call but not rated",
     }
 )
-def test_mandates_and_ratings(s: Scene) -> None:
+def test_who_may_record_mandates_and_ratings(s: Scene) -> None:
     do = partial(s.do, by=s.secretary)
     place = s.world.gh
     subject = next(iter(mandates.list_topics_assembly_may_delegate(place.kind)))
     term = {"starts_on": s.today, "ends_on": s.today}
     mandate = do(mandates.record_mandate, place=place, subjects=[subject], record="居民会议记录", **term)
     do(mandates.end_mandate, number=mandate.thread.number, reason="收回")
-    planned_meeting = meetings.create_meeting(
-        procedure="delegates", title="年会", place=place, **s.system
-    ).thread.number
-    meetings.add_agenda_item(number=planned_meeting, title="一年的事", **s.system)
-    do(mandates.set_agenda_item_topic_category, number=planned_meeting, order=1, subject=subject)
+
+    planned_meeting = meetings.create_meeting(procedure="delegates", title="年会", place=place, **s.system)
+    meeting_number = planned_meeting.thread.number
+    meetings.add_agenda_item(number=meeting_number, title="一年的事", **s.system)
+    do(mandates.set_agenda_item_topic_category, number=meeting_number, order=1, subject=subject)
 
     appoint_to_office(group=s.world.committee, title="主任", person=s.world.li, starts_on=date(2024, 1, 1), **s.system)
     s.party("rated", s.world.li)
     chair = appoint_supervisor(place)
-    sitting = Sitting(place, "yearly_appraisal", "representative", 5, s.wait(days=16)).open(chair)
-    votes = dict.fromkeys(sitting.row.roll.filter(capacity="committee"), (3, 0, 0))
+    sitting = Sitting(place, "yearly_appraisal", "representative", listed=5, start=s.wait(days=16)).open(chair)
+    votes = dict.fromkeys(sitting.row.roll.filter(capacity="committee"), (3, 0, 0))  # fit, fair, unfit
     do(appraisals.record_committee_ratings, number=sitting.number, votes=votes)

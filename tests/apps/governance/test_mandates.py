@@ -28,7 +28,7 @@ def record_party_discussion(sitting):
 
 
 def test_a_mandate_has_to_cover_subject_place_and_day(town):
-    sitting = record_party_discussion(Sitting(town.gh, "delegates", "representative", 4).open())
+    sitting = record_party_discussion(Sitting(town.gh, "delegates", "representative", listed=4).open())
     record_mandate(town.gh, subjects=["report"])
     record_mandate(town.yx)
     record_mandate(town.gh, starts_on=TODAY - DAY, ends_on=TODAY - DAY)
@@ -42,13 +42,13 @@ def test_a_mandate_has_to_cover_subject_place_and_day(town):
 
 
 def test_a_mandate_ends_with_its_resolution(town):
-    assembly = Sitting(town.gh, "assembly", "resident", 2).open()
+    assembly = Sitting(town.gh, "assembly", "resident", listed=2).open()
     with pytest.raises(Refusal, match="党组织"):
         assembly.move()
 
     resolution = record_party_discussion(assembly).resolve()
     record_mandate(town.gh, record=resolution)
-    sitting = record_party_discussion(Sitting(town.gh, "delegates", "representative", 4).open())
+    sitting = record_party_discussion(Sitting(town.gh, "delegates", "representative", listed=4).open())
     floor.revoke_resolution(number=resolution, reason="数错了", **ACTING)
     with pytest.raises(Refusal, match="授权"):
         sitting.move()
@@ -63,13 +63,18 @@ def test_impossible_mandates_of_a_village_are_refused(town, overrides):
 
 
 def test_the_meetings_page_leads_to_what_is_missing(town):
-    manage_url = f"/desk/meetings/{Sitting(town.gh, 'assembly', 'resident', 2).number}/"
+    assembly = Sitting(town.gh, "assembly", "resident", listed=2)
+    manage_url = f"/desk/meetings/{assembly.number}/"
     secretary = sign_in_with_role("secretary", town.gh)
     address = f"{manage_url}items/1/subject/"
 
     assert address in secretary.get(manage_url).text
-    assert secretary.post(address, {"subject": "charter", "party_record": "支委会"}).status_code == 422
-    assert secretary.post(address, {"subject": "everyday"}).status_code == 302
+
+    response = secretary.post(address, {"subject": "charter", "party_record": "支委会"})
+    assert response.status_code == 422
+
+    response = secretary.post(address, {"subject": "everyday"})
+    assert response.status_code == 302
     assert "请登记研究日期" not in secretary.get(manage_url).text
 
 
@@ -77,7 +82,7 @@ def test_a_mandate_is_given_today_at_the_latest_and_covers_no_earlier_meeting(to
     with pytest.raises(Refusal, match="不能晚于今天"):
         record_mandate(town.gh, starts_on=TODAY + DAY, ends_on=TODAY + DAY)
 
-    sitting = Sitting(town.gh, "delegates", "representative", 4, later(days=-1)).open()
+    sitting = Sitting(town.gh, "delegates", "representative", listed=4, start=later(days=-1)).open()
     mandates.set_agenda_item_topic_category(
         order=1, subject="everybody", party_on=TODAY - DAY, party_record="支委会记录", **sitting.how
     )
@@ -87,5 +92,6 @@ def test_a_mandate_is_given_today_at_the_latest_and_covers_no_earlier_meeting(to
         sitting.move()
 
     record_mandate(town.gh, starts_on=TODAY - DAY)
+    motion = sitting.move()
 
-    assert sitting.move().state == "closed"
+    assert motion.state == "closed"

@@ -15,7 +15,7 @@ PUBLIC = (Demand, Mandate, Review, Rating)
         any     NOBODY
     """,
 )
-def test_demands_mandates_and_appraisals(town):
+def test_demands_mandates_and_appraisals_are_public(town):
     return {model.__name__: town.make(model) for model in PUBLIC}
 
 
@@ -28,7 +28,7 @@ def test_demands_mandates_and_appraisals(town):
         of somebody erased  STAFF
     """,
 )
-def test_signature(town):
+def test_who_sees_a_signature(town):
     return {
         "the resident's": town.make(Signature, person=town.resident),
         "hers, signed there": town.make(Signature, person=town.resident, demand=town.make(Demand, place=town.there)),

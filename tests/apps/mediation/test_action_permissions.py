@@ -28,10 +28,10 @@ OUTSIDER = "matter.open but not first party or second party or family"
         actions.end_mediation: OUTSIDER,
     }
 )
-def test_a_case(s: Scene) -> None:
+def test_who_may_act_on_a_mediation_case(s: Scene) -> None:
     wang = s.world.wang
     li = s.world.li
-    everybody = [1, 2, 3]
+    everybody = [1, 2, 3]  # the parties' numbers in the case
     s.party("first party", wang)
     s.party("second party", li)
     s.party("family", s.person("王小芳", s.world.door))
@@ -42,7 +42,7 @@ def test_a_case(s: Scene) -> None:
     do(actions.add_mediation_party, who="楼下的租客")
     do(actions.change_mediator, mediator="老严")
     do(actions.record_party_consent, party=1, answer="public")
-    for party in everybody[1:]:
+    for party in (2, 3):
         actions.record_party_consent(number=number, party=party, answer="public", by=s.worker, now=s.now)
 
     do(actions.open_public_mediation_meeting, by=s.secretary)
@@ -52,4 +52,6 @@ def test_a_case(s: Scene) -> None:
     do(actions.record_agreement_delivery, parties=everybody)
     do(actions.record_court_application, parties=everybody, on=s.today)
     do(actions.record_agreement_follow_up, kept=True, text="修好了")
-    do(actions.end_mediation, number=actions.open_mediation_case(**dispute, now=s.now).thread.number, text="不调了")
+
+    second_case = actions.open_mediation_case(**dispute, now=s.now)
+    do(actions.end_mediation, number=second_case.thread.number, text="不调了")

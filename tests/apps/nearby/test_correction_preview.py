@@ -24,41 +24,60 @@ def worker() -> Client:
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def post_mark(client: Client, kind: str, *spot: int, seen: str = "no", **extra_fields: str):
-    points = format_map_points([tuple(street_map.build_point(*spot).values())])
+def format_spot(east: int, north: int) -> str:
+    """Format the point that lies so many metres from the town's corner."""
+    point = street_map.build_point(east, north)
+    return format_map_points([(point["lon_e7"], point["lat_e7"])])
+
+
+def post_mark(client: Client, kind: str, *, east: int, north: int = 0, seen: str = "no", **extra_fields: str):
+    points = format_spot(east, north)
     form_values = {"community": "GH", "source": "去看过", "points": points, "seen": seen, **extra_fields}
     return client.post(reverse("nearby:mark", args=[kind]), form_values)
 
 
 def get_preview_changes(response) -> dict[str, tuple[int, int]]:
+    """Return, by need, how many people are out of its reach before and after the mark."""
     return {old.need.code: (old.people, new.people) for old, new in response.context["preview"].changes}
 
 
 def test_works_beyond_the_crossing_take_nothing_away(worker: Client) -> None:
-    response = post_mark(worker, "closed", 2000)
+    response = post_mark(worker, "closed", east=2000)
 
     assert get_preview_changes(response) == {}
     assert "桂花路将有 2408 米无法通行" in response.text
     assert not WayEdit.objects.exists()
-    assert post_mark(worker, "closed", 2000, seen=response.context["seen"]).status_code == 302
+
+    confirmed_response = post_mark(worker, "closed", east=2000, seen=response.context["seen"])
+    assert confirmed_response.status_code == 302
     assert WayEdit.objects.get().kind == "closed"
 
 
 def test_a_point_moved_after_the_preview_is_previewed_again(worker: Client) -> None:
-    preview_token = post_mark(worker, "closed", 2000).context["seen"]
-    assert get_preview_changes(post_mark(worker, "closed", 600, 20, seen=preview_token)) == {"pharmacy": (0, 2)}
+    preview_token = post_mark(worker, "closed", east=2000).context["seen"]
+
+    response = post_mark(worker, "closed", east=600, north=20, seen=preview_token)
+
+    assert get_preview_changes(response) == {"pharmacy": (0, 2)}
     assert not WayEdit.objects.exists()
 
 
 def test_a_gate_is_tried_while_shut_and_a_ramp_with_a_wheelchair(worker: Client) -> None:
-    assert get_preview_changes(post_mark(worker, "gate", 550)) == {}
-    assert get_preview_changes(post_mark(worker, "gate", 550, hours="每天 6点到18点")) == {"pharmacy": (0, 2)}
-    assert get_preview_changes(post_mark(worker, "ramp", 600, 20)) == {"pharmacy": (2, 0)}
+    open_gate = post_mark(worker, "gate", east=550)
+    gate_with_hours = post_mark(worker, "gate", east=550, hours="每天 6点到18点")
+    ramp = post_mark(worker, "ramp", east=600, north=20)
+
+    assert get_preview_changes(open_gate) == {}
+    assert get_preview_changes(gate_with_hours) == {"pharmacy": (0, 2)}
+    assert get_preview_changes(ramp) == {"pharmacy": (2, 0)}
 
 
 def test_a_mark_far_from_any_way_is_refused(worker: Client) -> None:
-    response = post_mark(worker, "closed", 2000, 500)
-    assert (response.status_code, "离道路太远" in response.text, "去看过" in response.text) == (422, True, True)
+    response = post_mark(worker, "closed", east=2000, north=500)
+
+    assert response.status_code == 422
+    assert "离道路太远" in response.text
+    assert "去看过" in response.text
 
 
 def test_a_point_can_be_given_by_door_number(worker: Client) -> None:
@@ -85,8 +104,8 @@ def test_enter_on_the_map_puts_no_point_into_its_corner(worker: Client) -> None:
 
 
 def test_a_raised_or_circled_digit_is_no_width_of_the_map(worker: Client) -> None:
-    query = {"at": format_map_points([tuple(street_map.build_point(0, 0).values())])}
-    status_codes = [
-        worker.get(reverse("nearby:map"), {**query, "half": half}).status_code for half in ("200", "²", "①")
-    ]
-    assert status_codes == [200, 404, 404]
+    at = format_spot(east=0, north=0)
+
+    for half, expected_status in (("200", 200), ("²", 404), ("①", 404)):
+        response = worker.get(reverse("nearby:map"), {"at": at, "half": half})
+        assert response.status_code == expected_status

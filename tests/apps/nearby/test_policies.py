@@ -16,7 +16,7 @@ from tests.access.tables import access_table
         any     STAFF
     """,
 )
-def test_home_service(town):
+def test_who_sees_and_changes_a_home_service(town):
     return {"service": town.make(HomeService)}
 
 
@@ -27,7 +27,7 @@ def test_home_service(town):
         any     STAFF
     """,
 )
-def test_what_a_resident_noticed(town):
+def test_only_staff_see_what_a_resident_noticed(town):
     return {"report": town.make(Report)}
 
 
@@ -38,7 +38,7 @@ def test_what_a_resident_noticed(town):
         any     office steward
     """,
 )
-def test_map_file(town):
+def test_who_sees_a_map_file(town):
     return {"file": town.make(MapFile, place_path=town.here.parent.path)}
 
 
@@ -54,7 +54,7 @@ def test_map_file(town):
         any         secretary office
     """,
 )
-def test_study(town):
+def test_who_sees_changes_and_shows_a_study(town):
     return {
         "shown": town.make(Study, thread=town.make(Thread, public=True)),
         "not shown": town.make(Study, thread=town.make(Thread, public=False)),
@@ -69,5 +69,5 @@ def test_study(town):
     """,
     buildings_without_a_point=map_quality.list_buildings_without_coordinates,
 )
-def test_gaps_of_the_map(town):
+def test_only_staff_see_the_gaps_of_the_map(town):
     return {"building": town.building}

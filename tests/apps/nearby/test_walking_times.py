@@ -55,16 +55,14 @@ def test_only_what_is_open_counts_when_asked(home: Place) -> None:
 
 def test_route_is_described_step_by_step_with_its_obstacle(home: Place) -> None:
     number = get_walking_map().number[home.path]
-    way = walking_times.find_route_to_nearest_facility(
-        walking_times.compute_walking_times(get_walking_map(), "old"), number, "pharmacy"
-    )
+    old_persons_times = walking_times.compute_walking_times(get_walking_map(), "old")
+    way = walking_times.find_route_to_nearest_facility(old_persons_times, number, "pharmacy")
 
     assert way
     assert describe_route_steps(way.route.legs) == ["沿桂花路走 100 米", "左转，走台阶 40 米", "右转，沿台上弄走 20 米"]
 
-    wheelchair_way = walking_times.find_route_to_nearest_facility(
-        walking_times.compute_walking_times(get_walking_map(), "wheelchair"), number, "pharmacy"
-    )
+    wheelchair_times = walking_times.compute_walking_times(get_walking_map(), "wheelchair")
+    wheelchair_way = walking_times.find_route_to_nearest_facility(wheelchair_times, number, "pharmacy")
     assert wheelchair_way
     assert wheelchair_way.facility is None
     assert "有台阶，没有坡道" in wheelchair_way.route.sentence
@@ -82,4 +80,6 @@ def test_building_page_sends_no_query_per_row(client: Client, home: Place) -> No
 def test_a_house_is_found_by_its_number(client: Client, home: Place) -> None:
     response = client.get(reverse("nearby:where"), {"community": "GH", "door": "3幢201"})
     assert response["Location"] == reverse("nearby:building", args=[home.uuid])
-    assert "未找到 77 幢" in client.get(reverse("nearby:where"), {"community": "GH", "door": "77"}).content.decode()
+
+    response = client.get(reverse("nearby:where"), {"community": "GH", "door": "77"})
+    assert "未找到 77 幢" in response.content.decode()
