@@ -26,7 +26,7 @@ from tests.access.tables import access_table
         everywhere, by the former worker    office
     """,
 )
-def test_import(town):
+def test_who_sees_and_undoes_an_import(town):
     return {
         **{kind: town.make(Import, kind=kind, by="system") for kind in IMPORT_TYPES},
         "everywhere, by the worker": town.make(Import, kind="people", place_path="BG/", by=town.ref("worker")),
