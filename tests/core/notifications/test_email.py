@@ -32,7 +32,7 @@ class Session(StreamRequestHandler):
             verb = line[:4].upper()
             if verb == b"DATA":
                 self.wfile.write(b"354 go on\r\n")
-                data = b"".join(iter(self.rfile.readline, b".\r\n"))
+                data = b"".join(iter(self.rfile.readline, b".\r\n"))  # a lone dot ends the mail
                 self.server.mails.append(message_from_bytes(data, policy=policy.default))
 
             answers = {b"RCPT": self.server.recipient_answer, b"QUIT": b"221 bye"}
@@ -49,7 +49,7 @@ def server(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[MailServe
         settings.EMAIL_HOST, settings.EMAIL_PORT = mail_server.server_address
         settings.EMAIL_USE_SSL = False
 
-        Thread(target=mail_server.serve_forever, args=(0.01,), daemon=True).start()
+        Thread(target=mail_server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
         yield mail_server
         mail_server.shutdown()
 
@@ -60,6 +60,7 @@ def world(db: None) -> World:
 
 
 def send_note_by_email(world: World, text: str, address: str = "wang@example.org") -> tuple[str, str]:
+    """Queue and deliver a note to Wang; return the way and the outcome that her notification then has."""
     actions.set_notification_preference(
         person=world.wang, way=Channel.EMAIL, address=address, pace=Pace.ONCE, by=world.worker, now=at(9)
     )
@@ -71,8 +72,9 @@ def send_note_by_email(world: World, text: str, address: str = "wang@example.org
 def test_the_whole_text_arrives_with_its_link(world: World, server: MailServer) -> None:
     text = "请不要坐电梯。" * 100
 
-    assert send_note_by_email(world, text) == (Channel.EMAIL, "sent")
+    way, outcome = send_note_by_email(world, text)
 
+    assert (way, outcome) == (Channel.EMAIL, "sent")
     (mail,) = server.mails
     assert (mail["To"], mail["From"], mail["Subject"]) == (
         "wang@example.org",
@@ -83,16 +85,23 @@ def test_the_whole_text_arrives_with_its_link(world: World, server: MailServer) 
     assert "http://127.0.0.1:8000/me/told/message/?t=" in mail.get_content()
 
 
-@pytest.mark.parametrize(("answer", "way"), [(b"550 no such user", Channel.CALL), (b"451 try later", Channel.EMAIL)])
+@pytest.mark.parametrize(
+    ("answer", "expected_way"), [(b"550 no such user", Channel.CALL), (b"451 try later", Channel.EMAIL)]
+)
 def test_refused_mail_falls_back_to_a_call_or_is_retried(
-    world: World, server: MailServer, answer: bytes, way: str
+    world: World, server: MailServer, answer: bytes, expected_way: str
 ) -> None:
     server.recipient_answer = answer
-    assert send_note_by_email(world, "书到了") == (way, "")
+
+    way, outcome = send_note_by_email(world, "书到了")
+
+    assert (way, outcome) == (expected_way, "")
 
 
 def test_invalid_address_falls_back_to_a_call(world: World, server: MailServer) -> None:
-    assert send_note_by_email(world, "书到了", "wang1950") == (Channel.CALL, "")
+    way, outcome = send_note_by_email(world, "书到了", address="wang1950")
+
+    assert (way, outcome) == (Channel.CALL, "")
     assert server.mails == []
 
 
@@ -100,4 +109,7 @@ def test_invalid_address_falls_back_to_a_call(world: World, server: MailServer) 
 @pytest.mark.parametrize(("name", "value"), [("FROM", ""), ("PORT", "smtp"), ("SECURITY", "yes")])
 def test_a_wrong_setting_is_named(settings: Any, name: str, value: str) -> None:
     settings.MULIN_GATEWAYS[f"MULIN_EMAIL_{name}"] = value
-    assert f"MULIN_EMAIL_{name}" in backends.find_gateway_setting_error(Channel.EMAIL)[1]
+
+    _chinese, english = backends.find_gateway_setting_error(Channel.EMAIL)
+
+    assert f"MULIN_EMAIL_{name}" in english

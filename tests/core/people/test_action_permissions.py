@@ -64,6 +64,7 @@ def test_who_may_change_resident_records(s: Scene) -> None:
     do(actions.update_person, person=wang, name="王桂芳", phone="00000001002")
     do(actions.move_person, person=wang, to=s.world.gh)
 
+    # Her departure ends this delegation, which leaves a vacancy to close.
     do(
         actions.create_delegation,
         principal=s.world.li,
@@ -127,16 +128,18 @@ def test_who_may_handle_consents_and_data_requests(s: Scene) -> None:
 
     create_request = partial(do, actions.create_data_request, person=wang, proof="card")
     kind = DataRequest.Kind
-    do(
-        actions.grant_copy_request,
-        request=create_request(kind=kind.COPY, proof="known", allowed="people.edit but not herself"),
-    )
-    do(
-        actions.grant_correction_request,
-        request=create_request(kind=kind.CORRECTION, wrong=actions.Correction("other", "旧的", "新的")),
-    )
-    do(actions.refuse_data_request, request=create_request(kind=kind.ERASURE), reason="还有事没办完")
-    do(actions.grant_erasure_request, request=create_request(kind=kind.ERASURE), by=s.secretary)
+
+    copy_request = create_request(kind=kind.COPY, proof="known", allowed="people.edit but not herself")
+    do(actions.grant_copy_request, request=copy_request)
+
+    correction_request = create_request(kind=kind.CORRECTION, wrong=actions.Correction("other", "旧的", "新的"))
+    do(actions.grant_correction_request, request=correction_request)
+
+    refused_request = create_request(kind=kind.ERASURE)
+    do(actions.refuse_data_request, request=refused_request, reason="还有事没办完")
+
+    erasure_request = create_request(kind=kind.ERASURE)
+    do(actions.grant_erasure_request, request=erasure_request, by=s.secretary)
 
 
 KEEPER = "people.sensitive"

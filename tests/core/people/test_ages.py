@@ -13,11 +13,11 @@ from mulin.core.people.models import Person
 from tests import world as worlds
 
 
-def build_person_born(day):
+def build_person_born(birth):
     """Somebody with a birth date, or with only a year."""
-    if isinstance(day, int):
-        return Person(name="小沈", birth_year=day)
-    return Person(name="小沈", birth_year=day.year, birth_date=day)
+    if isinstance(birth, int):
+        return Person(name="小沈", birth_year=birth)
+    return Person(name="小沈", birth_year=birth.year, birth_date=birth)
 
 
 @pytest.mark.django_db
@@ -29,7 +29,7 @@ def build_person_born(day):
         (date(2008, 2, 29), date(2026, 2, 28), 17, False),
         (date(2008, 2, 29), date(2026, 3, 1), 18, True),
         (date(2010, 2, 28), date(2028, 2, 29), 18, True),
-        (2008, date(2026, 6, 30), 18, None),
+        (2008, date(2026, 6, 30), 18, None),  # None: not known, as the birthday may still lie ahead
         (2008, date(2026, 12, 31), 18, True),
         (2009, date(2026, 12, 31), 17, False),
     ],
@@ -40,7 +40,8 @@ def test_python_and_sql_agree(birth, day, age, adult):
     queryset = Person.objects.filter(pk=world.wang.pk)
     queryset.update(birth_year=person.birth_year, birth_date=person.birth_date)
 
-    assert (ages.compute_age(person, day), ages.has_reached_age(person, 18, day)) == (age, adult)
+    assert ages.compute_age(person, day) == age
+    assert ages.has_reached_age(person, 18, day) == adult
     assert queryset.annotate(age=ages.build_age_column(day)).get().age == age
     assert queryset.filter(ages.build_min_age_filter(18, day)).exists() is (adult is True)
     assert queryset.filter(ages.build_under_age_filter(18, day)).exists() is (adult is False)
@@ -49,12 +50,18 @@ def test_python_and_sql_agree(birth, day, age, adult):
 
 def test_a_voter_with_a_birth_date_is_not_asked_about_her_birthday():
     day = date(2026, 6, 30)
-    assert voters.describe_voter_ineligibility(build_person_born(date(2008, 6, 30)), day, of_age=False) == ""
-    assert "未满 18 周岁" in voters.describe_voter_ineligibility(build_person_born(date(2008, 7, 1)), day, of_age=True)
-    assert "请核实" in voters.describe_voter_ineligibility(build_person_born(2008), day, of_age=False)
-    assert "未满 18 周岁" in eligibility.describe_ineligibility_for_office(build_person_born(date(2008, 7, 1)), day)
+    turns_18_today = build_person_born(date(2008, 6, 30))
+    turns_18_tomorrow = build_person_born(date(2008, 7, 1))
+    turns_18_this_year = build_person_born(2008)
+
+    assert voters.describe_voter_ineligibility(turns_18_today, day, of_age=False) == ""
+    assert "未满 18 周岁" in voters.describe_voter_ineligibility(turns_18_tomorrow, day, of_age=True)
+    assert "请核实" in voters.describe_voter_ineligibility(turns_18_this_year, day, of_age=False)
+    assert "未满 18 周岁" in eligibility.describe_ineligibility_for_office(turns_18_tomorrow, day)
 
 
 def test_a_child_is_one_until_her_fourteenth_birthday():
     birthday = date(2012, 6, 30)
-    assert [may_be_under_14(2012, date(2026, 6, day), birthday) for day in (29, 30)] == [True, False]
+
+    assert may_be_under_14(birthday.year, date(2026, 6, 29), birthday) is True
+    assert may_be_under_14(birthday.year, date(2026, 6, 30), birthday) is False

@@ -41,14 +41,20 @@ def test_the_number_is_one_press_from_her_page_and_the_look_is_logged(town, wang
 
 @pytest.mark.parametrize(("role", "where"), [("worker", "yx"), ("steward", "street"), ("callback", "gh")])
 def test_only_editors_of_the_record_may_see_the_number(town, wang, role, where):
-    assert sign_in_with_role(role, getattr(town, where)).post(f"/desk/people/{wang.uuid}/call/").status_code == 404
+    client = sign_in_with_role(role, getattr(town, where))
+
+    response = client.post(f"/desk/people/{wang.uuid}/call/")
+
+    assert response.status_code == 404
     assert list_phone_accesses() == []
 
 
 def test_somebody_who_withdrew_her_consent_is_not_rung(town, wang):
     actions.record_consent(person=wang, purpose="contact", wording="可以打电话", by=SYSTEM, now=NOW)
     actions.withdraw_consent(person=wang, purpose="contact", by=SYSTEM, now=later(hours=1))
-    page = sign_in_with_role("worker", town.gh).post(f"/desk/people/{wang.uuid}/call/", follow=True).content.decode()
+    worker = sign_in_with_role("worker", town.gh)
+
+    page = worker.post(f"/desk/people/{wang.uuid}/call/", follow=True).content.decode()
 
     assert "王桂芳已撤回电话联系授权" in page
     assert "tel:138" not in page
@@ -57,11 +63,17 @@ def test_somebody_who_withdrew_her_consent_is_not_rung(town, wang):
 
 def test_without_a_number_the_page_says_so(town):
     li = actions.add_person(name="李明", place=town.door, by=SYSTEM, now=NOW)
-    page = sign_in_with_role("worker", town.gh).post(f"/desk/people/{li.uuid}/call/", follow=True).content.decode()
+    worker = sign_in_with_role("worker", town.gh)
+
+    page = worker.post(f"/desk/people/{li.uuid}/call/", follow=True).content.decode()
+
     assert "李明未登记电话" in page
 
 
 @pytest.mark.parametrize(("back", "kept"), [("/desk/people/?q=3", True), ("//example.org/", False)])
 def test_back_link_stays_on_this_site(town, wang, back, kept):
-    page = sign_in_with_role("worker", town.gh).post(f"/desk/people/{wang.uuid}/call/", {"back": back}).content.decode()
+    worker = sign_in_with_role("worker", town.gh)
+
+    page = worker.post(f"/desk/people/{wang.uuid}/call/", {"back": back}).content.decode()
+
     assert (f'href="{back}"' in page) is kept

@@ -39,9 +39,14 @@ def test_consent_is_recorded_once_and_kept_after_withdrawal(town, wang):
 
     consent = record_photo_consent(wang, town.worker)
     assert (consent.wording, consent.recorded_by, consent.given_at) == (SENTENCE, town.worker.ref, NOW)
-    assert record_photo_consent(wang, town.worker) == consent  # pressed twice
+
+    repeated_consent = record_photo_consent(wang, town.worker)
+    assert repeated_consent == consent
     assert has_consented(wang, "photo", now=NOW)
-    assert withdraw_consent(person=wang, purpose="photo", by=Viewer(person=str(wang.uuid)), now=later(days=1)) == 1
+
+    herself = Viewer(person=str(wang.uuid))
+    withdrawn_count = withdraw_consent(person=wang, purpose="photo", by=herself, now=later(days=1))
+    assert withdrawn_count == 1
     assert not has_consented(wang, "photo", now=later(days=1))
     assert Consent.objects.count() == 1  # what was agreed to stays readable
 
@@ -50,7 +55,9 @@ def test_only_one_subject_is_withdrawn(town, wang):
     record_photo_consent(wang, town.worker, subject="GH-2026-000001-1")
     record_photo_consent(wang, town.worker)
 
-    assert withdraw_consent(person=wang, purpose="photo", subject="", by=town.worker, now=NOW) == 1
+    withdrawn_count = withdraw_consent(person=wang, purpose="photo", subject="", by=town.worker, now=NOW)
+
+    assert withdrawn_count == 1
     assert has_consented(wang, "photo", subject="GH-2026-000001-1", now=NOW)
 
 
@@ -66,13 +73,12 @@ def test_strangers_can_neither_record_nor_withdraw_a_consent(town, wang):
     "wrong", [{"purpose": "party"}, {"wording": " "}, {"wording": "长" * 301}, {"subject": "长" * 41}]
 )
 def test_invalid_consent_is_refused(town, wang, wrong):
+    valid_fields = {"person": wang, "purpose": "photo", "wording": SENTENCE}
     with pytest.raises(Refusal):
-        record_consent(
-            **{"person": wang, "purpose": "photo", "wording": SENTENCE, "by": town.worker, "now": NOW, **wrong}
-        )
+        record_consent(**(valid_fields | wrong), by=town.worker, now=NOW)
 
 
-def test_a_childs_guardian_agrees(town, wang, child):
+def test_a_childs_consent_needs_a_guardian_with_a_current_delegation(town, wang, child):
     with pytest.raises(Refusal, match="监护人"):
         record_photo_consent(child, town.worker)
 
@@ -106,9 +112,9 @@ def test_a_childs_guardian_agrees(town, wang, child):
 def test_invalid_delegation_is_refused(town, wang, child, wrong):
     valid_fields = {"principal": child, "delegate": wang, "purposes": ["photo"], "starts_on": TODAY}
     with pytest.raises(Refusal):
-        create_delegation(**{**valid_fields, **wrong}, by=town.worker, now=NOW)
+        create_delegation(**(valid_fields | wrong), by=town.worker, now=NOW)
     with pytest.raises(Refusal):
-        create_delegation(**{**valid_fields, "delegate": child}, by=town.worker, now=NOW)
+        create_delegation(**(valid_fields | {"delegate": child}), by=town.worker, now=NOW)
     with pytest.raises(Http404):
         create_delegation(**valid_fields, by=town.stranger, now=NOW)
 
@@ -117,9 +123,12 @@ def test_a_delegation_ends_once(town, wang, child):
     delegation = create_delegation(
         principal=child, delegate=wang, purposes=["voice"], starts_on=TODAY, by=town.worker, now=NOW
     )
+    before_start = date(2026, 11, 1)
     with pytest.raises(Refusal):
-        end_delegation(delegation=delegation, on=date(2026, 11, 1), by=town.worker, now=NOW)
-    assert end_delegation(delegation=delegation, by=town.worker, now=NOW).ends_on == TODAY
+        end_delegation(delegation=delegation, on=before_start, by=town.worker, now=NOW)
+
+    ended_delegation = end_delegation(delegation=delegation, by=town.worker, now=NOW)
+    assert ended_delegation.ends_on == TODAY
 
     with pytest.raises(Refusal):
         end_delegation(delegation=delegation, by=town.worker, now=NOW)
@@ -129,7 +138,9 @@ def test_a_delegation_ends_once(town, wang, child):
 
 
 def test_database_constraints_refuse_invalid_delegations(town, wang, child):
-    for invalid_fields in ({"delegate": child}, {"delegate": wang, "ends_on": date(2026, 1, 1)}):
+    to_herself = {"delegate": child}
+    ends_before_start = {"delegate": wang, "ends_on": date(2026, 1, 1)}
+    for invalid_fields in (to_herself, ends_before_start):
         with pytest.raises(IntegrityError), transaction.atomic():
             Delegation.objects.create(
                 principal=child, purposes="voice", starts_on=TODAY, recorded_by="x", **invalid_fields

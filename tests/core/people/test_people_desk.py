@@ -45,14 +45,17 @@ def test_resident_pages_require_permission_in_the_community(town):
 
     for address in (LIST, f"{LIST}new/", f"{LIST}{wang.uuid}/", f"{LIST}{wang.uuid}/edit/"):
         assert caller.get(address).status_code == 404
+
     assert "王桂芳" not in stranger.get(LIST).content.decode()
     assert stranger.get(f"{LIST}{wang.uuid}/").status_code == 404
     for act in ("edit", "left", "consent", "withdraw", "delegation"):
-        assert stranger.post(f"{LIST}{wang.uuid}/{act}/").status_code == 404
+        response = stranger.post(f"{LIST}{wang.uuid}/{act}/")
+        assert response.status_code == 404
 
     steward = sign_in_with_role("steward", town.street)  # reads, does not edit
     assert steward.get(f"{LIST}{wang.uuid}/").status_code == 200
-    assert steward.post(f"{LIST}{wang.uuid}/edit/").status_code == 404
+    response = steward.post(f"{LIST}{wang.uuid}/edit/")
+    assert response.status_code == 404
 
 
 def test_list_makes_no_query_per_row(town, worker):
@@ -62,10 +65,12 @@ def test_list_makes_no_query_per_row(town, worker):
             add_resident(town, f"居民{number:02}", at=town.at(f"3-{301 + number}"))
         worker.get(LIST)  # fills the caches that all pages share
         with no_query_per_row() as queries:
-            assert f"共 {last} 项" in worker.get(LIST).content.decode()
+            page = worker.get(LIST).content.decode()
+        assert f"共 {last} 项" in page
         query_counts.append(len(queries))
 
-    assert query_counts[0] == query_counts[1]
+    queries_for_5_rows, queries_for_25_rows = query_counts
+    assert queries_for_5_rows == queries_for_25_rows
 
     add_resident(town, "第二十六位")
     assert 'rel="next"' in worker.get(LIST).content.decode()
@@ -118,7 +123,9 @@ def test_people_of_one_name_are_told_apart_by_door(town, worker):
     body = page.content.decode()
     assert "3幢201" in body
     assert "都不是" in body
-    assert worker.post(f"{LIST}new/", build_form_data(town, door="4-302", another="on", key="k")).status_code == 302
+
+    response = worker.post(f"{LIST}new/", build_form_data(town, door="4-302", another="on", key="k"))
+    assert response.status_code == 302
     assert Person.objects.count() == 2
 
 
@@ -131,10 +138,14 @@ def test_people_of_one_name_are_told_apart_by_door(town, worker):
     ],
 )  # fmt: skip
 def test_invalid_form_shows_the_error_and_keeps_the_input(town, worker, wrong, words):
-    page = worker.post(f"{LIST}new/", build_form_data(town, **{"phone": "110", **wrong}))
-    assert page.status_code == 422
-    assert words in page.content.decode()
-    assert 'value="110"' in page.content.decode() or "phone" in wrong
+    form_data = build_form_data(town, phone="110") | wrong
+
+    response = worker.post(f"{LIST}new/", form_data)
+
+    assert response.status_code == 422
+    assert words in response.content.decode()
+    if "phone" not in wrong:
+        assert 'value="110"' in response.content.decode()
     assert not Person.objects.exists()
 
 
@@ -163,10 +174,12 @@ def test_the_version_on_her_record_guards_the_forms_that_change_it(town, worker)
     old_version = read_form_version(worker.get(record_url))
     actions.update_person(person=wang, name="王桂英", by=SYSTEM, now=NOW)
 
-    assert "该档案已被他人修改" in worker.post(f"{record_url}left/", {"on": "2026-01-05", "based_on": old_version}).text
+    stale_response = worker.post(f"{record_url}left/", {"on": "2026-01-05", "based_on": old_version})
+    assert "该档案已被他人修改" in stale_response.text
 
     current_version = read_form_version(worker.get(record_url))
-    assert worker.post(f"{record_url}left/", {"on": "2026-01-05", "based_on": current_version}).status_code == 302
+    response = worker.post(f"{record_url}left/", {"on": "2026-01-05", "based_on": current_version})
+    assert response.status_code == 302
 
 
 def test_second_editor_sees_the_first_editors_change_before_saving(town, worker):
@@ -176,12 +189,12 @@ def test_second_editor_sees_the_first_editors_change_before_saving(town, worker)
 
     assert "13800001234" not in form_page.content.decode()
 
+    # The first editor saves.
     old_version = read_form_version(form_page)
-    assert (
-        worker.post(address, build_form_data(town, door="3幢201", name="王桂英", based_on=old_version)).status_code
-        == 302
-    )
+    first_response = worker.post(address, build_form_data(town, door="3幢201", name="王桂英", based_on=old_version))
+    assert first_response.status_code == 302
 
+    # The second editor sends the form that she opened before.
     stale_response = worker.post(address, build_form_data(town, door="3幢201", name="王桂香", based_on=old_version))
     assert stale_response.status_code == 422
 
@@ -189,26 +202,28 @@ def test_second_editor_sees_the_first_editors_change_before_saving(town, worker)
     assert "王桂英" in body  # the first editor's value
     assert 'value="王桂香"' in body  # what was typed
     assert Person.objects.get().name == "王桂英"
-    assert (
-        worker.post(
-            address, build_form_data(town, door="3幢201", name="王桂香", based_on=read_form_version(stale_response))
-        ).status_code
-        == 302
-    )
+
+    # Having seen the change, she sends it again.
+    new_version = read_form_version(stale_response)
+    last_response = worker.post(address, build_form_data(town, door="3幢201", name="王桂香", based_on=new_version))
+    assert last_response.status_code == 302
 
     person = Person.objects.get()
     assert (person.name, person.phone) == ("王桂香", "13800001234")
 
 
-def test_editing_moves_and_forgets_the_number(town, worker):
+def test_editing_changes_the_door_and_removes_the_phone_number(town, worker):
     wang = add_resident(town, phone="13800001234")
     address = f"{LIST}{wang.uuid}/edit/"
 
-    assert worker.post(address, build_form_data(town, door="4-101", no_phone="on")).status_code == 302
+    response = worker.post(address, build_form_data(town, door="4-101", no_phone="on"))
 
+    assert response.status_code == 302
     person = Person.objects.select_related("place").get()
     assert (person.place.name, person.phone) == ("4幢101", "")
-    assert worker.post(address, build_form_data(town, door="88-1")).status_code == 422
+
+    unknown_door_response = worker.post(address, build_form_data(town, door="88-1"))
+    assert unknown_door_response.status_code == 422
 
 
 def test_departure_is_recorded_unless_it_is_in_the_future(town, worker):
@@ -216,8 +231,12 @@ def test_departure_is_recorded_unless_it_is_in_the_future(town, worker):
     address = f"{LIST}{wang.uuid}/left/"
 
     assert worker.get(address).status_code == 200
-    assert worker.post(address, {"on": "2999-01-01"}).status_code == 422
-    assert worker.post(address, {"on": "2025-01-01"}).status_code == 302
+
+    future_response = worker.post(address, {"on": "2999-01-01"})
+    assert future_response.status_code == 422
+
+    past_response = worker.post(address, {"on": "2025-01-01"})
+    assert past_response.status_code == 302
     assert Person.objects.get().left_on == date(2025, 1, 1)
 
 
@@ -225,8 +244,11 @@ def test_worker_records_and_withdraws_consents(town, worker):
     wang = add_resident(town)
     address = f"{LIST}{wang.uuid}/"
 
-    assert worker.post(f"{address}consent/", {"purpose": "photo", "wording": ""}).status_code == 422
-    assert worker.post(f"{address}consent/", {"purpose": "photo", "wording": "同意登照片"}).status_code == 302
+    response = worker.post(f"{address}consent/", {"purpose": "photo", "wording": ""})
+    assert response.status_code == 422
+
+    response = worker.post(f"{address}consent/", {"purpose": "photo", "wording": "同意登照片"})
+    assert response.status_code == 302
     assert "同意登照片" in worker.get(address).content.decode()
 
     actions.record_consent(person=wang, purpose="photo", subject="GH-2", wording="这一张", by=SYSTEM, now=NOW)
@@ -243,13 +265,20 @@ def test_a_childs_consent_is_asked_of_her_guardian(town, worker):
     address = f"{LIST}{child.uuid}/"
     consent_form = {"purpose": "photo", "wording": "同意登照片"}
 
-    assert "监护人" in worker.post(f"{address}consent/", consent_form).content.decode()
+    response = worker.post(f"{address}consent/", consent_form)
+    assert "监护人" in response.content.decode()
 
     delegation_form = {"delegate": "王妈妈", "purposes": ["photo", "voice"], "starts_on": "2020-01-01"}
-    assert worker.post(f"{address}delegation/", delegation_form).status_code == 302
-    assert worker.post(f"{address}consent/", {**consent_form, "given_by": str(mother.uuid)}).status_code == 302
+    response = worker.post(f"{address}delegation/", delegation_form)
+    assert response.status_code == 302
+
+    response = worker.post(f"{address}consent/", {**consent_form, "given_by": str(mother.uuid)})
+    assert response.status_code == 302
     assert Consent.objects.get().given_by == mother
-    assert worker.post(f"/desk/delegation/{Delegation.objects.get().uuid}/end/").status_code == 302
+
+    delegation = Delegation.objects.get()
+    response = worker.post(f"/desk/delegation/{delegation.uuid}/end/")
+    assert response.status_code == 302
     assert Delegation.objects.get().ends_on is not None
 
 
@@ -263,8 +292,12 @@ def test_a_delegate_of_a_common_name_needs_a_door(town, worker):
 
     assert page.status_code == 422
     assert "4幢101" in page.content.decode()
-    assert worker.post(address, {**delegation_form, "delegate_door": "4幢101"}).status_code == 302
-    assert worker.post(address, {**delegation_form, "delegate": "没有的人"}).status_code == 422
+
+    with_door = worker.post(address, {**delegation_form, "delegate_door": "4幢101"})
+    assert with_door.status_code == 302
+
+    with_unknown_name = worker.post(address, {**delegation_form, "delegate": "没有的人"})
+    assert with_unknown_name.status_code == 422
 
 
 def test_hostile_names_are_only_text(town, worker):
@@ -284,7 +317,8 @@ def test_namesake_question_preselects_nobody(town, worker):
     assert not [radio for radio in radios if "checked" in radio]
     assert "autofocus" in radios[0]
 
-    buttons = re.findall(r"<button[^>]*>", page.partition('name="person"')[2])
+    _before, _marker, after_first_radio = page.partition('name="person"')
+    buttons = re.findall(r"<button[^>]*>", after_first_radio)
     assert "name=" not in buttons[0]  # Enter presses the first button, which must not answer the question
     assert Person.objects.count() == 1
 
@@ -298,12 +332,11 @@ def test_answer_none_of_them_holds_only_for_the_same_name_and_door(town, worker)
     page = worker.post(f"{LIST}new/", build_form_data(town, door="4-302", key="k")).content.decode()
     none_of_them = re.findall(r'name="person" value="(new[^"]*)"', page)[0]
 
-    assert (
-        worker.post(f"{LIST}new/", build_form_data(town, door="4-303", key="k", person=none_of_them)).status_code == 422
-    )
-    assert (
-        worker.post(f"{LIST}new/", build_form_data(town, door="4-302", key="k", person=none_of_them)).status_code == 302
-    )
+    other_door = worker.post(f"{LIST}new/", build_form_data(town, door="4-303", key="k", person=none_of_them))
+    assert other_door.status_code == 422
+
+    same_door = worker.post(f"{LIST}new/", build_form_data(town, door="4-302", key="k", person=none_of_them))
+    assert same_door.status_code == 302
     assert Person.objects.count() == 2
 
 
@@ -312,10 +345,14 @@ def test_one_of_two_namesakes_is_chosen_as_delegate(town, worker):
     older_namesake = add_resident(town, "王小明", birth_year=1970)
     younger_namesake = add_resident(town, "王小明", birth_year=1972)
     address = f"{LIST}{wang.uuid}/delegation/"
-    delegation_form = {"delegate": "王小明", "purposes": ["voice"]}
-    delegation_form["starts_on"] = TODAY.isoformat()
+    delegation_form = {"delegate": "王小明", "purposes": ["voice"], "starts_on": TODAY.isoformat()}
     page = worker.post(address, delegation_form).content.decode()
 
     assert page.count('type="radio" name="delegate_is"') == 2
-    assert worker.post(address, {**delegation_form, "delegate_is": str(younger_namesake.uuid)}).status_code == 302
-    assert Delegation.objects.get().delegate == younger_namesake != older_namesake
+
+    response = worker.post(address, {**delegation_form, "delegate_is": str(younger_namesake.uuid)})
+
+    assert response.status_code == 302
+    delegate = Delegation.objects.get().delegate
+    assert delegate == younger_namesake
+    assert delegate != older_namesake

@@ -59,15 +59,16 @@ def test_text_that_is_not_one_number_is_refused_with_the_reason(text: str, why: 
 @example("13800861900")
 @given(st.integers(13_000_000_000, 19_999_999_999).map(str))
 def test_every_mobile_number_is_accepted_unchanged(number: str) -> None:
-    assert clean_phone_number(number) == extract_phone_digits(number) == extract_phone_digits(f"+86 {number}") == number
+    assert clean_phone_number(number) == number
+    assert extract_phone_digits(number) == number
+    assert extract_phone_digits(f"+86 {number}") == number
 
 
 def test_country_code_is_ignored_when_comparing_and_masking() -> None:
-    assert (
-        extract_phone_digits("+86 138-0000-1234")
-        == extract_phone_digits("0086 13800001234")
-        == extract_phone_digits("13800001234")
-    )
+    digits = extract_phone_digits("13800001234")
+
+    assert extract_phone_digits("+86 138-0000-1234") == digits
+    assert extract_phone_digits("0086 13800001234") == digits
     assert mask_phone("+86 138-0000-1234") == "138****1234"
 
 
@@ -94,12 +95,18 @@ def test_possible_numbers_are_accepted(text: str, kept: str) -> None:
 @pytest.mark.parametrize(
     ("text", "why"),
     [
-        *((text, "身份证号") for text in ("999999195103050113", "99999919510305011X", "999999510305011")),
-        *(
-            (text, "不是有效的电话号码")
-            for text in ("12000001234", "0571-880012", "0571-880012345", "5-701", "5-2-701")
-        ),
-        *((text, "不是有效的电话号码") for text in ("+852 9123", "+999 1234567", "400 800 123", "6222020200112233")),
+        ("999999195103050113", "身份证号"),
+        ("99999919510305011X", "身份证号"),
+        ("999999510305011", "身份证号"),
+        ("12000001234", "不是有效的电话号码"),
+        ("0571-880012", "不是有效的电话号码"),
+        ("0571-880012345", "不是有效的电话号码"),
+        ("5-701", "不是有效的电话号码"),
+        ("5-2-701", "不是有效的电话号码"),
+        ("+852 9123", "不是有效的电话号码"),
+        ("+999 1234567", "不是有效的电话号码"),
+        ("400 800 123", "不是有效的电话号码"),
+        ("6222020200112233", "不是有效的电话号码"),
     ],
 )
 def test_numbers_that_no_network_has_are_refused(text: str, why: str) -> None:

@@ -45,9 +45,9 @@ from tests.access.town import NOW
 def test_person(town):
     def create_merged_person(*, two_homes):
         kept_person = town.add_person(at=town.there)
-        return town.make(
-            Merge, kept=kept_person, other=town.add_person(merged_into=kept_person), two_homes=two_homes
-        ).kept
+        merged_person = town.add_person(merged_into=kept_person)
+        merge = town.make(Merge, kept=kept_person, other=merged_person, two_homes=two_homes)
+        return merge.kept
 
     return {
         "the resident": town.resident,

@@ -44,8 +44,11 @@ def test_two_households_behind_one_door_are_chosen_by_hand(town):
     east_household = Household.objects.create(door=town.door, label="东间")
     Household.objects.create(door=town.door, label="西间")
 
-    assert add_resident(town).household is None
-    assert add_resident(town, "李", household=east_household).household == east_household
+    without_choice = add_resident(town)
+    assert without_choice.household is None
+
+    with_choice = add_resident(town, "李", household=east_household)
+    assert with_choice.household == east_household
 
     with pytest.raises(Refusal):
         add_resident(town, "李", at=town.at("3-202"), household=east_household)
@@ -54,8 +57,10 @@ def test_two_households_behind_one_door_are_chosen_by_hand(town):
 @pytest.mark.parametrize("name", ["𠮷田𣑊", "阿依古丽·买买提", "👵奶奶", "O'Brien <b>", "长" * 120])
 def test_names_are_kept_as_they_are_written(town, name):
     add_resident(town, name)
+
     assert Person.objects.get().name == name
-    assert [row.person.name for row in queries.list_visible_namesakes(name, "BG/GH/", viewer=town.worker)] == [name]
+    namesakes = queries.list_visible_namesakes(name, "BG/GH/", viewer=town.worker)
+    assert [row.person.name for row in namesakes] == [name]
 
 
 @pytest.mark.parametrize("name", ["", "   ", "长" * 121, "长" * 500, "·"])
@@ -79,7 +84,9 @@ def test_invalid_phone_numbers_are_refused(town, phone):
 def test_resident_cannot_be_registered_at_the_subdistrict(town):
     with pytest.raises(Refusal):
         add_resident(town, at=town.street)
-    assert add_resident(town, at=town.gh).household is None
+
+    registered_at_community = add_resident(town, at=town.gh)
+    assert registered_at_community.household is None
 
 
 def test_strangers_cannot_register_a_resident(town):
@@ -90,7 +97,10 @@ def test_strangers_cannot_register_a_resident(town):
 
 
 def test_the_same_token_registers_once(town):
-    assert add_resident(town, key="k1") == add_resident(town, key="k1")
+    first_person = add_resident(town, key="k1")
+    second_person = add_resident(town, key="k1")
+
+    assert first_person == second_person
     assert Person.objects.count() == 1
 
 
@@ -107,9 +117,9 @@ def test_the_same_name_behind_another_door_is_asked_about(town):
     lookup = find_or_add_person(name="王桂芳", place=town.at("4-1"), by=town.worker, now=NOW)
 
     assert lookup.person is None
-    assert [
-        (candidate.person, candidate.door, candidate.birth_year, candidate.phone) for candidate in lookup.candidates
-    ] == [(wang, "3幢201", 1944, "138****1234")]
+    (candidate,) = lookup.candidates
+    assert candidate.person == wang
+    assert (candidate.door, candidate.birth_year, candidate.phone) == ("3幢201", 1944, "138****1234")
 
     forced_lookup = find_or_add_person(name="王桂芳", place=town.at("4-1"), by=town.worker, now=NOW, another=True)
     assert forced_lookup.added
@@ -138,7 +148,10 @@ def test_namesakes_at_one_door_are_both_offered(town):
 
 def test_another_community_is_not_asked_about(town):
     add_resident(town)
-    assert find_or_add_person(name="王桂芳", place=town.yx, by=SYSTEM, now=NOW).added
+
+    lookup = find_or_add_person(name="王桂芳", place=town.yx, by=SYSTEM, now=NOW)
+
+    assert lookup.added
 
 
 def test_moving_takes_the_household_along(town):
@@ -146,12 +159,10 @@ def test_moving_takes_the_household_along(town):
     new_door = town.at("4-302")
     moved_person = move_person(person=wang, to=new_door, by=town.worker, now=NOW)
 
-    assert (moved_person.place, moved_person.place_path, moved_person.household.door) == (
-        new_door,
-        "BG/GH/4/302/",
-        new_door,
-    )
+    assert (moved_person.place, moved_person.place_path) == (new_door, "BG/GH/4/302/")
+    assert moved_person.household.door == new_door
 
+    # The other community's worker cannot fetch her, and her own cannot choose a door there.
     for destination, by in ((town.yx, town.stranger), (town.at("6-1", town.yx), town.worker)):
         with pytest.raises(Http404):
             move_person(person=wang, to=destination, by=by, now=NOW)
@@ -160,7 +171,7 @@ def test_moving_takes_the_household_along(town):
     assert (handed_over_person.place_path, handed_over_person.household) == (town.yx.path, None)
 
 
-def test_who_left_is_found_no_more_and_may_come_back(town):
+def test_departed_resident_is_not_found_until_she_moves_back(town):
     wang = add_resident(town)
     record_departure(person=wang, on=date(2026, 11, 1), by=town.worker, now=NOW)
 
@@ -194,7 +205,7 @@ def test_searching_by_name_and_door(town, text):
 
 
 @pytest.mark.parametrize("text", ["赵", "9-201", "··", "%", "王_"])
-def test_searching_for_what_is_not_there(town, text):
+def test_search_without_a_match_finds_nobody(town, text):
     add_resident(town)
     assert not queries.search_people(text, viewer=town.worker).exists()
 

@@ -28,7 +28,7 @@ def test_spellings_of_one_door_are_parsed_alike(text):
     "text", ["3栋2单元201", "3栋2单元2楼201", "3-2-201", "３栋２单元－２０１室", "三栋二单元二百零一"]
 )
 def test_address_with_an_entrance_is_parsed(text):
-    assert parse_address(text) == Address("3", "201", "2")
+    assert parse_address(text) == Address("3", "201", unit="2")
     assert parse_address(text).code == "2-201"
 
 
@@ -67,59 +67,57 @@ def test_a_floor_that_the_number_does_not_repeat_is_no_entrance(text):
     assert parse_address(text) is None
 
 
-def test_chinese_numerals_are_converted():
-    assert [normalize_address_number(text) for text in ("十", "二十", "一百", "一百二十三", "两百零五")] == [
-        "10",
-        "20",
-        "100",
-        "123",
-        "205",
-    ]
+@pytest.mark.parametrize(
+    ("text", "digits"), [("十", "10"), ("二十", "20"), ("一百", "100"), ("一百二十三", "123"), ("两百零五", "205")]
+)
+def test_chinese_numerals_are_converted(text, digits):
+    assert normalize_address_number(text) == digits
 
 
 @pytest.mark.parametrize(
     "text",
     [
-        *(
-            "3组1、2号",
-            "3组53、4号",
-            "3组1，2号",
-            "3组一、二号",
-            "3组1、二号",
-            "3组一二号",
-            "3组1号、2号",
-            "3组1和2号",
-            "3组1/2号",
-        ),
-        *(
-            "3组1 2号",
-            "3组1~2号",
-            "3组1.2号",
-            "3组51号附1号",
-            "3组51号之一",
-            "1、2组",
-            "1/2组",
-            "3和4幢",
-            "3-4幢",
-            "3 4幢",
-            "3幢1/2号",
-        ),
-        *("3幢201、202", "3幢201-202", "3-201/202", "3-201 202", "3-201室202室", "3幢201(2)", "3,201", "3幢二三十号"),
-        *(
-            "3幢东单元201",
-            "3幢-1层101",
-            "3幢负一层101",
-            "3幢地下室1",
-            "3幢201对面202",
-            "3幢4幢201",
-            "3组12号-1",
-            "3组甲12号",
-            "3弄5号",
-            "3#2#201",
-            "3_201",
-            "1号、2号",
-            "3-2-5-2",
-        ),
+        "3组1、2号",
+        "3组53、4号",
+        "3组1，2号",
+        "3组一、二号",
+        "3组1、二号",
+        "3组一二号",
+        "3组1号、2号",
+        "3组1和2号",
+        "3组1/2号",
+        "3组1 2号",
+        "3组1~2号",
+        "3组1.2号",
+        "3组51号附1号",
+        "3组51号之一",
+        "1、2组",
+        "1/2组",
+        "3和4幢",
+        "3-4幢",
+        "3 4幢",
+        "3幢1/2号",
+        "3幢201、202",
+        "3幢201-202",
+        "3-201/202",
+        "3-201 202",
+        "3-201室202室",
+        "3幢201(2)",
+        "3,201",
+        "3幢二三十号",
+        "3幢东单元201",
+        "3幢-1层101",
+        "3幢负一层101",
+        "3幢地下室1",
+        "3幢201对面202",
+        "3幢4幢201",
+        "3组12号-1",
+        "3组甲12号",
+        "3弄5号",
+        "3#2#201",
+        "3_201",
+        "1号、2号",
+        "3-2-5-2",
     ],
 )
 def test_two_numbers_never_become_one_door(text):
@@ -127,13 +125,13 @@ def test_two_numbers_never_become_one_door(text):
 
 
 @pytest.mark.parametrize(
-    ("text", "read"),
+    ("text", "expected"),
     [
         ("三 二零一", Address("3", "201")),
-        ("3 2 201", Address("3", "201", "2")),
-        ("3幢2/201", Address("3", "201", "2")),
-        ("3幢2单201", Address("3", "201", "2")),
-        ("3幢2单元（201）", Address("3", "201", "2")),
+        ("3 2 201", Address("3", "201", unit="2")),
+        ("3幢2/201", Address("3", "201", unit="2")),
+        ("3幢2单201", Address("3", "201", unit="2")),
+        ("3幢2单元（201）", Address("3", "201", unit="2")),
         ("3幢二零幺", Address("3", "201")),
         ("5社7号", Address("5", "7")),
         ("3组52-1号", Address("3", "52-1")),
@@ -142,9 +140,10 @@ def test_two_numbers_never_become_one_door(text):
         ("二组团3幢201", Address("3", "201", compound="二组团")),
     ],
 )
-def test_every_number_keeps_its_part(text, read):
-    assert parse_address(text) == read
+def test_each_number_is_read_as_building_entrance_or_door(text, expected):
+    assert parse_address(text) == expected
 
 
 def test_a_note_does_not_begin_with_half_of_two_doors():
-    assert [extract_leading_address(text) for text in ("3组1、2号 漏水", "3组12号、水管漏")] == ["", "3组12号"]
+    assert extract_leading_address("3组1、2号 漏水") == ""
+    assert extract_leading_address("3组12号、水管漏") == "3组12号"

@@ -26,7 +26,7 @@ def test_a_door_names_its_building_once_in_both_languages() -> None:
         assert format_full_address(Place.objects.get(pk=town.door.pk)) == "Guihua Village Building 3-201"
 
 
-def test_a_name_of_its_own_keeps_what_lies_above() -> None:
+def test_a_door_with_its_own_name_is_written_after_its_building() -> None:
     build()
     hall = make_place(Place.objects.get(path="BG/GH/3/"), Kind.DOOR, "H", "门卫室")
     assert format_full_address(hall) == "桂花新村社区 3幢门卫室"

@@ -23,7 +23,7 @@ def world() -> World:
         estate = _create_place(Kind.COMPOUND, code, name, world.gh)
         building = _create_place(Kind.BUILDING, "1", "1幢", estate)
         _create_place(Kind.DOOR, "101", "1幢101", building)
-    _create_place(Kind.BUILDING, "2", "2幢", estate)
+    _create_place(Kind.BUILDING, "2", "2幢", estate)  # only in 稻香园, the last of the loop
     _create_place(Kind.BUILDING, "2", "2幢", world.yx)
     return world
 
@@ -49,7 +49,8 @@ def test_english_puts_the_estate_last() -> None:
 
 def test_staff_and_public_pages_say_which_estate_is_meant(world: World) -> None:
     door = Place.objects.get(path="BG/GH/DX/1/101/")
-    voice = record_sample_voice(world, place=door, where=parse_problem_location("稻香园1幢楼下", home=door)).voice
+    location = parse_problem_location("稻香园1幢楼下", home=door)
+    voice = record_sample_voice(world, place=door, where=location).voice
     worker = signed_in("gh-worker", "worker", world.gh)
     for url in ("/desk/", "/desk/tasks/", "/desk/voices/"):
         assert "稻香园1幢" in worker.get(url).text, url
