@@ -38,10 +38,19 @@ class Clock:
         self.now += timedelta(**duration)
 
 
+def record_step_as_worker(job: Job, clock: Clock, *, done: int, size: int) -> None:
+    """Record a finished step of a claimed job without counting any row, as a worker that is killed afterwards."""
+    work = JobRun(job, clock=clock, lease=timedelta(minutes=2), stopping=lambda: False)
+    with work.step(done=done, size=size, row=done):
+        pass
+
+
 @pytest.mark.django_db
 def test_a_job_is_done_in_steps_and_tells_its_figures() -> None:
     register_counting_job()
-    assert enqueue_counting_job(7)
+    enqueued_job = enqueue_counting_job(rows=7)
+    assert enqueued_job
+
     job = run_next_job(Clock())
 
     assert job is not None
@@ -60,7 +69,9 @@ def test_a_long_job_lets_others_write_between_its_steps(monkeypatch: pytest.Monk
     enqueue_counting_job()
     run_next_job(timezone.now)
 
-    assert len(pauses) == (3 if connection.vendor == "sqlite" else 0)
+    # The job's nine rows take three steps.
+    expected_pauses = 3 if connection.vendor == "sqlite" else 0
+    assert len(pauses) == expected_pauses
     assert all(pause > 0.1 for pause in pauses), "whoever waits looks every tenth of a second"
 
 
@@ -81,12 +92,15 @@ def test_rolled_back_transaction_leaves_no_job() -> None:
 @pytest.mark.django_db
 def test_the_same_key_is_the_same_job() -> None:
     register_counting_job()
-    first_job = enqueue_counting_job(5, key="night:2026-11-24")
-    second_job = enqueue_counting_job(8, key="night:2026-11-24")
+    first_job = enqueue_counting_job(rows=5, key="night:2026-11-24")
+    second_job = enqueue_counting_job(rows=8, key="night:2026-11-24")
 
     assert first_job.pk == second_job.pk
     assert second_job.asked["rows"] == 5
-    assert enqueue_counting_job().pk != enqueue_counting_job().pk
+
+    job_without_key = enqueue_counting_job()
+    other_job_without_key = enqueue_counting_job()
+    assert job_without_key.pk != other_job_without_key.pk
 
 
 @pytest.mark.django_db(transaction=True)
@@ -100,7 +114,7 @@ def test_concurrent_enqueueing_with_one_key_makes_one_job() -> None:
 def test_workers_never_run_the_same_job() -> None:
     register_counting_job()
     for _ in range(20):
-        enqueue_counting_job(4)
+        enqueue_counting_job(rows=4)
 
     def run_all_jobs() -> None:
         while run_next_job(timezone.now) is not None:
@@ -109,7 +123,7 @@ def test_workers_never_run_the_same_job() -> None:
     run_in_threads(4, run_all_jobs)
 
     assert set(Job.objects.values_list("state", "taken")) == {(State.DONE, 1)}
-    assert list_row_counts() == [20] * 4
+    assert list_row_counts() == [20] * 4  # each job counts each of the four rows once
 
 
 def run_in_threads(thread_count: int, function: object) -> None:
@@ -141,6 +155,7 @@ def test_a_worker_that_lost_its_lease_writes_nothing_more() -> None:
         with work.step(done=1, size=2, row=1):
             count_row(0)
 
+        # The lease runs out, and another worker claims the job.
         clock.forward(minutes=5)
         claimed_job = claim_next_job(clock())
 
@@ -248,9 +263,9 @@ def test_a_refusal_speaks_the_language_of_the_asker() -> None:
 @pytest.mark.django_db
 def test_a_stopping_worker_hands_the_job_on_between_two_steps() -> None:
     register_counting_job()
-    enqueue_counting_job(9)
-    stop_signals = iter([False, True])
-    job = run_next_job(Clock(), lambda: next(stop_signals))
+    enqueue_counting_job(rows=9)
+    stop_signals = iter([False, True])  # go on before the first step, stop before the second
+    job = run_next_job(Clock(), stopping=lambda: next(stop_signals))
 
     assert job is not None
     assert (job.state, job.done, job.holder) == (State.WAITING, 3, "")
@@ -267,31 +282,34 @@ def test_a_job_that_kills_its_worker_every_time_is_given_up() -> None:
     enqueue_counting_job()
     clock = Clock()
     for _ in range(3):
-        assert claim_next_job(clock()) is not None
-        assert claim_next_job(clock()) is None
+        first_claim = claim_next_job(clock())
+        claim_under_lease = claim_next_job(clock())
+        assert first_claim is not None
+        assert claim_under_lease is None
         clock.forward(minutes=3)
 
-    assert claim_next_job(clock()) is None
+    fourth_claim = claim_next_job(clock())
+
+    assert fourth_claim is None
     assert list(Job.objects.values_list("state", "failure", "taken")) == [(State.FAILED, "killed", 3)]
 
 
 @pytest.mark.django_db
 def test_finished_step_resets_the_count_of_killed_workers() -> None:
     register_counting_job(attempts=2)
-    job = enqueue_counting_job(9)
+    job = enqueue_counting_job(rows=9)
     clock = Clock()
-    for step in (3, 6):
+    for rows_done in (3, 6):
         claimed_job = claim_next_job(clock())
         assert claimed_job is not None
-        work = JobRun(claimed_job, clock=clock, lease=timedelta(minutes=2), stopping=lambda: False)
-        with work.step(done=step, size=9, row=step):
-            pass
+        record_step_as_worker(claimed_job, clock, done=rows_done, size=9)
         clock.forward(minutes=3)
 
     finished_job = run_next_job(clock)
 
     assert finished_job is not None
-    assert (finished_job.pk, finished_job.state, list_row_counts()) == (job.pk, State.DONE, [1] * 3)
+    assert (finished_job.pk, finished_job.state) == (job.pk, State.DONE)
+    assert list_row_counts() == [1] * 3  # only the last step was left
 
 
 @pytest.mark.django_db
@@ -311,19 +329,17 @@ def test_job_of_an_unknown_kind_fails() -> None:
 @pytest.mark.django_db
 def test_operator_retries_a_failed_job_from_its_last_step() -> None:
     register_counting_job(attempts=1)
-    job = enqueue_counting_job(6)
+    job = enqueue_counting_job(rows=6)
     clock = Clock()
     claimed_job = claim_next_job(clock())
 
     assert claimed_job is not None
 
-    with JobRun(claimed_job, clock=clock, lease=timedelta(minutes=2), stopping=lambda: False).step(
-        done=3, size=6, row=3
-    ):
-        pass
-
+    # Its worker is killed after the first step, which uses up its one attempt.
+    record_step_as_worker(claimed_job, clock, done=3, size=6)
     clock.forward(minutes=3)
-    assert claim_next_job(clock()) is None
+    second_claim = claim_next_job(clock())
+    assert second_claim is None
 
     operator = Viewer(ref="login:1", grants=(Grant("system.run"),))
     with pytest.raises(Http404):
@@ -335,7 +351,8 @@ def test_operator_retries_a_failed_job_from_its_last_step() -> None:
 
     finished_job = run_next_job(clock)
     assert finished_job is not None
-    assert (finished_job.state, list_row_counts()) == (State.DONE, [1] * 3)
+    assert finished_job.state == State.DONE
+    assert list_row_counts() == [1] * 3  # only the second step was left
 
 
 @pytest.mark.django_db
@@ -364,12 +381,15 @@ def test_job_facts_may_not_contain_names_or_free_text(facts: dict[str, object]) 
 def test_jobs_that_ended_long_ago_are_forgotten() -> None:
     register_counting_job()
     clock = Clock()
-    enqueue_counting_job(1)
+    enqueue_counting_job(rows=1)
     run_next_job(clock)
-    enqueue_counting_job(1)
+    enqueue_counting_job(rows=1)
 
-    assert queueing.delete_old_jobs(now=clock() + timedelta(days=89)) == 0
-    assert queueing.delete_old_jobs(now=clock() + timedelta(days=91)) == 1
+    deleted_after_89_days = queueing.delete_old_jobs(now=clock() + timedelta(days=89))
+    deleted_after_91_days = queueing.delete_old_jobs(now=clock() + timedelta(days=91))
+
+    assert deleted_after_89_days == 0
+    assert deleted_after_91_days == 1
     assert [job.state for job in Job.objects.all()] == [State.WAITING]
 
 
@@ -377,19 +397,28 @@ def test_jobs_that_ended_long_ago_are_forgotten() -> None:
 def test_jobs_enqueued_while_the_clock_ran_ahead_are_reset() -> None:
     register_counting_job()
     clock = Clock()
+
+    # With the clock 400 days ahead, one job is claimed by a worker that is then killed, and another waits.
     clock.forward(days=400)
     claimed_job = jobs.enqueue_job(KIND, by=SYSTEM, now=clock(), facts={"rows": 1})
-
-    assert claim_next_job(clock()) is not None, "and its worker is killed"
-
+    claim = claim_next_job(clock())
+    assert claim is not None
     jobs.enqueue_job(KIND, by=SYSTEM, now=clock(), facts={"rows": 1})
+
+    # Once the clock is right, neither is due until both are reset.
     clock.forward(days=-400)
     assert run_next_job(clock) is None
-    assert queueing.reset_far_future_jobs(now=clock()) == 2
-    assert queueing.reset_far_future_jobs(now=clock()) == 0
-    assert run_next_job(clock) is not None
+    reset_count = queueing.reset_far_future_jobs(now=clock())
+    repeated_reset_count = queueing.reset_far_future_jobs(now=clock())
+    assert reset_count == 2
+    assert repeated_reset_count == 0
+
+    # The waiting job runs at once, the claimed one only after its new lease.
+    waiting_job = run_next_job(clock)
+    assert waiting_job is not None
     assert run_next_job(clock) is None, "a worker that lives has time to say so"
 
     clock.forward(minutes=6)
-    assert run_next_job(clock) == claimed_job
+    last_job = run_next_job(clock)
+    assert last_job == claimed_job
     assert set(Job.objects.values_list("state", flat=True)) == {State.DONE}

@@ -19,10 +19,14 @@ def kill_workers_and_check(times: int, home: Path) -> None:
     kill_count = 0
     with start_nursery("core.jobs.counting_job", "child", home) as cradle:
         for index in range(times):
-            output_lines = cradle.killed_after(str(index + 1), 1 + index % 4)
-            kill_count += bool(output_lines)
+            hours_ahead = str(index + 1)  # so that the lease of the worker before has expired
+            output_lines = cradle.killed_after(hours_ahead, lines=1 + index % 4)
+            if output_lines:
+                kill_count += 1
             job.refresh_from_db()
             assert job.state == State.RUNNING, "the killed worker's job is still under its lease"
+
+        # The last worker is left to finish.
         list(cradle.child(str(times + 1)))
 
     job.refresh_from_db()

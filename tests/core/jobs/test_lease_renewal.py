@@ -41,17 +41,16 @@ def reckon_for_long(_word: str) -> None:
 
 @pytest.mark.django_db(transaction=True)
 def test_lease_is_renewed_during_a_long_computation() -> None:
-    lease_ends = []
+    lease_ends = {}
 
     def run(work: JobRun) -> None:
         with work.keep_lease_alive():
-            first_lease_end = Job.objects.get(pk=work.job.pk).lease_until
+            lease_ends["first"] = Job.objects.get(pk=work.job.pk).lease_until
             for _ in range(1000):
-                lease_ends.append(Job.objects.get(pk=work.job.pk).lease_until)
-                if lease_ends[-1] != first_lease_end:
+                lease_ends["last"] = Job.objects.get(pk=work.job.pk).lease_until
+                if lease_ends["last"] != lease_ends["first"]:
                     break
                 time.sleep(0.01)
-        lease_ends.append(first_lease_end)
 
     register_counting_job(run, lease=timedelta(milliseconds=200))
     enqueue_counting_job()
@@ -59,8 +58,7 @@ def test_lease_is_renewed_during_a_long_computation() -> None:
 
     assert job is not None
     assert job.state == State.DONE
-    last_lease_end, initial_lease_end = lease_ends[-2:]
-    assert last_lease_end > initial_lease_end
+    assert lease_ends["last"] > lease_ends["first"]
     assert not [thread for thread in threading.enumerate() if thread.name == "lease"]
 
 
@@ -88,7 +86,8 @@ def test_after_a_kill_another_takes_it_within_minutes(tmp_path: Path) -> None:
     register_counting_job()
     job = enqueue_counting_job()
     with start_nursery("core.jobs.test_lease_renewal", "reckon_for_long", tmp_path) as cradle:
-        assert cradle.killed_after("", 1) == ["reckoning"]
+        printed_lines = cradle.killed_after("", lines=1)
+        assert printed_lines == ["reckoning"]
 
     assert not list_claimable_jobs(timezone.now()).exists()
 
@@ -116,7 +115,7 @@ def test_a_stopping_worker_does_not_begin() -> None:
 
     register_counting_job(run)
     enqueue_counting_job()
-    job = run_next_job(timezone.now, lambda: True)
+    job = run_next_job(timezone.now, stopping=lambda: True)
 
     assert job is not None
     assert job.state == State.WAITING

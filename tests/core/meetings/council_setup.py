@@ -49,14 +49,13 @@ def call_council(members: int = 21, procedure: str = "council", *, posted: bool 
     meeting = actions.create_meeting(
         procedure=procedure, title="停车怎么停", place=town.gh, convenor=town.committee, by=town.secretary, now=NOW
     )
-    hall = Hall(town, meeting.thread.number, [], {})
+    hall = Hall(town, meeting.thread.number, people=[], seats={})
     hall.people = [add_person(name=f"成员{index}", place=town.door, by=SYSTEM, now=NOW) for index in range(members)]
 
     hall.run_action(actions.add_agenda_item, NOW, title="北门装道闸")
     hall.run_action(actions.call_meeting, NOW, starts_at=START, room="二楼")
-    hall.run_action(
-        actions.add_to_meeting_roll, NOW, lines=[actions.NewRollLine("member", person) for person in hall.people]
-    )
+    roll_lines = [actions.NewRollLine("member", person) for person in hall.people]
+    hall.run_action(actions.add_to_meeting_roll, NOW, lines=roll_lines)
     hall.run_action(actions.publish_agenda_item_material, NOW, order=1, text="两种道闸的报价")
     if posted:
         hall.run_action(actions.record_notice_posted, NOW, posted_at=NOW, where="东门宣传栏")

@@ -96,16 +96,17 @@ def test_who_may_prepare_a_meeting(s: Scene) -> None:
     }
 )
 def test_who_may_hold_a_meeting(s: Scene) -> None:
-    talk, council = (
-        actions.create_meeting(procedure=code, title="停车", place=s.world.gh, convenor=s.world.committee, **s.system)
-        for code in ("talk", "council")
-    )
+    shared_facts = {"title": "停车", "place": s.world.gh, "convenor": s.world.committee, **s.system}
+    talk = actions.create_meeting(procedure="talk", **shared_facts)
+    council = actions.create_meeting(procedure="council", **shared_facts)
     for meeting, days in ((talk, 9), (council, 60)):
         meeting_args = {"number": meeting.thread.number, **s.system}
         actions.add_agenda_item(title="北门装道闸", **meeting_args)
         actions.call_meeting(starts_at=s.now + timedelta(days=days), room="二楼", **meeting_args)
         actions.record_notice_posted(posted_at=s.now, where="东门", **meeting_args)
-    actions.add_to_meeting_roll(lines=[actions.NewRollLine("member", name=name) for name in "甲乙丙"], **meeting_args)
+
+    council_roll = [actions.NewRollLine("member", name=name) for name in "甲乙丙"]
+    actions.add_to_meeting_roll(number=council.thread.number, lines=council_roll, **s.system)
     head = appoint_to_office(
         group=s.world.committee, title="主任", holder_name="俞主任", starts_on=date(2024, 1, 1), **s.system
     )
@@ -133,6 +134,8 @@ def test_who_may_hold_a_meeting(s: Scene) -> None:
     s.wait(days=30)
     do(actions.confirm_minutes, version=1, signed=[chair])
     do(actions.annotate_minutes, text="后来改成两个月")
+
+    # The council's day has come, and nobody of its roll is there.
     do(actions.adjourn_without_quorum, number=council.thread.number, now=s.wait(days=21, hours=1))
 
 

@@ -27,7 +27,7 @@ def world(db):
 
 @pytest.fixture
 def meeting(world):
-    get_or_create_room("活动室", None)
+    get_or_create_room("活动室", seats=None)
     talk = actions.create_meeting(title="停车", place=world.gh, kind="talk", by=SYSTEM, now=at_day_hour(0, 9))
     actions.add_agenda_item(number=talk.thread.number, title="划车位", by=SYSTEM, now=at_day_hour(0, 9))
     actions.call_meeting(
@@ -72,7 +72,8 @@ def test_an_invited_unit_and_a_speaker_known_only_by_telephone_hear_of_the_close
         for _tick in range(2):
             arrangement_checks.check_arrangements(now=at_day_hour(day, 9))
         assert read_call_list(world.worker, at_day_hour(day, 9)) == [("匿名", words), (world.property.name, words)]
-        assert list(Notification.objects.filter(done_at=None).values_list("person", "way")) == [(None, "call")] * 2
+        pending = Notification.objects.filter(done_at=None)
+        assert list(pending.values_list("person", "way")) == [(None, "call"), (None, "call")]
         deliver_all_notifications(at_day_hour(day, 10))
 
 
@@ -90,21 +91,21 @@ def test_attendees_are_told_when_the_rooms_hours_change(world, meeting):
 
 
 @pytest.mark.parametrize(
-    ("capacity", "died", "asked"), [("resident", False, True), ("owner", False, False), ("owner", True, True)]
+    ("capacity", "died", "task_texts"),
+    [("resident", False, ["停车"]), ("owner", False, []), ("owner", True, ["停车"])],
+    ids=["resident_moves", "owner_moves", "owner_dies"],
 )
-def test_the_convenor_is_asked_to_take_somebody_who_is_gone_off_the_roll(world, meeting, capacity, died, asked):
+def test_the_convenor_is_asked_to_take_somebody_who_is_gone_off_the_roll(world, meeting, capacity, died, task_texts):
     def list_task_texts():
-        return [
-            task.text
-            for task in records_tasks.list_open_tasks(world.clerk, now=at_day_hour(1, 9), only="meetings.gone")
-        ]
+        open_tasks = records_tasks.list_open_tasks(world.clerk, now=at_day_hour(1, 9), only="meetings.gone")
+        return [task.text for task in open_tasks]
 
     by_and_now = {"by": SYSTEM, "now": at_day_hour(0, 10)}
     lines = [actions.NewRollLine(capacity, person) for person in (world.wang, world.li)]
     wangs_line, _lis_line = actions.add_to_meeting_roll(number=meeting.thread.number, lines=lines, **by_and_now)
 
     record_departure(person=world.wang, died=died, **by_and_now)
-    assert list_task_texts() == ["停车"] * asked
+    assert list_task_texts() == task_texts
 
     undo_departure(person=world.wang, **by_and_now)
     assert list_task_texts() == []

@@ -25,7 +25,7 @@ pytestmark = pytest.mark.django_db
 
 
 def test_item_reworded_after_the_notice_counts_as_unannounced() -> None:
-    hall = call_council(3, posted=False)
+    hall = call_council(members=3, posted=False)
     hall.run_action(actions.correct_agenda_item, NOW, order=1, title="南门装道闸")
     hall.run_action(actions.add_agenda_item, NOW, title="写错了")
     hall.run_action(actions.remove_agenda_item, NOW, order=2, reason="写错了")
@@ -37,12 +37,13 @@ def test_item_reworded_after_the_notice_counts_as_unannounced() -> None:
         hall.run_action(actions.correct_agenda_item, at_minute(-60), order=1, title=title)
         assert queries.load_meeting_state(hall.row).items[1].unannounced == unannounced
 
-    assert hall.run_action(actions.add_agenda_item, NOW, title="再一项").order == 3
+    new_item = hall.run_action(actions.add_agenda_item, NOW, title="再一项")
+    assert new_item.order == 3
     assert not list(checks.run_integrity_checks())
 
 
 def test_vote_becomes_invalid_when_a_mistaken_sign_in_is_removed() -> None:
-    hall = call_council(3)
+    hall = call_council(members=3)
     absentee, mover, seconder = hall.people
     absentee_seat = uuid4()
     hall.run_action(actions.sign_in_attendee, at_minute(-5), person=absentee, act=absentee_seat)
@@ -53,7 +54,7 @@ def test_vote_becomes_invalid_when_a_mistaken_sign_in_is_removed() -> None:
     motion = room.propose_motion(item=1, text="装", mover=hall.seats[mover], **meeting_args).uuid
     room.second_motion(motion=motion, seat=hall.seats[seconder], **meeting_args)
     room.close_debate(motion=motion, **meeting_args)
-    room.record_vote_count(motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **meeting_args)
+    room.record_vote_count(motion=motion, counts=[ChannelCount("hand", yes=3, no=0, abstain=0)], **meeting_args)
 
     with pytest.raises(Refusal, match="已开始审议"):
         hall.run_action(actions.correct_agenda_item, at_minute(6), order=1, title="别的")
@@ -63,14 +64,14 @@ def test_vote_becomes_invalid_when_a_mistaken_sign_in_is_removed() -> None:
 
     hall.run_action(actions.remove_sign_in, at_minute(6), seat=absentee_seat)
     state = queries.load_meeting_state(hall.row)
+    motion_state = load_meeting_room_state(hall.row).motions[str(motion)]
 
-    assert find_reason_vote_is_invalid(state, load_meeting_room_state(hall.row).motions[str(motion)])
+    assert find_reason_vote_is_invalid(state, motion_state)
 
+    # The other two keep their numbers.
     attendees = list_current_sitting_attendees(hall.row, state, hall.town.secretary, at_minute(6))
-    assert ([attendee.n for attendee in attendees], get_attendee_by_name(attendees, "3").name) == (
-        [2, 3],
-        seconder.name,
-    )
+    assert [attendee.n for attendee in attendees] == [2, 3]
+    assert get_attendee_by_name(attendees, "3").name == seconder.name
 
     with pytest.raises(Refusal, match="已删除"):
         hall.run_action(actions.sign_in_attendee, at_minute(7), person=absentee, act=absentee_seat)
@@ -99,7 +100,11 @@ def test_speaker_invited_through_a_mistyped_number_is_uninvited(*, heard: bool) 
 
     actions.correct_agenda_item(number=number, order=1, title="停车", **by_and_now)
 
-    assert ["无需到会" in text for text in pending_texts.all()] == [True] * heard
+    if heard:
+        (text,) = pending_texts.all()
+        assert "无需到会" in text
+    else:
+        assert not pending_texts.exists()
 
     actions.correct_agenda_item(number=number, order=1, title="停车", about=voice_number, **by_and_now)
     assert "请您参加" in pending_texts.order_by("pk").last()

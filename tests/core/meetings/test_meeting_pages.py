@@ -60,6 +60,10 @@ def get_body(page):
     return page.content.decode()
 
 
+def read_form_version(page):
+    return re.search(r'name="based_on" value="(\w{16})"', get_body(page)).group(1)
+
+
 @pytest.mark.parametrize("rows", [5, 25])
 def test_meeting_pages_make_no_query_per_row(town, number, secretary, rows):
     for index in range(rows):
@@ -91,17 +95,24 @@ def test_a_meeting_without_a_procedure_is_called_and_leads_to_the_room(town, sec
         "starts_at": an_hour_ago.strftime("%Y-%m-%dT%H:%M"),
         "room": "活动室",
     }
-    assert secretary.post(f"{address}call/", form_data).status_code == 302
-    assert secretary.post(f"{address}item/", {"title": "停车"}).status_code == 302
+    called = secretary.post(f"{address}call/", form_data)
+    assert called.status_code == 302
+
+    item_added = secretary.post(f"{address}item/", {"title": "停车"})
+    assert item_added.status_code == 302
 
     page = get_body(secretary.get(address))
     assert f'href="{address}room/"' in page
     assert "未选规程" in page
-    steps = page.partition('class="steps')[2].partition("</ol>")[0]
+    _before, _marker, from_steps_on = page.partition('class="steps')
+    steps, _end_tag, _rest = from_steps_on.partition("</ol>")
     assert "张贴通知" not in steps, "no notice is asked for"
 
-    assert secretary.post(f"{address}cancel/", {"reason": "下雨"}).status_code == 302
-    assert secretary.post(f"{address}cancel/", {"reason": "晚了"}).status_code == 422
+    cancelled = secretary.post(f"{address}cancel/", {"reason": "下雨"})
+    assert cancelled.status_code == 302
+
+    cancelled_again = secretary.post(f"{address}cancel/", {"reason": "晚了"})
+    assert cancelled_again.status_code == 422
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -131,19 +142,21 @@ def test_mistyped_year_is_refused(town, number, secretary, year):
 
 def test_concurrent_call_is_refused_until_it_is_resubmitted(town, number, secretary):
     address = f"/desk/meetings/{number}/call/"
-    first_version = re.search(r'name="based_on" value="(\w{16})"', get_body(secretary.get(address))).group(1)
+    first_version = read_form_version(secretary.get(address))
     starts_at = f"{timezone.localdate() + timedelta(days=20)}T09:00"
     form_data = {"way": "free:talk", "title": "会", "starts_at": starts_at, "room": "活动室", "based_on": first_version}
 
-    assert secretary.post(address, form_data).status_code == 302
+    first_response = secretary.post(address, form_data)
+    assert first_response.status_code == 302
 
     stale_response = secretary.post(address, {**form_data, "room": "二楼大厅"})
     assert stale_response.status_code == 422
     assert "活动室" in get_body(stale_response)
     assert 'value="二楼大厅"' in get_body(stale_response)
 
-    current_version = re.search(r'name="based_on" value="(\w{16})"', get_body(stale_response)).group(1)
-    assert secretary.post(address, {**form_data, "room": "二楼大厅", "based_on": current_version}).status_code == 302
+    current_version = read_form_version(stale_response)
+    resubmitted = secretary.post(address, {**form_data, "room": "二楼大厅", "based_on": current_version})
+    assert resubmitted.status_code == 302
     assert Meeting.objects.get().room == "二楼大厅"
 
 
@@ -154,7 +167,8 @@ def test_only_the_communitys_secretary_opens_the_meeting_pages(town, number):
         for address in (f"/desk/meetings/{number}/", f"/desk/meetings/{number}/call/"):
             assert browser.get(address).status_code == 404
         for act in ("call", "item", "cancel"):
-            assert browser.post(f"/desk/meetings/{number}/{act}/").status_code == 404
+            response = browser.post(f"/desk/meetings/{number}/{act}/")
+            assert response.status_code == 404
 
     assert worker.get("/desk/meetings/").status_code == 404
     assert number not in get_body(stranger.get("/desk/meetings/"))

@@ -11,7 +11,7 @@ START = NOW + timedelta(days=3)
 
 
 def build_entry(verb, at=NOW, **payload):
-    return EntryData(verb, "login:x", "", at, payload)
+    return EntryData(verb=verb, actor="login:x", on_behalf_of="", at=at, payload=payload)
 
 
 def build_called_entry(at=NOW, starts_at=START, room="二楼", **extra_payload):
@@ -46,70 +46,87 @@ def test_replaying_all_entries_gives_a_held_meeting():
     assert replay_meeting_entries([]) is None
 
 
-@pytest.mark.parametrize(
-    ("before", "move"),
-    [
-        ([], CALLED),
-        ([WANTED], WANTED),
-        ([WANTED], SIGNED_IN),
-        ([WANTED], DISPOSED),
-        ([WANTED], CLOSED),
-        ([WANTED, ITEM], ITEM),
-        ([WANTED, ITEM], build_entry("item_added", order=2, title="又是", about="GH-2026-000001-1")),
-        ([WANTED], build_entry("item_added", order=2, title="跳号", about="")),
-        ([WANTED, ITEM], build_entry("item_added", order=2, title="", about="")),
-        ([WANTED], build_called_entry(room="")),
-        ([WANTED], build_called_entry(starts_at=NOW.replace(year=2999))),
-        ([WANTED], build_called_entry(starts_at=NOW.replace(year=1899))),
-        ([WANTED, CALLED], build_entry("signed_in", seat="s", capacity="resident", office="", came_at=NOW.isoformat())),
-        ([WANTED, CALLED], build_entry("signed_in", START, seat="s", capacity="", office="", came_at=NOW.isoformat())),
-        (
-            [WANTED, CALLED],
-            build_entry(
-                "signed_in", START, seat="s", capacity="", office="", came_at=(START + timedelta(minutes=1)).isoformat()
-            ),
-        ),
-        ([WANTED, CALLED, SIGNED_IN], SIGNED_IN),
-        ([WANTED, CALLED, SIGNED_IN], build_called_entry(START)),
-        ([WANTED, CALLED], build_entry("signed_out", START, seat="s1", left_at=START.isoformat())),
-        ([WANTED, CALLED, SIGNED_IN], build_entry("signed_out", START, seat="s1", left_at=NOW.isoformat())),
-        ([WANTED, ITEM, CALLED], DISPOSED),
-        ([WANTED, CALLED, SIGNED_IN], DISPOSED),
-        ([WANTED, ITEM, CALLED, SIGNED_IN, DISPOSED], DISPOSED),
-        ([WANTED, ITEM, CALLED, SIGNED_IN], CLOSED),
-        ([WANTED, ITEM, CALLED, SIGNED_IN], build_entry("disposed", START, order=1, text="", postponed=False)),
-        ([WANTED, ITEM, CALLED, SIGNED_IN], build_entry("disposed", NOW, order=1, text="早了", postponed=False)),
-        ([WANTED, CALLED], CLOSED),
-        ([WANTED, CALLED, SIGNED_IN], build_entry("closed", START, summary="")),
-        ([WANTED, CALLED, SIGNED_IN], build_entry("closed", NOW, summary="早了")),
-        ([WANTED, CALLED], build_entry("cancelled", reason="")),
-        ([WANTED, ITEM, CALLED, SIGNED_IN, DISPOSED], CANCELLED),
-        ([WANTED], build_entry("danced")),
-        *(
-            ([*end], move)
-            for end in (WHOLE_MEETING, [WANTED, CANCELLED])
-            for move in (CALLED, ITEM, SIGNED_IN, CLOSED, CANCELLED)
-        ),
-    ],
-)
-def test_illegal_transitions_are_refused_with_a_message(before, move):
+def build_signed_in_entry(at, came_at, capacity=""):
+    return build_entry("signed_in", at, seat="s", capacity=capacity, office="", came_at=came_at.isoformat())
+
+
+def assert_is_refused_with_a_message(before, move):
     state = replay_meeting_entries(before)
     with pytest.raises(Refusal) as refusal:
         apply_meeting_entry(state, move)
     assert str(refusal.value)
 
 
+# Each case is the entries so far, and the entry that may not follow them.
+ILLEGAL_TRANSITIONS = {
+    "called_before_wanted": ([], CALLED),
+    "wanted_twice": ([WANTED], WANTED),
+    "signed_in_before_called": ([WANTED], SIGNED_IN),
+    "disposed_before_called": ([WANTED], DISPOSED),
+    "closed_before_called": ([WANTED], CLOSED),
+    "same_item_twice": ([WANTED, ITEM], ITEM),
+    "same_matter_twice": ([WANTED, ITEM], build_entry("item_added", order=2, title="又是", about="GH-2026-000001-1")),
+    "item_skips_a_number": ([WANTED], build_entry("item_added", order=2, title="跳号", about="")),
+    "item_without_title": ([WANTED, ITEM], build_entry("item_added", order=2, title="", about="")),
+    "called_without_room": ([WANTED], build_called_entry(room="")),
+    "called_for_2999": ([WANTED], build_called_entry(starts_at=NOW.replace(year=2999))),
+    "called_for_1899": ([WANTED], build_called_entry(starts_at=NOW.replace(year=1899))),
+    "signed_in_days_early": ([WANTED, CALLED], build_signed_in_entry(NOW, came_at=NOW, capacity="resident")),
+    "came_days_early": ([WANTED, CALLED], build_signed_in_entry(START, came_at=NOW)),
+    "came_in_the_future": ([WANTED, CALLED], build_signed_in_entry(START, came_at=START + timedelta(minutes=1))),
+    "signed_in_twice": ([WANTED, CALLED, SIGNED_IN], SIGNED_IN),
+    "called_anew_after_a_sign_in": ([WANTED, CALLED, SIGNED_IN], build_called_entry(START)),
+    "signed_out_without_seat": (
+        [WANTED, CALLED],
+        build_entry("signed_out", START, seat="s1", left_at=START.isoformat()),
+    ),
+    "left_before_coming": (
+        [WANTED, CALLED, SIGNED_IN],
+        build_entry("signed_out", START, seat="s1", left_at=NOW.isoformat()),
+    ),
+    "disposed_with_nobody_there": ([WANTED, ITEM, CALLED], DISPOSED),
+    "disposed_of_no_item": ([WANTED, CALLED, SIGNED_IN], DISPOSED),
+    "disposed_twice": ([WANTED, ITEM, CALLED, SIGNED_IN, DISPOSED], DISPOSED),
+    "closed_with_an_open_item": ([WANTED, ITEM, CALLED, SIGNED_IN], CLOSED),
+    "disposed_without_text": (
+        [WANTED, ITEM, CALLED, SIGNED_IN],
+        build_entry("disposed", START, order=1, text="", postponed=False),
+    ),
+    "disposed_before_the_start": (
+        [WANTED, ITEM, CALLED, SIGNED_IN],
+        build_entry("disposed", NOW, order=1, text="早了", postponed=False),
+    ),
+    "closed_with_nobody_there": ([WANTED, CALLED], CLOSED),
+    "closed_without_summary": ([WANTED, CALLED, SIGNED_IN], build_entry("closed", START, summary="")),
+    "closed_before_the_start": ([WANTED, CALLED, SIGNED_IN], build_entry("closed", NOW, summary="早了")),
+    "cancelled_without_reason": ([WANTED, CALLED], build_entry("cancelled", reason="")),
+    "cancelled_after_a_result": ([WANTED, ITEM, CALLED, SIGNED_IN, DISPOSED], CANCELLED),
+    "unknown_verb": ([WANTED], build_entry("danced")),
+}
+
+
+@pytest.mark.parametrize(("before", "move"), ILLEGAL_TRANSITIONS.values(), ids=ILLEGAL_TRANSITIONS.keys())
+def test_illegal_transitions_are_refused_with_a_message(before, move):
+    assert_is_refused_with_a_message(before, move)
+
+
+@pytest.mark.parametrize("move", [CALLED, ITEM, SIGNED_IN, CLOSED, CANCELLED], ids=lambda entry: entry.verb)
+@pytest.mark.parametrize("before", [WHOLE_MEETING, [WANTED, CANCELLED]], ids=["held", "cancelled"])
+def test_meeting_that_is_over_refuses_further_steps(before, move):
+    assert_is_refused_with_a_message(before, move)
+
+
 def test_people_sign_in_before_it_begins_and_sign_out():
     early = START - timedelta(hours=1)
-    state = replay_meeting_entries(
-        [WANTED, CALLED, build_entry("signed_in", early, seat="s", capacity="", office="", came_at=early.isoformat())]
-    )
-    signed_out_state = apply_meeting_entry(state, build_entry("signed_out", START, seat="s", left_at=START.isoformat()))
+    state = replay_meeting_entries([WANTED, CALLED, build_signed_in_entry(early, came_at=early)])
+    signed_out = build_entry("signed_out", START, seat="s", left_at=START.isoformat())
+
+    signed_out_state = apply_meeting_entry(state, signed_out)
 
     assert signed_out_state.seats["s"].left_at == START
 
     with pytest.raises(Refusal):
-        apply_meeting_entry(signed_out_state, build_entry("signed_out", START, seat="s", left_at=START.isoformat()))
+        apply_meeting_entry(signed_out_state, signed_out)
 
 
 def test_a_meeting_may_be_written_down_afterwards_and_called_anew():

@@ -31,8 +31,8 @@ def desk(town):
     return sign_in_with_role("secretary", town.gh)
 
 
-def get_body(meeting_url):
-    return meeting_url.content.decode()
+def get_body(response):
+    return response.content.decode()
 
 
 def format_time_in_days(days):
@@ -59,6 +59,7 @@ def test_meeting_is_prepared_from_choosing_a_procedure_to_posting_the_notice(tow
     for word in ("居（村）委会、党支部、街道办事处", "至少三分之二", "罗伯特议事规则", "未核对原文", "本地规定"):
         assert word in text  # every figure with where it comes from
 
+    # The meeting's page asks for each step in turn: an item, the roll, the notice.
     meeting_url = create_and_call_meeting(desk, town)
     assert "新增至少一项议题" in get_body(desk.get(meeting_url))
     desk.post(meeting_url + "item/", {"title": "北门装道闸"})
@@ -68,22 +69,29 @@ def test_meeting_is_prepared_from_choosing_a_procedure_to_posting_the_notice(tow
     member = add_person(name="李老师", place=town.door, by=SYSTEM, now=NOW)
     add_group_member(group=town.committee, person=member, on=to_local_date(NOW), by=SYSTEM, now=NOW)
     roll_form = {"people": [wang.uuid], "names": "周师傅\n\n吴阿姨", "group": town.committee.pk, "capacity": "member"}
-    assert desk.post(meeting_url + "roll/?q=王", roll_form).status_code == 302
+    roll_response = desk.post(meeting_url + "roll/?q=王", roll_form)
+    assert roll_response.status_code == 302
     assert set(Listed.objects.values_list("name", flat=True)) == {"王桂芳", "李老师", "周师傅", "吴阿姨"}
+
     repeated_response = desk.post(meeting_url + "roll/", {"group": town.committee.pk, "capacity": "member"})
     assert repeated_response.status_code == 422
     assert "均已在名单中" in get_body(repeated_response)
-    desk.post(f"{meeting_url}roll/{Listed.objects.get(name='吴阿姨').uuid}/off/")
+
+    line_to_strike = Listed.objects.get(name="吴阿姨")
+    desk.post(f"{meeting_url}roll/{line_to_strike.uuid}/off/")
 
     assert "打印通知并张贴" in get_body(desk.get(meeting_url))
     notice_form = {"posted_at": format_time_in_days(0), "where": "东门宣传栏", "photo": BytesIO(build_jpeg())}
-    assert desk.post(meeting_url + "posted/", notice_form).status_code == 302
+    notice_response = desk.post(meeting_url + "posted/", notice_form)
+    assert notice_response.status_code == 302
+
     text = get_body(desk.get(meeting_url + "posted/"))
     assert "东门宣传栏" in text
     assert "/photo/" in text
     assert "会前准备已完成" in get_body(desk.get(meeting_url))
     assert list(checks.run_integrity_checks()) == []
 
+    # The next meeting takes over the three who are left on the roll.
     second_meeting_url = create_and_call_meeting(desk, town)
     assert "沿用上次名单（3 人）" in get_body(desk.get(second_meeting_url + "roll/?do=add"))
     desk.post(second_meeting_url + "roll/", {"last": "on", "capacity": "member"})
@@ -93,24 +101,25 @@ def test_meeting_is_prepared_from_choosing_a_procedure_to_posting_the_notice(tow
 def test_name_on_the_roll_is_public_only_while_the_person_agrees(town, desk):
     meeting_url = create_and_call_meeting(desk, town, way="hearing", days=9)
 
-    assert 'value="guest"' not in get_body(desk.get(meeting_url + "roll/?do=add")), (
-        "only those who count stand on the list"
-    )
+    roll_form_page = get_body(desk.get(meeting_url + "roll/?do=add"))
+    assert 'value="guest"' not in roll_form_page, "only those who count stand on the list"
 
     desk.post(meeting_url + "roll/", {"names": "周师傅\n吴阿姨", "capacity": "representative", "affected": "on"})
     line = Listed.objects.get(name="周师傅")
     public_url = meeting_url.removeprefix("/desk")
     assert "名单共 2 人，其中利害关系人 2 人" in get_body(Client().get(public_url))
 
-    for named in (True, False):
-        desk.post(f"{meeting_url}roll/{line.uuid}/name/", {"named": "yes"} if named else {})
+    naming_url = f"{meeting_url}roll/{line.uuid}/name/"
+    for form_values, is_named in (({"named": "yes"}, True), ({}, False)):
+        desk.post(naming_url, form_values)
         for address in (public_url, f"{public_url}paper/notice/"):
             text = get_body(Client().get(address))
-            assert ("周师傅" in text, "吴阿姨" in text) == (named, False)
-    assert (
-        sign_in_with_role("worker", town.gh).post(f"{meeting_url}roll/{line.uuid}/name/", {"named": "yes"}).status_code
-        == 404
-    )
+            assert ("周师傅" in text) == is_named
+            assert "吴阿姨" not in text
+
+    worker = sign_in_with_role("worker", town.gh)
+    workers_response = worker.post(naming_url, {"named": "yes"})
+    assert workers_response.status_code == 404
 
 
 def test_late_notice_is_warned_about_and_refused(town, desk):
@@ -134,26 +143,36 @@ def test_office_holder_is_invited_and_the_answer_recorded(town, desk):
     meeting_url = create_and_call_meeting(desk, town)
     desk.post(meeting_url + "invitations/", {"office": town.head.uuid})
 
-    assert desk.post(meeting_url + "invitations/", {}).status_code == 422
+    without_guest = desk.post(meeting_url + "invitations/", {})
+    assert without_guest.status_code == 422
 
     meeting = Meeting.objects.get()
     (invitee,) = queries.list_meeting_invitees(meeting)
     answer_url = f"{meeting_url}invitations/{invitee.row.uuid}/"
-    assert desk.post(answer_url, {"answer": "perhaps"}).status_code == 422
+    invalid_answer = desk.post(answer_url, {"answer": "perhaps"})
+    assert invalid_answer.status_code == 422
 
     desk.post(answer_url, {"answer": "declines", "words": "那天在区里开会"})
     assert "那天在区里开会" in get_body(desk.get(meeting_url + "invitations/"))
-    assert desk.post(f"{meeting_url}invitations/{town.gh.pk:032x}/", {"answer": "comes"}).status_code == 404
+
+    unknown_uuid = f"{town.gh.pk:032x}"
+    to_no_invitation = desk.post(f"{meeting_url}invitations/{unknown_uuid}/", {"answer": "comes"})
+    assert to_no_invitation.status_code == 404
 
 
 def test_late_material_is_warned_about_before_it_is_sent(town, desk):
     meeting_url = create_and_call_meeting(desk, town, days=1)
     desk.post(meeting_url + "item/", {"title": "北门装道闸"})
+    material_url = meeting_url + "items/1/material/"
 
-    assert "只能讨论，不能表决" in get_body(desk.get(meeting_url + "items/1/material/"))
-    assert desk.post(meeting_url + "items/1/material/", {}).status_code == 422
-    assert desk.post(meeting_url + "items/1/material/", {"text": "两家的报价"}).status_code == 302
-    assert "两家的报价" in get_body(desk.get(meeting_url + "items/1/material/"))
+    assert "只能讨论，不能表决" in get_body(desk.get(material_url))
+
+    empty_response = desk.post(material_url, {})
+    assert empty_response.status_code == 422
+
+    filled_response = desk.post(material_url, {"text": "两家的报价"})
+    assert filled_response.status_code == 302
+    assert "两家的报价" in get_body(desk.get(material_url))
     assert desk.get(meeting_url + "items/2/material/").status_code == 404
 
 
@@ -184,7 +203,8 @@ def test_a_procedure_is_read_by_everybody_and_changed_from_a_day_on(town, desk):
     office = sign_in_with_role("office", town.street)
 
     assert "四议两公开" in get_body(reader.get("/procedures/"))
-    assert reader.get("/procedures/four_steps/").status_code == reader.get("/procedures/nothing/").status_code == 404
+    assert reader.get("/procedures/four_steps/").status_code == 404
+    assert reader.get("/procedures/nothing/").status_code == 404
     assert desk.get("/desk/procedures/council/").status_code == 404
 
     meeting_url = create_and_call_meeting(desk, town)
@@ -193,10 +213,15 @@ def test_a_procedure_is_read_by_everybody_and_changed_from_a_day_on(town, desk):
         "speech_seconds": 120, "speeches_each": 2, "proxies": 0, "summary_days": 7, "posting_days": 15,
         "starts_on": to_local_date(timezone.now()), "source": "社区议事规则第五条",
     }  # fmt: skip
-    assert office.post("/desk/procedures/council/", form_data | {"source": " "}).status_code == 422
-    assert office.post("/desk/procedures/council/", form_data | {"notice_days": -1}).status_code == 422
-    assert office.post("/desk/procedures/council/", form_data).status_code == 302
-    assert "内容未修改" in get_body(office.post("/desk/procedures/council/", form_data | {"starts_on": "2099-01-01"}))
+    for mistake in ({"source": " "}, {"notice_days": -1}):
+        refused = office.post("/desk/procedures/council/", form_data | mistake)
+        assert refused.status_code == 422, mistake
+
+    saved = office.post("/desk/procedures/council/", form_data)
+    assert saved.status_code == 302
+
+    unchanged = office.post("/desk/procedures/council/", form_data | {"starts_on": "2099-01-01"})
+    assert "内容未修改" in get_body(unchanged)
 
     text = get_body(reader.get("/procedures/council/"))
     assert "提前 5 天张贴" in text

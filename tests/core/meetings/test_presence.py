@@ -19,71 +19,69 @@ from tests.core.meetings.procedures import (
 )
 
 
+def build_member_seat(**facts):
+    """The seat of a member who came at the start."""
+    return Seat("member", office="", came_at=START, **facts)
+
+
 def test_quorum_is_lost_when_one_too_many_leaves():
-    state = mark_seats_left(build_meeting_state(16), "s0", "s1", "s2", at=minutes_after_start(42))
+    left_at = minutes_after_start(42)
+    before = minutes_after_start(41)
+    after = minutes_after_start(50)
+    state = mark_seats_left(build_meeting_state(present=16), "s0", "s1", "s2", at=left_at)
 
-    assert compute_headcount_at(COUNCIL, state, minutes_after_start(41)).ok
-    assert find_quorum_lost_time(COUNCIL, state, minutes_after_start(41)) is None
+    assert compute_headcount_at(COUNCIL, state, before).ok
+    assert find_quorum_lost_time(COUNCIL, state, before) is None
+    assert describe_missing_quorum(COUNCIL, state, before) == ""
 
-    headcount = compute_headcount_at(COUNCIL, state, minutes_after_start(50))
-    assert (headcount.entitled, headcount.present, headcount.counted, headcount.needed, headcount.ok) == (
-        21,
-        13,
-        13,
-        14,
-        False,
-    )
-    assert find_quorum_lost_time(COUNCIL, state, minutes_after_start(50)) == minutes_after_start(42)
-    assert (
-        describe_missing_quorum(COUNCIL, state, minutes_after_start(50))
-        == "19:42 起不足法定人数：应到 21 人，在场 13 人，至少需 14 人。"
-    )
-    assert describe_missing_quorum(COUNCIL, state, minutes_after_start(41)) == ""
+    headcount = compute_headcount_at(COUNCIL, state, after)
+    assert (headcount.entitled, headcount.needed) == (21, 14)  # two thirds
+    assert (headcount.present, headcount.counted) == (13, 13)
+    assert headcount.ok is False
+    assert find_quorum_lost_time(COUNCIL, state, after) == left_at
+
+    description = describe_missing_quorum(COUNCIL, state, after)
+    assert description == "19:42 起不足法定人数：应到 21 人，在场 13 人，至少需 14 人。"
 
 
 def test_returning_attendee_counts_again_and_the_latest_loss_is_reported():
     away = ((minutes_after_start(10), minutes_after_start(20)),)
-    state = replace(
-        build_meeting_state(13),
-        seats={**build_seats(13), "back": Seat("member", "", START, minutes_after_start(40), away=away)},
-    )
+    returning_seat = build_member_seat(left_at=minutes_after_start(40), away=away)
+    state = replace(build_meeting_state(present=13), seats={**build_seats(13), "back": returning_seat})
 
-    present_counts = [
-        compute_headcount_at(COUNCIL, state, minutes_after_start(minute)).present for minute in (9, 10, 19, 20, 39, 40)
-    ]
-    assert present_counts == [14, 13, 13, 14, 14, 13]
+    for minute, present in ((9, 14), (10, 13), (19, 13), (20, 14), (39, 14), (40, 13)):
+        assert compute_headcount_at(COUNCIL, state, minutes_after_start(minute)).present == present, minute
     assert find_quorum_lost_time(COUNCIL, state, minutes_after_start(15)) == minutes_after_start(10)
     assert find_quorum_lost_time(COUNCIL, state, minutes_after_start(30)) is None
     assert find_quorum_lost_time(COUNCIL, state, minutes_after_start(55)) == minutes_after_start(40)
 
 
 def test_recused_attendee_is_present_but_not_counted_for_that_item():
-    state = build_meeting_state(14)
-    state = replace(state, seats={**state.seats, "s0": replace(state.seats["s0"], conflicts=frozenset({1}))})
-    headcount = compute_headcount_at(COUNCIL, state, START, 1)
+    state = build_meeting_state(present=14)
+    recused_seat = replace(state.seats["s0"], conflicts=frozenset({1}))
+    state = replace(state, seats={**state.seats, "s0": recused_seat})
+    headcount = compute_headcount_at(COUNCIL, state, START, item=1)
 
     assert (headcount.present, headcount.conflicted, headcount.counted, headcount.ok) == (14, 1, 13, False)
     assert headcount.words() == "应到 21 人，在场 14 人，其中回避 1 人"
-    assert compute_headcount_at(COUNCIL, state, START, 2).ok
+    assert compute_headcount_at(COUNCIL, state, START, item=2).ok
     assert compute_headcount_at(COUNCIL, state, START).ok
-    assert "s0" not in list_attendees_who_may_vote(COUNCIL, state, START, 1)
+    assert "s0" not in list_attendees_who_may_vote(COUNCIL, state, START, item=1)
 
 
 def test_represented_member_is_present_as_long_as_her_proxy():
-    attendees = {"a": Seat("member", "", START, minutes_after_start(30)), "b": Seat("member", "", START, proxy="a")}
+    attendees = {"a": build_member_seat(left_at=minutes_after_start(30)), "b": build_member_seat(proxy="a")}
     assert list_attendees_present(attendees, minutes_after_start(29)) == ("a", "b")
     assert list_attendees_present(attendees, minutes_after_start(30)) == ()
 
-    state = build_meeting_state(0, 3, seats={**attendees, "a": replace(attendees["a"], conflicts=frozenset({1}))})
-    assert compute_headcount_at(COUNCIL, state, START, 1).counted == 0  # a recused proxy is recused for both
+    recused_proxy = replace(attendees["a"], conflicts=frozenset({1}))
+    state = build_meeting_state(present=0, entitled=3, seats={**attendees, "a": recused_proxy})
+    assert compute_headcount_at(COUNCIL, state, START, item=1).counted == 0  # a recused proxy is recused for both
 
 
 def test_two_of_one_door_count_once():
-    household_seats = {
-        "a": Seat("member", "", START, minutes_after_start(30)),
-        "b": Seat("member", "", START, with_seat="a"),
-    }
-    state = build_meeting_state(0, 3, seats=household_seats)
+    household_seats = {"a": build_member_seat(left_at=minutes_after_start(30)), "b": build_member_seat(with_seat="a")}
+    state = build_meeting_state(present=0, entitled=3, seats=household_seats)
 
     assert compute_headcount_at(COUNCIL, state, START).present == 1
     assert compute_headcount_at(COUNCIL, state, minutes_after_start(31)).present == 1  # the other one is still there
@@ -91,16 +89,16 @@ def test_two_of_one_door_count_once():
 
 def test_guests_and_people_who_are_not_listed_do_not_count():
     attendees = {
-        "a": Seat("member", "", START, listed="r1"),
-        "b": Seat("member", "", START),
-        "c": Seat("guest", "", START),
+        "a": build_member_seat(listed="r1"),
+        "b": build_member_seat(),
+        "c": Seat("guest", office="", came_at=START),
     }
+    state_without_roll = build_meeting_state(present=0, entitled=3, seats=attendees)
 
-    assert compute_headcount_at(COUNCIL, build_meeting_state(0, 3, seats=attendees), START).present == 2
+    assert compute_headcount_at(COUNCIL, state_without_roll, START).present == 2
 
-    state_with_roll = build_meeting_state(
-        0, 3, seats=attendees, roll={"r1": RollLineState("member"), "r2": RollLineState("member")}
-    )
+    roll = {"r1": RollLineState("member"), "r2": RollLineState("member")}
+    state_with_roll = build_meeting_state(present=0, entitled=3, seats=attendees, roll=roll)
     headcount = compute_headcount_at(COUNCIL, state_with_roll, START)
     assert (headcount.present, headcount.entitled) == (1, 2)
 
@@ -112,20 +110,27 @@ def test_guests_and_people_who_are_not_listed_do_not_count():
 
 
 def test_meeting_that_never_had_a_quorum_lost_it_at_the_start():
-    assert find_quorum_lost_time(COUNCIL, build_meeting_state(3), minutes_after_start(20)) == START
-    assert "尚未填写应到人数" in describe_missing_quorum(COUNCIL, build_meeting_state(3, 0), minutes_after_start(20))
+    now = minutes_after_start(20)
+    assert find_quorum_lost_time(COUNCIL, build_meeting_state(present=3), now) == START
+    assert "尚未填写应到人数" in describe_missing_quorum(COUNCIL, build_meeting_state(present=3, entitled=0), now)
 
 
 def test_missing_quorum_dates_from_the_opening_or_else_the_called_time():
-    assert find_quorum_lost_time(
-        COUNCIL, build_meeting_state(3, opened_at=minutes_after_start(10)), minutes_after_start(20)
-    ) == minutes_after_start(10)
-    assert find_quorum_lost_time(COUNCIL, build_meeting_state(3, opened_at=None), minutes_after_start(20)) == START
+    now = minutes_after_start(20)
+    opened_late = build_meeting_state(present=3, opened_at=minutes_after_start(10))
+    never_opened = build_meeting_state(present=3, opened_at=None)
+
+    assert find_quorum_lost_time(COUNCIL, opened_late, now) == minutes_after_start(10)
+    assert find_quorum_lost_time(COUNCIL, never_opened, now) == START
 
 
 def test_only_somebody_who_signs_in_by_her_office_counts_by_her_line_on_the_list():
-    attendees = {"head": Seat("guest", "office", START, listed="r1"), "other": Seat("guest", "", START, listed="r2")}
-    state = build_meeting_state(0, seats=attendees, roll={"r1": RollLineState("member"), "r2": RollLineState("member")})
+    attendees = {
+        "head": Seat("guest", office="office", came_at=START, listed="r1"),
+        "other": Seat("guest", office="", came_at=START, listed="r2"),
+    }
+    roll = {"r1": RollLineState("member"), "r2": RollLineState("member")}
+    state = build_meeting_state(present=0, seats=attendees, roll=roll)
 
     assert list_attendees_who_may_vote(replace(COUNCIL, edition=1), state, START) == ("head",)
     # Meetings of the first edition are still counted as they were.
@@ -133,5 +138,5 @@ def test_only_somebody_who_signs_in_by_her_office_counts_by_her_line_on_the_list
 
 
 def test_without_a_quorum_any_number_is_enough():
-    headcount = compute_headcount_at(replace(COUNCIL, quorum=None), build_meeting_state(1), START)
+    headcount = compute_headcount_at(replace(COUNCIL, quorum=None), build_meeting_state(present=1), START)
     assert (headcount.ok, headcount.needed, headcount.words()) == (True, 0, "在场 1 人")

@@ -11,8 +11,8 @@ from mulin.core.places.models import Facility
 from tests.boundary_values import moment
 
 pytestmark = pytest.mark.django_db
-A_DAY = TimeAllowance(1, 1, hourly=True)
-A_WEEK = TimeAllowance(7, 5)
+A_DAY = TimeAllowance(days=1, working_days=1, hourly=True)
+A_WEEK = TimeAllowance(days=7, working_days=5)
 
 
 @pytest.mark.parametrize(
@@ -37,9 +37,10 @@ def test_working_days_count_where_a_worker_rings(allowance: TimeAllowance, told:
 
 def test_deadline_never_exceeds_the_latest_possible_time() -> None:
     bus_departure = moment("2026-12-17 08:00")
-    assert (
-        compute_response_deadline(A_DAY, moment("2026-12-16 18:00"), rung=True, latest=bus_departure) == bus_departure
-    )
+
+    deadline = compute_response_deadline(A_DAY, moment("2026-12-16 18:00"), rung=True, latest=bus_departure)
+
+    assert deadline == bus_departure
 
 
 @pytest.mark.parametrize(
@@ -54,4 +55,7 @@ def test_deadline_never_exceeds_the_latest_possible_time() -> None:
 )
 def test_the_last_day_is_one_on_which_the_place_is_open(hours: str, closed: date | None, ends: str) -> None:
     place = Facility(hours=hours, ends_on=closed)
-    assert compute_response_deadline(TimeAllowance(7), moment("2026-09-24 10:00"), place=place) == moment(ends)
+
+    deadline = compute_response_deadline(TimeAllowance(days=7), moment("2026-09-24 10:00"), place=place)
+
+    assert deadline == moment(ends)
