@@ -71,7 +71,7 @@ def settles_audit_task(year: int, world: World) -> bool:
 
 
 def passes_the_audit(approved_for: int, world: World) -> bool:
-    """Whether an audit leaves out a worker who read a child's data in 2026, with access approved for that year."""
+    """Whether an audit leaves out a worker who read a child's data in 2026, approved only for `approved_for`."""
     approve_sheet(create_sheet("access", world.clerk, approved_for, staff=[world.worker.ref]), world)
     with log_access(subjects=[world.li.uuid], field="care", purpose="走访", by=world.worker, now=later(days=1)):
         pass
