@@ -30,8 +30,10 @@ FILL = """async (many) => {
 def wait_for_entries(more_than: int) -> int:
     """Wait up to 30 seconds for the diary to hold over `more_than` entries, and return their number."""
     deadline = time.monotonic() + 30
-    while (count := DiaryEntry.objects.count()) <= more_than and time.monotonic() < deadline:
+    count = DiaryEntry.objects.count()
+    while count <= more_than and time.monotonic() < deadline:
         time.sleep(0.005)
+        count = DiaryEntry.objects.count()
     return count
 
 
@@ -42,20 +44,20 @@ def trigger_sync(page: Page) -> None:
 def check_sync_across_kills(times: int, playwright: Playwright, launch_args: dict[str, Any], home: Path) -> None:
     street.build_world()
     port = find_free_port()
-    entry_counts = [0]
+    entry_count = 0
     phone = Phone(playwright, home / "profile", launch_args, f"http://127.0.0.1:{port}")
 
     try:
         for turn in range(times):
             with run_live_server(home, port) as server:
-                if not turn:
+                if turn == 0:
                     phone.sign_in("gh-worker")
                     page = phone.open()
                     page.wait_for_selector("[data-diary][data-ready]")
                     page.evaluate(FILL, ENTRY_COUNT)
                 trigger_sync(page)
-                entry_count = wait_for_entries(entry_counts[-1] + turn % 4)
-                entry_counts.append(entry_count)
+                # The server is killed after one to four more entries have arrived.
+                entry_count = wait_for_entries(more_than=entry_count + turn % 4)
                 server.kill()
 
         unsent_count = page.evaluate("async o => (await kept.of(o)).length", get_store_owner(page))
@@ -80,4 +82,4 @@ def test_a_server_killed_in_mid_send_gets_each_entry_once(
     playwright: Playwright, browser_type_launch_args: dict[str, Any], settings: Any, tmp_path: Path
 ) -> None:
     settings.SECRET_KEY = SECRET
-    check_sync_across_kills(10, playwright, browser_type_launch_args, tmp_path)
+    check_sync_across_kills(times=10, playwright=playwright, launch_args=browser_type_launch_args, home=tmp_path)

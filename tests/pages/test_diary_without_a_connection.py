@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from django.core.cache import cache
-from playwright.sync_api import Playwright
+from playwright.sync_api import Dialog, Playwright
 from pytest_django.live_server_helper import LiveServer
 
 from mulin.apps.diary.models import DiaryEntry
@@ -70,12 +70,14 @@ def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, ma
 
     phone.context.set_offline(False)  # the session ended with the browser: the worker is asked to sign in
     page.wait_for_selector("[data-standing] a[href*='/in/']")
-    assert (count_drafts(page), DiaryEntry.objects.count()) == (many, 0)
+    assert count_drafts(page) == many
+    assert DiaryEntry.objects.count() == 0
 
     phone.sign_in("gh-colleague")  # a colleague on the same phone neither sees nor sends them
     page = phone.open()
     page.wait_for_timeout(500)
-    assert (count_drafts(page), DiaryEntry.objects.count()) == (0, 0)
+    assert count_drafts(page) == 0
+    assert DiaryEntry.objects.count() == 0
 
     phone.sign_in("gh-worker")
     second_tab = phone.context.new_page()  # two tabs send at the same time
@@ -104,8 +106,10 @@ def test_a_server_that_dies_in_mid_send_gets_each_entry_once(phone: Phone) -> No
         if not failures:
             route.continue_()
             return
-        if failures.pop(0) == "answer lost":
-            route.fetch()
+
+        failure = failures.pop(0)
+        if failure == "answer lost":
+            route.fetch()  # the server gets the entry, but the page gets no answer
         route.abort()
 
     page.route("**/desk/diary/send/", die)
@@ -129,15 +133,22 @@ def test_signing_out_asks_before_it_leaves_entries_behind(phone: Phone) -> None:
     write_online(page, "还没送出")
 
     dialog_messages: list[str] = []
-    page.once("dialog", lambda dialog: (dialog_messages.append(dialog.message), dialog.dismiss()))
+
+    def note_and_dismiss(dialog: Dialog) -> None:
+        dialog_messages.append(dialog.message)
+        dialog.dismiss()
+
+    # The worker declines the question and stays signed in.
+    page.once("dialog", note_and_dismiss)
     page.goto(phone.url + "/desk/menu/")
     with page.expect_navigation(url=f"**{HOME}"), page.expect_event("dialog"):
         page.click("main form[data-kept-owner] button")
 
     page.wait_for_selector("[data-diary][data-open]")
 
-    assert "1" in dialog_messages[0]
+    assert "1" in dialog_messages[0]  # the number of unsent entries
 
+    # The second time the worker signs out: the entry is kept on the phone, but not shown.
     draft_owner = get_store_owner(page)
     page.once("dialog", lambda dialog: dialog.accept())
     page.goto(phone.url + "/desk/menu/")
@@ -165,6 +176,7 @@ def test_two_keys_create_a_voice_from_the_selected_words(phone: Phone) -> None:
     page.wait_for_selector("[data-draw-from]")
     page.wait_for_load_state()  # the keys work once the script is there
 
+    # Select 灯不亮.
     page.evaluate(
         """() => { const text = document.querySelector('[data-draw-from]').firstChild, range = document.createRange();
         range.setStart(text, 4); range.setEnd(text, 7);

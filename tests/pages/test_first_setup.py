@@ -134,6 +134,7 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
     monkeypatch.setenv("MULIN_BACKUP_DIR", str(tmp_path / "backups"))
     cache.clear()
 
+    # The administrator signs in for the first time and sets the street up.
     url = live_server.url
     username, first_password = create_or_reset_admin(
         name="周敏", username="steward", street_name="百果街道", code="BG", now=timezone.now()
@@ -157,15 +158,18 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
     work_through_checklist(page, f"{url}/desk/setup/")
     admin_cookies = {cookie["name"]: cookie["value"] for cookie in page.context.cookies()}
 
+    # A resident reports a fault and notes the slip's number and secret.
     page = windows(live_server, "m")
-    page.goto(f"{url}/say/?community={Place.objects.get(name='桂花社区').code}")
+    community = Place.objects.get(name="桂花社区")
+    page.goto(f"{url}/say/?community={community.code}")
     page.get_by_label("您要反映的事").fill("门口的路灯不亮了。")
     page.get_by_label("在哪里").fill("桂花园3幢门口")
     click_and_wait(page, "发给社区")
-    number = page.url.split("/")[-2]
+    *_, number, _after_last_slash = page.url.split("/")
     slip_text = page.locator("main").inner_text().replace(number, "")
     secret = re.findall(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b(?!-)", slip_text)[0]
 
+    # The administrator accepts the report, the unit finishes it, and the resident calls it solved.
     page = windows(live_server, "m", cookies=admin_cookies, width=1280)
     page.goto(f"{url}/desk/setup/")
     expect(page.locator("main")).to_contain_text("开通已完成")

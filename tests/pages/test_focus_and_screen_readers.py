@@ -52,7 +52,8 @@ def test_long_field_keeps_a_draft_for_its_writer_until_it_is_sent(
 ) -> None:
     sample = get_sample("voice:voice_desk")
     page = windows(server, "m", cookies=sample.cookies(), width=1280)
-    answer_url, refer_url = (f"{server.url}{sample.url()}?do={name}" for name in ("answer", "refer"))
+    answer_url = f"{server.url}{sample.url()}?do=answer"
+    refer_url = f"{server.url}{sample.url()}?do=refer"
     page.goto(answer_url)
     box = page.locator("#id_text")
 

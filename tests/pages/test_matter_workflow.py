@@ -57,6 +57,11 @@ def test_matter_judged_unsolved_after_delivery_is_reopened(
     community = Place.objects.get(code="GH")
     due = (to_local_date(timezone.now()) + timedelta(days=2)).isoformat()
 
+    def open_desk_window(username: str, role: str | None) -> Page:
+        cookies = read_cookies(signed_in(username, role, community))
+        return windows(server, "m", script=script, cookies=cookies, width=1280)
+
+    # A resident reports a broken step, with three photos.
     resident = windows(server, "m", script=script)
     resident.goto(f"{server.url}/say/")
     resident.get_by_label("您住在哪个社区").select_option(label=community.name)
@@ -77,9 +82,8 @@ def test_matter_judged_unsolved_after_delivery_is_reopened(
     assert secret_match is not None
     matter_number = number_match.group()
 
-    worker = windows(
-        server, "m", script=script, cookies=read_cookies(signed_in("gh-worker", "worker", community)), width=1280
-    )
+    # A worker accepts the report and assigns it to the property company.
+    worker = open_desk_window("gh-worker", role="worker")
     worker.goto(f"{server.url}/desk/voice/{matter_number}/")
     open_next_step(worker, "受理")
     worker.get_by_label("标题").fill("大门台阶缺一块")
@@ -89,10 +93,9 @@ def test_matter_judged_unsolved_after_delivery_is_reopened(
     submit_action_form(worker, "受理")
     assert worker.url.endswith(f"/desk/matter/{matter_number}/")
 
+    # The unit sees the place and the photos but not the resident's words. It promises and finishes.
     staff = Login.objects.get(username="unit-gh-property")
-    unit = windows(
-        server, "m", script=script, cookies=read_cookies(signed_in(staff.username, None, community)), width=1280
-    )
+    unit = open_desk_window(staff.username, role=None)
     unit.goto(f"{server.url}/unit/matter/{matter_number}/")
     assert "雨天滑" not in unit.locator("main").inner_text()
     assert "3 幢门口" in unit.locator("main").inner_text()
@@ -111,6 +114,7 @@ def test_matter_judged_unsolved_after_delivery_is_reopened(
     )
     submit_action_form(unit, "办结")
 
+    # The resident says that it is not solved, and why.
     resident = windows(server, "m", script=script)
     resident.goto(f"{server.url}/slip/?number={matter_number}")
     resident.get_by_label("密码").fill(secret_match.group().lower())
@@ -129,9 +133,8 @@ def test_matter_judged_unsolved_after_delivery_is_reopened(
     assert "未解决，重新办理" in resident.locator("main").inner_text()
     assert resident.locator("figure.photo img").count() == 1
 
-    unit = windows(
-        server, "m", script=script, cookies=read_cookies(signed_in(staff.username, None, community)), width=1280
-    )
+    # The unit reads the reason and replies.
+    unit = open_desk_window(staff.username, role=None)
     unit.goto(f"{server.url}/unit/matter/{matter_number}/")
     assert unit.locator("main section").first.inner_text().count(WHY) == 1
 

@@ -18,7 +18,7 @@ def build_rotated_photo() -> bytes:
     """As a phone stores it: on its side, with a note to turn it."""
     exif = Image.Exif()
     file = io.BytesIO()
-    exif[ExifTags.Base.Orientation] = 6
+    exif[ExifTags.Base.Orientation] = 6  # turn it clockwise by a quarter
     Image.effect_noise((4000, 1000), 20).resize((4000, 3000)).save(file, "JPEG", quality=92, exif=exif)
     return file.getvalue()
 
@@ -38,4 +38,5 @@ def test_a_photo_over_the_limit_arrives_small_and_upright(
     window.locator("#id_photos").set_input_files({"name": "a.jpg", "mimeType": "image/jpeg", "buffer": photo})
     window.wait_for_url("**/said/**")
 
+    # Upright, with its longer edge shrunk to 2,000 pixels.
     assert Attachment.objects.values_list("width", "height").latest("pk") == (1500, 2000)

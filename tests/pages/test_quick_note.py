@@ -46,7 +46,8 @@ def test_report_with_a_refused_photo_is_corrected_and_sent(phone: Phone) -> None
     page.wait_for_selector("[data-arrived] a")
     voice = Voice.objects.get()
 
-    assert (voice.words.text, voice.where, voice.thread.attachments.count()) == ("车棚的灯不亮", "北门车棚", 1)
+    assert (voice.words.text, voice.where) == ("车棚的灯不亮", "北门车棚")
+    assert voice.thread.attachments.count() == 1
     assert voice.thread.number in page.inner_text("[data-arrived]")
 
 
@@ -72,4 +73,5 @@ def test_a_report_made_without_a_connection_is_sent_from_the_first_page(phone: P
     page.goto(f"{phone.url}/desk/")
     page.wait_for_selector("[data-arrived] a")
     voice = Voice.objects.get()
-    assert (voice.words.text, voice.thread.attachments.count()) == ("扶手松了", 1)
+    assert voice.words.text == "扶手松了"
+    assert voice.thread.attachments.count() == 1

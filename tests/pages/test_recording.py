@@ -23,7 +23,7 @@ from tests.pages.offline_phone import Phone, cut_off, wait_for_store_value
 from tests.sounds import build_wav
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
-PLAY = "async audio => { await audio.play(); audio.pause(); return audio.error; }"
+PLAY = "async audio => { await audio.play(); audio.pause(); return audio.error; }"  # gives null if it plays
 Phones = Callable[..., Phone]
 
 
@@ -45,10 +45,10 @@ def phones(
             silence_file.write_bytes(build_wav(loud=0))
             switches.append(f"--use-file-for-fake-audio-capture={silence_file}")
         launch_args = {**browser_type_launch_args, "args": [*browser_type_launch_args["args"], *switches]}
-        opened_phones.append(
-            Phone(playwright, tmp_path / f"profile-{len(opened_phones)}", launch_args, live_server.url)
-        )
-        return opened_phones[-1]
+        profile = tmp_path / f"profile-{len(opened_phones)}"
+        phone = Phone(playwright, profile, launch_args, live_server.url)
+        opened_phones.append(phone)
+        return phone
 
     yield open_phone
     for phone in opened_phones:
@@ -86,6 +86,7 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     run_jobs()
     assert [path.suffix for path in list_files()] == [".m4a"]
 
+    # A worker listens to the recording and opens a matter, which the unit delivers.
     worker_phone = phones()
     worker_phone.sign_in("gh-worker")
     worker = worker_phone.page()
@@ -104,13 +105,15 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
         commitment=Commitment.objects.get().uuid, text="补好了", photos=[Photo(street.build_jpeg())], **acting
     )
 
+    # The resident calls it solved, adds a second recording, and finally has both erased.
     resident.goto(f"{phone.url}/slip/{number}/")
     resident.get_by_role("button", name="解决了", exact=True).click()
     resident.get_by_text("录音、拍照").click()
     start_recording(resident)
     resident.get_by_role("button", name="发送补充").click()  # while it still records
     expect(resident.get_by_text("已发给社区，谢谢您")).to_be_visible()
-    assert (Matter.objects.get().outcome, len(list_files())) == ("solved", 2)
+    assert Matter.objects.get().outcome == "solved"
+    assert len(list_files()) == 2
 
     resident.goto(f"{phone.url}/slip/{number}/forget/")
     resident.get_by_role("button", name="撤回并删除原话").click()
@@ -131,6 +134,7 @@ def test_silent_recording_and_unopened_microphone_are_reported(phones: Phones) -
     expect(page.locator("[data-state]")).to_contain_text("录音没有声音")
     expect(page.locator("[name=recording]")).to_be_hidden()
 
+    # A microphone that never opens.
     page.evaluate("() => { navigator.mediaDevices.getUserMedia = () => new Promise(() => {}); }")
     page.click("[data-key]")
     page.clock.fast_forward(16_000)
@@ -179,4 +183,5 @@ def test_a_quick_note_is_recorded_without_a_connection(phones: Phones) -> None:
     page.context.set_offline(False)
     page.wait_for_selector("[data-arrived] a")
 
-    assert (Voice.objects.get().only_aloud, len(list_files())) == (True, 1)
+    assert Voice.objects.get().only_aloud is True
+    assert len(list_files()) == 1

@@ -25,9 +25,14 @@ def test_options_that_both_changed_are_both_shown(live_server, windows) -> None:
 
     page.click("#options summary")
     page.fill("#listed", "长凳 5000\n凉亭 6000")
-    evening.submit_form("options", **OPTIONS_FORM | {"text": "长凳 5000\n花坛 3000", "money": "9000"})
+    colleagues_form = OPTIONS_FORM | {"text": "长凳 5000\n花坛 3000", "money": "9000"}
+    evening.submit_form("options", **colleagues_form)
     page.click("#options .button--primary")
 
     expect(page.locator("#room")).to_contain_text("同事刚将此项改为", timeout=30_000)
     expect(page.locator("#room")).to_contain_text("凉亭 6000")
-    assert read_listed_options() == (9000_00, ["长凳", "花坛"], 2)
+
+    fen, option_names, ticks_per_ballot = read_listed_options()
+    assert fen == 9000_00
+    assert option_names == ["长凳", "花坛"]
+    assert ticks_per_ballot == 2

@@ -62,7 +62,8 @@ def test_a_party_day_is_written_up_on_a_phone(live_server, windows) -> None:
 @pytest.mark.browser
 def test_a_late_answer_about_the_day_does_not_replace_the_groups_members(live_server, windows) -> None:
     street = NewStreet()
-    page = windows(live_server, "m", cookies=read_cookies(street.add_members().client), width=390)
+    cookies = read_cookies(street.add_members().client)
+    page = windows(live_server, "m", cookies=cookies, width=390)
     page.goto(f"{live_server.url}/desk/worklog/new/")
     page.evaluate(HOLD_FIRST_ANSWER)
 

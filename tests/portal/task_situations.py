@@ -108,19 +108,17 @@ def leave_recording(scene: Scene) -> None:
 
 def remind_unit(scene: Scene) -> None:
     due = scene.today + timedelta(days=3)
-    reminders.remind_responsible_unit(
-        number=open_matter(scene), text="请快一点", due=due, by=scene.clerk, now=scene.now
-    )
+    number = open_matter(scene)
+    reminders.remind_responsible_unit(number=number, text="请快一点", due=due, by=scene.clerk, now=scene.now)
 
 
 def ask_second_unit(scene: Scene) -> None:
-    assistance.add_assisting_unit(
-        number=open_matter(scene), unit=scene.world.water, text="查水管", by=scene.worker, now=scene.now
-    )
+    number = open_matter(scene)
+    assistance.add_assisting_unit(number=number, unit=scene.world.water, text="查水管", by=scene.worker, now=scene.now)
 
 
 def answer_hotline_ticket(scene: Scene) -> None:
-    ticket = tickets.HotlineTicket("DH01", scene.now + timedelta(days=3))
+    ticket = tickets.HotlineTicket("DH01", due_at=scene.now + timedelta(days=3))
     voice = tickets.record_hotline_ticket(
         ticket=ticket, words="井盖响", community=scene.world.gh, by=scene.worker, now=scene.now
     )
@@ -148,14 +146,14 @@ def fail_to_solve_twice(scene: Scene) -> None:
 def pass_motion(scene: Scene) -> None:
     number, seats = open_session(scene, "council")
     motion = put_to_the_vote(scene, number, seats)
-    counts = [ChannelCount("hand", 3, 0, 0)]
+    counts = [ChannelCount("hand", yes=3, no=0, abstain=0)]
     deliberation.record_vote_count(number=number, motion=motion, counts=counts, **scene.system)
     meetings.record_agenda_item_result(number=number, order=1, text="通过", **scene.system)
     meetings.close_meeting(number=number, **scene.system)
 
 
 def hold_meeting(scene: Scene, procedure: str, capacity: str) -> None:
-    sitting = Sitting(scene.world.gh, procedure, capacity, 5, scene.wait(days=16)).open()
+    sitting = Sitting(scene.world.gh, procedure, capacity, listed=5, start=scene.wait(days=16)).open()
     meetings.record_agenda_item_result(order=1, text="议完了", **sitting.how)
 
 
@@ -166,9 +164,8 @@ def hold_delegates_meeting(scene: Scene) -> None:
 
 def hold_appraisal(scene: Scene) -> None:
     appoint_member(scene.world.committee, "俞主任")
-    Sitting(scene.world.gh, "yearly_appraisal", "representative", 5, scene.wait(days=16)).open(
-        appoint_supervisor(scene.world.gh)
-    )
+    sitting = Sitting(scene.world.gh, "yearly_appraisal", "representative", listed=5, start=scene.wait(days=16))
+    sitting.open(chair=appoint_supervisor(scene.world.gh))
 
 
 def hold_village_assembly(scene: Scene) -> None:
@@ -183,7 +180,7 @@ def approve_draft_contract(scene: Scene) -> None:
 
 
 def receive_large_sum(scene: Scene) -> None:
-    grant = money.MoneyLineInput("subsidy", 10**9, scene.today, incoming=True)
+    grant = money.MoneyLineInput("subsidy", fen=10**9, day=scene.today, incoming=True)
     books.record_income_and_spending(books=open_books(scene), sums=[grant], **scene.system)
 
 

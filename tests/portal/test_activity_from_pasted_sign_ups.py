@@ -37,7 +37,8 @@ def paste_the_list(worker: Client, _number: str, people: list[Person]) -> int:
 def sign_up_by_qr_code(worker: Client, number: str, people: list[Person]) -> int:
     for person in people:
         details = {"name": person.name, "door": "3-201", "phone": person.phone}
-        assert Client().post(f"/activities/{number}/join/", details).status_code == 302
+        response = Client().post(f"/activities/{number}/join/", details)
+        assert response.status_code == 302
 
     walk = Walk(worker)
     walk.follow("核对扫码报名")
@@ -50,7 +51,7 @@ def test_class_is_announced_filled_and_its_draw_posted_in_few_presses(
     take_sign_ups: Any, presses: int, time_machine: Any
 ) -> None:
     world = build_world()
-    people = add_neighbours(world.door, 30)
+    people = add_neighbours(world.door, many=30)
     for index, person in enumerate(people):
         person.phone = f"139000020{index:02}"
     Person.objects.bulk_update(people, ["phone"])
@@ -58,17 +59,19 @@ def test_class_is_announced_filled_and_its_draw_posted_in_few_presses(
 
     announcing = Walk(worker)
     announcing.follow("发布活动")
-    schedule = {"day": str(to_local_date(at_day_hour(5))), "starts": "9:00", "ends": "11:00", "spot": "二楼"}
+    schedule = {"day": str(to_local_date(at_day_hour(days=5))), "starts": "9:00", "ends": "11:00", "spot": "二楼"}
     announcing.submit("发布活动", kind="course", title="手机课", places="20", **schedule)
-    assert "无需邻里卡" in copy_post(announcing)
+    announcement = copy_post(announcing)
+    assert "无需邻里卡" in announcement
     course = Activity.objects.get()
 
     sign_up_presses = take_sign_ups(worker, course.number, people)
     assert [sign_up.person for sign_up in course.sign_ups.filter(state="entered").order_by("pk")] == people
 
-    closing = at_day_hour(2, 17)
-    night = at_day_hour(3, 0.1)
-    morning = at_day_hour(3, 9)
+    # Signing up closes, and the draw is made in the night.
+    closing = at_day_hour(days=2, hour=17)
+    night = at_day_hour(days=3, hour=0.1)
+    morning = at_day_hour(days=3, hour=9)
     lottery.advance_due_lotteries(now=closing)
     record_missing_daily_checksums(to_local_date(night), now=night)
     lottery.advance_due_lotteries(now=night)
@@ -78,13 +81,16 @@ def test_class_is_announced_filled_and_its_draw_posted_in_few_presses(
     posting.follow("张贴抽签结果")
     post = copy_post(posting)
 
+    # The post names the winners by their place in the pasted list, or else by their codes.
     winning_sign_ups = course.sign_ups.filter(state="in").order_by("pk")
     if take_sign_ups is paste_the_list:
         winners = "\n".join(f"{people.index(sign_up.person) + 1}. {sign_up.who}" for sign_up in winning_sign_ups)
     else:
         winners = "、".join(sorted(sign_up.code for sign_up in winning_sign_ups))
 
-    assert ("共 30 人报名，抽取 20 个名额" in post, winners in post, len(winning_sign_ups)) == (True, True, 20)
+    assert "共 30 人报名，抽取 20 个名额" in post
+    assert winners in post
+    assert len(winning_sign_ups) == 20
     assert announcing.presses + sign_up_presses + posting.presses == presses
 
     posting.follow("张贴抽签结果")

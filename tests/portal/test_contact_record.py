@@ -29,7 +29,9 @@ def test_colleagues_learn_of_a_visit_but_not_its_words(street: NewStreet) -> Non
     saved_page = note_visit(street, "高立群", text="见到本人，女儿春节不回来")
 
     assert "已根据内容记为：高立群，见到了" in saved_page.text
-    assert [read_last_visit(street, "高立群", role) for role in ("worker", "secretary", "office")] == ["今天"] * 3
+    for role in ("worker", "secretary", "office"):
+        assert read_last_visit(street, "高立群", role) == "今天"
+
     record = open_record(street, "高立群", role="secretary").text
     assert "已联系 · 王芳" in record
     assert "女儿春节" not in record
@@ -37,7 +39,8 @@ def test_colleagues_learn_of_a_visit_but_not_its_words(street: NewStreet) -> Non
 
 def test_note_without_a_visit_result_is_not_a_visit(street: NewStreet) -> None:
     entry = street.open("/desk/diary/note/", "worker").submit(text="楼上说这家半夜很吵", door="3-101")
-    assert [read_last_visit(street, "高立群", role) for role in ("worker", "secretary")] == ["无走访记录"] * 2
+    for role in ("worker", "secretary"):
+        assert read_last_visit(street, "高立群", role) == "无走访记录"
 
     entry.follow("登记走访结果").submit(result="seen")
     assert read_last_visit(street, "高立群") == "今天"
@@ -70,34 +73,39 @@ def test_visit_result_is_inferred_from_the_text_or_left_open(text: str, result: 
 
 
 def test_unclear_words_are_asked_about_and_a_chosen_result_needs_no_words(street: NewStreet) -> None:
-    assert "无法判断是否见到本人" in note_visit(street, "贺敏", text="邻居说去女儿家了").text
+    question_page = note_visit(street, "贺敏", text="邻居说去女儿家了")
+    assert "无法判断是否见到本人" in question_page.text
     assert read_last_visit(street, "贺敏") == "无走访记录"
 
-    assert "已记为走访：贺敏，见到了" in note_visit(street, "贺敏", result="seen").text
+    saved_page = note_visit(street, "贺敏", result="seen")
+    assert "已记为走访：贺敏，见到了" in saved_page.text
     assert read_last_visit(street, "贺敏") == "今天"
 
 
 def test_a_visit_belongs_to_the_person_and_not_to_the_flat(street: NewStreet) -> None:
-    add_resident(street, "高小明", "101", 1980)
+    add_resident(street, "高小明", number="101", birth_year=1980)
     note_visit(street, "高立群", result="seen")
     assert read_last_visit(street, "高小明") == "无走访记录"
 
+    # 高立群 moves in with 贺敏, and somebody new takes his place.
     Person.objects.filter(name="高立群").update(place=get_person("贺敏").place, place_path="BG/GH/3/102/")
-    add_resident(street, "新住户", "101", 1990)
-    assert [read_last_visit(street, name) for name in ("高立群", "新住户", "贺敏")] == [
-        "今天",
-        "无走访记录",
-        "无走访记录",
-    ]
+    add_resident(street, "新住户", number="101", birth_year=1990)
+    assert read_last_visit(street, "高立群") == "今天"
+    assert read_last_visit(street, "新住户") == "无走访记录"
+    assert read_last_visit(street, "贺敏") == "无走访记录"
 
     open_door(street, "101").follow("登记走访").submit(text="两位都在，挺好")
-    assert [read_last_visit(street, name) for name in ("高小明", "新住户")] == ["今天", "今天"]
+    assert read_last_visit(street, "高小明") == "今天"
+    assert read_last_visit(street, "新住户") == "今天"
 
 
 def test_a_visit_written_for_the_wrong_door_moves_to_the_right_one(street: NewStreet) -> None:
-    note_visit(street, "高立群", result="seen").open("?do=change").submit(door="3-102")
+    visit_page = note_visit(street, "高立群", result="seen")
 
-    assert [read_last_visit(street, name) for name in ("高立群", "贺敏")] == ["无走访记录", "今天"]
+    visit_page.open("?do=change").submit(door="3-102")
+
+    assert read_last_visit(street, "高立群") == "无走访记录"
+    assert read_last_visit(street, "贺敏") == "今天"
 
 
 def test_no_answer_from_somebody_alone_is_urgent_until_she_is_reached(street: NewStreet) -> None:
@@ -116,7 +124,7 @@ def test_no_answer_from_somebody_alone_is_urgent_until_she_is_reached(street: Ne
 
 
 def test_a_very_old_man_with_family_is_searched_for_when_telephone_and_door_both_fail(street: NewStreet) -> None:
-    add_resident(street, "祁望山", "101", 1943, phone="13900007001")
+    add_resident(street, "祁望山", number="101", birth_year=1943, phone="13900007001")
     record_call(street, "祁望山", "未接通")
     assert list_urgent_tasks(street) == []
 
@@ -129,7 +137,7 @@ def test_a_very_old_man_with_family_is_searched_for_when_telephone_and_door_both
 
 
 def test_a_call_pressed_by_mistake_is_taken_back_with_its_alarm(street: NewStreet) -> None:
-    add_resident(street, "祁望山", "501", 1943, phone="13900007001")
+    add_resident(street, "祁望山", number="501", birth_year=1943, phone="13900007001")
     record = record_call(street, "祁望山", "未接通")
     assert list_urgent_tasks(street) == [("祁望山", "未联系上")]
 

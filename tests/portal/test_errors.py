@@ -38,12 +38,16 @@ def test_missing_page_is_404(client: Client) -> None:
 
 def test_oversized_request_is_413_and_suspicious_request_is_400(rf: RequestFactory) -> None:
     response = errors.handle_bad_request(rf.get("/"), RequestDataTooBig())
-    assert (response.status_code, "照片过大" in response.content.decode()) == (413, True)
-    assert errors.handle_bad_request(rf.get("/"), SuspiciousOperation()).status_code == 400
+    assert response.status_code == 413
+    assert "照片过大" in response.content.decode()
+
+    response = errors.handle_bad_request(rf.get("/"), SuspiciousOperation())
+    assert response.status_code == 400
 
 
 def test_refusal_is_403(rf: RequestFactory) -> None:
-    assert errors.handle_forbidden(rf.get("/"), PermissionError()).status_code == 403
+    response = errors.handle_forbidden(rf.get("/"), PermissionError())
+    assert response.status_code == 403
 
 
 def test_server_error_page_makes_no_query(rf: RequestFactory, django_assert_num_queries: object) -> None:

@@ -61,20 +61,20 @@ def test_mistakes_of_the_whole_form_are_in_the_summary() -> None:
 
 def test_every_widget_of_django_can_be_drawn() -> None:
     class Everything(forms.Form):
-        a = forms.DateTimeField(widget=forms.SplitDateTimeWidget, required=False)
-        b = forms.MultipleChoiceField(choices=[("x", "甲")], required=False)
-        c = forms.DateField(widget=forms.SelectDateWidget(years=[2026]), required=False)
-        d = forms.FileField(required=False)
-        e = forms.MultipleChoiceField(widget=forms.MultipleHiddenInput, choices=[("x", "甲")], required=False)
-        f = forms.NullBooleanField(required=False)
-        g = forms.GenericIPAddressField(required=False)
-        h = forms.EmailField(required=False)
-        i = forms.URLField(required=False, assume_scheme="https")
-        j = forms.TimeField(required=False)
-        k = forms.IntegerField(required=False)
-        l = forms.CharField(widget=forms.PasswordInput, required=False)  # noqa: E741
+        moment = forms.DateTimeField(widget=forms.SplitDateTimeWidget, required=False)
+        choices = forms.MultipleChoiceField(choices=[("x", "甲")], required=False)
+        day = forms.DateField(widget=forms.SelectDateWidget(years=[2026]), required=False)
+        file = forms.FileField(required=False)
+        hidden = forms.MultipleChoiceField(widget=forms.MultipleHiddenInput, choices=[("x", "甲")], required=False)
+        maybe = forms.NullBooleanField(required=False)
+        address = forms.GenericIPAddressField(required=False)
+        email = forms.EmailField(required=False)
+        link = forms.URLField(required=False, assume_scheme="https")
+        time = forms.TimeField(required=False)
+        count = forms.IntegerField(required=False)
+        password = forms.CharField(widget=forms.PasswordInput, required=False)
 
-    page = str(Everything(initial={"b": ["x"], "e": ["x"], "k": 0}).as_div())
+    page = str(Everything(initial={"choices": ["x"], "hidden": ["x"], "count": 0}).as_div())
     assert '<option value="x" selected>甲</option>' in page
-    assert 'type="number" name="k" value="0"' in page
-    assert page.count("<select") == 5
+    assert 'type="number" name="count" value="0"' in page
+    assert page.count("<select") == 5  # one for `choices`, three for `day` and one for `maybe`
