@@ -7,6 +7,8 @@ import pytest
 from mulin.core.parsing import amounts
 from mulin.core.refusals import Refusal
 
+BUDGET_FEN = 2_000_000
+
 
 @pytest.mark.parametrize(
     ("line", "name", "yuan"),
@@ -17,8 +19,9 @@ from mulin.core.refusals import Refusal
         ("Mailbox 300 yuan", "Mailbox", 300),
     ],
 )  # fmt: skip
-def test_a_line_is_read(line: str, name: str, yuan: int) -> None:
-    assert amounts.parse_costed_options(f"{line}\n\n别的 1", 2_000_000)[0] == (name, yuan * 100)
+def test_name_and_cost_are_read_from_a_line(line: str, name: str, yuan: int) -> None:
+    first_option, _other_option = amounts.parse_costed_options(f"{line}\n\n别的 1", BUDGET_FEN)
+    assert first_option == (name, yuan * 100)
 
 
 @pytest.mark.parametrize(
@@ -30,7 +33,8 @@ def test_a_line_is_read(line: str, name: str, yuan: int) -> None:
     ],
 )
 def test_a_house_number_is_not_taken_for_the_number_of_the_line(text: str, name: str) -> None:
-    assert amounts.parse_costed_options(text, 2_000_000)[0][0] == name
+    (first_name, _cost), _other_option = amounts.parse_costed_options(text, BUDGET_FEN)
+    assert first_name == name
 
 
 @pytest.mark.parametrize(
@@ -44,4 +48,4 @@ def test_a_house_number_is_not_taken_for_the_number_of_the_line(text: str, name:
 )  # fmt: skip
 def test_what_could_be_misread_is_refused(line: str) -> None:
     with pytest.raises(Refusal, match=r"无法识别|无法实施"):
-        amounts.parse_costed_options(f"{line}\n别的 1", 2_000_000)
+        amounts.parse_costed_options(f"{line}\n别的 1", BUDGET_FEN)

@@ -43,12 +43,9 @@ def test_what_people_write_is_read() -> None:
     }
 
     page = form.as_div()
-    for expected_markup in (
-        'type="date" name="day" value="2026-11-03"',
-        'name="at" value="2026-11-03T14:30"',
-        'value="08:30"',
-    ):
-        assert expected_markup in page
+    assert 'type="date" name="day" value="2026-11-03"' in page
+    assert 'name="at" value="2026-11-03T14:30"' in page
+    assert 'value="08:30"' in page
 
 
 def test_what_cannot_be_read_is_shown_as_it_was_typed() -> None:

@@ -34,4 +34,5 @@ def test_recognised_opening_hours_and_section_titles_are_translated() -> None:
     with translation.override("en"):
         assert translate_opening_hours("周一到周五 8:30-17:00").startswith("Mon")
         assert translate_opening_hours("逢集上午") == "逢集上午"
-        assert [news.translate_section_title(name) for name in ("来信", "桂花小记")] == ["Letters", "桂花小记"]
+        assert news.translate_section_title("来信") == "Letters"
+        assert news.translate_section_title("桂花小记") == "桂花小记"

@@ -127,13 +127,15 @@ def test_ambiguous_or_invalid_time_is_refused(text: str) -> None:
         parsing.parse_typed_datetime(f"2026-11-03 {text}")
 
 
-def test_time_without_a_date_is_parsed_or_refused() -> None:
-    spellings = ("8:05", "０８：０５", "0805", "8点5分", "八点零五分")
-    assert [parsing.parse_time_of_day(text) for text in spellings] == [time(8, 5)] * 5
+@pytest.mark.parametrize("text", ["8:05", "０８：０５", "0805", "8点5分", "八点零五分"])
+def test_time_without_a_date_is_parsed(text: str) -> None:
+    assert parsing.parse_time_of_day(text) == time(8, 5)
 
-    for text in ("24:00", "8", "830", "上午20点", ""):
-        with pytest.raises(Refusal):
-            parsing.parse_time_of_day(text)
+
+@pytest.mark.parametrize("text", ["24:00", "8", "830", "上午20点", ""])
+def test_invalid_time_without_a_date_is_refused(text: str) -> None:
+    with pytest.raises(Refusal):
+        parsing.parse_time_of_day(text)
 
 
 @pytest.mark.parametrize(
@@ -150,27 +152,33 @@ def test_invalid_birth_year_is_refused(text: str) -> None:
         parsing.parse_birth_year(text)
 
 
-def test_whole_numbers_are_parsed_and_others_refused() -> None:
-    numbers_by_text = {
-        "１２": 12,
-        "12。": 12,
-        "12.0": 12,
-        "1,200": 1200,
-        "十二": 12,
-        "一百零二": 102,
-        "一百二": 120,
-        "-3": -3,
-    }
-    assert {text: parsing.parse_int(text) for text in numbers_by_text} == numbers_by_text
+@pytest.mark.parametrize(
+    ("text", "number"),
+    [
+        ("１２", 12),
+        ("12。", 12),
+        ("12.0", 12),
+        ("1,200", 1200),
+        ("十二", 12),
+        ("一百零二", 102),
+        ("一百二", 120),
+        ("-3", -3),
+    ],
+)
+def test_whole_numbers_are_parsed(text: str, number: int) -> None:
+    assert parsing.parse_int(text) == number
 
-    for text in ("12.5", ".5", "1,20", "12人", "3 4", "10万", "1e3", "二三十", "十五六", ""):
-        with pytest.raises(Refusal, match="整数"):
-            parsing.parse_int(text)
+
+@pytest.mark.parametrize("text", ["12.5", ".5", "1,20", "12人", "3 4", "10万", "1e3", "二三十", "十五六", ""])
+def test_text_that_is_no_whole_number_is_refused(text: str) -> None:
+    with pytest.raises(Refusal, match="整数"):
+        parsing.parse_int(text)
 
 
 @given(st.text(max_size=30))
 def test_any_text_is_read_or_refused(text: str) -> None:
-    assert parsing.normalize_input(parsing.normalize_input(text)) == parsing.normalize_input(text)
+    normalized = parsing.normalize_input(text)
+    assert parsing.normalize_input(normalized) == normalized
 
     for parse in (
         parsing.parse_typed_date,

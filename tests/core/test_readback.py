@@ -36,7 +36,8 @@ class AllFieldsForm(forms.Form):
 def submit_form(shown: forms.Form, initial: dict[str, Any] | None = None, **typed: str) -> AllFieldsForm:
     """Send the page of a form as a browser without JavaScript does."""
     inputs = html.fromstring(f"<form>{shown.as_div()}</form>").inputs
-    return AllFieldsForm({element.name: element.value or "" for element in inputs} | typed, initial=initial)
+    shown_values = {element.name: element.value or "" for element in inputs}
+    return AllFieldsForm(shown_values | typed, initial=initial)
 
 
 @pytest.mark.parametrize(
@@ -65,35 +66,51 @@ def test_a_reading_is_shown_once(name: str, text: str, reading: str) -> None:
     page = form.as_div()
     assert "尚未保存" in page
     assert "需要修改" not in page
-    assert submit_form(form).is_valid()
+
+    confirmed_form = submit_form(form)
+    assert confirmed_form.is_valid()
 
 
 @pytest.mark.parametrize(
     ("name", "text"),
     [
-        *(("sum", text) for text in ("12000", "12,000.50元", "￥８００")),
-        *(("area", text) for text in ("120", "3.5亩", "86 ㎡")),
+        ("sum", "12000"),
+        ("sum", "12,000.50元"),
+        ("sum", "￥８００"),
+        ("area", "120"),
+        ("area", "3.5亩"),
+        ("area", "86 ㎡"),
         ("rise", "每3年5%"),
         ("shares", "7.5"),
-        *(("hours", text) for text in ("周一到周五 8:00-17:00，周六 8:00-12:00", "8:30到17:30", "Mo-Fr 08:00-17:00")),
+        ("hours", "周一到周五 8:00-17:00，周六 8:00-12:00"),
+        ("hours", "8:30到17:30"),
+        ("hours", "Mo-Fr 08:00-17:00"),
         ("clock", "14:00"),
         ("planned", "2027-03-01T19:00"),
         ("heard", "2026-03-01T03:00"),
-        *(("door", text) for text in ("3-201", "3栋2单元201室", "六组1号", "桂花北院 3 201")),
-        *(("slip", text) for text in ("3-201", "三幢二零一", "3幢2楼201")),
+        ("door", "3-201"),
+        ("door", "3栋2单元201室"),
+        ("door", "六组1号"),
+        ("door", "桂花北院 3 201"),
+        ("slip", "3-201"),
+        ("slip", "三幢二零一"),
+        ("slip", "3幢2楼201"),
     ],
 )
 def test_what_is_typed_plainly_goes_through_at_once(name: str, text: str) -> None:
-    assert submit_form(AllFieldsForm(), **{name: text}).errors == {}
+    form = submit_form(AllFieldsForm(), **{name: text})
+    assert form.errors == {}
 
 
 def test_a_changed_text_is_read_back_again() -> None:
-    changed_form = submit_form(submit_form(AllFieldsForm(), sum="1.2万"), sum="12万")
+    first_form = submit_form(AllFieldsForm(), sum="1.2万")
+
+    changed_form = submit_form(first_form, sum="12万")
     assert changed_form.errors == {"sum": ["12万 → 120,000 元"]}
 
     confirmed_form = submit_form(changed_form)
     assert confirmed_form.is_valid()
-    assert confirmed_form.cleaned_data["sum"] == 12_000_000
+    assert confirmed_form.cleaned_data["sum"] == 12_000_000  # in fen
 
 
 def test_a_reading_stays_confirmed_while_a_mistake_is_mended() -> None:
@@ -104,25 +121,35 @@ def test_a_reading_stays_confirmed_while_a_mistake_is_mended() -> None:
     second_attempt = submit_form(first_attempt, phone="还是没有")
     assert list(second_attempt.errors) == ["phone"]
     assert "→ 12,000 元" in second_attempt.as_div()
-    assert submit_form(second_attempt, phone="").is_valid()
+
+    third_attempt = submit_form(second_attempt, phone="")
+    assert third_attempt.is_valid()
 
 
 def test_a_form_posted_without_the_page_goes_through_at_once() -> None:
     form = AllFieldsForm({"sum": "1.2万", "hours": "朝九晚五", "clock": "02:00"})
     assert form.is_valid()
-    assert [form.cleaned_data[name] for name in ("sum", "hours", "clock")] == [1_200_000, "Mo-Su 09:00-17:00", time(2)]
+    assert form.cleaned_data["sum"] == 1_200_000  # in fen
+    assert form.cleaned_data["hours"] == "Mo-Su 09:00-17:00"
+    assert form.cleaned_data["clock"] == time(2)
 
 
 def test_what_the_form_was_opened_with_is_not_questioned() -> None:
     initial = {"clock": time(2), "phone": "0571-1"}
-    assert submit_form(AllFieldsForm(initial=initial), initial).is_valid()
-    assert list(submit_form(AllFieldsForm(initial=initial), initial, phone="0571-2").errors) == ["phone"]
+
+    unchanged_form = submit_form(AllFieldsForm(initial=initial), initial)
+    assert unchanged_form.is_valid()
+
+    changed_form = submit_form(AllFieldsForm(initial=initial), initial, phone="0571-2")
+    assert list(changed_form.errors) == ["phone"]
 
 
 def test_a_chosen_file_is_asked_for_again() -> None:
     form = submit_form(AllFieldsForm(), sum="1.2万")
     assert "请重新选择" not in form.as_div()
-    assert "请重新选择" in AllFieldsForm(form.data, {"receipt": object()}).as_div()
+
+    form_with_file = AllFieldsForm(form.data, files={"receipt": object()})
+    assert "请重新选择" in form_with_file.as_div()
 
 
 @pytest.mark.django_db
@@ -131,9 +158,9 @@ def test_a_resident_is_shown_a_door_that_could_be_misheard() -> None:
     fields = {"community": world.gh.pk, "kind": "complaint", "words": "楼道灯不亮", "door_reading": ""}
     response = Client().post("/say/", {**fields, "door": "三幢二百一", "key": uuid4().hex})
 
-    assert (response.status_code, "3 幢（组） 210 号" in response.text, "楼道灯不亮" in response.text) == (
-        422,
-        True,
-        True,
-    )
-    assert Client().post("/say/", {**fields, "door": "三幢二零一", "key": uuid4().hex}).status_code == 302
+    assert response.status_code == 422
+    assert "3 幢（组） 210 号" in response.text
+    assert "楼道灯不亮" in response.text
+
+    unambiguous_response = Client().post("/say/", {**fields, "door": "三幢二零一", "key": uuid4().hex})
+    assert unambiguous_response.status_code == 302

@@ -30,13 +30,17 @@ from mulin.core.refusals import Refusal
         ("周五至周一 ０９３０－１７３０", "Mo,Fr-Su 09:30-17:30"),
         ("每天八点半到下午五点", "Mo-Su 08:30-17:00"),
         ("9:00-17:00（周一至周五）", "Mo-Fr 09:00-17:00"),
-        ("", ""),
     ],
 )
 def test_hours_are_read_and_kept_in_one_form(written: str, kept: str) -> None:
     hours = read(written)
-    assert (hours.text if hours else "") == kept
-    assert not hours or read(hours.text) == hours
+    assert hours
+    assert hours.text == kept
+    assert read(hours.text) == hours
+
+
+def test_empty_text_gives_no_hours() -> None:
+    assert not read("")
 
 
 @pytest.mark.parametrize(
@@ -72,7 +76,7 @@ def test_a_later_rule_wins_and_days_may_be_closed(written: str, kept: str) -> No
         ("周一至周三上午8-12点；周二下午2-5点", "Mo,We 08:00-12:00; Tu 08:00-12:00,14:00-17:00"),
     ],
 )
-def test_a_rule_for_the_same_days_or_the_afternoon_adds(written: str, kept: str) -> None:
+def test_a_rule_for_the_same_days_or_the_afternoon_adds_to_the_earlier_one(written: str, kept: str) -> None:
     hours = read(written)
     assert hours
     assert hours.text == kept
@@ -132,8 +136,11 @@ def test_days_that_may_belong_to_either_side_are_refused(written: str) -> None:
 def test_hours_that_were_stored_with_an_overlap_are_still_read() -> None:
     hours = read("Su 08:00-20:00,09:00-12:00; Mo 12:00-10:00")
     assert hours
-    assert hours.days[6] == ((480, 1200), (540, 720))
-    assert hours.days[0] == ((720, 2040),)
+
+    # Slots are minutes after that day's midnight.
+    monday, *_other_days, sunday = hours.days
+    assert sunday == ((480, 1200), (540, 720))
+    assert monday == ((720, 2040),)
 
 
 @pytest.mark.parametrize(
@@ -159,9 +166,11 @@ def test_a_night_belongs_to_the_day_it_begins_on_and_holidays_close() -> None:
     bar = read("周日 22:00-02:00；节假日休息")
 
     assert bar
+    # 2 March 2026 is a Monday.
     assert bar.is_open_at(datetime(2026, 3, 2, 1, 59))  # noqa: DTZ001 - a local moment
     assert not bar.is_open_at(datetime(2026, 3, 2, 2, 0))  # noqa: DTZ001
     assert not bar.is_open_at(datetime(2026, 3, 2, 1, 59), holiday=True)  # noqa: DTZ001
+    # In minutes of the week: Monday until 02:00, and Sunday from 22:00.
     assert bar.week == ((0, 120), (6 * 1440 + 1320, 10080))
 
 
@@ -199,8 +208,16 @@ def test_halves_of_the_day_pauses_and_evenings_are_read(written: str, kept: str)
 @pytest.mark.parametrize(
     "written",
     [
-        *("周四 2:00-4:00", "两点到四点", "7点到9点", "6:00-9:00", "08:00-04:30", "19:00-9:30", "晚上8点到6点"),
-        *("09:00-11:00，01:30-04:00", "下午2-3点，4-5点", "下午1:00-4:00 8:00-11:00"),
+        "周四 2:00-4:00",
+        "两点到四点",
+        "7点到9点",
+        "6:00-9:00",
+        "08:00-04:30",
+        "19:00-9:30",
+        "晚上8点到6点",
+        "09:00-11:00，01:30-04:00",
+        "下午2-3点，4-5点",
+        "下午1:00-4:00 8:00-11:00",
     ],
 )
 def test_hours_that_may_be_at_night_or_in_the_afternoon_are_asked_about(written: str) -> None:
@@ -211,8 +228,16 @@ def test_hours_that_may_be_at_night_or_in_the_afternoon_are_asked_about(written:
 @pytest.mark.parametrize(
     "written",
     [
-        *("逢二、七 6:00-12:00", "三、五 9:00-11:00", "9:00-17:00（12:00-13:00）", "午休12:00-13:00", "八九点到11点"),
-        *("每天 8:00-12:00，周三 14:00-16:00", "8:00-次日10:00", "8、10点", "8:305-17:00", "8:00-17:00" + "，" * 600),
+        "逢二、七 6:00-12:00",
+        "三、五 9:00-11:00",
+        "9:00-17:00（12:00-13:00）",
+        "午休12:00-13:00",
+        "八九点到11点",
+        "每天 8:00-12:00，周三 14:00-16:00",
+        "8:00-次日10:00",
+        "8、10点",
+        "8:305-17:00",
+        "8:00-17:00" + "，" * 600,
     ],
 )
 def test_hours_that_can_be_read_in_two_ways_are_refused(written: str) -> None:

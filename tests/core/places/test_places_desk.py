@@ -26,18 +26,23 @@ def get_body(page):
     return page.content.decode()
 
 
+def read_form_version(page):
+    return re.search(r'name="based_on" value="(\w{16})"', get_body(page)).group(1)
+
+
 def build_form_data(**overrides):
     return {"name": "桂花社区", "name_en": "Osmanthus", "phone": "000-1", "lat": "30.1", "lon": "120.2", **overrides}
 
 
 def test_place_is_renamed_and_located(town, secretary):
     assert "桂花新村社区" in get_body(secretary.get(LIST))
-    assert secretary.post(f"{LIST}{town.gh.uuid}/", build_form_data()).status_code == 302
 
+    response = secretary.post(f"{LIST}{town.gh.uuid}/", build_form_data())
+
+    assert response.status_code == 302
     community = Place.objects.get(pk=town.gh.pk)
-    assert (community.name, community.name_en, community.phone, community.lat_e7, community.lon_e7) == (
-        "桂花社区", "Osmanthus", "000-1", 301000000, 1202000000,
-    )  # fmt: skip
+    assert (community.name, community.name_en, community.phone) == ("桂花社区", "Osmanthus", "000-1")
+    assert (community.lat_e7, community.lon_e7) == (301000000, 1202000000)
     assert 'value="30.1"' in get_body(secretary.get(f"{LIST}{town.gh.uuid}/?do=edit"))
 
 
@@ -58,7 +63,7 @@ def test_invalid_form_shows_the_error_and_stores_nothing(town, secretary, wrong,
 
 def test_second_editor_sees_the_first_editors_change_before_saving(town, secretary):
     address = f"{LIST}{town.gh.uuid}/"
-    old_version = re.search(r'name="based_on" value="(\w{16})"', get_body(secretary.get(f"{address}?do=edit"))).group(1)
+    old_version = read_form_version(secretary.get(f"{address}?do=edit"))
     rename_place(place=town.gh, name="金桂社区", by=SYSTEM, now=NOW)
     stale_response = secretary.post(address, build_form_data(based_on=old_version))
 
@@ -66,21 +71,26 @@ def test_second_editor_sees_the_first_editors_change_before_saving(town, secreta
     assert "金桂社区" in get_body(stale_response)
     assert 'value="桂花社区"' in get_body(stale_response)
 
-    current_version = re.search(r'name="based_on" value="(\w{16})"', get_body(stale_response)).group(1)
-    assert secretary.post(address, build_form_data(based_on=current_version)).status_code == 302
+    current_version = read_form_version(stale_response)
+    response = secretary.post(address, build_form_data(based_on=current_version))
+    assert response.status_code == 302
 
 
 def test_place_is_added_below_a_community(town, secretary):
     address = f"{LIST}{town.gh.uuid}/add/"
 
     assert secretary.get(address).status_code == 200
-    assert secretary.post(address, {"kind": "building", "code": "9", "name": "9幢"}).status_code == 302
+
+    response = secretary.post(address, {"kind": "building", "code": "9", "name": "9幢"})
+    assert response.status_code == 302
 
     for invalid_fields in ({"code": "9"}, {"code": "九"}, {"kind": "street"}, {"name": ""}):
         form_data = {"kind": "building", "code": "10", "name": "又一幢", **invalid_fields}
-        assert secretary.post(address, form_data).status_code == 422
+        response = secretary.post(address, form_data)
+        assert response.status_code == 422
+
     assert "9幢" in get_body(secretary.get(f"{LIST}{town.gh.uuid}/"))
-    assert Place.objects.filter(parent=town.gh).count() == 3
+    assert Place.objects.filter(parent=town.gh).count() == 3  # the town's two buildings and the new one
 
 
 def test_place_pages_require_permission_in_the_community(town, secretary):
@@ -90,8 +100,13 @@ def test_place_pages_require_permission_in_the_community(town, secretary):
     assert worker.get(LIST).status_code == 404
     for address in (f"{LIST}{town.gh.uuid}/", f"{LIST}{town.door.uuid}/"):
         assert other_secretary.get(address).status_code == 404
-        assert other_secretary.post(address, build_form_data()).status_code == 404
-        assert other_secretary.post(f"{address}add/", {}).status_code == 404
+
+        edit_response = other_secretary.post(address, build_form_data())
+        assert edit_response.status_code == 404
+
+        add_response = other_secretary.post(f"{address}add/", {})
+        assert add_response.status_code == 404
+
     assert "新村社区" not in get_body(other_secretary.get(LIST, {"q": "桂花"}))
     assert "3幢201" in get_body(secretary.get(LIST, {"q": "3幢２０１"}))
 
@@ -108,7 +123,8 @@ def test_place_lists_make_no_query_per_row(town, secretary):
             secretary.get(LIST, {"q": "桂"})
         query_counts.append((len(detail_queries), len(search_queries)))
 
-    assert query_counts[0] == query_counts[1]
+    queries_for_5_rows, queries_for_25_rows = query_counts
+    assert queries_for_5_rows == queries_for_25_rows
 
 
 def test_a_building_and_a_door_lead_to_who_lives_there_and_can_still_be_edited(town, secretary):
@@ -116,5 +132,7 @@ def test_a_building_and_a_door_lead_to_who_lives_there_and_can_still_be_edited(t
 
     address = f"{LIST}{town.three.uuid}/"
     assert secretary.get(address).url == f"/desk/buildings/{town.three.uuid}/"
-    assert secretary.post(address, build_form_data(name="3幢")).url == f"/desk/buildings/{town.three.uuid}/"
+
+    response = secretary.post(address, build_form_data(name="3幢"))
+    assert response.url == f"/desk/buildings/{town.three.uuid}/"
     assert Place.objects.get(pk=town.three.pk).lat_e7 == 301000000

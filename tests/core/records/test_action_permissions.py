@@ -50,6 +50,7 @@ def test_who_may_change_the_calendar_retention_and_disposal_lists(s: Scene) -> N
     )
     do(day_corrections.correct_record_dates, row=office, days={"starts_on": date(2024, 2, 1)})
 
+    # In this copy of the category everybody is due, so that the disposal list has rows.
     category = replace(
         retention.find_retention_category("meetings.names"), due=lambda _now, _days: Person.objects.order_by("pk")
     )

@@ -17,7 +17,9 @@ from tests.media_folder import get_media_folder
 from tests.world import NOON, build_jpeg
 
 pytestmark = pytest.mark.django_db
-GPS = 0x8825
+GPS = 0x8825  # EXIF tags
+CAMERA_MODEL = 0x0110
+GPS_LATITUDE = 2
 
 
 def create_thread() -> Thread:
@@ -29,8 +31,8 @@ def create_thread() -> Thread:
 
 def build_photo_with_gps() -> bytes:
     exif = Image.Exif()
-    exif[0x0110] = "某某手机"
-    exif.get_ifd(GPS)[2] = (30.0, 15.0, 0.0)
+    exif[CAMERA_MODEL] = "某某手机"
+    exif.get_ifd(GPS)[GPS_LATITUDE] = (30.0, 15.0, 0.0)
     buffer = io.BytesIO()
     Image.new("RGB", (64, 48), "teal").save(buffer, "JPEG", exif=exif)
     return buffer.getvalue()
@@ -42,8 +44,10 @@ def build_huge_png(width: int, height: int) -> bytes:
     def chunk(kind: bytes, data: bytes) -> bytes:
         return len(data).to_bytes(4, "big") + kind + data + zlib.crc32(kind + data).to_bytes(4, "big")
 
-    head = width.to_bytes(4, "big") + height.to_bytes(4, "big") + b"\x01\x00\x00\x00\x00"
-    body = zlib.compress(bytes((width // 8 + 1) * min(height, 64)))
+    one_bit_grey = b"\x01\x00\x00\x00\x00"
+    head = width.to_bytes(4, "big") + height.to_bytes(4, "big") + one_bit_grey
+    row_bytes = width // 8 + 1
+    body = zlib.compress(bytes(row_bytes * min(height, 64)))
     return b"\x89PNG\r\n\x1a\n" + chunk(b"IHDR", head) + chunk(b"IDAT", body) + chunk(b"IEND", b"")
 
 
@@ -71,10 +75,14 @@ def test_a_second_picture_behind_a_jpeg_is_left_out() -> None:
     file = io.BytesIO()
     second_image = Image.new("RGB", (300, 200), "red")
     Image.new("RGB", (1200, 900), "green").save(file, "MPO", save_all=True, append_images=[second_image])
-    stored, kind, *size = attachments.sanitize_upload(file.getvalue())
+
+    stored, kind, width, height = attachments.sanitize_upload(file.getvalue())
+
+    assert (kind, width, height) == ("image/jpeg", 1200, 900)
     with Image.open(io.BytesIO(stored)) as stored_image:
-        assert (kind, stored_image.format, stored_image.size, size) == ("image/jpeg", "JPEG", (1200, 900), [1200, 900])
-        assert stored_image.getpixel((600, 450))[1] > 100
+        assert (stored_image.format, stored_image.size) == ("JPEG", (1200, 900))
+        _red, green, _blue = stored_image.getpixel((600, 450))
+        assert green > 100
 
 
 @pytest.mark.parametrize(
@@ -100,8 +108,8 @@ def test_a_png_looks_as_on_white_paper(mode: str, colour: object, seen: int) -> 
     [((1080, 24000), (1000, 22222)), ((24000, 1080), (22222, 1000)), ((720, 9000), (720, 9000)), ((90, 60), (90, 60))],
 )
 def test_a_long_screenshot_stays_readable(size: tuple[int, int], kept: tuple[int, int]) -> None:
-    _stored, _kind, *stored_size = attachments.sanitize_upload(build_jpeg(size=size))
-    assert tuple(stored_size) == kept
+    _stored, _kind, width, height = attachments.sanitize_upload(build_jpeg(size=size))
+    assert (width, height) == kept
 
 
 @pytest.mark.parametrize(
@@ -121,7 +129,8 @@ def test_unsupported_phone_formats_are_refused_by_name(data: bytes, reason: str)
 
 def test_a_pdf_is_kept_as_it_is() -> None:
     attachment = attachments.create_attachment(create_thread(), b"%PDF-1.7 bill %%EOF", role="bill", now=NOON)
-    assert (attachment.content_type, attachment.path.rsplit(".", 1)[1]) == ("application/pdf", "pdf")
+    assert attachment.content_type == "application/pdf"
+    assert attachment.path.endswith(".pdf")
 
 
 @pytest.mark.parametrize(
@@ -143,7 +152,7 @@ def test_a_pdf_is_kept_as_it_is() -> None:
 )
 def test_what_is_hostile_or_broken_is_refused_in_words(data: bytes) -> None:
     new_thread = create_thread()
-    with pytest.raises(attachments.BadFile, match=r"[一-龥]"):
+    with pytest.raises(attachments.BadFile, match=r"[一-龥]"):  # any Chinese character
         attachments.create_attachment(new_thread, data, role="after", now=NOON)
     assert Attachment.objects.count() == 0
     assert not list(get_media_folder().rglob("*.*"))

@@ -29,14 +29,16 @@ def test_waiting_caller_gets_the_row_with_its_new_parent() -> None:
 
     waiter = threading.Thread(target=lock_door)
     with transaction.atomic():
-        list(Place.objects.select_for_update().filter(pk=door.pk))
+        list(Place.objects.select_for_update().filter(pk=door.pk))  # take the row's lock
         waiter.start()
         is_waiting.wait()
         time.sleep(0.3)  # lets the thread reach the lock; if it does not, the test only proves less
         Place.objects.filter(pk=door.pk).update(parent=new_parent)
     waiter.join()
 
-    assert [place and place.parent_id for place in locked_places] == [new_parent.pk]
+    (locked_place,) = locked_places
+    assert locked_place is not None
+    assert locked_place.parent_id == new_parent.pk
 
     with transaction.atomic():
         assert lock_row(Place, path="XX/") is None

@@ -34,8 +34,10 @@ def test_wal_is_checkpointed_unless_somebody_writes(tmp_path: Path, monkeypatch:
 
         writer.execute("BEGIN IMMEDIATE")
         writer.execute("INSERT INTO said VALUES ('又灭了')")
-        assert not vacuum.checkpoint_wal_file(file)
+        is_checkpointed = vacuum.checkpoint_wal_file(file)
+        assert not is_checkpointed
 
         writer.execute("COMMIT")
-        assert vacuum.checkpoint_wal_file(file)
+        is_checkpointed = vacuum.checkpoint_wal_file(file)
+        assert is_checkpointed
         assert count_rows_in_main_file(file) == 2

@@ -18,7 +18,9 @@ def read_cell(value, form="General"):
         book.active["B2"].value = value
         book.active["B2"].number_format = form
 
-    return read_spreadsheet(build_xlsx(["姓名", "电话"], ["王"], change=change)).lines[0].cells[1]
+    sheet = read_spreadsheet(build_xlsx(["姓名", "电话"], ["王"], change=change))
+    _name_cell, phone_cell = sheet.lines[0].cells
+    return phone_cell
 
 
 @pytest.mark.parametrize(
@@ -61,17 +63,19 @@ def replace_in_workbook(data, old, new):
 
 
 def test_formulas_give_the_value_that_the_file_remembers():
-    data = replace_in_workbook(build_xlsx(["姓名", "门牌"], ["=A1&B1", "3-201"]), b"<v></v>", "<v>王秀兰</v>".encode())
+    data = build_xlsx(["姓名", "门牌"], ["=A1&B1", "3-201"])
+    # openpyxl stores no value for a formula: add one, and mark it as text.
+    data = replace_in_workbook(data, b"<v></v>", "<v>王秀兰</v>".encode())
     data = replace_in_workbook(data, b'<c r="A2">', b'<c r="A2" t="str">')
+
     assert list_cell_texts(read_spreadsheet(data)) == [["王秀兰", "3-201"]]
 
 
 def test_chinese_built_in_date_formats_are_recognized_by_number():
     data = build_xlsx(["姓名", "日"], ["王", date(2023, 3, 15)])
-    assert (
-        read_spreadsheet(replace_in_workbook(data, b'numFmtId="14"', b'numFmtId="57"')).lines[0].cells[1].text
-        == "2023-03-15"
-    )
+    data = replace_in_workbook(data, b'numFmtId="14"', b'numFmtId="57"')
+
+    assert list_cell_texts(read_spreadsheet(data)) == [["王", "2023-03-15"]]
 
 
 def test_a_sheet_that_lies_about_its_size_is_not_walked():
@@ -79,8 +83,12 @@ def test_a_sheet_that_lies_about_its_size_is_not_walked():
     assert list_cell_texts(read_spreadsheet(data)) == [["王"]]
 
 
-def test_what_stands_far_to_the_right_is_told():
-    sheet = read_spreadsheet(build_xlsx(["姓名"], ["王"], change=lambda book: book.active.__setitem__("XFD2", "x")))
+def test_cell_far_to_the_right_is_left_out_with_a_note():
+    def change(book):
+        book.active["XFD2"] = "x"
+
+    sheet = read_spreadsheet(build_xlsx(["姓名"], ["王"], change=change))
+
     assert sheet.head == ("姓名",)
     assert "第 2 行在 GR 列右侧" in sheet.told[0]
 
@@ -126,13 +134,13 @@ def test_a_list_on_a_hidden_sheet_only_is_named():
         read_spreadsheet(build_xlsx(旧的=ROLL, change=make_sheet_hider("旧的")))
 
 
-def test_what_is_struck_through_is_asked_about():
+def test_struck_through_cell_is_a_fault():
     def change(book):
         book.active["A2"].font = Font(strike=True)
         book.active["A3"].font = Font(strike=False, bold=True)
 
     sheet = read_spreadsheet(build_xlsx(["姓名", "电话"], ["王", "1"], ["李", "2"], change=change))
-    assert [["带有删除线" in sheet_cell.fault for sheet_cell in line.cells] for line in sheet.lines] == [
-        [True, False],
-        [False, False],
-    ]
+
+    struck_row, bold_row = sheet.lines
+    assert ["带有删除线" in cell.fault for cell in struck_row.cells] == [True, False]
+    assert ["带有删除线" in cell.fault for cell in bold_row.cells] == [False, False]

@@ -37,7 +37,7 @@ class Directories:
 
 
 def add_shop(name: str, place: Place) -> Facility:
-    details = FacilityDetails("market", name, place.path, None, None, source="去看过")
+    details = FacilityDetails("market", name, place.path, lat_e7=None, lon_e7=None, source="去看过")
     return add_facility(said=details, by=SYSTEM, now=timezone.now())
 
 
@@ -73,8 +73,9 @@ def test_a_name_goes_from_every_directory_and_comes_back(directories: Directorie
         assert NAME in Client().get(address).text, address
         assert f'href="{PAGE}"' in worker.get(address).text, address
 
-    assert post_words(worker, NAME, world.gh).status_code == 302
+    response = post_words(worker, NAME, world.gh)
 
+    assert response.status_code == 302
     for address in directories.addresses:
         page = Client().get(address).text
         assert NAME not in page, address
@@ -108,9 +109,14 @@ def test_a_worker_reaches_only_her_own_community(directories: Directories) -> No
     other_communitys_shop = add_shop(f"{NAME}家的米店", world.yx)
     worker = signed_in("gh-worker", "worker", world.gh)
 
-    assert post_words(worker, NAME, world.yx).status_code == 422
-    assert post_words(worker, "家的米店", world.gh).status_code == 422
-    assert post_words(worker, NAME, world.gh).status_code == 302
+    at_other_community = post_words(worker, NAME, world.yx)
+    assert at_other_community.status_code == 422
+
+    with_words_only_found_there = post_words(worker, "家的米店", world.gh)
+    assert with_words_only_found_there.status_code == 422
+
+    at_own_community = post_words(worker, NAME, world.gh)
+    assert at_own_community.status_code == 302
 
     other_communitys_shop.refresh_from_db()
     assert other_communitys_shop.name == f"{NAME}家的米店"
@@ -132,5 +138,6 @@ def test_a_take_down_on_the_maps_thread_changes_the_facility_too(directories: Di
 
     actions.take_down(number=number, ground=Ground.PERSONAL_DATA, words=[NAME], by=worker, now=timezone.now())
 
-    assert NAME not in Client().get(directories.addresses[0]).text
+    facility_page = directories.addresses[0]
+    assert NAME not in Client().get(facility_page).text
     assert list(checks.run_integrity_checks()) == []

@@ -20,7 +20,7 @@ from mulin.core.takedowns.masking import Masker, restore_words, rewrite_value
     ids=["spaced", "telephone", "capitals", "ellipsis", "cut_off", "earlier_placeholder"],
 )
 def test_words_are_hidden_in_every_spelling_and_come_back(words: str, text: str, expected: str) -> None:
-    masker = Masker(7, words=[words], limits={})
+    masker = Masker(number=7, words=[words], limits={})
 
     assert masker.mask(text) == expected
     assert restore_words(expected, masker.words_by_placeholder) == text
@@ -28,7 +28,7 @@ def test_words_are_hidden_in_every_spelling_and_come_back(words: str, text: str,
 
 def test_a_full_column_gives_up_the_neighbouring_characters() -> None:
     title = "四楼的闻秀菊举报楼上打麻将"
-    masker = Masker(7, words=["闻秀菊"], limits={title: 13})
+    masker = Masker(number=7, words=["闻秀菊"], limits={title: len(title)})
 
     assert masker.mask(title) == "四楼的〔已隐去7〕上打麻将"
     assert masker.words_by_placeholder == {"〔已隐去7〕": "闻秀菊举报楼"}
@@ -45,4 +45,6 @@ def test_verdicts_dates_counts_and_units_are_never_rewritten() -> None:
         "into": "GH-2026-000123-4",
     }
 
-    assert rewrite_value(fixed_values | {"text": "换好了"}, lambda _text: "没了") == fixed_values | {"text": "没了"}
+    rewritten = rewrite_value(fixed_values | {"text": "换好了"}, lambda _text: "没了")
+
+    assert rewritten == fixed_values | {"text": "没了"}

@@ -8,7 +8,7 @@ from mulin.core.dates import ZONE
 from mulin.core.parsing.chats import parse_chat_messages
 
 NOW = datetime(2026, 12, 20, 10, tzinfo=ZONE)  # a Sunday
-LAMP = ("王阿姨", "2026-12-18 09:12", "灯坏了")
+LAMP = ("王阿姨", "2026-12-18 09:12", "灯坏了")  # an expected message: speaker, time and words
 
 
 @pytest.mark.parametrize(
