@@ -60,9 +60,9 @@ def show_catalogue(request: Request) -> HttpResponse:
     chosen_station = next((station for station in active_stations if str(station.uuid) == query.get("at")), None)
     words = query.get("q", "").replace("\x00", "").strip(" \u3000。《》")[:_MAX_SEARCH_LENGTH]
     kind = query["kind"] if query.get("kind") in ItemKind.values else ""
-    letter = query["class"] if query.get("class") in CLASSES else ""
+    class_letter = query["class"] if query.get("class") in CLASSES else ""  # a main class of book call numbers
 
-    items = catalogue_queries.search_catalogue(words, kind=kind, letter=letter, station=chosen_station)
+    items = catalogue_queries.search_catalogue(words, kind=kind, letter=class_letter, station=chosen_station)
     items = gate.filter_visible(items, viewer, "search")
     if words:
         items = items[:MOST_FOUND]
@@ -75,9 +75,9 @@ def show_catalogue(request: Request) -> HttpResponse:
         "rows": catalogue_queries.pair_items_with_stations(list(page), active_stations),
         "stations": [_describe_station_hours(station, now) for station in shown_stations],
         "choices": {"serving": active_stations, "kinds": ItemKind.choices, "classes": CLASSES.items()},
-        "asked": {"words": words, "kind": kind, "letter": letter, "at": chosen_station},
+        "asked": {"words": words, "kind": kind, "letter": class_letter, "at": chosen_station},
         "more": "+" if is_cut_short else "",
-        "filtered": words or kind or letter or chosen_station,
+        "filtered": words or kind or class_letter or chosen_station,
         "keeper": bool(viewer.ref) and stations.list_managed_stations(viewer, to_local_date(now)).exists(),
     }
     return render(request, "sharing/catalogue.html", context)
@@ -137,39 +137,61 @@ def _submit_book_request(request: Request, item: Item, person: Person, values: d
     messages.success(request, message % placeholders)
 
 
+def _describe_missed_dates(item: Item, missed_loans: list[Loan]) -> str:
+    """Say which requested dates are taken and why; for a room, also name rooms that are free on the first of them."""
+    missed_periods = [get_requested_loan_period(loan) for loan in missed_loans]
+    days = _("、").join(format_short_date(to_local_date(starts_at)) for starts_at, _ends_at in missed_periods)
+    clashes = [loan.answer for loan in missed_loans[:_MAX_CLASHES_SHOWN]]
+    message = " ".join([_("%(days)s已被占用，未能预约。") % {"days": days}, *clashes])
+
+    if missed_loans and item.facility:
+        free_rooms = bookings.list_free_rooms(*missed_periods[0], near=item.facility)
+        if free_rooms:
+            room_titles = _("、").join(room.title for room in free_rooms[: bookings.MOST_OFFERED])
+            message += " " + _("该时段空闲的场地：%(rooms)s。") % {"rooms": room_titles}
+
+    return message
+
+
 def _submit_reservation(request: Request, item: Item, person: Person, form: LoanRequestForm, now: datetime) -> bool:
     """Reserve a thing or room and report the result; return whether any requested date was available."""
+    # `words` is what the item is wanted for, and `key` is the form's hidden token.
     options = {name: form.cleaned_data[name] for name in ("group", "words", "key") if name in form.fields}
     options["override"] = form.cleaned_data.get("anyway", False)
     requested_loans = reservations.reserve_item(
         item=item, person=person, wish=form.to_requested_period(), by=request.viewer, now=now, **options
     )
 
+    # There is one loan for each requested date; a date that was already taken is "missed".
     missed_loans = [loan for loan in requested_loans if loan.state == State.MISSED]
-    missed_periods = [get_requested_loan_period(loan) for loan in missed_loans]
-    days = _("、").join(format_short_date(to_local_date(starts_at)) for starts_at, _ends_at in missed_periods)
-    clashes = [loan.answer for loan in missed_loans[:_MAX_CLASHES_SHOWN]]
-    missed_message = " ".join([_("%(days)s已被占用，未能预约。") % {"days": days}, *clashes])
-
-    if missed_loans and item.facility:
-        free_rooms = bookings.list_free_rooms(*missed_periods[0], near=item.facility)
-        if free_rooms:
-            room_titles = _("、").join(room.title for room in free_rooms[: bookings.MOST_OFFERED])
-            missed_message += " " + _("该时段空闲的场地：%(rooms)s。") % {"rooms": room_titles}
-
+    missed_message = _describe_missed_dates(item, missed_loans)
     if len(missed_loans) == len(requested_loans):
         form.add_error(None, missed_message)
         return False
 
     messages.success(request, _("已提交，请等待%(station)s答复。") % {"station": item.station})
     first_loan = next(loan for loan in requested_loans if loan.state != State.MISSED)
-    if first_loan.fetch_on and first_loan.has_other_days:
+    if first_loan.fetch_on and first_loan.has_other_days:  # the station is shut on a requested day
         placeholders = {"fetch": format_short_date(first_loan.fetch_on), "due": format_short_date(first_loan.due_on)}
         messages.info(request, _("根据借用点的开放时间，请于%(fetch)s领取，%(due)s归还。") % placeholders)
     if missed_loans:
         messages.warning(request, missed_message)
 
     return True
+
+
+def _submit_loan_request(request: Request, item: Item, form: LoanRequestForm, now: datetime) -> bool:
+    """Request an item for the reader named in the form, else for the viewer; return whether a request was made."""
+    typed_reader = form.cleaned_data.get("reader")
+    if typed_reader:
+        person = scanning.identify_reader(typed_reader, request.viewer)
+    else:
+        person = Person.objects.get(uuid=request.viewer.person)
+
+    if item.is_book:
+        _submit_book_request(request, item, person, form.cleaned_data, now)
+        return True
+    return _submit_reservation(request, item, person, form, now)
 
 
 @declare_page_access(everybody=True, post=True)
@@ -195,19 +217,10 @@ def show_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
 
     if form and form.is_valid():
         with refusal_as_form_error(form):
-            typed_reader = form.cleaned_data.get("reader")
-            if typed_reader:
-                person = scanning.identify_reader(typed_reader, viewer)
-            else:
-                person = Person.objects.get(uuid=viewer.person)
-
-            if item.is_book:
-                _submit_book_request(request, item, person, form.cleaned_data, now)
-                is_submitted = True
-            else:
-                is_submitted = _submit_reservation(request, item, person, form, now)
+            is_submitted = _submit_loan_request(request, item, form, now)
             if is_submitted:
-                return redirect(request.path if typed_reader else "sharing:mine")
+                is_for_named_reader = bool(form.cleaned_data.get("reader"))
+                return redirect(request.path if is_for_named_reader else "sharing:mine")
 
     lending_station = copies[0].station if copies else item.station
     main_class_letter = item.call_number[:1]

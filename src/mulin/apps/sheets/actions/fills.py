@@ -86,18 +86,22 @@ def keep_fill_for_round(*, fill: Fill, opened: OpenForm, plan: FillPlan, until: 
 
 def _extract_blank_form(fill: Fill, opened: OpenForm) -> bytes:
     """Return the form's file without any personal data, or empty bytes if that cannot be ensured."""
-    content = opened.data
-    form = opened.form
+    # A fill is sealed if its file names people.
     if fill.sealed and opened.setup.kind == "counts":  # its row labels may still be people's names
         return b""
-    if fill.sealed and opened.layout is None:
+    if fill.sealed and opened.layout is None:  # a one-person form, which has no rows to empty
         return b""
 
-    if opened.layout and opened.came_filled and (opened.setup.replace_rows or opened.layout.kind == "counts"):
-        content = empty_form(content, opened.layout) or b""
-        if not content:
-            return b""
-        form = parse_form_file(content, replace(opened.setup, kind=""), opened.viewer)
+    content = opened.data
+    form = opened.form
+    if opened.layout and opened.came_filled:
+        is_content_replaced = opened.setup.replace_rows or opened.layout.kind == "counts"
+        if is_content_replaced:
+            content = empty_form(content, opened.layout) or b""
+            if not content:
+                return b""
+            setup_with_detected_kind = replace(opened.setup, kind="")
+            form = parse_form_file(content, setup_with_detected_kind, opened.viewer)
 
     return b"" if may_contain_personal_data(content, form) else content
 
@@ -128,9 +132,11 @@ def remember_form_setup(*, fill: Fill, opened: OpenForm, by: Viewer, now: dateti
 def confirm_proposed_setup(setup: FormSetup, plan: FillPlan) -> FormSetup:
     """Return the setup marked as checked, with the guesses and codes that the worker was shown in the preview."""
     slots = {key: replace(assignment, guessed=False) for key, assignment in setup.slots.items()}
-    for (key, word), spelling in plan.new_codes.items():
+    # A code is how the form wants a word of the resident's record to be written in one slot.
+    for (slot_key, word), spelling in plan.new_codes.items():
         code = spelling.value[0] if isinstance(spelling.value, list) else str(spelling.value)
-        slots[key] = replace(slots[key], codes={**slots[key].codes, word: code})
+        assignment = slots[slot_key]
+        slots[slot_key] = replace(assignment, codes={**assignment.codes, word: code})
     return replace(setup, slots=slots, checked=True)
 
 
@@ -191,13 +197,19 @@ def hand_over_filled_form(
         in_old_format=in_old_format,
     )
 
-    confirmed_setups = {
+    confirmed_other_setups = {
         sheet.opened.setup.sheet: confirm_proposed_setup(sheet.opened.setup, sheet.plan) for sheet in other_sheets
     }
-    setup = confirm_proposed_setup(opened.setup, plan)
-    setup = replace(setup, recipient=recipient, purpose=purpose, returns_old=in_old_format, others=confirmed_setups)
-    opened = replace(opened, setup=setup)
-    sheets = [PlannedSheet(opened, plan), *(sheet for sheet in other_sheets if not sheet.plan.refusal)]
+    confirmed_setup = replace(
+        confirm_proposed_setup(opened.setup, plan),
+        recipient=recipient,
+        purpose=purpose,
+        returns_old=in_old_format,
+        others=confirmed_other_setups,
+    )
+    opened = replace(opened, setup=confirmed_setup)
+    filled_other_sheets = [sheet for sheet in other_sheets if not sheet.plan.refusal]
+    sheets = [PlannedSheet(opened, plan), *filled_other_sheets]
 
     with transaction.atomic():
         # Lock the fill, so that a double click does not write the list of people twice.

@@ -50,6 +50,7 @@ class SheetCorrections:
         self.setup = opened.setup
         self.viewer = request.viewer
         other_sheet = opened.form.sheet if opened.is_other_sheet else ""
+        # `change(setup=..., ...)` stores a new setup for this sheet.
         self.change = partial(fills.update_form_fill, fill=fill, by=request.viewer, other_sheet=other_sheet)
 
     def save_selection(self, form: ResidentSelectionForm) -> None:
@@ -60,24 +61,26 @@ class SheetCorrections:
             setup = self._propose_title(setup, day)
         self.change(setup=setup, day=day, place=form.cleaned_data.get("place"), answers=form.answers)
 
-    def _propose_title(self, setup: FormSetup, day: date) -> FormSetup:
+    def _propose_title(self, new_setup: FormSetup, day: date) -> FormSetup:
         """Return the setup with the title that follows from starting or ending an update, or from another day."""
-        if self.setup.update_rows and not setup.update_rows:
-            return replace(setup, title="")
+        ends_update = self.setup.update_rows and not new_setup.update_rows
+        if ends_update:
+            return replace(new_setup, title="")  # the file keeps its own title
 
-        starts_update = setup.update_rows and not self.setup.update_rows
-        has_new_day = setup.title and day != self.opened.day
+        starts_update = new_setup.update_rows and not self.setup.update_rows
+        has_new_day = new_setup.title and day != self.opened.day
         if not starts_update and not has_new_day:
-            return setup
+            return new_setup
 
         last_fill = list_completed_form_fills(self.fill.form, self.fill.place).exclude(pk=self.fill.pk).first()
-        return replace(setup, title=propose_title(self.opened.form.title, day, last_fill, is_update=setup.update_rows))
+        title = propose_title(self.opened.form.title, day, last_fill, is_update=new_setup.update_rows)
+        return replace(new_setup, title=title)
 
     def start_update(self, _form: object) -> None:
         """Bring the list that the file came with up to date."""
         opened = self.opened
-        is_fixed = self.fill.collection_id or opened.is_other_sheet
-        day = opened.day if is_fixed else propose_update_date(opened.day, opened.form.day, to_local_date(opened.now))
+        keeps_day = self.fill.collection_id or opened.is_other_sheet
+        day = opened.day if keeps_day else propose_update_date(opened.day, opened.form.day, to_local_date(opened.now))
         setup = replace(self.setup, update_rows=True, replace_rows=False)
         self.change(setup=self._propose_title(setup, day), day=day)
 
@@ -93,28 +96,36 @@ class SheetCorrections:
 
     def save_layout(self, form: LayoutForm) -> None:
         """Re-read the worksheet with the chosen layout; unchanged columns keep their data unless row type changes."""
-        setup = form.build_setup()
-        opened = replace(self.opened, setup=setup, form=parse_form_file(self.opened.data, setup, self.viewer))
-        has_moved = {"sheet", "first", "last"} & set(form.changed_data) and "mode" not in form.changed_data
+        chosen_setup = form.build_setup()
+        reread_form = parse_form_file(self.opened.data, chosen_setup, self.viewer)
+        reopened = replace(self.opened, setup=chosen_setup, form=reread_form)
 
         title = self.fill.title
         if "sheet" in form.changed_data:  # another sheet lists other people
-            title = opened.form.title or title
-            opened = replace(opened, setup=replace(setup, query=None))
+            title = reread_form.title or title
+            reopened = replace(reopened, setup=replace(chosen_setup, query=None))
 
-        wanted_mode = "" if has_moved else form.cleaned_data["mode"]  # "" has it proposed anew
-        setup = propose_form_setup(opened, title, mode=wanted_mode)
-        stays_a_list = setup.mode in LISTS and self.setup.mode in LISTS
-        if setup.mode == self.setup.mode or stays_a_list:
-            kept_slots = {
-                key: assignment
-                for key, assignment in self.setup.slots.items()
-                if key in setup.slots or key.startswith("blank:")
-            }
-            setup = replace(setup, slots={**setup.slots, **kept_slots})
+        # `first` and `last` are the header's row numbers.
+        has_header_moved = any(name in form.changed_data for name in ("sheet", "first", "last"))
+        starts_afresh = has_header_moved and "mode" not in form.changed_data
+        wanted_mode = "" if starts_afresh else form.cleaned_data["mode"]  # "" has it proposed anew
+        proposed_setup = propose_form_setup(reopened, title, mode=wanted_mode)
 
-        cleared_answers = dict.fromkeys(self.opened.answers, "") if has_moved else {}
-        self.change(setup=setup, answers=cleared_answers)
+        cleared_answers = dict.fromkeys(self.opened.answers, "") if starts_afresh else {}
+        self.change(setup=self._keep_slot_assignments(proposed_setup), answers=cleared_answers)
+
+    def _keep_slot_assignments(self, new_setup: FormSetup) -> FormSetup:
+        """Return the new setup with the data already assigned to its slots, unless the type of row has changed."""
+        stays_a_list = new_setup.mode in LISTS and self.setup.mode in LISTS
+        if new_setup.mode != self.setup.mode and not stays_a_list:
+            return new_setup
+
+        kept_slots = {
+            key: assignment
+            for key, assignment in self.setup.slots.items()
+            if key in new_setup.slots or key.startswith("blank:")  # a labelled blank, not a row or column
+        }
+        return replace(new_setup, slots={**new_setup.slots, **kept_slots})
 
     def save_row_answers(self, form: RowsForm) -> str:
         """Store the worker's answers to questions on the form's rows; return the next batch's URL, if any."""

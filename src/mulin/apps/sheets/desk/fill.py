@@ -175,15 +175,6 @@ class FillPage:
 
     def build_actions(self) -> dict[str, Action]:
         """Return all actions that the viewer may take on the form being filled in."""
-        setup = self.setup
-        is_ready = not self.plan.refusal
-        default_recipient = _("社区公示栏") if setup.wall else ""
-        initial = {
-            "recipient": setup.recipient or default_recipient,
-            "purpose": self.purpose,
-            "old_format": setup.returns_old,
-        }
-
         actions = SheetCorrections(self.request, self.fill, self.opened, self.plan).build_actions()
         if self.opened.is_other_sheet:
             return actions
@@ -192,9 +183,24 @@ class FillPage:
             is_being_asked = any(gap_round.is_running for gap_round in self.rounds)
             actions["round"] = replace(round_action, offered=bool(self.gaps) and not is_being_asked)
 
+        actions["download"] = self._build_download_action()
+        if self.fill.collection_id is not None:
+            actions["submit"] = self._build_submit_action()
+        elif self.fill.place.kind == Kind.STREET and self.viewer.can(COLLECT_PERMISSION, self.fill.place_path):
+            actions["send"] = self._build_send_action()
+        return actions
+
+    def _build_download_action(self) -> Action:
+        setup = self.setup
+        default_recipient = _("社区公示栏") if setup.wall else ""  # `wall`: the list will be posted publicly
+        initial = {
+            "recipient": setup.recipient or default_recipient,
+            "purpose": self.purpose,
+            "old_format": setup.returns_old,
+        }
         is_one_click = not self.find_next_step()
         handover_note = _("接收单位、用途和所含栏目将记入表中每位居民的查阅记录，居民本人可见。系统不保存填好的文件。")
-        actions["download"] = Action(
+        return Action(
             _("更换单位或用途后下载") if is_one_click else self.download_label,
             self.download_filled_form,
             partial(
@@ -204,7 +210,7 @@ class FillPage:
                 asks=self.asks,
                 old_format=setup.old_format,
             ),
-            offered=is_ready,
+            offered=not self.plan.refusal,
             success="",
             note=handover_note if self.names_people else "",
             intro="sheets/confirm.html",
@@ -213,36 +219,36 @@ class FillPage:
             in_menu=self.names_people or bool(setup.old_format) or not is_one_click,
         )
 
-        if self.fill.collection_id is not None:
-            if setup.is_submission:
-                submit_note = _("表格内容加密保存，街道汇总后按保存期限删除。本次报送将记入每位居民的查阅记录。")
-            else:
-                submit_note = _("名单和数据以当前为准，并记入每位居民的查阅记录。如需留底，请先下载。")
-            actions["submit"] = Action(
-                _("报送街道"),
-                self.submit_to_office,
-                partial(FileRecipientForm, names_people=False, asks=self.asks),
-                offered=is_ready,
-                success=_("已报送。"),
-                note=submit_note,
-                intro="sheets/confirm.html",
-                icon="send",
-            )
-        elif self.fill.place.kind == Kind.STREET and self.viewer.can(COLLECT_PERMISSION, self.fill.place_path):
-            send_note = _("每个社区将收到一条待办，按当前的各列设置、条件和日期填报。")
-            if setup.others:
-                send_note += _("仅收集工作表“%(sheet)s”。") % {"sheet": self.opened.form.sheet}
-            actions["send"] = Action(
-                _("下发给社区"),
-                self.send,
-                SendToCommunitiesForm,
-                offered=not self.fill.sealed and self.opened.layout is not None,
-                success=_("已下发。"),
-                note=send_note,
-                intro="sheets/confirm.html",
-                icon="send",
-            )
-        return actions
+    def _build_submit_action(self) -> Action:
+        if self.setup.is_submission:  # the community uploaded a file that it had completed itself
+            note = _("表格内容加密保存，街道汇总后按保存期限删除。本次报送将记入每位居民的查阅记录。")
+        else:
+            note = _("名单和数据以当前为准，并记入每位居民的查阅记录。如需留底，请先下载。")
+        return Action(
+            _("报送街道"),
+            self.submit_to_office,
+            partial(FileRecipientForm, names_people=False, asks=self.asks),
+            offered=not self.plan.refusal,
+            success=_("已报送。"),
+            note=note,
+            intro="sheets/confirm.html",
+            icon="send",
+        )
+
+    def _build_send_action(self) -> Action:
+        note = _("每个社区将收到一条待办，按当前的各列设置、条件和日期填报。")
+        if self.setup.others:
+            note += _("仅收集工作表“%(sheet)s”。") % {"sheet": self.opened.form.sheet}
+        return Action(
+            _("下发给社区"),
+            self.send,
+            SendToCommunitiesForm,
+            offered=not self.fill.sealed and self.opened.layout is not None,  # a table that names nobody
+            success=_("已下发。"),
+            note=note,
+            intro="sheets/confirm.html",
+            icon="send",
+        )
 
     def find_next_step(self) -> str:
         """Return the name of the next action, or "" if the file can be downloaded with one click."""
@@ -261,16 +267,18 @@ class FillPage:
         return "download"
 
     def _find_remedy(self) -> str:
-        """Return the action that lets a form be filled which cannot be yet."""
-        if self.opened.layout is None and self.setup.mode != RowMode.COUNTS:
+        """Return the name of the action that supplies what the form still lacks before it can be filled."""
+        is_about_one_subject = self.opened.layout is None and self.setup.mode != RowMode.COUNTS
+        if is_about_one_subject:
             if self.setup.mode == RowMode.SOURCE:
                 return "record"
-            return "who" if self.opened.answers.get(FOR_EACH) else "person"
+            wants_copy_for_everybody = self.opened.answers.get(FOR_EACH)
+            return "who" if wants_copy_for_everybody else "person"  # "who" selects residents, "person" picks one
 
         fills_facts = any(assignment.fact for assignment in self.setup.slots.values())
-        reads_roll = self.setup.mode == RowMode.COUNTS or fills_facts
+        reads_resident_records = self.setup.mode == RowMode.COUNTS or fills_facts
         needs_selection = not self.opened.has_rows or (self.setup.update_rows and self.setup.query is None)
-        return "who" if reads_roll and needs_selection else "columns"
+        return "who" if reads_resident_records and needs_selection else "columns"
 
     def build_context(self) -> dict[str, Any]:
         """Return the template context of the form-filling page and of its action pages' side panel."""
