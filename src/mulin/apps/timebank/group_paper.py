@@ -53,9 +53,12 @@ def render_yearly_hours_poster(request: HttpRequest, year: int, *, today: date) 
         blocks.append(typeset.Paragraph(too_few_text))
 
     if community_totals:
-        columns = [typeset.Column(_("社区"), 5)]
-        columns += [typeset.Column(title, 2, "right") for title in (pgettext("column", "邻居"), _("次数"))]
-        columns.append(typeset.Column(_("时间"), 4, "right"))
+        columns = [
+            typeset.Column(_("社区"), share=5),
+            typeset.Column(pgettext("column", "邻居"), share=2, align="right"),
+            typeset.Column(_("次数"), share=2, align="right"),
+            typeset.Column(_("时间"), share=4, align="right"),
+        ]
         rows = [
             (title, str(total.helpers), str(total.times), format_minutes(total.minutes))
             for title, total in community_totals
@@ -75,19 +78,19 @@ def render_yearly_hours_poster(request: HttpRequest, year: int, *, today: date) 
 
     blocks.append(typeset.Paragraph(pool_text))
 
-    anchored_head = find_last_sealed_ledger_hash()
-    if anchored_head:
+    last_seal = find_last_sealed_ledger_hash()
+    if last_seal:
         checksum_text = _(
             "截至%(day)s，账本共 %(rows)s 行，账本校验码为 %(head)s。任何改动都会使其变化，可在网上核对。"
         )
         checksum_params = {
-            "day": format_print_date(anchored_head.day),
-            "rows": anchored_head.rows,
-            "head": anchored_head.head,
+            "day": format_print_date(last_seal.day),
+            "rows": last_seal.rows,
+            "head": last_seal.head,
         }
         blocks.append(typeset.Paragraph(checksum_text % checksum_params))
 
-    day_code = anchored_head.code if anchored_head else ""
+    day_code = last_seal.code if last_seal else ""
     poster = typeset.Poster(
         kind=_("爱心储蓄卡"),
         title=_("%(year)s 年度账目") % {"year": year},
@@ -107,10 +110,10 @@ def render_team_roster(team: Group, people: Sequence[Person], *, today: date) ->
         title=_("%(team)s服务登记表") % {"team": team.title},
         day=today,
         columns=[
-            typeset.Column(_("队员"), 3),
-            typeset.Column(_("日期和起止时间"), 5),
-            typeset.Column(_("服务对象和内容"), 5),
-            typeset.Column(_("服务对象签名"), 4),
+            typeset.Column(_("队员"), share=3),
+            typeset.Column(_("日期和起止时间"), share=5),
+            typeset.Column(_("服务对象和内容"), share=5),
+            typeset.Column(_("服务对象签名"), share=4),
         ],
         rows=[(person.name, "", "", "") for person in people],
         intro=[_("事先约定的服务才能计入时长。填好后请交至社区窗口，由未参与服务的工作人员审核。")],
@@ -126,7 +129,11 @@ def render_settlement_pdf(settlement: Clearing) -> HttpResponse:
     """Render a settlement of who owes whom, for the communities to sign before it is posted."""
     titles = {place.path: place.title for place in list_communities()}
     debts = community_balances.list_settlement_debts(settlement, titles)
-    columns = [typeset.Column(_("应付社区"), 4), typeset.Column(_("应收社区"), 4), typeset.Column(_("时间"), 3)]
+    columns = [
+        typeset.Column(_("应付社区"), share=4),
+        typeset.Column(_("应收社区"), share=4),
+        typeset.Column(_("时间"), share=3),
+    ]
     status_text = _("已结清并入账。") if settlement.agreed_at else _("尚未结清：双方核对签字后，由其他同事记账。")
     signature_facts = []
     for signature in settlement.signatures.select_related("place", "signer").order_by("place__path"):

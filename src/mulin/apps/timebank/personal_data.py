@@ -28,6 +28,11 @@ def _select_help_involving_person(person: Person) -> QuerySet[Help]:
     return Help.objects.filter(Q(helper=person) | Q(served=person))
 
 
+def _select_hours_certificates(person: Person) -> QuerySet[Proof]:
+    """Return a person's certificates of hours; one with a `thread` certifies attendance there instead."""
+    return Proof.objects.filter(person=person, thread=None)
+
+
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     holder = Holder.objects.filter(person=person).first()
     if holder is not None:
@@ -37,14 +42,14 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
         for line in build_card_statement(holder.account).lines:
             yield PersonalDataRow(
-                line.at,
-                _("账本"),
-                f"{line.what} {format_minutes(line.minutes)}",
-                str(holder.account),
-                str(LEDGER_KEPT_REASON),
+                when=line.at,
+                what=_("账本"),
+                text=f"{line.what} {format_minutes(line.minutes)}",
+                where=str(holder.account),
+                stays=str(LEDGER_KEPT_REASON),
             )
 
-    for proof in Proof.objects.filter(person=person, thread=None).order_by("pk"):
+    for proof in _select_hours_certificates(person).order_by("pk"):
         yield PersonalDataRow(
             proof.issued_at, _("时长证明"), f"{proof.number} {format_minutes(proof.minutes)}", proof.place_path
         )
@@ -80,13 +85,24 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    accounts = Holder.objects.filter(person=person)
-    yield ErasureOutcome(accounts)  # the card is deleted, while its rows in the ledger stay
-    yield ErasureOutcome(accounts, stays=str(LEDGER_KEPT_REASON))
+    cards = Holder.objects.filter(person=person)
+    yield ErasureOutcome(cards)  # the card is deleted, while its rows in the ledger stay
+    yield ErasureOutcome(cards, stays=str(LEDGER_KEPT_REASON))
     yield ErasureOutcome(_select_help_involving_person(person))
     yield ErasureOutcome(Skill.objects.filter(person=person))
     yield ErasureOutcome(Application.objects.filter(person=person))
-    yield ErasureOutcome(Proof.objects.filter(person=person, thread=None))
+    yield ErasureOutcome(_select_hours_certificates(person))
+
+
+def _call_off_help_of_erased_person(help_session: Help, person: Person, by: Viewer, now: datetime) -> None:
+    erased_side = "helper" if help_session.helper_id == person.pk else "served"
+    # Remove the erased side first, so that the notices of the cancellation neither reach nor name that person.
+    setattr(help_session, erased_side, None)
+    is_request_of_other_side = erased_side == "helper" and help_session.requested
+    if not is_request_of_other_side:
+        help_session.words = ""
+    help_session.insurance = ""
+    helping.call_off_help(help_session, still_wanted=help_session.requested, by=by, now=now)
 
 
 def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
@@ -99,7 +115,7 @@ def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     if holder:
         erased_count += 1
     for owned_records in (
-        Proof.objects.filter(person=person, thread=None),
+        _select_hours_certificates(person),
         Application.objects.filter(person=person),
         Skill.objects.filter(person=person),
     ):
@@ -110,15 +126,7 @@ def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     # The notices to the other side contain the erased person's name.
     private_notices.delete_notifications_about([notices.build_notice_reference(help_session) for help_session in helps])
     for help_session in helps.filter(state=State.PLANNED):
-        erased_side = "helper" if help_session.helper_id == person.pk else "served"
-        # Remove the erased side first, so that the notices of the cancellation neither reach nor name that
-        # person.
-        setattr(help_session, erased_side, None)
-        is_request_of_other_side = erased_side == "helper" and help_session.requested
-        if not is_request_of_other_side:
-            help_session.words = ""
-        help_session.insurance = ""
-        helping.call_off_help(help_session, still_wanted=help_session.requested, by=by, now=now)
+        _call_off_help_of_erased_person(help_session, person, by, now)
 
     helps.filter(state__in=WAITING).update(state=State.DROPPED, decided_at=now)
     helps.update(words="", objection_words="", objected_at=None, answer="", late_why="")

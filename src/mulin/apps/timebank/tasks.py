@@ -47,6 +47,7 @@ def _make_list_url_builder(name: str) -> Callable[[str], str]:
 
 
 def _list_viewer_actor_ids(viewer: Viewer) -> set[str]:
+    """Return the uuids under which the viewer's steps may be stored: that of the person and that of the login."""
     return {get_actor_ledger_id(viewer), strip_ref_prefix(viewer.ref)}
 
 
@@ -78,6 +79,7 @@ def _select_help_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
     refs = _list_viewer_actor_ids(viewer)
     # Whoever took part in an earlier step may not approve, so it is no task of theirs.
     took_part = Q(arranger__in=refs) | Q(recorder__in=refs) | Q(confirmer__in=refs) | Q(approver__in=refs)
+    # `earlier` lists, separated by spaces, those whose plan or record was replaced.
     for ref in sorted(refs - {""}):
         took_part |= Q(earlier__contains=ref)
 
@@ -131,6 +133,11 @@ def _select_expiring_rule_sets(_viewer: Viewer, now: datetime) -> QuerySet[RuleS
 
 
 def register_tasks() -> None:
+    """Register the time bank's tasks.
+
+    `day`, `text`, `key` and `by` name columns of the selected rows; `by` holds whoever arranged the matter.
+    `url` leads to one task, and `pile_url` to the list on which many of them are done.
+    """
     tasks.register(
         TaskType(
             "hours.objection",

@@ -65,6 +65,8 @@ _EARLIER_SESSIONS_SHOWN = 5
 
 
 def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
+    """Return a help record's history, latest first."""
+    # A reference is the uuid of a login or of a person, so `names` is keyed by both kinds.
     refs = (
         help_session.arranger,
         help_session.recorder,
@@ -135,7 +137,7 @@ def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
             )
         )
 
-    return items[::-1]  # latest first
+    return items[::-1]
 
 
 def _is_barred_from_next_step(help_session: Help, viewer: Viewer) -> bool:
@@ -163,9 +165,13 @@ def _is_past_recording_deadline(help_session: Help, now: datetime) -> bool:
 
 def _build_help_workflow_actions(request: Request, help_session: Help, now: datetime) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"row": help_session, "by": request.viewer, "now": now}
-    # An empty state offers no step: an objection blocks everybody, an earlier part in the help blocks this viewer.
-    state = "" if help_session.objected_at else help_session.state
-    state_for_viewer = "" if _is_barred_from_next_step(help_session, request.viewer) else state
+    state = help_session.state
+    # An objection blocks everybody; an earlier part in the help also blocks this viewer from confirming and approving.
+    is_undisputed = not help_session.objected_at
+    is_barred = _is_barred_from_next_step(help_session, request.viewer)
+    may_vouch = is_undisputed and not is_barred
+    may_approve = may_vouch and state == State.CONFIRMED
+    may_review = may_vouch and state == State.HELD
     slip_form_class = LateHelpSlipForm if _is_past_recording_deadline(help_session, now) else HelpSlipForm
     credit_note = _("时长将记入志愿者的储蓄卡，入账后只能更正。")
 
@@ -195,7 +201,7 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
             _("登记时长"),
             record_help_times,
             with_staff_labels(partial(slip_form_class.for_help, help_session)),
-            offered=state == State.PLANNED,
+            offered=is_undisputed and state == State.PLANNED,
             success="",
             icon="clock",
             note=_("有签名的直接转为待审核；无签名的须由其他同事向服务对象确认。"),
@@ -203,14 +209,14 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
         "confirm": Action(
             _("确认服务属实"),
             lambda _form: helping.confirm_help(**action_kwargs),
-            offered=state_for_viewer == State.GIVEN,
+            offered=may_vouch and state == State.GIVEN,
             icon="check",
             note=_("请先向服务对象核实。确认后由其他同事审核。"),
         ),
         "approve": Action(
             _("审核通过"),
             lambda _form: approve_and_flash_result(issue_new_hours=False),
-            offered=state_for_viewer == State.CONFIRMED,
+            offered=may_approve,
             note=credit_note,
             success="",
             icon="check",
@@ -218,7 +224,7 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
         "new": Action(
             _("审核通过，不扣服务对象时长"),
             lambda _form: approve_and_flash_result(issue_new_hours=True),
-            offered=state_for_viewer == State.CONFIRMED and help_session.from_card and help_session.served is not None,
+            offered=may_approve and help_session.from_card and help_session.served is not None,
             note=credit_note,
             success="",
             icon="check",
@@ -226,14 +232,14 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
         "right": Action(
             _("复核通过"),
             lambda _form: claims.review_help_on_hold(accept=True, **action_kwargs),
-            offered=state_for_viewer == State.HELD,
+            offered=may_review,
             note=credit_note,
             icon="check",
         ),
         "wrong": Action(
             _("复核不通过"),
             lambda _form: claims.review_help_on_hold(accept=False, **action_kwargs),
-            offered=state_for_viewer == State.HELD,
+            offered=may_review,
             icon="circle-x",
             note=_("本次服务不计时长，并通知志愿者。"),
         ),
@@ -241,21 +247,21 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
             _("审核不通过"),
             lambda form: claims.reject_help(reason=form.cleaned_data["why"], **action_kwargs),
             with_staff_labels(RejectHelpForm),
-            offered=state in {State.GIVEN, State.CONFIRMED},
+            offered=is_undisputed and state in {State.GIVEN, State.CONFIRMED},
             icon="circle-x",
             note=_("本次服务不计时长，并通知志愿者。"),
         ),
         "another": Action(
             _("更换志愿者"),
             lambda _form: helping.cancel_help(helper_only=True, **action_kwargs),
-            offered=state == State.PLANNED and help_session.served is not None,
+            offered=is_undisputed and state == State.PLANNED and help_session.served is not None,
             icon="users-round",
             note=_("将通知双方，该需求恢复为待安排。"),
         ),
         "drop": Action(
             _("取消服务"),
             lambda _form: helping.cancel_help(**action_kwargs),
-            offered=state in {*helping.UNMATCHED_STATES, State.PLANNED},
+            offered=is_undisputed and state in {*helping.UNMATCHED_STATES, State.PLANNED},
             icon="x",
             note=_("将通知当事人。取消后不能恢复。"),
         ),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from functools import partial
 from operator import attrgetter
 from typing import Any
@@ -74,6 +75,16 @@ def _build_settlement_state_cell(settlement: Clearing) -> Cell:
     return Cell(_("待核对"), style="state state--waiting")
 
 
+def _build_balance_rows(balances: list[community_balances.CommunityBalance], viewer: Viewer) -> list[tuple[str, ...]]:
+    """Return the hours given, received and settled by each of the viewer's communities that has any."""
+    rows = []
+    for balance in balances:
+        figures = (balance.gave, balance.got, balance.settled)
+        if any(figures) and viewer.can(MANAGE_HOURS_PERMISSION, balance.path):
+            rows.append((balance.title, *(format_minutes(minutes) for minutes in figures)))
+    return rows
+
+
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def list_settlements(request: Request) -> HttpResponse:
     """List the settlements, with the hours that each community gave and received."""
@@ -134,28 +145,22 @@ def list_settlements(request: Request) -> HttpResponse:
         empty=_("暂无结算单"),
     )
 
-    balance_rows = []
-    for balance in balances:
-        figures = (balance.gave, balance.got, balance.settled)
-        if any(figures) and viewer.can(MANAGE_HOURS_PERMISSION, balance.path):
-            balance_rows.append((balance.title, *(format_minutes(minutes) for minutes in figures)))
-
     context = {
         "section": "clearings",
         "columns": [_("社区"), _("提供时长"), _("接受时长"), _("已结清")],
-        "table": balance_rows,
+        "table": _build_balance_rows(balances, viewer),
         "owing": debts,
     }
     return serve_list(request, listing, "timebank/clearings.html", context)
 
 
-def _list_settlement_history(settlement: Clearing, lines: list[Signature]) -> list[TimelineItem]:
+def _list_settlement_history(settlement: Clearing, signatures: list[Signature]) -> list[TimelineItem]:
     names = actor_names.get_public_actor_names(f"login:{ref}" for ref in (settlement.drawn_by, settlement.agreed_by))
     signature_items = [
         TimelineItem(
             signature.signed_at, _("%(place)s签字") % {"place": signature.place.title}, str(signature.signer or "")
         )
-        for signature in lines
+        for signature in signatures
         if signature.signed_at
     ]
     items = [
@@ -173,13 +178,11 @@ def _list_settlement_history(settlement: Clearing, lines: list[Signature]) -> li
     return items[::-1]  # latest first
 
 
-def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
-    viewer = request.viewer
-    list_url = reverse("timebank:clearings")
-    settlement = get_object_or_404(_select_visible_settlements(viewer), uuid=uuid)
-    action_kwargs: dict[str, Any] = {"row": settlement, "by": viewer, "now": timezone.now()}
-
-    signatures = list(settlement.signatures.select_related("place", "signer").order_by("place__path"))
+def _build_settlement_actions(
+    settlement: Clearing, signatures: list[Signature], viewer: Viewer, now: datetime
+) -> dict[str, Action]:
+    """Return a settlement's actions: a community signs or objects, and the sub-district posts or discards it."""
+    action_kwargs: dict[str, Any] = {"row": settlement, "by": viewer, "now": now}
     own_paths = settlements.list_places_viewer_signs_for(viewer)
     own_signatures = [signature for signature in signatures if signature.place.path in own_paths]
     is_open = settlement.agreed_at is None
@@ -188,7 +191,7 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
 
     def discard_and_redirect(_form: object) -> str:
         settlements.discard_settlement(**action_kwargs)
-        return list_url
+        return reverse("timebank:clearings")
 
     if own_signatures:
         has_signed_all = all(signature.signed_at for signature in own_signatures)
@@ -227,6 +230,16 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
             note=_("结算单及已有签字将一并删除，之后可重新生成。"),
         )
 
+    return actions
+
+
+def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
+    settlement = get_object_or_404(_select_visible_settlements(request.viewer), uuid=uuid)
+    now = timezone.now()
+    # A community's row exists before it signs; `signed_at` tells whether it has.
+    signatures = list(settlement.signatures.select_related("place", "signer").order_by("place__path"))
+    actions = _build_settlement_actions(settlement, signatures, request.viewer, now)
+
     def build_context() -> dict[str, Any]:
         titles = {signature.place.path: signature.place.title for signature in signatures}
         return {
@@ -241,13 +254,14 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
     record = Record(
         title=_("%(day)s的结算单") % {"day": format_short_date(to_local_date(settlement.drawn_at))},
         url=reverse("timebank:clearing", args=[uuid]),
-        parent=Link(_("社区结算"), list_url),
+        parent=Link(_("社区结算"), reverse("timebank:clearings")),
         template="timebank/clearing.html",
         facts="timebank/clearing_facts.html",
         context=build_context,
     )
 
-    next_step = next((name for name in ("sign", "agree") if name in actions and actions[name].offered), "")
+    offered_steps = [name for name in ("sign", "agree") if name in actions and actions[name].offered]
+    next_step = offered_steps[0] if offered_steps else ""
     return serve_record(
         request,
         record,
