@@ -54,10 +54,15 @@ def parse_account_settings(row: Row) -> dict[str, Any]:
 
 def apply_journal_row_to_account(account: Account | None, row: Row) -> Account:
     """Return the account as changed by an `open`, `limits`, `freeze`, `thaw` or `close` row."""
-    if account is None:
+    if account is None:  # the row opens it
         settings = parse_account_settings(row)
         account = Account(
-            row.src, settings["kind"], settings["owner"], settings["floor"], settings["ceiling"], settings["pool"]
+            id=row.src,
+            kind=settings["kind"],
+            owner=settings["owner"],
+            floor=settings["floor"],
+            ceiling=settings["ceiling"],
+            pool=settings["pool"],
         )
     elif row.kind == "limits":
         settings = parse_account_settings(row)
@@ -75,8 +80,8 @@ class CommandRowWriter:
         self.draft = draft
         self.command = command
         self.policy = policy
-        self.basis = basis
-        self.first = draft.number + 1
+        self.basis = basis  # the command's evidence or account settings, as JSON
+        self.first = draft.number + 1  # the number of the command's first row
         self.extra_row_count = 0
         self.rows: list[Row] = []
 
@@ -101,7 +106,11 @@ class CommandRowWriter:
         settles: int | None = None,
         until: int | None = None,
     ) -> Row:
-        """Write one transfer row and update both accounts."""
+        """Write one transfer row and update both accounts.
+
+        `main` marks the row that the command asked for, as against a side effect. `turn` is given only for a row that
+        credits a visit, and counts that visit's postings from 1.
+        """
         draft = self.draft
         command = self.command
         src_after, dst_after = compute_balances_after(draft.accounts[src], draft.accounts[dst], phase, minutes)
@@ -112,9 +121,10 @@ class CommandRowWriter:
         draft.set_with_undo(draft.accounts, dst, dst_after)
 
         visit = command.visit if turn is not None else None
-        visit_columns = (
-            (visit.id, turn, visit.helper, visit.beneficiary, visit.checkin, visit.checkout) if visit else (None,) * 6
-        )
+        visit_columns: tuple[str | int | None, ...] = (None,) * 6
+        if visit:
+            visit_columns = (visit.id, turn, visit.helper, visit.beneficiary, visit.checkin, visit.checkout)
+
         # The values of `Row`, in its order and without the hash.
         row = draft.append(
             (
@@ -151,6 +161,7 @@ class CommandRowWriter:
         account = draft.accounts.get(command.src)
         seq = 1 if account is None else account.seq + 1
         balance = 0 if account is None else account.posted
+        # The values of `Row`, in its order and without the hash.
         row = draft.append(
             (
                 draft.number + 1,
@@ -178,7 +189,7 @@ class CommandRowWriter:
         draft.set_with_undo(draft.accounts, command.src, apply_journal_row_to_account(account, row))
         if row.kind == "open":
             opened_account = draft.accounts[command.src]
-            if opened_account.kind in {"issue", "debt"}:
+            if opened_account.kind in {"issue", "debt"}:  # `roles` finds these two accounts by their kind
                 draft.set_with_undo(draft.roles, opened_account.kind, opened_account.id)
 
         self.rows.append(row)

@@ -40,8 +40,9 @@ class MemoryStore:
     def load_locked(self, wanted: Needs) -> State:
         """Return the part of the ledger (accounts, rows, visits) that some commands need."""
         ledger = self._whole
-        first_numbers = {ledger.rows[ledger.keys[key]].first for key in wanted.keys if key in ledger.keys}
-        command_rows = [row for first in first_numbers for row in iter_command_rows(ledger.rows, first)]
+        # Load every row of the commands that have one of the keys, and the held rows that those settle.
+        first_row_numbers = {ledger.rows[ledger.keys[key]].first for key in wanted.keys if key in ledger.keys}
+        command_rows = [row for first in first_row_numbers for row in iter_command_rows(ledger.rows, first)]
         row_numbers = {row.number for row in command_rows}
         row_numbers |= {row.settles for row in command_rows if row.settles is not None}
         rows = {number: ledger.rows[number] for number in sorted(row_numbers)}
@@ -51,11 +52,10 @@ class MemoryStore:
             account_ids.add(row.src)
             if row.dst is not None:
                 account_ids.add(row.dst)
-        if wanted.roles:
+        if wanted.roles:  # the issue account and the debt account
             account_ids |= set(ledger.roles.values())
 
-        # 0 stands for "no pool"; no account has that number, so it is dropped below.
-        account_ids |= {ledger.accounts[number].pool or 0 for number in account_ids if number in ledger.accounts}
+        accounts = {account_id: ledger.accounts[account_id] for account_id in self._add_pool_ids(account_ids)}
 
         recent_services = {}
         for helper in wanted.helpers:
@@ -64,7 +64,7 @@ class MemoryStore:
 
         return State(
             policies=self.policies,
-            accounts={number: ledger.accounts[number] for number in sorted(account_ids) if number in ledger.accounts},
+            accounts=accounts,
             rows=rows,
             keys={row.key: number for number, row in rows.items()},
             reversed_by={number: ledger.reversed_by[number] for number in rows if number in ledger.reversed_by},
@@ -74,6 +74,14 @@ class MemoryStore:
             number=ledger.number,
             head=ledger.head,
         )
+
+    def _add_pool_ids(self, account_ids: set[int]) -> list[int]:
+        """Return the ids of the given accounts and of their pools, sorted and without those that do not exist."""
+        accounts = self._whole.accounts
+        existing_ids = account_ids & accounts.keys()
+        pool_ids = {accounts[account_id].pool for account_id in existing_ids}
+        existing_pool_ids = {pool_id for pool_id in pool_ids if pool_id is not None and pool_id in accounts}
+        return sorted(existing_ids | existing_pool_ids)
 
     def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:
         """Store new journal rows and changed accounts."""

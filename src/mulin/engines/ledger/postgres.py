@@ -22,8 +22,10 @@ if TYPE_CHECKING:
 # The asynchronous commit releases the head's lock at once. A tiny durable transaction then waits for the disk, together
 # with those of other writers: its record follows ours in the log, so flushing it flushes both.
 _COMMIT = "SET LOCAL synchronous_commit = off; COMMIT; SELECT pg_logical_emit_message(true, 'ledger', '')"
-_COPY = f"COPY {{}}_row ({ROW_COLUMNS}) FROM STDIN"
+_COPY = f"COPY {{}}_row ({ROW_COLUMNS}) FROM STDIN"  # `{}` takes the table prefix
 _SETTINGS_FIELD_COUNT = 7  # an `Account` begins with its settings, from id to status
+# The positions of the account fields that `<prefix>_flush` takes as one array each.
+_FIGURE_POSITIONS = [Account._fields.index(name) for name in ("id", "seq", "posted", "held_out", "held_in", "owed")]
 _IDLE = 0  # psycopg.pq.TransactionStatus.IDLE; the driver is not needed to import this
 
 
@@ -50,10 +52,10 @@ class PostgresStore:
         self.connection = connection
         self.policies = policies
         self._prefix = prefix
-        self._own = False  # whether this store began the transaction
-        self._ahead = ExitStack()  # holds an open COPY until the last flush
+        self._owns_transaction = False  # whether this store began the transaction
+        self._copy_stack = ExitStack()  # holds an open COPY until the last flush
         self._copy: psycopg.Copy | None = None
-        self._loaded = State()
+        self._loaded = State()  # what `load_locked` last returned; `flush` compares against it
 
     def create(self) -> None:
         """Create the ledger's tables, append-only triggers and functions."""
@@ -69,32 +71,38 @@ class PostgresStore:
     def transaction(self) -> Iterator[None]:
         """Run a block atomically, joining any open transaction; a new one commits at the last `flush`."""
         connection = self.connection
-        self._own = connection.info.transaction_status == _IDLE
+        self._owns_transaction = connection.info.transaction_status == _IDLE
         try:
-            with self._ahead:
+            with self._copy_stack:
                 yield
         finally:
-            began_transaction = self._own
-            self._own = False
+            began_transaction = self._owns_transaction
+            self._owns_transaction = False
             self._copy = None
             if began_transaction and not connection.closed and connection.info.transaction_status != _IDLE:
                 connection.rollback()  # nothing was written, or something went wrong
 
     def load_locked(self, wanted: Needs) -> State:
         """Lock the ledger's head row, which serialises all writers, and load the part that the commands need."""
-        begin = "BEGIN; " if self._own and self.connection.autocommit else ""
+        # Without autocommit the driver begins the transaction itself.
+        must_begin = self._owns_transaction and self.connection.autocommit
+        begin = "BEGIN; " if must_begin else ""
         cursor = self._execute_in_one_round_trip(
             f"{begin}SELECT {self._prefix}_load(%s::bigint[], %s::text[], %s::text[], %s::text[], %s, %s)",
-            *map(list, (wanted.accounts, wanted.keys, wanted.visits, wanted.helpers)),
+            list(wanted.accounts),
+            list(wanted.keys),
+            list(wanted.visits),
+            list(wanted.helpers),
             wanted.since,
             wanted.roles,
         )
-        if begin:
+        if must_begin:
             cursor.nextset()  # skip the result of BEGIN
 
         [(state_json,)] = cursor.fetchall()
+        # `answers` are the later rows that reverse or settle `rows`; `uses` are the earlier postings of the visits.
         head, account_columns, rows, answers, uses, services = json.loads(state_json)
-        # An aggregate over no rows is null.
+        # Accounts arrive as one array per column. Any array is null when it has no entries.
         accounts = zip(*(column or () for column in account_columns), strict=True)
         state = build_state_from_rows(
             self.policies,
@@ -111,22 +119,46 @@ class PostgresStore:
     def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:
         """Write rows, accounts and head with checked row counts, and commit if the store began the transaction.
 
-        Without accounts more will follow: the server copies the rows while the next ones are computed.
+        Only the last flush has accounts. Earlier ones send their rows by COPY, so that the server stores them while
+        the next ones are computed.
         """
-        prefix = self._prefix
         last_row = rows[-1]
-        if not accounts and self._copy is None:
-            self._copy = self._ahead.enter_context(self.connection.cursor().copy(_COPY.format(prefix).encode()))
-
-        if self._copy is not None:
-            for row in rows:
-                self._copy.write_row(row)
-            rows = ()
-
         if not accounts:
+            self._copy_rows(rows)
             return
 
+        if self._copy is None:
+            rows_to_insert = list(rows)
+        else:
+            self._copy_rows(rows)
+            rows_to_insert = []
+
         # Most accounts keep their settings. Sending only their figures costs half as much.
+        same_settings, new_settings = self._split_accounts_by_settings_change(accounts)
+        figure_columns = [[account[position] for account in same_settings] for position in _FIGURE_POSITIONS]
+        figure_placeholders = "%s::bigint[], " * len(figure_columns)
+
+        prefix = self._prefix
+        sql = f"SELECT {prefix}_flush(%s::{prefix}_row[], %s::{prefix}_account[], {figure_placeholders}%s, %s, %s)"
+        if self._owns_transaction:
+            sql = f"{sql}; {_COMMIT}"
+
+        previous_head_number = self._loaded.number
+        self._copy_stack.close()  # ends the COPY, if one is open
+        self._execute_in_one_round_trip(
+            sql, rows_to_insert, new_settings, *figure_columns, previous_head_number, last_row.number, last_row.hash
+        )
+
+    def _copy_rows(self, rows: Sequence[Row]) -> None:
+        """Send rows through the transaction's COPY, which the first call opens."""
+        if self._copy is None:
+            copy_sql = _COPY.format(self._prefix).encode()
+            self._copy = self._copy_stack.enter_context(self.connection.cursor().copy(copy_sql))
+        for row in rows:
+            self._copy.write_row(row)
+
+    def _split_accounts_by_settings_change(self, accounts: Sequence[Account]) -> tuple[list[Account], list[Account]]:
+        """Return the accounts whose settings are still as loaded, and those that are new or have new settings."""
         loaded_accounts = self._loaded.accounts
         same_settings: list[Account] = []
         new_settings: list[Account] = []
@@ -136,15 +168,7 @@ class PostgresStore:
                 same_settings.append(account)
             else:
                 new_settings.append(account)
-
-        figure_fields = (0, 7, 8, 9, 10, 11)  # id, seq, posted, held_out, held_in, owed
-        columns = [[account[index] for account in same_settings] for index in figure_fields]
-        sql = f"SELECT {prefix}_flush(%s::{prefix}_row[], %s::{prefix}_account[], {'%s::bigint[], ' * 6}%s, %s, %s)"
-        values = list(rows), new_settings, *columns, self._loaded.number, last_row.number, last_row.hash
-        if self._own:
-            sql = f"{sql}; {_COMMIT}"
-        self._ahead.close()
-        self._execute_in_one_round_trip(sql, *values)
+        return same_settings, new_settings
 
     def _execute_in_one_round_trip(self, sql: str, *values: Any) -> psycopg.Cursor[Any]:
         """Send several SQL statements in one round trip, which requires binding their values on the client."""

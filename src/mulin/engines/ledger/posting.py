@@ -24,7 +24,8 @@ def _is_command_repeat_of_row(draft: LedgerDraft, command: Command, row: Row) ->
         return (
             target is not None
             and target.key == command.reverses
-            and matches_referenced_row(command, target.dst, target.src, target.minutes)
+            # A reversal runs the other way, so the target's accounts change places.
+            and matches_referenced_row(command, src=target.dst, dst=target.src, minutes=target.minutes)
         )
 
     if command.kind in PENDING_RESOLUTIONS:
@@ -37,7 +38,7 @@ def _is_command_repeat_of_row(draft: LedgerDraft, command: Command, row: Row) ->
         )
 
     visit_id = None
-    if command.visit is not None and TRANSFERS[command.kind].evidence:
+    if command.visit is not None and TRANSFERS[command.kind].evidence:  # only these kinds record their visit
         visit_id = command.visit.id
     return (
         row.phase in {"posted", "held"}
@@ -139,11 +140,11 @@ def apply_commands_to_draft(
     draft: LedgerDraft, commands: Sequence[Command | None], linked: Sequence[tuple[int, int]] = ()
 ) -> Iterator[Result]:
     """Apply commands to a draft as `apply_batch` does, yielding each result once it can no longer be undone."""
-    position = 0
+    previous_stop = 0
     for start, stop in linked:
-        if not position <= start < stop <= len(commands):
+        if not previous_stop <= start < stop <= len(commands):
             raise ValueError(f"linked range {start}:{stop} is out of order")
-        position = stop
+        previous_stop = stop
 
     position = 0
     # The empty range at the end picks up the unlinked commands after the last chain.

@@ -59,7 +59,10 @@ def seal(rows: Sequence[Row]) -> Seal:
 
 
 def _find_effective_earning_rows(rows: Iterable[Row]) -> set[int]:
-    """Return the numbers of the earning rows that were posted or settled and not reversed."""
+    """Return the numbers of the earning rows that were posted or settled and not reversed.
+
+    An earning row is one that names a visit. One that was held counts under its own number once a later row settles it.
+    """
     effective_numbers: set[int] = set()
     held_numbers: set[int] = set()
     held_number_by_settlement: dict[int, int] = {}
@@ -115,12 +118,13 @@ def certificate(rows: Sequence[Row], person: str, since: int, until: int) -> Hou
 def _is_proven_row_valid(proven_row: ProvenRow, proof: HoursProof, printed: Seal) -> bool:
     """Return whether a row is the person's service in the period, and stands unchanged in the sealed journal."""
     row = proven_row.row
+    leaf_index = row.number - 1  # rows are numbered from 1, the leaves of the Merkle tree from 0
     return (
         row.helper == proof.person
         and row.visit is not None
         and proof.since <= (row.began or 0) < proof.until
         and compute_chain_hash(proven_row.previous, serialize_row_for_hash(row)) == row.hash
-        and is_valid_inclusion_proof(row.hash, row.number - 1, printed.size, proven_row.path, printed.root)
+        and is_valid_inclusion_proof(row.hash, leaf_index, printed.size, proven_row.path, printed.root)
     )
 
 

@@ -42,7 +42,7 @@ class SqliteStore:
         self.connection = connection
         self.policies = policies
         self._prefix = prefix
-        row = f"{prefix}_row"
+        row = f"{prefix}_row"  # the three table names
         account = f"{prefix}_account"
         head = f"{prefix}_head"
         json_list = "(SELECT value FROM json_each(?))"  # the values of a list that is bound as one JSON text
@@ -57,13 +57,16 @@ class SqliteStore:
             "rows": f"WITH f AS (SELECT first FROM {row} WHERE key IN {json_list}), g AS (SELECT {columns} "  # noqa: S608
             f"FROM {row} t WHERE t.number IN f OR (t.first IN f AND t.first <> t.number)) SELECT * FROM g UNION "
             f"SELECT {columns} FROM {row} t JOIN g ON t.number = g.settles ORDER BY 1",
+            # The later rows that reverse or settle the given rows.
             "answers": f"SELECT reverses, settles, number FROM {row} WHERE reverses IN {json_list} "  # noqa: S608
             f"UNION ALL SELECT reverses, settles, number FROM {row} WHERE settles IN {json_list}",
             "roles": f"SELECT id FROM {account} WHERE kind IN ('issue', 'debt')",  # noqa: S608
             "pools": f"SELECT DISTINCT pool FROM {account} WHERE id IN {json_list} AND pool IS NOT NULL",  # noqa: S608
             "accounts": f"SELECT {ACCOUNT_COLUMNS} FROM {account} WHERE id IN {json_list} ORDER BY id",  # noqa: S608
+            # Each posting of the given visits: the visit, the count of its postings so far, and whether it stands.
             "uses": f"SELECT t.visit, t.turn, NOT {build_cancelled_row_sql(prefix)} FROM {row} t "  # noqa: S608
             f"WHERE t.visit IN {json_list} ORDER BY t.visit, t.turn",
+            # The services of the given helpers since a moment, without the cancelled ones.
             "services": "SELECT t.helper, t.number, t.served, t.began, t.ended, t.minutes, t.at "  # noqa: S608
             f"FROM {row} t WHERE t.helper IN {json_list} AND t.began >= ? "
             f"AND NOT {build_cancelled_row_sql(prefix)} ORDER BY t.number",
@@ -116,19 +119,25 @@ class SqliteStore:
             account_ids.add(row[_SRC_COLUMN])
             if row[_DST_COLUMN] is not None:
                 account_ids.add(row[_DST_COLUMN])
-        if wanted.roles:
+        if wanted.roles:  # the issue account and the debt account
             account_ids |= {account for (account,) in self._run_named_query("roles")}
 
         account_ids |= {pool for (pool,) in self._run_named_query("pools", json.dumps(sorted(account_ids)))}
-        helpers = json.dumps(wanted.helpers)
+
+        head = self._run_named_query("head")[0]
+        accounts = self._run_named_query("accounts", json.dumps(sorted(account_ids)))
+        # The numbers are bound twice: once to find reversals and once to find settlements.
+        later_rows = self._run_named_query("answers", row_numbers, row_numbers) if rows else ()
+        visit_postings = self._run_named_query("uses", json.dumps(wanted.visits)) if wanted.visits else ()
+        services = self._run_named_query("services", json.dumps(wanted.helpers), wanted.since) if wanted.helpers else ()
         return build_state_from_rows(
             self.policies,
-            head=self._run_named_query("head")[0],
-            accounts=self._run_named_query("accounts", json.dumps(sorted(account_ids))),
+            head=head,
+            accounts=accounts,
             rows=rows,
-            answers=self._run_named_query("answers", row_numbers, row_numbers) if rows else (),
-            uses=self._run_named_query("uses", json.dumps(wanted.visits)) if wanted.visits else (),
-            services=self._run_named_query("services", helpers, wanted.since) if wanted.helpers else (),
+            answers=later_rows,
+            uses=visit_postings,
+            services=services,
         )
 
     def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:

@@ -155,20 +155,22 @@ def post(store: Store, commands: Sequence[Command], linked: Sequence[tuple[int, 
     with store.transaction():
         state = store.load_locked(needs(checked_commands, store.policies))
         draft = LedgerDraft(state)
-        last_old_row = last_flushed_row = draft.number
+        last_old_number = draft.number  # `draft.number` is the number of the journal's last row
+        last_flushed_number = last_old_number
         results = []
         for result in apply_commands_to_draft(draft, checked_commands, linked):
             results.append(result)
-            if draft.number > last_flushed_row + FLUSH_BATCH_ROWS:  # keep some rows for the final flush
-                batch = draft.list_rows_between(last_flushed_row, last_flushed_row + FLUSH_BATCH_ROWS)
-                store.flush(batch, (), draft.texts)
-                last_flushed_row += FLUSH_BATCH_ROWS
+            batch_end = last_flushed_number + FLUSH_BATCH_ROWS
+            if draft.number > batch_end:  # not `>=`: the final flush needs at least one row
+                batch = draft.list_rows_between(last_flushed_number, batch_end)
+                store.flush(batch, (), draft.texts)  # the accounts go with the final flush only
+                last_flushed_number = batch_end
 
-        if draft.number > last_flushed_row:
-            new_rows = draft.list_rows_between(last_old_row, draft.number)
+        if draft.number > last_flushed_number:
+            new_rows = draft.list_rows_between(last_old_number, draft.number)
             touched_ids = {row.src for row in new_rows} | {row.dst for row in new_rows if row.dst is not None}
-            changed_accounts = [draft.accounts[number] for number in sorted(touched_ids)]
-            unflushed_rows = new_rows[last_flushed_row - last_old_row :]
-            store.flush(unflushed_rows, changed_accounts, draft.texts)
+            changed_accounts = [draft.accounts[account_id] for account_id in sorted(touched_ids)]
+            flushed_count = last_flushed_number - last_old_number
+            store.flush(new_rows[flushed_count:], changed_accounts, draft.texts)
 
     return results

@@ -36,7 +36,9 @@ def move_excess_balance_to_pool(
     """Move up to `minutes` of a balance above the savings cap or account maximum to its shared pool account."""
     draft = writer.draft
     holder = draft.accounts[account]
-    limits = [] if holder.ceiling is None else [holder.ceiling - holder.held_in]
+    limits = []
+    if holder.ceiling is not None:
+        limits.append(holder.ceiling - holder.held_in)  # minutes reserved to come in count against the ceiling
     if store_cap is not None:
         limits.append(store_cap)
 
@@ -51,13 +53,13 @@ def move_excess_balance_to_pool(
         return Refused("ceiling" if is_limited_by_ceiling else "store_cap")
 
     excess = min(minutes, holder.posted - limit)
-    if holder.room is not None:
+    if holder.room is not None:  # `room`: the minutes that may still leave an account
         excess = min(excess, holder.room)
 
     pool = draft.accounts[holder.pool]
     if pool.status == "closed":
         return Refused("account_closed", f"account={pool.id}")
-    if pool.space is not None and excess > pool.space:
+    if pool.space is not None and excess > pool.space:  # `space`: the minutes that may still enter it
         return Refused("ceiling", f"account={pool.id} space={pool.space}")
     if excess > 0:
         writer.write_transfer_row("surplus", account, holder.pool, excess, main=False)
@@ -163,15 +165,15 @@ def apply_transfer(draft: LedgerDraft, command: Command) -> Result:
 
     # A visit is judged by the policy in force on the day of the service, not on the day it is posted.
     judged_at = command.at
-    if kind.evidence and command.visit:
+    if kind.evidence and command.visit:  # `evidence`: this kind of transfer must carry a visit
         judged_at = command.visit.checkin
 
     policy = in_force(draft.policies, judged_at)
-    if policy is None:
-        return _validate_transfer_accounts(command, kind, src, dst) or Refused("no_policy")
-
     # Each check returns a refusal or None; the first refusal is the result.
     refusal = _validate_transfer_accounts(command, kind, src, dst)
+    if policy is None:
+        return refusal or Refused("no_policy")
+
     if not refusal:
         refusal = _validate_policy_and_approval(command, kind, policy)
     if not refusal and kind.evidence:
@@ -187,6 +189,7 @@ def apply_transfer(draft: LedgerDraft, command: Command) -> Result:
 
 
 def _write_transfer_rows(draft: LedgerDraft, command: Command, policy: Policy, src: Account) -> Result:
+    """Write the row of a validated transfer, then the rows of its side effects: a repayment or a surplus."""
     writer = CommandRowWriter(draft, command, policy.id, serialize_command_evidence(command))
     review_reason = earning.find_reason_to_review_earning(draft, command, policy) if command.kind == "earn" else None
     held_until = command.pending
@@ -203,7 +206,7 @@ def _write_transfer_rows(draft: LedgerDraft, command: Command, policy: Policy, s
     writer.write_transfer_row(
         command.kind, src.id, command.dst, command.minutes, main=True, phase=phase, turn=turn, until=held_until
     )
-    if command.kind == "writeoff":
+    if command.kind == "writeoff":  # the debtor is given the minutes and repays the debt with them at once
         writer.write_transfer_row("repay", command.dst, draft.roles["debt"], command.minutes, main=False)
 
     if phase == "posted" and command.kind in CREDITS_WITH_SURPLUS:
@@ -225,10 +228,11 @@ def matches_referenced_row(command: Command, src: int | None, dst: int | None, m
 def _is_settlement_approval_valid(command: Command, row: Row) -> bool:
     if not TRANSFERS[row.kind].approval:
         return True
-    evidence = json.loads(row.basis).get("visit", {}) if row.basis else {}
+    visit = json.loads(row.basis).get("visit", {}) if row.basis else {}
     # Nobody who took part in the service or in recording it may approve its settlement.
-    involved = {"", command.made_by, row.made_by, row.approved_by, row.helper, row.served}
-    return command.approved_by not in involved | {evidence.get("confirmer"), evidence.get("recorder")}
+    involved = {command.made_by, row.made_by, row.approved_by, row.helper, row.served}
+    involved |= {visit.get("confirmer"), visit.get("recorder")}
+    return command.approved_by != "" and command.approved_by not in involved
 
 
 def _validate_resolving_pending_transfer(draft: LedgerDraft, command: Command, row: Row) -> Refused | None:
