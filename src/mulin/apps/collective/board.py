@@ -51,18 +51,21 @@ class Price(NamedTuple):
 def compute_account_summary(books: Books, first: date, last: date) -> BoardData:
     """Return a period's opening balance, income and spending by kind, and closing balance."""
     # The balance with which the books began is not income, so it always counts towards the opening balance.
-    is_early = Case(When(Q(day__lt=first) | Q(kind=OPENING), then=Value(1)), default=Value(0))
-    rows = queries.list_money_lines(books).filter(day__lte=last).annotate(early=is_early).values_list("kind", "early")
+    is_opening_line = Case(When(Q(day__lt=first) | Q(kind=OPENING), then=Value(1)), default=Value(0))
+    lines = queries.list_money_lines(books).filter(day__lte=last).annotate(early=is_opening_line)
+    totals = lines.values_list("kind", "early").annotate(Sum("fen")).order_by()
+
     opening = 0
     fen_by_kind = Counter[str]()
-    for kind, is_opening, fen in rows.annotate(Sum("fen")).order_by():
+    for kind, is_opening, fen in totals:
         if is_opening:
             opening += int(fen) if KINDS[kind].incoming else -int(fen)
         else:
             fen_by_kind[kind] += int(fen)
 
-    income = [[kind, fen_by_kind[kind]] for kind in KINDS if fen_by_kind[kind] and KINDS[kind].incoming]
-    spending = [[kind, fen_by_kind[kind]] for kind in KINDS if fen_by_kind[kind] and not KINDS[kind].incoming]
+    used_kinds = [kind for kind in KINDS if fen_by_kind[kind]]
+    income = [[kind, fen_by_kind[kind]] for kind in used_kinds if KINDS[kind].incoming]
+    spending = [[kind, fen_by_kind[kind]] for kind in used_kinds if not KINDS[kind].incoming]
     closing = opening + sum(fen if KINDS[kind].incoming else -fen for kind, fen in fen_by_kind.items())
     return {"opening": opening, "came": income, "went": spending, "closing": closing}
 
@@ -78,10 +81,12 @@ def load_comparison_prices(contracts: Sequence[Contract], today: date) -> dict[s
         for contract in sized_contracts
         if contract.earns and contract.starts_on <= today <= contract.ends_on
     )
+    # A lease of a rare kind may have too few others in its community, so that kind is loaded from every community.
     rare_kinds = {
         contract.kind for contract in sized_contracts if running_counts[contract.kind] <= MIN_COMPARABLE_LEASES
     }
-    is_comparable = Q(kind__in=rare_kinds) | Q(place_path__startswith=get_community_path(sized_contracts[0].place_path))
+    own_community = get_community_path(sized_contracts[0].place_path)  # the contracts are those of one group
+    is_comparable = Q(kind__in=rare_kinds) | Q(place_path__startswith=own_community)
     other_leases = Contract.objects.filter(
         is_comparable, state=Contract.State.SIGNED, starts_on__lte=today, ends_on__gte=today
     )
@@ -151,9 +156,10 @@ def _is_contract_on_public_board(contract: Contract, today: date) -> bool:
     if contract.state != Contract.State.DROPPED:
         return True
 
-    listed_on = to_local_date(contract.thread.opened_at)
+    entered_on = to_local_date(contract.thread.opened_at)
     dropped_on = to_local_date(contract.thread.changed_at)
-    was_long_public = contract.ground == Contract.Ground.BEFORE and (dropped_on - listed_on).days > law.MISTAKE_DAYS
+    predates_books = contract.ground == Contract.Ground.BEFORE
+    was_long_public = predates_books and (dropped_on - entered_on).days > law.MISTAKE_DAYS
     was_called_off = contract.called_off_on is not None
     is_recent = (today - dropped_on).days <= law.DROPPED_DAYS
     return is_recent and (was_long_public or was_called_off)
@@ -161,7 +167,8 @@ def _is_contract_on_public_board(contract: Contract, today: date) -> bool:
 
 def list_public_board_leases(books: Books, today: date) -> list[BoardData]:
     """Return the publicly shown contracts: drafts, running, ended with rent owed, and recently voided."""
-    may_be_shown = Q(ends_on__gte=today) | Q(next_due__isnull=False) | Q(state=Contract.State.DROPPED)
+    has_unpaid_rent = Q(next_due__isnull=False)
+    may_be_shown = Q(ends_on__gte=today) | has_unpaid_rent | Q(state=Contract.State.DROPPED)
     candidates = (
         Contract.objects.filter(may_be_shown, books=books.pk)
         .select_related("thread")

@@ -48,7 +48,10 @@ def create_payout_plan(
     source: str = Payout.Source.GAIN,
     key: str = "",
 ) -> Payout:
-    """Create a payout plan for at most the account's balance less the amounts reserved by other plans."""
+    """Create a payout plan for at most the account's balance less what other plans have yet to pay.
+
+    `fen` is the total, of which `reserve` goes to the reserve fund and `welfare` to the welfare fund.
+    """
     with books_transaction(books, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return books.payouts.get(thread__number=locked.earlier_result)
@@ -60,11 +63,10 @@ def create_payout_plan(
         require(reserve + welfare < fen, _("提取公积金、公益金后已无可分配金额。"))
         require(pay_on >= locked.today, _("计划发放日期不能早于今天。"))
 
-        reserved_fen = sum(
-            open_payout.fen - open_payout.paid
-            for open_payout in books.payouts.filter(state__in=[State.DRAFT, State.DECIDED])
-        )
-        available_fen = board.compute_account_summary(books, locked.today, locked.today)["closing"] - reserved_fen
+        open_payouts = books.payouts.filter(state__in=[State.DRAFT, State.DECIDED])
+        committed_fen = sum(open_payout.fen - open_payout.paid for open_payout in open_payouts)
+        balance_fen = board.compute_account_summary(books, locked.today, locked.today)["closing"]
+        available_fen = balance_fen - committed_fen
         require(fen <= available_fen, _("扣除其他方案后，账面结余仅 %(left)s。") % {"left": format_yuan(available_fen)})
 
         payout = Payout(
@@ -76,7 +78,7 @@ def create_payout_plan(
     return payout
 
 
-def _notify_payout_recipients(locked: BooksTransaction, payout: Payout, text: str, news: str) -> None:
+def _notify_payout_recipients(locked: BooksTransaction, payout: Payout, *, text: str, short_text: str) -> None:
     """Notify a payout's recipients, omitting amounts because a go-between may read the message aloud."""
     # Each decision replaces the message about the one before.
     private_notices.cancel_pending_private_notices([payout.thread.number], now=locked.writer.now)
@@ -88,7 +90,7 @@ def _notify_payout_recipients(locked: BooksTransaction, payout: Payout, text: st
         if portion.stake.person
     ]
     about = payout.thread.number
-    details = notifications.MessageDetails(short=ShortMessage(news, title=payout.title))
+    details = notifications.MessageDetails(short=ShortMessage(short_text, title=payout.title))
     notifications.queue_notifications(
         app=direct_recipients.APP, about=about, text=text, drafts=drafts, now=locked.writer.now, details=details
     )
@@ -108,6 +110,7 @@ def allocate_payout_portions(locked: BooksTransaction, payout: Payout) -> bool:
     portions = [Portion(payout=payout, stake=stake, fen=fen) for stake, fen in zip(stakes, amounts, strict=True)]
     Portion.objects.bulk_create(portions, batch_size=500)
 
+    # The portions of the collective's own shares stay in the account.
     collective_amounts = [portion.fen for portion in portions if portion.stake.kind == Stake.Kind.COLLECTIVE]
     payout.state = State.DECIDED
     payout.members = len(stakes) - len(collective_amounts)
@@ -119,19 +122,24 @@ def allocate_payout_portions(locked: BooksTransaction, payout: Payout) -> bool:
     _notify_payout_recipients(
         locked,
         payout,
-        f"“{payout.title}”已通过。您可凭邻里卡登录查看金额，也可到服务台查询。",
-        "已通过，金额可到服务台查询",
+        text=f"“{payout.title}”已通过。您可凭邻里卡登录查看金额，也可到服务台查询。",
+        short_text="已通过，金额可到服务台查询",
     )
     return True
 
 
 def stop_revoked_payout(locked: BooksTransaction, payout: Payout) -> None:
-    """Stop further payment of a payout whose resolution was revoked. The caller saves the payout."""
+    """Stop further payment of a payout whose resolution was revoked. The caller saves the payout.
+
+    A payout that has been paid in part is closed as paid; one with nothing paid becomes a draft again.
+    """
     if payout.paid:
         payout.state = State.PAID
         return
 
-    _notify_payout_recipients(locked, payout, f"“{payout.title}”的决议已撤销，暂不发放。", "决议已撤销，暂不发放")
+    _notify_payout_recipients(
+        locked, payout, text=f"“{payout.title}”的决议已撤销，暂不发放。", short_text="决议已撤销，暂不发放"
+    )
     payout.portions.all().delete()
     payout.state = State.DRAFT
     payout.members = 0
@@ -143,6 +151,7 @@ def stop_revoked_payout(locked: BooksTransaction, payout: Payout) -> None:
 
 
 def _set_unpaid_households(payout: Payout, payments: Sequence[households.HouseholdPayment]) -> None:
+    """Mark exactly these payments as still owed; with none, the payout becomes paid. The caller saves the payout."""
     payout.portions.filter(unpaid=True).update(unpaid=False)
     portions = [portion for payment in payments for portion in payment.portions]
     for portion in portions:
@@ -178,17 +187,17 @@ def record_payout_payment(
             payout, households.list_household_payments(payout)
         )
         skipped_payments = [payment for payment in outstanding_payments if payment.key in without]
-        owed_fen = payout.payable - payout.paid
-        require(len(skipped_payments) == len(set(without)), _("名单已有变动，请重新勾选。"))
+        is_every_key_outstanding = len(skipped_payments) == len(set(without))
+        require(is_every_key_outstanding, _("名单已有变动，请重新勾选。"))
         require(
             not skipped_payments or len(skipped_payments) < len(outstanding_payments),
             _("请只勾选未发放的户，不能全选。"),
         )
 
+        owed_before_fen = payout.payable - payout.paid  # read first, because the next line changes `paid`
         _set_unpaid_households(payout, skipped_payments)
-        line = money.MoneyLineInput(
-            SHARED, owed_fen - payout.unpaid, on, incoming=False, what=payout.title, receipt=receipt
-        )
+        paid_now_fen = owed_before_fen - payout.unpaid
+        line = money.MoneyLineInput(SHARED, paid_now_fen, on, incoming=False, what=payout.title, receipt=receipt)
         money.record_money_lines(payout.thread, [line], by=by, now=now)
         payout.pay_on = on
         facts: dict[str, Any] = {"unpaid": payout.unpaid} if skipped_payments else {}
@@ -198,7 +207,10 @@ def record_payout_payment(
 def record_returned_payments(
     *, payout: Payout, payments: Collection[str], on: date, why: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
-    """Record that some households' payments came back, as when a bank rejects an account, and are owed again."""
+    """Record that some households' payments came back, as when a bank rejects an account, and are owed again.
+
+    `payments` holds the keys of those payments.
+    """
     with books_transaction(payout.books, payout, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
@@ -229,7 +241,10 @@ def withdraw_payout(*, payout: Payout, why: str, by: Viewer, now: datetime, key:
         if locked.is_replay:
             return
 
-        require(payout.state in {State.DRAFT, State.PAID} or payout.unpaid, _("方案已通过，如不再发放，须先撤销决议。"))
+        has_payment_begun = bool(payout.unpaid)  # `unpaid` is zero until the first payment
+        require(
+            payout.state in {State.DRAFT, State.PAID} or has_payment_begun, _("方案已通过，如不再发放，须先撤销决议。")
+        )
         if payout.state == State.DRAFT:
             payout.state = State.DROPPED
             payout.why = why
@@ -239,6 +254,7 @@ def withdraw_payout(*, payout: Payout, why: str, by: Viewer, now: datetime, key:
         for line in money.list_unreversed_money_lines(money.list_money_lines(payout.thread)):
             money.reverse_money_line(payout.thread, str(line.uuid), why=why, by=by, now=now)
 
+        # Clearing the unpaid marks leaves the state at paid, but after the reversal everything is owed again.
         _set_unpaid_households(payout, [])
         payout.state = State.DECIDED
         if payout.revoked:

@@ -23,16 +23,19 @@ from mulin.core.workbench import Action, Link
 def build_contract_actions(
     request: Request, contract: Contract, paid: dict[date, int], lines: list[Money]
 ) -> dict[str, Action]:
+    """Return the everyday actions on a contract; `paid` is the rent received by due date."""
     today = timezone.localdate()
     build_action = partial(components.build_form_action, request)
     is_draft = contract.state == Contract.State.DRAFT
     is_signed = contract.state == Contract.State.SIGNED
     is_approved = contract.in_force_on is not None
+    # A small contract needs only the board's minutes, not a meeting's resolution.
     may_sign_by_minutes = (
         is_draft and not is_approved and contracts.is_small_contract(contract, LocalRule.get_in_force(today))
     )
-    is_listed = is_signed and contract.ground in {Contract.Ground.BEFORE, Contract.Ground.HOUSEHOLDS}
-    is_listed_and_unpaid = is_listed and not any(paid.values())
+    # These two kinds are entered as already signed, so they may be voided as mistakes until rent is paid.
+    was_entered_as_signed = is_signed and contract.ground in {Contract.Ground.BEFORE, Contract.Ground.HOUSEHOLDS}
+    may_void_signed = was_entered_as_signed and not any(paid.values())
 
     earliest_start = contract.starts_on
     if contract.in_force_on:
@@ -75,7 +78,7 @@ def build_contract_actions(
             _("作废"),
             forms.PublicReasonForm,
             partial(contracts.void_contract, contract=contract),
-            offered=is_draft or is_listed_and_unpaid,
+            offered=is_draft or may_void_signed,
             note=_("原因公开，作废后不能恢复。"),
             icon="trash-2",
         ),
@@ -90,13 +93,14 @@ def build_contract_change_actions(
     is_signed = contract.state == Contract.State.SIGNED
     agreed_end = queries.get_agreed_end_date(contract)
     was_ended_early = agreed_end != contract.ends_on
-    is_amendable = contract.earns and pending_amendment is None
+    tracks_rent = contract.earns
+    is_amendable = tracks_rent and pending_amendment is None
 
     month_ago = rent.get_public_arrears_cutoff(today)
     may_change_end = was_ended_early or contract.ends_on >= month_ago
     # A contract that began on the day it was signed has no day on which it could have been called off.
     may_call_off = contract.starts_on > month_ago and contract.starts_on != contract.signed_on
-    is_carried_over = contract.earns and contract.ground == Contract.Ground.BEFORE
+    is_carried_over = tracks_rent and contract.ground == Contract.Ground.BEFORE
 
     correction_note = _("更正前后的日期和原因均公开，租金将重新计算。填写%(day)s即撤销提前终止。") % {
         "day": board_text.format_full_date(agreed_end)

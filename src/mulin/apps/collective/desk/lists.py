@@ -64,16 +64,17 @@ def serve_account_books_tab(
 
 
 def _build_multi_choice_filter(name: str, label: Text, options: dict[str, tuple[Text, Q]]) -> ChoiceFilter:
+    """Return a filter for rows that match any ticked option; `options` maps a value to its label and condition."""
+    choices = []
+    conditions = {}
+    for value, (option_label, condition) in options.items():
+        choices.append((value, option_label))
+        conditions[value] = condition
+
     def filter_by_ticked_options(rows: Any, ticked: list[str]) -> Any:
-        conditions = {value: condition for value, (_option_label, condition) in options.items()}
         return rows.filter(reduce(or_, (conditions[value] for value in ticked)))
 
-    return ChoiceFilter(
-        name,
-        label,
-        [(value, option_label) for value, (option_label, _condition) in options.items()],
-        apply=filter_by_ticked_options,
-    )
+    return ChoiceFilter(name, label, choices, apply=filter_by_ticked_options)
 
 
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
@@ -111,13 +112,15 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
     return serve_account_books_tab(
         request,
         books,
-        "contracts",
-        ("earlier", "draft"),
+        section="contracts",
+        names=("earlier", "draft"),
         rows=contracts,
         columns=[
             Column(
                 _("租赁资产"),
-                lambda contract: Cell(contract.what, components.get_staff_url(contract), contract.thread.number),
+                lambda contract: Cell(
+                    contract.what, href=components.get_staff_url(contract), note=contract.thread.number
+                ),
                 sort="what",
             ),
             Column(_("编号"), "thread__number", shown=False),
@@ -186,12 +189,14 @@ def list_assets(request: Request, number: str) -> HttpResponse:
     return serve_account_books_tab(
         request,
         books,
-        "assets",
-        ("asset",),
+        section="assets",
+        names=("asset",),
         rows=assets.order_by("pk"),
         columns=[
             Column(
-                _("资产名称"), lambda asset: Cell(asset.name, f"?do=asset&asset={asset.uuid}", asset.code), sort="name"
+                _("资产名称"),
+                lambda asset: Cell(asset.name, href=f"?do=asset&asset={asset.uuid}", note=asset.code),
+                sort="name",
             ),
             Column(_("资产编号"), "code", shown=False),
             Column(_("类别"), lambda asset: asset.get_kind_display(), sort="kind"),
@@ -226,12 +231,13 @@ def list_assets(request: Request, number: str) -> HttpResponse:
 
 
 def _build_money_line_cell(line: Any) -> Cell:
+    """Return a line's text, linked to its contract or payout if it has one, and tagged if it is part of a reversal."""
     href = ""
     if line.thread.kind != "books":
         href = reverse(f"collective:{line.thread.kind}", args=[line.thread.number])
 
     text = line.what or KINDS[line.kind].title
-    if line.counters_id:
+    if line.counters_id:  # this line reverses another
         return Cell(text, href, tags=((_("冲销"), ""),))
     if line.cancelled:
         return Cell(text, href, tags=((_("已冲销"), ""),))
@@ -259,8 +265,8 @@ def list_transactions(request: Request, number: str) -> HttpResponse:
     return serve_account_books_tab(
         request,
         books,
-        "money",
-        ("counter", "money"),
+        section="money",
+        names=("counter", "money"),
         rows=lines.select_related("thread", "receipt").order_by("-day", "-pk"),
         columns=[
             Column(_("摘要"), _build_money_line_cell),
@@ -298,14 +304,14 @@ def list_statements(request: Request, number: str) -> HttpResponse:
     return serve_account_books_tab(
         request,
         books,
-        "statements",
-        ("months", "account"),
+        section="statements",
+        names=("months", "account"),
         rows=statements.order_by("-pk"),
         columns=[
             Column(
                 _("公示"),
                 lambda statement: Cell(
-                    statement.get_kind_display(), components.get_staff_url(statement), statement.thread.number
+                    statement.get_kind_display(), href=components.get_staff_url(statement), note=statement.thread.number
                 ),
             ),
             Column(_("状态"), _build_posting_state_cell),
@@ -333,12 +339,13 @@ def list_payouts(request: Request, number: str) -> HttpResponse:
     return serve_account_books_tab(
         request,
         books,
-        "payouts",
-        ("plan",),
+        section="payouts",
+        names=("plan",),
         rows=gate.filter_visible(books.payouts.select_related("thread"), request.viewer, "list").order_by("-pk"),
         columns=[
             Column(
-                _("分配方案"), lambda payout: Cell(payout.title, components.get_staff_url(payout), payout.thread.number)
+                _("分配方案"),
+                lambda payout: Cell(payout.title, href=components.get_staff_url(payout), note=payout.thread.number),
             ),
             Column(_("状态"), components.build_payout_state_cell, sort="state"),
             Column(_("可分配的收益"), lambda payout: components.build_money_cell(payout.fen), sort="fen", numeric=True),

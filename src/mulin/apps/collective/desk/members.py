@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from contextlib import suppress
+from datetime import date
 from decimal import Decimal
 from functools import partial, reduce
 from operator import or_
@@ -44,6 +45,7 @@ from mulin.core.workbench import (
     TimelineItem,
     serve_record,
 )
+from mulin.core.workbench.action_pages import Text
 
 GONE = _("已迁出或去世")
 _MAX_NAME_LENGTH = 120
@@ -82,7 +84,8 @@ def _submit_bank_account_form(stake: Stake, *, account: str | None, **actor_kwar
 
 
 def _is_stake_of_departed_resident(stake: Stake) -> bool:
-    return bool(stake.person and stake.person.left_on and not stake.ends_on and not stake.kind)
+    has_left = bool(stake.person and stake.person.left_on)
+    return has_left and not stake.ends_on and stake.kind == Stake.Kind.MEMBER
 
 
 def _describe_membership_end(stake: Stake) -> str:
@@ -93,6 +96,7 @@ def _describe_membership_end(stake: Stake) -> str:
 def _build_stake_timeline(stakes: QuerySet[Stake]) -> list[TimelineItem]:
     timeline = []
     for stake in stakes.select_related("books").order_by("-starts_on", "-pk"):
+        # A change of shares also ends a stake, but the membership continues in the next one.
         if stake.ends_on and stake.ended != law.CHANGED:
             timeline.append(
                 TimelineItem(stake.ends_on, _("终止成员身份"), text=_describe_membership_end(stake), icon="log-out")
@@ -106,16 +110,16 @@ def _build_stake_timeline(stakes: QuerySet[Stake]) -> list[TimelineItem]:
     return timeline
 
 
-def _serve_stake_page(request: Request, books: Books, stake: Stake, stakes: QuerySet[Stake]) -> HttpResponse:
+def _build_stake_actions(request: Request, stake: Stake, members_url: str) -> dict[str, Action]:
     build_action = partial(components.build_form_action, request)
     is_current = stake.ends_on is None
-    parent = components.build_account_books_tab_link(books, "members")
+    is_held_by_member = stake.kind == Stake.Kind.MEMBER
 
     def remove_member(_form: forms.EmptyForm) -> str:
         members.remove_mistaken_member(stake=stake, by=request.viewer, now=timezone.now())
-        return parent.href
+        return members_url
 
-    actions = {
+    return {
         "change": build_action(
             _("变更份额"),
             member_forms.SharesForm,
@@ -128,7 +132,7 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, stakes: Quer
             _("变更银行账号"),
             member_forms.BankAccountForm,
             partial(_submit_bank_account_form, stake),
-            offered=not stake.kind,
+            offered=is_held_by_member,
             note=_("有户号的，该成员将成为全户的领款人，并通知全户。留空保存即删除账号。"),
             icon="piggy-bank",
         ),
@@ -147,7 +151,7 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, stakes: Quer
             _("去世，份额留在户内"),
             member_forms.KeepStakeInHouseholdForm,
             partial(members.leave_deceased_stake_to_household, stake=stake),
-            offered=is_current and not stake.kind,
+            offered=is_current and is_held_by_member,
             note=_("该户照常分红，但该份额不再有表决权。章程规定去世后收回份额的，请使用“终止成员身份”。"),
             icon="users-round",
         ),
@@ -168,19 +172,26 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, stakes: Quer
         ),
     }
 
+
+def _serve_stake_page(request: Request, books: Books, stake: Stake, stakes: QuerySet[Stake]) -> HttpResponse:
+    parent = components.build_account_books_tab_link(books, "members")
+    actions = _build_stake_actions(request, stake, members_url=parent.href)
+
     if stake.person:
         member_stakes = stakes.filter(person=stake.person)
     else:
         member_stakes = stakes.filter(person=None, name=stake.name, household=stake.household)
 
+    has_departed = _is_stake_of_departed_resident(stake)
+    household_stakes = stakes.filter(household=stake.household, ends_on=None).exclude(household="").order_by("pk")
     context = {
         "books": books,
         "stake": stake,
         "shares": board_text.format_shares(stake.shares),
-        "gone": _is_stake_of_departed_resident(stake),
+        "gone": has_departed,
+        "family": household_stakes,
+        "payee": households.get_household_payees(books).get(stake.household),
     }
-    household_stakes = stakes.filter(household=stake.household, ends_on=None).exclude(household="").order_by("pk")
-    context |= {"family": household_stakes, "payee": households.get_household_payees(books).get(stake.household)}
     record = Record(
         title=stake.name,
         url=f"{parent.href}?stake={stake.uuid}",
@@ -190,43 +201,28 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, stakes: Quer
         dated=stake,
         context=lambda: context | {"history": _build_stake_timeline(member_stakes)},
     )
-    next_step = "end" if context["gone"] else "change"
+    next_step = "end" if has_departed else "change"
     return serve_record(request, record, actions, next_step=next_step)
 
 
-@declare_page_access(verb=KEEPER_PERMISSION, post=True)
-def list_collective_members(request: Request, number: str) -> HttpResponse:
-    """List a collective's members with their stakes; `?stake=` opens one stake."""
-    books = components.get_managed_books_or_404(request, number)
-    today = timezone.localdate()
-    stakes = gate.filter_visible(books.stakes.select_related("person__place"), request.viewer, "list")
-
-    stake = None
-    with suppress(ValueError):
-        stake = stakes.filter(uuid=UUID(request.GET.get("stake", ""))).first()
-    if stake:
-        return _serve_stake_page(request, books, stake, stakes)
-
-    totals = queries.filter_stakes_held_on_day(stakes, today).aggregate(
-        members=Count("pk", filter=Q(kind="")), shares=Sum("shares", default=0)
-    )
-    subtitle_values = {"members": totals["members"], "shares": board_text.format_shares(int(totals["shares"]))}
-
-    payees = households.get_household_payees(books)
+def _build_member_state_options(books: Books, today: date) -> dict[str, tuple[Text, Any]]:
+    """Return the label and condition of each state by which the member list can be filtered."""
     has_household_account = Exists(
-        books.stakes.filter(household=OuterRef("household"), ends_on=None, kind="")
+        books.stakes.filter(household=OuterRef("household"), ends_on=None, kind=Stake.Kind.MEMBER)
         .exclude(account="")
         .exclude(household="")
     )
-    states = {
+    return {
         "current": (_("现有成员"), Q(ends_on=None) | Q(ends_on__gte=today)),
         "check": (GONE, Q(ends_on=None, person__left_on__isnull=False)),
-        "no_account": (_("未登记账号"), Q(ends_on=None, account="", kind="") & ~has_household_account),
-        "outside": (_("没有居民档案"), Q(ends_on=None, person=None, kind="")),
+        "no_account": (_("未登记账号"), Q(ends_on=None, account="", kind=Stake.Kind.MEMBER) & ~has_household_account),
+        "outside": (_("没有居民档案"), Q(ends_on=None, person=None, kind=Stake.Kind.MEMBER)),
         "ended": (_("已终止或已变更"), Q(ends_on__lt=today)),
     }
 
-    actions = {
+
+def _build_member_list_actions(request: Request, books: Books) -> dict[str, Action]:
+    return {
         "list": components.build_form_action(
             request,
             _("公示成员名单"),
@@ -246,6 +242,33 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
         ),
     }
 
+
+def _build_shares_cell(stake: Stake) -> Cell:
+    return Cell(board_text.format_shares(stake.shares), value=Decimal(stake.shares) / 100)  # stored in hundredths
+
+
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+def list_collective_members(request: Request, number: str) -> HttpResponse:
+    """List a collective's members with their stakes; `?stake=` opens one stake."""
+    books = components.get_managed_books_or_404(request, number)
+    today = timezone.localdate()
+    stakes = gate.filter_visible(books.stakes.select_related("person__place"), request.viewer, "list")
+
+    stake = None
+    with suppress(ValueError):
+        stake = stakes.filter(uuid=UUID(request.GET.get("stake", ""))).first()
+    if stake:
+        return _serve_stake_page(request, books, stake, stakes)
+
+    totals = queries.filter_stakes_held_on_day(stakes, today).aggregate(
+        members=Count("pk", filter=Q(kind=Stake.Kind.MEMBER)), shares=Sum("shares", default=0)
+    )
+    subtitle_values = {"members": totals["members"], "shares": board_text.format_shares(int(totals["shares"]))}
+
+    payees = households.get_household_payees(books)
+    states = _build_member_state_options(books, today)
+    actions = _build_member_list_actions(request, books)
+
     def build_name_cell(member_stake: Stake) -> Cell:
         tags: list[tuple[str | Promise, str]] = []
         if _is_stake_of_departed_resident(member_stake):
@@ -261,25 +284,20 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
         return queryset.filter(reduce(or_, (conditions[name] for name in ticked)))
 
     def build_export_disclosure(queryset: QuerySet[Stake]) -> Disclosure:
-        return Disclosure(iter_column_uuids(queryset, "person__uuid"), "portion", gettext_noop("导出集体成员名册"))
+        return Disclosure(
+            iter_column_uuids(queryset, "person__uuid"), field="portion", purpose=gettext_noop("导出集体成员名册")
+        )
 
     return serve_account_books_tab(
         request,
         books,
-        "members",
+        section="members",
         subtitle=_("成员 %(members)s 人，共 %(shares)s。") % subtitle_values,
         rows=stakes.order_by("household", "person__place_path", "pk"),
         columns=[
             Column(_("姓名"), build_name_cell, sort="name"),
             Column(_("门牌"), "person__place__title", sort="person__place_path"),
-            Column(
-                _("份额"),
-                lambda member_stake: Cell(
-                    board_text.format_shares(member_stake.shares), value=Decimal(member_stake.shares) / 100
-                ),
-                sort="shares",
-                numeric=True,
-            ),
+            Column(_("份额"), _build_shares_cell, sort="shares", numeric=True),
             Column(
                 _("起始日期"),
                 lambda member_stake: (

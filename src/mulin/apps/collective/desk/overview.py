@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from functools import partial
 from typing import Any
 
@@ -14,7 +15,7 @@ from mulin.apps.collective import board, contract_forms, forms, queries
 from mulin.apps.collective.actions import assets, contracts, payouts, statements
 from mulin.apps.collective.actions import books as bookkeeping
 from mulin.apps.collective.desk import components
-from mulin.apps.collective.models import CONTRACT_AND_PAYOUT_KINDS, KINDS, Books, Contract, Statement
+from mulin.apps.collective.models import CONTRACT_AND_PAYOUT_KINDS, KINDS, Asset, Books, Contract, Statement
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import rent
 from mulin.core.dates import to_local_date
@@ -42,7 +43,7 @@ def _submit_asset_form(books: Books, *, key: str, by: Any, now: Any, **asset_fie
 def _submit_contract_form(books: Books, form: contract_forms.ContractTermsForm, **actor_kwargs: Any) -> Contract:
     contract = form.build_contract()
     cleaned_data = form.cleaned_data
-    if contract.ground == Contract.Ground.BEFORE:
+    if contract.ground == Contract.Ground.BEFORE:  # signed before the books were opened
         today = to_local_date(actor_kwargs["now"])
         contract.counts_from = contracts.compute_rent_tracking_start(contract, cleaned_data["paid_through"], today)
         contract.arrears = contracts.compute_arrears_before_rent_tracking(contract, cleaned_data["arrears"] or 0, today)
@@ -59,7 +60,10 @@ def _submit_statement_form(books: Books, form: forms.PeriodForm, **actor_kwargs:
 
 
 def _build_initial_from_contract(books: Books, number: str) -> dict[str, Any]:
-    """Return initial form data copied from another contract; a renewal starts after a signed one ends."""
+    """Return initial form data copied from another contract; a renewal starts after a signed one ends.
+
+    `found` is how the tenant was chosen, and `because` the number of the record that led to the contract.
+    """
     if not number:
         return {}
 
@@ -75,6 +79,7 @@ def _build_initial_from_contract(books: Books, number: str) -> dict[str, Any]:
         "assets": list(contract.assets.all()),
         "yearly": rent.compute_yearly_rent(contract.terms, contract.ends_on) or None,
     }
+    # The rent increase is typed as text, such as "每3年5%"; `rise` is stored in hundredths of a per cent.
     if contract.rise:
         initial["rise"] = f"每{contract.rise_years}年{contract.rise / 100:g}%"
     if contract.rise_fen:
@@ -102,6 +107,11 @@ def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Actio
     money_group = _("收支和公示")
     assets_group = _("资产和合同")
     offered_assets = books.assets.exclude(missing_on=None) if query.get("missing") else books.assets.all()
+
+    def build_draft_form(*form_args: Any, ticked: Sequence[Asset] = ()) -> contract_forms.DraftContractForm:
+        """Start a draft with the assets ticked in the asset list, or as a copy of the contract named by `?like=`."""
+        copied_values = _build_initial_from_contract(books, query.get("like", ""))
+        return contract_forms.DraftContractForm(*form_args, books=books, initial={"assets": ticked} | copied_values)
 
     actions = {
         "money": build_action(
@@ -166,11 +176,7 @@ def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Actio
         ),
         "draft": build_action(
             _("起草合同"),
-            lambda *form_args, ticked=(): contract_forms.DraftContractForm(
-                *form_args,
-                books=books,
-                initial={"assets": ticked} | _build_initial_from_contract(books, query.get("like", "")),
-            ),
+            build_draft_form,
             partial(_submit_contract_form, books),
             takes_form=True,
             note=_("草案立即公开，条款不能再修改，决议生效后才能签订。"),
