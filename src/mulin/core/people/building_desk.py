@@ -71,6 +71,7 @@ def group_residents_by_door(place: Place, viewer: Viewer) -> dict[int, list[Pers
     for person in residents.filter(place_path__below=place.path):
         residents_by_door[person.place_id].append(person)
 
+    # Where two records of someone with two homes were merged, the merged-away one (`other`) names the second home.
     merges = Merge.objects.filter(two_homes=True, other__place_path__below=place.path)
     second_homes = list(merges.values_list("other__merged_into", "other__place"))
     people = residents.in_bulk([person_id for person_id, _door_id in second_homes])
@@ -89,9 +90,9 @@ def _get_visit_tone(days_ago: int) -> str:
 
 
 def _build_door_cells(
-    building: Place, residents: dict[int, list[Person]], viewer: Viewer, now: datetime
+    building: Place, residents_by_door: dict[int, list[Person]], viewer: Viewer, now: datetime
 ) -> list[DoorCell]:
-    people = [person for household in residents.values() for person in household]
+    people = [person for household in residents_by_door.values() for person in household]
     visits = profile.find_last_visits(people, viewer, now)
     open_matters = profile.find_open_cases(people, viewer)
     dwellings = gate.filter_visible(Dwelling.objects.filter(door__parent=building), viewer, "list")
@@ -99,7 +100,7 @@ def _build_door_cells(
 
     cells = []
     for door in gate.filter_visible(building.children.filter(kind=Kind.DOOR), viewer, "list").defer("shape"):
-        household = residents.get(door.pk, [])
+        household = residents_by_door.get(door.pk, [])
         last_visit = max((visits[person.pk] for person in household if person.pk in visits), default=None)
         if last_visit:
             days = (to_local_date(now) - to_local_date(last_visit)).days
@@ -146,29 +147,30 @@ def _count_building_residents_by_badge(
 
 
 def _build_floor_plan_context(building: Place, cells: list[DoorCell]) -> dict[str, Any]:
+    """Arrange the door cells by wing and floor; a wing's `units` are its entrances (单元), each with its width."""
     by_code = {cell.door.code: cell for cell in cells}
     wings, unplaced_codes = arrange_doors_by_floor(by_code, has_floors=address.has_numbered_entrances(building.name))
 
     def find_cell_and_flat_number(code: str) -> tuple[DoorCell | None, str]:
-        _unit, _dash, flat_number = code.rpartition("-")
+        _unit, _dash, flat_number = code.rpartition("-")  # such as "2-301"
         return by_code.get(code), flat_number
 
-    return {
-        "wings": [
+    wing_contexts = []
+    for wing in wings:
+        floors = [(floor, [find_cell_and_flat_number(code) for code in codes]) for floor, codes in wing.floors]
+        wing_contexts.append(
             {
                 "units": wing.units,
                 "width": sum(width for _unit, width in wing.units),
                 "has_units": any(unit for unit, _width in wing.units),
-                "floors": [(floor, list(map(find_cell_and_flat_number, codes))) for floor, codes in wing.floors],
+                "floors": floors,
             }
-            for wing in wings
-        ],
-        "other_doors": [by_code[code] for code in unplaced_codes],
-    }
+        )
+    return {"wings": wing_contexts, "other_doors": [by_code[code] for code in unplaced_codes]}
 
 
 def list_place_action_links(place: Place, viewer: Viewer) -> tuple[Link | str, list[Link]]:
-    """Return the primary button and the other action links of a building or door page."""
+    """Return the primary button ("" for none) and the other action links of a building or door page."""
     links = []
     edit_url = reverse("places:place", args=[place.uuid])
     if viewer.can("people.edit", place.path):
@@ -191,8 +193,8 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     building = get_visible_place(viewer, uuid, Kind.BUILDING)
-    residents = group_residents_by_door(building, viewer)
-    cells = _build_door_cells(building, residents, viewer, now)
+    residents_by_door = group_residents_by_door(building, viewer)
+    cells = _build_door_cells(building, residents_by_door, viewer, now)
 
     tone_counts = Counter(cell.tone for cell in cells)
     occupied = [cell for cell in cells if cell.people]
@@ -200,7 +202,9 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
     visited_percent = 100 * visited // len(occupied) if occupied else 0
     households = {(cell.door.pk, person.household_id) for cell in occupied for person in cell.people}
 
-    people = list({person.pk: person for household in residents.values() for person in household}.values())
+    # Someone with two homes in the building is listed at both doors, but counted once.
+    people_by_pk = {person.pk: person for household in residents_by_door.values() for person in household}
+    people = list(people_by_pk.values())
     badges = list_resident_badges(people, viewer, now)
     by_marks = request.GET.get("by") == "marks"
     cells = _add_resident_badges_to_door_cells(cells, badges, coloured=by_marks)
@@ -222,7 +226,7 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
         "doors": len(cells),
         "households": len(households),
         "residents": len(people),
-        "without_door": residents.get(building.pk, []),
+        "without_door": residents_by_door.get(building.pk, []),
         "legend": [(tone, label, tone_counts[tone]) for tone, label in TONES.items() if tone_counts[tone]],
         "open_cases": sum(cell.has_open_case for cell in cells),
         "sees_visits": profile.may_see_visits(viewer, building.path),

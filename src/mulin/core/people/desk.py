@@ -51,27 +51,36 @@ def build_initial_address(place: Place) -> dict[str, object]:
 
 def _choose_household_for_newcomer(form: NewPersonForm, place: Place) -> Household | None:
     """Return the household that a new resident joins; ask if the door has several, or would get a second head."""
-    households = list_households_at_door(place) if place.kind == Kind.DOOR else {}
+    members_by_household = list_households_at_door(place) if place.kind == Kind.DOOR else {}
     answer = form.cleaned_data["household"]
-    if answer == OWN_HOUSEHOLD and households:
+    if answer == OWN_HOUSEHOLD and members_by_household:
         return create_household(place)
 
-    chosen = find_chosen_household(answer, households)
-    candidates = [chosen] if chosen else list(households)
+    chosen = find_chosen_household(answer, members_by_household)
+    candidates = [chosen] if chosen else list(members_by_household)
+    if not candidates:
+        return None
+
     is_head = form.cleaned_data["relation"] == Relation.HEAD
-    first_members = [households[household][0] for household in candidates]  # a head is listed first
+    first_members = [members_by_household[household][0] for household in candidates]  # a head is listed first
     has_head = any(member.relation == Relation.HEAD for member in first_members)
     would_be_second_head = is_head and has_head
-    if len(candidates) <= 1 and not would_be_second_head:
-        return candidates[0] if candidates else None
+    if len(candidates) == 1 and not would_be_second_head:
+        return candidates[0]
 
-    question = build_household_field(households)
+    _show_household_question(form, members_by_household)
+    # If the worker has chosen a household already, all that is wrong is the second head.
+    require(chosen is None, _("每户只能有一位户主。如需另立一户，请选择“单独一户”。"))
+    raise Question(_("%(door)s已有住户，请选择所属家庭。") % {"door": place.title})
+
+
+def _show_household_question(form: NewPersonForm, members_by_household: dict[Household, list[Person]]) -> None:
+    """Turn the form's hidden `household` field into a required choice at the top."""
+    question = build_household_field(members_by_household)
     form["household"].label = question.label or ""
     form["household"].field.widget = question.widget
     form["household"].field.required = True
     form.order_fields(["household"])
-    require(chosen is None, _("每户只能有一位户主。如需另立一户，请选择“单独一户”。"))
-    raise Question(_("%(door)s已有住户，请选择所属家庭。") % {"door": place.title})
 
 
 def _continue_with_known_resident(request: Request, person: Person, place: Place, phone: str) -> str:
@@ -96,11 +105,12 @@ def _continue_with_known_resident(request: Request, person: Person, place: Place
 
 
 def _save_new_resident(request: Request, form: NewPersonForm) -> str:
+    """Register the typed person, or go on with their record, or ask who is meant; return the next page's URL."""
     viewer = request.viewer
     now = timezone.now()
     data = form.cleaned_data
     place = resolve_typed_address(form, viewer)
-    is_another = disambiguation.is_none_of_them_answer(data["person"], data["name"], data["door"])
+    chose_none_of_them = disambiguation.is_none_of_them_answer(data["person"], data["name"], data["door"])
     details = {name: data[name] for name in ("birth_date", "sex", "relation") if data[name]}
 
     with transaction.atomic():
@@ -110,7 +120,7 @@ def _save_new_resident(request: Request, form: NewPersonForm) -> str:
             phone=data["phone"],
             birth_year=data["birth_year"],
             birth_date=data["birth_date"],
-            another=data["another"] or is_another,
+            another=data["another"] or chose_none_of_them,
             choose_household=partial(_choose_household_for_newcomer, form, place),
             key=data["key"],
             by=viewer,
@@ -181,9 +191,12 @@ def edit_resident(request: Request, uuid: UUID) -> HttpResponse:
         stays = is_same_door and data["community"].path == get_community_path(person.place_path)
         place = person.place if stays else resolve_typed_address(form, viewer)
 
-        # A program that posts the fields alone could not answer; its resident joins the door's household.
-        must_ask = place != person.place and SNAPSHOT in form.data and person.left_on is None
+        # Only the page sends `SNAPSHOT`. A program that posts the fields alone could not answer a question, so its
+        # resident joins the door's household.
+        is_sent_from_page = SNAPSHOT in form.data
+        must_ask = place != person.place and is_sent_from_page and person.left_on is None
         destination = ask_about_destination(form, [person], place) if must_ask else None
+
         new_phone = data["phone"] or None  # None keeps the stored number
         if data["no_phone"]:
             new_phone = ""
@@ -194,13 +207,20 @@ def edit_resident(request: Request, uuid: UUID) -> HttpResponse:
                 name=data["name"],
                 phone=new_phone,
                 birth_year=data["birth_year"],
-                place=None if destination else place,
+                place=None if destination else place,  # with a destination, the move is made below
                 based_on=data["based_on"],
                 by=viewer,
                 now=now,
             )
             if destination:
-                move_household_members(people=[updated], to=place, by=viewer, now=now, **destination._asdict())
+                move_household_members(
+                    people=[updated],
+                    to=place,
+                    joins=destination.joins,
+                    relations=destination.relations,
+                    by=viewer,
+                    now=now,
+                )
 
         messages.success(request, _("已保存。"))
         if place != person.place:

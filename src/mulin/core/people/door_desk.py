@@ -43,22 +43,28 @@ class _Event(NamedTuple):
     item: TimelineItem
 
 
-def _list_household_events(people: list[Person], visits: dict[int, datetime]) -> list[TimelineItem]:
-    events = []
-    for person in people:
-        url = reverse("people:person", args=[person.uuid])
-        moments = [(person.added_at, _("建立档案"), "user-round"), (visits.get(person.pk), _("上次走访"), "hand-heart")]
-        departure_label = person.departure_label
-        if person.left_day_unknown:
-            departure_label = _("登记为%(state)s，日期不详") % {"state": departure_label}
-        left_at = start_of_day(person.left_on) if person.left_on else None
-        moments.append((left_at, departure_label, "door-open"))
+def _list_person_events(person: Person, last_visit: datetime | None) -> list[_Event]:
+    url = reverse("people:person", args=[person.uuid])
 
-        events += [
-            _Event(at, TimelineItem(to_local_date(at), label, person.name, href=url, icon=icon))
-            for at, label, icon in moments
-            if at
-        ]
+    def build_event(at: datetime, label: str, icon: str) -> _Event:
+        return _Event(at, TimelineItem(to_local_date(at), label, person.name, href=url, icon=icon))
+
+    events = []
+    if person.added_at:
+        events.append(build_event(person.added_at, _("建立档案"), icon="user-round"))
+    if last_visit:
+        events.append(build_event(last_visit, _("上次走访"), icon="hand-heart"))
+
+    departure_label = person.departure_label
+    if person.left_day_unknown:
+        departure_label = _("登记为%(state)s，日期不详") % {"state": departure_label}
+    if person.left_on:
+        events.append(build_event(start_of_day(person.left_on), departure_label, icon="door-open"))
+    return events
+
+
+def _list_household_events(people: list[Person], visits: dict[int, datetime]) -> list[TimelineItem]:
+    events = [event for person in people for event in _list_person_events(person, visits.get(person.pk))]
     return [event.item for event in sorted(events, key=lambda event: event.at, reverse=True)]
 
 
@@ -73,9 +79,11 @@ class HouseholdPanel(NamedTuple):
 def _group_by_household(people: Sequence[Person], door: Place) -> dict[Household | None, list[Person]]:
     """Group a door's residents, the head first; None holds those in no household, and those whose second home it is."""
     households = Household.objects.filter(door=door).order_by("pk").in_bulk()
-    groups: dict[Household | None, list[Person]] = {household: [] for household in (*households.values(), None)}
+    groups: dict[Household | None, list[Person]] = {household: [] for household in households.values()}
+    groups[None] = []
     for person in sorted(people, key=get_member_sort_key):
-        groups[households.get(person.household_id)].append(person)
+        household = households.get(person.household_id)
+        groups[household].append(person)
     return {household: members for household, members in groups.items() if members}
 
 
@@ -170,6 +178,7 @@ def show_door(request: Request, uuid: UUID) -> HttpResponse:
     )
 
     actions = _build_door_actions(request, dwelling, residents)
+    # The household that the query names may no longer be here, and then its actions are missing.
     missing_household_actions = {"move", "edit"} - actions.keys()
     if actions and get_requested_action(request) in missing_household_actions:
         messages.warning(request, _("该户成员已有变动，请刷新页面。"))

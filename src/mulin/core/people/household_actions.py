@@ -116,21 +116,24 @@ def build_move_action(request: Request, members: Sequence[Person]) -> Action:
     home = members[0].place
 
     def move_members(form: MoveForm) -> str:
+        """Move the ticked members; return the URL of their new door, or "" to go back to this one."""
         data = form.cleaned_data
         people = [person for person in members if str(person.uuid) in data["people"]]
         is_same_community = data["community"].path == get_community_path(home.path)
         keeps_door = data["door"].strip() == home.name
         if keeps_door and not is_same_community and not viewer.can("people.edit", data["community"].path):
-            data["door"] = ""  # the other community enters the door there
+            # This worker may not edit there, so that community's own staff fill in the door.
+            data["door"] = ""  # `resolve_typed_address` then returns the community
         stays_home = keeps_door and is_same_community
         place = home if stays_home else resolve_typed_address(form, viewer)
 
         destination = ask_about_destination(form, people, place)
-        is_whole_household = people == list(members) and people[0].household_id
+        is_whole_household = people == list(members) and bool(people[0].household_id)
         is_unchanged = place == home and is_whole_household and not destination.joins
         require(not is_unchanged, _("未作任何更改。搬迁请修改门牌；分户请仅勾选分出的成员。"))
         move_household_members(people=people, to=place, by=viewer, now=timezone.now(), **destination._asdict())
 
+        # `people` were loaded before the move, so they still name the old household.
         new_household_ids = Person.objects.filter(pk=people[0].pk).values_list("household", flat=True)
         report_open_reviews(request, [people[0].household_id, *new_household_ids])
         return get_home_url(place) if viewer.can("people.read", place.path) else ""

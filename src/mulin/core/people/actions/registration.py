@@ -122,7 +122,11 @@ def find_or_add_person(
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # so that two workers cannot add the same person
         if not another:
             typed = PersonInRow(
-                build_name_key(clean_name), place.path, year, phones.extract_phone_digits(clean_phone), born=birth_date
+                name=build_name_key(clean_name),
+                path=place.path,
+                year=year,
+                phone=phones.extract_phone_digits(clean_phone),
+                born=birth_date,
             )
             [(match, doubtful)] = match_typed_people([typed])
             if match:

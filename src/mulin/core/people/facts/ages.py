@@ -31,6 +31,7 @@ from mulin.core.spreadsheet import vocabulary
 
 OLDEST = 200
 BANDS = {"0": (0, 17), "18": (18, 59), "60": (60, 69), "70": (70, 79), "80": (80, None)}
+# An age that is reached in this month, the next month or this year: "80-next", or "any-month" for any birthday.
 _AGE_AND_PERIOD = re.compile(r"(any|[1-9][0-9]?|1[0-9]{2})-(month|next|year)")
 _NO_YEAR = Q(birth_date=None, birth_year=None)
 _NO_DAY = Q(birth_date=None)
@@ -62,18 +63,20 @@ def _build_age_filter(value: str, context: FactContext) -> ConditionMatch:
     if high is not None and high < (low or 0):
         return ConditionMatch(NOBODY)
 
-    low = min(low or 0, OLDEST)
-    under = OLDEST if high is None else min(high + 1, OLDEST)
-    old_enough = build_min_age_filter(low, day) if low else Q()
-    in_range = old_enough & build_under_age_filter(under, day)
+    min_age = min(low or 0, OLDEST)
+    under_age = OLDEST if high is None else min(high + 1, OLDEST)
+    old_enough = build_min_age_filter(min_age, day) if min_age else Q()
+    certainly_in_range = old_enough & build_under_age_filter(under_age, day)
 
+    earliest_birth_year = day.year - under_age  # those born then become too old this year
+    latest_birth_year = day.year - min_age  # those born then become old enough this year
     if _is_band_as_listed(value, context):
         # With only a birth year, the list shows the age reached this year, and its bands agree with that.
-        shown_in_range = Q(birth_date=None, birth_year__range=(day.year - under + 1, day.year - low))
-        return ConditionMatch(in_range | shown_in_range, _NO_YEAR)
+        shown_in_range = Q(birth_date=None, birth_year__range=(earliest_birth_year + 1, latest_birth_year))
+        return ConditionMatch(yes=certainly_in_range | shown_in_range, unknown=_NO_YEAR)
 
-    maybe_in_range = Q(birth_date=None, birth_year__range=(day.year - under, day.year - low))
-    return ConditionMatch(in_range, _NO_YEAR | maybe_in_range)
+    maybe_in_range = Q(birth_date=None, birth_year__range=(earliest_birth_year, latest_birth_year))
+    return ConditionMatch(yes=certainly_in_range, unknown=_NO_YEAR | maybe_in_range)
 
 
 def _merge_age_ranges(values: list[str], context: FactContext) -> list[str]:
@@ -109,13 +112,16 @@ def _describe_age_range(value: str, _context: FactContext) -> str:
 
 
 def _build_birthday_filter(value: str, context: FactContext) -> ConditionMatch:
+    """Match people by a value such as "80-next" (see `_AGE_AND_PERIOD`)."""
     age, _dash, period = value.partition("-")
     months_ahead = 1 if period == "next" else 0
     first_day = shift_month(context.day, months_ahead)
-    born = EVERYBODY if age == "any" else Q(birth_year=first_day.year - int(age))
+    has_right_year = EVERYBODY if age == "any" else Q(birth_year=first_day.year - int(age))
     if period == "year":
-        return ConditionMatch(born, _NO_YEAR)
-    return ConditionMatch(born & Q(birth_date__month=first_day.month), _NO_YEAR | (_NO_DAY & born))
+        return ConditionMatch(yes=has_right_year, unknown=_NO_YEAR)
+
+    has_right_month = Q(birth_date__month=first_day.month)
+    return ConditionMatch(yes=has_right_year & has_right_month, unknown=_NO_YEAR | (_NO_DAY & has_right_year))
 
 
 def _describe_birthday_filter(value: str, _context: FactContext) -> str:

@@ -29,7 +29,7 @@ from mulin.core.spreadsheet import vocabulary
 from mulin.core.workbench.action_pages import Text
 
 NEVER = "never"
-_LAST_VISIT_VALUE = re.compile(r"(within|over)-([1-9][0-9]{0,3})")
+_LAST_VISIT_VALUE = re.compile(r"(within|over)-([1-9][0-9]{0,3})")  # a number of days, as in "over-90"
 _SEXES = {"male": "男 男性 m male", "female": "女 女性 f female"}
 _RELATIONS = {
     "head": "户主 本人 户主本人",
@@ -153,13 +153,17 @@ def _load_residence_states(context: FactContext) -> dict[int, Value]:
 
 
 def _load_missing_fields_per_resident(context: FactContext) -> dict[int, Value]:
+    """Return for each person the labels of the missing fields, such as "缺电话、缺性别"."""
     people = Person.objects.filter(context.build_people_filter("pk"))
     flags = {
         f"lacks_{code}": ExpressionWrapper(field.condition, BooleanField()) for code, field in _MISSING_FIELDS.items()
     }
     labels = [str(field.label) for field in _MISSING_FIELDS.values()]
-    rows = people.annotate(**flags).values_list("pk", *flags)
-    return {pk: _("、").join(compress(labels, lacks)) for pk, *lacks in rows}
+
+    missing_by_person: dict[int, Value] = {}
+    for pk, *is_missing in people.annotate(**flags).values_list("pk", *flags):  # one flag for each label
+        missing_by_person[pk] = _("、").join(compress(labels, is_missing))
+    return missing_by_person
 
 
 HERE = FactChoice("here", gettext_lazy("在住"), ("在住", "在本社区居住", "在册"))
