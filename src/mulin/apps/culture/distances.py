@@ -7,12 +7,13 @@ from collections.abc import Iterable, Iterator
 
 import numpy as np
 from django.utils.translation import gettext_lazy as _
+from numpy.typing import NDArray
 
 from mulin.apps.culture.models import Occasion, Presence, SignUp
 from mulin.core.people import participation
 from mulin.core.places.doors import group_doors_by_building
 from mulin.core.places.queries import get_community_path
-from mulin.core.places.walking_network import load_walking_map
+from mulin.core.places.walking_network import WalkingMap, load_walking_map
 from mulin.core.records import indicator_definitions
 from mulin.core.records.indicator_definitions import (
     DOORS,
@@ -30,6 +31,22 @@ ELDERLY_AGE = 75
 WHAT_IS_ON = (IndicatorLink(_("查看近期活动"), "calendar", query="place={path}"),)
 
 
+def _find_buildings_near_rooms(walking_map: WalkingMap, room_points: NDArray[np.int64]) -> NDArray[np.bool_]:
+    """Return, for each building of the map, whether an old person can walk to one of the rooms within the limit."""
+    if not len(room_points):
+        return np.zeros(len(walking_map.buildings), bool)
+
+    cost = walking_map.memoize("culture", lambda: reach.costs(walking_map.net, reach.walkers()["old"]))
+    longitudes = room_points[:, 0]
+    latitudes = room_points[:, 1]
+    rooms_by_facility_type = {"on": reach.snap(walking_map.net, longitudes, latitudes)}
+    nearest_rooms = reach.nearest(cost, rooms_by_facility_type, WALK_LIMIT_S)
+
+    # One row for each building and one column for each type of facility; -1 where no room is within the limit.
+    _milliseconds, room_indexes = nearest_rooms.at(walking_map.doors)
+    return room_indexes[:, 0] >= 0
+
+
 def _count_doors_near_activities(span: MonthRange) -> Counter[Observation]:
     held_occasions = Occasion.objects.filter(
         **span.build_range_lookups("starts_at"), cancelled=False, came__gt=0, room__isnull=False
@@ -41,30 +58,19 @@ def _count_doors_near_activities(span: MonthRange) -> Counter[Observation]:
     unsure_communities = tuple(get_community_path(path) for lon, _lat, path in used_rooms if lon is None)
 
     walking_map = load_walking_map(span.end, day=span.last)
-    is_near_by_path = dict[str, int]()
+    is_near_by_path = dict[str, int]()  # 1 or 0; a building for which it is unknown is left out
     if walking_map:
-        is_reached = np.zeros(len(walking_map.buildings), bool)
-        if len(room_points):
-            cost = walking_map.memoize("culture", lambda: reach.costs(walking_map.net, reach.walkers()["old"]))
-            longitudes = room_points[:, 0]
-            latitudes = room_points[:, 1]
-            nearest_rooms = reach.nearest(
-                cost, {"on": reach.snap(walking_map.net, longitudes, latitudes)}, WALK_LIMIT_S
-            )
-            _milliseconds, room_indexes = nearest_rooms.at(walking_map.doors)
-            is_reached = room_indexes[:, 0] >= 0  # a negative index means that no room is within the limit
-
+        is_reached = _find_buildings_near_rooms(walking_map, room_points)
         for path, index in walking_map.number.items():
             is_certain = is_reached[index] or not path.startswith(unsure_communities)
             if walking_map.is_connected(path) and is_certain:
                 is_near_by_path[path] = int(is_reached[index])
 
-    return Counter(
-        {
-            Observation(path, is_near_by_path.get(path), silent=path not in is_near_by_path): len(doors)
-            for path, doors in group_doors_by_building(span).items()
-        }
-    )
+    door_counts = Counter[Observation]()
+    for path, doors in group_doors_by_building(span).items():
+        is_unknown = path not in is_near_by_path
+        door_counts[Observation(path, good=is_near_by_path.get(path), silent=is_unknown)] = len(doors)
+    return door_counts
 
 
 def _list_attendee_ids(span: MonthRange) -> Iterable[int | None]:
@@ -77,17 +83,23 @@ def _list_seat_request_outcomes(span: MonthRange) -> Iterator[Observation]:
         **span.build_range_lookups("activity__closes_at"), occasion=None, activity__places__isnull=False
     )
     sign_ups = sign_ups.exclude(person__guest=True)
-    state = SignUp.State
-    undecided_states = {state.ENTERED, state.OFFERED, state.PENDING, state.DECLINED, state.DOUBLE}
+    undecided_states = {
+        SignUp.State.ENTERED,
+        SignUp.State.OFFERED,
+        SignUp.State.PENDING,
+        SignUp.State.DECLINED,
+        SignUp.State.DOUBLE,
+    }
 
-    for home_path, activity_path, sign_up_state, lost in sign_ups.values_list(
+    for home_path, activity_path, state, lost_draw in sign_ups.values_list(
         "person__place_path", "activity__place_path", "state", "lost"
     ):
         # Leaving after a lost draw counts as getting no place; leaving otherwise withdraws the request.
+        is_withdrawn = state == SignUp.State.GONE and not lost_draw
         # An offer counts only once it is accepted; unchecked, declined and duplicate sign-ups are not requests.
-        silent = sign_up_state in undecided_states or (sign_up_state == state.GONE and not lost)
-        got_place = None if silent else int(sign_up_state == state.IN)
-        yield Observation(home_path or activity_path, got_place, silent=silent)
+        is_left_out = state in undecided_states or is_withdrawn
+        got_place = None if is_left_out else int(state == SignUp.State.IN)
+        yield Observation(home_path or activity_path, good=got_place, silent=is_left_out)
 
 
 def register_distances() -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -26,6 +27,7 @@ from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.core import gate
 from mulin.core.dates import ZONE, to_local_date
 from mulin.core.exports.disclosure import NOBODY
+from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_groups_managed_by
 from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places.queries import list_communities
@@ -74,35 +76,44 @@ def _filter_activities_by_community(rows: QuerySet[Activity], paths: list[str]) 
     return rows.filter(place_path__in=[*paths, *(f"{code}/" for code in subdistrict_codes)])
 
 
+def _list_activities_run_by(viewer: Viewer, now: datetime, *, over: bool, is_searching: bool) -> QuerySet[Activity]:
+    rows = activities.list_visible_activities(viewer, now, purpose="run", over=over).select_related("group")
+    if viewer.grants and not is_searching:  # a stall is found under its festival
+        rows = rows.filter(parent=None)
+
+    # An activity that is not public is listed only for staff who run activities in its place, and not if cancelled.
+    activities_in_scope = Activity.objects.filter(viewer.build_scope_filter(RUN_PERMISSION))
+    uncancelled_in_scope = activities_in_scope.exclude(thread__state="cancelled")
+    return rows.filter(Q(thread__public=True) | Q(pk__in=uncancelled_in_scope))
+
+
 @declare_page_access(signed_in=True)
 def list_managed_activities(request: Request) -> HttpResponse:
     """List the activities that the viewer runs: coming ones, or finished ones with `?over=1`."""
     viewer = request.viewer
     now = timezone.now()
     over = bool(request.GET.get("over"))
+    is_searching = bool(request.GET.get("kind") or request.GET.get("q"))
+    rows = _list_activities_run_by(viewer, now, over=over, is_searching=is_searching)
 
-    active_sign_ups = SignUp.objects.filter(occasion=None, state__in=activities.ACTIVE)
-    rows = activities.list_visible_activities(viewer, now, purpose="run", over=over).select_related("group")
-    is_searching = request.GET.get("kind") or request.GET.get("q")
-    if viewer.grants and not is_searching:  # a stall is found under its festival
-        rows = rows.filter(parent=None)
-    recorded_activities = Activity.objects.filter(viewer.build_scope_filter(RUN_PERMISSION)).exclude(
-        thread__state="cancelled"
-    )
-    rows = rows.filter(Q(thread__public=True) | Q(pk__in=recorded_activities))
-
+    attendee_sign_ups = SignUp.objects.filter(occasion=None, state__in=activities.ACTIVE)  # a helper's has an occasion
+    live_occasions = Occasion.objects.filter(cancelled=False)
     own_or_parts = Q(activity=OuterRef("pk")) | Q(activity__parent=OuterRef("pk"))
     lacks_helpers = Exists(activities.list_understaffed_occasions(now).filter(own_or_parts))
+    rows = rows.annotate(
+        signed=activities.build_count_subquery(attendee_sign_ups, "activity"),
+        dates=activities.build_count_subquery(live_occasions, "activity"),
+        short=lacks_helpers,
+    )
     flags = {"open": _Flag(_("报名中"), Q(stage=Activity.Stage.OPEN)), "helpers": _Flag(_("缺志愿者"), Q(short=True))}
-    live_occasions = Occasion.objects.filter(cancelled=False)
 
     def build_title_cell(activity: Any) -> Cell:
         tags = ((flags["helpers"].label, "warm"),) if activity.short else ()
         if activity.thread.public:
             url = reverse("culture:keep", args=[activity.number])
         else:
-            first_order = 1
-            url = reverse("worklog:event", args=[activity.number, first_order])
+            first_occasion = 1
+            url = reverse("worklog:event", args=[activity.number, first_occasion])
         return Cell(activity.title, href=url, note=activity.number, tags=tags)
 
     links = []
@@ -112,11 +123,7 @@ def list_managed_activities(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=TITLE if viewer.grants else _("我负责的活动"),
-        rows=rows.annotate(
-            signed=activities.build_count_subquery(active_sign_ups, "activity"),
-            dates=activities.build_count_subquery(live_occasions, "activity"),
-            short=lacks_helpers,
-        ),
+        rows=rows,
         columns=[
             Column(pgettext_lazy("kind", "活动"), build_title_cell, sort="title"),
             Column(_("编号"), "number", shown=False),
@@ -159,6 +166,17 @@ def list_managed_activities(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
+def _build_initial_time_and_place(occasion: Occasion) -> dict[str, Any]:
+    starts = occasion.starts_at.astimezone(ZONE)
+    ends = occasion.ends_at.astimezone(ZONE)
+    initial: dict[str, Any] = {"day": starts.date(), "starts": starts.time(), "ends": ends.time()}
+    if occasion.room:
+        initial["room"] = str(occasion.room.uuid)
+    else:
+        initial["spot"] = occasion.spot
+    return initial
+
+
 @declare_page_access(signed_in=True, post=True)
 def create_activity(request: Request) -> HttpResponse:
     """Show and handle the form for a new activity; the query string may preset `kind`, `group` or `parent`."""
@@ -168,19 +186,15 @@ def create_activity(request: Request) -> HttpResponse:
     initial: dict[str, Any] = {name: request.GET[name] for name in ("kind", "group") if name in request.GET}
     back = Link(TITLE, reverse("culture:desk"))
 
-    # PostgreSQL does not accept NUL characters in text.
-    if number := request.GET.get("parent", "").replace("\x00", ""):
-        details = activities.get_activity_or_404(number, viewer, now, "run")
+    parent_number = request.GET.get("parent", "").replace("\x00", "")  # PostgreSQL does not accept NUL in text
+    if parent_number:
+        details = activities.get_activity_or_404(parent_number, viewer, now, "run")
         parent = details.row
         initial = {"kind": "stall", **initial}
         back = ActivityDesk(request, details).parent
         open_occasions = [slot.row for slot in details.slots if slot.activity == parent and slot.open]
         if open_occasions:
-            occasion = open_occasions[0]
-            starts = occasion.starts_at.astimezone(ZONE)
-            ends = occasion.ends_at.astimezone(ZONE)
-            initial |= {"day": starts.date(), "starts": starts.time(), "ends": ends.time()}
-            initial |= {"room": str(occasion.room.uuid)} if occasion.room else {"spot": occasion.spot}
+            initial |= _build_initial_time_and_place(open_occasions[0])
     elif not _may_create_activity(request):
         raise Http404
 
@@ -202,9 +216,9 @@ def create_activity(request: Request) -> HttpResponse:
     )
 
 
-def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -> dict[str, Action]:
+def _build_activity_actions(desk: ActivityDesk, slots_awaiting_roll: list[ProgrammeSlot]) -> dict[str, Action]:
     details = desk.file
-    activity = desk.file.row
+    activity = details.row
     planning_action = partial(desk.build_action, group=_("活动安排"))
     closing_action = partial(desk.build_action, group=_("经费和总结"))
     return {
@@ -295,7 +309,9 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
             ActivityActionForm,
             attendance.issue_course_certificates,
             then=lambda _proofs: desk.build_page_url("paper", "certificate"),
-            offered=bool(activity.traits.learning and not details.open and details.outcome.came and not unrolled),
+            offered=bool(
+                activity.traits.learning and not details.open and details.outcome.came and not slots_awaiting_roll
+            ),
             note=_("为每位到课居民开具一份，学时按点名册计算。"),
             success="",
             icon="graduation-cap",
@@ -304,29 +320,30 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
 
 
 def _suggest_next_activity_step(
-    desk: ActivityDesk, actions: dict[str, Action], unrolled: list[ProgrammeSlot]
+    desk: ActivityDesk, actions: dict[str, Action], slots_awaiting_roll: list[ProgrammeSlot]
 ) -> tuple[Text, str | Link]:
+    """Return a hint and the next step, which is the name of one of `actions` or a link to another page."""
     details = desk.file
-    activity = desk.file.row
+    activity = details.row
 
-    def build_occasion_link(slot: ProgrammeSlot, label: Text, name: str, icon: str) -> Link:
-        href = reverse("culture:occasion", args=[slot.activity.number, slot.row.order], query={"do": name})
+    def build_occasion_link(slot: ProgrammeSlot, label: Text, *, action: str, icon: str) -> Link:
+        href = reverse("culture:occasion", args=[slot.activity.number, slot.row.order], query={"do": action})
         return Link(label, href, icon)
 
     if actions["posted"].offered:
         return _("已抽签，请打印并张贴结果。"), "posted"
 
-    if unrolled:
-        count = len(unrolled)
+    if slots_awaiting_roll:
+        count = len(slots_awaiting_roll)
         text = ngettext("有 %(n)s 场的点名册尚未录入。", "有 %(n)s 场的点名册尚未录入。", count) % {"n": count}
-        return text, build_occasion_link(unrolled[0], _("录入点名册"), "roll", "list-checks")
+        return text, build_occasion_link(slots_awaiting_roll[0], _("录入点名册"), action="roll", icon="list-checks")
     if details.open and activity.traits.signs_up:
         return "", Link(_("登记报名"), desk.build_page_url("sign_ups", do="come"), "plus")
 
     if details.gaps:
-        gap = sum(slot.gap for slot in details.gaps)
-        text = ngettext("还缺 %(n)s 名志愿者。", "还缺 %(n)s 名志愿者。", gap) % {"n": gap}
-        return text, build_occasion_link(details.gaps[0], _("登记志愿者"), "help", "hand-heart")
+        missing_helpers = sum(slot.gap for slot in details.gaps)
+        text = ngettext("还缺 %(n)s 名志愿者。", "还缺 %(n)s 名志愿者。", missing_helpers) % {"n": missing_helpers}
+        return text, build_occasion_link(details.gaps[0], _("登记志愿者"), action="help", icon="hand-heart")
     if not details.open and details.outcome.came and not activity.outcome:
         return _("活动已结束，请填写总结。"), "report"
     return "", "certify"
@@ -340,10 +357,11 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
     activity = details.row
     desk = ActivityDesk(request, details)
 
-    unrolled_slots = [slot for slot in details.slots if slot.unrolled and slot.row.ends_at <= details.now]
-    actions = _build_activity_actions(desk, unrolled_slots)
+    # A slot is `unrolled` until its roll call has been entered.
+    slots_awaiting_roll = [slot for slot in details.slots if slot.unrolled and slot.row.ends_at <= details.now]
+    actions = _build_activity_actions(desk, slots_awaiting_roll)
     actions["places"] = add_dependency_check(request, actions["places"], activity)
-    hint, next_step = _suggest_next_activity_step(desk, actions, unrolled_slots)
+    hint, next_step = _suggest_next_activity_step(desk, actions, slots_awaiting_roll)
 
     def build_context() -> dict[str, Any]:
         sign_ups = gate.filter_visible(
@@ -372,14 +390,14 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
             "history": list_activity_history(activity),
         }
 
-    group = _("打印和查看")
-    links = [Link(_("打印通知"), desk.build_page_url("notice", "notice"), "printer", group, frequent=True)]
-    if activity.traits.whole:
+    print_group = _("打印和查看")
+    links = [Link(_("打印通知"), desk.build_page_url("notice", "notice"), "printer", print_group, frequent=True)]
+    if activity.traits.whole:  # other activities can be its parts
         links.append(Link(_("新增项目"), reverse("culture:new", query={"parent": number}), "plus", _("活动安排")))
-        links.append(Link(_("打印分工表"), desk.build_page_url("paper", "tasks"), "printer", group))
+        links.append(Link(_("打印分工表"), desk.build_page_url("paper", "tasks"), "printer", print_group))
     if details.outcome.came:
-        links.append(Link(_("打印活动账目"), desk.build_page_url("notice", "account"), "printer", group))
-    links.append(Link(_("预览公开页面"), desk.build_page_url("activity"), "eye", group))
+        links.append(Link(_("打印活动账目"), desk.build_page_url("notice", "account"), "printer", print_group))
+    links.append(Link(_("预览公开页面"), desk.build_page_url("activity"), "eye", print_group))
 
     record = Record(
         title=activity.title,

@@ -194,7 +194,7 @@ def _build_member_actions(association: Association, by: Viewer, members: list[Pe
 
 
 def _build_money_actions(
-    association: Association, by: Viewer, lines: list[Money], year: dict[str, Any]
+    association: Association, by: Viewer, lines: list[Money], year_context: dict[str, Any]
 ) -> dict[str, Action]:
     now = timezone.now()
     build_action = partial(Action, group=_("经费"))
@@ -234,8 +234,8 @@ def _build_money_actions(
         "post": build_action(
             _("公示年度账目"),
             publish_annual_account,
-            partial(association_forms.AccountYearForm, initial={"year": year["chosen"]}),
-            offered=not year["stands"],
+            partial(association_forms.AccountYearForm, initial={"year": year_context["chosen"]}),
+            offered=not year_context["stands"],  # the posted account is missing or out of date
             note=_("以上数据将立即公开并记入公开台账。"),
             intro="culture/year_intro.html",
             icon="megaphone",
@@ -252,7 +252,7 @@ def _build_account_year_context(request: Request, association: Association) -> d
 
     last_year = today.year - 1
     last_account = accounts.get(last_year)
-    is_last_year_posted = last_account is not None and last_account.whole
+    is_last_year_posted = last_account is not None and last_account.whole  # `whole`: posted after the year ended
     owes_last_year = queries.owes_annual_account(association, last_year) and not is_last_year_posted
     default_year = last_year if owes_last_year else today.year
     chosen_year = next((year for year in years if str(year) == request.GET.get("year")), default_year)
@@ -261,6 +261,7 @@ def _build_account_year_context(request: Request, association: Association) -> d
     account = accounts.get(chosen_year)
     is_up_to_date = False
     if account and queries.parse_posted_figures(account) == figures:
+        # An account that was posted during its year must be posted again once the year is over.
         is_up_to_date = account.whole or chosen_year == today.year
 
     return {
@@ -274,20 +275,20 @@ def _build_account_year_context(request: Request, association: Association) -> d
 
 
 def _suggest_next_association_step(
-    association: Association, *, lacking: int, owed: bool, files: bool
+    association: Association, *, missing_members: int, owes_account: bool, may_file: bool
 ) -> tuple[Text, str | Link]:
     if association.applied_at:
-        if files:
+        if may_file:
             return _("请核对材料，通过备案或退回申请。"), "file"
         return _("请将材料报送街道办，等待审核。"), ""
 
     if association.state == associations.IDEA:
-        if lacking > 0:
-            text = ngettext("再增加 %(n)s 名成员即可申请备案。", "再增加 %(n)s 名成员即可申请备案。", lacking)
-            return text % {"n": lacking}, "admit"
+        if missing_members > 0:
+            text = ngettext("再增加 %(n)s 名成员即可申请备案。", "再增加 %(n)s 名成员即可申请备案。", missing_members)
+            return text % {"n": missing_members}, "admit"
         return _("成员人数已达标，可以申请备案。"), "apply"
 
-    if owed:
+    if owes_account:
         return _("上年度账目尚未公示。"), "post"
 
     is_active = association.state in associations.ACTIVE
@@ -322,7 +323,10 @@ def manage_association(request: Request, number: str) -> HttpResponse:
 
     terms = queries.get_filing_requirements(associations.FILED, today, rules)
     hint, next_step = _suggest_next_association_step(
-        association, lacking=terms.members - len(members), owed=year_context["owed"], files="file" in page_actions
+        association,
+        missing_members=terms.members - len(members),
+        owes_account=year_context["owed"],
+        may_file="file" in page_actions,
     )
 
     is_staff = viewer.can_somewhere(RUN)

@@ -68,10 +68,10 @@ ENTRIES = {
 }
 
 
-def _list_selectable_courses(viewer: Viewer, chosen: int | None = None) -> QuerySet[Activity]:
+def _list_selectable_courses(viewer: Viewer, current_course_id: int | None = None) -> QuerySet[Activity]:
     courses = Activity.objects.filter(kind__in=list_kinds_with_trait("learning"))
     if in_scope := viewer.build_scope_filter(WRITE):  # empty for a viewer who may write everywhere
-        courses = courses.filter(in_scope | Q(place__kind=Kind.STREET) | Q(pk=chosen))
+        courses = courses.filter(in_scope | Q(place__kind=Kind.STREET) | Q(pk=current_course_id))
     return courses.select_related("thread").order_by("-pk")
 
 
@@ -147,7 +147,7 @@ def list_managed_lessons(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _build_lesson_actions(lesson: Lesson, by: Viewer, *, waits: bool) -> dict[str, Action]:
+def _build_lesson_actions(lesson: Lesson, by: Viewer, *, has_pending_upload: bool) -> dict[str, Action]:
     arguments: dict[str, Any] = {"number": lesson.number, "by": by}
     timed_arguments = arguments | {"now": timezone.now()}
     is_draft = lesson.state == State.DRAFT
@@ -155,6 +155,7 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, waits: bool) -> dict[st
     initial = {name: getattr(lesson, name) for name in lesson_forms.LessonContentForm.base_fields}
     initial["based_on"] = actions.compute_lesson_version(lesson)
 
+    # The form sends the file as one chunk; `upload.js` uses `upload_recording_chunk` instead.
     def upload_whole_recording(form: forms.Form) -> None:
         file = form.cleaned_data["recording"]
         recording_uploads.receive_upload_chunk(
@@ -199,7 +200,7 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, waits: bool) -> dict[st
         "mute": Action(
             _("删除录像、录音和字幕"),
             lambda _form: actions.remove_draft_recordings(**arguments),
-            offered=is_draft and (has_recording or waits),
+            offered=is_draft and (has_recording or has_pending_upload),
             note=_("讲义将保留。"),
             icon="trash-2",
         ),
@@ -242,15 +243,15 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, waits: bool) -> dict[st
     return lesson_actions
 
 
-def _suggest_next_lesson_step(lesson: Lesson, upload: Upload | None, *, reviews: bool) -> tuple[Text, str]:
+def _suggest_next_lesson_step(lesson: Lesson, upload: Upload | None, *, may_publish: bool) -> tuple[Text, str]:
     if lesson.state == State.REVIEW:
-        if reviews:
+        if may_publish:
             return _("请查看讲义和录像，然后发布或退回修改。"), "publish"
         return _("等待他人审核。"), ""
 
     if lesson.state != State.DRAFT:
         return "", ""
-    if upload and upload.whole:
+    if upload and upload.whole:  # fully received, and now being converted
         return _("请在录像或录音处理完成后提交审核。"), ""
     if upload or lesson.problem:
         return _("请重新上传录像或录音。"), "upload"
@@ -259,14 +260,22 @@ def _suggest_next_lesson_step(lesson: Lesson, upload: Upload | None, *, reviews:
     return hint, "send"
 
 
+def _compute_upload_percent(upload: Upload) -> int:
+    """Return how much of the file has arrived or, once it is whole, how far its conversion has got."""
+    received_bytes = upload_parts.count_received_bytes(upload.uuid)
+    if upload.whole:
+        return 100 * upload.done // (upload.steps or 1)
+    return 100 * received_bytes // upload.size
+
+
 @declare_page_access(verb=WRITE, post=True)
 def manage_lesson(request: Request, number: str) -> HttpResponse:
     """Show a lesson's management page: text, recording and review."""
     lesson = get_lesson_or_404(request, number, "desk")
     upload = Upload.objects.filter(lesson=lesson).first()
-    lesson_actions = _build_lesson_actions(lesson, request.viewer, waits=upload is not None)
+    lesson_actions = _build_lesson_actions(lesson, request.viewer, has_pending_upload=upload is not None)
     may_publish = "publish" in lesson_actions and lesson_actions["publish"].offered
-    hint, next_step = _suggest_next_lesson_step(lesson, upload, reviews=may_publish)
+    hint, next_step = _suggest_next_lesson_step(lesson, upload, may_publish=may_publish)
 
     context: dict[str, Any] = {
         "upload": upload,
@@ -280,11 +289,7 @@ def manage_lesson(request: Request, number: str) -> HttpResponse:
         "media": _describe_lesson_media_type(lesson),
     }
     if upload:
-        received_bytes = upload_parts.count_received_bytes(upload.uuid)
-        if upload.whole:
-            context["percent"] = 100 * upload.done // (upload.steps or 1)
-        else:
-            context["percent"] = 100 * received_bytes // upload.size
+        context["percent"] = _compute_upload_percent(upload)
 
     record = Record(
         title=lesson.title,

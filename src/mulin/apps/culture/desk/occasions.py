@@ -18,13 +18,93 @@ from mulin.apps.culture.desk.activity_desk import ActivityDesk, list_activity_hi
 from mulin.apps.culture.forms import planning as forms
 from mulin.apps.culture.forms.sign_ups import AttendanceForm, ShiftSignUpForm
 from mulin.apps.culture.forms.step_form import ActivityActionForm
+from mulin.apps.culture.models import Occasion
 from mulin.apps.culture.queries import activities
 from mulin.apps.culture.queries import attendance as attendance_queries
 from mulin.core import gate
 from mulin.core.dates import to_local_date
+from mulin.core.gate import Viewer
 from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.workbench import Link, Record, choose_base_template, serve_record
+from mulin.core.workbench import Action, Link, Record, choose_base_template, serve_record
+
+
+def _has_recorded_attendance(viewer: Viewer, occasion: Occasion) -> bool:
+    # The recorder is stored as a resident's UUID or as the part of a login's reference after the colon.
+    _kind, _colon, login_id = viewer.ref.rpartition(":")
+    return occasion.recorder in (viewer.person, login_id)
+
+
+def _build_occasion_actions(
+    desk: ActivityDesk, occasion: Occasion, *, can_record_roll: bool, can_confirm_shifts: bool, can_add_helpers: bool
+) -> dict[str, Action]:
+    actions = {
+        "roll": desk.build_action(
+            _("更正点名册") if occasion.rolled_at else _("录入点名册"),
+            AttendanceForm,
+            attendance.record_attendance,
+            offered=can_record_roll,
+            note=_("只公开到场人数。"),
+            button=_("保存点名册"),
+            fields="culture/roll_fields.html",
+            icon="list-checks",
+            edits=True,
+        ),
+        "confirm": desk.build_action(
+            _("确认服务时长"),
+            ActivityActionForm,
+            attendance.confirm_helper_shifts,
+            offered=can_confirm_shifts,
+            note=_("您将以本人名义证明以上志愿者已提供服务，时长随即转入爱心储蓄卡。"),
+            intro="culture/confirm_intro.html",
+            icon="shield-check",
+        ),
+        "help": desk.build_action(
+            _("登记志愿者"),
+            ShiftSignUpForm,
+            sign_ups.sign_up_helpers,
+            offered=can_add_helpers,
+            note=_("志愿者姓名不公开。"),
+            icon="hand-heart",
+        ),
+        "move": desk.build_action(
+            _("调整场次"),
+            forms.MoveOccasionForm,
+            dates.reschedule_activity_occasion,
+            offered=not occasion.came,  # `came` is the number of people who attended
+            note=_("仅影响本场次，将通知已报名的居民和志愿者。"),
+            icon="calendar-days",
+            edits=True,
+        ),
+        "cancel": desk.build_action(
+            _("取消场次"),
+            forms.CancelOccasionForm,
+            dates.cancel_activity_occasion,
+            offered=not occasion.cancelled and not occasion.came,
+            note=_("仅影响本场次，将通知已报名的居民和志愿者。"),
+            button=_("停办并通知"),
+            icon="circle-x",
+        ),
+    }
+    if desk.file.row.traits.whole:  # other activities can be its parts
+        note = _("仅影响本场次，当天的项目不变。如需一并调整，请在活动页选择“整天改期或取消”。")
+        for name in ("move", "cancel"):
+            actions[name] = add_dependency_check(desk.request, replace(actions[name], note=note), occasion)
+    return actions
+
+
+def _suggest_next_occasion_step(
+    *, awaits_roll: bool, has_unconfirmed_shifts: bool, missing_helpers: int
+) -> tuple[str, str]:
+    """Return a hint and the name of the action that is due next."""
+    if awaits_roll:
+        return _("请按纸质点名册录入到场情况。"), "roll"
+    if has_unconfirmed_shifts:
+        return _("志愿者的服务时长须由点名人以外的人员确认。"), "confirm"
+    if missing_helpers:
+        hint = ngettext("还缺 %(n)s 名志愿者。", "还缺 %(n)s 名志愿者。", missing_helpers) % {"n": missing_helpers}
+        return hint, "help"
+    return "", ""
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -39,7 +119,10 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     lines = attendance_queries.list_attendance_rows(details.row, occasion)
 
     takes_place = not occasion.cancelled
+    has_begun = takes_place and occasion.starts_at <= now
     is_over = occasion.ends_at <= now
+
+    # Helpers sign up for one occasion, attendees for the whole activity.
     helpers = [line for line in lines if line.sign_up and line.sign_up.occasion_id]
     unconfirmed_shifts = []
     if occasion.came and helpers:
@@ -49,88 +132,34 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     is_understaffed = takes_place and open_places > 0
     missing_helpers = open_places if is_understaffed and not is_over else 0
     accepts_paper_sign_ups = is_understaffed and paper_sign_ups.may_enter_paper_sign_ups(details.row, viewer)
+    is_recorder = _has_recorded_attendance(viewer, occasion)
 
-    _kind, _colon, login_id = viewer.ref.rpartition(":")
-    is_recorder = occasion.recorder in (viewer.person, login_id)
-
-    actions = {
-        "roll": desk.build_action(
-            _("更正点名册") if occasion.rolled_at else _("录入点名册"),
-            AttendanceForm,
-            attendance.record_attendance,
-            offered=takes_place and occasion.starts_at <= now,
-            note=_("只公开到场人数。"),
-            button=_("保存点名册"),
-            fields="culture/roll_fields.html",
-            icon="list-checks",
-            edits=True,
-        ),
-        "confirm": desk.build_action(
-            _("确认服务时长"),
-            ActivityActionForm,
-            attendance.confirm_helper_shifts,
-            offered=bool(unconfirmed_shifts) and is_over and not is_recorder,
-            note=_("您将以本人名义证明以上志愿者已提供服务，时长随即转入爱心储蓄卡。"),
-            intro="culture/confirm_intro.html",
-            icon="shield-check",
-        ),
-        "help": desk.build_action(
-            _("登记志愿者"),
-            ShiftSignUpForm,
-            sign_ups.sign_up_helpers,
-            offered=missing_helpers > 0 or accepts_paper_sign_ups,
-            note=_("志愿者姓名不公开。"),
-            icon="hand-heart",
-        ),
-        "move": desk.build_action(
-            _("调整场次"),
-            forms.MoveOccasionForm,
-            dates.reschedule_activity_occasion,
-            offered=not occasion.came,
-            note=_("仅影响本场次，将通知已报名的居民和志愿者。"),
-            icon="calendar-days",
-            edits=True,
-        ),
-        "cancel": desk.build_action(
-            _("取消场次"),
-            forms.CancelOccasionForm,
-            dates.cancel_activity_occasion,
-            offered=takes_place and not occasion.came,
-            note=_("仅影响本场次，将通知已报名的居民和志愿者。"),
-            button=_("停办并通知"),
-            icon="circle-x",
-        ),
-    }
-    if details.row.traits.whole:
-        note = _("仅影响本场次，当天的项目不变。如需一并调整，请在活动页选择“整天改期或取消”。")
-        actions |= {
-            name: add_dependency_check(request, replace(actions[name], note=note), occasion)
-            for name in ("move", "cancel")
-        }
-
-    next_step = ""
-    hint = ""
-    if actions["roll"].offered and not occasion.rolled_at:
-        next_step = "roll"
-        hint = _("请按纸质点名册录入到场情况。")
-    elif unconfirmed_shifts:
-        next_step = "confirm"
-        hint = _("志愿者的服务时长须由点名人以外的人员确认。")
-    elif missing_helpers:
-        next_step = "help"
-        hint = ngettext("还缺 %(n)s 名志愿者。", "还缺 %(n)s 名志愿者。", missing_helpers) % {"n": missing_helpers}
+    actions = _build_occasion_actions(
+        desk,
+        occasion,
+        can_record_roll=has_begun,
+        can_confirm_shifts=bool(unconfirmed_shifts) and is_over and not is_recorder,
+        can_add_helpers=missing_helpers > 0 or accepts_paper_sign_ups,
+    )
+    hint, next_step = _suggest_next_occasion_step(
+        awaits_roll=actions["roll"].offered and not occasion.rolled_at,
+        has_unconfirmed_shifts=bool(unconfirmed_shifts),
+        missing_helpers=missing_helpers,
+    )
 
     festival = details.row.parent
     parent_activity = details.row
     if festival and policies.may_run_activity(viewer, festival, to_local_date(now)):
         parent_activity = festival
 
-    context = {"occasion": occasion, "lines": lines, "helpers": helpers, "waiting": unconfirmed_shifts, "turn": hint}
-
     def build_context() -> dict[str, Any]:
         return {
             **desk.build_context(),
-            **context,
+            "occasion": occasion,
+            "lines": lines,
+            "helpers": helpers,
+            "waiting": unconfirmed_shifts,
+            "turn": hint,
             "stamp": attendance_queries.compute_attendance_checksum(lines),
             "history": list_activity_history(details.row, occasion.order),
         }
@@ -147,10 +176,10 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
 
     paste_links = desk.list_paste_links() if missing_helpers else []
     links = [*paste_links, *desk.list_sign_up_check_links()]
-    if takes_place and occasion.starts_at <= now and viewer.can(policies.RUN_PERMISSION, details.row.place_path):
+    if has_begun and viewer.can(policies.RUN_PERMISSION, details.row.place_path):
         label = _("照片和台账") if occasion.rolled_at else _("补记")
         links.append(Link(label, request.path + "?do=log", "camera", frequent=True))
-        if request.GET.get("do") == "log":
+        if request.GET.get("do") == "log":  # the link above was followed
             query = {"do": "files"} if occasion.rolled_at else {}
             return redirect(reverse("worklog:event", args=[number, occasion.order], query=query))
 

@@ -144,8 +144,9 @@ def _build_sign_up_export(viewer: Viewer) -> Export | None:
 def _build_sign_up_columns(desk: ActivityDesk, own_column: Column) -> list[Column]:
     """Build the columns shared by the attendee and helper lists, plus `own_column`: the lottery rank or the shift."""
     viewer = desk.request.viewer
-    list_url = desk.build_page_url("sign_ups")
-    url = "" if desk.request.path == list_url else list_url
+    # A party's page is the attendee list's address with `?code=`, so on that list the query string is enough.
+    attendee_list_url = desk.build_page_url("sign_ups")
+    base_url = "" if desk.request.path == attendee_list_url else attendee_list_url
 
     def build_name_cell(sign_up: SignUp) -> Cell:
         is_guest = sign_up.person and sign_up.person.guest and not sign_up.unchecked
@@ -156,7 +157,7 @@ def _build_sign_up_columns(desk: ActivityDesk, own_column: Column) -> list[Colum
             tags.append((pgettext_lazy("one person", "来宾"), ""))
         if sign_up.unchecked:
             tags.append((_("未核对"), ""))
-        return Cell(sign_up.who, f"{url}?code={sign_up.code}", tags=tuple(tags))
+        return Cell(sign_up.who, href=f"{base_url}?code={sign_up.code}", tags=tuple(tags))
 
     columns = [
         Column(_("姓名"), build_name_cell),
@@ -245,5 +246,7 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
         links=[*paste_links, *desk.list_sign_up_check_links()],
         layout=choose_base_template(request.viewer),
     )
-    context = desk.build_context("sign_ups") | {"last": _find_party_by_code(desk, request.GET.get("last", ""))}
+    # After a sign-up, `?last=` carries its code.
+    just_signed_up = _find_party_by_code(desk, request.GET.get("last", ""))
+    context = desk.build_context("sign_ups") | {"last": just_signed_up}
     return serve_list(request, listing, "culture/sign_ups.html", context)
