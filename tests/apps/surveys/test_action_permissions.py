@@ -17,7 +17,13 @@ RECORDER = "voice.record"
 
 
 def build_plan(s: Scene) -> lifecycle.SurveyPlan:
-    return lifecycle.SurveyPlan("您需要什么", "定明年先办什么", s.world.gh, s.today, s.today + timedelta(days=14))
+    return lifecycle.SurveyPlan(
+        title="您需要什么",
+        purpose="定明年先办什么",
+        place=s.world.gh,
+        opens_on=s.today,
+        closes_on=s.today + timedelta(days=14),
+    )
 
 
 @who_may(
@@ -64,14 +70,13 @@ def test_who_may_act_on_a_survey(s: Scene) -> None:
     filled_form = answers.FilledForm("60-74", {}, words={"q1": "想有个食堂"})
     do(answers.record_survey_answer, code=code, filled=filled_form, door="counter", by=s.worker)
     for _more in range(9):  # fewer than ten answers are never published
-        code = sampling.issue_walk_in_survey_code(number=number, place=s.world.gh, by=s.worker)[1]
+        _invitation, code = sampling.issue_walk_in_survey_code(number=number, place=s.world.gh, by=s.worker)
         answers.record_survey_answer(number=number, code=code, filled=filled_form, door="web", **s.system)
 
-    convert_comment = partial(
-        s.do, answers.convert_comment_to_voice, pk=SurveyWords.objects.earliest("pk").pk, speaker=ANONYMOUS
-    )
+    comment = SurveyWords.objects.earliest("pk")
+    convert_comment = partial(s.do, answers.convert_comment_to_voice, pk=comment.pk, speaker=ANONYMOUS)
     convert_comment(place=s.world.gh, by=s.worker)
-    SurveyWords.objects.update(voice="")
+    SurveyWords.objects.update(voice="")  # so that it can be converted again
     convert_comment(place=s.world.yx, allowed="voice.record and voice.record elsewhere", by=s.clerk)
 
     do(lifecycle.close_survey)

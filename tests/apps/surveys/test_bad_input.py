@@ -21,7 +21,7 @@ from tests.apps.surveys import surveys
 from tests.browsers import signed_in
 from tests.world import World, build_world, later
 
-QUESTIONS = {question.kind: question for question in reversed(surveys.QUESTIONS)}
+QUESTIONS = {question.kind: question for question in reversed(surveys.QUESTIONS)}  # the first of each kind
 FILLED = FilledForm("60-74", {"q1": [1]})
 
 
@@ -108,7 +108,7 @@ def test_what_is_wrong_with_the_marks_of_statements_is_named(typed: str, message
 def survey(world: World, monkeypatch: pytest.MonkeyPatch) -> Survey:
     surveys.create_households(6)
     monkeypatch.setattr("django.utils.timezone.now", lambda: later(days=2))
-    return surveys.open_street_survey(world, 6)
+    return surveys.open_street_survey(world, total=6)
 
 
 def test_a_wrong_code_keeps_what_was_typed(survey: Survey) -> None:
@@ -133,7 +133,7 @@ def test_a_code_of_another_survey_is_told_apart(world: World, survey: Survey) ->
         )
 
 
-def test_after_the_last_day_the_text_is_kept(survey: Survey) -> None:
+def test_answer_after_the_last_day_is_refused_and_its_text_kept(survey: Survey) -> None:
     Survey.objects.filter(pk=survey.pk).update(closes_on=to_local_date(later()) + timedelta(days=1))
     page = Client().post(
         f"/survey/{survey.thread.number}/answer/",
@@ -148,7 +148,8 @@ def test_after_the_last_day_the_text_is_kept(survey: Survey) -> None:
 def test_the_same_form_pressed_twice_is_one_answer(survey: Survey) -> None:
     fields = {"code": surveys.list_invitation_codes(survey)[0], "age": "2", "q1": "1", "key": "pressed-twice"}
     for _press in range(2):
-        assert Client().post(f"/survey/{survey.thread.number}/answer/", fields).status_code == 302
+        response = Client().post(f"/survey/{survey.thread.number}/answer/", fields)
+        assert response.status_code == 302
 
     assert SurveyAnswer.objects.count() == 1
 
@@ -159,8 +160,11 @@ def test_paper_batch_is_typed_with_numbers_alone_and_can_be_resumed(world: World
     first_code, second_code, *_rest = surveys.list_invitation_codes(survey)
     fields = {"door": "paper", "age": "３", "q1": "1", "q2": "1、3", "q3": "五", "q4": "两顿", "q5": "2 1 3", "q6": "2"}
 
-    assert client.post(address, fields | {"code": first_code}).status_code == 302
-    assert client.post(address, fields | {"code": second_code, "q2": "1 2 3"}).status_code == 422
+    valid_response = client.post(address, fields | {"code": first_code})
+    assert valid_response.status_code == 302
+
+    too_many_ticks_response = client.post(address, fields | {"code": second_code, "q2": "1 2 3"})
+    assert too_many_ticks_response.status_code == 422
 
     page = client.get(address).content.decode()
     assert "本批已录 1 份" in page
@@ -174,8 +178,11 @@ def test_an_order_is_picked_place_by_place_on_a_phone(survey: Survey) -> None:
     assert "第 1 题选“吃饭”的请作答" in page, "on a screen options have no numbers"
 
     fields = {"code": surveys.list_invitation_codes(survey)[0], "age": "3", "q5_0": "3", "q5_1": "", "q5_2": "1"}
-    assert "序号重复" in Client().post(url, {**fields, "q5_1": "3"}).content.decode()
-    assert Client().post(url, fields).status_code == 302
+    repeated_option_response = Client().post(url, {**fields, "q5_1": "3"})
+    assert "序号重复" in repeated_option_response.content.decode()
+
+    response = Client().post(url, fields)
+    assert response.status_code == 302
     assert SurveyAnswer.objects.get().values == '{"q5":[3,1]}'
 
 
@@ -184,8 +191,13 @@ def test_answer_can_be_replaced_by_phone_but_not_on_the_web(world: World, survey
     answer_url = f"/survey/{survey.thread.number}/answer/"
     web_fields = {"code": code, "age": "3", "q1": "1"}
 
-    assert [Client().post(answer_url, {**web_fields, "instead": wish}).status_code for wish in ("", "on")] == [302, 422]
+    first_response = Client().post(answer_url, {**web_fields, "instead": ""})
+    assert first_response.status_code == 302
 
+    replacing_response = Client().post(answer_url, {**web_fields, "instead": "on"})
+    assert replacing_response.status_code == 422
+
+    # On the phone, the box for replacing the answer appears only after the refusal.
     batch_url = f"/desk/survey/{survey.thread.number}/stack/7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c003/"
     client = signed_in("office-1", "office", world.street)
     phone_fields = {"door": "phone", "code": code, "age": "3", "q1": "2"}
@@ -193,7 +205,9 @@ def test_answer_can_be_replaced_by_phone_but_not_on_the_web(world: World, survey
     assert "提交过答卷" in refusal_page
     assert 'name="instead"' in refusal_page
     assert 'name="instead"' not in client.get(batch_url).content.decode()
-    assert client.post(batch_url, {**phone_fields, "instead": "on"}).status_code == 302
+
+    phone_response = client.post(batch_url, {**phone_fields, "instead": "on"})
+    assert phone_response.status_code == 302
     assert survey_queries.list_valid_answers(survey).get().values == '{"q1":[2]}'
 
 
@@ -201,7 +215,7 @@ def test_answer_can_be_replaced_by_phone_but_not_on_the_web(world: World, survey
 def test_one_code_at_the_same_moment_counts_once() -> None:
     world = build_world()
     surveys.create_households(6)
-    survey = surveys.open_street_survey(world, 6)
+    survey = surveys.open_street_survey(world, total=6)
     code = surveys.list_invitation_codes(survey)[0]
     outcomes = []
 
@@ -232,9 +246,16 @@ def test_a_form_sent_again_does_not_clear_the_count_of_wrong_codes(survey: Surve
     accepted_fields = {"code": surveys.list_invitation_codes(survey)[0], "age": "3", "q1": "1", "key": "a" * 32}
     wrong_fields = {**accepted_fields, "code": "AAAA-AAAA", "key": "b" * 32}
 
-    assert client.post(url, accepted_fields).status_code == 302
+    accepted_response = client.post(url, accepted_fields)
+    assert accepted_response.status_code == 302
 
     for _ in range(19):
         client.post(url, wrong_fields)
-    assert client.post(url, accepted_fields).status_code == 302
-    assert ["尝试次数过多" in client.post(url, wrong_fields).text for _ in range(2)] == [False, True]
+    repeated_response = client.post(url, accepted_fields)
+    assert repeated_response.status_code == 302
+
+    twentieth_wrong_response = client.post(url, wrong_fields)
+    assert "尝试次数过多" not in twentieth_wrong_response.text
+
+    next_wrong_response = client.post(url, wrong_fields)
+    assert "尝试次数过多" in next_wrong_response.text

@@ -32,14 +32,18 @@ def test_a_survey_whose_days_are_past_is_given_new_ones_and_opens(world: World, 
     url = f"/desk/survey/{survey.thread.number}/"
     today = to_local_date(timezone.now())
 
-    assert "请先修改日期" in office.post(f"{url}do/open/", follow=True).content.decode()
+    response = office.post(f"{url}do/open/", follow=True)
+    assert "请先修改日期" in response.content.decode()
 
     form = office.get(f"{url}change/").context["form"]
     fields = {name: form[name].value() for name in form.fields}
     fields |= {"named": "", "open_door": "", "title": " 您要什么"}
     reversed_days = {**fields, "opens_on": today, "closes_on": today - timedelta(days=1)}
-    assert "不能早于" in office.post(f"{url}change/", reversed_days).content.decode()
-    assert office.post(f"{url}change/", {**fields, "opens_on": today, "closes_on": today}).status_code == 302
+    response = office.post(f"{url}change/", reversed_days)
+    assert "不能早于" in response.content.decode()
+
+    response = office.post(f"{url}change/", {**fields, "opens_on": today, "closes_on": today})
+    assert response.status_code == 302
 
     office.post(f"{url}do/open/")
     survey = Survey.objects.select_related("thread").get()
@@ -50,47 +54,50 @@ def test_question_moves_up_but_not_before_the_one_it_depends_on(world: World, of
     survey = surveys.prepare_street_survey(world)
     url = f"/desk/survey/{survey.thread.number}/do/earlier/"
 
-    assert office.post(url, {"question": "q1"}).status_code == 404
+    response = office.post(url, {"question": "q1"})
+    assert response.status_code == 404
 
+    # Four moves bring q6 up to q1, on which it depends.
     for _ in range(4):
         office.post(url, {"question": "q6"})
-    assert "不能移到其前面" in office.post(url, {"question": "q6"}, follow=True).content.decode()
+    response = office.post(url, {"question": "q6"}, follow=True)
+    assert "不能移到其前面" in response.content.decode()
 
     survey.refresh_from_db()
-    assert [question.key for question in survey_queries.list_survey_questions(survey)] == [
-        "q1",
-        "q6",
-        "q2",
-        "q3",
-        "q4",
-        "q5",
-        "q7",
-    ]
+    questions = survey_queries.list_survey_questions(survey)
+    assert [question.key for question in questions] == ["q1", "q6", "q2", "q3", "q4", "q5", "q7"]
 
 
 def test_deadline_can_be_extended_but_not_shortened(world: World, office: Client) -> None:
     surveys.create_households(2)
-    survey = surveys.open_street_survey(world, 2)
+    survey = surveys.open_street_survey(world, total=2)
     url = f"/desk/survey/{survey.thread.number}/change/"
     old_deadline = survey.closes_on
 
-    assert "须晚于原定的" in office.post(url, {"closes_on": old_deadline}).content.decode()
-    assert office.post(url, {"closes_on": old_deadline + timedelta(days=7)}).status_code == 302
+    response = office.post(url, {"closes_on": old_deadline})
+    assert "须晚于原定的" in response.content.decode()
+
+    response = office.post(url, {"closes_on": old_deadline + timedelta(days=7)})
+    assert response.status_code == 302
 
     survey.refresh_from_db()
     assert survey.closes_on == old_deadline + timedelta(days=7)
-    assert json.loads(Entry.objects.get(verb="survey_extended").payload)["was"] == str(old_deadline)
+    entry = Entry.objects.get(verb="survey_extended")
+    assert json.loads(entry.payload)["was"] == str(old_deadline)
     assert "延长至" in Client().get("/register/").content.decode()
 
 
 def test_typos_can_be_corrected_in_an_open_survey(world: World, office: Client) -> None:
     surveys.create_households(2)
-    survey = surveys.open_street_survey(world, 2)
+    survey = surveys.open_street_survey(world, total=2)
     url = f"/desk/survey/{survey.thread.number}/change/"
     fields = {"question": "q1", "text0": "家里最须要什么？", "text1": "吃饭", "text2": "看病", "text3": "有人说话"}
 
-    assert "只能更正少量错别字" in office.post(url, {**fields, "text1": "带孩子和修东西"}).content.decode()
-    assert office.post(url, fields).status_code == 302
+    rewording_response = office.post(url, {**fields, "text1": "带孩子和修东西"})
+    assert "只能更正少量错别字" in rewording_response.content.decode()
+
+    response = office.post(url, fields)
+    assert response.status_code == 302
 
     survey.refresh_from_db()
     assert survey_queries.list_survey_questions(survey)[0].label == "家里最须要什么？"
@@ -98,7 +105,7 @@ def test_typos_can_be_corrected_in_an_open_survey(world: World, office: Client) 
 
 def test_doors_not_yet_visited_are_listed_first(world: World) -> None:
     surveys.create_households(4)
-    survey = surveys.open_street_survey(world, 4)
+    survey = surveys.open_street_survey(world, total=4)
     number = survey.thread.number
     (first_code, *_more) = surveys.list_invitation_codes(survey)
     filled_form = FilledForm("60-74", {"q1": [1]})
@@ -108,23 +115,23 @@ def test_doors_not_yet_visited_are_listed_first(world: World) -> None:
     last_invitation = survey.invitations.last()
     sampling.record_visit_outcome(pk=last_invitation.pk, outcome="refused", by=world.clerk, now=later(days=2))
 
-    assert [invitation.outcome for invitation in sampling_frame.list_sample_invitations(world.clerk, survey)] == [
-        "waiting",
-        "waiting",
-        "refused",
-        "answered",
-    ]
+    invitations = sampling_frame.list_sample_invitations(world.clerk, survey)
+    assert [invitation.outcome for invitation in invitations] == ["waiting", "waiting", "refused", "answered"]
 
     lifecycle.close_survey(number=number, by=world.clerk, now=later(days=3))
 
 
 def test_sample_cannot_be_drawn_on_the_day_of_the_announcement(world: World, office: Client) -> None:
     surveys.create_households(4)
-    url = f"/desk/survey/{surveys.prepare_street_survey(world).thread.number}/sample/"
+    survey = surveys.prepare_street_survey(world)
+    url = f"/desk/survey/{survey.thread.number}/sample/"
 
-    assert "先公布" in office.post(url, {"what": "draw"}, follow=True).content.decode()
+    response = office.post(url, {"what": "draw"}, follow=True)
+    assert "先公布" in response.content.decode()
     assert "已登记的" in office.get(url).content.decode()
 
     office.post(url, {"what": "announce", "seed": "柿子", "total": 4})
     assert "do=draw" not in office.get(url).content.decode(), "no button that can only refuse"
-    assert "明天即可抽样" in office.post(url, {"what": "draw"}, follow=True).content.decode()
+
+    response = office.post(url, {"what": "draw"}, follow=True)
+    assert "明天即可抽样" in response.content.decode()

@@ -22,15 +22,17 @@ def has_publishing_task(world: World) -> bool:
 
 def test_reopened_survey_accepts_unused_codes_and_refuses_used_ones(world: World) -> None:
     surveys.create_households(6)
-    survey = surveys.open_street_survey(world, 12)
+    survey = surveys.open_street_survey(world, total=12)
     arguments = {"number": survey.thread.number, "by": world.clerk}
     (first_code, second_code, *_rest) = surveys.list_invitation_codes(survey)
     record_answer(survey, first_code)
-    page = signed_in("office-1", "office", world.street).get(f"/desk/survey/{survey.thread.number}/?do=close").text
+    office = signed_in("office-1", "office", world.street)
+    page = office.get(f"/desk/survey/{survey.thread.number}/?do=close").text
 
     assert "答卷过少" in page
     assert "确认结束回收" not in page
 
+    # Reopened after nine minutes, it takes answers again.
     lifecycle.close_survey(**arguments, now=later(days=3))
     lifecycle.finalize_closed_surveys(now=later(days=3, minutes=9))
     lifecycle.reopen_survey(**arguments, now=later(days=3, minutes=9))
@@ -39,6 +41,7 @@ def test_reopened_survey_accepts_unused_codes_and_refuses_used_ones(world: World
     with pytest.raises(Refusal, match="提交过答卷"):
         record_answer(survey, first_code, now=later(days=4))
 
+    # After ten minutes it is too late.
     lifecycle.close_survey(**arguments, now=later(days=5))
     with pytest.raises(Refusal, match="十分钟"):
         lifecycle.reopen_survey(**arguments, now=later(days=5, minutes=10))
@@ -47,17 +50,23 @@ def test_reopened_survey_accepts_unused_codes_and_refuses_used_ones(world: World
 
 def test_survey_cannot_be_reopened_after_its_results_were_seen(world: World) -> None:
     surveys.create_households(6)
-    surveys.open_street_survey(world, 12)
+    surveys.open_street_survey(world, total=12)
     survey = surveys.close_small_survey(world.street, world.clerk)
 
     assert has_publishing_task(world)
 
-    Survey.objects.filter(pk=survey.pk).update(closed_at=timezone.now())
+    Survey.objects.filter(pk=survey.pk).update(closed_at=timezone.now())  # within the ten minutes
     office = signed_in("office-1", "office", world.street)
     url = f"/desk/survey/{survey.thread.number}/"
     assert "撤销，继续回收" in office.get(f"{url}preview/", follow=True).text
-    assert "本题 12 份作答" in office.post(f"{url}do/final/", follow=True).text
-    assert "无法撤销" in office.post(f"{url}do/back/", follow=True).text
+
+    response = office.post(f"{url}do/final/", follow=True)
+    assert "本题 12 份作答" in response.text
+
+    response = office.post(f"{url}do/back/", follow=True)
+    assert "无法撤销" in response.text
     assert set(surveys.list_invitation_codes(survey)) == {""}
-    assert signed_in("gh-worker", "worker", world.gh).get(f"{url}preview/").status_code == 404
+
+    worker = signed_in("gh-worker", "worker", world.gh)
+    assert worker.get(f"{url}preview/").status_code == 404
     assert "份作答" not in Client().get(f"/survey/{survey.thread.number}/").text

@@ -49,8 +49,10 @@ def test_hours_from_the_public_pool_are_asked_for_and_given_by_somebody_else(wor
     arguments = {"person": world.wang, "kind": "grant", "words": "腿摔了", "now": NOW}
     application = applications.create_card_application(**arguments, minutes=60, by=world.worker, key="once")
 
-    assert applications.create_card_application(**arguments, minutes=60, by=world.worker, key="once") == application
+    repeated_application = applications.create_card_application(**arguments, minutes=60, by=world.worker, key="once")
+    assert repeated_application == application
 
+    # Neither the worker who asked nor the resident may approve; a colleague's two presses count once.
     for viewer in (world.worker, as_resident(world.wang)):
         with pytest.raises((Refusal, Http404)):
             applications.approve_card_application(row=application, by=viewer, now=NOW)
@@ -59,14 +61,17 @@ def test_hours_from_the_public_pool_are_asked_for_and_given_by_somebody_else(wor
         application = applications.approve_card_application(row=application, by=world.colleague, now=NOW)
 
     wang_account = Holder.objects.get(person=world.wang).account
-    assert [get_balance(wang_account), get_balance(ledger_store.POOL)] == [60, 30]
+    assert get_balance(wang_account) == 60
+    assert get_balance(ledger_store.POOL) == 30
 
+    # A minute more than the pool has left.
     second_application = applications.create_card_application(**arguments, minutes=31, by=as_resident(world.wang))
     with pytest.raises(Refusal, match="仅剩 30 分钟"):
         applications.approve_card_application(row=second_application, by=world.worker, now=NOW)
 
     applications.decline_card_application(row=second_application, why="先用完上次的", by=world.worker, now=NOW)
-    assert totals.compute_public_pool_yearly_totals(2026) == totals.PoolYear(90, 0, 60, None)
+    pool_year = totals.compute_public_pool_yearly_totals(2026)
+    assert pool_year == totals.PoolYear(donated=90, surplus=0, granted=60, helped=None)
 
     page = Client().get("/hours/?year=2026").content.decode()
     assert "1\u00a0小时 30\u00a0分钟" in page
@@ -85,7 +90,9 @@ def test_hours_go_to_a_relative_the_rules_name_when_a_second_person_agrees(world
     application = applications.create_card_application(**arguments, to=world.wang, relation="parent")
     applications.approve_card_application(row=application, by=world.worker, now=NOW)
 
-    assert [get_balance(card.account), get_balance(Holder.objects.get(person=world.wang).account)] == [80, 40]
+    wang_account = Holder.objects.get(person=world.wang).account
+    assert get_balance(card.account) == 80
+    assert get_balance(wang_account) == 40
 
     for _ in range(applications.MOST_OPEN):
         applications.create_card_application(**arguments, to=world.wang, relation="parent")
@@ -104,15 +111,16 @@ def test_recipient_may_pay_with_own_hours(world: World, card: Holder) -> None:  
     help_session = claims.approve_help(row=help_session, by=world.colleague, now=ended)
     wang_account = Holder.objects.get(person=world.wang).account
 
-    assert [get_balance(card.account), get_balance(wang_account), get_balance(ledger_store.ISSUE)] == [60, 60, -120], (
-        "nothing new came into being"
-    )
+    assert get_balance(card.account) == 60
+    assert get_balance(wang_account) == 60
+    assert get_balance(ledger_store.ISSUE) == -120, "nothing new came into being"
     assert "接受邻居服务" in build_card_statement(card.account).lines[0].what
 
     claims.correct_help_times(
         row=help_session, began=help_session.began, ended=ended - timedelta(minutes=30), by=world.worker, now=ended
     )
-    assert [get_balance(card.account), get_balance(wang_account)] == [120, 0]
+    assert get_balance(card.account) == 120
+    assert get_balance(wang_account) == 0
     assert not list_findings()
 
 
@@ -125,7 +133,10 @@ def test_recipient_with_too_few_hours_is_helped_with_newly_issued_hours(world: W
     )
     with pytest.raises(Refusal, match="最多可用 2 小时"):
         claims.approve_help(row=help_session, by=world.colleague, now=ended)
-    assert claims.approve_help(row=help_session, by=world.colleague, now=ended, issue_new_hours=True).from_card is False
+
+    approved_help = claims.approve_help(row=help_session, by=world.colleague, now=ended, issue_new_hours=True)
+
+    assert approved_help.from_card is False
     assert get_balance(card.account) == 120
 
 
@@ -133,9 +144,8 @@ def test_the_card_of_somebody_who_died_goes_to_an_heir_the_rest_to_the_pool(worl
     people.record_departure(person=world.li, by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="已迁出或去世"):
         resolve_person_or_card("李志强", world.worker)
-    assert (
-        resolve_card_holder("李志强", world.worker) == resolve_card_holder(str(card.account), world.worker) == world.li
-    )
+    assert resolve_card_holder("李志强", world.worker) == world.li
+    assert resolve_card_holder(str(card.account), world.worker) == world.li
 
     accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=NOW)
     arguments = {"person": world.li, "kind": "close", "minutes": 0, "by": world.worker, "now": NOW}
@@ -144,7 +154,9 @@ def test_the_card_of_somebody_who_died_goes_to_an_heir_the_rest_to_the_pool(worl
         applications.approve_card_application(row=application, by=world.worker, now=NOW)
 
     applications.approve_card_application(row=application, by=world.colleague, now=NOW)
-    assert [get_balance(card.account), get_balance(Holder.objects.get(person=world.wang).account)] == [0, 120]
+    wang_account = Holder.objects.get(person=world.wang).account
+    assert get_balance(card.account) == 0
+    assert get_balance(wang_account) == 120
     assert Account.objects.get(pk=card.account).status == "closed"
 
     with pytest.raises(Refusal, match="已注销"):
@@ -168,12 +180,15 @@ def test_an_heir_stores_no_more_than_allowed(world: World, card: Holder, monkeyp
 
 
 def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_off(world: World, card: Holder) -> None:  # noqa: F811
+    # Li gives Wang 100 minutes, of which she uses 90.
     application = applications.create_card_application(
         person=world.li, kind="gift", minutes=100, to=world.wang, relation="parent", by=world.worker, now=NOW
     )
     applications.approve_card_application(row=application, by=world.colleague, now=NOW)
     wang_card = Holder.objects.get(person=world.wang)
     transfers.donate_minutes_to_public_pool(holder=wang_card, minutes=90, by=world.worker, now=NOW, key="used")
+
+    # The gift is taken back, but not by the colleague who approved it. Wang now owes what she used.
     line = next(line for line in build_card_statement(card.account).lines if line.undo)
     with pytest.raises(Refusal, match="其他同事"):
         transfers.reverse_ledger_posting(holder=card, number=line.undo, by=world.colleague, now=NOW)
@@ -181,7 +196,8 @@ def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_of
     transfers.reverse_ledger_posting(holder=card, number=line.undo, by=world.worker, now=NOW)
 
     assert not any(line.undo for line in build_card_statement(card.account).lines)
-    assert [get_balance(card.account), build_card_statement(wang_card.account).owed] == [120, 90]
+    assert get_balance(card.account) == 120
+    assert build_card_statement(wang_card.account).owed == 90
 
     with pytest.raises(Refusal, match="尚欠 1 小时 30 分钟"):
         account_closure.close_time_bank_card(row=wang_card, by=world.worker, now=NOW)
@@ -189,16 +205,18 @@ def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_of
     with pytest.raises(Refusal, match="没有欠时"):
         transfers.repay_time_bank_debt(holder=wang_card, by=world.worker, now=NOW)
 
+    # Once the debt is written off, her card can be closed.
     write_off = applications.create_card_application(
         person=world.wang, kind="writeoff", minutes=90, by=world.worker, now=NOW
     )
     applications.approve_card_application(row=write_off, by=world.colleague, now=NOW)
-    assert account_closure.close_time_bank_card(row=wang_card, by=world.worker, now=NOW) == (0, 0)
+    heir_and_pool_minutes = account_closure.close_time_bank_card(row=wang_card, by=world.worker, now=NOW)
+    assert heir_and_pool_minutes == (0, 0)
 
+    # Earned hours cannot be taken back in this way.
+    earning = Posting.objects.get(kind="earn")
     with pytest.raises(Http404):
-        transfers.reverse_ledger_posting(
-            holder=card, number=Posting.objects.get(kind="earn").number, by=world.worker, now=NOW
-        )
+        transfers.reverse_ledger_posting(holder=card, number=earning.number, by=world.worker, now=NOW)
     assert not list_findings()
 
 
@@ -225,7 +243,7 @@ def test_communities_settle_what_they_gave_each_other(world: World, card: Holder
     settlements.sign_settlement(row=settlement, path=world.gh.path, by=world.worker, now=NOW)
     settlements.sign_settlement(row=settlement, path=world.yx.path, by=world.stranger, now=NOW)
     second_clerk = replace(create_third_worker(world), grants=world.clerk.grants)
-    for _ in range(2):
+    for _press in range(2):
         settlements.post_settlement_to_ledger(row=settlement, by=second_clerk, now=NOW)
     assert not any(community.open for community in community_balances.compute_community_balances())
     assert sorted(Account.objects.filter(kind="partner").values_list("posted", flat=True)) == [-120, 120]
@@ -256,17 +274,17 @@ def test_hours_lapse_only_where_the_rules_say_so_and_a_second_person_agrees(
     assert compute_expired_minutes(card.account, much_later) == 0
 
     rule_set = RuleSet.objects.get()
-    RuleSet.objects.update(figures=canon.to_canonical_json(json.loads(rule_set.figures) | {"expiry_days": 90}))
+    figures = json.loads(rule_set.figures) | {"expiry_days": 90}
+    RuleSet.objects.update(figures=canon.to_canonical_json(figures))
     assert compute_expired_minutes(card.account, much_later) == 120
 
     arguments = {"person": world.li, "kind": "lapse", "by": world.worker, "now": much_later}
+    too_large_application = applications.create_card_application(**arguments, minutes=121)
     with pytest.raises(Refusal, match="少于申请时长"):
-        applications.approve_card_application(
-            row=applications.create_card_application(**arguments, minutes=121), by=world.colleague, now=much_later
-        )
+        applications.approve_card_application(row=too_large_application, by=world.colleague, now=much_later)
 
-    applications.approve_card_application(
-        row=applications.create_card_application(**arguments, minutes=120), by=world.colleague, now=much_later
-    )
-    assert [get_balance(card.account), compute_expired_minutes(card.account, much_later)] == [0, 0]
+    application = applications.create_card_application(**arguments, minutes=120)
+    applications.approve_card_application(row=application, by=world.colleague, now=much_later)
+    assert get_balance(card.account) == 0
+    assert compute_expired_minutes(card.account, much_later) == 0
     assert not list_findings()

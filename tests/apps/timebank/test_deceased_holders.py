@@ -39,9 +39,9 @@ class Town:
         claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
         self.card = Holder.objects.select_related("person").get(person=world.li)
         self.phone = sign_in_by_card(world.li)
-        self.late = create_confirmed_help(world, 1, 60)  # given before he died, not approved yet
-        self.ahead = create_planned_help(world, 1, 24 * 8)
-        self.slip = create_planned_help(world, 1, 24 * 6)
+        self.late = create_confirmed_help(world, hours=1, start=60)  # given before he died, not approved yet
+        self.ahead = create_planned_help(world, hours=1, start=24 * 8)  # after the desk hears of his death
+        self.slip = create_planned_help(world, hours=1, start=24 * 6)  # after his death, before the desk hears
         clock[0] = later(days=7)  # the desk hears of it two days later
         response = self.desk.post(
             reverse("people:left", args=[world.li.uuid]), {"on": f"{DIED:%Y-%m-%d}", "based_on": ""}
@@ -84,20 +84,22 @@ def test_deceased_holders_card_cannot_be_used(town: Town) -> None:
     for action in ("donate", "redeem", "gift", "grant"):
         extra_fields = {"to": wang.name, "relation": "spouse"} if action == "gift" else {}
         address = reverse("timebank:use_desk", args=[town.world.li.uuid, action])
-        assert "卡不能继续使用" in _post_refused_form(town.desk, address, extra_fields), action
+        desk_page = _post_refused_form(town.desk, address, extra_fields)
+        assert "卡不能继续使用" in desk_page, action
+
         extra_fields = {"to": str(town.card.account), "relation": "spouse"} if action == "gift" else {}
-        assert "卡不能继续使用" in _post_refused_form(
-            town.phone, reverse("timebank:use", args=[action]), extra_fields
-        ), action
+        phone_page = _post_refused_form(town.phone, reverse("timebank:use", args=[action]), extra_fields)
+        assert "卡不能继续使用" in phone_page, action
 
-    request_fields = {"side": "ask", "service": "visit"}
-
-    assert "已不在此居住" in _post_refused_form(town.phone, reverse("timebank:mine"), request_fields)
+    request_page = _post_refused_form(town.phone, reverse("timebank:mine"), {"side": "ask", "service": "visit"})
+    assert "已不在此居住" in request_page
 
     page = town.desk.get(reverse("timebank:account", args=[town.world.li.uuid])).content.decode()
     assert "代持卡人办理" not in page
     assert "卡不能继续使用" in town.phone.get(reverse("timebank:mine")).content.decode()
-    assert (Posting.objects.count(), Application.objects.count(), town.balance()) == (posting_count, 0, 120)
+    assert Posting.objects.count() == posting_count
+    assert Application.objects.count() == 0
+    assert town.balance() == 120
 
 
 def test_deceased_holder_cannot_receive_hours_or_be_scheduled(town: Town) -> None:
@@ -122,7 +124,8 @@ def test_a_slip_of_a_day_after_his_death_does_not_count(town: Town) -> None:
 
     times = {"day": f"{planned_from:%Y-%m-%d}", "starts": "12:00", "ends": "13:00", "do": "given", "signed": "yes"}
     url = reverse("timebank:help", args=[town.slip.uuid])
-    assert "已不在此居住，此后的服务不能登记" in _post_refused_form(town.desk, url, times)
+    page = _post_refused_form(town.desk, url, times)
+    assert "已不在此居住，此后的服务不能登记" in page
 
     states = [Help.objects.get(pk=help_session.pk).state for help_session in (town.late, town.slip, town.ahead)]
     assert states == ["confirmed", "planned", "dropped"], "what was still ahead is dropped"
@@ -136,8 +139,10 @@ def test_what_he_earned_is_credited_and_goes_to_his_family(town: Town) -> None:
     assert world.li.name in town.desk.get(reverse("timebank:find"), {"view": "to_close"}).content.decode()
 
     close_url = reverse("timebank:use_desk", args=[world.li.uuid, "close"])
-    assert town.desk.post(close_url, {"key": "c", "to": world.wang.name, "relation": "spouse"}).status_code == 302
+    close_response = town.desk.post(close_url, {"key": "c", "to": world.wang.name, "relation": "spouse"})
+    assert close_response.status_code == 302
 
+    # The card cannot be closed while his last help waits for approval.
     application_url = reverse("timebank:application", args=[Application.objects.get().uuid])
     colleague = signed_in("gh-colleague", "worker", world.gh)
     early_response = colleague.post(application_url, {"do": "agree"})
@@ -147,18 +152,24 @@ def test_what_he_earned_is_credited_and_goes_to_his_family(town: Town) -> None:
 
     claims.approve_help(row=town.late, by=create_third_worker(world), now=DIED)
     assert town.balance() == 180
-    assert colleague.post(application_url, {"do": "agree"}).status_code == 302
 
-    heir_account = Account.objects.get(pk=Holder.objects.get(person=world.wang).account)
-    assert (town.balance(), heir_account.posted, Account.objects.get(pk=ledger_store.POOL).posted) == (0, 180, 0)
+    response = colleague.post(application_url, {"do": "agree"})
+    assert response.status_code == 302
+
+    heir_card = Holder.objects.get(person=world.wang)
+    assert town.balance() == 0
+    assert Account.objects.get(pk=heir_card.account).posted == 180
+    assert Account.objects.get(pk=ledger_store.POOL).posted == 0
     assert world.li.name not in town.desk.get(reverse("timebank:find"), {"view": "to_close"}).content.decode()
 
-    page = town.desk.get(reverse("timebank:account", args=[world.li.uuid]))
+    # The closed card cannot be opened again.
+    account_url = reverse("timebank:account", args=[world.li.uuid])
+    page = town.desk.get(account_url)
     assert "已注销" in page.content.decode()
     assert "恢复使用" not in page.content.decode()
-    assert "卡不能继续使用" in _post_refused_form(
-        town.desk, reverse("timebank:account", args=[world.li.uuid]), {"do": "thaw"}
-    )
+
+    thaw_page = _post_refused_form(town.desk, account_url, {"do": "thaw"})
+    assert "卡不能继续使用" in thaw_page
     assert not list_findings()
 
 
@@ -193,4 +204,5 @@ def test_heir_who_has_left_gets_nothing(town: Town) -> None:
 
     claims.approve_help(row=town.late, by=create_third_worker(town.world), now=DIED)
 
-    assert account_closure.close_time_bank_card(row=town.card, by=town.world.worker, now=DIED) == (0, 180)
+    heir_and_pool_minutes = account_closure.close_time_bank_card(row=town.card, by=town.world.worker, now=DIED)
+    assert heir_and_pool_minutes == (0, 180)

@@ -25,8 +25,9 @@ def test_helpers_are_thanked_by_name_only_if_they_agreed() -> None:
     assert read_news_text(world.street.path) == ""
 
     claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(hours=30))
-    assert "共2小时" in read_news_text(world.street.path) or "新增2小时" in read_news_text(world.street.path)
-    assert "李志强" not in read_news_text(world.street.path)
+    text = read_news_text(world.street.path)
+    assert "共2小时" in text or "新增2小时" in text
+    assert "李志强" not in text
 
     record_consent(person=world.li, purpose=Purpose.NEWS, wording="可以写到我", by=world.worker, now=later(hours=31))
     assert "感谢李志强，" in read_news_text(world.street.path)

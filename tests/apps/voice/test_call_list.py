@@ -37,14 +37,20 @@ def caller(town: Town) -> Client:
 
 
 def list_calls(caller: Client) -> list[tuple[str, int | None]]:
+    """Return the list of calls in its order: each voice's number and its tries, None if there were none."""
     return [(voice.thread.number, voice.tries) for voice in caller.get("/desk/calls/").context["page"]]
 
 
-def post_call_attempt(caller: Client, number: str, outcome: str = "later", hours: int = 0, key: str = "") -> int:
-    again_at = f"{timezone.localtime() + timedelta(hours=hours):%Y-%m-%dT%H:%M}" if hours else ""
-    return caller.post(
-        f"/desk/judge/{number}/", {"rung": outcome, "rung-again_at": again_at, "rung-key": key}
-    ).status_code
+def post_call_attempt(
+    caller: Client, number: str, outcome: str = "later", retry_in_hours: int = 0, key: str = ""
+) -> int:
+    """Record an attempt to call, and return the response's status."""
+    again_at = ""
+    if retry_in_hours:
+        again_at = f"{timezone.localtime() + timedelta(hours=retry_in_hours):%Y-%m-%dT%H:%M}"
+
+    response = caller.post(f"/desk/judge/{number}/", {"rung": outcome, "rung-again_at": again_at, "rung-key": key})
+    return response.status_code
 
 
 def test_phone_number_is_shown_with_the_questions(town: Town, caller: Client) -> None:
@@ -53,24 +59,29 @@ def test_phone_number_is_shown_with_the_questions(town: Town, caller: Client) ->
 
 
 def test_tries_are_counted_once_and_order_the_list(town: Town, caller: Client, time_machine) -> None:
-    assert [post_call_attempt(caller, town.first, key="a" * 32) for _press in range(2)] == [302, 302]
+    for _press in range(2):
+        status = post_call_attempt(caller, town.first, key="a" * 32)
+        assert status == 302
     assert list_calls(caller) == [(town.second, None), (town.first, 1)]
 
     post_call_attempt(caller, town.second, "declined")
     assert list_calls(caller) == [(town.first, 1), (town.second, 1)]
 
-    post_call_attempt(caller, town.second, hours=2)  # the speaker agreed to a later call after all
+    post_call_attempt(caller, town.second, retry_in_hours=2)  # the speaker agreed to a later call after all
     assert list_calls(caller) == [(town.first, 1), (town.second, 2)]
 
     time_machine.move_to((timezone.now() + timedelta(hours=3)).timestamp())
-    assert list_calls(signed_in("callback", "callback", town.world.street)) == [(town.second, 2), (town.first, 1)]
+    later_caller = signed_in("callback", "callback", town.world.street)
+    assert list_calls(later_caller) == [(town.second, 2), (town.first, 1)]
     assert not Evaluation.objects.exists()
 
 
 def test_callback_outside_the_assessment_period_is_refused(town: Town, caller: Client) -> None:
-    assert (
-        post_call_attempt(caller, town.first, hours=-2) == post_call_attempt(caller, town.first, hours=24 * 60) == 422
-    )
+    status_in_the_past = post_call_attempt(caller, town.first, retry_in_hours=-2)
+    status_after_the_period = post_call_attempt(caller, town.first, retry_in_hours=24 * 60)
+
+    assert status_in_the_past == 422
+    assert status_after_the_period == 422
     assert list_calls(caller) == [(town.first, None), (town.second, None)]
 
 
@@ -82,7 +93,9 @@ def test_attempts_are_counted_per_round(town: Town, caller: Client) -> None:
 
 def test_calling_in_turn_opens_the_next_number_and_lists_each_outcome(town: Town, caller: Client) -> None:
     assert caller.get("/desk/calls/").context["first"].thread.number == town.first
-    assert 'name="back" value="next"' in caller.post(f"/desk/phone/{town.first}/", {"back": "next"}).text
+
+    phone_page = caller.post(f"/desk/phone/{town.first}/", {"back": "next"})
+    assert 'name="back" value="next"' in phone_page.text
 
     next_page = caller.post(f"/desk/judge/{town.first}/", {"rung": "later", "back": "next"}, follow=True)
     assert next_page.redirect_chain == [(f"/desk/phone/{town.second}/", 307)]
@@ -91,13 +104,11 @@ def test_calling_in_turn_opens_the_next_number_and_lists_each_outcome(town: Town
     answers = {"solved": "yes", "heard": "yes", "satisfied": "4", "how": "phone", "comment": "亮堂多了", "back": "next"}
     list_page = caller.post(f"/desk/judge/{town.second}/", answers, follow=True)
     assert list_page.redirect_chain == [("/desk/calls/", 302)]
-    assert (
-        list_page.text.index("未接通</small>")
-        < list_page.text.index("今日已回访")
-        < list_page.text.index("· 满意 ·")
-        < list_page.text.index("亮堂多了")
-    )
-    assert "亮堂多了" not in signed_in("gh-worker", "worker", town.world.gh).get("/desk/calls/").text
+    text = list_page.text
+    assert text.index("未接通</small>") < text.index("今日已回访") < text.index("· 满意 ·") < text.index("亮堂多了")
+
+    worker = signed_in("gh-worker", "worker", town.world.gh)
+    assert "亮堂多了" not in worker.get("/desk/calls/").text
 
 
 def test_a_call_for_a_unit_waits_on_today_and_has_the_number_beside_its_form() -> None:

@@ -28,12 +28,14 @@ def read_hidden_fields(page: str) -> dict[str, str]:
 
 
 def submit_form(client: Client, url: str, **typed: object) -> str:
-    response = client.post(url, read_hidden_fields(client.get(url).text) | typed, follow=True)
+    """Open a form and send it with what was typed; return the page that follows."""
+    hidden_fields = read_hidden_fields(client.get(url).text)
+    response = client.post(url, hidden_fields | typed, follow=True)
     assert response.status_code == 200, re.findall(r'class="errorlist.*?</ul>', response.text)
     return response.text
 
 
-def test_a_worker_finds_the_urgency_under_one_entry(world: World) -> None:
+def test_a_worker_corrects_the_urgency_from_the_matters_page(world: World) -> None:
     url = f"/desk/matter/{open_matter(world)}/"
     worker = sign_in_worker(world)
     assert f'href="{url}?do=correct"' in worker.get(url).text
@@ -75,7 +77,9 @@ def test_a_stale_form_keeps_its_text_and_is_refused(world: World) -> None:
 
     response = colleague.post(url, stale_fields | {"how": "replace", "text": "周五", "reason": "也看错了"})
     assert response.status_code in {409, 422}
-    assert all(text in response.text for text in ("已被他人修改", "周五", "当前内容：周四"))
+    assert "已被他人修改" in response.text
+    assert "周五" in response.text
+    assert "当前内容：周四" in response.text
 
 
 def test_an_answer_that_both_corrected_shows_both_and_is_not_taken_back_unseen(world: World) -> None:
@@ -85,15 +89,20 @@ def test_an_answer_that_both_corrected_shows_both_and_is_not_taken_back_unseen(w
     stale_page = Page(sign_in_worker(world, "gh-colleague"), url)
     submit_form(sign_in_worker(world), url, how="replace", text="周四", reason="看错了")
 
-    assert "改为“周四”，您填写的是“周五”" in stale_page.send(text="周五", reason="也看错了").text
-    assert "当前内容：周四" in stale_page.send(how="back", reason="不该答复").text
+    replace_response = stale_page.send(text="周五", reason="也看错了")
+    assert "改为“周四”，您填写的是“周五”" in replace_response.text
+
+    take_back_response = stale_page.send(how="back", reason="不该答复")
+    assert "当前内容：周四" in take_back_response.text
     assert Voice.objects.get().state == "answered"
 
 
 def test_the_former_phone_is_shown_to_staff_and_the_look_is_logged(world: World) -> None:
     url = f"/desk/voice/{record_report(world)}/?do=correct&part=phone"
     worker = sign_in_worker(world)
-    assert "更正前：138****0001" in submit_form(worker, url, phone="13800000002", reason="听错了")
+
+    page = submit_form(worker, url, phone="13800000002", reason="听错了")
+    assert "更正前：138****0001" in page
 
     looks = Look.objects.count()
     assert "历史号码：13800000001" in worker.get(url).text
@@ -123,8 +132,10 @@ def test_photo_removed_by_the_resident_is_served_only_to_staff(world: World, res
     url = f"/slip/{Voice.objects.get().thread.number}/"
     photo_uuid = Attachment.objects.get().uuid
     assert f"{url}photos/" in resident.get(url).text
-    assert str(photo_uuid) not in submit_form(resident, f"{url}photos/", remove=str(photo_uuid))
 
+    page = submit_form(resident, f"{url}photos/", remove=str(photo_uuid))
+
+    assert str(photo_uuid) not in page
     assert resident.get(f"/say/photo/{photo_uuid}/").status_code == 404
     assert sign_in_worker(world).get(f"/say/photo/{photo_uuid}/").status_code == 200
 

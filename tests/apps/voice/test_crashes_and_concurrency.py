@@ -39,10 +39,10 @@ def check_killed_writers(times: int, home: Path) -> None:
     acknowledged_numbers: list[str] = []
     with start_nursery("apps.voice.test_crashes_and_concurrency", "write", home) as cradle:
         for index in range(times):
-            output_lines = cradle.killed_after("", 1 + index % 3, pause=0.0017 * (index % 23))
-            acknowledged_numbers += [
-                number for number in output_lines if NUMBER.fullmatch(number)
-            ]  # the last may be cut off
+            # Vary how far the writer gets, so that the kills fall on different steps of a write.
+            output_lines = cradle.killed_after("", lines=1 + index % 3, pause=0.0017 * (index % 23))
+            # The last line may be cut off.
+            acknowledged_numbers += [number for number in output_lines if NUMBER.fullmatch(number)]
 
     connection.close()
 
@@ -90,7 +90,8 @@ def test_concurrent_voices_are_all_recorded_and_repeated_presses_count_once(crow
 
     assert failures == []
     numbers = set(Voice.objects.values_list("thread__number", flat=True))
-    assert Voice.objects.count() == len(numbers) == 41
+    assert Voice.objects.count() == 41
+    assert len(numbers) == 41
     assert Entry.objects.filter(verb="heard").count() == 41
     assert list(checks.run_integrity_checks()) == []
 

@@ -66,5 +66,5 @@ def test_kind_of_danger_is_detected(text: str, kind: str | None) -> None:
     assert detect_danger(text) == kind
 
 
-def test_danger_at_the_end_of_a_long_message_about_a_lecture() -> None:
+def test_danger_is_detected_at_the_end_of_a_long_message_about_a_lecture() -> None:
     assert detect_danger("去年的消防讲座很好，希望再办。" * 300 + "楼道里有煤气味") == "gas"

@@ -31,7 +31,8 @@ def test_diary_entry_from_a_phone_refuses_long_text_and_accepts_emoji(
 
     assert response.status_code == status
     assert [entry.text for entry in DiaryEntry.objects.all()] == [text] * stored_count
-    assert status == 200 or "20000" in response.json()["error"]  # the draft stays on the phone, with this sentence
+    if status != 200:
+        assert "20000" in response.json()["error"]  # the draft stays on the phone, with this sentence
 
 
 @pytest.mark.parametrize(("text", "status", "stored_count"), [(LONG, 422, 0), (SMILES, 302, 1)])
@@ -39,11 +40,12 @@ def test_survey_comment_refuses_long_text_and_accepts_emoji(
     world: World, text: str, status: int, stored_count: int
 ) -> None:
     surveys.create_households(4)
-    survey = surveys.open_street_survey(world, 4)
+    survey = surveys.open_street_survey(world, total=4)
     Survey.objects.update(closes_on=timezone.localdate() + timedelta(days=3))
     fields = {"code": surveys.list_invitation_codes(survey)[0], "age": "2", "q1": "1", "q7": text}
     page = Client().post(f"/survey/{survey.thread.number}/answer/", fields)
 
     assert page.status_code == status
     assert [comment.text for comment in SurveyWords.objects.all()] == [text] * stored_count
-    assert status == 302 or text in page.content.decode(), "what was typed is kept"
+    if status != 302:
+        assert text in page.content.decode(), "what was typed is kept"
