@@ -87,7 +87,7 @@ class LargePrint:
     """
 
     template: ClassVar[str] = "large_print"
-    room: ClassVar[int] = 16
+    room: ClassVar[int] = 16  # the longest unbroken run that fits a line, in full-width characters
 
     title: str
     blocks: Sequence[Block]
@@ -145,7 +145,7 @@ def _validate_large_print_block(block: Block) -> None:
         case Heading(text):
             document.validate_text("小标题", text)
         case Paragraph(text):
-            document.validate_text("正文", text, 20_000, needed=False)
+            document.validate_text("正文", text, most=20_000, needed=False)
         case Question(text, hint, options, lines):
             document.validate_text("问题", text)
             document.validate_text("提示", hint, needed=False)
@@ -155,8 +155,8 @@ def _validate_large_print_block(block: Block) -> None:
                 raise BadSheet("行数", "最多 10 行")
         case Steps(steps):
             for step in steps:
-                document.validate_text("步骤", step.text, 400)
-                document.validate_text("步骤时间", step.when, 60, needed=False)
+                document.validate_text("步骤", step.text, most=400)
+                document.validate_text("步骤时间", step.when, most=60, needed=False)
                 document.validate_choice("步骤状态", step.state, ("done", "now", "next", "line"))
         case _:
             raise BadSheet("正文", "只能由小标题、段落、问题和步骤组成")

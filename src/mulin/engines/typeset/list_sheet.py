@@ -12,7 +12,7 @@ from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, join_lines_with_spaces, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
-PRINTABLE_MM = {False: 174, True: 261}  # portrait, landscape
+PRINTABLE_MM = {False: 174, True: 261}  # the page's usable width, by whether it is landscape
 NUMBER_MM = 12
 EM_MM = 3.7  # the table's text size, 10.5 pt
 CELL_INSET_MM = 4
@@ -40,13 +40,13 @@ def validate_table_columns_and_rows(columns: Sequence[Column], rows: Sequence[Se
         raise BadSheet("列", "要有 1 到 12 列")
 
     for column in columns:
-        document.validate_text("列名", column.title, 40)
+        document.validate_text("列名", column.title, most=40)
         document.validate_choice("列的对齐", column.align, ("left", "center", "right"))
         if not 1 <= column.share <= 100:
             raise BadSheet("列宽", "须为 1 至 100 份")
 
     for row in rows:
-        document.validate_text_list("行", row, 2_000)
+        document.validate_text_list("行", row, most=2_000)
         if len(row) != len(columns):
             raise BadSheet("行", f"要有 {len(columns)} 格，现在有 {len(row)} 格")
 
@@ -83,7 +83,7 @@ class ListSheet:
     """
 
     template: ClassVar[str] = "list_sheet"
-    room: ClassVar[int] = 24
+    room: ClassVar[int] = 24  # the longest unbroken run that fits a line, in full-width characters
 
     title: str
     community: str
@@ -105,7 +105,7 @@ class ListSheet:
         document.validate_text("标题", self.title)
         document.validate_text("社区", self.community)
         document.validate_phone(self.phone)
-        document.validate_text_list("说明", self.intro, 1_000, at_most=20)
+        document.validate_text_list("说明", self.intro, most=1_000, at_most=20)  # 20 lines of 1,000 characters
 
         total_rows = [self.total] if self.total else []
         validate_table_columns_and_rows(self.columns, [*self.rows, *total_rows])
@@ -116,8 +116,8 @@ class ListSheet:
         if self.link:
             document.validate_url_for_qr_code(self.link)
 
-        document.validate_text("扫码", self.scan, 60, needed=False)
-        document.validate_text("序号", self.number_head, 4, needed=False)
+        document.validate_text("扫码", self.scan, most=60, needed=False)
+        document.validate_text("序号", self.number_head, most=4, needed=False)
         if not 6 <= self.row_mm <= 60:
             raise BadSheet("行高", "要在 6 到 60 毫米之间")
 

@@ -39,6 +39,9 @@ APPEARANCE_COST: Final = 6
 TIGHT_HEADING_COST: Final = 15  # a heading without air above it
 LEAD_PRIORITY: Final = 10
 MAX_PHOTO_ROWS: Final = 16  # rows of a photo that does not lead the paper
+_CAPTION_PADDING: Final = 9  # points
+_MAX_EMPTY_LINES_PER_COLUMN: Final = 3
+_LONG_COLUMN_ROWS: Final = 34  # every row beyond these is penalised
 
 
 @dataclass(frozen=True, eq=False)
@@ -46,8 +49,8 @@ class StoryPart:
     """A story, or one part of a long story, with its text broken into lines."""
 
     story: Story
-    part: int
-    runs: tuple[LineBlock, ...]
+    part: int  # 0 for a whole story or its beginning, then 1, 2, ... for its continuations
+    runs: tuple[LineBlock, ...]  # the text
     photo: tuple[int, int] | None  # pixels
     follows: str = ""  # the line that names the page of the previous part
     table: Table | None = None
@@ -63,26 +66,37 @@ class StoryPart:
         return sum(block.kind == "head" for block in self.runs)
 
 
+class _PhotoSize(NamedTuple):
+    """A width that a photo or table may take, and the range of heights that it can have at that width."""
+
+    columns: int
+    min_rows: int
+    max_rows: int
+
+
+_NO_PHOTO: Final = _PhotoSize(columns=0, min_rows=0, max_rows=0)
+
+
 class CellSketch(NamedTuple):
-    """The layout of a story's page area before text is added; `spare` lines go above headings or stay empty."""
+    """The layout of a story's page area before text is added. Sketches sort by cost."""
 
     cost: int
-    air: int
-    across: int
-    rows: int
-    filler: int
-    spare: int
+    air: int  # extra rows given to the headline: 0 or 1
+    photo_columns: int
+    photo_rows: int
+    filler_rows: int
+    spare_lines: int  # they go above headings or stay empty
 
 
 class CellPlan(NamedTuple):
     """The layout of one story in its area of a newspaper page: photo size, filler rows and placed text."""
 
     cost: int
-    air: int
+    air: int  # extra rows given to the headline: 0 or 1
     photo_columns: int
     photo_rows: int
-    filler: int
-    white: int
+    filler: int  # rows of filler text below the story
+    white: int  # lines left empty
     text: tuple[PlacedBlock, ...]
 
 
@@ -123,7 +137,11 @@ def _count_headline_sizes_to_skip(story_part: StoryPart, columns: int) -> int:
 
 
 class CellLayouts:
-    """The cached layouts of every story of an issue at every width."""
+    """The cached layouts of every story of an issue at every width.
+
+    An `index` is a story part's position in `items`. A row runs across all of a cell's columns, and a line is one row
+    of one column. `rows` is the height of the tallest page, and `fillers` says whether there are filler texts to use.
+    """
 
     def __init__(
         self,
@@ -198,87 +216,102 @@ class CellLayouts:
             plans = {}
             for height in range(headline_rows + GAP + LEAST_TEXT, self.rows + GAP + 1):
                 body_rows = height - GAP - headline_rows
-                sketches = []
-                # `air` is an optional extra row for the headline.
-                for air, photo_size in product((0, 1), photo_sizes):
-                    sketch = self._allocate_rows_below_headline(
-                        self.items[index], columns, body_rows - air, air, photo_size
-                    )
-                    if sketch:
-                        sketches.append(sketch)
-
-                # Take the cheapest sketch into which the text really fits.
-                for sketch in sorted(sketches):
-                    plan = self._flow_text_into_balanced_columns(self.items[index], columns, body_rows, sketch)
-                    if plan:
-                        plans[height] = plan
-                        break
+                plan = self._find_cheapest_plan(self.items[index], columns, body_rows, photo_sizes)
+                if plan:
+                    plans[height] = plan
 
             self._plans[index, columns] = plans
 
         return self._plans[index, columns]
 
-    def _list_photo_sizes(self, index: int, columns: int) -> list[tuple[int, int, int]]:
-        """Return each possible size of a story's photo or table as (columns, fewest rows, most rows)."""
+    def _find_cheapest_plan(
+        self, story_part: StoryPart, columns: int, body_rows: int, photo_sizes: Sequence[_PhotoSize]
+    ) -> CellPlan | None:
+        """Sketch each way to use the rows below a headline, and return the cheapest into which the text really fits."""
+        sketches = []
+        # `air` is an optional extra row for the headline.
+        for air, photo_size in product((0, 1), photo_sizes):
+            sketch = self._allocate_rows_below_headline(story_part, columns, body_rows - air, air, photo_size)
+            if sketch:
+                sketches.append(sketch)
+
+        for sketch in sorted(sketches):
+            plan = self._flow_text_into_balanced_columns(story_part, columns, body_rows, sketch)
+            if plan:
+                return plan
+        return None
+
+    def _list_photo_sizes(self, index: int, columns: int) -> list[_PhotoSize]:
+        """Return each possible size of a story's photo, or of the table that takes a photo's place."""
         if self.items[index].table:
-            tables = [(span, self.get_wrapped_table(index, span)) for span in {max(1, columns - 1), columns}]
-            return [(span, *table.get_row_range(self.grid.pitch)) for span, table in tables if table]
+            spans = {max(1, columns - 1), columns}  # with one column of text beside it, or across the whole story
+            tables = [(span, self.get_wrapped_table(index, span)) for span in spans]
+            return [_PhotoSize(span, *table.get_row_range(self.grid.pitch)) for span, table in tables if table]
 
         photo = self.items[index].photo
         if photo is None:
-            return [(0, 0, 0)]
+            return [_NO_PHOTO]
 
-        sizes = []
         priority = self.items[index].story.priority
-        pixel_width, pixel_height = photo
         # The lead's photo should be visible from across the street.
         min_span = 2 if priority == LEAD_PRIORITY and columns > 2 else 1
         widest_photo = 2 if priority < 8 else COLUMNS
         max_span = min(columns, widest_photo)
+
+        pixel_width, pixel_height = photo
+        min_crop, max_crop = CROP
+        sizes = []
         for span in range(min_span, max_span + 1):
             photo_height = self.grid.get_span_width(span) * pixel_height / pixel_width
-            caption_height = len(self.get_caption_lines(index, span)) * CAPTION + 9
-            min_rows, max_rows = ((photo_height * crop + caption_height) / self.grid.pitch for crop in CROP)
-            if math.ceil(min_rows) <= math.floor(max_rows):
-                sizes.append((span, math.ceil(min_rows), math.floor(max_rows)))
+            caption_height = len(self.get_caption_lines(index, span)) * CAPTION + _CAPTION_PADDING
+            min_rows = math.ceil((photo_height * min_crop + caption_height) / self.grid.pitch)
+            max_rows = math.floor((photo_height * max_crop + caption_height) / self.grid.pitch)
+            if min_rows <= max_rows:
+                sizes.append(_PhotoSize(span, min_rows, max_rows))
 
         return sizes
 
     def _allocate_rows_below_headline(
-        self, story_part: StoryPart, columns: int, body_rows: int, air: int, photo_size: tuple[int, int, int]
+        self, story_part: StoryPart, columns: int, body_rows: int, air: int, photo_size: _PhotoSize
     ) -> CellSketch | None:
         """Allocate the rows below a headline: text first, then the tallest possible photo, then a filler."""
         photo_columns, min_photo_rows, max_photo_rows = photo_size
-        spare_lines = columns * body_rows - story_part.lines
         # A table may stand beside its text.
         min_text_rows = 0 if story_part.table and photo_columns < columns else LEAST_TEXT
+        lines_above_headings = story_part.headings  # each heading should have one empty line above it
+        spare_lines = columns * body_rows - story_part.lines
 
         photo_rows = 0
         if photo_columns:
-            free_rows = (spare_lines - story_part.headings) // photo_columns
-            photo_rows = min(max_photo_rows, max(min_photo_rows, free_rows), body_rows - min_text_rows)
+            free_rows = (spare_lines - lines_above_headings) // photo_columns
+            wanted_rows = max(min_photo_rows, free_rows)
+            photo_rows = min(wanted_rows, max_photo_rows, body_rows - min_text_rows)
         spare_lines -= photo_columns * photo_rows
         if spare_lines < 0 or photo_rows < min_photo_rows:
             return None
 
         min_filler_rows, max_filler_rows = FILLER_ROW_RANGE
-        filler_rows = 0
-        if self._fillers and (spare_lines - story_part.headings) // columns >= min_filler_rows:
-            filler_rows = (spare_lines - story_part.headings) // columns
-            spare_lines -= filler_rows * columns
+        empty_rows = (spare_lines - lines_above_headings) // columns
+        has_filler = self._fillers and empty_rows >= min_filler_rows
+        filler_rows = empty_rows if has_filler else 0
+        spare_lines -= filler_rows * columns
 
-        is_too_empty = filler_rows > max_filler_rows or spare_lines > 3 * columns + story_part.headings
+        max_spare_lines = _MAX_EMPTY_LINES_PER_COLUMN * columns + lines_above_headings
+        is_too_empty = filler_rows > max_filler_rows or spare_lines > max_spare_lines
         leaves_too_little_text = body_rows - filler_rows - photo_rows < min_text_rows
         if is_too_empty or leaves_too_little_text:
             return None
 
+        empty_lines = max(0, spare_lines - lines_above_headings)
+        tight_headings = max(0, lines_above_headings - spare_lines)
         cost = (
-            EMPTY_LINE_COST * max(0, spare_lines - story_part.headings)
-            + TIGHT_HEADING_COST * max(0, story_part.headings - spare_lines)
+            EMPTY_LINE_COST * empty_lines
+            + TIGHT_HEADING_COST * tight_headings
             + APPEARANCE_COST * air
             + self._compute_story_shape_penalty(story_part, columns, body_rows - filler_rows, photo_columns)
         )
-        if photo_columns > 1 and story_part.story.priority < 9 and not story_part.table:
+        is_wide_photo_of_lesser_story = photo_columns > 1 and story_part.story.priority < 9 and not story_part.table
+        if is_wide_photo_of_lesser_story:
             cost += 3 * APPEARANCE_COST * max(0, photo_rows - MAX_PHOTO_ROWS)
         if filler_rows:
             cost += FILLER_BOX_COST + FILLER_LINE_COST * filler_rows * columns
@@ -295,16 +328,18 @@ class CellLayouts:
 
         # Try a spare line above as many headings as possible, then above fewer.
         for spaced_headings in range(min(spare_lines, story_part.headings), -1, -1):
+            # The other spare lines shorten the columns one by one, from the last leftwards, and round again.
             balanced_heights = list(column_heights)
-            for line in range(spare_lines - spaced_headings):
-                balanced_heights[-1 - line % columns] -= 1  # from the last column leftwards, and round again
+            for spare_line in range(spare_lines - spaced_headings):
+                column = columns - 1 - spare_line % columns
+                balanced_heights[column] -= 1
 
             for heights in (balanced_heights, column_heights):
                 placed_blocks = flow_into_columns(story_part.runs, heights, spaced_headings)
                 if placed_blocks is not None:
                     empty_lines = self._count_empty_lines(placed_blocks, column_heights)
-                    # The sketch's estimate of the empty lines gives way to their real number.
-                    cost += EMPTY_LINE_COST * (empty_lines - max(0, spare_lines - story_part.headings))
+                    estimated_empty_lines = max(0, spare_lines - story_part.headings)  # as the sketch's cost has it
+                    cost += EMPTY_LINE_COST * (empty_lines - estimated_empty_lines)
                     return CellPlan(
                         cost, air, photo_columns, photo_rows, filler_rows, empty_lines, tuple(placed_blocks)
                     )
@@ -323,10 +358,14 @@ class CellLayouts:
     ) -> int:
         """Return the penalty for a width that ill suits a story's priority or photo, or for extreme column lengths."""
         priority = story_part.story.priority
-        extra_columns = columns - get_preferred_story_width(priority)
-        points_per_missing_column = 30 if priority >= 8 else 5
-        points = 2 * extra_columns if extra_columns > 0 else -extra_columns * points_per_missing_column
-        rows_too_many = max(0, body_rows - 34)
+        preferred_columns = get_preferred_story_width(priority)
+        if columns > preferred_columns:
+            points = 2 * (columns - preferred_columns)
+        else:
+            points_per_missing_column = 30 if priority >= 8 else 5
+            points = points_per_missing_column * (preferred_columns - columns)
+
+        rows_too_many = max(0, body_rows - _LONG_COLUMN_ROWS)
         rows_too_few = max(0, 2 + 2 * columns - body_rows)
         points += rows_too_many + rows_too_few
 

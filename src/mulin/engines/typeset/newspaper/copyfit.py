@@ -20,6 +20,7 @@ OPENING: Final = frozenset("（〔［｛《〈「『【〖“‘")
 MARKS: Final = CLOSING | OPENING
 NEVER_FIRST: Final = CLOSING | frozenset("…—·％‰℃・～,.;:!?)]}%°")
 NEVER_LAST: Final = OPENING | frozenset("([{￥＄$＃#№")
+# A run of Latin, Greek or Cyrillic with digits and ASCII marks ("0571-88001234"), a run of spaces, or one character.
 UNIT: Final = re.compile(r"[!-~\u00a1-\u024f\u0370-\u04ff\u2013]+|\s+|.", re.DOTALL)
 HAN: Final = re.compile(r"[\u3005\u3007\u3040-\u30ff\u3400-\u9fff\uf900-\ufaff\U00020000-\U0003ffff]")
 LETTER: Final = re.compile(r"[0-9A-Za-z#$%&\u00c0-\u024f\u0370-\u04ff]")
@@ -85,13 +86,35 @@ def break_into_lines(text: str, measure: int, indent: int = 2, widths: CharWidth
 
     """
     limit = measure * EM
-    line_groups: list[list[str]] = [[]]
     first_line_indent = _compute_first_line_indent(text, indent)
+    groups = _split_into_unbreakable_text_runs(text, limit, widths)
+    line_groups = _fill_lines_with_groups(groups, limit, first_line_indent, widths)
+
+    last_line = line_groups[-1]
+    ends_in_lone_character = len(line_groups) > 1 and len(last_line) == 1 and HAN.match(last_line[0])
+    if ends_in_lone_character:
+        _avoid_single_character_last_line(line_groups, limit, first_line_indent, widths)
+
+    lines = ["".join(groups_of_line).strip() for groups_of_line in line_groups]
+    for index, line in enumerate(lines[:-1]):
+        line_indent = first_line_indent if index == 0 else 0
+        unused_width = limit - _measure_text_advance_width(line, "", widths) - line_indent
+        if line and unused_width >= RAGGED:
+            lines[index] = line + " "  # marks a line that is too short to justify
+
+    return tuple(lines)
+
+
+def _fill_lines_with_groups(
+    groups: Sequence[str], limit: int, first_line_indent: int, widths: CharWidths
+) -> list[list[str]]:
+    """Put as many unbreakable groups of characters on each line as fit, and return the groups of each line."""
+    line_groups: list[list[str]] = [[]]
     width = first_line_indent
     previous_char = ""
-    for group in _split_into_unbreakable_text_runs(text, limit, widths):
+    for group in groups:
         new_width = width + _measure_text_advance_width(group, previous_char, widths)
-        hanging_width = HALF if group[-1] in CLOSING else 0
+        hanging_width = HALF if group[-1] in CLOSING else 0  # a closing mark's empty half may hang in the margin
         overflows = new_width - hanging_width > limit
         if overflows and line_groups[-1] and not group.isspace():
             line_groups.append([])
@@ -105,23 +128,17 @@ def break_into_lines(text: str, measure: int, indent: int = 2, widths: CharWidth
             width = new_width
             previous_char = group[-1]
 
-    last_line = line_groups[-1]
-    if len(line_groups) > 1 and len(last_line) == 1 and HAN.match(last_line[0]):
-        _avoid_single_character_last_line(line_groups, limit, first_line_indent, widths)
-
-    lines = ["".join(groups).strip() for groups in line_groups]
-    for index, line in enumerate(lines[:-1]):
-        line_indent = first_line_indent if index == 0 else 0
-        if line and limit - _measure_text_advance_width(line, "", widths) - line_indent >= RAGGED:
-            lines[index] = line + " "
-
-    return tuple(lines)
+    return line_groups
 
 
 def _avoid_single_character_last_line(
     line_groups: list[list[str]], limit: int, indent: int, widths: CharWidths
 ) -> None:
-    """Avoid a single character on the last line by moving line ends down until a line can spare one."""
+    """Avoid a single character on the last line by changing `line_groups` in place, if that can be done well.
+
+    Going upwards, each line hands its last group to the line below. The change is kept once a line is still full
+    enough without that group, and given up if a line overflows or is left empty.
+    """
     new_groups = [list(groups) for groups in line_groups]
     for index in reversed(range(len(line_groups) - 1)):
         new_groups[index + 1].insert(0, new_groups[index].pop())
@@ -133,7 +150,8 @@ def _avoid_single_character_last_line(
             return
 
         line_indent = indent if index == 0 else 0
-        if limit - _measure_text_advance_width(line, "", widths) - line_indent <= LOOSEST:
+        unused_width = limit - _measure_text_advance_width(line, "", widths) - line_indent
+        if unused_width <= LOOSEST:
             line_groups[:] = new_groups
             return
 
@@ -205,14 +223,16 @@ def split_text_at_line_limit(
     """
     first_part: list[LineBlock] = []
     rest = list(runs)
-    while rest and len(rest[0].lines) <= most:
-        most -= len(rest[0].lines)
+    lines_free = most
+    while rest and len(rest[0].lines) <= lines_free:
+        lines_free -= len(rest[0].lines)
         first_part.append(rest.pop(0))
 
-    if rest and rest[0].kind == "text" and most > 0:
+    # Only a paragraph may be cut in two.
+    if rest and rest[0].kind == "text" and lines_free > 0:
         block = rest[0]
-        first_part.append(replace(block, lines=block.lines[:most], closes=False))
-        rest[0] = replace(block, lines=block.lines[most:], opens=False)
+        first_part.append(replace(block, lines=block.lines[:lines_free], closes=False))
+        rest[0] = replace(block, lines=block.lines[lines_free:], opens=False)
 
     while rest and first_part and first_part[-1].kind == "head":
         rest.insert(0, first_part.pop())
@@ -252,34 +272,32 @@ def flow_into_columns(runs: Sequence[LineBlock], rooms: Sequence[int], loose: in
     placed_blocks: list[PlacedBlock] = []
     block_index = 0  # the next block to place
     lines_placed = 0  # of that block
+    headings_to_space = loose
     for column, column_height in enumerate(rooms):
         row = 0
         while block_index < len(runs) and row < column_height:
             block = runs[block_index]
             lines_left = len(block.lines) - lines_placed
             if block.kind == "head":
-                air = 1 if loose > 0 and row > 0 else 0  # an empty row above it
+                rows_above = 1 if headings_to_space > 0 and row > 0 else 0
                 # A heading needs at least two lines of text below it.
-                if row + air + lines_left + 2 > column_height:
+                if row + rows_above + lines_left + 2 > column_height:
                     break
-                row = row + air
-                loose = loose - air
+                row += rows_above
+                headings_to_space -= rows_above
 
-            if block.kind == "code" and lines_left > column_height - row:
+            free_rows = column_height - row
+            if block.kind == "code" and lines_left > free_rows:  # a QR code cannot be split
                 break
 
-            if lines_left <= column_height - row:
+            if lines_left <= free_rows:
                 part = replace(block, lines=block.lines[lines_placed:], opens=False) if lines_placed else block
-                block_index = block_index + 1
+                block_index += 1
                 lines_placed = 0
             else:
-                part = replace(
-                    block,
-                    lines=block.lines[lines_placed : lines_placed + column_height - row],
-                    opens=not lines_placed,
-                    closes=False,
-                )
-                lines_placed += column_height - row
+                fitting_lines = block.lines[lines_placed : lines_placed + free_rows]
+                part = replace(block, lines=fitting_lines, opens=not lines_placed, closes=False)
+                lines_placed += free_rows
 
             placed_blocks.append((column, row, part))
             row += len(part.lines)

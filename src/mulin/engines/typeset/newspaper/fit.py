@@ -88,28 +88,25 @@ def fit_stories_to_pages(
     ]
     rows_by_page = [grid.rows - MASTHEAD_ROWS] + [grid.rows - FOLIO_ROWS] * (pages - 1)
 
+    # A long story whose continuation finds no place is dropped whole, and the issue is fitted again without it.
     dropped: list[DroppedStory] = []
+    has_fillers = bool(printable_fillers)
     while True:
         story_parts, pinned_pages, refused_stories = _split_stories_and_pin_pages(stories_with_lines, grid, pins, pages)
         cells = CellLayouts(
-            grid, story_parts, break_costs, headline_widths, fillers=bool(printable_fillers), rows=max(rows_by_page)
+            grid, story_parts, break_costs, headline_widths, fillers=has_fillers, rows=max(rows_by_page)
         )
-        search = PageAssignmentSearch(
-            cells, PageSolver(cells, fillers=bool(printable_fillers)), rows_by_page, pinned_pages
-        )
+        solver = PageSolver(cells, fillers=has_fillers)
+        search = PageAssignmentSearch(cells, solver, rows_by_page, pinned_pages)
         search.run(random.Random(seed), node_budget)  # noqa: S311 - a search, not a secret
         solved_pages = [search.get_solved_page(page) for page in range(pages)]
-        frames = [
-            position_stories_on_page(cells, search.pages, number, page) for number, page in enumerate(solved_pages)
+        frames_by_page = [
+            position_stories_on_page(cells, solver, number, page) for number, page in enumerate(solved_pages)
         ]
+        all_frames = [frame for frames in frames_by_page for frame in frames]
 
-        placed_parts = {(frame.story.key, frame.part) for page in frames for frame in page}
-        # A long story whose continuation found no place is dropped whole, and the issue is fitted again.
-        incomplete_keys = {
-            story_part.story.key
-            for story_part in story_parts
-            if story_part.part and (story_part.story.key, story_part.part) not in placed_parts
-        }
+        unplaced_parts = _find_unplaced_parts(story_parts, all_frames)
+        incomplete_keys = {story_part.story.key for story_part in unplaced_parts.values() if story_part.part > 0}
         if not incomplete_keys:
             break
 
@@ -121,28 +118,37 @@ def fit_stories_to_pages(
             (story, blocks) for story, blocks in stories_with_lines if story.key not in incomplete_keys
         ]
 
+    # The last fitting stands; add the stories that it left out.
     dropped += refused_stories
-    for index, story_part in enumerate(story_parts):
-        story = story_part.story
-        if (story.key, story_part.part) not in placed_parts:
-            reason = _explain_why_story_was_dropped(story, search.estimate_story_area(index))
-            dropped.append(DroppedStory(story.key, reason))
+    for index, story_part in unplaced_parts.items():
+        reason = _explain_why_story_was_dropped(story_part.story, search.estimate_story_area(index))
+        dropped.append(DroppedStory(story_part.story.key, reason))
 
     strips = [find_empty_rows_at_page_bottom(page, grid) for page in solved_pages]
     empty_rows_by_page = [_count_unfilled_rows(strip, printable_fillers) for strip in strips]
-    all_frames = [frame for page in frames for frame in page]
+    empty_lines = sum(empty_rows_by_page) * COLUMNS + sum(frame.white for frame in all_frames)
     return Layout(
         grid=grid,
-        pages=tuple(map(tuple, frames)),
+        pages=tuple(map(tuple, frames_by_page)),
         strips=tuple(strips),
         fillers=printable_fillers,
         dropped=tuple(dropped),
         remarks=tuple(_list_editor_warnings(all_frames, empty_rows_by_page)),
         missing=sanitizer.missing,
-        white=sum(empty_rows_by_page) * COLUMNS + sum(frame.white for frame in all_frames),
+        white=empty_lines,
         room=sum(rows_by_page) * COLUMNS,
-        nodes=search.pages.nodes,
+        nodes=solver.nodes,
     )
+
+
+def _find_unplaced_parts(story_parts: Sequence[StoryPart], frames: Sequence[Frame]) -> dict[int, StoryPart]:
+    """Return the story parts that got no frame on any page, by their index."""
+    placed = {(frame.story.key, frame.part) for frame in frames}
+    return {
+        index: story_part
+        for index, story_part in enumerate(story_parts)
+        if (story_part.story.key, story_part.part) not in placed
+    }
 
 
 def _split_stories_and_pin_pages(
@@ -150,7 +156,7 @@ def _split_stories_and_pin_pages(
 ) -> tuple[list[StoryPart], dict[int, int], list[DroppedStory]]:
     """Return the story parts to lay out, the pages of those pinned to one, and the stories that cannot fit."""
     story_parts: list[StoryPart] = []
-    pinned_pages: dict[int, int] = {}
+    pinned_pages: dict[int, int] = {}  # index in `story_parts` -> page, counted from 0
     refused_stories: list[DroppedStory] = []
     for story, blocks in stories_with_lines:
         first_page = pins.get(story.key, 1) - 1
@@ -159,7 +165,7 @@ def _split_stories_and_pin_pages(
             refused_stories.append(parts)
             continue
 
-        if len(parts) > 1 or story.key in pins:
+        if len(parts) > 1 or story.key in pins:  # the parts of a long story must stand on consecutive pages
             part_pages = [first_page + story_part.part for story_part in parts]
             taken_pages = list(pinned_pages.values())
             if any(taken_pages.count(page) >= MOST_ON_A_PAGE for page in part_pages):
@@ -167,7 +173,7 @@ def _split_stories_and_pin_pages(
                     DroppedStory(story.key, f"第 {first_page + 1} 版指定的稿件太多，一版最多 {MOST_ON_A_PAGE} 篇。")
                 )
                 continue
-            pinned_pages |= {len(story_parts) + offset: page for offset, page in enumerate(part_pages)}
+            pinned_pages.update(enumerate(part_pages, start=len(story_parts)))
 
         story_parts += parts
 

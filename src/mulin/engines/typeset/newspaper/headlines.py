@@ -72,8 +72,8 @@ class HeadlineBreakCosts:
     """
 
     def __init__(self, texts: Iterable[str]) -> None:
-        self._single: Counter[str] = Counter()
-        self._pairs: Counter[str] = Counter()
+        self._single: Counter[str] = Counter()  # how often each character occurs
+        self._pairs: Counter[str] = Counter()  # how often each two characters occur side by side
         for text in texts:
             self._single.update(text)
             self._pairs.update(map("".join, pairwise(text)))
@@ -143,6 +143,8 @@ def break_headline_into_lines(
 ) -> tuple[int, tuple[str, ...]] | None:
     """Break a title into at most `most` lines of `room` thousandths of an em; return None if it cannot fit.
 
+    The result is the cost of the worst break, and the lines.
+
     Examples
     --------
     >>> break_headline_into_lines("路灯修好了，夜里不再怕", 7000, 2, HeadlineBreakCosts([]), CharWidths())
@@ -156,24 +158,26 @@ def break_headline_into_lines(
 
 
 def _find_cheapest_breaks(
-    title: str, room: int, most: int, seams: HeadlineBreakCosts, widths: CharWidths
+    title: str, line_width: int, max_lines: int, seams: HeadlineBreakCosts, widths: CharWidths
 ) -> tuple[int, tuple[str, ...]] | None:
     """Return the cost of the worst break and the lines of the cheapest way to break a title, or None."""
-    gaps = _compute_chinese_latin_spacing(title)
-    offsets = [0, *accumulate(widths[char] + gap for char, gap in zip(title, gaps, strict=False))]
+    space_before = _compute_chinese_latin_spacing(title)
+    # `offsets[n]` is the width of the first n characters.
+    offsets = [0, *accumulate(widths[char] + space for char, space in zip(title, space_before, strict=False))]
     total_width = offsets[-1]
-    least_width = total_width - sum(gaps) - HALF
-    if least_width > room * most:
+    least_width = total_width - sum(space_before) - HALF
+    if least_width > line_width * max_lines:
         return None
 
     def measure_line_width(start: int, end: int) -> int:
+        # No space is set before a line's first character, and a closing mark's empty half hangs in the margin.
         hanging_width = HALF if title[end - 1] in CLOSING else 0
-        return offsets[end] - offsets[start] - gaps[start] - hanging_width
+        return offsets[end] - offsets[start] - space_before[start] - hanging_width
 
     @cache
     def find_best_line_breaks(start: int, lines_left: int) -> tuple[int, int, tuple[str, ...]] | None:
         """Return the total cost, the cost of the worst break and the lines for the title from `start` on."""
-        if measure_line_width(start, len(title)) <= room:
+        if measure_line_width(start, len(title)) <= line_width:
             return 0, 0, (title[start:].strip(),)
 
         if lines_left <= 1:
@@ -181,7 +185,7 @@ def _find_cheapest_breaks(
 
         best = None
         for end in range(start + 1, len(title)):
-            if measure_line_width(start, end) > room:
+            if measure_line_width(start, end) > line_width:
                 break
             rest = find_best_line_breaks(end, lines_left - 1)
             if rest is None:
@@ -189,14 +193,15 @@ def _find_cheapest_breaks(
 
             rest_cost, rest_worst_break, rest_lines = rest
             break_cost = seams.compute_break_cost(title, end)
-            unevenness = abs(measure_line_width(start, end) - total_width // most) // _UNEVENNESS_PER_COST
+            even_width = total_width // max_lines
+            unevenness = abs(measure_line_width(start, end) - even_width) // _UNEVENNESS_PER_COST
             lines = (title[start:end].strip(), *rest_lines)
             candidate = (rest_cost + break_cost + unevenness, max(break_cost, rest_worst_break), lines)
             best = candidate if best is None else min(best, candidate)
 
         return best
 
-    best_breaks = find_best_line_breaks(0, most)
+    best_breaks = find_best_line_breaks(0, max_lines)
     if best_breaks is None:
         return None
     _total_cost, worst_break_cost, best_lines = best_breaks
@@ -249,9 +254,11 @@ def lay_out_headline(
 
     options = []
     for size, max_lines in attempts:
-        breaks = break_headline_into_lines(story.title, int(width * EM / size), max_lines, seams, widths)
+        line_width = int(width * EM / size)  # in thousandths of an em at this size
+        breaks = break_headline_into_lines(story.title, line_width, max_lines, seams, widths)
         if breaks:
-            options.append(_HeadlineOption(size, *breaks))
+            break_cost, lines = breaks
+            options.append(_HeadlineOption(size, break_cost, lines))
 
     # Prefer smaller print to line breaks other than the writer's.
     typed_lines = split_title_lines(story.title)

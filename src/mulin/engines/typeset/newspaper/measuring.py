@@ -129,6 +129,7 @@ def break_story_into_lines(story: Story, measure: int, plain: CharWidths, bold: 
         line_blocks.pop()
 
     if story.link:
+        # The lines reserve the QR code's four rows.
         line_blocks.append(LineBlock("code", ("扫码打开", story.number, "", "")))
 
     return tuple(line_blocks)
@@ -137,18 +138,21 @@ def break_story_into_lines(story: Story, measure: int, plain: CharWidths, bold: 
 def split_long_story(
     story: Story, runs: tuple[LineBlock, ...], grid: Grid, page: int, pages: int
 ) -> list[StoryPart] | DroppedStory:
-    """Split a story that is too long for one page over consecutive pages, or return why it must be dropped."""
+    """Split a story that is too long for one page over consecutive pages, or return why it must be dropped.
+
+    `runs` is its text. It starts on `page`, counted from 0, of an issue of `pages` pages.
+    """
     photo = story.photo.size() if story.photo else None
     total_lines = sum(len(block.lines) for block in runs)
     page_lines = grid.rows * COLUMNS
     max_part_lines = int(page_lines * MAX_PART_SHARE)
     if total_lines <= max_part_lines:
-        return [StoryPart(story, 0, runs, photo, table=story.table)]
+        return [StoryPart(story, part=0, runs=runs, photo=photo, table=story.table)]
 
     first_part_lines = int(page_lines * FIRST_PART_SHARE)
     continuations = math.ceil((total_lines - first_part_lines) / max_part_lines)
-    if not story.must or page + continuations >= pages:
-        reason = "又不是必登稿" if not story.must else f"从第 {page + 1} 版起接排也放不下"
+    if not story.must or page + continuations >= pages:  # only a story that must appear is continued
+        reason = f"从第 {page + 1} 版起接排也放不下" if story.must else "又不是必登稿"
         return DroppedStory(
             story.key, f"正文有 {total_lines} 行，一版里一篇最多排 {max_part_lines} 行，{reason}。请删短，或分几期登。"
         )

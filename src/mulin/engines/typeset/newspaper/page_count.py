@@ -60,6 +60,7 @@ def fit_to_fewest_pages(
     if not page_counts:
         page_counts = list(choices[-1:])  # none is enough, so try the most
 
+    # First find the fewest pages that hold nearly all stories, then the largest print that loses no more of them.
     layouts = []
     for pages in page_counts:
         layouts.append(try_newspaper_layout(pages, A3.measure))
