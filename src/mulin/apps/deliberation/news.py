@@ -93,7 +93,7 @@ def _write_meeting_story_opening(page: MeetingPage, day_text: str, kind: str) ->
     location = meeting.room or meeting.place.name
 
     notice = ensure_full_stop(meeting.notice)
-    unit_count = sum(power.came for power in page.powers)
+    unit_count = sum(official.came for official in page.powers)
     units_clause = f"，{format_chinese_count(unit_count)}家相关单位到会" if unit_count else ""
     if not notice:
         return f"{day_text}，{kind}在{location}召开，{attendee_count}人参加{units_clause}。"
@@ -132,7 +132,7 @@ def _describe_agenda_item(number: str, topic: AgendaItemSummary) -> Iterator[str
     for vote in topic.votes:
         yield f"会议表决了以下动议：“{ensure_full_stop(vote.text)}”{ensure_full_stop(vote.words)}"
 
-    if topic.became:
+    if topic.became:  # the item's result
         result = ensure_full_stop(topic.became).removeprefix("定了：")
         yield choose_wording(
             f"{number}{topic.order}",
@@ -141,7 +141,7 @@ def _describe_agenda_item(number: str, topic: AgendaItemSummary) -> Iterator[str
             f"会议结果：{result}",
         )
 
-    if topic.owed:
+    if topic.owed:  # the duties that the item assigned
         duties_text = "；".join(
             f"{progress.duty.owner.name}，{format_chinese_date(progress.duty.due_on)}前，{progress.duty.what.rstrip('。')}"
             for progress in topic.owed

@@ -94,6 +94,14 @@ _SEAT_COLUMNS = ("seat", "mover", "seconder")
 _SEALED_TEXT_COLUMNS = ("gist", "text")
 
 
+def _replace_vote_counts(row: Motion, motion: state.Motion) -> None:
+    row.counts.all().delete()
+    counts = motion.vote.counts if motion.vote else ()
+    Count.objects.bulk_create(
+        Count(motion=row, **vote_counts.build_vote_count_column_values(count)) for count in counts
+    )
+
+
 def save_meeting_room_rows(
     meeting: Meeting, before: Room, after: Room, loaded_rows: Mapping[str, Model]
 ) -> dict[str, Model]:
@@ -103,28 +111,25 @@ def save_meeting_room_rows(
     """
     saved_rows = {}
     for part, model, build_columns in PARTS:
-        old_values = getattr(before, part)
-        for uuid, new_value in getattr(after, part).items():
-            if old_values.get(uuid) == new_value:
+        old_states = getattr(before, part)
+        for uuid, new_state in getattr(after, part).items():
+            if old_states.get(uuid) == new_state:
                 continue
 
-            values = {
+            columns = {
                 column: _resolve_uuid_to_row(meeting, model, column, value, loaded_rows)
-                for column, value in build_columns(new_value).items()
+                for column, value in build_columns(new_state).items()
             }
-            if uuid in old_values:
-                row, _created = model.objects.update_or_create(uuid=UUID(uuid), defaults={"meeting": meeting, **values})
+            if uuid in old_states:
+                defaults = {"meeting": meeting, **columns}
+                row, _created = model.objects.update_or_create(uuid=UUID(uuid), defaults=defaults)
             else:
-                row = model.objects.create(uuid=UUID(uuid), meeting=meeting, **values)
+                row = model.objects.create(uuid=UUID(uuid), meeting=meeting, **columns)
 
             saved_rows[uuid] = row
             # A reopened motion has no vote, only earlier ones, and its old counts must go too.
-            if isinstance(new_value, state.Motion) and (new_value.vote or new_value.earlier):
-                row.counts.all().delete()
-                counts = new_value.vote.counts if new_value.vote else ()
-                Count.objects.bulk_create(
-                    Count(motion=row, **vote_counts.build_vote_count_column_values(count)) for count in counts
-                )
+            if isinstance(new_state, state.Motion) and (new_state.vote or new_state.earlier):
+                _replace_vote_counts(row, new_state)
 
     return saved_rows
 
@@ -137,7 +142,7 @@ def _resolve_uuid_to_row(
         return Attendance.objects.filter(meeting=meeting, uuid=UUID(value)).first() if value else None
     if column == "amends":
         return Motion.objects.filter(uuid=UUID(value)).first() if value else None
-    if column in _SEALED_TEXT_COLUMNS and model is not Motion:
+    if column in _SEALED_TEXT_COLUMNS and model is not Motion:  # a motion's text is stored in its own row
         if not value:
             return None
         return loaded_rows.get(value) or Sealed.objects.filter(uuid=UUID(value)).first()
@@ -171,9 +176,14 @@ def list_meeting_room_mismatches(meeting: Meeting, room: Room, rows_by_meeting: 
                 if _convert_column_to_state_value(column, getattr(rows[uuid], column)) != value:
                     yield f"{_PART_LABELS[part]}（{column}）"
 
+    if _do_vote_counts_differ(room, rows_by_meeting[Count, meeting.pk]):
+        yield "票数"
+
+
+def _do_vote_counts_differ(room: Room, count_rows: list[Count]) -> bool:
     stored_counts = {
         (str(row.motion.uuid), row.channel): (row.issued, row.yes, row.no, row.abstain, row.invalid)
-        for row in rows_by_meeting[Count, meeting.pk]
+        for row in count_rows
     }
     expected_counts = {}
     for uuid, motion in room.motions.items():
@@ -181,8 +191,7 @@ def list_meeting_room_mismatches(meeting: Meeting, room: Room, rows_by_meeting: 
             for count in motion.vote.counts:
                 expected_counts[uuid, count.channel] = (count.issued, count.yes, count.no, count.abstain, count.invalid)
 
-    if stored_counts != expected_counts:
-        yield "票数"
+    return stored_counts != expected_counts
 
 
 def _convert_column_to_state_value(column: str, value: Any) -> Any:

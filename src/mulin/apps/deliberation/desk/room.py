@@ -107,12 +107,14 @@ def _render_meeting_room_page(
     refused_input = refused_input or {}
     room = build_meeting_room_page(meeting, viewer, now, item=item)
 
+    # A delegates' meeting links to the elections on its agenda; an item's `about` is the number of its thread.
     agenda_numbers = []
     if meeting.procedure.startswith("delegates@"):
         agenda_numbers = [agenda_item.about for agenda_item in room.state.items.values() if agenda_item.about]
 
     is_before_or_open = room.phase in {"before", "open"}
-    ticked_options = room.now.ticked if room.now else None
+    current_item = room.now
+    ticked_options = current_item.ticked if current_item else None
     context = {
         "room": room,
         "elections": Thread.objects.filter(kind="election", number__in=agenda_numbers).values_list("number", flat=True),
@@ -129,7 +131,7 @@ def _render_meeting_room_page(
         "ballots": _list_ballot_fields(refused_input.get("count", {})),
         "units": list_units_for_place(meeting.place_path) if is_before_or_open else (),
         "owner": viewer.ref.removeprefix("login:"),
-        "on": request.GET.get("on", ""),
+        "on": request.GET.get("on", ""),  # the section of the page that gets the focus
     }
     status = INVALID_FORM_STATUS if refused_input else 200
     return render(request, "deliberation/room.html", context, status=status)
@@ -181,14 +183,16 @@ def _run_meeting_room_form_handler(
         form = form_class(request.POST, request.FILES)
 
     if not form.is_valid():
-        merged = {"rest": read_merged_values(form)} if action_name == "options" else {}
-        return {"error": _join_form_errors(form), **merged}
+        if action_name == "options":
+            return {"error": _join_form_errors(form), "rest": read_merged_values(form)}
+        return {"error": _join_form_errors(form)}
 
     now = timezone.now()
     data = form.cleaned_data
     try:
         at = _get_action_time(meeting, data["at"], now)
-        return handler(RoomSubmission(meeting, data, viewer, now, at, data["act"] or uuid4()))
+        submission = RoomSubmission(meeting, data, by=viewer, now=now, at=at, act=data["act"] or uuid4())
+        return handler(submission)
     except AlreadyThere as duplicate:
         # Two recorders signed in the same person. The device is told the existing seat, and uses it from now on.
         if _is_json_request(request):
@@ -200,6 +204,14 @@ def _run_meeting_room_form_handler(
 
 def _is_json_request(request: Request) -> bool:
     return request.headers.get("Accept") == "application/json"
+
+
+def _build_return_query(action_name: str, item: int) -> str:
+    """Return the query and fragment that lead back to the section of the page in which work goes on."""
+    if not item:
+        return "?on=come#come"  # signing in
+    section = "slips" if action_name in {"options", "slips", "slip"} else "say"  # option ballots, or speeches
+    return f"?item={item}&on={section}#{section}"
 
 
 @declare_page_access(verb="meeting.call", get=False, post=True)
@@ -221,11 +233,11 @@ def submit_meeting_room_action(request: Request, number: str, what: str) -> Http
     item = _parse_agenda_item_number(request.POST.get("item"))
     if isinstance(result, RoomActionResult):
         messages.success(request, result.message)
-        section = "slips" if what in {"options", "slips", "slip"} else "say"
-        query = f"?item={item}&on={section}#{section}" if item else "?on=come#come"
-        return redirect(reverse("deliberation:room", args=[number]) + query)
+        return redirect(reverse("deliberation:room", args=[number]) + _build_return_query(what, item))
 
-    refused_input = {**request.POST.dict(), **result.get("rest", {}), **result}
+    # The form is shown again as it was typed, except for the values that the refusal replaces, and with its error.
+    replaced_values = result.get("rest", {})
+    refused_input = {**request.POST.dict(), **replaced_values, **result}
     form_name = _get_submitted_form_name(request, what)
     return _render_meeting_room_page(request, meeting, viewer, item, {form_name: refused_input})
 
@@ -234,7 +246,8 @@ def _get_submitted_form_name(request: Request, action_name: str) -> str:
     """Return the name of the form that sent an action, since some forms have several buttons."""
     if action_name == "move" and request.POST.get("motion"):
         return "reword"
-    return {"back": "went", "chair": "went", "withdraw": "reword"}.get(action_name, action_name)
+    form_by_button = {"back": "went", "chair": "went", "withdraw": "reword"}
+    return form_by_button.get(action_name, action_name)
 
 
 @declare_page_access(everybody=True)

@@ -28,6 +28,8 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.records.qr_reading import read_qr_codes
 from mulin.core.refusals import Refusal
 
+# When a sign-in is unclear the form asks, and sends the answer as `pick`: for example "listed:<uuid>",
+# "adult:<uuid>+" or "name".
 NAME = "name"  # not a registered resident: signed in under the typed name
 # Answers to the question about a resident who may have no vote.
 ADULT = "adult"
@@ -143,6 +145,18 @@ def _build_same_name_attendee_question(refusal: Namesake, key: str) -> Choices:
     return Choices(str(refusal), [(key + ANOTHER, refusal.seat.name, _("不是同一人，签到"))])
 
 
+def _build_voting_right_question(refusal: NoVote | AgeUnclear, person: Person, *, previous_pick: str) -> Choices:
+    """Offer to sign in a resident as a guest or, if only the age is unclear, as an adult with a vote."""
+    notes_by_answer = {}
+    if isinstance(refusal, AgeUnclear):
+        notes_by_answer[ADULT] = _("生日已过，有表决权")
+    notes_by_answer[GUEST] = _("列席")
+
+    suffix = ANOTHER if previous_pick.endswith(ANOTHER) else ""  # keep the answer to the question about a namesake
+    choices = [(f"{answer}:{person.uuid}{suffix}", person.name, note) for answer, note in notes_by_answer.items()]
+    return Choices(str(refusal), choices)
+
+
 def handle_sign_in(submission: RoomSubmission) -> RoomActionResult:
     """Sign an attendee in to a meeting; somebody already present keeps one record, whose id the device is told."""
     typed = submission.data["who"]
@@ -159,14 +173,7 @@ def handle_sign_in(submission: RoomSubmission) -> RoomActionResult:
     except (NoVote, AgeUnclear) as refusal:
         if match.person is None or match.listed is not None:
             raise
-
-        answers = {ADULT: _("生日已过，有表决权")} if isinstance(refusal, AgeUnclear) else {}
-        answers[GUEST] = _("列席")
-        suffix = ANOTHER if submission.data["pick"].endswith(ANOTHER) else ""
-        choices = [
-            (f"{answer}:{match.person.uuid}{suffix}", match.person.name, note) for answer, note in answers.items()
-        ]
-        raise Choices(str(refusal), choices) from refusal
+        raise _build_voting_right_question(refusal, match.person, previous_pick=submission.data["pick"]) from refusal
 
 
 def handle_card_sign_in(submission: RoomSubmission) -> RoomActionResult:
@@ -214,25 +221,35 @@ def handle_proxy_sign_in(submission: RoomSubmission) -> RoomActionResult:
     )
 
 
-def handle_sign_in_sheet(submission: RoomSubmission) -> RoomActionResult:
-    """Sign in everybody on a paper sheet; unreadable lines stay in the form, each with a reason.
-
-    Each line is an act whose uuid derives from its text, so resending a sheet signs nobody in twice.
-    """
+def _record_sign_in_sheet_lines(submission: RoomSubmission) -> list[tuple[str, Attendance | Refusal]]:
+    """Sign in the lines that can be resolved; return every line as typed, with its attendance or its refusal."""
     start = timezone.localtime(submission.state.starts_at or submission.now)
     resolved_lines = [
         (line.typed, _resolve_sign_in_sheet_line(submission, line, start))
         for line in sign_in_sheet.parse_sign_in_sheet(submission.data["sheet"])
     ]
-    lines = [resolved_line for _typed, resolved_line in resolved_lines if isinstance(resolved_line, SignInLine)]
-    seats = iter(
-        actions.record_sign_in_sheet(number=submission.number, lines=lines, by=submission.by, now=submission.now)
+    valid_lines = [resolved_line for _typed, resolved_line in resolved_lines if isinstance(resolved_line, SignInLine)]
+    valid_line_outcomes = iter(
+        actions.record_sign_in_sheet(number=submission.number, lines=valid_lines, by=submission.by, now=submission.now)
     )
 
+    outcomes: list[tuple[str, Attendance | Refusal]] = []
+    for typed, resolved_line in resolved_lines:
+        if isinstance(resolved_line, SignInLine):
+            outcomes.append((typed, next(valid_line_outcomes)))
+        else:
+            outcomes.append((typed, resolved_line))
+    return outcomes
+
+
+def handle_sign_in_sheet(submission: RoomSubmission) -> RoomActionResult:
+    """Sign in everybody on a paper sheet; unreadable lines stay in the form, each with a reason.
+
+    Each line is an act whose uuid derives from its text, so resending a sheet signs nobody in twice.
+    """
     signed_in_count = 0
     failures = []
-    for typed, resolved_line in resolved_lines:
-        outcome = next(seats) if isinstance(resolved_line, SignInLine) else resolved_line
+    for typed, outcome in _record_sign_in_sheet_lines(submission):
         # A namesake may be somebody else, so that line stays in the form.
         is_repeated = isinstance(outcome, AlreadyThere) and not isinstance(outcome, Namesake)
         if isinstance(outcome, Attendance):

@@ -168,7 +168,8 @@ def _load_visible_texts(record: MeetingRecord, viewer: Viewer) -> dict[str, str]
 
     These are speeches, opinions, and the invitees' replies, which are public.
     """
-    is_visible = Q(uuid__in=[guest.words for guest in record.meeting_state.invited.values() if guest.words])
+    reply_uuids = [invitation.words for invitation in record.meeting_state.invited.values() if invitation.words]
+    is_visible = Q(uuid__in=reply_uuids)
     if record.room_state.speeches:
         speeches = Speech.objects.filter(meeting=record.meeting, gist__isnull=False)
         is_visible |= Q(pk__in=gate.filter_visible(speeches, viewer, "read").values("gist"))
@@ -257,35 +258,36 @@ def _count_attendees_by_capacity(meeting_state: rules.MeetingState) -> list[tupl
     return [(str(label), counts[code]) for code, label in Capacity.choices if counts[code]]
 
 
-def _is_seat_of_guest(seat: rules.Seat, guest: rules.InvitationState, unit_by_office: Mapping[str, str]) -> bool:
+def _is_seat_of_guest(seat: rules.Seat, invitation: rules.InvitationState, unit_by_office: Mapping[str, str]) -> bool:
     """Return whether a seat answers an invitation; any office holder of an invited unit counts for that unit."""
-    if guest.office and seat.office == guest.office:
+    if invitation.office and seat.office == invitation.office:
         return True
-    if not guest.unit:
+    if not invitation.unit:
         return False
     seat_unit = seat.unit or unit_by_office.get(seat.office)
-    return seat_unit == guest.unit
+    return seat_unit == invitation.unit
 
 
 def _list_official_attendees(meeting_state: rules.MeetingState, texts: Mapping[str, str]) -> list[OfficialAttendee]:
     """Return the invited offices and units, followed by those that attended uninvited."""
-    guests = list(meeting_state.invited.values())
+    invitations = list(meeting_state.invited.values())
     seats = [seat for seat in meeting_state.sitting_seats.values() if seat.office or seat.unit]
-    names, unit_by_office = _load_office_and_unit_names([*guests, *seats])
+    names, unit_by_office = _load_office_and_unit_names([*invitations, *seats])
 
     officials = []
-    invited_indexes = set()
-    for guest in guests:
-        seat_indexes = {index for index, seat in enumerate(seats) if _is_seat_of_guest(seat, guest, unit_by_office)}
-        invited_indexes |= seat_indexes
-        answer = str(Answer(guest.answer).label) if guest.answer else ""
-        name = names.get(guest.office or guest.unit, "")
-        officials.append(
-            OfficialAttendee(name, asked=True, came=bool(seat_indexes), answer=answer, words=texts.get(guest.words, ""))
-        )
+    invited_seat_indexes = set()
+    for invitation in invitations:
+        seat_indexes = {
+            index for index, seat in enumerate(seats) if _is_seat_of_guest(seat, invitation, unit_by_office)
+        }
+        invited_seat_indexes |= seat_indexes
+        answer = str(Answer(invitation.answer).label) if invitation.answer else ""
+        name = names.get(invitation.office or invitation.unit, "")
+        reply = texts.get(invitation.words, "")
+        officials.append(OfficialAttendee(name, asked=True, came=bool(seat_indexes), answer=answer, words=reply))
 
     for index, seat in enumerate(seats):
-        if index not in invited_indexes:
+        if index not in invited_seat_indexes:
             name = names.get(seat.office or seat.unit, "")
             officials.append(OfficialAttendee(name, asked=False, came=True))
     return officials
@@ -336,12 +338,14 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
     texts = _load_visible_texts(record, viewer)
     appraised_uuids = {appraisal.duty for appraisal in room_state.appraisals.values()}
 
+    # The duties that this meeting assigned, and those of any meeting that it appraised.
     duties: list[Duty] = []
     if room_state.motions or appraised_uuids:
         duties = list_duties_with_appraisals(Q(resolution__meeting=meeting) | Q(uuid__in=appraised_uuids))
 
-    numbers = {item.about for item in meeting_state.items.values()} | {duty.number for duty in duties}
-    threads = {} if alone else get_visible_threads_by_number(numbers, viewer)
+    # The register numbers of the threads that the agenda items and the duties are about.
+    subject_numbers = {item.about for item in meeting_state.items.values()} | {duty.number for duty in duties}
+    threads = {} if alone else get_visible_threads_by_number(subject_numbers, viewer)
     files = {} if alone else _load_public_attachments(meeting, meeting_state)
 
     topics = []
@@ -369,7 +373,7 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
             )
         )
 
-    linked_numbers = [*numbers, *(remark.number for remark in room_state.remarks.values())]
+    linked_numbers = [*subject_numbers, *(remark.number for remark in room_state.remarks.values())]
     return MeetingPage(
         meeting=meeting,
         state=meeting_state,
