@@ -97,6 +97,7 @@ def _compute_preparation_deadline(state: rules.MeetingState) -> date | None:
         notice_days = 0 if state.urgent else procedure.notice_days
         deadlines.append(to_local_date(state.starts_at) - timedelta(days=notice_days))
 
+    # An item added after the notice was posted cannot be voted on anyway.
     unsent_items = [item for item in state.items.values() if item.material_at is None and not item.unannounced]
     is_vote_affected = procedure.majority is not None and any(
         item.purpose not in ("inform", "hear") for item in unsent_items

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import uuid
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
@@ -70,35 +69,49 @@ def _is_on_meeting_roll(person: Person, meeting: Meeting, unsaved_lines: Sequenc
     return any(line.person_id == person.pk for line in unsaved_lines) or meeting.roll.filter(person=person).exists()
 
 
+class _RollTracker:
+    """Who is on a roll so far, as a resident or by a typed name alone."""
+
+    def __init__(self) -> None:
+        self.people: set[Person] = set()
+        self.name_keys: set[str] = set()
+        self.name_only_keys: set[str] = set()  # names without a resident behind them
+
+    def add(self, person: Person | None, name_key: str) -> bool:
+        """Note one line, and return whether it stands for somebody new."""
+        if person:
+            is_new = person not in self.people and name_key not in self.name_only_keys
+            self.people.add(person)
+            self.name_only_keys.discard(name_key)  # the typed line is this person's; a namesake gets another line
+        else:
+            is_new = name_key not in self.name_keys
+            if is_new:
+                self.name_only_keys.add(name_key)
+        self.name_keys.add(name_key)
+        return is_new
+
+
 def _exclude_people_already_on_roll(
     meeting: Meeting, lines: Sequence[NewRollLine], by: Viewer
 ) -> Iterator[NewRollLine]:
     """Yield the people who are not on the meeting's roll yet, either as residents or by a typed name."""
 
-    def resolve_person(line: NewRollLine | Listed) -> Person | None:
-        with suppress(Refusal):  # in doubt it stays a name
-            return line.person or find_resident_by_typed_name(line.name, meeting, by)
-        return None
+    def identify_line(line: NewRollLine | Listed) -> tuple[Person | None, str]:
+        try:
+            person = line.person or find_resident_by_typed_name(line.name, meeting, by)
+        except Refusal:
+            person = None  # in doubt it stays a name
+        return person, build_name_key(_get_roll_display_name(line.name, person))
 
-    listed_people: set[Person] = set()
-    name_keys: set[str] = set()
-    name_only_keys: set[str] = set()  # names without a resident behind them
-    old_and_new_lines: list[NewRollLine | Listed] = [*meeting.roll.select_related("person"), *lines]
+    roll = _RollTracker()
+    for stored_line in meeting.roll.select_related("person"):
+        person, name_key = identify_line(stored_line)
+        roll.add(person, name_key)
 
-    for line in old_and_new_lines:
-        person = resolve_person(line)
-        name_key = build_name_key(_get_roll_display_name(line.name, person))
-        if person:
-            is_listed = person in listed_people or name_key in name_only_keys
-            listed_people.add(person)
-            name_only_keys.discard(name_key)  # the typed line is this person's; a namesake gets another line
-        else:
-            is_listed = name_key in name_keys
-            if not is_listed:
-                name_only_keys.add(name_key)
-        name_keys.add(name_key)
-
-        if isinstance(line, NewRollLine) and not is_listed:
+    for line in lines:
+        person, name_key = identify_line(line)
+        is_new = roll.add(person, name_key)
+        if is_new:
             yield replace(line, person=person)
 
 
@@ -209,7 +222,8 @@ def answer_invitation(
         meeting = locked.meeting
         is_over = False
         if meeting.starts_at and meeting.state == Meeting.State.NOTICED:
-            is_over = meeting.starts_at + timedelta(hours=meeting.hours) <= now
+            ends_at = meeting.starts_at + timedelta(hours=meeting.hours)
+            is_over = ends_at <= now
 
         # Whoever manages the meeting may still write down an answer that was given earlier.
         if is_over and not by.can("meeting.call", path):
@@ -236,7 +250,7 @@ def enlist_branch_members(*, number: str, by: Viewer, now: datetime) -> list[Lis
     with meeting_transaction(number, by=by, now=now) as locked:
         state = locked.state
         branch = locked.meeting.convenor
-        locked.is_unchanged = True
+        locked.is_unchanged = True  # only read here; `add_to_meeting_roll` writes in a transaction of its own
 
     # The branch's committee proposes; all other meetings of party members are of the whole branch.
     is_for_members = (

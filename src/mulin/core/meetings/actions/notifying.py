@@ -49,13 +49,7 @@ def notify_meeting_changes(
         # Pending calls would announce a date that no longer holds.
         delivery_records.expire_pending_notifications(_list_meeting_date_notifications(number).filter(kind=""), now)
 
-    removed_line_uuids = before.roll.keys() - after.roll.keys()
-    removed_numbers = [
-        bare_names.encode_name_only_recipient_number(UUID(line_uuid)) for line_uuid in removed_line_uuids
-    ]
-    if removed_numbers:
-        notices = Notification.objects.filter(number__in=removed_numbers).exclude(text__startswith=RETRACTION_PREFIX)
-        delivery_records.expire_pending_notifications(notices, now)
+    _expire_notices_to_removed_names(before.roll.keys() - after.roll.keys(), now)
 
     if after.phase is MeetingPhase.NOTICED and _has_announcement_changed(before, after):
         _notify_meeting_time_and_room(meeting, before, after, now)
@@ -69,6 +63,16 @@ def notify_meeting_changes(
     for order, item in after.items.items():
         if order in before.items and item.disposition != before.items[order].disposition:
             _notify_agenda_item_result(meeting, after, order, now)
+
+
+def _expire_notices_to_removed_names(removed_line_uuids: set[str], now: datetime) -> None:
+    """Expire the pending notices, other than retractions, to people who were on the roll by name only."""
+    recipient_numbers = [
+        bare_names.encode_name_only_recipient_number(UUID(line_uuid)) for line_uuid in removed_line_uuids
+    ]
+    if recipient_numbers:
+        notices = Notification.objects.filter(number__in=recipient_numbers).exclude(text__startswith=RETRACTION_PREFIX)
+        delivery_records.expire_pending_notifications(notices, now)
 
 
 def _notify_agenda_item_result(meeting: Meeting, state: rules.MeetingState, order: int, now: datetime) -> None:
@@ -116,7 +120,7 @@ def _retract_needless_meeting_notices(
     dropped_drafts = [recipient.draft for recipient in former_recipients if recipient.key not in remaining_keys]
 
     dropped_people = [draft.person for draft in dropped_drafts if draft.person]
-    dropped_numbers = [draft.number for draft in dropped_drafts]
+    dropped_numbers = [draft.number for draft in dropped_drafts]  # identifies a recipient who is not a resident
     notices = _list_meeting_date_notifications(meeting.thread.number).filter(
         Q(person__in=dropped_people) | Q(number__in=dropped_numbers)
     )
@@ -131,7 +135,10 @@ def _format_please_tell_prefix(name: str) -> str:
 
 
 def _drop_outdated_roll_removal_notices(rows: Sequence[Notification], _now: datetime) -> dict[int, None]:
-    """Drop the "removed from the roll" notices of people who were put back or are listed under another record."""
+    """Drop the "removed from the roll" notices of people who were put back or are listed under another record.
+
+    As a `reword` hook, it drops a notice by mapping its primary key to None.
+    """
     lines = Listed.objects.filter(meeting__thread__number__in={notice.about for notice in rows})
     roll_rows = list(lines.values_list("meeting__thread__number", "person", "name"))
     listed_people = {(number, person_id) for number, person_id, _name in roll_rows if person_id}
@@ -139,8 +146,11 @@ def _drop_outdated_roll_removal_notices(rows: Sequence[Notification], _now: date
 
     dropped_ids: list[int] = []
     for notice in rows:
+        # A person known only by name is recognised by the "please tell <name>" before the quoted title.
         opening, _quote, _title_onwards = notice.text.partition("“")
-        if (notice.about, notice.person_id) in listed_people or (notice.about, opening) in listed_openings:
+        is_listed_as_resident = (notice.about, notice.person_id) in listed_people
+        is_listed_by_name = (notice.about, opening) in listed_openings
+        if is_listed_as_resident or is_listed_by_name:
             dropped_ids.append(notice.pk)
     return dict.fromkeys(dropped_ids)
 
@@ -207,6 +217,7 @@ def _announce_schedule_change(
         number, MEETING_WORDING, shorten_title(title), reverse("deliberation:meeting", args=[number])
     )
     notices = [DateChangeNotice(recipient.draft, subject, change, recipient.app) for recipient in recipients]
+    # A change of an earlier date also corrects the pending messages of people who are no longer concerned.
     bystanders = [(subject, change)] if change.before else []
     appointments.announce_date_changes(notices, now=now, bystanders=bystanders)
 
@@ -231,7 +242,8 @@ def _notify_meeting_time_and_room(
         Follow.objects.filter(thread=meeting.thread).update(comes=False)
 
     reason = "" if new_slot.starts > now else "该会议已召开"
-    _announce_schedule_change(meeting, after.title, recipients, DateChange("sitting", old_slot, new_slot, reason), now)
+    change = DateChange(key="sitting", before=old_slot, after=new_slot, why=reason)
+    _announce_schedule_change(meeting, after.title, recipients, change, now)
 
 
 def _drop_already_notified(
@@ -247,6 +259,7 @@ def _drop_already_notified(
         about=meeting.thread.number,
     )
     notices = notices.exclude(outcome=Notification.Outcome.LAPSED).order_by("pk")
+    # By `Recipient.key`; a later notice replaces an earlier one.
     last_texts = {
         person_id or recipient_number: text
         for person_id, recipient_number, text in notices.values_list("person", "number", "text")
@@ -267,7 +280,7 @@ def _withdraw_meeting_notices(
     old_slot = _get_meeting_time_slot(before)
     is_newly_cancelled = after.phase is MeetingPhase.CANCELLED and before.phase is MeetingPhase.NOTICED
     if is_newly_cancelled and old_slot and old_slot.starts > now:
-        change = DateChange("sitting", old_slot, None, format_for_quoting(after.summary))
+        change = DateChange(key="sitting", before=old_slot, after=None, why=format_for_quoting(after.summary))
         recipients = audience.list_meeting_date_recipients(meeting, after)
         _announce_schedule_change(meeting, after.title, recipients, change, now)
         return
@@ -283,7 +296,7 @@ def _withdraw_meeting_notices(
         text = "因到会人数不足改期，时间确定后另行通知您。"
         short_message = ShortMessage("人数不足，会议改期，另行通知", title=title, note="")
     else:
-        return
+        return  # the meeting has begun or is over, which needs no message
 
     recipients = audience.list_meeting_date_recipients(meeting, after)
     details = MessageDetails(short=short_message)

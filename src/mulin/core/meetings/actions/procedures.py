@@ -82,12 +82,13 @@ def create_procedure_version(
     with transaction.atomic():
         versions = ProcedureVersion.objects.filter(code=code)
         last_version = versions.select_for_update().order_by("-starts_on").first()
-        known_versions = list_rule_versions(code)
+        known_versions = list_rule_versions(code)  # newest first
         if not known_versions:
             raise Http404
 
         newest_rules = known_versions[0]
         replaced_versions = versions.filter(starts_on__gte=starts_on)
+        # In the form in which `Meeting.procedure` names the version that it follows.
         replaced_keys = [f"{code}@{version.starts_on}" for version in replaced_versions]
         if Meeting.objects.filter(procedure__in=replaced_keys).exists():
             raise Refusal(
@@ -105,6 +106,7 @@ def create_procedure_version(
         new_rules = replace(newest_rules, starts_on=starts_on, sources=sources, **changed_figures)
 
         replaced_versions.delete()
+        # Earlier versions that would still run on that day now end the day before.
         versions.exclude(ends_on__lt=starts_on).update(ends_on=starts_on - timedelta(days=1))
         columns = {
             "order": last_version.order if last_version else 0,
@@ -125,6 +127,12 @@ def _require_valid_local_override(street_rules: Procedure, place: Place, figures
     counts_in_person = law_sets_quorum and not street_rules.by_area
     if counts_in_person and figures.get("proxies", 0) > street_rules.proxies:
         raise Refusal(_("此类会议按到场人数计算法定人数，社区不能自行增设委托参会。"))
+
+
+def _read_override_sources_in_force(override: LocalFigures | None, local_rules: Any) -> dict[str, str]:
+    """Return the source of each figure of a community's override, leaving out those that no longer hold."""
+    sources = json.loads(override.sources) if override else {}
+    return {name: source for name, source in sources.items() if local_rules.source(name) == source}
 
 
 def override_procedure_locally(
@@ -156,14 +164,10 @@ def override_procedure_locally(
         overrides = LocalFigures.objects.filter(place=place, code=code)
         last_override = overrides.order_by("starts_on").last()
         # The community's figures are those of its last row that still hold, and the changed ones.
-        earlier_sources = json.loads(last_override.sources) if last_override else {}
-        sources = {
-            name: earlier_source
-            for name, earlier_source in earlier_sources.items()
-            if local_rules.source(name) == earlier_source
-        }
+        sources = _read_override_sources_in_force(last_override, local_rules)
         sources |= dict.fromkeys(changed_figures, source)
 
+        # Only those that differ from the sub-district's are stored.
         new_figures = replace(local_rules, **changed_figures).facts()
         street_figures = street_rules.facts()
         local_figures = {name: new_figures[name] for name in sources if new_figures[name] != street_figures[name]}

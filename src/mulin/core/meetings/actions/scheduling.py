@@ -298,6 +298,7 @@ def call_meeting(
 
         locked.apply_entry("called", payload)
 
+        # Booking the room sets `facility` and `hours` on the meeting, which are saved below.
         old_booking = meeting.convenor_id, meeting.facility_id, meeting.hours
         rooms.book_meeting_room(meeting, payload["room"], starts_at, hours=hours, now=now)
         eligibility.sync_ex_officio_roll(locked)

@@ -62,7 +62,10 @@ def require_attendance_row(seat: Attendance | None) -> Attendance:
 
 
 class SignInBatch:
-    """A batch of meeting sign-ins, with the voter roll lines and attendance rows that could match them."""
+    """A batch of meeting sign-ins, with the voter roll lines and attendance rows that could match them.
+
+    A "seat" is an attendance row. `seats` holds the stored ones that may match, then the new ones, which `save` stores.
+    """
 
     def __init__(self, locked: MeetingTransaction, comers: Sequence[SignInLine]) -> None:
         self.locked = locked
@@ -80,6 +83,7 @@ class SignInBatch:
             matches_arrival = Q(uuid__in=line_uuids) | Q(person__in=people) | Q(name__in=names)
             self.roll = list(locked.meeting.roll.filter(matches_arrival).select_related("person").order_by("pk"))
 
+        # An arrival may have signed in before under the record or the name of their roll line.
         people |= {line.person for line in self.roll if line.person}
         names |= {person.name for person in people} | {line.name for line in self.roll}
         self.seats = self._load_matching_attendance_rows(people, offices, names) if locked.state.seats else []
@@ -109,41 +113,30 @@ class SignInBatch:
         Attendance.objects.bulk_create([seat for seat in self.seats if seat.pk is None])
 
     def assign_seat(self, arrival: SignInLine, *, again: bool, proxy: uuid.UUID | None = None) -> Attendance:
-        """Return an arriving person's attendance row: a new one, one they left, or on a replay the same as before."""
+        """Return an arriving person's attendance row: a new one, one they left, or on a replay the same as before.
+
+        `again` marks a replay. `proxy` is the seat of the attendee who stands in for this person.
+        """
         locked = self.locked
         office = arrival.office
         unit = arrival.unit
         came_at = arrival.at or self.locked.writer.now
 
         line = self._find_roll_line(arrival)
-        person = arrival.person
-        if not person and office:
-            person = office.person
-        if not person and line:
-            person = line.person
-
+        person = _get_arrival_person(arrival, line)
         display_name = clean_place_name(_get_arrival_name(arrival, person, line), _LONGEST_NAME)
         capacity = _get_arrival_capacity(arrival, line)
-        comes_as_office_holder = capacity == Capacity.OFFICE
-        has_office = office is not None
-        if capacity not in Capacity.values or comes_as_office_holder != has_office:
-            raise Refusal(_("请选择参会身份；任职人员请选择职务。"))
-        if office is not None and not _is_in_office_at_time(office, came_at):
-            raise Refusal(_("%(name)s 在会议当天不担任该职务。") % {"name": display_name})
+        _require_valid_capacity(capacity, office, display_name, came_at)
 
         line = line or eligibility.find_office_holder_roll_line(locked, office, self.roll)
         earlier_seat = self._find_earlier_sign_in(arrival, person, line, display_name)
         if again:
-            if earlier_seat:
-                return earlier_seat
-            seats_with_name = (seat for seat in reversed(self.seats) if seat.name == display_name)
-            return require_attendance_row(next(seats_with_name, None))
-
+            return earlier_seat or require_attendance_row(self._find_last_seat_with_name(display_name))
         if earlier_seat is not None:
             return self._readmit_attendee(earlier_seat, display_name, came_at)
+
         if not arrival.another:
             self._refuse_same_name_sign_in(person, line, display_name)
-
         eligibility.require_voting_eligibility(locked, person, capacity, of_age=arrival.of_age or line is not None)
         if proxy:
             eligibility.require_proxy_from_household(locked, person, proxy, display_name)
@@ -176,6 +169,9 @@ class SignInBatch:
         """Apply one attendance event to an attendee whose attendance row may not be stored yet."""
         state = self.locked.apply_entry(verb, {"seat": str(seat.uuid), **payload})
         seat.left_at = state.seats[str(seat.uuid)].left_at
+
+    def _find_last_seat_with_name(self, name: str) -> Attendance | None:
+        return next((seat for seat in reversed(self.seats) if seat.name == name), None)
 
     def _find_roll_line(self, arrival: SignInLine) -> Listed | None:
         """Find an arriving person's line on the meeting's roll of entitled people."""
@@ -231,7 +227,8 @@ class SignInBatch:
         state = self.locked.state
 
         def is_same_attendee(seat: Attendance) -> bool:
-            if not (person or arrival.office or line):
+            is_known_only_by_name = not (person or arrival.office or line)
+            if is_known_only_by_name:
                 unit_id = arrival.unit.pk if arrival.unit else None
                 return (seat.name, seat.person_id, seat.office_id, seat.unit_id) == (name, None, None, unit_id)
 
@@ -272,6 +269,14 @@ class SignInBatch:
         return ""
 
 
+def _get_arrival_person(arrival: SignInLine, line: Listed | None) -> Person | None:
+    if arrival.person:
+        return arrival.person
+    if arrival.office and arrival.office.person:
+        return arrival.office.person
+    return line.person if line else None
+
+
 def _get_arrival_name(arrival: SignInLine, person: Person | None, line: Listed | None) -> str:
     if arrival.office:
         return arrival.office.holder_name
@@ -288,6 +293,16 @@ def _get_arrival_capacity(arrival: SignInLine, line: Listed | None) -> str:
     if arrival.office:
         return Capacity.OFFICE
     return Capacity.UNIT if arrival.unit else Capacity.RESIDENT
+
+
+def _require_valid_capacity(capacity: str, office: Office | None, name: str, came_at: datetime) -> None:
+    """Refuse an unknown capacity, one that does not agree with the office, and an office not held on that day."""
+    comes_as_office_holder = capacity == Capacity.OFFICE
+    has_office = office is not None
+    if capacity not in Capacity.values or comes_as_office_holder != has_office:
+        raise Refusal(_("请选择参会身份；任职人员请选择职务。"))
+    if office is not None and not _is_in_office_at_time(office, came_at):
+        raise Refusal(_("%(name)s 在会议当天不担任该职务。") % {"name": name})
 
 
 def _is_in_office_at_time(office: Office, at: datetime) -> bool:
