@@ -33,13 +33,15 @@ def _list_matter_rounds_in_period(span: MonthRange, column: str) -> QuerySet[Rou
 
 
 def _measure_matters_answered_in_time(span: MonthRange) -> Iterator[Observation]:
+    """Yield one observation per round of a matter; `silent` means unanswered, and `again` that it was reopened."""
     rows = _list_matter_rounds_in_period(span, "due_month").values_list(*ROUND_KEY_FIELDS, "answered_at", "answer_due")
     for path, number, round_number, answered_at, due in rows:
         is_on_time = bool(answered_at and due and answered_at < due)
-        yield Observation(path, int(is_on_time), silent=answered_at is None, number=number, again=round_number > 1)
+        yield Observation(path, good=int(is_on_time), silent=answered_at is None, number=number, again=round_number > 1)
 
 
 def _measure_matters_solved(span: MonthRange) -> Iterator[Observation]:
+    """Yield one observation per ended round; `silent` means unevaluated, and `noted` that staff wrote it down."""
     staff_methods = (Evaluation.How.PHONE, Evaluation.How.COUNTER, Evaluation.How.PAPER, Evaluation.How.MEETING)
     staff_recorded = Evaluation.objects.filter(
         matter=OuterRef("matter"), round=OuterRef("number"), how__in=staff_methods
@@ -53,7 +55,7 @@ def _measure_matters_solved(span: MonthRange) -> Iterator[Observation]:
     for path, number, round_number, result, noted in rounds.values_list(*ROUND_KEY_FIELDS, "result", "noted"):
         silent = result == RoundResult.UNJUDGED
         solved = None if silent else int(result == RoundResult.SOLVED)
-        yield Observation(path, solved, silent=silent, noted=noted, number=number, again=round_number > 1)
+        yield Observation(path, good=solved, silent=silent, noted=noted, number=number, again=round_number > 1)
 
 
 def _list_voices_received_in_period(span: MonthRange) -> QuerySet[Voice]:
@@ -62,19 +64,25 @@ def _list_voices_received_in_period(span: MonthRange) -> QuerySet[Voice]:
 
 def _measure_voices_closed_without_matter(span: MonthRange) -> Iterator[Observation]:
     for path, state in _list_voices_received_in_period(span).values_list("place_path", "state"):
-        yield Observation(path, int(state in {Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.WITHDRAWN}))
+        is_closed_without_matter = state in {Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.WITHDRAWN}
+        yield Observation(path, good=int(is_closed_without_matter))
 
 
 def _measure_voices_left_waiting(span: MonthRange) -> Iterator[Observation]:
+    # A voice counts in the month in which its time for a first response ran out.
     voices = Voice.objects.filter(
         recorded_at__gte=span.start - FIRST_RESPONSE_TIME, recorded_at__lt=span.end - FIRST_RESPONSE_TIME
     )
     for path, state in voices.exclude(state=Voice.State.MISTAKE).values_list("place_path", "state"):
-        yield Observation(path, int(state == Voice.State.WAITING))
+        yield Observation(path, good=int(state == Voice.State.WAITING))
 
 
 def register_distances() -> None:
-    """Register the indicators on residents' reports, and count their authors as participating residents."""
+    """Register the indicators on residents' reports, and count their authors as participating residents.
+
+    With `chance` a figure gets an interval. A `caveat` shows how the other figures could be dressed up. `recounted`
+    is false where a later count would differ. `rows` says what is listed behind a figure, and `doors` are its links.
+    """
     participation.register(
         "voice", lambda span: _list_voices_received_in_period(span).values_list("speaker", flat=True)
     )

@@ -35,21 +35,29 @@ def _describe_voice_status(voice: Voice) -> str:
     return _("；").join([matter.title, str(status.label), *_describe_commitments(matter)])
 
 
-def _list_voice_history(person: Person, viewer: Viewer, limit: int) -> Iterator[HistoryItem]:
-    open_commitments = (
-        Commitment.objects.filter(delivered_at=None, dropped_at=None).select_related("owner").order_by("due_on")
-    )
+def _load_latest_voices(person: Person, viewer: Viewer, limit: int) -> list[Voice]:
+    """Return the latest voices that a person raised, also for others, with their matters and open commitments.
+
+    Each voice's current link to a matter is joined as `link`; a voice with none may lack that attribute.
+    """
     spoken = Voice.objects.filter(Q(speaker=person) | Q(spoken_by=person))
     visible = gate.filter_visible(spoken, viewer, "list").exclude(state=Voice.State.MISTAKE)
     visible = visible.annotate(link=FilteredRelation("links", condition=Q(links__undone_at=None)))
     visible = visible.select_related("thread", "words", "link__matter")  # type: ignore[misc]
-    voices = list(dict.fromkeys(visible.order_by("-heard_at", "-pk")[:limit]))
+    latest = visible.order_by("-heard_at", "-pk")[:limit]
+    voices: list[Voice] = list(dict.fromkeys(latest))  # the join repeats a voice that has several links
 
+    open_commitments = (
+        Commitment.objects.filter(delivered_at=None, dropped_at=None).select_related("owner").order_by("due_on")
+    )
     links = [getattr(voice, "link", None) for voice in voices]
     matters = [link.matter for link in links if link]
     prefetch_related_objects(matters, Prefetch("commitments", open_commitments))
+    return voices
 
-    for voice in voices:
+
+def _list_voice_history(person: Person, viewer: Viewer, limit: int) -> Iterator[HistoryItem]:
+    for voice in _load_latest_voices(person, viewer, limit):
         number = voice.thread.number
         may_record = voice.state not in Voice.GONE and viewer.can("voice.record", voice.place_path)
         yield HistoryItem(
@@ -59,8 +67,8 @@ def _list_voice_history(person: Person, viewer: Viewer, limit: int) -> Iterator[
             quoted=True,
             stands=_describe_voice_status(voice),
             url=reverse("voice:voice_desk", args=[number]),
-            slip=number if may_record else "",
-            wrong=reverse("voice:who", args=[number]) if may_record else "",
+            slip=number if may_record else "",  # the number whose receipt may be printed
+            wrong=reverse("voice:who", args=[number]) if may_record else "",  # reassigns it to another person
         )
 
 

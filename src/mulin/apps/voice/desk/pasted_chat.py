@@ -82,26 +82,33 @@ class ChatForm(PasteForm):
         self.fields["text"].label = _("群聊消息")
         self.fields["text"].help_text = _("在微信中多选、复制后粘贴到这里。下一步勾选要登记的消息，其余不保存。")
 
+        self.rows = self._read_message_rows(viewer, now)
+
+        # The form holds each row's fields under numbered names (`take0`, `take1`), and the row under plain ones.
+        for index, row in enumerate(self.rows):
+            row_above = self.rows[index - 1] if index else None
+            for name, field in self._build_fields(row, row_above):
+                self.fields[f"{name}{index}"] = field
+                row.fields[name] = self[f"{name}{index}"]
+
+    def _read_message_rows(self, viewer: Viewer, now: datetime) -> list[ChatMessageRow]:
+        """Return a row for each pasted message, with the residents who may have written it but no fields yet."""
         chat_messages = parse_chat_messages(self.pasted, to_local_time(now))
-        community_path = str((self.data or self.initial).get("community", "")).replace("\x00", "")
+        # The form is not validated yet, so the community is read raw and may hold NUL characters.
+        raw_values = self.data or self.initial
+        community_path = str(raw_values.get("community", "")).replace("\x00", "")
         matches = []
         if chat_messages:
             nicknames = [parse_sign_up_line(message.name) for message in chat_messages]
             matches = match_signups_to_residents(nicknames, community_path, viewer)
 
         keys = [_build_chat_message_dedup_key(message) for message in chat_messages]
-        earlier = gate.filter_visible(Voice.objects.filter(source_key__in=keys), viewer, "read")
-        numbers = dict(earlier.order_by("pk").values_list("source_key", "thread__number"))
-        self.rows = [
-            ChatMessageRow(message, key, match.candidates, fields={}, recorded_as=numbers.get(key, ""))
+        earlier_voices = gate.filter_visible(Voice.objects.filter(source_key__in=keys), viewer, "read")
+        numbers_by_key = dict(earlier_voices.order_by("pk").values_list("source_key", "thread__number"))
+        return [
+            ChatMessageRow(message, key, match.candidates, fields={}, recorded_as=numbers_by_key.get(key, ""))
             for message, key, match in zip(chat_messages, keys, matches, strict=True)
         ]
-
-        for index, row in enumerate(self.rows):
-            row_above = self.rows[index - 1] if index else None
-            for name, field in self._build_fields(row, row_above):
-                self.fields[f"{name}{index}"] = field
-                row.fields[name] = self[f"{name}{index}"]
 
     @staticmethod
     def _build_fields(row: ChatMessageRow, above: ChatMessageRow | None) -> Iterator[tuple[str, forms.Field]]:
@@ -182,7 +189,7 @@ def paste_group_chat(request: Request) -> HttpResponse:
     def preview_or_record(form: ChatForm) -> HttpResponse | None:
         data = form.cleaned_data
         if form.is_previewed:
-            numbers = list(_record_ticked_messages(form, by, now))
+            numbers = _record_ticked_messages(form, by, now)
             messages.success(request, _("已登记，编号 %(number)s。") % {"number": _("、").join(numbers)})
             warn_of_new_danger(request, *numbers)
             return None

@@ -202,9 +202,18 @@ def show_petition(request: Request, number: str) -> HttpResponse:
     petition = get_petition_or_404(request.viewer, number, queries.HANDLE_PERMISSION)
     petition_context = build_petition_context(petition)
     staff = queries.list_staff_with_permission(petition.voice, "voice.read", petition_context["today"])
-    # Those already recused are taken out of `staff`, so that the recusal form does not offer them again.
-    recused = [staff.pop(ref) for ref in petition.aside.split() if ref in staff]
-    status = {"aside": recused, "stage": _describe_petition_stage(petition), "due": _build_petition_due_cell(petition)}
+    # `aside` holds the references of the recused staff, separated by spaces. They are taken out of `staff`, so that
+    # the recusal form does not offer them again.
+    recused_names = [staff.pop(ref) for ref in petition.aside.split() if ref in staff]
+    status = {
+        "aside": recused_names,
+        "stage": _describe_petition_stage(petition),
+        "due": _build_petition_due_cell(petition),
+    }
+
+    def build_context() -> dict[str, Any]:
+        timeline = _build_petition_timeline(petition, petition_context["letters"])
+        return petition_context | status | {"timeline": timeline}
 
     record = Record(
         title=_("信访事项 %(number)s") % {"number": number},
@@ -213,9 +222,7 @@ def show_petition(request: Request, number: str) -> HttpResponse:
         template="voice/petition_desk.html",
         facts="voice/petition_side.html",
         dated=petition,
-        context=lambda: (
-            petition_context | status | {"timeline": _build_petition_timeline(petition, petition_context["letters"])}
-        ),
+        context=build_context,
         default_post=request.POST.get("step", ""),
     )
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import datetime
 from typing import Any
 
 from django.contrib import messages
@@ -50,20 +51,26 @@ from mulin.core.workbench import Action, ActionSubject, DateFilter, Link, Listin
 RATE_MONTHS = 3  # months of the three rates
 
 
+def _count_matters_due_soon(unit_ids: tuple[int, ...], now: datetime) -> int:
+    clocks = list_active_unit_matters(unit_ids).filter(due_at__gt=now).values_list("due_at", "clock_start")
+    return sum(classify_deadline(due_at, start=start, now=now) is DeadlineNearness.SOON for due_at, start in clocks)
+
+
 @declare_page_access(unit=True)
 def show_unit_home(request: Request) -> HttpResponse:
     """List a unit's matters, earliest deadline first, with a warning about those that will soon be overdue."""
     viewer = request.viewer
     now = timezone.now()
-    groups = list_units_by_uuid(viewer.groups)
-    unit_ids = tuple(group.pk for group in groups)
+    units = list_units_by_uuid(viewer.groups)
+    unit_ids = tuple(unit.pk for unit in units)
     is_filtered_by_state = any(request.GET.getlist("state"))
     matters = annotate_matter_list(list_unit_matters(unit_ids, past=is_filtered_by_state))
 
     scope = build_recent_months_scope(now, RATE_MONTHS)
-    if groups:
-        scope = replace(scope, unit=str(groups[0].uuid))
+    if units:
+        scope = replace(scope, unit=str(units[0].uuid))
     minimum_sample = rates.get_minimum_sample_size(to_local_date(now))
+    # Cached counts are keyed by the register's latest hash; pinning it saves querying it for each of them.
     with pin_latest_register_hash(get_latest_register_hash()):
         counts = count_unit_matters(unit_ids, now=now)
         unit_rates = get_cached_count(
@@ -80,7 +87,7 @@ def show_unit_home(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=_("本单位事项"),
-        subtitle=groups[0].title if groups else "",
+        subtitle=units[0].title if units else "",
         rows=gate.filter_visible(matters, viewer, "list"),
         columns=build_matter_list_columns(now, "voice:unit_matter"),
         views=[
@@ -101,12 +108,12 @@ def show_unit_home(request: Request) -> HttpResponse:
         empty=_("暂无在办事项"),
     )
 
-    clocks = list_active_unit_matters(unit_ids).filter(due_at__gt=now).values_list("due_at", "clock_start")
     offered, escalated = list_offered_and_escalated_matters(units=unit_ids, uuids=viewer.groups)
-    due_soon_count = sum(classify_deadline(end, start=start, now=now) is DeadlineNearness.SOON for end, start in clocks)
+    due_soon_count = _count_matters_due_soon(unit_ids, now)
     # The unit's tasks for its own matters are left out: those are the rows of this list.
     open_tasks = tasks.list_open_tasks(viewer, now=now)
     other_tasks = [task for task in open_tasks if not task.kind.name.startswith("voice.unit_")]
+    rates_query = f"span={RATE_MONTHS}&unit={units[0].uuid}" if units else ""
 
     context = {
         "warnings": due_soon_count,
@@ -116,7 +123,7 @@ def show_unit_home(request: Request) -> HttpResponse:
         "offered": offered,
         "calls": list_unit_call_requests(units=unit_ids),
         "three": unit_rates.list_rates_with_kinds(),
-        "link": f"span={RATE_MONTHS}&unit={groups[0].uuid}" if groups else "",
+        "link": rates_query,
     }
     return serve_list(request, listing, "voice/unit_home.html", context)
 
@@ -149,6 +156,7 @@ def submit_unit_voice(request: Request) -> HttpResponse:
             key=form.cleaned_data["key"],
         )
         message = _("已登记，编号 %(number)s。") % {"number": receipt.voice.thread.number}
+        # The tag tells the browser to discard its saved draft of this form.
         messages.success(request, message, extra_tags="draft-unit-say")
         warn_of_new_danger(request, receipt.voice.thread.number)
         return request.path

@@ -78,7 +78,8 @@ class VoiceActions:
         numbers = read_selected_reference_numbers(self.request, "together")
         if not numbers:
             return []
-        return list(voices.list_ticked_voices(self.viewer, numbers, heaps=False).exclude(pk=self.voice.pk))
+        ticked = voices.list_ticked_voices(self.viewer, numbers, heaps=False)  # not widened to identical texts
+        return list(ticked.exclude(pk=self.voice.pk))
 
     @cached_property
     def similar(self) -> Sequence[SimilarItem]:
@@ -115,9 +116,10 @@ class VoiceActions:
         `back_url` holds `IN_TURN`, "line" for the intake page, or the UUID of a batch.
         """
         if self.back_url == IN_TURN:
-            following = voices.find_next_waiting_voice_number(self.voice, self.viewer)
-            query = {"back": IN_TURN}
-            return reverse("voice:voice_desk", args=[following], query=query) if following else reverse("voice:pile")
+            next_number = voices.find_next_waiting_voice_number(self.voice, self.viewer)
+            if not next_number:
+                return reverse("voice:pile")
+            return reverse("voice:voice_desk", args=[next_number], query={"back": IN_TURN})
         if self.back_url == "line":
             return reverse("voice:intake")
         try:
@@ -139,8 +141,10 @@ class VoiceActions:
             except Refusal as refusal:
                 if self.waits:
                     raise
+                # The voice had already stopped waiting when this request came in.
                 raise Refusal(_("该诉求刚被同事处理，您填写的内容未保存。")) from refusal
 
+            # The tag tells the browser to discard its saved draft of the acceptance form.
             messages.success(self.request, message, extra_tags=f"draft-open-{self.number}")
             is_reply_to_send = url == reverse("group-post", args=[self.number])
             return url if is_reply_to_send else self._find_next_url(url)
@@ -162,11 +166,12 @@ class VoiceActions:
             "title": propose_title(voice, category, self.suggested),
             "category": category,
             "klass": urgency.propose_response_class(voice, [code for code, _name in classes]),
-            "ask": OpenMatterForm.ROUTED,
+            "ask": OpenMatterForm.ROUTED,  # the unit that is asked to handle the matter
             "where": get_public_place_name(voice),
+            "together": [other.thread.number for other in self.together],
         }
-        initial["together"] = [other.thread.number for other in self.together]
 
+        # Voices that may join the new matter: those ticked in the list, or else the similar ones.
         candidates = self.together or [match.row for match in self.similar if isinstance(match.row, Voice)]
         form = OpenMatterForm(
             *form_args,
@@ -213,8 +218,9 @@ class VoiceActions:
         best_category = self.suggested[0].code if self.suggested else ""
         matters.open_matter(number=self.number, by=self.viewer, now=self.now, suggested=best_category, **data)
         message = _("已受理，编号仍为 %(number)s。") % {"number": self.number}
-        if data["ask"]:
-            message += _("已派给%(unit)s。") % {"unit": data["ask"].title}
+        assigned_unit = data["ask"]
+        if assigned_unit:
+            message += _("已派给%(unit)s。") % {"unit": assigned_unit.title}
         return message, reverse("voice:matter_desk", args=[self.number])
 
     def _link_to_matter(self, data: dict[str, Any]) -> tuple[str, str]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
@@ -28,6 +28,7 @@ from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.table import iter_waiting_voice_rows
 from mulin.core import gate
 from mulin.core.forms.fields import TokenForm
+from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_deadline
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.queries import get_community_title
@@ -57,7 +58,7 @@ _PRINTED_TEXT_LENGTH = 400
 
 def _build_voice_text_cell(voice: Any) -> Cell:
     number = voice.thread.number
-    identical_count = getattr(voice, "same", 1)
+    identical_count = getattr(voice, "same", 1)  # annotated by `collapse_identical_voices`
 
     tags = []
     if voice.danger:
@@ -158,19 +159,33 @@ PAGES = {
 }
 
 
+def _build_in_turn_link(waiting: QuerySet[Voice], viewer: Viewer) -> Link | str:
+    """Return the link that goes through the waiting voices one by one, or "" if the viewer may accept none."""
+    acceptable = waiting.filter(viewer.build_scope_filter("matter.open"))
+    first_number = acceptable.values_list("thread__number", flat=True).first()
+    if not first_number:
+        return ""
+    url = reverse("voice:voice_desk", args=[first_number], query={"back": "next"})
+    return Link(_("逐条受理"), url, "arrow-right")
+
+
 @declare_page_access(verb="voice.read", post=True)
 def list_waiting_voices(request: Request) -> HttpResponse:
-    """List the waiting voices, one row per identical text; a bulk form acts on the voices that its page showed."""
-    translate_legacy_query(request, OLD_SORTS)
+    """List the waiting voices, one row per identical text; a bulk form acts on the voices that its page showed.
+
+    The parameter `n` holds the numbers of the ticked voices.
+    """
+    translate_legacy_query(request, OLD_SORTS)  # also makes `request.GET` a mutable copy
     viewer = request.viewer
     now = timezone.now()
     action_name = get_requested_action(request)
     waiting = (
         gate.filter_visible(voices.list_unhandled_voices(viewer), viewer, "list")
-        .defer(None)
+        .defer(None)  # load all columns, not only those that `list_unhandled_voices` picks
         .annotate(ground_path=voices.PROBLEM_PLACE_PATH)
     )
     is_post = request.method == "POST"
+    # `heaps` adds the voices whose text is identical to a ticked one's; a POST acts only on the numbers that it sends.
     ticked = voices.list_ticked_voices(viewer, read_selected_reference_numbers(request), heaps=not is_post)
     ticked = ticked.annotate(ground_path=voices.PROBLEM_PLACE_PATH)
 
@@ -187,14 +202,7 @@ def list_waiting_voices(request: Request) -> HttpResponse:
         request.GET.setlist("n", list(numbers))  # type: ignore[misc]  # a copy by now
 
     late = Q(due_at__lte=now)
-    first_number = (
-        waiting.filter(viewer.build_scope_filter("matter.open")).values_list("thread__number", flat=True).first()
-    )
-    in_turn_link: Link | str = ""
-    if first_number:
-        in_turn_url = reverse("voice:voice_desk", args=[first_number], query={"back": "next"})
-        in_turn_link = Link(_("逐条受理"), in_turn_url, "arrow-right")
-
+    in_turn_link = _build_in_turn_link(waiting, viewer)
     grids = GridListing(request, "voice.read", "ground_path")
     exported_voices = ticked if has_ticked_rows else waiting
 

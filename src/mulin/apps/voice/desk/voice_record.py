@@ -129,7 +129,10 @@ def _list_other_triage_actions(actions: dict[str, Action], shown: str) -> list[t
 
 @declare_page_access(verb="voice.read", post=True)
 def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
-    """Show a voice and its actions; when going through the list in turn, open the acceptance form (受理) at once."""
+    """Show a voice and its actions; when going through the list in turn, open the acceptance form (受理) at once.
+
+    `what` is the name of an action, if the URL's path gives one.
+    """
     viewer = request.viewer
     now = timezone.now()
     voice = get_staff_voice_or_404(viewer, number)
@@ -147,11 +150,12 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     if not action_name:
         action_name = "open" if opens_at_once else ""
 
-    in_turn: dict[str, object] = {}
+    in_turn_context: dict[str, object] = {}
     if voice_actions.back_url == IN_TURN:
-        in_turn = {"in_turn": True, "back": IN_TURN, "following": voice_actions.following}
+        in_turn_context = {"in_turn": True, "back": IN_TURN, "following": voice_actions.following}
+    other_actions = _list_other_triage_actions(actions, shown=action_name)
     record = build_voice_detail_page(
-        viewer, voice, now, ways=voice_actions, other_ways=_list_other_triage_actions(actions, action_name), **in_turn
+        viewer, voice, now, ways=voice_actions, other_ways=other_actions, **in_turn_context
     )
 
     if opens_at_once and action_name == "open":
