@@ -64,6 +64,7 @@ def _list_unit_matters_in_phase(phase: Phase, viewer: Viewer, _now: datetime) ->
 
 
 def _list_unit_commitments(viewer: Viewer, _now: datetime) -> QuerySet[Commitment]:
+    """Return the open commitments of the viewer's units; none for staff."""
     if viewer.grants or not viewer.groups:
         return Commitment.objects.none()
     return _list_open_commitments().filter(owner__uuid__in=viewer.groups, matter__phase__in=[*LIVE])
@@ -81,11 +82,13 @@ def _build_due_date_expression() -> Case:
 
 
 def _build_task_url(page: str, action: str, number: str) -> str:
+    """Return the URL of a record's page, opened at `action` if one is given."""
     query = {"do": action} if action else None
     return reverse(f"voice:{page}", args=[number], query=query)
 
 
 def register_deadline_tasks() -> None:
+    """Register the task types; one with an empty `verb` is for units, and its `rows` alone decide who gets it."""
     matter_options: dict[str, Any] = {
         "day": tasks.build_last_second_expression("due_at"),
         "hourly": True,

@@ -70,33 +70,35 @@ def correct_voice_ending(
         if step is None:
             raise Refusal(_("该诉求没有可更正的答复或转办记录。"))
 
-        is_answer = step.entry.verb == "answered"
         old_text = read_voice_ending(step)
         new_text = keep_words_hidden(clean_limited_text(text), [old_text])
         require(back or new_text, _("请填写更正后的内容。"))
         require(back or new_text != old_text, _("内容没有变化。"))
 
-        what = Corrected.ANSWER if is_answer else Corrected.REFERRAL
+        # Either way, the wrong ending is undone first.
+        what = Corrected.ANSWER if step.entry.verb == "answered" else Corrected.REFERRAL
         payload = correcting.build_correction_payload(what, reason, step=step, was=old_text) | {"undone": True}
         if back:
             payload["back"] = True
         correction = writer.add_entry(voice.thread, VOICE_CORRECTED, payload)
         delivery_records.expire_pending_notifications(correcting.list_notifications_of_step(number, step, entries), now)
+
         if back:
             return_voice_to_waiting(writer, voice, payload={})
             notifying.notify_voice_speaker(voice, correction, writer)
-            return voice
-
-        ending_payload: dict[str, Any]
-        if is_answer:
-            _sealed_row, text_reference = store_sealed_text(new_text)
-            ending_payload = {"text": text_reference}
         else:
-            ending_payload = {"where": new_text}
-        ending = writer.add_entry(voice.thread, step.entry.verb, ending_payload | {"anew": True})
-        writer.update_thread(voice.thread)
-        notifying.notify_voice_speaker(voice, ending, writer)
+            ending = writer.add_entry(voice.thread, step.entry.verb, _store_new_ending_text(step.entry.verb, new_text))
+            writer.update_thread(voice.thread)
+            notifying.notify_voice_speaker(voice, ending, writer)
     return voice
+
+
+def _store_new_ending_text(verb: str, text: str) -> dict[str, Any]:
+    """Return the payload of an answer or referral that replaces a wrong one (`anew`); an answer's text is sealed."""
+    if verb == "answered":
+        _sealed_row, text_reference = store_sealed_text(text)
+        return {"text": text_reference, "anew": True}
+    return {"where": text, "anew": True}
 
 
 def _require_reason_of_staff(by: Viewer, voice: Voice, reason: str) -> None:
@@ -115,15 +117,21 @@ def _forbid_redirecting_own_evaluation(by: Viewer, voice: Voice, locked: MatterT
 
 
 def _list_messages_for_new_phone(voice: Voice) -> list[Notification]:
-    """Return the messages to a voice's speaker, leaving out those about steps that were corrected since."""
+    """Return the messages to a voice's speaker, leaving out finished ones about steps that were corrected since."""
     messages = list(Notification.objects.filter(app=notifying.APP, number=voice.thread.number).order_by("pk"))
-    outdated = set()
+
+    # A message is matched to the entry that it reports by the thread's number and the entry's time.
+    outdated_entries = set()
     for thread in Thread.objects.filter(number__in={message.about for message in messages}):
         entries = load_thread_entries(thread)
         for step in corrections.list_steps(entries):
-            replaced_versions = step.versions[:-1]
-            outdated |= {(thread.number, entries[position].at) for position in replaced_versions}
-    return [message for message in messages if message.done_at is None or (message.about, message.at) not in outdated]
+            replaced_positions = step.versions[:-1]  # the last version is the one in force
+            outdated_entries |= {(thread.number, entries[position].at) for position in replaced_positions}
+
+    def is_finished_and_outdated(message: Notification) -> bool:
+        return message.done_at is not None and (message.about, message.at) in outdated_entries
+
+    return [message for message in messages if not is_finished_and_outdated(message)]
 
 
 def correct_voice_phone(
@@ -162,12 +170,14 @@ def correct_voice_phone(
                 person=person, name=person.name, birth_year=person.birth_year, phone=new_phone, by=by, now=now
             )
             voice.speaker = person
+        # The voice keeps a number of its own only if the resident record does not have it.
         is_on_roll = person is not None and extract_phone_digits(person.phone) == extract_phone_digits(new_phone)
         voice.speaker_phone = "" if is_on_roll else new_phone
         voice.save(update_fields=["speaker_phone"])
 
         payload = correcting.build_correction_payload(Corrected.PHONE, reason, was=old_phone, right=new_phone)
         writer.add_entry(voice.thread, VOICE_CORRECTED, payload, on_behalf_of=get_represented_speaker(by, voice))
+        # Forget the follow-up calls that were made to the wrong number.
         voice.links.update(rung_round=None, tries=None, rung_at=None, ring_at=None, declined_at=None)
         _tell_again_at_new_phone(voice, by_text_message=is_on_roll, now=now)
         speakers.refresh_matter_evaluators([voice], writer)

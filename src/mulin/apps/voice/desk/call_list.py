@@ -52,16 +52,18 @@ def _build_speaker_name_cell(voice: Any) -> Cell:
 
 
 def _build_call_attempts_cell(voice: Any) -> Cell:
+    """Return how often the speaker was called; `ring_at` is when to call again and `rung_at` the last try."""
     text = ngettext("已拨 %(n)s 次", "已拨 %(n)s 次", voice.tries) % {"n": voice.tries} if voice.tries else _("未拨打")
     if voice.declined_at:
         return Cell(text, tags=((_("本人不愿评价"), ""),))
     if voice.ring_at:
-        return Cell(text, tags=((_("%(when)s 再次拨打") % {"when": format_deadline(voice.ring_at)}, "gold"),))
+        call_again = _("%(when)s 再次拨打") % {"when": format_deadline(voice.ring_at)}
+        return Cell(text, tags=((call_again, "gold"),))
     note = _("%(when)s 未接通") % {"when": format_deadline(voice.rung_at)} if voice.rung_at else ""
     return Cell(text, note=note)
 
 
-def _build_call_list_columns(now: datetime, *, communities: bool) -> list[Column]:
+def _build_call_list_columns(now: datetime, *, shows_community: bool) -> list[Column]:
     def build_call_cell(voice: Any) -> Cell:
         if not voice.telephone:
             return Cell(note=_("未留电话"))
@@ -75,7 +77,7 @@ def _build_call_list_columns(now: datetime, *, communities: bool) -> list[Column
 
     return [
         Column(pgettext("field", "反映人"), _build_speaker_name_cell, sort="place_path"),
-        Column(_("社区"), lambda voice: get_community_title(voice.place_path), shown=communities),
+        Column(_("社区"), lambda voice: get_community_title(voice.place_path), shown=shows_community),
         Column(pgettext("kind", "事项"), lambda voice: Cell(voice.about, note=voice.thread.number), sort="about"),
         Column(_("回访期限"), lambda voice: build_deadline_cell(voice.last_day, now), sort="last_day"),
         Column(_("拨打情况"), _build_call_attempts_cell, sort="tries"),
@@ -97,12 +99,13 @@ def list_follow_up_calls(request: Request) -> HttpResponse:
         "later": _AttemptFilter(_("已约回电"), Q(ring_at__isnull=False, declined_at=None)),
         "declined": _AttemptFilter(_("本人不愿评价"), Q(declined_at__isnull=False)),
     }
+    has_several_communities = list_permitted_places(viewer, "voice.judge").count() > 1
 
     listing = Listing(
         title=pgettext("menu", "回访"),
         subtitle=_("单位办结后，向反映人确认是否解决"),
         rows=speakers.select_related("speaker_group", "spoken_by"),
-        columns=_build_call_list_columns(now, communities=list_permitted_places(viewer, "voice.judge").count() > 1),
+        columns=_build_call_list_columns(now, shows_community=has_several_communities),
         views=[
             ListTab(_("待回访")),
             *(ListTab(attempt_filters[name].label, f"?tried={name}") for name in ("none", "later")),

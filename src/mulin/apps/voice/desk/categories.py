@@ -44,7 +44,7 @@ _DEFAULT_ORDER = 50  # of a new category
 
 @dataclass(frozen=True)
 class CategoryAccuracyRow:
-    """A category with the number of its held-out matters that the classifier got right."""
+    """A category (`row`) with its test result: the classifier got `right` out `of` its held-out matters."""
 
     row: Category
     name: str
@@ -55,6 +55,7 @@ class CategoryAccuracyRow:
 def _build_classifier_accuracy_rows(
     current_categories: list[Category], confusion: dict[tuple[str, str], int]
 ) -> list[CategoryAccuracyRow]:
+    """Return each category's accuracy; `confusion` counts held-out matters by (actual, predicted) category code."""
     return [
         CategoryAccuracyRow(
             row=category,

@@ -39,7 +39,10 @@ MAX_SPEAKER_LINKS = 3
 
 @dataclass(frozen=True)
 class Part:
-    """One part of a record that can be corrected; `form` takes the sent data and its `initial` values."""
+    """One part of a record that can be corrected.
+
+    `form` takes the sent data and `initial`, which includes `values`; `run` saves the valid form.
+    """
 
     name: str
     label: str
@@ -60,20 +63,28 @@ def _refuse_missing_part(_form: object) -> None:
     raise Changed(_("要更正的内容已有变动，请返回详情页查看。"))
 
 
+def _choose_part(request: Request, parts: Sequence[Part], offered_parts: Sequence[Part]) -> Part | None:
+    """Return the requested part, or else the first one that can be corrected."""
+    name = request.POST.get("part") or request.GET.get("part", "")
+    if request.method == "POST" and name:
+        # A form that was sent stays with its own part, so that the action can say what has changed meanwhile.
+        return next((part for part in parts if part.name == name), None)
+
+    for part in offered_parts:
+        if part.name == name:
+            return part
+    return offered_parts[0] if offered_parts else None
+
+
 def _build_correction_action(
     request: Request, parts: Sequence[Part], entries: Sequence[EntryData], links: Sequence[Link]
 ) -> Action:
-    """Return the action for the requested part, or else for the first one that can be corrected."""
-    offered = [part for part in parts if part.offered]
-    name = request.POST.get("part") or request.GET.get("part", "")
-    # A form that was sent stays with its own part, so that the action can say what has changed meanwhile.
-    is_sent = request.method == "POST" and bool(name)
-    candidates = parts if is_sent else offered
-    part = next((candidate for candidate in candidates if candidate.name == name), None)
-    if part is None and offered and not is_sent:
-        part = offered[0]
+    """Return the action with the chosen part's form, and a tab for each offered part and for each of `links`."""
+    offered_parts = [part for part in parts if part.offered]
+    part = _choose_part(request, parts, offered_parts)
 
-    tabs = [(Link(other.label, f"?do={CORRECT}&part={other.name}"), other is part) for other in offered]
+    # A tab is a link and whether it is the current one.
+    tabs = [(Link(other.label, f"?do={CORRECT}&part={other.name}"), other is part) for other in offered_parts]
     tabs += [(link, False) for link in links]
     initial = {**part.values, "part": part.name} if part else {}
     initial["based_on"] = queries.compute_correction_version(entries)
@@ -162,10 +173,11 @@ def build_matter_correction_action(request: Request, matter: Matter, now: dateti
     """Return 更正 for a matter: workers correct its urgency and any unit's report, a unit its own reports."""
     viewer = request.viewer
     is_worker = viewer.can("matter.open", matter.place_path)
-    is_open = not rules.find_obstacle_to_correcting_report(matter.phase, matter.outcome, judged=matter.judged_count > 0)
+    obstacle = rules.find_obstacle_to_correcting_report(matter.phase, matter.outcome, judged=matter.judged_count > 0)
+    are_reports_correctable = not obstacle
     if get_requested_action(request) != CORRECT:
         report_entries = matter.thread.entries.filter(verb__in=rules.REPORT_EVENT_TYPES)
-        return _build_menu_entry(offered=is_worker or (is_open and report_entries.exists()))
+        return _build_menu_entry(offered=is_worker or (are_reports_correctable and report_entries.exists()))
 
     arguments = {"number": matter.thread.number, "by": viewer, "now": now}
     entries = load_thread_entries(matter.thread)
@@ -177,7 +189,7 @@ def build_matter_correction_action(request: Request, matter: Matter, now: dateti
     for step in reports:
         if queries.may_correct_report(viewer, matter, units[step.name]):
             part = _build_report_part(step, photos, arguments)
-            parts.append(replace(part, offered=part.offered and is_open))
+            parts.append(replace(part, offered=part.offered and are_reports_correctable))
 
     links = list(_list_speaker_links(matter)) if viewer.can("voice.record", matter.place_path) else []
     if is_worker:
@@ -220,6 +232,7 @@ def _build_phone_part(voice: Voice, entries: Sequence[EntryData], arguments: dic
     may_edit_roll = voice.speaker is not None and gate.has_permission(viewer, "people.edit", voice.speaker)
 
     def build_form(*form_args: Any, initial: dict[str, Any]) -> forms.CorrectionForm:
+        """Return the form; it shows the current and former numbers to whoever may call back, and logs that."""
         form = forms.PhoneCorrectionForm(*form_args, may_edit_roll=may_edit_roll, initial=initial)
         if voice.confidential or not voice.telephone or not gate.has_permission(viewer, "voice.judge", voice):
             return form

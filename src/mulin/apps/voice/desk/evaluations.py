@@ -23,7 +23,7 @@ from mulin.apps.voice.queries import history, voices
 from mulin.apps.voice.queries.call_list import find_voice_from_todays_call_list, list_speakers_callable_now
 from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up, map_voices_to_people
 from mulin.apps.voice.queries.matters import ROWS, list_linked_voices
-from mulin.apps.voice.queries.timeline import build_thread_history
+from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
@@ -88,6 +88,7 @@ def record_follow_up_call(request: Request, number: str) -> HttpResponse:
     gate.require_permission(viewer, "voice.judge", voice)
 
     now = timezone.now()
+    # The page has two forms: one for a call that gave no evaluation ("rung"), and one for the evaluation.
     is_attempt = "rung" in request.POST
     attempt_form = CallAttemptForm(request.POST if is_attempt else None, prefix="rung")
     if attempt_form.is_valid():
@@ -127,25 +128,30 @@ def record_follow_up_call(request: Request, number: str) -> HttpResponse:
     )
 
 
+def _list_work_since_reopening(matter: Matter) -> list[HistoryLine]:
+    """Return the promises and results in a matter's history since it was last reopened, if it ever was."""
+    lines = build_thread_history(matter.thread)
+    reopened_seq = max((line.seq for line in lines if line.verb == "reopened"), default=0)
+    return [line for line in lines if line.seq > reopened_seq and line.verb in {"promised", "delivered", "explained"}]
+
+
 def _build_follow_up_context(
     request: Request, voice: Voice, form: StaffEvaluationForm, attempt_form: CallAttemptForm
 ) -> dict[str, object]:
     speaker_page = build_speaker_page(voice, now=timezone.now())
-    form.add_explained_help_text(speaker_page.matter)
     matter = speaker_page.matter
+    form.add_explained_help_text(matter)
 
-    lines = build_thread_history(matter.thread) if matter else []
-    reopened_seq = max((line.seq for line in lines if line.verb == "reopened"), default=0)
-    work_lines = [
-        line for line in lines if line.seq > reopened_seq and line.verb in {"promised", "delivered", "explained"}
-    ]
-
+    work_lines = []
     is_barred = False
     asks_for_evaluation = False
     if matter is not None:
+        work_lines = _list_work_since_reopening(matter)
         is_barred = not list_voices_for_follow_up(request.viewer, matter, [voice])
+        # A speaker who was told late still has time after the matter's window has closed.
         can_be_evaluated = matter.phase in JUDGING or speaker_page.told_late
-        asks_for_evaluation = can_be_evaluated and not (speaker_page.judged or speaker_page.staff)
+        works_for_responsible_unit = speaker_page.staff
+        asks_for_evaluation = can_be_evaluated and not speaker_page.judged and not works_for_responsible_unit
 
     return {
         "own": speaker_page,
@@ -181,7 +187,7 @@ def show_speaker_phone(request: Request, number: str) -> HttpResponse:
     call_id = request.POST.get("call", "")
     is_valid_id = call_id.isascii() and call_id.isdigit()
     call = voices.list_open_call_requests(viewer).filter(pk=call_id).first() if is_valid_id else None
-    if call:
+    if call:  # a unit has asked for this call
         context = {
             "voice": voice,
             "digits": digits,
@@ -189,7 +195,7 @@ def show_speaker_phone(request: Request, number: str) -> HttpResponse:
             "form": _build_record_call_outcome_action(request, call).form(),
         }
         response = render(request, "voice/phone.html", context)
-    elif voices.find_voice_ids_awaiting_evaluation([voice]):
+    elif voices.find_voice_ids_awaiting_evaluation([voice]):  # the number stands above the evaluation form
         form = StaffEvaluationForm(initial={"how": Evaluation.How.PHONE})
         form.fields["solved"].widget.attrs["autofocus"] = request.POST.get("back") == IN_TURN
         follow_up_context = _build_follow_up_context(request, voice, form, CallAttemptForm(prefix="rung"))

@@ -77,6 +77,10 @@ def _format_voice_door_number(voice: Voice) -> str:
     return "" if voice.place_path == get_community_path(voice.place_path) else voice.place.title
 
 
+def _is_voice_at_door(voice: Voice, *, community: Place, door: str) -> bool:
+    return _format_voice_door_number(voice) == door and voice.place_path.startswith(community.path)
+
+
 def _prefill_form_from_mistyped_voice(voice: Voice) -> dict[str, Any]:
     """Return the intake form's initial values as they were typed for a voice."""
     who_spoke = voice.spoken_by or voice.speaker or voice.speaker_group
@@ -111,7 +115,9 @@ def _prefill_speaker(request: Request) -> dict[str, Any]:
 def save_intake_form(
     form: IntakeForm, viewer: Viewer, stack: uuid.UUID | None, now: datetime, *, wrong: Voice | None = None
 ) -> Voice | None:
-    """Record a report from the intake form, replacing any mistyped one; None if the form shows a refusal.
+    """Record a report from the intake form; return None if the form shows a refusal.
+
+    `stack` is the batch of paper notes, if any, and `wrong` a mistyped voice that the new one replaces.
 
     Raises
     ------
@@ -121,7 +127,7 @@ def save_intake_form(
     data = form.cleaned_data
     place: Place = data["community"]
     with refusal_as_form_error(form, "door") as attempt:
-        if wrong and _format_voice_door_number(wrong) == data["door"] and wrong.place_path.startswith(place.path):
+        if wrong and _is_voice_at_door(wrong, community=place, door=data["door"]):
             place = wrong.place
         elif data["door"].strip():
             place = get_or_create_door(community=place, text=data["door"], by=viewer, now=now)
@@ -151,7 +157,7 @@ def save_intake_form(
         else:
             receipt = record_typed_voice()
         return receipt.voice
-    return None
+    return None  # the refusal was caught and added to the form
 
 
 def get_default_community_path(viewer: Viewer) -> str:
@@ -193,7 +199,20 @@ def _is_waiting_with_words(voice: Voice) -> bool:
     return voice.state == Voice.State.WAITING and not voice.words.shredded_at
 
 
+def _try_saving_intake_form(
+    form: IntakeForm, viewer: Viewer, stack: uuid.UUID | None, now: datetime, mistyped: Voice | None
+) -> Voice | None:
+    """Return the recorded voice, or None if the form has errors or has to ask who spoke."""
+    if not form.is_valid():
+        return None
+    try:
+        return save_intake_form(form, viewer, stack, now, wrong=mistyped)
+    except Unclear:
+        return None
+
+
 def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpResponse:
+    """Show and save the intake form above the voices typed so far; `?anew=` names a mistyped voice to type again."""
     viewer = request.viewer
     communities = list_communities_allowed_for_intake(viewer)
     now = timezone.now()
@@ -214,23 +233,20 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
         initial=_prefill_form_from_mistyped_voice(mistyped) if mistyped else initial,
     )
 
+    # The name under which the browser keeps what has been typed but not yet saved.
     draft_subject = mistyped or stack or speaker.get("person")
-    draft = f"line-{draft_subject}" if draft_subject else "line"
+    draft_name = f"line-{draft_subject}" if draft_subject else "line"
 
     status = 200
     if request.method == "POST":
-        status = 422
-        if form.is_valid():
-            try:
-                voice = save_intake_form(form, viewer, stack, now, wrong=mistyped)
-            except Unclear:
-                voice = None
-            if voice is not None:
-                message = _("已登记，编号 %(number)s。") % {"number": voice.thread.number}
-                messages.success(request, message, extra_tags=f"draft-{draft}")
-                warn_of_new_danger(request, voice.thread.number)
-                return redirect(request.path)
+        voice = _try_saving_intake_form(form, viewer, stack, now, mistyped)
+        if voice is not None:
+            message = _("已登记，编号 %(number)s。") % {"number": voice.thread.number}
+            messages.success(request, message, extra_tags=f"draft-{draft_name}")
+            warn_of_new_danger(request, voice.thread.number)
+            return redirect(request.path)
         form.focus_first_error()
+        status = 422
 
     waiting_voice = None
     similar = []
@@ -248,7 +264,7 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
 
     context = {
         "form": form,
-        "line_draft": draft,
+        "line_draft": draft_name,
         "last": waiting_voice,
         "back": stack or "line",
         "alike": similar,
@@ -334,15 +350,15 @@ def print_voice_receipts(request: Request) -> HttpResponse:
         raise Http404
 
     named_only = "named_only" in request.POST
-    numbers = sort_receipts_for_delivery(
-        (number.replace("\x00", "") for number in numbers[: voices.MAX_BATCH_SIZE]), named_only=named_only
-    )
-    if named_only and not numbers:
+    # PostgreSQL refuses a NUL in a query.
+    storable_numbers = (number.replace("\x00", "") for number in numbers[: voices.MAX_BATCH_SIZE])
+    numbers_to_print = sort_receipts_for_delivery(storable_numbers, named_only=named_only)
+    if named_only and not numbers_to_print:
         messages.info(request, _("所选均为匿名诉求，没有可打印的回执。"))
         return redirect("voice:intake")
 
     issued = receipts.issue_receipts_for_printing(
-        numbers=numbers,
+        numbers=numbers_to_print,
         by=viewer,
         now=timezone.now(),
         key=request.POST.get("key", ""),
