@@ -19,7 +19,7 @@ from mulin.apps.press.actions.articles import PUBLISH, WRITE
 from mulin.apps.press.desk.article_list import build_article_list_link, build_article_state_cell
 from mulin.apps.press.desk.editor import edit_article_draft, get_staff_article_or_404
 from mulin.apps.press.forms.articles import PraiseConsentForm, PublishForm, ReviewNoteForm, WithdrawalReasonForm
-from mulin.apps.press.models import Article, Kind, Review, State
+from mulin.apps.press.models import Article, Kind, Review, Revision, State
 from mulin.apps.press.queries import article_display, drafts
 from mulin.core.gate import Viewer
 from mulin.core.web.pages import Request, declare_page_access
@@ -39,43 +39,33 @@ STEPS = {
 }
 
 
+def _build_revision_item(article: Article, revision: Revision, actor_name: str) -> TimelineItem:
+    title = _("更正") if revision.correction else _("保存第 %(n)s 稿") % {"n": revision.number}
+    changes_url = reverse("press:changes", args=[article.thread.number, revision.number])
+    return TimelineItem(revision.at, title, actor_name, text=revision.correction, href=changes_url, icon="pencil-line")
+
+
+def _build_review_item(review: Review, actor_name: str) -> TimelineItem:
+    if review.verdict == Review.Verdict.RETURNED:
+        title = pgettext("history", "退回修改")
+        return TimelineItem(review.at, title, actor_name, quote=review.note, icon="undo-2", tone="gold")
+    return TimelineItem(review.at, pgettext("history", "审核通过"), actor_name, text=review.note)
+
+
 def _build_article_timeline(article: Article, viewer: Viewer) -> list[TimelineItem]:
+    """Merge an article's revisions, reviews and register entries into one history, newest first."""
     history = drafts.get_article_history(article, viewer)
-    items = []
-    for revision, actor_name in reversed(history["revisions"]):
-        title = _("更正") if revision.correction else _("保存第 %(n)s 稿") % {"n": revision.number}
-        items.append(
-            TimelineItem(
-                revision.at,
-                title,
-                actor_name,
-                revision.correction,
-                href=reverse("press:changes", args=[article.thread.number, revision.number]),
-                icon="pencil-line",
-            )
-        )
-
-    for review, actor_name in reversed(history["reviews"]):
-        if review.verdict == Review.Verdict.RETURNED:
-            items.append(
-                TimelineItem(
-                    review.at,
-                    pgettext("history", "退回修改"),
-                    actor_name,
-                    quote=review.note,
-                    icon="undo-2",
-                    tone="gold",
-                )
-            )
-        else:
-            items.append(TimelineItem(review.at, pgettext("history", "审核通过"), actor_name, review.note))
-
     register_items = build_register_timeline(
         article.thread, STEPS, keep=lambda line: line.verb in STEPS, describe=lambda line: line.payload.get("why", "")
     )
-    items += reversed(register_items)
-    # Newest first; of items at the same moment, the one added last comes first.
-    return sorted(items, key=attrgetter("at"))[::-1]
+
+    # Each source comes newest first. Items of the same moment keep this order: register entry, review, revision.
+    items = [
+        *register_items,
+        *(_build_review_item(review, actor_name) for review, actor_name in history["reviews"]),
+        *(_build_revision_item(article, revision, actor_name) for revision, actor_name in history["revisions"]),
+    ]
+    return sorted(items, key=attrgetter("at"), reverse=True)
 
 
 def build_article_staff_page(request: Request, article: Article) -> Record:
@@ -174,6 +164,7 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
     }
 
     if may_publish:
+        # `unreviewed_by` lists, separated by spaces, the only people who have seen what was made public.
         awaits_review = state == State.PUBLISHED and bool(article.unreviewed_at)
         actions["publish"] = Action(
             _("审核发布"),

@@ -65,12 +65,8 @@ def list_community_logos(request: Request) -> HttpResponse:
     }
 
     def draw_logo(place: Place) -> Cell:
-        return Cell(
-            format_html(
-                '<img class="logo" src="{}" width="208" height="56" alt="">',
-                reverse("press:picture", args=[place.code, "lying"]),
-            )
-        )
+        logo_url = reverse("press:picture", args=[place.code, "lying"])  # the horizontal version
+        return Cell(format_html('<img class="logo" src="{}" width="208" height="56" alt="">', logo_url))
 
     links = []
     if request.viewer.can_somewhere("map.edit"):
@@ -106,25 +102,25 @@ def edit_community_logo(request: Request, code: str) -> HttpResponse:
     """Show, preview or save a community's logo choices; a preview stores nothing."""
     place = _get_managed_community_or_404(request, code)
     logo = find_chosen_logo(place)
-    status = 200
-    current_face = logo.face if logo else build_default_logo(place)
+    current_face = logo.face if logo else build_default_logo(place)  # a face is the set of choices that make a logo
     current_values = {name: getattr(current_face, name) for name in LOGO_FIELDS}
 
+    # The live preview sends the choices by GET; the preview button, named "look", posts them.
     is_preview = "motif" in request.GET or "look" in request.POST
+    is_saving = request.method == "POST" and not is_preview
     based_on = logo.version if logo else 0
     build_form = partial(LogoForm, initial={**current_values, "based_on": based_on})
     form = build_form(request.POST or request.GET) if is_preview else bind_edit_form(build_form, request)
 
-    if request.method == "POST" and not is_preview:
-        status = INVALID_FORM_STATUS
-        if form.is_valid():
-            with refusal_as_form_error(form):
-                choose_logo(place=place, by=request.viewer, now=timezone.now(), **form.cleaned_data)
-                messages.success(request, _("标识已启用。网页立即更换，此后的印刷品使用新标识。"))
-                return redirect("press:face", code)
+    if is_saving and form.is_valid():
+        with refusal_as_form_error(form):
+            choose_logo(place=place, by=request.viewer, now=timezone.now(), **form.cleaned_data)
+            messages.success(request, _("标识已启用。网页立即更换，此后的印刷品使用新标识。"))
+            return redirect("press:face", code)
 
     has_valid_input = form.is_bound and form.is_valid()
     shown_values = {name: form.cleaned_data[name] for name in LOGO_FIELDS} if has_valid_input else current_values
+    # The snapshot of the stored values comes back with a POST; otherwise it is taken from an unbound form.
     snapshot_form = form if request.method == "POST" else build_form()
     context = {
         "place": place,
@@ -137,6 +133,7 @@ def edit_community_logo(request: Request, code: str) -> HttpResponse:
     }
     is_fragment = is_preview and request.method == "GET" and request.headers.get("HX-Request")
     template = "press/face_seen.html" if is_fragment else "press/face.html"
+    status = INVALID_FORM_STATUS if is_saving else 200  # a successful save has redirected above
     return render(request, template, context, status=status)
 
 

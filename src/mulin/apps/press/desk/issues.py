@@ -171,6 +171,7 @@ def _build_issue_timeline(issue: Issue) -> list[TimelineItem]:
 
 
 def _build_issue_page_context(issue: Issue) -> dict[str, Any]:
+    # Pieces in page order (`stands` is the page); of the rest, those left out or no longer offered come last.
     slots = list(issue.slots.order_by(F("stands").asc(nulls_last=True), "out", "gone", "-offered_weight", "pk"))
     job = None
     if issue.state == Issue.State.LAYOUT:
@@ -185,7 +186,7 @@ def _build_issue_page_context(issue: Issue) -> dict[str, Any]:
         "pictures": list(issue.pictures.order_by("number").values_list("number", flat=True)),
         "job": job,
         "failed": job is not None and job.state == State.FAILED,
-        "white": f"{issue.white / 10:.1f}",  # from per thousand to per cent
+        "white": f"{issue.white / 10:.1f}",  # the share of empty lines, from per thousand to per cent
         "history": partial(_build_issue_timeline, issue),
     }
 
@@ -237,7 +238,7 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
         ),
         "shape": Action(
             _("版面设置"),
-            partial(save_issue_settings, issue.seed),
+            partial(save_issue_settings, issue.seed),  # the seed of the layout search
             settings_form,
             offered=not is_printed,
             note=relayout_note,
@@ -248,7 +249,7 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
         ),
         "other": Action(
             _("更换版式"),
-            partial(save_issue_settings, issue.seed + 1),
+            partial(save_issue_settings, issue.seed + 1),  # another seed gives another layout
             settings_form,
             offered=not is_printed,
             note=relayout_note,
@@ -294,18 +295,19 @@ def show_issue_record(request: Request, uuid: UUID) -> HttpResponse:
         return response
 
     issue_actions = _build_issue_actions(request, issue)
-    links = []
-    next_step: str | Link = ""
+    links = [Link(_("出版许可"), reverse("press:permits"), "shield-check")]
+    public_link = None
     if issue.printed_at:
         public_link = Link(_("查看本期"), reverse("press:issue", args=[issue.place.code, issue.number]), "eye")
-        links.append(public_link)
-        next_step = public_link
-    links.append(Link(_("出版许可"), reverse("press:permits"), "shield-check"))
+        links.insert(0, public_link)
 
+    next_step: str | Link
     if issue_actions["print"].offered:
         next_step = "print"
     elif issue_actions["sample"].offered:
         next_step = "sample"
+    else:
+        next_step = public_link or ""
 
     return serve_record(request, _build_issue_staff_page(issue), issue_actions, next_step=next_step, links=links)
 
@@ -342,8 +344,8 @@ def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpRespon
     def save_piece_changes(form: SlotForm) -> None:
         cleaned = form.cleaned_data
         try:
-            people = cleaned.get("people", "")
-            shown = parse_people_on_photo(cleaned.get("shown", ""), viewer)
+            people_category = cleaned.get("people", "")  # one of `Photo.People`
+            named_people = parse_people_on_photo(cleaned.get("shown", ""), viewer)
             with transaction.atomic():
                 actions.update_newspaper_piece_slot(
                     uuid=uuid,
@@ -354,11 +356,12 @@ def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpRespon
                     now=now,
                     site=_get_site_url(request),
                 )
-                if people or shown:
+                if people_category or named_people:
                     photos.record_people_on_photo(
-                        issue=issue, key=piece_slot.key, people=people, shown=shown, by=viewer, now=now
+                        issue=issue, key=piece_slot.key, people=people_category, shown=named_people, by=viewer, now=now
                     )
         except Refusal:
+            # Give the form the current version, so that the editor can save the same input again.
             piece_slot.refresh_from_db()
             update_form_version(form, piece_slot.version, "version")
             raise

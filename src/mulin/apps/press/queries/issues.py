@@ -43,8 +43,9 @@ _MAX_FILLER_LENGTH = 60
 
 def list_candidate_newspaper_pieces(issue: Issue, now: datetime) -> list[Story]:
     """Return all candidate pieces for an issue: news since the last issue, check code and corrections."""
+    # If the register has entries from more than a day after `now`, the period is being reported long afterwards.
     is_backdated = Entry.objects.filter(at__gt=now + timedelta(days=1)).exists()
-    stories = news.collect_stories(NewsPeriod(issue.place_path, issue.since, now, is_backdated))
+    stories = news.collect_stories(NewsPeriod(issue.place_path, since=issue.since, until=now, past=is_backdated))
     return [
         *issue_composition.boost_top_stories_per_section(stories),
         *_build_check_code_news_story(now),
@@ -102,6 +103,7 @@ def get_newspaper_piece_photos(pieces: Sequence[Story]) -> dict[str, PiecePhoto]
         if file.caption
     }
 
+    # An article's photo has a record of its own, which replaces the attachment's plain caption.
     for photo in Photo.objects.filter(file__uuid__in=file_uuids).select_related("file"):
         file_uuid = str(photo.file.uuid)
         photos_by_file[file_uuid] = PiecePhoto(
@@ -125,7 +127,7 @@ def compose_issue_pieces(issue: Issue, slots: Iterable[Slot], pieces: Sequence[S
     composed_pieces = []
     for piece in pieces:
         edit = edits.get(piece.key)
-        if not edit or edit.out:
+        if not edit or edit.out:  # it has no slot in this issue, or an editor left it out
             continue
 
         community = community_names.get(get_community_path(piece.place_path), "") if piece.place_path else ""
@@ -196,13 +198,14 @@ def build_masthead(issue: Issue, now: datetime) -> Newspaper:
     if issue.site:
         link = issue.site + reverse("press:issue", args=[issue.place.code, issue.number])
 
+    is_leaflet = issue.permit is None and bool(issue.licence)
     theme = find_print_theme(issue.place_path)
     return Newspaper(
         colour=theme.main if theme else Newspaper.colour,
         mark=theme.mark if theme else "",
         licence=issue.licence,
         imprint=_format_imprint(issue, publisher_name),
-        numbered=issue.permit is not None or not issue.licence,
+        numbered=not is_leaflet,
         name=issue.name,
         publisher=publisher_name,
         issue=issue.number,
