@@ -33,15 +33,27 @@ GREEN = "#0f5a50"
 WARM = "#b3441d"
 INK = "#52605c"
 WATER = "#bcd6d6"
-LINE_STYLES = {  # colour, width, dashes, ends; what lies lower is drawn first
-    "water": (WATER, 14, "none", "butt"),
-    "wall": ("#b9b2a3", 3, "2 5", "butt"),
-    "way": ("#d8cdb9", 16, "none", "butt"),
-    "path": ("#d8cdb9", 9, "none", "round"),
-    "steps": (WARM, 9, "5 5", "butt"),
+
+
+class _LineStyle(NamedTuple):
+    """How a kind of line is drawn, in the order of the placeholders of `STROKE`."""
+
+    colour: str
+    width: int
+    dashes: str = "none"
+    ends: str = "butt"
+
+
+LINE_STYLES = {  # what lies lower is drawn first
+    "water": _LineStyle(WATER, width=14),
+    "wall": _LineStyle("#b9b2a3", width=3, dashes="2 5"),
+    "way": _LineStyle("#d8cdb9", width=16),
+    "path": _LineStyle("#d8cdb9", width=9, ends="round"),
+    "steps": _LineStyle(WARM, width=9, dashes="5 5"),
 }
 
-HOUSES = ("still", "gained")  # of a study: not within ten minutes, newly within
+# The keys of a study's answer for the houses `still` not within ten minutes and those newly within (`gained`).
+HOUSES = ("still", "gained")
 _SCALE_STEP_E7 = 100_000  # 0.01 degree
 
 STROKE = (
@@ -53,7 +65,7 @@ STROKE = (
 class MapLine(NamedTuple):
     """A path, wall or waterway within the visible map area."""
 
-    pen: str
+    pen: str  # a key of `LINE_STYLES`
     name: str
     points: list[Metres]
 
@@ -111,17 +123,20 @@ def list_visible_lines(walking_map: WalkingMap, frame: Frame) -> list[MapLine]:
     """Return the paths, walls and waters within a map frame."""
     network = walking_map.net.raw
     xy = walking_map.net.xy
-    is_node_visible: NDArray[np.bool_] = np.all(np.abs(xy - (frame.x, frame.y)) <= frame.half * 1.05, axis=1)
-    visible_refs = np.flatnonzero(is_node_visible[network.refs])
+    offsets_from_centre = np.abs(xy - (frame.x, frame.y))  # a row (x, y) for each node, in metres
+    is_node_visible: NDArray[np.bool_] = np.all(offsets_from_centre <= frame.half * 1.05, axis=1)
 
     # `refs` lists the nodes of all ways in a row, and `start` says where each way begins in it.
-    visible_ways = np.unique(np.searchsorted(network.start, visible_refs, side="right") - 1)
+    visible_positions = np.flatnonzero(is_node_visible[network.refs])
+    way_of_each_position = np.searchsorted(network.start, visible_positions, side="right") - 1
+    visible_ways = np.unique(way_of_each_position)
     lines = []
     for way in visible_ways.tolist():
         nodes = network.refs[network.start[way] : network.start[way + 1]]
         points = xy[nodes].tolist()
         pen = _choose_line_style(int(network.flags[way]))
-        lines.append(MapLine(pen, network.names[int(network.name[way])], points))
+        name = network.names[int(network.name[way])]  # `name` holds each way's index into `names`
+        lines.append(MapLine(pen, name, points))
 
     return lines
 
@@ -139,12 +154,13 @@ def _draw_map_lines(frame: Frame, map_lines: Sequence[MapLine]) -> SafeString:
 
 def _draw_houses(walking_map: WalkingMap, frame: Frame, own_building: int) -> SafeString:
     xy = walking_map.net.project(walking_map.doors.lon7, walking_map.doors.lat7)
-    half = max(4, round(HOUSE_M * SIZE / (2 * frame.half)))
-    visible_houses = np.flatnonzero((np.abs(xy - (frame.x, frame.y)) <= frame.half).all(axis=1))
+    half_side = max(4, round(HOUSE_M * SIZE / (2 * frame.half)))  # in drawing units
+    offsets_from_centre = np.abs(xy - (frame.x, frame.y))
+    visible_houses = np.flatnonzero((offsets_from_centre <= frame.half).all(axis=1))
     other_houses = [
         frame.to_drawing_units(xy[number].tolist()) for number in visible_houses.tolist() if number != own_building
     ]
-    return format_html('<path fill="#c9b792" d="{}"/>', _format_squares(other_houses, half))
+    return format_html('<path fill="#c9b792" d="{}"/>', _format_squares(other_houses, half_side))
 
 
 def _draw_crosses_on_unserved_houses(spots: Iterable[tuple[int, int]], half: int) -> SafeString:
@@ -159,8 +175,9 @@ def _draw_walking_area(walking_map: WalkingMap, frame: Frame, area: reach.Area) 
     paths = []
     for shape in shapes:
         for ring in (shape.exterior, *shape.interiors):
-            degrees: NDArray[np.int64] = np.rint(np.array(ring.coords)[:, :2] * 1e7).astype(np.int64)
-            points = walking_map.net.project(degrees[:, 0], degrees[:, 1]).tolist()
+            lon_lat = np.array(ring.coords)[:, :2]  # a row for each corner, in degrees
+            lon_lat_e7: NDArray[np.int64] = np.rint(lon_lat * 1e7).astype(np.int64)
+            points = walking_map.net.project(lon_lat_e7[:, 0], lon_lat_e7[:, 1]).tolist()
             paths.append(_format_svg_path(map(frame.to_drawing_units, points)) + "z")
 
     return format_html('<path fill="#dcebe4" fill-rule="evenodd" d="{}"/>', "".join(paths))
@@ -185,6 +202,7 @@ def _draw_numbered_markers(
 ) -> SafeString:
     """Draw numbered markers, each a group with its number in `data-n`; those above `last_filled` are hollow."""
     markers = place_map_markers(frame, places, taken_spots)
+    # A marker that was moved aside gets a line back to its place, `marker.to`.
     leader_lines = format_html_join(
         "",
         f'<path stroke="{WARM}" stroke-width="4" d="M{{}} {{}}L{{}} {{}}"/>',
@@ -238,7 +256,10 @@ def draw_map_placeholder(text: str) -> SafeString:
 def draw_base_layers(
     walking_map: WalkingMap, frame: Frame, *, own: int = -1, area: reach.Area | None = None
 ) -> list[SafeString]:
-    """Draw a map's background: walking area, paths, houses and street names."""
+    """Draw a map's background: walking area, paths, houses and street names.
+
+    `own` is the index of a building to leave out because the caller marks it; -1 leaves out none.
+    """
     map_lines = list_visible_lines(walking_map, frame)
     area_layers = [_draw_walking_area(walking_map, frame, area)] if area else []
     return [
@@ -264,20 +285,23 @@ def draw_picker_map(
 def draw_building_surroundings(
     walking_map: WalkingMap, building: int, places: Sequence[tuple[int, int]], area: reach.Area | None, *, label: str
 ) -> SafeString:
-    """Draw the map around a building, with a numbered marker for each listed facility."""
+    """Draw the map around a building, with a numbered marker for each listed facility.
+
+    `places` holds, for each facility, its marker's number and its index in `walking_map.places`.
+    """
     home = _project_snapped_point(walking_map, walking_map.doors, building)
     facilities = walking_map.places.take(np.array([index for _number, index in places], np.int64))
-    spots: list[Metres] = walking_map.net.project(facilities.lon7, facilities.lat7).tolist()
+    facility_points: list[Metres] = walking_map.net.project(facilities.lon7, facilities.lat7).tolist()
 
-    frame = Frame.around_door(home, spots)
-    numbered_spots = zip((number for number, _index in places), spots, strict=True)
+    frame = Frame.around_door(home, facility_points)
+    numbered_points = zip((number for number, _index in places), facility_points, strict=True)
     home_spot = frame.to_drawing_units(home)
     return render_svg(
         label,
         [
             *draw_base_layers(walking_map, frame, own=building, area=area),
             _draw_home_icon(home_spot),
-            _draw_numbered_markers(frame, numbered_spots, [home_spot]),
+            _draw_numbered_markers(frame, numbered_points, taken_spots=[home_spot]),
         ],
     )
 
@@ -294,21 +318,21 @@ def draw_service_gap(
     doors = walking_map.doors.take(np.array(buildings, np.int64))
     facilities = walking_map.places.take(np.array(places, np.int64))
     homes: list[Metres] = walking_map.net.project(doors.lon7, doors.lat7).tolist()
-    spots: list[Metres] = walking_map.net.project(facilities.lon7, facilities.lat7).tolist()
+    facility_points: list[Metres] = walking_map.net.project(facilities.lon7, facilities.lat7).tolist()
 
     homes_frame = Frame.around_points(homes)
 
-    def measure_squared_distance(spot: Metres) -> float:
-        x, y = spot
+    def measure_squared_distance(point: Metres) -> float:
+        x, y = point
         return (x - homes_frame.x) ** 2 + (y - homes_frame.y) ** 2
 
-    two_nearest_spots = sorted(spots, key=measure_squared_distance)[:2]
-    frame = Frame.around_points([*homes, *two_nearest_spots])
+    two_nearest_points = sorted(facility_points, key=measure_squared_distance)[:2]
+    frame = Frame.around_points([*homes, *two_nearest_points])
 
-    half = max(7, round(HOUSE_M * SIZE / frame.half))
+    half_side = max(7, round(HOUSE_M * SIZE / frame.half))  # twice that of an ordinary house
     parts = [
         *draw_base_layers(walking_map, frame),
-        _draw_crosses_on_unserved_houses(map(frame.to_drawing_units, homes), half),
+        _draw_crosses_on_unserved_houses(map(frame.to_drawing_units, homes), half_side),
     ]
     if proposed_gate:
         door = _project_snapped_point(walking_map, walking_map.doors, proposed_gate.building)
@@ -316,10 +340,9 @@ def draw_service_gap(
         shortcut = _format_svg_path([frame.to_drawing_units(door), frame.to_drawing_units(facility)])
         parts.append(_draw_stroke(shortcut, colour=GREEN, width=10, dashes="14 10"))
 
-    visible_spots = (spot for spot in spots if frame.contains_point(spot))
-    discs = map(frame.to_drawing_units, visible_spots)
+    facility_spots = [frame.to_drawing_units(point) for point in facility_points if frame.contains_point(point)]
     pin = f'<circle cx="{{}}" cy="{{}}" r="20" fill="{GREEN}" stroke="#fff" stroke-width="5"/>'
-    return render_svg(label, [*parts, format_html_join("", pin, discs)])
+    return render_svg(label, [*parts, format_html_join("", pin, facility_spots)])
 
 
 def _compute_siting_map_layout(
@@ -328,10 +351,10 @@ def _compute_siting_map_layout(
     """Return a study's sites and alternatives, the affected houses, and the frame that shows them."""
     homes: list[Metres] = walking_map.net.project(walking_map.doors.lon7, walking_map.doors.lat7).tolist()
     sites = [project_to_metres(walking_map, *site["at"]) for site in (*answer["sites"], *answer["others"])]
-    houses = {
-        group: [homes[walking_map.number[path]] for path in answer[group] if path in walking_map.number]
-        for group in HOUSES
-    }
+    index_by_path = walking_map.number
+    houses = {}
+    for group in HOUSES:
+        houses[group] = [homes[index_by_path[path]] for path in answer[group] if path in index_by_path]
     frame = Frame.around_points([*sites, *houses["still"], *houses["gained"]])
     return sites, houses, frame
 
@@ -348,15 +371,15 @@ def draw_siting_study_map(
 ) -> SafeString:
     """Draw a study's map: newly served and unserved houses, existing facilities and numbered sites."""
     sites, houses, frame = _compute_siting_map_layout(walking_map, answer)
-    half = max(5, round(HOUSE_M * SIZE / frame.half))
+    half_side = max(5, round(HOUSE_M * SIZE / frame.half))
 
     gained_spots = map(frame.to_drawing_units, houses["gained"])
-    squares = _format_squares(gained_spots, half)
+    squares = _format_squares(gained_spots, half_side)
     parts = [*draw_base_layers(walking_map, frame), format_html('<path fill="{}" d="{}"/>', GREEN, squares)]
-    parts.append(_draw_crosses_on_unserved_houses(map(frame.to_drawing_units, houses["still"]), half))
+    parts.append(_draw_crosses_on_unserved_houses(map(frame.to_drawing_units, houses["still"]), half_side))
 
     facility_points: list[Metres] = walking_map.net.project(walking_map.places.lon7, walking_map.places.lat7).tolist()
-    discs = [
+    facility_spots = [
         frame.to_drawing_units(facility_points[number])
         for number in facility_numbers
         if frame.contains_point(facility_points[number])
@@ -365,9 +388,10 @@ def draw_siting_study_map(
 
     framed_points = [*sites, *houses["still"], *houses["gained"]]
     highest_y = min(y for _x, y in map(frame.to_drawing_units, framed_points))
-    top = max(0, highest_y - 2 * RADIUS)
-    markers = _draw_numbered_markers(frame, enumerate(sites, 1), discs, last_filled=len(answer["sites"]))
-    return render_svg(label, [*parts, format_html_join("", pin, discs), markers], top)
+    cropped_margin = max(0, highest_y - 2 * RADIUS)  # the empty strip above the highest marker
+    # The chosen sites come first and are filled; the alternatives are hollow.
+    markers = _draw_numbered_markers(frame, enumerate(sites, 1), facility_spots, last_filled=len(answer["sites"]))
+    return render_svg(label, [*parts, format_html_join("", pin, facility_spots), markers], top=cropped_margin)
 
 
 def draw_walking_route(

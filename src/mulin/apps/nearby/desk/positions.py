@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import date
 from urllib.parse import urlencode
 
@@ -29,8 +30,8 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS
 
 Row = Place | Facility
-DIRECTIONS = {"north": (0, 1), "south": (0, -1), "east": (1, 0), "west": (-1, 0)}
-STEPS_TO_EDGE = 5
+DIRECTIONS = {"north": (0, 1), "south": (0, -1), "east": (1, 0), "west": (-1, 0)}  # as steps (east, north)
+STEPS_TO_EDGE = 5  # from the centre of the map
 
 
 def _list_buildings_and_facilities(viewer: Viewer, today: date) -> list[Row]:
@@ -69,11 +70,25 @@ def _build_position_editor_url(row: Row, **view: object) -> str:
 
 def _move_pin(picker: MapPicker, direction: str) -> None:
     """Move the pin one step, starting from the centre if there is none yet; the map follows it."""
-    east, north = (axis * picker.half / STEPS_TO_EDGE for axis in DIRECTIONS[direction])
+    step_metres = picker.half / STEPS_TO_EDGE  # `half` is the distance from the map's centre to its edge
+    east, north = (steps * step_metres for steps in DIRECTIONS[direction])
     start = picker.points[0] if picker.points else picker.middle
     x, y = map_svg.project_to_metres(picker.ground, *start)
     picker.middle = map_svg.unproject_from_metres(picker.ground, (x + east, y + north))
     picker.points = [picker.middle]
+
+
+def _apply_pin_or_map_input(picker: MapPicker, posted: Mapping[str, str]) -> bool:
+    """Apply an arrow button, click, zoom or undo to the picker; return whether the form was sent by one of these."""
+    if posted.get("move") in DIRECTIONS:
+        _move_pin(picker, posted["move"])
+        return True
+
+    if not picker.apply_map_input(posted):
+        return False
+    if posted.get("zoom") and picker.points:
+        picker.middle = picker.points[0]  # zoom around the pin
+    return True
 
 
 def _save_building_or_facility_position(row: Row, point: Point | None, viewer: Viewer) -> None:
@@ -104,6 +119,24 @@ def _find_next_unplaced_row(rows: list[Row], current_row: Row) -> Row | None:
     return next((row for row in following_rows if not _get_coordinates(row)), None)
 
 
+def _clear_position(request: Request, row: Row, picker: MapPicker) -> HttpResponse:
+    """Remove a row's position and show the row again on the same part of the map."""
+    _save_building_or_facility_position(row, point=None, viewer=request.viewer)
+    messages.success(request, _("已取消定位：%(name)s。") % {"name": _format_building_or_facility_name(row)})
+    return redirect(_build_position_editor_url(row, at=picker.at, half=picker.half))
+
+
+def _save_position_and_go_on(request: Request, row: Row, picker: MapPicker, next_row: Row | None) -> HttpResponse:
+    """Save the pin as a row's position, then show the next row with the map centred on that pin."""
+    posted_points = parse_map_points(request.POST.get("points", "")) or []
+    require(len(posted_points) == 1, _("请先在地图上点选位置，再保存。"))
+    _save_building_or_facility_position(row, picker.points[0], request.viewer)
+    messages.success(request, _("已定位：%(name)s。") % {"name": _format_building_or_facility_name(row)})
+    if next_row is None:
+        return redirect(_build_position_editor_url(row))
+    return redirect(_build_position_editor_url(next_row, at=picker.text, half=picker.half))
+
+
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def edit_map_position(request: Request) -> HttpResponse:
     """Show one building or facility on the map; saving leads to the next one without a position."""
@@ -127,24 +160,18 @@ def edit_map_position(request: Request) -> HttpResponse:
     picker = build_map_picker(walking_map, posted or request.GET, start=start, points=[point] if point else [])
 
     with catch_refusal() as attempt:
-        if posted.get("move") in DIRECTIONS:
-            _move_pin(picker, posted["move"])
-        elif picker.apply_map_input(posted):
-            if posted.get("zoom") and picker.points:
-                picker.middle = picker.points[0]
-        elif posted.get("clear"):
-            _save_building_or_facility_position(row, None, viewer)
-            messages.success(request, _("已取消定位：%(name)s。") % {"name": _format_building_or_facility_name(row)})
-            return redirect(_build_position_editor_url(row, at=picker.at, half=picker.half))
-        elif request.method == "POST":
-            posted_points = parse_map_points(posted.get("points", "")) or []
-            require(len(posted_points) == 1, _("请先在地图上点选位置，再保存。"))
-            _save_building_or_facility_position(row, picker.points[0], viewer)
-            messages.success(request, _("已定位：%(name)s。") % {"name": _format_building_or_facility_name(row)})
-            if next_row is None:
-                return redirect(_build_position_editor_url(row))
-            return redirect(_build_position_editor_url(next_row, at=picker.text, half=picker.half))
+        is_map_input = _apply_pin_or_map_input(picker, posted)
+        if request.method == "POST" and not is_map_input:
+            if posted.get("clear"):
+                return _clear_position(request, row, picker)
+            return _save_position_and_go_on(request, row, picker, next_row)
 
+    neighbours = [
+        (other, _format_building_or_facility_name(other), _get_coordinates(other))
+        for other in rows
+        if _get_community_path(other) == _get_community_path(row)
+    ]
+    skip_url = _build_position_editor_url(next_row, at=picker.at, half=picker.half) if next_row else ""
     context = {
         "row": row,
         "name": _format_building_or_facility_name(row),
@@ -153,12 +180,8 @@ def edit_map_position(request: Request) -> HttpResponse:
         "placing": picker,
         "wrong": attempt.why,
         "waiting": len(unplaced_rows),
-        "skip": _build_position_editor_url(next_row, at=picker.at, half=picker.half) if next_row else "",
-        "neighbours": [
-            (other, _format_building_or_facility_name(other), _get_coordinates(other))
-            for other in rows
-            if _get_community_path(other) == _get_community_path(row)
-        ],
+        "skip": skip_url,
+        "neighbours": neighbours,
         "credit": walking_map.credit,
     }
     return render(request, "nearby/place.html", context, status=INVALID_FORM_STATUS if attempt.refusal else 200)

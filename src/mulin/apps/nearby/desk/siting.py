@@ -63,8 +63,9 @@ from mulin.core.workbench import (
 )
 from mulin.core.workbench.register_history import build_register_timeline
 
-OVERVIEW_HALF_WIDTH = 1500
+OVERVIEW_HALF_WIDTH = 1500  # metres
 MAX_MEETINGS = 20
+# The label and icon of each step in a study's history, by register verb ("siting_asked", "rooms_found" and so on).
 STEPS = {
     f"{kind}_{verb}": step
     for kind in ("siting", "rooms")
@@ -202,13 +203,19 @@ def _get_staff_siting_study_or_404(request: Request, number: str) -> Study:
     return gate.get_visible_or_404(studies, request.viewer, "desk", thread__number=number)
 
 
+def _get_form_token_maker() -> Any:
+    """Return the function that makes a new form token; a template calls it for each form that it writes out."""
+    return StudyConstraintForm().fields["key"].initial
+
+
 def _build_siting_study_staff_page(study: Study) -> Record:
     number = study.thread.number
 
     def build_context() -> dict[str, Any]:
+        # `everybody=False`: for staff, so small communities are not left out.
         return build_siting_study_context(study, timezone.now(), everybody=False) | {
             "job": None if study.answer else _find_siting_study_job(number),
-            "key": StudyConstraintForm().fields["key"].initial,
+            "key": _get_form_token_maker(),
             "state": rules.STATES[study.thread.state],
             "history": partial(build_register_timeline, study.thread, STEPS),
         }
@@ -306,12 +313,14 @@ def rerun_siting_study_with_constraint(request: Request, number: str) -> HttpRes
 
     question = rules.parse_siting_study_input(json.loads(old_study.asked))
     site = form.cleaned_data["site"]
+    # The constraints are the sites that `must` or may `never` be chosen, and the facilities that are `gone`.
     # Remove the site from every constraint first, so that the new one cannot contradict an old one.
     constraints: dict[str, Any] = {
         name: tuple(other_site for other_site in getattr(question, name) if other_site != site)
         for name in ("must", "never", "gone")
     }
-    constraints[form.cleaned_data["change"]] += (site,)
+    changed_constraint = form.cleaned_data["change"]
+    constraints[changed_constraint] += (site,)
     with refusal_as_message(request):
         key = form.cleaned_data["key"]
         study = siting.request_siting_study(
@@ -335,24 +344,24 @@ def try_alternative_site(request: Request, number: str, site: int) -> HttpRespon
         return render(request, "nearby/no_ways.html")
 
     site_index = site - 1  # the URL counts from 1
-    start = tuple(answer["sites"][site_index]["at"])
-    picker = build_map_picker(walking_map, request.GET, start=start, points=[start])
-    door = request.GET.get("door", "").replace("\x00", "")[:LONGEST]
+    original_point = tuple(answer["sites"][site_index]["at"])
+    picker = build_map_picker(walking_map, request.GET, start=original_point, points=[original_point])
+    typed_address = request.GET.get("door", "").replace("\x00", "")[:LONGEST]
     with catch_refusal() as address_search:
         is_map_click = picker.apply_map_input(request.GET)
-        if door.strip() and not is_map_click:
-            picker.points = [geocode_address(study.place.path, door)]
+        if typed_address.strip() and not is_map_click:
+            picker.points = [geocode_address(study.place.path, typed_address)]
             picker.middle = picker.points[0]
 
-    lon, lat = picker.points[0] if picker.points else start
+    lon, lat = picker.points[0] if picker.points else original_point
 
     context = build_siting_study_context(study, now, everybody=False) | {
         "placing": picker,
         "number": site,
-        "door": door if address_search.refusal else "",
+        "door": typed_address if address_search.refusal else "",  # an address that was not found stays in its field
         "wrong": address_search.why,
         "spot": f"{lon},{lat}",
         "tried": convert_walking_times_to_minutes(evaluate_moved_site(walking_map, study, site_index, (lon, lat), now)),
-        "key": StudyConstraintForm().fields["key"].initial,
+        "key": _get_form_token_maker(),
     }
     return render(request, "nearby/study_tried.html", context)

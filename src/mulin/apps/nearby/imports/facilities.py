@@ -6,6 +6,7 @@ from collections import defaultdict
 from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import cached_property
+from typing import NamedTuple
 
 from django.db import transaction
 from django.utils.translation import gettext as _
@@ -69,6 +70,28 @@ _NEED_SYNONYMS = {
 }  # what lists call the usual needs
 
 
+class _ParsedCells(NamedTuple):
+    """The cells of a row that can be faulty, parsed."""
+
+    name: str
+    need: str  # the code of the facility's category
+    community_path: str
+    point: tuple[int, int] | None
+    hours: OpeningHours | None
+    phone: str
+    step_free: str
+
+
+def _map_names_to_need_codes(needs: list[Need]) -> dict[str, str]:
+    """Map every name by which a sheet may call a category of facility (a `Need`) to that category's code."""
+    codes: dict[str, str] = {}
+    for need in needs:
+        codes |= {build_name_key(text): need.code for text in _NEED_SYNONYMS.get(need.code, "").split()}
+    for need in needs:  # a sub-district's own names override the synonyms
+        codes |= {build_name_key(text): need.code for text in (need.code, need.name, need.name_en) if text}
+    return codes
+
+
 class FacilitiesImport:
     """The importer of facilities, which updates a stored one with the same community, category and name."""
 
@@ -86,37 +109,32 @@ class FacilitiesImport:
         self._coordinates = coordinates
         self._places = PlaceIndex()
 
-        self._need_codes: dict[str, str] = {}
         needs = list(Need.objects.order_by("starts_on"))
         self._need_titles = list(dict.fromkeys(need.title for need in needs if need.ends_on is None))
-        for need in needs:
-            self._need_codes |= {build_name_key(text): need.code for text in _NEED_SYNONYMS.get(need.code, "").split()}
+        self._need_codes = _map_names_to_need_codes(needs)
 
-        for need in needs:  # a sub-district's own names override the synonyms
-            self._need_codes |= {
-                build_name_key(text): need.code for text in (need.code, need.name, need.name_en) if text
-            }
-
+        # A facility's key is its community's path, its category's code and its normalised name.
         open_facilities = Facility.objects.filter(ends_on=None)
-        self._known = {
+        self._open_by_key = {
             (facility.place_path, facility.need, build_name_key(facility.name)): facility
             for facility in open_facilities
         }
         closed_facilities = Facility.objects.exclude(ends_on=None).values_list("place_path", "need", "name")
-        self._closed = {(path, need, build_name_key(name)) for path, need, name in closed_facilities}
+        self._closed_keys = {(path, need, build_name_key(name)) for path, need, name in closed_facilities}
+        self._stored_phones = {facility.phone for facility in self._open_by_key.values()}
 
-        self._closing: list[Facility] = []
-        self._phones = {facility.phone for facility in self._known.values()}
+        # `check` fills these, and `write` saves the first three.
         self._new: list[Facility] = []
         self._changed: list[tuple[Facility, FacilityDetails]] = []
-        self._seen: set[tuple[str, str, str]] = set()
+        self._closing: list[Facility] = []
+        self._keys_in_sheet: set[tuple[str, str, str]] = set()
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         self._new = []
         self._changed = []
         self._closing = []
-        self._seen = set()
+        self._keys_in_sheet = set()
         return validate_import_rows(sheet, FACILITIES, mapped, self._plan_facility_row, progress)
 
     def _parse_facility_category(self, text: str) -> str:
@@ -140,67 +158,47 @@ class FacilitiesImport:
 
         return path
 
-    def _plan_facility_row(self, row: ImportRow) -> str:
-        # The second argument is the value that stands in for a faulty cell.
-        name = row.parse_field("name", "", clean_place_name, row.text("name"))
-        need = row.parse_field("need", "", self._parse_facility_category, row.text("need"))
-        path = row.parse_field(
-            "community", "", self._resolve_community_path, collapse_whitespace(row.text("community"))
+    def _parse_cells(self, row: ImportRow) -> _ParsedCells:
+        """Parse a row's cells; a faulty one is recorded in `row.faults`."""
+        # `parse_field` takes the field, the value to return if the cell is faulty, the parser and its arguments.
+        community = collapse_whitespace(row.text("community"))
+        return _ParsedCells(
+            name=row.parse_field("name", "", clean_place_name, row.text("name")),
+            need=row.parse_field("need", "", self._parse_facility_category, row.text("need")),
+            community_path=row.parse_field("community", "", self._resolve_community_path, community),
+            point=row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates),
+            hours=row.parse_field("hours", None, parse_opening_hours, row.text("hours")),
+            phone=row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._stored_phones),
+            step_free=row.parse_field("step_free", "", _parse_wheelchair_access, row.text("step_free")),
         )
-        point = row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates)
-        hours = row.parse_field("hours", None, parse_opening_hours, row.text("hours"))
-        phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._phones)
-        step_free = row.parse_field("step_free", "", _parse_wheelchair_access, row.text("step_free"))
+
+    def _plan_facility_row(self, row: ImportRow) -> str:
+        """Plan what a row will write; return "new", "changed" or "same", or "" for a row with faults."""
+        cells = self._parse_cells(row)
         if row.faults:
             return ""
 
-        facility_key = path, need, build_name_key(name)
-        if facility_key in self._seen:
+        facility_key = cells.community_path, cells.need, build_name_key(cells.name)
+        if facility_key in self._keys_in_sheet:
             raise Wrong("name", _("与前面的行重复。"))
+        self._keys_in_sheet.add(facility_key)
 
-        self._seen.add(facility_key)
-        stored = self._known.get(facility_key)
-        if row.text(ENDED) and stored:
+        stored = self._open_by_key.get(facility_key)
+        is_listed_as_closed = bool(row.text(ENDED))
+        if is_listed_as_closed and stored:
             row.note_change(stored.name, _("开放时间"), stored.hours, _("已关停"))
             self._closing.append(stored)
             self._note_dependent_arrangements(row, stored)
             return "changed"
-
-        if row.text(ENDED) and facility_key in self._closed:
+        if is_listed_as_closed and facility_key in self._closed_keys:
             return "same"
 
-        if not point and stored:
-            point = stored.point
-        lon, lat = point or (None, None)
-
-        source = collapse_whitespace(row.text("source"))[:_MAX_SOURCE_LENGTH]
-        if not source and stored is None:
-            source = SOURCE
-
-        details = FacilityDetails(
-            need=need,
-            name=name,
-            place_path=path,
-            lat_e7=lat,
-            lon_e7=lon,
-            source=source,
-            name_en=collapse_whitespace(row.text("name_en"))[:_MAX_NAME_LENGTH],
-            phone=phone,
-            hours=hours.text if hours is not None else "",
-            capacity=None,
-            step_free=step_free,
-            checked_on=None,
-        )
+        details = _build_facility_details(row, cells, stored)
         if stored is None:
-            today = to_local_date(self._now)
-            # `ends_on` is the last day open, so a facility listed as closed ends yesterday.
-            ends_on = today - timedelta(days=1) if row.text(ENDED) else None
-            self._new.append(
-                Facility(**vars(details), key=SPREADSHEET_KEY, starts_on=ends_on or today, ends_on=ends_on)
-            )
+            self._plan_new_facility(details, is_closed=is_listed_as_closed)
             return "new"
 
-        details = _fill_in_from_stored(details, hours, stored)
+        details = _fill_in_from_stored(details, cells.hours, stored)
         if all(getattr(stored, field) == value for field, value in vars(details).items()):
             return "same"
 
@@ -209,6 +207,12 @@ class FacilitiesImport:
             self._note_dependent_arrangements(row, stored)
 
         return "changed"
+
+    def _plan_new_facility(self, details: FacilityDetails, *, is_closed: bool) -> None:
+        today = to_local_date(self._now)
+        # `ends_on` is the last day open, so a facility listed as closed starts and ends yesterday.
+        ends_on = today - timedelta(days=1) if is_closed else None
+        self._new.append(Facility(**vars(details), key=SPREADSHEET_KEY, starts_on=ends_on or today, ends_on=ends_on))
 
     @cached_property
     def _arrangements(self) -> list[arrangement_checks.Arrangement]:
@@ -244,6 +248,33 @@ class FacilitiesImport:
             journal.track_created(self._new)
             for facility, details in self._changed:
                 update_facility(facility=facility, said=details, by=self._by, now=self._now)
+
+
+def _build_facility_details(row: ImportRow, cells: _ParsedCells, stored: Facility | None) -> FacilityDetails:
+    """Return the details that a row gives; without coordinates, a stored facility keeps its point."""
+    point = cells.point
+    if not point and stored:
+        point = stored.point
+    lon, lat = point or (None, None)
+
+    source = collapse_whitespace(row.text("source"))[:_MAX_SOURCE_LENGTH]
+    if not source and stored is None:
+        source = SOURCE
+
+    return FacilityDetails(
+        need=cells.need,
+        name=cells.name,
+        place_path=cells.community_path,
+        lat_e7=lat,
+        lon_e7=lon,
+        source=source,
+        name_en=collapse_whitespace(row.text("name_en"))[:_MAX_NAME_LENGTH],
+        phone=cells.phone,
+        hours=cells.hours.text if cells.hours is not None else "",
+        capacity=None,
+        step_free=cells.step_free,
+        checked_on=None,
+    )
 
 
 def _fill_in_from_stored(details: FacilityDetails, hours: OpeningHours | None, stored: Facility) -> FacilityDetails:

@@ -43,29 +43,29 @@ def format_building_name(building: Place) -> str:
 
 def list_unregistered_facilities(map_facilities: Iterable[MapFacility]) -> list[FacilityCandidate]:
     """List map facilities not yet registered at their point or nearby by name, those nearest to a home first."""
-    needs = {need.code: need.title for need in Need.objects.filter(ends_on=None)}
+    category_titles = {need.code: need.title for need in Need.objects.filter(ends_on=None)}
     facilities = Facility.objects.exclude(source=SOURCE, ends_on__isnull=False)  # undoing an import closes its rows
     positioned = list(facilities.exclude(lat_e7=None).values_list("need", "name", "lon_e7", "lat_e7"))
     registered_points = {(need, lon, lat) for need, _name, lon, lat in positioned}
-    namesakes = defaultdict(list)
+    points_by_need_and_name = defaultdict(list)
     for need, name, lon, lat in positioned:
-        namesakes[need, build_name_key(name)].append((lon or 0, lat or 0))
+        points_by_need_and_name[need, build_name_key(name)].append((lon or 0, lat or 0))  # `or 0` for the type checker
 
     houses = list(Place.objects.filter(kind=Kind.BUILDING).exclude(lat_e7=None).select_related("parent").order_by("pk"))
-    doors = [(house.lon_e7 or 0, house.lat_e7 or 0) for house in houses]
+    house_points = [(house.lon_e7 or 0, house.lat_e7 or 0) for house in houses]
 
     candidates = []
     for facility in map_facilities:
-        namesake_points = namesakes[facility.need, build_name_key(facility.name)]
+        namesake_points = points_by_need_and_name[facility.need, build_name_key(facility.name)]
         _index, metres_to_namesake = _find_nearest_point(facility, namesake_points)
         has_namesake_nearby = metres_to_namesake <= _NAMESAKE_WITHIN_M
         is_registered = has_namesake_nearby or (facility.need, facility.lon7, facility.lat7) in registered_points
-        if facility.need not in needs or is_registered:
+        if facility.need not in category_titles or is_registered:
             continue
 
-        house_index, metres = _find_nearest_point(facility, doors)
+        house_index, metres = _find_nearest_point(facility, house_points)
         nearest_house = houses[house_index] if metres <= NEAR_M else None
-        candidates.append(FacilityCandidate(facility, needs[facility.need], nearest_house, metres))
+        candidates.append(FacilityCandidate(facility, category_titles[facility.need], nearest_house, metres))
 
     return sorted(candidates, key=lambda offer: (offer.metres, offer.category, offer.facility.name, offer.facility.key))
 
@@ -75,15 +75,17 @@ def _find_nearest_point(facility: MapFacility, points: Sequence[tuple[int, int]]
     if not points:
         return 0, 1000 * NEAR_M
 
+    east, north = (np.array(points) - (facility.lon7, facility.lat7)).T  # each point's offset, in 1e-7 degree
     # A degree of longitude is shorter than one of latitude by the cosine of the latitude.
-    east, north = (np.array(points) - (facility.lon7, facility.lat7)).T
-    metres = np.hypot(east * math.cos(math.radians(facility.lat7 / geometry.E7)), north) / METRE
+    longitude_scale = math.cos(math.radians(facility.lat7 / geometry.E7))
+    metres = np.hypot(east * longitude_scale, north) / METRE
     return int(metres.argmin()), int(metres.min())
 
 
 def build_facilities_sheet(candidates: Sequence[FacilityCandidate], community: Place) -> Sheet:
     """Build an import sheet from map facilities; one already registered without a point gets only the point."""
     registered_facilities = Facility.objects.filter(place_path=community.path, ends_on=None)
+    # By category and name: True if the name is taken, False if it is registered without a point, absent if it is new.
     has_point = {
         (stored.need, build_name_key(stored.name)): stored.point is not None for stored in registered_facilities
     }
@@ -91,7 +93,8 @@ def build_facilities_sheet(candidates: Sequence[FacilityCandidate], community: P
     sheet_rows = []
     for number, offer in enumerate(candidates, 1):
         facility = offer.facility
-        name = base_name = facility.name or offer.category
+        base_name = facility.name or offer.category
+        name = base_name
         count = 1
         # Number the namesakes, such as a stop on each side of the road or two branches of a shop.
         while has_point.get((facility.need, build_name_key(name))):
@@ -149,7 +152,7 @@ def match_map_buildings(map_buildings: Iterable[MapBuilding]) -> list[tuple[Plac
     key_by_building = {
         building: (build_estate_key(building.parent.name), building.code.upper())
         for building in buildings
-        if building.parent and GROUP not in building.name
+        if building.parent and GROUP not in building.name  # a villagers' group (组) is stored as a building too
     }
     registered_counts = Counter(key_by_building.values())
 

@@ -43,20 +43,23 @@ def add_box_margin(box: Box) -> Box:
 
 def list_place_and_facility_coordinates() -> list[Point]:
     """Return every place and open facility that has coordinates."""
-    querysets = (Place.objects.all(), Facility.objects.filter(ends_on=None))
-    pairs = (pair for queryset in querysets for pair in queryset.exclude(lat_e7=None).values_list("lon_e7", "lat_e7"))
-    return [(lon, lat) for lon, lat in pairs if lon is not None and lat is not None]
+    coordinates: list[Point] = []
+    for queryset in (Place.objects.all(), Facility.objects.filter(ends_on=None)):
+        pairs = queryset.exclude(lat_e7=None).values_list("lon_e7", "lat_e7")
+        coordinates += [(lon, lat) for lon, lat in pairs if lon is not None and lat is not None]
+    return coordinates
 
 
 def _build_box_around_points(points: Sequence[Point], radius_km: int) -> Box:
     """Return a box around the points with at least the given radius, ignoring far-off mistyped points."""
-    lon, lat = (int(axis) for axis in np.median(np.array(points), axis=0))
-    west, south, east, north = build_bounding_box((lon, lat), WIDEST_KM)
-    point_boxes = [
-        build_bounding_box((x, y), MARGIN_KM) for x, y in points if west <= x <= east and south <= y <= north
-    ]
+    middle_lon, middle_lat = (int(axis) for axis in np.median(np.array(points), axis=0))
+    middle = (middle_lon, middle_lat)
+    west, south, east, north = build_bounding_box(middle, WIDEST_KM)
+    plausible_points = [(lon, lat) for lon, lat in points if west <= lon <= east and south <= lat <= north]
 
-    wests, souths, easts, norths = zip(build_bounding_box((lon, lat), radius_km), *point_boxes, strict=True)
+    boxes = [build_bounding_box(middle, radius_km)]
+    boxes += [build_bounding_box(point, MARGIN_KM) for point in plausible_points]
+    wests, souths, easts, norths = zip(*boxes, strict=True)
     return min(wests), min(souths), max(easts), max(norths)
 
 
@@ -114,21 +117,25 @@ def _read_unclipped_map(path: Path) -> reach.RawWays | None:
         raise Refusal(_("文件中没有可步行的道路，请重新框选有道路的范围并下载。")) from error
 
     west, south, east, north = measure_map_extent(ways)
+    # The map is small enough if it reaches no further than `WIDEST_KM` from its south-west corner.
     _west, _south, max_east, max_north = build_bounding_box((west, south), WIDEST_KM)
     return ways if east <= max_east and north <= max_north else None
 
 
 def measure_map_extent(raw: reach.RawWays) -> Box:
     """Return the box that holds nearly all walkable paths; a few run far beyond the edge of an export."""
-    steps = raw.steps()
-    points = raw.refs[np.concatenate([steps, steps + 1])]  # both ends of every step
+    segment_starts = raw.steps()  # positions in `refs`, which lists the points of all ways in a row
+    points = raw.refs[np.concatenate([segment_starts, segment_starts + 1])]  # both ends of every segment
     west, east = np.percentile(raw.lon7[points], [0.5, 99.5])
     south, north = np.percentile(raw.lat7[points], [0.5, 99.5])
     return int(west), int(south), int(east), int(north)
 
 
 def clip_map_to_area(path: Path, settlements: Sequence[Settlement], *, location: str, radius_km: int) -> reach.RawWays:
-    """Read a map's paths around a given location, else known points, else a small file whole, else by name.
+    """Read the paths of a map file that lie around the sub-district.
+
+    The first of these that is available says where it lies: the typed `location` (coordinates or a name), the
+    coordinates of its places and facilities, the whole file if that is small, or the sub-district's name in the file.
 
     Raises
     ------

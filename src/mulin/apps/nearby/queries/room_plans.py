@@ -34,7 +34,7 @@ def _convert_wanted_rooms_for_solver(question: RoomPlanQuestion) -> list[siting.
             least_m2=kind.least_m2,
             most_m2=kind.most_m2,
             dm2_per_person=kind.dm2_per_person,
-            sessions=1 if priority == FIRST else 0,
+            sessions=1 if priority == FIRST else 0,  # the fewest time slots in which it must open
             priority=priority,
         )
         for code, priority, kind in wanted_rooms
@@ -42,7 +42,10 @@ def _convert_wanted_rooms_for_solver(question: RoomPlanQuestion) -> list[siting.
 
 
 def _estimate_room_demand(rooms: list[siting.Room], people: Ints) -> list[siting.Wish]:
-    """Estimate how many people in walking distance want each room in each time slot, omitting zeros."""
+    """Estimate how many people in walking distance want each room in each time slot, omitting zeros.
+
+    `people` has one count for each age group.
+    """
     wishes = []
     for room in rooms:
         kind = ROOMS[room.code]
@@ -65,13 +68,14 @@ def compute_community_centre_room_plan(
     lon, lat = question.at
     centre = reach.snap(walking_map.net, np.array([lon], np.int64), np.array([lat], np.int64))
     is_near_a_way = centre.edge[0] >= 0  # -1 if no way is near enough
-    require(is_near_a_way and not centre.island[0], _("该位置无路可达，请在道路旁点选。"))
+    is_cut_off = centre.island[0]  # its way is not joined to the main network
+    require(is_near_a_way and not is_cut_off, _("该位置无路可达，请在道路旁点选。"))
 
     cost = walking_times.compute_walking_times(walking_map, question.pace).reach.cost
     seconds = compute_walking_seconds(walking_map, cost, centre)[:, 0]  # from each building to the one destination
     in_place = np.array([path.startswith(place_path) for path in walking_map.buildings], bool)
     in_catchment = in_place & (seconds <= CATCHMENT_SECONDS)
-    visitors: Ints = people[in_catchment].sum(axis=0)
+    visitors: Ints = people[in_catchment].sum(axis=0)  # by age group
     registered_count = int(people[in_place].sum())
     # Where not everybody is registered, scale the counts up to the population that was entered.
     if question.people:
@@ -93,13 +97,14 @@ def compute_community_centre_room_plan(
         seconds[inhabited].clip(max=UNREACHABLE_SECONDS), residents_per_building[inhabited]
     )
     answer = {
-        "value": plan.unmet,
+        "value": plan.unmet,  # the people not served, weighted by priority
         "bound": plan.lower_bound,
         "proven": plan.proven,
         "usable": sites[SITE],
         "comers": int(visitors.sum()),
         "registered": registered_count,
         "after": walk_summary,
+        # Rooms with the same `share` take turns in one space.
         "area": {share: area for (_site, share), area in plan.area.items()},
         "open": [
             [code, int(slot), area, _count_people_served(plan, wishes, code, slot)]
