@@ -27,6 +27,7 @@ def _list_reviewable_articles(viewer: Viewer, state: str) -> QuerySet[Article]:
     articles = gate.filter_visible(
         Article.objects.filter(viewer.build_scope_filter(PUBLISH), state=state), viewer, "desk"
     )
+    # Those in `unreviewed_by` wrote or published the unreviewed content, so a colleague must review it.
     return articles.exclude(unreviewed_by__contains=viewer.ref)
 
 
@@ -55,6 +56,7 @@ def _list_praise_awaiting_consent(viewer: Viewer, _now: datetime) -> QuerySet[Ar
 
 
 def _list_proofs_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Issue]:
+    # `stands` is the page that a piece is on; it is null for a piece that is on none.
     rewritten_slots = Slot.objects.filter(issue=OuterRef("pk"), stands__isnull=False).exclude(written_by="")
     # A rewritten piece needs a second reader, so the task goes to those who rewrote none.
     issues = Issue.objects.filter(

@@ -55,7 +55,7 @@ def get_data_controller() -> Controller:
 
 def _build_sensitive_data_notice_section() -> DocumentSection:
     """Build the privacy notice's section on residents' marks: purpose, ground, review period."""
-    kinds = list_mark_kinds_for_places([""])
+    kinds = list_mark_kinds_for_places([""])  # the empty path lies above every place
     local_kind_paths = {kind.place_path for kind in kinds if not kind.is_shipped}
     place_titles = {place.path: place.title for place in Place.objects.filter(path__in=local_kind_paths)}
 
@@ -111,7 +111,7 @@ def build_privacy_notice(today: date) -> list[DocumentSection]:
         (str(store.title), str(PURPOSES.get(store.name, ""))) for store in personal_data.list_personal_data_stores()
     ]
     longest_first = sorted(retention.list_retention_periods(on=today), key=lambda period: -period.days)
-    period_facts = [(str(period.kept.title), period.span) for period in longest_first]
+    period_facts = [(str(period.kept.title), period.span) for period in longest_first]  # `kept` is the data category
 
     return [
         DocumentSection(
@@ -193,7 +193,9 @@ def build_compliance_sheet_sections(sheet: Sheet) -> list[DocumentSection]:
     """Build the sections of a compliance sheet for display and printing."""
     names = get_public_actor_names([sheet.made_by, sheet.decided_by])
     answers = json.loads(sheet.answers)
-    summary_facts = [(_("年份"), str(sheet.year)), *((_(name), value) for name, value in json.loads(sheet.facts))]
+    # `facts` holds the system's figures as they were stored, each under an untranslated label.
+    stored_figures = [(_(label), value) for label, value in json.loads(sheet.facts)]
+    summary_facts = [(_("年份"), str(sheet.year)), *stored_figures]
 
     steps = [(_("填表人"), f"{names.get(sheet.made_by, '')} {to_local_date(sheet.made_at)}")]
     if sheet.decided_at:

@@ -27,6 +27,7 @@ PAGE_COUNTS = (1, 2, 4, 8)
 MAX_TITLE_LENGTH = 120
 MAX_DECK_LENGTH = 120
 MAX_BYLINE_LENGTH = 60
+_TOP_STORIES_PER_SECTION = 2
 _PHOTO_LEAD_BONUS = 2  # the weight that a photo adds when the lead story is chosen
 
 
@@ -136,11 +137,14 @@ def boost_top_stories_per_section(pieces: Sequence[news.Story]) -> list[news.Sto
     >>> [piece.weight for piece in boost_top_stories_per_section(letters)]
     [3, 7, 7]
     """
-    sections: dict[str, list[news.Story]] = {}
+    ranked_by_section: dict[str, list[news.Story]] = {}
     for piece in sorted(pieces, key=lambda piece: -piece.weight):
-        sections.setdefault(piece.section, []).append(piece)
+        ranked_by_section.setdefault(piece.section, []).append(piece)
 
-    top_keys = {piece.key for stories in sections.values() for piece in stories[:2]}
+    top_keys: set[str] = set()
+    for ranked in ranked_by_section.values():
+        top_keys.update(piece.key for piece in ranked[:_TOP_STORIES_PER_SECTION])
+
     return [
         replace(piece, weight=max(piece.weight, SECTION_MIN_WEIGHT)) if piece.key in top_keys else piece
         for piece in pieces
@@ -162,6 +166,32 @@ def _find_quoting_article(
     return None
 
 
+def _list_covered_numbers(story: news.Story) -> tuple[str, ...]:
+    """Return the register numbers of the matters that a story covers: those in `about`, or else its own."""
+    return story.about or (story.number,)
+
+
+def _find_replacing_piece(
+    story: news.Story,
+    kept_by_number: Mapping[str, news.Story],
+    articles: Sequence[news.Story],
+    text_by_key: Mapping[str, str],
+) -> news.Story | None:
+    """Return the piece that covers a story's first matter, or None unless every one of its matters is covered."""
+    story_length = len(text_by_key[story.key])
+    long_articles = [article for article in articles if 2 * len(text_by_key[article.key]) >= story_length]
+
+    covering_pieces = []
+    for number in _list_covered_numbers(story):
+        covering_piece = kept_by_number.get(number)
+        if covering_piece is None:
+            covering_piece = _find_quoting_article(long_articles, (number, story.number), text_by_key)
+        if covering_piece is None:
+            return None
+        covering_pieces.append(covering_piece)
+    return covering_pieces[0]
+
+
 def drop_duplicate_stories(
     pieces: Sequence[news.Story], edits: Mapping[str, PieceEdit]
 ) -> tuple[list[news.Story], dict[str, str]]:
@@ -178,7 +208,7 @@ def drop_duplicate_stories(
     ([('article:9', 8)], {'matter:7': '灯亮了'})
     """
     edit_by_key = {piece.key: edits.get(piece.key, PieceEdit()) for piece in pieces}
-    included = [piece for piece in pieces if not edit_by_key[piece.key].out]
+    included = [piece for piece in pieces if not edit_by_key[piece.key].out]  # `out`: removed by an editor
     text_by_key = {piece.key: edit_by_key[piece.key].text or "".join(piece.text) for piece in included}
 
     articles = [piece for piece in included if piece.key.startswith("article:")]
@@ -191,30 +221,18 @@ def drop_duplicate_stories(
 
     stories.sort(key=rank_story, reverse=True)
 
-    story_by_number: dict[str, news.Story] = {}
+    kept_by_number: dict[str, news.Story] = {}
     duplicate_titles = {}
     weights = {piece.key: piece.weight for piece in pieces}
-    for piece in stories:
-        long_articles = [
-            article for article in articles if 2 * len(text_by_key[article.key]) >= len(text_by_key[piece.key])
-        ]
-        numbers = piece.about or (piece.number,)
-
-        # For each number the piece is about, the story or article that already covers it.
-        covering_pieces = [
-            story_by_number.get(number) or _find_quoting_article(long_articles, (number, piece.number), text_by_key)
-            for number in numbers
-        ]
-
-        winner = covering_pieces[0]
-        is_fully_covered = all(covering_pieces)
-        if winner and is_fully_covered and not _is_story_prioritized_by_editor(edit_by_key[piece.key]):
-            winner_title = edit_by_key[winner.key].title or winner.title
-            duplicate_titles[piece.key] = winner_title.replace("\n", "")
-            weights[winner.key] = max(weights[winner.key], piece.weight)
+    for story in stories:
+        replacement = _find_replacing_piece(story, kept_by_number, articles, text_by_key)
+        if replacement and not _is_story_prioritized_by_editor(edit_by_key[story.key]):
+            replacement_title = edit_by_key[replacement.key].title or replacement.title
+            duplicate_titles[story.key] = replacement_title.replace("\n", "")
+            weights[replacement.key] = max(weights[replacement.key], story.weight)
         else:
-            for number in numbers:
-                story_by_number.setdefault(number, piece)
+            for number in _list_covered_numbers(story):
+                kept_by_number.setdefault(number, story)
 
     kept_pieces = [replace(piece, weight=weights[piece.key]) for piece in pieces if piece.key not in duplicate_titles]
     return kept_pieces, duplicate_titles
@@ -264,7 +282,7 @@ def build_typesetter_story(piece: ComposedPiece, photos: Mapping[str, bytes], si
 
     table = None
     if piece.table:
-        columns = [typeset.Column(*head) for head in piece.table.heads]
+        columns = [typeset.Column(*head) for head in piece.table.heads]  # each a title and a relative width
         table = newspaper.Table(columns, piece.table.rows, piece.table.tones)
 
     return Story(

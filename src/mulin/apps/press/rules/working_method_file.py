@@ -123,7 +123,7 @@ def _list_import_file_errors(methods: Sequence[Any]) -> Iterator[str]:
         errors = list(_list_imported_working_method_errors(method))
         yield from (_("第 %(n)s 项：%(what)s") % {"n": number, "what": error} for error in errors)
         if errors and not _has_uuid_fields(method):
-            return
+            return  # the checks below need every method's `uuid` and `came_from`
 
     uuids = [method["uuid"] for method in methods]
     if len(set(uuids)) < len(uuids):

@@ -35,7 +35,7 @@ FEED_LENGTH = 30
 GONE = 410
 NOTICES = 5
 STORY_KINDS = (Kind.STORY, Kind.LETTER, Kind.PRAISE)
-SENTENCE = re.compile(r".{1,60}?[。！？]")
+SENTENCE = re.compile(r".{1,60}?[。！？]")  # a short sentence with its closing mark, such as 灯亮了。
 FIRST_RARE_CODE_POINT = 0x20000  # many phones have no glyphs from this code point on
 _MAX_TEASER_LENGTH = 60
 _MAX_SECTION_LENGTH = 12  # of `Article.section`
@@ -86,6 +86,7 @@ def list_public_articles(request: Request) -> HttpResponse:
     section = request.GET.get("section", "")[:_MAX_SECTION_LENGTH]
 
     kinds = [filters["kind"]] if filters["kind"] else STORY_KINDS
+    # `above` adds what the sub-district published for all its communities.
     articles = list_published_articles(filters["place"], now, kinds=kinds, above=True)
     sections = article_display.list_largest_article_sections(articles)
     if section:
@@ -201,10 +202,12 @@ def serve_article_feed(request: Request) -> HttpResponse:
     kinds = [filters["kind"]] if filters["kind"] else ()
     articles = list(list_published_articles(filters["place"], timezone.now(), kinds=kinds, above=True)[:FEED_LENGTH])
 
-    title = _("文章和公告")
-    if articles or filters["where"]:
-        place_title = filters["where"] or get_community_title(articles[0].place_path)
-        title = _("%(place)s的文章和公告") % {"place": place_title}
+    if filters["where"]:
+        title = _("%(place)s的文章和公告") % {"place": filters["where"]}
+    elif articles:
+        title = _("%(place)s的文章和公告") % {"place": get_community_title(articles[0].place_path)}
+    else:
+        title = _("文章和公告")
 
     absolute_url = request.build_absolute_uri
     feed = Atom1Feed(

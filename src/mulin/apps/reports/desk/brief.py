@@ -159,8 +159,9 @@ def _build_brief_actions(request: Request, brief: Brief) -> dict[str, Action]:
     matter_to_drop = requested_matter.replace("\x00", "")  # PostgreSQL refuses NUL in a query
 
     def save_brief_text(form: BriefTextForm) -> None:
-        update_form_version(form, brief.version, "version")
         version = form.cleaned_data["version"] or 0
+        # If the save is refused as stale, the form returns with the current version, so that saving again succeeds.
+        update_form_version(form, brief.version, field="version")
         brief_actions.update_brief_text(
             number=number, asking=form.build_brief_text(), version=version, by=by, now=timezone.now()
         )
