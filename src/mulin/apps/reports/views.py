@@ -78,6 +78,7 @@ def build_brief_context(brief: Brief, *, now: datetime) -> dict[str, Any]:
         url = reverse("reports:brief_rows", args=[brief.thread.number, figure_name])
         return f"{url}?{urlencode(filters)}" if is_published else ""
 
+    # `counted` was frozen when the brief was published; it cites one register entry for each matter.
     cited_sequences = {number: seq for number, seq, _hash in brief.counted.get("cited", [])}
     for matter in evidence.matters:
         matter.cited = cited_sequences.get(matter.thread.number)  # type: ignore[attr-defined]
@@ -86,29 +87,28 @@ def build_brief_context(brief: Brief, *, now: datetime) -> dict[str, Any]:
     if brief.published_at:
         days_waited = (to_local_date(now) - to_local_date(brief.published_at)).days
 
+    def name_matter_unit(count: int) -> str:
+        return npgettext("数字后面", "件", "件", count)
+
+    def name_voice_unit(count: int) -> str:
+        return npgettext("数字后面", "次", "次", count)
+
+    place_bars = [(name, count, build_drill_down_url("matters", place=path)) for path, name, count in evidence.places]
+    category_bars = [
+        (name, count, build_drill_down_url("matters", category=code)) for code, name, count in evidence.categories
+    ]
+    month_bars = [
+        (format_month_name(month.number), count, build_drill_down_url("voices", month=month.number))
+        for month, count in evidence.months
+    ]
     return {
         "brief": brief,
         "counted": evidence,
         "matters": [(matter, get_public_status(matter.phase, matter.outcome)) for matter in evidence.matters],
         "sentences": build_brief_sentences(brief, evidence),
-        "places": render_bar_list(
-            ((name, count, build_drill_down_url("matters", place=path)) for path, name, count in evidence.places),
-            lambda count: npgettext("数字后面", "件", "件", count),
-        ),
-        "categories": render_bar_list(
-            (
-                (name, count, build_drill_down_url("matters", category=code))
-                for code, name, count in evidence.categories
-            ),
-            lambda count: npgettext("数字后面", "件", "件", count),
-        ),
-        "months": render_bar_list(
-            (
-                (format_month_name(month.number), count, build_drill_down_url("voices", month=month.number))
-                for month, count in evidence.months
-            ),
-            lambda count: npgettext("数字后面", "次", "次", count),
-        ),
+        "places": render_bar_list(place_bars, name_matter_unit),
+        "categories": render_bar_list(category_bars, name_matter_unit),
+        "months": render_bar_list(month_bars, name_voice_unit),
         "published": is_published,
         "waited": days_waited,
     }
@@ -130,7 +130,10 @@ def show_public_brief(request: Request, number: str) -> HttpResponse:
 
 @declare_page_access(everybody=True)
 def show_records_behind_brief_figure(request: Request, number: str, what: str) -> HttpResponse:
-    """List the rows that one figure of a brief counts now, optionally for a place, category or month."""
+    """List the rows that one figure of a brief counts now, optionally for a place, category or month.
+
+    `what` is a key of `NAMES`, or a kind of rate and one of its `PARTS` joined by a dash.
+    """
     brief = _get_brief_or_404(request, number)
     rate_kind, _dash, part = what.partition("-")
     query = request.GET

@@ -176,7 +176,7 @@ def get_figure_label(figure_name: str, month: Month, now: datetime) -> str:
 
 
 def _build_monthly_report_line(
-    monthly_figures: list[MonthFigures], label: str, figure_name: str, place: str, *, key: str = "", by: str = ""
+    monthly_figures: list[MonthFigures], label: str, figure_name: str, place: str, *, key: str = "", breakdown: str = ""
 ) -> ReportLine:
     current, *earlier_months = monthly_figures
     # A month without any record gives None, not zero: nothing is known about it.
@@ -185,32 +185,36 @@ def _build_monthly_report_line(
         for figures in earlier_months
     )
     count = current.get_count(figure_name, place=place, key=key)
-    return ReportLine(label=label, n=count, what=figure_name, place=place, key=key, parted=by, compared=compared)
+    return ReportLine(label=label, n=count, what=figure_name, place=place, key=key, parted=breakdown, compared=compared)
 
 
 def _build_report_lines_by_section(
-    monthly_figures: list[MonthFigures], month: Month, now: datetime
+    monthly_figures: list[MonthFigures], report_month: Month, now: datetime
 ) -> dict[str, list[ReportLine]]:
-    def build_total_lines(*names: str) -> list[ReportLine]:
+    place = report_month.place
+
+    def build_total_lines(*figure_names: str) -> list[ReportLine]:
         return [
-            _build_monthly_report_line(monthly_figures, get_figure_label(what, month, now), what, month.place)
-            for what in names
+            _build_monthly_report_line(monthly_figures, get_figure_label(name, report_month, now), name, place)
+            for name in figure_names
         ]
 
     def list_breakdown_keys(figure_name: str) -> list[str]:
         """Return a figure's breakdown keys, including those that occur only in the compared months."""
-        return [*dict.fromkeys(key for figures in monthly_figures for key in figures.list_breakdown_keys(figure_name))]
+        keys = [key for figures in monthly_figures for key in figures.list_breakdown_keys(figure_name)]
+        return list(dict.fromkeys(keys))
 
-    def build_breakdown_lines(figure_name: str, by: str, names: dict[str, str]) -> list[ReportLine]:
+    def build_breakdown_lines(figure_name: str, breakdown: str, labels: dict[str, str]) -> list[ReportLine]:
         return [
-            _build_monthly_report_line(monthly_figures, names.get(key, key), figure_name, month.place, key=key, by=by)
+            _build_monthly_report_line(
+                monthly_figures, labels.get(key, key), figure_name, place, key=key, breakdown=breakdown
+            )
             for key in list_breakdown_keys(figure_name)
         ]
 
     channel_names = {code: str(label) for code, label in Channel.choices}
-    category_names = {
-        key: categories.get_category_name(key) for what in ("about", "opened") for key in list_breakdown_keys(what)
-    }
+    category_keys = [*list_breakdown_keys("about"), *list_breakdown_keys("opened")]
+    category_names = {key: categories.get_category_name(key) for key in category_keys}
     return {
         "heard": [
             *build_total_lines("heard"),
@@ -237,15 +241,14 @@ def _list_overdue_with_follow_up(report_month: Month, now: datetime) -> list[Mat
 
     For a past month, return the matters that were overdue at its end, in their state at that time.
     """
-    reminder_entries = Entry.objects.filter(thread=OuterRef("thread"), verb="urged", at__lt=report_month.end).values(
-        "thread"
-    )
+    reminder_entries = Entry.objects.filter(thread=OuterRef("thread"), verb="urged", at__lt=report_month.end)
+    reminder_count = reminder_entries.values("thread").annotate(n=Count("pk")).values("n")
     matters = (
-        month.list_records_counted_in_month("late", report_month, "", now=now)
+        month.list_records_counted_in_month("late", report_month, key="", now=now)
         .select_related("thread", "holder")
         .defer("description")
         .annotate(
-            urged=Subquery(reminder_entries.annotate(n=Count("pk")).values("n")),
+            urged=Subquery(reminder_count),
             watched=reminders.match_supervised_matter(report_month.end),
         )
     )
@@ -255,11 +258,15 @@ def _list_overdue_with_follow_up(report_month: Month, now: datetime) -> list[Mat
 
 
 def _group_overdue_by_unit(late: list[Matter]) -> list[OverdueUnit]:
+    """Group matters that are sorted longest overdue first; the unit with the most of them comes first."""
     matters_by_unit: dict[int, list[Matter]] = {}
     for matter in late:
         matters_by_unit.setdefault(matter.holder_id, []).append(matter)
 
-    units = [OverdueUnit(matters[0].holder.title, len(matters), matters[0]) for matters in matters_by_unit.values()]
+    units = [
+        OverdueUnit(name=matters[0].holder.title, n=len(matters), longest=matters[0])
+        for matters in matters_by_unit.values()
+    ]
     return sorted(units, key=lambda unit: -unit.n)
 
 
@@ -289,9 +296,8 @@ def _count_figures_and_rates(
     as_of.find_matters_overdue_at_times([period.end for period in months if period.end <= now])
     monthly_figures = month.count_month_figures(months, month.FIGURE_TYPES, now)
 
-    decided = month.list_records_counted_in_month("decided", report_month, "", now=now).select_related(
-        "meeting__thread"
-    )
+    decided = month.list_records_counted_in_month("decided", report_month, key="", now=now)
+    decided = decided.select_related("meeting__thread")
     minimum_sample_size = rates.get_minimum_sample_size(to_local_date(now))
     monthly_rates = rates.compute_rates_for_scopes(scopes, now=now, least=minimum_sample_size)
 
@@ -316,13 +322,13 @@ def build_month_report(report_month: Month, places: list[Place], viewer: Viewer,
         note.section: note
         for note in MonthNote.objects.filter(month=report_month.number, place_path=report_month.place)
     }
-    heads = [get_figure_label(what, report_month, now) for what in COMMUNITY_TABLE_FIGURES]
+    headings = [get_figure_label(figure_name, report_month, now) for figure_name in COMMUNITY_TABLE_FIGURES]
     community_rows = []
     if not report_month.place:  # only the sub-district's report compares communities
         for place in places:
             community_lines = [
-                _build_monthly_report_line(monthly_figures, head, what, place.path)
-                for head, what in zip(heads, COMMUNITY_TABLE_FIGURES, strict=True)
+                _build_monthly_report_line(monthly_figures, heading, figure_name, place.path)
+                for heading, figure_name in zip(headings, COMMUNITY_TABLE_FIGURES, strict=True)
             ]
             community_rows.append((place.title, community_lines))
 
@@ -341,7 +347,7 @@ def build_month_report(report_month: Month, places: list[Place], viewer: Viewer,
         topics=topics,
         made_at=now,
         communities=places,
-        heads=heads,
+        heads=headings,
         compared=compared_rates,
         holders=_group_overdue_by_unit(late),
         decided=decided,

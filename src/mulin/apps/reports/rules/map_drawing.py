@@ -9,7 +9,6 @@ from __future__ import annotations
 import json
 import math
 from collections.abc import Sequence
-from itertools import product
 from typing import NamedTuple
 
 WIDTH = 1000
@@ -26,8 +25,8 @@ _MARKER_STEPS_ACROSS = (0, 1, -1, 2, -2, 3, -3, 4, -4, 6, -6, 8, -8)
 _MARKER_STEPS_DOWN = (0, -1, 1, -2, 2, -3, 3, -4, 4, -6, 6)
 _FIRST_CJK_CODE_POINT = 0x2E80
 
-Box = tuple[int, int, int, int]
-Spot = tuple[int, int]
+Box = tuple[int, int, int, int]  # left, top, right, bottom
+Spot = tuple[int, int]  # x and y in the drawing
 
 
 class MapCommunity(NamedTuple):
@@ -146,12 +145,14 @@ def compute_centroid(ring: Sequence[Spot]) -> Spot:
     >>> compute_centroid([(0, 0), (10, 0), (10, 10), (0, 10)])
     (5, 5)
     """
+    # The shoelace formula, summed over the edges from each corner (ax, ay) to the next (bx, by).
+    next_corners = (*ring[1:], ring[0])
     double_area = x_moment = y_moment = 0
-    for (ax, ay), (bx, by) in zip(ring, (*ring[1:], ring[0]), strict=True):
+    for (ax, ay), (bx, by) in zip(ring, next_corners, strict=True):
         cross_product = ax * by - bx * ay
-        double_area = double_area + cross_product
-        x_moment = x_moment + (ax + bx) * cross_product
-        y_moment = y_moment + (ay + by) * cross_product
+        double_area += cross_product
+        x_moment += (ax + bx) * cross_product
+        y_moment += (ay + by) * cross_product
 
     if not double_area:
         return sum(x for x, _y in ring) // len(ring), sum(y for _x, y in ring) // len(ring)
@@ -160,6 +161,7 @@ def compute_centroid(ring: Sequence[Spot]) -> Spot:
 
 
 def _project_outlines(communities: Sequence[MapCommunity]) -> tuple[list[tuple[MapCommunity, list[Spot]]], int]:
+    """Return the communities that have a polygon, each with its outline in the drawing, and the drawing's height."""
     rings = []
     for community in communities:
         shape = json.loads(community.shape) if community.shape else {}
@@ -186,17 +188,19 @@ def _project_outlines(communities: Sequence[MapCommunity]) -> tuple[list[tuple[M
 
 
 def _lay_out_community_on_map(
-    community: MapCommunity, ring: Sequence[Spot], taken_boxes: Sequence[Box], highest: int, height: int
+    community: MapCommunity, ring: Sequence[Spot], taken_boxes: Sequence[Box], highest: int, map_height: int
 ) -> DrawnArea:
+    """Lay out a community with its label, which is the name's lines and below them the figure."""
+    padding = 4  # on each side of the label
     outline_width = max(x for x, _y in ring) - min(x for x, _y in ring)
-    lines = wrap_place_name(shorten_community_name(community.name), outline_width - 8)
-    half_width = max(estimate_text_width(text) for text in (*lines, str(community.n))) // 2 + 4
+    lines = wrap_place_name(shorten_community_name(community.name), room=outline_width - 2 * padding)
+    half_width = max(estimate_text_width(text) for text in (*lines, str(community.n))) // 2 + padding
     label_height = LINE * (len(lines) + 1)
 
     centre_x, centre_y = compute_centroid(ring)
     centre_x = min(max(centre_x, half_width), WIDTH - half_width)
     tops = [centre_y - label_height // 2 + _NAME_STEP_HEIGHT * step for step in _NAME_STEPS_DOWN]
-    tops_inside = [top for top in tops if top >= 0 and top + label_height <= height] or tops
+    tops_inside = [top for top in tops if top >= 0 and top + label_height <= map_height] or tops
     boxes = [(centre_x - half_width, top, centre_x + half_width, top + label_height) for top in tops_inside]
 
     # Of the boxes with the fewest overlaps, `min` takes the first: the one nearest the centre.
@@ -216,25 +220,41 @@ def _lay_out_community_on_map(
     )
 
 
-def _position_hot_topic_marker(number: int, box: Box, taken_boxes: list[Box], height: int) -> TopicMark:
-    """Place a hot topic's map marker beside its community's name, overlapping the fewest names and markers."""
-    half = RADIUS + 2
-    left, top, right, bottom = box
+def _position_hot_topic_marker(number: int, name_box: Box, taken_boxes: list[Box], map_height: int) -> TopicMark:
+    """Place a hot topic's map marker beside its community's name, overlapping the fewest names and markers.
+
+    The marker's own box is added to `taken_boxes`.
+    """
+    half_size = RADIUS + 2  # of the marker's box
+    gap = 4  # between that box and the name's
+    left, top, right, bottom = name_box
     centre_x = (left + right) // 2
-    edges = (top - half - 4, bottom + half + 4, (top + bottom) // 2)  # above, below and beside the name
-    spots = [
-        (centre_x + half * across // 2, y + half * down // 3)
-        for down, y, across in product(_MARKER_STEPS_DOWN, edges, _MARKER_STEPS_ACROSS)
+    above_name = top - half_size - gap
+    below_name = bottom + half_size + gap
+    beside_name = (top + bottom) // 2
+
+    # A step across is half of `half_size`, a step down a third of it.
+    spots = []
+    for steps_down in _MARKER_STEPS_DOWN:
+        for start_y in (above_name, below_name, beside_name):
+            for steps_across in _MARKER_STEPS_ACROSS:
+                x = centre_x + half_size * steps_across // 2
+                y = start_y + half_size * steps_down // 3
+                spots.append((x, y))
+    spots_inside = [
+        (x, y) for x, y in spots if half_size <= x <= WIDTH - half_size and half_size <= y <= map_height - half_size
     ]
-    spots_inside = [(x, y) for x, y in spots if half <= x <= WIDTH - half and half <= y <= height - half]
+
+    def build_marker_box(spot: Spot) -> Box:
+        spot_x, spot_y = spot
+        return spot_x - half_size, spot_y - half_size, spot_x + half_size, spot_y + half_size
 
     def count_overlaps(spot: Spot) -> int:
-        spot_x, spot_y = spot
-        marker_box = (spot_x - half, spot_y - half, spot_x + half, spot_y + half)
+        marker_box = build_marker_box(spot)
         return sum(do_boxes_overlap(marker_box, other) for other in taken_boxes)
 
     x, y = min(spots_inside or spots, key=count_overlaps)
-    taken_boxes.append((x - half, y - half, x + half, y + half))
+    taken_boxes.append(build_marker_box((x, y)))
     return TopicMark(number, x, y)
 
 

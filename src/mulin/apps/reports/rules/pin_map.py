@@ -103,7 +103,7 @@ class Projection:
         lats = [lat for _lon, lat in points]
         self.lon = (min(lons) + max(lons)) / 2
         self.lat = (min(lats) + max(lats)) / 2
-        self.shrink = cos(radians(self.lat))
+        self.shrink = cos(radians(self.lat))  # a degree of longitude against one of latitude
 
         width = (max(lons) - min(lons)) * self.shrink
         height = max(lats) - min(lats)
@@ -117,10 +117,23 @@ class Projection:
         return round(WIDTH / 2 + east * self.scale), round(HEIGHT / 2 - north * self.scale)
 
 
+def _list_label_tops(outline_top: int, outline_bottom: int, label_height: int) -> list[int]:
+    """Return the heights at which a name may start, from the top down and all within the drawing."""
+    step = 4
+    inset = 6
+    tops = range(outline_top + inset, outline_bottom - label_height, step)
+    if not tops:  # the outline is too small to hold its name
+        tops = range(outline_top - 2 * label_height, outline_bottom + label_height, step)
+    return [min(max(top, 0), HEIGHT - label_height) for top in tops]
+
+
 def _position_region_label(
-    name: str, ring: Sequence[Spot], names: list[Box], pins: Sequence[Box]
+    name: str, ring: Sequence[Spot], name_boxes: list[Box], pin_boxes: Sequence[Box]
 ) -> list[tuple[str, int, int]]:
-    """Position a name in its outline to cover the fewest names, then the fewest pins, as high as possible."""
+    """Position a name in its outline to cover the fewest names, then the fewest pins, as high as possible.
+
+    Return each line of the name with its x and y, and add the name's box to `name_boxes`.
+    """
     xs = [x for x, _y in ring]
     ys = [y for _x, y in ring]
     outline_width = max(xs) - min(xs)
@@ -135,25 +148,22 @@ def _position_region_label(
     left = x - half_width
     right = x + half_width
 
-    tops = range(min(ys) + 6, max(ys) - label_height, 4)
-    if not tops:  # the outline is too small to hold its name
-        tops = range(min(ys) - 2 * label_height, max(ys) + label_height, 4)
-    tops_inside = [min(max(top, 0), HEIGHT - label_height) for top in tops]
     pins_in_column = []
-    for pin in pins:
-        pin_left, _pin_top, pin_right, _pin_bottom = pin
+    for pin_box in pin_boxes:
+        pin_left, _pin_top, pin_right, _pin_bottom = pin_box
         if pin_left < right and left < pin_right:
-            pins_in_column.append(pin)
+            pins_in_column.append(pin_box)
 
     def count_overlaps(top: int) -> tuple[int, int]:
         box = (left, top, right, top + label_height)
-        covered_names = sum(do_boxes_overlap(box, other) for other in names)
+        covered_names = sum(do_boxes_overlap(box, other) for other in name_boxes)
         covered_pins = sum(do_boxes_overlap(box, other) for other in pins_in_column)
         return covered_names, covered_pins
 
-    best_top = min(tops_inside, key=count_overlaps)
-    names.append((left, best_top, right, best_top + label_height))
-    return [(line, x, best_top + LETTER - 1 + LINE * index) for index, line in enumerate(lines)]
+    best_top = min(_list_label_tops(min(ys), max(ys), label_height), key=count_overlaps)
+    name_boxes.append((left, best_top, right, best_top + label_height))
+    first_baseline = best_top + LETTER - 1
+    return [(line, x, first_baseline + LINE * index) for index, line in enumerate(lines)]
 
 
 def lay_out_pin_map(
@@ -176,17 +186,22 @@ def lay_out_pin_map(
 
     pin_boxes = [(pin.x - pin.radius, pin.y - pin.radius, pin.x + pin.radius, pin.y + pin.radius) for pin in drawn_pins]
 
-    pin_map = PinMap(
-        outlines=[], names=[], houses=list(map(project, houses)), pins=drawn_pins, hot=list(map(project, hot))
-    )
+    outlines = []
+    names = []
     name_boxes: list[Box] = []
     for region, rings in regions_with_rings:
-        drawn_rings = [[*map(project, ring)] for ring in rings]
-        pin_map.outlines.extend((" ".join(f"{x},{y}" for x, y in ring), region.rural) for ring in drawn_rings)
-        anchor = max(drawn_rings, key=len, default=[])
-        if not drawn_rings and region.point:
-            anchor = [project(region.point)]
-        if anchor and region.name:
-            pin_map.names.extend(_position_region_label(region.name, anchor, name_boxes, pin_boxes))
+        drawn_rings = [list(map(project, ring)) for ring in rings]
+        for drawn_ring in drawn_rings:
+            svg_points = " ".join(f"{x},{y}" for x, y in drawn_ring)
+            outlines.append((svg_points, region.rural))
 
-    return pin_map
+        # The name goes into the ring with the most corners or, without an outline, at the region's point.
+        label_ring = max(drawn_rings, key=len, default=[])
+        if not drawn_rings and region.point:
+            label_ring = [project(region.point)]
+        if label_ring and region.name:
+            names += _position_region_label(region.name, label_ring, name_boxes, pin_boxes)
+
+    return PinMap(
+        outlines=outlines, names=names, houses=list(map(project, houses)), pins=drawn_pins, hot=list(map(project, hot))
+    )

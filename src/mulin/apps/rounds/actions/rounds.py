@@ -59,10 +59,10 @@ def _clean_terms(terms: RoundTerms, target: str) -> dict[str, Any]:
     require(terms.keep_months in PERIODS, _("请从列表中选择。"))
 
     validate_questions(terms.questions)
-    # A question is not personal if it asks for no fact, or for the door's use, which a building does not have.
-    impersonal_facts = {""} if target == Round.Target.BUILDINGS else {"", DOOR_USE.key}
-    personal_titles = [question.title for question in terms.questions if question.fact not in impersonal_facts]
     if target != Round.Target.PEOPLE:
+        # A question is not personal if it asks for no fact (""), or for the door's use, which a building does not have.
+        impersonal_facts = {""} if target == Round.Target.BUILDINGS else {"", DOOR_USE.key}
+        personal_titles = [question.title for question in terms.questions if question.fact not in impersonal_facts]
         message = _("以下问题仅适用于居民：%(questions)s。请删除这些问题，或将对象改为居民。")
         require(not personal_titles, message % {"questions": _("、").join(personal_titles)})
 
@@ -126,6 +126,7 @@ def create_rounds(
 
     form_key, form_url = form
     with transaction.atomic():
+        # A form that is sent twice creates nothing more; it gets the first round that it created before.
         if earlier_uuid := idempotency.claim_form_token(key, now=now):
             return list(Round.objects.filter(uuid=earlier_uuid))
 
@@ -170,8 +171,9 @@ def update_round(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime)
         answers = Answer.objects.filter(attempt__stop__round=locked_round)
         answered_keys = set(answers.filter(replaced=False).values_list("question", flat=True))
         for question in locked_round.questions:
+            is_removed = question.key not in kept_keys
             message = _("“%(question)s”已有回答，不能删除。") % {"question": question.title}
-            require(question.key in kept_keys or question.key not in answered_keys, message)
+            require(not (is_removed and question.key in answered_keys), message)
 
         answers.exclude(question__in=kept_keys).delete()
         Round.objects.filter(pk=locked_round.pk).update(**columns)

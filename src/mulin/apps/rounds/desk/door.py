@@ -131,7 +131,8 @@ class DoorPage:
 
     def _list_past_visits(self, roll: RollValues) -> list[PastVisit]:
         groups = self._group_attempts()
-        names = get_public_actor_names(first_attempt.recorded_by for (_stop, first_attempt), *_others in groups)
+        first_entries = [group[0] for group in groups]
+        worker_names = get_public_actor_names(attempt.recorded_by for _stop, attempt in first_entries)
 
         visits = []
         for group in groups:
@@ -143,9 +144,8 @@ class DoorPage:
             answers = _("；").join(dict.fromkeys(lines))
             titles = _("、").join(dict.fromkeys(stop.round.title for stop, _attempt in group))
             first_stop, first_attempt = group[0]
-            visits.append(
-                PastVisit(first_attempt, first_stop, answers, titles, names.get(first_attempt.recorded_by, ""))
-            )
+            worker = worker_names.get(first_attempt.recorded_by, "")
+            visits.append(PastVisit(first_attempt, first_stop, answers=answers, rounds=titles, worker=worker))
         return visits
 
     def _list_recent_receipts(self) -> list[Answer]:
@@ -153,11 +153,12 @@ class DoorPage:
         if not any(stop.round.kind == Round.Kind.HANDOUT for stop in self.asked_stops):
             return []
 
-        at_this_door = Q(attempt__stop__person__place=self.stop.home) | Q(attempt__stop__place=self.stop.home)
         # A resident without a door of their own is looked up as a person.
         _home_id, doorless_person_id = self.stop.door_key
         if doorless_person_id:
             at_this_door = Q(attempt__stop__person=self.stop.person_id)
+        else:
+            at_this_door = Q(attempt__stop__person__place=self.stop.home) | Q(attempt__stop__place=self.stop.home)
         receipts = Answer.objects.filter(
             at_this_door, value=RECEIVED, replaced=False, at__gte=self.now - RECENT_RECEIPTS
         )
@@ -288,7 +289,7 @@ def _add_refusal(refusal: Refusal, sections: list[DoorSection], visit_form: Visi
         for section in sections:
             form = section.form
             if section.stop.uuid == refusal.stop_uuid and form.is_bound and refusal.question in form.fields:
-                form.is_valid()
+                form.is_valid()  # `add_error` needs a form that has been validated
                 form.add_error(refusal.question, str(refusal))
                 return
 

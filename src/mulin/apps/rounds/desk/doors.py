@@ -53,27 +53,28 @@ def _name_in_building(home: Place, building: Place) -> str:
 def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
     shown_ids = [stop.pk for door in doors for stop in door.open_stops or door.stops]
     stops = Stop.objects.select_related(*RELATED).in_bulk(shown_ids)
-    people = load_people_at_stops(list(stops.values()))
+    people_by_stop = load_people_at_stops(list(stops.values()))
     replied_stop_ids = set(Reply.objects.filter(stop__in=shown_ids).values_list("stop", flat=True))
-    parents = Place.objects.defer("shape").in_bulk({stop.home.parent_id for stop in stops.values()})
-    names = name_places([*parents.values(), *(stop.home for stop in stops.values())])
+    parent_places = Place.objects.defer("shape").in_bulk({stop.home.parent_id for stop in stops.values()})
+    place_names = name_places([*parent_places.values(), *(stop.home for stop in stops.values())])
 
     rows = []
     named_people = []
     for door in doors:
         own_stops = [stops[stop.pk] for stop in door.open_stops or door.stops]
         home = own_stops[0].home
-        all_residents = [person for stop in own_stops for person in people[stop.pk]]
+        all_residents = [person for stop in own_stops for person in people_by_stop[stop.pk]]
         residents = list(dict.fromkeys(all_residents))[:MOST_NAMES]
         named_people += residents
 
         # A resident without a door of their own is listed under the place where they live, with no number.
+        # Only the door of such a resident has a `person_id`.
         is_in_building = not door.person_id
-        building = parents[home.parent_id] if home.parent_id and is_in_building else home
+        building = parent_places[home.parent_id] if home.parent_id and is_in_building else home
         number = _name_in_building(home, building) if is_in_building else ""
         rows.append(
             DoorRow(
-                building=names[building.path],
+                building=place_names[building.path],
                 number=number,
                 names=_("、").join(person.name for person in residents),
                 rounds=list(dict.fromkeys(stop.round for stop in own_stops)),
