@@ -66,7 +66,7 @@ def _enqueue_map_file_parsing(map_file: MapFile, by: Viewer, now: datetime) -> N
     map_file.state = MapFile.READING
     map_file.problem = ""
     map_file.data = b""
-    map_file.readings = map_file.readings + 1
+    map_file.readings = map_file.readings + 1  # numbers the requests, so that only the latest job's result counts
     map_file.save()
     jobs.enqueue_job(
         JOB,
@@ -128,7 +128,8 @@ def activate_uploaded_map(*, row: MapFile, by: Viewer, now: datetime, based_on: 
         require(locked_file.state == MapFile.READY, _("该地图尚未读取成功，不能启用。"))
         require(based_on in {None, locked_file.readings}, _("范围已被他人修改，请查看最新预览后再启用。"))
 
-        way_count = len(walking_network.deserialize_walking_network(bytes(locked_file.data)).flags)
+        network = walking_network.deserialize_walking_network(bytes(locked_file.data))
+        way_count = len(network.flags)  # one for each way
         locked_file.survey = Survey.objects.create(
             source=locked_file.name,
             credit=locked_file.credit,
@@ -142,7 +143,10 @@ def activate_uploaded_map(*, row: MapFile, by: Viewer, now: datetime, based_on: 
 
 
 def revert_to_previous_map(*, survey: int, place: Place, by: Viewer, now: datetime) -> None:
-    """Return to the previous map, or to none; the newest remains as a file that can be adopted again."""
+    """Return to the previous map, or to none; the newest remains as a file that can be adopted again.
+
+    A `Survey` is an adopted map, and the newest is in use. `survey` is the primary key of the one that the user saw.
+    """
     require_permission_at(by, SET_RULES_PERMISSION, place.path)
     with map_transaction(place.path, by=by, now=now) as entry_writer:
         newest_survey = Survey.objects.order_by("-pk").first()

@@ -35,7 +35,7 @@ def show_coverage_report(request: Request) -> HttpResponse:
     places = list(list_communities())
     paths = [place.path for place in places]
     residents_by_age = population.count_residents_by_building(walking_map, now)  # rows: buildings; columns: ages
-    age = request.GET.get("age", "")
+    age = request.GET.get("age", "")  # an index into AGE_GROUPS, or "" for all ages
     if age.isdecimal() and int(age) < len(AGE_GROUPS):
         residents = residents_by_age[:, int(age)]
     else:
@@ -55,9 +55,10 @@ def show_coverage_report(request: Request) -> HttpResponse:
     first_quarter = quarters[0]
     community_rows = []
     for place in places:
-        coverages = [coverage[place.path] for coverage in coverage_by_pace]
+        coverages = [coverage_by_path[place.path] for coverage_by_path in coverage_by_pace]
+        current_coverage = coverages[0]
         earlier_coverage = first_quarter.communities[place.path]
-        change = coverages[0].tenths - earlier_coverage.tenths
+        change = current_coverage.tenths - earlier_coverage.tenths
         community_rows.append((place, coverages, earlier_coverage, change))
 
     age_rows = []

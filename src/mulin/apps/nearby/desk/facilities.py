@@ -169,7 +169,7 @@ def parse_facility_form(data: dict[str, Any]) -> FacilityDetails:
 
 
 def _resolve_typed_addresses(form: Any, picker: MapPicker) -> str:
-    """Replace the addresses typed into a form by map points; return the error message, if any."""
+    """Replace the addresses typed into a form by map points, also in the picker; return the error message, or ""."""
     field_name = "community" if "community" in form.fields else "place"
     place_code = form.data.get(field_name, "").replace("\x00", "")
     place = form.fields[field_name].queryset.filter(code=place_code).first()
@@ -178,7 +178,8 @@ def _resolve_typed_addresses(form: Any, picker: MapPicker) -> str:
 
     typed_points = form.data.get("points", "").replace("\x00", "")
     try:
-        if picker.resolve_typed_addresses(typed_points, place.path):
+        had_addresses = picker.resolve_typed_addresses(typed_points, place.path)
+        if had_addresses:
             form.data["points"] = picker.text
     except Refusal as refusal:
         picker.points = []
@@ -188,26 +189,31 @@ def _resolve_typed_addresses(form: Any, picker: MapPicker) -> str:
 
 
 def handle_map_click(request: Request, form: Any, picker: MapPicker | None) -> bool:
-    """Return whether a POST was only a click on the map; if so, update the points and clear form errors."""
+    """Return whether a POST was only a click on the map; if so, update the points and clear form errors.
+
+    On any POST, addresses typed into the `points` field are replaced by their points or reported as its error.
+    """
     if request.method != "POST" or picker is None:
         return False
 
-    form.data = form.data.copy()
-    error = _resolve_typed_addresses(form, picker) if form.is_bound else ""
-    if not picker.apply_map_input(request.POST):
-        if error:
-            form.errors.pop("points", None)
-            form.add_error("points", error)
-        return False
+    form.data = form.data.copy()  # the request's own data cannot be changed
+    address_error = _resolve_typed_addresses(form, picker) if form.is_bound else ""
+    was_map_click = picker.apply_map_input(request.POST)
+    if was_map_click:
+        _redisplay_after_map_click(form, picker, address_error)
+    elif address_error:
+        form.errors.pop("points", None)  # the address's error replaces the field's own
+        form.add_error("points", address_error)
+    return was_map_click
 
+
+def _redisplay_after_map_click(form: Any, picker: MapPicker, address_error: str) -> None:
     form.errors.clear()  # the form has not been submitted yet, so it shows no errors
     form.cleaned_data = {}
-    if error and not picker.points:  # a door that was not found stays as it was typed
-        form.add_error("points", error)
+    if address_error and not picker.points:  # a door that was not found stays as it was typed
+        form.add_error("points", address_error)
     else:
         form.data["points"] = picker.text
-
-    return True
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
@@ -219,7 +225,7 @@ def show_new_facility_form(request: Request) -> HttpResponse:
     community_code = request.POST.get("community") or request.GET.get("community", "")
     community = communities.filter(code=community_code.replace("\x00", "")).first() or communities.first()
 
-    picker = build_facility_map_picker(request, load_walking_map(now), community, None)
+    picker = build_facility_map_picker(request, load_walking_map(now), community, facility=None)
     initial = {"community": community.code if community else "", "need": request.GET.get("need", "")}
     form = FacilityForm(
         request.POST or None,

@@ -153,6 +153,7 @@ def _edit_facility(request: Request, facility: Facility, record: Record) -> Http
                 messages.success(request, _("已保存。"))
                 warn_of_broken_arrangements(request, [facility])
                 return redirect(record.url)
+            # Reached only after a refusal. With the current version, the user can choose to save again.
             update_form_version(form, facilities.compute_facility_version(facility))
 
     context = {
@@ -179,7 +180,13 @@ def show_facility_staff_page(request: Request, uuid: UUID) -> HttpResponse:
     actions = _build_facility_actions(request, facility)
     edit_link = Link(_("编辑设施"), f"{record.url}?do=edit", "pencil-line")
     links = [edit_link, Link(_("预览公开页面"), reverse("nearby:facility", args=[uuid]), "eye")]
-    next_step = next((name for name in ("looked", "reopen") if actions[name].offered), edit_link)
+    next_step: str | Link
+    if actions["looked"].offered:
+        next_step = "looked"
+    elif actions["reopen"].offered:
+        next_step = "reopen"
+    else:
+        next_step = edit_link
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 

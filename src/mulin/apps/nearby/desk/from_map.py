@@ -84,12 +84,13 @@ def import_map_facilities(request: Request) -> HttpResponse:
             if idempotency.claim_form_token(form.cleaned_data["key"], now=now) is not None:
                 return reverse("nearby:facilities")
 
-            data = repr(sheet.lines).encode()
+            data = repr(sheet.lines).encode()  # stands in for the content of an uploaded file
             source = history.create_import_record(kind="facilities", name=_("地图中的设施"), data=data, by=by, now=now)
             plan = import_list(IMPORT_TYPES["facilities"], sheet, column_indexes, by=by, now=now, source=source)
             if plan.problems:
                 first_problem = plan.problems[0]
-                description = map_matching.describe_map_facility(ticked_facilities[first_problem.line - 1])
+                refused_facility = ticked_facilities[first_problem.line - 1]  # the sheet's lines count from 1
+                description = map_matching.describe_map_facility(refused_facility)
                 raise Refusal(f"{description} · {first_problem.what}")
 
             history.mark_import_done(source)

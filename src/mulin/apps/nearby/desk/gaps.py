@@ -1,4 +1,7 @@
-"""Staff pages for gaps: which needs are out of walking reach, and where."""
+"""Staff pages for gaps: which needs are out of walking reach, and where.
+
+A "need" is a category of facility. `WalkingTimes.ground` is the walking map; a gap's `part` is its compound's path.
+"""
 
 from __future__ import annotations
 
@@ -91,14 +94,10 @@ def show_coverage_overview(request: Request) -> HttpResponse:
         shortfalls = count_unserved_people_per_service(times, residents, list_editable_place_paths(viewer))
 
     query = "" if walk_options.pace == OLD else walk_options.query  # the list's first tab has no query
-    bars = (
-        (
-            shortfall.need.title,
-            shortfall.people,
-            reverse("nearby:gaps", args=[shortfall.need.code]) + query,
-        )
-        for shortfall in sorted(shortfalls, key=lambda shortfall: -shortfall.people)
-    )
+    bars = []
+    for shortfall in sorted(shortfalls, key=lambda shortfall: -shortfall.people):
+        gaps_url = reverse("nearby:gaps", args=[shortfall.need.code]) + query
+        bars.append((shortfall.need.title, shortfall.people, gaps_url))
 
     unplaced_count = 0
     if times and times.ground.unplaced:
@@ -114,7 +113,7 @@ def show_coverage_overview(request: Request) -> HttpResponse:
         "paces": PACES.items(),
         "bars": render_bar_list(bars, lambda count: npgettext("数字后面", "人", "人", count)),
         "office": viewer.can_somewhere("office.see"),
-        "total": shortfalls[0].total if shortfalls else 0,
+        "total": shortfalls[0].total if shortfalls else 0,  # the same for every service
         "reports": open_reports.order_by("at")[:_MAX_REPORTS_SHOWN],
         "reported": open_reports.values("facility").distinct().count(),
         "facilities": own_facilities.filter(build_in_force_filter(today)).count(),
@@ -149,26 +148,25 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
     category = _get_facility_category_or_404(times, need)
     residents = population.count_residents_by_building(times.ground, now)
     gaps = find_service_gaps(times, residents, list_editable_place_paths(viewer), need)
-    has_placed_residents = residents[select_buildings_within(times, list_editable_place_paths(viewer))].any()
+    is_own_building = select_buildings_within(times, list_editable_place_paths(viewer))
+    has_placed_residents = residents[is_own_building].any()
     compounds = {place.path: place for place in Place.objects.filter(path__in=[gap.part for gap in gaps])}
 
     def build_compound_cell(gap: ServiceGap) -> Cell:
         compound = compounds[gap.part]
-        return Cell(
-            compound.title, reverse("nearby:gap", args=[need, compound.uuid]) + query, get_community_title(gap.part)
-        )
+        gap_url = reverse("nearby:gap", args=[need, compound.uuid]) + query
+        return Cell(compound.title, href=gap_url, note=get_community_title(gap.part))
 
     def build_straight_distance_cell(gap: ServiceGap) -> Cell:
         has_distance = gap.straight_m >= 0  # -1 if the map has no facility of this kind
         text = _("%(m)s 米") % {"m": gap.straight_m} if has_distance else "—"
-        tags = ((_("需绕行"), "gold"),) if gap.walled else ()
+        tags = ((_("需绕行"), "gold"),) if gap.walled else ()  # near in a straight line, but far on foot
         return Cell(text, tags=tags)
 
     community_titles = {get_community_path(gap.part): get_community_title(gap.part) for gap in gaps}
     unserved_count = sum(gap.people for gap in gaps)
-    subtitle = ngettext("%(n)s 人步行十分钟内无法到达", "%(n)s 人步行十分钟内无法到达", unserved_count) % {
-        "n": unserved_count
-    }
+    subtitle_template = ngettext("%(n)s 人步行十分钟内无法到达", "%(n)s 人步行十分钟内无法到达", unserved_count)
+    subtitle = subtitle_template % {"n": unserved_count}
     community_filter = ChoiceFilter(
         "community",
         _("社区"),
@@ -222,12 +220,14 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
 
     building_paths = [times.ground.buildings[index] for index in gap.buildings] if gap else []
     buildings = Place.objects.filter(path__in=building_paths)
-    has_placed_residents = residents[select_buildings_within(times, [compound.path])].any()
+    is_in_compound = select_buildings_within(times, [compound.path])
+    has_placed_residents = residents[is_in_compound].any()
 
     svg = ""
     if gap:
         label = _("未覆盖的楼栋和最近的设施")
-        svg = map_svg.draw_service_gap(times.ground, gap.buildings, times.numbers[need], new_gate, label=label)
+        facility_indexes = times.numbers[need]
+        svg = map_svg.draw_service_gap(times.ground, gap.buildings, facility_indexes, new_gate, label=label)
 
     gate_building = None
     gate_facility = None
@@ -267,7 +267,8 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
 
 
 def _build_facility_link_cell(facility: Facility) -> Cell:
-    return Cell(facility.title, reverse("nearby:keep", args=[facility.uuid]), get_community_title(facility.place_path))
+    facility_url = reverse("nearby:keep", args=[facility.uuid])
+    return Cell(facility.title, href=facility_url, note=get_community_title(facility.place_path))
 
 
 def _build_missing_details_cell(facility: Facility) -> Cell:
@@ -308,6 +309,7 @@ def show_map_quality(request: Request) -> HttpResponse:
     def build_map_problem_location_cell(fault: Any) -> Cell:
         return _build_facility_link_cell(fault.facility) if fault.facility else build_place_cell(places[fault.path])
 
+    # The rows and columns of each tab, by its `view` parameter.
     tables: dict[str, tuple[Any, list[Column]]] = {
         "": (
             faults,

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+from datetime import datetime
+from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
@@ -18,7 +20,7 @@ from mulin.apps.nearby.actions.map_corrections import MAP_EDIT_PERMISSION
 from mulin.apps.nearby.desk.facilities import build_coverage_overview_link, handle_map_click
 from mulin.apps.nearby.desk.map_picker import build_map_picker, compute_map_centre
 from mulin.apps.nearby.forms.desk import MapCorrectionForm
-from mulin.apps.nearby.queries.correction_preview import preview_map_correction
+from mulin.apps.nearby.queries.correction_preview import CorrectionEffect, preview_map_correction
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
@@ -27,7 +29,7 @@ from mulin.core.places.models import EditKind, Place, WayEdit
 from mulin.core.places.opening_hours import describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import get_community_title, list_permitted_communities
-from mulin.core.places.walking_network import build_in_force_filter, load_walking_map
+from mulin.core.places.walking_network import WalkingMap, build_in_force_filter, load_walking_map
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
 from mulin.core.workbench import (
@@ -92,6 +94,16 @@ def list_map_corrections(request: Request) -> HttpResponse:
     return serve_list(request, listing, "nearby/marks.html", {"kinds": EditKind.choices})
 
 
+def _preview_typed_correction(
+    walking_map: WalkingMap, kind: str, data: dict[str, Any], now: datetime
+) -> CorrectionEffect:
+    """Return the effect on walking times of the correction that a form describes, without saving it."""
+    kind_values = {name: data[name] for name in ("hours", "steps") if name in data}
+    map_corrections.require_enough_map_correction_points(kind, data["points"])
+    correction = WayEdit(kind=kind, points=json.dumps(data["points"]), **kind_values)
+    return preview_map_correction(walking_map, correction, now=now)
+
+
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def start_map_correction(request: Request, kind: str) -> HttpResponse:
     """Show the form for a map correction, preview its effect on walking times, and save it."""
@@ -125,32 +137,30 @@ def start_map_correction(request: Request, kind: str) -> HttpResponse:
     status = 200
     effect = None
     is_map_click = handle_map_click(request, form, picker)
-    # The button carries what was previewed, so a point or hour changed afterwards is previewed again.
-    previewed_values = "|".join(form.data.get(name, "") for name in ("points", "hours", "steps"))
+    # The save button sends what was previewed as `seen`, so a point or hour changed afterwards is previewed again.
+    # The preview button sends a value that never matches.
+    current_values = "|".join(form.data.get(name, "") for name in ("points", "hours", "steps"))
+    is_confirmed = "seen" not in request.POST or request.POST["seen"] == current_values
     if not is_map_click and request.method == "POST":
         status = INVALID_FORM_STATUS
         if form.is_valid():
             data = form.cleaned_data
-            community = data.pop("community")
+            community = data.pop("community")  # the other fields are named like the action's parameters
             with refusal_as_form_error(form):
-                kind_values = {name: data[name] for name in ("hours", "steps") if name in data}
-                map_corrections.require_enough_map_correction_points(kind, data["points"])
-                correction = WayEdit(kind=kind, points=json.dumps(data["points"]), **kind_values)
-                effect = preview_map_correction(walking_map, correction, now=now)
-                is_confirmed = "seen" not in request.POST or request.POST["seen"] == previewed_values
+                effect = _preview_typed_correction(walking_map, kind, data, now)
                 if is_confirmed:
                     map_corrections.add_map_correction(kind=kind, place_path=community.path, by=viewer, now=now, **data)
                     messages.success(request, _("已保存标注，步行时间已重新计算。"))
                     return redirect("nearby:marks")
 
-                status = 200
+                status = 200  # nothing is wrong: the page shows the preview
 
     context = {
         "form": form,
         "placing": picker,
         "kind": kind,
         "preview": effect,
-        "seen": previewed_values,
+        "seen": current_values,
         "title": _("新增标注：%(kind)s") % {"kind": EditKind(kind).label},
         "parent": Link(_("路网标注"), reverse("nearby:marks")),
     }
