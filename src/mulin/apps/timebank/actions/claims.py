@@ -26,7 +26,7 @@ from mulin.apps.timebank.models.helps import ENTERED_AFTERWARDS
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants, strip_ref_prefix
 from mulin.apps.timebank.rules.refusal_text import describe_ledger_refusal
 from mulin.core import gate
-from mulin.core.events import HelpConfirmed
+from mulin.core.events import HelpConfirmed, HelpGiven
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.queries import get_community_path
@@ -52,6 +52,51 @@ State = Help.State
 _LONGEST_REASON = 200
 
 
+def _build_confirmed_help(visit: HelpGiven, person_ids: dict[str, int]) -> Help:
+    return Help(
+        uuid=visit.help,
+        state=State.CONFIRMED,
+        service=visit.service if visit.service in Service.values else Service.VISIT,
+        place_path=visit.place_path,
+        helper_id=person_ids[visit.helper],
+        served_id=person_ids.get(visit.served),
+        asked_at=visit.planned_at,
+        planned_at=visit.planned_at,
+        planned_from=visit.planned_from,
+        planned_until=visit.planned_until,
+        began=visit.began,
+        ended=visit.ended,
+        recorder=strip_ref_prefix(visit.recorder),
+        confirmer=strip_ref_prefix(visit.confirmer),
+        arranger=strip_ref_prefix(visit.arranger),
+        unbooked=visit.unbooked,
+        late_why=ENTERED_AFTERWARDS if visit.unbooked else "",
+    )
+
+
+def _reconfirm_help(help_session: Help, visit: HelpGiven, person_ids: dict[str, int]) -> None:
+    """Clear a stored help's objection; if it was dropped, unconfirmed or refused, queue it again as now reported."""
+    if help_session.state in {State.DROPPED, State.GIVEN, State.REFUSED}:
+        help_session.remember_participants(help_session.recorder, help_session.confirmer)
+        help_session.helper_id = person_ids[visit.helper]
+        help_session.served_id = person_ids.get(visit.served)
+        help_session.place_path = visit.place_path
+        help_session.began = visit.began
+        help_session.ended = visit.ended
+        help_session.recorder = strip_ref_prefix(visit.recorder)
+        help_session.confirmer = strip_ref_prefix(visit.confirmer)
+        help_session.state = State.CONFIRMED
+        help_session.approver = ""
+        help_session.why = ""
+        help_session.decided_at = None
+
+    help_session.objection = ""
+    help_session.objection_words = ""
+    help_session.objected_at = None
+    help_session.answer = ""
+    help_session.save()
+
+
 def on_help_confirmed(event: HelpConfirmed) -> None:
     """Queue help that another app planned and confirmed for approval; a repeated event adds nothing."""
     party_uuids = {visit.helper for visit in event.given} | {visit.served for visit in event.given}
@@ -61,66 +106,30 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
     stored_sessions = Help.objects.filter(uuid__in=[visit.help for visit in event.given])
     stored_uuids = {str(help_uuid) for help_uuid in stored_sessions.values_list("uuid", flat=True)}
 
+    visits = [visit for visit in event.given if visit.helper in person_ids]
     Help.objects.bulk_create(
-        Help(
-            uuid=visit.help,
-            state=State.CONFIRMED,
-            service=visit.service if visit.service in Service.values else Service.VISIT,
-            place_path=visit.place_path,
-            helper_id=person_ids[visit.helper],
-            served_id=person_ids.get(visit.served),
-            asked_at=visit.planned_at,
-            planned_at=visit.planned_at,
-            planned_from=visit.planned_from,
-            planned_until=visit.planned_until,
-            began=visit.began,
-            ended=visit.ended,
-            recorder=strip_ref_prefix(visit.recorder),
-            confirmer=strip_ref_prefix(visit.confirmer),
-            arranger=strip_ref_prefix(visit.arranger),
-            unbooked=visit.unbooked,
-            late_why=ENTERED_AFTERWARDS if visit.unbooked else "",
-        )
-        for visit in event.given
-        if visit.helper in person_ids and visit.help not in stored_uuids
+        _build_confirmed_help(visit, person_ids) for visit in visits if visit.help not in stored_uuids
     )
     if not stored_uuids:
         return
 
-    visits_by_uuid = {visit.help: visit for visit in event.given if visit.helper in person_ids}
+    visits_by_uuid = {visit.help: visit for visit in visits}
     # A help that is already stored is confirmed anew after its people were corrected or an objection was raised.
     is_reconfirmable = Q(state__in=[State.DROPPED, State.GIVEN]) | ~Q(objection="")
     for help_session in Help.objects.filter(is_reconfirmable, uuid__in=stored_uuids & set(visits_by_uuid)):
-        visit = visits_by_uuid[str(help_session.uuid)]
-        if help_session.state in {State.DROPPED, State.GIVEN, State.REFUSED}:
-            help_session.remember_participants(help_session.recorder, help_session.confirmer)
-            help_session.helper_id = person_ids[visit.helper]
-            help_session.served_id = person_ids.get(visit.served)
-            help_session.place_path = visit.place_path
-            help_session.began = visit.began
-            help_session.ended = visit.ended
-            help_session.recorder = strip_ref_prefix(visit.recorder)
-            help_session.confirmer = strip_ref_prefix(visit.confirmer)
-            help_session.state = State.CONFIRMED
-            help_session.approver = ""
-            help_session.why = ""
-            help_session.decided_at = None
-
-        help_session.objection = ""
-        help_session.objection_words = ""
-        help_session.objected_at = None
-        help_session.answer = ""
-        help_session.save()
+        _reconfirm_help(help_session, visits_by_uuid[str(help_session.uuid)], person_ids)
 
 
 def build_help_evidence_for_ledger(help_session: Help) -> Visit:
     """Build the record of a session of help that the ledger checks before it credits any hours."""
-    if help_session.unbooked:
-        planned_times = (help_session.began, help_session.began, help_session.ended)
+    if help_session.unbooked:  # entered afterwards, so the real times stand in for a plan
+        planned_at, planned_from, planned_until = help_session.began, help_session.began, help_session.ended
     else:
-        planned_times = (help_session.planned_at, help_session.planned_from, help_session.planned_until)
+        planned_at = help_session.planned_at
+        planned_from = help_session.planned_from
+        planned_until = help_session.planned_until
 
-    times = (*planned_times, help_session.began, help_session.ended)
+    times = (planned_at, planned_from, planned_until, help_session.began, help_session.ended)  # as ordered in `Visit`
     timestamps = [ledger_store.to_ledger_timestamp(at) for at in times if at is not None]
     helper = str(help_session.helper.uuid) if help_session.helper else ""
     beneficiary = str(help_session.served.uuid) if help_session.served else f"place:{help_session.place_path}"
@@ -147,7 +156,7 @@ def compute_earned_minutes(help_session: Help, policies: tuple[Policy, ...] | No
     minutes = 0
     if policy:
         minutes = creditable(build_help_evidence_for_ledger(help_session), policy) or 0
-    if help_session.from_card and help_session.redeemed:
+    if help_session.from_card and help_session.redeemed:  # `redeemed` is the most that the recipient agreed to pay
         return min(minutes, help_session.redeemed)
     return minutes
 
@@ -159,7 +168,7 @@ def list_help_participants(help_session: Help) -> set[str]:
         help_session.arranger,
         help_session.recorder,
         help_session.confirmer,
-        *help_session.earlier.split(),
+        *help_session.earlier.split(),  # those whose plan or record was replaced
     }
 
 
@@ -206,7 +215,8 @@ def _build_credit_command(help_session: Help, by: Viewer, now: datetime, account
 
 def _may_approve_help_after_deadline(help_session: Help) -> bool:
     """Return whether a correction, objection or stated reason justifies approving a session of help late."""
-    return bool(help_session.turn > 1 or help_session.answer or help_session.late_why)
+    was_corrected = help_session.turn > 1
+    return bool(was_corrected or help_session.answer or help_session.late_why)
 
 
 def _apply_ledger_result(help_session: Help, result: Result, by: Viewer, now: datetime) -> None:
@@ -344,9 +354,9 @@ def _select_help_on_hold_before(before: datetime) -> QuerySet[Help]:
 
 def reject_expired_help_on_hold(*, now: datetime) -> int:
     """Reject the time-bank credits on hold that nobody reviewed in time, and return how many."""
-    review_days = 0
-    if _select_help_on_hold_before(now).exists():
-        review_days = max((policy.review_days for policy in ledger_store.list_ledger_policies()), default=0)
+    if not _select_help_on_hold_before(now).exists():
+        return 0
+    review_days = max((policy.review_days for policy in ledger_store.list_ledger_policies()), default=0)
     if not review_days:
         return 0
 

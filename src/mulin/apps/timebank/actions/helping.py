@@ -141,6 +141,22 @@ def _validate_help_plan(plan: HelpPlan, now: datetime) -> None:
     require(not missing_rules_warning, missing_rules_warning)
 
 
+def _lock_or_start_help_for_plan(plan: HelpPlan, row: Help | None, by: Viewer, now: datetime) -> Help:
+    """Return the locked request, offer or earlier plan that a plan is written onto, or else a new, unsaved help."""
+    # If the recipient has an open request for this service, the plan fulfils it, so that it stops waiting.
+    lacks_request = row is None or row.state == State.OFFERED
+    if plan.recipient and lacks_request:
+        open_requests = Help.objects.filter(state=State.ASKED, served=plan.recipient, service=plan.service)
+        row = open_requests.order_by("pk").first() or row
+    if row is None:
+        return Help(asked_at=now)
+
+    locked_row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
+    require(locked_row.state in (*UNMATCHED_STATES, State.PLANNED), _("该记录已进入下一环节，不能修改。"))
+    require_no_objection(locked_row)
+    return locked_row
+
+
 def schedule_help_session(
     *, plan: HelpPlan, place_path: str, by: Viewer, now: datetime, row: Help | None = None, key: str = ""
 ) -> Help:
@@ -153,18 +169,7 @@ def schedule_help_session(
         if saved_uuid is not None:
             return Help.objects.get(uuid=saved_uuid)
 
-        # If the recipient has an open request for this service, the plan fulfils it, so that it stops waiting.
-        lacks_request = row is None or row.state == State.OFFERED
-        if plan.recipient and lacks_request:
-            open_requests = Help.objects.filter(state=State.ASKED, served=plan.recipient, service=plan.service)
-            row = open_requests.order_by("pk").first() or row
-
-        if row is not None:
-            row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
-            require(row.state in (*UNMATCHED_STATES, State.PLANNED), _("该记录已进入下一环节，不能修改。"))
-            require_no_objection(row)
-        else:
-            row = Help(asked_at=now)
+        row = _lock_or_start_help_for_plan(plan, row, by, now)
 
         # When a help is rescheduled, its old time must not count as a clash with the new one.
         rescheduled_uuid = str(row.uuid) if row.state == State.PLANNED else ""
@@ -308,7 +313,7 @@ def cancel_help(*, row: Help, by: Viewer, now: datetime, helper_only: bool = Fal
         require(row.state in (*UNMATCHED_STATES, State.PLANNED), _("服务已完成，不能取消。"))
         require_no_objection(row)
         actor_is_helper = row.helper is not None and str(row.helper.uuid) == by.person
-        helper_leaves_request = actor_is_helper and row.requested
+        helper_leaves_request = actor_is_helper and row.requested  # the recipient had asked for this help
         call_off_help(row, still_wanted=helper_only or helper_leaves_request, by=by, now=now)
         if row.state == State.DROPPED:
             row.words = ""
@@ -320,7 +325,8 @@ def cancel_help(*, row: Help, by: Viewer, now: datetime, helper_only: bool = Fal
 def call_off_help(help_session: Help, *, still_wanted: bool, by: Viewer, now: datetime) -> None:
     """Notify both sides, then drop a session of help or reopen it for another helper; no permission check."""
     notices.withdraw_pending_notices(help_session, now)
-    if still_wanted and help_session.state == State.PLANNED and help_session.served is not None:
+    was_planned = help_session.state == State.PLANNED
+    if still_wanted and was_planned and help_session.served is not None:
         notices.notify_help_called_off(help_session, now, by=by, still_wanted=True)
         help_session.state = State.ASKED
         help_session.helper = None
@@ -328,9 +334,9 @@ def call_off_help(help_session: Help, *, still_wanted: bool, by: Viewer, now: da
         help_session.requested = True
         help_session.planned_at = help_session.planned_from = help_session.planned_until = None
     else:
-        if help_session.state == State.PLANNED:
+        if was_planned:
             notices.notify_help_called_off(help_session, now, by=by)
-        else:
+        else:  # the recipient is told that nobody could be found
             notices.notify_help_parties(help_session, notices.NOBODY, now, by=by)
         help_session.state = State.DROPPED
         help_session.decided_at = now

@@ -102,7 +102,7 @@ def _build_card_listing(viewer: Viewer, view: str, matching_people: list[Person]
         ],
         export=Export(
             lambda rows: Disclosure(
-                iter_column_uuids(rows, "person__uuid"), "hours", gettext_noop("导出爱心储蓄卡的名单")
+                iter_column_uuids(rows, "person__uuid"), field="hours", purpose=gettext_noop("导出爱心储蓄卡的名单")
             ),
             export_card_rows,
         ),
@@ -186,6 +186,7 @@ def _build_card_staff_page(request: Request, person: Person, holder: Holder | No
 
 def _build_card_actions(request: Request, holder: Holder, account: Account) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"by": request.viewer, "now": timezone.now()}
+    has_debt_and_balance = bool(account.owed and account.posted)
     is_resident = holder.person.left_on is None
     group = _("卡片管理")
 
@@ -239,7 +240,7 @@ def _build_card_actions(request: Request, holder: Holder, account: Account) -> d
         "repay": Action(
             _("用余额抵还欠时"),
             lambda _form: transfers.repay_time_bank_debt(holder=holder, **action_kwargs),
-            offered=bool(account.owed and account.posted),
+            offered=has_debt_and_balance,
             icon="undo-2",
             group=group,
             note=_("从卡内余额中扣还更正时垫付的时长。"),
@@ -262,27 +263,28 @@ def _build_card_transaction_link(person: Person, use: str, group: str = "") -> L
 
 
 def _list_card_links(person: Person, account: Account) -> list[Link]:
-    is_usable = account.status == "open" and person.left_on is None
-    uses = SELF_SERVICE_USES if is_usable else ()
-    is_due_by_settlement_use = {
-        "writeoff": account.owed,
-        "lapse": compute_expired_minutes(account.pk, timezone.now()),
-        "close": account.status != "closed",
-    }
-    settlement_uses = [use for use, is_due in is_due_by_settlement_use.items() if is_due]
-    sheets = (
-        (_("打印储蓄卡"), "timebank:card_pdf"),
-        (_("打印大字账单"), "timebank:account_pdf"),
-        (_("打印年度回顾"), "year-for-her"),
-    )
-    last_year_url = reverse("year-for-her", args=[person.uuid], query={"year": timezone.localdate().year - 1})
+    """Return the links to the transactions that the card allows now, then to its printouts."""
+    links = []
+    if account.status == "open" and person.left_on is None:
+        links += [_build_card_transaction_link(person, use, group=_("代持卡人办理")) for use in SELF_SERVICE_USES]
 
-    return [
-        *(_build_card_transaction_link(person, use, _("代持卡人办理")) for use in uses),
-        *(_build_card_transaction_link(person, use, _("卡片管理")) for use in settlement_uses),
-        *(Link(label, reverse(url_name, args=[person.uuid]), "printer", _("打印与证明")) for label, url_name in sheets),
-        Link(_("打印去年的年度回顾"), last_year_url, "printer", _("打印与证明")),
-    ]
+    management_group = _("卡片管理")
+    if account.owed:
+        links.append(_build_card_transaction_link(person, "writeoff", group=management_group))
+    if compute_expired_minutes(account.pk, timezone.now()):
+        links.append(_build_card_transaction_link(person, "lapse", group=management_group))
+    if account.status != "closed":
+        links.append(_build_card_transaction_link(person, "close", group=management_group))
+
+    last_year = timezone.localdate().year - 1
+    printouts = (
+        (_("打印储蓄卡"), reverse("timebank:card_pdf", args=[person.uuid])),
+        (_("打印大字账单"), reverse("timebank:account_pdf", args=[person.uuid])),
+        (_("打印年度回顾"), reverse("year-for-her", args=[person.uuid])),
+        (_("打印去年的年度回顾"), reverse("year-for-her", args=[person.uuid], query={"year": last_year})),
+    )
+    links += [Link(label, url, icon="printer", group=_("打印与证明")) for label, url in printouts]
+    return links
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)

@@ -84,7 +84,9 @@ def list_card_applications(request: Request) -> HttpResponse:
             Column(
                 _("持卡人"),
                 lambda application: Cell(
-                    application.person.name, reverse("timebank:application", args=[application.uuid]), application.words
+                    application.person.name,
+                    href=reverse("timebank:application", args=[application.uuid]),
+                    note=application.words,
                 ),
                 sort="person__name",
             ),
@@ -99,7 +101,9 @@ def list_card_applications(request: Request) -> HttpResponse:
             Column(_("状态"), lambda application: build_state_label_cell(APPLICATION_STATES, application.state)),
         ],
         export=Export(
-            lambda rows: Disclosure(iter_column_uuids(rows, "person__uuid"), "hours", gettext_noop("导出卡上的申请")),
+            lambda rows: Disclosure(
+                iter_column_uuids(rows, "person__uuid"), field="hours", purpose=gettext_noop("导出卡上的申请")
+            ),
             export_application_rows,
         ),
     )
@@ -109,16 +113,17 @@ def list_card_applications(request: Request) -> HttpResponse:
 def _list_application_history(application: Application) -> list[TimelineItem]:
     logins = (f"login:{application.entered_by}", f"login:{application.decided_by}")
     names = actor_names.get_public_actor_names(logins)
+    # The holder may have entered the application in person.
     names[f"login:{application.person.uuid}"] = application.person.name
 
     applicant = names.get(f"login:{application.entered_by}", "")
-    submission = TimelineItem(application.asked_at, _("提交申请"), applicant, quote=application.words, icon="inbox")
+    submission = TimelineItem(application.asked_at, _("提交申请"), who=applicant, quote=application.words, icon="inbox")
     if not application.decided_at:
         return [submission]
 
     state_label, _style = APPLICATION_STATES[application.state]
     decider = names.get(f"login:{application.decided_by}", "")
-    return [TimelineItem(application.decided_at, state_label, decider, application.why), submission]
+    return [TimelineItem(application.decided_at, state_label, who=decider, text=application.why), submission]
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)

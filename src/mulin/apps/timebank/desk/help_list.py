@@ -148,8 +148,8 @@ def list_help_records(request: Request) -> HttpResponse:
                 _("志愿者 → 服务对象"),
                 lambda help_session: Cell(
                     format_helper_and_recipient(help_session),
-                    reverse("timebank:help", args=[help_session.uuid]),
-                    help_session.words,
+                    href=reverse("timebank:help", args=[help_session.uuid]),
+                    note=help_session.words,
                 ),
             ),
             Column(_("服务内容"), lambda help_session: help_session.get_service_display(), sort="service"),
@@ -163,14 +163,16 @@ def list_help_records(request: Request) -> HttpResponse:
             ),
             Column(_("状态"), build_help_state_cell),
         ],
-        key="uuid" if state == State.CONFIRMED else "",
+        key="uuid" if state == State.CONFIRMED else "",  # without a key, rows cannot be ticked for approval
         tick_name="row",
         bulk={"approve": BulkAction(_("批量审核通过"), partial(_build_bulk_approval_action, request), icon="check")},
         default_post="approve",
         urgent=lambda help_session: help_session.objected_at is not None,
         export=Export(
             lambda rows: Disclosure(
-                iter_column_uuids(rows, "helper__uuid", "served__uuid"), "hours", gettext_noop("导出帮忙的记录")
+                iter_column_uuids(rows, "helper__uuid", "served__uuid"),
+                field="hours",
+                purpose=gettext_noop("导出帮忙的记录"),
             ),
             export_help_rows,
         ),
@@ -213,9 +215,10 @@ def schedule_help_session(request: Request) -> HttpResponse:
 
     def build_form(data: Any = None, files: Any = None) -> PlanHelpForm:
         form = PlanHelpForm(data, files, initial=initial)
-        for side in initial.keys() & {"helper", "served"}:
-            form.fields[side].disabled = True
-            form.fields[side].help_text = _("此处不能更换人员")
+        for side in ("helper", "served"):
+            if side in initial:
+                form.fields[side].disabled = True
+                form.fields[side].help_text = _("此处不能更换人员")
         return form
 
     def save_help_plan(form: PlanHelpForm) -> str:
