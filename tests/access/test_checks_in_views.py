@@ -63,31 +63,31 @@ def make_books(town):
     hours=passes_checks("timebank:account", "uuid"),
     open_hours_card=passes_checks("timebank:account", "uuid", post={}),
 )
-def test_pages_of_a_person(town):
+def test_who_may_open_the_pages_of_a_person(town):
     add_readers_from_elsewhere(town)
     return {"here": town.resident}
 
 
 @pages_table(Consent, "STAFF", move=passes_checks("access:wrong_consent", "uuid"))
-def test_page_of_a_consent(town):
+def test_who_may_open_the_page_of_a_consent(town):
     add_readers_from_elsewhere(town)
     return {"here": town.make(Consent, person=town.resident, purpose="care")}
 
 
 @pages_table(Delegation, "STAFF", end=passes_checks("people:end_trust", "uuid", post={}))
-def test_ending_a_delegation(town):
+def test_who_may_end_a_delegation(town):
     add_readers_from_elsewhere(town)
     return {"here": town.make(Delegation, principal=town.resident, delegate=town.people["neighbour"])}
 
 
 @pages_table(DataRequest, "STAFF", page=passes_checks("access:request", "uuid"))
-def test_page_of_a_data_request(town):
+def test_who_may_open_the_page_of_a_data_request(town):
     add_readers_from_elsewhere(town)
     return {"here": town.make(DataRequest, person=town.resident, kind="copy")}
 
 
 @pages_table(Group, "STAFF", link=passes_checks("access:unit_link", "uuid"))
-def test_page_of_a_units_link(town):
+def test_who_may_open_the_page_of_a_units_link(town):
     return {"here": town.unit}
 
 
@@ -103,7 +103,7 @@ def test_page_of_a_units_link(town):
     page=passes_checks("access:login", "uuid"),
     keys=passes_checks("access:keys"),
 )
-def test_pages_of_logins_and_keys(town):
+def test_who_may_open_the_pages_of_logins_and_keys(town):
     return {"of a worker here": town.logins["worker"], "of the office": town.logins["office"]}
 
 
@@ -120,7 +120,7 @@ def test_pages_of_logins_and_keys(town):
     mandate=passes_checks("governance:grant", "code"),
     figures=lambda viewer, place: send_request(viewer, f"/desk/procedures/talk/{place.code}/").status_code == 200,
 )
-def test_pages_of_a_community(town):
+def test_who_may_open_the_pages_of_a_community(town):
     add_names(town)
     return {"here": town.here}
 
@@ -132,19 +132,19 @@ def test_pages_of_a_community(town):
     apart=passes_checks("care:apart", "uuid"),
     stand_in=passes_checks("care:stand_in", "uuid"),
 )
-def test_pages_of_a_pair(town):
+def test_who_may_open_the_pages_of_a_pair(town):
     add_readers_from_elsewhere(town)
     return {"here": town.pairs["helper"]}
 
 
 @pages_table(Helper, "STAFF", away=passes_checks("care:away_for", "person.uuid"))
-def test_page_of_a_helpers_absence(town):
+def test_who_may_open_the_page_of_a_helpers_absence(town):
     add_readers_from_elsewhere(town)
     return {"here": town.pairs["helper"].helper}
 
 
 @pages_table(Visit, "STAFF", move=passes_checks("care:wrong_person", "uuid"))
-def test_page_for_moving_a_visit(town):
+def test_who_may_open_the_page_for_moving_a_visit(town):
     add_readers_from_elsewhere(town)
     visit = town.make(Visit, pair=town.pairs["helper"], planned_at=NOW - HOUR, starts_at=NOW, ends_at=NOW + HOUR)
     return {"here": visit}
@@ -158,7 +158,7 @@ def test_page_for_moving_a_visit(town):
     who=passes_checks("voice:who", "thread.number"),
     petition=passes_checks("voice:petition_new", "thread.number"),
 )
-def test_pages_of_a_voice(town):
+def test_who_may_open_the_pages_of_a_voice(town):
     town.make(Group, kind="office", answers=True, place=town.street)
     town.make(Group, kind="committee", answers=True)
     add_readers_from_elsewhere(town)
@@ -176,7 +176,7 @@ def test_pages_of_a_voice(town):
     """,
     photo=passes_checks("voice:her_photo", "uuid"),
 )
-def test_photo_of_a_voice(town):
+def test_who_sees_the_photo_of_a_voice(town):
     """The unit sees it only while the voice belongs to its matter."""
     matter = town.make(Matter, holder=town.unit)
 
@@ -187,20 +187,26 @@ def test_photo_of_a_voice(town):
             voice.thread, build_jpeg(), role="said", audience=Attachment.STAFF, now=NOW
         )
 
-    rows = {state: add_photo(state) for state in ("linked", "withdrawn", "mistake")}
-    return rows | {"unlinked": add_photo("waiting", undone_at=NOW)}
+    return {
+        "linked": add_photo("linked"),
+        "withdrawn": add_photo("withdrawn"),
+        "mistake": add_photo("mistake"),
+        "unlinked": add_photo("waiting", undone_at=NOW),
+    }
 
 
 @pages_table(
     Books,
     "secretary office",
     desk=passes_checks("collective:desk", "thread.number"),
-    **{
-        name: passes_checks(f"collective:{name}", "thread.number")
-        for name in ("members", "contracts", "assets", "money", "statements", "payouts")
-    },
+    members=passes_checks("collective:members", "thread.number"),
+    contracts=passes_checks("collective:contracts", "thread.number"),
+    assets=passes_checks("collective:assets", "thread.number"),
+    money=passes_checks("collective:money", "thread.number"),
+    statements=passes_checks("collective:statements", "thread.number"),
+    payouts=passes_checks("collective:payouts", "thread.number"),
 )
-def test_pages_of_a_collectives_books(town):
+def test_who_may_open_the_pages_of_a_collectives_books(town):
     return {"here": town.make(Books)}
 
 
@@ -210,17 +216,18 @@ def test_pages_of_a_collectives_books(town):
     sheet=passes_checks("collective:sheet", "thread.number"),
     for_the_bank=passes_checks("collective:payout", "thread.number", query="save=csv"),
 )
-def test_lists_of_a_payout(town):
+def test_who_gets_the_lists_of_a_payout(town):
     """A member may read their own portion, but gets no list."""
     add_readers_from_elsewhere(town)
     books = make_books(town)
     payout = town.make(Payout, books=books, title="分红", fen=100, shares=100, members=1)
-    town.make(Portion, payout=payout, stake=town.make(Stake, books=books, person=town.resident, shares=100))
+    stake = town.make(Stake, books=books, person=town.resident, shares=100)
+    town.make(Portion, payout=payout, stake=stake)
     return {"here": payout}
 
 
 @pages_table(Statement, "secretary office", wall=passes_checks("collective:wall", "thread.number"))
-def test_printed_list_of_members(town):
+def test_who_may_print_the_list_of_members(town):
     statement = town.make(
         Statement,
         books=make_books(town),
@@ -239,7 +246,7 @@ def test_printed_list_of_members(town):
     sign_in_sheet=passes_checks("deliberation:paper_pdf", "thread.number", last="sign-in"),
     slips=passes_checks("deliberation:paper_pdf", "thread.number", last="slips"),
 )
-def test_pages_of_a_public_meeting(town):
+def test_who_may_open_the_working_pages_of_a_public_meeting(town):
     add_names(town)
     meeting = create_meeting(
         title="停车", kind=Meeting.Kind.COUNCIL, place=town.here, by=town.viewers["secretary"], now=NOW
@@ -257,7 +264,7 @@ def test_pages_of_a_public_meeting(town):
     sample=passes_checks("surveys:sample", "thread.number"),
     preview=passes_checks("surveys:preview", "thread.number"),
 )
-def test_pages_of_a_survey(town):
+def test_who_may_open_the_pages_of_a_survey(town):
     """The worker may open the survey's desk; running surveys in another community grants nothing more."""
     town.add_role("worker", "secretary", town.there)
     return {"here": town.make(Survey, state="open", thread=town.make(Thread, public=True))}
@@ -266,6 +273,6 @@ def test_pages_of_a_survey(town):
 @pages_table(
     Facility, "STAFF", keep=lambda viewer, row: get_editable_facility_or_404(SimpleNamespace(viewer=viewer), row.uuid)
 )
-def test_pages_of_a_facility(town):
+def test_who_may_open_the_pages_of_a_facility(town):
     """They all need a street map, so the function that finds their row is asked instead."""
     return {"here": town.make(Facility, need="library")}

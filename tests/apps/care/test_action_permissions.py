@@ -61,6 +61,12 @@ def pair_household_and_helper(s: Scene) -> Pair:
     return pair_everybody(s.world)[0]
 
 
+def propose_one_pair(s: Scene) -> Pair:
+    run = pairing.create_pairing_run(path=s.world.gh.path, **s.system)
+    (pair,) = pairing.adopt_pairing_run(run=run, by=s.worker, now=s.now)
+    return pair
+
+
 def arrange_visit(scene: Scene, pair: Pair) -> Visit:
     """Plan a visit, and move the clock to its start."""
     visit = visits.plan_visit(
@@ -85,14 +91,14 @@ def arrange_visit(scene: Scene, pair: Pair) -> Visit:
         pair_ending.retire_helper: WORKER,
     }
 )
-def test_listing_households_and_helpers(s: Scene) -> None:
+def test_who_may_list_households_and_helpers(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     wang = s.world.wang
     li = s.world.li
     s.party("household", wang)
     s.party("helper", li)
-    assessment = AssessmentInput(["company"], 2, 7, s.today + timedelta(days=90))
-    offer = HelperOffer("party", date(2099, 1, 1))
+    assessment = AssessmentInput(needs=["company"], risk=2, every=7, expires_on=s.today + timedelta(days=90))
+    offer = HelperOffer(kind="party", trained_until=date(2099, 1, 1))
 
     do(assessments.record_assessment, person=wang, said=assessment, wording=YES)
     do(assessments.record_assessments, listed=[(wang, assessment)])
@@ -121,7 +127,7 @@ def test_listing_households_and_helpers(s: Scene) -> None:
         pair_ending.allow_pairing_again: OUTSIDER,
     }
 )
-def test_pairing_and_parting(s: Scene) -> None:
+def test_who_may_pair_and_part(s: Scene) -> None:
     list_household_and_helper(s)
     do = partial(s.do, by=s.worker)
     path = s.world.gh.path
@@ -133,7 +139,7 @@ def test_pairing_and_parting(s: Scene) -> None:
     proposed_pairs = do(pairing.adopt_pairing_run, run=adopted_run)
     do(pair_ending.withdraw_proposed_pair, pair=proposed_pairs[0])
 
-    (pair,) = pairing.adopt_pairing_run(run=pairing.create_pairing_run(path=path, **s.system), by=s.worker, now=s.now)
+    pair = propose_one_pair(s)
     do(pairing.answer_proposed_pair, pair=pair, side="helper", yes=True)
     do(pairing.answer_proposed_pair, pair=pair, side="home", yes=True, allowed="care.work or household but not helper")
     do(pair_ending.end_pair, pair=pair, side="home")
@@ -143,7 +149,7 @@ def test_pairing_and_parting(s: Scene) -> None:
     pair_ending.end_pair(pair=pair, side="home", **s.system)
     do(pair_ending.allow_pairing_again, pair=pair)
 
-    (pair,) = pairing.adopt_pairing_run(run=pairing.create_pairing_run(path=path, **s.system), by=s.worker, now=s.now)
+    pair = propose_one_pair(s)
     do(pairing.record_pair_agreements, willing={str(pair.uuid): ["home"]})
 
 
@@ -172,7 +178,7 @@ def test_pairing_job_checks_its_requester_again_when_it_runs(s: Scene) -> None:
         visits.mark_visit_followed_up: OUTSIDER,
     }
 )
-def test_visits(s: Scene) -> None:
+def test_who_may_plan_record_and_confirm_visits(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     pair = pair_household_and_helper(s)
     tomorrow = s.now + timedelta(days=1)
@@ -207,12 +213,14 @@ def test_visits(s: Scene) -> None:
         absence.cancel_helper_absence: HELPERS_SIDE,
     }
 )
-def test_the_week_on_paper_and_absences(s: Scene) -> None:
+def test_who_may_record_the_week_on_paper_and_absences(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     pair = pair_household_and_helper(s)
     agreed_visit = weekly_visits.AgreedVisit(pair, s.now + timedelta(days=1), "company")
     (visit,) = do(weekly_visits.plan_weekly_visits, agreed=[agreed_visit])
-    slip = weekly_visits.VisitSlip(visit, visit.starts_at, s.wait(days=1, hours=1), "nobody", signed=False)
+    slip = weekly_visits.VisitSlip(
+        visit, began=visit.starts_at, ended=s.wait(days=1, hours=1), outcome="nobody", signed=False
+    )
     do(weekly_visits.record_paper_visit_reports, slips=[slip])
     do(follow_ups.take_over_follow_up, row=FollowUp.objects.get())
     do(follow_ups.record_follow_up_result, row=FollowUp.objects.get(), result="spoke")
@@ -240,7 +248,7 @@ def test_the_week_on_paper_and_absences(s: Scene) -> None:
         emergency.review_emergency_access: "care.trust but not opener",
     }
 )
-def test_contacts_and_emergencies(s: Scene) -> None:
+def test_who_may_manage_contacts_and_emergency_access(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     wang = s.world.wang
     s.party("household", wang)
@@ -272,22 +280,21 @@ def test_contacts_and_emergencies(s: Scene) -> None:
         follow_up_outcomes.resume_visits: WORKER,
     }
 )
-def test_outcomes_of_an_urgent_follow_up(s: Scene) -> None:
+def test_who_may_record_the_outcomes_of_an_urgent_follow_up(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     pair = pair_household_and_helper(s)
-    next_follow_up = do(
-        follow_up_outcomes.report_resident_missing,
-        row=follow_ups.create_follow_up("nobody", pair, s.now),
-        escalate=False,
-    )
+    follow_up = follow_ups.create_follow_up("nobody", pair, s.now)
+    next_follow_up = do(follow_up_outcomes.report_resident_missing, row=follow_up, escalate=False)
     do(follow_up_outcomes.report_resident_in_hospital, row=next_follow_up, until=s.today + timedelta(days=7))
     do(follow_up_outcomes.pause_visits, person=pair.person, until=s.today + timedelta(days=14))
     do(follow_up_outcomes.resume_visits, person=pair.person)
-    do(follow_up_outcomes.report_resident_death, row=follow_ups.create_follow_up("nobody", pair, s.now), on=s.today)
+
+    last_follow_up = follow_ups.create_follow_up("nobody", pair, s.now)
+    do(follow_up_outcomes.report_resident_death, row=last_follow_up, on=s.today)
 
 
 @who_may({existing_pairs.record_existing_pair: WORKER, past_visits.record_past_visit: "care.work but not helper"})
-def test_entering_afterwards(s: Scene) -> None:
+def test_who_may_enter_pairs_and_visits_afterwards(s: Scene) -> None:
     helper = s.person("老周")
     pair = existing_pairs.ExistingPair(helper=helper, person=s.world.wang, consent_wording="同意登记")
     s.party("helper", helper)

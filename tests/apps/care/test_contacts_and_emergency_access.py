@@ -80,8 +80,7 @@ def test_resident_sees_the_contacts_of_their_own_community_by_default(world: Wor
 
 def test_requester_sees_by_when_the_contact_will_get_in_touch(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     contact = appoint_named_contact(world, world.gh, "小桂", "worker")
-    clock = [NOON]
-    monkeypatch.setattr(timezone, "now", lambda: clock[0])
+    monkeypatch.setattr(timezone, "now", lambda: NOON)
     resident_client = sign_in_by_card(world.wang)
     address = reverse("care:mine")
 
@@ -91,7 +90,7 @@ def test_requester_sees_by_when_the_contact_will_get_in_touch(world: World, monk
     assert "3月3日 12:00 前联系您" in page
     assert "请联系我" not in page
 
-    clock[0] = later(days=1.1)
+    monkeypatch.setattr(timezone, "now", lambda: later(days=1.1))
     assert "超过一天仍未联系您" in resident_client.get(address).content.decode()
 
 
@@ -100,11 +99,12 @@ def test_doors_count_when_their_contact_answers_within_a_day_every_time(world: W
         add_neighbour(world, f"邻居{number}")
     contact = appoint_named_contact(world, world.gh, "小桂", "worker")
 
-    def count_covered_doors(days: float) -> tuple[int | None, int | None]:
+    def count_covered_doors(days: float) -> dict[str, int | None]:
+        """Count the doors that have a contact, and those whose contact answers promptly; there are 14 in all."""
         (coverage,) = contacts.compute_contact_coverage([world.gh], later(days=days))
-        return coverage.named, coverage.prompt
+        return {"named": coverage.named, "prompt": coverage.prompt}
 
-    assert count_covered_doors(0) == (14, 0), "nobody has asked yet"
+    assert count_covered_doors(days=0) == {"named": 14, "prompt": 0}, "nobody has asked yet"
 
     request = actions.create_contact_request(
         contact=contact, person=world.wang, by=build_card_viewer(world.wang), now=NOON
@@ -113,14 +113,14 @@ def test_doors_count_when_their_contact_answers_within_a_day_every_time(world: W
         contact=contact, person=world.wang, by=world.worker, now=later(hours=1)
     )
     assert repeated_request == request
-    assert count_covered_doors(0.5) == (14, 0)
+    assert count_covered_doors(days=0.5) == {"named": 14, "prompt": 0}
 
     actions.mark_contact_request_answered(asked=request, by=world.worker, now=later(hours=20))
-    assert count_covered_doors(1) == (14, 14)
+    assert count_covered_doors(days=1) == {"named": 14, "prompt": 14}
 
     actions.create_contact_request(contact=contact, person=world.li, by=world.worker, now=later(days=1))
-    assert count_covered_doors(1.5) == (14, 14), "there is still time"
-    assert count_covered_doors(2.1) == (14, 0)
+    assert count_covered_doors(days=1.5) == {"named": 14, "prompt": 14}, "there is still time"
+    assert count_covered_doors(days=2.1) == {"named": 14, "prompt": 0}
 
     (other_coverage,) = contacts.compute_contact_coverage([world.yx], NOON)
     assert (other_coverage.named, other_coverage.prompt) == (0, 0)
@@ -147,7 +147,9 @@ def test_emergency_access_opens_one_record_for_a_day_and_is_reviewed_by_another(
     signed_in("office-1", "office", world.street)
     form_data = {"community": world.gh.pk, "door": "3-201", "name": "王桂芳", "reason": "silent"}
 
-    assert outside_worker.post(reverse("care:glass"), {**form_data, "name": "王桂"}).status_code == 422
+    # A worker of another community opens the record, but only with the exact name.
+    refused_response = outside_worker.post(reverse("care:glass"), {**form_data, "name": "王桂"})
+    assert refused_response.status_code == 422
     assert not Emergency.objects.exists()
 
     response = outside_worker.post(reverse("care:glass"), form_data)
@@ -160,13 +162,16 @@ def test_emergency_access_opens_one_record_for_a_day_and_is_reviewed_by_another(
 
     emergency_access = Emergency.objects.get()
     last_entry = load_thread_entries(Thread.objects.get(kind="care"))[-1]
-    assert entry_text.describe_care_entry(last_entry)[0] == "紧急调阅了一户居民的资料：敲门、打电话均无人应答"
+    sentence, _detail = entry_text.describe_care_entry(last_entry)
+    assert sentence == "紧急调阅了一户居民的资料：敲门、打电话均无人应答"
 
+    # The office is told and reviews it; a worker may not.
     with pytest.raises(Http404):
         emergency.review_emergency_access(emergency=emergency_access, by=world.worker, now=timezone.now())
     assert contacts.select_emergency_accesses_to_review(world.clerk).get() == emergency_access
 
-    (line,) = notifications.build_recipient_rows(list(notifications.list_recipients_to_call_or_visit(world.clerk)))
+    recipients = list(notifications.list_recipients_to_call_or_visit(world.clerk))
+    (line,) = notifications.build_recipient_rows(recipients)
     assert "紧急调阅了一户" in line.texts[0].text
     assert (line.contact.name, line.contact.page) == (world.clerk.name, reverse("care:glass"))
 
@@ -174,6 +179,7 @@ def test_emergency_access_opens_one_record_for_a_day_and_is_reviewed_by_another(
     assert not contacts.select_emergency_accesses_to_review(world.clerk).exists()
     assert not notifications.list_recipients_to_call_or_visit(world.clerk).exists(), "nobody has to ring her any more"
 
+    # When the day is over the record closes, but the office still sees that it was opened.
     Emergency.objects.update(until=timezone.now() - timedelta(seconds=1))
     assert outside_worker.get(response.url).status_code == 404
     assert gate.filter_visible(Emergency.objects.all(), world.clerk, "read").exists()
@@ -207,11 +213,12 @@ def test_helpers_photo_is_shown_only_to_the_households_they_visit(
     }
     enlist_url = reverse("care:enlist", args=[world.li.uuid])
 
-    assert desk.post(enlist_url, {**form_data, "photo": BytesIO(build_portrait())}).status_code == 422, (
-        "she was not asked"
-    )
+    response = desk.post(enlist_url, {**form_data, "photo": BytesIO(build_portrait())})
+    assert response.status_code == 422, "she was not asked"
     assert not Helper.objects.exists()
-    assert desk.post(enlist_url, {**form_data, "photo": BytesIO(build_portrait()), "agreed": "on"}).status_code == 302
+
+    response = desk.post(enlist_url, {**form_data, "photo": BytesIO(build_portrait()), "agreed": "on"})
+    assert response.status_code == 302
 
     photo_url = reverse("care:face", args=[Helper.objects.get().uuid])
     household_client = sign_in_by_card(world.wang)
@@ -222,17 +229,17 @@ def test_helpers_photo_is_shown_only_to_the_households_they_visit(
     page = household_client.get("/help/").content.decode()
     assert photo_url in page
     assert "双休日" in page
-    assert [client.get(photo_url).status_code for client in (household_client, other_client, Client())] == [
-        200,
-        404,
-        302,
-    ]
+    assert household_client.get(photo_url).status_code == 200
+    assert other_client.get(photo_url).status_code == 404
+    assert Client().get(photo_url).status_code == 302
     assert desk.get(reverse("care:door", args=[world.wang.uuid])).content.startswith(b"%PDF-")
 
+    # When the helper leaves, the photo is deleted.
     file = get_media_folder() / pair.helper.photo.path
     with django_capture_on_commit_callbacks(execute=True):
         desk.post(reverse("care:leave", args=[world.li.uuid]))
-    assert [client.get(photo_url).status_code for client in (household_client, desk)] == [404, 404]
+    assert household_client.get(photo_url).status_code == 404
+    assert desk.get(photo_url).status_code == 404
     assert not file.exists()
     assert not list(checks.run_integrity_checks())
 
@@ -281,7 +288,10 @@ def test_emergency_access_asks_which_of_two_namesakes_is_meant(world: World) -> 
     form_data = {"community": world.gh.pk, "door": "3-201", "name": resident.name, "reason": "hurt"}
     response = client.post(address, form_data)
 
-    assert (response.status_code, Emergency.objects.count()) == (422, 0)
+    assert response.status_code == 422
+    assert Emergency.objects.count() == 0
     assert response.content.decode().count('<input type="radio" name="person"') == 2
-    assert client.post(address, {**form_data, "person": str(namesake.uuid)}).status_code == 302
+
+    response = client.post(address, {**form_data, "person": str(namesake.uuid)})
+    assert response.status_code == 302
     assert Emergency.objects.get().person == namesake

@@ -14,7 +14,7 @@ from tests.access.views import page_of_row
     """,
     plan=page_of_row("care:plan", "uuid"),
 )
-def test_page_for_arranging_a_visit(town):
+def test_only_the_helper_of_an_active_pair_may_arrange_a_visit(town):
     return {
         "active": town.pairs["helper"],
         "ended": town.pairs["former_helper"],

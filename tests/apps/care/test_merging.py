@@ -34,7 +34,8 @@ def test_merging_a_helped_resident_keeps_one_pair_and_can_be_undone(world: World
     for record in (kept_record, duplicate):
         record_need(record, world.worker)
 
-    assert len(pair_everybody(world)) == 2
+    active_pairs = pair_everybody(world)
+    assert len(active_pairs) == 2
 
     visit = visits.plan_visit(
         pair=Pair.objects.get(person=duplicate), service="company", starts_at=later(days=1), minutes=60,
@@ -45,7 +46,8 @@ def test_merging_a_helped_resident_keeps_one_pair_and_can_be_undone(world: World
     merge_records(world, kept_record, duplicate)
 
     pair = Pair.objects.get(state=ACTIVE)
-    assert [pair.person, pair.helper, pair.visits.get()] == [kept_record, helper, visit]
+    assert (pair.person, pair.helper) == (kept_record, helper)
+    assert pair.visits.get() == visit
     assert Assessment.objects.get(ended_at=None).person == kept_record
     assert not list(checks.run_integrity_checks())
 
@@ -60,12 +62,14 @@ def test_merging_a_helper_keeps_both_pairs_and_can_be_undone(world: World) -> No
         record_need(add_neighbour(world, f"{record.pk}家"), world.worker)
         enlist_as_helper(record, world.worker)
 
-    assert len(pair_everybody(world)) == 2
+    active_pairs = pair_everybody(world)
+    assert len(active_pairs) == 2
 
     state_before = dump_tables()
     merge_records(world, kept_record, duplicate)
     helper = Helper.objects.get(left_at=None)
-    assert [helper.person, helper.capacity, helper.pairs.filter(state=ACTIVE).count()] == [kept_record, 2, 2]
+    assert (helper.person, helper.capacity) == (kept_record, 2)
+    assert helper.pairs.filter(state=ACTIVE).count() == 2
     assert not list(checks.run_integrity_checks())
 
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=later(hours=2))
@@ -78,7 +82,8 @@ def test_helper_and_household_of_one_pair_cannot_be_merged(world: World) -> None
     record_need(household, world.worker)
     enlist_as_helper(helper, world.worker)
 
-    assert pair_everybody(world)
+    active_pairs = pair_everybody(world)
+    assert active_pairs
 
     state_before = dump_tables()
     for keep, other in ((household, helper), (helper, household)):
@@ -96,7 +101,8 @@ def test_merge_is_refused_if_the_helper_would_have_more_than_three_households(wo
     for record in (kept_record, duplicate):
         enlist_as_helper(record, world.worker, capacity=2)
 
-    assert len(pair_everybody(world)) == 4
+    active_pairs = pair_everybody(world)
+    assert len(active_pairs) == 4
 
     with pytest.raises(Refusal, match="4 户"):
         merge_records(world, kept_record, duplicate)

@@ -55,7 +55,9 @@ def test_undoing_a_departure_restores_pair_visit_and_help(world: World, pair: Pa
     record_departure(person=world.wang, by=world.worker, now=later(hours=1))
     reload_rows(pair, planned_help, help_request)
 
-    assert [pair.state, planned_help.state, help_request.state] == ["ended", "dropped", "dropped"]
+    assert pair.state == "ended"
+    assert planned_help.state == "dropped"
+    assert help_request.state == "dropped"
     assert pair.visits.get(pk=visit.pk).state == "cancelled"
 
     for departed in (resident, world.wang):
@@ -63,12 +65,10 @@ def test_undoing_a_departure_restores_pair_visit_and_help(world: World, pair: Pa
         undo_departure(person=departed, by=world.worker, now=later(hours=2))
 
     reload_rows(pair, planned_help, help_request, resident)
-    assert [pair.state, planned_help.state, help_request.state, resident.left_on] == [
-        "active",
-        "planned",
-        "asked",
-        None,
-    ]
+    assert pair.state == "active"
+    assert planned_help.state == "planned"
+    assert help_request.state == "asked"
+    assert resident.left_on is None
     assert pair.visits.get(pk=visit.pk).state == "planned"
     assert not list(checks.run_integrity_checks())
 
@@ -80,7 +80,8 @@ def test_a_pair_that_somebody_else_took_over_stays_ended(world: World, pair: Pai
     record_departure(person=pair.person, by=world.worker, now=later(hours=1))
     record_need(add_neighbour(world, "吴大爷"), world.worker)
 
-    assert [active_pair.person.name for active_pair in pair_everybody(world)] == ["吴大爷"]
+    active_pairs = pair_everybody(world)
+    assert [active_pair.person.name for active_pair in active_pairs] == ["吴大爷"]
 
     undo_departure(person=Person.objects.get(pk=pair.person_id), by=world.worker, now=later(hours=2))
     reload_rows(pair)
@@ -99,7 +100,8 @@ def test_moving_takes_the_card_along_and_lists_the_pair_as_far(world: World, pai
     reload_rows(pair, zhou)
     card.refresh_from_db()
     assert card.place_path == zhou.place_path == world.yx.path
-    assert [pairs.count_managed_pairs(viewer, today).far for viewer in (world.worker, world.stranger)] == [0, 1]
+    assert pairs.count_managed_pairs(world.worker, today).far == 0
+    assert pairs.count_managed_pairs(world.stranger, today).far == 1  # the worker of her new community
     assert list(pairs.select_pairs_for_staff_list(world.stranger, pairs.FAR, today)) == [pair]
 
 
@@ -116,17 +118,25 @@ def test_return_is_recorded_through_the_page(world: World) -> None:
     del desk.cookies["language"]
     assert "Record return" in english_page
     assert 'name="door" value="3幢201"' in english_page
-    assert desk.post(f"{url}back/", {"do": "mistake"}).status_code == 302
 
+    response = desk.post(f"{url}back/", {"do": "mistake"})
+    assert response.status_code == 302
+
+    # She leaves again and comes back to another door.
     record_departure(person=world.wang, by=world.worker, now=NOON)
     refused_response = desk.post(f"{url}back/", {"community": world.gh.pk, "door": "99-1"})
     assert refused_response.status_code == 422
     assert 'value="99-1"' in refused_response.content.decode()
-    assert desk.post(f"{url}back/", {"community": world.gh.pk, "door": "3-202"}).status_code == 302
+
+    response = desk.post(f"{url}back/", {"community": world.gh.pk, "door": "3-202"})
+    assert response.status_code == 302
 
     reload_rows(world.wang)
-    assert [world.wang.left_on, world.wang.place.title] == [None, "3 幢 202"]
-    assert signed_in("yx-worker", "worker", world.yx).post(f"{url}back/", {"do": "mistake"}).status_code == 404
+    assert world.wang.left_on is None
+    assert world.wang.place.title == "3 幢 202"
+
+    strangers_response = signed_in("yx-worker", "worker", world.yx).post(f"{url}back/", {"do": "mistake"})
+    assert strangers_response.status_code == 404
 
 
 def test_move_to_another_community_is_recorded_through_the_page(world: World, pair: Pair) -> None:
@@ -138,7 +148,9 @@ def test_move_to_another_community_is_recorded_through_the_page(world: World, pa
     card = get_or_open_account_atomically(zhou, by=world.worker, now=NOON)
 
     assert new_desk.get(url).status_code == 404
-    assert old_desk.post(f"{url}left/", {"on": "2026-03-01", "to": world.gh.pk}).status_code == 422
+
+    same_community_response = old_desk.post(f"{url}left/", {"on": "2026-03-01", "to": world.gh.pk})
+    assert same_community_response.status_code == 422
 
     response = old_desk.post(f"{url}left/", {"on": "2026-03-01", "to": world.yx.pk}, follow=True)
     assert "银杏里社区" in response.content.decode()
@@ -148,7 +160,9 @@ def test_move_to_another_community_is_recorded_through_the_page(world: World, pa
 
     reload_rows(pair, zhou)
     card.refresh_from_db()
-    assert [pair.state, zhou.left_on, card.place_path] == ["active", None, world.yx.path]
+    assert pair.state == "active"
+    assert zhou.left_on is None
+    assert card.place_path == world.yx.path
 
     # Chen is first recorded as having left; only later does somebody learn where to.
     record_departure(person=chen, by=world.worker, now=later(hours=1))

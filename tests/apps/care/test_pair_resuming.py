@@ -35,13 +35,18 @@ def test_undo_restores_the_pair_and_tells_only_those_who_heard_of_the_end(world:
         numbers=list(helpers_notifications), reached=True, by=world.worker, now=later(minutes=2)
     )
 
-    assert pair_resuming.undo_pair_end(pair=ended_pair, by=world.colleague, now=later(minutes=10)) == 1
+    corrected_count = pair_resuming.undo_pair_end(pair=ended_pair, by=world.colleague, now=later(minutes=10))
 
+    assert corrected_count == 1  # only the helper had been told
     ended_pair.refresh_from_db()
-    assert (ended_pair.state, ended_pair.parted, ended_pair.visits.get().state) == ("active", False, "planned")
+    assert (ended_pair.state, ended_pair.parted) == ("active", False)
+    assert ended_pair.visits.get().state == "planned"
     assert "操作有误" in read_pending_news(world.li)
-    assert "李志强将于" in read_pending_news(world.wang)
-    assert not [word for word in ("操作有误", "不再上门", "走访已取消") if word in read_pending_news(world.wang)]
+
+    households_news = read_pending_news(world.wang)
+    assert "李志强将于" in households_news
+    for words in ("操作有误", "不再上门", "走访已取消"):
+        assert words not in households_news
     assert not FollowUp.objects.filter(done_at=None).exists()
 
     with pytest.raises(Refusal, match="该操作已撤回"):
@@ -62,9 +67,9 @@ def test_undo_is_refused_after_ten_minutes_or_after_a_ban(world: World, ended_pa
 def test_undo_withdraws_the_proposal_to_a_successor(world: World, ended_pair: Pair) -> None:
     enlist_as_helper(add_neighbour(world, "赵新"), world.worker)
     as_worker = {"by": world.worker, "now": later(minutes=2)}
-    (proposed_pair,) = pairing.adopt_pairing_run(
-        run=pairing.create_pairing_run(path="BG/GH/", **as_worker), **as_worker
-    )
+    run = pairing.create_pairing_run(path="BG/GH/", **as_worker)
+    (proposed_pair,) = pairing.adopt_pairing_run(run=run, **as_worker)
+
     pair_resuming.undo_pair_end(pair=ended_pair, **as_worker)
 
     assert Pair.objects.get(pk=proposed_pair.pk).end == "withdrawn"

@@ -24,9 +24,8 @@ NOW = later(days=2)
 
 @pytest.fixture
 def visit(world: World, pair: Pair) -> Visit:
-    return visits.confirm_or_deny_visit(
-        visit=complete_visit(pair, world.worker), happened=True, by=world.callback, now=NOW
-    )
+    completed_visit = complete_visit(pair, world.worker)
+    return visits.confirm_or_deny_visit(visit=completed_visit, happened=True, by=world.callback, now=NOW)
 
 
 def get_saved_minutes(resident: Person) -> int:
@@ -61,7 +60,8 @@ def test_a_visit_moves_with_its_hours_and_both_references_are_kept(world: World,
     assert get_saved_minutes(world.li) == 0
 
     visits.confirm_or_deny_visit(visit=visit, happened=True, by=build_card_viewer(right_person), now=NOW)
-    assert claims.approve_help(row=hours, by=world.colleague, now=later(days=60)).served == right_person
+    approved_hours = claims.approve_help(row=hours, by=world.colleague, now=later(days=60))
+    assert approved_hours.served == right_person
     assert get_saved_minutes(world.li) == 60
     assert not list(checks.run_integrity_checks())
 
@@ -74,5 +74,6 @@ def test_a_credited_visit_can_be_denied(world: World, visit: Visit, *, counts: b
     assert list_tasks_of_kind(world.clerk, "hours.objection")
 
     objections.answer_help_objection(row=hours, counts=counts, why="两边都问过了", by=world.clerk, now=NOW)
-    assert (Visit.objects.get().state, get_saved_minutes(world.li)) == (state, minutes)
+    assert Visit.objects.get().state == state
+    assert get_saved_minutes(world.li) == minutes
     assert not list(checks.run_integrity_checks())

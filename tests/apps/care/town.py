@@ -83,7 +83,8 @@ def sign_in_by_card(person: Person) -> Client:
     issued = access.issue_neighbour_card(person, by=SYSTEM, now=NOON)
     client = Client()
 
-    assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
+    response = client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
+    assert response.status_code == 302
 
     return client
 

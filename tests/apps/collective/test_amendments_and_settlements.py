@@ -49,14 +49,24 @@ def list_dues_in_yuan(contract):
 def test_wrong_last_day_is_corrected_publicly_and_can_be_reverted(coop, send_form):
     contract = coop.create_lease(last="2028-12-31", months=12)
 
-    assert send_form(contract, "end", on="2026-12-31", why="要拆迁") == 302
-    assert send_form(contract, "end", on="2029-01-01", why="晚于原定") == 422
-    assert send_form(contract, "end", on="2027-12-31", why="年份写错了") == 302
-    assert (list_dues_in_yuan(contract), contract.why) == ([12_000, 12_000], "要拆迁")
+    status = send_form(contract, "end", on="2026-12-31", why="要拆迁")
+    assert status == 302
+
+    status = send_form(contract, "end", on="2029-01-01", why="晚于原定")
+    assert status == 422
+
+    # The correction keeps the first reason, and the page shows both changes.
+    status = send_form(contract, "end", on="2027-12-31", why="年份写错了")
+    assert status == 302
+    assert list_dues_in_yuan(contract) == [12_000, 12_000]
+    assert contract.why == "要拆迁"
     assert "原租期至2028年12月31日 · 租期至2026年12月31日 · 要拆迁" in read_contract_page(contract)
     assert "原租期至2026年12月31日 · 租期至2027年12月31日 · 年份写错了" in read_contract_page(contract)
-    assert send_form(contract, "end", on="2028-12-31", why="不拆了") == 302
-    assert (list_dues_in_yuan(contract), contract.why) == ([12_000] * 3, "")
+
+    status = send_form(contract, "end", on="2028-12-31", why="不拆了")
+    assert status == 302
+    assert list_dues_in_yuan(contract) == [12_000] * 3
+    assert contract.why == ""
 
 
 def test_an_end_of_an_earlier_release_is_corrected_but_not_into_the_next_lease(coop):
@@ -79,59 +89,86 @@ def test_an_end_of_an_earlier_release_is_corrected_but_not_into_the_next_lease(c
 
 def test_a_lease_called_off_before_it_began_is_refunded_and_frees_its_asset(coop, send_form):
     contract = coop.create_lease("2026-07-01", "2027-06-30")
-    coop.pay(contract, "2026-07-01", 3000_00)
+    coop.pay(contract, due="2026-07-01", fen=3000_00)
 
-    assert send_form(contract, "call_off", on="2026-06-15", why="没有办下执照") == 302
+    status = send_form(contract, "call_off", on="2026-06-15", why="没有办下执照")
+    assert status == 302
     assert "多交 ¥3,000" in read_contract_page(contract)
     assert "已在起租前解除 · 没有办下执照" in Client().get(f"/collective/{coop.books.thread.number}/").text
-    assert send_form(contract, "refund", fen="3000.01", on="2026-06-15", why="退还") == 422
-    assert send_form(contract, "refund", fen="3000", on="2026-06-15", why="退还") == 302
-    assert "多交 ¥" not in read_contract_page(contract)
-    assert send_form(contract, "counter", line=contract.thread.money.get(kind="rent").uuid, why="记错了") == 422
 
+    status = send_form(contract, "refund", fen="3000.01", on="2026-06-15", why="退还")
+    assert status == 422
+
+    status = send_form(contract, "refund", fen="3000", on="2026-06-15", why="退还")
+    assert status == 302
+    assert "多交 ¥" not in read_contract_page(contract)
+
+    # The refunded payment cannot also be reversed.
+    rent_line = contract.thread.money.get(kind="rent")
+    status = send_form(contract, "counter", line=rent_line.uuid, why="记错了")
+    assert status == 422
+
+    # The asset can be let again for the same days.
     coop.create_lease("2026-07-01", "2027-06-30", of=list(contract.assets.all()))
+
+    running_lease = coop.create_lease("2026-05-15")
     with pytest.raises(Refusal, match="须经会议表决"):
         settlements.cancel_contract_before_start(
-            contract=coop.create_lease("2026-05-15"), on=iso("2026-05-01"), why="晚记", **as_system_on("2026-06-15")
+            contract=running_lease, on=iso("2026-05-01"), why="晚记", **as_system_on("2026-06-15")
         )
 
 
 def test_one_transfer_pays_several_periods(coop, send_form):
-    contract = coop.create_lease()
-    assert send_form(contract, "rent", due="2026-01-01", fen="6000", on="2026-06-15") == 302
-    assert send_form(contract, "rent", due="2026-07-01", fen="4000", on="2026-06-15") == 422
-    assert send_form(contract, "rent", due="2026-07-01", through="2026-10-01", fen="4000", on="2026-06-15") == 302
+    contract = coop.create_lease()  # 3,000 yuan a quarter
+
+    status = send_form(contract, "rent", due="2026-01-01", fen="6000", on="2026-06-15")
+    assert status == 302
+
+    status = send_form(contract, "rent", due="2026-07-01", fen="4000", on="2026-06-15")
+    assert status == 422
+
+    status = send_form(contract, "rent", due="2026-07-01", through="2026-10-01", fen="4000", on="2026-06-15")
+    assert status == 302
     assert list(queries.get_rent_paid(contract).values()) == [3000_00, 3000_00, 3000_00, 1000_00]
 
 
 def test_old_arrears_are_owed_and_what_is_unknown_is_always_said(coop, send_form):
     contract = coop.create_lease("2020-01-01", counts_from=iso("2026-01-10"))
-    coop.pay(contract, "2026-04-01", 3000_00)
+    coop.pay(contract, due="2026-04-01", fen=3000_00)
 
     assert "2026年1月10日以前的租金未在此登记，交纳情况以旧账为准" in read_contract_page(contract)
-    assert send_form(contract, "arrears", fen="5000", why="旧账第 3 页") == 302
+
+    status = send_form(contract, "arrears", fen="5000", why="旧账第 3 页")
+    assert status == 302
 
     owed = "欠租 5,000.00 元（截至2026年5月15日）；2026年1月10日以前的租金未在此登记，旧账结转欠租 5,000.00 元"
     assert owed in read_contract_page(contract)
 
     with pytest.raises(Refusal, match="须经会议表决"):
         settlements.set_carried_over_arrears(contract=contract, fen=1, why="少收", **as_system_on("2026-06-23"))
-    assert send_form(contract, "rent", due="2026-01-09", on="2026-06-15") == 302
+
+    status = send_form(contract, "rent", due="2026-01-09", on="2026-06-15")
+    assert status == 302
     assert contract.next_due == iso("2026-07-01")
 
 
 def test_a_sheet_brings_rises_by_a_sum_and_arrears_that_are_not_owed_twice(village):
-    first_day = day().replace(year=day().year - 3, month=1, day=1)
-    paid_until = f"{day().year - 2}-12-31"
+    this_year = day().year
+    first_day = f"{this_year - 3}-01-01"
+    last_day = f"{this_year + 3}-12-31"
+    paid_until = f"{this_year - 2}-12-31"
     head = "资产编号,承租方,起始日期,终止日期,年租金（元）,递增,已交至,欠租（元）\n"
+    # After `paid_until`, 1,200 and 1,300 yuan fell due: 3,200 leave 700 of older arrears, and 2,499 are too little.
     rows = (("Z02", "", 700), ("Z03", paid_until, 3200), ("Z04", paid_until, 2499))
     text = "".join(
-        f"{code},店,{first_day},{day().year + 3}-12-31,1000,每年100元,{paid_to},{owed}\n"
-        for code, paid_to, owed in rows
+        f"{code},店,{first_day},{last_day},1000,每年100元,{paid_to},{owed}\n" for code, paid_to, owed in rows
     )
+
     plan = village.import_list("contracts", head + text, ago=-1)
 
-    assert [(problem.line, "欠租为 2,500.00" in problem.what) for problem in plan.problems] == [(4, True)]
+    (problem,) = plan.problems
+    assert problem.line == 4
+    assert "欠租为 2,500.00" in problem.what
     assert list(Contract.objects.order_by("pk").values_list("rise_fen", "arrears")) == [(100_00, 700_00)] * 2
 
 
@@ -142,21 +179,23 @@ def test_the_preview_reads_a_rise_by_a_sum_back(village, keeper):
 
 
 def draft_amendment_for(contract, kind, **facts):
-    amendments.draft_amendment(contract=contract, kind=kind, why="受灾", **facts, **as_system(160))
+    amendments.draft_amendment(contract=contract, kind=kind, why="受灾", **facts, **as_system(ago=160))
     return queries.find_pending_amendment(contract)
 
 
 def test_rent_is_remitted_by_its_own_motion_and_owed_again_when_that_is_revoked(village, keeper):
     contract = village.record_earlier_lease(
-        "Z02", years=2, months=6, counts_from=None, starts_on=day(400).replace(day=1)
+        "Z02", years=2, months=6, counts_from=None, starts_on=day(ago=400).replace(day=1)
     )
     second_due_day = list(queries.list_contract_instalments(contract))[1].day
+    # From the second on, there are three instalments of 6,000 yuan.
     with pytest.raises(Refusal, match=r"合计仅 18,000\.00"):
         draft_amendment_for(contract, "remission", first=second_due_day, fen=18_000_01)
 
     remission = draft_amendment_for(contract, "remission", first=second_due_day, fen=7000_00)
 
-    assert "?do=propose" in keeper.get(f"/contracts/{contract.thread.number}/").context["action_menu"].primary.href
+    action_menu = keeper.get(f"/contracts/{contract.thread.number}/").context["action_menu"]
+    assert "?do=propose" in action_menu.primary.href
 
     village.pass_resolution(remission, text="不同意减免")
     assert list_dues_in_yuan(contract) == [6000] * 4
@@ -171,16 +210,15 @@ def test_rent_is_remitted_by_its_own_motion_and_owed_again_when_that_is_revoked(
 
 def test_changed_terms_hold_from_their_period_and_the_rises_go_on(village):
     contract = village.record_earlier_lease(
-        "Z02", months=12, rise_fen=500_00, counts_from=None, starts_on=day(400).replace(day=1)
+        "Z02", months=12, rise_fen=500_00, counts_from=None, starts_on=day(ago=400).replace(day=1)
     )
     second_due_day = list(queries.list_contract_instalments(contract))[1].day
     later_end = contract.ends_on.replace(year=contract.ends_on.year + 4)
 
     assert list_dues_in_yuan(contract) == [12_000, 12_500, 13_000]
 
-    resolution = village.pass_resolution(
-        draft_amendment_for(contract, "terms", first=second_due_day, fen=9000_00, ends_on=later_end)
-    )
+    amendment = draft_amendment_for(contract, "terms", first=second_due_day, fen=9000_00, ends_on=later_end)
+    resolution = village.pass_resolution(amendment)
     assert list_dues_in_yuan(contract) == [12_000, 9000, 9500, 10_000, 10_500, 11_000, 11_500]
 
     floor.revoke_resolution(number=resolution, reason="重议", **as_system())
@@ -190,11 +228,18 @@ def test_changed_terms_hold_from_their_period_and_the_rises_go_on(village):
 def test_the_pages_draft_and_withdraw_an_amendment(coop, send_form):
     contract = coop.create_lease()
 
-    assert send_form(contract, "remit", first="2026-04-01", fen="3000", why="受淹") == 302
+    status = send_form(contract, "remit", first="2026-04-01", fen="3000", why="受淹")
+    assert status == 302
     assert "从2026年4月1日那一期起共减免3000元" in read_contract_page(contract).replace(",", "")
-    assert send_form(contract, "withdraw", why="金额写错") == 302
-    assert send_form(contract, "amend", first="2026-07-01", why="什么都没改") == 422
-    assert send_form(contract, "amend", ends_on="2027-12-31", why="延长") == 302
+
+    status = send_form(contract, "withdraw", why="金额写错")
+    assert status == 302
+
+    status = send_form(contract, "amend", first="2026-07-01", why="什么都没改")
+    assert status == 422
+
+    status = send_form(contract, "amend", ends_on="2027-12-31", why="延长")
+    assert status == 302
     assert list_dues_in_yuan(contract) == [3000] * 4
 
 
