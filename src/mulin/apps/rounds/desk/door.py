@@ -289,7 +289,7 @@ def _add_refusal(refusal: Refusal, sections: list[DoorSection], visit_form: Visi
         for section in sections:
             form = section.form
             if section.stop.uuid == refusal.stop_uuid and form.is_bound and refusal.question in form.fields:
-                form.is_valid()  # `add_error` needs a form that has been validated
+                form.is_valid()  # run for the form's own errors; the refusal is added to them
                 form.add_error(refusal.question, str(refusal))
                 return
 
