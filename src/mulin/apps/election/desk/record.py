@@ -32,7 +32,8 @@ def list_counting_seats(file: ElectionFile) -> list[Seat]:
     """Return the occupied seats at the running vote's counting tables, ordered by role."""
     if not file.state.running:
         return []
-    seats = Seat.objects.filter(table__election=file.row, table__vote=len(file.state.votes), relieved=False)
+    running_vote_number = len(file.state.votes)  # the running vote is the last, and votes count from 1
+    seats = Seat.objects.filter(table__election=file.row, table__vote=running_vote_number, relieved=False)
     return sorted(seats.select_related("table"), key=lambda seat: Seat.Role.values.index(seat.role))
 
 
@@ -54,11 +55,12 @@ def list_ballot_posts_with_candidates(file: ElectionFile) -> list[tuple[str, int
 def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
     state = desk.file.state
     group = _("选举安排")
-    main_url = desk.build_page_url("keep")
+    main_url = desk.build_page_url("keep")  # the election's main staff page
     is_ongoing = not state.over
     has_winners = any(state.seated.values())
-    is_box_opened = state.running and state.running.boxes
-    may_install_with_vacancies = state.phase == "open" and has_winners and state.may_leave_vacant
+    is_box_opened = state.running and state.running.boxes  # a vote lists only the boxes that have been opened
+    awaits_further_vote = state.phase == "open"
+    may_install_with_vacancies = awaits_further_vote and has_winners and state.may_leave_vacant
 
     return {
         "notice": desk.build_notice_action(group=group),
@@ -122,6 +124,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
     vote = state.running
     has_stations = not state.rules.in_hall
     is_voting = vote is not None and vote.phase == "voting"
+    # `state.boxes` are all the ballot boxes; `vote.boxes` are those that have been opened.
     all_boxes_open = vote is not None and vote.boxes.keys() == state.boxes.keys()
     if vote:
         can_arrange_boxes = has_stations and not vote.boxes
@@ -134,9 +137,11 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
     else:
         printing_note = _("确定后即可打印。如需再修改选票，须先宣布本次投票作废。")
 
-    may_declare_void = vote is not None
     if vote and vote.recounts:
+        # Otherwise the organiser could annul a published result by ordering a recount first.
         may_declare_void = may_oversee_election(desk.request.viewer, desk.file.row)
+    else:
+        may_declare_void = vote is not None
 
     def choose_url_after_box_opened() -> str:
         fresh_file = get_election_file_or_404(desk.file.number, desk.request.viewer)
@@ -231,7 +236,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
 def _list_election_step_obstacles(file: ElectionFile, plan: schedule.ElectionPlan) -> list[str]:
     state = file.state
     vote = file.state.running
-    obstacles = list(plan.against)
+    obstacles = list(plan.against)  # the plan's own obstacles to its next step
     if vote is None:
         may_take_office = not state.over and (not state.open_seats or state.may_leave_vacant)
         if may_take_office:

@@ -17,7 +17,7 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
     state = desk.file.state
     group = _("异议和纠正")
     is_higher_body = may_oversee_election(desk.request.viewer, desk.file.row)
-    may_rule = is_higher_body or not state.begun_on
+    may_rule = is_higher_body or not state.begun_on  # `begun_on` is the day on which the elected took office
     is_between_votes = not state.running and not state.cancelled
     offices_note = _("新一届的职务随即终止，上一届继续任职至新的结果确认；双方都会收到通知。") if state.begun_on else ""
 

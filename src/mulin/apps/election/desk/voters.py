@@ -25,6 +25,7 @@ from mulin.apps.election.rules import ballots
 from mulin.core import gate
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.people.call_button import build_call_cell
+from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -193,6 +194,29 @@ def _build_objections_listing(desk: ElectionDesk, **common: Any) -> Listing:
     )
 
 
+def _choose_primary_button_and_links(
+    desk: ElectionDesk, actions: dict[str, Action], listed_count: int
+) -> tuple[str | Link, list[Link]]:
+    """Return the voter list's main button, as an action's name or a link, and its further links."""
+    file = desk.file
+    primary = ""
+    if actions["ruling"].offered:
+        primary = "ruling"
+    elif actions["voter"].offered:
+        primary = "voter"
+
+    if file.row.meeting:  # the voters are the representatives on the meeting's roll
+        roll_url = reverse("meetings:roll", args=[file.row.meeting.thread.number])
+        roll_link = Link(_("维护代表名单"), roll_url, "users-round")
+        if not listed_count:
+            return roll_link, []
+        return primary or "notice", [roll_link]
+
+    if _is_voter_register_open(file):
+        return primary, [Link(_("按楼栋批量登记"), desk.build_page_url("many"), "building-2")]
+    return primary, []
+
+
 @declare_page_access(verb=RUN_PERMISSION, post=True)
 def list_election_voters(request: Request, number: str) -> HttpResponse:
     """List the voters or, with `?view=objections`, objections to the list; representatives are listed elsewhere."""
@@ -203,24 +227,7 @@ def list_election_voters(request: Request, number: str) -> HttpResponse:
     listed_count, _present_count = file.headcount
     obstacles = [] if state.over else list(ballots.list_voter_list_obstacles(state, listed_count))
 
-    links: list[Link] = []
-    primary: str | Link = ""
-    if actions["ruling"].offered:
-        primary = "ruling"
-    elif actions["voter"].offered:
-        primary = "voter"
-
-    if file.row.meeting:
-        roll_link = Link(
-            _("维护代表名单"), reverse("meetings:roll", args=[file.row.meeting.thread.number]), "users-round"
-        )
-        if listed_count:
-            links = [roll_link]
-            primary = primary or "notice"
-        else:
-            primary = roll_link
-    elif _is_voter_register_open(file):
-        links = [Link(_("按楼栋批量登记"), desk.build_page_url("many"), "building-2")]
+    primary, links = _choose_primary_button_and_links(desk, actions, listed_count)
 
     papers = [desk.build_printout_link(_("选民名单"), "list")]
     if state.proxies:
@@ -267,47 +274,49 @@ class UnregisteredPlaceRow:
     unregistered: int
 
 
+def _serve_place_registration(desk: ElectionDesk, place: Place | None, place_title: str, parent: Link) -> HttpResponse:
+    """Show or submit the form that registers the chosen residents of one building or hamlet."""
+    is_whole_community = place == desk.file.row.place
+    action = desk.build_action(
+        _("登记所选居民"),
+        forms.RegisterPlaceVotersForm,
+        voters.register_voters,
+        about=place,
+        then=desk.build_page_url("keep") if is_whole_community else "",  # "keep" is the election's main page
+        note=_("只登记表示参加选举的居民。名单公布后如有改动，须重新张贴。"),
+        intro="election/many_intro.html",
+    )
+    context = desk.build_context("register") | {"most": voter_register.MOST_AT_ONCE}
+    subject = ActionSubject(
+        title=_("按楼栋批量登记"),
+        url=desk.build_page_url("many"),
+        number=place_title,
+        parent=parent,
+        context=lambda: context,
+    )
+    return serve_action(desk.request, subject, action, "voters")
+
+
 @declare_page_access(verb=RUN_PERMISSION, post=True)
 def register_voters_by_place(request: Request, number: str) -> HttpResponse:
     """List the buildings and hamlets or, with `?place=`, register the residents of one as voters."""
     file = get_election_file_or_404(number, request.viewer, "run")
     desk = ElectionDesk(request, file)
     titled_places = [(file.row.place, file.row.place.title), *voter_register.list_community_subplaces(file)]
-    place = None
-    title = ""
-    for subplace, name in titled_places:
-        if subplace.path == request.GET.get("place"):
-            place, title = subplace, name
-            break
-
     parent = Link(_("选民名单"), desk.build_page_url("register"))
 
-    if place or request.method == "POST":
-        action = desk.build_action(
-            _("登记所选居民"),
-            forms.RegisterPlaceVotersForm,
-            voters.register_voters,
-            about=place,
-            then=desk.build_page_url("keep") if place == file.row.place else "",
-            note=_("只登记表示参加选举的居民。名单公布后如有改动，须重新张贴。"),
-            intro="election/many_intro.html",
-        )
-        context = desk.build_context("register") | {"most": voter_register.MOST_AT_ONCE}
-        subject = ActionSubject(
-            title=_("按楼栋批量登记"),
-            url=desk.build_page_url("many"),
-            number=title,
-            parent=parent,
-            context=lambda: context,
-        )
-        return serve_action(request, subject, action, "voters")
+    for place, title in titled_places:
+        if place.path == request.GET.get("place"):
+            return _serve_place_registration(desk, place, title, parent)
+    if request.method == "POST":
+        return _serve_place_registration(desk, place=None, place_title="", parent=parent)
 
     counts = voter_register.count_unregistered_residents(file, request.viewer)
     listing = Listing(
         title=_("按楼栋批量登记"),
         subtitle=str(file.row),
         parent=parent,
-        rows=[UnregisteredPlaceRow(name, subplace.path, counts[subplace.path]) for subplace, name in titled_places],
+        rows=[UnregisteredPlaceRow(title, place.path, counts[place.path]) for place, title in titled_places],
         columns=[
             Column(_("楼栋或村组"), lambda row: Cell(row.title, desk.build_page_url("many", place=row.path))),
             Column(_("未登记的成年人"), "unregistered", sort="unregistered", numeric=True),

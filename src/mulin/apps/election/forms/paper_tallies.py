@@ -20,6 +20,7 @@ from mulin.core.parsing import normalize_input
 from mulin.core.places.normalization import build_name_key, clean_typed_name
 
 _WRITE_IN_SEPARATORS = re.compile(r"[、，,;；。\n]+")
+# Matches "张三 12" and "张三:12票".
 _NAME_AND_VOTES = re.compile(r"(?P<name>[^0-9:]{1,60})[: ]*(?P<votes>[0-9]{1,5}) *[票张]?")
 
 
@@ -63,8 +64,9 @@ class PaperTotalsForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.file = file
         self.vote = vote
+        # A candidate's fields are named after the position of their line on the ballot: yes0, no0, yes1, ...
         for index, (_post, key) in enumerate(vote.ballot.lines):
-            if key not in vote.ballot.struck:
+            if key not in vote.ballot.struck:  # struck candidates withdrew after the ballots were printed
                 self.fields[f"yes{index}"] = _build_vote_count_field(
                     gettext("%(name)s 赞成") % {"name": file.get_candidate_name(key)}, required=True
                 )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import timedelta
 from typing import Any
 
@@ -13,6 +14,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.election.actions.candidates import MAX_PLEDGES, Nominee, list_allowed_nominator_types
 from mulin.apps.election.actions.voters import GROUNDS
 from mulin.apps.election.forms.step_form import PERSON_HELP_TEXT, StepForm, build_multiline_field, build_yes_no_field
+from mulin.apps.election.models import Pledge
 from mulin.apps.election.queries import schedule, voter_register
 from mulin.apps.election.rules import preparation, rules_text
 from mulin.core.forms.fields import DayField, WholeNumberField
@@ -234,27 +236,32 @@ class NominationsForm(StepForm):
     def adapt_fields(self) -> None:
         """Add a name field and a sex field for each line."""
         state = self.file.state
-        sexes = [("", _("请选择")), ("yes", _("女")), ("no", _("男"))]
+        # `proposer` is the kind of nomination; `proposers` is how many people signed it.
         self.set_choices(
             "proposer", [(proposer.value, proposer.label) for proposer in list_allowed_nominator_types(state.rules)]
         )
         if state.rules.recommends:
             del self.fields["checker"], self.fields["proposers"]
 
-        self.common = list(self.fields)
+        self.common = list(self.fields)  # the fields that apply to all nominees
         self.lines: dict[str, str] = {}  # the post of each name field
         for post, seats in state.seats.items():
             open_seats = seats - len(state.seated[post])
             if open_seats:
                 for line_number in range(1, open_seats + _SPARE_NOMINEE_LINES + 1):
-                    self.lines[f"{post}{line_number}"] = post
+                    self._add_nominee_line(post, line_number)
 
-        for name, post in self.lines.items():
-            label = f"{rules_text.get_elected_office_title(state.rules, post)} {name.removeprefix(post)}"
-            self.fields[name] = forms.CharField(label=label, max_length=120, required=False)
-            self.fields[f"{name}_woman"] = forms.ChoiceField(
-                label=f"{label} {gettext('性别')}", choices=sexes, required=False
-            )
+    def _add_nominee_line(self, post: str, line_number: int) -> None:
+        """Add the fields for one nominee's name and sex, such as `chair1` and `chair1_woman`."""
+        name = f"{post}{line_number}"
+        label = f"{rules_text.get_elected_office_title(self.file.state.rules, post)} {line_number}"
+        sexes = [("", _("请选择")), ("yes", _("女")), ("no", _("男"))]
+
+        self.lines[name] = post
+        self.fields[name] = forms.CharField(label=label, max_length=120, required=False)
+        self.fields[f"{name}_woman"] = forms.ChoiceField(
+            label=f"{label} {gettext('性别')}", choices=sexes, required=False
+        )
 
     def pairs(self) -> list[list[forms.BoundField]]:
         """Return each nominee's name field and sex field."""
@@ -295,7 +302,7 @@ class ConfirmCandidatesForm(StepForm):
             for candidate in schedule.list_candidate_rows(self.file)
             if not (candidate.checked or candidate.withdrawn)
         ]
-        votes_by_order = {}
+        votes_by_order = {}  # `order` is a candidate's number
         for candidate in candidates:
             votes, _post = preparation.count_best_recommendation_votes(state, str(candidate.row.order))
             votes_by_order[candidate.row.order] = votes
@@ -327,27 +334,13 @@ class CandidateProfileForm(CandidateStepForm, _CandidateForm):
     speech = build_multiline_field(_("任职设想（公开）"), 1000, rows=5, required=False)
 
     def adapt_fields(self) -> None:
-        """Add fields for the candidate's pledges so far and up to two more."""
+        """Add fields for the candidate's pledges so far and up to two more, and show the current profile."""
         super().adapt_fields()
         candidate = self.about
+        self._add_pledge_fields(self.file.pledges.get(candidate.pk, []))
+
         state = self.file.state
-        key = str(self.about.order)
-        pledges = self.file.pledges.get(candidate.pk, [])
-
-        self.room = range(min(MAX_PLEDGES, len(pledges) + _SPARE_PLEDGE_LINES))  # the indexes of the pledge lines
-        for index in self.room:
-            self.fields[f"pledge{index}"] = forms.CharField(
-                label=gettext("承诺 %(n)s") % {"n": index + 1}, max_length=120, required=False
-            )
-            self.fields[f"day{index}"] = DayField(
-                label=gettext("承诺 %(n)s 的完成时限") % {"n": index + 1},
-                required=False,
-                help_text=_("填写时限的承诺，当选后将转为事项跟踪办理") if index == 0 else "",
-            )
-
-        for index, pledge in enumerate(pledges):
-            self.initial.update({f"pledge{index}": pledge.text, f"day{index}": pledge.due_on})
-
+        key = str(candidate.order)  # how the election's state refers to a candidate
         kin_keys: list[str] = []
         for pair in state.relatives:
             if key in pair:
@@ -362,15 +355,29 @@ class CandidateProfileForm(CandidateStepForm, _CandidateForm):
             }
         )
 
+    def _add_pledge_fields(self, pledges: Sequence[Pledge]) -> None:
+        """Add a text and a deadline field for each of `self.pledge_indexes`, right after the statement."""
+        self.pledge_indexes = range(min(MAX_PLEDGES, len(pledges) + _SPARE_PLEDGE_LINES))
         field_order = ["speech"]
-        for index in self.room:
+        for index in self.pledge_indexes:
+            self.fields[f"pledge{index}"] = forms.CharField(
+                label=gettext("承诺 %(n)s") % {"n": index + 1}, max_length=120, required=False
+            )
+            self.fields[f"day{index}"] = DayField(
+                label=gettext("承诺 %(n)s 的完成时限") % {"n": index + 1},
+                required=False,
+                help_text=_("填写时限的承诺，当选后将转为事项跟踪办理") if index == 0 else "",
+            )
             field_order += [f"pledge{index}", f"day{index}"]
         self.order_fields(field_order)
+
+        for index, pledge in enumerate(pledges):
+            self.initial.update({f"pledge{index}": pledge.text, f"day{index}": pledge.due_on})
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the pledges as pairs of text and deadline."""
         data = super().build_action_arguments()
-        pledges = [(data.pop(f"pledge{index}"), data.pop(f"day{index}")) for index in self.room]
+        pledges = [(data.pop(f"pledge{index}"), data.pop(f"day{index}")) for index in self.pledge_indexes]
         return {**data, "pledges": [(text, deadline) for text, deadline in pledges if text or deadline]}
 
 

@@ -43,7 +43,7 @@ _SIGNATURE_LINES = 12  # on the blank nomination form
 
 def _build_election_summary_block(frame: ElectionLetterhead) -> Facts:
     state = frame.file.state
-    electorate = rules_text.get_election_rule_description(state.rules, "code").words
+    electorate = rules_text.get_election_rule_description(state.rules, "code").words  # who elects under these rules
     return Facts(
         [
             (_("时间"), frame.when),
@@ -147,7 +147,7 @@ def describe_ballot_marking() -> str:
 
 def _build_votes_table(report: count.VoteReport) -> Table:
     """Build a result's table with a row per name and, if several tables counted, each one's votes in favour."""
-    has_several_piles = len(report.vote.piles) > 1
+    has_several_piles = len(report.vote.piles) > 1  # a pile is the totals of one or more counting tables
     if is_english_active():
         widths = {"post": 7, "name": 8, "sum": 5, "result": 12}
     else:
@@ -179,13 +179,10 @@ def _join_into_paragraph(sentences: list[str]) -> Paragraph:
     return Paragraph(separator.join(sentence.strip() for sentence in sentences))
 
 
-def _build_vote_report_blocks(report: count.VoteReport, rules: ElectionRules) -> Iterator[Block]:
+def _describe_ballot_figures(report: count.VoteReport) -> list[str]:
+    """Return the sentences on how many ballots there were: in all, void, in each box and at the counting tables."""
     vote = report.vote
-    yield Heading(report.title)
-    if report.set_aside:
-        yield Paragraph(report.set_aside)
-
-    sentences = [report.papers] if vote.due else []
+    sentences = [report.papers] if vote.due else []  # `due` is the number of people entitled to vote
     if report.sums:
         counts = {"void": report.sums.void, "decided": len(vote.decided)}
         sentences += [_("其中整张无效 %(void)s 张，经监票人认定 %(decided)s 张。") % counts, report.method]
@@ -202,10 +199,20 @@ def _build_vote_report_blocks(report: count.VoteReport, rules: ElectionRules) ->
     if clauses:
         sentences.append(_("；").join(clauses) + _("。"))
 
-    yield _join_into_paragraph(sentences)
+    return sentences
+
+
+def _build_vote_report_blocks(report: count.VoteReport, rules: ElectionRules) -> Iterator[Block]:
+    yield Heading(report.title)
+    if report.set_aside:
+        yield Paragraph(report.set_aside)
+
+    yield _join_into_paragraph(_describe_ballot_figures(report))
     if report.posts:
         yield _build_votes_table(report)
-    if report.sums and any(post.void > report.sums.void for post in report.posts):
+
+    has_ballots_void_for_one_post = report.sums and any(post.void > report.sums.void for post in report.posts)
+    if has_ballots_void_for_one_post:
         yield Paragraph(rules_text.format_rule_citation(rules, "void"))
     if report.notes:
         yield _join_into_paragraph(report.notes)
@@ -223,7 +230,7 @@ def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
         names = "\n".join(
             _("%(title)s：%(words)s") % {"title": post, "words": winner_names} for post, winner_names in winners
         )
-        blocks.append(Framed(f"{heading}\n{names}", term + vacancy_note, "good"))
+        blocks.append(Framed(f"{heading}\n{names}", note=term + vacancy_note, tone="good"))
 
     blocks.append(
         Paragraph(f"{frame.when} · {state.room} · {state.rules.name} · {schedule.describe_election_seats(state)}")
