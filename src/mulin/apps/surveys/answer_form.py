@@ -42,9 +42,9 @@ def _build_question_hint(question: Question, earlier_questions: Sequence[Questio
         parts.append(gettext("请填整数"))
 
     if question.kind == AGREE:
-        parts.append(
-            gettext("共 %(n)s 句，每句一个数字，连续输入：1 同意，2 不同意，3 说不好，0 未答") % {"n": question.top}
-        )
+        statement_count = question.top
+        legend = gettext("共 %(n)s 句，每句一个数字，连续输入：1 同意，2 不同意，3 说不好，0 未答")
+        parts.append(legend % {"n": statement_count})
 
     if question.kind == RANK:
         parts.append(gettext("请把最重要的排在最前面"))
@@ -86,7 +86,8 @@ def _build_number_input() -> forms.TextInput:
 def _build_typist_help_text(question: Question, choices: Sequence[tuple[str, str]], hint: str) -> str:
     """Return the legend that tells staff which numbers to type for a question, or else its hint."""
     if question.kind == SCALE:
-        return " · ".join(part for part in (hint, question.span) if part)
+        scale_ends = question.span  # such as "1 很不方便 … 5 很方便"
+        return " · ".join(part for part in (hint, scale_ends) if part)
     if question.kind == AGREE or not choices:
         return hint
     return " · ".join(f"{number} {option}" for number, option in choices)
@@ -113,9 +114,9 @@ def _build_question_field(question: Question, label: str, hint: str, *, typed: b
         return RankField(choices, label=label, help_text=hint)
 
     if question.kind in {ONE, SCALE}:
-        steps = [(str(step), words) for step, words in enumerate(question.steps, 1)]
+        scale_choices = [(str(step), words) for step, words in enumerate(question.steps, 1)]  # a scale has no options
         return forms.ChoiceField(
-            label=label, help_text=hint, required=False, choices=choices or steps, widget=forms.RadioSelect
+            label=label, help_text=hint, required=False, choices=choices or scale_choices, widget=forms.RadioSelect
         )
 
     return forms.CharField(label=label, help_text=hint, required=False, widget=_build_number_input(), max_length=100)
@@ -141,13 +142,18 @@ def _build_question_fields(
     hint = _build_question_hint(question, earlier_questions)
     field = _build_question_field(question, f"{number}. {question.label}", hint, typed=typed)
     if question.when and not typed:
+        # It is asked only if the earlier question `when` was answered with one of the options `among`.
         field.widget.attrs |= {"data-when": question.when, "data-among": " ".join(map(str, question.among))}
 
     return {question.key: field}
 
 
 class AnswerForm(TokenForm):
-    """The form with a survey's questions; `typed` is for staff who enter paper forms by keyboard alone."""
+    """The form with a survey's questions.
+
+    `typed` is for staff who enter paper forms by keyboard alone. `coded` asks for the code on a household's invitation;
+    without it, the respondent chooses one of `communities`.
+    """
 
     def __init__(
         self,
@@ -163,67 +169,78 @@ class AnswerForm(TokenForm):
         self.survey = survey
         self.questions = questions
         self.typed = typed
-        age_groups = rules.list_age_groups(survey.youngest, survey.oldest)
-        self.groups = age_groups
+        self.groups = rules.list_age_groups(survey.youngest, survey.oldest)
         if coded:
-            self.fields["code"] = forms.CharField(
-                label=_("问卷码"),
-                max_length=20,
-                help_text=_("纸上的八位字符，不区分大小写。每户一个，限用一次"),
-                widget=forms.TextInput(
-                    attrs={"autocomplete": "off", "autocapitalize": "characters"} | _get_autofocus_attrs(typed)
-                ),
-            )
+            self._add_code_field()
         else:
             self.fields["community"] = forms.ModelChoiceField(
                 label=_("您住在哪个社区"), queryset=communities, empty_label=_("请选择"), to_field_name="path"
             )
 
-        labels = [(str(number), rules.format_age_group(age)) for number, age in enumerate(age_groups, 1)]
         if typed:
-            self.fields["door"] = forms.ChoiceField(
-                label=_("来源"),
-                choices=[
-                    (door.value, door.label)
-                    for door in (SurveyAnswer.Door.PAPER, SurveyAnswer.Door.COUNTER, SurveyAnswer.Door.PHONE)
-                ],
-            )
-            legend = " · ".join(f"{number} {label}" for number, label in labels)
-            self.fields["age"] = forms.CharField(
-                label=_("年龄"), help_text=legend, widget=_build_number_input(), max_length=10
-            )
-        else:
-            self.fields["age"] = forms.ChoiceField(label=_("您的年龄"), choices=labels, widget=forms.RadioSelect)
-
+            self._add_channel_field()
+        self._add_age_field()
         if coded and survey.counting == CountingUnit.PERSON:
-            self.fields["adults"] = forms.CharField(
-                label=rules.format_household_size_question(survey.youngest, survey.oldest),
-                help_text=gettext("包括作答人本人。%(who)s")
-                % {"who": rules.describe_who_should_answer(survey.youngest, survey.oldest)},
-                widget=_build_number_input(),
-                max_length=10,
-            )
-
+            self._add_household_size_field()
         if survey.named:
             self.fields["name"] = NameField(label=_("您的称呼"), required=False, max_length=120)
 
         for index, question in enumerate(questions):
             self.fields |= _build_question_fields(question, earlier_questions=questions[:index], typed=typed)
-
         if any(question.kind == TEXT for question in questions):
-            label = (
-                _("纸质问卷上已勾选：留言需要答复")
-                if typed
-                else _("请答复我的留言（社区会登记办理，并给您编号和回执）")
-            )
-            self.fields["reply"] = forms.BooleanField(label=label, required=False)
+            self._add_reply_checkbox()
 
-        if typed and self.data.get("instead"):
-            self.add_replace_checkbox()
         if typed:
-            self.order_fields(
-                ["door", "code", "instead", "name", "age", "adults", *(question.key for question in questions)]
+            if self.data.get("instead"):  # the checkbox was shown and has been ticked
+                self.add_replace_checkbox()
+            question_keys = [question.key for question in questions]
+            self.order_fields(["door", "code", "instead", "name", "age", "adults", *question_keys])
+
+    def _add_code_field(self) -> None:
+        attrs: dict[str, str | bool] = {"autocomplete": "off", "autocapitalize": "characters"}
+        if self.typed:
+            attrs["autofocus"] = True
+        self.fields["code"] = forms.CharField(
+            label=_("问卷码"),
+            max_length=20,
+            help_text=_("纸上的八位字符，不区分大小写。每户一个，限用一次"),
+            widget=forms.TextInput(attrs=attrs),
+        )
+
+    def _add_channel_field(self) -> None:
+        """Add the field `door`, which says how the answer reached the office."""
+        channels = (SurveyAnswer.Door.PAPER, SurveyAnswer.Door.COUNTER, SurveyAnswer.Door.PHONE)
+        choices = [(channel.value, channel.label) for channel in channels]
+        self.fields["door"] = forms.ChoiceField(label=_("来源"), choices=choices)
+
+    def _add_age_field(self) -> None:
+        """Add the field for the number of the respondent's age group, counted from 1."""
+        choices = [(str(number), rules.format_age_group(group)) for number, group in enumerate(self.groups, 1)]
+        if self.typed:
+            legend = " · ".join(f"{number} {label}" for number, label in choices)
+            self.fields["age"] = forms.CharField(
+                label=_("年龄"), help_text=legend, widget=_build_number_input(), max_length=10
             )
+        else:
+            self.fields["age"] = forms.ChoiceField(label=_("您的年龄"), choices=choices, widget=forms.RadioSelect)
+
+    def _add_household_size_field(self) -> None:
+        survey = self.survey
+        who_should_answer = rules.describe_who_should_answer(survey.youngest, survey.oldest)
+        self.fields["adults"] = forms.CharField(
+            label=rules.format_household_size_question(survey.youngest, survey.oldest),
+            help_text=gettext("包括作答人本人。%(who)s") % {"who": who_should_answer},
+            widget=_build_number_input(),
+            max_length=10,
+        )
+
+    def _add_reply_checkbox(self) -> None:
+        label = (
+            _("纸质问卷上已勾选：留言需要答复")
+            if self.typed
+            else _("请答复我的留言（社区会登记办理，并给您编号和回执）")
+        )
+        self.fields["reply"] = forms.BooleanField(label=label, required=False)
 
     def add_replace_checkbox(self) -> None:
         """Add the checkbox with which a respondent replaces the answer given earlier under the same code."""
@@ -251,9 +268,8 @@ class AnswerForm(TokenForm):
         for question in self.questions:
             if question.kind == AGREE and not self.typed:
                 # Collect the fields of its statements; "0" stands for no answer.
-                values[question.key] = [
-                    values.get(f"{question.key}_{position}") or "0" for position in range(1, question.top + 1)
-                ]
+                statement_names = [f"{question.key}_{position}" for position in range(1, question.top + 1)]
+                values[question.key] = [values.get(name) or "0" for name in statement_names]
             if question.key not in values or question.kind == TEXT:
                 continue
             with refusal_as_form_error(self, question.key):
@@ -274,7 +290,3 @@ class AnswerForm(TokenForm):
             community=values.get("community"),
             reply=values.get("reply", False),
         )
-
-
-def _get_autofocus_attrs(typed: bool) -> dict[str, bool]:  # noqa: FBT001 - a switch between two forms
-    return {"autofocus": True} if typed else {}

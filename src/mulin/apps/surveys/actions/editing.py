@@ -41,9 +41,8 @@ def update_survey_plan(*, number: str, plan: SurveyPlan, by: Viewer, now: dateti
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.DRAFT)
         require_valid_survey_plan(plan)
-        changes_only_dates = all(
-            getattr(plan, name) == getattr(survey, name) for name in PLAN_FIELDS if not name.endswith("_on")
-        )
+        other_fields = [name for name in PLAN_FIELDS if name not in {"opens_on", "closes_on"}]
+        changes_only_dates = all(getattr(plan, name) == getattr(survey, name) for name in other_fields)
         require(changes_only_dates or not survey.yearly, _("一年一问只能修改日期。"))
 
         for name in PLAN_FIELDS:
@@ -73,7 +72,7 @@ def move_question_up(*, number: str, question: str, by: Viewer) -> Survey:
 
         index = keys.index(question)
         previous_question, moved_question = questions[index - 1 : index + 1]
-        if moved_question.when == previous_question.key:
+        if moved_question.when == previous_question.key:  # `when`: the question whose answer decides if it is asked
             raise Refusal(_("本题的显示取决于上一题的答案，不能移到其前面。"))
 
         questions[index - 1 : index + 1] = [moved_question, previous_question]
@@ -133,12 +132,12 @@ def correct_question_typos(*, number: str, question: str, texts: Sequence[str], 
         if has_duplicate_options or not are_typos:
             raise Refusal(_("调查开始后只能更正少量错别字。如需修改题意，请新建问卷。"))
 
-        if old_question.ends:
+        if old_question.ends:  # a scale has words for its two ends in place of options
             new_question = replace(old_question, label=label, ends=tuple(options))
         else:
             new_question = replace(old_question, label=label, options=tuple(options))
 
-        survey.wording += 1
+        survey.wording += 1  # the version number of the wording
         survey.save(update_fields=["wording"])
         save_survey_questions(
             survey, [new_question if candidate.key == question else candidate for candidate in questions]

@@ -37,10 +37,10 @@ def set_population_figures(
         raise Refusal(_("请填写数据来源。"))
 
     path_by_code = {place.code: place.path for place in list_communities().filter(path__startswith=within)}
-    age_groups = rules.list_age_groups(0, 120)
+    allowed_groups = {*rules.list_age_groups(youngest=0, oldest=120), HOUSEHOLDS}
     figures: dict[tuple[str, str], PopulationFigure] = {}
     for line_number, line in enumerate(rows.splitlines(), 1):
-        parts = line.replace("\t", " ").replace(",", " ").replace("，", " ").split()
+        parts = line.replace("\t", " ").replace(",", " ").replace("，", " ").split()  # such as "GH 60-74 812"
         if not parts:
             continue
 
@@ -50,7 +50,7 @@ def set_population_figures(
 
         community_code, group, count_text = parts
         count = parse_natural_number(count_text)
-        if count is None or community_code.upper() not in path_by_code or group not in {*age_groups, HOUSEHOLDS}:
+        if count is None or community_code.upper() not in path_by_code or group not in allowed_groups:
             raise Refusal(message)
 
         path = path_by_code[community_code.upper()]
@@ -70,6 +70,8 @@ def set_population_figures(
         stored_figures = PopulationFigure.objects.filter(
             starts_on=starts_on, place_path__in=[path for path, _group in figures]
         )
-        if any((figure.place_path, figure.age or HOUSEHOLDS) in figures for figure in stored_figures):
+        # A stored figure of households has no age group.
+        stored_keys = {(figure.place_path, figure.age or HOUSEHOLDS) for figure in stored_figures}
+        if not stored_keys.isdisjoint(figures):
             raise Refusal(_("已有 %(day)s 的数据。如需更新，请填写其他日期。") % {"day": starts_on})
         return PopulationFigure.objects.bulk_create(figures.values())

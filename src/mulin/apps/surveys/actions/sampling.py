@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import secrets
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 
 from django.conf import settings
@@ -26,14 +27,18 @@ from mulin.engines import sample
 
 MAX_SAMPLE_SIZE = 20_000
 MIN_YEARLY_SAMPLE = 300  # households, or all there are
+_MAX_SEED_LENGTH = 120  # of `Survey.seed`
 
 
 def announce_sampling_method(*, number: str, seed: str, total: int, fixed: bool, by: Viewer, now: datetime) -> Survey:
-    """Record before the draw how a sample will be drawn: the seed, the stratum sizes and the list's hash."""
+    """Record before the draw how a sample will be drawn: the seed, the stratum sizes and the list's hash.
+
+    With `fixed` every stratum gets an equal part of `total`; otherwise a part in proportion to its households.
+    """
     with write_to_register(by=by, now=now) as writer:
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.DRAFT, Survey.State.OPEN)
-        if survey.frame_counts:
+        if survey.frame_counts:  # empty until the sample is drawn
             raise Refusal(_("已完成抽样，名单不能更换。"))
 
         frame = sampling_frame.build_sampling_frame(survey.place_path)
@@ -50,10 +55,10 @@ def announce_sampling_method(*, number: str, seed: str, total: int, fixed: bool,
             require(total >= minimum_size, _("一年一问的样本量至少为 %(n)s 户。") % {"n": minimum_size})
 
         sizes = sample.equal(household_counts, total) if fixed else sample.proportional(household_counts, total)
-        survey.seed = seed.strip()[:120]
+        survey.seed = seed.strip()[:_MAX_SEED_LENGTH]
         survey.seed_on = to_local_date(now)
         survey.sizes = canon.to_canonical_json(sizes)
-        survey.frame_last = sampling_frame.get_last_household_id()
+        survey.frame_last = sampling_frame.get_last_household_id()  # the draw leaves out later households
         survey.save(update_fields=["seed", "seed_on", "sizes", "frame_last"])
 
         payload = {
@@ -95,30 +100,15 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
         if sealed_day is None and not asks_everybody:
             raise Refusal(_("%(day)s的校验码今晚封存，明天即可抽样。") % {"day": format_short_date(survey.seed_on)})
 
-        code = sealed_day.code if sealed_day else ""
-        drawn_by_stratum = sample.draw(frame, sizes, f"{survey.seed}\n{code}")
-        drawn_uuids = [uuid for stratum_uuids in drawn_by_stratum.values() for uuid in stratum_uuids]
-        households_by_uuid = sampling_frame.get_households_by_uuid(drawn_uuids)
-
-        invitations = []
-        for stratum, stratum_uuids in sorted(drawn_by_stratum.items()):
-            for order, household_uuid in enumerate(stratum_uuids, 1):
-                household_id, place_path = households_by_uuid[household_uuid]
-                invitation = Invitation(
-                    survey=survey,
-                    household_id=household_id,
-                    place_path=place_path,
-                    stratum=stratum,
-                    order=order,
-                    **_generate_invitation_salt_and_mac(),
-                )
-                invitations.append(invitation)
+        day_code = sealed_day.code if sealed_day else ""
+        drawn_by_stratum = sample.draw(frame, sizes, f"{survey.seed}\n{day_code}")
+        invitations = _build_invitations(survey, drawn_by_stratum)
         Invitation.objects.bulk_create(invitations, batch_size=500)
 
         survey.frame = canon.to_canonical_json({stratum: len(households) for stratum, households in frame.items()})
         survey.save(update_fields=["frame"])
         payload = {
-            "code": code,
+            "code": day_code,
             "day": str(survey.seed_on),
             "drawn": len(invitations),
             "list": _hash_sampling_frame(frame),
@@ -126,6 +116,27 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
         writer.add_entry(survey.thread, "survey_drawn", payload)
 
     return len(invitations)
+
+
+def _build_invitations(survey: Survey, drawn_by_stratum: Mapping[str, Sequence[str]]) -> list[Invitation]:
+    """Build an unsaved invitation for each drawn household, numbered within its stratum in the order of the draw."""
+    drawn_uuids = [uuid for stratum_uuids in drawn_by_stratum.values() for uuid in stratum_uuids]
+    households_by_uuid = sampling_frame.get_households_by_uuid(drawn_uuids)
+
+    invitations = []
+    for stratum, stratum_uuids in sorted(drawn_by_stratum.items()):
+        for order, household_uuid in enumerate(stratum_uuids, 1):
+            household_id, place_path = households_by_uuid[household_uuid]
+            invitation = Invitation(
+                survey=survey,
+                household_id=household_id,
+                place_path=place_path,
+                stratum=stratum,
+                order=order,
+                **_generate_invitation_salt_and_mac(),
+            )
+            invitations.append(invitation)
+    return invitations
 
 
 def invite_all_households(*, number: str, by: Viewer, now: datetime) -> int:

@@ -106,6 +106,7 @@ def _print_questionnaires(
 
 def _record_visit(request: Request, invitations: QuerySet[Invitation]) -> HttpResponse:
     """Record the outcome of a survey visit to a household, sent by a table row's button or the older form."""
+    # A row's button puts `household` and `result` in the URL; the older form posts `door` and `outcome`.
     lookup = {"pk": request.POST["door"]} if "door" in request.POST else {"uuid": request.GET.get("household", "")}
     try:
         invitation = invitations.get(**lookup)
@@ -138,7 +139,7 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
     invitations = sampling_frame.list_sample_invitations(viewer, survey)
     places = _list_handout_communities(viewer, survey)
     is_open = survey.state == Survey.State.OPEN
-    if request.method == "POST" and not get_requested_action(request):
+    if request.method == "POST" and not get_requested_action(request):  # the outcome buttons name no action
         return _record_visit(request, invitations)
 
     def build_door_cell(invitation: Invitation) -> Cell:
@@ -165,7 +166,7 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
         columns += [_build_visit_outcome_button_column(request.path, outcome) for outcome in NO_ANSWER]
         bulk_actions["print"] = BulkAction(_("打印问卷"), build_print_action, icon="printer")
         links.append(Link(_("打印样本外问卷"), f"{print_url}?what=counter"))
-        if survey.frame_counts:
+        if survey.frame_counts:  # empty until the sample is drawn
             primary = Link(_("打印问卷"), print_url)
 
     listing = Listing(

@@ -85,8 +85,9 @@ def _build_sampling_actions(request: Request, survey: Survey) -> dict[str, Actio
     number = survey.thread.number
     by = request.viewer
     now = timezone.now()
-    can_draw = not survey.frame_counts and survey.state in {Survey.State.DRAFT, Survey.State.OPEN}
-    is_yearly_and_announced = survey.yearly and survey.seed
+    is_drawn = bool(survey.frame_counts)
+    can_draw = not is_drawn and survey.state in {Survey.State.DRAFT, Survey.State.OPEN}
+    is_yearly_and_announced = survey.yearly and survey.seed  # the seed is set when the method is announced
     was_announced_before_today = survey.seed_on is not None and survey.seed_on < to_local_date(now)
 
     def run_sampling(draw_sample: Callable[..., int], _form: object) -> str:
@@ -136,9 +137,21 @@ def show_survey_sample(request: Request, number: str) -> HttpResponse:
     gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, survey)
     actions = _build_sampling_actions(request, survey)
 
+    # Older pages post here without naming an action, so it is told from their fields.
     default_post = request.POST.get("what")
     if not default_post:
         default_post = "announce" if "seed" in request.POST else "figures"
+
+    def build_context() -> dict[str, Any]:
+        sample_size = sum(sampling_frame.get_stratum_sample_sizes(survey).values())
+        return {
+            "survey": survey,
+            "sizes": sample_size,
+            "sealed": actions["draw"].offered,  # the day of the announcement is over, so the sample can be drawn
+            "whole": sampling_frame.count_eligible_households(survey),
+            "known": _build_population_table(survey),
+            "people": survey.counting == CountingUnit.PERSON,
+        }
 
     record = Record(
         title=_("抽样"),
@@ -146,14 +159,7 @@ def show_survey_sample(request: Request, number: str) -> HttpResponse:
         parent=build_survey_link(survey),
         template="surveys/sample.html",
         facts="surveys/sample_facts.html",
-        context=lambda: {
-            "survey": survey,
-            "sizes": sum(sampling_frame.get_stratum_sample_sizes(survey).values()),
-            "sealed": actions["draw"].offered,
-            "whole": sampling_frame.count_eligible_households(survey),
-            "known": _build_population_table(survey),
-            "people": survey.counting == CountingUnit.PERSON,
-        },
+        context=build_context,
         default_post=default_post,
     )
 

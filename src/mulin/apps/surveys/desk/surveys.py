@@ -129,7 +129,7 @@ def list_staff_surveys(request: Request) -> HttpResponse:
         ],
         actions=_build_survey_list_actions(request.viewer),
         primary="new",
-        default_post="yearly" if "yearly" in request.POST else "new",
+        default_post="yearly" if "yearly" in request.POST else "new",  # for older pages, which name no action
         export=Export(NOBODY, table=build_survey_export_rows),
         empty=_("暂无问卷"),
     )
@@ -161,7 +161,7 @@ def _summarize_responses(survey: Survey) -> dict[str, Any]:
     return {
         "strata": strata,
         "ages": ages,
-        "known": population and survey.counting == CountingUnit.PERSON,
+        "known": population and survey.counting == CountingUnit.PERSON,  # whether to show the expected counts
     }
 
 
@@ -174,7 +174,7 @@ class _Step(NamedTuple):
 def _list_progress_steps(survey: Survey, question_count: int) -> list[tuple[str, str, str]]:
     """Return a survey's progress steps with their status; sampling is omitted if it closed without a sample."""
     has_begun = survey.state != Survey.State.DRAFT
-    household_count = sum(survey.frame_counts.values())
+    household_count = sum(survey.frame_counts.values())  # those drawn from; 0 until the sample is drawn
     is_over = survey.state in {Survey.State.CLOSED, Survey.State.PUBLISHED}
 
     questions_note = ""
@@ -197,13 +197,13 @@ def _list_progress_steps(survey: Survey, question_count: int) -> list[tuple[str,
     ]
 
     marked_steps = []
-    open_status = "now"  # only the first step that is not done is the current one
+    unfinished_status = "now"  # only the first step that is not done is the current one
     for name, note, is_done in steps:
         if is_done:
             marked_steps.append((name, note, "done"))
         else:
-            marked_steps.append((name, note, open_status))
-            open_status = "todo"
+            marked_steps.append((name, note, unfinished_status))
+            unfinished_status = "todo"
     return marked_steps
 
 
@@ -233,7 +233,7 @@ def _build_survey_staff_page(request: Request, survey: Survey) -> Record:
             "runs": viewer.can(RUN_SURVEY_PERMISSION, survey.place_path),
             "draft": is_draft,
             "open": is_open,
-            "going": find_recent_questionnaire_batch(viewer, survey) if is_open else None,
+            "going": find_recent_questionnaire_batch(viewer, survey) if is_open else None,  # the batch to carry on with
             "back_until": survey_queries.find_reopen_deadline(survey, timezone.now()),
             "outcomes": OUTCOMES,
             "least": MIN_CELL_SIZE,
@@ -257,8 +257,9 @@ def _build_survey_staff_page(request: Request, survey: Survey) -> Record:
 
 
 def _build_survey_links(survey: Survey, *, runs: bool) -> dict[str, Link]:
+    """Return the links of a survey's page by URL name; `runs` says whether the viewer runs the survey."""
     state = survey.state
-    is_published = survey.state == Survey.State.PUBLISHED
+    is_published = state == Survey.State.PUBLISHED
     links = {}
 
     def add_link(url_name: str, label: str, icon: str) -> None:
@@ -288,16 +289,18 @@ def _choose_next_step(survey: Survey, actions: dict[str, Action], links: dict[st
     """Choose a survey page's primary button; a running survey shows the one for entering paper forms instead."""
     if survey.state == Survey.State.PUBLISHED:
         return links["survey"]
-    if not actions:
+    if not actions:  # the viewer does not run the survey
         return ""
     if survey.state == Survey.State.DRAFT:
         return _choose_next_step_of_draft(survey, actions, links)
     if survey.state == Survey.State.OPEN:
         return "close" if survey.closes_on < to_local_date(timezone.now()) else ""
+
+    # The survey is closed. Its results can be published once the closing can no longer be undone.
     if actions["publish"].offered:
         return Link(_("预览结果"), reverse("surveys:preview", args=[survey.thread.number]), "eye")
 
-    return "final"
+    return "final"  # the action that makes the closing final at once
 
 
 @declare_page_access(verb="voice.record", post=True)
@@ -335,11 +338,12 @@ def edit_survey(request: Request, number: str) -> HttpResponse:
     survey = get_staff_survey_or_404(request, number)
     gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, survey)
     question = request.POST.get("question") or request.GET.get("question")
-    action_name = "extend"
     if survey.state == Survey.State.DRAFT:
         action_name = "edit"
     elif question:
         action_name = "wording"
+    else:
+        action_name = "extend"
 
     action = build_survey_actions(request, survey)[action_name]
     if not action.offered:
