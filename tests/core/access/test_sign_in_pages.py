@@ -43,13 +43,20 @@ def post_password(client, password=GOOD_PASSWORD, **extra_fields):
     return client.post("/in/staff/", {"username": "xiaoli", "password": password, **extra_fields})
 
 
+def post_current_code(client):
+    """Send the code that the worker's phone shows now."""
+    return client.post("/in/second/", {"code": generate_totp_code(SecondFactor.objects.get())})
+
+
 def is_signed_in(client) -> bool:
     return client.get("/in/password/").status_code == 200
 
 
 def test_sign_in_page_offers_card_staff_and_unit(client, town):
     text = client.get("/in/").content.decode()
-    assert all(label in text for label in ("我有邻里卡", "我是工作人员", "我是单位人员"))
+    assert "我有邻里卡" in text
+    assert "我是工作人员" in text
+    assert "我是单位人员" in text
 
 
 def test_protected_page_redirects_to_sign_in_and_keeps_next(client, worker):
@@ -62,7 +69,8 @@ def test_protected_page_redirects_to_sign_in_and_keeps_next(client, worker):
 def test_worker_sets_up_a_second_factor_at_first_sign_in(client, worker):
     old_session_key = client.session.session_key
 
-    assert post_password(client, next="/in/password/").url == "/in/second/"
+    response = post_password(client, next="/in/password/")
+    assert response.url == "/in/second/"
     assert not is_signed_in(client)
 
     page = client.get("/in/second/")
@@ -74,7 +82,9 @@ def test_worker_sets_up_a_second_factor_at_first_sign_in(client, worker):
     phone = SecondFactor.objects.get()
     assert phone.written_key in text
     assert "no-store" in page.headers["Cache-Control"]
-    assert client.post("/in/second/", {"code": "abc"}).status_code == 422
+
+    response = client.post("/in/second/", {"code": "abc"})
+    assert response.status_code == 422
 
     response = client.post("/in/second/", {"code": generate_totp_code(phone)})
     assert response.url == "/in/password/"
@@ -89,8 +99,12 @@ def test_later_sign_in_asks_for_a_code_without_showing_the_secret(client, worker
     text = client.get("/in/second/").content.decode()
 
     assert 'class="qr"' not in text
-    assert SecondFactor.objects.get().written_key not in text
-    assert client.post("/in/second/", {"code": generate_totp_code(SecondFactor.objects.get(), 1)}).url == "/"
+    phone = SecondFactor.objects.get()
+    assert phone.written_key not in text
+
+    next_code = generate_totp_code(phone, steps=1)
+    response = client.post("/in/second/", {"code": next_code})
+    assert response.url == "/"
     assert is_signed_in(client)
 
 
@@ -98,13 +112,14 @@ def test_the_session_key_changes_at_every_step(client, worker):
     session = client.session
     session["slips"] = ["BG-2026-000001-1"]
     session.save()
-    session_keys = [client.cookies["session"].value if "session" in client.cookies else session.session_key]
+    first_key = client.cookies["session"].value if "session" in client.cookies else session.session_key
+    session_keys = [first_key]
     client.cookies["session"] = session.session_key
 
     post_password(client)
     session_keys.append(client.cookies["session"].value)
 
-    client.post("/in/second/", {"code": generate_totp_code(SecondFactor.objects.get())})
+    post_current_code(client)
     session_keys.append(client.cookies["session"].value)
 
     assert len(set(session_keys)) == 3
@@ -131,23 +146,28 @@ def test_external_next_url_is_ignored(client, worker, target):
     assert 'href="/in/staff/"' in page.content.decode()
 
     post_password(client, next=target)
-    response = client.post("/in/second/", {"code": generate_totp_code(SecondFactor.objects.get())})
+    response = post_current_code(client)
     assert response.url == "/"
 
 
 def test_a_first_password_must_be_changed_before_the_phone(client, town, now):
     initial_password = actions.issue_initial_password(town.worker, by=town.by, now=timezone.now())
 
-    assert post_password(client, initial_password).url == "/in/new-password/"
+    response = post_password(client, initial_password)
+    assert response.url == "/in/new-password/"
     assert client.get("/in/second/").status_code == 302
-    assert (
-        client.post("/in/new-password/", {"password": initial_password, "again": initial_password}).status_code == 422
-    )
-    assert (
-        client.post("/in/new-password/", {"password": GOOD_PASSWORD, "again": GOOD_PASSWORD + "x"}).status_code == 422
-    )
-    assert client.post("/in/new-password/", {"password": GOOD_PASSWORD, "again": GOOD_PASSWORD}).url == "/in/second/"
-    assert client.post("/in/second/", {"code": generate_totp_code(SecondFactor.objects.get())}).url == "/"
+
+    unchanged_response = client.post("/in/new-password/", {"password": initial_password, "again": initial_password})
+    assert unchanged_response.status_code == 422
+
+    mistyped_response = client.post("/in/new-password/", {"password": GOOD_PASSWORD, "again": GOOD_PASSWORD + "x"})
+    assert mistyped_response.status_code == 422
+
+    response = client.post("/in/new-password/", {"password": GOOD_PASSWORD, "again": GOOD_PASSWORD})
+    assert response.url == "/in/second/"
+
+    response = post_current_code(client)
+    assert response.url == "/"
     assert is_signed_in(client)
 
 
@@ -184,7 +204,8 @@ def test_without_the_second_factor_a_worker_has_no_powers(client, worker, settin
 
 
 def test_steward_with_a_second_factor_has_powers(client, town):
-    assert sign_in(client, town.steward).get("/desk/logins/").status_code == 200
+    sign_in(client, town.steward)
+    assert client.get("/desk/logins/").status_code == 200
 
 
 def test_resetting_the_second_factor_ends_the_session(client, town, now):
@@ -214,7 +235,8 @@ def test_session_ends_on_disabling_password_change_or_sign_out(client, worker, t
     elif end == "password":
         actions.set_password(Login.objects.get(pk=worker.pk), password=GOOD_PASSWORD + "!", by=town.at_counter)
     else:
-        assert client.post("/in/out/").url == "/in/"
+        response = client.post("/in/out/")
+        assert response.url == "/in/"
 
     client.cookies["session"] = old_session_key
     assert not is_signed_in(client)
@@ -264,7 +286,8 @@ def test_signing_out_takes_a_post(client, worker):
 def test_every_form_requires_a_csrf_token(worker):
     strict_client = Client(enforce_csrf_checks=True)
     for path in ("/in/staff/", "/in/unit/", "/in/second/", "/in/new-password/", "/in/out/", "/card/", "/in/link/"):
-        assert strict_client.post(path, {}).status_code == 403, path
+        response = strict_client.post(path, {})
+        assert response.status_code == 403, path
 
 
 def test_changing_the_password_keeps_this_session_and_ends_the_others(client, worker):
@@ -272,9 +295,14 @@ def test_changing_the_password_keeps_this_session_and_ends_the_others(client, wo
     other_client = sign_in(Client(), worker)
     form_data = {"old": GOOD_PASSWORD, "password": "银杏叶子黄了一地 7", "again": "银杏叶子黄了一地 7"}
 
-    assert this_client.post("/in/password/", {**form_data, "old": "falsch"}).status_code == 422
-    assert this_client.post("/in/password/", {**form_data, "password": "kurz", "again": "kurz"}).status_code == 422
-    assert this_client.post("/in/password/", form_data).status_code == 302
+    wrong_old_response = this_client.post("/in/password/", {**form_data, "old": "falsch"})
+    assert wrong_old_response.status_code == 422
+
+    too_short_response = this_client.post("/in/password/", {**form_data, "password": "kurz", "again": "kurz"})
+    assert too_short_response.status_code == 422
+
+    response = this_client.post("/in/password/", form_data)
+    assert response.status_code == 302
     assert is_signed_in(this_client)
     assert not is_signed_in(other_client)
 
@@ -320,7 +348,7 @@ def test_a_foreign_or_forged_cookie_does_not_help(client, worker, clock, forgery
 
 def test_a_worker_is_signed_out_after_eight_hours_however_busy(client, worker, clock):
     sign_in(client, worker)
-    for _ in range(23):
+    for _ in range(23):  # up to 7 hours 40 minutes
         clock(minutes=20)
         assert is_signed_in(client)
     clock(minutes=20)
@@ -329,7 +357,7 @@ def test_a_worker_is_signed_out_after_eight_hours_however_busy(client, worker, c
 
 
 def test_session_limits_are_configurable(client, worker, clock, settings):
-    settings.MULIN_SESSIONS = {"staff": (timedelta(hours=1), None)}
+    settings.MULIN_SESSIONS = {"staff": (timedelta(hours=1), None)}  # the total limit, and no idle limit
     sign_in(client, worker)
     clock(minutes=59)
 
@@ -344,7 +372,9 @@ def test_a_unit_signs_in_with_a_password_and_without_a_phone(client, town, now):
     initial_password = actions.issue_initial_password(login, by=town.by, now=timezone.now())
     client.post("/in/unit/", {"username": "wuye", "password": initial_password})
 
-    assert client.post("/in/new-password/", {"password": GOOD_PASSWORD, "again": GOOD_PASSWORD}).url == "/"
+    response = client.post("/in/new-password/", {"password": GOOD_PASSWORD, "again": GOOD_PASSWORD})
+
+    assert response.url == "/"
     assert is_signed_in(client)
 
 
@@ -361,7 +391,7 @@ def test_demo_sign_in_works_only_in_demo_mode(client, worker, settings):
 
 
 def test_expiry_warning_appears_on_the_last_day_of_a_session(client, worker, clock, settings):
-    settings.MULIN_SESSIONS = {Login.Kind.STAFF: (timedelta(days=14), None)}
+    settings.MULIN_SESSIONS = {Login.Kind.STAFF: (timedelta(days=14), None)}  # the total limit, and no idle limit
     sign_in(client, worker)
     clock(days=12, hours=23)
 

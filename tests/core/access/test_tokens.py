@@ -32,7 +32,8 @@ def test_the_mac_depends_on_the_purpose_and_on_the_secret_key(settings):
     assert old_mac not in tokens.compute_macs_for_all_keys("card", "x")
 
     settings.SECRET_KEY_FALLBACKS = [old_secret_key]
-    assert tokens.compute_macs_for_all_keys("card", "x")[1] == old_mac
+    _current_key_mac, fallback_key_mac = tokens.compute_macs_for_all_keys("card", "x")
+    assert fallback_key_mac == old_mac
     assert tokens.compute_mac("card", "x") != old_mac
 
 
@@ -43,7 +44,7 @@ def test_generated_pins_are_never_guessable():
         assert not tokens.is_guessable_pin(pin)
 
 
-@given(st.integers(0, 9), st.sampled_from([0, 1, 9]))
+@given(st.integers(0, 9), st.sampled_from([0, 1, 9]))  # a step of 9 counts down
 def test_every_run_of_digits_is_guessable(first, step):
     pin = "".join(str((first + step * position) % 10) for position in range(6))
     assert tokens.is_guessable_pin(pin)

@@ -33,7 +33,8 @@ from tests.access.town import LONG_AGO, TODAY, TOMORROW, YESTERDAY
 def test_group(town):
     def create_neighbours_group(starts_on, ended_on=None):
         group = town.make(Group, ended_on=ended_on)
-        return town.make(Office, group=group, person=town.people["neighbour"], starts_on=starts_on).group
+        town.make(Office, group=group, person=town.people["neighbour"], starts_on=starts_on)
+        return group
 
     return {
         "the property": town.unit,
@@ -41,8 +42,8 @@ def test_group(town):
         "the club": town.club,
         "led from today": create_neighbours_group(TODAY),
         "led from tomorrow": create_neighbours_group(TOMORROW),
-        "dissolved today": create_neighbours_group(LONG_AGO, TODAY),
-        "dissolved tomorrow": create_neighbours_group(LONG_AGO, TOMORROW),
+        "dissolved today": create_neighbours_group(LONG_AGO, ended_on=TODAY),
+        "dissolved tomorrow": create_neighbours_group(LONG_AGO, ended_on=TOMORROW),
     }
 
 

@@ -25,9 +25,9 @@ def test_nobody_is_registered_twice() -> None:
     barrier = threading.Barrier(2)
     status_codes = []
 
-    def confirm_import(browser: Client, staged: str) -> None:
+    def confirm_import(browser: Client, staged_url: str) -> None:
         barrier.wait()
-        status_codes.append(browser.post(staged, COLUMNS).status_code)
+        status_codes.append(browser.post(staged_url, COLUMNS).status_code)
         connections.close_all()
 
     threads = []

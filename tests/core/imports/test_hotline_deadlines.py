@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+
 import pytest
 
 from mulin.apps.voice.imports.columns import VOICES
@@ -24,6 +26,10 @@ def world(db: None) -> World:
     return build_world()
 
 
+def format_moment(moment: datetime) -> str:
+    return f"{moment.astimezone(ZONE):%m-%d %H:%M}"
+
+
 @pytest.mark.parametrize(
     ("written", "due", "waits_until"),
     [
@@ -38,29 +44,32 @@ def world(db: None) -> World:
 def test_ticket_deadline_is_read_and_applies_when_it_is_earlier(
     world: World, written: str, due: str, waits_until: str
 ) -> None:
-    assert count_outcomes(import_voices(LIST.format(written), world.gh)) == (1, 0, 0)
+    plan = import_voices(LIST.format(written), world.gh)
 
-    moments = Voice.objects.values_list("heard_at", "handed_at", "ticket_due_at", "due_at").get()
-    assert [f"{moment.astimezone(ZONE):%m-%d %H:%M}" for moment in moments] == [
-        "03-02 09:05",
-        "03-02 09:05",
-        due,
-        waits_until,
-    ]
+    new_count, unchanged_count, refused_count = count_outcomes(plan)
+    assert (new_count, unchanged_count, refused_count) == (1, 0, 0)
+
+    voice = Voice.objects.get()
+    assert format_moment(voice.heard_at) == "03-02 09:05"
+    assert format_moment(voice.handed_at) == "03-02 09:05"
+    assert format_moment(voice.ticket_due_at) == due
+    assert format_moment(voice.due_at) == waits_until
 
 
-def read_notes(world: World, text: str) -> str:
+def import_and_read_notes(world: World, text: str) -> str:
     sheet = read_spreadsheet(text.encode())
-    plan = import_list(
-        IMPORT_TYPES["voices"], sheet, guess_column_mapping(VOICES, sheet.head), by=SYSTEM, now=NOON, community=world.gh
-    )
+    mapping = guess_column_mapping(VOICES, sheet.head)
+    plan = import_list(IMPORT_TYPES["voices"], sheet, mapping, by=SYSTEM, now=NOON, community=world.gh)
     return "".join(plan.notes)
 
 
 def test_a_deadline_that_is_not_understood_or_has_changed_is_named(world: World) -> None:
-    assert "无法识别" in read_notes(world, LIST.format("尽快"))
+    first_notes = import_and_read_notes(world, LIST.format("尽快"))
+    assert "无法识别" in first_notes
     assert Voice.objects.get().ticket_due_at is None
-    assert "与本次不同" in read_notes(world, LIST.format("2026-03-06"))
+
+    second_notes = import_and_read_notes(world, LIST.format("2026-03-06"))
+    assert "与本次不同" in second_notes
 
 
 @pytest.mark.parametrize(("answer", "phone"), [("keep", "13900001234"), ("secret", "")])
@@ -69,8 +78,12 @@ def test_secrecy_is_kept_with_or_without_the_telephone(world: World, answer: str
         "工单编号,诉求人,来电号码,是否保密,诉求内容,住址\nDH2603020001,甄女士,13900001234,是,甄女士说楼上搭建,3-201\n"
     )
 
-    assert import_runner.import_rows("voices", text, {"secret:是否保密": answer}, community=world.gh) == (1, 0, 0)
-    assert import_runner.import_rows("voices", text, {"secret:是否保密": answer}, community=world.gh) == (0, 0, 1)
+    first_counts = import_runner.import_rows("voices", text, {"secret:是否保密": answer}, community=world.gh)
+    second_counts = import_runner.import_rows("voices", text, {"secret:是否保密": answer}, community=world.gh)
+
+    # New, changed and unchanged rows.
+    assert first_counts == (1, 0, 0)
+    assert second_counts == (0, 0, 1)
 
     voice = Voice.objects.get()
     assert voice.words.text == "***说楼上搭建"

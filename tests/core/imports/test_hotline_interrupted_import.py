@@ -32,7 +32,6 @@ from tests.browsers import signed_in
 from tests.child_processes import start_nursery
 from tests.world import NOON, build_world
 
-# -
 BATCH_SIZE = 10
 TOTAL_ROWS = 70
 
@@ -79,35 +78,42 @@ def child(word: str) -> None:
     message_import.BATCH = BATCH_SIZE
     registry.register(replace(IMPORT_TYPES["voices"], batch=BATCH_SIZE))
 
-    hours, _, path = word.partition(" ")
-    if hours == "command":
+    mode, _, path = word.partition(" ")
+    if mode == "command":
         import_file(Path(path))
     else:
         settings.MEDIA_ROOT = path
-        run_next_job(lambda: timezone.now() + timedelta(hours=int(hours)))
+        clock_offset = timedelta(hours=int(mode))
+        run_next_job(lambda: timezone.now() + clock_offset)
 
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.full
 def test_killed_import_loses_and_duplicates_nothing(tmp_path: Path, settings: Any) -> None:
     worker = signed_in("gh-worker", "worker", build_world().gh)
+    # The command imports the first half; the uploaded file holds the second half and overlaps it by one batch.
     path = tmp_path / "热线.csv"
     path.write_text(build_hotline_csv(0, TOTAL_ROWS // 2), encoding="utf-8")
     file = SimpleUploadedFile("热线.csv", build_hotline_csv(TOTAL_ROWS // 2 - BATCH_SIZE, TOTAL_ROWS).encode())
     staged_url = worker.post("/desk/import/voices/", {"file": file})["Location"]
     columns = {"id": "0", "user": "1", "time": "2", "words": "3", "whose": "GH", "key": "1"}
 
-    assert "/jobs/" in worker.post(staged_url, columns)["Location"]
+    response = worker.post(staged_url, columns)
+    assert "/jobs/" in response["Location"]
 
     with start_nursery("core.imports.test_hotline_interrupted_import", "child", tmp_path) as cradle:
+        # The command is killed twice, then runs to its end.
         for steps in (1, 3):
-            assert cradle.killed_after(f"command {path}", steps)
+            printed_lines = cradle.killed_after(f"command {path}", lines=steps)
+            assert printed_lines
         assert 0 < Voice.objects.count() < TOTAL_ROWS // 2
         list(cradle.child(f"command {path}"))
         assert list_stored_words() == list_expected_words(TOTAL_ROWS // 2)
 
+        # The job is killed three times, each run an hour after the last, then runs to its end.
         for hour in (1, 2, 3):
-            assert cradle.killed_after(f"{hour} {settings.MEDIA_ROOT}", hour)
+            printed_lines = cradle.killed_after(f"{hour} {settings.MEDIA_ROOT}", lines=hour)
+            assert printed_lines
         list(cradle.child(f"4 {settings.MEDIA_ROOT}"))
 
     assert list_stored_words() == list_expected_words(TOTAL_ROWS)

@@ -32,18 +32,21 @@ def read_texts(draft, code):
     ],
 )
 def test_a_heading_is_read_by_its_core_word(heading, code):
-    assert read_columns(prepare_draft("people", f"姓名,{heading}\n甄大海,1\n")) == {"name": "姓名", code: heading}
+    draft = prepare_draft("people", f"姓名,{heading}\n甄大海,1\n")
+    assert read_columns(draft) == {"name": "姓名", code: heading}
 
 
 @pytest.mark.parametrize("heading", ["工作单位地址", "工作人员联系电话", "退役证件号", "行政村代码", "配偶联系方式"])
 def test_a_heading_about_something_else_is_not_read(heading):
-    assert read_columns(prepare_draft("people", f"姓名,{heading}\n甄大海,无\n")) == {"name": "姓名"}
+    draft = prepare_draft("people", f"姓名,{heading}\n甄大海,无\n")
+    assert read_columns(draft) == {"name": "姓名"}
 
 
 def test_a_known_heading_wins_over_one_found_by_its_core_word():
     draft = prepare_draft("people", "姓名,通讯地址,楼栋,房号\n甄大海,人民路1号,5,701\n")
 
-    assert (read_columns(draft)["door"], draft.open_questions) == ("房号", [])
+    assert read_columns(draft)["door"] == "房号"
+    assert draft.open_questions == []
 
 
 @pytest.mark.parametrize(
@@ -51,12 +54,16 @@ def test_a_known_heading_wins_over_one_found_by_its_core_word():
     [("姓名,在哪\n甄大海,5-701\n", "door", "在哪"), ("姓名,座别,单元,房号\n甄大海,5,2,701\n", "building", "座别")],
 )
 def test_an_unread_column_that_may_hold_the_address_stops_the_import_until_it_is_chosen(text, code, heading):
-    assert [question.key for question in prepare_draft("people", text).open_questions] == [f"column:{code}"]
-    assert read_columns(prepare_draft("people", text, {f"column:{code}": heading}))[code] == heading
+    draft = prepare_draft("people", text)
+    assert [question.key for question in draft.open_questions] == [f"column:{code}"]
+
+    answered_draft = prepare_draft("people", text, {f"column:{code}": heading})
+    assert read_columns(answered_draft)[code] == heading
 
 
 def test_a_list_without_doors_is_asked_about():
-    assert prepare_draft("people", "姓名,电话\n甄大海,13900001235\n").asked_questions["door:none"].origin == "default"
+    draft = prepare_draft("people", "姓名,电话\n甄大海,13900001235\n")
+    assert draft.asked_questions["door:none"].origin == "default"
 
 
 @pytest.mark.parametrize("door", ["701", "2-701", ""])
@@ -75,7 +82,7 @@ def test_one_answer_gives_rows_without_a_door_the_door_above():
     draft = prepare_draft("people", text, {"door:empty": "above"})
 
     assert read_texts(draft, "door") == ["701", "701", "701", ""]
-    assert list(draft.sheet.faults) == [5]
+    assert list(draft.sheet.faults) == [5]  # the last line, which names another building
 
 
 @pytest.mark.parametrize(
@@ -85,39 +92,42 @@ def test_one_answer_gives_rows_without_a_door_the_door_above():
 def test_an_address_without_its_entrance_or_room_is_asked_about(key, question, row):
     text = "姓名,住址\n甄大海,5栋2单元701\n禹春兰,5栋702\n甄小河,5栋2单元\n郦水根,6栋101\n"
 
-    assert prepare_draft("people", text).asked_questions[key].question.text.startswith(question)
-    assert list(prepare_draft("people", text, {key: "back"}).sheet.faults) == [row]
+    draft = prepare_draft("people", text)
+    assert draft.asked_questions[key].question.text.startswith(question)
+
+    answered_draft = prepare_draft("people", text, {key: "back"})
+    assert list(answered_draft.sheet.faults) == [row]
 
 
 def test_rows_with_a_value_that_would_be_dropped_can_be_sent_back():
     text = "姓名,门牌,民族\n甄大海,5-701,汉\n禹春兰,5-701,看不清\n"
 
-    assert "无法导入：看不清" in prepare_draft("people", text).asked_questions["dropped:民族"].question.text
-    assert list(prepare_draft("people", text, {"dropped:民族": "back"}).sheet.faults) == [3]
+    draft = prepare_draft("people", text)
+    assert "无法导入：看不清" in draft.asked_questions["dropped:民族"].question.text
+
+    answered_draft = prepare_draft("people", text, {"dropped:民族": "back"})
+    assert list(answered_draft.sheet.faults) == [3]
 
 
 def test_a_short_ticket_number_is_not_dropped_unasked():
-    assert (
-        "RX0001"
-        in prepare_draft("voices", "工单编号,内容\nRX0001,停水了\n").asked_questions["dropped:工单编号"].question.text
-    )
+    draft = prepare_draft("voices", "工单编号,内容\nRX0001,停水了\n")
+    assert "RX0001" in draft.asked_questions["dropped:工单编号"].question.text
 
 
-@pytest.mark.parametrize(("answer", "rent"), [("price", "10000"), ("total", "800")])
+@pytest.mark.parametrize(("answer", "rent"), [("price", "10000"), ("total", "800")])  # 12.5 mu at 800 make 10,000
 def test_a_rent_beside_a_quantity_is_asked_about(answer, rent):
     text = "资产名称,承租方,面积（亩）,年租金（元）\n鱼塘,甄大海,12.5,800\n"
 
-    assert [question.key for question in prepare_draft("contracts", text).open_questions] == ["price:年租金（元）"]
-    assert read_texts(prepare_draft("contracts", text, {"price:年租金（元）": answer}), "yearly") == [rent]
+    draft = prepare_draft("contracts", text)
+    assert [question.key for question in draft.open_questions] == ["price:年租金（元）"]
+
+    answered_draft = prepare_draft("contracts", text, {"price:年租金（元）": answer})
+    assert read_texts(answered_draft, "yearly") == [rent]
 
 
 def test_a_rent_beside_its_own_unit_price_is_the_whole_rent():
-    assert (
-        prepare_draft(
-            "contracts", "资产名称,承租方,亩数,单价,年租金（元）\n鱼塘,甄大海,12.5,800,10000\n"
-        ).open_questions
-        == []
-    )
+    draft = prepare_draft("contracts", "资产名称,承租方,亩数,单价,年租金（元）\n鱼塘,甄大海,12.5,800,10000\n")
+    assert draft.open_questions == []
 
 
 def test_volumes_stay_apart_and_a_lent_book_is_asked_about():

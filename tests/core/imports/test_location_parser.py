@@ -43,10 +43,11 @@ def test_a_place_is_found_and_what_was_written_stays(
 
 def test_the_chosen_community_is_meant_unless_the_address_names_another_in_full(world: World) -> None:
     resolver = LocationResolver(by=world.worker, community=world.gh)
-    assert resolver.resolve_location("", "银杏树下", "")[0] == world.gh
+    place, _where = resolver.resolve_location(named="", spot="银杏树下", home="")
+    assert place == world.gh
 
     with pytest.raises(Wrong, match="您没有银杏里社区的登记权限"):
-        resolver.resolve_location("", "银杏里社区门口", "")
+        resolver.resolve_location(named="", spot="银杏里社区门口", home="")
 
 
 @pytest.mark.parametrize(
@@ -54,19 +55,20 @@ def test_the_chosen_community_is_meant_unless_the_address_names_another_in_full(
 )
 def test_a_row_of_no_community_is_sent_back(world: World, named: str, spot: str, why: str) -> None:
     with pytest.raises(Wrong, match=why):
-        LocationResolver(by=SYSTEM, community=None).resolve_location(named, spot, "")
+        LocationResolver(by=SYSTEM, community=None).resolve_location(named, spot, home="")
 
 
-def test_the_longer_name_is_meant(world: World) -> None:
+def test_of_two_communities_that_match_the_one_with_the_longer_name_is_meant(world: World) -> None:
     Place.objects.create(
         kind="community", code="XC", path="BG/XC/", name="新村社区", name_key="新村社区", parent=world.street
     )
 
     resolver = LocationResolver(by=SYSTEM, community=world.street)
-    place, _where = resolver.resolve_location("", "桂花新村社区门口", "")
+    place, _where = resolver.resolve_location(named="", spot="桂花新村社区门口", home="")
     assert place == world.gh
 
 
 def test_the_street_takes_rows_that_name_no_community(world: World) -> None:
-    place, where = LocationResolver(by=SYSTEM, community=world.street).resolve_location("", "3-201", "")
+    resolver = LocationResolver(by=SYSTEM, community=world.street)
+    place, where = resolver.resolve_location(named="", spot="3-201", home="")
     assert (place, where) == (world.street, "3-201")

@@ -52,17 +52,24 @@ def test_orphaned_files_of_an_upload_are_deleted_too(now: datetime) -> None:
     for path in staging.get_uploads_folder().iterdir():
         os.utime(path, (now.timestamp(), now.timestamp()))  # files have the real time, not that of the tests
 
-    assert staging.delete_expired_uploads(now=now + timedelta(hours=1)) == 0, "perhaps it is only just being written"
-    assert staging.delete_expired_uploads(now=now + staging.UPLOAD_LIFETIME + timedelta(minutes=1)) == 2
+    deleted_count = staging.delete_expired_uploads(now=now + timedelta(hours=1))
+    assert deleted_count == 0, "perhaps it is only just being written"
+
+    deleted_count = staging.delete_expired_uploads(now=now + staging.UPLOAD_LIFETIME + timedelta(minutes=1))
+    assert deleted_count == 2
     assert list_upload_suffixes() == set()
-    assert staging.delete_expired_uploads(now=now) == 0
+
+    deleted_count = staging.delete_expired_uploads(now=now)
+    assert deleted_count == 0
 
 
 def test_an_upload_being_written_is_not_swept_by_another(now: datetime) -> None:
     staged = stage_list(now)
-    os.utime(staged.path, (0, 0))
+    os.utime(staged.path, (0, 0))  # dates the file to 1970
 
-    assert staging.delete_expired_uploads(now=now) == 0, "an old file of a young upload is its own"
+    deleted_count = staging.delete_expired_uploads(now=now)
+
+    assert deleted_count == 0, "an old file of a young upload is its own"
     assert staging.find_staged_upload(UUID(staged.uuid), owner=OWNER, now=now) == staged
 
     staged.path.unlink()

@@ -40,60 +40,75 @@ def file(tmp_path: Path) -> Path:
 
 
 def run_import_streets(file: Path, **overrides: object) -> int:
-    return run_import_streets_command(
-        argparse.Namespace(**{"file": file, "name": "山谷街道", "code": "SG", "dry_run": False, **overrides})
-    )
+    """Run the command and return its exit status."""
+    arguments = {"file": file, "name": "山谷街道", "code": "SG", "dry_run": False} | overrides
+    return run_import_streets_command(argparse.Namespace(**arguments))
 
 
 def test_fresh_installation_gets_buildings_facilities_and_walking_times(file: Path) -> None:
-    assert run_import_streets(file) == 0
+    status = run_import_streets(file)
 
+    assert status == 0
     home = Place.objects.get(kind=Kind.BUILDING)
     assert (home.name, home.path) == ("长街 7号", "SG/SGA/1/")
 
     shop = Facility.objects.get()
-    assert (shop.need, shop.name, shop.step_free, shop.hours != "") == ("pharmacy", "长街药房", "yes", True)
+    assert (shop.need, shop.name, shop.step_free) == ("pharmacy", "长街药房", "yes")
+    assert shop.hours != ""
 
     walking_map = walking_network.load_walking_map(timezone.now())
     assert walking_map
     assert walking_map.credit == "© OpenStreetMap contributors"
 
     adult_times = walking_times.compute_walking_times(walking_map, "adult")
-    nearest_by_need = {nearest.need.code: nearest for nearest in walking_times.list_nearest_facilities(adult_times, 0)}
+    nearest_facilities = walking_times.list_nearest_facilities(adult_times, building=0)
+    nearest_by_need = {nearest.need.code: nearest for nearest in nearest_facilities}
     assert nearest_by_need["pharmacy"].facility == shop
     assert 4 <= nearest_by_need["pharmacy"].minutes <= 6, "four hundred metres"
     assert not list(checks.run_integrity_checks())
 
 
 def test_second_import_duplicates_no_building_or_facility(file: Path) -> None:
-    assert run_import_streets(file) == run_import_streets(file) == 0
+    first_status = run_import_streets(file)
+    second_status = run_import_streets(file)
+
+    assert first_status == 0
+    assert second_status == 0
     assert Survey.objects.count() == 2, "the newest holds, the one before stays"
-    assert (Facility.objects.count(), Place.objects.filter(kind=Kind.BUILDING).count()) == (1, 1)
-    assert list(Entry.objects.filter(verb="ways_read_in").values_list("thread__place_path", flat=True)) == [
-        "SG/",
-        "SG/",
-    ]
+    assert Facility.objects.count() == 1
+    assert Place.objects.filter(kind=Kind.BUILDING).count() == 1
+
+    entry_paths = Entry.objects.filter(verb="ways_read_in").values_list("thread__place_path", flat=True)
+    assert list(entry_paths) == ["SG/", "SG/"]
 
 
 def test_existing_installation_gets_no_new_places(file: Path) -> None:
     build_world()
     places_before = Place.objects.count()
 
-    assert run_import_streets(file) == 0
+    status = run_import_streets(file)
+
+    assert status == 0
     assert Place.objects.count() == places_before
     assert Facility.objects.get().place_path in {"BG/GH/", "BG/YX/"}
 
 
 def test_a_dry_run_and_a_broken_file_store_nothing(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert run_import_streets(file, dry_run=True) == 0
+    dry_run_status = run_import_streets(file, dry_run=True)
+    assert dry_run_status == 0
 
     file.write_text(MAP[: len(MAP) // 2], encoding="utf-8")
-    assert run_import_streets(file) == 2
+    cut_off_status = run_import_streets(file)
+    assert cut_off_status == 2
     assert "无法读取" in capsys.readouterr().out
 
     file.write_text(MAP.replace("highway", "railway"), encoding="utf-8")
-    assert run_import_streets(file) == 2
+    no_paths_status = run_import_streets(file)
+    assert no_paths_status == 2
     assert "没有可以步行的路" in capsys.readouterr().out
-    assert run_import_streets(file.with_name("nowhere.osm.pbf")) == 2
+
+    missing_file_status = run_import_streets(file.with_name("nowhere.osm.pbf"))
+    assert missing_file_status == 2
+
     assert not Survey.objects.exists()
     assert not Place.objects.exists()

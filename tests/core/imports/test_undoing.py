@@ -45,21 +45,30 @@ def list_unreverted_reasons(source):
 
 
 def test_undo_deletes_imported_residents_and_their_doors(town):
-    counts_before = Place.objects.count(), Household.objects.count()
+    places_before = Place.objects.count()
+    households_before = Household.objects.count()
     source, _plan = import_and_record("people", "姓名,社区,门牌\n王桂芳,GH,3-305\n李建国,GH,3-306\n赵六,YX,\n")
+    assert (source.place_path, source.new) == ("BG/", 3)
+    assert Person.objects.count() == 3
 
-    assert (source.place_path, source.new, Person.objects.count()) == ("BG/", 3, 3)
-    assert undo_and_get_state(source) == Import.State.UNDONE
-    assert (Place.objects.count(), Household.objects.count()) == counts_before
-    assert (Person.objects.count(), Made.objects.count()) == (0, 0)
+    state = undo_and_get_state(source)
+
+    assert state == Import.State.UNDONE
+    assert Place.objects.count() == places_before
+    assert Household.objects.count() == households_before
+    assert Person.objects.count() == 0
+    assert Made.objects.count() == 0
 
 
 def test_changed_values_go_back_and_new_people_are_gone(town):
     import_and_record("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13800001234\n")
     source, plan = import_and_record("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13900001234\n张三,GH,4-101,\n")
+    assert (plan.new, plan.changed) == (1, 1)
+    assert source.place_path == "BG/GH/"
 
-    assert (plan.new, plan.changed, source.place_path) == (1, 1, "BG/GH/")
-    assert undo_and_get_state(source) == Import.State.UNDONE
+    state = undo_and_get_state(source)
+
+    assert state == Import.State.UNDONE
     assert Person.objects.get().phone == "13800001234"
 
 
@@ -72,7 +81,9 @@ def test_records_changed_since_the_import_stay_and_are_reported(town):
         person = Person.objects.get(name=name)
         update_person(person=person, name=name, phone="13700001234", by=SYSTEM, now=NOW)
 
-    assert undo_and_get_state(source) == Import.State.PARTLY
+    state = undo_and_get_state(source)
+
+    assert state == Import.State.PARTLY
     assert sorted(list_unreverted_reasons(source)) == [("张三", "导入后已被修改"), ("王桂芳", "导入后已被修改")]
     assert sorted(Person.objects.values_list("name", "phone")) == [("张三", "13700001234"), ("王桂芳", "13700001234")]
 
@@ -82,11 +93,13 @@ def test_person_with_a_consent_is_not_removed(town):
     person = Person.objects.get(name="王桂芳")
     consent = record_consent(person=person, purpose=Purpose.NEWS, wording="好", by=SYSTEM, now=NOW)
 
-    assert undo_and_get_state(source) == Import.State.PARTLY
+    state = undo_and_get_state(source)
+    assert state == Import.State.PARTLY
     assert list_unreverted_reasons(source) == [("王桂芳", "已登记本人的授权同意")]
 
     consent.delete()
-    assert undo_and_get_state(source) == Import.State.UNDONE  # pressed again when nothing stands in the way any more
+    state = undo_and_get_state(source)  # pressed again when nothing stands in the way any more
+    assert state == Import.State.UNDONE
     assert not Person.objects.exists()
 
 
@@ -94,7 +107,9 @@ def test_two_lists_are_undone_one_after_the_other(town):
     first_import, _plan = import_and_record("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13800001234\n")
     second_import, _plan = import_and_record("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13900001234\n")
 
-    assert undo_and_get_state(second_import) == undo_and_get_state(first_import) == Import.State.UNDONE
+    for source in (second_import, first_import):
+        state = undo_and_get_state(source)
+        assert state == Import.State.UNDONE
     assert not Person.objects.exists()
 
 
@@ -108,14 +123,15 @@ def test_places_and_units_and_facilities_are_taken_back(town):
         "facilities", "名称,哪一样,社区,纬度,经度\n老王药店,药店,GH,31.2,121.4\n"
     )
 
-    assert (Place.objects.count(), Facility.objects.filter(ends_on=None).count()) == (places_before + 2, 1)
-    assert (
-        undo_and_get_state(places_import)
-        == undo_and_get_state(units_import)
-        == undo_and_get_state(facilities_import)
-        == Import.State.UNDONE
-    )
-    assert (Place.objects.count(), Place.objects.get(path="BG/GH/3/").name) == (places_before, "3幢")
+    assert Place.objects.count() == places_before + 2  # the third row only renames building 3
+    assert Facility.objects.filter(ends_on=None).count() == 1
+
+    for source in (places_import, units_import, facilities_import):
+        state = undo_and_get_state(source)
+        assert state == Import.State.UNDONE
+
+    assert Place.objects.count() == places_before
+    assert Place.objects.get(path="BG/GH/3/").name == "3幢"
     assert not Facility.objects.filter(ends_on=None).exists()
     assert not Group.objects.filter(name="好邻居物业").exists()
 
@@ -124,7 +140,9 @@ def test_a_place_where_something_is_registered_stays(town):
     source, _plan = import_and_record("places", "类别,代号,名称,在哪里下面\n楼栋,9,9幢,GH\n")
     import_and_record("people", "姓名,社区,门牌\n王桂芳,GH,9-101\n")
 
-    assert undo_and_get_state(source) == Import.State.PARTLY
+    state = undo_and_get_state(source)
+
+    assert state == Import.State.PARTLY
     assert list_unreverted_reasons(source) == [("9幢", "已有下级地点")]
 
 
@@ -136,8 +154,11 @@ def test_an_import_is_undone_once_and_not_while_it_is_written(town):
 
     Import.objects.update(state=Import.State.DONE)
 
-    assert undoing.begin_import_undo(source, by=SYSTEM, now=LATER)
-    assert not undoing.begin_import_undo(source, by=SYSTEM, now=LATER)  # two presses
+    first_press_began = undoing.begin_import_undo(source, by=SYSTEM, now=LATER)
+    second_press_began = undoing.begin_import_undo(source, by=SYSTEM, now=LATER)
+
+    assert first_press_began
+    assert not second_press_began
 
 
 def test_journalled_old_values_are_deleted_with_their_person(town):

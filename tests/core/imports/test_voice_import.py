@@ -43,6 +43,11 @@ def import_in_browser(browser: Client, text: str) -> tuple[str, str]:
     return staged_url, job_url
 
 
+def read_job_counts(browser: Client, job_url: str) -> list[str]:
+    """Return the numbers of new, changed, unchanged and rejected rows on a job's page."""
+    return re.findall(r"<b>(\d+)</b>", browser.get(job_url).content.decode())
+
+
 def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(registry._types._items, "voices", replace(IMPORT_TYPES["voices"], batch=5))
     rows = [
@@ -56,9 +61,8 @@ def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, mo
 
     worker = signed_in("gh-worker", "worker", world.gh)
     staged_url, job_url = import_in_browser(worker, HEAD + "\n".join(rows))
-    page = worker.get(job_url).content.decode()
 
-    assert re.findall(r"<b>(\d+)</b>", page) == ["9", "0", "0", "3"]
+    assert read_job_counts(worker, job_url) == ["9", "0", "0", "3"]
     assert Voice.objects.count() == 9
 
     voice = Voice.objects.select_related("words").get(words__text="第 0 户漏水")
@@ -66,20 +70,25 @@ def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, mo
     assert voice.place == world.door.parent, "a hotline says where it leaks, not who lives there"
     assert (voice.channel, voice.telephone) == ("import", "13800000000")
 
+    # The broken rows are named by their line in the file, which is their index plus two.
     page = worker.get(staged_url).content.decode()
-    assert [f"第 {line} 行" in page for line in (5, 10, 13, 6)] == [True, True, True, False]
+    for broken_line in (5, 10, 13):
+        assert f"第 {broken_line} 行" in page
+    assert "第 6 行" not in page
 
     rejected_text = worker.get(f"{staged_url}left-out.csv").content.decode("gb18030")
-    assert len(rejected_text.splitlines()) == 4
+    assert len(rejected_text.splitlines()) == 4  # the heading and three rows
     assert "无法识别日期“上个月”" in rejected_text
 
+    # The file of rejected rows is corrected and imported.
     corrected_text = rejected_text.replace("上个月", "2025/3/1 9:10:11").replace("长" * 20_001, "第 11 户漏水")
     corrected_text = corrected_text.replace("3/1 9:10:11,,", "3/1 9:10:11,第 8 户漏水,")
     import_in_browser(worker, corrected_text)
     assert Voice.objects.count() == 12
 
+    # The whole list once more adds nothing.
     _staged, job_url = import_in_browser(worker, HEAD + "\n".join(valid_rows))
-    assert re.findall(r"<b>(\d+)</b>", worker.get(job_url).content.decode()) == ["0", "0", "12", "0"]
+    assert read_job_counts(worker, job_url) == ["0", "0", "12", "0"]
     # The first upload is kept for a day, for corrections.
     assert list(staging.get_uploads_folder().glob("*.json")) != []
     assert list(checks.run_integrity_checks()) == []
@@ -99,4 +108,6 @@ def test_rows_of_another_community_are_rejected(world: World) -> None:
 
     assert Voice.objects.get().place == world.gh
     assert "您没有银杏里社区的登记权限" in worker.get(staged_url).content.decode()
-    assert signed_in("yx-worker", "worker", world.yx).get(f"{staged_url}left-out.csv").status_code == 404
+
+    other_worker = signed_in("yx-worker", "worker", world.yx)
+    assert other_worker.get(f"{staged_url}left-out.csv").status_code == 404

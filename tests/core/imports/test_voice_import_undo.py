@@ -21,13 +21,14 @@ from tests.world import NOON, World, build_world, later
 
 ROWS = "".join(f"2025110{n:03},来电人{n},,桂花新村,小广场,2025/11/3 9:{n:02},第 {n} 盏灯不亮\n" for n in range(3))
 
+# Pages that list voices.
 LISTS = (
     "/open311/v2/requests.json",
     "/desk/",
     "/desk/voices/",
     "/search/?q=盏灯不亮",
     "/office/office.csv",
-)  # pages that list voices
+)
 OTHERS = (
     "/",
     "/matters/",
@@ -75,13 +76,15 @@ def test_undone_voices_leave_no_trace_on_any_page(world: World) -> None:
             browser = clerk if url.startswith("/office") else worker
             response = browser.get(url)
             assert response.status_code == 200
+            # Tags and the times of ISO timestamps are left out of the comparison.
             text_by_url[url] = re.sub(r"<[^>]*>|T[\d:.+]+", "", response.content.decode())
         return text_by_url
 
     pages_before = read_pages()
     import_in_browser(worker, HEAD + ROWS)
     pages_with_voices = read_pages()
-    assert [url for url in LISTS if pages_with_voices[url] == pages_before[url]] == []
+    for url in LISTS:
+        assert pages_with_voices[url] != pages_before[url], url
 
     undoing.undo_whole_import(Import.objects.get(), by=SYSTEM, now=timezone.now())
     assert read_pages() == pages_before
@@ -92,10 +95,13 @@ def test_what_the_command_brought_in_can_be_undone(world: World, tmp_path: Path)
     path.write_text(HEAD + ROWS, encoding="utf-8")
     options = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}}
 
-    assert message_import.import_messages_file(path, dry=True, **options).source is None
+    dry_result = message_import.import_messages_file(path, dry=True, **options)
+    assert dry_result.source is None
 
     source = message_import.import_messages_file(path, dry=False, **options).source
     assert source is not None
     assert (str(source), source.new, source.state) == ("热线.csv", 3, Import.State.DONE)
-    assert undoing.undo_whole_import(source, by=SYSTEM, now=later(hours=1)).state == Import.State.UNDONE
+
+    undone_import = undoing.undo_whole_import(source, by=SYSTEM, now=later(hours=1))
+    assert undone_import.state == Import.State.UNDONE
     assert set(Voice.objects.values_list("state", flat=True)) == {"mistake"}

@@ -16,7 +16,7 @@ UNCHECKED = {
 
 
 @who_may({queueing.retry_failed_job: "system.run anywhere"})
-def test_trying_a_job_again(s: Scene) -> None:
+def test_who_may_retry_a_failed_job(s: Scene) -> None:
     job = pairing_job.enqueue_pairing_job(path=s.world.gh.path, by=s.party("asker", s.worker), now=s.now)
     Job.objects.update(state=State.FAILED)
     s.do(queueing.retry_failed_job, job, by=s.steward)
