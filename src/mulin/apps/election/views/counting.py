@@ -44,20 +44,22 @@ TYPED = "election.typed"  # in the session: the typist's seat at each table
 DEVICE_KEY = "election.device"
 TRIES = 30
 WINDOW = timedelta(minutes=10)
-SHOWN = 5
+SHOWN = 5  # disputed ballots listed at a time
 SHELL = offline.OfflineShell(
-    "count",
-    "election:shell",
-    "^/count/[0-9a-f-]{36}/$",
-    ("election/election.css", "election/live.js", "election/typing.js"),
-    ("election/shell.html",),
+    name="count",
+    address="election:shell",
+    pages="^/count/[0-9a-f-]{36}/$",
+    files=("election/election.css", "election/live.js", "election/typing.js"),
+    templates=("election/shell.html",),
 )
+_EARLIER_SEATS_KEPT = 5
 _MAX_BALLOT_NUMBER = 1_000_000
 
 
 def _list_counting_seats_on_device(request: Request) -> QuerySet[Seat]:
     """Return the counting seats that this device opened and that no other device has taken since."""
     session = request.session
+    # `device` is empty while no browser holds the seat; `relieved` means that another person replaced the member.
     return Seat.objects.filter(
         uuid__in=session.get(SEATS, []), device__in=("", session.get(DEVICE_KEY, "")), relieved=False
     )
@@ -65,11 +67,9 @@ def _list_counting_seats_on_device(request: Request) -> QuerySet[Seat]:
 
 def has_counting_seat(request: Request, file: ElectionFile) -> bool:
     """Return whether this device holds a counting seat in the election's latest vote."""
-    return (
-        _list_counting_seats_on_device(request)
-        .filter(table__election=file.row, table__vote=len(file.state.votes))
-        .exists()
-    )
+    latest_vote_number = len(file.state.votes)
+    seats = _list_counting_seats_on_device(request)
+    return seats.filter(table__election=file.row, table__vote=latest_vote_number).exists()
 
 
 def _find_vote_of_counting_seat(seat: Seat, file: ElectionFile) -> Vote | None:
@@ -80,7 +80,8 @@ def _find_vote_of_counting_seat(seat: Seat, file: ElectionFile) -> Vote | None:
     return vote
 
 
-def _claim_counting_seat_with_code(request: Request, code: str) -> Seat:
+def _get_seat_by_access_code(request: Request, code: str) -> Seat:
+    """Return the seat that an access code opens, or refuse a wrong code, too many tries or a finished count."""
     bucket = f"seat:{rate_limits.get_client_ip(request)}"
     require(
         rate_limits.consume_rate_limit_attempt(bucket, limit=TRIES, window=WINDOW, now=timezone.now()),
@@ -97,6 +98,12 @@ def _claim_counting_seat_with_code(request: Request, code: str) -> Seat:
     rate_limits.refund_rate_limit_attempt(bucket)
     file = load_election_with_state(seat.table.election)
     require(_find_vote_of_counting_seat(seat, file), _("本次计票已结束。"))
+    return seat
+
+
+def _claim_counting_seat_with_code(request: Request, code: str) -> Seat:
+    """Bind the seat of an access code to this device, and remember it in the session."""
+    seat = _get_seat_by_access_code(request, code)
 
     # The two readings must be independent, so one device may not serve both typists of a table.
     roles_by_table = request.session.get(TYPED, {})
@@ -111,7 +118,7 @@ def _claim_counting_seat_with_code(request: Request, code: str) -> Seat:
         request.session[TYPED] = {**roles_by_table, str(seat.table_id): seat.role}
 
     request.session.cycle_key()
-    recent_seats = request.session.get(SEATS, [])[-SHOWN:]  # the session keeps only the last few
+    recent_seats = request.session.get(SEATS, [])[-_EARLIER_SEATS_KEPT:]
     request.session[SEATS] = [*recent_seats, str(seat.uuid)]
     return seat
 
@@ -164,6 +171,7 @@ def _build_counting_page_refresh_context(seat: Seat, file: ElectionFile, vote: V
         "progress": progress,
         "last": last_number,
         "disputed": disputed,
+        # `struck` holds the candidates who withdrew after the ballots were printed.
         "layout": f"{vote.phase} {progress.closed} {sorted(vote.ballot.struck)}",
         "version": canon.compute_check_code(f"{progress} {disputed}"),
     }
@@ -176,6 +184,7 @@ def _build_scrutineer_buttons(request: Request, seat: Seat) -> dict[str, Action]
     arguments: dict[str, Any] = {"seat": seat, "now": timezone.now()}
 
     def accept_reading(typist: str, _form: object) -> None:
+        """Rule for the reading of one typist; "first" or "second" names the attribute that holds it."""
         if disputed_ballot := count.list_disputed_ballots(table=seat.table, number=number).first():
             reading = ballot_marks.parse_ballot_reading(getattr(disputed_ballot, typist))
             counting.rule_on_ballot(number=number, reading=reading, **arguments)
@@ -220,10 +229,22 @@ def _save_ballot_form(seat: Seat, form: BallotEntryForm) -> bool:
     return False
 
 
+def _serve_ended_count(request: Request, file: ElectionFile) -> HttpResponse:
+    if request.method == "POST":
+        raise Http404
+    if "live" in request.GET:
+        return render(request, "election/seat_live.html", {"layout": "over"})
+    messages.info(request, _("本次计票已结束，感谢您的参与。"))
+    return redirect("election:election", file.number)
+
+
 @declare_page_access(everybody=True, post=True)
 @never_cache
-def show_ballot_counting_page(request: Request, uuid: UUID) -> HttpResponse:  # noqa: PLR0911 - one address, so that a device keeps one page
-    """Serve a counting seat's page: the ballot form for a typist, the disputed ballots for the scrutineer."""
+def show_ballot_counting_page(request: Request, uuid: UUID) -> HttpResponse:
+    """Serve a counting seat's page: the ballot form for a typist, the disputed ballots for the scrutineer.
+
+    Everything has one address, so that a device keeps one page. With `?live`, only the self-refreshing part is served.
+    """
     seat = _find_counting_seat_on_device(request, uuid)
     button = get_posted_action(request)
     if seat is None:
@@ -239,19 +260,14 @@ def show_ballot_counting_page(request: Request, uuid: UUID) -> HttpResponse:  # 
         return redirect("election:door")
 
     if vote is None:
-        if request.method == "POST":
-            raise Http404
-        if "live" in request.GET:
-            return render(request, "election/seat_live.html", {"layout": "over"})
-        messages.info(request, _("本次计票已结束，感谢您的参与。"))
-        return redirect("election:election", file.number)
-
+        return _serve_ended_count(request, file)
     if button:
         return _serve_scrutineer_button(request, seat)
     if "live" in request.GET:
         return render(request, "election/seat_live.html", _build_counting_page_refresh_context(seat, file, vote))
 
-    serve_form = serve_tally_sheet_totals_form if seat.table.order in vote.on_paper else _serve_ballot_form
+    counts_on_paper = seat.table.order in vote.on_paper  # such a table submits only its totals
+    serve_form = serve_tally_sheet_totals_form if counts_on_paper else _serve_ballot_form
     return serve_form(request, seat, file, vote)
 
 
@@ -278,6 +294,7 @@ def _serve_ballot_form(request: Request, seat: Seat, file: ElectionFile, vote: V
 
     context = _build_counting_page_refresh_context(seat, file, vote)
     requested_number = _parse_ballot_number(request.POST.get("number") or request.GET.get("number", ""))
+    # A typist goes on with the next ballot; the scrutineer, who `judges`, has no next one.
     next_number = 0 if context["judges"] else context["last"] + 1
     number = requested_number or next_number
     context |= {

@@ -101,10 +101,16 @@ def _build_optional_vote_fields(vote: Vote) -> dict[str, object]:
 
 
 def _serialize_vote(vote: Vote) -> dict[str, object]:
-    election_round = "first" if vote.ballot.vote == 1 else "further"
+    if vote.recommending:
+        kind = "recommendation"
+    elif vote.ballot.vote == 1:
+        kind = "first"
+    else:
+        kind = "further"
+
     return {
         "number": vote.number,
-        "kind": "recommendation" if vote.recommending else election_round,
+        "kind": kind,
         "state": vote.phase,
         "printed": vote.printed,
         "entitled": vote.due,
@@ -206,16 +212,15 @@ def show_my_voter_status(request: Request, number: str) -> HttpResponse:
     if voter and file.row.listed_on:
         paginator = Paginator(voter_register.list_visible_voters(file, by, query), NAMES_PER_PAGE)
 
-    objection_deadline = state.objections_until
-    may_object = person and objection_deadline and timezone.localdate() <= objection_deadline and not state.over
-    may_contest = (
-        person and state.counted and not state.cancelled and result_objections.may_object_to_result(file.row, person)
-    )
-
+    deadline = state.objections_until
+    is_list_open_to_objections = deadline and timezone.localdate() <= deadline and not state.over
+    may_object = person and is_list_open_to_objections
+    is_result_standing = state.counted and not state.cancelled
+    may_contest = person and is_result_standing and result_objections.may_object_to_result(file.row, person)
     shown_forms = page_forms.get_shown_forms(objection=may_object, contest=may_contest)
 
     box = None
-    if voter and not voter.holder:
+    if voter and not voter.holder:  # `holder` is the proxy who votes in their place
         box = voter_register.StationAssigner(file).find_voter_box(voter)
 
     own_objections = file.row.objections.none()

@@ -29,7 +29,18 @@ from mulin.core.records.numbering import parse_register_number
 from mulin.core.records.writing import load_thread_entries, write_to_register
 from mulin.core.refusals import require
 
-_REGISTER_NUMBER = re.compile(r"[A-Za-z0-9]+-\d{4}-\d+-\w", re.ASCII)
+_REGISTER_NUMBER = re.compile(r"[A-Za-z0-9]+-\d{4}-\d+-\w", re.ASCII)  # such as GH-2026-000123-4
+
+
+def _is_assembly_resolution(number: str, place: Place, held_by: date) -> bool:
+    """Return whether a register number is an unrevoked resolution of the place's assembly, held by the given day."""
+    thread = Thread.objects.filter(number=number, kind="resolution").exclude(state="revoked").first()
+    if thread is None:
+        return False
+
+    opening_entry = load_thread_entries(thread)[0]
+    assemblies = Meeting.objects.filter(place=place, kind=Meeting.Kind.ASSEMBLY, starts_at__date__lte=held_by)
+    return assemblies.filter(thread__number=opening_entry.payload["meeting"]).exists()
 
 
 def _clean_mandate_authorising_record(text: str, place: Place, starts_on: date) -> str:
@@ -39,16 +50,8 @@ def _clean_mandate_authorising_record(text: str, place: Place, starts_on: date) 
         return clean_required_line(text, 120, _("请填写授权依据。"))
 
     number = parse_register_number(number_match[0])
-    thread = Thread.objects.filter(number=number, kind="resolution").exclude(state="revoked").first()
-    assemblies = Meeting.objects.filter(place=place, kind=Meeting.Kind.ASSEMBLY, starts_at__date__lte=starts_on)
-    is_assembly_resolution = False
-    if thread:
-        opening_entry = load_thread_entries(thread)[0]
-        meeting_number = opening_entry.payload["meeting"]
-        is_assembly_resolution = assemblies.filter(thread__number=meeting_number).exists()
-
     require(
-        is_assembly_resolution,
+        _is_assembly_resolution(number, place, held_by=starts_on),
         _("%(number)s 不是本地居民（村民）会议在授权日期前已通过的有效决议。") % {"number": number},
     )
     return number
@@ -158,10 +161,11 @@ def _refresh_agenda_item_mandates(place: Place, by: Viewer, now: datetime) -> No
     for meeting in meetings.exclude(state__in=[*queries.HELD_STATES, Meeting.State.CANCELLED]):
         for order, item in queries.load_meeting_state(meeting).items.items():
             if item.disposition:
-                continue
+                continue  # its outcome is recorded
 
             mandate = _find_mandate_covering_agenda_item(meeting, item.subject, now)
             mandate_number = mandate.thread.number if mandate else ""
+            # Setting the same category again attaches the mandate that now covers it.
             if item.mandate != mandate_number:
                 set_agenda_item_topic_category(
                     number=meeting.thread.number,

@@ -165,18 +165,25 @@ def serve_demand_staff_page(
     links = [build_public_page_link(request)]
     meeting = context["meeting"]
 
+    # A meeting that is only "wanted" has no time yet, and an "inquorate" one must be called again.
     is_meeting_called = meeting is not None and meeting.state not in {"wanted", "inquorate"}
     awaits_meeting = demand.state == Demand.State.REACHED and not is_meeting_called
-    next_step: str | Link = "convene" if awaits_meeting else "sheet"
-    if demand.state == Demand.State.OPEN:
+    may_convene = "convene" in actions
+    is_open = demand.state == Demand.State.OPEN
+    if is_open:
         links.append(Link(_("打印联名表"), reverse("governance:demand_pdf", args=[demand.thread.number]), "printer"))
-    elif meeting and not awaits_meeting and "convene" in actions:
+
+    next_step: str | Link
+    if awaits_meeting:
+        next_step = "convene"
+    elif meeting and may_convene and not is_open:
         next_step = Link(_("会议详情"), reverse("meetings:keep", args=[meeting.thread.number]), "calendar-days")
+    else:
+        next_step = "sheet"
 
     status = build_demand_status_cell(demand)
     due = build_due_cell(demand.due_on if awaits_meeting else None, timezone.localdate())
-    staff_context = {"status": status, "due": due, "waits": awaits_meeting, "may_call": "convene" in actions}
-    record = build_governance_record_page(
-        request, demand, demand.topic or str(status.text), "demand", {**context, **staff_context}
-    )
+    staff_context = {"status": status, "due": due, "waits": awaits_meeting, "may_call": may_convene}
+    title = demand.topic or str(status.text)
+    record = build_governance_record_page(request, demand, title, name="demand", context={**context, **staff_context})
     return serve_record(request, record, actions, next_step=next_step, links=links)

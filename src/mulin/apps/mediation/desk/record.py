@@ -196,6 +196,7 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
     offered_names = {name for name, phases in rules.ALLOWED_IN.items() if state.phase in phases}
     if not state.session_on:
         offered_names.discard("agreement_drafted")
+    # `state.public` means that all parties consent to a public meeting.
     if state.public and state.phase in rules.UNSIGNED and by.can("meeting.call", file.case.place.path):
         offered_names.add("public")
 
@@ -244,20 +245,29 @@ def _list_mediation_progress_stages(state: rules.MediationState) -> list[tuple[T
 
 
 def _build_case_timeline(file: CaseFile) -> list[TimelineItem]:
+    """Return a case's history, latest first, with one item for each of its register entries (`file.lines`)."""
     actor_names = get_public_actor_names({entry.actor for entry in file.lines})
-    texts = {str(note.text.uuid): note.text.text or str(_("部分原话已删除")) for note in file.notes}
+    # An entry holds only the UUID of its confidential text, under "sealed".
+    texts_by_uuid = {str(note.text.uuid): note.text.text or str(_("部分原话已删除")) for note in file.notes}
 
     items = []
-    for entry, (day, sentence, parties) in zip(file.lines, file.history(), strict=True):
+    for entry, (day, description, party_names) in zip(file.lines, file.history(), strict=True):
         step = STEPS.get(entry.verb)
+        if entry.verb == "mediation_opened":
+            title: Text = _("登记纠纷")
+        elif step:
+            title = step.label
+        else:
+            title = description
+
         payload = entry.payload
-        step_title = step.label if step else sentence
-        title = _("登记纠纷") if entry.verb == "mediation_opened" else step_title
-        detail = _("%(line)s：%(why)s") % {"line": parties, "why": sentence} if "answer" in payload else parties
+        detail = party_names
+        if "answer" in payload:  # the description is then the party's answer
+            detail = _("%(line)s：%(why)s") % {"line": party_names, "why": description}
 
         # A step entered on a later day shows the day it happened, without a time.
         at: date = entry.at if day == to_local_date(entry.at) else day
-        quote = texts.get(payload["text"]["sealed"], "") if "text" in payload else ""
+        quote = texts_by_uuid.get(payload["text"]["sealed"], "") if "text" in payload else ""
         icon = step.icon if step else "flag"
         items.append(TimelineItem(at, title, who=actor_names.get(entry.actor, ""), text=detail, quote=quote, icon=icon))
 

@@ -1,4 +1,7 @@
-"""Editing a facility's photos and errands (what can be done there and which papers to bring)."""
+"""Editing a facility's photos and errands (what can be done there and which papers to bring).
+
+None of this changes the walking map, so its transactions pass `moves=False` and the map keeps its version.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +41,7 @@ def add_facility_errand(
     errand_name = clean_place_name(name)
     with map_transaction(facility.place_path, by=by, now=now, moves=False) as entry_writer:
         if idempotency.claim_form_token(key, now=now) is not None:
-            return
+            return  # the form was already submitted
 
         last_order = Errand.objects.filter(facility=facility).aggregate(last=Max("order"))["last"]
         # Texts are cut to the lengths of their columns.

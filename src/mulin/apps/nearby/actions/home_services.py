@@ -1,4 +1,7 @@
-"""Adding and ending home services; a row is never changed."""
+"""Adding and ending home services; a row is never changed.
+
+They are not part of the walking map, so their transactions pass `moves=False` and the map keeps its version.
+"""
 
 from __future__ import annotations
 
@@ -78,5 +81,6 @@ def end_home_service(*, row: HomeService, by: Viewer, now: datetime) -> None:
         running_service = HomeService.objects.filter(pk=row.pk, ends_on=None)
         # `ends_on` is the last valid day: yesterday, but never before the first day.
         last_day = max(to_local_date(now) - timedelta(days=1), row.starts_on)
-        if running_service.update(ends_on=last_day):
+        updated_count = running_service.update(ends_on=last_day)
+        if updated_count:
             entry_writer.add_entry("coming_ended", service=str(row.uuid), does=row.does)

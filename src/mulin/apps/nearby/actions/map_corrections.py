@@ -89,7 +89,7 @@ def end_map_correction(*, row: WayEdit, by: Viewer, now: datetime) -> None:
     with map_transaction(row.place_path, by=by, now=now) as entry_writer:
         locked_correction = WayEdit.objects.select_for_update(no_key=True).get(pk=row.pk)
         if locked_correction.ends_on is None or locked_correction.ends_on >= today:
-            locked_correction.ends_on = today - timedelta(days=1)
+            locked_correction.ends_on = today - timedelta(days=1)  # the last valid day
             locked_correction.save(update_fields=["ends_on"])
             entry_writer.add_entry(
                 "way_unmarked",
