@@ -45,13 +45,14 @@ def _unquote(text: str) -> str:
     inner_text = text[1:-1]
     if text.startswith("'"):  # single quotes have no escapes
         return inner_text
-    return re.sub(r'\\([\\"$`])', r"\1", inner_text)
+    return re.sub(r'\\([\\"$`])', r"\1", inner_text)  # drops the backslash before \, ", $ and `
 
 
 def _quote(text: str) -> str:
-    if not re.search(r"""[\s\\"'$`]""", text):
+    needs_quotes = re.search(r"""[\s\\"'$`]""", text)
+    if not needs_quotes:
         return text
-    escaped_text = re.sub(r'([\\"$`])', r"\\\1", text)
+    escaped_text = re.sub(r'([\\"$`])', r"\\\1", text)  # puts a backslash before \, ", $ and `
     return f'"{escaped_text}"'
 
 

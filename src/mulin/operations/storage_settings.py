@@ -18,6 +18,7 @@ FOLDER = "files"  # below the prefix, so that a street without a prefix does not
 # By setting, the pattern that its value must match and an example for the error message.
 VALUE_PATTERNS = {
     "MULIN_S3_BUCKET": (r"[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]", "mulin-files"),
+    # Empty, or folder names joined by slashes, none of which is `FOLDER`.
     "MULIN_S3_PREFIX": (rf"(?!(.*/)?{FOLDER}(/|$))([\w-]+(/[\w-]+)*)?", "beigang"),
     "MULIN_S3_REGION": (r"([a-zA-Z0-9]+(-[a-zA-Z0-9]+)*)?", "cn-north-1"),
     "MULIN_S3_ADDRESSING": (r"(path|virtual)?", "path / virtual"),
@@ -87,7 +88,7 @@ def _validate_s3_values(values: Mapping[str, str]) -> None:
         _raise_config_error(f"{name} 格式有误，应如 {example}。", f"{name} cannot be used; write it like {example}.")
 
     for name in ("MULIN_S3_ACCESS_KEY", "MULIN_S3_SECRET_KEY"):
-        if not re.fullmatch(r"[!-~]+", values[name]):
+        if not re.fullmatch(r"[!-~]+", values[name]):  # printable ASCII without spaces
             _raise_config_error(
                 f"{name} 中含有空格或全角字符，请重新填写。", f"{name} holds a space or a non-ASCII character."
             )

@@ -61,12 +61,13 @@ class KeepArchivesForm(forms.Form):
         self.fields["names"].choices = [(name, name) for name in listed]  # type: ignore[attr-defined]
 
 
-def _describe_archive_disposal_state(row: Appraisal) -> str:
-    if row.agreed is None:
+def _describe_archive_disposal_state(appraisal: Appraisal) -> str:
+    # An `Appraisal` (鉴定) is one disposal list; `agreed` is None until a colleague has decided on it.
+    if appraisal.agreed is None:
         return _("待审批")
-    if not row.agreed:
+    if not appraisal.agreed:
         return _("已退回")
-    return _("已销毁") if row.ended_at else _("已批准，今晚销毁")
+    return _("已销毁") if appraisal.ended_at else _("已批准，今晚销毁")
 
 
 def _get_archive_class_title(appraisal: Appraisal) -> str:
@@ -160,10 +161,10 @@ def _build_archive_disposal_timeline(appraisal: Appraisal) -> list[TimelineItem]
     actor_names = get_public_actor_names([appraisal.asked_by, appraisal.decided_by])
     timeline = [
         TimelineItem(
-            appraisal.until,
-            pgettext("history", "提请销毁"),
-            actor_names.get(appraisal.asked_by, ""),
-            appraisal.reason,
+            at=appraisal.until,
+            title=pgettext("history", "提请销毁"),
+            who=actor_names.get(appraisal.asked_by, ""),
+            text=appraisal.reason,
             icon="clipboard-list",
         )
     ]
@@ -175,7 +176,7 @@ def _build_archive_disposal_timeline(appraisal: Appraisal) -> list[TimelineItem]
         destroyed_text = ngettext("已销毁 %(n)s 件。", "已销毁 %(n)s 件。", appraisal.gone) % {"n": appraisal.gone}
         timeline.append(TimelineItem(appraisal.ended_at, destroyed_text, icon="trash-2"))
 
-    return timeline[::-1]
+    return timeline[::-1]  # the latest first
 
 
 @declare_page_access(verb=archive_disposal.VERB, post=True)

@@ -53,14 +53,19 @@ def run_init_command(args: argparse.Namespace) -> int:
     return 0
 
 
+def _ask_for_missing_options(args: argparse.Namespace) -> None:
+    """Fill in `street`, `address` and `service` of `args` from the operator's answers."""
+    args.street = args.street or _prompt_operator("街道或社区的名称 Name of the sub-district or community: ")
+    args.address = args.address or _prompt_operator(f"访问网址 Web address [{THIS_COMPUTER}]: ")
+    if not args.service and parse_site_address(args.address or THIS_COMPUTER).https:
+        answer = _prompt_operator("是否生成 systemd 和 Caddy 配置文件 Write the systemd and Caddy files? [Y/n] ")
+        args.service = answer.casefold() in {"", "y", "yes", "是", "好", "要"}
+
+
 def _set_up_installation(args: argparse.Namespace, path: Path) -> None:
     stored_settings = settings_file.read_settings_file(path)
     if not stored_settings and sys.stdin.isatty():
-        args.street = args.street or _prompt_operator("街道或社区的名称 Name of the sub-district or community: ")
-        args.address = args.address or _prompt_operator(f"访问网址 Web address [{THIS_COMPUTER}]: ")
-        if not args.service and parse_site_address(args.address or THIS_COMPUTER).https:
-            answer = _prompt_operator("是否生成 systemd 和 Caddy 配置文件 Write the systemd and Caddy files? [Y/n] ")
-            args.service = answer.casefold() in {"", "y", "yes", "是", "好", "要"}
+        _ask_for_missing_options(args)
 
     values = _merge_settings(args, path, stored_settings)
     had_key = bool(values.get("MULIN_SECRET_KEY"))
@@ -68,9 +73,10 @@ def _set_up_installation(args: argparse.Namespace, path: Path) -> None:
         values["MULIN_SECRET_KEY"] = secrets.token_urlsafe(64)
 
     os.environ.update(values)
-    prepare()
+    prepare()  # sets up Django from the environment
     name, code = _check_database(args, had_key=had_key)
 
+    # A value that the file already has stays, unless it is one of those that the options decide.
     overwritten_keys = {"MULIN_HOSTS", "MULIN_HTTPS", "MULIN_BIND"} if args.address else {"MULIN_BIND"}
     changes = {key: text for key, text in values.items() if key in overwritten_keys or not stored_settings.get(key)}
     settings_file.update_settings_file(path, changes)
@@ -93,7 +99,8 @@ def _merge_settings(args: argparse.Namespace, path: Path, stored_settings: dict[
     }
     merged = stored_settings | from_environment
     values = {key: text for key, text in merged.items() if not key.startswith(UNSAVED_VARIABLES)}
-    if values.setdefault("MULIN_MODE", "production") != "production":
+    values.setdefault("MULIN_MODE", "production")
+    if values["MULIN_MODE"] != "production":
         raise NotReady("mulin init 用于正式安装，请先取消设置 MULIN_MODE。 Unset MULIN_MODE first.")
 
     data_folder = operating_system.get_data_folder()
@@ -120,6 +127,16 @@ def _merge_settings(args: argparse.Namespace, path: Path, stored_settings: dict[
     return values
 
 
+def _refuse_other_street(typed_street: str, existing_name: str) -> None:
+    from mulin.core.groups.committees import parse_community_name
+    from mulin.core.places.actions import clean_place_name
+
+    typed_name = clean_place_name(typed_street)
+    community_name, _kind = parse_community_name(typed_name)
+    if existing_name not in {typed_name, community_name}:
+        raise NotReady(f"此处已安装{existing_name}，未作改动。 Another sub-district is installed here.")
+
+
 def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, str]:
     """Refuse a database that must not be touched; return the sub-district's name and code."""
     from django.conf import settings
@@ -136,7 +153,8 @@ def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, st
         raise NotReady(preflight.RESTORING)
 
     streets = Place.objects.filter(kind=Kind.STREET).values_list("name", "code")
-    existing_street = streets.first() if "places_place" in connection.introspection.table_names() else None
+    has_tables = "places_place" in connection.introspection.table_names()
+    existing_street = streets.first() if has_tables else None
     if existing_street:
         if obstacle := preflight.find_startup_obstacle():
             raise NotReady(obstacle)
@@ -145,10 +163,7 @@ def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, st
 
         existing_name, _code = existing_street
         if args.street:
-            typed_name = clean_place_name(args.street)
-            community_name, _kind = parse_community_name(typed_name)
-            if existing_name not in {typed_name, community_name}:
-                raise NotReady(f"此处已安装{existing_name}，未作改动。 Another sub-district is installed here.")
+            _refuse_other_street(args.street, existing_name)
         return existing_street
 
     if obstacle := preflight.check_unknown_migrations():
@@ -213,12 +228,15 @@ def _finish_installation(args: argparse.Namespace, path: Path, name: str, code: 
         lines.append("未启用 HTTPS，仅适用于本机或封闭内网。 No HTTPS: for this computer or a closed network only.")
 
     if args.service:
-        address = SiteAddress(origin, os.environ.get("MULIN_BIND", THIS_COMPUTER), parse_site_address(origin).private)
+        bind = os.environ.get("MULIN_BIND", THIS_COMPUTER)
+        address = SiteAddress(origin, bind=bind, private=parse_site_address(origin).private)
         commands = write_service_files(home=settings.HOME, settings=path, address=address)
         lines += ["\n以 root 身份运行 Run as root:", *(f"  {command}" for command in commands)]
-    elif settings.HTTPS:
-        lines.append("\nHTTPS 需由 Caddy 提供。 HTTPS needs Caddy in front; write its file with: mulin init --service")
-    if not args.service:
+    else:
+        if settings.HTTPS:
+            lines.append(
+                "\nHTTPS 需由 Caddy 提供。 HTTPS needs Caddy in front; write its file with: mulin init --service"
+            )
         settings_prefix = f"MULIN_SETTINGS={path} " if args.settings else ""
         lines.append(f"\n启动 Start:  {settings_prefix}mulin serve")
 

@@ -11,6 +11,7 @@ import json
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, time
+from functools import partial
 from itertools import islice
 from typing import Any
 from uuid import UUID
@@ -156,16 +157,17 @@ def copy_all_tables(source: str, target: str, progress: CopyProgress) -> list[Co
     total_rows = sum(model._base_manager.using(source).count() for model in all_models)
     copied_rows = 0
     copied_tables = []
+
+    def report_progress(table_name: str, batch_size: int) -> None:
+        nonlocal copied_rows
+        copied_rows += batch_size
+        progress(table_name, copied_rows, total_rows)
+
     for model in all_models:
-        name = model._meta.db_table
-
-        def report_progress(rows: int, name: str = name) -> None:
-            nonlocal copied_rows
-            copied_rows += rows
-            progress(name, copied_rows, total_rows)
-
-        progress(name, copied_rows, total_rows)
-        copied_tables.append(insert_table_rows(model, read_table_rows(model, source), target, report_progress))
+        table_name = model._meta.db_table
+        progress(table_name, copied_rows, total_rows)
+        rows = read_table_rows(model, source)
+        copied_tables.append(insert_table_rows(model, rows, target, partial(report_progress, table_name)))
     return copied_tables
 
 

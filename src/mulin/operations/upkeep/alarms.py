@@ -171,14 +171,15 @@ def _list_office_computer_alarms() -> Iterator[OperatorAlarm]:
 
 
 def _list_register_alarms(facts: SystemStatus, now: datetime) -> Iterator[OperatorAlarm]:
-    if facts.written and facts.written - now > CLOCK_TOLERANCE:
+    last_entry_at = facts.written
+    if last_entry_at and last_entry_at - now > CLOCK_TOLERANCE:
         yield OperatorAlarm(
             grave=True,
             what=_("本机时间早于台账最后一条记录的时间。"),
             todo=_("请先校准时间（timedatectl set-ntp true）再继续使用，时限和校验码均以本机时间为准。"),
         )
 
-    if facts.verified and facts.verified.found:
+    if facts.verified and facts.verified.found:  # the number of problems found
         yield OperatorAlarm(
             grave=True,
             what=_("台账校验发现异常。"),

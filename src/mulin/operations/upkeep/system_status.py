@@ -9,6 +9,7 @@ import sqlite3
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta
 from pathlib import Path
+from typing import NamedTuple
 
 from django.conf import settings
 from django.db import connection
@@ -23,7 +24,7 @@ from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.operations import server_reports
 from mulin.operations.backup import status
 from mulin.operations.backup.refusals import Unusable
-from mulin.operations.backup.status import BackupSummary, DrillResult
+from mulin.operations.backup.status import BackupSettings, BackupSummary, DrillResult
 from mulin.operations.nightly import VERIFY
 
 HEARTBEAT_FILE = "worker"  # a file in the home folder; its time is the worker's last sign of life
@@ -91,8 +92,8 @@ def _find_last_verification() -> VerificationResult | None:
     job = Job.objects.filter(kind=VERIFY, state=State.DONE).order_by("-ended_at").first()
     if job is None or job.ended_at is None:
         return None
-    counters = json.loads(job.told)
-    return VerificationResult(job.ended_at, counters["found"], counters["rows"])
+    counters = json.loads(job.told)  # what the job reported
+    return VerificationResult(job.ended_at, found=counters["found"], rows=counters["rows"])
 
 
 def _find_worker_heartbeat() -> datetime | None:
@@ -105,21 +106,45 @@ def _find_worker_heartbeat() -> datetime | None:
 
 def _is_store_unreachable() -> bool:
     try:
-        storage.get_file_size(server_reports.FOLDER + "owner")
+        storage.get_file_size(server_reports.FOLDER + "owner")  # only a probe: the file need not exist
     except storage.StorageUnavailable:
         return True
     return False
 
 
-def collect_system_status(now: datetime) -> SystemStatus:
-    """Collect the status of the database, the disk, the worker and the backups."""
-    database, size = _get_database_version_and_size()
-    disk = shutil.disk_usage(settings.HOME)
+class _BackupStatus(NamedTuple):
+    latest: BackupSummary | None = None
+    drill: DrillResult | None = None
+    copy_missing: bool = False
+
+
+def _collect_backup_status(backup_settings: BackupSettings, *, store_away: bool) -> _BackupStatus:
+    # Without a folder, the other servers' reports are read too, and those lie in the store.
+    only_folder = backup_settings.root if store_away else None
+    latest = status.find_latest_backup(only_folder)
+    copy_missing = latest is not None and not status.is_backup_mirrored(backup_settings, latest)
+    return _BackupStatus(latest, drill=status.find_latest_restore_drill(only_folder), copy_missing=copy_missing)
+
+
+def _load_chains_and_last_entry_time() -> tuple[tuple[tuple[str, int, str], ...], datetime | None]:
+    """Return each chain's name, sequence number and head, and the time of the register's last entry."""
     # Every chain's row carries the time of the register's last entry, which saves a query.
     last_entry_time = Subquery(Entry.objects.order_by("-seq").values("at")[:1])
-    chains = list(
+    rows = list(
         Chain.objects.order_by("name").annotate(written=last_entry_time).values_list("name", "seq", "head", "written")
     )
+    if not rows:
+        return (), None
+
+    _name, _seq, _head, last_entry_at = rows[0]
+    return tuple((name, seq, head) for name, seq, head, _written in rows), last_entry_at
+
+
+def collect_system_status(now: datetime) -> SystemStatus:
+    """Collect the status of the database, the disk, the worker and the backups."""
+    database, database_size = _get_database_version_and_size()
+    disk = shutil.disk_usage(settings.HOME)
+    chains, last_entry_at = _load_chains_and_last_entry_time()
     sealed_day = find_latest_day_with_checksum()
     overdue_since = jobs.list_overdue_jobs(now).values_list("due_at", flat=True).first()
 
@@ -136,30 +161,18 @@ def collect_system_status(now: datetime) -> SystemStatus:
         report.get("conflict") and server_reports.is_server_report_recent(report, now) for report in reports
     )
 
-    backup = None
-    drill = None
-    copy_missing = False
-    if backup_settings:
-        # Without a folder, the other servers' reports are read too, and those lie in the store.
-        only_folder = backup_settings.root if store_away else None
-        backup = status.find_latest_backup(only_folder)
-        copy_missing = backup is not None and not status.is_backup_mirrored(backup_settings, backup)
-        drill = status.find_latest_restore_drill(only_folder)
-
+    backups = _collect_backup_status(backup_settings, store_away=store_away) if backup_settings else _BackupStatus()
     heartbeats = [
         _find_worker_heartbeat(),
         *(datetime.fromisoformat(report["worked_at"]) for report in reports if "worked_at" in report),
     ]
-    written_at = None
-    if chains:
-        _name, _seq, _head, written_at = chains[0]
 
     return SystemStatus(
         production=settings.PRODUCTION,
         mulin=__version__,
         database=database,
         python=platform.python_version(),
-        database_size=size,
+        database_size=database_size,
         files_size=Attachment.objects.aggregate(size=Sum("size"))["size"] or 0,
         disk_free=disk.free,
         disk_total=disk.total,
@@ -170,13 +183,13 @@ def collect_system_status(now: datetime) -> SystemStatus:
         backups_on=bool(backup_settings and backup_settings.on),
         backups_unreadable=settings_error,
         encrypted=bool(backup_settings and backup_settings.recipient),
-        backup=backup,
-        copy_missing=copy_missing,
+        backup=backups.latest,
+        copy_missing=backups.copy_missing,
         store_away=store_away,
         servers_differ=servers_differ,
-        drill=drill,
-        written=written_at,
+        drill=backups.drill,
+        written=last_entry_at,
         sealed_day=sealed_day.date if sealed_day else None,
         sealed_code=sealed_day.code if sealed_day else "",
-        chains=tuple((name, seq, head) for name, seq, head, _written in chains),
+        chains=chains,
     )

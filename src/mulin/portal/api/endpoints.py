@@ -27,8 +27,8 @@ from mulin.core.registry import Registry
 from mulin.core.web.pages import declare_page_access
 
 REQUESTS_PER_MINUTE = 300  # questions of one address to one server process
-_WHOLE_NUMBER = re.compile(r"0|[1-9][0-9]{0,14}")
-_BEARER = re.compile(r"(?i:bearer) +([!-~]{1,200})")
+_WHOLE_NUMBER = re.compile(r"0|[1-9][0-9]{0,14}")  # at most 15 digits, with no leading zero
+_BEARER = re.compile(r"(?i:bearer) +(?P<token>[!-~]{1,200})")  # such as "Bearer abc123"
 _DEFAULT_MAX_LENGTH = 200
 _ETAG_LENGTH = 32
 Schema = Mapping[str, Any]
@@ -114,11 +114,13 @@ def parse_api_parameter(parameter: Parameter, text: str) -> Any:
     return text
 
 
-def _parse_request_parameters(endpoint: Endpoint, request: HttpRequest, path: Mapping[str, str]) -> dict[str, Any]:
+def _parse_request_parameters(
+    endpoint: Endpoint, request: HttpRequest, path_values: Mapping[str, str]
+) -> dict[str, Any]:
     parsed_values: dict[str, Any] = {}
     for parameter in endpoint.parameters:
         if parameter.where == "path":
-            parsed_values[parameter.name] = path[parameter.name]
+            parsed_values[parameter.name] = path_values[parameter.name]
             continue
 
         values = request.GET.getlist(parameter.name)
@@ -190,7 +192,16 @@ def api_endpoint(
     """Return a decorator that declares an API endpoint and turns its handler into a view."""
 
     def decorate_handler(work: EndpointHandler) -> Callable[..., HttpResponse]:
-        endpoint = Endpoint(path, name, summary, (*parameters, LANG), schema, work, scope, body)
+        endpoint = Endpoint(
+            path=path,
+            name=name,
+            summary=summary,
+            parameters=(*parameters, LANG),
+            schema=schema,
+            work=work,
+            scope=scope,
+            body=body,
+        )
         _endpoints.add(name, endpoint)
 
         @wraps(work)
@@ -215,30 +226,30 @@ def api_endpoint(
 
 
 def _serve_authenticated_endpoint(
-    endpoint: Endpoint, request: HttpRequest, path: Mapping[str, str], now: datetime
+    endpoint: Endpoint, request: HttpRequest, path_values: Mapping[str, str], now: datetime
 ) -> HttpResponse:
     """Serve an endpoint that needs an API key; no cache and no other origin gets the response.
 
     The key comes in a header, never in the URL, which is logged.
     """
     bearer_match = _BEARER.fullmatch(request.headers.get("Authorization", ""))
-    key = find_api_key_by_token(bearer_match[1]) if bearer_match else None
+    key = find_api_key_by_token(bearer_match["token"]) if bearer_match else None
     if key is None or key.scope != endpoint.scope:
         response: HttpResponse = build_error_response(401, _("密钥不正确或已作废。"))
         response["WWW-Authenticate"] = "Bearer"
     else:
         record_api_key_use(key, address=get_client_ip(request), now=now)
-        response = _serve_json_endpoint(endpoint, request, path, now)
+        response = _serve_json_endpoint(endpoint, request, path_values, now)
 
     response["Cache-Control"] = "private, no-store"
     return response
 
 
 def _serve_json_endpoint(
-    endpoint: Endpoint, request: HttpRequest, path: Mapping[str, str], now: datetime
+    endpoint: Endpoint, request: HttpRequest, path_values: Mapping[str, str], now: datetime
 ) -> HttpResponse:
     try:
-        answer = endpoint.work(_parse_request_parameters(endpoint, request, path), now)
+        answer = endpoint.work(_parse_request_parameters(endpoint, request, path_values), now)
     except BadQuestion as error:
         return build_error_response(400, str(error))
     except Http404:

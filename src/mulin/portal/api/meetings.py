@@ -107,12 +107,12 @@ def get_meeting_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
             "by_capacity": [{"capacity": name, "count": count} for name, count in page.present],
         },
         "power": [
-            {"name": power.name, "asked": power.asked, "came": power.came, "answer": power.answer}
-            for power in page.powers
+            {"name": official.name, "asked": official.asked, "came": official.came, "answer": official.answer}
+            for official in page.powers
         ],
     }
     resolution_times = [resolution.thread.changed_at for topic in page.topics for resolution in topic.resolutions]
-    return ApiResult(value, max([meeting.thread.changed_at, *resolution_times]))
+    return ApiResult(value, changed=max([meeting.thread.changed_at, *resolution_times]))
 
 
 def _serialize_agenda_item(topic: AgendaItemSummary) -> dict[str, Any]:
@@ -125,16 +125,16 @@ def _serialize_agenda_item(topic: AgendaItemSummary) -> dict[str, Any]:
         "votes": [_serialize_vote(vote) for vote in topic.votes if not vote.amends],
         "duties": [
             {
-                "resolution": owed.duty.resolution.thread.number,
-                "what": owed.duty.what,
-                "owner": owed.duty.owner.name,
-                "owner_en": owed.duty.owner.name_en,
-                "due_on": owed.duty.due_on.isoformat(),
-                "budget_fen": owed.duty.budget,
-                "matter": owed.duty.number or None,
-                "done_at": format_local_timestamp(owed.duty.done_at),
+                "resolution": progress.duty.resolution.thread.number,
+                "what": progress.duty.what,
+                "owner": progress.duty.owner.name,
+                "owner_en": progress.duty.owner.name_en,
+                "due_on": progress.duty.due_on.isoformat(),
+                "budget_fen": progress.duty.budget,
+                "matter": progress.duty.number or None,
+                "done_at": format_local_timestamp(progress.duty.done_at),
             }
-            for owed in topic.owed
+            for progress in topic.owed
         ],
     }
 
