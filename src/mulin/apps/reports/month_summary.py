@@ -51,10 +51,11 @@ def format_rate_for_table(rate: Rate) -> str:
 def build_rate_comparison_rows(report: MonthReport) -> list[tuple[str, list[str]]]:
     """Return each rate's name and its formatted value this month, last month and a year ago."""
     names = (_("按时答复率"), _("解决率"), _("满意率"))
-    return [
-        (name, [format_rate_for_table(rate) for rate in rates])
-        for name, *rates in zip(names, report.three, *report.compared, strict=True)
-    ]
+    this_month = report.three
+    rows = []
+    for name, *rates_by_month in zip(names, this_month, *report.compared, strict=True):
+        rows.append((name, [format_rate_for_table(rate) for rate in rates_by_month]))
+    return rows
 
 
 def describe_office_follow_up(matter: Matter) -> str:
@@ -72,7 +73,7 @@ def describe_office_follow_up(matter: Matter) -> str:
 
 
 def _build_summary_sentence_values(line: ReportLine, with_unit: str) -> dict[str, object]:
-    """Return a figure and its comparison with earlier months for a sentence; months without data are omitted.
+    """Return a sentence's placeholders: the figure `n`, and `then`, the earlier months that have data, in brackets.
 
     `with_unit` formats an earlier month's figure with its measure word.
     """
@@ -89,6 +90,7 @@ def _build_summary_sentence_values(line: ReportLine, with_unit: str) -> dict[str
 
 
 def _describe_top_category(report: MonthReport) -> str:
+    # The figure "about" counts the voices in each category; its lines come largest first.
     category_lines = [line for _section, line in report.iter_lines() if line.what == "about" and line.n]
     if not category_lines:
         return _("无诉求归入事项。")
@@ -189,7 +191,7 @@ def build_summary_charts(report: MonthReport) -> list[BarChart]:
             if count is not None:
                 comparison_bars.append(ChartBar(f"{name} · {heading}", count, total, bar_month))
 
-    if report.across:
+    if report.across:  # the per-community table, in which the voices heard come first
         title = _("各社区诉求量")
         labelled_lines = [(name, heard_line) for name, (heard_line, *_other_lines) in report.across]
     else:
@@ -197,5 +199,7 @@ def build_summary_charts(report: MonthReport) -> list[BarChart]:
         title = _("诉求来源")
         labelled_lines = [(line.label, line) for line in channel_lines]
 
-    bars = sorted((ChartBar(name, line.n, line, month) for name, line in labelled_lines), key=lambda bar: -bar.n)
-    return [chart for chart in (BarChart(_("环比和同比"), comparison_bars), BarChart(title, bars)) if chart.bars]
+    source_bars = [ChartBar(name, line.n, line, month) for name, line in labelled_lines]
+    source_bars.sort(key=lambda bar: -bar.n)
+    charts = [BarChart(_("环比和同比"), comparison_bars), BarChart(title, source_bars)]
+    return [chart for chart in charts if chart.bars]

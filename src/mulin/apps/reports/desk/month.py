@@ -56,12 +56,14 @@ _MAX_KEY_LENGTH = 40  # of a breakdown key in the query string
 
 
 def parse_report_month_and_place(request: Request, text: str) -> tuple[Month, Place, list[Place]]:
-    """Return the requested month and place and all communities; the place defaults to the widest permitted."""
+    """Return the requested month and place and all communities; the place defaults to the widest permitted.
+
+    `text` is the month as in the URL, such as "2026-10".
+    """
     viewer = request.viewer
-    number = parse_month(text)
-    places = sorted(
-        Place.objects.filter(kind__in=[Kind.STREET, *COMMUNITIES]).order_by("kind"), key=lambda place: place.path
-    )
+    month_number = parse_month(text)
+    subdistrict_and_communities = Place.objects.filter(kind__in=[Kind.STREET, *COMMUNITIES]).order_by("kind")
+    places = sorted(subdistrict_and_communities, key=lambda place: place.path)
     subdistrict = next((place for place in places if place.kind == Kind.STREET), None)
 
     requested_path = request.GET.get("place", "")
@@ -70,17 +72,17 @@ def parse_report_month_and_place(request: Request, text: str) -> tuple[Month, Pl
         candidates = [candidate for candidate in places if candidate.path == requested_path]
 
     place = next((candidate for candidate in candidates if viewer.can(COMMUNITY, candidate.path)), None)
-    if not number or place is None:
+    if not month_number or place is None:
         raise Http404
 
-    month_path = "" if place == subdistrict else place.path
+    month_path = "" if place == subdistrict else place.path  # a month without a place covers everything
     communities = [candidate for candidate in places if candidate != subdistrict]
-    return Month(number, month_path), place, communities
+    return Month(month_number, month_path), place, communities
 
 
 def _build_requested_report(request: Request, text: str) -> tuple[MonthReport, Place]:
-    month, place, places = parse_report_month_and_place(request, text)
-    return build_month_report(month, places, request.viewer, now=timezone.now()), place
+    month, place, communities = parse_report_month_and_place(request, text)
+    return build_month_report(month, communities, request.viewer, now=timezone.now()), place
 
 
 def _render_report_section_rows(lines: list[ReportLine], month: Month) -> SafeString:
@@ -159,20 +161,25 @@ def _serve_section_comment_form(request: Request, month: Month, place: Place) ->
 @declare_page_access(verb=COMMUNITY, post=True)
 def show_month_report(request: Request, text: str) -> HttpResponse:
     """Show the monthly report, or the form for the comment on one section."""
-    month, place, places = parse_report_month_and_place(request, text)
+    month, place, communities = parse_report_month_and_place(request, text)
     viewer = request.viewer
     if request.method == "POST" or get_requested_action(request):
         return _serve_section_comment_form(request, month, place)
 
-    report = build_month_report(month, places, viewer, now=timezone.now())
-    place_titles = {community.path: community.title for community in (*places, place)}
+    report = build_month_report(month, communities, viewer, now=timezone.now())
+    place_titles = {community.path: community.title for community in (*communities, place)}
 
     charts = []
     for chart in summary.build_summary_charts(report):
         bars = render_bar_list((bar.label, bar.n, bar.line.build_rows_url(bar.month)) for bar in chart.bars)
         charts.append((chart.title, bars))
 
-    rate_rows = zip(summary.build_rate_comparison_rows(report), report.three.list_rates_with_kinds(), strict=True)
+    rate_rows = []
+    comparison_rows = summary.build_rate_comparison_rows(report)
+    rates_with_kinds = report.three.list_rates_with_kinds()  # answered in time, solved and satisfied
+    for (name, formatted_rates), (kind, rate) in zip(comparison_rows, rates_with_kinds, strict=True):
+        rate_rows.append((name, formatted_rates, kind, rate))
+
     link_query: dict[str, str | int] = {"month": month.number, "report": 1}
     if month.place:
         link_query["place"] = month.place
@@ -188,13 +195,13 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
         "parent": build_overview_link(viewer),
         "report": report,
         "place": place,
-        "communities": [community for community in places if viewer.can(COMMUNITY, community.path)],
+        "communities": [community for community in communities if viewer.can(COMMUNITY, community.path)],
         "sees_street": viewer.can(COMMUNITY, subdistrict_path),
-        "ten": summary.build_summary_sentences(report, place.title),
+        "ten": summary.build_summary_sentences(report, place.title),  # the summary's ten sentences
         "pictures": charts,
         "sections": [(section, _render_report_section_rows(section.lines, month)) for section in report.sections],
         "heads": summary.get_comparison_headings(),
-        "shares": [(*comparison, kind, rate) for comparison, (kind, rate) in rate_rows],
+        "shares": rate_rows,
         "late": [(row, summary.describe_office_follow_up(row)) for row in report.late],
         "decided": decided_rows,
         "table": render_community_comparison_rows(report.heads, report.across, month),
@@ -207,8 +214,8 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
 
 @declare_page_access(verb=COMMUNITY)
 def list_records_behind_monthly_figure(request: Request, text: str, what: str) -> HttpResponse:
-    """List the rows counted by one figure of the monthly report."""
-    month, place, _places = parse_report_month_and_place(request, text)
+    """List the rows counted by one figure of the monthly report; `what` names it, and `?key=` one part of it."""
+    month, place, _communities = parse_report_month_and_place(request, text)
     if what not in figures.FIGURE_TYPES:
         raise Http404
 

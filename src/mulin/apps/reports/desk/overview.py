@@ -15,7 +15,7 @@ from django.utils.http import urlencode
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.reports.models import Topic
-from mulin.apps.reports.overview_map import build_overview_map
+from mulin.apps.reports.overview_map import OverviewMap, build_overview_map
 from mulin.apps.reports.overview_panels import TREND, LinkedFigure, OverviewPanels, Text, list_overview_export_rows
 from mulin.apps.reports.queries.month_report import TOPICS
 from mulin.apps.reports.queries.overview import COMMUNITY, OFFICE, STATES, STEER, TOTAL, Overview, compute_overview
@@ -66,10 +66,11 @@ def _list_communities_or_categories(
     if home is None:
         groups: list[tuple[str, Text]] = [(place.path, place.title) for place in places]
     else:
-        used_codes = {group for (_name, group, _month) in overview.monthly}
-        used_codes |= {
-            group for (name, group), count in overview.counts.items() if count and name in {"running", "due"}
+        codes_of_the_year = {code for _figure, code, _month in overview.monthly}
+        codes_running_or_due = {
+            code for (figure, code), count in overview.counts.items() if count and figure in {"running", "due"}
         }
+        used_codes = codes_of_the_year | codes_running_or_due
         groups = [(code, categories.get_category_name(code)) for code in sorted(used_codes - {TOTAL})]
 
     def get_sort_key(group: tuple[str, Text]) -> tuple[int, int]:
@@ -89,14 +90,30 @@ def _count_open_matters_by_grid(viewer: Viewer, path: str, now: datetime) -> lis
         return []
 
     open_matters = Matter.objects.filter(match_matter_state("running", now), place_path__below=path)
-    counts = Counter(map(GridMap().get_filter_value, open_matters.values_list("place_path", flat=True)))
+    grid_map = GridMap()
+    matter_paths = open_matters.values_list("place_path", flat=True)
+    counts = Counter(grid_map.get_filter_value(matter_path) for matter_path in matter_paths)
     return [
         (name, counts[uuid], reverse("voice:desk", query={"state": "running", "grid": uuid}))
         for uuid, name in build_grid_choices(grids)
     ]
 
 
+def _build_building_rows(panels: OverviewPanels, overview_map: OverviewMap) -> list[tuple[str, list[LinkedFigure]]]:
+    """Return the name of each listed building, with its open and its overdue matters."""
+    _received_heading, running_heading, late_heading, *_rate_headings = panels.heads
+    building_limit = LISTED_BUILDINGS if overview_map.drawing else BUILDINGS_WITHOUT_MAP
+    rows = []
+    for name, building in overview_map.buildings[:building_limit]:
+        running = LinkedFigure(running_heading, building.running, panels.links.build_building_url(building.path))
+        late_url = panels.links.build_building_url(building.path, late=True)
+        late = LinkedFigure(late_heading, building.late, late_url, style="late" if building.late else "")
+        rows.append((name, [running, late]))
+    return rows
+
+
 def _serve_overview(request: Request, places: Sequence[Place], home: Place | None) -> HttpResponse:
+    """Show or export the overview of the community `home` by category, or with None the sub-district's by community."""
     viewer = request.viewer
     now = timezone.now()
     span = _parse_month_span(request, PAGE_SPAN)
@@ -113,9 +130,8 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
         total_label = pgettext_lazy("overview", "全街道")
 
     def list_export_rows() -> Iterator[list[object]]:
-        return list_overview_export_rows(
-            overview, group_heading, [*_list_communities_or_categories(overview, places, home), (TOTAL, total_label)]
-        )
+        groups = _list_communities_or_categories(overview, places, home)
+        return list_overview_export_rows(overview, group_heading, [*groups, (TOTAL, total_label)])
 
     if file := build_spreadsheet_response(request, title, list_export_rows, discloses=NOBODY):
         return file
@@ -123,15 +139,7 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
     panels = OverviewPanels(overview, path, now)
     topics = _list_visible_hot_topics(viewer, path)
     overview_map = build_overview_map(overview.buildings, topics, communities=places, home=home)
-
-    _received_heading, running_heading, late_heading, *_rate_headings = panels.heads
-    building_limit = LISTED_BUILDINGS if overview_map.drawing else BUILDINGS_WITHOUT_MAP
-    building_rows = []
-    for name, building in overview_map.buildings[:building_limit]:
-        running = LinkedFigure(running_heading, building.running, panels.links.build_building_url(building.path))
-        late_url = panels.links.build_building_url(building.path, late=True)
-        late = LinkedFigure(late_heading, building.late, late_url, style="late" if building.late else "")
-        building_rows.append((name, [running, late]))
+    building_rows = _build_building_rows(panels, overview_map)
 
     community_url = reverse("reports:community")
     group_rows = []
@@ -153,7 +161,7 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
         "headline": panels.build_headline_figures(),
         "trend": panels.build_trend_chart(),
         "map": overview_map,
-        "unpinned": overview.counts["running", TOTAL] - overview_map.pinned,
+        "unpinned": overview.counts["running", TOTAL] - overview_map.pinned,  # open matters that are not on the map
         "buildings": building_rows,
         "all_buildings": f"{panels.links.rows}pinned/?{urlencode({'place': path})}",
         "group_head": group_heading,

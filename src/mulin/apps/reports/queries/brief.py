@@ -115,8 +115,8 @@ class BriefEvidence:
     matters: list[Matter]
     figures: dict[str, int]
     compared: list[ComparedFigure]  # the figures beside their values at publication
-    places: list[tuple[str, str, int]]
-    categories: list[tuple[str, str, int]]
+    places: list[tuple[str, str, int]]  # each community's path, title and number of matters
+    categories: list[tuple[str, str, int]]  # each category's code, name and number of matters
     three: RateSet  # the three rates: answered in time, solved and satisfied
     first: datetime | None  # when the earliest report was heard
     months: list[tuple[Month, int]]
@@ -128,6 +128,28 @@ class BriefEvidence:
     def changed(self) -> bool:
         """Return whether any figure differs from its value at publication."""
         return any(figure.changed for figure in self.compared)
+
+
+def _count_commitments_by_state(promises: list[Commitment]) -> dict[str, int]:
+    return {
+        "promised": sum(promise.promised_at is not None for promise in promises),
+        "delivered": sum(promise.delivered_at is not None for promise in promises),
+        "late": sum(
+            promise.delivered_at is not None and to_local_date(promise.delivered_at) > promise.due_on
+            for promise in promises
+        ),
+        "dropped": sum(promise.dropped_at is not None for promise in promises),
+    }
+
+
+def _count_rounds_by_result(rounds: list[Round]) -> dict[str, int]:
+    results = Counter(handling_round.result for handling_round in rounds)
+    return {
+        "solved": results[RoundResult.SOLVED],
+        "not_solved": results[RoundResult.NOT_SOLVED] + results[RoundResult.AGAIN] + results[RoundResult.EXPLAINED],
+        "unjudged": results[RoundResult.UNJUDGED],
+        "running": results[RoundResult.RUNNING],
+    }
 
 
 def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
@@ -150,21 +172,11 @@ def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
         _list_brief_handling_rounds(brief).select_related("matter__thread", "unit").order_by("started_at", "pk")
     )
 
-    results = Counter(handling_round.result for handling_round in rounds)
     figures = {
         "matters": len(matters),
         **voice_totals,
-        "promised": sum(promise.promised_at is not None for promise in promises),
-        "delivered": sum(promise.delivered_at is not None for promise in promises),
-        "late": sum(
-            promise.delivered_at is not None and to_local_date(promise.delivered_at) > promise.due_on
-            for promise in promises
-        ),
-        "dropped": sum(promise.dropped_at is not None for promise in promises),
-        "solved": results[RoundResult.SOLVED],
-        "not_solved": results[RoundResult.NOT_SOLVED] + results[RoundResult.AGAIN] + results[RoundResult.EXPLAINED],
-        "unjudged": results[RoundResult.UNJUDGED],
-        "running": results[RoundResult.RUNNING],
+        **_count_commitments_by_state(promises),
+        **_count_rounds_by_result(rounds),
     }
 
     community_counts = Counter(get_community_path(matter.place_path) for matter in matters)
@@ -201,7 +213,7 @@ def _count_voices_by_month(brief: Brief) -> list[tuple[Month, int]]:
         list_brief_voices(brief).order_by().annotate(month=TruncMonth("heard_at", tzinfo=ZONE)).values_list("month")
     )
     counts = {
-        int(f"{month_start:%Y%m}"): count
+        int(f"{month_start:%Y%m}"): count  # by `Month.number`, such as 202610
         for month_start, count in voices_by_month.annotate(n=Count("pk", distinct=True))
     }
 
@@ -228,7 +240,7 @@ def _group_attempts_by_matter(
         round_promises = promises_by_round.get((handling_round.matter_id, handling_round.number), [])
         round_attempts = [Attempt(promise.owner.title, promise, handling_round.result) for promise in round_promises]
         if not round_promises and handling_round.result != RoundResult.RUNNING:
-            round_attempts = [Attempt(handling_round.unit.title, None, handling_round.result)]
+            round_attempts = [Attempt(handling_round.unit.title, promise=None, result=handling_round.result)]
         attempts.setdefault(handling_round.matter_id, []).extend(round_attempts)
 
     return [MatterAttempts(matter, attempts[matter.pk]) for matter in matters if attempts.get(matter.pk)]
@@ -265,6 +277,19 @@ def list_rounds_behind_brief_rate(brief: Brief, rate_kind: RateKind, part: str, 
     return rounds.select_related("matter__thread", "unit").order_by("started_at", "pk")
 
 
+def _list_voices_behind_brief_figure(brief: Brief, figure_name: str, month: int) -> QuerySet[Voice]:
+    """Return the reports behind one of `VOICE_FILTERS`, or for the figure "first" only the earliest."""
+    voices = list_brief_voices(brief).filter(VOICE_FILTERS.get(figure_name, Q()))
+    if figure_name == "people":  # one row per person: their first report
+        first_voice_ids = voices.order_by().values("speaker").annotate(first=Min("pk")).values("first")
+        voices = Voice.objects.filter(pk__in=first_voice_ids)
+    if month:
+        voices = voices.filter(heard_at__gte=Month(month).start, heard_at__lt=Month(month).end)
+
+    voices = voices.select_related("thread").order_by("heard_at", "pk")
+    return voices[:1] if figure_name == "first" else voices
+
+
 def list_records_behind_brief_figure(
     brief: Brief, figure_name: str, *, place: str = "", category: str = "", month: int = 0
 ) -> QuerySet[Any]:
@@ -284,14 +309,7 @@ def list_records_behind_brief_figure(
         return matters
 
     if figure_name in VOICE_FILTERS or figure_name == "first":
-        voices = list_brief_voices(brief).filter(VOICE_FILTERS.get(figure_name, Q()))
-        if figure_name == "people":  # one row per person: their first report
-            first_voice_ids = voices.order_by().values("speaker").annotate(first=Min("pk")).values("first")
-            voices = Voice.objects.filter(pk__in=first_voice_ids)
-        if month:
-            voices = voices.filter(heard_at__gte=Month(month).start, heard_at__lt=Month(month).end)
-        voices = voices.select_related("thread").order_by("heard_at", "pk")
-        return voices[:1] if figure_name == "first" else voices
+        return _list_voices_behind_brief_figure(brief, figure_name, month)
 
     if figure_name in PROMISES:
         promises = _list_brief_commitments(brief).filter(PROMISES[figure_name])

@@ -138,10 +138,11 @@ def build_brief_sentences(brief: Brief, evidence: BriefEvidence) -> list[Sentenc
     )
 
     optional = (promises_sentence, results_sentence, timeliness_sentence, satisfaction_sentence)
-    return [
-        reports_sentence,
-        *(sentence for sentence in optional if sentence.rest or sentence.lead.n or sentence.lead.changed),
-    ]
+    return [reports_sentence, *(sentence for sentence in optional if _has_something_to_say(sentence))]
+
+
+def _has_something_to_say(sentence: Sentence) -> bool:
+    return bool(sentence.rest or sentence.lead.n or sentence.lead.changed)
 
 
 def _build_sentence(lead: Clause, rest: Iterable[Clause]) -> Sentence:

@@ -27,7 +27,7 @@ NOT_SOLVED = (RoundResult.NOT_SOLVED, RoundResult.AGAIN, RoundResult.EXPLAINED)
 
 
 class FigureType(NamedTuple):
-    """A type of monthly figure: its queryset, place lookup, breakdown key and ordering column."""
+    """A type of monthly figure: its queryset, place lookup, breakdown key ("" for none) and ordering column."""
 
     rows: Callable[[Month, datetime], QuerySet[Any]]
     path: str
@@ -56,6 +56,7 @@ def build_voices_in_month_filter(month: Month) -> Q:
 
 
 def _list_month_voices(month: Month, _now: datetime) -> QuerySet[Voice]:
+    """Return a month's voices; `heard_in` is the place path that each had at the end of the month."""
     return Voice.objects.filter(build_voices_in_month_filter(month)).annotate(
         heard_in=as_of.select_past_voice_place(month.end)
     )
@@ -63,6 +64,7 @@ def _list_month_voices(month: Month, _now: datetime) -> QuerySet[Voice]:
 
 def _build_ended_rounds_figure(*results: str) -> FigureType:
     def list_ended_rounds(month: Month, _now: datetime) -> QuerySet[Any]:
+        # `stood` is the round's result as it stood at the end of the month.
         return (
             Round.objects.filter(end_month=month.number)
             .annotate(stood=as_of.select_past_round_result(month.end))
@@ -73,6 +75,7 @@ def _build_ended_rounds_figure(*results: str) -> FigureType:
 
 
 def _list_reopened_rounds(month: Month, _now: datetime) -> QuerySet[Round]:
+    """Return the second and later rounds begun in a month, except those merged away before its end."""
     later_rounds = Round.objects.filter(_build_within_month_filter("started_at", month), number__gt=1)
     return later_rounds.exclude(result=RoundResult.MERGED, ended_at__lt=month.end)
 
@@ -86,6 +89,7 @@ def _list_overdue_matters(month: Month, now: datetime) -> QuerySet[Matter]:
 
 FIGURE_TYPES = {
     "heard": FigureType(rows=_list_month_voices, path="heard_in", by="channel", order="heard_at"),
+    # The voices that were linked to a matter at the end of the month, by that matter's category.
     "about": FigureType(
         rows=lambda month, now: _list_month_voices(month, now).filter(
             Q(links__undone_at=None) | Q(links__undone_at__gte=month.end), links__at__lt=month.end
@@ -169,6 +173,7 @@ def list_records_counted_in_month(figure_name: str, month: Month, key: str, *, n
     records = _list_counted_records_in_place(kind, month, now)
     if key and kind.by:
         records = records.annotate(key=kind.build_breakdown_key(month)).filter(key=key)
+    # Selected again by primary key, so that a row that a join repeats is listed once.
     records = records.model._default_manager.filter(pk__in=records.values("pk"))
     ordering = kind.order if figure_name == "late" else f"-{kind.order}"
     ordered_records: QuerySet[Any] = records.order_by(ordering, "-pk")
