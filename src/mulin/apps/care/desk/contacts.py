@@ -25,7 +25,7 @@ from mulin.apps.care.desk.action_subjects import (
 )
 from mulin.apps.care.desk.lists import build_place_filters
 from mulin.apps.care.forms.contacts import ContactForm, EmergencyAccessForm
-from mulin.apps.care.models import Contact, Emergency
+from mulin.apps.care.models import Ask, Contact, Emergency
 from mulin.apps.care.queries import contacts as queries
 from mulin.apps.care.queries.my_care import list_current_helpers
 from mulin.apps.care.queries.pairs import load_current_assessments
@@ -34,6 +34,7 @@ from mulin.apps.care.table import export_contact_request_rows, export_contact_ro
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids
+from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.queries import list_communities, list_permitted_communities
 from mulin.core.web.pages import Request, declare_page_access
@@ -139,15 +140,18 @@ def remove_household_contact(request: Request, uuid: UUID) -> HttpResponse:
     return serve_action(request, ActionSubject(title=contact.name, url=url, parent=Link(CONTACTS, url)), action)
 
 
+def _find_open_contact_request(viewer: Viewer, request_uuid: str | None) -> Ask | None:
+    open_requests = queries.select_open_contact_requests(viewer)
+    return next((ask for ask in open_requests if str(ask.uuid) == request_uuid), None)
+
+
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def list_contact_requests(request: Request) -> HttpResponse:
     """List the residents waiting to be contacted; their waiting time feeds a public indicator."""
     viewer = request.viewer
     now = timezone.now()
     if request.method == "POST":
-        request_uuid = request.POST.get("ask") or request.GET.get("ask")
-        open_requests = queries.select_open_contact_requests(viewer)
-        contact_request = next((ask for ask in open_requests if str(ask.uuid) == request_uuid), None)
+        contact_request = _find_open_contact_request(viewer, request.POST.get("ask") or request.GET.get("ask"))
         if contact_request is not None:
             actions.mark_contact_request_answered(asked=contact_request, by=viewer, now=now)
             messages.success(request, _("已登记回电。"))
@@ -158,7 +162,7 @@ def list_contact_requests(request: Request) -> HttpResponse:
         subtitle=_("超过一天未回电的将计入公开统计"),
         parent=build_care_overview_link(),
         rows=queries.select_open_contact_requests(viewer),
-        prepare=build_row_access_logger(lambda ask: ask.person, viewer, "phone", gettext_noop("回电话")),
+        prepare=build_row_access_logger(lambda ask: ask.person, viewer, field="phone", purpose=gettext_noop("回电话")),
         filters=[SearchFilter(_("姓名"), ["person__name", "contact__name"])],
         columns=[
             Column(_("居民"), lambda ask: Cell(ask.person.name, note=ask.person.place)),
@@ -169,7 +173,7 @@ def list_contact_requests(request: Request) -> HttpResponse:
         ],
         export=Export(
             lambda rows: Disclosure(
-                iter_column_uuids(rows, "person__uuid"), "address", gettext_noop("导出等回音的名单")
+                iter_column_uuids(rows, "person__uuid"), field="address", purpose=gettext_noop("导出等回音的名单")
             ),
             export_contact_request_rows,
         ),
@@ -265,14 +269,14 @@ def show_emergency_access(request: Request, uuid: UUID) -> HttpResponse:
     def build_context() -> dict[str, Any]:
         helpers = list_current_helpers(access.person)
         purpose = gettext_noop("紧急查看")
-        log_care_access([access.person], viewer, "care", purpose)
-        log_care_access((helper.person for helper in helpers), viewer, "phone", purpose)
+        log_care_access([access.person], viewer, field="care", purpose=purpose)
+        log_care_access((helper.person for helper in helpers), viewer, field="phone", purpose=purpose)
         assessment = load_current_assessments([access.person_id]).get(access.person_id)
         worker_name = get_public_actor_names([access.opened_by]).get(access.opened_by, "")
 
         history = [TimelineItem(access.seen_at, _("已复核"))] if access.seen_at else []
         history.append(
-            TimelineItem(access.opened_at, _("紧急调阅"), worker_name, access.get_reason_display(), icon="eye")
+            TimelineItem(access.opened_at, _("紧急调阅"), who=worker_name, text=access.get_reason_display(), icon="eye")
         )
         return {
             "row": access,

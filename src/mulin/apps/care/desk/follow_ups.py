@@ -66,6 +66,7 @@ def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form:
         successor = follow_up_outcomes.report_resident_missing(
             row=row, escalate=result == Result.ESCALATED, by=by, now=now
         )
+        # The follow-up that comes next is of the kind MISSING only once the case has been escalated.
         if successor.kind == FollowUp.Kind.MISSING:
             recipient = successor.owner.display_name if successor.owner else _("街道")
             message = _("已上报，请立即电话告知%(name)s。") % {"name": recipient}
@@ -79,12 +80,11 @@ def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form:
     return _build_parent_link(row).href
 
 
-def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetime) -> dict[str, Action]:
+def _build_hospital_and_death_actions(
+    request: Request, follow_up: FollowUp, now: datetime, *, offered: bool
+) -> dict[str, Action]:
     by = request.viewer
     today = to_local_date(now)
-    visit = follow_up.visit
-    is_uninvolved = not follow_ups.is_involved_in_follow_up(follow_up, by)
-    is_open = is_uninvolved and follow_up.done_at is None
     parent_url = _build_parent_link(follow_up).href
 
     def report_hospital_stay(form: PauseVisitsForm) -> str:
@@ -94,6 +94,45 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
     def report_death(form: DeathForm) -> str:
         follow_up_outcomes.report_resident_death(row=follow_up, by=by, now=now, **form.cleaned_data)
         return reverse("people:person", args=[follow_up.person.uuid])
+
+    if follow_up.pair:
+        hospital_note = _("走访将暂停，已安排的走访取消。仅告知帮扶人本人不在家。到期将提醒您询问是否恢复。")
+        hospital_success = _("已登记住院，走访暂停。")
+        death_success = _("已登记去世。请亲自告知帮扶人，并作废邻里卡、注销爱心储蓄卡。")
+    else:
+        hospital_note = _("如有帮扶人，走访将暂停，到期将提醒您询问是否恢复。")
+        hospital_success = _("已登记住院。")
+        death_success = _("已登记去世。")
+
+    return {
+        "hospital": Action(
+            _("登记住院"),
+            report_hospital_stay,
+            partial(PauseVisitsForm, initial={"until": today + timedelta(days=7)}),
+            offered=offered,
+            note=hospital_note,
+            success=hospital_success,
+        ),
+        "died": Action(
+            _("登记去世"),
+            report_death,
+            partial(DeathForm, initial={"on": follow_up.person.left_on or today}),
+            offered=offered,
+            note=_(
+                "请先向家属或派出所核实。居民档案将登记为迁出或去世，结对和报名随之结束。如登记有误，"
+                "可在居民档案中撤销。"
+            ),
+            success=death_success,
+        ),
+    }
+
+
+def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetime) -> dict[str, Action]:
+    by = request.viewer
+    visit = follow_up.visit
+    is_uninvolved = not follow_ups.is_involved_in_follow_up(follow_up, by)
+    may_handle = is_uninvolved and follow_up.done_at is None
+    parent_url = _build_parent_link(follow_up).href
 
     finish_note = ""
     if follow_up.kind in URGENT:
@@ -105,7 +144,7 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
             _("登记结果"),
             partial(_save_follow_up_result, request, follow_up, now),
             partial(FollowUpResultForm, kind=follow_up.kind),
-            offered=is_open,
+            offered=may_handle,
             note=finish_note,
             success="",
             button=_("保存结果"),
@@ -115,40 +154,13 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
         "take": Action(
             _("认领"),
             lambda _form: follow_ups.take_over_follow_up(row=follow_up, by=by, now=now),
-            offered=is_open and not is_owner,
+            offered=may_handle and not is_owner,
             note=_("该待办将转到您名下。"),
         ),
     }
 
     if follow_up.kind in URGENT:
-        if follow_up.pair:
-            hospital_note = _("走访将暂停，已安排的走访取消。仅告知帮扶人本人不在家。到期将提醒您询问是否恢复。")
-            hospital_success = _("已登记住院，走访暂停。")
-            death_success = _("已登记去世。请亲自告知帮扶人，并作废邻里卡、注销爱心储蓄卡。")
-        else:
-            hospital_note = _("如有帮扶人，走访将暂停，到期将提醒您询问是否恢复。")
-            hospital_success = _("已登记住院。")
-            death_success = _("已登记去世。")
-
-        actions["hospital"] = Action(
-            _("登记住院"),
-            report_hospital_stay,
-            partial(PauseVisitsForm, initial={"until": today + timedelta(days=7)}),
-            offered=is_open,
-            note=hospital_note,
-            success=hospital_success,
-        )
-        actions["died"] = Action(
-            _("登记去世"),
-            report_death,
-            partial(DeathForm, initial={"on": follow_up.person.left_on or today}),
-            offered=is_open,
-            note=_(
-                "请先向家属或派出所核实。居民档案将登记为迁出或去世，结对和报名随之结束。如登记有误，"
-                "可在居民档案中撤销。"
-            ),
-            success=death_success,
-        )
+        actions |= _build_hospital_and_death_actions(request, follow_up, now, offered=may_handle)
 
     if visit is None:
         return actions
@@ -172,7 +184,7 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
         "again": Action(
             _("重新核实"),
             undo_denial,
-            offered=is_open and follow_up.kind == FollowUp.Kind.DENIED,
+            offered=may_handle and follow_up.kind == FollowUp.Kind.DENIED,
             note=_("如系居民记错，这次走访将恢复为待核实。"),
         ),
     }
@@ -192,7 +204,7 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
 
     def build_context() -> dict[str, Any]:
         shown_people = [person, pair.helper.person] if pair else [person]
-        log_care_access(shown_people, viewer, "phone")
+        log_care_access(shown_people, viewer, field="phone")
         related_follow_ups = FollowUp.objects.filter(pair=pair, visit=follow_up.visit, contact=follow_up.contact)
         relative = _find_emergency_contact(person, viewer, now)
         history = list(list_follow_up_history(related_follow_ups.select_related("owner").order_by("-pk")))

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+
 from django.contrib import messages
 from django.db.models import Count, Q, QuerySet
 from django.http import HttpResponse
@@ -105,10 +107,12 @@ def list_helpers(request: Request) -> HttpResponse:
         ],
         export=Export(
             lambda exported_helpers: Disclosure(
-                iter_column_uuids(exported_helpers, "person__uuid"), "care", gettext_noop("导出帮扶人名单")
+                iter_column_uuids(exported_helpers, "person__uuid"),
+                field="care",
+                purpose=gettext_noop("导出帮扶人名单"),
             ),
-            export_helper_rows,
-            gate.filter_visible(helpers, viewer, "export"),
+            table=export_helper_rows,
+            rows=gate.filter_visible(helpers, viewer, "export"),
         ),
         links=[
             Link(_("导入名单"), reverse("imports:helpers"), "upload"),
@@ -122,7 +126,7 @@ def list_helpers(request: Request) -> HttpResponse:
 def _build_visits_disclosure(rows: QuerySet[Visit]) -> Disclosure:
     """Declare, for the access log, whose personal data an export of these visits contains."""
     people = iter_column_uuids(rows, "pair__person__uuid", "pair__helper__person__uuid")
-    return Disclosure(people, "care", gettext_noop("导出走访记录"))
+    return Disclosure(people, field="care", purpose=gettext_noop("导出走访记录"))
 
 
 @declare_page_access(verb=pairs.CARE_PERMISSION, post=True)
@@ -166,7 +170,9 @@ def list_visits(request: Request) -> HttpResponse:
             Column(_("服务项目"), lambda visit: visit.get_service_display()),
             Column(_("状态"), lambda visit: Cell(describe_visit_state(visit), note=visit.get_outcome_display())),
         ],
-        export=Export(_build_visits_disclosure, export_visit_rows, gate.filter_visible(all_visits, viewer, "export")),
+        export=Export(
+            _build_visits_disclosure, table=export_visit_rows, rows=gate.filter_visible(all_visits, viewer, "export")
+        ),
         actions={"past": build_past_visits_action(request)},
         primary=Link(_("安排下周走访"), reverse("care:week"), "calendar-days"),
     )
@@ -179,19 +185,27 @@ def _build_visit_times_cell(visit: Visit) -> Cell:
     return Cell(f"{format_short_date(began.date())} {began:%H:%M}–{ended:%H:%M}", note=visit.pair.helper.person.name)
 
 
+def _save_visit_confirmation(request: Request, now: datetime) -> None:
+    """Save the answer of the pressed button: `visit` names the visit, and `so` says whether it took place."""
+    viewer = request.viewer
+    params = request.POST if "visit" in request.POST else request.GET
+    pending_visits = pairs.select_visits_to_confirm(viewer)
+    chosen_visit = next((visit for visit in pending_visits if str(visit.uuid) == params.get("visit")), None)
+    if chosen_visit is None:
+        return
+
+    with refusal_as_message(request, messages.WARNING):
+        visits.confirm_or_deny_visit(visit=chosen_visit, happened=params.get("so") == "yes", by=viewer, now=now)
+        messages.success(request, _("已登记核实结果。"))
+
+
 @declare_page_access(verb=visits.CONFIRM_PERMISSION, post=True)
 def list_visits_to_confirm(request: Request) -> HttpResponse:
     """List the visits to confirm by telephone, one button each, except those the viewer made or recorded."""
     viewer = request.viewer
     now = timezone.now()
     if request.method == "POST":
-        params = request.POST if "visit" in request.POST else request.GET
-        pending_visits = pairs.select_visits_to_confirm(viewer)
-        chosen_visit = next((visit for visit in pending_visits if str(visit.uuid) == params.get("visit")), None)
-        with refusal_as_message(request, messages.WARNING):
-            if chosen_visit is not None:
-                visits.confirm_or_deny_visit(visit=chosen_visit, happened=params.get("so") == "yes", by=viewer, now=now)
-                messages.success(request, _("已登记核实结果。"))
+        _save_visit_confirmation(request, now)
         return redirect("care:confirming")
 
     def build_answer_column(label: str, answer: str) -> Column:
@@ -201,7 +215,9 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
         title=_("走访核实"),
         subtitle=_("请电话询问是否有人上门。走访人和记录人不能自行核实"),
         rows=pairs.select_visits_to_confirm(viewer),
-        prepare=build_row_access_logger(lambda visit: visit.pair.person, viewer, "phone", gettext_noop("核实走访")),
+        prepare=build_row_access_logger(
+            lambda visit: visit.pair.person, viewer, field="phone", purpose=gettext_noop("核实走访")
+        ),
         filters=[SearchFilter(_("姓名"), ["pair__person__name", "pair__helper__person__name"])],
         columns=[
             Column(_("走访对象"), lambda visit: Cell(visit.pair.person.name, note=visit.pair.person.place)),

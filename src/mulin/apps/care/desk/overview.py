@@ -54,15 +54,16 @@ LISTS = {
 class OverviewRow(NamedTuple):
     """A row of the care overview: a pair or a resident without a helper, with the current needs assessment."""
 
-    row: Any
+    row: Any  # a `Pair`; on the tab of unpaired residents, an `Assessment`
     stands: Assessment | None  # the current assessment
 
 
 def _build_visit_due_cell(line: OverviewRow, tab: str, today: date) -> Cell:
     pair = line.row
+    assessment = line.stands
     if pair.state != Pair.State.ACTIVE:
         return Cell(_("待双方确认"))
-    if line.stands and line.stands.paused_until:
+    if assessment and assessment.paused_until:
         return Cell(_("暂停走访"), style="tag")
 
     due_cell = build_due_cell(pair.next_due, today)
@@ -100,10 +101,11 @@ def _filter_by_risk(rows: QuerySet[Any], risks: list[str]) -> QuerySet[Any]:
 
 def _build_export_disclosure(rows: QuerySet[Any]) -> Disclosure:
     columns = ("person__uuid", "helper__person__uuid") if rows.model is Pair else ("person__uuid",)
-    return Disclosure(iter_column_uuids(rows, *columns), "care", gettext_noop("导出帮扶登记表"))
+    return Disclosure(iter_column_uuids(rows, *columns), field="care", purpose=gettext_noop("导出帮扶登记表"))
 
 
 def _list_work_queues(viewer: Viewer, counts: pairs.PairCounts, now: datetime) -> list[tuple[str, int, str]]:
+    """Return the label, number of waiting items and URL of each queue of work."""
     unconfirmed_count, slip_count = weekly_visits.count_pending_visits(viewer, now)
     return [
         (_("待安排走访"), counts.due, reverse("care:week")),

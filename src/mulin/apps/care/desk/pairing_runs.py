@@ -123,10 +123,11 @@ def review_pairing_run(request: Request, uuid: UUID) -> HttpResponse:
         pairing.discard_pairing_run(run=run, by=viewer, now=now)
         return reverse("care:runs")
 
+    # A choice is the key of a newly paired household, with both names.
     pair_choices = [
-        (new_line.line.home, f"{new_line.home.person.name} · {new_line.helper.person.name}")
-        for new_line in describe_run()["new"]
-        if new_line.home and new_line.helper
+        (new_row.line.home, f"{new_row.home.person.name} · {new_row.helper.person.name}")
+        for new_row in describe_run()["new"]
+        if new_row.home and new_row.helper
     ]
     is_undecided = run.state == Run.State.PROPOSED
     actions = {

@@ -58,8 +58,6 @@ def list_follow_up_history(follow_ups: Iterable[FollowUp]) -> Iterator[TimelineI
         owner = follow_up.owner.display_name if follow_up.owner else ""
         if follow_up.done_at:
             yield TimelineItem(follow_up.done_at, follow_up.get_result_display())
-
-        if follow_up.done_at:
             tone = ""
         elif follow_up.kind in URGENT:
             tone = "warm"
@@ -67,7 +65,12 @@ def list_follow_up_history(follow_ups: Iterable[FollowUp]) -> Iterator[TimelineI
             tone = "gold"
         handler_text = _("经办：%(name)s") % {"name": owner} if owner else ""
         yield TimelineItem(
-            follow_up.raised_at, follow_up.get_kind_display(), handler_text, href=href, icon="triangle-alert", tone=tone
+            follow_up.raised_at,
+            follow_up.get_kind_display(),
+            who=handler_text,
+            href=href,
+            icon="triangle-alert",
+            tone=tone,
         )
 
 
@@ -146,6 +149,7 @@ def _build_pair_actions(
             offered=bool(undo_deadline),
             note=_("已安排的走访将恢复。已收到结束通知的一方会收到更正通知。"),
         ),
+        # Two people who have parted are not paired again until this is lifted.
         "allow": replace(buttons["allow"], offered=pair.parted and not undo_deadline, note=_("须经双方同意。")),
         **_build_visit_actions(request, pair, now),
     }

@@ -75,7 +75,8 @@ def build_care_recipient_actions(request: Request, person: Person, assessment: A
     now = timezone.now()
     initial = {}
     if assessment:
-        stored_values = build_form_initial(assessment, ("needs", "tips", "slots"))
+        # The old expiry date is left out, so that the form offers its own default.
+        stored_values = build_form_initial(assessment, codes=("needs", "tips", "slots"))
         initial = {name: value for name, value in stored_values.items() if value is not None and name != "expires_on"}
 
     def build_form(*form_args: Any) -> AssessmentForm:
@@ -123,7 +124,7 @@ def _build_helper_actions(request: Request, person: Person, helper: Helper | Non
         messages.success(request, _("已退出帮扶，以下为接替方案。"))
         return reverse("care:run", args=[replacement_run.uuid])
 
-    initial = build_form_initial(helper, ("skills", "dialects", "slots")) if helper else {}
+    initial = build_form_initial(helper, codes=("skills", "dialects", "slots")) if helper else {}
     absence_actions = build_absence_actions(request, helper) if helper else {}
     return {
         "enlist": Action(
@@ -193,6 +194,7 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
             "helper": helper,
             "skills": list_code_labels(helper.skills, NEEDS) if helper else [],
             "pairs": pairs.filter(Q(state__in=OPEN) | Q(parted=True)).order_by("pk"),
+            # Every item has a date; the fallback is for the type, in which `at` is optional.
             "history": sorted(history, key=lambda item: item.at or today, reverse=True),
             "contacts": list_nearest_contacts(person.place_path),
             "bans": bans.select_related("person", "helper__person", "reason"),
@@ -207,9 +209,10 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
         context=build_context,
     )
     actions = build_care_recipient_actions(request, person, assessment) | _build_helper_actions(request, person, helper)
-    if person.left_on is None and (assessment or helper):
-        side = "person" if assessment else "helper"
-        actions["pair"] = build_existing_pair_action(request, **{side: person})
+    if person.left_on is None and assessment:
+        actions["pair"] = build_existing_pair_action(request, person=person)
+    elif person.left_on is None and helper:
+        actions["pair"] = build_existing_pair_action(request, helper=person)
 
     if action == "leave" and helper_record is None:
         raise Http404
