@@ -77,15 +77,17 @@ class Nursery:
         """Let a child print a number of lines, kill it with SIGKILL after a pause, and return what it printed."""
         printed_lines: list[str] = []
         pid = 0
+        is_killed = False
         for line in self.child(word):
             if line.startswith("pid "):
-                pid = int(line.split()[1])
+                pid = int(line.removeprefix("pid "))
             else:
                 printed_lines.append(line)
-            if pid and len(printed_lines) >= lines:
+
+            if pid and not is_killed and len(printed_lines) >= lines:
                 time.sleep(pause)
                 os.kill(pid, signal.SIGKILL)
-                lines = sys.maxsize  # kill only once
+                is_killed = True
 
         return printed_lines
 

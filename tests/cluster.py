@@ -56,9 +56,8 @@ def cluster(*, durable: bool = False) -> Iterator[str]:
             shutil.chown(folder, user)
 
         def run(*command: str) -> None:
-            subprocess.run(
-                command, check=True, capture_output=True, cwd="/", user=user, extra_groups=[] if user else None
-            )
+            extra_groups = [] if user else None  # another user does not keep root's groups
+            subprocess.run(command, check=True, capture_output=True, cwd="/", user=user, extra_groups=extra_groups)
 
         data_folder = folder / "data"
         sync_options = [] if durable else ["--no-sync"]

@@ -9,6 +9,12 @@ from mulin.bench import Options, contract, voice
 from mulin.core.records import checks
 
 
+def strip_size(figure_name: str) -> str:
+    """Return a figure's name without the "@" and the size at which it was measured."""
+    base, _, _size = figure_name.partition("@")
+    return base
+
+
 @pytest.mark.soak
 @pytest.mark.once
 @pytest.mark.usefixtures("requests_inside")
@@ -19,9 +25,8 @@ def test_a_crowd_is_whole_and_everything_is_measured() -> None:
     assert Matter.objects.count() > 30
     assert list(checks.run_integrity_checks()) == []
 
-    names = {figure.name for figure in figures if figure.value is not None}
-    bases = {name.partition("@")[0] for name in names}
-    required_bases = {name.partition("@")[0] for name in contract.REQUIRED_FIGURES["voice"]}
-    assert bases >= required_bases
+    measured_bases = {strip_size(figure.name) for figure in figures if figure.value is not None}
+    required_bases = {strip_size(name) for name in contract.REQUIRED_FIGURES["voice"]}
+    assert measured_bases >= required_bases
     for base in ("search.recall", "search.precision"):
         assert {figure.value for figure in figures if figure.name.startswith(base)} == {1.0}

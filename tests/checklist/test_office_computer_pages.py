@@ -22,7 +22,8 @@ ELSEWHERE = {"REMOTE_ADDR": "192.168.1.31"}
 
 
 def read_recovery_key(browser: Client) -> str:
-    return KEY.search(browser.get("/desk/setup/backup/key/").text)[0]
+    key_page = browser.get("/desk/setup/backup/key/")
+    return KEY.search(key_page.text).group()
 
 
 def test_a_chosen_disk_gets_a_backup_at_once_and_is_found_under_another_letter(secretary, tmp_path, monkeypatch):
@@ -60,8 +61,11 @@ def test_unusable_backup_folder_is_refused(secretary, tmp_path, typed, cause):
 
 
 def test_the_key_counts_as_kept_once_its_end_is_typed_and_until_the_secret_changes(secretary, settings):
-    assert secretary.post("/desk/setup/backup/key/", {"ending": "没抄"}).status_code == 422
-    secretary.post("/desk/setup/backup/key/", {"ending": read_recovery_key(secretary)[-4:].lower()})
+    refused_response = secretary.post("/desk/setup/backup/key/", {"ending": "没抄"})
+    assert refused_response.status_code == 422
+
+    last_four_characters = read_recovery_key(secretary)[-4:]
+    secretary.post("/desk/setup/backup/key/", {"ending": last_four_characters.lower()})
     assert status.is_recovery_key_kept()
 
     settings.SECRET_KEY = "another" * 10
@@ -80,11 +84,15 @@ def test_another_computer_neither_sees_the_key_nor_chooses_a_folder(secretary, t
 def test_the_recovery_key_lets_a_locked_out_administrator_in_at_this_computer_only(secretary):
     fields = {"username": "zhoumin", "key": read_recovery_key(secretary)}
     browser = Client(headers={"host": "127.0.0.1:8000"})
-    assert "恢复密钥不正确" in browser.post("/in/recover/", fields | {"key": "AAAA" * 6}).text
+
+    wrong_key_page = browser.post("/in/recover/", fields | {"key": "AAAA" * 6})
+    assert "恢复密钥不正确" in wrong_key_page.text
+
     browser.post("/in/recover/", fields, **ELSEWHERE)
     assert SecondFactor.objects.exists()
 
-    password = re.search(r"<b>((?:\w{4}-){3}\w{4})</b>", browser.post("/in/recover/", fields).text)[1]
+    recovered_page = browser.post("/in/recover/", fields)
+    password = re.search(r"<b>((?:\w{4}-){3}\w{4})</b>", recovered_page.text).group(1)
 
     assert Login.objects.get().check_password(password)
     assert not SecondFactor.objects.exists()
@@ -100,7 +108,9 @@ def test_sharing_names_its_risks_needs_a_tick_and_can_be_stopped(secretary, sett
 
     form = secretary.get("/desk/setup/network/")
     assert "传输内容不加密" in form.text
-    assert submit_first_form(secretary, form).status_code == 422
+
+    unticked_response = submit_first_form(secretary, form)
+    assert unticked_response.status_code == 422
 
     submit_first_form(secretary, form, understood="on")
     page = submit_first_form(secretary, form, understood="on")
@@ -109,4 +119,4 @@ def test_sharing_names_its_risks_needs_a_tick_and_can_be_stopped(secretary, sett
 
     submit_first_form(secretary, page)
     assert sharing.apply_sharing("127.0.0.1:8000") == "127.0.0.1:8000"
-    assert len(restarts) == 2
+    assert len(restarts) == 2  # one to start sharing, although that form was sent twice, and one to stop it

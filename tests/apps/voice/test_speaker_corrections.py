@@ -52,17 +52,18 @@ def test_card_slip_and_messages_follow_and_the_register_has_both_references(worl
     assert Notification.objects.filter(number=number, person=wang, done_at=None).exists()
 
     voice = reassign_speaker(world, number, namesake, hours=3)
-    assert [gate.has_permission(build_card_viewer(person), "own", voice) for person in (wang, namesake)] == [
-        False,
-        True,
-    ]
+    assert gate.has_permission(build_card_viewer(wang), "own", voice) is False
+    assert gate.has_permission(build_card_viewer(namesake), "own", voice) is True
     assert voice.slip_mac
     assert not Notification.objects.filter(person=wang, done_at=None).exists()
     assert Notification.objects.filter(number=number, person=namesake, done_at=None).exists()
 
     entry = Entry.objects.get(verb="speaker_corrected")
     assert json.loads(entry.payload) == {"was": str(wang.uuid), "now": str(namesake.uuid), "slip_stopped": False}
-    assert reassign_speaker(world, number, wang, hours=4, slip_astray=True).slip_mac == ""
+
+    # Back to the first speaker; the slip went to the wrong person, so it is stopped.
+    voice = reassign_speaker(world, number, wang, hours=4, slip_astray=True)
+    assert voice.slip_mac == ""
 
     with pytest.raises(Refusal, match="已是此人"):
         reassign_speaker(world, number, wang, hours=5)
@@ -86,7 +87,8 @@ def test_reassigning_the_speaker_removes_an_evaluation_given_by_phone(world: Wor
     reassign_speaker(world, first_number, namesake, by=world.clerk)
     matter = Matter.objects.get()
 
-    assert (matter.judged_count, matter.phase, Evaluation.objects.count()) == (0, "done", 0)
+    assert (matter.judged_count, matter.phase) == (0, "done")
+    assert Evaluation.objects.count() == 0
     assert {voice.speaker for voice in list_voices_awaiting_evaluation(world.callback)} == {li, namesake}
 
     evaluate_voice(first_number, solved=True, how="phone", by=world.callback, hours=32)
@@ -98,14 +100,15 @@ def test_who_has_judged_is_no_longer_called_to_judge(world: World) -> None:
     first_number, second_number = create_matter_of_speakers(
         world, [Speaker(person=world.wang), Speaker(person=world.li)]
     )
-    invited_numbers = Notification.objects.filter(done_at=None, text__contains="请问解决了吗").values_list(
-        "number", flat=True
-    )
 
-    assert set(invited_numbers.all()) == {first_number, second_number}
+    def list_invited_numbers() -> set[str]:
+        invitations = Notification.objects.filter(done_at=None, text__contains="请问解决了吗")
+        return set(invitations.values_list("number", flat=True))
+
+    assert list_invited_numbers() == {first_number, second_number}
 
     evaluate_voice(first_number, solved=True, how="phone", by=world.callback)
-    assert set(invited_numbers.all()) == {second_number}
+    assert list_invited_numbers() == {second_number}
 
 
 def test_evaluation_given_by_slip_survives_reassigning_the_speaker(world: World) -> None:
@@ -145,11 +148,11 @@ def test_a_verdict_by_telephone_from_the_wrong_person_is_taken_out(world: World)
         by=world.callback,
         now=later(hours=30),
     )
+
+    caller_of_the_unit = Viewer(ref="x", groups=world.unit.groups, grants=world.callback.grants)
     with pytest.raises(Refusal, match="承办单位不能"):
         speaker_corrections.remove_misattributed_evaluation(
-            number=first_number,
-            by=Viewer(ref="x", groups=world.unit.groups, grants=world.callback.grants),
-            now=later(hours=31),
+            number=first_number, by=caller_of_the_unit, now=later(hours=31)
         )
 
     with pytest.raises(Refusal, match="不是您登记的"):
@@ -159,7 +162,8 @@ def test_a_verdict_by_telephone_from_the_wrong_person_is_taken_out(world: World)
 
     speaker_corrections.remove_misattributed_evaluation(number=first_number, by=world.callback, now=later(hours=31))
 
-    assert (Matter.objects.get().judged_count, Evaluation.objects.count()) == (0, 0)
+    assert Matter.objects.get().judged_count == 0
+    assert Evaluation.objects.count() == 0
     assert first_number in [voice.thread.number for voice in list_voices_awaiting_evaluation(world.callback)]
 
     evaluate_voice(first_number, solved=True, by=build_slip_viewer(first_number), hours=32)
@@ -181,8 +185,14 @@ def test_reassigning_does_not_change_a_settled_matter(world: World) -> None:
 def test_at_the_counter_the_right_one_is_found_and_chosen(world: World) -> None:
     namesake = create_namesake(world)
     now = timezone.now()
-    slip = intake.record_voice(by=world.worker, now=now, words="灯不亮", channel="counter", place=world.door,
-                         speaker=Speaker(person=world.wang))  # fmt: skip
+    slip = intake.record_voice(
+        by=world.worker,
+        now=now,
+        words="灯不亮",
+        channel="counter",
+        place=world.door,
+        speaker=Speaker(person=world.wang),
+    )
     number = slip.voice.thread.number
     worker = signed_in("gh-worker", "worker", world.gh)
 
@@ -193,7 +203,8 @@ def test_at_the_counter_the_right_one_is_found_and_chosen(world: World) -> None:
     assert ambiguous_response.content.decode().count('type="radio" name="who_is"') == 2
 
     fields = {"who": "王桂芳", "who_is": str(namesake.uuid), "slip_astray": "on"}
-    assert worker.post(f"/desk/hers/{number}/who/", fields).status_code == 302
+    response = worker.post(f"/desk/hers/{number}/who/", fields)
+    assert response.status_code == 302
 
     voice = Voice.objects.get()
     assert (voice.speaker, voice.slip_mac) == (namesake, "")

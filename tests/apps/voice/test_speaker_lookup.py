@@ -35,9 +35,12 @@ def test_nobody_is_preselected_and_enter_alone_decides_nothing(world: World, doo
         response = worker.post("/desk/say/", build_intake_fields(world, door=door, person=""))
         page = response.content.decode()
         assert response.status_code == 422
-        assert len(list_person_radios(page)) == 2
-        assert not [radio for radio in list_person_radios(page) if " checked" in radio]
-        assert [" autofocus" in radio for radio in list_person_radios(page)] == [True, False]
+
+        first_radio, second_radio = list_person_radios(page)
+        assert " checked" not in first_radio
+        assert " checked" not in second_radio
+        assert " autofocus" in first_radio
+        assert " autofocus" not in second_radio
         assert page.count(" autofocus") == 1
 
     assert Voice.objects.count() == 0
@@ -52,10 +55,11 @@ def test_choosing_a_new_person_holds_only_for_the_name_it_was_chosen_for(world: 
         "/desk/say/", build_intake_fields(world, name="李志强", door="3-909", person=new_person_choice)
     )
 
-    assert (response.status_code, Voice.objects.count()) == (422, 0)  # he lives behind 3-202: asked anew
-    assert (
-        worker.post("/desk/say/", build_intake_fields(world, door="3-909", person=new_person_choice)).status_code == 302
-    )
+    assert response.status_code == 422  # he lives behind 3-202: asked anew
+    assert Voice.objects.count() == 0
+
+    response = worker.post("/desk/say/", build_intake_fields(world, door="3-909", person=new_person_choice))
+    assert response.status_code == 302
     assert Voice.objects.get().speaker not in {None, world.wang}
 
 
@@ -69,7 +73,9 @@ def test_a_paper_sheet_asks_the_same_and_takes_the_answer(world: World) -> None:
     page = worker.post(f"/desk/paper/{sheet.code}/", fields).content.decode()
 
     assert len(re.findall(r'name="person"', page)) == len(list_person_radios(page)) == 3
-    assert worker.post(f"/desk/paper/{sheet.code}/", {**fields, "person": str(namesake.uuid)}).status_code == 302
+
+    response = worker.post(f"/desk/paper/{sheet.code}/", {**fields, "person": str(namesake.uuid)})
+    assert response.status_code == 302
     assert Voice.objects.get().speaker == namesake
 
 
@@ -77,15 +83,18 @@ def test_a_mother_speaks_for_her_son(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     fields = build_intake_fields(world, for_whom="王小明", phone="13900001111")
 
-    assert worker.post("/desk/say/", fields).status_code == 302
+    response = worker.post("/desk/say/", fields)
+
+    assert response.status_code == 302
 
     voice = Voice.objects.get()
     son = Person.objects.get(name="王小明")
-    assert (voice.speaker, voice.spoken_by, son.place) == (son, world.wang, world.wang.place)
-    assert (son.phone, voice.telephone) == ("", "13900001111")
+    assert (voice.speaker, voice.spoken_by, voice.telephone) == (son, world.wang, "13900001111")
+    assert (son.place, son.phone) == (world.wang.place, "")
 
     entry = Entry.objects.get(verb="heard")
-    assert (entry.on_behalf_of, json.loads(entry.payload)["spoken_by"]) == (str(son.uuid), str(world.wang.uuid))
+    assert entry.on_behalf_of == str(son.uuid)
+    assert json.loads(entry.payload)["spoken_by"] == str(world.wang.uuid)
     assert "（王桂芳代为反映）" in worker.get(f"/desk/voice/{voice.thread.number}/").content.decode()
     assert "代他人反映" in worker.get(f"/desk/people/{world.wang.uuid}/").content.decode()
 
@@ -95,15 +104,19 @@ def test_each_of_two_names_is_asked_about_and_the_first_answer_stays(world: Worl
     worker = signed_in("gh-worker", "worker", world.gh)
     fields = build_intake_fields(world, door="", for_whom="李志强")
 
-    assert len(list_person_radios(worker.post("/desk/say/", fields).content.decode())) == 3
+    page = worker.post("/desk/say/", fields).content.decode()
+    assert len(list_person_radios(page)) == 3  # the two namesakes, and somebody new
 
     page = worker.post("/desk/say/", {**fields, "person": str(namesake.uuid)}).content.decode()
     assert f'name="person" value="{namesake.uuid}"' in page
     assert 'type="radio" name="for_person"' in page
 
     answered_fields = {**fields, "person": str(namesake.uuid), "for_person": str(world.li.uuid)}
-    assert worker.post("/desk/say/", answered_fields).status_code == 302
-    assert (Voice.objects.get().speaker, Voice.objects.get().spoken_by) == (world.li, namesake)
+    response = worker.post("/desk/say/", answered_fields)
+    assert response.status_code == 302
+
+    voice = Voice.objects.get()
+    assert (voice.speaker, voice.spoken_by) == (world.li, namesake)
 
 
 def test_two_of_one_name_behind_one_door_are_told_apart_by_year(world: World) -> None:
@@ -117,7 +130,9 @@ def test_two_of_one_name_behind_one_door_are_told_apart_by_year(world: World) ->
     assert len(list_person_radios(page)) == 3
     assert "1944 年生" in page
     assert "1990 年生" in page
-    assert worker.post("/desk/say/", build_intake_fields(world, person=str(younger.uuid))).status_code == 302
+
+    response = worker.post("/desk/say/", build_intake_fields(world, person=str(younger.uuid)))
+    assert response.status_code == 302
     assert Voice.objects.get().speaker == younger
 
 
@@ -126,12 +141,11 @@ def test_name_and_door_in_the_name_field_register_nobody_new(world: World) -> No
     person_count = Person.objects.count()
     response = worker.post("/desk/say/", build_intake_fields(world, name="王桂芳 3幢909", door=""))
 
-    assert (response.status_code, "只填姓名" in response.text) == (422, True)
+    assert response.status_code == 422
+    assert "只填姓名" in response.text
 
     son = f"李志强 {world.li.place.title}"
-    assert (
-        worker.post("/desk/say/", build_intake_fields(world, name="王桂芳 3-201", door="", for_whom=son)).status_code
-        == 302
-    )
+    response = worker.post("/desk/say/", build_intake_fields(world, name="王桂芳 3-201", door="", for_whom=son))
+    assert response.status_code == 302
     assert Voice.objects.values_list("speaker", "spoken_by").get() == (world.li.pk, world.wang.pk)
     assert Person.objects.count() == person_count

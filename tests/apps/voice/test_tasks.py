@@ -20,26 +20,31 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def number(world: World) -> str:
-    return open_sample_matter(world, record_sample_voice(world).voice.thread.number).thread.number
+    voice_number = record_sample_voice(world).voice.thread.number
+    return open_sample_matter(world, voice_number).thread.number
 
 
 def list_task_due_days(viewer: Viewer, days: int) -> dict[str, date]:
+    """Return the due day of each of the viewer's tasks, so many days after 2 March."""
     voice_tasks = list_tasks_starting_with("voice.", viewer, now=later(days=days))
     return {task.kind.name: task.due for task in voice_tasks}
 
 
 def test_a_promise_is_a_task_from_its_day(world: World, number: str) -> None:
     unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
-    assert list_task_due_days(world.worker, 2) == list_task_due_days(world.stranger, 3) == {}
-    assert list_task_due_days(world.worker, 3) == {"voice.promise_due": date(2026, 3, 5)}
+
+    assert list_task_due_days(world.worker, days=2) == {}
+    assert list_task_due_days(world.stranger, days=3) == {}
+    assert list_task_due_days(world.worker, days=3) == {"voice.promise_due": date(2026, 3, 5)}
 
 
 def test_a_delivered_matter_waits_for_its_judgement(world: World, number: str) -> None:
-    last_day = to_deadline_day(promise_and_deliver(world, number).window_ends)
-    assert (
-        list_task_due_days(world.callback, 1) == list_task_due_days(world.colleague, 3) == {"voice.judgement": last_day}
-    )
-    assert list_task_due_days(world.worker, 3) == {}  # this worker recorded the report
+    matter = promise_and_deliver(world, number)
+    last_day = to_deadline_day(matter.window_ends)
+
+    assert list_task_due_days(world.callback, days=1) == {"voice.judgement": last_day}
+    assert list_task_due_days(world.colleague, days=3) == {"voice.judgement": last_day}
+    assert list_task_due_days(world.worker, days=3) == {}  # this worker recorded the report
 
 
 def test_worker_who_asked_for_an_extension_cannot_approve_it(world: World, number: str) -> None:
@@ -49,10 +54,10 @@ def test_worker_who_asked_for_an_extension_cannot_approve_it(world: World, numbe
     )
     with pytest.raises(Refusal, match="其他同事审核"):
         matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=later(hours=4))
-    assert list_task_due_days(world.colleague, 1) == {"voice.later_day": date(2026, 3, 5)}
+    assert list_task_due_days(world.colleague, days=1) == {"voice.later_day": date(2026, 3, 5)}
 
     matters.decide_extension_request(number=number, agreed=True, by=world.colleague, now=later(hours=4))
-    assert list_task_due_days(world.colleague, 4) == {}
+    assert list_task_due_days(world.colleague, days=4) == {}
 
 
 def test_a_week_of_holidays_does_not_use_up_the_time_to_judge(world: World, number: str) -> None:

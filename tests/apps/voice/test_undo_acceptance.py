@@ -32,13 +32,17 @@ def read_pending_notifications() -> str:
     return "".join(Notification.objects.filter(done_at=None).values_list("text", flat=True))
 
 
-@pytest.mark.parametrize("heard", [False, True])
-def test_undoing_an_acceptance_returns_the_matter_to_asked(world: World, number: str, *, heard: bool) -> None:
+@pytest.mark.parametrize(("heard", "expected_corrections"), [(False, 0), (True, 1)])
+def test_undoing_an_acceptance_returns_the_matter_to_asked(
+    world: World, number: str, *, heard: bool, expected_corrections: int
+) -> None:
     due = unit_actions.accept_matter(number=number, by=world.worker, now=later(minutes=1)).due_at
     if heard:
         notifications.record_contact_attempt(numbers=[number], reached=True, by=world.worker, now=later(minutes=2))
 
-    assert unit_actions.undo_matter_acceptance(number=number, by=world.colleague, now=later(minutes=10)) == heard
+    corrected_count = unit_actions.undo_matter_acceptance(number=number, by=world.colleague, now=later(minutes=10))
+
+    assert corrected_count == expected_corrections
     assert Matter.objects.values_list("phase", "due_at").get() == ("asked", due)
     assert "已接单" not in read_pending_notifications()
     assert ("上一条通知有误" in read_pending_notifications()) == heard

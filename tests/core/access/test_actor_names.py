@@ -19,6 +19,8 @@ def test_staff_get_their_name_and_malformed_references_get_none() -> None:
 
     malformed_references = ["login:", "login:x", "login:1", "unit:?", "unit:", "passer-by", "login:" + "9" * 40]
     names = get_public_actor_names([f"login:{login.uuid}", "system", *malformed_references])
-    assert login.display_name in names.pop(f"login:{login.uuid}")
-    assert set(names) == {"system", "scrutineer"}
+
+    staff_name = names.pop(f"login:{login.uuid}")
+    assert login.display_name in staff_name
+    assert set(names) == {"system", "scrutineer"}  # these two are always given
     assert get_public_actor_names(malformed_references).keys() == {"system", "scrutineer"}

@@ -22,7 +22,10 @@ def test_second_factor_set_up_under_the_former_key_works_only_if_that_key_is_nam
     totp_code = generate_totp_code(phone)
     change_key(settings, naming_the_former=named)
     if named:
-        assert actions.verify_second_factor_code(town.worker, code=totp_code, now=now).confirmed
+        factor = actions.verify_second_factor_code(town.worker, code=totp_code, now=now)
+        assert factor.confirmed
+
+        # The same code is not accepted twice.
         with pytest.raises(refusals.WrongCode):
             actions.verify_second_factor_code(town.worker, code=totp_code, now=now)
     else:
@@ -36,16 +39,18 @@ def test_a_new_phone_is_set_up_under_the_present_key(town, now, settings):
     phone = actions.start_second_factor_setup(town.worker)
     settings.SECRET_KEY_FALLBACKS = []
 
-    assert actions.verify_second_factor_code(town.worker, code=generate_totp_code(phone), now=now).confirmed
+    factor = actions.verify_second_factor_code(town.worker, code=generate_totp_code(phone), now=now)
+
+    assert factor.confirmed
 
 
 @db
-@pytest.mark.parametrize("named", [True, False])
-def test_session_survives_a_key_change_only_if_the_former_key_is_named(client, town, settings, named):
+@pytest.mark.parametrize(("named", "status"), [(True, 200), (False, 302)])
+def test_session_survives_a_key_change_only_if_the_former_key_is_named(client, town, settings, named, status):
     actions.set_password(town.worker, password="桂花开了满院香 2026", by=town.at_counter)
     sign_in(client, town.worker)
 
     assert client.get("/in/password/").status_code == 200
 
     change_key(settings, naming_the_former=named)
-    assert client.get("/in/password/").status_code == (200 if named else 302)
+    assert client.get("/in/password/").status_code == status

@@ -26,6 +26,10 @@ from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.world import NOON, World, build_world
 
+# A lookup returns the people that it found, and whether the match is certain.
+CERTAIN = True
+UNCERTAIN = False
+
 
 @pytest.fixture
 def world(db: None) -> World:
@@ -57,14 +61,14 @@ def test_person_is_found_by_name_door_card_or_phone(world: World) -> None:
     card = issue_card(world.wang)
 
     for typed_text in ("王桂芳", "王桂芳 3-201", "3-201 王桂芳", card.number.lower(), "+86 138-0000-1234"):
-        assert find_people_by_typed_text(typed_text, world.worker) == ([world.wang], True), typed_text
+        assert find_people_by_typed_text(typed_text, world.worker) == ([world.wang], CERTAIN), typed_text
         assert get_person_by_typed_text(typed_text, world.worker) == world.wang
 
     for typed_text in ("wgf", "桂芳", "3-201"):
-        assert find_people_by_typed_text(typed_text, world.worker) == ([world.wang], False), typed_text
+        assert find_people_by_typed_text(typed_text, world.worker) == ([world.wang], UNCERTAIN), typed_text
 
     # The name and the door do not match, so the result is not certain.
-    assert find_people_by_typed_text("王桂芳 9-909", world.worker) == ([world.wang], False)
+    assert find_people_by_typed_text("王桂芳 9-909", world.worker) == ([world.wang], UNCERTAIN)
 
     revoke_card(card, by=SYSTEM, now=NOON)
     with pytest.raises(Refusal, match="停用"):
@@ -73,14 +77,14 @@ def test_person_is_found_by_name_door_card_or_phone(world: World) -> None:
 
 def test_nobody_is_found_whom_the_gate_hides(world: World) -> None:
     for typed_text in ("王桂芳", "wgf", "00000001001", issue_card(world.wang).number):
-        assert find_people_by_typed_text(typed_text, world.stranger) == ([], False), typed_text
+        assert find_people_by_typed_text(typed_text, world.stranger) == ([], UNCERTAIN), typed_text
 
 
 def test_initials_are_certain_only_with_a_door_that_fits_one_person(world: World) -> None:
     namesake = create_namesake(world)
-    assert find_people_by_card_or_initials("wgf", world.worker, home=world.door) == ([world.wang], True)
-    assert find_people_by_card_or_initials("wgf", world.worker, home=world.gh) == ([world.wang, namesake], False)
-    assert find_people_by_card_or_initials("王桂芳", world.worker, home=world.gh) == ([], False)
+    assert find_people_by_card_or_initials("wgf", world.worker, home=world.door) == ([world.wang], CERTAIN)
+    assert find_people_by_card_or_initials("wgf", world.worker, home=world.gh) == ([world.wang, namesake], UNCERTAIN)
+    assert find_people_by_card_or_initials("王桂芳", world.worker, home=world.gh) == ([], UNCERTAIN)
 
 
 def build_plan_form(**overrides: str) -> dict[str, str]:
@@ -114,7 +118,8 @@ def test_form_asks_which_namesake_and_preselects_none(world: World, worker: Clie
     assert not Help.objects.exists()
 
     form_data: dict[str, Any] = build_plan_form(served="王桂芳", served_is=str(namesake.uuid))
-    assert worker.post("/desk/hours/plan/", form_data).status_code == 302
+    response = worker.post("/desk/hours/plan/", form_data)
+    assert response.status_code == 302
     assert Help.objects.get().served == namesake
 
 
@@ -125,19 +130,23 @@ def test_counter_form_accepts_initials_and_cards(world: World, worker: Client) -
         "channel": "counter",
     }
     by_initials = {**common_fields, "door": "3-201", "name": "wgf", "words": "灯不亮", "key": "1"}
-
-    assert worker.post("/desk/say/", by_initials).status_code == 302
+    response = worker.post("/desk/say/", by_initials)
+    assert response.status_code == 302
 
     by_card = {**common_fields, "door": "", "name": issue_card(world.wang).number, "words": "水压小", "key": "2"}
-    assert worker.post("/desk/say/", by_card).status_code == 302
+    response = worker.post("/desk/say/", by_card)
+    assert response.status_code == 302
     assert {voice.speaker for voice in Voice.objects.all()} == {world.wang}
 
     by_scan = {**common_fields, "door": "", "name": issue_and_scan_card(world.wang), "words": "墙皮掉了", "key": "4"}
-    assert worker.post("/desk/say/", by_scan).status_code == 302
+    response = worker.post("/desk/say/", by_scan)
+    assert response.status_code == 302
     assert {voice.speaker for voice in Voice.objects.all()} == {world.wang}
 
+    # Initials without a door are asked about.
     response = worker.post("/desk/say/", {**common_fields, "door": "", "name": "wgf", "words": "门响", "key": "3"})
-    assert (response.status_code, len(find_radio_inputs(response.content.decode(), "person"))) == (422, 2)
+    assert response.status_code == 422
+    assert len(find_radio_inputs(response.content.decode(), "person")) == 2
     assert Person.objects.count() == 2
 
 
@@ -146,4 +155,6 @@ def test_savings_card_search_uses_the_same_lookup(world: World, worker: Client) 
     page = worker.get("/desk/hours/card/", {"q": "王桂芳"}).content.decode()
 
     assert all(f"/desk/hours/card/{person.uuid}/" in page for person in (world.wang, namesake))
-    assert worker.get("/desk/hours/card/", {"q": "王桂芳 3-201"}).headers["Location"].endswith(f"{world.wang.uuid}/")
+
+    response = worker.get("/desk/hours/card/", {"q": "王桂芳 3-201"})
+    assert response.headers["Location"].endswith(f"{world.wang.uuid}/")

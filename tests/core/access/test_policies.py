@@ -33,7 +33,7 @@ from tests.access.tables import access_table
         any other                   NOBODY
     """,
 )
-def test_login(town):
+def test_who_sees_changes_and_may_name_a_login(town):
     return {
         "the worker's": town.logins["worker"],
         "the other worker's": town.logins["other_worker"],
@@ -58,7 +58,7 @@ def test_login(town):
         for the sub-district    steward
     """,
 )
-def test_role_grant(town):
+def test_who_sees_and_changes_a_role_grant(town):
     return {
         "for the community": town.logins["worker"].role_grants.get(),
         "for the sub-district": town.logins["office"].role_grants.get(),
@@ -73,7 +73,7 @@ def test_role_grant(town):
         of a resident there     OTHER_STAFF office
     """,
 )
-def test_card(town):
+def test_who_sees_and_issues_a_card(town):
     return {
         "the resident's": town.make(Card, person=town.resident),
         "of a resident there": town.make(Card, person=town.add_person(at=town.there)),
@@ -94,7 +94,7 @@ def test_card(town):
     """,
     looks_at=queries.list_own_access_log,
 )
-def test_look(town):
+def test_who_reads_the_access_log(town):
     return {
         "at the resident": town.make(Look, subject=town.resident.uuid, viewer=town.ref("worker")),
         "at the worker's login": town.make(Look, subject=town.logins["worker"].uuid, viewer=town.ref("office")),
@@ -108,5 +108,5 @@ def test_look(town):
         any     steward
     """,
 )
-def test_api_key(town):
+def test_who_sees_and_revokes_an_api_key(town):
     return {"key": town.make(ApiKey)}

@@ -21,6 +21,6 @@ def api(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Api]:
     cache.clear()
     with Api() as server:
         monkeypatch.setattr(wechat, "API", f"http://127.0.0.1:{server.server_port}")
-        Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
         yield server
         server.shutdown()
