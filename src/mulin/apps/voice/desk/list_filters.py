@@ -40,10 +40,12 @@ def build_place_filter(request: Request, verb: str = "voice.read") -> ChoiceFilt
     """Build a place filter offering the viewer's communities, if several, and any place named in the URL."""
     requested_paths = {clean_public_place_path(path) for path in request.GET.getlist("place")}
     places = list(list_permitted_places(request.viewer, verb))
-    has_several = len(places) > 1
-    return list_filters.build_place_filter(
-        place for place in places if place.path in requested_paths or (has_several and place.parent_id)
-    )
+    if len(places) > 1:
+        # The sub-district itself has no parent, and is offered only if the URL names it.
+        offered_places = [place for place in places if place.parent_id or place.path in requested_paths]
+    else:
+        offered_places = [place for place in places if place.path in requested_paths]
+    return list_filters.build_place_filter(offered_places)
 
 
 def _list_unit_filter_choices(request: Request) -> list[tuple[object, str]]:
@@ -59,8 +61,11 @@ def _list_unit_filter_choices(request: Request) -> list[tuple[object, str]]:
 
 
 def build_state_filter(request: Request, match: Callable[[str], Q]) -> ChoiceFilter:
-    linked = {name: label for name, label in conditions.LINKED_STATES.items() if name in request.GET.getlist("state")}
-    return ChoiceFilter("state", _("状态"), (conditions.STATES | linked).items(), apply=build_any_choice_filter(match))
+    """Build the state filter; a state that only other pages link to is offered while the URL names it."""
+    requested_states = request.GET.getlist("state")
+    linked_states = {name: label for name, label in conditions.LINKED_STATES.items() if name in requested_states}
+    states = conditions.STATES | linked_states
+    return ChoiceFilter("state", _("状态"), states.items(), apply=build_any_choice_filter(match))
 
 
 def build_category_filter(request: Request) -> ChoiceFilter:
@@ -69,7 +74,7 @@ def build_category_filter(request: Request) -> ChoiceFilter:
     choices = [
         (code, category.title)
         for code, category in categories.get_all_categories().items()
-        if category.now or code in requested_codes
+        if category.now or code in requested_codes  # `now`: it may still be chosen
     ]
     return ChoiceFilter("category", _("类别"), choices)
 
@@ -99,11 +104,11 @@ def build_matter_filters(request: Request, now: datetime, grids: GridListing | N
     sources = [(conditions.HOTLINE, _("热线工单")), *((code, str(label)) for code, label in Channel.choices)]
     apply_flags = build_any_choice_filter(lambda flag: conditions.match_matter_flag(flag, viewer, now))
     end_filters = [
-        CompletionFilter(_("办结日期"), "", first="done_from", last="done_to"),
+        CompletionFilter(_("办结日期"), lookup="", first="done_from", last="done_to"),
         DateFilter(_("结案日期"), "closed_at__date", first="closed_from", last="closed_to"),
     ]
     if _is_filtered_to_open_matters(request):
-        # One that the URL names stays, so that it still applies.
+        # One whose `first` or `last` parameter is in the URL stays, so that it still applies.
         end_filters = [
             end_filter
             for end_filter in end_filters

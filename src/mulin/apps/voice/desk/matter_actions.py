@@ -35,7 +35,7 @@ from mulin.core.workbench import Action
 ACTIONS_WITH_SAVED_REPLIES = ("reply", "report", "decline", "explain")  # saved replies are offered for these
 # These set a date that a hotline's deadline overrules.
 DATE_SETTING_ACTIONS = ("promise", "plan", "propose", "agree", "pause")
-FREQUENT = ("urge", "deliver", "reply", "ask", "report", "propose", "handover", "decline")
+FREQUENT = ("urge", "deliver", "reply", "ask", "report", "propose", "handover", "decline")  # shown outside the menu too
 Actions = dict[str, Action]
 
 
@@ -48,12 +48,15 @@ class MatterActions:
         self.viewer = request.viewer
         # The keyword arguments that every action on a matter takes.
         self.kwargs: dict[str, Any] = {"number": matter.thread.number, "by": request.viewer, "now": now}
-        self.is_holder = str(matter.holder.uuid) in self.viewer.groups
+        self.is_holder = str(matter.holder.uuid) in self.viewer.groups  # the holder is the responsible unit
+        # A worker outside that unit records its answers for it, under a menu heading that says so.
         self.for_unit = not self.is_holder and self.viewer.can("matter.open", matter.place_path)
         self.unit_group = _("代单位录入") if self.for_unit else _("办理")
 
     def build_permitted_actions(self) -> Actions:
         """Return the actions that the viewer is permitted, in menu order."""
+        # "answer" is the permission of the responsible unit and of workers who act for it. "owe" adds the units with an
+        # open commitment; "reply" and "finish" add units of earlier rounds. "take" is for answering a handover.
         groups: tuple[tuple[str, Callable[[], Actions]], ...] = (
             (reminders.STEER, self._build_supervision_actions),
             ("reply", self._build_reply_actions),
@@ -81,7 +84,7 @@ class MatterActions:
             action.run(form)
             matter = find_matter_by_number(self.kwargs["number"])
             if matter and gate.has_permission(self.viewer, "work", matter):
-                return ""
+                return ""  # no URL of its own: back to the matter's page
             return reverse("voice:unit")
 
         def build_form(*data: Any) -> Any:
@@ -125,7 +128,7 @@ class MatterActions:
 
     def _build_supervision_actions(self) -> Actions:
         is_live = self.matter.phase in LIVE
-        is_watched = bool(getattr(self.matter, "watched", False))
+        is_watched = bool(getattr(self.matter, "watched", False))  # annotated by `find_matter_by_number`
         follow_up = partial(Action, group=_("跟进"))
         supervise = self._run_with_all_fields(reminders.supervise_matter)
         note = _("督办要求将公开，到检查日期时列入待办。")
@@ -195,7 +198,7 @@ class MatterActions:
                 _("审核延期"),
                 review_extension,
                 partial(matter_forms.build_extension_review_form, matter),
-                offered=matter.proposal is not None and not self.is_holder,
+                offered=matter.proposal is not None and not self.is_holder,  # `proposal`: the requested later deadline
                 note=_("审核意见将公开，反映人将收到通知。已有的逾期记录保留。"),
                 intro="voice/extension_request.html",
                 fields="voice/extension_fields.html",
@@ -248,6 +251,7 @@ class MatterActions:
                 note=_("签收后将公开承办单位并通知反映人，办理时限不变。10 分钟内可撤回。"),
                 icon="check",
             ),
+            # Never in the menu: the page shows its own button while the acceptance can be undone.
             "back": Action(_("撤回签收"), self._undo_acceptance, offered=False, success=""),
             "promise": unit_action(
                 _("追加承诺") if matter.phase == Phase.PROMISED else _("承诺时限"),
@@ -369,6 +373,7 @@ class MatterActions:
             data = form.cleaned_data
             unit_actions.accept_or_refuse_handover(**self.kwargs, agreed=data["agreed"] == "yes", text=data["text"])
 
+        # `handover` is the UUID of the unit that is asked to take over; the unit that asks may not answer for it.
         is_own_offer = self.is_holder and self.matter.handover not in self.viewer.groups
         return Action(
             _("答复转派"),

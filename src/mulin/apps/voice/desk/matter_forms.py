@@ -31,18 +31,18 @@ def _list_open_commitment_choices(
     matter: Matter, include: Callable[[Commitment], bool] = lambda _commitment: True
 ) -> list[tuple[str, str]]:
     """Return the current round's undelivered commitments, with their dates, as form choices."""
-    return [
-        (str(commitment.uuid), _("%(what)s（%(days)s）") % {"what": commitment.what, "days": commitment.staff_days})
-        for commitment in list_matter_commitments(matter)
-        if commitment.round == matter.round
-        and not (commitment.delivered_at or commitment.dropped_at)
-        and include(commitment)
-    ]
+    choices = []
+    for commitment in list_matter_commitments(matter):
+        is_open = not (commitment.delivered_at or commitment.dropped_at)
+        if commitment.round == matter.round and is_open and include(commitment):
+            label = _("%(what)s（%(days)s）") % {"what": commitment.what, "days": commitment.staff_days}
+            choices.append((str(commitment.uuid), label))
+    return choices
 
 
 def _describe_allowed_due_dates(matter: Matter) -> str:
     """Describe which due dates a unit may set without the community's approval."""
-    if matter.phase != Phase.PROMISED and matter.due_at is not None and matter.due_at <= timezone.now():
+    if matter.phase != Phase.PROMISED and matter.due_at is not None and matter.due_at <= timezone.now():  # overdue
         overdue_text = _("已超过办理时限 %(day)s。新日期须经社区同意，同意前仍算逾期。")
         return overdue_text % {"day": format_short_date(to_deadline_day(matter.due_at))}
 
@@ -82,6 +82,7 @@ def build_commitment_delivery_form(matter: Matter, viewer: Viewer, *form_args: A
     """Build the form for reporting work as done (办结), with the unit's own open commitments ticked."""
     unit = find_finishing_unit(matter, viewer)
     own_choices = _list_open_commitment_choices(matter, lambda commitment: commitment.owner_id == unit.pk)
+    # Whoever answers for the whole matter may report any unit's commitment as done; other units only their own.
     choices = _list_open_commitment_choices(matter) if gate.has_permission(viewer, "answer", matter) else own_choices
     own_uuids = [uuid for uuid, _label in own_choices]
     return matter_handling.DeliverForm(*form_args, commitments=choices, own=own_uuids)
@@ -94,9 +95,8 @@ def build_deadline_extension_form(matter: Matter, *form_args: Any) -> forms.Form
 
 def build_extension_review_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for approving or refusing an extension (审核延期)."""
-    return matter_handling.ReviewExtensionForm(
-        *form_args, commitments=_list_open_commitment_choices(matter, lambda commitment: commitment.asks)
-    )
+    awaiting_approval = _list_open_commitment_choices(matter, lambda commitment: commitment.asks)
+    return matter_handling.ReviewExtensionForm(*form_args, commitments=awaiting_approval)
 
 
 def build_unit_assignment_form(matter: Matter, *form_args: Any) -> forms.Form:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
-from django.db.models import Count, QuerySet
+from django.db.models import Count, Q, QuerySet
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -37,33 +37,37 @@ from mulin.core.places.queries import list_permitted_places
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, BulkAction, Link, Listing, ListTab, redirect_for_empty_selection, serve_list
 
-WEEKS = 12
+WEEKS = 12  # in the small bar chart of matters by week
 BAR_HEIGHT = 32
 BAR_STEP = 11
 _GRID_COLUMN_POSITION = 4  # after the community
 
 
+class _CountedTab(NamedTuple):
+    label: str
+    href: str
+    condition: Q
+
+
 def _build_list_tabs(rows: QuerySet[Matter], viewer: Viewer, now: datetime) -> list[ListTab]:
     running = conditions.match_matter_state("running", now)
+    mine = conditions.match_matter_flag("mine", viewer, now)
+    late = conditions.match_matter_state("late", now)
+    from_hotline = conditions.match_matter_intake_channel(conditions.HOTLINE)
+    judging = conditions.match_matter_state("judging", now)
     tabs = [
-        (_("在办"), "?state=running", running),
-        (_("我经办的"), "?state=running&flag=mine", running & conditions.match_matter_flag("mine", viewer, now)),
-        (_("逾期"), "?state=late", conditions.match_matter_state("late", now)),
-        (
-            _("热线工单"),
-            "?state=running&source=hotline",
-            running & conditions.match_matter_intake_channel(conditions.HOTLINE),
-        ),
-        (_("已办结，待回访"), "?state=judging", conditions.match_matter_state("judging", now)),
+        _CountedTab(_("在办"), "?state=running", running),
+        _CountedTab(_("我经办的"), "?state=running&flag=mine", running & mine),
+        _CountedTab(_("逾期"), "?state=late", late),
+        _CountedTab(_("热线工单"), "?state=running&source=hotline", running & from_hotline),
+        _CountedTab(_("已办结，待回访"), "?state=judging", judging),
     ]
 
-    aggregates = {
-        f"tab_{position}": Count("pk", filter=condition) for position, (_label, _href, condition) in enumerate(tabs)
-    }
+    # One query counts all tabs.
+    tabs_by_alias = {f"tab_{position}": tab for position, tab in enumerate(tabs)}
+    aggregates = {alias: Count("pk", filter=tab.condition) for alias, tab in tabs_by_alias.items()}
     counts = rows.filter(phase__in=[*LIVE, *JUDGING]).aggregate(**aggregates)
-    counted_tabs = [
-        ListTab(label, href, counts[f"tab_{position}"]) for position, (label, href, _condition) in enumerate(tabs)
-    ]
+    counted_tabs = [ListTab(tab.label, tab.href, counts[alias]) for alias, tab in tabs_by_alias.items()]
     return [*counted_tabs, ListTab(_("已解决"), "?state=solved"), ListTab(_("全部"))]
 
 
@@ -117,14 +121,14 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
         )
         return with_saved_replies(request, action)
 
-    offered = {
+    permissions_and_actions = {
         "ask": ("matter.open", BulkAction(_("派单"), build_assign_action, icon="send")),
         "urge": (reminders.STEER, BulkAction(_("催办"), build_reminder_action, icon="megaphone")),
         "join": ("matter.open", BulkAction(_("合并"), build_merge_action, icon="merge")),
         "answer": ("matter.open", BulkAction(_("批量答复"), build_reply_action, icon="pencil-line")),
-        "print": ("voice.read", BulkAction(_("打印清单"), icon="printer")),
+        "print": ("voice.read", BulkAction(_("打印清单"), icon="printer")),  # served by the list's view itself
     }
-    return {name: bulk for name, (verb, bulk) in offered.items() if by.can_somewhere(verb)}
+    return {name: bulk for name, (permission, bulk) in permissions_and_actions.items() if by.can_somewhere(permission)}
 
 
 def _print_matters(ticked: Sequence[Matter]) -> HttpResponse:
@@ -204,7 +208,7 @@ def show_staff_matter_list(request: Request) -> HttpResponse:
     grids = GridListing(request, "voice.read")
     columns = build_matter_list_columns(now, communities=len(places) > 1)
     columns.insert(_GRID_COLUMN_POSITION, grids.build_column())
-    exported = ticked if "n" in request.GET else annotated
+    exported = ticked if "n" in request.GET else annotated  # `n` holds the numbers of the ticked rows
     listing = Listing(
         title=_("事项"),
         subtitle=places[0].title if places else "",

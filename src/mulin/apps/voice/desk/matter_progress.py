@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from datetime import datetime
+from datetime import date, datetime
 from enum import IntEnum
 from typing import NamedTuple
 
@@ -60,52 +60,66 @@ class NextStep(NamedTuple):
     is_viewers_turn: bool = False
 
 
+def _map_verbs_to_days(lines: Sequence[HistoryLine], since_seq: int) -> dict[str, date]:
+    """Return the day of the last register entry of each verb, among the entries from `since_seq` on."""
+    return {line.verb: to_local_date(line.at) for line in lines if line.seq >= since_seq}
+
+
+def _name_steps(matter: Matter, *, is_reopened: bool, is_explained: bool, is_unsolved: bool) -> dict[_Step, str]:
+    """Return the name of each step, in order; `is_explained` means the unit said why it cannot do the work."""
+    outcome_name = str(get_staff_status(matter.phase, matter.outcome).label) if is_unsolved else _("解决")
+    return {
+        _Step.OPENED: _("重办") if is_reopened else pgettext("history", "受理"),
+        _Step.ASSIGNMENT: _("待上会") if matter.phase == Phase.MEETING else pgettext("history", "派单"),
+        _Step.ACCEPTANCE: pgettext("history", "签收"),
+        _Step.WORK: _("已列入计划") if matter.phase == Phase.PLANNED else _("办理中"),
+        _Step.COMPLETION: _("无法办理") if is_explained else pgettext("history", "办结"),
+        _Step.EVALUATION: outcome_name,
+    }
+
+
+def _describe_steps(matter: Matter, current: _Step, day_by_verb: Mapping[str, date], now: datetime) -> dict[_Step, str]:
+    """Return the note under each step: mostly the day on which it was done."""
+
+    def format_entry_day(*verbs: str) -> str:
+        """Format the day of the first of these verbs that has an entry; empty if none has."""
+        return next((format_short_date(day_by_verb[verb]) for verb in verbs if verb in day_by_verb), "")
+
+    began_on = day_by_verb.get("reopened", to_local_date(matter.opened_at))
+    day_number = (to_local_date(now) - began_on).days + 1
+    is_completed = current > _Step.COMPLETION
+    return {
+        _Step.OPENED: format_short_date(began_on),
+        _Step.ASSIGNMENT: format_entry_day("asked") if current > _Step.ASSIGNMENT else "",
+        _Step.ACCEPTANCE: format_entry_day(*_ACCEPTANCE_VERBS) if current > _Step.ACCEPTANCE else "",
+        _Step.WORK: _("第 %(n)s 天") % {"n": day_number} if current == _Step.WORK else "",
+        _Step.COMPLETION: format_entry_day("explained", "delivered") if is_completed else _("单位反馈"),
+        _Step.EVALUATION: format_entry_day("settled") or _("居民确认"),
+    }
+
+
 def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: datetime) -> list[PublicStep]:
     """Build the progress steps of a matter's current round; the last is ticked only if it was solved."""
     if matter.phase == Phase.MERGED:
         return []
 
+    # The current round begins at the last reopening, if there was one.
     reopened_seq = max((line.seq for line in lines if line.verb == "reopened"), default=0)
-    day_by_verb = {line.verb: to_local_date(line.at) for line in lines if line.seq >= reopened_seq}
-
-    def format_entry_day(*verbs: str) -> str:
-        return next((format_short_date(day_by_verb[verb]) for verb in verbs if verb in day_by_verb), "")
+    day_by_verb = _map_verbs_to_days(lines, since_seq=reopened_seq)
 
     current = _CURRENT_STEP[matter.phase]
-    began = day_by_verb.get("reopened", to_local_date(matter.opened_at))
     is_completed = current > _Step.COMPLETION
-    explained = is_completed and "explained" in day_by_verb
-    unsolved = matter.outcome not in {Outcome.NONE, Outcome.SOLVED}
+    is_explained = is_completed and "explained" in day_by_verb
+    is_unsolved = matter.outcome not in {Outcome.NONE, Outcome.SOLVED}
 
-    opening_name = _("重办") if reopened_seq else pgettext("history", "受理")
-    assignment_name = _("待上会") if matter.phase == Phase.MEETING else pgettext("history", "派单")
-    work_name = _("已列入计划") if matter.phase == Phase.PLANNED else _("办理中")
-    completion_name = _("无法办理") if explained else pgettext("history", "办结")
-    outcome_name = str(get_staff_status(matter.phase, matter.outcome).label) if unsolved else _("解决")
-
-    day_number = (to_local_date(now) - began).days + 1
-    assignment_note = format_entry_day("asked") if current > _Step.ASSIGNMENT else ""
-    acceptance_note = format_entry_day(*_ACCEPTANCE_VERBS) if current > _Step.ACCEPTANCE else ""
-    work_note = _("第 %(n)s 天") % {"n": day_number} if current == _Step.WORK else ""
-    completion_note = format_entry_day("explained", "delivered") if is_completed else _("单位反馈")
-    outcome_note = format_entry_day("settled") or _("居民确认")
-
-    names_and_notes = {
-        _Step.OPENED: (opening_name, format_short_date(began)),
-        _Step.ASSIGNMENT: (assignment_name, assignment_note),
-        _Step.ACCEPTANCE: (pgettext("history", "签收"), acceptance_note),
-        _Step.WORK: (work_name, work_note),
-        _Step.COMPLETION: (completion_name, completion_note),
-        _Step.EVALUATION: (outcome_name, outcome_note),
-    }
-    states = {step: _get_step_state(step, current) for step in names_and_notes}
-    if unsolved:
+    names = _name_steps(matter, is_reopened=bool(reopened_seq), is_explained=is_explained, is_unsolved=is_unsolved)
+    notes = _describe_steps(matter, current, day_by_verb, now)
+    states = {step: _get_step_state(step, current) for step in names}
+    if is_unsolved:
         states[_Step.EVALUATION] = "todo"
 
     skipped = _find_skipped_steps(day_by_verb.keys()) if is_completed else set()
-    return [
-        PublicStep(name, note, states[step]) for step, (name, note) in names_and_notes.items() if step not in skipped
-    ]
+    return [PublicStep(name, notes[step], states[step]) for step, name in names.items() if step not in skipped]
 
 
 def _get_step_state(position: int, current: int) -> str:
@@ -123,25 +137,31 @@ def _find_skipped_steps(verbs: Collection[str]) -> set[_Step]:
     return {_Step.ASSIGNMENT, _Step.ACCEPTANCE, _Step.WORK}
 
 
+def _is_viewers_own_unit(matter: Matter, viewer: Viewer, offered: set[str]) -> bool:
+    """Return whether the responsible unit is the viewer's: they are a member, or staff of that office or committee."""
+    works_in_office = viewer.can("matter.steer", matter.place_path) and not is_community_alone()
+    viewers_kind = GroupKind.OFFICE if works_in_office else GroupKind.COMMITTEE
+    is_member = str(matter.holder.uuid) in viewer.groups
+    acts_for_own_body = matter.holder.kind == viewers_kind and "promise" in offered
+    return is_member or acts_for_own_body
+
+
 def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now: datetime) -> NextStep:
     """Return the next step when the unit must act; staff may record it for the unit, or urge a late unit."""
-    unit = {"unit": matter.holder.title}
-    is_office = viewer.can("matter.steer", matter.place_path) and not is_community_alone()
-    own_kind = GroupKind.OFFICE if is_office else GroupKind.COMMITTEE
-    is_member = str(matter.holder.uuid) in viewer.groups
-    acts_for_own_body = matter.holder.kind == own_kind and "promise" in offered
-    is_own_unit = is_member or acts_for_own_body
-
+    is_own_unit = _is_viewers_own_unit(matter, viewer, offered)
+    # By phase: the unit's next action, the text for the unit itself, and the text for those who wait for it.
     step, own_text, waiting_text = {
         Phase.ASKED: ("accept", _("请签收。已办好的可直接办结，不属于本单位职责的请退单。"), _("等待%(unit)s签收。")),
         Phase.ACCEPTED: ("promise", _("请填写承诺内容和时限，已办好的可直接办结。"), _("等待%(unit)s承诺时限。")),
         Phase.PLANNED: ("promise", _("已列入计划，日期确定后请承诺时限。"), _("%(unit)s已列入计划，尚未承诺时限。")),
         Phase.PROMISED: ("deliver", _("完成后请填写办理结果并办结。"), _("%(unit)s正在办理。")),
     }[Phase(matter.phase)]
-    if is_own_unit or (step in offered and not viewer.can("voice.read", matter.place_path)):
+    if is_own_unit:
+        return NextStep(own_text, step, is_viewers_turn=True)
+    if step in offered and not viewer.can("voice.read", matter.place_path):  # not staff, so in another involved unit
         return NextStep(own_text, step, is_viewers_turn=True)
 
-    text = waiting_text % unit
+    text = waiting_text % {"unit": matter.holder.title}
     is_late = bool(matter.due_at and matter.due_at <= now)
     if is_late and "urge" in offered:
         return NextStep(text + _("已逾期，可以催办。"), "urge")
@@ -154,10 +174,10 @@ def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now
 
 def _find_next_step_for_request(matter: Matter, viewer: Viewer, offered: set[str]) -> NextStep | None:
     """Return the next step for a pending extension, handover or pause, which precedes the ordinary one."""
-    if matter.proposal and "agree" in offered:
+    if matter.proposal and "agree" in offered:  # `proposal`: a later deadline that awaits approval
         extension = {"unit": matter.holder.title, "day": format_short_date(matter.proposal)}
         return NextStep(_("%(unit)s申请延期到 %(day)s。") % extension, "agree", is_viewers_turn=True)
-    if matter.handover:
+    if matter.handover:  # the UUID of the unit that is asked to take over
         units = {"holder": matter.holder.title, "unit": Group.objects.get(uuid=matter.handover).title}
         text = _("%(holder)s申请转派给%(unit)s，对方签收前仍由%(holder)s负责。") % units
         return NextStep(text, "take", is_viewers_turn=matter.handover in viewer.groups)
@@ -173,6 +193,7 @@ def _find_unassigned_matter_next_step(matter: Matter, viewer: Viewer, offered: s
     if matter.phase not in {Phase.OPEN, Phase.RETURNED}:
         return None
 
+    # A reopened matter that the office holds is for the office to assign, not for a community's worker.
     is_escalated = matter.phase == Phase.OPEN and matter.round > 1 and matter.holder.kind == GroupKind.OFFICE
     if is_escalated and "ask" in offered and not viewer.can("matter.steer", matter.place_path):
         return NextStep(_("已提级到街道，待街道派单。"))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 from typing import Any, NamedTuple
@@ -20,7 +20,7 @@ from mulin.apps.voice.desk.legacy_urls import set_requested_action
 from mulin.apps.voice.desk.matter_actions import MatterActions
 from mulin.apps.voice.desk.matter_columns import list_matter_tags
 from mulin.apps.voice.desk.matter_progress import FOLLOW_UP, NextStep, build_progress_steps, compute_matter_next_step
-from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories, history, response_classes
 from mulin.apps.voice.queries.assistance import list_assisting_units
 from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
@@ -32,7 +32,7 @@ from mulin.apps.voice.queries.matters import (
 )
 from mulin.apps.voice.queries.speaker_input import load_locations_and_supplements
 from mulin.apps.voice.queries.status_labels import get_staff_status
-from mulin.apps.voice.queries.timeline import build_thread_history
+from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
@@ -56,7 +56,7 @@ class _HistoryTab(NamedTuple):
 
 def _list_history_tabs(items: list[TimelineItem], selected: str) -> tuple[list[_HistoryTab], list[TimelineItem]]:
     """Return the non-empty tabs of a matter's history, and the items of the selected one."""
-    labels = {"": _("全部"), "words": _("诉求原话"), "photos": _("照片")}
+    labels = {"": _("全部"), "words": _("诉求原话"), "photos": _("照片")}  # by the URL's `show`, empty for everything
     items_by_tab = {
         "": items,
         "words": [item for item in items if item.quote or item.recording],
@@ -76,6 +76,16 @@ def _list_history_tabs(items: list[TimelineItem], selected: str) -> tuple[list[_
     return tabs, items_by_tab[selected]
 
 
+def _list_extension_requests(lines: Sequence[HistoryLine], commitments: Iterable[Commitment]) -> list[HistoryLine]:
+    """Return the latest request for a later date of each commitment that awaits approval."""
+    date_requests = [line for line in lines if line.verb in {"date_proposed", "milestone"}]
+    waiting_ids = {str(commitment.uuid) for commitment in commitments if commitment.asks}
+    latest_by_commitment = {line.facts["id"]: line for line in date_requests if line.facts.get("id") in waiting_ids}
+    if latest_by_commitment:
+        return list(latest_by_commitment.values())
+    return date_requests[-1:]  # a request about a plan's date belongs to no commitment
+
+
 def _build_matter_context(request: Request, matter: Matter, next_step: NextStep, now: datetime) -> dict[str, Any]:
     viewer = request.viewer
     is_staff = viewer.can("voice.read", matter.place_path)
@@ -93,11 +103,8 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
     ]
     tabs, timeline = _list_history_tabs(history.sort_newest_first(items), request.GET.get("show", ""))
 
-    date_requests = [line for line in lines if line.verb in {"date_proposed", "milestone"}]
     commitments = list_matter_commitments(matter)
-    waiting_ids = {str(commitment.uuid) for commitment in commitments if commitment.asks}
-    pending_requests = {line.facts["id"]: line for line in date_requests if line.facts.get("id") in waiting_ids}
-    shown_requests = list(pending_requests.values()) or date_requests[-1:]
+    extension_requests = _list_extension_requests(lines, commitments)
 
     follow_up_ends = matter.window_ends if matter.phase in JUDGING else None
     last_handler = next((line.who for line in reversed(lines) if line.verb in {"opened", "asked"}), "")
@@ -116,7 +123,7 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
         "from_speakers": speaker_input,
         "promises": commitments,
         "assisting": list_assisting_units(matter, lines),
-        "extensions": list(history.build_entry_timeline(shown_requests)),
+        "extensions": list(history.build_entry_timeline(extension_requests)),
         "handler": last_handler,
         "category": categories.get_category_name(matter.category),
         "klass": response_classes.describe_response_class(matter),
@@ -179,7 +186,20 @@ def _is_unit_ready_to_finish(matter: Matter, viewer: Viewer, actions: Mapping[st
     return not delivery_times or has_undelivered_commitment
 
 
+def _list_menu_links(matter: Matter, viewer: Viewer, actions: Mapping[str, Action], *, is_staff: bool) -> list[Link]:
+    number = matter.thread.number
+    menu_group = _("整理") if "edit" in actions else _("跟进")
+    links = [
+        Link(_("打印派工单"), reverse("voice:carried", args=[number]), "printer", menu_group, frequent=is_staff),
+        Link(_("预览公开页面"), reverse("voice:thread", args=[number]), "eye", menu_group),
+    ]
+    if is_staff and gate.has_permission(viewer, "matter.open", matter):
+        links += _list_ticket_links(matter)
+    return links
+
+
 def _serve_matter(request: Request, number: str, action_name: str, url_name: str) -> HttpResponse:
+    """Serve a matter's page at the staff's or the unit's URL; `action_name` comes from an earlier version's URL."""
     viewer = request.viewer
     now = timezone.now()
     matter = find_matter_by_number(number)
@@ -197,8 +217,10 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     progress = find_assisting_unit_next_step(matter, viewer, actions) or progress
 
     is_staff = url_name == "voice:matter_desk"
-    menu_group = _("整理") if "edit" in actions else _("跟进")
     finishes_here = not is_staff and _is_unit_ready_to_finish(matter, viewer, actions)
+    if finishes_here:  # the page's one filled button is that of its form
+        actions = {name: replace(action, frequent=False) for name, action in actions.items()}
+
     list_link = Link(_("事项"), reverse("voice:desk", query={"state": "running"}))
     record = Record(
         title=matter.title,
@@ -211,20 +233,18 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
         context=lambda: _build_matter_context(request, matter, progress, now) | {"actions": actions},
     )
 
-    links = [
-        Link(_("打印派工单"), reverse("voice:carried", args=[number]), "printer", menu_group, frequent=is_staff),
-        Link(_("预览公开页面"), reverse("voice:thread", args=[number]), "eye", menu_group),
-    ]
-    if is_staff and gate.has_permission(viewer, "matter.open", matter):
-        links += _list_ticket_links(matter)
+    links = _list_menu_links(matter, viewer, actions, is_staff=is_staff)
 
-    next_step: str | Link = follow_ups[0] if progress.step == FOLLOW_UP else progress.step
-    if finishes_here:
-        next_step = ""  # the page's one filled button is that of its form
-        actions = {name: replace(action, frequent=False) for name, action in actions.items()}
+    next_step: str | Link
     if matter.merged_into:
         merged_url = reverse(url_name if is_staff else "voice:thread", args=[matter.merged_into])
         next_step = Link(_("打开合并后的事项"), merged_url, "arrow-right")
+    elif finishes_here:
+        next_step = ""
+    elif progress.step == FOLLOW_UP:
+        next_step = follow_ups[0]
+    else:
+        next_step = progress.step
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 

@@ -122,9 +122,9 @@ def download_blank_paper_forms(request: Request) -> HttpResponse:
 
 
 def _record_voice_from_paper(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:
-    voice = save_intake_form(form, viewer, None, now)
+    voice = save_intake_form(form, viewer, stack=None, now=now)
     if voice is None:
-        # No text: the form already shows the error. Raising rolls back, so the sheet can be typed in again.
+        # The form already shows the error, so this refusal needs no text. It rolls back, so the sheet stays unused.
         raise Refusal
     return voice.thread.number
 
@@ -159,6 +159,7 @@ def _record_speaker_action_from_paper(request: Request, sheet: Sheet, form: Any,
     return number
 
 
+# By kind of sheet, the function that records what was typed in and returns the voice's number.
 _SHEET_HANDLERS: dict[str, Callable[[Request, Sheet, Any, Viewer, datetime], str]] = {
     Sheet.Form.SAY: _record_voice_from_paper,
     Sheet.Form.JUDGE: _record_evaluation_from_paper,
