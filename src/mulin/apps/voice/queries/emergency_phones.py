@@ -111,9 +111,10 @@ def _list_places_upwards(path: str) -> list[Place]:
     return list(Place.objects.filter(path__in=list_path_prefixes(get_community_path(path))).order_by("-path"))
 
 
-def _find_emergency_phone(places: list[Place], name: str) -> str:
+def _find_emergency_phone(places: list[Place], field_name: str) -> str:
+    """Return one of the numbers in `EmergencyPhones`: the community's, else the sub-district's, else ""."""
     phones = EmergencyPhones.objects.filter(place__in=places).order_by("-place__path")
-    return next(filter(None, phones.values_list(name, flat=True)), "")
+    return next((phone for phone in phones.values_list(field_name, flat=True) if phone), "")
 
 
 def _find_duty_phone(places: list[Place]) -> str:
@@ -141,7 +142,7 @@ def find_current_danger_advice(voice: Voice, now: datetime) -> DangerAdvice | No
 
     since = now - ADVICE_LASTS
     is_current = (
-        voice.danger_since is not None
+        voice.danger_since is not None  # set until a worker has acted on it
         or voice.recorded_at >= since
         or voice.corrections.filter(at__gte=since).exists()
         or voice.evaluations.filter(at__gte=since, solved=False).exists()

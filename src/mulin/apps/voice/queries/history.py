@@ -96,14 +96,15 @@ def _choose_timeline_entry_wording(line: HistoryLine) -> EntryWording:
         return EntryWording(_OUTCOMES[payload["outcome"]], "flag")
     if line.verb == "late_told" and payload["step"] >= deadlines.LEADERS:
         return _WORDINGS[line.verb]._replace(title=_("已逾期，自动上报街道领导班子"))
-    if line.verb == "opened" and "out_of" in payload:
+    if line.verb == "opened" and "out_of" in payload:  # split out of another matter
         return EntryWording(icon="split")
-    if line.verb == "withdrawn" and "anew" not in payload:
+    if line.verb == "withdrawn" and "anew" not in payload:  # with `anew`, staff typed a mistyped voice in again
         return EntryWording(_("反映人撤回诉求"), "undo-2")
     return _WORDINGS.get(line.verb, EntryWording())
 
 
 def _format_payload_value(facts: dict[str, Any], name: str) -> object:
+    """Return the text for one placeholder of a title: `why` is a pause's reason, and `…_name` a unit's name."""
     if name == "why":
         return PAUSE_REASONS[facts["reason"]]
     if name in {"due", "was", "until"}:
@@ -112,13 +113,15 @@ def _format_payload_value(facts: dict[str, Any], name: str) -> object:
 
 
 def _build_entry_title(line: HistoryLine, wording: EntryWording) -> str:
-    title = str(wording.title)
+    """Fill in the staff title, or return the public text (`line.what`) if there is no title or a value is missing."""
+    template = str(wording.title)
     try:
-        names = re.findall(r"%\((\w+)\)", title)  # of its placeholders
+        names = re.findall(r"%\((\w+)\)", template)  # "due" of "%(due)s"
         values = {name: _format_payload_value(line.facts, name) for name in names}
-        return (title % values) or line.what
+        title = template % values
     except KeyError:
         return line.what
+    return title or line.what
 
 
 def load_correction_details(thread: Thread, lines: Iterable[HistoryLine]) -> CorrectionDetails:
@@ -197,4 +200,5 @@ def build_original_words_timeline(voices: Iterable[Voice], *, staff: bool) -> It
 
 def sort_newest_first(items: Iterable[TimelineItem]) -> list[TimelineItem]:
     """Sort timeline items newest first; items with the same time end up in reverse input order."""
-    return sorted(items, key=lambda item: item.at or date.min)[::-1]
+    oldest_first = sorted(items, key=lambda item: item.at or date.min)
+    return oldest_first[::-1]

@@ -344,9 +344,11 @@ def count_matters_by_state(within: Q, *names: str, now: datetime) -> dict[str, i
     counts = unfinished.aggregate(**aggregates)
 
     if "solved" in names or "unsolved" in names:
-        closed = count_closed_matters_by_outcome(within)
-        solved = closed.pop(Outcome.SOLVED, 0)
-        counts |= {"solved": solved, "unsolved": counts.get("unsolved", 0) + sum(closed.values())}
+        closed_by_outcome = count_closed_matters_by_outcome(within)
+        counts["solved"] = closed_by_outcome.pop(Outcome.SOLVED, 0)
+        closed_unsolved = sum(closed_by_outcome.values())
+        unfinished_unsolved = counts.get("unsolved", 0)
+        counts["unsolved"] = unfinished_unsolved + closed_unsolved
     return {name: counts[name] for name in names}
 
 

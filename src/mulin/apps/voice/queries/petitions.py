@@ -51,10 +51,13 @@ def list_petitions_viewer_handles(viewer: Viewer) -> QuerySet[Petition]:
 
 def list_sealed_letter_texts(lines: Sequence[EntryData]) -> QuerySet[Sealed]:
     """Return the sealed texts of the petition letters and hotline replies among these entries."""
-    written = (
-        entry for entry in lines if entry.verb in rules.LETTERS or (entry.verb == TICKET_REPLY_SAVED and entry.payload)
-    )
-    return Sealed.objects.filter(uuid__in=[entry.payload["text"]["sealed"] for entry in written])
+    sealed_uuids = []
+    for entry in lines:
+        # A reply without a payload only goes back to the generated draft.
+        is_written_reply = entry.verb == TICKET_REPLY_SAVED and bool(entry.payload)
+        if entry.verb in rules.LETTERS or is_written_reply:
+            sealed_uuids.append(entry.payload["text"]["sealed"])
+    return Sealed.objects.filter(uuid__in=sealed_uuids)
 
 
 @dataclass
@@ -107,10 +110,11 @@ def build_petition_letters(lines: Sequence[EntryData]) -> list[PetitionLetter]:
     }
 
     letters: list[PetitionLetter] = []
-    for count, entry in enumerate(lines, 1):
+    for entry_count, entry in enumerate(lines, start=1):
         if entry.verb in rules.LETTERS:
-            state = rules.compute_petition_state_from_entries(lines[:count])
-            paragraphs = _build_letter_paragraphs(entry, texts[entry.payload["text"]["sealed"]], state)
+            state = rules.compute_petition_state_from_entries(lines[:entry_count])  # as it was right after this entry
+            text = texts[entry.payload["text"]["sealed"]]
+            paragraphs = _build_letter_paragraphs(entry, text, state)
             letter = PetitionLetter(
                 title=str(rules.LETTERS[entry.verb]),
                 sender=entry.payload["sender"],
@@ -120,7 +124,7 @@ def build_petition_letters(lines: Sequence[EntryData]) -> list[PetitionLetter]:
             )
             letters.append(letter)
         elif entry.verb == rules.SERVED:
-            letter = letters[-1]
+            letter = letters[-1]  # what is served is the latest letter
             day = date.fromisoformat(entry.payload["on"])
             letter.served_on = day
             letter.way = str(rules.SERVICE_METHODS[entry.payload["way"]])

@@ -43,7 +43,7 @@ def _get_public_state(matter: Matter) -> str:
 
 
 def serialize_matter(matter: Matter, near: dict[str, Place]) -> dict[str, Any]:
-    """Return a matter's public data as a dict, with names in Chinese and English.
+    """Return a matter's public data as a dict, with names in Chinese and English; `near` holds communities by path.
 
     The location is given only down to the community: a door or building could identify the speaker.
     """

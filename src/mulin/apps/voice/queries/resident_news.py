@@ -95,6 +95,7 @@ def _tell_plan(payload: Payload, unit: str) -> ResidentNews:
     if "until" not in payload:
         return ResidentNews(f"{unit}已列入计划，{day}前完成下一步", f"已列入计划，{day}前完成下一步", payload["text"])
 
+    # The day is later than the unit may set by itself; `until` is the deadline that holds meanwhile.
     sentence = f"{unit}申请延到{day}，社区还没同意；期限仍是{_format_day(payload['until'])}"
     return ResidentNews(sentence, f"申请延到{day}，社区还没同意", _add_label("下一步", payload["text"]))
 
@@ -134,18 +135,20 @@ def _tell_assistance(payload: Payload, _unit: str) -> ResidentNews:
 
 
 def _tell_answer(payload: Payload, _unit: str) -> ResidentNews:
-    news = "此前的答复有误，社区已重新答复" if "anew" in payload else "社区已答复"
+    is_correction = "anew" in payload
+    news = "此前的答复有误，社区已重新答复" if is_correction else "社区已答复"
     return ResidentNews(f"{news}，请凭回执查看", news)
 
 
 def _tell_referral(payload: Payload, _unit: str) -> ResidentNews:
-    news = "此前转交有误，已重新转交" if "anew" in payload else "已转交其他部门办理"
+    is_correction = "anew" in payload
+    news = "此前转交有误，已重新转交" if is_correction else "已转交其他部门办理"
     return ResidentNews(news, note=payload["where"])
 
 
 def _tell_in_timeline_words(entry: EntryData) -> ResidentNews:
     """Word a step whose line on the public timeline already says who did what."""
-    if entry.verb == VOICE_CORRECTED and "back" in entry.payload:
+    if entry.verb == VOICE_CORRECTED and "back" in entry.payload:  # an answer or referral was taken back
         return ResidentNews("此前处理有误，社区将重新办理")
     headline, text = describe_voice_entry(entry)
     note = "" if entry.verb == MATTER_CORRECTED else text

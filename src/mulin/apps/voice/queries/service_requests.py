@@ -64,7 +64,8 @@ def filter_service_requests(filters: ServiceRequestFilters) -> QuerySet[Voice]:
     if filters.numbers:
         return voices.filter(thread__number__in=filters.numbers)
 
-    if filters.updated_after:  # with those withdrawn as mistakes: a mirror that has one must learn that it is closed
+    if filters.updated_after:
+        # Those withdrawn as mistakes stay in: a system that has copied one must learn that it is closed.
         voices = voices.filter(_match_requests_changed_since(filters.updated_after))
     else:
         voices = voices.exclude(state=Voice.State.MISTAKE)
@@ -94,16 +95,17 @@ def _match_requests_changed_since(at: datetime) -> Q:
 
 
 def _match_service_codes(codes: Sequence[str]) -> Q:
+    """Match requests by their matter's category or, without a matter, by the code that an Open311 client posted."""
     posted_with_code = Q(posted__service_code__in=codes)
     if "other" in codes:
-        posted_with_code |= Q(posted=None)
+        posted_with_code |= Q(posted=None)  # a voice from any other channel
     has_matter_in_category = Q(_match_voices_by_linked_matter(matter__category__in=codes))
     has_no_matter = ~Q(_match_voices_by_linked_matter())
     return has_matter_in_category | (has_no_matter & posted_with_code)
 
 
 def _match_closed_requests() -> Q:
-    withdrawn = Q(state=Voice.State.WITHDRAWN, thread__kind="voice")
+    withdrawn = Q(state=Voice.State.WITHDRAWN, thread__kind="voice")  # before its thread became a matter's
     return Q(state__in=ENDED) | withdrawn | Q(_match_voices_by_linked_matter(matter__phase=Phase.CLOSED))
 
 

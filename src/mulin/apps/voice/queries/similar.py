@@ -107,14 +107,15 @@ def find_similar_items(
         return []
 
     public = public or not viewer.can_somewhere("voice.read")
-    home = get_community_path(path)
+    community_path = get_community_path(path)
     hits = keeper.find_similar(text, now=now, most=_MAX_CANDIDATES, least=_MIN_TEXT_SIMILARITY, public=public)
-    hits = _keep_promising_hits(hits, home, viewer)
+    hits = _keep_promising_hits(hits, community_path, viewer)
 
     # The index only proposes candidates, and may lag behind an erasure: all rows are read through the gate.
+    # A hit's `words_of` is the thread of the voice whose private words matched, or None for a matter's public text.
     voices = _load_readable_voices(viewer, {hit.words_of for hit in hits if hit.words_of})
     readable_hits = [hit for hit in hits if hit.words_of is None or _is_still_comparable(hit, voices)]
-    scores = _score_items(readable_hits, home)
+    scores = _score_items(readable_hits, community_path)
     matters = _load_open_matters(viewer, [thread for kind, thread in scores if kind == "matter"])
 
     items = []
@@ -127,12 +128,15 @@ def find_similar_items(
     return _pick_best_items(items, most)
 
 
-def _score_items(hits: Sequence[SimilarityHit], home: str) -> dict[_ItemKey, float]:
-    """Return the items that are similar enough by kind and thread, best first: public text and best words together."""
+def _score_items(hits: Sequence[SimilarityHit], community_path: str) -> dict[_ItemKey, float]:
+    """Return the scores of the items that are similar enough, best first.
+
+    An item's score combines that of its public text with that of its best-matching resident's words.
+    """
     public_scores: dict[_ItemKey, float] = defaultdict(float)
     word_scores: dict[_ItemKey, float] = defaultdict(float)
     for hit in hits:
-        is_near = hit.path.startswith(home) or home.startswith(hit.path)
+        is_near = hit.path.startswith(community_path) or community_path.startswith(hit.path)
         weight = 1 if is_near else OTHER_COMMUNITY_WEIGHT
         best_scores = word_scores if hit.words_of else public_scores
         key = _ItemKey(hit.kind, hit.thread)
@@ -143,10 +147,10 @@ def _score_items(hits: Sequence[SimilarityHit], home: str) -> dict[_ItemKey, flo
     return {key: scores[key] for key in ranked if scores[key] >= MIN_SIMILARITY}
 
 
-def _keep_promising_hits(hits: Sequence[SimilarityHit], home: str, viewer: Viewer) -> list[SimilarityHit]:
+def _keep_promising_hits(hits: Sequence[SimilarityHit], community_path: str, viewer: Viewer) -> list[SimilarityHit]:
     """Return the hits of the few best items of each kind, whose rows are worth loading."""
     hits = [hit for hit in hits if hit.words_of is None or viewer.can("voice.read", hit.path)]
-    ranked = list(_score_items(hits, home))
+    ranked = list(_score_items(hits, community_path))
     best_matters = [key for key in ranked if key.kind == "matter"][:_MAX_LOADED]
     best_voices = [key for key in ranked if key.kind == "voice"][:_MAX_LOADED]
     best_items = {*best_matters, *best_voices}
@@ -154,6 +158,7 @@ def _keep_promising_hits(hits: Sequence[SimilarityHit], home: str, viewer: Viewe
 
 
 def _is_still_comparable(hit: SimilarityHit, voices: Mapping[int, Voice]) -> bool:
+    """Return whether the matched words may be read, and belong to a matter or to a voice that still waits."""
     voice = voices.get(hit.words_of) if hit.words_of else None
     if voice is None:
         return False
