@@ -67,7 +67,7 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
             phone = person.phone or _("未留电话")
         titles = " ".join(str(loan.item) for loan in person_loans)[:_LONGEST_TITLES_CELL]
         earliest_due_day = format_short_date(person_loans[0].due_on)
-        table.append((borrower, phone, titles, earliest_due_day, ""))
+        table.append((borrower, phone, titles, earliest_due_day, ""))  # the last column is filled in by hand
 
     intro = [_("仅作提醒，不收罚款。借用内容只告知本人，本名单用后请销毁。")]
     if not shows_phones:
@@ -75,8 +75,8 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
 
     disclosure = Disclosure(
         [person.uuid for person in loans_by_person],
-        "phone" if shows_phones else "loans",
-        gettext_noop("打电话提醒归还"),
+        field="phone" if shows_phones else "loans",
+        purpose=gettext_noop("打电话提醒归还"),
     )
     columns = [
         Column(_("借用人"), share=5),
@@ -87,22 +87,22 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
     ]
     return _render_list_pdf(
         station,
-        "late",
-        now,
-        disclosure,
+        file="late",
+        now=now,
+        discloses=disclosure,
         title=_("催还名单"),
         columns=columns,
         rows=table,
         intro=intro,
         row_mm=12,
-        lying=True,
+        lying=True,  # landscape
     )
 
 
 def _build_receipt_line(loan: Loan, times: int) -> typeset.Step:
     if loan.state == Loan.State.OUT:
         status = _("%(day)s前归还") % {"day": format_short_date(loan.due_on)}
-        return typeset.Step(str(loan.item), status, "line")
+        return typeset.Step(str(loan.item), when=status, state="line")
 
     day = ""
     if not loan.item.is_book:
@@ -110,7 +110,7 @@ def _build_receipt_line(loan: Loan, times: int) -> typeset.Step:
         day = format_short_date(to_local_date(starts_at))
     repeats = f"×{times}" if times > 1 else ""
     status = " ".join([day, str(loan.get_state_display()), repeats]).strip()
-    return typeset.Step(str(loan.item), status, "line")
+    return typeset.Step(str(loan.item), when=status, state="line")
 
 
 def render_loan_receipt(person: Person, rows: Sequence[Loan], now: datetime) -> HttpResponse:
@@ -143,7 +143,7 @@ def render_loan_receipt(person: Person, rows: Sequence[Loan], now: datetime) -> 
         printed=to_local_date(now),
         english=is_english_active(),
     )
-    disclosure = Disclosure([person.uuid], "loans", gettext_noop("打印借书条"))
+    disclosure = Disclosure([person.uuid], field="loans", purpose=gettext_noop("打印借书条"))
     return render_pdf_response("large_print", receipt, file="borrowed", place_path=path, discloses=disclosure)
 
 
@@ -177,7 +177,7 @@ def render_new_books_poster(station: Station, address: str, now: datetime) -> Ht
     steps = []
     for item in distinct_items[:MOST_NEW]:
         note = f"{item.author} {item.call_number}"[-_LONGEST_POSTER_NOTE:]  # cut in front, to keep the call number
-        steps.append(typeset.Step(str(item), note, "line"))
+        steps.append(typeset.Step(str(item), when=note, state="line"))
 
     blocks: list[Any] = [
         typeset.Steps(steps),
@@ -208,4 +208,6 @@ def render_missing_copies(stocktake: Stocktake, now: datetime) -> HttpResponse:
         Column(_("条码"), share=3),
         Column(_("已找到"), share=2),
     ]
-    return _render_list_pdf(stocktake.station, "missing", now, NOBODY, title=_("未盘清单"), columns=columns, rows=rows)
+    return _render_list_pdf(
+        stocktake.station, file="missing", now=now, discloses=NOBODY, title=_("未盘清单"), columns=columns, rows=rows
+    )

@@ -100,6 +100,28 @@ def _handle_isbn_scan(request: Request, station: Station, form: ScanForm, now: d
     return {"isbn": isbn}
 
 
+def _submit_scan_form(request: Request, station: Station, form: ScanForm, now: datetime) -> HttpResponse:
+    """Add a copy of a known book and start again, or show the book form for the keeper to complete."""
+    initial = _handle_isbn_scan(request, station, form, now)
+    if initial is None:
+        return redirect("sharing:add", station.uuid)
+
+    book_form = ItemForm(book=True, new=True, initial=initial)
+    return render(
+        request, "sharing/add.html", {"station": station, "classes": CLASSES, "form": book_form, "what": "book"}
+    )
+
+
+def _submit_item_form(request: Request, station: Station, form: ItemForm, now: datetime) -> HttpResponse:
+    copy_options = {
+        name: form.cleaned_data[name] for name in ("barcode", "count", "picture", "key") if name in form.fields
+    }
+    details = ItemDetails(**form.get_catalogue_details())
+    copy = cataloguing.add_catalogue_item(facts=details, station=station, by=request.viewer, now=now, **copy_options)
+    _flash_copy_added_message(request, copy)
+    return redirect("sharing:add", station.uuid)
+
+
 @declare_page_access(signed_in=True, post=True)
 def add_to_stock(request: Request, uuid: UUID) -> HttpResponse:
     """Add a copy by scanning its ISBN, or by the form for a book (`?what=book`) or a thing (`?what=thing`)."""
@@ -117,28 +139,14 @@ def add_to_stock(request: Request, uuid: UUID) -> HttpResponse:
         form = ItemForm(*form_args, book=form_kind == "book", rooms=rooms, new=True)
         if form.is_valid():
             with refusal_as_form_error(form, files="picture"):
-                copy_options = {
-                    name: form.cleaned_data[name]
-                    for name in ("barcode", "count", "picture", "key")
-                    if name in form.fields
-                }
-                details = ItemDetails(**form.get_catalogue_details())
-                copy = cataloguing.add_catalogue_item(
-                    facts=details, station=station, by=viewer, now=now, **copy_options
-                )
-                _flash_copy_added_message(request, copy)
-                return redirect("sharing:add", uuid)
+                return _submit_item_form(request, station, form, now)
     else:
         form_kind = ""
         form = ScanForm(*form_args, label=_("扫描封底的书号（ISBN）"))
         form.fields["key"] = TokenField(required=False)
         if form.is_valid():
             with refusal_as_form_error(form):
-                initial = _handle_isbn_scan(request, station, form, now)
-                if initial is None:
-                    return redirect("sharing:add", uuid)
-                context = {"form": ItemForm(book=True, new=True, initial=initial), "what": "book"}
-                return render(request, "sharing/add.html", {"station": station, "classes": CLASSES, **context})
+                return _submit_scan_form(request, station, form, now)
 
     own_copies = gate.filter_visible(Copy.objects.filter(home=station), viewer, "list")
     context = {
@@ -173,7 +181,7 @@ def _submit_catalogue_copy_form(request: Request, item: Item, form: CopyForm) ->
     copy = values["copy"]
     barcode = values["barcode"] or copy.barcode
     if values["relabel"]:
-        barcode = ""
+        barcode = ""  # a copy without a barcode gets a new one
 
     cataloguing.update_copy_state_and_barcode(
         copy=copy, state=values["state"] or copy.state, barcode=barcode, by=request.viewer, now=timezone.now()
@@ -259,7 +267,7 @@ def edit_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
 
 
 def _build_copy_state_cell(copy: Any) -> Cell:
-    """Build the table cell for a copy's state; the copy must carry the annotation `until`."""
+    """Build the table cell for a copy's state; the annotation `until` is its due date if it is lent out."""
     if copy.until:
         return Cell(_("借出中"), style="state state--doing")
     style = "state state--done" if copy.state == Copy.State.KEPT else "state"
@@ -280,7 +288,7 @@ def list_station_stock(request: Request, uuid: UUID) -> HttpResponse:
 
     labels_action = Action(
         _("打印标签"),
-        lambda form: build_station_pdf_link("", station, "labels", **form.cleaned_data).href,
+        lambda form: build_station_pdf_link("", station, "labels", **form.cleaned_data).href,  # only the URL is needed
         partial(LabelsForm, initial={"since": to_local_date(now)}),
         note=_("生成条码和书脊标签的 PDF。"),
         success="",
@@ -302,7 +310,9 @@ def list_station_stock(request: Request, uuid: UUID) -> HttpResponse:
         columns=[
             Column(
                 gettext_lazy("名称"),
-                lambda copy: Cell(copy.item.title, reverse("sharing:edit", args=[copy.item.uuid]), copy.item.author),
+                lambda copy: Cell(
+                    copy.item.title, href=reverse("sharing:edit", args=[copy.item.uuid]), note=copy.item.author
+                ),
                 sort="item__title",
             ),
             Column(gettext_lazy("作者"), "item__author", shown=False),

@@ -10,6 +10,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from urllib.parse import urlencode
+from uuid import UUID
 
 from django.contrib import messages
 from django.core import signing
@@ -85,7 +86,10 @@ class LendingCounter:
             self.reader = scanning.identify_reader(text, self.request.viewer)
 
     def lend_or_return(self, copy: Copy, *, override: bool = False) -> None:
-        """Lend a copy to the current reader, or return it if there is no reader."""
+        """Lend a copy to the current reader, or return it if there is no reader.
+
+        If the loan meets objections that the keeper may override, they are left in `objections` and `choices`.
+        """
         if self.reader is None:
             self._return_copy(copy)
             return
@@ -134,7 +138,7 @@ class LendingCounter:
                 "station": outcome.home_station_request.station
             }
             messages.warning(self.request, message)
-        elif self.station.pk not in (copy.station_id, copy.home_id):
+        elif self.station.pk not in (copy.station_id, copy.home_id):  # neither its last station nor its home
             messages.info(
                 self.request, _("此书属于%(home)s，可暂在本借用点流通，下次随书箱送回。") % {"home": copy.home}
             )
@@ -156,22 +160,26 @@ class LendingCounter:
             query["look"] = str(self.loan_to_inspect.uuid)
         return urlencode(query)
 
+    def _handle_keeper_answer(self, copy_uuid: UUID) -> None:
+        """Lend or return the copy that the keeper picked from several, or confirmed despite the objections."""
+        copy = Copy.objects.select_related("item").filter(uuid=copy_uuid).first()
+        if copy is None:
+            raise Http404
+
+        has_reader_token_expired = self.reader is None and "reader" in self.request.GET
+        if has_reader_token_expired:
+            raise Refusal(_("操作已超时，请重新扫卡。"))
+        self.lend_or_return(copy, override="anyway" in self.request.POST)
+
     def process_scans(self, scans: list[str]) -> None:
         """Process scans in order until one needs the keeper's answer; an empty submission ends the reader's turn."""
-        posted = self.request.POST
-        # The keeper picked one of several copies, or confirmed a loan despite the objections.
-        if copy_uuid := parse_uuid(posted.get("copy", "")):
-            copy = Copy.objects.select_related("item").filter(uuid=copy_uuid).first()
-            if copy is None:
-                raise Http404
-            if self.reader is None and "reader" in self.request.GET:
-                raise Refusal(_("操作已超时，请重新扫卡。"))
-            self.lend_or_return(copy, override="anyway" in posted)
+        if copy_uuid := parse_uuid(self.request.POST.get("copy", "")):
+            self._handle_keeper_answer(copy_uuid)
         elif not scans:
             self.reader = None
 
-        for handled_count, text in enumerate(scans, 1):
-            remaining_scans = scans[handled_count:]
+        for position, text in enumerate(scans):
+            remaining_scans = scans[position + 1 :]
             unhandled_message = _("以下条码尚未处理，请重新扫描：%(rest)s") % {"rest": " ".join(remaining_scans)[:200]}
             try:
                 self.handle_scan(text)
@@ -193,6 +201,29 @@ def describe_box_status(box: Box, count: int) -> str:
     return _("书箱已到站，共 %(count)s 册，均可外借。") % placeholders
 
 
+def _choose_station_or_404(request: Request, managed_stations: list[Station]) -> Station:
+    """Return the station named by `?at=`, or without it the first."""
+    for station in managed_stations:
+        if "at" not in request.GET or str(station.uuid) == request.GET["at"]:
+            return station
+    raise Http404
+
+
+def _submit_scans(request: Request, counter: LendingCounter) -> list[str]:
+    """Let the counter process the posted scans, and return the error messages."""
+    form = ScanForm(request.POST, request.FILES)
+    errors = []
+    try:
+        if form.is_valid():
+            counter.process_scans(form.cleaned_data["scans"])
+    except Refusal as refusal:
+        errors.append(str(refusal))
+
+    for field_errors in form.errors.values():
+        errors += [str(error) for error in field_errors]
+    return errors
+
+
 @declare_page_access(signed_in=True, post=True)
 def show_lending_counter(request: Request) -> HttpResponse:
     """Show the lending counter, where one field takes cards, names, copies and boxes, and what is pending."""
@@ -202,24 +233,11 @@ def show_lending_counter(request: Request) -> HttpResponse:
     if not managed_stations and viewer.can_somewhere(stations.LEND_PERMISSION):
         return redirect("sharing:open")
 
-    candidates = managed_stations
-    if "at" in request.GET:
-        candidates = [candidate for candidate in managed_stations if str(candidate.uuid) == request.GET["at"]]
-    if not candidates:
-        raise Http404
-
-    station = candidates[0]
-    counter = LendingCounter(request, station, now, find_scanned_reader(request, READER_TOKEN_LIFETIME))
+    station = _choose_station_or_404(request, managed_stations)
+    counter = LendingCounter(request, station, now, reader=find_scanned_reader(request, READER_TOKEN_LIFETIME))
     errors = []
     if request.method == "POST":
-        form = ScanForm(request.POST, request.FILES)
-        try:
-            if form.is_valid():
-                counter.process_scans(form.cleaned_data["scans"])
-        except Refusal as refusal:
-            errors.append(str(refusal))
-
-        errors += [str(error) for field_errors in form.errors.values() for error in field_errors]
+        errors = _submit_scans(request, counter)
         if not errors and not counter.choices:
             return redirect(f"{request.path}?{counter.build_query_string()}")
 
@@ -238,7 +256,7 @@ def show_lending_counter(request: Request) -> HttpResponse:
 
     context = {
         "station": station,
-        "others": [candidate for candidate in managed_stations if candidate != station],
+        "others": [other for other in managed_stations if other != station],
         "counter": counter,
         "action": f"{request.path}?{counter.build_query_string()}",
         "form": ScanForm(),  # always empty, or the next scan would be added to the last

@@ -142,7 +142,9 @@ def list_station_loans(request: Request, uuid: UUID) -> HttpResponse:
 
     export = Export(
         lambda rows: Disclosure(
-            [row.loan.person.uuid for row in rows if row.loan.person], "loans", gettext_noop("导出借用记录")
+            [row.loan.person.uuid for row in rows if row.loan.person],
+            field="loans",
+            purpose=gettext_noop("导出借用记录"),
         )
     )
     rows = [LoanRow(loan, date_count) for loan, date_count in loans.group_loans_by_request(tab_loans)]
@@ -164,7 +166,7 @@ def list_station_loans(request: Request, uuid: UUID) -> HttpResponse:
             DateFilter(_("到期日"), "loan__due_on"),
         ],
         columns=columns,
-        key="loan__uuid" if tab in {"out", "late"} else "",
+        key="loan__uuid" if tab in {"out", "late"} else "",  # without a key, rows cannot be ticked for renewal
         bulk={"renew": BulkAction(_("批量续借"), partial(_build_bulk_renewal_action, request), icon="history")},
         # A volunteer keeper, who has no grants, sees who borrowed what but may not export it.
         export=export if request.viewer.grants else None,

@@ -113,12 +113,12 @@ def _rank_competing_requests(loan: Loan, now: datetime) -> list[tuple[Loan, int]
     if not competitors_by_series:
         return []
 
-    turn_counts = loans.count_item_uses_per_borrower(loan.item, to_local_date(now).year)
+    use_counts = loans.count_item_uses_per_borrower(loan.item, to_local_date(now).year)
     ranked_requests = sorted(
         [loan, *competitors_by_series.values()],
-        key=lambda request: loans.compute_request_priority(request, turn_counts),
+        key=lambda request: loans.compute_request_priority(request, use_counts),
     )
-    return [(request, turn_counts[request.taker]) for request in ranked_requests]
+    return [(request, use_counts[request.taker]) for request in ranked_requests]
 
 
 def _list_reservations_of_unusable_item(loan: Loan) -> list[tuple[Loan, int]]:
@@ -131,8 +131,10 @@ def _list_reservations_of_unusable_item(loan: Loan) -> list[tuple[Loan, int]]:
 
 
 def _list_loan_history(loan: Loan) -> list[TimelineItem]:
+    """Return a loan's steps, newest first; `look_out` and `look_back` are its condition on leaving and on return."""
     timeline = []
-    if loan.asked_at != loan.out_at:
+    was_reserved_first = loan.asked_at != loan.out_at
+    if was_reserved_first:
         timeline.append(TimelineItem(loan.asked_at, _("提交预约"), quote=loan.words, icon="inbox"))
     if loan.out_at:
         timeline.append(TimelineItem(loan.out_at, _("借出"), text=loan.look_out, icon="log-out"))
@@ -295,7 +297,8 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
 
     actions = _build_request_actions(request, loan, now, weekly=len(series) > 1)
     actions |= _build_loan_actions(request, loan, now)
-    actions |= {name: add_dependency_check(request, actions[name], loan.item) for name in ("renew", "lose", "look")}
+    for name in ("renew", "lose", "look"):
+        actions[name] = add_dependency_check(request, actions[name], loan.item)
 
     posted_name = get_posted_action(request)
     if posted_name in {"hand", "decline", "look"} and not actions[posted_name].offered:  # submitted twice
@@ -338,7 +341,7 @@ def download_damage_photo(request: Request, uuid: UUID) -> HttpResponse:
     is_pdf = photo.width is None  # only an image has a width
     if is_pdf:
         borrower_uuids = iter_column_uuids(Loan.objects.filter(uuid=uuid), "person__uuid")
-        disclosure = Disclosure(borrower_uuids, "loans", gettext_noop("下载交来的文件"))
+        disclosure = Disclosure(borrower_uuids, field="loans", purpose=gettext_noop("下载交来的文件"))
         mark_as_download(response, f"{photo.uuid}.pdf", discloses=disclosure)
 
     return response

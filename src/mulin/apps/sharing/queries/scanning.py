@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from contextlib import suppress
 
 import zxingcpp
@@ -77,10 +78,12 @@ def find_copies_by_code(text: str, station: Station) -> list[Copy]:
 
     match_ids = [copy.pk for copy in matches]
     duplicates = list(copies.filter(pk__in=match_ids).select_related("station__facility").annotate(out=is_out))
-    plausible_copies = [
-        copy for copy in duplicates if copy.station_id == station.pk or copy.out or copy.state != Copy.State.KEPT
-    ]
-    return [*(plausible_copies or duplicates)]
+    plausible_copies: list[Copy] = []
+    for copy in duplicates:
+        is_shelved_elsewhere = copy.station_id != station.pk and not copy.out and copy.state == Copy.State.KEPT
+        if not is_shelved_elsewhere:
+            plausible_copies.append(copy)
+    return plausible_copies or list(duplicates)
 
 
 def find_box_by_barcode(text: str) -> Box | None:
@@ -96,6 +99,12 @@ def find_card_holder(text: str) -> Person | None:
             return card.person
     holder_id = search.find_card_holder(text)
     return Person.objects.filter(pk=holder_id).first() if holder_id else None
+
+
+def _filter_people_in_viewer_scope(matches: Iterable[Person], viewer: Viewer) -> list[Person]:
+    candidates = Person.objects.filter(pk__in=[person.pk for person in matches])
+    visible_people = gate.filter_visible(candidates, viewer, "search")
+    return list(visible_people.filter(viewer.build_scope_filter("people.read")))
 
 
 def identify_reader(text: str, viewer: Viewer) -> Person:
@@ -119,13 +128,11 @@ def identify_reader(text: str, viewer: Viewer) -> Person:
     grants = (Grant("people.read", subdistrict.path),) if subdistrict else ()
     name, matches = people.find_people_by_typed_name(text, Viewer(grants=grants))
 
-    has_address = build_name_key(name) != build_name_key(text)
-    if not has_address or len(matches) > 1:
-        candidates = Person.objects.filter(pk__in=[person.pk for person in matches])
-        visible_people = gate.filter_visible(candidates, viewer, "search")
-        matches_in_scope = list(visible_people.filter(viewer.build_scope_filter("people.read")))
-        if matches_in_scope or not has_address:
-            matches = matches_in_scope
+    has_address = build_name_key(name) != build_name_key(text)  # the text holds more than the name
+    if not has_address:
+        matches = _filter_people_in_viewer_scope(matches, viewer)
+    elif len(matches) > 1:  # prefer the viewer's own residents
+        matches = _filter_people_in_viewer_scope(matches, viewer) or matches
 
     if len(matches) > 1 and has_address:
         raise Refusal(_("“%(text)s”对应多位居民，请补充小区或村名。") % placeholders)

@@ -64,7 +64,8 @@ def compute_stocktake_findings(stocktake: Stocktake) -> StocktakeFindings:
         if station_id != stocktake.station_id:
             elsewhere_ids.append(copy_id)
         elif call_number:
-            classed_copies.append((copy_id, call_number[:1]))
+            class_letter = call_number[:1]
+            classed_copies.append((copy_id, class_letter))
 
     misshelved_ids = _list_misshelved_ids(classed_copies)
     shown_ids = [*elsewhere_ids, *misshelved_ids, *seen_ids[-1:]]

@@ -14,9 +14,12 @@ from mulin.core.refusals import Refusal, require
 LONGEST = 40
 _BARCODE = re.compile(r"[0-9A-Z._/+$%]{3,40}")
 _SPACE_OR_DASH = re.compile(r"[\s-]")
-_ISBN = re.compile(r"(?:ISBN(?:1[03]:)?:?)?(97[89]\d{10}|\d{9}[\dX])(?:\d{2}|\d{5})?(?:/.*)?", re.ASCII)
-_PRE_1987_BOOK_NUMBER = re.compile(r"[A-Z]{0,2}\d{4,5}[·•・]\d{1,5}")
-_SCIENTIFIC_NOTATION = re.compile(r"\d\.\d+E\+?\d+")
+# 13 or 10 digits, with an optional "ISBN" before them, and a price code or a suffix after: "ISBN702000220X/I·221".
+_ISBN = re.compile(r"(?:ISBN(?:1[03]:)?:?)?(?P<digits>97[89]\d{10}|\d{9}[\dX])(?:\d{2}|\d{5})?(?:/.*)?", re.ASCII)
+_PRE_1987_BOOK_NUMBER = re.compile(r"[A-Z]{0,2}\d{4,5}[·•・]\d{1,5}")  # "10019·1985"
+_SCIENTIFIC_NOTATION = re.compile(r"\d\.\d+E\+?\d+")  # "9.78702E+12"
+# A year from 1800 to 2099, which may follow a bracket or "c" and precede a month or date: "[1998]", "201903".
+_PUBLICATION_YEAR = re.compile(r"[\[(c]?(?P<year>1[89]\d\d|20\d\d)(?:\d\d|\d{4}|\D.*)?", re.ASCII)
 _MAX_QUOTED_LENGTH = 40  # characters of an unreadable text that a refusal repeats
 
 
@@ -76,7 +79,7 @@ def parse_isbn(text: str) -> str:
     if not match:
         return ""
 
-    digits = match[1]
+    digits = match["digits"]
     body, check_digit = digits[:-1], digits[-1]
     if len(digits) == 10:
         if not _is_valid_isbn_10(digits):
@@ -127,7 +130,7 @@ def parse_publication_year(text: str) -> int | None:
     True
     """
     normalized_text = convert_chinese_numerals(normalize_input(text))
-    match = re.fullmatch(r"[\[(c]?(1[89]\d\d|20\d\d)(?:\d\d|\d{4}|\D.*)?", normalized_text, re.ASCII)
+    match = _PUBLICATION_YEAR.fullmatch(normalized_text)
     message = _("无法识别年份“%(text)s”，请填写四位年份，如 2019。")
     require(match or not normalized_text, message % {"text": text[:_MAX_QUOTED_LENGTH]})
-    return int(match[1]) if match else None
+    return int(match["year"]) if match else None
