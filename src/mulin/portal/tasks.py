@@ -74,18 +74,27 @@ def get_all_tasks_tab_label(viewer: Viewer) -> str:
     return _("全部") if works_in_several_communities(viewer) else _("本社区")
 
 
+def _list_claimable_tokens(viewer: Viewer, now: datetime, *, view: str, kind_name: str) -> list[str]:
+    """Return the tokens of a view's unclaimed tasks of one kind whose assignee is only responsible by default."""
+    view_items = filter_tasks_by_named_preset(list_task_items(viewer, now), view)
+    kind_items = [item for item in view_items if item.task.kind.name == kind_name]
+    return [item.token for item in kind_items if item.is_unclaimed and item.hand.head]
+
+
 def _handle_task_claim_button(request: Request, now: datetime) -> HttpResponse:
-    """Handle a row's buttons: claim or release one task, or claim a group's tasks that have no assignee."""
+    """Handle a row's buttons: claim or release one task, or claim a group's tasks that have no assignee.
+
+    The buttons `take` and `leave` send a task's token; `pile` sends the name of a kind of task.
+    """
     viewer = request.viewer
     post = request.POST
     taking = "leave" not in post
     view = post.get("view", "")
-    button = "take" if taking else "leave"
-    tokens = [post.get(button, "")]
     if "pile" in post:
-        view_items = filter_tasks_by_named_preset(list_task_items(viewer, now), view)
-        pile = (item for item in view_items if item.task.kind.name == post["pile"])
-        tokens = [item.token for item in pile if item.is_unclaimed and item.hand.head]
+        tokens = _list_claimable_tokens(viewer, now, view=view, kind_name=post["pile"])
+    else:
+        button = "take" if taking else "leave"
+        tokens = [post.get(button, "")]
 
     with refusal_as_message(request):
         task_count = claim_or_release_tasks(tokens=tokens, taking=taking, by=viewer, now=now)
@@ -121,17 +130,17 @@ def _build_bulk_claim_action(viewer: Viewer, now: datetime, items: list[TaskItem
 
 
 def _build_assignee_cell(item: TaskItem) -> Cell:
-    hand = item.hand
+    assignee = item.hand
     if item.has_handler and item.handover_note:
-        return Cell(hand.name, note=item.handover_note)
-    if hand.grid:
-        return Cell(hand.name, note=_("网格员，未认领"))
-    if hand.head:
-        head_note = _("%(name)s负责") % {"name": hand.name} if hand.name else ""
+        return Cell(assignee.name, note=item.handover_note)
+    if assignee.grid:
+        return Cell(assignee.name, note=_("网格员，未认领"))
+    if assignee.head:  # responsible only by default
+        head_note = _("%(name)s负责") % {"name": assignee.name} if assignee.name else ""
         return Cell(_("未认领"), note=head_note)
-    if hand.taken:
-        return Cell(hand.name, note="")
-    return Cell(hand.name, note=_("上一步经办"))
+    if assignee.taken:
+        return Cell(assignee.name, note="")
+    return Cell(assignee.name, note=_("上一步经办"))
 
 
 def _filter_by_any_view(items: Iterable[TaskItem], views: Sequence[str]) -> list[TaskItem]:
@@ -193,12 +202,12 @@ def list_viewer_tasks(request: Request) -> HttpResponse:
     if viewer.can_somewhere(ASSIGN):
         bulk_actions["assign"] = BulkAction(_("指派"), partial(build_assignment_action, request, now))
 
-    tabs = {"?view=mine": _("我的")} if is_staff else {}
-    tabs |= {"?": get_all_tasks_tab_label(viewer), "?view=late": _("逾期")}
-    list_tabs = []
-    for href, label in tabs.items():
-        _parameter, _equals, view = href.partition("=")
-        list_tabs.append(ListTab(label, href, len(filter_tasks_by_named_preset(items, view))))
+    def build_tab(label: str, view: str) -> ListTab:
+        href = f"?view={view}" if view else "?"
+        return ListTab(label, href, count=len(filter_tasks_by_named_preset(items, view)))
+
+    list_tabs = [build_tab(_("我的"), view="mine")] if is_staff else []
+    list_tabs += [build_tab(get_all_tasks_tab_label(viewer), view=""), build_tab(_("逾期"), view="late")]
 
     listing = Listing(
         title=_("待办明细"),

@@ -133,18 +133,21 @@ class PlaceNames:
                 continue
             communities = {get_community_path(path) for path in paths}
             if len(communities) == 1:
-                path_by_spelling[spelling] = min(paths, key=len)
+                path_by_spelling[spelling] = min(paths, key=len)  # the shortest path is the highest place
         return path_by_spelling
 
     def split_off_place(self, question: str) -> tuple[str, str]:
         """Return the path of the place that a question names, or "", and the question without that name."""
         text = normal(question)
-        paths = self._map_spellings_to_paths()
-        spelling = max((spelling for spelling in paths if spelling in text), key=len, default="")
+        path_by_spelling = self._map_spellings_to_paths()
+        spellings_in_text = [spelling for spelling in path_by_spelling if spelling in text]
+        spelling = max(spellings_in_text, key=len, default="")
         if not spelling:
             return "", text
-        # In 竹湾村委会 the 村 belongs to both words.
-        return paths[spelling], text.replace(f"{spelling}委", " 村委").replace(spelling, " ")
+
+        # In 竹湾村委会 the 村 belongs to both words, so 村委 is put back when the village's name is taken out.
+        remaining_text = text.replace(f"{spelling}委", " 村委").replace(spelling, " ")
+        return path_by_spelling[spelling], remaining_text
 
     def remove_community_name(self, name: str, path: str) -> str:
         """Return a name without its community's, so that 榆树社区服务站 is not about trees."""
@@ -167,6 +170,32 @@ def _build_body_listing(group: Group, place_names: PlaceNames) -> Listing:
     )
 
 
+def _add_duty_phone(listings: list[Listing], place: Place) -> None:
+    """Give a place's duty telephone to its office or committee in `listings`, or add a listing if it has none."""
+    kind = GroupKind.OFFICE if place.kind == Kind.STREET else GroupKind.COMMITTEE
+    subject = _SUBJECT_OF_KIND[kind]
+
+    is_listed = False
+    for index, listing in enumerate(listings):
+        if listing.path == place.path and listing.category == subject:
+            is_listed = True
+            if not listing.phone:
+                listings[index] = replace(listing, phone=place.phone)
+
+    if place.phone and not is_listed:
+        listings.append(
+            Listing(
+                section=Section.UNITS,
+                heading=str(kind.label),
+                title=place.title,
+                path=place.path,
+                names=(),
+                category=subject,
+                phone=place.phone,
+            )
+        )
+
+
 def list_bodies(place_names: PlaceNames) -> list[Listing]:
     """Return the organisations that the public may ring; a duty telephone stands in for a committee's own."""
     groups = Group.objects.filter(ended_on=None).exclude(kind=GroupKind.ASSOCIATION).exclude(answers=False, phone="")
@@ -174,30 +203,8 @@ def list_bodies(place_names: PlaceNames) -> list[Listing]:
     listings = [_build_body_listing(group, place_names) for group in public_groups]
 
     for place in place_names.places:
-        if place.kind not in (Kind.STREET, *COMMUNITIES):
-            continue
-
-        kind = GroupKind.OFFICE if place.kind == Kind.STREET else GroupKind.COMMITTEE
-        subject = _SUBJECT_OF_KIND[kind]
-        own_positions = [
-            position for position, body in enumerate(listings) if (body.path, body.category) == (place.path, subject)
-        ]
-        for position in own_positions:
-            if not listings[position].phone:
-                listings[position] = replace(listings[position], phone=place.phone)
-
-        if place.phone and not own_positions:
-            listings.append(
-                Listing(
-                    section=Section.UNITS,
-                    heading=str(kind.label),
-                    title=place.title,
-                    path=place.path,
-                    names=(),
-                    category=subject,
-                    phone=place.phone,
-                )
-            )
+        if place.kind in (Kind.STREET, *COMMUNITIES):
+            _add_duty_phone(listings, place)
     return listings
 
 
@@ -222,22 +229,22 @@ def list_places_and_errands(place_names: PlaceNames, now: datetime) -> Iterator[
     ordered_facilities = facilities.only("uuid", "need", "name", "name_en", "place_path", "phone", "hours").order_by(
         "place_path", "pk"
     )
-    places = {
+    facility_listings = {
         facility.pk: _build_place_listing(facility, needs.get(facility.need), place_names)
         for facility in ordered_facilities
     }
-    yield from places.values()
+    yield from facility_listings.values()
 
     for errand in Errand.objects.filter(facility__in=facilities).order_by("facility__place_path", "order", "pk"):
-        place = places.get(errand.facility_id)
-        if not place:
+        facility_listing = facility_listings.get(errand.facility_id)
+        if not facility_listing:
             continue
 
         detail = ""
         if errand.to_bring:
             detail = _("所需材料：%(papers)s") % {"papers": _("、").join(errand.to_bring)}
         yield replace(
-            place,
+            facility_listing,
             section=Section.ERRANDS,
             heading=errand.title,
             names=(errand.name, errand.name_en, *errand.list_other_names()),
@@ -273,6 +280,7 @@ def list_contacts(subjects: frozenset[str]) -> Sequence[Listing]:
     if Contact.Role.GRID in roles:
         contacts += list_grid_workers_as_contacts(Grid.objects.order_by("pk"))
 
+    # One listing for each name in a community: read backwards, so that the first contact of that name wins.
     listings = {
         (contact.name, get_community_path(contact.place_path)): Listing(
             section=Section.CONTACTS,

@@ -53,6 +53,7 @@ class Reading:
 
 def _parse_table(table: str, usual_handlers: tuple[str, ...] = ()) -> Iterator[Subject]:
     for line in table.strip().splitlines():
+        # A line reads "社工 社区工作者 > 居委会": the subject's words, then those who see to it.
         words_text, _arrow, handlers_text = line.partition(">")
         words = tuple(words_text.split())
         handlers = tuple(handlers_text.split())
@@ -98,34 +99,37 @@ def _find_word_at(run: str, start: int) -> str:
     return ""
 
 
+def _split_chinese_run(run: str) -> Iterator[str]:
+    """Yield the known words of a run of characters, the longest at each position, and what lies between them."""
+    unknown_from = 0
+    position = 0
+    while position < len(run):
+        word = _find_word_at(run, position)
+        # In 找谁修车 the subject 修车 counts for more than a lesser word that would take its first character.
+        is_lesser_word = len(word) > 1 and word not in _SUBJECT_OF
+        last_position = position + len(word) - 1
+        overlaps_subject = is_lesser_word and _find_word_at(run, last_position) in _SUBJECT_OF
+        if not word or overlaps_subject:
+            position += 1
+            continue
+
+        if unknown_from < position:
+            yield run[unknown_from:position]
+        yield word
+        position += len(word)
+        unknown_from = position
+
+    if unknown_from < len(run):
+        yield run[unknown_from:]
+
+
 def _split_into_words(text: str) -> Iterator[str]:
     """Yield a text's known words, the longest first at each position, and the runs between them."""
     for run in _LATIN_WORD_OR_CHINESE_RUN.findall(text):
         if run.isascii():
             yield run
-            continue
-
-        unknown_from = position = 0
-        while position < len(run):
-            word = _find_word_at(run, position)
-            # In 找谁修车 the subject 修车 counts for more than a lesser word that would take its first character.
-            is_lesser_word = len(word) > 1 and word not in _SUBJECT_OF
-            last_position = position + len(word) - 1
-            if is_lesser_word and _find_word_at(run, last_position) in _SUBJECT_OF:
-                word = ""
-
-            if not word:
-                position += 1
-                continue
-
-            if unknown_from < position:
-                yield run[unknown_from:position]
-            yield word
-            position += len(word)
-            unknown_from = position
-
-        if unknown_from < len(run):
-            yield run[unknown_from:]
+        else:
+            yield from _split_chinese_run(run)
 
 
 def _is_step_or_intent(word: str) -> bool:

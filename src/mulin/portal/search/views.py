@@ -88,16 +88,17 @@ class StaffSearchSection:
 
 def _search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
     matters = Matter.objects.exclude(phase=Phase.MERGED).select_related("thread", "holder").only(*MATTER_FIELDS)
-    marks = voice_search.list_viewer_community_search_tags(viewer, "voice.read")
-    matches = search_index.filter_by_search(matters, voice_search.MATTER, words, marks=marks)
+    community_tags = voice_search.list_viewer_community_search_tags(viewer, "voice.read")
+    matches = search_index.filter_by_search(matters, voice_search.MATTER, words, marks=community_tags)
     return gate.filter_visible(matches, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
 
 
-def _build_matter_search_hit(matter: Matter, words: Sequence[str]) -> SearchHit:
-    details = (matter.thread.number, matter.holder.title, day(matter.opened_at))
-    url = reverse("voice:matter_desk", args=[matter.thread.number])
+def _build_matter_search_hit(matter: Matter, spellings: Sequence[str]) -> SearchHit:
     return SearchHit(
-        url, build_search_excerpt(matter.title, words), build_search_excerpt(matter.details, words), details
+        beside=(matter.thread.number, matter.holder.title, day(matter.opened_at)),
+        url=reverse("voice:matter_desk", args=[matter.thread.number]),
+        head=build_search_excerpt(matter.title, spellings),
+        text=build_search_excerpt(matter.details, spellings),
     )
 
 
@@ -112,14 +113,14 @@ def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
         if phone_matches.exists():
             return phone_matches.order_by("-heard_at", "-pk")
 
-    marks = voice_search.list_viewer_community_search_tags(viewer, "voice.read")
-    matches = search_index.filter_by_search(voices, voice_search.VOICE, words, marks=marks)
+    community_tags = voice_search.list_viewer_community_search_tags(viewer, "voice.read")
+    matches = search_index.filter_by_search(voices, voice_search.VOICE, words, marks=community_tags)
 
     # Beyond the text, look for a ticket, the name and door that the speaker gave, or part of a register number.
     typed_text = normalize_input(words) or words
     identifies_voice = Q(ticket=typed_text)
     if not phone:
-        identifies_voice |= match_unregistered_speaker(typed_text, marks)
+        identifies_voice |= match_unregistered_speaker(typed_text, community_tags)
     if PARTIAL_NUMBER.fullmatch(typed_text):
         identifies_voice |= Q(thread__number__icontains=typed_text)
 
@@ -131,23 +132,24 @@ def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
     return gate.filter_visible(matches, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
 
 
-def _build_voice_search_hit(voice: Voice, words: Sequence[str]) -> SearchHit:
+def _build_voice_search_hit(voice: Voice, spellings: Sequence[str]) -> SearchHit:
     text = voice_search.join_search_text(
         voice.words.text, voice.where, *(correction.words.text for correction in voice.corrections.all())
     )
     details = (voice.get_state_display(), voice.get_channel_display(), str(voice.place.title), day(voice.heard_at))
     url = reverse("voice:voice_desk", args=[voice.thread.number])
-    return SearchHit(url, [ExcerptPart(voice.thread.number, found=False)], build_search_excerpt(text, words), details)
+    heading = [ExcerptPart(voice.thread.number, found=False)]
+    return SearchHit(url, head=heading, text=build_search_excerpt(text, spellings), beside=details)
 
 
 def _search_people(viewer: Viewer, words: str) -> QuerySet[Person]:
     return people.search_people(words, viewer=viewer, newest=True).only("uuid", "name", "phone", *PLACE_FIELDS)
 
 
-def _build_person_search_hit(person: Person, words: Sequence[str]) -> SearchHit:
+def _build_person_search_hit(person: Person, spellings: Sequence[str]) -> SearchHit:
     return SearchHit(
         url=reverse("people:person", args=[person.uuid]),
-        head=build_search_excerpt(person.name, words),
+        head=build_search_excerpt(person.name, spellings),
         beside=(str(person.place.title),),
         person=person,
     )
@@ -226,10 +228,10 @@ def _search_sources_into_result_sections(
         results = results_by_code.get(code, [])[start:]
         hits = [
             SearchHit(
-                result.url,
-                build_search_excerpt(result.head, spellings),
-                build_search_excerpt(result.text, spellings),
-                result.beside,
+                url=result.url,
+                head=build_search_excerpt(result.head, spellings),
+                text=build_search_excerpt(result.text, spellings),
+                beside=result.beside,
                 phone=result.phone,
             )
             for result in results[:count]
@@ -265,14 +267,14 @@ def _is_same_search(words: str, other_words: str) -> bool:
 
 
 def _search_with_retries(
-    sections: Sequence[StaffSearchSection],
+    staff_sections: Sequence[StaffSearchSection],
     sources: Sequence[SearchSource],
     request: Request,
     words: str,
     question: Reading,
 ) -> tuple[list[SectionResults], str]:
     """Search for the words as typed, else once more in a looser form; return the results and the words used."""
-    if results := _search_all_sections(sections, sources, request, words):
+    if results := _search_all_sections(staff_sections, sources, request, words):
         return results, words
 
     is_question = bool(question.keywords) and question.is_question
@@ -282,8 +284,8 @@ def _search_with_retries(
     if _is_same_search(looser_words, words):
         return [], words
 
-    results = _search_all_sections(sections, sources, request, looser_words)
-    if is_question and not sections:
+    results = _search_all_sections(staff_sections, sources, request, looser_words)
+    if is_question and not staff_sections:
         results = _keep_hits_about_the_words(results)
     return results, looser_words
 
@@ -297,9 +299,11 @@ def _fit_results_to_answer(
     if answer.cards and question.is_question:
         all_results = _keep_hits_about_the_words(all_results)
         excluded_codes |= RECORD_SECTIONS
-    if answer.cards and question.intents & {Intent.PHONE, Intent.HOURS, Intent.WHO, Intent.TROUBLE}:
+    asks_for_phone_or_hours = question.intents & {Intent.PHONE, Intent.HOURS}
+    asks_whom_to_turn_to = question.intents & {Intent.WHO, Intent.TROUBLE}
+    if answer.cards and (asks_for_phone_or_hours or asks_whom_to_turn_to):
         excluded_codes |= {"articles"}  # notices come back below; stories stay out
-    if answer.is_direct and question.intents & {Intent.PHONE, Intent.HOURS}:
+    if answer.is_direct and asks_for_phone_or_hours:
         excluded_codes |= {"matters", "held", "activities", "lessons"}
 
     all_results = [results for results in all_results if results.section.code not in excluded_codes]
@@ -356,6 +360,13 @@ def _offers_choice_of_community(request: Request, answer: Answer | None) -> bool
     return bool(answer.cards) and "community" in request.GET
 
 
+def _list_staff_sections(viewer: Viewer, words: str, *, is_staff: bool) -> list[StaffSearchSection]:
+    sections = [section for section in SECTIONS if viewer.can_somewhere(section.verb)] if is_staff else []
+    if phones.parse_phone_search(words):  # probably an incoming call, so residents come first
+        sections.sort(key=lambda section: section.code != "people")
+    return sections
+
+
 @declare_page_access(everybody=True)
 def show_search_results(request: Request) -> HttpResponse:
     """Show search results: the first few of each kind, or a page of one kind."""
@@ -366,30 +377,32 @@ def show_search_results(request: Request) -> HttpResponse:
     if direct_url:
         return redirect(direct_url)
 
-    sections = [section for section in SECTIONS if viewer.can_somewhere(section.verb)] if is_staff else []
+    staff_sections = _list_staff_sections(viewer, words, is_staff=is_staff)
     sources = FOR_STAFF if is_staff else FOR_ALL
-    if phones.parse_phone_search(words):  # probably an incoming call, so residents come first
-        sections = sorted(sections, key=lambda section: section.code != "people")
 
+    # `?kind=` asks for the pages of one staff section, or of the sources that share that code.
     kind = request.GET.get("kind")
-    staff_section = next((section for section in sections if section.code == kind), None)
+    chosen_section = next((section for section in staff_sections if section.code == kind), None)
     chosen_sources = [source for source in sources if source.code == kind]
     page_number = _parse_page_number(request.GET.get("page", ""))
     start = (page_number - 1) * RESULTS_PER_PAGE
 
-    searched_words = words
-    answer = None
     home = _get_visitor_community_path(request)
     community = next((candidate for candidate in list_cached_communities() if candidate.path == home), None)
-    if not normal(words):
+
+    # Only a search of all kinds is retried with other words, and only it gets an answer from the directory.
+    searched_words = words
+    answer = None
+    searchable_words = normal(words)
+    if not searchable_words:
         results = []
-    elif staff_section:
-        results = [_run_staff_search_for_section(staff_section, viewer, words, start, RESULTS_PER_PAGE)]
+    elif chosen_section:
+        results = [_run_staff_search_for_section(chosen_section, viewer, words, start, RESULTS_PER_PAGE)]
     elif chosen_sources:
         results = _search_sources_into_result_sections(chosen_sources, request, words, start, RESULTS_PER_PAGE)
     else:
         question = parse_everyday_words(words)
-        results, searched_words = _search_with_retries(sections, sources, request, words, question)
+        results, searched_words = _search_with_retries(staff_sections, sources, request, words, question)
         community_path = community.path if community else ""
         answer = _find_answer(
             viewer, words, question, home=community_path, is_staff=is_staff, has_results=bool(results)
@@ -398,7 +411,7 @@ def show_search_results(request: Request) -> HttpResponse:
             results = _fit_results_to_answer(results, answer, request, words)
 
     has_answer = bool(answer and answer.cards)
-    found_nothing = normal(words) and not (results or has_answer)
+    found_nothing = searchable_words and not (results or has_answer)
     may_choose_community = not is_staff and _offers_choice_of_community(request, answer)
     context = {
         "words": words,
@@ -411,7 +424,7 @@ def show_search_results(request: Request) -> HttpResponse:
         "communities": list_cached_communities() if may_choose_community else [],
         "examples": EXAMPLE_QUESTIONS,
         "shown": results,
-        "chosen": bool(staff_section or chosen_sources),
+        "chosen": bool(chosen_section or chosen_sources),
         "number": page_number,
         "deepest": page_number == MAX_PAGES,
     }

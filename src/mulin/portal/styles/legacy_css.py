@@ -21,6 +21,7 @@ NO_CONTAINERS = "@supports not (container-type:inline-size)"
 NO_ANYWHERE = "@supports not (overflow-wrap:anywhere)"
 MIN_MAX = r"\b(?:min|max)"
 NEWER_SELECTOR = re.compile(r":has\(|:focus-visible|::file-selector-button|::marker")
+# Matches "margin-inline" or "padding-block-end"; the groups are the box, the axis and, if named, the edge.
 LOGICAL = re.compile(r"(margin|padding|border|inset|scroll-padding|scroll-margin)-(inline|block)(?:-(start|end))?")
 SIDES = {"inline": ("left", "right"), "block": ("top", "bottom")}  # both languages run from left to right
 PREFIXED = {"appearance", "clip-path", "user-select"}
@@ -30,8 +31,8 @@ PREFIXED = {"appearance", "clip-path", "user-select"}
 class _Scope:
     """The context of a block's CSS rules; `flex` collects the sheet's flex boxes and whether each wraps."""
 
-    weight: int = UNLAYERED
-    size: str = ""
+    weight: int = UNLAYERED  # how often `:not(#_)` is added to each selector
+    size: str = ""  # a key of `REM`, if the rules apply only at that text size
     flex: dict[str, bool] = field(default_factory=dict)
 
 
@@ -102,6 +103,7 @@ def _convert_to_media_queries(condition: str, css: str, scope: _Scope) -> str:
 
 
 def _expand_css_is_pseudo_class(selector: str) -> list[str]:
+    """Spell out `:is()`: "a :is(b, c)" becomes "a b" and "a c"."""
     if NEWER_SELECTOR.search(selector):
         return [selector]
 
@@ -119,6 +121,7 @@ def _format_css_rule(selectors: Iterable[str], declarations: Declarations, scope
     for selector in selectors:
         element, colons, pseudo = selector.partition("::")
         if scope.size:
+            # `data-size` is an attribute of the root element, so a selector of the root is extended, not nested.
             on_root = element.startswith(("[data-size", "[data-density", ":root"))
             combinator = "" if on_root else " "
             element = f'[data-size="{scope.size}"]{combinator}{element}'
@@ -133,7 +136,9 @@ def _format_css_rule(selectors: Iterable[str], declarations: Declarations, scope
 def _to_physical_declarations(logical: re.Match[str], value: str) -> Declarations:
     """Spell a logical property, such as `margin-inline`, with left and right or with top and bottom."""
     box, axis, edge = logical.groups()
-    start_name, end_name = (f"{box}-{side}".removeprefix("inset-") for side in SIDES[axis])
+    start_side, end_side = SIDES[axis]
+    start_name = f"{box}-{start_side}".removeprefix("inset-")  # "inset-inline-start" is plain "left"
+    end_name = f"{box}-{end_side}".removeprefix("inset-")
     if edge == "start":
         return [(start_name, value)]
     if edge == "end":
@@ -180,6 +185,11 @@ def _build_css_fallback_rules(selectors: list[str], declarations: Declarations, 
     if values_by_name.get("overflow-wrap") == "anywhere":
         yield _wrap_in_braces(NO_ANYWHERE, _format_css_rule(selectors, [("word-break", "break-word")], scope))
 
+    yield from _build_flex_gap_fallbacks(selectors, values_by_name, scope)
+
+
+def _build_flex_gap_fallbacks(selectors: list[str], values_by_name: dict[str, str], scope: _Scope) -> Iterator[str]:
+    """Yield margins in place of a rule's flex gap, and note its flex boxes in `scope.flex` for later rules."""
     display = values_by_name.get("display", "")
     has_several_rows = values_by_name.get("flex-wrap") == "wrap" or values_by_name.get("flex-direction") == "column"
     for selector in selectors:
@@ -203,11 +213,10 @@ def _build_css_min_max_fallback(selectors: list[str], name: str, value: str, sco
     """Replace CSS `min()` or `max()` by its first length; `min(100%, length)` is 100% on narrower screens."""
     css = _format_css_rule(selectors, [(name, _replace_css_min_max_with_length(value))], scope)
     match find_css_function(value, r"\bmin"):
-        case (before, ["100%", length], after):
+        case (before, ["100%", length], after):  # such as "min(100%, 20rem)"
             narrow_rule = _wrap_in_braces(",".join(selectors), f"{name}:{before}100%{after}")
-            css += _convert_to_media_queries(
-                f"(max-width:{_replace_css_min_max_with_length(length)})", narrow_rule, scope
-            )
+            narrow_condition = f"(max-width:{_replace_css_min_max_with_length(length)})"
+            css += _convert_to_media_queries(narrow_condition, narrow_rule, scope)
     return css
 
 
