@@ -26,8 +26,9 @@ def test_boxes_have_names_and_the_first_step_has_the_day_it_was_heard() -> None:
     number = receipt.voice.thread.number
     worker = signed_in("gh-worker", "worker", world.gh)
 
-    page = "".join(worker.get(f"/desk/voice/{number}/?do={name}").text for name in ("answer", "refer"))
-    labels = re.findall(r'for="id_text">([^<]*)', page)
+    answer_page = worker.get(f"/desk/voice/{number}/?do=answer").text
+    refer_page = worker.get(f"/desk/voice/{number}/?do=refer").text
+    labels = re.findall(r'for="id_text">([^<]*)', answer_page + refer_page)
     assert len(set(labels)) == 2
     assert all("公开" in label for label in labels)
 

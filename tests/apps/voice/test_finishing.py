@@ -26,7 +26,7 @@ from tests.world import World, later
 
 def finish_as_unit(world: World, number: str, **changes) -> Matter:
     arguments = {"text": "已更换灯泡", "photos": [], "without_photo": True, "by": world.unit, "now": later(hours=5)}
-    return finishing.finish_matter(number=number, **arguments | changes)
+    return finishing.finish_matter(number=number, **(arguments | changes))
 
 
 def promise_as_unit(world: World, number: str, what: str, days: int = 3) -> None:
@@ -48,10 +48,14 @@ def test_skipped_steps_are_not_invented_but_the_work_counts(world: World) -> Non
     assert not Commitment.objects.exists()
 
     day = to_local_date(later(hours=5))
-    [month] = count_month_figures([Month(day.year * 100 + day.month)], ["promised", "delivered"], later(hours=6))
-    assert (month.get_count("promised"), month.get_count("delivered")) == (0, 1)
+    month = Month(day.year * 100 + day.month)
+    [month_figures] = count_month_figures([month], ["promised", "delivered"], later(hours=6))
+    assert month_figures.get_count("promised") == 0
+    assert month_figures.get_count("delivered") == 1
+
     figures = build_overview_figure_queries(day)
-    assert [figures[name].rows.count() for name in ("delivered", "due", "on-time", "missed")] == [1, 1, 1, 0]
+    counts = {name: figures[name].rows.count() for name in ("delivered", "due", "on-time", "missed")}
+    assert counts == {"delivered": 1, "due": 1, "on-time": 1, "missed": 0}
     assert Matter.objects.filter(match_matters_completed_between(day, day)).count() == 1
     assert is_register_intact()
 
@@ -76,7 +80,8 @@ def test_the_unit_finishes_whatever_is_pending(world: World, state: str) -> None
     as_unit = {"number": number, "by": world.unit, "now": later(hours=2)}
     day = to_local_date(later(days=5))
     if state == "paused":
-        deadlines.pause_matter_clock(**as_unit | {"by": world.worker}, reason="material", until=day, text="")
+        as_worker = as_unit | {"by": world.worker}
+        deadlines.pause_matter_clock(**as_worker, reason="material", until=day, text="")
     elif state == "planned":
         unit_actions.set_next_milestone(**as_unit, text="买灯", due=day)
     elif state == "handover":
@@ -98,7 +103,9 @@ def test_several_promises_are_finished_in_one_entry(world: World) -> None:
     promise_as_unit(world, number, "换灯")
     promise_as_unit(world, number, "修扶手")
 
-    assert finish_as_unit(world, number).phase == "done"
+    matter = finish_as_unit(world, number)
+
+    assert matter.phase == "done"
     assert list_verbs(number).count("delivered") == 1
     assert Commitment.with_unpromised.filter(delivered_at=later(hours=5)).count() == 2
     assert is_register_intact()
@@ -111,7 +118,9 @@ def test_a_unit_does_not_finish_what_another_owes(world: World) -> None:
         commitments.create_commitment(locked, name=str(uuid4()), owner=world.water, what="修水管", due=due)
         locked.save_and_notify()
 
-    assert finish_as_unit(world, number).phase == "promised"
+    matter = finish_as_unit(world, number)
+
+    assert matter.phase == "promised"
     with pytest.raises(Refusal, match="正在等待其他单位"):
         finish_as_unit(world, number)
     assert is_register_intact()
@@ -143,13 +152,15 @@ def test_work_entered_late_counts_from_the_day_it_was_done(world: World) -> None
 
 
 def test_work_cannot_be_dated_before_the_report(world: World) -> None:
+    number = create_assigned_matter(world)
+
     with pytest.raises(Refusal, match="早于"):
-        finish_as_unit(
-            world, create_assigned_matter(world), by=world.worker, relayed=RelayedAnswer("duty", later(days=-3))
-        )
+        finish_as_unit(world, number, by=world.worker, relayed=RelayedAnswer("duty", later(days=-3)))
 
 
 def test_a_unit_cannot_date_its_own_report_back(world: World) -> None:
-    finish_as_unit(world, create_assigned_matter(world), relayed=RelayedAnswer("duty", later(hours=2)))
+    number = create_assigned_matter(world)
+
+    finish_as_unit(world, number, relayed=RelayedAnswer("duty", later(hours=2)))
 
     assert Commitment.with_unpromised.get().delivered_at == later(hours=5)

@@ -29,8 +29,9 @@ DONE = "3月2日受理。3月2日交桂花新村物业办理。3月3日办结：
 
 @pytest.fixture
 def desk(world: World) -> Desk:
-    first_number = accept_ticket(world, record_ticket(world, "0260302000100017", build_march_time(6)))
-    second_number = accept_ticket(world, record_ticket(world, "DH02", build_march_time(6)))
+    deadline = build_march_time(day=6)
+    first_number = accept_ticket(world, record_ticket(world, "0260302000100017", deadline))
+    second_number = accept_ticket(world, record_ticket(world, "DH02", deadline))
     deliver_repair(world, first_number)
     evaluate_by_slip(first_number, solved=True, satisfied=5)
     tickets.save_ticket_reply(number=second_number, text="修" * 301, by=world.worker, now=NOON)
@@ -40,10 +41,11 @@ def desk(world: World) -> Desk:
 def test_a_blank_sheet_gets_the_tickets_of_a_period_and_a_long_reply_is_reported(desk: Desk) -> None:
     desk.upload(draw_workbook(*HEADS, "#|||||||", "分管领导签字："))
 
-    assert "E5 的内容有 301 个字" in desk.do("who", first_day="2026-03-01", day="2026-03-31")
+    page = desk.do("who", first_day="2026-03-01", day="2026-03-31")
+    assert "E5 的内容有 301 个字" in page
 
     filled_file = desk.download()
-    assert read_sheet_lines(filled_file, 4) == [
+    assert read_sheet_lines(filled_file, first=4) == [
         f"1|0260302000100017|2026-03-05 00:00:00|2026-03-03 00:00:00|{DONE}|是|满意|gh-worker",
         "2|DH02|2026-03-05 00:00:00||||未评价|gh-worker",
         "分管领导签字：",
@@ -55,7 +57,7 @@ def test_the_hotlines_own_rows_are_filled_by_their_numbers(desk: Desk) -> None:
     page = desk.upload(draw_workbook(*HEADS, "#1|DH99||||||", "#2|0260302000100017||||||"))
 
     assert "DH99：未找到记录" in page
-    assert read_sheet_lines(desk.download(), 4) == [
+    assert read_sheet_lines(desk.download(), first=4) == [
         "1|DH99",
         f"2|0260302000100017|2026-03-05 00:00:00|2026-03-03 00:00:00|{DONE}|是|满意|gh-worker",
     ]
@@ -64,4 +66,4 @@ def test_the_hotlines_own_rows_are_filled_by_their_numbers(desk: Desk) -> None:
 def test_other_headings_in_another_order_are_filled(desk: Desk) -> None:
     heads = "#市民是否满意|办理情况说明|12345工单号|办理时限（天）|是否解决（自评）|办理结果（已解决/未解决）"
     desk.upload(draw_workbook("工单反馈表", heads, "#||0260302000100017|||"))
-    assert read_sheet_lines(desk.download(), 3) == [f"满意|{DONE}|0260302000100017"]
+    assert read_sheet_lines(desk.download(), first=3) == [f"满意|{DONE}|0260302000100017"]

@@ -35,8 +35,9 @@ def test_matter_keeps_only_the_building_of_its_first_speakers_door(world: World)
     matter = Matter.objects.get(thread__number=number)
 
     assert matter.place == world.door.parent
-    assert {matter.place_path, matter.thread.place_path} == {"BG/GH/3/"}
-    assert {*Round.objects.values_list("place_path", flat=True)} == {"BG/GH/3/"}
+    assert matter.place_path == "BG/GH/3/"
+    assert matter.thread.place_path == "BG/GH/3/"
+    assert set(Round.objects.values_list("place_path", flat=True)) == {"BG/GH/3/"}
 
     page = fetch_similar_matters(world)
     assert number in page
@@ -48,6 +49,7 @@ def test_migration_moves_old_matters_from_the_door_to_the_building(world: World)
     number = record_sample_voice(world, WORDS).voice.thread.number
     open_sample_matter(world, number)
     voice_thread = record_sample_voice(world, "水管漏水").voice.thread
+    # Put the matter at the door, as it was stored before the migration.
     matter_query = Matter.objects.filter(thread__number=number)
     matter_query.update(place=world.door, place_path=world.door.path)
     Round.objects.update(place_path=world.door.path)
@@ -60,8 +62,9 @@ def test_migration_moves_old_matters_from_the_door_to_the_building(world: World)
         migration.to_the_building(apps, SimpleNamespace(connection=connection))
         matter = matter_query.get()
         assert matter.place == world.door.parent
-        assert {matter.place_path, matter.thread.place_path} == {"BG/GH/3/"}
-    assert {*Round.objects.values_list("place_path", flat=True)} == {"BG/GH/3/"}
+        assert matter.place_path == "BG/GH/3/"
+        assert matter.thread.place_path == "BG/GH/3/"
+    assert set(Round.objects.values_list("place_path", flat=True)) == {"BG/GH/3/"}
 
     voice_thread.refresh_from_db()
     assert voice_thread.place_path == world.door.path, "a voice is read by nobody but those who hear her"
@@ -69,7 +72,7 @@ def test_migration_moves_old_matters_from_the_door_to_the_building(world: World)
 
 
 def test_a_thing_on_the_map_is_spoken_about_from_its_own_page(world: World) -> None:
-    bench = add_map_facility("rest", "香樟树下的长凳", 40)
+    bench = add_map_facility("rest", "香樟树下的长凳", east=40)
     client = Client()
     report_url = f"/say/?at={bench.uuid}"
 

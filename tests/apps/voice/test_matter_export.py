@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import csv
 import io
 import json
@@ -28,12 +29,13 @@ def test_table_and_json_say_the_same_with_the_filters_of_the_page(world: World) 
     worker = signed_in("gh-worker", "worker", world.gh)
     table = download(worker, "/desk/matters.csv")
 
-    assert table.startswith(b"\xef\xbb\xbf")
+    assert table.startswith(codecs.BOM_UTF8)
 
     csv_rows = list(csv.DictReader(io.StringIO(table.decode("utf-8-sig"))))
     json_rows = json.loads(download(worker, "/desk/matters.json"))
-    assert [row["number"] for row in csv_rows] == [row["number"] for row in json_rows] == [tree, second, first]
-    assert [row["title"] for row in csv_rows][-1] == "'=1+1 楼道灯"  # a sheet that opens it counts nothing
+    assert [row["number"] for row in csv_rows] == [tree, second, first]
+    assert [row["number"] for row in json_rows] == [tree, second, first]
+    assert csv_rows[-1]["title"] == "'=1+1 楼道灯"  # a sheet that opens it counts nothing
     assert json_rows[-1]["title"] == "=1+1 楼道灯"
 
     green_rows = json.loads(download(worker, "/desk/matters.json?category=green"))
@@ -45,10 +47,17 @@ def test_table_and_json_say_the_same_with_the_filters_of_the_page(world: World) 
 
 def test_export_holds_only_the_viewers_places(world: World) -> None:
     create_sample_matters(world)
-    assert json.loads(download(signed_in("yx-worker", "worker", world.yx), "/desk/matters.json")) == []
-    assert len(json.loads(download(signed_in("office-1", "office", world.street), "/desk/matters.json"))) == 3
+    other_worker = signed_in("yx-worker", "worker", world.yx)
+    assert json.loads(download(other_worker, "/desk/matters.json")) == []
+
+    office = signed_in("office-1", "office", world.street)
+    office_rows = json.loads(download(office, "/desk/matters.json"))
+    assert len(office_rows) == 3
+
     assert Client().get("/desk/matters.csv").status_code == 302
-    assert signed_in("unit-water", None, world.street).get("/desk/matters.csv").status_code == 404
+
+    unit = signed_in("unit-water", None, world.street)
+    assert unit.get("/desk/matters.csv").status_code == 404
 
 
 def test_query_count_does_not_grow_with_the_rows(world: World) -> None:

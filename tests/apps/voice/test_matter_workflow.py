@@ -50,6 +50,7 @@ def open_sample_matter(world: World, number: str, **more: object) -> Matter:
 
 
 def promise_and_deliver(world: World, number: str, *, by: Viewer | None = None, start: float = 2) -> Matter:
+    """Promise a repair `start` hours after noon, and deliver it an hour later."""
     unit = by or world.unit
     matter = unit_actions.make_commitment(
         number=number, what="换灯", due=date(2026, 3, 5), by=unit, now=later(hours=start), key=f"p{start}"
@@ -78,12 +79,14 @@ def test_matter_is_closed_when_its_speaker_says_it_is_solved(world: World) -> No
     number = slip.voice.thread.number
 
     assert number.startswith("GH-2026-000001-")
-    assert receipts.is_receipt_secret_valid(slip.voice, slip.secret.lower().replace("-", " "))
+    retyped_secret = slip.secret.lower().replace("-", " ")
+    assert receipts.is_receipt_secret_valid(slip.voice, retyped_secret)
 
     matter = open_sample_matter(world, number)
     assert matter.thread.number == number
     assert matter.phase == Phase.ASKED
-    assert matter.due_at == slip.voice.recorded_at.replace(hour=16, minute=0) + timedelta(days=7)  # midnight there
+    next_midnight = slip.voice.recorded_at.replace(hour=16, minute=0)  # 16:00 UTC is midnight in Shanghai
+    assert matter.due_at == next_midnight + timedelta(days=7)
 
     unit_actions.accept_matter(number=number, by=world.unit, now=later(hours=2))
     matter = promise_and_deliver(world, number)
@@ -101,6 +104,7 @@ def test_not_solved_reopens_one_level_higher_up_to_a_meeting(world: World) -> No
     number = slip.voice.thread.number
     open_sample_matter(world, number)
     holders = []
+    # Each round takes 30 hours, and is delivered by whoever holds the matter at that level.
     for level, unit in enumerate([world.unit, world.worker, world.clerk]):
         promise_and_deliver(world, number, by=unit, start=2 + 30 * level)
         matter = evaluations.record_evaluation(
@@ -142,18 +146,23 @@ def test_only_those_who_spoke_judge(world: World) -> None:
     unit_with_slip = Viewer(ref=world.unit.ref, groups=world.unit.groups, slips=frozenset({number}))
     with pytest.raises(Refusal, match="承办单位不能评价"):
         evaluations.record_evaluation(how="slip", by=unit_with_slip, **evaluation)
-    assert evaluations.record_evaluation(how="phone", by=world.callback, **evaluation).outcome == "solved"
+
+    matter = evaluations.record_evaluation(how="phone", by=world.callback, **evaluation)
+    assert matter.outcome == "solved"
     assert Entry.objects.get(verb="judged").on_behalf_of == str(world.wang.uuid)
 
 
-def test_silence_is_never_solved(world: World) -> None:
+def test_matter_that_nobody_evaluates_is_closed_as_unjudged_and_can_be_reopened(world: World) -> None:
     slip = record_sample_voice(world)
     number = slip.voice.thread.number
     open_sample_matter(world, number)
     promise_and_deliver(world, number)
 
-    assert evaluations.close_evaluation_windows(now=later(days=7)) == 0
-    assert evaluations.close_evaluation_windows(now=later(days=8)) == 1
+    closed_count = evaluations.close_evaluation_windows(now=later(days=7))
+    assert closed_count == 0
+
+    closed_count = evaluations.close_evaluation_windows(now=later(days=8))
+    assert closed_count == 1
     assert Matter.objects.get().outcome == "unjudged"
 
     reopened_matter = evaluations.reopen_closed_matter(
@@ -186,7 +195,7 @@ def test_many_voices_the_majority_decides_and_the_share_is_kept(world: World) ->
         )
 
     assert (matter.level, matter.round) == (1, 2)
-    assert '"share":[1,3,3]' in Entry.objects.get(verb="reopened").payload
+    assert '"share":[1,3,3]' in Entry.objects.get(verb="reopened").payload  # said solved, judged, spoke
     assert is_register_intact()
 
 
@@ -218,7 +227,8 @@ def test_postponing_a_promise_needs_somebody_elses_approval(world: World) -> Non
     matter = matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=later(hours=4))
 
     assert Commitment.objects.get().due_on == date(2026, 3, 9)
-    assert matter.due_at == NOON.replace(hour=16) + timedelta(days=7)
+    next_midnight = NOON.replace(hour=16)  # 16:00 UTC is midnight in Shanghai
+    assert matter.due_at == next_midnight + timedelta(days=7)
     assert is_register_intact()
 
 

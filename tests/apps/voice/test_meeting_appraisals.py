@@ -27,9 +27,16 @@ WINDOW_ENDS = datetime(2026, 3, 15, tzinfo=ZoneInfo("Asia/Shanghai"))  # deliver
 def publish_appraisal(world: World, number: str, **changes: object) -> None:
     """Wang says that it is solved, and the office writes it down."""
     event = CommitmentAppraised(
-        "GH-2026-000900-1", number, str(world.wang.uuid), heard=False, solved=True, satisfied=4,
-        by=world.clerk.ref, groups=(), at=later(days=6),
-    )  # fmt: skip
+        meeting="GH-2026-000900-1",
+        number=number,
+        person=str(world.wang.uuid),
+        heard=False,
+        solved=True,
+        satisfied=4,
+        by=world.clerk.ref,
+        groups=(),
+        at=later(days=6),
+    )
     publish_event(replace(event, **changes))
 
 
@@ -51,9 +58,9 @@ def test_speakers_appraisal_becomes_an_evaluation(world: World, number: str, *, 
     deliver_matter(world, number)
     publish_appraisal(world, number, solved=solved)
 
-    assert list(Evaluation.objects.values_list("heard", "solved", "satisfied", "how", "by")) == [
-        (False, solved, 4, "meeting", world.clerk.ref)
-    ]
+    evaluation = Evaluation.objects.get()
+    assert (evaluation.heard, evaluation.solved, evaluation.satisfied) == (False, solved, 4)
+    assert (evaluation.how, evaluation.by) == ("meeting", world.clerk.ref)
     assert Matter.objects.get().outcome == outcome
     assert not list(checks.run_integrity_checks())
 
@@ -69,7 +76,8 @@ def test_ineligible_appraisal_is_ignored(world: World, number: str) -> None:
         "after the last day": {"at": WINDOW_ENDS},
     }
     for name, changes in cases.items():
-        publish_appraisal(world, changes.pop("number", number), **changes)
+        appraised_number = changes.pop("number", number)
+        publish_appraisal(world, appraised_number, **changes)
         assert not Evaluation.objects.exists(), name
 
     publish_appraisal(world, number, at=WINDOW_ENDS - timedelta(seconds=1))

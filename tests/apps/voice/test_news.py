@@ -12,6 +12,7 @@ from tests.world import NOON, World, later
 
 
 def build_stories(world: World, days: float = 7, since: float = 0, path: str = "") -> dict[str, Story]:
+    """Return the stories, by their keys, of the period from `since` to `days` days after noon."""
     period = NewsPeriod(path or world.street.path, NOON + timedelta(days=since), later(days=days))
     return {story.key: story for story in news.build_voice_news(period)}
 
@@ -24,7 +25,8 @@ def test_a_solved_matter_is_told_from_its_beginning_with_its_photo(world: World)
     assert story.title.startswith("楼道灯")
     assert "解决" in story.title + story.deck
     assert (story.number, story.link) == (solved_number, f"/t/{solved_number}/")
-    assert [word in text for word in ("灯不亮", "换灯", "3月5日", "换了", "已解决")] == [True] * 5
+    for word in ("灯不亮", "换灯", "3月5日", "换了", "已解决"):
+        assert word in text
     assert QUOTED not in text
     assert PRIVATE not in text
 
@@ -42,7 +44,7 @@ def test_a_promise_stands_in_the_table_with_how_it_was_kept(world: World) -> Non
 
 def test_not_solved_is_told_as_it_is(world: World) -> None:
     number = create_matter(world, "灯坏了", Speaker(person=world.wang))
-    deliver_and_evaluate(world, number, number, solved=False)
+    deliver_and_evaluate(world, number, voice=number, solved=False)
     story = build_stories(world)[f"matter:{number}"]
 
     assert story.deck == "未解决，重新办理"
@@ -63,10 +65,11 @@ def test_what_is_late_is_said_with_its_holder_and_what_is_new_with_its_day(world
 
 def test_a_reopened_matter_has_one_state_in_the_whole_issue(world: World) -> None:
     number = create_matter(world, "灯坏了", Speaker(person=world.wang))
-    deliver_and_evaluate(world, number, number, solved=False)
+    deliver_and_evaluate(world, number, voice=number, solved=False)
     stories = build_stories(world)
 
-    assert stories["promises"].table.rows[0][-1] == stories[f"matter:{number}"].deck
+    *_other_cells, state_cell = stories["promises"].table.rows[0]
+    assert state_cell == stories[f"matter:{number}"].deck
     assert stories["promises"].text[0].endswith("：1件未解决，重新办理。")
     assert "fresh" not in stories
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import timedelta
+from typing import NamedTuple
 
 import pytest
 from django.utils import timezone
@@ -22,7 +23,16 @@ from tests.browsers import signed_in
 from tests.world import World
 
 
+class SatisfiedCounts(NamedTuple):
+    """The rate of satisfaction: `good` of `n` answers, and how many left the question out."""
+
+    good: int
+    n: int
+    silent: int
+
+
 def start_judging(world: World, speakers: int = 1) -> tuple[list[Phone], list[str]]:
+    """Finish one matter that several people reported; return their phones, open at their reports, and the numbers."""
     phones = [Phone() for _ in range(speakers)]
     numbers = [phone.report(world, phone=f"0000000052{index}") for index, phone in enumerate(phones)]
     accept_and_assign(world, numbers[0])
@@ -36,10 +46,10 @@ def as_holder(number: str) -> dict[str, object]:
     return {"voice": number, "by": Viewer(slips=frozenset({number})), "now": timezone.now()}
 
 
-def count_satisfied(until=None) -> tuple[int, int, int]:
+def count_satisfied(until=None) -> SatisfiedCounts:
     scope = rates.RateScope((Round.objects.get(number=1).end_month,), until=until)
     rate = rates.compute_performance_rates(scope, now=timezone.now(), least=1).satisfied
-    return rate.good, rate.n, rate.silent
+    return SatisfiedCounts(rate.good, rate.n, rate.silent)
 
 
 def snapshot_rows() -> tuple[object, ...]:
@@ -53,7 +63,7 @@ def test_questions_left_out_count_in_no_rate(world: World) -> None:
     phone.press("解决了")
 
     assert Evaluation.objects.values_list("heard", "solved", "satisfied").get() == (None, True, None)
-    assert count_satisfied() == (0, 0, 1)
+    assert count_satisfied() == SatisfiedCounts(good=0, n=0, silent=1)
     assert "满意 0 位" not in phone.open("/rates/rows/?rate=solved&part=all").text
 
 
@@ -64,15 +74,16 @@ def test_satisfaction_is_a_majority_of_those_who_said(world: World) -> None:
     phones[1].press("解决了")
     phones[2].press("解决了")
 
-    assert count_satisfied() == (1, 1, 0)
+    assert count_satisfied() == SatisfiedCounts(good=1, n=1, silent=0)
     assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.parametrize(
-    ("answer", "satisfied", "expected_counts"), [("解决了", "4", (1, 1, 0)), ("没解决", "2", (0, 1, 0))]
+    ("answer", "satisfied", "expected_counts"),
+    [("解决了", "4", SatisfiedCounts(good=1, n=1, silent=0)), ("没解决", "2", SatisfiedCounts(good=0, n=1, silent=0))],
 )
 def test_later_answers_reach_the_ended_round(
-    world: World, answer: str, satisfied: str, expected_counts: object
+    world: World, answer: str, satisfied: str, expected_counts: SatisfiedCounts
 ) -> None:
     (phone,), _numbers = start_judging(world)
     phone.press(answer)
@@ -81,7 +92,7 @@ def test_later_answers_reach_the_ended_round(
 
     assert Evaluation.objects.get().heard is False
     assert count_satisfied() == expected_counts
-    assert count_satisfied(until=before_answers) == (0, 0, 1)
+    assert count_satisfied(until=before_answers) == SatisfiedCounts(good=0, n=0, silent=1)
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -93,7 +104,8 @@ def test_words_after_not_solved_reach_the_unit_as_the_reason(world: World) -> No
 
     assert Correction.objects.get().words.text == "昨晚还在响"
     unit_view = load_locations_and_supplements(Matter.objects.get(), staff=False)
-    assert (unit_view.pressing, unit_view.added[0].text) == (True, "昨晚还在响")
+    assert unit_view.pressing is True
+    assert unit_view.added[0].text == "昨晚还在响"
     assert "昨晚还在响" not in phone.source
 
 
@@ -101,7 +113,9 @@ def test_a_call_back_may_leave_the_questions_out(world: World) -> None:
     _phones, (number,) = start_judging(world)
     caller = signed_in("callback", "callback", world.street)
 
-    assert caller.post(f"/desk/judge/{number}/", {"solved": "yes", "how": "phone"}).status_code == 302
+    response = caller.post(f"/desk/judge/{number}/", {"solved": "yes", "how": "phone"})
+
+    assert response.status_code == 302
     assert Evaluation.objects.values_list("heard", "satisfied").get() == (None, None)
     assert caller.get("/desk/calls/").status_code == 200
 
@@ -152,7 +166,7 @@ def test_undoing_keeps_the_answer_of_the_neighbour_who_decided(world: World) -> 
 
     first_phone.press("解决了")
     assert Matter.objects.get().outcome == "solved"
-    assert count_satisfied() == (1, 1, 0)
+    assert count_satisfied() == SatisfiedCounts(good=1, n=1, silent=0)
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -177,11 +191,13 @@ def test_undoing_after_the_period_leaves_time_to_choose(world: World, time_machi
     time_machine.shift(timedelta(minutes=5))
     second_thoughts.undo_own_evaluation(**as_holder(number))
 
-    assert evaluations.close_evaluation_windows(now=timezone.now()) == 0
+    closed_count = evaluations.close_evaluation_windows(now=timezone.now())
+    assert closed_count == 0
 
 
 def test_undoing_cancels_the_meeting_that_the_press_asked_for(world: World) -> None:
     (phone,), (number,) = start_judging(world)
+    # The third "not solved" asks for a meeting.
     for staff in (world.worker, world.clerk):
         phone.open("/slip/").press("没解决")
         finishing.finish_matter(
@@ -192,19 +208,22 @@ def test_undoing_cancels_the_meeting_that_the_press_asked_for(world: World) -> N
     phone.press("选错了，重新评价")
 
     assert Meeting.objects.get().state == "cancelled"
-    assert (Matter.objects.get().phase, Round.objects.count()) == ("done", 3)
+    assert Matter.objects.get().phase == "done"
+    assert Round.objects.count() == 3
     assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.parametrize("change", ["reassigned", "recurred", "a_day_passed"])
 def test_undoing_is_refused_once_things_have_moved_on(world: World, time_machine, change: str) -> None:
     (phone,), (number,) = start_judging(world)
-    phone.press("没解决" if change == "reassigned" else "解决了")
     if change == "reassigned":
+        phone.press("没解决")
         matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=timezone.now())
     elif change == "recurred":
+        phone.press("解决了")
         evaluations.reopen_closed_matter(text="又响了", **as_holder(number))
     else:
+        phone.press("解决了")
         time_machine.move_to(timezone.now() + timedelta(hours=25))
 
     assert "选错了，重新评价" not in phone.open("/slip/").text

@@ -13,6 +13,7 @@ from mulin.apps.voice.actions import intake, receipts, speaker_corrections
 from mulin.apps.voice.models import Correction, Matter, Voice
 from mulin.core.notifications.links import build_message_path
 from mulin.core.notifications.models import Notification
+from mulin.core.places.models import Place
 from tests.apps.voice.own_phone import TITLE, WORDS, Phone, accept_and_assign, finish_with_photo
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
@@ -23,7 +24,7 @@ def test_reporting_takes_three_presses_from_the_home_page(world: World) -> None:
     phone = Phone().open("/")
     phone.follow("有事找社区")
     assert len(phone.page.xpath("//*[@required][not(@type='radio')]")) == 1  # the community
-    phone.presses += 1
+    phone.presses += 1  # choosing it
     phone.press("发给社区", words=WORDS, community=str(world.gh.pk))
 
     assert phone.presses == 3
@@ -50,7 +51,7 @@ def test_judging_takes_two_presses_from_the_home_page_weeks_later(world: World, 
 def test_a_known_community_is_not_asked(world: World, way: str) -> None:
     phone = Phone()
     if way == "only_community":
-        type(world.yx).objects.filter(pk=world.yx.pk).update(kind="estate")
+        Place.objects.filter(pk=world.yx.pk).update(kind="estate")
         phone.open("/say/")
     elif way == "community_page":
         phone.open("/community/GH/").follow("有事找社区")
@@ -109,7 +110,8 @@ def test_own_words_are_shown_for_a_week(world: World, time_machine, days: int, *
     for url in (f"/slip/{number}/", f"/said/{number}/", f"/slip/{number}/more/", f"/slip/?number={number}"):
         assert phone.open(url).status == 200
         assert ("剁肉" in phone.source) == shown, url
-        assert shown or "0528" not in phone.text
+        if not shown:
+            assert "0528" not in phone.text
 
 
 def test_a_remembering_phone_can_add_but_not_publish_or_withdraw(world: World) -> None:
@@ -121,7 +123,8 @@ def test_a_remembering_phone_can_add_but_not_publish_or_withdraw(world: World) -
     assert Correction.objects.get().words.text == "昨晚又剁了"
     assert "昨晚又剁了" not in phone.source
     for action in ("show", "withdraw", "forget"):
-        assert phone.client.post(f"/slip/{number}/{action}/").status_code == 404
+        response = phone.client.post(f"/slip/{number}/{action}/")
+        assert response.status_code == 404
 
 
 @pytest.mark.parametrize("cause", ["replaced", "void", "cleared"])
@@ -138,7 +141,9 @@ def test_phone_forgets_a_report_whose_slip_was_replaced_voided_or_cleared(world:
 
     assert f"/slip/{number}/" not in phone.open("/slip/").source
     assert phone.client.get(f"/slip/{number}/").status_code == 404
-    assert phone.client.post(f"/slip/{number}/more/", {"text": "还在"}).status_code == 404
+
+    response = phone.client.post(f"/slip/{number}/more/", {"text": "还在"})
+    assert response.status_code == 404
 
 
 def test_a_counter_browser_collects_no_reports(world: World) -> None:

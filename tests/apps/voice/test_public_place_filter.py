@@ -9,14 +9,14 @@ from tests.browsers import signed_in
 from tests.portal.api.sample_data import create_sample_matters
 from tests.world import World
 
-BELOW = ["BG/GH/3/201/", "BG/GH/3", "BG/GH/3/", "BG/GH//3/", "BG/GH/3/%00"]
+BELOW = ["BG/GH/3/201/", "BG/GH/3", "BG/GH/3/", "BG/GH//3/", "BG/GH/3/\x00"]
 
 
 @pytest.mark.parametrize("path", ["/matters/", "/rates/", "/rates/rows/"])
 def test_public_list_cannot_be_filtered_below_a_community(world: World, path: str) -> None:
     create_sample_matters(world)
     for place in BELOW:
-        assert Client().get(path, {"span": 3, "place": place.replace("%00", "\x00")}).status_code == 404, place
+        assert Client().get(path, {"span": 3, "place": place}).status_code == 404, place
     for allowed_place in ("", "BG/", "BG/GH/", "no-such"):
         assert Client().get(path, {"place": allowed_place}).status_code == 200
 

@@ -25,9 +25,8 @@ def test_a_slip_of_the_former_key_still_opens_its_voice(world: World, settings: 
 
     settings.SECRET_KEY_FALLBACKS = ["one in between", former_key]
     assert receipts.is_receipt_secret_valid(old_slip.voice, old_slip.secret)
-    assert not receipts.is_receipt_secret_valid(
-        old_slip.voice, receipts.derive_receipt_secret("GH-2026-000001-1", "else")
-    )
+    other_secret = receipts.derive_receipt_secret("GH-2026-000001-1", "else")
+    assert not receipts.is_receipt_secret_valid(old_slip.voice, other_secret)
 
     new_slip = intake.record_voice(**fields)
     settings.SECRET_KEY_FALLBACKS = []

@@ -30,7 +30,7 @@ def create_assigned_matter(world: World) -> str:
     return number
 
 
-def test_the_form_asks_and_the_register_and_the_units_page_show_it(world: World) -> None:
+def test_who_gave_a_relayed_answer_is_asked_recorded_and_shown(world: World) -> None:
     number = create_assigned_matter(world)
     worker = signed_in("gh-worker", "worker", world.gh)
     unit = signed_in("unit-gh-property", None, world.gh)
@@ -41,24 +41,26 @@ def test_the_form_asks_and_the_register_and_the_units_page_show_it(world: World)
 
     told_at = timezone.localtime().strftime("%Y-%m-%dT%H:%M")
     accept_url = f"/desk/matter/{number}/accept/"
-    assert worker.post(accept_url, {"told_by": "", "told_at": told_at}).status_code == 422
+    response = worker.post(accept_url, {"told_by": "", "told_at": told_at})
+    assert response.status_code == 422
     assert Matter.objects.get().phase == "asked"
 
     manager = Login.objects.get(username="unit-gh-property")
-    assert worker.post(accept_url, {"told_by": f"login:{manager.uuid}", "told_at": told_at}).status_code == 302
+    response = worker.post(accept_url, {"told_by": f"login:{manager.uuid}", "told_at": told_at})
+    assert response.status_code == 302
 
     day = (to_local_date(timezone.now()) + timedelta(days=2)).isoformat()
     fields = {"text": "换灯", "due": day, "told_by": "duty", "told_at": told_at, "key": "k"}
-    assert worker.post(f"/desk/matter/{number}/promise/", fields).status_code == 302
+    response = worker.post(f"/desk/matter/{number}/promise/", fields)
+    assert response.status_code == 302
 
-    payloads = {
-        entry.verb: json.loads(entry.payload) for entry in Entry.objects.filter(verb__in=["accepted", "promised"])
-    }
+    entries = Entry.objects.filter(verb__in=["accepted", "promised"])
+    payloads = {entry.verb: json.loads(entry.payload) for entry in entries}
     assert payloads["accepted"]["relayed"]["by"] == f"login:{manager.uuid}"
     assert payloads["promised"]["relayed"]["by"] == "duty"
 
-    for page in (unit.get(f"/unit/matter/{number}/"), worker.get(f"/t/{number}/")):
-        text = page.content.decode()
+    for response in (unit.get(f"/unit/matter/{number}/"), worker.get(f"/t/{number}/")):
+        text = response.content.decode()
         assert f"{manager.display_name}于 " in text
         assert "值班人员于 " in text
         assert "代录）" in text

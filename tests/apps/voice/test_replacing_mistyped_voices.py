@@ -43,21 +43,17 @@ def test_retyping_is_prefilled_and_replaces_the_mistyped_voice(
     assert f'value="{world.door.title}"' in page
 
     corrected_fields = build_intake_fields(words="楼道灯不亮", door=world.door.title, key="b")
-    assert client.post(address, corrected_fields).headers["Location"] == "/desk/say/"
-    assert client.post(address, corrected_fields).status_code == 302  # the same button pressed twice
+    response = client.post(address, corrected_fields)
+    assert response.headers["Location"] == "/desk/say/"
+
+    second_press_response = client.post(address, corrected_fields)
+    assert second_press_response.status_code == 302
 
     old_voice, new_voice = Voice.objects.order_by("pk").select_related("thread", "words")
-    assert (old_voice.state, old_voice.words.text, old_voice.thread.continues_in) == (
-        "withdrawn",
-        "楼道灯不凉",
-        new_voice.thread.number,
-    )
-    assert (new_voice.state, new_voice.words.text, new_voice.speaker, new_voice.place) == (
-        "waiting",
-        "楼道灯不亮",
-        world.wang,
-        world.door,
-    )
+    assert (old_voice.state, old_voice.words.text) == ("withdrawn", "楼道灯不凉")
+    assert old_voice.thread.continues_in == new_voice.thread.number
+    assert (new_voice.state, new_voice.words.text) == ("waiting", "楼道灯不亮")
+    assert (new_voice.speaker, new_voice.place) == (world.wang, world.door)
 
     intake_page = client.get("/desk/say/").content.decode()
     assert "楼道灯不亮" in intake_page
@@ -99,6 +95,6 @@ def test_printing_the_next_slip_does_not_reprint_earlier_ones(world: World) -> N
 def test_invalid_name_gets_the_focus(world: World) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
     page = client.post("/desk/say/", build_intake_fields(name="138 0000 1234")).content.decode()
-    focused_inputs = re.findall(r"<input[^>]+autofocus[^>]*>", page)
 
-    assert [re.search(r'name="(\w+)"', tag)[1] for tag in focused_inputs] == ["name"]
+    (focused_input,) = re.findall(r"<input[^>]+autofocus[^>]*>", page)
+    assert re.search(r'name="(\w+)"', focused_input)[1] == "name"

@@ -18,10 +18,12 @@ from tests.world import NOON, World, build_jpeg
 
 
 def send_three_times(action: Callable[..., Matter], by: Viewer, key: str) -> None:
+    """Send a form, send it again, and let a stranger send it with the same token; only the first may write."""
     matter = action(by=by, key=key)
     entry_count = Entry.objects.count()
 
-    assert action(by=by, key=key) == matter
+    replayed_matter = action(by=by, key=key)
+    assert replayed_matter == matter
 
     with pytest.raises(Http404):
         action(by=Viewer(), key=key)
@@ -34,21 +36,22 @@ def test_only_who_may_act_gets_the_answer_to_a_replay(world: World) -> None:
     arguments = {"number": number, "now": NOON}
     speaker = Viewer(slips=frozenset([number]))
     wording = {"title": "楼道灯", "description": "坏了", "category": "shared", "klass": "ordinary"}
-    send_three_times(partial(matters.open_matter, ask=world.property, **wording, **arguments), world.worker, "open")
+    open_matter = partial(matters.open_matter, ask=world.property, **wording, **arguments)
+    send_three_times(open_matter, by=world.worker, key="open")
 
     unit_actions.accept_matter(by=world.unit, **arguments)
     due = to_local_date(NOON) + timedelta(days=2)
-    send_three_times(partial(unit_actions.make_commitment, what="换灯", due=due, **arguments), world.unit, "promise")
+    promise = partial(unit_actions.make_commitment, what="换灯", due=due, **arguments)
+    send_three_times(promise, by=world.unit, key="promise")
 
     delivery = {"text": "换了", "photos": [unit_actions.Photo(build_jpeg())]}
-    unit_actions.deliver_commitment(
-        commitment=Matter.objects.get().commitments.get().uuid, by=world.unit, **delivery, **arguments
-    )
+    commitment = Matter.objects.get().commitments.get()
+    unit_actions.deliver_commitment(commitment=commitment.uuid, by=world.unit, **delivery, **arguments)
 
     judge = partial(
         evaluations.record_evaluation, voice=number, heard=True, solved=True, satisfied=5, how="slip", now=NOON
     )
-    send_three_times(judge, speaker, "judge")
-    send_three_times(
-        partial(evaluations.reopen_closed_matter, voice=number, text="又不亮了", now=NOON), speaker, "again"
-    )
+    send_three_times(judge, by=speaker, key="judge")
+
+    reopen = partial(evaluations.reopen_closed_matter, voice=number, text="又不亮了", now=NOON)
+    send_three_times(reopen, by=speaker, key="again")

@@ -24,7 +24,8 @@ def test_a_step_names_the_matter_the_unit_and_what_it_wrote(world: World) -> Non
 
 
 def test_a_request_to_evaluate_in_the_words_of_an_earlier_version_is_still_recognised(world: World) -> None:
-    deliver_matter(world, create_matter(world, "灯不亮", Speaker(person=world.wang)))
+    number = create_matter(world, "灯不亮", Speaker(person=world.wang))
+    deliver_matter(world, number)
     Notification.objects.filter(ASKS_TO_EVALUATE).update(
         text="“楼道灯”：办完了，请反映人评一评。换了。", short={"news": "办完了，请反映人评一评"}
     )

@@ -54,10 +54,15 @@ def list_integrity_findings() -> list[str]:
     return [finding.what for finding in checks.run_integrity_checks()]
 
 
+def has_finding(message: str) -> bool:
+    return any(message in finding for finding in list_integrity_findings())
+
+
 def test_a_voice_is_found_by_all_that_was_said(world: World) -> None:
     voice = record_voice(world, "楼道里有人𠮷堆东西")
 
-    assert search_voices("𠮷") == search_voices("堆 楼道") == [voice.pk]
+    assert search_voices("𠮷") == [voice.pk]
+    assert search_voices("堆 楼道") == [voice.pk]
 
     intake.add_voice_supplement(number=voice.thread.number, words="还有电瓶车", by=world.worker, now=timezone.now())
     assert search_voices("电瓶 楼道") == [voice.pk]
@@ -108,13 +113,15 @@ def test_the_check_sees_what_does_not_fit_and_reindex_mends_it(world: World) -> 
 
     assert not list_integrity_findings()
 
-    Findable.objects.filter(id=search_index.kinds.compute_search_key_offset(search.VOICE) + first_voice.pk).delete()
+    # Four faults: a missing row, a wrong text, a row without a voice, and a row of an unknown kind.
+    first_key = search_index.kinds.compute_search_key_offset(search.VOICE) + first_voice.pk
+    Findable.objects.filter(id=first_key).delete()
     search_index.index_search_text(search.VOICE, second_voice.pk, "别的话")
     search_index.index_search_text(search.VOICE, third_voice.pk + 7, "多出来的")
     search_index.index_search_text("no such kind", 1, "没人认识")
     findings = list_integrity_findings()
     for message in ("找不到它", "和原文不一样", "原文已经没有了", "不知道是什么"):
-        assert [line for line in findings if message in line], message
+        assert any(message in finding for finding in findings), message
 
     search_index.rebuild_search_index()
     assert not list_integrity_findings()
@@ -131,7 +138,7 @@ def test_a_lost_index_is_named_and_comes_back_with_a_migration(world: World) -> 
 
     later_voice = record_voice(world, "路灯乙")
 
-    assert [line for line in list_integrity_findings() if "少了检索用的" in line]
+    assert has_finding("少了检索用的")
 
     call_command("migrate", verbosity=0)
     assert not list_integrity_findings()
@@ -153,11 +160,11 @@ def test_a_full_text_table_that_does_not_fit_its_rows_is_seen(world: World) -> N
     if connection.vendor == "sqlite":
         with connection.cursor() as cursor:
             cursor.execute("INSERT INTO records_found(rowid, terms) VALUES (99, 'aaaabbbb')")
-        assert [line for line in list_integrity_findings() if "检索表和它的行对不上" in line]
+        assert has_finding("检索表和它的行对不上")
     else:
         with connection.cursor() as cursor:
             cursor.execute("UPDATE records_findable SET terms = 'aaaabbbb:1'")
-        assert [line for line in list_integrity_findings() if "和原文不一样" in line]
+        assert has_finding("和原文不一样")
 
     search_index.rebuild_search_index()
 
