@@ -40,6 +40,7 @@ def parse_uploaded_form(data: bytes, head_row: int | None, place: Place, viewer:
 
     stored_setups = RememberedForm.objects.order_by("-saved_at", "-pk").values_list("setup", flat=True)
     setups = map(FormSetup.from_json, stored_setups)
+    # Each pair of sheet and header rows once, the most recently saved first.
     table_positions = dict.fromkeys((stored.sheet, tuple(stored.head_rows or ())) for stored in setups)
     for sheet, head_rows in table_positions:
         overrides_detection = sheet or head_rows
@@ -57,21 +58,22 @@ def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank:
     """Propose how to fill an upload; a list that this place has filled before is brought up to date."""
     printed_title = mask_identity_numbers_in_text(collapse_whitespace(opened.form.title))
     title = (printed_title or file_title)[:_MAX_TITLE_LENGTH]
-    similar_form = initial_setup.find_remembered_form(opened, title)
-    has_same_title = similar_form and similar_form.title_key == strip_dates_from_title(title)
-    form = similar_form if has_same_title else None
+    form_with_same_headings = initial_setup.find_remembered_form(opened, title)
+    has_same_title = form_with_same_headings and form_with_same_headings.title_key == strip_dates_from_title(title)
+    same_form = form_with_same_headings if has_same_title else None
 
-    last_fill = initial_setup.list_completed_form_fills(form, opened.place).first()
+    # An "own list" is one that this place filled from a blank form, or has brought up to date before.
+    last_fill = initial_setup.list_completed_form_fills(same_form, opened.place).first()
     is_own_list = False
-    if form and last_fill:
-        is_own_list = bool(form.blank) or FormSetup.from_json(last_fill.setup).update_rows
+    if same_form and last_fill:
+        is_own_list = bool(same_form.blank) or FormSetup.from_json(last_fill.setup).update_rows
 
-    if similar_form:
-        opened = _apply_remembered_setup(opened, similar_form, title, last_fill)
+    if form_with_same_headings:
+        opened = _apply_remembered_setup(opened, form_with_same_headings, title, last_fill)
     else:
-        opened = replace(opened, setup=initial_setup.propose_form_setup(opened, title))
-        opened = replace(opened, setup=replace(opened.setup, others=other_sheets.propose_other_setups(opened)))
+        opened = _apply_setup_from_headings(opened, title)
 
+    # A filled file may be an earlier download whose columns have changed, so that only its title identifies it.
     if last_fill is None and opened.came_filled:
         last_fill = _find_last_fill_by_title(title, opened.place)
         if last_fill:
@@ -80,13 +82,15 @@ def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank:
 
     opened = replace(opened, day=initial_setup.propose_next_reference_date(opened.form.day, last_fill, opened.now))
     if is_own_list or is_stored_blank:
-        other_setups = {
-            other_sheet.setup.sheet: _follow_last_fill(other_sheet, last_fill, is_stored_blank=is_stored_blank)
-            for other_sheet in other_sheets.open_other_sheets(opened)
-        }
-        setup = _follow_last_fill(opened, last_fill, is_stored_blank=is_stored_blank)
-        opened = replace(opened, setup=replace(setup, others=other_setups))
-    return Proposal(opened, title, form)
+        opened = _follow_last_fill_in_all_sheets(opened, last_fill, is_stored_blank=is_stored_blank)
+    return Proposal(opened, title, same_form)
+
+
+def _apply_setup_from_headings(opened: OpenForm, title: str) -> OpenForm:
+    """Propose the setup of a form that is not remembered: first its main sheet's, then that of its other sheets."""
+    opened = replace(opened, setup=initial_setup.propose_form_setup(opened, title))
+    other_setups = other_sheets.propose_other_setups(opened)
+    return replace(opened, setup=replace(opened.setup, others=other_setups))
 
 
 def _find_last_fill_by_title(title: str, place: Place) -> Fill | None:
@@ -112,6 +116,15 @@ def _take_over_selection(opened: OpenForm, last_setup: FormSetup) -> OpenForm:
     return replace(opened, setup=setup)
 
 
+def _follow_last_fill_in_all_sheets(opened: OpenForm, last_fill: Fill | None, *, is_stored_blank: bool) -> OpenForm:
+    other_setups = {
+        other_sheet.setup.sheet: _follow_last_fill(other_sheet, last_fill, is_stored_blank=is_stored_blank)
+        for other_sheet in other_sheets.open_other_sheets(opened)
+    }
+    main_setup = _follow_last_fill(opened, last_fill, is_stored_blank=is_stored_blank)
+    return replace(opened, setup=replace(main_setup, others=other_setups))
+
+
 def _follow_last_fill(opened: OpenForm, last_fill: Fill | None, *, is_stored_blank: bool) -> FormSetup:
     """Return the setup of a sheet that comes from an earlier month: its list is updated, and its title follows."""
     setup = opened.setup
@@ -128,15 +141,31 @@ def _follow_last_fill(opened: OpenForm, last_fill: Fill | None, *, is_stored_bla
 
 def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, last_fill: Fill | None) -> OpenForm:
     """Apply a form's saved setup; if the title differs, keep only its columns, not its selection or recipient."""
-    setup = FormSetup.from_json(last_fill.setup if last_fill else form.setup)
+    stored_setup = FormSetup.from_json(last_fill.setup if last_fill else form.setup)
     is_form_for_one = opened.layout is None
-    was_form_for_one = setup.mode == RowMode.ONE
-    if is_form_for_one != was_form_for_one and setup.mode not in {RowMode.SOURCE, RowMode.COUNTS}:
+    was_form_for_one = stored_setup.mode == RowMode.ONE
+    if is_form_for_one != was_form_for_one and stored_setup.mode not in {RowMode.SOURCE, RowMode.COUNTS}:
         return replace(opened, setup=initial_setup.propose_form_setup(opened, title))
 
-    if setup.sheet and setup.sheet != opened.form.sheet:  # another sheet with the same headings lists other people
-        setup = replace(setup, query=None)
-    setup = replace(_forget_last_month(setup), sheet=opened.setup.sheet, head_rows=opened.setup.head_rows)
+    setup = _adapt_setup_to_file(stored_setup, opened)
+    is_other_form = form.title_key != strip_dates_from_title(title)
+    if is_other_form:
+        slots = setup.strip_local_values().slots
+        setup = replace(setup, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
+
+    titles = initial_setup.list_form_title_candidates(opened, title)
+    query = setup.query if setup.query is not None else initial_setup.propose_resident_query(opened, *titles)
+    is_posted_publicly = setup.wall or initial_setup.is_for_public_posting(opened, title)
+    other_setups = other_sheets.propose_other_setups(opened) if is_other_form else setup.others
+    setup = replace(setup, query=query, wall=is_posted_publicly, others=other_setups)
+    return replace(opened, setup=setup, form=parse_form_file(opened.data, setup, opened.viewer))
+
+
+def _adapt_setup_to_file(stored_setup: FormSetup, opened: OpenForm) -> FormSetup:
+    """Return a stored setup with this file's sheet and header rows, and without what held for the earlier file."""
+    setup = replace(_forget_last_month(stored_setup), sheet=opened.setup.sheet, head_rows=opened.setup.head_rows)
+    if stored_setup.sheet and stored_setup.sheet != opened.form.sheet:
+        setup = replace(setup, query=None)  # another sheet with the same headings lists other people
 
     # Which rows are examples, and whether old rows are to go, must be judged anew for a file with people in it.
     if opened.layout and opened.layout.kind == "rows" and setup.example_rows:
@@ -145,17 +174,7 @@ def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, 
     if opened.layout and "example" in opened.layout.doubts:
         setup = replace(setup, checked=False)
 
-    is_other_form = form.title_key != strip_dates_from_title(title)
-    if is_other_form:
-        slots = setup.strip_local_values().slots
-        setup = replace(setup, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
-
-    titles = initial_setup.list_form_title_candidates(opened, title)
-    query = setup.query if setup.query is not None else initial_setup.propose_resident_query(opened, *titles)
-    setup = replace(setup, query=query, wall=setup.wall or initial_setup.is_for_public_posting(opened, title))
-    if is_other_form:
-        setup = replace(setup, others=other_sheets.propose_other_setups(opened))
-    return replace(opened, setup=setup, form=parse_form_file(opened.data, setup, opened.viewer))
+    return setup
 
 
 def _forget_last_month(setup: FormSetup) -> FormSetup:
@@ -169,25 +188,29 @@ def propose_completed_form(
 ) -> Proposal:
     """Propose how to read a community's completed copy of a form: with the office's columns and selection."""
     blank = submissions.open_collected_form(collection, viewer, now)
-    is_counts = blank.setup.mode == RowMode.COUNTS
-    setup = replace(
-        blank.setup, kind="counts" if is_counts else "rows", example_rows=None, is_submission=True, replace_rows=False
-    )
-    opened = replace(blank, data=data, form=_parse_completed_sheet(data, blank, setup), place=place)
-    doubts_examples = opened.layout and "example" in opened.layout.doubts
-    setup = replace(setup, sheet=opened.form.sheet, checked=not doubts_examples)
-    opened = replace(opened, setup=setup)
-    submissions.require_same_headings(blank, opened)
+    first_reading = _open_completed_copy(data, blank, place)
+    submissions.require_same_headings(blank, first_reading)
 
-    if examples := _find_untouched_examples(blank, opened):
+    setup = first_reading.setup
+    if examples := _find_untouched_examples(blank, first_reading):
         setup = replace(setup, example_rows=examples)
     # A table whose rows the community has named gets them counted like printed ones.
-    named_rows = {slot.key: SlotAssignment(AS_LABELLED) for slot in opened.slots if slot.row}
+    named_rows = {slot.key: SlotAssignment(AS_LABELLED) for slot in first_reading.slots if slot.row}
     setup = replace(setup, slots={**named_rows, **setup.slots})
-    opened = replace(opened, setup=setup, form=parse_form_file(data, setup, viewer))
+    opened = replace(first_reading, setup=setup, form=parse_form_file(data, setup, viewer))
 
     require(opened.layout and opened.layout.rows, _("该文件尚未填写内容。如无内容可报，请点击“开始填报”后直接报送。"))
     return Proposal(opened, collection.title, collection.form)
+
+
+def _open_completed_copy(data: bytes, blank: OpenForm, place: Place) -> OpenForm:
+    """Parse a community's completed file with the setup of the office's blank form."""
+    kind = "counts" if blank.setup.mode == RowMode.COUNTS else "rows"
+    setup = replace(blank.setup, kind=kind, example_rows=None, is_submission=True, replace_rows=False)
+    opened = replace(blank, data=data, form=_parse_completed_sheet(data, blank, setup), place=place)
+
+    doubts_examples = opened.layout and "example" in opened.layout.doubts
+    return replace(opened, setup=replace(setup, sheet=opened.form.sheet, checked=not doubts_examples))
 
 
 def _parse_completed_sheet(data: bytes, blank: OpenForm, setup: FormSetup) -> Layout | Document:

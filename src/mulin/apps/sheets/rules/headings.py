@@ -1,9 +1,15 @@
-"""Proposing each slot's data source from its headings, never filling a third party's column."""
+"""Proposing each slot's data source from its headings, never filling a third party's column.
+
+A slot's `heads` are its headings from the top down: any groups, then its own. A heading's owner is whatever stands
+before its core word, such as 烈士 in 烈士姓名. A "fact of anybody", such as a phone number, is one that a third party
+in the same row may have too.
+"""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from enum import Enum, auto
 from itertools import takewhile
 
 from mulin.apps.sheets.rules.setup import EMPTY, FACT, HEAD, HOUSEHOLD_SERIAL, MARKS, MEMBER, SERIAL, RowMode, Slot
@@ -61,13 +67,22 @@ _CONTACT_HEADINGS = (
 _BESIDE_A_NAME = re.compile(".*关系|称谓|.*单位|职务|职业")
 
 
+class _LastNamed(Enum):
+    """The person last named in a row, to whom the plain headings that follow, such as 性别, refer."""
+
+    RESIDENT = auto()
+    THIRD_PARTY = auto()
+    HEAD_BEFORE_RESIDENT = auto()  # the household's head, with the resident's own name still to come
+    HEAD_OTHERWISE = auto()  # the household's head, who then gets only the headings that come a second time
+
+
 def is_about_third_party(slot: Slot) -> bool:
     """Return whether a form field's headings or hint refer to somebody other than the row's resident."""
-    is_hint_short = re.fullmatch(r"[（(]?.{2,7}?[）)]?", slot.hint)
+    is_hint_short = re.fullmatch(r"[（(]?.{2,7}?[）)]?", slot.hint)  # two to seven characters, perhaps in brackets
     short_hint = slot.hint if is_hint_short and "本人" not in slot.hint else ""
 
     group_headings = "".join(slot.heads[:-1])
-    if slot.blank and (slot.blank.line or "家庭成员" in group_headings):
+    if slot.blank and (slot.blank.line or "家庭成员" in group_headings):  # `line`: in a small table, as of the family
         return True
     return _THIRD_PARTY_WORDS.search("/".join((*slot.heads, short_hint))) is not None
 
@@ -106,19 +121,27 @@ def _choose_hukou_source(slot: Slot) -> str:
     return sources[0] if len(sources) == 1 else EMPTY
 
 
+def _find_fact_key(groups: Sequence[str], heading: str, find: FindFact) -> str:
+    """Return the key of the fact that a heading names: with its nearest group, alone, or by its core word."""
+    with_nearest_group = "".join((*groups[-1:], heading))
+    without_subject = _SUBJECT_PREFIX.sub("", heading.removesuffix("本人"))
+    for spelling in (with_nearest_group, heading, without_subject):
+        if key := find(spelling):
+            return key
+
+    core_heading = find_core_heading(heading)
+    if core_heading and is_main_person_role(core_heading.owner):
+        return find(core_heading.word)
+    return ""
+
+
 def _infer_fact_source(groups: Sequence[str], heading: str, find: FindFact) -> str:
+    """Return the fact that a heading names, as the resident's own or as that of the household's head (户主)."""
     if groups and (heading == "本人" or (heading in DAY_PARTS and find(groups[-1]) == "birth_date")):
         *groups, heading = groups  # the group above names the fact: 联系方式 / 本人, 出生 / 月
 
     heading = _IN_A_SENTENCE.get(heading, heading)
-    with_nearest_group = "".join((*groups[-1:], heading))
-    without_subject = _SUBJECT_PREFIX.sub("", heading.removesuffix("本人"))
-    key = next(filter(None, map(find, (with_nearest_group, heading, without_subject))), "")
-
-    if not key:
-        core_heading = find_core_heading(heading)
-        if core_heading and is_main_person_role(core_heading.owner):
-            key = find(core_heading.word)
+    key = _find_fact_key(groups, heading, find)
     if not key and heading.startswith("户主"):
         head_key = find(heading.removeprefix("户主").removeprefix("的"))
         if is_fact_of_anybody(head_key):
@@ -127,6 +150,7 @@ def _infer_fact_source(groups: Sequence[str], heading: str, find: FindFact) -> s
     if is_fact_of_anybody(key) and any(group.startswith("户主") for group in groups):
         return FACT + "head_name" if key == "name" else HEAD + key
 
+    # Below a group that says more than "basic information", a plain heading may be about somebody else.
     are_groups_neutral = all(_NEUTRAL_GROUP.fullmatch(_SUBJECT_PREFIX.sub("", group)) for group in groups)
     if is_fact_of_anybody(key) and not are_groups_neutral:
         return EMPTY
@@ -149,15 +173,23 @@ def _get_core_word(slot: Slot) -> str:
     return core.word if core else ""
 
 
+def _find_own_name_slot(slots: Sequence[Slot], name_slots: Sequence[Slot], sources: dict[str, str]) -> Slot | None:
+    """Return the field for the listed resident's name; failing that, the first name that is not a third party's."""
+    for slot in slots:
+        if sources[slot.key] == FACT + "name":
+            return slot
+    if FACT + "head_name" in sources.values():
+        return None
+    return next((slot for slot in name_slots if not is_about_third_party(slot)), None)
+
+
 def _read_unknown_owners(slots: Sequence[Slot], sources: dict[str, str], find: FindFact) -> dict[str, str]:
     """Correct the sources of headings with an owner, by which owners have a name of their own in the form."""
     name_slots = [slot for slot in slots if _get_core_word(slot) == "姓名" and len(slot.heads) == 1]
-    own_name = next((slot for slot in slots if sources[slot.key] == FACT + "name"), None)
-    if own_name is None and FACT + "head_name" not in sources.values():
-        own_name = next((slot for slot in name_slots if not is_about_third_party(slot)), None)
+    own_name_slot = _find_own_name_slot(slots, name_slots, sources)
+    own_owner = _get_owner(own_name_slot) if own_name_slot else ""
+    other_owners = {_get_owner(slot) for slot in name_slots if slot is not own_name_slot} - {"", "户主", own_owner}
 
-    own_owner = _get_owner(own_name) if own_name else ""
-    other_owners = {_get_owner(slot) for slot in name_slots if slot is not own_name} - {"", "户主", own_owner}
     corrected_sources = dict(sources)
     for slot in slots:
         owner = _get_owner(slot)
@@ -166,12 +198,14 @@ def _read_unknown_owners(slots: Sequence[Slot], sources: dict[str, str], find: F
         if not owner or len(slot.heads) > 1 or is_about_third_party(slot) or not fact_key:
             continue
 
+        is_of_other_named_person = any(other_owner.endswith(owner) for other_owner in other_owners)
         is_only_field_for_fact = (
             source not in corrected_sources.values() and _PERSON_NOUN.fullmatch(owner) and fact_key != "name"
         )
-        if any(other_owner.endswith(owner) for other_owner in other_owners):
+        is_of_resident = owner == own_owner or is_only_field_for_fact
+        if is_of_other_named_person:
             corrected_sources[slot.key] = EMPTY
-        elif not sources[slot.key] and (owner == own_owner or is_only_field_for_fact):
+        elif is_of_resident and not sources[slot.key]:
             corrected_sources[slot.key] = source
     return corrected_sources
 
@@ -194,37 +228,49 @@ def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> di
     sources = {slot.key: _infer_data_source_from_heading(slot, find) for slot in slots}
     sources = _read_unknown_owners(slots, sources, find)
     sources |= _propose_birth_date_parts(slots, sources)
+    return _assign_plain_headings_to_people(slots, sources) | _propose_emergency_contact(slots, find)
 
+
+def _assign_plain_headings_to_people(slots: Sequence[Slot], sources: dict[str, str]) -> dict[str, str]:
+    """Read the fields in order, and give each plain heading, such as 性别, to the person last named before it."""
     own_name_follows = FACT + "name" in sources.values()
+    last_named = _LastNamed.RESIDENT
     proposed: dict[str, str] = {}
-    # Whose the plain headings that follow are: "" (the resident's), "other", "head" (the head is named before the
-    # resident) or "head-again" (the head is named otherwise, and gets only headings that come a second time).
-    owner = ""
     previous_heading = ""
     for previous, slot in zip((None, *slots), slots, strict=False):
         source = sources[slot.key]
         heading = slot.heads[-1] if slot.heads else ""
         key = source.removeprefix(FACT)
-        if key == "name" and source not in proposed.values():
-            owner = ""
+        is_own_name = key == "name" and source not in proposed.values()  # the first name is the resident's
+        is_other_name = key == "name" or (len(slot.heads) == 1 and not source and _is_third_party_name(slot))
+
+        if is_own_name:
+            last_named = _LastNamed.RESIDENT
             own_name_follows = False
-        elif key == "name" or (len(slot.heads) == 1 and not source and _is_third_party_name(slot)):
+        elif is_other_name:
             is_named_without_details = _ONLY_NAMED.fullmatch(heading) and slot.column
-            owner = "" if is_named_without_details else "other"
+            last_named = _LastNamed.RESIDENT if is_named_without_details else _LastNamed.THIRD_PARTY
             source = EMPTY
         elif key == "head_name":
-            owner = "head" if own_name_follows else "head-again"
+            last_named = _LastNamed.HEAD_BEFORE_RESIDENT if own_name_follows else _LastNamed.HEAD_OTHERWISE
         elif _is_home_after_relative(slot, previous) and list(sources.values()).count(source) == 1:
-            owner = ""
+            last_named = _LastNamed.RESIDENT  # the form's only address is the resident's
         elif is_fact_of_anybody(key) and not _is_heading_about_listed_resident(slot):
-            is_employers = heading == "地址" and _EMPLOYER.fullmatch(previous_heading)
+            # A plain heading: it belongs to whoever was named last.
+            is_employers_address = heading == "地址" and _EMPLOYER.fullmatch(previous_heading)
             is_repeated = source in proposed.values() and heading not in DAY_PARTS
-            source = EMPTY if is_employers else _choose_owners_source(key, owner, is_repeated=is_repeated)
-        elif owner == "other" and not _BESIDE_A_NAME.fullmatch(heading) and not is_about_third_party(slot):
-            owner = ""
+            source = EMPTY if is_employers_address else _choose_owners_source(key, last_named, is_repeated=is_repeated)
+        elif last_named is _LastNamed.THIRD_PARTY and not _may_describe_third_party(slot, heading):
+            last_named = _LastNamed.RESIDENT  # the third party's details have ended
+
         proposed[slot.key] = source if slot.writable else EMPTY
         previous_heading = heading
-    return proposed | _propose_emergency_contact(slots, find)
+    return proposed
+
+
+def _may_describe_third_party(slot: Slot, heading: str) -> bool:
+    """Return whether a field that follows a third party's name, such as 关系 or 职务, can still be about them."""
+    return bool(_BESIDE_A_NAME.fullmatch(heading)) or is_about_third_party(slot)
 
 
 def _is_home_after_relative(slot: Slot, previous: Slot | None) -> bool:
@@ -234,12 +280,14 @@ def _is_home_after_relative(slot: Slot, previous: Slot | None) -> bool:
     )
 
 
-def _choose_owners_source(key: str, owner: str, *, is_repeated: bool) -> str:
+def _choose_owners_source(key: str, last_named: _LastNamed, *, is_repeated: bool) -> str:
     """Return the source of a plain heading such as 性别, given whose name stands before it."""
-    is_of_head = owner == "head" or (owner == "head-again" and is_repeated)
+    is_of_head = last_named is _LastNamed.HEAD_BEFORE_RESIDENT or (
+        last_named is _LastNamed.HEAD_OTHERWISE and is_repeated
+    )
     if is_of_head and key not in {"address", "relation"}:
         return HEAD + key
-    if owner == "other" or (is_repeated and key in {"phone", "id_number"}):
+    if last_named is _LastNamed.THIRD_PARTY or (is_repeated and key in {"phone", "id_number"}):
         return EMPTY
     return FACT + key
 
@@ -252,6 +300,7 @@ def is_guess(slot: Slot, previous: Slot | None, proposed: Mapping[str, str]) -> 
     if not source.startswith(FACT) or not is_fact_of_anybody(source.removeprefix(FACT)):
         return False
 
+    # The heading itself leaves a doubt: it has an unknown owner, or is a bare 年 or 月.
     owner = _get_owner(slot)
     if owner:
         return not is_main_person_role(owner) and slot.heads[-1] not in _IN_A_SENTENCE
@@ -260,10 +309,12 @@ def is_guess(slot: Slot, previous: Slot | None, proposed: Mapping[str, str]) -> 
     if previous is None or not previous.heads or source.removeprefix(FACT) not in _IDENTITY_FACTS:
         return _is_home_after_relative(slot, previous)
 
+    # The field before it suggests that an identifying detail could be somebody else's.
     follows_head = proposed.get(previous.key) == FACT + "head_name" and FACT + "name" in proposed.values()
     follows_employer = source == FACT + "phone" and _EMPLOYER.fullmatch(previous.heads[-1])
+    follows_other_name = _ONLY_NAMED.fullmatch(previous.heads[-1])
     is_below_table = slot.blank and previous.blank and previous.blank.in_table and not slot.blank.in_table
-    return bool(follows_head or follows_employer or is_below_table or _ONLY_NAMED.fullmatch(previous.heads[-1]))
+    return bool(follows_head or follows_employer or follows_other_name or is_below_table)
 
 
 def propose_member_sources(slots: Sequence[Slot], find: FindFact, *, of_household: bool) -> dict[str, str]:
@@ -274,9 +325,8 @@ def propose_member_sources(slots: Sequence[Slot], find: FindFact, *, of_househol
         group = "".join(slot.heads[:-1])
         heading = slot.heads[-1]
         sibling_headings = [other.heads[-1] for other in line_slots if other.heads[:-1] == slot.heads[:-1]]
-        is_household_group = _HOUSEHOLD_GROUP.fullmatch(group) and not _THIRD_PARTY_WORDS.search(
-            group.replace("同住人", "")
-        )
+        names_third_party = _THIRD_PARTY_WORDS.search(group.replace("同住人", ""))  # here 同住人 are the members
+        is_household_group = _HOUSEHOLD_GROUP.fullmatch(group) and not names_third_party
         is_implied_household = group == "其他人员" and (
             of_household or any(find(sibling) == "relation" for sibling in sibling_headings)
         )
@@ -362,21 +412,31 @@ def drop_ambiguous_household_columns(slots: Sequence[Slot], proposed: dict[str, 
     return {key: EMPTY if key in unclear_keys else source for key, source in proposed.items()}
 
 
+def _find_record_column_key(slot: Slot, key_by_heading: Mapping[str, str]) -> str:
+    """Return the key of the record's column that a form field's headings name, or ""."""
+    if _ASKS_OTHERWISE.search(slot.printed):
+        return ""
+
+    heading = slot.heads[-1] if slot.heads else ""
+    with_nearest_group = "".join(slot.heads[-2:])
+    for spelling in (with_nearest_group, heading, _HOTLINE_AFFIX.sub("", heading)):
+        if key := key_by_heading.get(spelling):
+            return key
+    return ""
+
+
 def map_form_fields_to_record_fields(slots: Sequence[Slot], source: RowSource) -> dict[str, str]:
     """Propose the data for each field of a form whose rows are records other than residents."""
     key_by_heading = {heading: column.key for column in source.columns for heading in column.headings}
     proposed = {}
     for slot in slots:
-        heading = slot.heads[-1] if slot.heads else ""
-        key = None
-        if not _ASKS_OTHERWISE.search(slot.printed):
-            with_nearest_group = "".join(slot.heads[-2:])
-            spellings = (with_nearest_group, heading, _HOTLINE_AFFIX.sub("", heading))
-            key = next(filter(None, map(key_by_heading.get, spellings)), None)
+        if not slot.writable:
+            continue
 
-        if slot.column and slot.column.serial and slot.writable:
+        if slot.column and slot.column.serial:
             proposed[slot.key] = SERIAL
-        elif slot.writable and not slot.row:
+        elif not slot.row:  # a count table's rows get no proposal
+            key = _find_record_column_key(slot, key_by_heading)
             proposed[slot.key] = FACT + key if key else EMPTY
 
     return proposed

@@ -15,15 +15,25 @@ from mulin.core.people.facts.criteria import parse_number_range
 _YEARS = "(?:周岁|岁)"
 _INCLUDED = r"(?:\(含\d*(?:周岁|岁)?\))?"
 _EXCLUDED = r"\(不含\d*(?:周岁|岁)?\)"
+# `low` and `high` are limits that belong to the range; `over` and `under` are limits that do not.
 _AGE_RANGE_PATTERNS = (
+    # 60-70岁(不含)
     re.compile(rf"(?P<low>\d{{1,3}}){_YEARS}?{_INCLUDED}[-~至到](?P<under>\d{{1,3}}){_YEARS}?{_EXCLUDED}{_YEARS}?"),
+    # 60岁(不含)以上
     re.compile(rf"(?P<over>\d{{1,3}}){_YEARS}(?:{_EXCLUDED}以上|以上{_EXCLUDED})"),
+    # 60-69岁
     re.compile(rf"(?P<low>\d{{1,3}}){_YEARS}?{_INCLUDED}[-~至到](?P<high>\d{{1,3}}){_INCLUDED}{_YEARS}{_INCLUDED}"),
+    # 60岁及以上
     re.compile(rf"(?:年?满)?(?P<low>\d{{1,3}}){_YEARS}{_INCLUDED}(?:及其?|或)?以上{_INCLUDED}"),
+    # 80岁+
     re.compile(rf"(?P<low>\d{{1,3}})(?:{_YEARS}\+|\+{_YEARS})"),
+    # 年满18周岁
     re.compile(rf"(?:年满|≥)(?P<low>\d{{1,3}}){_YEARS}"),
+    # 14岁及以下
     re.compile(rf"(?P<high>\d{{1,3}}){_YEARS}(?:(?:及其?|\(含\))以下|以下\(含\d*(?:周岁|岁)?\))"),
+    # 18岁以下
     re.compile(rf"(?P<under>\d{{1,3}}){_YEARS}(?:{_EXCLUDED}以下|以下(?:{_EXCLUDED})?)"),
+    # 未满18周岁
     re.compile(rf"(?:不满|未满)(?P<under>\d{{1,3}}){_YEARS}"),
 )
 # Words for ages, which a figure in the same text overrules
@@ -72,10 +82,13 @@ def build_condition_vocabulary(catalogue: Iterable[Fact]) -> dict[str, Condition
     words: dict[str, Condition] = {}
     # Yes-or-no facts come last, so they win where a word also names a choice.
     for fact in sorted(catalogue, key=lambda fact: fact.type == FactType.YES_NO):
-        if fact.criterion and fact.type == FactType.YES_NO:
-            names = (_AROUND_GROUP_NAME.sub("", heading) for heading in fact.headings)
-            words |= dict.fromkeys(filter(None, names), Condition(fact.key, ("yes",)))
-        elif fact.criterion and fact.key in _COUNTED_BY:
+        if not fact.criterion:  # residents cannot be selected by it
+            continue
+
+        if fact.type == FactType.YES_NO:
+            group_names = (_AROUND_GROUP_NAME.sub("", heading) for heading in fact.headings)
+            words |= {name: Condition(fact.key, ("yes",)) for name in group_names if name}
+        elif fact.key in _COUNTED_BY:
             for choice in fact.choices:
                 names = (spelling for spelling in choice.spellings if len(spelling) > 1 or spelling in "男女")
                 words |= {name: Condition(fact.key, (choice.code,)) for name in names if not _VAGUE.match(name)}
@@ -102,13 +115,16 @@ def _parse_age_range(text: str) -> tuple[Condition, int] | None:
     return None
 
 
-def parse_count_table_label(label: str, vocabulary: Mapping[str, Condition], *, title: bool = False) -> Measure | None:
-    """Parse a table label into conditions on residents; None if any word is unknown, such as "empty-nest"."""
-    text = re.sub(
-        "[一二三四五六七八九十]+(?=周?岁|[-~至到])",
-        lambda numerals: convert_chinese_numerals(numerals[0]),
-        "".join(normalize_input(label).split()),
+def _normalize_label(label: str) -> str:
+    """Return a label without spaces, and with its ages in digits: 六十岁以上 becomes 60岁以上."""
+    text = "".join(normalize_input(label).split())
+    return re.sub(
+        "[一二三四五六七八九十]+(?=周?岁|[-~至到])", lambda numerals: convert_chinese_numerals(numerals[0]), text
     )
+
+
+def _read_label_words(text: str, vocabulary: Mapping[str, Condition], *, is_title: bool) -> Measure | None:
+    """Take one word after another from the start of a text and combine what they say; None at an unknown word."""
     measure = Measure()
     age_words = []
     while text:
@@ -122,10 +138,11 @@ def parse_count_table_label(label: str, vocabulary: Mapping[str, Condition], *, 
         elif word:
             measure = measure.combine_with(Measure((vocabulary[word],)))
             length = len(word)
-        elif match := _match_filler(text, is_title=title):
+        elif match := _match_filler(text, is_title=is_title):
             length = match.end()
         elif match := _HOUSEHOLDS.match(text) or _PEOPLE.match(text):
-            measure = replace(measure, households=match.re is _HOUSEHOLDS)
+            counts_households = match.re is _HOUSEHOLDS
+            measure = replace(measure, households=counts_households)
             length = match.end()
         else:
             return None
@@ -136,7 +153,16 @@ def parse_count_table_label(label: str, vocabulary: Mapping[str, Condition], *, 
     if age_words and not any(condition.key == "age" for condition in measure.conditions):
         youngest, oldest = _AGE_WORDS[age_words[0]]
         measure = measure.combine_with(Measure((Condition.between("age", youngest, oldest),)))
+    return measure
 
+
+def parse_count_table_label(label: str, vocabulary: Mapping[str, Condition], *, title: bool = False) -> Measure | None:
+    """Parse a table label into conditions on residents; None if any word is unknown, such as "empty-nest"."""
+    measure = _read_label_words(_normalize_label(label), vocabulary, is_title=title)
+    if measure is None:
+        return None
+
+    # A measure's conditions must all hold, so it cannot express a label that means "this or that".
     keys = [condition.key for condition in measure.conditions if condition.key != "age"]
     repeats_a_fact = len(set(keys)) < len(keys)  # 男女
     lists_alternatives = len(keys) > 1 and re.search("[/,，／]", label)  # 低保/残疾
@@ -173,11 +199,12 @@ def find_definitions(heading: str, notes: Iterable[str]) -> list[str]:
     >>> find_definitions("老年人数", ["注：1.老年人是指65周岁以上人员；2.残疾人不含智力残疾。"])
     ['65周岁以上人员']
     """
-    name = re.sub("(?<=..)(?:总?数量?|人数)$", "", heading)
+    name = re.sub("(?<=..)(?:总?数量?|人数)$", "", heading)  # 老年人数 becomes 老年
     if len(name) <= 1:
         return []
 
     text = normalize_input("。".join(notes))
+    # The name, then "是指" or words such as "不含"; the group is the rest of that clause.
     definition_pattern = rf"{re.escape(name)}[人数量”\"栏]{{0,3}}:?(?:是?指的?是?|(?=不含|不包括|仅|只))([^。;\n]+)"
     meanings = re.findall(definition_pattern, text)
     return [re.sub("^[仅只](?:统计|填报?|包括|含|限)?", "", meaning) for meaning in meanings]
@@ -237,6 +264,7 @@ def find_age_band(age: int, choices: Sequence[str]) -> str | None:
 
 def trim_overlapping_age_bands(measures: Sequence[Measure | None]) -> list[Measure | None]:
     """Read 60-70岁 as 60 to 69 when another band starts at 70, so that nobody is counted twice."""
+    # An age condition's only value is a range written as "60..70", in which either end may be missing.
     starts = set()
     for measure in filter(None, measures):
         for condition in measure.conditions:

@@ -12,7 +12,8 @@ from mulin.apps.sheets.rules.setup import Slot
 
 _OF_WHICH = re.compile("其中|其内|#|[内含]:")
 _BARE_SEX = re.compile("男|女|男性|女性")
-_BARE_AGE = re.compile(r"\d{1,3}(?:周?岁)?(?:[-~至到]\d{1,3}周?岁|(?:\(含\))?及?以[上下])")
+_BARE_AGE = re.compile(r"\d{1,3}(?:周?岁)?(?:[-~至到]\d{1,3}周?岁|(?:\(含\))?及?以[上下])")  # 60-69岁, 80岁及以上
+# A heading that counts everybody or nobody, such as 常住人口 or 备注, and not one group of residents.
 _POPULATION = re.compile(".*(?:人口|居民|[合总小]计|总人?数|户数)[总数]*|人数|序号|备注|单位|(?:社区|村|网格).*")
 
 
@@ -56,6 +57,7 @@ def _find_enclosing_row(slot: Slot, earlier_slots: Sequence[Slot]) -> Whole | No
 
 def _find_marked_whole(slot: Slot, earlier_slots: Sequence[Slot], wholes: dict[str, Whole]) -> Whole | None:
     """Return the column before one that says 其中, passing over its other parts."""
+    # The level of headings, from the top, at which the column says 其中. The levels above must be the previous one's.
     level = next((level for level, head in enumerate(slot.heads) if _OF_WHICH.match(head)), None)
     previous = earlier_slots[-1]
     if level is None or previous.heads[:level] != slot.heads[:level]:
@@ -71,21 +73,25 @@ def _find_unmarked_whole(slot: Slot, previous: Slot, wholes: dict[str, Whole], *
     """Return the whole of a bare 女 or age band that follows 其中：男, or that follows a group such as 党员."""
     heading = slot.heads[-1]
     previous_heading = _OF_WHICH.sub("", previous.heads[-1]).lstrip(":")
-    pattern = next((pattern for pattern in (_BARE_SEX, _BARE_AGE) if pattern.fullmatch(heading)), None)
-    if pattern is None:
+    is_sex = _BARE_SEX.fullmatch(heading)
+    if not is_sex and not _BARE_AGE.fullmatch(heading):
         return None
 
+    # 其中：男, then 女: a part of the same whole as the previous one.
     previous_whole = wholes.get(previous.key)
     groups = slot.heads[:-1]
-    if previous_whole and pattern.fullmatch(previous_heading) and groups == previous.heads[: len(groups)]:
+    same_kind_of_heading = _BARE_SEX if is_sex else _BARE_AGE
+    continues_previous = same_kind_of_heading.fullmatch(previous_heading) and groups == previous.heads[: len(groups)]
+    if previous_whole and continues_previous:
         return previous_whole._replace(shared=len(groups))
 
+    # 党员, then 女: probably the women among them, and certainly so if the table has 女 more than once.
     is_beside_group = not (
         _POPULATION.fullmatch(previous_heading)
         or _BARE_SEX.fullmatch(previous_heading)
         or _BARE_AGE.fullmatch(previous_heading)
     )
-    if pattern is _BARE_SEX and is_beside_group and groups == previous.heads[:-1]:
+    if is_sex and is_beside_group and groups == previous.heads[:-1]:
         whole_slot = previous_whole.slot if previous_whole else previous
         return Whole(whole_slot, shared=len(groups), is_certain=is_repeated)
     return None

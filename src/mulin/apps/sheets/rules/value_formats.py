@@ -12,13 +12,15 @@ from mulin.apps.sheets.rules.setup import Slot, SlotAssignment
 from mulin.core.parsing import normalize_input
 from mulin.core.people import phone
 
-_CODE_FIRST = re.compile(r"[(\[]?[0-9a-z]{1,12}(?:[-._:=、)\]|]+|(?=[^\x00-\x7f]))(.+)")
-_CODE_LAST = re.compile(r"(.+?)[-:=(\[][0-9a-z]{1,12}[)\]]?")
+_CODE_FIRST = re.compile(r"[(\[]?[0-9a-z]{1,12}(?:[-._:=、)\]|]+|(?=[^\x00-\x7f]))(.+)")  # 2-女; the group is 女
+_CODE_LAST = re.compile(r"(.+?)[-:=(\[][0-9a-z]{1,12}[)\]]?")  # 户主(02); the group is 户主
 _GENERIC_ENDING = re.compile("(?<=.)(?:社区居委会|居委会|村委会|社区|人员|对象|家庭|户口|户籍|[族户性人])$")
 _NUMERALS = {word: str(number) for number, word in enumerate("一二三四五六七八九", 1)}
-_QUOTED_INSTRUCTION = re.compile(r"""(?:写|填)[成为作]?\s*[“"‘「]([^”"’」]{1,8})[”"’」]""")
+_QUOTED_INSTRUCTION = re.compile(r"""(?:写|填)[成为作]?\s*[“"‘「]([^”"’」]{1,8})[”"’」]""")  # 填“本人”
+# 1946, 1946-07 or 1946年7月1日; the groups are the year, the month and the day.
 _FULL_OR_PARTIAL_DATE = re.compile(r"(\d{4})[-./年]?(?:(\d{1,2})[-./月]?(?:(\d{1,2})日?)?)?")
-_PLAIN_NUMBER = re.compile(r"(?:0|[1-9]\d{0,8})(?:\.\d{0,1}[1-9])?")
+_PLAIN_NUMBER = re.compile(r"(?:0|[1-9]\d{0,8})(?:\.\d{0,1}[1-9])?")  # 12 or 12.5, but no leading or trailing zero
+# 12 to 30 digits, perhaps with spaces; the groups are the first four, the middle and the last four.
 _ACCOUNT_NUMBER = re.compile(r"(?<![\d*])(\d{4})((?: ?\d){4,22}?) ?((?:\d ?){3}\d)(?! ?\d)")
 # The import reads these as a relation or a kind of 户籍, but they say more than the roll knows.
 _NARROWER_SPELLING = re.compile(
@@ -87,17 +89,19 @@ def find_matching_choice(word: Word, choices: Sequence[str]) -> str | None:
     """
     spellings = [spelling for spelling in word.spellings if not _NARROWER_SPELLING.fullmatch(spelling)]
     words = [_normalize_text(spelling) for spelling in (word.label, *spellings)]
+    exact_label = words[0]
     entries = {choice: strip_choice_code(choice) for choice in choices}
 
-    # Exact label first, then other spellings, then a loose match. An ambiguous level gives no match at all.
-    exact_label = words[0]
-    for wanted_words, normalize in (([exact_label], str), (words, str), (words, _normalize_for_loose_match)):
-        wanted_forms = {normalize(wanted_word) for wanted_word in wanted_words}
-        if matches := [choice for choice, text in entries.items() if normalize(text) in wanted_forms]:
-            return matches[0] if len(matches) == 1 else None
-
-    partial_matches = [choice for choice, text in entries.items() if set(words) & set(text.split("/"))]  # 户主/本人
-    return partial_matches[0] if len(partial_matches) == 1 else None
+    # The first way of matching that finds anything decides; if it finds several choices, there is no match at all.
+    matches = [choice for choice, text in entries.items() if text == exact_label]
+    if not matches:
+        matches = [choice for choice, text in entries.items() if text in words]
+    if not matches:
+        loose_words = {_normalize_for_loose_match(wanted_word) for wanted_word in words}
+        matches = [choice for choice, text in entries.items() if _normalize_for_loose_match(text) in loose_words]
+    if not matches:
+        matches = [choice for choice, text in entries.items() if set(words) & set(text.split("/"))]  # 户主/本人
+    return matches[0] if len(matches) == 1 else None
 
 
 def has_code_in_example_row(slot: Slot) -> bool:
@@ -110,28 +114,34 @@ def has_code_in_example_row(slot: Slot) -> bool:
 
 
 def _format_choice_value_for_form(word: Word, slot: Slot, assignment: SlotAssignment, notes: str) -> FormattedValue:
+    """Write a value as the code that a worker has confirmed, else as one of the form's choices, else in words."""
     if word.label in assignment.codes:
         code = assignment.codes[word.label]
-        if not slot.choices or code in (*slot.choices, ""):
-            return FormattedValue(code or None, word.label)
+        is_still_offered = not slot.choices or code in (*slot.choices, "")  # "" leaves the cell empty
+        if is_still_offered:
+            return FormattedValue(code or None, word=word.label)
 
     example = str(slot.column.example or "") if slot.column else ""
     if slot.choices or has_code_in_example_row(slot):
         choice = find_matching_choice(word, slot.choices or [example])
         is_plain_label = choice == word.label and not (slot.column and choice in slot.column.codes)
-        return FormattedValue(choice) if is_plain_label else FormattedValue(choice, word.label, asks=True)
+        return FormattedValue(choice) if is_plain_label else FormattedValue(choice, word=word.label, asks=True)
 
-    # Use the spelling that the form's instructions or its example use, unless they use the roll's own.
-    printed_words = _QUOTED_INSTRUCTION.findall(f"{slot.hint} {notes}")
+    return FormattedValue(_choose_spelling(word, instructions=f"{slot.hint} {notes}", example=example))
+
+
+def _choose_spelling(word: Word, instructions: str, example: str) -> str:
+    """Return the spelling that the form's instructions or its example use, unless they use the roll's own."""
+    printed_words: list[str] = _QUOTED_INSTRUCTION.findall(instructions)
     if example:
         printed_words.append(example)
     if word.label in printed_words:
-        return FormattedValue(word.label)
+        return word.label
 
-    spellings = (
-        printed for printed in printed_words if printed in word.spellings and not _NARROWER_SPELLING.fullmatch(printed)
-    )
-    return FormattedValue(next(spellings, word.label))
+    for printed in printed_words:
+        if printed in word.spellings and not _NARROWER_SPELLING.fullmatch(printed):
+            return printed
+    return word.label
 
 
 def _format_yes_no(slot: Slot, assignment: SlotAssignment, title: str, *, value: bool) -> FormattedValue:

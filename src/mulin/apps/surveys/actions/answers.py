@@ -1,5 +1,7 @@
 """Recording survey answers from any channel.
 
+A `door` is the channel through which an answer arrives.
+
 An answer writes no register entry: it can be withdrawn and erased, and its timestamp in the register
 would reveal who answered. The closing entry records how many answers came through each channel.
 """
@@ -34,7 +36,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.questions import TEXT, Values, is_question_asked
 from mulin.core.records import idempotency
-from mulin.core.refusals import Refusal, require
+from mulin.core.refusals import Refusal
 
 STAFF_CHANNELS = (SurveyAnswer.Door.PAPER, SurveyAnswer.Door.COUNTER, SurveyAnswer.Door.PHONE)
 RECORD_PERMISSION = "voice.record"
@@ -71,7 +73,8 @@ def _require_accepting_answers(survey: Survey, door: str, now: datetime) -> None
         staff_message = _("调查已于%(day)s截止。补录截止前填写的纸质问卷，来源请选“纸质表”。") % {
             "day": format_short_date(survey.closes_on)
         }
-        require(door not in STAFF_CHANNELS, staff_message)
+        if door in STAFF_CHANNELS:
+            raise Refusal(staff_message)
         raise Refusal(_("本问卷已结束，谢谢您。如有其他意见，可以通过“有事找社区”告诉我们。"))
 
 
@@ -145,11 +148,12 @@ def record_survey_answer(
 
     A proxy's answer is replaced by the respondent's own, and that one by an answer a worker enters
     `instead` on request; the earlier one remains as history. A repeated form token returns the first result.
+    A `stack` identifies the pile of paper forms that is being typed in.
     """
     is_entered_by_staff = door in STAFF_CHANNELS
     with transaction.atomic():
         earlier_uuid = idempotency.claim_form_token(key, now=now)
-        if earlier_uuid is not None:
+        if earlier_uuid is not None:  # the token has been used; "" means that its first use stored no result
             return SurveyAnswer.objects.filter(uuid=earlier_uuid).first() if earlier_uuid else None
 
         public_surveys = Survey.objects.select_related("thread").filter(thread__number=number, thread__public=True)
@@ -161,7 +165,7 @@ def record_survey_answer(
         values, words = _clean_answers(survey, filled)
 
         invitation = None
-        if door == SurveyAnswer.Door.OPEN:
+        if door == SurveyAnswer.Door.OPEN:  # a volunteer who was not drawn, and so has no code
             path = _require_community_for_open_answer(survey, filled)
         else:
             invitation = _lock_invitation(survey, code)
@@ -207,7 +211,8 @@ def _record_text_as_voice(
     survey: Survey, answer: SurveyAnswer, words: Mapping[str, str], *, by: Viewer, now: datetime, key: str
 ) -> str:
     """Record free-text answers as a report (voice), anonymous but for its receipt unless the survey asks names."""
-    recorder = by if answer.by or survey.named else ANONYMOUS
+    is_entered_by_staff = bool(answer.by)
+    recorder = by if is_entered_by_staff or survey.named else ANONYMOUS
     receipt = intake.record_voice(
         by=recorder,
         now=now,
