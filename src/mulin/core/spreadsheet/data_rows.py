@@ -26,6 +26,7 @@ _TOTAL_LABEL = re.compile(
     re.IGNORECASE,
 )
 _PLAIN_TOTAL = re.compile(r"[合总小]\s*计[:：]?")
+# 128, ¥1,200.50, 人数：35, 共35人，其中男20人, or 叁佰元整
 _COUNT_OR_AMOUNT = re.compile(
     r"[\d,.]{1,6}|[¥￥]?\d{1,3}(,\d{3})+(\.\d+)?|[¥￥]?\d+\.\d*[1-9]\d*|[总共]?(人|户|件|条)数[:：]?\d*"
     r"|([,，、\s]*+(共计?|其中|[男女])*+\s*+[\d,.]++\s*+[万千]?([人户名个条件次元本册种项份家处台股亩%㎡]|小时|平方米))++"
@@ -40,11 +41,13 @@ _DASHES = re.compile(r"[-—–－_=/`]+")  # a rule across the sheet, or a cell
 _WHOLE_NUMBER = re.compile(r"\d{1,15}")
 _YEAR = re.compile(r"(19|20)\d\d")
 _DATE_START = re.compile(r"\d{4}\s*[-/.年]")
+# the beginning of a note or footer: 注：, 填表人：, 第1页, 以下空白
 _NOTE = re.compile(
     r"(注|备注|附注|说明|填表说明|单位负责人|负责人|联系人|主管领导|日期|盖章|时间|填报单位|填表单位|制表单位|单位)\s*[:：]"
     r"|(填表|填报|制表|统计|审核|审批|经办|打印|导出)(人|日期|时间)?\s*([:：]|$)"
     r"|第\s*\d+\s*页|共\s*\d+\s*页|[-—–*·.\s（(]*以下(空白|无正文)|(填写)?(示例|样例)\s*[:：]"
 )
+# 第三组, 5号楼
 _SECTION_TITLE = re.compile(
     r"第?[一二三四五六七八九十百\d]{1,4}(村民小组|小组|组|队|幢|栋|号楼|楼|单元|网格|片区)[:：]?"
 )
@@ -54,6 +57,10 @@ def extract_data_rows(
     grid: RawGrid, heads: slice, known: Collection[str]
 ) -> tuple[list[SheetRow], dict[str, str], list[SheetRow], list[str]]:
     """Return a sheet's data rows, a message per reason for skipping rows, the total rows and the notes.
+
+    `heads` selects the heading rows in `grid.lines`, and `known` holds the known column headings. A row is skipped if
+    it is "hidden", "unfilled" (only a row number), a "total", a "note", the title of a "part", a legend of the
+    "columns", or a repetition of the "heads".
 
     Raises
     ------
@@ -68,40 +75,52 @@ def extract_data_rows(
     open_merges: dict[int, tuple[int, SheetCell]] = {}
 
     data_rows: list[SheetRow] = []
-    totals: list[SheetRow] = []
-    notes: list[str] = []
-    skipped_by_reason: dict[str, list[str]] = defaultdict(list)
+    skipped_rows: list[tuple[str, SheetRow]] = []  # each with its reason
     for line in grid.lines[heads.stop :]:
         for left, bottom in merges_by_row.get(line.number, ()):
+            # `group` marks all rows that share the merged cell with the number of its first row.
             merged_cell = line.cells[left]._replace(group=line.number) if left < len(line.cells) else EMPTY
             open_merges[left] = bottom, merged_cell
 
-        filled_columns = list_filled_columns(line)
         if line.number in grid.hidden:
-            reason = "hidden"
-        else:
-            reason = _classify_non_data_row(line, filled_columns, width, merge_widths.get(line.number, 0), data_rows)
-            last_row = data_rows[-1] if data_rows else None
-            continues_row = _continues_merged_row(line, open_merges, detector)
-            if not continues_row and detector.is_unfilled_row(line, filled_columns, last_row):
-                reason = "unfilled"
-
-        if not reason:
-            reason = _classify_heading_like_row(line, filled_columns, heading_lines, known)
-        if not reason:
-            data_rows.append(_fill_merged_cells(line, open_merges) if open_merges else line)
+            skipped_rows.append(("hidden", line))
             continue
 
-        template = _("第 %(line)s 行") if reason in {"hidden", "heads", "unfilled"} else _("第 %(line)s 行“%(text)s”")
-        first_text = line.cells[filled_columns[0]].text
-        skipped_by_reason[reason].append(template % {"line": line.number, "text": first_text[:_MAX_QUOTED_LENGTH]})
-        if reason == "total":
-            totals.append(line)
-        elif reason in {"note", "part"}:
-            notes.append(" ".join(line.cells[column].text for column in filled_columns))
+        filled_columns = list_filled_columns(line)
+        last_row = data_rows[-1] if data_rows else None
+        continues_row = _continues_merged_row(line, open_merges, detector)
+        if not continues_row and detector.is_unfilled_row(line, filled_columns, last_row):
+            skipped_rows.append(("unfilled", line))
+            continue
 
-    messages = {reason: _describe_skipped_rows(reason, lines) for reason, lines in skipped_by_reason.items()}
-    return data_rows, messages, totals, notes
+        reason = _classify_non_data_row(line, filled_columns, width, merge_widths.get(line.number, 0), data_rows)
+        if not reason:
+            reason = _classify_heading_like_row(line, filled_columns, heading_lines, known)
+
+        if reason:
+            skipped_rows.append((reason, line))
+        elif open_merges:
+            data_rows.append(_fill_merged_cells(line, open_merges))
+        else:
+            data_rows.append(line)
+
+    totals = [line for reason, line in skipped_rows if reason == "total"]
+    notes = [" ".join(_list_filled_texts(line)) for reason, line in skipped_rows if reason in {"note", "part"}]
+    return data_rows, _build_messages_by_reason(skipped_rows), totals, notes
+
+
+def _list_filled_texts(line: SheetRow) -> list[str]:
+    return [cell.text for cell in line.cells if cell.text]
+
+
+def _build_messages_by_reason(skipped_rows: Sequence[tuple[str, SheetRow]]) -> dict[str, str]:
+    """Return, for each reason for skipping rows, one message that names those rows."""
+    row_names_by_reason: dict[str, list[str]] = defaultdict(list)
+    for reason, line in skipped_rows:
+        template = _("第 %(line)s 行") if reason in {"hidden", "heads", "unfilled"} else _("第 %(line)s 行“%(text)s”")
+        first_text = _list_filled_texts(line)[0]
+        row_names_by_reason[reason].append(template % {"line": line.number, "text": first_text[:_MAX_QUOTED_LENGTH]})
+    return {reason: _describe_skipped_rows(reason, row_names) for reason, row_names in row_names_by_reason.items()}
 
 
 def _classify_heading_like_row(
@@ -160,6 +179,7 @@ def _continues_merged_row(
 
 
 def _fill_merged_cells(line: SheetRow, open_merges: dict[int, tuple[int, SheetCell]]) -> SheetRow:
+    """Return a row with the merged cells from above copied into it; ended merges are removed from `open_merges`."""
     cells = list(line.cells)
     for column, (bottom, cell) in list(open_merges.items()):
         if line.number > bottom:
@@ -176,8 +196,9 @@ def _fill_merged_cells(line: SheetRow, open_merges: dict[int, tuple[int, SheetCe
 def _classify_non_data_row(
     line: SheetRow, filled_columns: Sequence[int], width: int, merge_width: int, data_rows: Sequence[SheetRow]
 ) -> str:
-    """Classify a row as a total, note or section title; return "" for a data row.
+    """Classify a row as a "total", a "note" or the title of a "part"; return "" for a data row.
 
+    `width` is the number of heading columns, and `merge_width` that of the widest merged cell that starts in the row.
     A person may be called 合计, so a row is a total only if everything else in it is a count.
     """
     first_text = line.cells[filled_columns[0]].text
@@ -193,11 +214,13 @@ def _classify_non_data_row(
     if is_ruled_line or (not other_cells and _UNIT_NOTE.match(first_text)):
         return "note"
     if width < 2:
-        return ""
+        return ""  # in a list of one column, a lone text is an ordinary entry
 
     if filled_columns[0] == 0 and _NOTE.match(first_text):
-        has_few_cells = 2 * len(filled_columns) <= width or merge_width * 2 > width
-        if has_few_cells or all(_NOTE.match(text) or _DATE_START.match(text) for _column, text in other_cells):
+        is_mostly_empty = 2 * len(filled_columns) <= width
+        is_mostly_merged = 2 * merge_width > width
+        has_only_notes = all(_NOTE.match(text) or _DATE_START.match(text) for _column, text in other_cells)
+        if is_mostly_empty or is_mostly_merged or has_only_notes:
             return "note"
 
     if not other_cells:
@@ -210,15 +233,17 @@ def _classify_non_data_row(
 
 def _is_total_row(first_text: str, other_cells: Sequence[tuple[int, str]], data_rows: Sequence[SheetRow]) -> bool:
     """Return whether a row is labelled as a total and holds only counts; a number or section may precede it."""
-    if not _TOTAL_LABEL.fullmatch("".join(first_text.split())):
-        if len(other_cells) < 2:
-            return False
+    if _TOTAL_LABEL.fullmatch("".join(first_text.split())):
+        count_cells = other_cells
+    elif len(other_cells) >= 2:
         _second_column, second_text = other_cells[0]
         if not _PLAIN_TOTAL.fullmatch(second_text):
             return False
-        other_cells = other_cells[1:]
+        count_cells = other_cells[1:]
+    else:
+        return False
 
-    return all(_is_total_of_rows_above(column, text, data_rows) for column, text in other_cells)
+    return all(_is_total_of_rows_above(column, text, data_rows) for column, text in count_cells)
 
 
 def _is_total_of_rows_above(column: int, text: str, data_rows: Sequence[SheetRow]) -> bool:

@@ -25,7 +25,10 @@ def register_fields(name: str, fields: tuple[ImportField, ...]) -> None:
 
 def get_known_headings() -> frozenset[str]:
     """Return the normalised column headings of every type of list."""
-    return frozenset(key for field in chain(*_fields.values()) for key in (*field.keys, *field.last_resort))
+    keys: set[str] = set()
+    for field in chain(*_fields.values()):
+        keys.update(field.keys, field.last_resort)
+    return frozenset(keys)
 
 
 def get_free_text_headings() -> frozenset[str]:
@@ -40,7 +43,10 @@ def analyze_headings(head: tuple[str, ...]) -> SheetHeadings:
 
 
 def _reduce_to_core_words(keys: list[str]) -> list[str]:
-    """Replace each unknown heading by its owner and core word, unless a known heading says the same."""
+    """Replace each unknown heading by its owner and core word, unless a known heading says the same.
+
+    In 户主的联系方式, the owner is 户主 and the core word is 电话.
+    """
     known_headings = get_known_headings()
     cores = [find_core_heading(key) for key in keys]
     taken_meanings = {

@@ -16,6 +16,7 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading, strip_heading_h
 HEADING_SEARCH_ROWS = 30  # rows in which the heads are looked for
 LONGEST_HEAD = 100  # with its advice in brackets
 _DATA_VALUE = re.compile(r"\d{7}|\d{4}[-/.年]\d|\d+-\d+")  # a telephone, a date, a door: no head has them
+# 元, （万元）, 单位：亩; the group is the unit alone
 _UNIT = re.compile(r"[(（]?(?:单位[:：])?([万千亿]?元(?:/[年月])?|万?(?:亩|平方米)|㎡|m[2²]|公顷|[股册本%])[)）]?")
 
 
@@ -43,6 +44,7 @@ def find_heading_rows(grid: RawGrid, known: Collection[str]) -> tuple[int, int]:
     """
     first_lines = grid.lines[:HEADING_SEARCH_ROWS]
     known_counts = [count_known_headings(line, known) for line in first_lines]
+    # The first row with at least two known headings, and at least half as many as the best row has.
     required_count = max(2, max(known_counts) / 2)
     best_index = next((index for index, count in enumerate(known_counts) if count >= required_count), None)
 
@@ -105,6 +107,7 @@ def _is_lower_heading_row(
     if line.number != last_number + 1 or not _could_be_heading_row(line) or is_column_legend_row(line):
         return False
     first_number = heading_lines[0].number
+    # A merged cell that starts in the headings and ends below them.
     is_merged_with_headings = any(first_number <= area.top <= last_number < area.bottom for area in grid.merged)
     if is_merged_with_headings:
         return True
@@ -127,45 +130,56 @@ def build_column_names(heads: Sequence[SheetRow], used: Collection[int], hidden:
     column's name says that it is hidden.
     """
     width = max([len(line.cells) for line in heads] + [column + 1 for column in used])
-    rows = []
+    heading_rows = []
     for line in heads:
         texts = [" ".join(strip_heading_hint(cell.text).split()) for cell in line.cells]
-        rows.append(texts + [""] * (width - len(texts)))
+        heading_rows.append(texts + [""] * (width - len(texts)))
 
-    names = []
+    own_names = []
     for column in range(width):
-        name = _pick_column_heading([row[column] for row in rows if row[column]])
+        name = _pick_column_heading([row[column] for row in heading_rows if row[column]])
         if name and column in hidden:
             name += HIDDEN_SUFFIX
-        names.append(name)
+        own_names.append(name)
 
-    groups = _list_group_headings(rows) if len(rows) > 1 else [""] * width
+    groups = _list_group_headings(heading_rows) if len(heading_rows) > 1 else [""] * width
+    return [_qualify_column_name(column, own_names, groups, used) for column in range(width)]
 
-    column_names = []
-    for column, name in enumerate(names):
-        letter = _("%(letter)s 列") % {"letter": format_column_letters(column)}
-        namesakes = [other for other in range(width) if name and names[other] == name and other in used]
-        if column not in used:
-            column_names.append("" if namesakes else name)
-        elif len(namesakes) > 1:
-            namesake_groups = [groups[other] for other in namesakes]
-            is_group_distinct = groups[column] and namesake_groups.count(groups[column]) == 1
-            distinction = groups[column] if is_group_distinct else letter
-            column_names.append(f"{name}（{distinction}）")
-        elif heading_may_mean_other_person(groups[column]) and groups[column] != name:
-            column_names.append(f"{name}（{groups[column]}）")
-        else:
-            column_names.append(name or letter)
 
-    return column_names
+def _qualify_column_name(column: int, own_names: Sequence[str], groups: Sequence[str], used: Collection[int]) -> str:
+    """Return a column's name, with its group or letter added where the name alone would mislead."""
+    name = own_names[column]
+    group = groups[column]
+    letter = _("%(letter)s 列") % {"letter": format_column_letters(column)}
+
+    # The columns with data that bear this name, which may include this one.
+    namesakes = []
+    if name:
+        namesakes = [other for other, other_name in enumerate(own_names) if other_name == name and other in used]
+
+    if column not in used:
+        return "" if namesakes else name  # an empty column leaves its name to one with data
+    if len(namesakes) > 1:
+        namesake_groups = [groups[other] for other in namesakes]
+        is_group_distinct = group and namesake_groups.count(group) == 1
+        distinction = group if is_group_distinct else letter
+        return f"{name}（{distinction}）"
+    if heading_may_mean_other_person(group) and group != name:
+        return f"{name}（{group}）"
+    return name or letter
 
 
 def _pick_column_heading(texts: Sequence[str]) -> str:
     """Return a column's lowest heading; if that is only a unit, append it to the heading above."""
-    unit_match = _UNIT.fullmatch(texts[-1]) if len(texts) > 1 else None
-    if unit_match:
-        return f"{texts[-2]}（{unit_match[1]}）"
-    return texts[-1] if texts else ""
+    if not texts:
+        return ""
+
+    lowest_text = texts[-1]
+    unit_match = _UNIT.fullmatch(lowest_text)
+    if unit_match and len(texts) > 1:
+        text_above = texts[-2]
+        return f"{text_above}（{unit_match[1]}）"
+    return lowest_text
 
 
 def _list_group_headings(rows: Sequence[Sequence[str]]) -> list[str]:

@@ -33,8 +33,8 @@ _DAMAGE_ERRORS = (
     AttributeError,
 )
 Box = tuple[float, float, float, float]  # left, top, right, bottom
-_PAGE_NUMBER = re.compile(r"[-—–\s第页共/，,\d]+|page.*", re.IGNORECASE)
-_UNMAPPED_GLYPH = re.compile(r"\(cid:\d+\)")
+_PAGE_NUMBER = re.compile(r"[-—–\s第页共/，,\d]+|page.*", re.IGNORECASE)  # - 3 -, 第3页，共8页, Page 3
+_UNMAPPED_GLYPH = re.compile(r"\(cid:\d+\)")  # how pdfminer writes a glyph that has no Unicode character
 
 
 class _PlacedBlock(NamedTuple):
@@ -65,7 +65,7 @@ def read_pdf_blocks(data: bytes) -> list[Block]:
         if isinstance(block, DocumentTable):
             table = _join_row_cut_by_page(kept_blocks[-1], block) if kept_blocks else block
             kept_blocks.append(table)
-        elif block not in kept_blocks and not _PAGE_NUMBER.fullmatch(block):
+        elif block not in kept_blocks and not _PAGE_NUMBER.fullmatch(block):  # a line of text, new and no page number
             kept_blocks.append(block)
     return kept_blocks
 
@@ -101,7 +101,7 @@ def _is_upright(pdf_object: dict[str, Any]) -> bool:
     """Return whether an object is anything but slanted text, which is a watermark or a seal."""
     if pdf_object["object_type"] != "char":
         return True
-    slant = pdf_object["matrix"][1]
+    slant = pdf_object["matrix"][1]  # `b` of the text matrix (a, b, c, d, e, f), which is 0 for level text
     return bool(abs(slant) < 0.01)
 
 
@@ -130,6 +130,9 @@ def _is_inside(character: dict[str, Any], box: Box) -> bool:
 
 
 def _read_table(boxes: Sequence[Box], characters: Sequence[dict[str, Any]]) -> DocumentTable:
+    """Return the table whose cells have these boxes, with rows and columns counted from 1."""
+    # The distinct left and top edges are where the columns and rows begin. So the number of edges that lie before a
+    # coordinate, which `bisect_left` gives, is the number of the column or row that it is in, or that it ends.
     lefts = sorted({left for left, _top, _right, _bottom in boxes})
     tops = sorted({top for _left, top, _right, _bottom in boxes})
     characters_by_row = defaultdict(list)
@@ -168,24 +171,38 @@ def _read_cell_text(characters: list[dict[str, Any]], box: Box) -> str:
 
 
 def _join_row_cut_by_page(previous_block: Block, table: DocumentTable) -> DocumentTable:
-    """Add to the last row of a page what has run over to the next; return the next page's table without that."""
+    """Add to the last row of a page what has run over to the next; return the next page's table without that.
+
+    `previous_block` is changed in place. A cell's `top` and `left` are its row and column, counted from 1.
+    """
     if not isinstance(previous_block, DocumentTable) or previous_block.width != table.width:
         return table
 
-    first_column_texts = {cell.top: cell.text for cell in previous_block.cells if cell.left == 1}
-    heading_texts = {cell.text for cell in previous_block.cells if cell.top == 1}
-    # The next page may begin by repeating the headings.
-    data_cells = [cell for cell in table.cells if not cell.text or cell.text not in heading_texts]
-    first_data_row = data_cells[0].top if data_cells else 1
-    carried_texts = {cell.left: cell.text for cell in table.cells if cell.top == first_data_row}
+    first_data_row = _find_first_data_row(table, previous_block)
+    texts_by_column = {cell.left: cell.text for cell in table.cells if cell.top == first_data_row}
 
     # In a numbered list, a row without a number is the rest of the row before it.
-    first_checked_row = max(previous_block.height - 1, 2)  # the last two rows, but not the headings
-    is_numbered = all(text.isdecimal() for top, text in first_column_texts.items() if top >= first_checked_row)
-    if not is_numbered or carried_texts.get(1) != "":
+    lacks_number = texts_by_column.get(1) == ""
+    if not _ends_with_numbered_rows(previous_block) or not lacks_number:
         return table
 
     for index, cell in enumerate(previous_block.cells):
         if cell.bottom == previous_block.height:
-            previous_block.cells[index] = cell._replace(text=cell.text + carried_texts.get(cell.left, ""))
+            previous_block.cells[index] = cell._replace(text=cell.text + texts_by_column.get(cell.left, ""))
     return DocumentTable([cell._replace(text="") if cell.top == first_data_row else cell for cell in table.cells])
+
+
+def _find_first_data_row(table: DocumentTable, previous_table: DocumentTable) -> int:
+    """Return the number of a table's first row that does not just repeat the previous page's headings."""
+    heading_texts = {cell.text for cell in previous_table.cells if cell.top == 1}
+    for cell in table.cells:
+        if not cell.text or cell.text not in heading_texts:
+            return cell.top
+    return 1
+
+
+def _ends_with_numbered_rows(table: DocumentTable) -> bool:
+    """Return whether a table's last two rows, apart from its heading row, begin with a number."""
+    first_checked_row = max(table.height - 1, 2)
+    first_column_texts = {cell.top: cell.text for cell in table.cells if cell.left == 1}
+    return all(text.isdecimal() for row, text in first_column_texts.items() if row >= first_checked_row)

@@ -54,8 +54,8 @@ def read_spreadsheet(
 
     known_headings = get_known_headings()
     heading_start, heading_end = headings.find_heading_rows(grid, known_headings)
-    top_lines = grid.lines[:heading_end]
-    lines, left_out, totals, notes = data_rows.extract_data_rows(
+    top_lines = grid.lines[:heading_end]  # the titles and the headings
+    lines, skip_messages, totals, notes = data_rows.extract_data_rows(
         grid, slice(heading_start, heading_end), known_headings
     )
     if len(lines) > most_rows or len(grid.lines) >= most_rows + EXTRA_ROWS_ALLOWED:
@@ -65,15 +65,7 @@ def read_spreadsheet(
 
     title_lines = top_lines[:heading_start]
     heading_lines = top_lines[heading_start:]
-    title_cells = (cell for line in title_lines for cell in line.cells)
-    if title_lines and not any(_MEANINGFUL_TITLE.search(cell.text) for cell in title_cells):
-        notices.append(_("列名位于第 %(line)s 行，已跳过上方的标题。") % {"line": heading_lines[0].number})
-
-    if grid.far:
-        notices.append(
-            _("第 %(line)s 行在 %(letter)s 列右侧还有内容，因距名单过远已跳过。")
-            % {"line": grid.far, "letter": format_column_letters(MAX_COLUMNS - 1)}
-        )
+    notices += _describe_skipped_surroundings(grid, title_lines, heading_lines)
 
     last_column, overflow = text.join_overflow_cells(grid, heading_lines, lines)
     hidden_columns = grid.hidden_columns
@@ -81,10 +73,7 @@ def read_spreadsheet(
     del grid  # frees its memory before the rows are rebuilt
 
     column_names = headings.build_column_names(heading_lines, used_columns, hidden_columns)
-    hidden_names = [f"“{column_names[column]}”" for column in sorted(hidden_columns & used_columns)]
-    if hidden_names:
-        message = _("以下隐藏列默认不导入：%(names)s。如需导入，请取消隐藏后重新上传，或手动指定对应的列。")
-        notices.append(message % {"names": "、".join(hidden_names)})
+    notices += _describe_hidden_columns(column_names, hidden_columns & used_columns)
 
     while column_names and not column_names[-1]:
         column_names.pop()
@@ -93,8 +82,9 @@ def read_spreadsheet(
     return Sheet(
         head=tuple(column_names),
         lines=_normalize_row_widths(lines, len(column_names), longest),
-        told=(*notices, *left_out.values()),
-        divided="part" in left_out or data_rows.is_section_title(source.name),
+        told=(*notices, *skip_messages.values()),
+        # Whether section titles such as 第三组 divide the list, between its rows or as the names of its sheets.
+        divided="part" in skip_messages or data_rows.is_section_title(source.name),
         totals=tuple(totals),
         title=" ".join(filter(None, texts_above_last_heading)),
         name=source.name,
@@ -102,6 +92,32 @@ def read_spreadsheet(
         overflow=overflow,
         overflow_head=column_names[last_column] if overflow else "",
     )
+
+
+def _describe_skipped_surroundings(
+    grid: RawGrid, title_lines: Sequence[SheetRow], heading_lines: Sequence[SheetRow]
+) -> list[str]:
+    """Return the notices about titles above the headings and about content far to the right of the list."""
+    notices = []
+    title_cells = (cell for line in title_lines for cell in line.cells)
+    if title_lines and not any(_MEANINGFUL_TITLE.search(cell.text) for cell in title_cells):
+        notices.append(_("列名位于第 %(line)s 行，已跳过上方的标题。") % {"line": heading_lines[0].number})
+
+    if grid.far:  # the first row with content beyond `MAX_COLUMNS`
+        notices.append(
+            _("第 %(line)s 行在 %(letter)s 列右侧还有内容，因距名单过远已跳过。")
+            % {"line": grid.far, "letter": format_column_letters(MAX_COLUMNS - 1)}
+        )
+    return notices
+
+
+def _describe_hidden_columns(column_names: Sequence[str], hidden_columns: Collection[int]) -> list[str]:
+    """Return the notice that names the hidden columns, or no notice if there are none."""
+    if not hidden_columns:
+        return []
+    hidden_names = [f"“{column_names[column]}”" for column in sorted(hidden_columns)]
+    message = _("以下隐藏列默认不导入：%(names)s。如需导入，请取消隐藏后重新上传，或手动指定对应的列。")
+    return [message % {"names": "、".join(hidden_names)}]
 
 
 def list_importable_sheets(data: bytes, *, most_bytes: int = MOST_BYTES) -> tuple[str, ...]:
@@ -113,7 +129,7 @@ def list_importable_sheets(data: bytes, *, most_bytes: int = MOST_BYTES) -> tupl
         The file cannot be read.
     """
     try:
-        source, _notices = _choose_sheet(_open_sheets(data, most_bytes), "")
+        source, _notices = _choose_sheet(_open_sheets(data, most_bytes), name="")
     except WhichSheet as error:
         return error.names
     return (source.name,)
@@ -229,7 +245,7 @@ def _looks_like_list(grid: RawGrid, known_headings: Collection[str]) -> bool:
 
 def _describe_empty_file(sources: Sequence[SheetSource]) -> str:
     for source in sources:
-        if source.hidden and _read_sheet_grid(source, 1).lines:
+        if source.hidden and _read_sheet_grid(source, max_rows=1).lines:
             message = _("可见的工作表均为空，内容位于隐藏的工作表“%(name)s”中。请取消隐藏，保存后重新上传。")
             return message % {"name": source.name}
     return _("文件内容为空。")
@@ -251,7 +267,7 @@ def _normalize_row_widths(lines: list[SheetRow], width: int, max_length: int) ->
     for index, line in enumerate(lines):
         cells = line.cells
         if len(cells) != width:
-            padding = (EMPTY,) * (width - len(cells))
+            padding = (EMPTY,) * (width - len(cells))  # none for a row that is too wide
             cells = (*cells, *padding)[:width]
         if any(len(cell.text) > max_length for cell in cells):
             fault = _("不能超过 %(most)s 个字。") % {"most": max_length}

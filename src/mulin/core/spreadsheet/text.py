@@ -69,7 +69,7 @@ def parse_csv_grid(text: str, most: int) -> RawGrid:
 
             line = tuple(_get_cached_cell(value, cell_cache) for value in row[:MAX_COLUMNS])
             if not grid.far and any(row[MAX_COLUMNS:]):
-                grid.far = line_number
+                grid.far = line_number  # the first row with content beyond the columns that are read
             if not any(cell.text for cell in line):
                 continue
             if len(grid.lines) >= most:
@@ -82,10 +82,14 @@ def parse_csv_grid(text: str, most: int) -> RawGrid:
     return grid
 
 
-def _read_trailing_csv_cells(text: str, separator: str, lines: Collection[int], column: int) -> dict[int, str]:
-    rows = islice(csv.reader(io.StringIO(text, newline=""), delimiter=separator), max(lines))
-    rests = ((number, row[column:]) for number, row in enumerate(rows, start=1) if number in lines)
-    return {number: separator.join(rest).rstrip(f"{separator} ") for number, rest in rests}
+def _read_trailing_csv_cells(text: str, separator: str, line_numbers: Collection[int], column: int) -> dict[int, str]:
+    """Return, for each of these lines, its cells from `column` on as one text, with the separators between them."""
+    reader = csv.reader(io.StringIO(text, newline=""), delimiter=separator)
+    rests = {}
+    for number, row in enumerate(islice(reader, max(line_numbers)), start=1):
+        if number in line_numbers:
+            rests[number] = separator.join(row[column:]).rstrip(f"{separator} ")
+    return rests
 
 
 def join_overflow_cells(
@@ -101,7 +105,7 @@ def join_overflow_cells(
     last_column, last_heading = max(
         (index, cell.text) for line in heading_lines for index, cell in enumerate(line.cells) if cell.text
     )
-    if grid.read_rest is None:
+    if grid.read_rest is None:  # only a table in plain text can be read again with its separators
         return last_column, {}
 
     longer_lines = {line.number: line for line in lines if any(cell.text for cell in line.cells[last_column + 1 :])}
@@ -116,9 +120,8 @@ def join_overflow_cells(
     for index, line in enumerate(lines):
         if line.number in rests:
             joined_cell = cells.build_text_cell(rests[line.number])
-            lines[index] = SheetRow(
-                line.number, (*line.cells[:last_column], joined_cell, *line.cells[last_column + 1 :])
-            )
+            joined_cells = (*line.cells[:last_column], joined_cell, *line.cells[last_column + 1 :])
+            lines[index] = SheetRow(line.number, joined_cells)
 
     return last_column, {number: line.cells[last_column] for number, line in longer_lines.items()}
 

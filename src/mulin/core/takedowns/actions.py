@@ -35,7 +35,7 @@ from mulin.core.takedowns.masking import (
 )
 from mulin.core.takedowns.models import KIND, Ground, Takedown, TextReview
 from mulin.core.takedowns.registry import TextChange
-from mulin.core.takedowns.rewriting import rewrite_copies, rewrite_thread_texts
+from mulin.core.takedowns.rewriting import RewriteResult, rewrite_copies, rewrite_thread_texts
 from mulin.core.takedowns.texts import PublicText, ThreadTexts
 
 TITLE = "隐去记录"
@@ -56,7 +56,7 @@ def _build_finder(words: Sequence[str], whole_texts: Collection[str] = ()) -> Ma
 
 def _find_acting_office(viewer: Viewer, thread: Thread) -> Place:
     """Return the place whose office the viewer acts for: the thread's community, or the sub-district."""
-    if thread.kind == KIND:
+    if thread.kind == KIND:  # an office's own thread of take-downs
         return Place.objects.get(path=thread.place_path)
 
     community = find_community_of_path(thread.place_path)
@@ -124,9 +124,10 @@ def _require_impartial_office(
     """Refuse a community that would strike residents' words about its own work as abuse or as a wrong file."""
     if viewer.can(policies.OFFICE, thread.place_path) or not thread.holder_ref:
         return
-    is_own_work = thread.holder_ref in viewer.groups or (
-        Group.objects.filter(uuid=thread.holder_ref, kind=GroupKind.COMMITTEE).exists()
-    )
+    # `holder_ref` is the unit that handles the matter.
+    is_own_work = thread.holder_ref in viewer.groups
+    if not is_own_work:
+        is_own_work = Group.objects.filter(uuid=thread.holder_ref, kind=GroupKind.COMMITTEE).exists()
     if is_own_work and any(public.is_quote and masker.find_spans(public.text) for public in public_texts):
         raise Refusal(_("该事项由社区承办，社区只能因涉及个人信息隐去居民原话。涉及辱骂的，请由街道办处理。"))
 
@@ -140,6 +141,32 @@ def _list_column_limits(stored_texts: ThreadTexts) -> dict[str, int]:
     return limits
 
 
+def _record_takedown(
+    takedown: Takedown,
+    masker: Masker,
+    rewrite_result: RewriteResult,
+    hidden_photos: Sequence[Attachment],
+    *,
+    by: Viewer,
+    now: datetime,
+) -> None:
+    """Store what a take-down hid and where, so that it can be restored, and write its register entry."""
+    facts: dict[str, Any] = {
+        "ground": str(takedown.ground),
+        "photos": takedown.photo_count,
+        "masks": rewrite_result.masks,
+    }
+    if masker.placeholders:
+        takedown.words, facts["words"] = store_sealed_text(canon.to_canonical_json(masker.words_by_placeholder))
+        takedown.save(update_fields=["words"])
+
+    photo_thread_ids = [photo.thread_id for photo in hidden_photos]
+    takedown.affected_threads.set({takedown.thread.pk, *rewrite_result.thread_ids, *photo_thread_ids})
+    takedown.quotes.set(rewrite_result.quotes)
+    takedown.photos.set(hidden_photos)
+    _record_entry(takedown, TAKEN_DOWN, facts, by=by, now=now)
+
+
 def _hide(
     thread: Thread,
     *,
@@ -150,7 +177,11 @@ def _hide(
     by: Viewer,
     now: datetime,
 ) -> Takedown | None:
-    """Hide words and photos in a thread and its copies; None if none was public. Needs a transaction."""
+    """Hide words and photos in a thread and its copies; None if none was public. Needs a transaction.
+
+    The thread's own texts are masked wherever the words stand. A related thread's text is masked only if it copies
+    one of them, which is recognised by the beginning of that text.
+    """
     own_threads = texts.list_own_threads(thread)
     related_threads = texts.list_related_threads(own_threads)
     own_ids = {own_thread.pk for own_thread in own_threads}
@@ -192,29 +223,20 @@ def _hide(
     rewrite_result = rewrite_thread_texts([*own_threads, *related_threads], stored_texts, get_rewrite, now=now)
     Attachment.objects.filter(pk__in=[photo.pk for photo in hidden_photos]).update(audience=Attachment.STAFF)
 
-    # A headline takes single clauses from a text.
+    # A headline takes single clauses from a text, so the clauses that no longer stand anywhere are masked too.
     remaining_texts = [finder.mask(public.text) for public in public_texts]
+    clause_masker = masker.extend(list_own_clauses(words, remaining_texts))
     change = TextChange(
         numbers={own_thread.number for own_thread in own_threads},
         place_path=thread.place_path,
-        rewrite=masker.extend(list_own_clauses(words, remaining_texts)).mask,
+        rewrite=clause_masker.mask,
         rewrite_copy=mask_copy,
         hidden_files=[str(photo.uuid) for photo in hidden_photos],
         now=now,
     )
     rewrite_copies(change, [related_thread.number for related_thread in related_threads])
 
-    facts: dict[str, Any] = {"ground": str(ground), "photos": takedown.photo_count, "masks": rewrite_result.masks}
-    if masker.placeholders:
-        takedown.words, facts["words"] = store_sealed_text(canon.to_canonical_json(masker.words_by_placeholder))
-        takedown.save(update_fields=["words"])
-
-    takedown.affected_threads.set(
-        {thread.pk, *rewrite_result.thread_ids, *(photo.thread_id for photo in hidden_photos)}
-    )
-    takedown.quotes.set(rewrite_result.quotes)
-    takedown.photos.set(hidden_photos)
-    _record_entry(takedown, TAKEN_DOWN, facts, by=by, now=now)
+    _record_takedown(takedown, masker, rewrite_result, hidden_photos, by=by, now=now)
     return takedown
 
 
@@ -308,7 +330,7 @@ def withdraw_replaced_content(
         hidden_files=[str(photo.uuid) for photo in photos],
         now=now,
     )
-    rewrite_copies(change, ())
+    rewrite_copies(change, related_numbers=())
 
 
 def _require_restorable(takedown: Takedown, threads: Collection[Thread]) -> None:
@@ -357,7 +379,7 @@ def restore_taken_down(*, takedown_id: int, by: Viewer, now: datetime) -> Takedo
             hidden_files=(),
             now=now,
         )
-        rewrite_copies(change, ())
+        rewrite_copies(change, related_numbers=())
 
         takedown.restored_by = by.ref
         takedown.restored_at = now
