@@ -81,12 +81,14 @@ def get_objector_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return each objector's name and phone number, keyed by objection number."""
     resolution_numbers = set()
     for number in numbers:
-        resolution_number, _dot, _order = number.partition(".")
+        resolution_number, _dot, _order = number.partition(".")  # undoes `format_objection_number`
         resolution_numbers.add(resolution_number)
 
     objections = ResolutionObjection.objects.filter(resolution__thread__number__in=resolution_numbers)
     return {
-        format_objection_number(objection): Contact(objection.name or _("匿名"), "", objection.phone, objection.uuid)
+        format_objection_number(objection): Contact(
+            name=objection.name or _("匿名"), door="", phone=objection.phone, subject=objection.uuid
+        )
         for objection in objections.select_related("resolution__thread")
     }
 
@@ -95,7 +97,10 @@ def list_participant_recipients(topics: AgendaTopics) -> Iterator[Recipient]:
     """Yield everyone who spoke, moved, gave an opinion, objected or holds a duty on these topics, at any meeting."""
     items = _list_attended_agenda_items(topics)
     motions = _list_agenda_item_column_values(items, Motion, "pk", "mover", "seconder")
-    seat_ids = {seat_id for _pk, *mover_and_seconder in motions for seat_id in mover_and_seconder}
+
+    seat_ids = set()
+    for _motion_id, mover_id, seconder_id in motions:
+        seat_ids |= {mover_id, seconder_id}
     for model in (Speech, Opinion, Remark):
         seat_ids.update(seat_id for (seat_id,) in _list_agenda_item_column_values(items, model, "seat"))
 
@@ -103,31 +108,45 @@ def list_participant_recipients(topics: AgendaTopics) -> Iterator[Recipient]:
         for seat in Attendance.objects.filter(pk__in=seat_ids - {None}).select_related("person").order_by("pk"):
             yield from _list_recipients_for_attendee(seat, topics.place_path)
 
-    motion_ids = [pk for pk, *_seats in motions]
-    is_on_motions = Q(resolution__motion__in=motion_ids) if motions else Q()
-    if motions or topics.numbers:
-        duties = Duty.objects.filter(is_on_motions | Q(number__in=topics.numbers))
-        for duty in duties.prefetch_related("owner").order_by("pk"):
-            yield Recipient(direct_recipients.build_unit_addressee(duty.owner, topics.place_path))
+    motion_ids = [motion_id for motion_id, _mover_id, _seconder_id in motions]
+    yield from _list_duty_owner_recipients(motion_ids, topics)
+    yield from _list_objector_recipients(motion_ids)
 
-    if motions:
-        objections = ResolutionObjection.objects.filter(is_on_motions).select_related("person", "resolution__thread")
-        yield from map(_build_objector_recipient, objections.order_by("pk"))
+
+def _list_duty_owner_recipients(motion_ids: list[int], topics: AgendaTopics) -> Iterator[Recipient]:
+    """Yield the units with a duty on one of the topics' matters, or under a resolution of one of these motions."""
+    if not motion_ids and not topics.numbers:
+        return
+
+    is_on_motions = Q(resolution__motion__in=motion_ids) if motion_ids else Q()
+    duties = Duty.objects.filter(is_on_motions | Q(number__in=topics.numbers))
+    for duty in duties.prefetch_related("owner").order_by("pk"):
+        yield Recipient(direct_recipients.build_unit_addressee(duty.owner, topics.place_path))
+
+
+def _list_objector_recipients(motion_ids: list[int]) -> Iterator[Recipient]:
+    if not motion_ids:
+        return
+
+    objections = ResolutionObjection.objects.filter(resolution__motion__in=motion_ids)
+    for objection in objections.select_related("person", "resolution__thread").order_by("pk"):
+        yield _build_objector_recipient(objection)
 
 
 def _list_attended_agenda_items(topics: AgendaTopics) -> set[tuple[int, int]]:
     """Return (meeting, order) of the given agenda items and others on the same matters, if anybody attended."""
     rows = list(_AGENDA_ITEM_ROWS.filter(about__in=topics.numbers)) if topics.numbers else []
 
-    loaded_items = {(number, order) for number, order, _meeting_id, _was_attended in rows}
+    # A second query is needed only for given items that are about none of those matters.
+    loaded_items = {(meeting_number, order) for meeting_number, order, _meeting_id, _was_attended in rows}
     if missing_items := set(topics.items) - loaded_items:
-        meeting_numbers = {number for number, _order in missing_items}
+        meeting_numbers = {meeting_number for meeting_number, _order in missing_items}
         for row in _AGENDA_ITEM_ROWS.filter(meeting__thread__number__in=meeting_numbers):
-            number, order, _meeting_id, _was_attended = row
-            if (number, order) in missing_items:
+            meeting_number, order, _meeting_id, _was_attended = row
+            if (meeting_number, order) in missing_items:
                 rows.append(row)
 
-    return {(meeting_id, order) for _number, order, meeting_id, was_attended in rows if was_attended}
+    return {(meeting_id, order) for _meeting_number, order, meeting_id, was_attended in rows if was_attended}
 
 
 def _list_agenda_item_column_values(
@@ -165,11 +184,11 @@ def _notify_resolution_audience(
     numbers = [number for number in on_matters if number]
     already_told = set()
     if numbers:
-        matter_recipients = audience.list_meeting_recipients(resolution.meeting, state, (), numbers)
+        matter_recipients = audience.list_meeting_recipients(resolution.meeting, state, orders=(), numbers=numbers)
         already_told = {recipient.key for recipient in matter_recipients if recipient.follows_matter}
 
     everybody = audience.list_meeting_recipients(
-        resolution.meeting, state, [resolution.motion.order], locked.state.matters
+        resolution.meeting, state, orders=[resolution.motion.order], numbers=locked.state.matters
     )
     text = f"决议“{shorten_title(resolution.text, 40)}”{news}"
     short_title = short.title or shorten_title(resolution.text, MAX_TITLE_LENGTH)
@@ -237,18 +256,20 @@ def notify_resolution_posted(locked: ResolutionTransaction) -> None:
 def notify_resolution_in_force(locked: ResolutionTransaction) -> None:
     """Notify the people concerned that a resolution is in force, listing each duty's unit and deadline."""
     _cancel_pending_resolution_notices(locked, POSTED)
-    numbers = {duty.number for duty in locked.state.duties.values()}
+    matter_numbers = {duty.number for duty in locked.state.duties.values()}
     duties = _describe_duties_with_deadlines(locked.row.duties.select_related("owner").order_by("due_on", "pk"))
-    on_matters = numbers if len(numbers) == 1 else ()
+    # A matter's speakers hear only of its own duties there, which is the whole news only if there are no others.
+    on_matters = matter_numbers if len(matter_numbers) == 1 else ()
     short = ShortMessage("决议已生效", note=duties)
     _notify_resolution_audience(locked, f"已生效：{duties}。", short, on_matters=on_matters)
 
 
 def notify_duty_done(locked: ResolutionTransaction, name: str, result_note: str = "") -> None:
-    """Notify the people concerned that a duty of a resolution is done."""
+    """Notify the people concerned that a duty of a resolution is done; `name` is the duty's uuid."""
     duty = locked.state.duties[name]
     today = to_local_date(locked.writer.now)
-    if not any(open_duty.due <= today for open_duty in locked.state.left):
+    open_duties = locked.state.left
+    if not any(open_duty.due <= today for open_duty in open_duties):
         _cancel_pending_resolution_notices(locked, DUE)
 
     short = ShortMessage(

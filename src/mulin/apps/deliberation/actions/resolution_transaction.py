@@ -67,7 +67,6 @@ def save_resolution_rows(locked: ResolutionTransaction) -> None:
     """Write a resolution's state to its rows and to the summary columns of its thread."""
     resolution = locked.row
     state = locked.state
-    writer = locked.writer
     for column in COLUMNS:
         setattr(resolution, column, getattr(state, column))
 
@@ -78,6 +77,14 @@ def save_resolution_rows(locked: ResolutionTransaction) -> None:
 
     owner_uuids = {duty.owner for duty in state.duties.values()}
     owners = {str(group.uuid): group for group in Group.objects.filter(uuid__in=owner_uuids)}
+    _save_duties(locked, owners)
+    _save_objection_answers(resolution, state)
+    _update_resolution_thread(locked, owners)
+
+
+def _save_duties(locked: ResolutionTransaction, owners: dict[str, Group]) -> None:
+    resolution = locked.row
+    state = locked.state
     # Duties can be struck only until the resolution is posted.
     if state.state == Resolution.State.PASSED:
         resolution.duties.exclude(uuid__in=state.duties).delete()
@@ -96,9 +103,11 @@ def save_resolution_rows(locked: ResolutionTransaction) -> None:
         )
         is_stored_as_done = stored_duty.done_at is not None
         if is_stored_as_done != duty.done:
-            stored_duty.done_at = writer.now if duty.done else None
+            stored_duty.done_at = locked.writer.now if duty.done else None
             stored_duty.save(update_fields=["done_at"])
 
+
+def _save_objection_answers(resolution: Resolution, state: rules.Resolution) -> None:
     newly_answered = resolution.objections.filter(answer="").exclude(order__in=state.unanswered)
     for order in newly_answered.values_list("order", flat=True):
         objection = state.objections[order]
@@ -106,16 +115,21 @@ def save_resolution_rows(locked: ResolutionTransaction) -> None:
             answer=objection.answer, reason=objection.reason, answered_at=objection.answered_at
         )
 
+
+def _update_resolution_thread(locked: ResolutionTransaction, owners: dict[str, Group]) -> None:
+    """Show on the thread the unit whose open duty is due first and, once the resolution is in force, its deadline."""
+    state = locked.state
+    open_duties = state.left
     holder = holder_ref = ""
     due = None
-    if state.left:
-        next_duty = min(state.left, key=lambda duty: duty.due)
+    if open_duties:
+        next_duty = min(open_duties, key=lambda duty: duty.due)
         next_owner = owners[next_duty.owner]
         holder = next_owner.name
         holder_ref = str(next_owner.uuid)
         if state.state == "in_force":
             due = end_of_day(next_duty.due)
-    writer.update_thread(resolution.thread, state=state.state, holder=holder, holder_ref=holder_ref, due=due)
+    locked.writer.update_thread(locked.row.thread, state=state.state, holder=holder, holder_ref=holder_ref, due=due)
 
 
 def list_resolution_mismatches(resolution: Resolution, state: rules.Resolution) -> Iterator[str]:

@@ -92,6 +92,7 @@ def create_resolution(
             "passed_at": motion_state.vote.at.isoformat(),
             "matters": numbers,
         }
+        # The first entry is checked by the rules before the thread exists, and written to it below.
         state = rules.apply_resolution_entry(None, EntryData("resolution_passed", by.ref, "", now, payload))
 
         place = locked.meeting.place
@@ -157,6 +158,7 @@ def add_resolution_duty(
                 },
             )
 
+            # Checked after the entry; a refusal here rolls the entry back.
             meeting, _room = room_rules.compute_meeting_and_room_states(load_thread_entries(locked.row.meeting.thread))
             procedure = vote_counts.get_meeting_procedure(meeting)
             posting_end = compute_resolution_posting_end(procedure, locked.state.passed_at)
@@ -245,6 +247,31 @@ def postpone_duties_due_too_early(locked: ResolutionTransaction, first_day: date
             )
 
 
+def _turn_duties_into_commitments(locked: ResolutionTransaction, number: str, by: Viewer, now: datetime) -> None:
+    """Offer each duty about a matter to that matter as a commitment, and detach those that it does not take."""
+    for duty_uuid, duty in locked.state.duties.items():
+        if duty.number:
+            publish_event(
+                ResolutionInForce(
+                    number=number,
+                    duty=duty_uuid,
+                    matter=duty.number,
+                    unit=duty.owner,
+                    what=duty.what,
+                    due=duty.due,
+                    by=by.ref,
+                    at=now,
+                )
+            )
+
+    # The events' handlers have written a "promised" entry for each commitment, in this same transaction.
+    # A matter that is no longer in progress takes no commitment; its duty then stands alone.
+    promised_uuids = {entry.payload["id"] for _thread, entry in locked.writer.pending if entry.verb == "promised"}
+    for duty_uuid, duty in locked.state.duties.items():
+        if duty.number and duty_uuid not in promised_uuids:
+            locked.apply_entry("duty_detached", {"duty": duty_uuid, "what": duty.what})
+
+
 def put_resolution_in_force(*, number: str, by: Viewer, now: datetime, key: str = "") -> Resolution:
     """Put a resolution in force after its notice period; its duties become commitments on their matters."""
     with resolution_transaction(number, by=by, now=now, key=key) as locked:
@@ -258,26 +285,7 @@ def put_resolution_in_force(*, number: str, by: Viewer, now: datetime, key: str 
 
         postpone_duties_due_too_early(locked, to_local_date(now))
         save_resolution_rows(locked)
-        for duty_uuid, duty in locked.state.duties.items():
-            if duty.number:
-                publish_event(
-                    ResolutionInForce(
-                        number=number,
-                        duty=duty_uuid,
-                        matter=duty.number,
-                        unit=duty.owner,
-                        what=duty.what,
-                        due=duty.due,
-                        by=by.ref,
-                        at=now,
-                    )
-                )
-
-        # A matter that is no longer in progress takes no commitment; its duty then stands alone.
-        promised_uuids = {entry.payload["id"] for _thread, entry in locked.writer.pending if entry.verb == "promised"}
-        for duty_uuid, duty in locked.state.duties.items():
-            if duty.number and duty_uuid not in promised_uuids:
-                locked.apply_entry("duty_detached", {"duty": duty_uuid, "what": duty.what})
+        _turn_duties_into_commitments(locked, number, by, now)
 
         state = locked.state
         publish_event(

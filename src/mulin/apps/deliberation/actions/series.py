@@ -35,7 +35,7 @@ def list_meeting_matters(meeting: Meeting) -> dict[str, str]:
         thread = threads[number]
         if thread.kind == "matter":
             matter_numbers.setdefault(number)
-        elif thread.continues_in:
+        elif thread.continues_in:  # a report that is dealt with under another number
             matter_numbers.setdefault(thread.continues_in)
 
     for number in resolved_numbers:

@@ -195,7 +195,7 @@ def _build_post_meeting_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[
 
 def _list_printout_links(follow_up: MeetingFollowUp) -> list[Link]:
     state = follow_up.state
-    is_upcoming = not follow_up.over and follow_up.meeting.state != Meeting.State.CANCELLED and state.items
+    is_upcoming = not follow_up.over and follow_up.meeting.state != Meeting.State.CANCELLED and bool(state.items)
     will_vote = is_upcoming and state.procedure and state.procedure.majority
     number = follow_up.meeting.thread.number
 
@@ -254,9 +254,11 @@ def build_meeting_page_additions(request: Request, meeting: Meeting) -> MeetingR
     opinions_link = Link(_("答复意见"), opinions_url, "send", _("会后办理"))
     vote_actions = build_paper_vote_action(meeting, follow_up.state, request.viewer, follow_up.now)
 
+    # Of the three suggestions for the next step, a later one replaces an earlier one.
     next_step = _find_post_meeting_step(follow_up, opinions_link) if follow_up.over else None
+
     decides_drafts = meeting.kind in DRAFT_MEETING_KINDS
-    offers_vote = vote_actions and vote_actions["vote"].offered
+    offers_vote = bool(vote_actions) and vote_actions["vote"].offered
     if decides_drafts and offers_vote and not follow_up.record.room_state.undecided:
         next_step = MeetingNextStep("vote", _("会后按签到表和计票单登记表决结果，也可以进入会场实时记录。"), first=True)
 

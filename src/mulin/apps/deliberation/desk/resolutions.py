@@ -205,6 +205,7 @@ def _find_next_resolution_step(
     page: ResolutionPage, offered: set[str], links: dict[str, Link]
 ) -> MeetingNextStep | None:
     resolution = page.resolution
+    # By action, in order of priority.
     hints = {
         "answer": _("答复公示期间收到的异议，全部答复后决议才能生效。"),
         "post": _("核对分工后打印张贴，并登记公示。"),
@@ -224,9 +225,8 @@ def _find_next_resolution_step(
         if draft_step:
             return MeetingNextStep(Link(draft_step.label, draft_step.href, "check"), draft_step.text)
 
-        owing_units = [
-            progress.duty.owner.title for progress in page.duties if progress.standing in {"now", "late", "again"}
-        ]
+        owing_standings = {"now", "late", "again"}  # in progress, overdue, or reopened as unsolved
+        owing_units = [progress.duty.owner.title for progress in page.duties if progress.standing in owing_standings]
         unit_names = _("、").join(dict.fromkeys(owing_units))  # each unit once, in order
         return MeetingNextStep("done", _("等待承办单位办结：%(units)s。") % {"units": unit_names}, waits=True)
 
