@@ -57,7 +57,7 @@ def _list_loggable_meetings(viewer: Viewer) -> QuerySet[Meeting]:
 
 
 def _build_event(meeting: Meeting, seat_count: int) -> Event:
-    procedure_code, _at, _version = meeting.procedure.partition("@")
+    procedure_code, _at, _version = meeting.procedure.partition("@")  # stored as "code@version"
     party_form = PARTY_FORMS.get(procedure_code)
     if party_form:
         category = Category.PARTY_MEETING
@@ -98,7 +98,7 @@ def _list_events(query: EventQuery) -> Iterator[Event]:
         event = _build_event(meeting, meeting.seat_count)
         # Only a look-up of particular meetings loads their state, to see whether they can still be edited.
         if query.numbers is not None and not can_record_afterwards(load_meeting_state(meeting)):
-            event.fixed = ALL_FACTS
+            event.fixed = ALL_FACTS  # the facts that the work log cannot change
             if not event.is_held:
                 continue
         yield event

@@ -152,9 +152,10 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
 
 def _clean_photos(photos: Sequence[bytes]) -> list[bytes]:
     sanitized_uploads = [attachments.sanitize_upload(photo) for photo in photos]
-    if any(content_type != "image/jpeg" for _picture, content_type, *_size in sanitized_uploads):
+    if any(content_type != "image/jpeg" for _picture, content_type, _width, _height in sanitized_uploads):
+        # Every photo has been re-encoded as JPEG, so this upload is a PDF.
         raise attachments.BadFile(_("请上传 JPG、PNG 或 WebP 格式的照片。"))
-    return [picture for picture, *_rest in sanitized_uploads]
+    return [picture for picture, _content_type, _width, _height in sanitized_uploads]
 
 
 def _resolve_diary_entry_address(community: Place, door: str, text: str) -> tuple[str, Place]:
@@ -186,9 +187,21 @@ def _create_diary_issue_resolution(entry: DiaryEntry, resolution: Resolution, no
     )
 
 
+def _list_stored_version_ids(entry: DiaryEntry) -> list[str]:
+    """Return the ids of an entry's versions, the latest last; an id is the time at which the version was written."""
+    return entry.versions.split() or [rules.format_diary_version_id(entry.written_at)]
+
+
+def _create_resolution_unless_stored(entry: DiaryEntry, resolution: Resolution, now: datetime) -> None:
+    same_resolutions = entry.things.filter(way=resolution.way, whom=resolution.whom.strip(), due_on=resolution.due_on)
+    if not same_resolutions.exists():
+        _create_diary_issue_resolution(entry, resolution, now)
+
+
 def _merge_resubmitted_diary_entry(note: DiaryInput, text: str, *, by: Viewer, now: datetime) -> DiaryEntry:
+    """Let a new version replace the stored text if its writer had seen that; otherwise keep it as an addition."""
     entry = lock_own_diary_entry(note.uuid, by=by)
-    stored_versions = entry.versions.split() or [rules.format_diary_version_id(entry.written_at)]
+    stored_versions = _list_stored_version_ids(entry)
     submitted_versions = _list_diary_entry_version_ids(note)
     # In both lists the latest version is the last.
     is_already_stored = submitted_versions[-1] in stored_versions
@@ -211,13 +224,8 @@ def _merge_resubmitted_diary_entry(note: DiaryInput, text: str, *, by: Viewer, n
     entry.follow_on = note.follow_on or entry.follow_on
     entry.save(update_fields=["text", "door", "place", "heard_at", "written_at", "versions", "follow_on"])
 
-    resolution = note.settled
-    if resolution:
-        same_resolutions = entry.things.filter(
-            way=resolution.way, whom=resolution.whom.strip(), due_on=resolution.due_on
-        )
-        if not same_resolutions.exists():
-            _create_diary_issue_resolution(entry, resolution, now)
+    if note.settled:
+        _create_resolution_unless_stored(entry, note.settled, now)
 
     search.refresh_search_index(DIARY, [entry.pk])
     return entry
@@ -251,7 +259,7 @@ def update_diary_entry(
         if seen and seen != rules.compute_text_digest(entry.text):
             raise Refusal(_("该日记刚在其他设备上修改过，本次未保存。请打开查看后再修改。"))
 
-        former_written_at = entry.written_at
+        earlier_versions = _list_stored_version_ids(entry)
         former_place = entry.place
         if heard_at != entry.heard_at.replace(second=0, microsecond=0):  # the form shows minutes
             record_date_correction(entry, gettext_noop("时间"), entry.heard_at, heard_at, ref=by.ref, now=now)
@@ -259,7 +267,6 @@ def update_diary_entry(
         entry.text = cleaned_text
         entry.heard_at = heard_at
         entry.written_at = now
-        earlier_versions = entry.versions.split() or [rules.format_diary_version_id(former_written_at)]
         entry.versions = " ".join([*earlier_versions, rules.format_diary_version_id(now)])
         entry.door, entry.place = _resolve_diary_entry_address(community, door, cleaned_text)
         entry.save(update_fields=["text", "door", "place", "heard_at", "written_at", "versions"])
@@ -275,7 +282,7 @@ def _follow_changed_door(entry: DiaryEntry, former_place: Place) -> None:
     """If a visit's door was corrected, tag the residents of the new door instead of those of the old one."""
     if entry.place != former_place:
         entry.people.remove(*entry.people.filter(place=former_place))
-        tag_visited_people(entry, None)
+        tag_visited_people(entry, person=None)
 
 
 def set_visit_result(*, uuid: UUID, result: str, by: Viewer, now: datetime) -> None:
@@ -287,7 +294,7 @@ def set_visit_result(*, uuid: UUID, result: str, by: Viewer, now: datetime) -> N
         entry.save(update_fields=["visit_result"])
 
         if result and not entry.people.exists():
-            tag_visited_people(entry, None)
+            tag_visited_people(entry, person=None)
             require(entry.people.exists(), _("无法确定走访对象，请先填写正确的门牌或关联居民。"))
         update_entry_contacts(entry, now)
 
@@ -402,6 +409,7 @@ def create_voice_from_diary_entry(
             with_slip=False,
             key=key,
         )
+        # `drawn_as` links the recording to its copy on the voice, so that erasing the copy erases it too.
         if recording and recording.drawn_as_id is None:
             recordings.update(drawn_as=receipt.voice.thread.attachments.filter(role=REPORT_RECORDING).first())
 
@@ -418,12 +426,12 @@ def save_note_as_voice(*, note: DiaryInput, by: Viewer, now: datetime) -> Voice:
     with transaction.atomic():
         saved_entry = save_diary_entry(note=note, by=by, now=now)
         entry = lock_own_diary_entry(saved_entry.uuid, by=by)
-        earlier_link = entry.drawn.select_related("voice__thread").order_by("pk").first()
+        earlier_link = entry.drawn.select_related("voice__thread").order_by("pk").first()  # to a voice made from it
         if earlier_link:
             return earlier_link.voice
 
         location = parse_problem_location(entry.door, home=entry.place)
-        return create_voice_from_diary_entry(
+        receipt = create_voice_from_diary_entry(
             uuid=entry.uuid,
             words=words,
             place=entry.place,
@@ -433,4 +441,5 @@ def save_note_as_voice(*, note: DiaryInput, by: Viewer, now: datetime) -> Voice:
             with_recording=True,
             by=by,
             now=now,
-        ).voice
+        )
+        return receipt.voice

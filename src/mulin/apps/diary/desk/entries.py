@@ -67,19 +67,21 @@ def _build_diary_entry_link_cell(entry: DiaryEntry, text: str = "") -> Cell:
     return Cell(excerpt or _("（仅照片）"), href=reverse("diary:entry", args=[entry.uuid]))
 
 
-def _build_issue_resolution_cell(today: date, entry: DiaryEntry) -> Cell:
-    tags = []
-    for issue in entry.things.all():
-        is_overdue = not issue.done_at and issue.due_on and issue.due_on < today
-        due_text = "" if issue.done_at else build_due_cell(issue.due_on, today).text
-        if is_overdue:
-            tone = "warm"
-        elif due_text:
-            tone = "gold"
-        else:
-            tone = ""
-        tags.append((f"{issue.get_way_display()} {due_text}".strip(), tone))
+def _build_issue_tag(issue: DiaryThing, today: date) -> tuple[str, str]:
+    """Return the text and the tone of the tag for one issue of an entry."""
+    is_overdue = not issue.done_at and issue.due_on and issue.due_on < today
+    due_text = "" if issue.done_at else build_due_cell(issue.due_on, today).text
+    if is_overdue:
+        tone = "warm"
+    elif due_text:
+        tone = "gold"
+    else:
+        tone = ""
+    return f"{issue.get_way_display()} {due_text}".strip(), tone
 
+
+def _build_issue_resolution_cell(today: date, entry: DiaryEntry) -> Cell:
+    tags = [_build_issue_tag(issue, today) for issue in entry.things.all()]
     if entry.follow_on and not entry.followed_at:
         tags.append((_("%(day)s跟进") % {"day": format_short_date(entry.follow_on, today)}, "gold"))
 

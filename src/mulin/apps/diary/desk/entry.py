@@ -83,6 +83,12 @@ def _parse_uuid_or_404(typed: str) -> str:
         raise Http404 from error
 
 
+def _build_voice_form_initial(entry: DiaryEntry, likely_person_uuids: list[str]) -> dict[str, str]:
+    only_likely_uuid = likely_person_uuids[0] if len(likely_person_uuids) == 1 else ""
+    address_field = "door" if extract_leading_address(entry.door) else "where"  # 北门车棚 is a location, not a door
+    return {"words": entry.text, "person": only_likely_uuid, address_field: entry.door}
+
+
 def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> dict[str, Action]:
     viewer = request.viewer
     action_arguments: dict[str, Any] = {"uuid": entry.uuid, "by": viewer, "now": now}
@@ -90,11 +96,7 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
     likely_people = list(entry.people.all()) or queries.guess_mentioned_person(people, entry.text)
     likely_person_uuids = [str(person.uuid) for person in likely_people]
 
-    only_likely_uuid = likely_person_uuids[0] if len(likely_person_uuids) == 1 else ""
-    voice_initial = {"words": entry.text, "person": only_likely_uuid}
-    address_field = "door" if extract_leading_address(entry.door) else "where"  # 北门车棚 is a location, not a door
-    voice_initial[address_field] = entry.door
-
+    voice_initial = _build_voice_form_initial(entry, likely_person_uuids)
     edit_initial = {
         "community": get_community_path(entry.place.path),
         "door": entry.door,
@@ -190,10 +192,11 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
 
 
 def _list_diary_entry_history(related_rows: dict[str, Any]) -> Iterator[TimelineItem]:
+    # `things` are the entry's issues, and `drawn` its links to the voices that were made from it.
     for issue in related_rows["things"]:
-        yield TimelineItem(issue.at, issue.get_way_display(), issue.whom, issue.what)
+        yield TimelineItem(issue.at, issue.get_way_display(), who=issue.whom, text=issue.what)
         if issue.due_on and issue.done_at:
-            yield TimelineItem(issue.done_at, _("已办好"), issue.whom, issue.what)
+            yield TimelineItem(issue.done_at, _("已办好"), who=issue.whom, text=issue.what)
 
     for link in related_rows["drawn"]:
         number = link.voice.thread.number
@@ -204,7 +207,7 @@ def _list_diary_entry_history(related_rows: dict[str, Any]) -> Iterator[Timeline
 
 @declare_page_access(verb="voice.record", post=True)
 def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpResponse:
-    """Show a diary entry with its photos and history, or serve one of its actions at that action's URL."""
+    """Show a diary entry with its photos and history, or serve the action that the URL names in `what`."""
     viewer = request.viewer
     now = timezone.now()
     entry = gate.get_visible_or_404(DiaryEntry.objects.select_related("place", "household"), viewer, "read", uuid=uuid)
@@ -278,6 +281,7 @@ def submit_diary_item_done(request: Request, uuid: UUID, thing: UUID | None = No
     """Mark a diary issue that was tracked to a deadline as done, or a diary entry as followed up."""
     actions.mark_diary_item_done(uuid=uuid, thing=thing, by=request.viewer, now=timezone.now())
     messages.success(request, _("已保存。"))
-    if request.POST.get("back", "").startswith(("due", reverse("diary:due"))):
+    came_from_due_list = request.POST.get("back", "").startswith(("due", reverse("diary:due")))
+    if came_from_due_list:
         return redirect("diary:due")
     return redirect("diary:entry", uuid=uuid)

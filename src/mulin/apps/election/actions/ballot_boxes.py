@@ -22,6 +22,15 @@ from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal, require
 
+_MAX_CLOCK_LEAD = timedelta(minutes=5)
+_MAX_KEEPERS_LENGTH = 400  # the length of `Custody.keepers`
+_MAX_SEAL_LENGTH = 40  # the length of `Custody.seal`
+
+
+def _has_polling_station(locked: ElectionTransaction) -> bool:
+    mobile_by_box = locked.state.boxes
+    return any(not is_mobile for is_mobile in mobile_by_box.values())
+
 
 def add_ballot_box(
     *, number: str, name: str, mobile: bool, by: Viewer, now: datetime, places: Sequence[Place] = (), key: str = ""
@@ -32,10 +41,10 @@ def add_ballot_box(
             return
 
         boxes = locked.row.boxes.filter(order__in=locked.state.boxes)
-        box_name = clean_required_line(name, 40, _("请填写票箱名称。"))
+        box_name = clean_required_line(name, max_length=40, missing_message=_("请填写票箱名称。"))
         require(not locked.state.rules.in_hall, _("此类选举只在会场投票。"))
         require(not boxes.filter(name=box_name).exists(), _("票箱名称已存在。"))
-        is_first_station = all(locked.state.boxes.values())  # the values say whether each box is mobile
+        is_first_station = not _has_polling_station(locked)
         require(mobile or is_first_station or places, _("请选择本站覆盖的楼栋或村组。"))
         require(not (mobile and places), _("流动票箱不按住址分配，请在选民名单中为需要上门的选民安排。"))
         if conflicting_box := boxes.filter(places__in=places).first():
@@ -55,8 +64,7 @@ def remove_ballot_box(*, number: str, box: int, by: Viewer, now: datetime, key: 
 
         require(not locked.state.rules.in_hall, _("此类选举只在会场投票。"))
         locked.apply_entry("box_removed", {"box": box})
-        has_polling_station = not all(locked.state.boxes.values())  # the values say whether each box is mobile
-        require(not locked.state.running or has_polling_station, _("请先设置投票站。"))
+        require(not locked.state.running or _has_polling_station(locked), _("请先设置投票站。"))
 
         box_voters = locked.row.voters.filter(box__order=box)
         locked.notify_people(
@@ -116,16 +124,17 @@ def record_ballot_box_custody(
             locked.require_no_conflict(name)
 
         previous_custody = locked.boxes[box].custody.filter(vote=vote.number).last()
-        moment = at or now
-        require(moment <= now + timedelta(minutes=5), _("时间不能晚于当前时间。"))
+        handed_at = at or now
+        require(handed_at <= now + _MAX_CLOCK_LEAD, _("时间不能晚于当前时间。"))
         if previous_custody is not None:
             previous_minute = previous_custody.at.replace(second=0, microsecond=0)
-            require(previous_minute <= moment, _("时间不能早于上一次交接时间。"))
+            require(previous_minute <= handed_at, _("时间不能早于上一次交接时间。"))
 
         custody = Custody(
-            box=locked.boxes[box], vote=vote.number, keepers="、".join(names), seal=seal_number, at=moment
+            box=locked.boxes[box], vote=vote.number, keepers="、".join(names), seal=seal_number, at=handed_at
         )
-        require(len(custody.keepers) <= 400 and len(custody.seal) <= 40, _("填写的内容过长。"))
+        fits_columns = len(custody.keepers) <= _MAX_KEEPERS_LENGTH and len(custody.seal) <= _MAX_SEAL_LENGTH
+        require(fits_columns, _("填写的内容过长。"))
 
         # The public entry holds only the number of custodians and a digest, not their names.
         locked.apply_entry(
@@ -175,7 +184,8 @@ def record_ballot_box_opened(
 
         vote = locked.state.running
         if vote and vote.phase == "voting" and locked.state.rules.in_hall:
-            faults = voting.compute_turnout_and_faults(locked.state, vote, *locked.headcount).faults
+            listed_count, present_count = locked.headcount
+            faults = voting.compute_turnout_and_faults(locked.state, vote, listed_count, present_count).faults
             if not faults:
                 locked.apply_entry("count_begun", {**_build_voter_attendance_payload(locked)})
 
@@ -205,4 +215,5 @@ def declare_running_vote_void(*, number: str, reason: str, by: Viewer, now: date
         if is_recount and by.ref != SYSTEM.ref:
             require(may_oversee_election(by, locked.row), _("选举无效须由街道（乡镇）认定。"))
 
-        locked.apply_entry("ballots_voided", {"reason": clean_required_line(reason, 200, _("请填写原因。"))})
+        cleaned_reason = clean_required_line(reason, max_length=200, missing_message=_("请填写原因。"))
+        locked.apply_entry("ballots_voided", {"reason": cleaned_reason})

@@ -26,6 +26,7 @@ from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
 from mulin.core.people.life_events import fill_vacancy
+from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.refusals import require
@@ -64,7 +65,7 @@ def list_candidates_in_same_family(
 def _record_eligibility_check(
     locked: ElectionTransaction, candidate: Candidate, checker: str, kin: Sequence[int] = ()
 ) -> None:
-    candidate.checker = clean_required_line(checker, 80, _("请填写审查人。"))
+    candidate.checker = clean_required_line(checker, max_length=80, missing_message=_("请填写审查人。"))
     # Saved first: with a checker, a write-in counts as a candidate, and so cannot be their own checker.
     candidate.save(update_fields=["checker"])
     for name in ballot_marks.split_typed_names(candidate.checker):
@@ -88,7 +89,7 @@ def _cancel_conflicted_eligibility_checks(locked: ElectionTransaction, candidate
             conflicted_checkers.add(checker)
 
     for rival in checked_candidates:
-        key = str(rival.order)
+        key = str(rival.order)  # a candidate's key in the election's state, where candidates are `runners`
         if rival.checker in conflicted_checkers and locked.state.runners[key].checked and key not in elected_keys:
             locked.apply_entry("candidate_check_lapsed", {"key": key})
             message = f"因审查人{rival.checker}或其家人成为候选人，您的资格将由他人重新审查，提名仍然有效。"
@@ -103,13 +104,27 @@ def _enforce_candidate_conflict_rules(locked: ElectionTransaction, candidate: Ca
         own_voter_rows = election.voters.filter(person=candidate.person)
     else:
         own_voter_rows = election.voters.filter(name=candidate.name)
-    holds_proxy = own_voter_rows.filter(held__isnull=False).exists()
+    holds_proxy = own_voter_rows.filter(held__isnull=False).exists()  # `held`: the voters whose proxy one holds
     require(
         not holds_proxy, _("%(name)s 已接受他人委托。候选人不得接受委托，请先撤回委托。") % {"name": candidate.name}
     )
 
+    # The new candidate is already saved, so the actor has lost this permission if they share a household.
     message = _("本人或家庭成员成为候选人后，须回避本次选举的工作。请由街道办登记该候选人。")
     require(by.ref == SYSTEM.ref or gate.has_permission(by, "run", election), message)
+
+
+def _refuse_indistinct_namesake(locked: ElectionTransaction, person: Person | None, name: str, note: str) -> None:
+    """Refuse a second nomination of one person, and a namesake without a note that tells the two apart."""
+    namesakes = [
+        other
+        for other in locked.candidates.values()
+        if not other.withdrawn and build_name_key(other.name) == build_name_key(name)
+    ]
+    is_already_candidate = person and any(other.person == person for other in namesakes)
+    require(not is_already_candidate, _("%(name)s 已是候选人。") % {"name": name})
+    message = _("已有同名候选人%(name)s。如确为另一人，请填写“同名区分”，例如所住小区或出生年份。")
+    require(not namesakes or collapse_whitespace(note), message % {"name": name})
 
 
 def nominate_candidate(
@@ -139,16 +154,7 @@ def nominate_candidate(
         if person:
             ineligibility = describe_voter_ineligibility(person, locked.state.day, of_age=of_age)
             require(not ineligibility, ineligibility)
-
-        namesakes = [
-            other
-            for other in locked.candidates.values()
-            if not other.withdrawn and build_name_key(other.name) == build_name_key(name)
-        ]
-        is_already_candidate = person and any(other.person == person for other in namesakes)
-        require(not is_already_candidate, _("%(name)s 已是候选人。") % {"name": name})
-        message = _("已有同名候选人%(name)s。如确为另一人，请填写“同名区分”，例如所住小区或出生年份。")
-        require(not namesakes or collapse_whitespace(note), message % {"name": name})
+        _refuse_indistinct_namesake(locked, person, name, note)
 
         candidate = locked.row.candidates.create(
             order=len(locked.candidates) + 1,
@@ -222,6 +228,29 @@ def nominate_several_candidates(
             )
 
 
+def _clean_pledges(
+    locked: ElectionTransaction, pledges: Sequence[tuple[str, date | None]]
+) -> list[tuple[str, date | None]]:
+    """Return the first few pledges as text and deadline; a deadline must lie within the term of office."""
+    cleaned_pledges = [
+        (clean_required_line(text, max_length=120, missing_message=_("请填写竞选承诺。")), due_on)
+        for text, due_on in pledges[:MAX_PLEDGES]
+    ]
+    election_day = locked.state.day
+    term_end = election_day + timedelta(days=366 * locked.state.rules.term_years)
+    require(
+        all(due_on is None or election_day < due_on <= term_end for _text, due_on in cleaned_pledges),
+        _("承诺的完成时限须在选举日之后、任期之内。"),
+    )
+    return cleaned_pledges
+
+
+def _list_recorded_relatives(locked: ElectionTransaction, candidate_key: str) -> set[str]:
+    """Return the keys of the candidates whom the election's state pairs with this one as relatives."""
+    own_pairs = [pair for pair in locked.state.relatives if candidate_key in pair]
+    return {member for pair in own_pairs for member in pair} - {candidate_key}
+
+
 def update_candidate_profile(
     *,
     number: str,
@@ -241,19 +270,12 @@ def update_candidate_profile(
             return
 
         candidate = _get_candidate_or_404(locked, order)
-        state = locked.state
-        old_profile = (candidate.speech, [(pledge.text, pledge.due_on) for pledge in candidate.pledges.all()])
-        cleaned_pledges = [
-            (clean_required_line(text, 120, _("请填写竞选承诺。")), day) for text, day in pledges[:MAX_PLEDGES]
-        ]
-        term_end = state.day + timedelta(days=366 * state.rules.term_years)
-        require(
-            all(day is None or state.day < day <= term_end for _text, day in cleaned_pledges),
-            _("承诺的完成时限须在选举日之后、任期之内。"),
-        )
+        old_speech = candidate.speech
+        old_pledges = [(pledge.text, pledge.due_on) for pledge in candidate.pledges.all()]
+        cleaned_pledges = _clean_pledges(locked, pledges)
 
         candidate.note = collapse_whitespace(note)[:_LONGEST_NOTE]
-        candidate.speech = clean_long_text(speech, 1000)
+        candidate.speech = clean_long_text(speech, max_length=1000)
         candidate.save(update_fields=["note", "speech"])
         candidate.pledges.all().delete()
         new_pledges = Pledge.objects.bulk_create(
@@ -262,13 +284,11 @@ def update_candidate_profile(
 
         candidate_key = str(order)
         relatives = list_candidates_in_same_family(locked, candidate, kin)
-        own_pairs = [pair for pair in state.relatives if candidate_key in pair]
-        old_relatives = {member for pair in own_pairs for member in pair}
-        old_relatives.discard(candidate_key)
         only_note_changed = (
-            old_profile == (candidate.speech, cleaned_pledges)
-            and woman == state.runners[candidate_key].woman
-            and old_relatives == set(relatives)
+            candidate.speech == old_speech
+            and cleaned_pledges == old_pledges
+            and woman == locked.state.runners[candidate_key].woman
+            and set(relatives) == _list_recorded_relatives(locked, candidate_key)
         )
         payload = {
             "key": candidate_key,
@@ -325,7 +345,7 @@ def withdraw_candidate(*, number: str, order: int, reason: str, by: Viewer, now:
             return
 
         candidate = _get_candidate_or_404(locked, order)
-        cleaned_reason = clean_required_line(reason, 120, _("请填写原因。"))
+        cleaned_reason = clean_required_line(reason, max_length=120, missing_message=_("请填写原因。"))
         locked.apply_entry("candidate_withdrew", {"key": str(order), "reason": cleaned_reason})
 
         candidate.withdrawn = True
