@@ -1,4 +1,8 @@
-"""Filling count tables: each label denotes a set of residents, and a cell counts the row-column overlap."""
+"""Filling count tables: each label denotes a set of residents, and a cell counts the row-column overlap.
+
+A label is parsed into a `Measure`, the conditions that those residents meet. The empty `Measure()` counts
+everybody, and None stands for a label that is not understood.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +38,7 @@ EVERYBODY = re.compile("总人口|实有人口|常住人口")  # labels to which
 _GRAND_TOTAL_LABEL = re.compile("总[人户]数|(?:人口|居民)总数")
 _NARROWING_HINT = re.compile("[仅只指限岁级]|不含|不包括|除外")
 _UNIT_HINT = re.compile(r"[(（]?(?:单位[:：])?(?P<unit>.{1,2}?)[)）]?")  # such as （户） or 单位：人
-_COUNTS_HOUSEHOLDS_BY_UNIT = {"": None, "人": False, "名": False, "户": True}
+_COUNTS_HOUSEHOLDS_BY_UNIT = {"": None, "人": False, "名": False, "户": True}  # None leaves it to the label's words
 
 
 class _Home(NamedTuple):
@@ -109,7 +113,7 @@ class ResidentCounter:
         self.vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
         self.communities: list[Place] = list(list_communities())
         self.grids: list[Grid] = grids.sort_grids(Grid.objects.all())
-        self._sets: dict[Condition, _Matches | None] = {}
+        self._matches_cache: dict[Condition, _Matches | None] = {}
 
     @cached_property
     def residents(self) -> dict[int, _Home]:
@@ -131,13 +135,23 @@ class ResidentCounter:
         paths = marks.values_list("person__place_path", flat=True)
         return {get_community_path(path) for path in paths.order_by().distinct()}
 
-    def _parse_area_label(self, text: str, within: str) -> Condition | None:
+    def _parse_area_label(self, text: str, place_path: str) -> Condition | None:
+        """Return the condition for the community that a text names, or else for the one grid that it names."""
         path_by_name = {community.name: community.path for community in self.communities}
         if name := find_matching_choice(Word(text), list(path_by_name)):
             return Condition("community", (path_by_name[name],))
 
+        matching_grids = self._list_grids_named(text, place_path)
+        if len(matching_grids) != 1:
+            return None
+        return Condition("grid", (str(matching_grids[0].uuid),))
+
+    def _list_grids_named(self, text: str, place_path: str) -> list[Grid]:
+        """Return the grids of a place that a text names, with or without their community's name in front."""
         name_key_by_path = {
-            community.path: community.name_key for community in self.communities if community.path.startswith(within)
+            community.path: community.name_key
+            for community in self.communities
+            if community.path.startswith(place_path)
         }
         matching_grids = []
         for grid in self.grids:
@@ -146,10 +160,7 @@ class ResidentCounter:
                 without_community = build_name_key(text).removeprefix(name_key_by_path[grid.place_path])
                 if grid.name_key == grids.normalize_grid_name(without_community):
                     matching_grids.append(grid)
-
-        if len(matching_grids) != 1:
-            return None
-        return Condition("grid", (str(matching_grids[0].uuid),))
+        return matching_grids
 
     @cached_property
     def wholes(self) -> dict[str, Whole]:
@@ -183,6 +194,7 @@ class ResidentCounter:
         return Measure() if source.startswith((FACT, SERIAL)) else self._parse_label(slot)
 
     def _parse_label(self, slot: Slot) -> Measure | None:
+        """Return whom a label counts: those of its whole, if it is a 其中, narrowed by each of its texts in turn."""
         whole = self.wholes.get(slot.key)
         unit = _find_unit(slot)
         if not slot.heads or unit not in _COUNTS_HOUSEHOLDS_BY_UNIT:
@@ -200,7 +212,7 @@ class ResidentCounter:
             if area := self._parse_area_label(text, community_path):
                 part_measure: Measure | None = Measure((area,))
                 if area.key == "community":
-                    community_path = area.values[0]
+                    community_path = area.values[0]  # a grid named after this is looked for in this community
             elif labels.TOTAL.fullmatch(text):
                 part_measure = Measure()
             else:
@@ -212,12 +224,14 @@ class ResidentCounter:
 
         return measure.combine_with(Measure(households=_COUNTS_HOUSEHOLDS_BY_UNIT[unit]))
 
-    def _list_label_texts(self, slot: Slot, shared: int) -> list[str]:
+    def _list_label_texts(self, slot: Slot, shared_head_count: int) -> list[str]:
         """Return all that narrows a label: its headings, brackets and hints, and its definition in the notes."""
         form = self.opened.form
         *upper_heads, last_head = slot.heads
-        heads = [head for head in upper_heads[shared:] if not labels.GROUP.fullmatch(head)] + [last_head]
-        if re.search("年龄|老年人|老人|高龄", "".join((form.title, *slot.heads))):
+        own_heads = upper_heads[shared_head_count:]  # the earlier ones only repeat the whole's label
+        heads = [head for head in own_heads if not labels.GROUP.fullmatch(head)] + [last_head]
+        is_about_age = re.search("年龄|老年人|老人|高龄", "".join((form.title, *slot.heads)))
+        if is_about_age:
             heads[-1] = labels.add_age_unit(heads[-1])
 
         hint = f"({slot.hint})" if _NARROWING_HINT.search(slot.hint) else ""
@@ -234,22 +248,26 @@ class ResidentCounter:
         """Parse whom each row or column label counts; one total among areas is their sum, several are unknown."""
         measures = labels.trim_overlapping_age_bands([self.parse_slot_measure(slot) for slot in slots])
         areas_by_label = map(list_community_and_grid_conditions, measures)
-        areas = [label_areas[-1] for label_areas in areas_by_label if label_areas]
+        areas = [label_areas[-1] for label_areas in areas_by_label if label_areas]  # each label's innermost area
         if not areas:
-            has_area_names = any(slot.heads and _AREA_NAME.fullmatch(slot.heads[-1]) for slot in slots)
-            return measures if has_area_names else _interpret_total_labels(slots, measures)
+            has_unknown_areas = any(slot.heads and _AREA_NAME.fullmatch(slot.heads[-1]) for slot in slots)
+            return measures if has_unknown_areas else _interpret_total_labels(slots, measures)
 
+        sum_of_areas = self._sum_areas(areas)
+        bare_total = Measure()  # what a label without conditions, such as 合计, parses to
+        total = sum_of_areas if measures.count(bare_total) == 1 else None
+        return [total if measure == bare_total else measure for measure in measures]
+
+    def _sum_areas(self, areas: Sequence[Condition]) -> Measure | None:
+        """Return one measure for those areas that lie in the form's place; None if none does, or if kinds are mixed."""
         own_areas: list[str] = []
         for area in areas:
             own_areas += [value for value in area.values if self.is_within_place(area.key, value)]
 
-        bare_total = Measure()  # what a label without conditions, such as 合计, parses to
-        has_one_total = measures.count(bare_total) == 1
         has_one_kind_of_area = len({area.key for area in areas}) == 1
-        total = None
-        if has_one_total and has_one_kind_of_area and own_areas:
-            total = Measure((Condition(areas[0].key, tuple(dict.fromkeys(own_areas))),))
-        return [total if measure == bare_total else measure for measure in measures]
+        if not has_one_kind_of_area or not own_areas:
+            return None
+        return Measure((Condition(areas[0].key, tuple(dict.fromkeys(own_areas))),))
 
     def is_within_place(self, key: str, value: str) -> bool:
         """Return whether a community or grid lies in the place that the form is filled for."""
@@ -283,12 +301,12 @@ class ResidentCounter:
                 unknown=set(selected.uncounted.values_list("pk", flat=True)),
             )
 
-        return None
+        return None  # the selection was refused
 
     def _get_matching_residents(self, condition: Condition) -> _Matches | None:
-        if condition not in self._sets:
-            self._sets[condition] = self._load_matching_residents(condition)
-        return self._sets[condition]
+        if condition not in self._matches_cache:
+            self._matches_cache[condition] = self._load_matching_residents(condition)
+        return self._matches_cache[condition]
 
     def count_cell(self, measure: Measure | None) -> CountCell:
         """Count the residents for one table cell; unknown, not 0, if its area has no residents or no such data."""
@@ -316,6 +334,7 @@ class ResidentCounter:
     def _count_within_area(
         self, measure: Measure, area_ids: set[int], matches_by_condition: dict[Condition, _Matches]
     ) -> CountCell:
+        """Count those among an area's residents who meet every condition, and those who may but cannot be told."""
         communities = {self.residents[pk].community for pk in area_ids}
         community_ids = self._list_community_residents(frozenset(communities))
 
@@ -333,9 +352,9 @@ class ResidentCounter:
         number = len(met_ids)
         uncounted = len(possible_ids - met_ids)
         if measure.households:
-            household_keys = [self.residents[pk].household for pk in met_ids]
+            household_keys = [self.residents[pk].household for pk in met_ids]  # None where the household is not known
             number = len(set(household_keys) - {None})
-            uncounted = uncounted + household_keys.count(None)
+            uncounted += household_keys.count(None)
             if household_keys and not number:
                 return CountCell(why=_("档案中尚未登记门牌"))
 
@@ -415,7 +434,7 @@ class ResidentCounter:
         with catch_refusal():
             description = Selection(measure.conditions).run(self.opened.viewer, self.opened.now).describe()
             return _("%(who)s（按户统计）") % {"who": description} if measure.households else description
-        return _("不在本次填报范围内")
+        return _("不在本次填报范围内")  # the selection was refused
 
 
 def build_cell_counting_criteria(title: Measure, row: Measure | None, column: Measure | None) -> Measure | None:
@@ -427,4 +446,4 @@ def build_cell_counting_criteria(title: Measure, row: Measure | None, column: Me
     label_keys = {condition.key for condition in label_conditions}
     title_conditions = (condition for condition in title.conditions if condition.key not in label_keys)
     conditions = tuple(dict.fromkeys((*title_conditions, *label_conditions)))
-    return Measure(conditions, bool(row.households or column.households))
+    return Measure(conditions, households=bool(row.households or column.households))

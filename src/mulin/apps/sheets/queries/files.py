@@ -96,18 +96,22 @@ def _fill_copies(opened: OpenForm, plan: FillPlan) -> Filled:
     return Filled([copy.files[0] for copy in copies], problems, copies[0].uncomputed)
 
 
-def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
+def _build_layout_with_serial_columns(opened: OpenForm) -> Layout:
+    """Return the form's layout, in which the setup decides which columns hold serial numbers."""
     layout = cast("Layout", opened.layout)
-    column_numbers = {slot.key: slot.column.number for slot in opened.slots if slot.column}
     serial_columns = {
-        column_numbers[slot.key] for slot in opened.slots if slot.column and opened.setup.get(slot).source == SERIAL
+        slot.column.number for slot in opened.slots if slot.column and opened.setup.get(slot).source == SERIAL
     }
-    layout = replace(
-        layout, columns=tuple(replace(column, serial=column.number in serial_columns) for column in layout.columns)
-    )
+    columns = tuple(replace(column, serial=column.number in serial_columns) for column in layout.columns)
+    return replace(layout, columns=columns)
 
-    rows: list[dict[int, Any]] = []
-    cells: dict[tuple[int, int], Any] = {}
+
+def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
+    layout = _build_layout_with_serial_columns(opened)
+    column_numbers = {slot.key: slot.column.number for slot in opened.slots if slot.column}
+
+    new_rows: list[dict[int, Any]] = []
+    cells: dict[tuple[int, int], Any] = {}  # by row and column number, as is `changed_cells`
     changed_cells: dict[tuple[int, int], Any] = {}
     for line in plan.lines:
         values = {
@@ -115,19 +119,20 @@ def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
             for key, value in line.cells.items()
             if value is not None and key in column_numbers
         }
-        if line.row:
+        if line.row:  # the number of a row that the file came with
             cells |= {(line.row, number): value for number, value in values.items()}
             changed_cells |= {(line.row, column_numbers[key]): value for key, value in line.changed.items()}
         else:
-            rows.append(values)
+            new_rows.append(values)
 
+    # A moved row is taken out here, and comes back as one of the new rows.
     removed_rows = [*plan.update.removed, *plan.update.moved] if plan.update else []
     removed_numbers = frozenset(match.row.number for match in removed_rows)
     parts_of_new_rows = [line.part for line in plan.lines if not line.row] if layout.parts else []
     return fill_sheet(
         data,
         layout,
-        rows=rows,
+        rows=new_rows,
         parts=parts_of_new_rows,
         cells=cells,
         blanks=_map_values_to_blanks(opened, plan.blanks),

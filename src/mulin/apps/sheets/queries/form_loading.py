@@ -97,19 +97,12 @@ def _has_blank_for_name(form: Document) -> bool:
 
 def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
     """Return whether a file may name people: in rows, on another sheet, or by a number outside its examples."""
-    example_text = " ".join(form.notes)
-    if isinstance(form, Layout):
-        if form.kind == "rows" or {"example", "second-table"} & set(form.doubts):
-            return True
-        example_text += " ".join(f" {column.example} {column.hint}" for column in form.columns)
-    elif not _has_blank_for_name(form):  # the name may have been filled in already
+    if _may_name_people_on_own_sheet(form) or _may_name_people_on_other_sheets(data, form):
         return True
 
-    if isinstance(form, Layout) and form.extension == "docx":
-        if len(list_word_sheets(OfficePackage(data))) > 1:
-            return True
-    elif form.sheet and _has_names_on_other_worksheets(data, form):
-        return True
+    example_text = " ".join(form.notes)
+    if isinstance(form, Layout):
+        example_text += " ".join(f" {column.example} {column.hint}" for column in form.columns)
 
     with zipfile.ZipFile(io.BytesIO(data)) as package:
         parts = [package.read(name).decode("utf-8", "ignore") for name in package.namelist() if name.endswith(".xml")]
@@ -117,6 +110,20 @@ def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
     # Word splits a number over several runs; every other tag ends a text.
     texts = (_ANY_TAG.sub(" ", _WORD_TAG_EXCEPT_PARAGRAPH_END.sub("", part)) for part in parts)
     return any(number not in example_text for text in texts for number in _PERSONAL_NUMBER.findall(text))
+
+
+def _may_name_people_on_own_sheet(form: Layout | Document) -> bool:
+    if isinstance(form, Layout):
+        # The parser doubts whether an example row is a real person, or has seen a second table below the first.
+        has_doubtful_rows = bool({"example", "second-table"} & set(form.doubts))
+        return form.kind == "rows" or has_doubtful_rows
+    return not _has_blank_for_name(form)  # the name may have been filled in already
+
+
+def _may_name_people_on_other_sheets(data: bytes, form: Layout | Document) -> bool:
+    if isinstance(form, Layout) and form.extension == "docx":
+        return len(list_word_sheets(OfficePackage(data))) > 1
+    return bool(form.sheet) and _has_names_on_other_worksheets(data, form)
 
 
 def _has_names_on_other_worksheets(data: bytes, form: Layout | Document) -> bool:

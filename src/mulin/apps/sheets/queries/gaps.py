@@ -118,14 +118,16 @@ def list_form_gaps(opened: OpenForm, rows: Sequence[Row]) -> Iterator[FormGap]:
     """Yield each column that is empty for somebody who was not asked yet; columns of one fact are one gap."""
     answers = load_door_answers(opened)
     withheld = list_withheld_form_fields(opened)
-    open_columns = {row.number: row.open for row in opened.layout.rows} if opened.layout else {}
+    open_columns_by_row = {row.number: row.open for row in opened.layout.rows} if opened.layout else {}
     if not can_have_gaps(opened):
         return
 
     asked_facts = set()
     for slot in opened.slots:
         column = slot.column
-        if not (column and slot.heads and slot.writable) or column.hidden or slot.key in withheld:
+        if not column or column.hidden:
+            continue
+        if not slot.heads or not slot.writable or slot.key in withheld:
             continue
         fact = _find_editable_fact(opened, slot)
         if not is_open_to_answers(opened, slot) or fact in asked_facts:
@@ -134,7 +136,7 @@ def list_form_gaps(opened: OpenForm, rows: Sequence[Row]) -> Iterator[FormGap]:
         source = opened.setup.get(slot).source
         unanswered_rows = [row for row in rows if _is_cell_unanswered(row, slot, source, answers)]
         # A new row has no number; a row that the file came with takes an answer only where its cell is open.
-        open_rows = [row for row in unanswered_rows if not row.row or column.number in open_columns[row.row]]
+        open_rows = [row for row in unanswered_rows if not row.row or column.number in open_columns_by_row[row.row]]
         people = frozenset(row.item.person.pk for row in open_rows if row.item.person)
         if not people:
             continue
@@ -143,4 +145,4 @@ def list_form_gaps(opened: OpenForm, rows: Sequence[Row]) -> Iterator[FormGap]:
             asked_facts.add(fact)
         label = _name_fact(opened.catalogue[fact]) if fact else slot.label
         is_for_residents = bool(fact) or not _FOR_STAFF.search(label)
-        yield FormGap(slot.key, label, people, _list_options(slot), fact, is_for_residents)
+        yield FormGap(slot.key, label, people, options=_list_options(slot), fact=fact, proposed=is_for_residents)

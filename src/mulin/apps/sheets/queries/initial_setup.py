@@ -74,7 +74,8 @@ def propose_reference_date(named: date | None, last: tuple[date, date] | None, t
     last_reference_day, last_done_on = last
     if named and (named > last_reference_day or named >= today):
         return named
-    if last_reference_day == last_done_on and not _is_month_end(last_reference_day):
+    was_filled_as_of_that_day = last_reference_day == last_done_on
+    if was_filled_as_of_that_day and not _is_month_end(last_reference_day):
         return today
 
     months_elapsed = max(0, round((today - last_done_on).days / MONTH_DAYS))
@@ -98,13 +99,15 @@ def propose_title(printed: str, day: date, last: Fill | None, *, is_update: bool
     if printed_month is None:
         return ""
 
-    month = max(printed_month, day.replace(day=1))
+    reference_month = day.replace(day=1)
     if last and last_month:
         month = shift_month(last_month, titles.count_months_between(last.day, day))
-    if is_update and month <= printed_month:  # a list of a past month is brought up to date for a later one
-        month_after_printed = shift_month(printed_month, 1)
-        latest_month = min(month_after_printed, day.replace(day=1))
-        month = max(printed_month, latest_month)
+    else:
+        month = max(printed_month, reference_month)
+
+    # An update moves a past month's list on by one month at least; a current or future one keeps its month.
+    if is_update and month <= printed_month:
+        month = shift_month(printed_month, 1) if printed_month < reference_month else printed_month
 
     title = titles.move_title_to_month(printed, month)
     return "" if title == printed else title
@@ -152,34 +155,29 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
         return fact.key if fact else ""
 
     fields = columns if opened.layout else blanks
-    proposed_sources = headings.propose_data_sources_for_fields(fields, find_fact_key)
-    proposed_sources |= headings.propose_contacts_of_emergency_list(fields, title)
-    source = _find_record_type_for_columns(opened, fields, insist=mode == RowMode.SOURCE)
-    mode = mode or _infer_form_row_meaning(opened, fields, proposed_sources, texts, has_source=source is not None)
+    sources_by_heading = headings.propose_data_sources_for_fields(fields, find_fact_key)
+    sources_by_heading |= headings.propose_contacts_of_emergency_list(fields, title)
+    record_type = _find_record_type_for_columns(opened, fields, insist=mode == RowMode.SOURCE)
+    if not mode:
+        mode = _infer_form_row_meaning(opened, fields, sources_by_heading, texts, has_source=record_type is not None)
+
     if mode == RowMode.ONE:
         proposed_sources = _propose_sources_for_one_person(blanks, title, find_fact_key)
-    elif mode == RowMode.SOURCE:
-        proposed_sources = headings.map_form_fields_to_record_fields(fields, source) if source else {}
+    elif mode == RowMode.SOURCE:  # the rows are records other than residents
+        proposed_sources = headings.map_form_fields_to_record_fields(fields, record_type) if record_type else {}
     elif mode == RowMode.COUNTS:
-        proposed_sources = _propose_sources_for_counts(fields, proposed_sources)
+        proposed_sources = _propose_sources_for_counts(fields, sources_by_heading)
     else:
-        proposed_sources = _complete_sources_for_list(opened, columns, proposed_sources, mode)
-
-    assignments = {}
-    for previous, slot in pairwise([None, *fields]):
-        if slot and slot.key in proposed_sources:
-            is_unsure = mode == RowMode.COUNTS
-            if mode not in {RowMode.COUNTS, RowMode.SOURCE}:
-                is_unsure = headings.is_guess(slot, previous, proposed_sources)
-            assignments[slot.key] = SlotAssignment(proposed_sources[slot.key], guessed=is_unsure)
+        proposed_sources = _complete_sources_for_list(opened, columns, sources_by_heading, mode)
+    assignments = _build_assignments(fields, proposed_sources, mode)
 
     query = opened.setup.query
     if query is None:
         query = propose_resident_query(opened, *list_form_title_candidates(opened, title))
 
     source_name = ""
-    if source and mode == RowMode.SOURCE:
-        source_name = source.name
+    if record_type and mode == RowMode.SOURCE:
+        source_name = record_type.name
 
     return replace(
         opened.setup,
@@ -189,6 +187,25 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
         query=query,
         wall=opened.setup.wall or is_for_public_posting(opened, title),
     )
+
+
+def _build_assignments(
+    fields: Sequence[Slot], proposed_sources: dict[str, str], mode: str
+) -> dict[str, SlotAssignment]:
+    """Assign each field its proposed source, and mark the proposals that a worker should check."""
+    assignments = {}
+    for previous, slot in pairwise([None, *fields]):
+        if not slot or slot.key not in proposed_sources:
+            continue
+
+        if mode == RowMode.COUNTS:
+            is_unsure = True
+        elif mode == RowMode.SOURCE:
+            is_unsure = False
+        else:
+            is_unsure = headings.is_guess(slot, previous, proposed_sources)
+        assignments[slot.key] = SlotAssignment(proposed_sources[slot.key], guessed=is_unsure)
+    return assignments
 
 
 def _propose_sources_for_one_person(blanks: Sequence[Slot], title: str, find: headings.FindFact) -> dict[str, str]:
@@ -206,23 +223,25 @@ def _propose_sources_for_one_person(blanks: Sequence[Slot], title: str, find: he
     return proposed_sources | headings.propose_member_sources(blanks, find, of_household=is_about_family)
 
 
-def _propose_sources_for_counts(slots: Sequence[Slot], as_list: dict[str, str]) -> dict[str, str]:
-    kept_sources = {sources.SERIAL, sources.FACT + "community", sources.FACT + "grid", sources.FACT + "street"}
-    has_named_rows = any(slot.row for slot in slots)
-    proposed = as_list | {
+def _propose_sources_for_counts(slots: Sequence[Slot], by_heading: dict[str, str]) -> dict[str, str]:
+    """Propose that each field counts what its label says, except for those that identify a row or sign the form."""
+    proposed = by_heading | {
         slot.key: sources.FACT + "community" for slot in slots if _REPORTING_UNIT_LABEL.fullmatch(slot.label)
     }
 
-    counted_sources = {
-        key: sources.AS_LABELLED for key, source in proposed.items() if has_named_rows or source not in kept_sources
-    }
-    signature_sources = {
-        slot.key: sources.EMPTY
-        for slot in slots
-        if slot.blank
-        and (slot.blank.kind == "date" or slot.label.endswith("日期") or headings.is_about_third_party(slot))
-    }
-    return proposed | counted_sources | signature_sources
+    # A table whose rows have no labels keeps the columns that number each row and name its area.
+    row_naming_sources = {sources.SERIAL, sources.FACT + "community", sources.FACT + "grid", sources.FACT + "street"}
+    has_named_rows = any(slot.row for slot in slots)
+    for key, source in proposed.items():
+        if has_named_rows or source not in row_naming_sources:
+            proposed[key] = sources.AS_LABELLED
+
+    for slot in slots:
+        if slot.blank:
+            is_date = slot.blank.kind == "date" or slot.label.endswith("日期")
+            if is_date or headings.is_about_third_party(slot):
+                proposed[slot.key] = sources.EMPTY
+    return proposed
 
 
 def _complete_sources_for_list(
@@ -294,7 +313,8 @@ def _find_record_type_for_columns(
         matched_fields -= {sources.EMPTY, sources.SERIAL}
         if find_printed_record_key(opened, source):
             matched_fields.add(sources.FACT + source.key)
-        if sources.FACT + source.key in matched_fields and len(matched_fields) > 2:
+        key_source = sources.FACT + source.key
+        if key_source in matched_fields and len(matched_fields - {key_source}) >= 2:
             return source
 
     return record_types[0] if insist and record_types else None
@@ -336,6 +356,7 @@ def _propose_fields_from_saved_forms(opened: OpenForm, unassigned_slots: Sequenc
         for slot in unassigned_slots
         if slot.writable and slot.heads and not headings.is_about_third_party(slot)
     }
+    # A heading that names a fact by itself takes nothing from other forms.
     wanted_keys -= {
         slot.key
         for slot in unassigned_slots

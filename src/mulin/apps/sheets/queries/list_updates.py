@@ -33,7 +33,10 @@ def build_fate_key(row: int) -> str:
 
 
 def plan_list_update(speller: CellFormatter, *, log: bool) -> None:
-    """Turn the plan of a list whose rows are matched into one that also removes, adds and ages its rows."""
+    """Turn the plan of a list whose rows are matched into one that also removes, adds and ages its rows.
+
+    `speller` formats the cells, and carries the open form and the plan that is changed here.
+    """
     opened = speller.opened
     plan = speller.plan
     layout = opened.layout
@@ -50,7 +53,8 @@ def plan_list_update(speller: CellFormatter, *, log: bool) -> None:
     subjects = row_subjects.load_person_or_household_rows(opened, people, log=log)
     placements = assign_rows_to_sections(opened, plan, subjects)
 
-    update = plan.update = PlannedUpdate()
+    update = PlannedUpdate()
+    plan.update = update
     wanted_subjects = [*(item for _part, item in placements), *plan.unplaced]
     _choose_rows_to_remove(opened, update, plan.matches, wanted_subjects, undecided_people)
     _drop_removed_rows(speller, {match.row.number for match in update.removed})
@@ -63,6 +67,7 @@ def plan_list_update(speller: CellFormatter, *, log: bool) -> None:
 
 
 def _has_lists_side_by_side(opened: OpenForm) -> bool:
+    """Return whether the headings repeat: there are two serial number columns, or every heading occurs again."""
     headings = [slot.heads[-1] for slot in opened.slots if slot.column and slot.heads]
     return headings.count("序号") > 1 or all(headings.count(heading) > 1 for heading in headings)
 
@@ -119,7 +124,7 @@ def _update_ages(speller: CellFormatter, update: PlannedUpdate, layout: Layout) 
                 continue
 
             roll_value = speller.format_slot_value(line.item, slot, report=False)
-            printed_unit = str(sheet_value).lstrip("0123456789 ")
+            printed_unit = str(sheet_value).lstrip("0123456789 ")  # what follows the number, as 岁 in "82岁"
             if type(roll_value) is int and printed_unit in {"岁", "周岁"}:  # `isinstance` would let a tick's bool pass
                 roll_value = f"{roll_value}{printed_unit}"
             written_value = None if isinstance(roll_value, list) else format_value_for_column(slot.column, roll_value)
@@ -151,12 +156,15 @@ def _add_rows(
     for part, item in placements:
         people = _list_row_people(opened, item)
         match = next((matches[uuid] for uuid in people if uuid in matches), None)
-        if match is None and people.isdisjoint(unsettled_uuids) and item.person:
-            item.values[HOUSEHOLD_SERIAL] = household_numbers.get(item.values.get(HOUSEHOLD_SERIAL))
+        if match:
+            listed_part = find_part_of_row(layout, match.row.number)
+            if (listed_part, item.person) not in placed_people:
+                _move_row(speller, update, match, part)
+        elif people.isdisjoint(unsettled_uuids) and item.person:
+            roll_household_number = item.values.get(HOUSEHOLD_SERIAL)
+            item.values[HOUSEHOLD_SERIAL] = household_numbers.get(roll_household_number)
             plan.lines.append(speller.build_planned_row(item, list_writable_columns(opened), part))
             update.added.append(item.person)
-        elif match and (find_part_of_row(layout, match.row.number), item.person) not in placed_people:
-            _move_row(speller, update, match, part)
 
 
 def _read_household_numbers(
@@ -168,18 +176,20 @@ def _read_household_numbers(
         return {}
 
     column = slot.column.number
-    numbers: dict[object, Any] = {}
+    file_number_by_roll_number: dict[object, Any] = {}
     for _part, item in placements:
-        if match := matches.get(item.people[0]):
-            numbers.setdefault(item.values.get(HOUSEHOLD_SERIAL), match.row.values.get(column))
+        own_uuid = item.people[0]
+        if match := matches.get(own_uuid):
+            file_number_by_roll_number.setdefault(item.values.get(HOUSEHOLD_SERIAL), match.row.values.get(column))
 
     printed_numbers = (str(match.row.values.get(column)) for match in matches.values())
     highest_number = max((int(number) for number in printed_numbers if number.isdecimal()), default=0)
     next_numbers = count(highest_number + 1)
     for _part, item in placements:
-        if item.values.get(HOUSEHOLD_SERIAL) not in numbers:
-            numbers[item.values.get(HOUSEHOLD_SERIAL)] = next(next_numbers)
-    return numbers
+        roll_number = item.values.get(HOUSEHOLD_SERIAL)
+        if roll_number not in file_number_by_roll_number:
+            file_number_by_roll_number[roll_number] = next(next_numbers)
+    return file_number_by_roll_number
 
 
 def _move_row(speller: CellFormatter, update: PlannedUpdate, match: RowMatch, part: int) -> None:
@@ -200,7 +210,7 @@ def read_row_cells(opened: OpenForm, row: Row, line: PlannedRow) -> dict[str, Wr
     for slot in opened.slots:
         if slot.column and not slot.column.serial and opened.setup.get(slot).source != SERIAL:
             number = slot.column.number
-            value = row.values.get(number, row.results.get(number))
+            value = row.values.get(number, row.results.get(number))  # a formula's cell has only its result
             # A sum in a merged cell is owed once, not once for each of its rows.
             is_repeated_figure = number in row.continued and not isinstance(value, str)
             is_repeated_sum = is_repeated_figure and opened.setup.get(slot).source != HOUSEHOLD_SERIAL
