@@ -33,7 +33,8 @@ def compare_daily_check_codes(
     last_codes = dict[date, str]()  # the last code that was not empty
     for day, code in witnessed:
         last_answers[day] = code
-        last_codes[day] = code or last_codes.get(day, "")
+        if code:
+            last_codes[day] = code
 
     comparison = CodeComparison()
     latest_day = max(last_answers, default=date.min)
@@ -42,9 +43,11 @@ def compare_daily_check_codes(
         if code == last_answers.get(day):
             continue
         comparison.rows[day] = code
+        is_new_day = day > latest_day
+        has_come_back_unchanged = code == last_codes.get(day)
         if not code:
             comparison.missing.append(day)
-        elif day <= latest_day and code != last_codes.get(day):
+        elif not is_new_day and not has_come_back_unchanged:
             comparison.changed.append(day)
 
     return comparison
@@ -57,13 +60,24 @@ def record_register_history_alarm(street: Street, kind: Alarm.Kind, now: datetim
         acts.add_entry("district.alarm", street=str(street.uuid), alarm=str(alarm.uuid), kind=kind.value)
 
 
+def _is_witnessed_head_rewritten(street: Street, history: Mapping[str, Any]) -> bool:
+    """Return whether the register entry that was last at the previous poll now has another hash."""
+    if not street.head_seq:  # no entry has been witnessed yet
+        return False
+    if history["entry_hash"] != street.head_hash:  # `entry_hash` is the hash that this entry has now
+        return True
+
+    head = history["head"]
+    return bool(head["seq"] == street.head_seq and head["hash"] != street.head_hash)
+
+
 def record_and_compare_check_codes(
     street: Street, history: Mapping[str, Any], now: datetime, *, replaced: bool = False
 ) -> None:
     """Record a sub-district's new check codes and latest register hash; raise an alarm if its history changed.
 
-    The caller has locked `street` and saves it. The head covers what was written since the last sealed
-    day: the entry that was last before must still have its hash.
+    The caller has locked `street` and saves it. `replaced` says that the register's identity has changed. The head (the
+    last entry) covers what was written since the last sealed day: the entry that was last before must keep its hash.
     """
     sent_codes = {date.fromisoformat(row["day"]): row["code"] for row in history["days"]}
     comparison = compare_daily_check_codes(street.codes.order_by("pk").values_list("day", "code"), sent_codes)
@@ -74,8 +88,7 @@ def record_and_compare_check_codes(
     head = history["head"]
     differing_days = sorted([*comparison.changed, *comparison.missing])
     is_shorter = head["seq"] < street.head_seq
-    head_is_consistent = head["seq"] != street.head_seq or head["hash"] == street.head_hash
-    is_rewritten = street.head_seq and not (head_is_consistent and history["entry_hash"] == street.head_hash)
+    is_rewritten = _is_witnessed_head_rewritten(street, history)
     if replaced or is_shorter or is_rewritten or differing_days:
         if replaced:
             kind = Alarm.Kind.REPLACED

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from datetime import datetime
-from typing import Any
+from datetime import date, datetime
+from typing import Any, NamedTuple
 
 from django.http import HttpResponse
 from django.shortcuts import render
@@ -107,16 +107,17 @@ def _build_trend_context(totals: DistrictTotals, year: Period) -> dict[str, Any]
     if not months:
         return {}
 
-    series = [[totals.sum_month(month.text, name) or 0 for month in months] for name in TREND]
+    opened, delivered, solved = ([totals.sum_month(month.text, name) or 0 for month in months] for name in TREND)
     labels = [dateformat.format(month.first, pgettext("month of a chart", "n月")) for month in months]
     description = _("每月受理、办结、解决的数量；数字见下方数据表")
-    missing_streets = [[row.street.title for row in totals.rows if month.text not in row.months] for month in months]
-
-    opened, delivered, solved = series
     chart = render_trend_chart(description, labels, bars=opened, dashed=delivered, solid=solved)
-    month_texts = [month.text for month in months]
-    counts_by_month = zip(*series, strict=True)
-    return {"chart": chart, "rows": list(zip(month_texts, counts_by_month, missing_streets, strict=True))}
+
+    table_rows = []
+    for index, month in enumerate(months):
+        counts = (opened[index], delivered[index], solved[index])
+        missing_streets = [row.street.title for row in totals.rows if month.text not in row.months]
+        table_rows.append((month.text, counts, missing_streets))
+    return {"chart": chart, "rows": table_rows}
 
 
 def _list_streets_missing_an_indicator(
@@ -131,8 +132,10 @@ def _list_streets_missing_an_indicator(
 def _build_indicator_tables(
     figures: Sequence[DistrictIndicator], streets: Sequence[Street], min_sample_size: int, now: datetime
 ) -> Iterator[dict[str, Any]]:
+    """Yield a table for each of the four distances, with a column for each indicator and a row for each street."""
+
     def build_street_cell(indicator: DistrictIndicator, street: Street) -> Cell:
-        sums = indicator.sent.get(street, {})
+        sums = indicator.sent.get(street, {})  # "kept" as first stored, "recounted" if a later count differed
         return build_indicator_cell(sums.get("kept"), sums.get("recounted"), min_sample_size)
 
     def build_total_cell(indicator: DistrictIndicator) -> Cell:
@@ -163,22 +166,65 @@ def _get_total_counts(totals: DistrictTotals, streets: Sequence[Street]) -> Coun
     return totals.counts if len(totals.lacking) < len(streets) else None
 
 
-def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[list[object]]:
-    streets = [row.street for row in totals.rows]
-    month, indicators = combine_resident_closeness_indicators(streets)
-    days = f"{period.first_day}–{period.last_day}"
+class _IndicatorColumn(NamedTuple):
+    """A column of the export: one part of an indicator's sums."""
 
-    part_labels = {"good": "分子", "n": "分母", "median": "中位数"}
+    indicator: DistrictIndicator
+    part: str  # "good" (the numerator), "n" (the denominator) or "median"
+
+    def format_heading(self, month: date | None) -> str:
+        definition = self.indicator.definition
+        title = EXPORT_INDICATOR_HEADINGS.get(definition.key, definition.title)
+        part_label = {"good": "分子", "n": "分母", "median": "中位数"}[self.part]
+        return f"{month:%Y-%m} {title}（{part_label}）"
+
+    def get_street_value(self, street: Street) -> object:
+        return self._get_part(self.indicator.sent.get(street, {}).get("kept"))
+
+    def compute_total_value(self) -> object:
+        return self._get_part(self.indicator.compute_total())
+
+    def _get_part(self, sums: dict[str, Any] | None) -> object:
+        value = sums[self.part] if sums else None
+        return "" if value is None else value
+
+
+def _list_indicator_columns(indicators: Sequence[DistrictIndicator]) -> list[_IndicatorColumn]:
     columns = []
     for indicator in indicators:
         is_median = indicator.definition.shape.name == "MEDIAN"
-        columns += [(indicator, "median" if is_median else "good"), (indicator, "n")]
+        columns.append(_IndicatorColumn(indicator, "median" if is_median else "good"))
+        columns.append(_IndicatorColumn(indicator, "n"))
+    return columns
 
-    titles = {indicator.definition.key: indicator.definition.title for indicator in indicators}
-    titles |= EXPORT_INDICATOR_HEADINGS
-    indicator_headings = [
-        f"{month:%Y-%m} {titles[indicator.definition.key]}（{part_labels[part]}）" for indicator, part in columns
-    ]
+
+def _list_matter_count_values(counts: Counter[str] | None) -> list[object]:
+    return ["" if counts is None else counts[name] for name in EXPORT_HEADINGS]
+
+
+def _describe_data_state(row: StreetFigures) -> str:
+    if row.counts is None:
+        return "没有数据"
+    return "旧数据" if row.old else "最新"
+
+
+def _describe_data_gaps(totals: DistrictTotals, streets_missing_an_indicator: Sequence[Street]) -> str:
+    """Name the sub-districts whose figures are missing from the total or outdated, or say that it is complete."""
+    gaps = {"缺": totals.lacking, "旧数据": totals.old, "四个距离缺": streets_missing_an_indicator}
+    parts = []
+    for label, streets in gaps.items():
+        if streets:
+            names = "、".join(street.name for street in streets)
+            parts.append(f"{label}：{names}")
+    return "；".join(parts) or "齐全"
+
+
+def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[list[object]]:
+    """Yield the spreadsheet's rows: the headings, one row for each sub-district, and the total."""
+    streets = [row.street for row in totals.rows]
+    month, indicators = combine_resident_closeness_indicators(streets)
+    columns = _list_indicator_columns(indicators)
+    period_text = f"{period.first_day}–{period.last_day}"
 
     yield [
         "街道",
@@ -189,62 +235,33 @@ def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[l
         "版本",
         "最近备份",
         "最近核对",
-        *indicator_headings,
+        *(column.format_heading(month) for column in columns),
     ]
-
-    def list_matter_count_values(counts: Counter[str] | None) -> list[object]:
-        return ["" if counts is None else counts[name] for name in EXPORT_HEADINGS]
-
-    def list_indicator_values(sums: Iterator[dict[str, Any] | None]) -> list[object]:
-        values = (figure[part] if figure else None for figure, (_indicator, part) in zip(sums, columns, strict=True))
-        return ["" if value is None else value for value in values]
 
     for row in totals.rows:
         street = row.street
-        if row.counts is None:
-            state = "没有数据"
-        elif row.old:
-            state = "旧数据"
-        else:
-            state = "最新"
-
-        job_times = [build_nightly_job_cell(street, name).exported for name in ("backup", "verification")]
-        indicator_values = list_indicator_values(
-            indicator.sent.get(street, {}).get("kept") for indicator, _part in columns
-        )
-        version = street.last_status.get("version", "")
         yield [
             street.name,
-            days,
-            state,
+            period_text,
+            _describe_data_state(row),
             street.answered_at or "",
-            *list_matter_count_values(row.counts),
-            version,
-            *job_times,
-            *indicator_values,
+            *_list_matter_count_values(row.counts),
+            street.last_status.get("version", ""),
+            build_nightly_job_cell(street, "backup").exported,
+            build_nightly_job_cell(street, "verification").exported,
+            *(column.get_street_value(street) for column in columns),
         ]
 
-    gaps = {
-        "缺": totals.lacking,
-        "旧数据": totals.old,
-        "四个距离缺": _list_streets_missing_an_indicator(streets, indicators),
-    }
-    gap_summary = "；".join(
-        f"{label}：{'、'.join(street.name for street in gap_streets)}"
-        for label, gap_streets in gaps.items()
-        if gap_streets
-    )
-    total_counts = list_matter_count_values(_get_total_counts(totals, streets))
     yield [
         "合计",
-        days,
-        gap_summary or "齐全",
+        period_text,
+        _describe_data_gaps(totals, _list_streets_missing_an_indicator(streets, indicators)),
         "",  # last answer
-        *total_counts,
+        *_list_matter_count_values(_get_total_counts(totals, streets)),
         "",  # version
         "",  # last backup
         "",  # last verification
-        *list_indicator_values(indicator.compute_total() for indicator, _part in columns),
+        *(column.compute_total_value() for column in columns),
     ]
 
 
@@ -286,7 +303,7 @@ def show_district_overview(request: Request) -> HttpResponse:
     street_rows = []
     for row in totals.rows:
         cells = [
-            *_build_matter_statistics_cells(row.counts, row.least),
+            *_build_matter_statistics_cells(row.counts, min_sample_size=row.least),  # each sub-district sends its own
             Cell(row.street.last_status.get("version", UNKNOWN)),
             *(build_nightly_job_cell(row.street, name) for name in ("backup", "verification")),
         ]

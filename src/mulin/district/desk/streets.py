@@ -24,8 +24,8 @@ from mulin.district.models import Alarm, Street, WitnessedCode
 from mulin.district.policies import ADMIN_PERMISSION, VIEW_PERMISSION, has_sitewide_permission, require_district_access
 
 TITLE = pgettext_lazy("menu", "街道接入")
-RECENT_DAYS = 14
-DIFFERING_DAYS = 60
+RECENT_DAYS = 14  # the check codes of this many latest days are always shown
+DIFFERING_DAYS = 60  # and of at most this many days whose code has changed
 ALARM_EXPLANATIONS = {
     Alarm.Kind.CHANGED: gettext_lazy(
         "区级此前读取的记录内容已发生变化。正常更正只会追加记录，不会出现这种情况。"
@@ -88,6 +88,7 @@ def list_connected_streets(request: Request) -> HttpResponse:
 
 
 def _build_street_context(street: Street) -> dict[str, Any]:
+    # Newest day first. A day has a second code only if the sub-district later reported a different one.
     codes_by_day: dict[date, list[WitnessedCode]] = defaultdict(list)
     for code in street.codes.order_by("-day", "pk"):
         codes_by_day[code.day].append(code)

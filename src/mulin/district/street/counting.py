@@ -60,6 +60,7 @@ def _list_count_queries(period: Period, now: datetime) -> Iterator[CountQuery]:
     yield due_rows, "matter__category", {"due": ALL, "on_time": ON_TIME}
 
     rounds = Round.objects.exclude(result=RoundResult.MERGED)
+    # Of a rate's conditions, "all" is the denominator, "good" the numerator and "silent" those left without a verdict.
     answered = rates.build_rate_conditions(RateKind.ANSWERED, now)
     solved = rates.build_rate_conditions(RateKind.SOLVED, now)
     satisfied = rates.build_rate_conditions(RateKind.SATISFIED, now)
@@ -80,8 +81,12 @@ def _list_count_queries(period: Period, now: datetime) -> Iterator[CountQuery]:
 def _count_by_month_and_category(period: Period, now: datetime) -> list[dict[str, Any]]:
     totals: dict[tuple[int, str], dict[str, int]] = defaultdict(lambda: dict.fromkeys(MONTHLY_COUNTS, 0))
     for rows, category_lookup, conditions in _list_count_queries(period, now):
-        counts = {f"n_{name}": Count("pk", filter=condition or None) for name, condition in conditions.items()}
-        for month, code, *numbers in rows.order_by().values_list("month", category_lookup).annotate(**counts):
+        aggregates = {
+            f"n_{name}": Count("pk", filter=condition or None)  # `ALL` is empty, and means no filter
+            for name, condition in conditions.items()
+        }
+        grouped_rows = rows.order_by().values_list("month", category_lookup).annotate(**aggregates)
+        for month, code, *numbers in grouped_rows:  # one number for each condition, in their order
             totals[month, code].update(zip(conditions, numbers, strict=True))
 
     return [
@@ -127,14 +132,16 @@ def _build_value_histogram(
     """Count how often each value occurs, because a combined median cannot be computed from separate medians."""
     amounts: Counter[int] = Counter()
     for observation, times in Counter(definition.count(span)).items():
-        if observation.good is not None:
-            amounts[observation.good] += times
+        amount = observation.good  # for a median, `good` holds the amount; None is not counted
+        if amount is not None:
+            amounts[amount] += times
     return [{"amount": amount, "n": frequency} for amount, frequency in sorted(amounts.items())]
 
 
 def collect_resident_closeness_indicators(latest_month: date, now: datetime) -> dict[str, Any]:
     """Return the stored indicators of closeness to residents for the latest month up to the one requested."""
-    month = compute.find_latest_indicator_month(min(shift_month(latest_month, 1), to_local_date(now)))
+    before_day = min(shift_month(latest_month, 1), to_local_date(now))
+    month = compute.find_latest_indicator_month(before_day)  # only months before that day's month count
     if month is None:
         return {"month": None, "figures": []}
 
@@ -150,12 +157,14 @@ def collect_resident_closeness_indicators(latest_month: date, now: datetime) -> 
         if not count:
             continue
 
-        top_path = history.top.path
-        kept = count[top_path]
+        subdistrict_path = history.top.path
+        kept = count[subdistrict_path]  # as first stored
+        recount = count.again  # a later count of the same months, if it differed at any place
         recounted = None
-        if count.again and count.again[top_path] != kept:
-            recounted = _serialize_indicator_sum(count.again[top_path])
+        if recount and recount[subdistrict_path] != kept:
+            recounted = _serialize_indicator_sum(recount[subdistrict_path])
 
+        # The amounts are counted anew, which is possible only with the definition's current version.
         has_amounts = definition.shape is Aggregation.MEDIAN and count.version == definition.version
         amounts = _build_value_histogram(definition, MonthRange(count.first, count.last)) if has_amounts else []
         figures.append(

@@ -16,38 +16,45 @@ from mulin.engines.budget.outcome import Line, Outcome, State, group_identical_b
 class _GroupedVotes:
     """Votes grouped by identical ballot: the size of each group, and the groups that back each option."""
 
-    costs: Mapping[str, int]
-    ticks: Mapping[str, int]
-    sizes: list[int]
-    backers: dict[str, list[int]]
+    costs: Mapping[str, int]  # by option
+    ticks: Mapping[str, int]  # by option, how many voters back it
+    sizes: list[int]  # by group, how many voters cast that ballot
+    backers: dict[str, list[int]]  # by option, the indices of its groups
 
 
 class _EqualSharesRun:
-    """One run of the Method of Equal Shares, with `total` divided equally among the voters."""
+    """One run of the Method of Equal Shares, with `total` divided equally among the voters.
+
+    Creating it carries out the run; the result is in `chosen`, `spent` and `ties_by_purchase`.
+    """
 
     def __init__(self, poll: _GroupedVotes, total: int) -> None:
         self.poll = poll
         self.total = total
-        # A purse is what each voter of a group has left, times `scale`.
+        # A purse is what each voter of a group has left, times `scale`. Each voter starts with total / voters.
         self.scale = sum(poll.sizes)
         self.purses = [total] * len(poll.sizes)
         self.chosen: list[str] = []
         self.ties_by_purchase: list[list[str]] = []
-        # The part of its cost that the voter who pays most must pay. It only rises, so an old one is a lower bound.
-        self.parts = {key: Fraction(1, poll.ticks[key]) for key in poll.backers}
+        # By option still in the running: the fraction of its cost that falls on the voter who pays most. The option
+        # with the lowest burden is funded next. Burdens only rise as purses empty, so an old one is a lower bound.
+        self.burdens = {key: Fraction(1, poll.ticks[key]) for key in poll.backers}
         while self._fund_next_budget_option():
             pass
 
         self.spent = sum(poll.costs[key] for key in self.chosen)
 
     def _compute_cost_share_of_backers(self, key: str) -> tuple[int, int] | None:
-        """Return an option's cost left once its poorer voters have paid all they have, and how many share it."""
+        """Return an option's cost left once its poorer voters have paid all they have, and how many share it.
+
+        The cost is in the units of the purses. Return None if all its backers together cannot pay for it.
+        """
         due = self.poll.costs[key] * self.scale
         payers = self.poll.ticks[key]
         purses = self.purses
         sizes = self.poll.sizes
-        for group in sorted(self.poll.backers[key], key=purses.__getitem__):
-            if purses[group] * payers >= due:
+        for group in sorted(self.poll.backers[key], key=purses.__getitem__):  # the poorest first
+            if purses[group] * payers >= due:  # this group, and so every richer one, can pay an equal part
                 return due, payers
             due -= purses[group] * sizes[group]
             payers -= sizes[group]
@@ -56,40 +63,45 @@ class _EqualSharesRun:
 
     def _fund_next_budget_option(self) -> bool:
         """Fund the budget option whose cost its voters share most evenly; False if none is affordable."""
-        best_part: Fraction | None = None
+        lowest_burden: Fraction | None = None
         prices = {}
-        for key in sorted(self.parts, key=self.parts.__getitem__):
-            # A stored part is a lower bound, so no later option can beat the best one and none needs pricing.
-            if best_part is not None and self.parts[key] > best_part:
+        # Bring the burdens up to date, the lowest first, until no other option can beat the best one so far.
+        for key in sorted(self.burdens, key=self.burdens.__getitem__):
+            if lowest_burden is not None and self.burdens[key] > lowest_burden:
                 break
 
             price = self._compute_cost_share_of_backers(key)
-            if price is None:
-                del self.parts[key]
+            if price is None:  # it can never be afforded again
+                del self.burdens[key]
                 continue
 
             prices[key] = price
             due, payers = price
-            self.parts[key] = Fraction(due, payers * self.scale * self.poll.costs[key])
-            best_part = self.parts[key] if best_part is None else min(best_part, self.parts[key])
+            burden = Fraction(due, payers * self.scale * self.poll.costs[key])  # one payer's amount over the cost
+            self.burdens[key] = burden
+            if lowest_burden is None or burden < lowest_burden:
+                lowest_burden = burden
 
-        if best_part is None:
+        if lowest_burden is None:
             return False
 
-        tied_keys = [key for key in self.parts if key in prices and self.parts[key] == best_part]
+        # `burdens` keeps the listed order, so a tie goes to the option listed first.
+        tied_keys = [key for key in self.burdens if key in prices and self.burdens[key] == lowest_burden]
         winner = tied_keys[0]
         due, payers = prices[winner]
+        self._charge_backers(winner, due, payers)
+        self.chosen.append(winner)
+        self.ties_by_purchase.append(tied_keys)
+        del self.burdens[winner]
+        return True
 
+    def _charge_backers(self, key: str, due: int, payers: int) -> None:
+        """Take `due / payers` from each backer of an option, or all that a poorer one has."""
         # Scale the common denominator instead of dividing the price, so that every purse stays an integer.
         self.scale *= payers
         self.purses = [purse * payers for purse in self.purses]
-        for group in self.poll.backers[winner]:
+        for group in self.poll.backers[key]:
             self.purses[group] = max(0, self.purses[group] - due)
-
-        self.chosen.append(winner)
-        self.ties_by_purchase.append(tied_keys)
-        del self.parts[winner]
-        return True
 
     def sum_backer_funds(self, key: str) -> int:
         """Return the money that an option's backers have left, rounded down."""
@@ -113,6 +125,17 @@ def _rerun_with_rising_voter_shares(poll: _GroupedVotes, money: int, step: int |
             break
         last_run = next_run
     return last_run
+
+
+def _list_deciding_ties(run: _EqualSharesRun) -> list[tuple[str, ...]]:
+    """Return the ties in which an option was left out, skipping one that only repeats part of an earlier tie."""
+    ties: list[tuple[str, ...]] = []
+    for tied_keys in run.ties_by_purchase:
+        were_all_chosen = set(tied_keys) <= set(run.chosen)
+        is_part_of_earlier_tie = any(set(tied_keys) <= set(tie) for tie in ties)
+        if not were_all_chosen and not is_part_of_earlier_tie:
+            ties.append(tuple(tied_keys))
+    return ties
 
 
 def equal_shares(
@@ -156,7 +179,7 @@ def equal_shares(
         if ticks[key] and costs[key] <= money
     }
     voters = groups.total()
-    poll = _GroupedVotes(costs, ticks, list(groups.values()), backers)
+    poll = _GroupedVotes(costs=costs, ticks=ticks, sizes=list(groups.values()), backers=backers)
     last_run = _rerun_with_rising_voter_shares(poll, money, step)
 
     lines = [Line(key, costs[key], ticks[key], State.CHOSEN) for key in last_run.chosen]
@@ -167,11 +190,6 @@ def equal_shares(
         money_missing = max(0, costs[key] - (money - last_run.spent))
         lines.append(Line(key, costs[key], ticks[key], State.OUT, money_missing, shares_missing=shares_missing))
 
-    ties: list[tuple[str, ...]] = []
-    for tied_keys in last_run.ties_by_purchase:
-        were_all_chosen = set(tied_keys) <= set(last_run.chosen)
-        if not were_all_chosen and not any(set(tied_keys) <= set(tie) for tie in ties):
-            ties.append(tuple(tied_keys))
-
+    ties = _list_deciding_ties(last_run)
     share_per_voter = last_run.total // voters if voters else 0
     return Outcome(money, voters, tuple(lines), tuple(ties), share_per_voter)

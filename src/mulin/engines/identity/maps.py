@@ -1,4 +1,7 @@
-"""Heads-up street maps, rotated so that the direction the reader faces is at the top."""
+"""Heads-up street maps, rotated so that the direction the reader faces is at the top.
+
+Positions and sizes on the panel are in millimetres from its top left corner.
+"""
 
 from __future__ import annotations
 
@@ -24,9 +27,10 @@ PANEL_HEIGHT = 900.0
 HEADER_HEIGHT = 84.0
 LIST_HEIGHT = 216.0
 READER_POSITION: Final = (300.0, 400.0)  # below the middle, because most readers walk on rather than turn back
-TILE: Final = 27.0
+TILE: Final = 27.0  # side of a destination's square icon
 MAX_GOALS: Final = 8  # goals in the list
-STREET_NAME_HEIGHT: Final = 13.5  # height of a street's name
+STREET_NAME_HEIGHT: Final = 13.5
+_STREET_NAME_SPACING = 0.1  # between letters, as a fraction of their height
 WATER: Final[Rgb] = (188, 214, 214)
 EDGE: Final[Rgb] = (205, 196, 180)
 HOUSE: Final[Rgb] = (222, 211, 190)
@@ -102,10 +106,11 @@ def _find_free_map_icon_position(
     spot: tuple[float, float], icon_positions: Sequence[tuple[float, float]]
 ) -> tuple[float, float]:
     """Return the nearest position on the map where a destination's icon covers no other icon."""
-    half = TILE / 2 + 3
-    top = HEADER_HEIGHT + half
-    right = PANEL_WIDTH - half
-    bottom = PANEL_HEIGHT - LIST_HEIGHT - half
+    margin = TILE / 2 + 3  # from an icon's centre to the edge of the map
+    left = margin
+    top = HEADER_HEIGHT + margin
+    right = PANEL_WIDTH - margin
+    bottom = PANEL_HEIGHT - LIST_HEIGHT - margin
 
     # Try the spot itself, then ever wider rings around it, each with six more positions than the last.
     spot_x, spot_y = spot
@@ -116,8 +121,9 @@ def _find_free_map_icon_position(
             angle = 2 * math.pi * step / step_count
             x = spot_x + radius * math.cos(angle)
             y = spot_y + radius * math.sin(angle)
-            x = min(max(x, half), right)
+            x = min(max(x, left), right)
             y = min(max(y, top), bottom)
+            # Square icons are apart if they are apart either across or down.
             if all(max(abs(x - icon_x), abs(y - icon_y)) >= TILE + 4 for icon_x, icon_y in icon_positions):
                 return x, y
 
@@ -152,29 +158,34 @@ def _draw_base_map(drawing: Drawing, face: Face, around: Surroundings, view: _Ma
         "path": (WHITE, 4.4, ""),
         "steps": (colours.main, 4.4, "1 6"),
     }
+    outlines_by_kind = {}
+    for kind in pens:
+        polylines = [_build_polyline(points) for line_kind, points in visible_lines if line_kind == kind]
+        if polylines:
+            outlines_by_kind[kind] = join_outlines(polylines)
+
     # All road edges are drawn first and the surfaces over them, so that no edge crosses a junction.
-    for is_edge_pass in (True, False):
-        for kind, (colour, pen, dashes) in pens.items():
-            polylines = [_build_polyline(points) for line_kind, points in visible_lines if line_kind == kind]
-            if not polylines:
-                continue
+    for kind, outline in outlines_by_kind.items():
+        if kind in {"way", "path"}:
+            _colour, width, _dashes = pens[kind]
+            drawing.stroke(outline, EDGE, width + 1.6)
+    for kind, outline in outlines_by_kind.items():
+        colour, width, dashes = pens[kind]
+        drawing.stroke(outline, colour, width, dashes)
 
-            if not is_edge_pass:
-                drawing.stroke(join_outlines(polylines), colour, pen, dashes)
-            elif kind in {"way", "path"}:
-                drawing.stroke(join_outlines(polylines), EDGE, pen + 1.6)
-
-    half = max(2.0, 8 * view.scale)
+    half = max(2.0, 8 * view.scale)  # of a house's side: 8 metres, but at least 2 mm
     spots = [spot for spot in view.project_points(around.houses) if _overlaps_map_area([spot])]
-    drawing.fill(
-        join_outlines(build_rectangle(x - half, y - half, 2 * half, 2 * half, half / 4) for x, y in spots), HOUSE
-    )
+    squares = (build_rectangle(x - half, y - half, 2 * half, 2 * half, half / 4) for x, y in spots)
+    drawing.fill(join_outlines(squares), HOUSE)
 
 
 def _find_street_name_position(
     segments: Sequence[tuple[float, Metres, Metres]], name_width: float, taken: Sequence[Metres]
 ) -> tuple[float, float, float] | None:
-    """Return the x, y and angle of a free spot on one of a street's four longest segments, or None."""
+    """Return the x, y and angle of a free spot on one of a street's four longest segments, or None.
+
+    Each segment is its length, its start and its end.
+    """
     half = name_width / 2
     for length, (start_x, start_y), (end_x, end_y) in sorted(segments, reverse=True)[:4]:
         if length <= name_width:
@@ -193,10 +204,9 @@ def _find_street_name_position(
 
 
 def _draw_street_names(
-    drawing: Drawing, around: Surroundings, view: _MapProjection, inks: tuple[Letters, Rgb], taken: list[Metres]
+    drawing: Drawing, around: Surroundings, view: _MapProjection, *, letters: Letters, ink: Rgb, taken: list[Metres]
 ) -> None:
     """Label each street once, along its longest straight segment that is clear of destination icons."""
-    letters, ink = inks
     segments_by_name: dict[str, list[tuple[float, Metres, Metres]]] = {}
     for line in around.lines:
         if line.name and line.kind in {"way", "path"}:
@@ -205,15 +215,16 @@ def _draw_street_names(
             )
 
     for name, segments in segments_by_name.items():
-        name_width = letters.wide(name, STREET_NAME_HEIGHT, 0.1)
+        name_width = letters.wide(name, STREET_NAME_HEIGHT, _STREET_NAME_SPACING)
         position = _find_street_name_position(segments, name_width, taken)
         if position is None:
             continue
 
         x, y, angle = position
-        outline = letters.set(name, STREET_NAME_HEIGHT, 0.1).outline
-        label = outline.moved(-name_width / 2, STREET_NAME_HEIGHT * 0.38).turned(angle).moved(x, y)
-        drawing.stroke(label, WHITE, 3.4)
+        outline = letters.set(name, STREET_NAME_HEIGHT, _STREET_NAME_SPACING).outline
+        centred_outline = outline.moved(-name_width / 2, STREET_NAME_HEIGHT * 0.38)
+        label = centred_outline.turned(angle).moved(x, y)
+        drawing.stroke(label, WHITE, 3.4)  # a white rim round the letters
         drawing.fill(label, ink)
         taken.append((x, y))
 
@@ -232,10 +243,12 @@ def _draw_destination_icons(drawing: Drawing, face: Face, around: Surroundings, 
             drawing.stroke(_build_polyline([spot, (x, y)]), colours.main, 1.2)
             drawing.fill(build_circle(2.4, *spot), colours.main)
 
+        # The tile, with a white rim.
         drawing.fill(build_rectangle(x - TILE / 2 - 1.2, y - TILE / 2 - 1.2, TILE + 2.4, TILE + 2.4, 5), WHITE)
         drawing.fill(build_rectangle(x - TILE / 2, y - TILE / 2, TILE, TILE, 4), colours.main)
         draw_pictogram(drawing, goal.symbol, (x, y), TILE * 0.72, (WHITE, colours.main))
 
+    # The reader: a red dot with an arrow that points the way they face.
     drawing.fill(parse_svg_path("M-15 2L0 -34L15 2Z").moved(*READER_POSITION), colours.gold)
     drawing.fill(build_circle(13, *READER_POSITION), WHITE)
     drawing.fill(build_circle(10.5, *READER_POSITION), HERE_RED)
@@ -254,7 +267,7 @@ def _draw_destination_list(drawing: Drawing, face: Face, type_: Type, around: Su
     row_count = math.ceil(len(goals) / 2)
     row_height = min(58.0, (LIST_HEIGHT - 36) / max(1, row_count))
     name_width = 162
-    fitting_sizes = [name_width / max(1, type_.bold.wide(goal.name, 1)) for goal in goals]
+    fitting_sizes = [name_width / max(1, type_.bold.wide(goal.name, size=1)) for goal in goals]
     size = min([20.0, *fitting_sizes])
 
     for number, goal in enumerate(goals):
@@ -263,6 +276,7 @@ def _draw_destination_list(drawing: Drawing, face: Face, type_: Type, around: Su
         top = PANEL_HEIGHT - LIST_HEIGHT + 12 + row_height * row
         drawing.fill(build_rectangle(left, top, 34, 34, 5), colours.main)
         draw_pictogram(drawing, goal.symbol, (left + 17, top + 17), 25, (WHITE, colours.main))
+        # `most` is the greatest width; a longer text is shrunk to it.
         drawing.words(goal.name, (left + 43, top + 17), size, type_.bold, colours.ink, most=name_width)
         drawing.words(goal.name_en, (left + 43.4, top + 31), 10, type_.plain, colours.quiet, most=152)
         drawing.words("分钟", (left + 266, top + 18), 12, type_.bold, colours.main, anchor="end")
@@ -283,6 +297,28 @@ def _draw_scale_bar(drawing: Drawing, face: Face, type_: Type, scale: float) -> 
     drawing.words("100 米", ((left + right) / 2, y - 3.4), 10.5, type_.plain, colours.ink, anchor="middle")
 
 
+def _draw_header(drawing: Drawing, face: Face, type_: Type) -> None:
+    """Draw the band at the top: logo, name, and "You are here" beside a copy of the reader's dot."""
+    colours = face.palette
+    drawing.fill(build_rectangle(-3, -3, PANEL_WIDTH + 6, HEADER_HEIGHT + 3), colours.main)
+    draw_logo_mark(drawing, face, (22, 14), 56, "reversed")
+    drawing.words(face.name, (94, 52), 30, type_.serif, PAPER, most=290, spacing=0.04)
+    drawing.words("您在这里", (PANEL_WIDTH - 24, 49), 27, type_.bold, colours.gold, anchor="end")
+    drawing.words("You are here", (PANEL_WIDTH - 24, 68), 12, type_.plain, colours.soft, anchor="end")
+    drawing.fill(build_circle(9, PANEL_WIDTH - 150, 40), WHITE)
+    drawing.fill(build_circle(7, PANEL_WIDTH - 150, 40), HERE_RED)
+
+
+def _draw_compass(drawing: Drawing, face: Face, type_: Type, heading: int) -> None:
+    colours = face.palette
+    x = PANEL_WIDTH - 34
+    y = HEADER_HEIGHT + 34
+    north_arrow = parse_svg_path("M0 -15L6.5 9L0 4L-6.5 9Z").turned(-heading).moved(x, y)
+    drawing.fill(build_circle(21, x, y), WHITE)
+    drawing.fill(north_arrow, colours.main)
+    drawing.words("北", (x, HEADER_HEIGHT + 69), 12, type_.bold, colours.main, anchor="middle")
+
+
 def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: str = "") -> Drawing:
     """Draw a 600 by 900 mm map turned the way its reader faces, with destinations and walking minutes below.
 
@@ -301,30 +337,16 @@ def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: 
     colours = face.palette
     drawing = Drawing(PANEL_WIDTH, PANEL_HEIGHT, f"{face.name} 导览图")
     radius_metres = max([100.0, *(math.hypot(*goal.at) for goal in around.goals)])
-    view = _MapProjection(heading, scale=min(1.3, 270 / radius_metres))
+    view = _MapProjection(heading, scale=min(1.3, 270 / radius_metres))  # the farthest goal lies within 270 mm
 
     drawing.ground(PAPER)
     _draw_base_map(drawing, face, around, view)
     taken = _draw_destination_icons(drawing, face, around, view)
     compass_position = (PANEL_WIDTH - 34, HEADER_HEIGHT + 44)
-    _draw_street_names(drawing, around, view, (type_.plain, colours.quiet), [*taken, compass_position])
+    _draw_street_names(drawing, around, view, letters=type_.plain, ink=colours.quiet, taken=[*taken, compass_position])
     _draw_destination_list(drawing, face, type_, around)
-
-    # The header is drawn over whatever of the map reaches into it.
-    drawing.fill(build_rectangle(-3, -3, PANEL_WIDTH + 6, HEADER_HEIGHT + 3), colours.main)
-    draw_logo_mark(drawing, face, (22, 14), 56, "reversed")
-    drawing.words(face.name, (94, 52), 30, type_.serif, PAPER, most=290, spacing=0.04)
-    drawing.words("您在这里", (PANEL_WIDTH - 24, 49), 27, type_.bold, colours.gold, anchor="end")
-    drawing.words("You are here", (PANEL_WIDTH - 24, 68), 12, type_.plain, colours.soft, anchor="end")
-    drawing.fill(build_circle(9, PANEL_WIDTH - 150, 40), WHITE)
-    drawing.fill(build_circle(7, PANEL_WIDTH - 150, 40), HERE_RED)
-
-    compass_x = PANEL_WIDTH - 34
-    compass_y = HEADER_HEIGHT + 34
-    north_arrow = parse_svg_path("M0 -15L6.5 9L0 4L-6.5 9Z").turned(-heading).moved(compass_x, compass_y)
-    drawing.fill(build_circle(21, compass_x, compass_y), WHITE)
-    drawing.fill(north_arrow, colours.main)
-    drawing.words("北", (compass_x, HEADER_HEIGHT + 69), 12, type_.bold, colours.main, anchor="middle")
+    _draw_header(drawing, face, type_)  # over whatever of the map reaches into it
+    _draw_compass(drawing, face, type_, heading)
 
     scale_bar_width = 100 * view.scale
     note_width = PANEL_WIDTH - 72 - scale_bar_width

@@ -45,10 +45,10 @@ class _Audit:
         self.accounts: dict[int, Account] = {}
         self.rows: dict[int, Row] = {}
         self.keys: set[str] = set()
-        self.reversed_by: dict[int, int] = {}
-        self.settled_by: dict[int, int] = {}
-        self.visits: dict[str, Row] = {}
-        self.services: dict[str, list[Row]] = {}
+        self.reversed_by: dict[int, int] = {}  # from a row's number to that of the row that reversed it
+        self.settled_by: dict[int, int] = {}  # likewise, to the row that settled, voided or expired it
+        self.visits: dict[str, Row] = {}  # the latest row of each visit
+        self.services: dict[str, list[Row]] = {}  # the visit rows of each helper
         self.head = GENESIS  # the hash of the row checked last
         self.number = 0  # the number of that row
         self.first = 0  # the number of the first row of its command
@@ -69,9 +69,10 @@ class _Audit:
     def check_row(self, row: Row) -> None:
         """Audit one journal row and replay it, recording each inconsistency."""
         self._check_hash_chain(row)
-        self._check_references_and_approval(row)
+        self._check_references(row)
+        self._check_approval_and_evidence(row)
         if row.first != self.first:  # a new command begins
-            self._check_maximum_balances()
+            self._check_maximum_balances(last_row_number=row.number - 1)
 
         self.first = row.first
         try:
@@ -104,7 +105,8 @@ class _Audit:
         self.number = row.number
         self.head = row.hash
 
-    def _check_references_and_approval(self, row: Row) -> None:
+    def _check_references(self, row: Row) -> None:
+        """Check and record what a row reverses or settles: an earlier row of the same minutes, and only once."""
         for name, target, references in (
             ("reverses", row.reverses, self.reversed_by),
             ("settles", row.settles, self.settled_by),
@@ -119,46 +121,50 @@ class _Audit:
         if row.kind == "reversal" and row.reverses is None:
             self.add_finding("reference", row.number, "reverses=None")
 
+    def _check_approval_and_evidence(self, row: Row) -> None:
+        """Check a completed transfer of a kind that needs a second person's approval."""
         kind = TRANSFERS.get(row.kind)
-        if kind is not None and kind.approval and row.phase in {"posted", "settled"}:
-            original_row = self.rows.get(row.settles) if row.settles is not None else row
-            # A key with "#" marks a row that the engine added to a command; only the command's own row needs
-            # approval.
-            is_main_row = "#" not in row.key
-            lacks_approval = original_row is None or _lacks_second_person(original_row)
-            if is_main_row and lacks_approval:
-                self.add_finding("approval", row.number)
-            if kind.evidence and row.phase == "posted" and row.visit is None:
-                self.add_finding("visit", row.number, "none")
+        if kind is None or not kind.approval or row.phase not in {"posted", "settled"}:
+            return
+
+        # A settlement is judged by the approval of the held row that it settles.
+        original_row = self.rows.get(row.settles) if row.settles is not None else row
+        # A key with "#" marks a row that the engine added to a command; only the command's own row needs approval.
+        is_main_row = "#" not in row.key
+        lacks_approval = original_row is None or _lacks_second_person(original_row)
+        if is_main_row and lacks_approval:
+            self.add_finding("approval", row.number)
+        if kind.evidence and row.phase == "posted" and row.visit is None:
+            self.add_finding("visit", row.number, "none")
 
     def _check_account_balances(self, row: Row) -> None:
         stated_balances = [(row.src, row.src_seq, row.src_after), (row.dst, row.dst_seq, row.dst_after)]
-        for number, seq, balance_after in stated_balances:
-            if number is None:
+        for account_id, seq, balance_after in stated_balances:
+            if account_id is None:
                 continue
 
-            account = self.accounts[number]
+            account = self.accounts[account_id]
             if account.seq != seq:
-                self.add_finding("sequence", row.number, f"account={number} stated={seq} counted={account.seq}")
+                self.add_finding("sequence", row.number, f"account={account_id} stated={seq} counted={account.seq}")
             if account.posted != balance_after:
                 self.add_finding(
-                    "balance", row.number, f"account={number} stated={balance_after} counted={account.posted}"
+                    "balance", row.number, f"account={account_id} stated={balance_after} counted={account.posted}"
                 )
             if account.room is not None and account.room < 0:
-                self.add_finding("floor", row.number, f"account={number} room={account.room}")
+                self.add_finding("floor", row.number, f"account={account_id} room={account.room}")
 
-    def _check_maximum_balances(self) -> None:
+    def _check_maximum_balances(self, last_row_number: int) -> None:
         """Check accounts' maximum balances after a command's last row, once any surplus went to the shared pool."""
-        last_row = self.rows.get(self.number - 1)
+        last_row = self.rows.get(last_row_number)
         if last_row is None:
             return
 
-        for number in (last_row.src, last_row.dst):
-            account = self.accounts.get(number or 0)
+        for account_id in (last_row.src, last_row.dst):
+            account = self.accounts.get(account_id or 0)  # an account command has no `dst`
             if account is None or account.ceiling is None:
                 continue
             if account.posted > account.ceiling:
-                self.add_finding("ceiling", self.number - 1, f"account={number}")
+                self.add_finding("ceiling", last_row_number, f"account={account_id}")
 
     def _check_visit_reuse_and_overlap(self, row: Row) -> None:
         earlier_row = self.visits.get(row.visit or "")
@@ -178,26 +184,28 @@ class _Audit:
         helper_rows.append(row)
 
     def check_final_balances(self, balances: Iterable[Account]) -> None:
-        # The check looks at the row before `number`, so step past the journal's last row.
-        self.number += 1
-        self._check_maximum_balances()
+        """Check the sums over all accounts, and compare the replayed accounts with the stored ones."""
+        self._check_maximum_balances(last_row_number=self.number)
 
+        end_number = self.number + 1  # a finding about the whole ledger gets the number after the last row
         accounts = self.accounts.values()
         total = sum(account.posted for account in accounts)
         if total:
-            self.add_finding("sum", self.number, f"sum={total}")
+            self.add_finding("sum", end_number, f"sum={total}")
         if sum(account.held_in - account.held_out for account in accounts):
-            self.add_finding("held", self.number)
+            self.add_finding("held", end_number)
 
         owed = sum(account.owed for account in accounts)
         lent = -sum(account.posted for account in accounts if account.kind == "debt")
         if owed != lent:
-            self.add_finding("owed", self.number, f"owed={owed} lent={lent}")
+            self.add_finding("owed", end_number, f"owed={owed} lent={lent}")
 
-        stored = {account.id: account for account in balances}
-        for number in sorted(stored.keys() | self.accounts.keys()):
-            if stored.get(number) != self.accounts.get(number):
-                self.add_finding("stored", number, f"stored={stored.get(number)} counted={self.accounts.get(number)}")
+        stored_accounts = {account.id: account for account in balances}
+        for account_id in sorted(stored_accounts.keys() | self.accounts.keys()):
+            stored = stored_accounts.get(account_id)
+            counted = self.accounts.get(account_id)
+            if stored != counted:
+                self.add_finding("stored", account_id, f"stored={stored} counted={counted}")
 
 
 def audit(rows: Iterable[Row], balances: Sequence[Account], head: tuple[int, str] | None = None) -> list[Finding]:
