@@ -45,8 +45,8 @@ def _build_managed_activities_filter(viewer: Viewer) -> Q:
 def _list_occasions_missing_attendance(viewer: Viewer, now: datetime) -> QuerySet[Occasion]:
     """Return past occasions without attendance, if lottery tickets, hours or certificates depend on it."""
     has_helpers = Exists(SignUp.objects.filter(occasion=OuterRef("pk"), state=SignUp.State.IN))
-    rolled_kinds = [*kinds.list_kinds_with_trait("signs_up"), *kinds.list_kinds_with_trait("learning")]
-    needs_attendance = Q(activity__kind__in=rolled_kinds) | Q(has_helpers)
+    kinds_with_attendance = [*kinds.list_kinds_with_trait("signs_up"), *kinds.list_kinds_with_trait("learning")]
+    needs_attendance = Q(activity__kind__in=kinds_with_attendance) | Q(has_helpers)
     return Occasion.objects.filter(
         _build_managed_activities_filter(viewer), needs_attendance, cancelled=False, rolled_at=None, ends_at__lte=now
     )
@@ -87,7 +87,7 @@ def _list_activities_awaiting_chat_list(viewer: Viewer, now: datetime) -> QueryS
 
     The task ends when sign-up closes, so it is never overdue.
     """
-    active_sign_ups = SignUp.objects.filter(occasion=None, state__in=ACTIVE)
+    active_sign_ups = SignUp.objects.filter(occasion=None, state__in=ACTIVE)  # a sign-up for one date is a shift
     pasted_sign_ups = SignUp.objects.filter(activity=OuterRef("pk"), occasion=None).exclude(line_key="")
     activities = Activity.objects.filter(
         viewer.build_scope_filter(RUN_PERMISSION),
@@ -95,18 +95,20 @@ def _list_activities_awaiting_chat_list(viewer: Viewer, now: datetime) -> QueryS
         stage=Activity.Stage.OPEN,
         closes_at__gt=now,
     )
-    activities = activities.alias(signed=build_count_subquery(active_sign_ups, "activity")).filter(
-        signed__lt=F("places") - F("kept")
-    )
+    unreserved_places = F("places") - F("kept")
+    activities = activities.alias(signed=build_count_subquery(active_sign_ups, by="activity"))
+    activities = activities.filter(signed__lt=unreserved_places)
     return activities.exclude(thread__state=CANCELLED)
 
 
 def _build_party_sign_up_url(key: str) -> str:
+    """Return the URL of a party's sign-ups from its task's key, which is "activity number/sign-up code"."""
     number, code = key.split("/")
     return reverse("culture:sign_ups", args=[number], query={"code": code})
 
 
 def _make_action_url_builder(name: str) -> Callable[[str], str]:
+    """Return a function from an `OCCASION_KEY`, "activity number/order", to the URL of this action on that date."""
     return lambda key: reverse("culture:occasion", args=key.split("/"), query={"do": name})
 
 

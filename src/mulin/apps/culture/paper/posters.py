@@ -7,7 +7,7 @@ from typing import Literal
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.culture.models import Occasion
+from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.paper.page_layout import ActivityPrintContext, build_dates_block
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ActivityDetails, group_programme_by_day
@@ -18,18 +18,18 @@ from mulin.core.parsing import amounts
 from mulin.core.records import money
 from mulin.core.web.public_links import has_public_address
 from mulin.engines import sample
-from mulin.engines.sample.lottery import SCRIPT
+from mulin.engines.sample.lottery import SCRIPT, Ticket
 from mulin.engines.typeset import Block, Code, Column, Facts, Framed, Heading, Paragraph, Poster, Table
 
 _CODES_PER_FRAME = 200
 _TICKETS_PER_LINE = 3
 
 
-def _arrange_table_rows_side_by_side(cells: Sequence[Sequence[str]], times: int) -> list[list[str]]:
-    """Lay short table rows side by side, the given number (`times`) to a line."""
-    flat_cells = [cell for row in cells for cell in row]
-    width = len(cells[0]) * times
-    lines = [flat_cells[start : start + width] for start in range(0, len(flat_cells), width)]
+def _arrange_table_rows_side_by_side(rows: Sequence[Sequence[str]], rows_per_line: int) -> list[list[str]]:
+    """Lay short table rows side by side, and pad the last line with empty cells."""
+    cells = [cell for row in rows for cell in row]
+    width = len(rows[0]) * rows_per_line
+    lines = [cells[start : start + width] for start in range(0, len(cells), width)]
     return [line + [""] * (width - len(line)) for line in lines]
 
 
@@ -43,6 +43,7 @@ def _describe_part_location(occasion: Occasion, festival_room_ids: Collection[in
 
 
 def _build_programme_blocks(details: ActivityDetails) -> Iterator[Block]:
+    """Yield the activity's own dates, then a table a day of its parts; past dates only if none is to come."""
     own_slots = [slot for slot in details.slots if slot.activity == details.row]
     coming_slots = [slot for slot in own_slots if slot in details.coming]
     shown_slots = coming_slots or own_slots
@@ -61,33 +62,40 @@ def _build_programme_blocks(details: ActivityDetails) -> Iterator[Block]:
             ]
             for slot in slots
         ]
-        yield Table([Column(_("时间"), 5), Column(_("摘要"), 8), Column(_("地点"), 5), Column(_("志愿者"), 4)], rows)
+        columns = [
+            Column(_("时间"), share=5),
+            Column(_("摘要"), share=8),
+            Column(_("地点"), share=5),
+            Column(_("志愿者"), share=4),
+        ]
+        yield Table(columns, rows)
 
 
 def _build_sign_up_blocks(details: ActivityDetails) -> Iterator[Block]:
+    """Yield how to take part; an activity with limited `places` and a closing time draws lots for them."""
     activity = details.row
     if activity.places and activity.closes_at and activity.closes_at <= details.now:
         closed_notice = _("报名已截止。现在报名，有空位可直接参加，否则排在候补末位。")
-        yield Framed(_("需提前报名"), closed_notice + _describe_ways_to_sign_up(), "warm")
+        yield Framed(_("需提前报名"), note=closed_notice + _describe_ways_to_sign_up(), tone="warm")
     elif activity.places and activity.closes_at:
         values = {
             "n": activity.places,
-            "kept": activity.kept,
+            "kept": activity.kept,  # places reserved for residents who cannot sign up themselves
             "until": formatting.format_weekday_and_time(activity.closes_at),
-            "words": activity.words,
+            "words": activity.words,  # the phrase that seeds the lottery
         }
         note = _describe_ways_to_sign_up()
         if activity.kept:
             note += _("其中 %(kept)s 个预留给无法自行报名的居民。") % values
-        yield Framed(_("共 %(n)s 个名额，%(until)s 截止报名") % values, note, "warm")
+        yield Framed(_("共 %(n)s 个名额，%(until)s 截止报名") % values, note=note, tone="warm")
         yield Paragraph(
             "".join(formatting.describe_lottery_rules())
             + _("抽签依据为抽签用语“%(words)s”和截止日的当日校验码。") % values
         )
     elif activity.traits.signs_up:
-        yield Framed(_("需提前报名"), _describe_ways_to_sign_up(), "warm")
+        yield Framed(_("需提前报名"), note=_describe_ways_to_sign_up(), tone="warm")
     elif details.parts_to_sign_up:
-        yield Framed(_("部分项目需提前报名"), _describe_ways_to_sign_up(), "warm")
+        yield Framed(_("部分项目需提前报名"), note=_describe_ways_to_sign_up(), tone="warm")
         yield from map(Paragraph, [*details.signing_notes, _("其他项目可直接参加。")])
     else:
         yield Framed(_("无需报名，欢迎参加"), tone="good")
@@ -96,23 +104,23 @@ def _build_sign_up_blocks(details: ActivityDetails) -> Iterator[Block]:
 def build_activity_notice_posters(frame: ActivityPrintContext) -> list[Poster]:
     """Build the poster that says what is on, when and where, and how to take part."""
     details = frame.file
-    activity = frame.file.row
-    blocks: list[Block] = [
-        Paragraph(activity.text),
-        *_build_programme_blocks(details),
-        *(_build_sign_up_blocks(details) if details.open else ()),
-    ]
+    activity = details.row
+    blocks: list[Block] = [Paragraph(activity.text), *_build_programme_blocks(details)]
+    if details.open:
+        blocks += _build_sign_up_blocks(details)
 
     extra_facts = [(_("雨天安排"), activity.rain_plan)] if activity.rain_plan else []
-    if gap := sum(slot.gap for slot in details.gaps):
+    missing_helpers = sum(slot.gap for slot in details.gaps)
+    if missing_helpers:
         timebank_note = _("服务时长将计入爱心储蓄卡。") if activity.traits.earns else ""
-        extra_facts.append((_("志愿者"), _("还缺 %(n)s 人次，请扫码或到窗口报名。") % {"n": gap} + timebank_note))
-
-    takes_sign_ups = details.open and activity.traits.signs_up
-    scan = _("扫码报名") if gap or takes_sign_ups else _("扫码查看最新安排")
+        call_for_helpers = _("还缺 %(n)s 人次，请扫码或到窗口报名。") % {"n": missing_helpers}
+        extra_facts.append((_("志愿者"), call_for_helpers + timebank_note))
     if extra_facts:
         blocks.append(Facts(extra_facts))
-    return [frame.build_poster(activity.traits.title, blocks, scan=scan)]
+
+    takes_sign_ups = details.open and activity.traits.signs_up
+    qr_caption = _("扫码报名") if missing_helpers or takes_sign_ups else _("扫码查看最新安排")
+    return [frame.build_poster(activity.traits.title, blocks, scan=qr_caption)]
 
 
 def _build_code_frames(codes: Sequence[str], tone: Literal["good", "plain"]) -> list[Framed]:
@@ -122,33 +130,34 @@ def _build_code_frames(codes: Sequence[str], tone: Literal["good", "plain"]) -> 
     ]
 
 
-def build_lottery_result_posters(frame: ActivityPrintContext) -> list[Poster]:
-    """Build the posters of a seat lottery: the winning codes, and the data and script to recompute it."""
-    activity = frame.file.row
-    posters = []
-    tickets = sign_up_lists.list_lottery_tickets(activity)
-    if activity.day_code:
-        lots = sign_up_lists.compute_lottery_result(activity, tickets)
-        placed_codes = sorted(lot.ticket.code for lot in lots if lot.placed)
-        waiting_codes = [lot.ticket.code for lot in lots if not lot.placed]
-        counts = {"n": sum(ticket.people for ticket in tickets), "places": activity.drawn_for}
-        blocks: list[Block] = [
-            Paragraph(_("共 %(n)s 人报名，抽取 %(places)s 个名额。请核对您报名条上的报名号。") % counts),
-            Heading(_("中签报名号")),
-            *_build_code_frames(placed_codes, "good"),
-            Heading(_("候补名单（按顺序）")),
-            *_build_code_frames(waiting_codes, "plain"),
-            Paragraph(_("如有名额空出，社区将通知候补人员。未中签的居民下次报名可多得一支签。")),
-        ]
-        posters.append(frame.build_poster(_("抽签结果"), blocks))
+def _build_draw_result_blocks(activity: Activity, tickets: list[Ticket]) -> list[Block]:
+    lots = sign_up_lists.compute_lottery_result(activity, tickets)
+    placed_codes = sorted(lot.ticket.code for lot in lots if lot.placed)
+    waiting_codes = [lot.ticket.code for lot in lots if not lot.placed]
+    counts = {"n": sum(ticket.people for ticket in tickets), "places": activity.drawn_for}
+    return [
+        Paragraph(_("共 %(n)s 人报名，抽取 %(places)s 个名额。请核对您报名条上的报名号。") % counts),
+        Heading(_("中签报名号")),
+        *_build_code_frames(placed_codes, tone="good"),
+        Heading(_("候补名单（按顺序）")),
+        *_build_code_frames(waiting_codes, tone="plain"),
+        Paragraph(_("如有名额空出，社区将通知候补人员。未中签的居民下次报名可多得一支签。")),
+    ]
 
+
+def _build_ticket_list_blocks(activity: Activity, tickets: list[Ticket]) -> list[Block]:
+    """Return the inputs of the draw: its phrase, day code and number of places, and every ticket."""
     digest = sample.list_hash(tickets)
     pending_text = _("今晚生成，明早公布")
     closing_day = format_short_date(activity.closed_on) if activity.closed_on else ""
     day_code_label = _("%(day)s的校验码") % {"day": closing_day}
-    columns = [Column(_("报名号"), 6, "right"), Column(_("人数"), 3, "center"), Column(_("签数"), 3, "center")]
+    columns = [
+        Column(_("报名号"), share=6, align="right"),
+        Column(_("人数"), share=3, align="center"),
+        Column(_("签数"), share=3, align="center"),
+    ]
     ticket_rows = [[ticket.code, str(ticket.people), str(ticket.slips)] for ticket in tickets]
-    list_blocks = [
+    return [
         Facts(
             [
                 (_("抽签用语"), activity.words),
@@ -160,11 +169,21 @@ def build_lottery_result_posters(frame: ActivityPrintContext) -> list[Poster]:
         Paragraph(_("名单的 SHA-256 值（截止时已记入公开台账）：")),
         Code(digest),
     ]
-    posters.append(frame.build_poster(_("抽签名单"), list_blocks))  # type: ignore[arg-type]
-    return [
-        *posters,
-        frame.build_poster(_("核验抽签结果"), [Paragraph(formatting.describe_lottery_algorithm()), Code(SCRIPT)]),
-    ]
+
+
+def build_lottery_result_posters(frame: ActivityPrintContext) -> list[Poster]:
+    """Build the posters of a seat lottery: the winning codes, and the data and script to recompute it."""
+    activity = frame.file.row
+    tickets = sign_up_lists.list_lottery_tickets(activity)
+
+    posters = []
+    if activity.day_code:  # the draw needs the closing day's code, which is made that night
+        posters.append(frame.build_poster(_("抽签结果"), _build_draw_result_blocks(activity, tickets)))
+    posters.append(frame.build_poster(_("抽签名单"), _build_ticket_list_blocks(activity, tickets)))
+
+    script_blocks: list[Block] = [Paragraph(formatting.describe_lottery_algorithm()), Code(SCRIPT)]
+    posters.append(frame.build_poster(_("核验抽签结果"), script_blocks))
+    return posters
 
 
 def build_activity_report_posters(frame: ActivityPrintContext) -> list[Poster]:
@@ -182,7 +201,8 @@ def build_activity_report_posters(frame: ActivityPrintContext) -> list[Poster]:
         [_("收入"), amounts.format_amount(planned.came), amounts.format_amount(actual.came)],
         [_("支出"), amounts.format_amount(planned.went), amounts.format_amount(actual.went)],
     ]
-    blocks: list[Block] = [Table([Column(_("摘要"), 2), Column(_("计划"), 2), Column(_("实际"), 3)], rows)]
+    comparison_columns = [Column(_("摘要"), share=2), Column(_("计划"), share=2), Column(_("实际"), share=3)]
+    blocks: list[Block] = [Table(comparison_columns, rows)]
     all_goal_facts = ((_("活动目标"), activity.hope), (_("活动成效"), activity.outcome))
     goal_facts = [(name, text) for name, text in all_goal_facts if text]
     if goal_facts:
@@ -200,10 +220,10 @@ def build_activity_report_posters(frame: ActivityPrintContext) -> list[Poster]:
     ]
     if money_rows:
         columns = [
-            Column(_("日期"), 3),
-            Column(_("摘要"), 7),
-            Column(_("金额（元）"), 3, "right"),
-            Column(_("票据"), 2),
+            Column(_("日期"), share=3),
+            Column(_("摘要"), share=7),
+            Column(_("金额（元）"), share=3, align="right"),
+            Column(_("票据"), share=2),
         ]
         blocks.append(Table(columns, money_rows))
 

@@ -31,7 +31,7 @@ ACTIVE = (State.ENTERED, State.IN, State.WAITING, State.OFFERED)
 
 def build_occasions_filter(activity: Activity) -> Q:
     """Build the filter for the dates (occasions) of an activity and of its sub-activities."""
-    if not activity.traits.whole:
+    if not activity.traits.whole:  # only a "whole", such as a festival, has sub-activities
         return Q(activity=activity)
     return Q(activity__in=Activity.objects.filter(Q(pk=activity.pk) | Q(parent=activity)))
 
@@ -206,6 +206,7 @@ def list_visible_activities(
         last_start = Subquery(occasions.order_by("-starts_at").values("starts_at")[:1])
         return activities.filter(~Exists(upcoming_occasions)).annotate(at=last_start).order_by("-at", "-pk")
 
+    # False sorts first, so open sign-ups lead, and one-off activities come before regular ones.
     activities = activities.filter(Exists(upcoming_occasions)).annotate(
         at=Subquery(upcoming_occasions.order_by("starts_at").values("starts_at")[:1]),
         later=~Q(stage=Activity.Stage.OPEN),

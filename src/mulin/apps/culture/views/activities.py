@@ -94,8 +94,8 @@ def _build_lottery_context(activity: Activity) -> dict[str, Any]:
         return {}
 
     tickets = sign_up_lists.list_lottery_tickets(activity)
-    lists_codes = activity.day_code and len(tickets) <= MOST_CODES
-    lots = sign_up_lists.compute_lottery_result(activity, tickets) if lists_codes else []
+    shows_codes = activity.day_code and len(tickets) <= MOST_CODES  # there is no result before the day's code is known
+    lots = sign_up_lists.compute_lottery_result(activity, tickets) if shows_codes else []
     return {
         "hash": sample.list_hash(tickets),
         "people": sum(ticket.people for ticket in tickets),
@@ -123,7 +123,8 @@ def _render_activity_sidebar(details: ActivityDetails) -> SafeString:
 
 
 def _can_request_certificate(details: ActivityDetails, viewer: Viewer) -> bool:
-    if not (viewer.person and details.row.traits.learning and not details.open):
+    is_finished_course = details.row.traits.learning and not details.open
+    if not viewer.person or not is_finished_course:
         return False
     return Presence.objects.filter(occasion__activity=details.row, person__uuid=viewer.person, helped=False).exists()
 
@@ -135,6 +136,14 @@ def _has_own_sign_up(parties: list[sign_up_lists.SignUpParty], viewer: Viewer) -
             if sign_up.occasion is None and sign_up.person and str(sign_up.person.uuid) == viewer.person:
                 return True
     return False
+
+
+def _get_cached_activity_sidebar(details: ActivityDetails, number: str) -> str:
+    register_hash = vars(details.row)["head"]  # annotated by `get_activity_or_404`
+    # The key holds what changes with the clock alone: the day, and whether any date is still to come.
+    cache_key = f"activity.{number}.{to_local_date(details.now)}.{details.open}.{details.next is None}"
+    with pin_latest_register_hash(register_hash):
+        return get_cached_fragment(cache_key, partial(_render_activity_sidebar, details))
 
 
 @declare_page_access(everybody=True, post=True)
@@ -166,12 +175,7 @@ def show_activity(request: Request, number: str) -> HttpResponse:
     is_code_unknown = typed_code and not any(party.head.code == code for party in parties)
     is_signed_up = _has_own_sign_up(parties, viewer)
 
-    register_hash = vars(activity)["head"]  # annotated by `get_activity_or_404`
-    with pin_latest_register_hash(register_hash):
-        sidebar_html = get_cached_fragment(
-            f"activity.{number}.{to_local_date(now)}.{details.open}.{details.next is None}",
-            partial(_render_activity_sidebar, details),
-        )
+    sidebar_html = _get_cached_activity_sidebar(details, number)
 
     takes_sign_ups = activity.traits.signs_up and details.open
     may_join = may_sign_up and takes_sign_ups and (may_sign_up_others or not is_signed_up)
@@ -195,7 +199,7 @@ def show_activity(request: Request, number: str) -> HttpResponse:
         "learnt": _can_request_certificate(details, viewer),
     }
     context["has_receipt"] = bool(cardless.read_receipt_cookie(request, number))
-    if not may_sign_up:
+    if not may_sign_up:  # anybody else gets the forms for signing up without a card
         context["takes_names"] = details.open and (activity.traits.signs_up or details.wants_helpers)
         if context["sums"]:
             context["join"] = cardless.build_cardless_form_context(request, details, helping=False)

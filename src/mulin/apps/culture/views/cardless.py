@@ -110,10 +110,12 @@ def _serve_cardless_form(request: Request, number: str, *, helping: bool) -> Htt
             )
             require(allowed, _("当前网络报名次数过多，请一小时后再试，或致电社区。"))
 
+            # A shift of a festival's part is booked under that part's number, which the form then gives.
             arguments = {"number": number} | form.build_action_arguments()
+            booked_number = arguments["number"]
             receipt = cardless.sign_up_without_card(by=request.viewer, now=details.now, **arguments)
-            receipts = [receipt, *read_receipt_cookie(request, arguments["number"])]
-            return _redirect_setting_receipt_cookie(request, arguments["number"], receipts)
+            receipts = [receipt, *read_receipt_cookie(request, booked_number)]
+            return _redirect_setting_receipt_cookie(request, booked_number, receipts)
 
     return render(
         request, "culture/join.html", {"row": details.row, "offer": offer}, status=get_form_status_code(request)
@@ -142,8 +144,11 @@ def _authenticate_receipt(request: Request, details: ActivityDetails, typed: dic
     secret = canon.normalize_typed_code(typed["secret"])
     receipt = SignUpReceipt(parse_sign_up_code(typed["code"]), f"{secret[:4]}-{secret[4:]}")
 
-    buckets = {f"receipt:{address} {number} {receipt.code}": TRIES, f"receipt-from:{address}": TRIES_PER_ADDRESS}
-    for bucket, limit in buckets.items():
+    limits_by_bucket = {
+        f"receipt:{address} {number} {receipt.code}": TRIES,
+        f"receipt-from:{address}": TRIES_PER_ADDRESS,
+    }
+    for bucket, limit in limits_by_bucket.items():
         allowed = rate_limits.consume_rate_limit_attempt(bucket, limit=limit, window=HOUR, now=details.now)
         require(allowed, _("尝试次数过多，请一小时后再试，或致电社区。"))
 
@@ -151,7 +156,7 @@ def _authenticate_receipt(request: Request, details: ActivityDetails, typed: dic
         cardless.find_sign_up_by_receipt(number, receipt),
         _("报名号或查询码不正确。请对照回执重新输入，或致电社区。"),
     )
-    for bucket in buckets:
+    for bucket in limits_by_bucket:
         # Only wrong attempts count towards the limit.
         rate_limits.refund_rate_limit_attempt(bucket)
 

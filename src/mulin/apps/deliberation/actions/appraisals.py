@@ -58,41 +58,44 @@ def record_duty_appraisal(
 ) -> Appraisal:
     """Record an attendee's rating of a resolution's duty; from one who raised the matter, it rates that too."""
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
-        if not room.is_replay:
-            appraised_duty = Duty.objects.select_related("resolution__thread", "owner").filter(uuid=duty).first()
-            if appraised_duty is None:
-                raise Refusal(_("该项承诺不存在。"))
+        if room.is_replay:
+            return room.get_row(Appraisal, room.act)
 
-            room.apply_entry(
-                "appraised",
-                {
-                    "item": item,
-                    "seat": str(seat),
-                    "duty": str(duty),
-                    "number": appraised_duty.number,
-                    "heard": heard,
-                    "solved": solved,
-                    "satisfied": satisfied,
-                },
-            )
-            appraiser_seat = room.get_row(Appraisal, room.act).seat
-            # The seat is read from the row just written; a refusal here rolls the entry back.
-            _require_impartial_appraisal(appraised_duty, appraiser_seat, by)
-            if appraised_duty.number:
-                person_uuid = str(appraiser_seat.person.uuid) if appraiser_seat.person else ""
-                publish_event(
-                    CommitmentAppraised(
-                        meeting=number,
-                        number=appraised_duty.number,
-                        person=person_uuid,
-                        heard=heard,
-                        solved=solved,
-                        satisfied=satisfied,
-                        by=by.ref,
-                        groups=tuple(sorted(by.groups)),
-                        at=now,
-                        logins=tuple(sorted(list_logins_named_like_attendee(appraiser_seat))),
-                    )
+        appraised_duty = Duty.objects.select_related("resolution__thread", "owner").filter(uuid=duty).first()
+        if appraised_duty is None:
+            raise Refusal(_("该项承诺不存在。"))
+
+        room.apply_entry(
+            "appraised",
+            {
+                "item": item,
+                "seat": str(seat),
+                "duty": str(duty),
+                "number": appraised_duty.number,
+                "heard": heard,
+                "solved": solved,
+                "satisfied": satisfied,
+            },
+        )
+        # The seat is read from the row just written; a refusal here rolls the entry back.
+        appraiser_seat = room.get_row(Appraisal, room.act).seat
+        _require_impartial_appraisal(appraised_duty, appraiser_seat, by)
+
+        if appraised_duty.number:
+            person_uuid = str(appraiser_seat.person.uuid) if appraiser_seat.person else ""
+            publish_event(
+                CommitmentAppraised(
+                    meeting=number,
+                    number=appraised_duty.number,
+                    person=person_uuid,
+                    heard=heard,
+                    solved=solved,
+                    satisfied=satisfied,
+                    by=by.ref,
+                    groups=tuple(sorted(by.groups)),
+                    at=now,
+                    logins=tuple(sorted(list_logins_named_like_attendee(appraiser_seat))),
                 )
+            )
 
         return room.get_row(Appraisal, room.act)
