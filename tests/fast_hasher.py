@@ -15,4 +15,5 @@ class QuickArgon2(Argon2PasswordHasher):
 
 def use_quick_hasher(settings: Any) -> None:
     """Hash passwords and PINs with little work for the rest of a test; `settings` is the fixture."""
-    settings.PASSWORD_HASHERS = ["tests.fast_hasher.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
+    _default_hasher, *other_hashers = settings.PASSWORD_HASHERS
+    settings.PASSWORD_HASHERS = ["tests.fast_hasher.QuickArgon2", *other_hashers]

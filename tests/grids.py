@@ -18,4 +18,6 @@ def add_grid(community: Place, name: str, *places: Place, **more: str) -> Grid:
 def build_grids(community: Place, roll: Roll) -> tuple[Grid, Grid]:
     """The first has both compounds, but building 3 of one of them belongs to the second."""
     compounds = Place.objects.filter(parent=community, kind="compound")
-    return add_grid(community, "第1网格", *compounds), add_grid(community, "第2网格", roll.buildings["3"])
+    first_grid = add_grid(community, "第1网格", *compounds)
+    second_grid = add_grid(community, "第2网格", roll.buildings["3"])
+    return first_grid, second_grid

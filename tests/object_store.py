@@ -23,7 +23,8 @@ def start_store() -> Iterator[str]:
     server = ThreadedMotoServer(ip_address="127.0.0.1", port=0, verbose=False)
     server.start()
     try:
-        yield f"http://127.0.0.1:{server.get_host_and_port()[1]}"
+        _host, port = server.get_host_and_port()
+        yield f"http://127.0.0.1:{port}"
     finally:
         server.stop()
 
@@ -47,5 +48,6 @@ def make_store_unreachable(variables: dict[str, str]) -> Iterator[None]:
     """The store refuses connections: its address is a port that we hold and do not listen on."""
     with socket.socket() as unused_socket:
         unused_socket.bind(("127.0.0.1", 0))
-        with use_storage(variables | {"MULIN_S3_ENDPOINT": f"http://127.0.0.1:{unused_socket.getsockname()[1]}"}):
+        _host, port = unused_socket.getsockname()
+        with use_storage(variables | {"MULIN_S3_ENDPOINT": f"http://127.0.0.1:{port}"}):
             yield

@@ -42,4 +42,5 @@ class Rule:
     def check_shown(self, text: str) -> None:
         """The page or sheet shows this figure, and this source where there is one."""
         assert self.figure in text, f"{self.name}: {self.figure} is not shown"
-        assert self.source == NOT_CHECKED or self.source in text, f"{self.name}: {self.source} is not shown"
+        if self.source != NOT_CHECKED:
+            assert self.source in text, f"{self.name}: {self.source} is not shown"

@@ -12,9 +12,10 @@ from tests.laws.rule import Rule
 
 @pytest.mark.django_db
 def test_a_lease_runs_for_twenty_years_at_most(client):
-    def allows(last):
-        return not rent.exceeds_legal_term(rent.RentTerms(date(2026, 5, 1), last, 1))
+    def allows(last_day):
+        terms = rent.RentTerms(starts_on=date(2026, 5, 1), ends_on=last_day, yearly=1)
+        return not rent.exceeds_legal_term(terms)
 
-    rule = Rule("lease", "二十年", "《民法典》第 705 条", allows, date(2046, 4, 30), date(2046, 5, 1))
+    rule = Rule("lease", "二十年", "《民法典》第 705 条", allows, accepted=date(2046, 4, 30), refused=date(2046, 5, 1))
     rule.check()
     rule.check_shown(client.get("/collective/").text)

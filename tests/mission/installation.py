@@ -90,8 +90,9 @@ class Installation:
 
     def add_map(self, *longitudes: str) -> None:
         """Adopt a map of one road from east to west, and put the buildings and then the facilities on it."""
-        nodes = "".join(f'<node id="{node_id}" lat="30.0" lon="120.{node_id:03}"/>' for node_id in range(1, 21))
-        road = "".join(f'<nd ref="{node_id}"/>' for node_id in range(1, 21)) + '<tag k="highway" v="residential"/>'
+        node_ids = range(1, 21)  # at the longitudes 120.001 to 120.020
+        nodes = "".join(f'<node id="{node_id}" lat="30.0" lon="120.{node_id:03}"/>' for node_id in node_ids)
+        road = "".join(f'<nd ref="{node_id}"/>' for node_id in node_ids) + '<tag k="highway" v="residential"/>'
         file = SimpleUploadedFile("map.osm", f'<osm version="0.6">{nodes}<way id="1">{road}</way></osm>'.encode())
         job = self.open("/desk/nearby/maps/", OFFICE).follow("上传地图").submit(file=file)
         finish_job(job).follow("查看地图").follow("启用地图").submit()
@@ -139,10 +140,11 @@ def set_up_installation() -> None:
         switches.open(url).submit()
 
     political_status = dict.fromkeys(RESIDENTS, "群众") | dict.fromkeys(PARTY_MEMBERS, "党员")
-    rows = [
-        f"{name},桂花园{1 + index % 2}幢{101 + index}室,{1945 + 3 * index},1380000000{index},{political_status[name]}"
-        for index, name in enumerate(RESIDENTS)
-    ]
+    rows = []
+    for index, name in enumerate(RESIDENTS):
+        door = f"桂花园{1 + index % 2}幢{101 + index}室"  # in buildings 1 and 2 by turns
+        birth_year = 1945 + 3 * index
+        rows.append(f"{name},{door},{birth_year},1380000000{index},{political_status[name]}")
     roll = ("姓名,家庭住址,出生年份,电话,政治面貌", *rows)
     site.import_list("people", SECRETARY, *roll)
 

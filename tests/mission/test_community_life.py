@@ -28,7 +28,8 @@ def test_an_association_is_filed_and_posts_its_account(site: Installation) -> No
     choir.follow("登记收支").press("登记收支", kind="捐赠", fen="300", what="买歌谱的捐款")
     choir.follow("公示年度账目").press("公示年度账目")
 
-    public_text = site.open(choir.follow("预览公开页面").url, PASSER_BY).text
+    public_url = choir.follow("预览公开页面").url
+    public_text = site.open(public_url, PASSER_BY).text
     assert "已在街道备案" in public_text
     assert "收入 300 元" in public_text
 
@@ -50,13 +51,16 @@ def test_a_festival_is_held_and_says_what_came_of_it(site: Installation, time_ma
     festival = festival.follow("填写活动总结").submit(outcome="两幢楼的邻居认识了。")
 
     assert "到场人次 41" in festival.text
-    assert "两幢楼的邻居认识了。" in site.open(festival.follow("预览公开页面").url, PASSER_BY).text
+    public_url = festival.follow("预览公开页面").url
+    assert "两幢楼的邻居认识了。" in site.open(public_url, PASSER_BY).text
 
 
 def test_a_course_ends_with_certificates(site: Installation, time_machine: TimeMachineFixture) -> None:
     course = hold_activity(site, time_machine, "科普大学课程", "手机课")
 
-    assert course.follow("开具学习证明").submit().content.startswith(b"%PDF")
+    certificates = course.follow("开具学习证明").submit()
+
+    assert certificates.content.startswith(b"%PDF")
 
 
 def test_a_lesson_is_reviewed_and_published(site: Installation) -> None:

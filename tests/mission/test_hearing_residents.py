@@ -42,12 +42,13 @@ def test_a_matter_is_carried_up_in_a_proposal_and_answered(site: Installation) -
 
     form = site.open("/desk/briefs/", OFFICE).follow("新增建议")
     choice = form.submit(title="增设路灯", asked="区住建局", ask="请在河边增设路灯。")
-    matter_number = matter.url.split("/")[-2]
+    matter_number = matter.url.split("/")[-2]  # the address ends in /NUMBER/
     proposal = choice.open(f"?do=add&matter={matter_number}").submit()
     proposal = proposal.follow("公布建议").submit()
     proposal = proposal.follow("登记答复").submit(text="列入明年的计划。", on="2026-12-01")
 
-    public_text = site.open(proposal.follow("预览公开页面").url, PASSER_BY).text
+    public_url = proposal.follow("预览公开页面").url
+    public_text = site.open(public_url, PASSER_BY).text
     assert "河边没有路灯" in public_text
     assert "列入明年的计划。" in public_text
 

@@ -19,6 +19,7 @@ from tests.mission.installation import (
 def test_a_computed_pair_visits_and_the_hour_reaches_the_helpers_card(
     site: Installation, time_machine: TimeMachineFixture
 ) -> None:
+    # A helper and a household are paired, both agree, and a visit is arranged.
     site.import_list(
         "helpers", WORKER, "姓名,门牌,以什么身份,会帮什么,培训管到哪天", "许志远,2幢106,党员,有人说说话,2027-12-01"
     )
@@ -34,6 +35,7 @@ def test_a_computed_pair_visits_and_the_hour_reaches_the_helpers_card(
     form = site.open("/desk/care/week/", WORKER)
     form.submit(**form.choose("已约定"))
 
+    # The visit's slip is entered, and a colleague approves the hour.
     site.move_to(time_machine, "2026-12-02T15:00")
     form = site.open("/desk/care/slips/", WORKER)
     (outcome_field,) = form.main.xpath(".//select/@name")
@@ -47,7 +49,7 @@ def test_a_computed_pair_visits_and_the_hour_reaches_the_helpers_card(
 
 def test_an_uploaded_map_shows_who_cannot_walk_to_a_facility(site: Installation) -> None:
     site.add_activity_room()
-    site.add_map("120.002", "120.018", "120.003")
+    site.add_map("120.002", "120.018", "120.003")  # the two buildings, then the room, which is near the first
 
     gaps = site.open("/desk/nearby/", OFFICE).text
     assert "活动室 5 人" in gaps
@@ -71,12 +73,17 @@ def test_a_book_and_a_wheelchair_are_lent_and_returned(site: Installation) -> No
     stock.follow("工具、车辆、场地").submit(title="轮椅", barcode="T0001")
 
     counter = site.open("/desk/lend/", WORKER).press("确定", code="贺敏 2幢102")
-    assert "已借出：《平凡的世界》，借用人贺敏，12月30日前归还。" in counter.press("办理借出", code="B0001").text
-    assert "已借出：" in counter.press("办理借出", code="T0001").text
+    book_lent = counter.press("办理借出", code="B0001")
+    assert "已借出：《平凡的世界》，借用人贺敏，12月30日前归还。" in book_lent.text
 
-    counter = site.open("/desk/lend/", WORKER).press("确定", code="B0001")
-    assert "已归还：《平凡的世界》。" in counter.text
-    assert "借出中 0" in counter.press("确定", code="T0001").text
+    wheelchair_lent = counter.press("办理借出", code="T0001")
+    assert "已借出：" in wheelchair_lent.text
+
+    book_returned = site.open("/desk/lend/", WORKER).press("确定", code="B0001")
+    assert "已归还：《平凡的世界》。" in book_returned.text
+
+    wheelchair_returned = book_returned.press("确定", code="T0001")
+    assert "借出中 0" in wheelchair_returned.text
 
 
 def test_a_villages_existing_pairs_are_imported_by_its_own_way_of_writing_doors(site: Installation) -> None:

@@ -30,27 +30,32 @@ from mulin.project.settings import build_database_settings
 )
 def test_hosts_and_ports_are_read(rest: str, host: str, port: str) -> None:
     entry = build_database_settings(f"postgresql://app:p%23w@d@{rest}")
-    assert [entry[key] for key in ("HOST", "PORT", "NAME", "USER", "PASSWORD")] == [host, port, "mulin", "app", "p#w@d"]
+
+    assert (entry["HOST"], entry["PORT"]) == (host, port)
+    assert (entry["NAME"], entry["USER"], entry["PASSWORD"]) == ("mulin", "app", "p#w@d")
 
 
-def test_only_a_list_of_hosts_asks_for_the_primary_by_default() -> None:
-    rests = ("db/m", "db1,db2/m", "db1,db2/m?target_session_attrs=primary")
-    session_attributes = [
-        build_database_settings(f"postgresql://{rest}")["OPTIONS"].get("target_session_attrs") for rest in rests
-    ]
-    assert session_attributes == [None, "read-write", "primary"]
+@pytest.mark.parametrize(
+    ("rest", "session_attributes"),
+    [("db/m", None), ("db1,db2/m", "read-write"), ("db1,db2/m?target_session_attrs=primary", "primary")],
+)
+def test_only_a_list_of_hosts_asks_for_the_primary_by_default(rest: str, session_attributes: str | None) -> None:
+    entry = build_database_settings(f"postgresql://{rest}")
+    assert entry["OPTIONS"].get("target_session_attrs") == session_attributes
 
 
 def test_options_reach_django_and_the_backup_tools_but_the_password_is_in_no_command_line() -> None:
     query = "schema=a&sslmode=verify-full&sslrootcert=/my%20ca.pem&connect_timeout=3&options=-c%20work_mem%3D8MB"
     entry = build_database_settings(f"postgresql://app@db/mulin?{query}&password=hush")
-    tool_options = conninfo_to_dict(build_postgres_connection_args(entry)[0].removeprefix("--dbname="))
+    dbname_argument, *_other_arguments = build_postgres_connection_args(entry)
+    tool_options = conninfo_to_dict(dbname_argument.removeprefix("--dbname="))
 
     for options in (entry["OPTIONS"], tool_options):
         expected_options = {"sslmode": "verify-full", "sslrootcert": "/my ca.pem", "connect_timeout": "3"}
         assert options.items() >= expected_options.items()
         assert options["options"].endswith("-c search_path=a -c work_mem=8MB")
-    assert (entry["PASSWORD"], schemas.get_configured_schema(entry)) == ("hush", "a")
+    assert entry["PASSWORD"] == "hush"
+    assert schemas.get_configured_schema(entry) == "a"
     assert "hush" not in " ".join(build_postgres_connection_args(entry))
 
 
@@ -83,7 +88,8 @@ def test_django_and_pg_dump_try_each_host_and_obey_the_options(
     postgres_url: str, tmp_path: Path, session_attributes: str, *, connects: bool
 ) -> None:
     # No server listens in the first folder.
-    hosts = quote(f"{tmp_path},{build_database_settings(postgres_url)['HOST']}", safe="")
+    real_host = build_database_settings(postgres_url)["HOST"]
+    hosts = quote(f"{tmp_path},{real_host}", safe="")
     separator = "&" if "?" in postgres_url else "?"
     entry = build_database_settings(f"{postgres_url}{separator}host={hosts}&target_session_attrs={session_attributes}")
     dump = subprocess.run(

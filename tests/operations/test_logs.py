@@ -51,6 +51,7 @@ def lines() -> Iterator[Lines]:
 
 
 def fail() -> None:
+    """Raise a chain of two errors with the canary in both messages and in a local variable."""
     try:
         {}[CANARY]
     except KeyError as error:
@@ -109,12 +110,8 @@ def test_one_line_for_a_request_and_nothing_of_what_was_sent(lines: Lines) -> No
 
     assert CANARY not in lines.text
     assert "canary-cookie" not in lines.text
-    assert (home_line["path"], home_line["route"], home_line["status"], home_line["viewer"]) == (
-        "/",
-        "home",
-        200,
-        "passer-by",
-    )
+    assert (home_line["path"], home_line["route"], home_line["status"]) == ("/", "home", 200)
+    assert home_line["viewer"] == "passer-by"
     assert home_line["request"] == response["X-Request-ID"]
     assert slip_line["route"] == "voice:slip_door"
     assert (unknown_path_line["path"], unknown_path_line["route"], unknown_path_line["status"]) == ("", "", 404)
@@ -144,7 +141,8 @@ def test_error_page_shows_the_request_id_of_the_log(lines: Lines, monkeypatch: p
     assert CANARY not in response.content.decode()
 
     error_line, request_line = lines.all()
-    assert error_line["request"] == request_line["request"] == request_id
+    assert error_line["request"] == request_id
+    assert request_line["request"] == request_id
     assert error_line["errors"][0]["class"] == "builtins.ValueError"
     assert error_line["errors"][0]["frames"][-1].endswith(" broken")
     assert request_line["status"] == 500
@@ -152,14 +150,16 @@ def test_error_page_shows_the_request_id_of_the_log(lines: Lines, monkeypatch: p
 
 
 @pytest.mark.django_db
-@pytest.mark.parametrize("role", ["worker", None])
-def test_the_kind_of_visitor_is_told_and_not_who_it_is(lines: Lines, role: str | None) -> None:
+@pytest.mark.parametrize(
+    ("name", "role", "kind"), [("gh-worker", "worker", "staff"), ("unit-gh-property", None, "unit")]
+)
+def test_the_kind_of_visitor_is_told_and_not_who_it_is(lines: Lines, name: str, role: str | None, kind: str) -> None:
     from tests.browsers import signed_in
     from tests.world import build_world
 
     world = build_world()
-    name = "gh-worker" if role else "unit-gh-property"
     signed_in(name, role, world.gh).get("/")
+
     viewers = [line["viewer"] for line in lines.all() if line["logger"] == "mulin.request"]
-    assert viewers == ["staff" if role else "unit"]
+    assert viewers == [kind]
     assert name not in lines.text

@@ -75,4 +75,5 @@ def test_the_application_writes_rows_and_can_do_nothing_else(two_roles: tuple[st
 
 def test_the_owners_url_alone_is_a_mistake(tmp_path: Path) -> None:
     process = run_mulin(tmp_path, "migrate", DATABASE_URL="", MULIN_MIGRATE_URL="postgresql://owner@/mulin")
-    assert (process.returncode, "DATABASE_URL" in process.stderr) == (2, True)
+    assert process.returncode == 2
+    assert "DATABASE_URL" in process.stderr

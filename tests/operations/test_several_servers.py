@@ -79,31 +79,42 @@ def test_sixty_streets_of_one_database_begin_the_night_at_sixty_minutes() -> Non
     assert sorted(delays) == [timedelta(minutes=minute) for minute in range(60)]
 
 
+def join_as_another_server() -> str:
+    """Let a new worker join the servers; return its complaint, or an empty string."""
+    return peer_checks.WorkerPresence().join_servers()
+
+
 @pytest.mark.postgresql
 @pytest.mark.usefixtures("own_connection")
 def test_a_second_server_needs_the_folder_and_the_key_of_the_first(settings: Any, tmp_path: Path) -> None:
     shared_folder = settings.MEDIA_ROOT
     key = settings.SECRET_KEY
 
-    assert peer_checks.WorkerPresence().join_servers() == ""
-    assert peer_checks.WorkerPresence().join_servers() == ""
+    for _server in range(2):
+        complaint = join_as_another_server()
+        assert complaint == ""
 
     settings.SECRET_KEY = "another"
-    assert "another MULIN_SECRET_KEY" in peer_checks.WorkerPresence().join_servers()
+    complaint = join_as_another_server()
+    assert "another MULIN_SECRET_KEY" in complaint
 
     settings.SECRET_KEY = key
     settings.MEDIA_ROOT = tmp_path / "own"
-    assert f"does not share the files in {tmp_path}/own" in peer_checks.WorkerPresence().join_servers()
+    complaint = join_as_another_server()
+    assert f"does not share the files in {tmp_path}/own" in complaint
 
     shutil.rmtree(shared_folder)
     connection.close()  # the others stop
-    assert peer_checks.WorkerPresence().join_servers() == ""
+    complaint = join_as_another_server()
+    assert complaint == ""
 
 
 @pytest.mark.postgresql
 @pytest.mark.usefixtures("own_connection")
-@pytest.mark.parametrize("channel", ["mulin_cache", "mulin_practices"])
-def test_a_process_hears_of_dropped_values_and_of_switches_on_one_connection(channel: str) -> None:
+@pytest.mark.parametrize(("channel", "cached_value"), [("mulin_cache", None), ("mulin_practices", "old")])
+def test_a_process_hears_of_dropped_values_and_of_switches_on_one_connection(
+    channel: str, cached_value: str | None
+) -> None:
     connection.ensure_connection()
     shared_cache._start_cache_invalidation_listener(connections["default"])
     version_before = READ_VERSION()
@@ -111,8 +122,9 @@ def test_a_process_hears_of_dropped_values_and_of_switches_on_one_connection(cha
     parameters = connection.get_connection_params()
     with psycopg.connect(**parameters) as other_connection:
         other_connection.execute("SELECT pg_notify(%s, 'calendar')", [channel])
-    assert select([connection.connection.fileno()], [], [], 120)[0]
+    readable, _writable, _failed = select([connection.connection.fileno()], [], [], 120)
+    assert readable, "the notification arrives"
 
     shared_cache.apply_pending_cache_invalidations()
-    assert cache.get("calendar") == (None if channel == "mulin_cache" else "old")
+    assert cache.get("calendar") == cached_value
     assert READ_VERSION() > version_before

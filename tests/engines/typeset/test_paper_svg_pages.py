@@ -21,5 +21,6 @@ def test_each_drawing_gets_a_page_of_its_size_and_is_tagged():
     "changes", [{"svg": "<svg><text>字</text></svg>"}, {"wide_mm": 0}, {"high_mm": 6000}, {"title": ""}]
 )
 def test_invalid_drawing_is_refused(changes):
+    valid_fields = {"svg": SVG, "wide_mm": 60, "high_mm": 30, "title": "门牌"}
     with pytest.raises(BadSheet):
-        Drawn(**({"svg": SVG, "wide_mm": 60, "high_mm": 30, "title": "门牌"} | changes))
+        Drawn(**(valid_fields | changes))

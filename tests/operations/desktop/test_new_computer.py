@@ -46,7 +46,8 @@ def read_settings(computer: Computer) -> dict[str, str]:
 
 def count_second_factors(home: Path) -> int:
     with closing(sqlite3.connect(home / "mulin.sqlite3")) as database:
-        return database.execute("SELECT COUNT(*) FROM otp_totp_totpdevice").fetchone()[0]
+        (count,) = database.execute("SELECT COUNT(*) FROM otp_totp_totpdevice").fetchone()
+    return count
 
 
 def test_printed_recovery_keys_stay_valid() -> None:
@@ -55,7 +56,8 @@ def test_printed_recovery_keys_stay_valid() -> None:
 
 def test_without_the_key_staff_can_sign_in_and_a_key_found_later_is_added(computer):
     wrong_key_run = computer.run("restore", str(computer.stick), "--recovery-key", "AAAA-" * 6)
-    assert (wrong_key_run.returncode, computer.home.exists()) == (2, False)
+    assert wrong_key_run.returncode == 2
+    assert not computer.home.exists()
     assert "恢复密钥不正确" in wrong_key_run.stderr
 
     restore_run = computer.run("restore", str(computer.stick))
@@ -64,25 +66,32 @@ def test_without_the_key_staff_can_sign_in_and_a_key_found_later_is_added(comput
     assert read_settings(computer)["MULIN_HOME"] == str(computer.home)
     assert count_second_factors(computer.home) == 0
 
-    assert "不会覆盖" in computer.run("restore", str(computer.stick)).stderr
-    assert "数据未改动" in computer.run("restore", str(computer.stick), "--recovery-key", RECOVERY_KEY).stdout
+    repeated_run = computer.run("restore", str(computer.stick))
+    assert "不会覆盖" in repeated_run.stderr
+
+    late_key_run = computer.run("restore", str(computer.stick), "--recovery-key", RECOVERY_KEY)
+    assert "数据未改动" in late_key_run.stdout
     assert read_settings(computer)["MULIN_SECRET_KEY_FALLBACKS"] == f"{SECRET},former"
 
 
 def test_an_unused_installation_is_put_aside_unless_it_is_running(computer):
-    assert computer.run("init", "--street", "稻香社区").returncode == 0
+    init_run = computer.run("init", "--street", "稻香社区")
+    assert init_run.returncode == 0
+
     former_settings = computer.folder / "former.env"
     former_settings.write_text(f"MULIN_SECRET_KEY={SECRET}\n")
     command = ("restore", str(computer.stick), "--recovery-key", str(former_settings))
     with operating_system.lock_file(computer.home / empty_home.RUNNING_LOCK):
-        assert "正在运行" in computer.run(*command).stderr
+        blocked_run = computer.run(*command)
+    assert "正在运行" in blocked_run.stderr
 
     restore_run = computer.run(*command)
 
     assert restore_run.returncode == 0, restore_run.stderr
     assert "!" not in restore_run.stdout
     assert empty_home.read_site_name(computer.home) == "百果街道"
-    assert empty_home.read_site_name(next(computer.home.glob("replaced-*"))) == "稻香社区"
+    replaced_home = next(computer.home.glob("replaced-*"))
+    assert empty_home.read_site_name(replaced_home) == "稻香社区"
     assert read_settings(computer)["MULIN_SECRET_KEY"] == SECRET
     assert count_second_factors(computer.home) == 1
 
@@ -100,5 +109,7 @@ def test_a_community_a_file_or_a_damaged_database_counts_as_data(tmp_path):
             "DROP TABLE places_place; CREATE TABLE places_place (name); INSERT INTO places_place VALUES ('街'), ('区')"
         )
 
-    homes = (unused, with_file, with_places, damaged)
-    assert [empty_home.holds_data(home) for home in homes] == [False, True, True, True]
+    assert not empty_home.holds_data(unused)
+    assert empty_home.holds_data(with_file)
+    assert empty_home.holds_data(with_places)
+    assert empty_home.holds_data(damaged)

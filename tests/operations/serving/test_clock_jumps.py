@@ -29,6 +29,7 @@ def test_no_day_is_sealed_while_the_clock_is_ahead(time_machine) -> None:
         worker._run_periodic_tasks_if_clock_trusted(detector)
         observations.append((Day.objects.count(), detector.jumped))
 
+    # The sealed days and whether a jump is noted: before the jump, during it and after it.
     assert observations == [(3, False), (3, True), (3, False)]
 
 
@@ -38,11 +39,10 @@ def test_a_jump_that_lasts_a_day_is_believed() -> None:
 
     assert detector.is_clock_trusted(now, uptime=0)
 
-    trusted = [
-        detector.is_clock_trusted(now + MONTH + timedelta(hours=hours), uptime=3600 * hours)
-        for hours in (1, 24, 25, 26)
-    ]
-    assert trusted == [False, False, True, True]
+    # The jump is first seen after one hour, and believed 24 hours later.
+    for hours, expected in ((1, False), (24, False), (25, True), (26, True)):
+        is_trusted = detector.is_clock_trusted(now + MONTH + timedelta(hours=hours), uptime=3600 * hours)
+        assert is_trusted == expected, hours
 
 
 @pytest.mark.parametrize(("error", "trusted"), [(timedelta(0), True), (MONTH, False)])
@@ -68,4 +68,4 @@ def test_nightly_jobs_run_under_a_wrong_clock_are_queued_again_on_their_day() ->
     for now in (noon + MONTH, noon, noon + MONTH, noon + MONTH):
         nightly.queue_due_nightly_jobs(now)
 
-    assert Job.objects.filter(kind=nightly.VERIFY).count() == 3
+    assert Job.objects.filter(kind=nightly.VERIFY).count() == 3  # the last call repeats the one before it

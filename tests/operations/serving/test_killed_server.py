@@ -59,7 +59,8 @@ class Speaker(threading.Thread):
 
     def say(self) -> str:
         self.visits += 1
-        handler = FromOneAddress(f"127.{self.net}.{self.visits // 250}.{self.visits % 250 + 1}")
+        third_byte, remainder = divmod(self.visits, 250)
+        handler = FromOneAddress(f"127.{self.net}.{third_byte}.{remainder + 1}")
         browser = urllib.request.build_opener(handler, urllib.request.HTTPCookieProcessor())
         address = f"http://127.0.0.1:{self.server.port}/say/?asked={ASKED}"
         page = browser.open(address, timeout=20).read().decode()
@@ -76,10 +77,19 @@ class Speaker(threading.Thread):
         return number_match[1]
 
 
+def wait_for_another_post(speakers: list[Speaker]) -> None:
+    """Wait until one more post is acknowledged, or for about twelve seconds."""
+    count_before = sum(len(speaker.numbers) for speaker in speakers)
+    for _ in range(600):
+        if sum(len(speaker.numbers) for speaker in speakers) > count_before:
+            return
+        time.sleep(0.02)
+
+
 def kill_server_under_load(times: int, home: Path) -> None:
     build_world()
     register_counting_job()
-    job = enqueue_counting_job(40)
+    job = enqueue_counting_job(rows=40)
     with run_live_server(home) as server:
         speakers = [Speaker(server, net) for net in (1, 2)]
         for speaker in speakers:
@@ -87,12 +97,8 @@ def kill_server_under_load(times: int, home: Path) -> None:
 
         parts = ("web process", "web process", "worker", "web process", "web process", "web")
         for index in range(times):
-            count_before = sum(len(speaker.numbers) for speaker in speakers)
-            for _ in range(600):
-                if sum(len(speaker.numbers) for speaker in speakers) > count_before:
-                    break
-                time.sleep(0.02)
-            time.sleep(0.013 * (index % 7))
+            wait_for_another_post(speakers)
+            time.sleep(0.013 * (index % 7))  # so that the kills fall at different moments of a post
             killed_pid = server.part(parts[index % len(parts)])
             os.kill(killed_pid, signal.SIGKILL)
 

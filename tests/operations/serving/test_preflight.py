@@ -42,21 +42,23 @@ def test_empty_allowed_hosts_are_refused(settings: object) -> None:
 
 
 def test_demo_database_is_refused() -> None:
-    demo_info = build.DemoInfo(timezone.localdate(), 1, 3000, 5)
+    demo_info = build.DemoInfo(timezone.localdate(), seed=1, residents=3000, actions=5)
     Once.objects.create(key=build.BUILT_KEY, result=demo_info.text, at=timezone.now())
     assert preflight.find_startup_obstacle() == preflight.DEMO
 
 
 def test_demo_marker_survives_retention() -> None:
     long_ago = timezone.now() - timedelta(days=400)
-    demo_info = build.DemoInfo(timezone.localdate(), 1, 3000, 5)
+    demo_info = build.DemoInfo(timezone.localdate(), seed=1, residents=3000, actions=5)
     for key in (build.BUILT_KEY, build_story_form_token("a-story"), "form-of-a-year-ago"):
         Once.objects.create(key=key, result=demo_info.text, at=long_ago)
 
     category = retention.find_retention_category("records.once")
-
     assert category is not None
-    assert retention.delete_expired_batch(category, now=timezone.now()) == 1
+
+    deleted_count = retention.delete_expired_batch(category, now=timezone.now())
+
+    assert deleted_count == 1
     assert set(Once.objects.values_list("key", flat=True)) == {build.BUILT_KEY, build_story_form_token("a-story")}
     assert preflight.find_startup_obstacle() == preflight.DEMO
 
@@ -79,7 +81,8 @@ def test_a_port_that_is_taken_is_seen() -> None:
     with socket.socket() as listener:
         listener.bind(("127.0.0.1", 0))
         listener.listen()
-        bind = f"127.0.0.1:{listener.getsockname()[1]}"
+        _host, port = listener.getsockname()
+        bind = f"127.0.0.1:{port}"
         assert ports.is_port_in_use(bind)
     assert not ports.is_port_in_use(bind)
     assert not ports.is_port_in_use("unix:/run/mulin.sock")
@@ -89,8 +92,12 @@ def test_a_port_that_is_taken_is_seen() -> None:
 def test_a_database_of_a_newer_version_is_refused(words: str, capsys: pytest.CaptureFixture[str]) -> None:
     MigrationRecorder.Migration.objects.create(app="voice", name="9999_later")
     assert "voice.9999_later" in preflight.find_startup_obstacle()
-    assert main(words.split()) == 2
-    assert "A newer version" in "".join(capsys.readouterr())
+
+    status = main(words.split())
+
+    output = capsys.readouterr()
+    assert status == 2
+    assert "A newer version" in output.out + output.err
 
 
 def test_an_outside_app_that_was_taken_out_is_no_newer_version() -> None:
@@ -100,7 +107,7 @@ def test_an_outside_app_that_was_taken_out_is_no_newer_version() -> None:
 
 @pytest.fixture
 def pauses(monkeypatch: pytest.MonkeyPatch) -> Mock:
-    sleep = Mock(side_effect=[None] * 5)
+    sleep = Mock(side_effect=[None] * 5)  # a sixth pause raises, so that no test waits for ever
     monkeypatch.setattr(startup, "sleep", sleep)
     monkeypatch.setattr("django.db.connections.close_all", Mock())
     return sleep
@@ -115,16 +122,15 @@ def test_a_late_database_and_a_full_disk_are_waited_for(pauses: Mock, monkeypatc
     startup.wait_until_ready(static=True)
     stderr = capsys.readouterr().err
 
-    assert pauses.call_count == 3
+    assert pauses.call_count == 3  # twice for the database, once for the disk
     assert stderr.count(command_errors.UNREACHABLE) == 1
     assert stderr.count(command_errors.DISK_FULL) == 1
     assert [call.kwargs["clear"] for call in collect.mock_calls] == [False, True], "half-written files are not kept"
 
 
 def test_a_wrong_password_is_not_waited_for(pauses: Mock, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(
-        demo_marker, "find_demo_marker", Mock(side_effect=OperationalError("password authentication failed"))
-    )
+    wrong_password = OperationalError("password authentication failed")
+    monkeypatch.setattr(demo_marker, "find_demo_marker", Mock(side_effect=wrong_password))
     with pytest.raises(NotReady, match="rejects the role"):
         startup.wait_until_ready(static=False)
     assert not pauses.called

@@ -30,7 +30,8 @@ class Webhook(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         assert body["msgtype"] == "text"
-        self.server.query = dict(parse_qsl(self.path.partition("?")[2]))
+        _path, _mark, query = self.path.partition("?")
+        self.server.query = dict(parse_qsl(query))
         if not self.server.error:
             self.server.texts.append(body["text"]["content"])
 
@@ -49,7 +50,7 @@ def group(settings, monkeypatch) -> Iterator[HTTPServer]:
         server.texts = []
         server.error = 0
         settings.MULIN_GATEWAYS = {"MULIN_ROBOT_URL": f"http://127.0.0.1:{server.server_port}/send?access_token=abc"}
-        Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
         yield server
         server.shutdown()
 
@@ -61,6 +62,8 @@ def test_a_danger_is_told_once_at_night_without_name_door_or_words(group):
     intake.record_voice(
         by=world.worker, now=NIGHT, words="王桂芳家煤气泄漏了", channel="counter", place=world.door, speaker=speaker
     )
+
+    # The group's first answer is an error, so the task is announced at the next attempt.
     group.error = 45009
     with pytest.raises(OSError, match="45009"):
         announce_new_urgent_tasks(NIGHT)
@@ -78,6 +81,8 @@ def test_a_failed_backup_is_told_in_the_morning_and_not_while_the_computer_wakes
     job = jobs.enqueue_job("backup", by=SYSTEM, now=NIGHT)
     Job.objects.filter(pk=job.pk).update(state=State.FAILED, ended_at=NIGHT)
     sender = AlertSender()
+
+    # Nothing is sent at night, nor in the first moment after seven hours of sleep.
     for minute in range(19):
         sender.send_due_alerts(NIGHT + timedelta(minutes=minute))
     announce_new_urgent_tasks(NIGHT)
@@ -94,8 +99,9 @@ def test_dingtalks_signature_covers_the_milliseconds_and_the_secret(group, setti
     settings.MULIN_GATEWAYS |= {"MULIN_ROBOT_SECRET": "SECabc"}
     time_machine.move_to(datetime(2026, 1, 1, tzinfo=UTC), tick=False)
 
-    assert cli.main(["send-test", "robot"]) == 0
+    status = cli.main(["send-test", "robot"])
 
+    assert status == 0
     # printf '1767225600000\nSECabc' | openssl dgst -sha256 -hmac SECabc -binary | base64
     assert group.query == {
         "access_token": "abc",

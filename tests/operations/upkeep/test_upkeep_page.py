@@ -72,7 +72,9 @@ def test_a_failed_job_is_shown_and_tried_again(steward: Client) -> None:
 
     job.refresh_from_db()
     assert job.state == State.WAITING
-    assert steward.post(f"/desk/upkeep/{job.uuid}/again/", follow=True).status_code == 200
+
+    second_press_response = steward.post(f"/desk/upkeep/{job.uuid}/again/", follow=True)
+    assert second_press_response.status_code == 200
 
     job.refresh_from_db()
     assert job.state == State.WAITING
