@@ -27,7 +27,7 @@ from mulin.bench.text_data import (
     read_labelled_csv,
     read_topic_test_messages_xlsx,
 )
-from mulin.engines.text import Example, Index, Model, Topic, categorise, topics, train
+from mulin.engines.text import Example, Index, Message, Model, Topic, categorise, topics, train
 from mulin.engines.text.ngrams import normalize_without_spaces
 from mulin.engines.text.quality import compute_macro_f1
 
@@ -37,7 +37,7 @@ PEER = "tfidf+LinearSVC"
 FOLDS = 10
 KINDS = ("titles", "details", "messages")
 TARGETS = {"titles": 0.90, "details": 0.90, "messages": 0.92}
-JACCARD = (0.65, 0.60, 0.45)
+JACCARD = (0.65, 0.60, 0.45)  # the target overlap for each of the patterns
 # The three clearest recurring problems of the public collection: what a person looking for them would search.
 PATTERNS = (
     (r"丽发", r"搅拌|噪音|粉尘|扬尘|灰尘"),
@@ -76,6 +76,7 @@ class TfidfBaseline:
         from sklearn.feature_extraction.text import TfidfVectorizer
         from sklearn.svm import LinearSVC
 
+        # The vectorizer and SVM for titles, then those for details; None where there is too little to learn from.
         self.views: list[tuple[Any, Any] | None] = []
         for part in ("title", "detail"):
             labelled = [example for example in examples if getattr(example, part)]
@@ -131,7 +132,7 @@ def run(options: Options) -> Iterator[Figure]:
     """Measure categorisation accuracy and speed, then topic detection and similar-message search."""
     examples, words = load_training_data(options)
     test_examples = read_labelled_csv(options.files["test"]) if "test" in options.files else []
-    peer = PEER if is_comparison_library_installed("sklearn") else ""
+    with_peer = is_comparison_library_installed("sklearn")
 
     if test_examples:
         examples = _drop_test_texts(examples, test_examples)
@@ -146,15 +147,23 @@ def run(options: Options) -> Iterator[Figure]:
         raise Missing("没有可学的留言：--train 文件除去与 --test 相同的以后是空的")
 
     labels = sorted({example.label for example in examples} | {example.label for example in test_examples})
-    our_scores, baseline_scores, last_model = _score_cross_validation_folds(folds, labels, words, with_peer=bool(peer))
+    our_scores, baseline_scores, last_model = _score_cross_validation_folds(folds, labels, words, with_peer=with_peer)
     split_note = f"{len(test_examples)} held back" if test_examples else f"{len(folds)} of {FOLDS} folds"
     note = f"{len(first_training)} learnt, {split_note}"
+    yield from _list_accuracy_figures(our_scores, baseline_scores, fold_count=len(folds), note=note)
+    yield from _bench_classifier_speed(folds, labels, words, last_model, options, with_peer=with_peer)
+    yield from _bench_topic_detection(options)
+
+
+def _list_accuracy_figures(
+    our_scores: Scores, baseline_scores: Scores | None, *, fold_count: int, note: str
+) -> Iterator[Figure]:
     for kind in KINDS:
         baseline_f1 = baseline_scores.compute_macro_f1(kind) if baseline_scores else None
         yield Figure(
             f"{kind}.macro_f1",
             our_scores.compute_macro_f1(kind),
-            rounds=len(folds),
+            rounds=fold_count,
             peer=PEER,
             peer_value=baseline_f1,
             target=TARGETS[kind],
@@ -164,25 +173,39 @@ def run(options: Options) -> Iterator[Figure]:
         yield Figure(
             f"baseline.{kind}.macro_f1",
             baseline_f1,
-            "",
             note="" if baseline_scores else "scikit-learn is not installed",
         )
 
+    # The top-three share is taken from the fullest kind of text that has cases.
     if len(our_scores.truth["messages"]):
-        kind = "messages"
+        fullest_kind = "messages"
     elif len(our_scores.truth["details"]):
-        kind = "details"
+        fullest_kind = "details"
     else:
-        kind = "titles"
-    yield Figure("messages.top3", our_scores.compute_top3_accuracy(kind), target=0.99, at_most=False, note=f"of {kind}")
+        fullest_kind = "titles"
+    top3_accuracy = our_scores.compute_top3_accuracy(fullest_kind)
+    yield Figure("messages.top3", top3_accuracy, target=0.99, at_most=False, note=f"of {fullest_kind}")
 
-    yield from _bench_classifier_speed(folds, labels, words, last_model, options, with_peer=bool(peer))
-    yield from _bench_topic_detection(options)
+
+def _select_cases(examples: list[Example], kind: str) -> tuple[list[Example], list[str], list[str]]:
+    """Return the examples that have this kind of text, with their titles and details; an unused part is blank."""
+    uses_title = kind != "details"
+    uses_detail = kind != "titles"
+    cases = examples
+    if uses_title:
+        cases = [example for example in cases if example.title]
+    if uses_detail:
+        cases = [example for example in cases if example.detail]
+
+    titles = [normalize_without_spaces(example.title) if uses_title else "" for example in cases]
+    details = [normalize_without_spaces(example.detail) if uses_detail else "" for example in cases]
+    return cases, titles, details
 
 
 def _score_cross_validation_folds(
     folds: list[tuple[list[Example], list[Example]]], labels: list[str], words: dict[str, list[str]], *, with_peer: bool
 ) -> tuple[Scores, Scores | None, Model]:
+    """Return our scores and the baseline's on the held-out examples of all folds, and the last fold's model."""
     our_values: dict[str, list[np.ndarray[Any, Any]]] = {kind: [] for kind in KINDS}
     baseline_values: dict[str, list[np.ndarray[Any, Any]]] = {kind: [] for kind in KINDS}
     truth: dict[str, list[int]] = {kind: [] for kind in KINDS}
@@ -190,19 +213,10 @@ def _score_cross_validation_folds(
 
     for training, held_out in folds:
         model = train(training, words, measure=False)
-        columns = [labels.index(label) for label in model.labels]
+        columns = [labels.index(label) for label in model.labels]  # where the model's labels stand among all labels
         baseline = TfidfBaseline(training, labels) if with_peer else None
         for kind in KINDS:
-            uses_title = kind != "details"
-            uses_detail = kind != "titles"
-            cases = held_out
-            if uses_title:
-                cases = [example for example in cases if example.title]
-            if uses_detail:
-                cases = [example for example in cases if example.detail]
-            titles = [normalize_without_spaces(example.title) if uses_title else "" for example in cases]
-            details = [normalize_without_spaces(example.detail) if uses_detail else "" for example in cases]
-
+            cases, titles, details = _select_cases(held_out, kind)
             values = np.full((len(cases), len(labels)), -np.inf)  # a label that the model never saw ranks last
             values[:, columns] = model.values(titles, details)
             our_values[kind].append(values)
@@ -234,47 +248,62 @@ def _bench_classifier_speed(
     if with_peer:
         contestants["peer"] = lambda: TfidfBaseline(training, labels)
 
-    timings = time_callables_in_alternation(1 if options.quick else 3, **contestants)
+    rounds = 1 if options.quick else 3
+    timings = time_callables_in_alternation(rounds, **contestants)
     peer_s = timings["peer"].cpu_s if with_peer else None
     note = "margins measured on three folds included"
     our_timing = timings["ours"]
     yield Figure(
-        "train.cpu_s", our_timing.cpu_s, "s", our_timing.rounds, peer=PEER, peer_value=peer_s, target=60, note=note
+        "train.cpu_s",
+        our_timing.cpu_s,
+        "s",
+        rounds=our_timing.rounds,
+        peer=PEER,
+        peer_value=peer_s,
+        target=60,
+        note=note,
     )
 
-    measured_model = trained_models[-1]
-    for kind, quality in measured_model.qualities.items():
+    measured_model = trained_models[-1]  # unlike `model`, it was trained with its margins measured
+    yield from _list_filing_figures(measured_model, held_out)
+    yield Figure("model.mb", len(measured_model.to_bytes()) / 1e6, "MB")
+    yield from _bench_suggestion_speed(model, held_out[:300])
+
+
+def _list_filing_figures(model: Model, held_out: Sequence[Example]) -> Iterator[Figure]:
+    """Yield the share of messages whose best category leads by the published margin, and how many of them are right."""
+    for kind, quality in model.qualities.items():
         has_title = kind != "detail"
         has_detail = kind != "title"
         cases = [
             example for example in held_out if bool(example.title) == has_title and bool(example.detail) == has_detail
         ]
-        rankings = [
-            (categorise(measured_model, example.detail, title=example.title, reasons=0), example.label)
-            for example in cases
-        ]
-        filed_correctly = [
-            ranking.suggestions[0].label == label for ranking, label in rankings if ranking.margin >= quality.margin
-        ]
-        if filed_correctly:
-            yield Figure(
-                f"{kind}.filed",
-                len(filed_correctly) / len(cases),
-                note=f"above the published margin {quality.margin:.3f}",
-            )
-            yield Figure(f"{kind}.filed_right", sum(filed_correctly) / len(filed_correctly), target=0.98, at_most=False)
 
-    yield Figure("model.mb", len(measured_model.to_bytes()) / 1e6, "MB")
+        filed_count = 0
+        right_count = 0
+        for example in cases:
+            ranking = categorise(model, example.detail, title=example.title, reasons=0)
+            if ranking.margin >= quality.margin:
+                filed_count += 1
+                if ranking.suggestions[0].label == example.label:
+                    right_count += 1
+
+        if filed_count:
+            note = f"above the published margin {quality.margin:.3f}"
+            yield Figure(f"{kind}.filed", filed_count / len(cases), note=note)
+            yield Figure(f"{kind}.filed_right", right_count / filed_count, target=0.98, at_most=False)
+
+
+def _bench_suggestion_speed(model: Model, examples: Sequence[Example]) -> Iterator[Figure]:
     times_ms = []
-    for example in held_out[:300]:
+    for example in examples:
         start = time.thread_time()
         categorise(model, example.detail, title=example.title)
         times_ms.append((time.thread_time() - start) * 1000)
 
-    yield Figure(
-        "suggest.ms", statistics.median(times_ms), "ms", len(times_ms), target=10, note="CPU, with reasons, median"
-    )
-    yield Figure("suggest.p95_ms", float(np.percentile(times_ms, 95)), "ms", len(times_ms))
+    median_ms = statistics.median(times_ms)
+    yield Figure("suggest.ms", median_ms, "ms", rounds=len(times_ms), target=10, note="CPU, with reasons, median")
+    yield Figure("suggest.p95_ms", float(np.percentile(times_ms, 95)), "ms", rounds=len(times_ms))
 
 
 def _bench_topic_detection(options: Options) -> Iterator[Figure]:
@@ -286,6 +315,20 @@ def _bench_topic_detection(options: Options) -> Iterator[Figure]:
         messages = generate_topic_messages()
         patterns = SYNTHETIC_PATTERNS
 
+    yield from _bench_topic_accuracy(messages, patterns)
+
+    count = 10_000 if options.quick else 100_000
+    shuffled_messages = generate_shuffled_messages(messages, count)
+    start = time.process_time()
+    topics(shuffled_messages)
+    name = "batch_10k.cpu_s" if options.quick else "batch_100k.cpu_s"
+    yield Figure(name, time.process_time() - start, "s", target=60, note="sentences of the messages shuffled")
+
+    yield from _bench_similarity_index(shuffled_messages, count)
+
+
+def _bench_topic_accuracy(messages: Sequence[Message], patterns: Sequence[Sequence[str]]) -> Iterator[Figure]:
+    """Compare the topics found with the known ones, whose messages are those that match every part of a pattern."""
     start = time.process_time()
     found_topics = topics(messages)
     cpu_s = time.process_time() - start
@@ -301,9 +344,10 @@ def _bench_topic_detection(options: Options) -> Iterator[Figure]:
             yield Figure(f"topics.jaccard.{number}", None, note="the pattern finds no message here")
             continue
 
-        ranks.append(found_topics.index(best_topic) + 1)
+        rank = found_topics.index(best_topic) + 1
+        ranks.append(rank)
         note = (
-            f"rank {ranks[-1]}, {len(expected_members)} by pattern, "
+            f"rank {rank}, {len(expected_members)} by pattern, "
             f"{len(best_topic.members)} found, {best_topic.people} people"
         )
         yield Figure(
@@ -317,13 +361,8 @@ def _bench_topic_detection(options: Options) -> Iterator[Figure]:
     yield Figure("topics.in_top5", sum(rank <= 5 for rank in ranks), target=3, at_most=False)
     yield Figure("topics.cpu_s", cpu_s, "s", note=f"{len(messages)} messages")
 
-    count = 10_000 if options.quick else 100_000
-    shuffled_messages = generate_shuffled_messages(messages, count)
-    start = time.process_time()
-    topics(shuffled_messages)
-    name = "batch_10k.cpu_s" if options.quick else "batch_100k.cpu_s"
-    yield Figure(name, time.process_time() - start, "s", target=60, note="sentences of the messages shuffled")
 
+def _bench_similarity_index(shuffled_messages: Sequence[Message], count: int) -> Iterator[Figure]:
     index = Index()
     add_times = []
     search_times = []
@@ -338,12 +377,10 @@ def _bench_topic_detection(options: Options) -> Iterator[Figure]:
         index.similar(message.text, title=message.title)
         search_times.append((time.thread_time() - start) * 1000)
 
-    yield Figure(
-        "index.add_p99_ms", float(np.percentile(add_times, 99)), "ms", len(add_times), target=5, note=f"up to {count}"
-    )
-    yield Figure(
-        "similar.p95_ms", float(np.percentile(search_times, 95)), "ms", len(search_times), note=f"among {count}"
-    )
+    add_p99_ms = float(np.percentile(add_times, 99))
+    yield Figure("index.add_p99_ms", add_p99_ms, "ms", rounds=len(add_times), target=5, note=f"up to {count}")
+    search_p95_ms = float(np.percentile(search_times, 95))
+    yield Figure("similar.p95_ms", search_p95_ms, "ms", rounds=len(search_times), note=f"among {count}")
 
 
 def _compute_jaccard(topic: Topic, expected_members: set[int]) -> float:

@@ -47,8 +47,9 @@ class RoutingTable:
     """
 
     def __init__(self, today: date) -> None:
-        self.homes = list(list_communities())
-        self._with_buildings = set(Place.objects.filter(kind=Kind.BUILDING).values_list("parent", flat=True).distinct())
+        self.homes = list(list_communities())  # a "home" is a community or village
+        building_parents = Place.objects.filter(kind=Kind.BUILDING).values_list("parent", flat=True)
+        self._ids_of_places_with_buildings = set(building_parents.distinct())
         self._estates = list(Place.objects.filter(kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path"))
         self._units = list(list_responsible_units().order_by("place_path", "name_key", "pk"))
         self._committees = {unit.place_path: unit for unit in self._units if unit.kind == GroupKind.COMMITTEE}
@@ -57,7 +58,8 @@ class RoutingTable:
         self.street_units = {str(unit.uuid): unit for unit in office_first if _is_street_unit(unit)}
 
         current_routes = Route.objects.exclude(ends_on__lt=today).select_related("place", "unit").order_by("pk")
-        self._usual = {(route.place, route.category): route for route in current_routes if route.source == SOURCE}
+        # The routes that this table saved, by place and category; `own` are the custom ones, added one by one.
+        self._saved = {(route.place, route.category): route for route in current_routes if route.source == SOURCE}
         self.own = [route for route in current_routes if route.source != SOURCE]
 
     def list_estates(self, home: Place) -> list[Place]:
@@ -67,7 +69,7 @@ class RoutingTable:
     def list_served_places(self, home: Place) -> list[Place]:
         """List the places that can have a property firm: estates, and the community for buildings outside them."""
         estates = self.list_estates(home)
-        if home.pk in self._with_buildings or not estates:
+        if home.pk in self._ids_of_places_with_buildings or not estates:
             return [*estates, home]
         return estates
 
@@ -80,7 +82,7 @@ class RoutingTable:
     def find_firm(self, place: Place) -> Group | None:
         """Return a place's property firm by the routing rules or, before the first save, its only firm."""
         firms = self.list_firms(place)
-        routes = [*self._usual.values(), *self.own]
+        routes = [*self._saved.values(), *self.own]
         categories = {route.category for route in routes}
         winning_routes = (choose_assignment_route(routes, place.path, category) for category in categories)
         firm_routes = [route for route in winning_routes if route and route.unit in firms]
@@ -88,8 +90,7 @@ class RoutingTable:
             # The route of the smallest place wins, and then the latest.
             return max(firm_routes, key=lambda route: (len(route.place_path), route.pk)).unit
 
-        is_saved = bool(self._usual)
-        if is_saved:
+        if self._saved:
             return None
 
         local_firms = [firm for firm in firms if firm.place_path == place.path]
@@ -99,21 +100,32 @@ class RoutingTable:
 
     def find_handler(self, category: str) -> str:
         """Return who handles a category of reports by the routing rules, or the default if no rule says."""
-        routes = [route for route in (*self._usual.values(), *self.own) if route.category == category]
-        routes = [route for route in routes if route.source == SOURCE or _is_street_path(route.place_path)]
-        if routed_units := [route.unit for route in routes if str(route.unit.uuid) in self.street_units]:
-            return str(routed_units[0].uuid)
+        saved_routes = [route for route in self._saved.values() if route.category == category]
+        street_wide_custom_routes = [
+            route for route in self.own if route.category == category and _is_street_path(route.place_path)
+        ]
+        routes = [*saved_routes, *street_wide_custom_routes]
+
+        for route in routes:
+            if str(route.unit.uuid) in self.street_units:
+                return str(route.unit.uuid)
         if any(route.unit.kind == GroupKind.PROPERTY for route in routes):
             return FIRM
+        return self._choose_unrouted_handler(category)
 
+    def _choose_unrouted_handler(self, category: str) -> str:
+        """Return the handler of a category that no route gives to a firm or a sub-district unit.
+
+        Before the first save, that is the default. Afterwards, the lack of a route means the committee.
+        """
         default_handler = DEFAULT_HANDLERS.get(category, COMMITTEE)
         if default_handler == OFFICE:
-            if self._usual or is_community_alone():
+            if self._saved or is_community_alone():
                 return COMMITTEE
             return next(iter(self.street_units))  # the office comes first
 
         # Saved routes that name no firm at all cannot say which categories would be a firm's.
-        names_firms = any(route.unit.kind == GroupKind.PROPERTY for route in self._usual.values())
+        names_firms = any(route.unit.kind == GroupKind.PROPERTY for route in self._saved.values())
         return COMMITTEE if names_firms else default_handler
 
     def plan_routes(self, firms: Mapping[Place, Group | None], handlers: Mapping[str, str]) -> Routes:
@@ -123,16 +135,17 @@ class RoutingTable:
             committee = self._committees[home.path]
             plan[home, ""] = committee
             for category, handler in handlers.items():
-                unit = firms.get(home) if handler == FIRM else self.street_units.get(handler)
-                if unit:
-                    plan[home, category] = unit
+                community_unit = firms.get(home) if handler == FIRM else self.street_units.get(handler)
+                if community_unit:
+                    plan[home, category] = community_unit
                 if handler != FIRM:
                     continue
 
                 # An estate needs a rule of its own only if its firm is not the community's.
                 for estate in self.list_estates(home):
-                    if firms.get(estate) != unit:
-                        plan[estate, category] = firms.get(estate) or committee
+                    estate_firm = firms.get(estate)
+                    if estate_firm != community_unit:
+                        plan[estate, category] = estate_firm or committee
 
         custom_keys = {(route.place, route.category) for route in self.own}
         return {
@@ -143,9 +156,9 @@ class RoutingTable:
 
     def save_routes(self, planned: Routes, *, by: Viewer, now: datetime) -> None:
         """End the default report-routing rules that differ from the plan and add the new ones, from today."""
-        unchanged_keys = {key for key, route in self._usual.items() if planned.get(key) == route.unit}
+        unchanged_keys = {key for key, route in self._saved.items() if planned.get(key) == route.unit}
         with transaction.atomic():
-            for key, route in self._usual.items():
+            for key, route in self._saved.items():
                 if key not in unchanged_keys:
                     end_assignment_route(route=route, by=by, now=now)
 

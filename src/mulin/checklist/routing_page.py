@@ -37,23 +37,11 @@ class RoutingForm(PreviewedForm):
 
     def __init__(self, *args: Any, table: RoutingTable, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
+        # By field name, the place that the field is about and its firms by uuid.
         self._places: dict[str, tuple[Place, dict[str, Group]]] = {}
         for home in table.homes:
             for place in table.list_served_places(home):
-                firms = {str(firm.uuid): firm for firm in table.list_firms(place)}
-                if not firms:
-                    continue
-
-                name = f"firm_{place.uuid.hex}"
-                self._places[name] = place, firms
-                current_firm = table.find_firm(place)
-                initial = str(current_firm.uuid) if current_firm else COMMITTEE
-                firm_choices = [(firm_uuid, firm.title) for firm_uuid, firm in firms.items()]
-                self.fields[name] = forms.ChoiceField(
-                    label=_format_place_label(place, home, table),
-                    choices=[(COMMITTEE, _("无物业")), *firm_choices],
-                    initial=initial,
-                )
+                self._add_firm_field(place, home, table)
 
         handlers = [(FIRM, _("小区物业")), (COMMITTEE, _("居（村）委会"))]
         handlers += [(unit_uuid, unit.title) for unit_uuid, unit in table.street_units.items()]
@@ -62,6 +50,23 @@ class RoutingForm(PreviewedForm):
             label = categories.get_category_name(code)
             initial = table.find_handler(code)
             self.fields[name] = forms.ChoiceField(label=label, choices=handlers, initial=initial)
+
+    def _add_firm_field(self, place: Place, home: Place, table: RoutingTable) -> None:
+        """Add the field that chooses a place's property firm, unless no firm serves the place."""
+        firms = {str(firm.uuid): firm for firm in table.list_firms(place)}
+        if not firms:
+            return
+
+        name = f"firm_{place.uuid.hex}"
+        self._places[name] = place, firms
+        current_firm = table.find_firm(place)
+        initial = str(current_firm.uuid) if current_firm else COMMITTEE
+        firm_choices = [(firm_uuid, firm.title) for firm_uuid, firm in firms.items()]
+        self.fields[name] = forms.ChoiceField(
+            label=_format_place_label(place, home, table),
+            choices=[(COMMITTEE, _("无物业")), *firm_choices],
+            initial=initial,
+        )
 
     def list_firm_fields(self) -> list[forms.BoundField]:
         """Return the form fields that choose each estate's property firm."""
@@ -129,26 +134,31 @@ def edit_default_report_routing(request: Request) -> HttpResponse:
     return serve_action(request, subject, action)
 
 
+def _list_category_names_by_unit(planned: Routes, place: Place) -> dict[Group, list[str]]:
+    """Return the names of the categories that each unit handles at a place, with the catch-all route last."""
+    names_by_unit: dict[Group, list[str]] = defaultdict(list)
+    for (route_place, category), unit in planned.items():
+        if route_place == place and category:
+            names_by_unit[unit].append(categories.get_category_name(category))
+
+    if (place, "") in planned:
+        names_by_unit[planned[place, ""]].append(_("其他事项"))
+    return names_by_unit
+
+
 def _build_report_routing_preview(
     table: RoutingTable, planned: Routes, firms: dict[Place, Group | None]
 ) -> PreviewTable:
     """Build a table of which unit handles which categories in each community, and of each estate's exceptions."""
-    # The catch-all routes, whose category is empty, are listed last.
-    routes = [(route_place, category, unit) for (route_place, category), unit in planned.items() if category]
-    routes += [(route_place, category, unit) for (route_place, category), unit in planned.items() if not category]
-
     rows = []
     estates_without_firm = []
     for home in table.homes:
         for place in (home, *table.list_estates(home)):
-            names_by_unit: dict[Group, list[str]] = defaultdict(list)
-            for route_place, category, unit in routes:
-                if route_place == place:
-                    category_name = categories.get_category_name(category) if category else _("其他事项")
-                    names_by_unit[unit].append(category_name)
-
             label = home.title if place == home else f"{home.title} · {place.title}"
-            rows += [[label, unit.title, _("、").join(names)] for unit, names in names_by_unit.items()]
+            for unit, names in _list_category_names_by_unit(planned, place).items():
+                rows.append([label, unit.title, _("、").join(names)])
+
+            # `table.own` holds the custom routes; a catch-all among them already covers the estate.
             lacks_firm = place.kind == Kind.COMPOUND and not firms.get(place)
             if lacks_firm and not choose_assignment_route(table.own, place.path, category=""):
                 estates_without_firm.append(place)

@@ -102,7 +102,7 @@ def _build_staff_setup_step(homes: list[Place], viewer: Viewer, today: date) -> 
     administrator_ids = set(RoleGrant.objects.current(today).filter(role="steward").values_list("login", flat=True))
 
     logins = {grant.login for grant in grants}
-    # A first password counts as a usable one.
+    # The initial password from a printed slip counts as a usable one.
     passwordless_count = sum(not login.has_usable_password() for login in logins)
     has_colleague = any(login.has_usable_password() and login.pk not in administrator_ids for login in logins)
 
@@ -247,9 +247,9 @@ def _build_backup_setup_step() -> SetupStep:
     backed_up_at = find_last_backup_time()
     # The service makes a backup as soon as it starts, before any resident has been entered.
     first_resident_at = Person.objects.aggregate(at=Min("added_at"))["at"]
-    has_residents = False
+    backup_holds_residents = False
     if backed_up_at is not None and first_resident_at is not None:
-        has_residents = backed_up_at >= first_resident_at.replace(microsecond=0)
+        backup_holds_residents = backed_up_at >= first_resident_at.replace(microsecond=0)
     last_job_state = Job.objects.filter(kind=BACKUP).order_by("-pk").values_list("state", flat=True).first()
 
     found = ""
@@ -259,7 +259,7 @@ def _build_backup_setup_step() -> SetupStep:
     lacking = ""
     if last_job_state == State.FAILED:
         lacking = _("上次备份失败，原因见“运行状态”。")
-    elif backed_up_at and not has_residents:
+    elif backed_up_at and not backup_holds_residents:
         lacking = _("现有备份不含居民档案，导入名单后请重新备份。")
 
     return SetupStep(
@@ -267,7 +267,7 @@ def _build_backup_setup_step() -> SetupStep:
         _("首次备份"),
         _("立即备份一次，确认备份功能正常。"),
         Link(_("备份"), reverse("checklist:backup")),
-        done=has_residents,
+        done=backup_holds_residents,
         found=found,
         lacking=lacking,
     )

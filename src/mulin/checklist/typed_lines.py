@@ -77,10 +77,10 @@ class SetupLineParser:
 
     def __init__(self, street: Place) -> None:
         self._street = street
-        self._atlas = PlaceIndex(doors=False)
-        self._homes = [place for place in self._atlas.by_path.values() if place.kind in COMMUNITIES]
-        self._codes = {place.name_key: place.code for place in self._homes}
-        self._units = {unit.name_key for unit in list_responsible_units()}
+        self._place_index = PlaceIndex(doors=False)
+        self._homes = [place for place in self._place_index.by_path.values() if place.kind in COMMUNITIES]
+        self._codes_by_name_key = {place.name_key: place.code for place in self._homes}
+        self._unit_name_keys = {unit.name_key for unit in list_responsible_units()}
 
     def parse_community_line(self, line: str) -> Iterator[Cells]:
         """Parse a line with one community's name, optional code and phone number, or with several names."""
@@ -88,10 +88,10 @@ class SetupLineParser:
         codes = [word.upper() for word in words if _COMMUNITY_CODE.fullmatch(word)]
         names = [word for word in words if not _COMMUNITY_CODE.fullmatch(word)]
 
-        kind = None
-        if len(names) == 2 and names[1] in KINDS_BY_ENDING:
+        typed_kind = None
+        if len(names) == 2 and names[1] in KINDS_BY_ENDING:  # the kind follows the name after a space: 桂花 社区
             stem, ending = names
-            kind = KINDS_BY_ENDING[ending]
+            typed_kind = KINDS_BY_ENDING[ending]
             names = [stem.removesuffix(ending) + ending]
 
         has_details_for_several = len(names) > 1 and (phone or codes)
@@ -101,7 +101,7 @@ class SetupLineParser:
         typed_code = codes[0] if codes else ""
         for written_name in names:
             name, named_kind = parse_community_name(written_name)
-            place_kind = kind or named_kind
+            place_kind = typed_kind or named_kind
             if place_kind is None:
                 message = _("无法判断“%(name)s”是社区还是村。请在名称后加空格，注明“社区”或“村”。")
                 raise Refusal(message % {"name": name[:_QUOTED_LENGTH]})
@@ -114,11 +114,12 @@ class SetupLineParser:
             }
 
     def _choose_community_code(self, name: str, typed_code: str) -> str:
+        """Return a community's existing, typed or suggested code, and reserve it against the following lines."""
         name_key = build_name_key(name)
-        known_code = self._codes.get(name_key)
+        known_code = self._codes_by_name_key.get(name_key)
         if known_code and typed_code and typed_code != known_code:
             raise Refusal(_("%(name)s已存在，代号为 %(code)s，不可修改。") % {"name": name, "code": known_code})
-        if not known_code and typed_code in self._codes.values():
+        if not known_code and typed_code in self._codes_by_name_key.values():
             raise Refusal(_("代号 %(code)s 已被其他社区使用。") % {"code": typed_code})
 
         if known_code:
@@ -126,8 +127,8 @@ class SetupLineParser:
         elif typed_code:
             code = typed_code
         else:
-            code = suggest_place_code(name, {self._street.code, *self._codes.values()})
-        self._codes[name_key] = code
+            code = suggest_place_code(name, {self._street.code, *self._codes_by_name_key.values()})
+        self._codes_by_name_key[name_key] = code
         return code
 
     def parse_staff_line(self, line: str) -> Iterator[Cells]:
@@ -148,11 +149,12 @@ class SetupLineParser:
             elif cells[field_code] != word:
                 raise Refusal(_("每行填写一人。兼管两个社区的请分两行填写，并使用相同的登录名。"))
 
-        if not roles and "group" not in cells:
+        has_unit = "group" in cells
+        if not roles and not has_unit:
             raise Refusal(_("请在姓名后填写角色，如社工、书记、街道办。"))
 
         has_street_role = "街道办" in roles or "管理员" in roles
-        works_in_community = roles and not has_street_role and "group" not in cells
+        works_in_community = roles and not has_street_role and not has_unit
         if works_in_community and len(self._homes) == 1:
             cells.setdefault("community", self._homes[0].name)
 
@@ -160,9 +162,10 @@ class SetupLineParser:
         yield cells
 
     def _classify_staff_word(self, word: str) -> str:
-        if self._atlas.find_place_by_name(word, (Kind.STREET, *COMMUNITIES)) or word in {"街道", "全街道"}:
+        """Return the code of the field that a word belongs in; "group" is the field for a unit."""
+        if self._place_index.find_place_by_name(word, (Kind.STREET, *COMMUNITIES)) or word in {"街道", "全街道"}:
             return "community"
-        if build_name_key(word) in self._units:
+        if build_name_key(word) in self._unit_name_keys:
             return "group"
         if _USERNAME.fullmatch(word):
             return "username"
@@ -180,7 +183,7 @@ class SetupLineParser:
 
         places = []
         if kind == GroupKind.COMMITTEE:
-            named_community = self._atlas.find_place_by_name(name, COMMUNITIES)
+            named_community = self._place_index.find_place_by_name(name, COMMUNITIES)
             if named_community:
                 places.append(named_community)
 
@@ -188,7 +191,7 @@ class SetupLineParser:
         for word in other_words:
             if word in kind_labels:
                 cells["kind"] = word
-            elif place := self._atlas.find_place_by_name(word):
+            elif place := self._place_index.find_place_by_name(word):
                 places.append(place)
             else:
                 message = _("无法识别“%(word)s”：不是已登记的社区或小区。每行填写一家单位，名称中请勿加空格。")
@@ -206,7 +209,7 @@ class SetupLineParser:
 
         ancestors = (
             candidate
-            for candidate in self._atlas.by_path.values()
+            for candidate in self._place_index.by_path.values()
             if all(place.path.startswith(candidate.path) for place in places)
         )
         return max(ancestors, key=lambda ancestor: len(ancestor.path))
@@ -228,5 +231,5 @@ class SetupLineParser:
         """Format a cell for the preview, replacing a place's path with its name."""
         if code != "community" or not text:
             return text
-        place = self._atlas.find_place_by_name(text)
+        place = self._place_index.find_place_by_name(text)
         return place.title if place else text

@@ -148,7 +148,8 @@ def _serve_typed_list_setup_page(request: Request, page: TypedListPage, parser: 
         rows, errors = _parse_typed_lines(page, lines)
         sheet, mapping = _build_table_from_typed_rows(page, rows)
 
-        plan = page.kind.make(by=request.viewer, now=timezone.now()).check(sheet, mapping)
+        importer = page.kind.make(by=request.viewer, now=timezone.now())
+        plan = importer.check(sheet, mapping)
         errors += [(problem.line, problem.what) for problem in plan.problems]
         if errors:
             sentences = [_describe_line_error(lines, number, reason) for number, reason in sorted(errors)]
@@ -162,10 +163,11 @@ def _serve_typed_list_setup_page(request: Request, page: TypedListPage, parser: 
 
         preview = _build_typed_rows_preview(page, parser, rows, plan)
         preview_response = show_form_preview_if_unseen(request, subject, action, form, preview)
-        if preview_response is None:
-            _import_typed_rows(request, page, sheet, mapping)
+        if preview_response is not None:
+            return preview_response
 
-        return preview_response or reverse(page.onward)
+        _import_typed_rows(request, page, sheet, mapping)
+        return reverse(page.onward)
 
     action = Action(
         page.title,
@@ -211,7 +213,8 @@ def _build_table_from_typed_rows(page: TypedListPage, rows: list[tuple[int, Cell
         lines.append(SheetRow(number, row_cells))
 
     mapping = {code: index for index, code in enumerate(page.columns)}
-    return Sheet(page.columns, tuple(lines), answers={}), mapping
+    # An empty `answers`, unlike None, means that the import has no questions left to ask.
+    return Sheet(head=page.columns, lines=tuple(lines), answers={}), mapping
 
 
 def _build_typed_rows_preview(

@@ -102,6 +102,7 @@ class VoiceGenerator:
     def _build_voice_rows(
         self, text: str, at: datetime, rows: dict[type[Any], list[Any]], *, opens: bool
     ) -> list[tuple[Thread, EntryData]]:
+        """Add one voice's unsaved rows to `rows`, with a matter if it `opens` one, and return its register entries."""
         source = self.chance.choice(self.quarters)
         door = self.chance.choice(source.doors)
         kind = self.chance.choice(VoiceKind.values)
@@ -178,6 +179,7 @@ class VoiceGenerator:
 
     @staticmethod
     def _build_matter(voice: Voice, entries: list[EntryData], source: VoiceSource) -> Matter:
+        """Turn a voice's thread into a matter's, and return the unsaved matter that these entries describe."""
         state = rules.compute_matter_state_from_entries(entries)
         if state is None:
             raise RuntimeError(entries)
