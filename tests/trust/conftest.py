@@ -17,22 +17,22 @@ from tests.trust.crawler import Ground
 @pytest.fixture(scope="session")
 def walked(django_db_setup: Snapshot, tmp_path_factory: pytest.TempPathFactory) -> Callable[[], Ground]:
     """A function that puts the samples' world into the empty test database: built and crawled once, then restored."""
-    built: list[tuple[Ground, Snapshot]] = []
+    built: tuple[Ground, Snapshot] | None = None
 
     def load_ground() -> Ground:
+        nonlocal built
         cache.clear()
-        if built:
-            ground, snapshot = built[0]
+        if built is not None:
+            ground, snapshot = built
             snapshot.restore()
             return ground
 
+        _default_hasher, *other_hashers = settings.PASSWORD_HASHERS
         with pytest.MonkeyPatch.context() as patch:
             patch.setattr(settings, "MEDIA_ROOT", tmp_path_factory.mktemp("ground"))
-            patch.setattr(
-                settings, "PASSWORD_HASHERS", ["tests.fast_hasher.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
-            )
+            patch.setattr(settings, "PASSWORD_HASHERS", ["tests.fast_hasher.QuickArgon2", *other_hashers])
             ground = Ground(settings.MEDIA_ROOT)
-            built.append((ground, take_snapshot()))
+            built = (ground, take_snapshot())
         return ground
 
     return load_ground

@@ -12,6 +12,10 @@ from dataclasses import dataclass
 import pytest
 from django.db import OperationalError, connection, connections
 
+# Two messages of PostgreSQL's wire protocol: a type letter, the length in four bytes, and the content.
+_COMMIT_QUERY = b"Q\0\0\0\x0bCOMMIT\0"
+_READY_FOR_QUERY = b"Z\0\0\0\x05I"
+
 
 @contextmanager
 def refused() -> Iterator[None]:
@@ -26,8 +30,10 @@ def refused() -> Iterator[None]:
 
 def make_read_only() -> None:
     """Let the open connection refuse writes as a standby does."""
-    on_sqlite = connection.vendor == "sqlite"
-    connection.cursor().execute("PRAGMA query_only = ON" if on_sqlite else "SET default_transaction_read_only = on")
+    if connection.vendor == "sqlite":
+        connection.cursor().execute("PRAGMA query_only = ON")
+    else:
+        connection.cursor().execute("SET default_transaction_read_only = on")
 
 
 @contextmanager
@@ -40,6 +46,18 @@ def standby() -> Iterator[None]:
 @dataclass
 class Commits:
     seen: int = 0
+
+
+def _hang_up_on_postgresql(descriptor: int, *, commit_first: bool) -> None:
+    """Shut the connection's socket behind the driver's back, optionally after the server has confirmed a COMMIT."""
+    with socket.socket(fileno=os.dup(descriptor)) as server_socket:
+        if commit_first:
+            server_socket.settimeout(60)
+            server_socket.sendall(_COMMIT_QUERY)
+            reply = b""
+            while not reply.endswith(_READY_FOR_QUERY):
+                reply += server_socket.recv(1024)
+        server_socket.shutdown(socket.SHUT_RDWR)
 
 
 @contextmanager
@@ -57,14 +75,7 @@ def lose_commit(nth: int, *, stored: bool) -> Iterator[Commits]:
             raise OperationalError("server closed the connection unexpectedly")
 
         if commits.seen == nth:
-            with socket.socket(fileno=os.dup(database.connection.fileno())) as server_socket:
-                if stored:
-                    server_socket.settimeout(60)
-                    server_socket.sendall(b"Q\0\0\0\x0bCOMMIT\0")
-                    reply = b""
-                    while not reply.endswith(b"Z\0\0\0\x05I"):  # ready for the next query
-                        reply += server_socket.recv(1024)
-                server_socket.shutdown(socket.SHUT_RDWR)
+            _hang_up_on_postgresql(database.connection.fileno(), commit_first=stored)
 
         original_commit()
 
