@@ -212,14 +212,14 @@ def _find_merge_candidates(person: Person, text: str, viewer: Viewer) -> list[Pe
 
 
 def _build_comparison_rows(person: Person, other: Person, parameters: Any, viewer: Viewer) -> list[dict[str, Any]]:
-    """Return the values of two records side by side, and which of each is kept by default."""
-    came_back = person.left_on is not None and other.left_on is None
+    """Return the values of two records side by side; `parameters` holds the choices already sent, by field name."""
     titles = {"name": _("姓名"), HOME: _("住址"), "phone": _("电话"), "birth_year": _("出生年份")}
     if person.birth_date or other.birth_date:
         titles["birth_year"] = _("出生日期")
 
     purpose = gettext_noop("比对重复的档案")
     recorded = read_recorded_details([person, other], viewer=viewer, purpose=purpose, now=timezone.now())
+    # The birth date is shown in the row of the birth year.
     details = {fact.column: fact for fact in recorded if fact.column != "birth_date"}
     titles |= {column: str(fact.label) for column, fact in details.items()}
 
@@ -232,30 +232,34 @@ def _build_comparison_rows(person: Person, other: Person, parameters: Any, viewe
             own = _format_person_field(person, name)
             theirs = _format_person_field(other, name)
 
-        if name in parameters:
-            taken = parameters[name] == OTHER
-        elif name == HOME and came_back:
-            taken = bool(theirs)
-        else:
-            taken = bool(theirs) and not own
-
-        values_differ = _get_comparable_value(person, name) != _get_comparable_value(other, name) or own != theirs
-        needs_choice = values_differ and bool(own and theirs)
-        offers_both_homes = needs_choice and name == HOME and person.left_on is None and other.left_on is None
-        both = {"offered": offers_both_homes, "taken": offers_both_homes and parameters.get(name) == BOTH}
-
-        rows.append(
-            {
-                "name": name,
-                "title": title,
-                "own": own,
-                "theirs": theirs,
-                "choose": needs_choice,
-                "taken": taken,
-                "both": both,
-            }
-        )
+        choice = _build_field_choice(person, other, name, own=own, theirs=theirs, parameters=parameters)
+        rows.append({"name": name, "title": title, "own": own, "theirs": theirs, **choice})
     return rows
+
+
+def _build_field_choice(
+    person: Person, other: Person, name: str, *, own: str, theirs: str, parameters: Any
+) -> dict[str, Any]:
+    """Return whether the worker must `choose`, whether the other record's value is `taken`, and if `both` may stay."""
+    came_back = person.left_on is not None and other.left_on is None
+    if name in parameters:
+        takes_theirs = parameters[name] == OTHER
+    elif name == HOME and came_back:
+        takes_theirs = bool(theirs)
+    else:
+        takes_theirs = bool(theirs) and not own
+
+    values_differ = _get_comparable_value(person, name) != _get_comparable_value(other, name) or own != theirs
+    needs_choice = values_differ and bool(own and theirs)
+
+    both_live_here = person.left_on is None and other.left_on is None
+    offers_both_homes = needs_choice and name == HOME and both_live_here
+    keeps_both_homes = offers_both_homes and parameters.get(name) == BOTH
+    return {
+        "choose": needs_choice,
+        "taken": takes_theirs,
+        "both": {"offered": offers_both_homes, "taken": keeps_both_homes},
+    }
 
 
 def _get_comparable_value(person: Person, name: str) -> Any:

@@ -31,12 +31,12 @@ BY_NAME = "name"
 SKIP = "skip"
 
 _NUMBERING = re.compile(r"^\(?\d{1,3}(?:[.、)]\s*|\s+)(?=\D)")  # "1. ", "2、" or "(3)" at the start of a line
-_ITEM_NUMBER = re.compile(r"\d{1,2}\.")
+_ITEM_NUMBER = re.compile(r"\d{1,2}\.")  # "2." in the middle of a line
 _MOBILE_OR_LANDLINE = re.compile(r"1\d{10}|0\d{2,3}-\d{7,8}")
 _SEPARATORS = re.compile(r"[\s,、;:。()]+")
 _NAME_THEN_DIGITS = re.compile(r"(?P<name>[^\W\d_a-zA-Z第]{2,}?)(\d.*)")  # 王桂芳3-201
-_ADDRESS_WORD = re.compile(r".*(?:\d|[幢栋楼]|单元|小区|新村|花园).*")
-_SUBGROUP = re.compile(r"第?[一二三四五六七八九十\d]+(?:党?小)?组")
+_ADDRESS_WORD = re.compile(r".*(?:\d|[幢栋楼]|单元|小区|新村|花园).*")  # 3-201, 五号楼
+_SUBGROUP = re.compile(r"第?[一二三四五六七八九十\d]+(?:党?小)?组")  # 三组, 第二党小组
 _LATIN_WORD = re.compile(r"[A-Za-z.'-]+")
 _NOT_NAMES = frozenset(
     {
@@ -80,22 +80,30 @@ class ListedName:
         return f"{self.name} {self.address}".strip()
 
 
+def _join_name_parts(previous: str, word: str, line: str) -> str:
+    """Return two neighbouring words as one name, such as 王 芳 or John Smith; "" if they are not parts of one."""
+    spaced_pair = f"{previous} {word}"
+    if spaced_pair not in line:  # something other than a space stands between them
+        return ""
+    if _LATIN_WORD.fullmatch(word) and _LATIN_WORD.fullmatch(previous.replace(" ", "")):
+        return spaced_pair
+
+    are_single_characters = len(previous) == len(word) == 1
+    if are_single_characters and _NOT_NAMES.isdisjoint((previous, word)) and (previous + word).isalpha():
+        return previous + word
+    return ""
+
+
 def _split_line_into_words(line: str) -> list[str]:
-    """Split a line at its separators, rejoining the two characters of 王 芳 and the words of a Latin name."""
+    """Split a line at its separators, rejoining the parts of a name, and parting a name from the door written on it."""
     words: list[str] = []
     for word in filter(None, _SEPARATORS.split(line)):
         previous = words[-1] if words else ""
-        spaced_pair = f"{previous} {word}"
-        follows_space = spaced_pair in line
-        are_single_characters = len(previous) == len(word) == 1
-        is_spaced_name = are_single_characters and _NOT_NAMES.isdisjoint((previous, word))
-        is_latin_name = _LATIN_WORD.fullmatch(word) and _LATIN_WORD.fullmatch(previous.replace(" ", ""))
+        joined_name = _join_name_parts(previous, word, line)
         name_then_digits = _NAME_THEN_DIGITS.fullmatch(word)
 
-        if follows_space and is_latin_name:
-            words[-1] = spaced_pair
-        elif follows_space and is_spaced_name and (previous + word).isalpha():
-            words[-1] = previous + word
+        if joined_name:
+            words[-1] = joined_name
         elif name_then_digits and not _ADDRESS_WORD.fullmatch(name_then_digits["name"]):
             words += name_then_digits.groups()
         else:
@@ -170,7 +178,7 @@ def match_name_list(
     entries = parse_name_list(text)
     name_keys = {build_name_key(entry.name) for entry in entries}
     day_before = None
-    if on and on > date.min:
+    if on and on > date.min:  # `date.min` has no day before it
         day_before = on - timedelta(days=1)
     residents = list_current_residents(day_before)
     residents = residents.filter(place_path__startswith=within, name_key__in=name_keys)
@@ -195,11 +203,11 @@ def _may_mean_absent_namesake(entry: ListedName) -> bool:
 
 def _ask_about_absent_namesakes(entries: list[ListedName], viewer: Viewer, within: str) -> list[ListedName]:
     """Turn each name without a resident into a question if the roll knows it as former, departed or elsewhere."""
-    pasted_by_position = {
-        position: build_pasted_person(entry.name, find_typed_doors(entry.address, within), entry.phone, within)
-        for position, entry in enumerate(entries)
-        if _may_mean_absent_namesake(entry)
-    }
+    pasted_by_position = {}
+    for position, entry in enumerate(entries):
+        if _may_mean_absent_namesake(entry):
+            doors = find_typed_doors(entry.address, within)
+            pasted_by_position[position] = build_pasted_person(entry.name, doors, entry.phone, within)
     former_namesakes = find_former_namesakes(list(pasted_by_position.values()), viewer, within)
 
     for position, former in zip(pasted_by_position, former_namesakes, strict=True):

@@ -158,7 +158,8 @@ def _list_data_request_rows(person: Person) -> Iterator[PersonalDataRow]:
 
 def _preview_data_request_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(person.data_requests.all(), _describe_request_retention())
-    yield ErasureOutcome(person.data_requests.filter(Q(words__text__gt="") | Q(reason__text__gt="")))
+    with_texts = person.data_requests.filter(Q(words__text__gt="") | Q(reason__text__gt=""))
+    yield ErasureOutcome(with_texts)  # the requests stay, but their texts go
 
 
 def _erase_data_requests(person: Person, by: Viewer, now: datetime) -> ErasureResult:
@@ -185,6 +186,7 @@ def erase_data_request_texts(row: DataRequest, *, by: Viewer, now: datetime) -> 
 
 
 def register_personal_data() -> None:
+    """Register the stores. `lines` lists the data and `fates` previews its erasure; a higher `rank` is erased later."""
     personal_data.register(
         "people",
         gettext_lazy("居民登记"),

@@ -85,6 +85,11 @@ def _lives_at_typed_address(person: Person, door: str) -> bool:
     return is_flat_number or bool(queries.narrow_namesakes([person], door))
 
 
+def _extends_name(rest: str) -> bool:
+    """Return whether the text joined to a name is one more Chinese character of it, rather than a remark."""
+    return len(rest) == 1 and not rest.isascii() and rest not in _SEXES
+
+
 def _split_words_at_name(party: SignUpParty, person: Person) -> tuple[list[str], list[str]] | None:
     """Return a line's words before and after a resident's name, or None if the name is not written there.
 
@@ -96,9 +101,12 @@ def _split_words_at_name(party: SignUpParty, person: Person) -> tuple[list[str],
         return list(party.words[:position]), list(party.words[position + 1 :])
 
     for position, word in enumerate(party.words):
-        before, name, after = word.partition(person.name)
-        is_longer_name = any(len(rest) == 1 and not rest.isascii() and rest not in _SEXES for rest in (before, after))
-        if not name or is_longer_name or name.isascii() or "·" in word:
+        before, found_name, after = word.partition(person.name)
+        if not found_name:
+            continue
+
+        is_longer_name = _extends_name(before) or _extends_name(after)
+        if is_longer_name or found_name.isascii() or "·" in word:
             continue
 
         words_before = list(party.words[:position])
@@ -126,11 +134,17 @@ def _names_somebody_else(word: str, person: Person, neighbours: Sequence[Person]
     form_of_address = _FORM_OF_ADDRESS.fullmatch(word)
     if not form_of_address:
         return may_be_personal_name(word)
+    return _addresses_somebody_else(form_of_address, person)
 
+
+def _addresses_somebody_else(form_of_address: re.Match[str], person: Person) -> bool:
+    word = form_of_address.string
     surname = _get_addressed_surname(form_of_address)
     if surname in person.name:  # it means the resident, unless the title is that of the other sex
-        has_title = form_of_address["before_title"] is not None
-        return bool(has_title and person.sex and _UNFITTING_ADDRESS_BY_SEX[person.sex].search(word))
+        has_title = form_of_address["before_title"] is not None  # 王阿姨 has one, 老王 has none
+        if not has_title or not person.sex:
+            return False
+        return bool(_UNFITTING_ADDRESS_BY_SEX[person.sex].search(word))
     # 某 completes the surname to a name. 阿姨 is read as 阿 and a surname, but means a person all the same.
     return starts_with_surname(f"{surname}某") or word == "阿姨"
 
@@ -151,8 +165,9 @@ def _may_name_another_person(
             _LIKE_A_NAME.fullmatch(word) or starts_with_surname(word) or _OUTSIDER_WORDS.search(word) for word in before
         )
 
+    is_joined_to_another_word = any(person.name in word for word in party.joined)  # by 、, + or &
     return (
-        any(person.name in word for word in party.joined)
+        is_joined_to_another_word
         or any(_names_somebody_else(word, person, neighbours) for word in (*before, *after))
         or any(mentions_company(word, follows_name=False) for word in before)
         or any(mentions_company(word, follows_name=True) for word in after)
@@ -169,7 +184,7 @@ def _mentions_another_resident(person: Person, mentioned: list[Person]) -> bool:
 
 
 def _match_by_full_name(
-    party: SignUpParty, named: list[Person], by_phone: list[Person], mentioned: list[Person], near: list[Person]
+    party: SignUpParty, named: list[Person], by_phone: list[Person], mentioned: list[Person], neighbours: list[Person]
 ) -> LineMatch:
     """Match a pasted line that contains the full name of at least one resident."""
     fitting = [resident for resident in named if resident in by_phone]
@@ -186,7 +201,7 @@ def _match_by_full_name(
 
     person = fitting[0]
     confirmed = bool(party.door) or person in by_phone
-    may_name_another = _may_name_another_person(party, person, near, confirmed=confirmed)
+    may_name_another = _may_name_another_person(party, person, neighbours, confirmed=confirmed)
     if may_name_another or _mentions_another_resident(person, mentioned):
         return LineMatch(question=_("含有其他姓名或昵称。"))
     if by_phone and all(resident.place_id != person.place_id for resident in by_phone):
@@ -198,36 +213,49 @@ def _match_by_full_name(
     return LineMatch(resident=person, remarks=(*before, *after))
 
 
+def _find_addressed_resident(
+    party: SignUpParty, neighbours: list[Person], by_phone: list[Person], door_ids: set[int]
+) -> Person | None:
+    """Return the resident meant by a lone word such as 王阿姨: the only one of that surname, if door and phone fit."""
+    name_keys = {build_name_key(word) for word in party.words}
+    surnames = _list_surnames(party)
+    same_surname = [person for person in dict.fromkeys(neighbours) if person.name[0] in surnames]
+    if len(name_keys) != 1 or len(same_surname) != 1:
+        return None
+
+    [person] = same_surname
+    is_confirmed = person in by_phone and person.place_id in door_ids
+    if is_confirmed and not _UNFITTING_ADDRESS_BY_SEX[person.sex].search(party.words[0]):
+        return person
+    return None
+
+
 def _match_pasted_line(party: SignUpParty, people: Sequence[Person], door_ids: set[int]) -> LineMatch:
+    """Match one line against `people`; `door_ids` are the doors that the line's address may mean."""
     words = {build_name_key(word) for word in party.words}
     possible_names = _list_possible_names_in_line(party)
     surnames = _list_surnames(party)
 
-    named = [person for person in people if person.name_key in words]
+    # The "neighbours" are those with the line's telephone or at its door; those with a surname from it come first.
     by_phone = [person for person in people if party.phone and phone.extract_phone_digits(person.phone) == party.phone]
-    near = [*by_phone, *(person for person in people if person.place_id in door_ids)]
-    near.sort(key=lambda person: person.name[0] not in surnames)  # those with a surname from the line come first
-    within_words = [person for person in people if person.name_key in possible_names]
+    at_door = [person for person in people if person.place_id in door_ids]
+    neighbours = sorted([*by_phone, *at_door], key=lambda person: person.name[0] not in surnames)
+
+    # A "named" resident's name is a word of its own; a "mentioned" one's may also be part of a word.
+    named = [person for person in people if person.name_key in words]
+    mentioned = [person for person in people if person.name_key in possible_names]
     if not named:
         # A name that is joined to other words counts only where the door or telephone fits too.
-        named = [person for person in within_words if person in near and _split_words_at_name(party, person)]
+        named = [person for person in mentioned if person in neighbours and _split_words_at_name(party, person)]
 
-    near_first = sorted(named, key=lambda person: person not in near)
-    candidates = tuple(dict.fromkeys([*near_first, *within_words, *near]))[:MOST]
-
-    # A lone word such as 王阿姨 is enough if door and telephone both fit the only resident with that surname.
-    addressed = None
-    same_surname = [person for person in dict.fromkeys(near) if person.name[0] in surnames]
-    if len(words) == 1 and len(same_surname) == 1:
-        (person,) = same_surname
-        is_confirmed = person in by_phone and person.place_id in door_ids
-        if is_confirmed and not _UNFITTING_ADDRESS_BY_SEX[person.sex].search(party.words[0]):
-            addressed = person
+    named_neighbours_first = sorted(named, key=lambda person: person not in neighbours)
+    candidates = tuple(dict.fromkeys([*named_neighbours_first, *mentioned, *neighbours]))[:MOST]
+    addressed = _find_addressed_resident(party, neighbours, by_phone, door_ids)
 
     if party.for_another:
         match = LineMatch(question=_("可能是代他人报名。"))
     elif named:
-        match = _match_by_full_name(party, named, by_phone, within_words, near)
+        match = _match_by_full_name(party, named, by_phone, mentioned, neighbours)
     elif addressed:
         match = LineMatch(resident=addressed)
     elif candidates:
@@ -258,16 +286,16 @@ def _add_former_namesakes(match: LineMatch, name: str, former: FormerNamesakes) 
 def _ask_about_former_namesakes(
     parties: Sequence[SignUpParty], doors: Sequence[list[Place]], matches: list[LineMatch], within: str, viewer: Viewer
 ) -> list[LineMatch]:
-    """Put the words of the lines that have no resident before the matcher of the counter and the import."""
-    typed = {}
+    """Check each word of the lines that have no resident against former names and absent residents."""
+    typed_by_line_and_word = {}
     for position, party in enumerate(parties):
         if matches[position].resident:
             continue
         for word in party.words:
-            typed[position, word] = build_pasted_person(word, doors[position], party.phone, within)
+            typed_by_line_and_word[position, word] = build_pasted_person(word, doors[position], party.phone, within)
 
-    namesakes = find_former_namesakes(list(typed.values()), viewer, within)
-    for (position, word), former in zip(typed, namesakes, strict=True):
+    namesakes = find_former_namesakes(list(typed_by_line_and_word.values()), viewer, within)
+    for (position, word), former in zip(typed_by_line_and_word, namesakes, strict=True):
         matches[position] = _add_former_namesakes(matches[position], word, former)
     return matches
 

@@ -98,16 +98,24 @@ class NewPastedLine:
             return []
         return people
 
+    def _list_chosen_people(self, answer: str, size: int) -> list[Person | GuestDetails]:
+        """Return the people for the worker's answer: a resident's uuid, `ALL_NAMED`, or else a guest."""
+        written = self.entry.party
+        whole_line_as_guest = GuestDetails(self.guest_name, written.phone)
+        if answer == ALL_NAMED:
+            return self.everybody or [whole_line_as_guest]
+
+        for person in self.match.candidates:
+            if str(person.uuid) == answer:
+                return [person]
+
+        if self.names and size > 1:  # the line names several guests, of whom the first gets the door and telephone
+            return [GuestDetails(f"{self.names[0]} {written.door}".strip(), written.phone)]
+        return [whole_line_as_guest]
+
     def build_party(self, answer: str, size: int) -> list[Person | GuestDetails]:
         """Return the people a pasted line signs up: the worker's choice, then other names, then companions."""
-        written = self.entry.party
-        party: list[Person | GuestDetails] = [person for person in self.match.candidates if str(person.uuid) == answer]
-        if answer == ALL_NAMED:
-            party += self.everybody
-        elif not party and self.names and size > 1:
-            party.append(GuestDetails(f"{self.names[0]} {written.door}".strip(), written.phone))
-        if not party:
-            party.append(GuestDetails(self.guest_name, written.phone))
+        party = self._list_chosen_people(answer, size)
 
         chosen_names = set()
         for person in party:
@@ -144,7 +152,10 @@ class _Preselection(NamedTuple):
 
 
 def _hash_pasted_lines(entries: Sequence[SignUpLine]) -> list[str]:
-    """Return a keyed hash of each line's text; line numbers are ignored, as they shift when one is deleted."""
+    """Return a keyed hash of each line's text; line numbers are ignored, as they shift when one is deleted.
+
+    Lines with the same text are counted, so that each gets a key of its own.
+    """
     seen: Counter[str] = Counter()
     keys = []
     for entry in entries:
@@ -200,7 +211,8 @@ def _could_line_mean_list_member(member: SignUpListMember, entry: SignUpLine, ma
     """Return whether a pasted line may refer to this member of the sign-up list."""
     words = {build_name_key(word) for word in entry.party.words}
     named = [person for person in match.candidates if person.name_key in words]
-    if member.person in (named or match.candidates):
+    likely_people = named or match.candidates
+    if member.person in likely_people:
         return True
 
     name_words = member.name.split()  # a guest's name may be followed by a door
@@ -244,56 +256,96 @@ def _find_withdrawn_parties(
     return withdrawn
 
 
+def _group_active_members_by_line_key(members: Sequence[SignUpListMember]) -> dict[str, list[SignUpListMember]]:
+    parties: dict[str, list[SignUpListMember]] = {}
+    for member in members:
+        if member.active and member.line_key:
+            parties.setdefault(member.line_key, []).append(member)
+    return parties
+
+
+def _find_edited_lines(
+    entries: Sequence[SignUpLine], matches: Mapping[int, LineMatch], vanished: Mapping[str, list[SignUpListMember]]
+) -> dict[int, str]:
+    """Return, by position, the key of the vanished line of which a seemingly new line is only an edit."""
+    unclaimed_keys = list(vanished)
+    old_keys = {}
+    for position, match in matches.items():
+        for key in unclaimed_keys:
+            if _is_line_for_same_people(vanished[key], entries[position], match):
+                old_keys[position] = key
+                unclaimed_keys.remove(key)
+                break
+    return old_keys
+
+
+def _build_new_lines(
+    entries: Sequence[SignUpLine],
+    keys: Sequence[str],
+    matches: Mapping[int, LineMatch],
+    *,
+    staying: Sequence[SignUpListMember],
+    vanished_first_members: Sequence[SignUpListMember],
+    skipped: Collection[str],
+    viewer: Viewer,
+) -> list[NewPastedLine]:
+    """Preselect a choice for each position in `matches`; a line's people count as listed for the lines after it."""
+    taken: set[object] = {member.person for member in staying if member.person}
+    taken |= {build_name_key(member.name) for member in staying}
+    numbered = any(entry.number is not None for entry in entries)
+
+    new_lines = []
+    for position, match in matches.items():
+        entry = entries[position]
+        key = keys[position]
+        may_mean_vanished = any(_could_line_mean_list_member(member, entry, match) for member in vanished_first_members)
+        if key in skipped:
+            choice = _Preselection(answer=SKIP, remark=_("上次已选择“不加入”。"), may_be_void=True)
+        elif may_mean_vanished and not entry.party.withdrawn:
+            remark = _("该行可能被修改过。如需以此行为准，请同时在下方勾选原报名。")
+            choice = _Preselection(answer="", remark=remark, may_be_void=True)
+        else:
+            choice = _preselect_choice_for_pasted_line(entry, match, numbered=numbered, taken=taken, viewer=viewer)
+
+        new_line = NewPastedLine(
+            position, key, entry, match, answer=choice.answer, remark=choice.remark, may_be_void=choice.may_be_void
+        )
+        new_lines.append(new_line)
+        if new_line.answer != SKIP:
+            taken.add(match.resident or build_name_key(new_line.guest_name))
+    return new_lines
+
+
 def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped: Collection[str] = ()) -> PastePlan:
     """Compare a pasted chat sign-up list with the stored one; `skipped` are the keys of lines left out before."""
     pasted = parse_sign_up_list(text)
     members = target.list_members()
     keys = _hash_pasted_lines(pasted.entries)
-
-    parties: dict[str, list[SignUpListMember]] = {}
-    for member in members:
-        if member.active and member.line_key:
-            parties.setdefault(member.line_key, []).append(member)
+    parties = _group_active_members_by_line_key(members)
+    vanished = {key: party for key, party in parties.items() if key not in keys}
 
     earlier_keys = {member.line_key for member in members}
-    vanished_keys = [key for key in parties if key not in keys]
     new_positions = [position for position, key in enumerate(keys) if key not in earlier_keys]
     line_matches = match_signups_to_residents(
         [pasted.entries[position].party for position in new_positions], target.place_path, viewer
     )
     matches = dict(zip(new_positions, line_matches, strict=True))
 
-    for position in new_positions:  # an edited line keeps its place on the list
-        same_party_keys = (
-            key
-            for key in vanished_keys
-            if _is_line_for_same_people(parties[key], pasted.entries[position], matches[position])
-        )
-        if old_key := next(same_party_keys, None):
-            vanished_keys.remove(old_key)
-            keys[position] = old_key
-            del matches[position]
+    # An edited line is neither new nor vanished: it keeps its key, and so its place on the list.
+    for position, old_key in _find_edited_lines(pasted.entries, matches, vanished).items():
+        keys[position] = old_key
+        del vanished[old_key]
+        del matches[position]
 
-    staying = [member for member in members if member.active and member.line_key not in vanished_keys]
-    taken: set[object] = {member.person for member in staying if member.person}
-    taken |= {build_name_key(member.name) for member in staying}
-
-    numbered = any(entry.number is not None for entry in pasted.entries)
-    new_lines = []
-    for position, match in matches.items():
-        entry = pasted.entries[position]
-        proposal = _preselect_choice_for_pasted_line(entry, match, numbered=numbered, taken=taken, viewer=viewer)
-        may_mean_vanished = (_could_line_mean_list_member(parties[key][0], entry, match) for key in vanished_keys)
-        if keys[position] in skipped:
-            proposal = _Preselection(answer=SKIP, remark=_("上次已选择“不加入”。"), may_be_void=True)
-        elif any(may_mean_vanished) and not entry.party.withdrawn:
-            remark = _("该行可能被修改过。如需以此行为准，请同时在下方勾选原报名。")
-            proposal = _Preselection(answer="", remark=remark, may_be_void=True)
-
-        new_line = NewPastedLine(position, keys[position], entry, match, *proposal)
-        new_lines.append(new_line)
-        if new_line.answer != SKIP:
-            taken.add(match.resident or build_name_key(new_line.guest_name))
+    new_lines = _build_new_lines(
+        pasted.entries,
+        keys,
+        matches,
+        staying=[member for member in members if member.active and member.line_key not in vanished],
+        vanished_first_members=[party[0] for party in vanished.values()],
+        skipped=skipped,
+        viewer=viewer,
+    )
 
     leaving = [line for line in new_lines if line.entry.party.withdrawn and line.key not in skipped]
     return PastePlan(
@@ -303,8 +355,8 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
             for position, entry in enumerate(pasted.entries)
             if position not in matches
         ],
-        vanished={key: _join_member_names(parties[key]) for key in vanished_keys},
+        vanished={key: _join_member_names(party) for key, party in vanished.items()},
         other=pasted.other,
         lines=dict(zip(keys, pasted.entries, strict=True)),
-        withdrawn=_find_withdrawn_parties(parties, vanished_keys, leaving),
+        withdrawn=_find_withdrawn_parties(parties, vanished.keys(), leaving),
     )

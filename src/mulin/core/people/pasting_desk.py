@@ -153,7 +153,8 @@ def _list_skipped_line_keys(prefix: str) -> set[str]:
 def _record_skipped_lines(request: Request, form: SignUpListForm) -> None:
     """Store which pasted lines the worker left out (不加入), so that a later paste leaves them out too.
 
-    The first line of somebody who withdrew further down counts as left out too.
+    The first line of somebody who withdrew further down counts as left out too. A line that was left out
+    before and is taken now loses its record.
     """
     prefix = _build_skipped_line_token_prefix(request)
     now = timezone.now()
@@ -218,6 +219,7 @@ def serve_signup_paste_page(
     `record_lines` is given every line of a saved paste by its key, also those that were pasted before.
     """
 
+    # `sent` holds the data and files of a POST; `pasted` fills an unbound form for the preview.
     def build_form(*sent: Any, pasted: str = "") -> SignUpListForm:
         skipped: set[str] = set()
         if sent or pasted:
@@ -227,6 +229,7 @@ def serve_signup_paste_page(
         )
 
     def preview_or_save_lines(form: SignUpListForm) -> HttpResponse | None:
+        """Save a previewed list and go back (None); show the preview of a new text, or again if a line was refused."""
         if form.is_previewed:
             all_saved = _save_pasted_lines(request, form, target)
             if record_lines and form.plan:
@@ -239,7 +242,7 @@ def serve_signup_paste_page(
         require(has_sign_ups, _("未识别到报名信息，请粘贴完整的接龙内容。"))
 
         confirmation = replace(action, button=_("确认加入名单"))
-        return render_action(request, subject, confirmation, "", preview)
+        return render_action(request, subject, confirmation, name="", form=preview)
 
     confirming = bool(request.POST.get("previewed"))
     button = _("确认加入名单") if confirming else _("下一步：核对")
