@@ -71,9 +71,10 @@ class ResidentColumns:
         self.viewer = query.viewer
         self.today = to_local_date(query.now)
         self.may_edit = self.viewer.can_somewhere("people.edit")
-        self.kinds = list(query.reading.load_once(load_visible_resident_mark_kinds).values())
+        self.kinds = list(query.reading.load_once(load_visible_resident_mark_kinds).values())  # the kinds of mark
 
         self.parameters = query.request.GET
+        # A worker who searches for somebody gets other default columns, such as the buttons to edit the record.
         self.is_lookup = self.may_edit and bool(self.parameters.get("q"))
         self.columns = [*self._build_basic_columns(), *self._build_home_columns(), *self._build_mark_columns()]
         self.columns += self._build_button_columns()
@@ -102,7 +103,8 @@ class ResidentColumns:
         day = selection.day or self.today
         basic_column = partial(Column, group=BASICS)
         has_communities = list_permitted_communities(self.viewer, "people.read").count() > 1
-        shows_departures = bool(set(self.parameters.getlist("state")) - {"", "here"})
+        states_of_departure = set(self.parameters.getlist("state")) - {"", "here"}
+        shows_departures = bool(states_of_departure)
         # Marks are logged as seen, so the first page of everybody, which is opened before each search, has none.
         shows_badges = bool(selection.conditions or self.parameters.get("q"))
         shows_grid = self.is_lookup or "grid" in self.parameters

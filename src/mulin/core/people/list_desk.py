@@ -94,6 +94,15 @@ def _build_listing(query: ResidentQuery) -> Listing:
     columns = ResidentColumns(query)
     by_door = any(request.GET.get(name) for name in ("building", "grid"))
     order: list[Any] = [NaturalOrder("place_path")] if by_door else ["name_key", "place_path"]
+
+    main_filters = []
+    more_filters = []
+    for list_filter in query.filters:
+        if getattr(list_filter, "name", "") in MAIN_FILTERS:  # a filter of several fields has no name
+            main_filters.append(list_filter)
+        else:
+            more_filters.append(list_filter)
+
     export = Export(
         lambda people: Disclosure(iter_column_uuids(people, "uuid"), "resident", gettext_noop("导出居民名单")),
         build_resident_export_rows,
@@ -105,10 +114,8 @@ def _build_listing(query: ResidentQuery) -> Listing:
         rows=annotate_deaths(query.rows).select_related("place", "household").order_by(*order, "pk"),
         views=list_resident_tabs(viewer),
         more_views=list_more_resident_views(viewer),
-        filters=[list_filter for list_filter in query.filters if getattr(list_filter, "name", "") in MAIN_FILTERS],
-        more_filters=[
-            list_filter for list_filter in query.filters if getattr(list_filter, "name", "") not in MAIN_FILTERS
-        ],
+        filters=main_filters,
+        more_filters=more_filters,
         prepare=columns.build_rows,
         columns=columns.columns,
         column_links=_list_column_links(request),

@@ -41,6 +41,7 @@ from mulin.core.workbench.filters import FieldsFilter, Filter, FilterForm
 
 READ = "people.read"
 MARK = "mark"
+# The keys of the filters that are shown before and after the one for an exact age and day.
 BEFORE_DAY = ("age",)
 AFTER_DAY = ("birthday", "sex", "hukou", "hukou_area", MARK, "door_use", "last_visit", "lacks", STATE)
 
@@ -59,7 +60,12 @@ def _build_age_filter_fields() -> dict[str, forms.Field]:
 
 
 class ResidentQuery:
-    """The filters of one request to the residents' list; an invalid query has a `refusal` and no people."""
+    """The filters of one request to the residents' list; an invalid query has a `refusal` and no people.
+
+    `selection` holds the conditions of the query string and `result` what they select. `reading` is the context in
+    which residents' attributes are loaded. With `selection.uncounted`, the list shows instead those who lack the data
+    that a condition needs.
+    """
 
     def __init__(self, request: Request, now: datetime) -> None:
         self.request = request
@@ -126,8 +132,8 @@ class ResidentQuery:
     @cached_property
     def _facts(self) -> dict[str, facts.Fact]:
         """The resident attributes (facts) that the list's filters or the URL name, by key."""
-        nested = (Condition.from_text(text).key for text in self.request.GET.getlist(ALSO))
-        return facts.get_facts([*BEFORE_DAY, *AFTER_DAY, *self.request.GET, *nested])
+        also_keys = (Condition.from_text(text).key for text in self.request.GET.getlist(ALSO))
+        return facts.get_facts([*BEFORE_DAY, *AFTER_DAY, *self.request.GET, *also_keys])
 
     def _build_choice_filter(self, key: str, offered: Iterable[str] = ()) -> ChoiceFilter:
         """Build a checkbox filter with the offered values and any other valid values in the URL."""
@@ -152,8 +158,10 @@ class ResidentQuery:
 
     def _build_and_also_filter(self) -> ChoiceFilter:
         """Build the "and also" (并且) filter, where a resident needs every ticked tag; elsewhere one suffices."""
-        ticked = set(self.request.GET.getlist(MARK)) - {""}
-        mark_conditions = [f"{MARK}:{code}" for code in self._list_flag_codes() if ticked and code not in ticked]
+        # Once a tag is ticked, the other tags are offered as further conditions, each written "mark:<code>".
+        ticked_codes = set(self.request.GET.getlist(MARK)) - {""}
+        other_codes = [code for code in self._list_flag_codes() if code not in ticked_codes]
+        mark_conditions = [f"{MARK}:{code}" for code in other_codes] if ticked_codes else []
         condition_texts = dict.fromkeys([*mark_conditions, *self.request.GET.getlist(ALSO)])
 
         choices = []
@@ -172,6 +180,7 @@ class ResidentQuery:
         if not community_paths:
             community_paths = [place.path for place in list_permitted_communities(viewer, READ)]
 
+        # PostgreSQL does not accept NUL characters in text.
         wanted = Q(path__in=[path for path in parameters.getlist("building") if "\0" not in path])
         if len(community_paths) == 1 and "\0" not in community_paths[0]:
             wanted |= Q(path__startswith=community_paths[0])
@@ -204,8 +213,11 @@ class ResidentQuery:
         if self.selection.uncounted:  # `rows` then leaves nothing to the grid filter
             grid_filter = replace(grid_filter, apply=_leave_rows_unfiltered, count=None)
 
-        after_day = [self._build_filter_with_default_choices(key) for key in AFTER_DAY]
-        after_day.insert(AFTER_DAY.index(MARK) + 1, self._build_and_also_filter())
+        after_day_filters = []
+        for key in AFTER_DAY:
+            after_day_filters.append(self._build_filter_with_default_choices(key))
+            if key == MARK:
+                after_day_filters.append(self._build_and_also_filter())
 
         filters: list[Filter] = [
             SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=self._filter_by_search_text),
@@ -217,7 +229,7 @@ class ResidentQuery:
             self._build_building_filter(),
             *map(self._build_filter_with_default_choices, BEFORE_DAY),
             FieldsFilter(_("指定年龄和日期"), _build_age_filter_fields, self._describe_age_filter),
-            *after_day,
+            *after_day_filters,
         ]
 
         field_names = {name for list_filter in filters for name in list_filter.build_fields()}

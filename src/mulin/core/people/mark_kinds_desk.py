@@ -93,6 +93,7 @@ class NewColumnForm(forms.Form):
 
     def __init__(self, *args: Any, viewer: Viewer, heading: str) -> None:
         places = _list_places_with_marks(viewer)
+        # Guess the column's settings from its heading.
         initial = {"name": heading, "type": MarkKind.Type.TEXT, "place": places.first()}
         if name := find_offered_column_name(heading):
             initial |= {"name": name, "purpose": OFFERED_COLUMNS[name].purpose_code}
@@ -119,14 +120,14 @@ def add_column(request: Request) -> HttpResponse:
     """Add a column to the roll, named as `name` of the query if given; `back` is an import's preview to return to."""
     viewer = request.viewer
     back = request.GET.get("back", "")
-    is_preview = re.fullmatch(r"/desk/import/[\w/-]+", back, re.ASCII) is not None
+    returns_to_preview = re.fullmatch(r"/desk/import/[\w/-]+", back, re.ASCII) is not None
     heading = collapse_whitespace(request.GET.get("name", "").replace("\x00", ""))[: actions.LONGEST_NAME]
 
     def save_column(form: NewColumnForm) -> str:
         data = dict(form.cleaned_data)
         kind = actions.add_resident_column(value_type=data.pop("type"), by=viewer, now=timezone.now(), **data)
         columns = {"cols": [*DEFAULT_COLUMN_NAMES, f"mark.{kind.code}"]}
-        return back if is_preview else reverse("people:list", query=columns)
+        return back if returns_to_preview else reverse("people:list", query=columns)
 
     def build_context() -> dict[str, Any]:
         in_use = {kind.name for kind in list_visible_resident_mark_kinds(viewer)}
@@ -141,12 +142,13 @@ def add_column(request: Request) -> HttpResponse:
         intro="" if heading else "people/offered_columns.html",
     )
     subject = ActionSubject(
-        title=_("居民档案"), url=back if is_preview else reverse("people:list"), context=build_context
+        title=_("居民档案"), url=back if returns_to_preview else reverse("people:list"), context=build_context
     )
     return serve_action(request, subject, action)
 
 
 def _describe_approval_state(kind: MarkKind) -> str:
+    """Describe a kind's state: `approved_at` says that it came into use, and `approved_by` that it was reviewed."""
     if kind.retired_at:
         return _("已停用") if kind.approved_at else _("未通过")
     if kind.is_shipped or kind.approved_by:

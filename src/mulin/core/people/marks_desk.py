@@ -191,13 +191,15 @@ def show_resident_marks_to_review(request: Request) -> HttpResponse:
             Column(
                 _("姓名"),
                 lambda mark: Cell(
-                    mark.person.name, reverse("people:person", args=[mark.person.uuid]), mark.person.place.title
+                    mark.person.name,
+                    href=reverse("people:person", args=[mark.person.uuid]),
+                    note=mark.person.place.title,
                 ),
             ),
             Column(
                 _("标签"),
                 lambda mark: Cell(
-                    kinds[mark.kind].title, reverse("people:mark", args=[mark.uuid]), describe_value(mark)
+                    kinds[mark.kind].title, href=reverse("people:mark", args=[mark.uuid]), note=describe_value(mark)
                 ),
             ),
             Column(_("上次核实"), "checked_on"),

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
-from enum import StrEnum
+from enum import Enum, StrEnum, auto
 from typing import Final, NamedTuple
 
 from mulin.core.people.match_rows import (
@@ -23,9 +23,10 @@ from mulin.core.people.match_rows import (
 )
 from mulin.core.places.queries import get_community_path
 
-# The verdict on a candidate is one of these two, a `MatchDoubt`, or None for somebody else.
-_SURE: Final = True
-_LIKELY: Final = False  # a match unless somebody else fits
+# How one field of a row compares with a record's; the values are those of `compare_values_if_known`.
+_AGREES: Final = 1
+_UNKNOWN: Final = 0
+_CONFLICTS: Final = -1
 
 _INSTITUTION_PEOPLE = 8  # so many people on one telephone are no household
 _UNRELATED_PEOPLE = 5  # nor are so many, if they have `_UNRELATED_SURNAMES` between them
@@ -46,6 +47,16 @@ class MatchDoubt(StrEnum):
     UNASKED = "unasked"  # answered with "not the same", but the row fits somebody who was not asked about
 
 
+class _Fit(Enum):
+    """How well a candidate who raises no doubt fits a row."""
+
+    SURE = auto()
+    LIKELY = auto()  # a match unless somebody else fits
+
+
+_Verdict = _Fit | MatchDoubt | None  # on one candidate; None means that it is somebody else
+
+
 @dataclass(frozen=True)
 class MatchResult:
     """The result of matching a row: a registered person, candidates to ask about, or empty for a new person."""
@@ -56,7 +67,7 @@ class MatchResult:
 
 
 class _FieldAgreement(NamedTuple):
-    """For each field, whether row and record agree (1), conflict (-1) or cannot be compared (0)."""
+    """For each field, whether row and record agree, conflict or cannot be compared."""
 
     year: int
     door: int
@@ -94,52 +105,54 @@ def match_row_to_person(
     MatchResult(person=None, ask=(), why=None)
 
     """
-    if row.same is False:
+    if row.same is False:  # the user answered that the candidate asked about is not the same person
         return _rematch_row_after_user_rejection(row, [person for person in known if not person.former], listed)
     return _match_against_candidates(row, known, listed)
 
 
 def _rematch_row_after_user_rejection(
-    row: PersonInRow, known: list[RegisteredPerson], listed: ImportedListIndex
+    row: PersonInRow, candidates: list[RegisteredPerson], list_index: ImportedListIndex
 ) -> MatchResult:
     """Match an imported row again after the user answered "not the same person" (不是) to its candidate.
 
     The answer covers the people the row raises a question about, and a namesake who only shares its door.
     It may not have meant anybody else who fits the row, so that is a new question.
     """
-    certain = [person for person in known if _matches_every_given_field(row, person) or _is_certain_match(row, person)]
-    result = _match_against_candidates(row, certain, listed)
+    certain = [
+        person for person in candidates if _matches_every_given_field(row, person) or _is_certain_match(row, person)
+    ]
+    result = _match_against_candidates(row, certain, list_index)
     if result.person or result.ask:
         return result
 
     unanswered_row = row._replace(same=None)
-    rejected_ids = {person.pk for person in _match_against_candidates(unanswered_row, known, listed).ask}
-    remaining = [person for person in known if person.pk not in rejected_ids]
-    unasked = _match_against_candidates(unanswered_row, remaining, listed).person
+    rejected_ids = {person.pk for person in _match_against_candidates(unanswered_row, candidates, list_index).ask}
+    remaining = [person for person in candidates if person.pk not in rejected_ids]
+    unasked = _match_against_candidates(unanswered_row, remaining, list_index).person
     if unasked is None or unasked.pk < 0:  # a negative key is a person whom this import has yet to register
         return MatchResult()
 
     agreement = _compare_row_with_person(row, unasked)
-    if agreement.phone > 0 or (agreement.door > 0 and agreement.year > 0):
+    if agreement.phone == _AGREES or (agreement.door == _AGREES and agreement.year == _AGREES):
         return MatchResult(ask=(unasked,), why=MatchDoubt.UNASKED)
     return MatchResult()
 
 
 def _match_against_candidates(
-    row: PersonInRow, known: Iterable[RegisteredPerson], listed: ImportedListIndex
+    row: PersonInRow, candidates: Iterable[RegisteredPerson], list_index: ImportedListIndex
 ) -> MatchResult:
     sure: list[_ScoredCandidate] = []
     likely: list[_ScoredCandidate] = []
     doubtful: list[_ScoredCandidate] = []
-    for person in known:
-        if person.name != row.name and compare_values_if_known(row.year, person.year) < 0:
+    for person in candidates:
+        if person.name != row.name and compare_values_if_known(row.year, person.year) == _CONFLICTS:
             continue  # somebody else of the household
 
         agreement = _compare_row_with_person(row, person)
-        verdict = _judge_candidate_against_row(row, person, agreement, listed)
-        if verdict is _SURE:
+        verdict = _judge_candidate_against_row(row, person, agreement, list_index)
+        if verdict is _Fit.SURE:
             sure.append(_ScoredCandidate(agreement.weight, person))
-        elif verdict is _LIKELY:
+        elif verdict is _Fit.LIKELY:
             likely.append(_ScoredCandidate(agreement.weight, person))
         elif verdict is not None:
             doubtful.append(_ScoredCandidate(agreement.weight, person, verdict))
@@ -151,9 +164,9 @@ def _match_against_candidates(
     if not likely and not doubtful:
         return MatchResult()
 
-    is_only_row = listed.is_only_row_of_name(row)
-    best = _narrow_likely_candidates(row, likely, alone=is_only_row)
-    return _choose_among_weak_matches(row, best, doubtful, alone=is_only_row)
+    is_only_row = list_index.is_only_row_of_name(row)
+    best = _narrow_likely_candidates(row, likely, is_only_row=is_only_row)
+    return _choose_among_weak_matches(row, best, doubtful, is_only_row=is_only_row)
 
 
 class _ScoredCandidate(NamedTuple):
@@ -170,14 +183,14 @@ def _keep_best_scored_candidates(candidates: list[_ScoredCandidate]) -> list[_Sc
 
 
 def _narrow_likely_candidates(
-    row: PersonInRow, likely: list[_ScoredCandidate], *, alone: bool
+    row: PersonInRow, likely: list[_ScoredCandidate], *, is_only_row: bool
 ) -> list[_ScoredCandidate]:
     """Keep the candidates who agree best with a row, else those with its number, else all."""
     agreeing = [candidate for candidate in likely if candidate.weight > 0]
     if agreeing:
         return _keep_best_scored_candidates(agreeing)
 
-    if alone and row.number:
+    if is_only_row and row.number:
         numbered = [candidate for candidate in likely if candidate.person.number == row.number]
         if numbered:
             return numbered
@@ -202,118 +215,116 @@ def _build_match_result(candidates: list[_ScoredCandidate], *, sure: bool = True
 
 
 def _choose_among_weak_matches(
-    row: PersonInRow, likely: list[_ScoredCandidate], doubtful: list[_ScoredCandidate], *, alone: bool
+    row: PersonInRow, likely: list[_ScoredCandidate], doubtful: list[_ScoredCandidate], *, is_only_row: bool
 ) -> MatchResult:
     """Choose among people whose address and phone do not confirm a row: the name must be unique on both sides."""
     same_name = [candidate for candidate in doubtful if candidate.person.name == row.name]
     likely_ids = {candidate.person.pk for candidate in likely}
     has_no_rival = len(likely_ids) == 1 and all(candidate.person.pk in likely_ids for candidate in same_name)
-    if has_no_rival and (alone or row.same):
+    is_confirmed_by_user = row.same
+    if has_no_rival and (is_only_row or is_confirmed_by_user):
         return _build_match_result(likely)
 
-    questions = likely + (same_name or doubtful)
-    if row.same:
-        return _build_match_result(_keep_best_scored_candidates(questions), sure=True)
-    return _build_match_result(questions, sure=False)
+    candidates_in_question = likely + (same_name or doubtful)
+    if is_confirmed_by_user:
+        return _build_match_result(_keep_best_scored_candidates(candidates_in_question), sure=True)
+    return _build_match_result(candidates_in_question, sure=False)
 
 
 def _judge_candidate_against_row(
-    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, listed: ImportedListIndex
-) -> bool | MatchDoubt | None:
+    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, list_index: ImportedListIndex
+) -> _Verdict:
     """Judge whether a registered person is the one in an imported row, considering the list's other rows."""
     if person.name == row.name:
         verdict = _judge_same_name_candidate(row, person, agreement)
     else:
         verdict = _judge_differently_named_candidate(row, person, agreement)
 
-    if person.former and verdict not in {_SURE, MatchDoubt.LEFT, MatchDoubt.YEAR}:
+    if person.former and verdict not in {_Fit.SURE, MatchDoubt.LEFT, MatchDoubt.YEAR}:
         return None  # a former entry counts only where its door or telephone fits
-    if verdict is _SURE:
-        return _check_sure_match_against_other_rows(row, person, agreement, listed)
-    if listed.single and person.name == row.name:
+    if verdict is _Fit.SURE:
+        return _check_sure_match_against_other_rows(row, person, agreement, list_index)
+    if list_index.single and person.name == row.name:  # not a list, but one person typed at the counter
         return _doubt_typed_namesake(row, person, agreement, verdict)
 
-    came_back = verdict is MatchDoubt.LEFT and agreement.phone > 0  # a namesake now at the old door is somebody else
-    if verdict is None or (listed.has_other_row_for(person, row) and not came_back):
+    # The telephone must agree: a namesake now at the old door is somebody else.
+    came_back = verdict is MatchDoubt.LEFT and agreement.phone == _AGREES
+    if verdict is None or (list_index.has_other_row_for(person, row) and not came_back):
         return None
-    if verdict is MatchDoubt.PHONE and listed.bare:
-        return _LIKELY
+    if verdict is MatchDoubt.PHONE and list_index.bare:  # the list has neither doors nor birth years
+        return _Fit.LIKELY
     return verdict
 
 
 def _check_sure_match_against_other_rows(
-    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, listed: ImportedListIndex
-) -> bool | MatchDoubt:
-    """Return the doubt that the list's other rows raise about an otherwise sure match, or `_SURE`."""
-    if agreement.weight <= 0 and listed.has_other_row_for(person, row):  # door here, telephone in another row
-        return MatchDoubt.PHONE if agreement.phone < 0 else MatchDoubt.MOVED
+    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, list_index: ImportedListIndex
+) -> _Fit | MatchDoubt:
+    """Return the doubt that the list's other rows raise about an otherwise sure match, or `_Fit.SURE`."""
+    if agreement.weight <= 0 and list_index.has_other_row_for(person, row):  # door here, telephone in another row
+        return MatchDoubt.PHONE if agreement.phone == _CONFLICTS else MatchDoubt.MOVED
 
-    if agreement.year == 0:
-        if listed.has_namesake_of_other_year(row):
+    if agreement.year == _UNKNOWN:
+        if list_index.has_namesake_of_other_year(row):
             return MatchDoubt.SEVERAL
-        if agreement.phone <= 0 and listed.has_namesake_at_door(row):
+        if agreement.phone != _AGREES and list_index.has_namesake_at_door(row):
             return MatchDoubt.SEVERAL
-    return _SURE
+    return _Fit.SURE
 
 
 def _doubt_typed_namesake(
-    row: PersonInRow,
-    person: RegisteredPerson,
-    agreement: _FieldAgreement,
-    verdict: bool | MatchDoubt | None,  # noqa: FBT001
+    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, verdict: _Verdict
 ) -> MatchDoubt | None:
     """Return why the counter asks about a namesake who is no certain match; a list asks about fewer."""
-    if agreement.year < 0:
+    if agreement.year == _CONFLICTS:
         return None
     if isinstance(verdict, MatchDoubt):
         return verdict
 
     is_here = get_community_path(person.path) == get_community_path(row.path)
     if person.left:
-        return MatchDoubt.LEFT if is_here or agreement.year > 0 else None
+        return MatchDoubt.LEFT if is_here or agreement.year == _AGREES else None
     if is_here:
         return MatchDoubt.MOVED
 
-    is_born_alike = agreement.year > 0 and compare_values_if_known(row.born, person.born) >= 0
+    is_born_alike = agreement.year == _AGREES and compare_values_if_known(row.born, person.born) != _CONFLICTS
     return MatchDoubt.ELSEWHERE if is_born_alike else None
 
 
-def _judge_same_name_candidate(
-    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement
-) -> bool | MatchDoubt | None:
-    """Judge a person with a row's name: `_SURE`, `_LIKELY`, a doubt, or None."""
-    same_birthday = compare_values_if_known(row.born, person.born)
-    agrees_besides_door = agreement.phone > 0 or agreement.number > 0 or same_birthday > 0
-    agrees = agrees_besides_door or agreement.door > 0
-    conflicts = (agreement.door < 0) + (agreement.phone < 0)
+def _judge_same_name_candidate(row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement) -> _Verdict:
+    """Judge a person who has the row's name."""
+    birthday_agreement = compare_values_if_known(row.born, person.born)
+    agrees_besides_door = _AGREES in (agreement.phone, agreement.number, birthday_agreement)
+    agrees = agrees_besides_door or agreement.door == _AGREES
 
     if person.left:
         # Where nothing else agrees, an agreeing year makes up for one conflict.
-        may_be_back = agreement.year >= 0 and (agrees or conflicts <= agreement.year)
+        conflict_count = (agreement.door, agreement.phone).count(_CONFLICTS)
+        tolerated_conflicts = 1 if agreement.year == _AGREES else 0
+        may_be_back = agreement.year != _CONFLICTS and (agrees or conflict_count <= tolerated_conflicts)
         return MatchDoubt.LEFT if may_be_back else None
     if get_community_path(person.path) != get_community_path(row.path):
-        may_have_moved_here = agreement.year >= 0 and agrees_besides_door
+        may_have_moved_here = agreement.year != _CONFLICTS and agrees_besides_door
         return MatchDoubt.ELSEWHERE if may_have_moved_here else None
-    if agreement.year < 0:
+    if agreement.year == _CONFLICTS:
         return MatchDoubt.YEAR if agrees else None
 
     is_identical = (row.path, row.year, row.phone) == (person.path, person.year, person.phone)
-    if is_identical or agreement.door > 0 or agreement.phone > 0:
-        return _SURE
+    if is_identical or _AGREES in (agreement.door, agreement.phone):
+        return _Fit.SURE
     return _judge_unconfirmed_namesake(row, agreement)
 
 
-def _judge_unconfirmed_namesake(row: PersonInRow, agreement: _FieldAgreement) -> bool | MatchDoubt | None:
+def _judge_unconfirmed_namesake(row: PersonInRow, agreement: _FieldAgreement) -> _Verdict:
     """Judge a namesake in the row's community whose door and telephone are unknown or differ."""
-    if agreement.door < 0 and agreement.phone < 0 and agreement.year == 0:
+    if agreement.door == _CONFLICTS and agreement.phone == _CONFLICTS and agreement.year == _UNKNOWN:
         return None
-    if agreement.number > 0:
-        return _LIKELY if is_mere_row_counter(row.number) else _SURE
-    if agreement.door < 0 or agreement.number < 0:
+    if agreement.number == _AGREES:
+        return _Fit.LIKELY if is_mere_row_counter(row.number) else _Fit.SURE
+    if _CONFLICTS in (agreement.door, agreement.number):
         return MatchDoubt.MOVED
-    if agreement.phone < 0 and agreement.year == 0:
+    if agreement.phone == _CONFLICTS and agreement.year == _UNKNOWN:
         return MatchDoubt.PHONE
-    return _LIKELY
+    return _Fit.LIKELY
 
 
 def _judge_differently_named_candidate(
@@ -323,18 +334,19 @@ def _judge_differently_named_candidate(
 
     `match_candidates._list_person_similarity_keys` must let through everybody who is asked about here.
     """
-    if agreement.year < 0 or person.left or get_community_path(person.path) != get_community_path(row.path):
+    if agreement.year == _CONFLICTS or person.left or get_community_path(person.path) != get_community_path(row.path):
         return None
-    if agreement.number > 0 and not is_mere_row_counter(row.number):
+    if agreement.number == _AGREES and not is_mere_row_counter(row.number):
         return MatchDoubt.NUMBER
 
-    agreeing_fields = agreement.year + agreement.door
+    # Each of year, door and telephone adds 1 if it agrees and takes 1 off if it conflicts.
+    score = agreement.year + agreement.door
     if not row.shared_phone:
-        agreeing_fields += agreement.phone
-    if agreeing_fields == 3:  # year, door and telephone
+        score += agreement.phone
+    if score == 3:
         return MatchDoubt.RENAMED
 
-    is_typo = agreeing_fields == 2 and -1 not in agreement and are_names_similar(row.name, person.name)
+    is_typo = score == 2 and _CONFLICTS not in agreement and are_names_similar(row.name, person.name)
     return MatchDoubt.RENAMED if is_typo else None
 
 
@@ -377,15 +389,15 @@ def are_names_similar(name: str, other_name: str) -> bool:
 def _compare_row_with_person(row: PersonInRow, person: RegisteredPerson) -> _FieldAgreement:
     year = compare_values_if_known(row.year, person.year or None)
     if not person.year and row.year and row.year > person.since:
-        year = -1  # nobody is born after being registered
+        year = _CONFLICTS  # nobody is born after being registered
 
     number = compare_values_if_known(row.number, person.number)
-    if number < 0:
+    if number == _CONFLICTS:
         # A number is "<list>#<number in it>"; those of different lists, and row counters, cannot conflict.
         row_list, _mark, _number = row.number.partition("#")
         person_list, _mark, _number = person.number.partition("#")
         if row_list != person_list or is_mere_row_counter(row.number):
-            number = 0
+            number = _UNKNOWN
 
     return _FieldAgreement(
         year=year,
@@ -398,10 +410,10 @@ def _compare_row_with_person(row: PersonInRow, person: RegisteredPerson) -> _Fie
 def _compare_address_paths(path: str, other_path: str) -> int:
     """Compare two address paths; a building neither agrees nor conflicts with a door in it."""
     if path == other_path:
-        return 1 if get_door_or_building_path(path) else 0
+        return _AGREES if get_door_or_building_path(path) else _UNKNOWN
     if path.startswith(other_path) or other_path.startswith(path):
-        return 0
-    return -1
+        return _UNKNOWN
+    return _CONFLICTS
 
 
 def _matches_every_given_field(row: PersonInRow, person: RegisteredPerson) -> bool:
@@ -409,20 +421,21 @@ def _matches_every_given_field(row: PersonInRow, person: RegisteredPerson) -> bo
     if person.name != row.name:
         return False
 
-    # A field that the row gives must agree (1); one that it leaves out must be incomparable (0).
-    expected_year = 1 if row.year else 0
-    expected_door = 1 if get_door_or_building_path(row.path) else 0
-    expected_phone = 1 if row.phone else 0
+    # A field that the row gives must agree; one that it leaves out must be incomparable.
+    expected_year = _AGREES if row.year else _UNKNOWN
+    expected_door = _AGREES if get_door_or_building_path(row.path) else _UNKNOWN
+    expected_phone = _AGREES if row.phone else _UNKNOWN
     agreement = _compare_row_with_person(row, person)
     return (agreement.year, agreement.door, agreement.phone) == (expected_year, expected_door, expected_phone)
 
 
 def _is_certain_match(row: PersonInRow, person: RegisteredPerson) -> bool:
     """Return whether a current resident has the row's name, birth year and phone, despite a "no" (不是)."""
-    lives_here = person.pk > 0 and not person.left and get_community_path(person.path) == get_community_path(row.path)
+    is_registered = person.pk > 0  # not one whom this import has yet to register
+    lives_here = is_registered and not person.left and get_community_path(person.path) == get_community_path(row.path)
     return (
         lives_here
         and person.name == row.name
-        and compare_values_if_known(row.year, person.year) > 0
-        and compare_values_if_known(row.phone, person.phone) > 0
+        and compare_values_if_known(row.year, person.year) == _AGREES
+        and compare_values_if_known(row.phone, person.phone) == _AGREES
     )
