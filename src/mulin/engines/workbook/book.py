@@ -171,6 +171,15 @@ class Workbook:
     def save(self) -> Saved:
         """Return the workbook as a file, with its formulas recomputed."""
         uncomputed = recompute_all_formulas(self.sheets)
+        self._request_recalculation_on_load()
+        for sheet in self.sheets:
+            for dimension in sheet.root.iterfind(f"{MAIN}dimension"):
+                dimension.set("ref", str(sheet.extent))
+
+        self._clear_unused_shared_strings()
+        return Saved(self._save_with_copied_rows(), uncomputed)
+
+    def _request_recalculation_on_load(self) -> None:
         self.package.remove_related(self._part, "calcChain")  # Excel repairs a file whose chain is out of date
         settings = self._root.find(f"{MAIN}calcPr")
         if settings is None:
@@ -179,22 +188,22 @@ class Workbook:
             preceding_elements[-1].addnext(settings)
 
         settings.set("fullCalcOnLoad", "1")
-        for sheet in self.sheets:
-            for dimension in sheet.root.iterfind(f"{MAIN}dimension"):
-                dimension.set("ref", str(sheet.extent))
 
-        self._clear_unused_shared_strings()
+    def _save_with_copied_rows(self) -> bytes:
+        """Save the package together with the copied rows, which are not in the XML tree.
 
-        # Copied rows are not in the tree: a marker stands for them while the package is saved, and is removed again.
+        A marker after the row they were copied from (`model`) stands for them during the save, and is removed again.
+        """
         copies_by_part = {sheet.part: sheet.copies for sheet in self.sheets if sheet.copies}
         for copied_rows in copies_by_part.values():
             copied_rows.model.addnext(etree.PI(ADDED_ROWS_MARKER))
 
         data = self.package.save({part: copied_rows.serialize() for part, copied_rows in copies_by_part.items()})
         for copied_rows in copies_by_part.values():
-            copied_rows.model.getparent().remove(copied_rows.model.getnext())
+            marker = copied_rows.model.getnext()
+            copied_rows.model.getparent().remove(marker)
 
-        return Saved(data, uncomputed)
+        return data
 
     def _clear_unused_shared_strings(self) -> None:
         """Empty the shared strings that no cell uses any more, so that a removed name does not stay in the file."""

@@ -23,6 +23,8 @@ _SIGNATURE_OR_PHOTO_HEADING = re.compile(r"签字|签名|签章|盖章|手印|�
 _REQUIRED = re.compile(r"(?<![非不])必填|必须填|不能为空|不得为空")
 _FORMAT_INSTRUCTION = re.compile(r"写成|格式|形式|样式|如|填写为|填为|填成|按|位")
 _GENERAL_DATE_RULE = re.compile(r"(?:^|[\d.、:,]|所有|各)(?:日期|时间)(?:格式|一律|统一|均|请|按|填)")
+_CHOICE_INSTRUCTION = re.compile('[”"]?栏?(?::|请?填|请?选)')  # what follows a heading in a note, as in 性别栏请填
+_SHORT_DATE_PART = re.compile(r"\D(?:0\d|\d)(?:\D|$)")  # a month or day below 10, as in 1940.03 or 1940.3
 _LOOKUP_SHEET_NAME = re.compile("字典|代码|编码|选项|码表|数据源")
 _MAX_LOOKUP_ROW = 500
 SAMPLED_ROWS = 50  # entries that are looked at
@@ -35,8 +37,10 @@ def _read_header_text(grid: SheetView, heads: TableHeader, row: int, column: int
         return text
 
     lowest_row = heads.rows[-1]
+    # Look leftwards for the text, but only across columns that have a heading of their own below this row.
     for left in range(column, heads.left - 1, -1):
-        if not grid.read_text(lowest_row, left) or grid.find_area(lowest_row, left).top <= row:
+        has_lower_heading = grid.read_text(lowest_row, left) and grid.find_area(lowest_row, left).top > row
+        if not has_lower_heading:
             break
         if text := grid.read_text(row, left):
             return "" if grid.sheet.find_merge(row, left) else text
@@ -52,37 +56,41 @@ def build_columns_from_headers(grid: SheetView, heads: TableHeader) -> list[Colu
         is_merged_from_left = lowest_row and grid.find_area(lowest_row, number).left < number
         # Only the first column may lack a heading: it is the empty corner of a count table.
         lacks_heading = not lowest_row and number > heads.left
-        if is_merged_from_left or lacks_heading:
-            continue
-
-        header_texts = [_read_header_text(grid, heads, row, number) for row in heads.rows]
-        texts = list(dict.fromkeys(filter(None, header_texts)))
-        parts = [hints.split_column_heading_and_notes(text) for text in texts]
-        names = tuple(name for name, _, _ in parts if not re.fullmatch(r"\(.*\)", name) or len(parts) == 1)
-
-        notes = [note for _, note, _ in parts]
-        notes += [" ".join(grid.read_text(row, number).split()) for row in heads.hint_rows]
-        notes += [name.strip("()") for name, _, _ in parts if name not in names]
-
-        is_required = any(starred for _, _, starred in parts)
-        if not is_required and lowest_row:
-            heading_area = grid.find_area(lowest_row, number)
-            is_required = bool(grid.sheet.read_style(heading_area.top, heading_area.left).red)
-
-        columns.append(
-            Column(
-                number,
-                names,
-                label=" / ".join("".join(text.split()) for text in texts),
-                hint=" ".join(dict.fromkeys(filter(None, notes))),
-                required=is_required,
-                hidden=grid.widths.get(number) == 0,
-                reserved=bool(names and _SIGNATURE_OR_PHOTO_HEADING.search(names[-1])),
-                serial=len(names) == 1 and bool(_SERIAL_NUMBER_HEADING.fullmatch(names[0])),
-            )
-        )
+        if not is_merged_from_left and not lacks_heading:
+            columns.append(_build_column(grid, heads, number, lowest_row))
 
     return columns
+
+
+def _build_column(grid: SheetView, heads: TableHeader, number: int, lowest_row: int) -> Column:
+    """Build one column from its header cells; `lowest_row` is the last header row with a text for it, or 0."""
+    header_texts = [_read_header_text(grid, heads, row, number) for row in heads.rows]
+    texts = list(dict.fromkeys(filter(None, header_texts)))
+    split_texts = [hints.split_column_heading_and_notes(text) for text in texts]
+    all_names = [name for name, _note, _starred in split_texts]
+
+    # A header cell that is all in brackets is a note rather than a heading, unless it is the only one.
+    names = tuple(name for name in all_names if not re.fullmatch(r"\(.*\)", name) or len(all_names) == 1)
+    notes = [note for _name, note, _starred in split_texts]
+    notes += [" ".join(grid.read_text(row, number).split()) for row in heads.hint_rows]
+    notes += [name.strip("()") for name in all_names if name not in names]
+
+    # A star or red print marks a required column.
+    is_required = any(starred for _name, _note, starred in split_texts)
+    if not is_required and lowest_row:
+        heading_area = grid.find_area(lowest_row, number)
+        is_required = bool(grid.sheet.read_style(heading_area.top, heading_area.left).red)
+
+    return Column(
+        number,
+        names,
+        label=" / ".join("".join(text.split()) for text in texts),
+        hint=" ".join(dict.fromkeys(filter(None, notes))),
+        required=is_required,
+        hidden=grid.widths.get(number) == 0,
+        reserved=bool(names and _SIGNATURE_OR_PHOTO_HEADING.search(names[-1])),
+        serial=len(names) == 1 and bool(_SERIAL_NUMBER_HEADING.fullmatch(names[0])),
+    )
 
 
 def _read_cell_comments(book: Workbook, grid: SheetView) -> dict[str, str]:
@@ -151,73 +159,82 @@ class _ColumnDescriber:
         self.sentences = hints.split_sentences(notes)
 
         # The rows whose formats and data validations stand for those of the whole column.
-        if body.entries or body.free:
+        if body.entries or body.free:  # rows that are filled in, and rows that are prepared but empty
             self.rows = [*body.entries[:SAMPLED_ROWS], *body.free[:1]]
         elif body.examples and not body.open_ended:
             self.rows = body.examples[-1:]
         else:
-            self.rows = [max([heads.bottom, *body.examples]) + 1]
+            first_row_below = max([heads.bottom, *body.examples]) + 1
+            self.rows = [first_row_below]
 
-    def find_date_pattern(self, column: Column, column_notes: Sequence[str]) -> str:
-        if not hints.DATE_HEADING.search("".join(column.heads)):
-            return ""
-
+    def _list_date_instructions(self, column_notes: Sequence[str]) -> list[str]:
+        """Return what the notes say on writing dates, each from a word such as 格式 on."""
         general_rules = [sentence for sentence in self.sentences if _GENERAL_DATE_RULE.search(sentence)]
-        matches = filter(None, map(_FORMAT_INSTRUCTION.search, (*column_notes, *general_rules)))
-        instructions = [match.string[match.start() :] for match in matches]
-        instructions = [text for text in instructions if not hints.find_form_as_of_date([text])]
+        instructions = []
+        for sentence in (*column_notes, *general_rules):
+            if match := _FORMAT_INSTRUCTION.search(sentence):
+                instruction = sentence[match.start() :]
+                if not hints.find_form_as_of_date([instruction]):  # the form's reference day shows no format
+                    instructions.append(instruction)
+        return instructions
 
+    def _list_date_samples(self, column: Column) -> list[str]:
+        """Return the column's examples and entries that are not stored as dates, the most telling first."""
         samples = [
             self.grid.read_row(row).get(column.number)
             for row in (*self.body.examples, *self.body.entries[:SAMPLED_ROWS])
         ]
         sample_texts = [str(sample) for sample in samples if sample is not None and not isinstance(sample, date)]
         # Samples that show whether months are padded come first: 1940.03 says more than 1940.10.
-        sample_texts.sort(key=lambda text: not re.search(r"\D(?:0\d|\d)(?:\D|$)", text))
+        return sorted(sample_texts, key=lambda text: not _SHORT_DATE_PART.search(text))
 
-        patterns = map(hints.infer_date_pattern, [column.hint, *instructions, *sample_texts])
+    def find_date_pattern(self, column: Column, column_notes: Sequence[str]) -> str:
+        """Return how a column wants dates written as text, such as YYYY.MM, or "" if it does not say."""
+        if not hints.DATE_HEADING.search("".join(column.heads)):
+            return ""
+
+        clues = [column.hint, *self._list_date_instructions(column_notes), *self._list_date_samples(column)]
+        patterns = map(hints.infer_date_pattern, clues)
         pattern = next(filter(None, patterns), "")
-        if column.date_format:
+        if column.date_format:  # its cells are formatted as dates
             has_no_separators = pattern.isalpha()  # such as YYYYMMDD
             return pattern if has_no_separators else ""
         if not pattern and column.heading.endswith("年月"):
             return "YYYY年MM月"
         return pattern
 
+    def _list_validation_rules(self, number: int) -> list[Element]:
+        """Return the data validations of a column's first and last sample row."""
+        rules = []
+        for row in {self.rows[0], self.rows[-1]}:
+            rules += [rule for rule, _area in self.book.list_rules(self.grid.sheet, row, number)]
+        return rules
+
+    def _build_hint(self, column: Column, rules: Sequence[Element]) -> str:
+        """Join a column's hint, the comments on its headings and its validations' prompts, each text once."""
+        comments = [self.comments.get(format_cell_reference(row, column.number), "") for row in self.heads.rows]
+        texts = [column.hint, *comments, *(rule.get("prompt", "") for rule in rules)]
+        return " ".join(dict.fromkeys(" ".join(text.split()) for text in texts if text.strip()))
+
+    def _read_dropdown(self, number: int) -> list[str]:
+        """Return the entries of the drop-down in a column's last sample row, or else in its first."""
+        last_row_choices = self.book.list_choices(self.grid.sheet, self.rows[-1], number)
+        return last_row_choices or self.book.list_choices(self.grid.sheet, self.rows[0], number)
+
     def describe_column(self, column: Column, all_columns: Sequence[Column]) -> Column:
         grid = self.grid
         number = column.number
-        row = self.rows[-1]
-        rules = [
-            rule
-            for sample_row in {self.rows[0], row}
-            for rule, _ in self.book.list_rules(grid.sheet, sample_row, number)
-        ]
-
-        comments = [self.comments.get(format_cell_reference(header_row, number), "") for header_row in self.heads.rows]
-        texts = [column.hint, *comments, *(rule.get("prompt", "") for rule in rules)]
-        hint = " ".join(dict.fromkeys(" ".join(text.split()) for text in texts if text.strip()))
-        hint_sentences = ";".join(hints.split_sentences([hint]))
+        rules = self._list_validation_rules(number)
+        hint = self._build_hint(column, rules)
         column_notes = _find_notes_about_column(column, all_columns, self.sentences)
+        example = grid.read_row(self.body.examples[0]).get(number) if self.body.examples else None
+        printed = self.body.printed.get(number)  # what the empty rows already say, such as □是 □否
 
-        example = next((grid.read_row(sample_row).get(number) for sample_row in self.body.examples), None)
-        printed = self.body.printed.get(number)
-
+        # The choices are the printed tick boxes, else the drop-down, else a lookup sheet's list, else the hints'.
         boxes = [word for slot in find_fillable_text_spans(str(printed or "")) for word, _ in slot.boxes]
-        offered_choices = (
-            boxes
-            or self.book.list_choices(grid.sheet, row, number)
-            or self.book.list_choices(grid.sheet, self.rows[0], number)
-        )
-        choices = tuple(offered_choices or self.code_lists.get(column.heading, ()))
-        codes = {}
-        choice_notes = [note for note in column_notes if re.match('[”"]?栏?(?::|请?填|请?选)', note)]
-        hinted_choices = [hints.parse_choices_from_column_hint(text) for text in (hint_sentences, *choice_notes)]
-        for words, codes_by_word in hinted_choices:
-            codes_match_choices = set(codes_by_word.values()) == set(choices)
-            if words and (not choices or codes_match_choices):
-                choices = words
-                codes = codes_by_word
+        dropdown = [] if boxes else self._read_dropdown(number)
+        listed_choices = tuple(boxes or dropdown or self.code_lists.get(column.heading, ()))
+        choices, codes = _apply_hinted_choices(listed_choices, hint, column_notes)
 
         limits = [hints.parse_length_limit(text) for text in (hint, *column_notes)]
         limits += [_read_text_length_limit(rule) for rule in rules]
@@ -226,6 +243,7 @@ class _ColumnDescriber:
         shows_tick = bool({str(example).strip(), *choices} & {"√", "✓", "✔"})
         is_required = column.required or bool(_REQUIRED.search(hint)) or any(map(_hint_says_required, column_notes))
         formula_rows = self.body.free[:1] or self.rows
+        has_date_rule = any(rule.get("type") == "date" for rule in rules)
         column = replace(
             column,
             hint=hint,
@@ -236,12 +254,31 @@ class _ColumnDescriber:
             locked=all(grid.is_locked(sample_row, number) for sample_row in self.rows),
             tick=asks_for_tick or shows_tick,
             longest=min(filter(None, limits), default=None),
-            date_format=grid.sheet.read_style(row, number).date or any(rule.get("type") == "date" for rule in rules),
+            date_format=grid.sheet.read_style(self.rows[-1], number).date or has_date_rule,
             example=example,
             printed=printed,
-            has_dropdown=bool(offered_choices) and not boxes,
+            has_dropdown=bool(dropdown),
         )
         return replace(column, date_pattern=self.find_date_pattern(column, column_notes))
+
+
+def _apply_hinted_choices(
+    choices: tuple[str, ...], hint: str, column_notes: Sequence[str]
+) -> tuple[tuple[str, ...], dict[str, str]]:
+    """Return a column's choices and their codes, taking them from a hint or note such as "1.男 2.女" where it fits.
+
+    It fits if the column has no choices yet, or if its choices are just the codes that the hint explains.
+    """
+    hint_sentences = ";".join(hints.split_sentences([hint]))
+    choice_notes = [note for note in column_notes if _CHOICE_INSTRUCTION.match(note)]
+    codes: dict[str, str] = {}
+    for text in (hint_sentences, *choice_notes):
+        words, codes_by_word = hints.parse_choices_from_column_hint(text)
+        codes_match_choices = set(codes_by_word.values()) == set(choices)
+        if words and (not choices or codes_match_choices):
+            choices = words
+            codes = codes_by_word
+    return choices, codes
 
 
 def _hint_says_required(note: str) -> bool:

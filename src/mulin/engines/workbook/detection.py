@@ -24,6 +24,7 @@ from mulin.engines.workbook.headers import (
 from mulin.engines.workbook.labels import BlankLocation, FormCell, find_fillable_form_fields, list_labelled_texts
 from mulin.engines.workbook.layout import Column, Document, Layout, LayoutDoubt, Part, Row, TableKind
 from mulin.engines.workbook.package import BadWorkbookError, OfficePackage
+from mulin.engines.workbook.sheet import Sheet
 from mulin.engines.workbook.word import WordFile
 from mulin.engines.workbook.word_detection import asks_for_one_name, is_table_of_rows
 from mulin.engines.workbook.word_sheets import build_workbook_of_tables, list_word_sheets
@@ -46,8 +47,9 @@ LONGEST_DOCUMENT = 200  # rows of a sheet for one person
 
 
 def _find_form_title(fields: Sequence[FormCell]) -> str:
-    texts = [" ".join(cell.text.split()) for cell in fields if not cell.framed or cell is fields[0]]
-    texts = [_ATTACHMENT_PREFIX.sub("", text) for text in texts]
+    """Return the first short text that sounds like a form's name (…表, …册), or else the first short text."""
+    outer_texts = [" ".join(cell.text.split()) for cell in fields if not cell.framed or cell is fields[0]]
+    texts = [_ATTACHMENT_PREFIX.sub("", text) for text in outer_texts]
     candidates = [text for text in texts if 0 < len(text) <= _MAX_TITLE_LENGTH and not re.search("[:：。]", text)]
 
     first_candidate = candidates[0] if candidates else ""
@@ -91,19 +93,15 @@ def _read_single_person_sheet(book: Workbook, grid: SheetView) -> Document:
 def _is_single_person_form(grid: SheetView, heads: TableHeader | None) -> bool:
     """Return whether a sheet is a form for one person: labels such as 姓名, each beside an empty cell."""
     locations = find_fillable_form_fields(grid.list_fields(range(1, min(grid.last, MAX_HEADER_ROW) + 1)))
+    if heads is None:
+        return len(locations) > 1
+
+    # Cells with a border and one label of their own, outside any small table such as that of the family.
     framed_blanks = [
         location
         for location in locations
         if not location.blank.line and location.fields[0].framed and len(location.blank.heads) == 1
     ]
-    personal_areas = [
-        location.fields[0].area
-        for location in framed_blanks
-        if _PERSONAL_DETAIL_LABEL.fullmatch(location.blank.heading)
-    ]
-    if heads is None:
-        return len(locations) > 1
-
     areas = [location.fields[0].area for location in framed_blanks]
     count_in_header_row = sum(area.top == heads.top for area in areas)
     has_blank_for_each_heading = count_in_header_row == len(grid.list_texts(heads.top))
@@ -111,6 +109,12 @@ def _is_single_person_form(grid: SheetView, heads: TableHeader | None) -> bool:
     if has_blank_for_each_heading and count_in_header_row > 1 and has_blanks_in_several_rows:
         return True  # what looks like a header is a row of labels, each with its own cell
 
+    # Otherwise it takes personal details with a label on their left, in several rows, starting by the header.
+    personal_areas = [
+        location.fields[0].area
+        for location in framed_blanks
+        if _PERSONAL_DETAIL_LABEL.fullmatch(location.blank.heading)
+    ]
     labelled_areas = [area for area in personal_areas if area.left > 1 and grid.read_text(area.top, area.left - 1)]
     return len({area.top for area in labelled_areas}) > 1 and labelled_areas[0].top <= heads.bottom + 1
 
@@ -128,9 +132,10 @@ def _list_rows_outside_table(grid: SheetView, layout: Layout) -> list[int]:
 
 
 def _read_table_row_values(grid: SheetView, number: int, columns: Sequence[Column]) -> Row:
+    """Read row `number`; a merged cell's value counts in each of its rows, but only in its first column."""
     values = {}
-    results = {}
-    continued_columns = []
+    results = {}  # of formulas
+    continued_columns = []  # whose value stands in a merged cell that begins further up
     empty_columns = []
     for column in columns:
         area = grid.find_area(number, column.number)
@@ -163,35 +168,47 @@ def _find_row_label_columns(
         if texts and all(UNIT.fullmatch(text) for text in texts):
             unit_column = number
         elif column and (column.serial or re.search(rf"[代编]码|编号|{_STAFF_HEADING.pattern}", column.heading)):
-            continue
+            continue  # numbers, codes and staff names do not say what a row counts
         elif has_words or is_numbered_label:
             label_columns.append(number)
         elif column and label_columns:
-            break
+            break  # the figures have begun
 
     return label_columns, unit_column
 
 
+def _is_row_indented(grid: SheetView, number: int, label_columns: Sequence[int]) -> bool:
+    """Return whether a row's first label is set in: by spaces, by its cell's format, or by standing further right."""
+    for column in label_columns:
+        if text := grid.read_text(number, column):
+            has_indent = text != text.lstrip() or grid.sheet.read_style(number, column).indent
+            return bool(has_indent) or column != label_columns[0]
+    return False
+
+
+def _find_row_unit(grid: SheetView, number: int, unit_column: int, label_notes: Sequence[str]) -> str:
+    """Return a row's unit, such as 户, from the units column or from the brackets in its labels."""
+    unit_cell = grid.read_text(number, unit_column) if unit_column else ""
+    unit_texts = map(hints.remove_spaces_nfkc, [unit_cell, *label_notes])
+    return next((text.strip("()") for text in unit_texts if UNIT.fullmatch(text)), "")
+
+
 def _label_statistics_table_rows(
-    grid: SheetView, body: TableBody, rows: Sequence[Row], labels: Sequence[int], unit: int
+    grid: SheetView, body: TableBody, rows: Sequence[Row], label_columns: Sequence[int], unit_column: int
 ) -> list[Row]:
     """Label a statistics table's rows; one that is indented or says 其中 (of which) nests under the one above."""
     labelled_rows: list[Row] = []
     parent_heads: tuple[str, ...] = ()  # of the last row that was not nested
     for row in rows:
-        cell_texts = [grid.read_text(row.number, column) for column in labels]
+        cell_texts = [grid.read_text(row.number, column) for column in label_columns]
         texts = list(dict.fromkeys(filter(None, cell_texts)))
         split_texts = [hints.split_column_heading_and_notes(text) for text in texts]
-        names = [name for name, _, _ in split_texts]
+        names = [name for name, _note, _starred in split_texts]
+        label_notes = [note for _name, note, _starred in split_texts]
         own_heads = tuple(filter(None, (_SUBTOTAL_PREFIX.sub("", name) for name in names)))
 
-        first_column = next((column for column in labels if grid.read_text(row.number, column)), 0)
         says_of_which = bool(names and _SUBTOTAL_PREFIX.match(names[0]))
-        leading_spaces = len(texts[0]) - len(texts[0].lstrip()) if texts else 0
-        is_indented = False
-        if first_column:
-            has_indent = leading_spaces or grid.sheet.read_style(row.number, first_column).indent
-            is_indented = bool(has_indent) or first_column != labels[0]
+        is_indented = _is_row_indented(grid, row.number, label_columns)
         if says_of_which or is_indented:
             heads = (*parent_heads, *own_heads)
         else:
@@ -202,12 +219,9 @@ def _label_statistics_table_rows(
             section_name, _notes, _starred = hints.split_column_heading_and_notes(sections_above[-1])
             heads = (section_name, *heads)
 
-        unit_cell = grid.read_text(row.number, unit) if unit else ""
-        unit_texts = map(hints.remove_spaces_nfkc, [unit_cell, *(hint for _, hint, _ in split_texts)])
-        row_unit = next((text.strip("()") for text in unit_texts if UNIT.fullmatch(text)), "")
-
-        figure_columns = tuple(column for column in row.open if column > max(labels))
-        labelled_rows.append(replace(row, heads=heads, unit=row_unit, label=" / ".join(texts), open=figure_columns))
+        unit = _find_row_unit(grid, row.number, unit_column, label_notes)
+        figure_columns = tuple(column for column in row.open if column > max(label_columns))
+        labelled_rows.append(replace(row, heads=heads, unit=unit, label=" / ".join(texts), open=figure_columns))
 
     return labelled_rows
 
@@ -233,16 +247,27 @@ def _treat_all_zero_table_as_empty(grid: SheetView, rows: list[Row], last_label_
     return emptied_rows
 
 
+def _spell_out_numbered_rows(rows: list[Row], columns: Sequence[Column], first_label_column: int) -> list[Row]:
+    """Turn row labels that are bare numbers into names, if their column says what they number: 3 becomes 第3网格."""
+    heading = next((column.heading for column in columns if column.number == first_label_column), "")
+    label_format = _NUMBERED_ROW_FORMATS.get(heading)
+    if not label_format:
+        return rows
+
+    return [
+        replace(row, heads=tuple(label_format.format(head) if head.isdigit() else head for head in row.heads))
+        for row in rows
+    ]
+
+
 def _read_statistics_table(
-    grid: SheetView, body: TableBody, columns: Sequence[Column], labels: Sequence[int], unit: int
+    grid: SheetView, body: TableBody, columns: Sequence[Column], label_columns: Sequence[int], unit_column: int
 ) -> tuple[list[Row], list[Row], list[Column]]:
     """Return a statistics table's labelled rows, totals and columns; side-by-side halves get separate rows."""
-    last_label_column = max([*labels, unit])
-    offsets = parts.find_statistics_table_repeat_offsets(grid, body, columns, labels, last_label_column)
+    last_text_column = max([*label_columns, unit_column])
+    # Each half lies `offset` columns to the right of the first, and ends where the next begins. Most tables have one.
+    offsets = parts.find_statistics_table_repeat_offsets(grid, body, columns, label_columns, last_text_column)
     ends = [*(columns[0].number + offset for offset in offsets[1:]), columns[-1].number + 1]
-    label_format = next(
-        (_NUMBERED_ROW_FORMATS.get(column.heading) for column in columns if column.number == labels[0]), None
-    )
 
     entry_numbers = body.entries
     total_numbers = body.totals
@@ -254,36 +279,43 @@ def _read_statistics_table(
 
     rows: list[Row] = []
     for offset, end in zip(offsets, ends, strict=True):
-        start = max(labels) + offset + 1 if offset else 1
-        whole_rows = [_read_table_row_values(grid, number, columns) for number in entry_numbers]
-        half_rows = [parts.copy_row_with_selected_columns(row, range(start, end)) for row in whole_rows]
-        half_rows = _treat_all_zero_table_as_empty(grid, half_rows, max(labels))
-        label_columns = [label + offset for label in labels]
-        unit_column = unit + offset if unit else 0
-        half_rows = _label_statistics_table_rows(grid, body, half_rows, label_columns, unit_column)
-        if has_halves:
-            half_rows = [row for row in half_rows if grid.read_text(row.number, label_columns[0])]
-        rows += half_rows
+        half_label_columns = [column + offset for column in label_columns]
+        half_unit_column = unit_column + offset if unit_column else 0
+        start = max(half_label_columns) + 1 if offset else 1  # only the first half keeps its labels among its values
 
-    if label_format:
-        rows = [
-            replace(row, heads=tuple(label_format.format(head) if head.isdigit() else head for head in row.heads))
-            for row in rows
-        ]
+        whole_rows = [_read_table_row_values(grid, number, columns) for number in entry_numbers]
+        cut_rows = [parts.copy_row_with_selected_columns(row, range(start, end)) for row in whole_rows]
+        unlabelled_rows = _treat_all_zero_table_as_empty(grid, cut_rows, max(label_columns))
+        half_rows = _label_statistics_table_rows(grid, body, unlabelled_rows, half_label_columns, half_unit_column)
+        if has_halves:  # one half may be shorter than the other
+            half_rows = [row for row in half_rows if grid.read_text(row.number, half_label_columns[0])]
+        rows += half_rows
+    rows = _spell_out_numbered_rows(rows, columns, label_columns[0])
 
     totals = []
     for number in total_numbers:
         total = _read_table_row_values(grid, number, columns)
-        figure_columns = tuple(column for column in total.open if column > last_label_column)
+        figure_columns = tuple(column for column in total.open if column > last_text_column)
         totals.append(replace(total, heads=("合计",), open=figure_columns))
 
-    repeated_label_columns = {label + offset for label in labels for offset in offsets[1:]}
+    repeated_label_columns = {column + offset for column in label_columns for offset in offsets[1:]}
     return rows, totals, [column for column in columns if column.number not in repeated_label_columns]
 
 
+def _guess_table_kind(columns: Sequence[Column]) -> TableKind:
+    """Return "rows" if a column identifies the person or case of each row, else "counts"."""
+    for column in columns:
+        heading = "".join(column.heads)
+        is_figure = re.search("[数量率]$", heading)
+        if _IDENTIFYING_HEADING.search(heading) and not _STAFF_HEADING.search(heading) and not is_figure:
+            return "rows"
+    return "counts"
+
+
 def _read_table_layout(
-    book: Workbook, grid: SheetView, heads: TableHeader, examples: Sequence[int] | None, kind: TableKind | None
+    book: Workbook, grid: SheetView, heads: TableHeader, examples: Sequence[int] | None, chosen_kind: TableKind | None
 ) -> Layout:
+    """Read a table as an empty list ("blank"), a list with entries ("rows") or a statistics table ("counts")."""
     header_columns = build_columns_from_headers(grid, heads)
     if not header_columns:
         raise BadWorkbookError("no-table")
@@ -292,33 +324,29 @@ def _read_table_layout(
     column_numbers = [column.number for column in list_columns]
     serial_columns = {column.number for column in list_columns if column.serial}
     body = classify_table_body_rows(grid, heads, column_numbers, serial_columns, examples)
+    # Only a table without entries is read as several lists side by side.
     if body.entries:
+        columns = header_columns
         side_by_side_lists = ()
     else:
-        header_columns = list_columns
+        columns = list_columns
 
-    rows = [_read_table_row_values(grid, number, header_columns) for number in body.entries]
-    totals = [_read_table_row_values(grid, number, header_columns) for number in body.totals]
-    label_columns, unit_column = _find_row_label_columns(grid, heads, body, header_columns)
-    full_headings = ["".join(column.heads) for column in header_columns]
-    identifies_people = any(
-        _IDENTIFYING_HEADING.search(heading)
-        and not _STAFF_HEADING.search(heading)
-        and not re.search("[数量率]$", heading)
-        for heading in full_headings
-    )
-    guessed_kind = "rows" if identifies_people else "counts"
-    wanted_kind = kind or guessed_kind
+    rows = [_read_table_row_values(grid, number, columns) for number in body.entries]
+    totals = [_read_table_row_values(grid, number, columns) for number in body.totals]
+    label_columns, unit_column = _find_row_label_columns(grid, heads, body, columns)
+    wanted_kind = chosen_kind or _guess_table_kind(columns)
 
+    kind: TableKind
     if not rows:
         kind = "blank"
     elif not label_columns or wanted_kind != "counts":
         kind = "rows"
     else:
         kind = "counts"
-        rows, totals, header_columns = _read_statistics_table(grid, body, header_columns, label_columns, unit_column)
+        rows, totals, columns = _read_statistics_table(grid, body, columns, label_columns, unit_column)
 
-    panels = (0,) if rows else parts.find_repeated_column_group_offsets(header_columns)
+    # Panels are the same columns again to the right, given by their distance from the first.
+    panels = (0,) if rows else parts.find_repeated_column_group_offsets(columns)
     table_parts: tuple[Part, ...] = ()
     if kind != "counts":
         table_parts = side_by_side_lists or parts.find_table_sections(body)
@@ -333,6 +361,7 @@ def _read_table_layout(
         sheets=tuple(sheet.name for sheet in book.sheets if not sheet.hidden),
         kind=kind,
         head_rows=(heads.top, heads.bottom),
+        columns=tuple(columns[: len(columns) // len(panels)]),  # those of the first panel
         rows=tuple(rows),
         free_rows=tuple(body.free),
         example_rows=tuple(body.examples),
@@ -344,15 +373,20 @@ def _read_table_layout(
         parts=table_parts,
         doubts=tuple(doubt for doubt, applies in doubts.items() if applies),
     )
+    return _add_texts_around_table(book, grid, heads, body, layout)
 
+
+def _add_texts_around_table(
+    book: Workbook, grid: SheetView, heads: TableHeader, body: TableBody, layout: Layout
+) -> Layout:
+    """Complete a layout with its title, notes and blanks, and with what the notes say about its columns."""
     outer_cells = grid.list_fields(_list_rows_outside_table(grid, layout))
     title = _find_form_title([cell for cell in outer_cells if cell.area.top < heads.top])
     texts = [cell.text.strip() for cell in outer_cells if cell.area.top not in body.repeated_heads]
     compact_title = hints.remove_spaces_nfkc(title)
     notes = tuple(dict.fromkeys(text for text in texts if text and hints.remove_spaces_nfkc(text) != compact_title))
     instructions = [*notes, *_read_instruction_worksheets(book, grid)]
-    first_panel_columns = header_columns[: len(header_columns) // len(panels)]
-    columns = add_hints_and_choices_to_columns(book, grid, heads, body, columns=first_panel_columns, notes=instructions)
+    columns = add_hints_and_choices_to_columns(book, grid, heads, body, columns=layout.columns, notes=instructions)
 
     blanks = []
     for location in find_fillable_form_fields(outer_cells):
@@ -383,6 +417,21 @@ def _read_instruction_worksheets(book: Workbook, grid: SheetView) -> list[str]:
     ]
 
 
+def _list_sheets_with_forms(
+    worksheets: Sequence[Sheet], knows: HeadingPredicate | None, *, has_given_header: bool
+) -> list[tuple[SheetView, TableHeader | None]]:
+    """Return the sheets that may hold the form, with their headers; auxiliary sheets only as a last resort."""
+    candidates = []
+    for worksheet in worksheets:
+        grid = SheetView(worksheet)
+        heads = find_table_header(grid, knows)
+        if heads or has_given_header or _is_single_person_form(grid, heads=None):
+            candidates.append((grid, heads))
+
+    main_candidates = [(grid, heads) for grid, heads in candidates if not _AUXILIARY_SHEET_NAME.search(grid.sheet.name)]
+    return main_candidates or candidates
+
+
 def detect_sheet_layout(
     book: Workbook,
     sheet: str | None = None,
@@ -398,13 +447,7 @@ def detect_sheet_layout(
     else:
         worksheets = [worksheet for worksheet in book.sheets if not worksheet.hidden]
 
-    grids = [SheetView(worksheet) for worksheet in worksheets]
-    candidates = [(grid, find_table_header(grid, knows)) for grid in grids]
-    candidates = [
-        (grid, heads) for grid, heads in candidates if heads or head_rows or _is_single_person_form(grid, None)
-    ]
-    main_candidates = [(grid, heads) for grid, heads in candidates if not _AUXILIARY_SHEET_NAME.search(grid.sheet.name)]
-    candidates = main_candidates or candidates
+    candidates = _list_sheets_with_forms(worksheets, knows, has_given_header=bool(head_rows))
     if not candidates:
         raise BadWorkbookError("no-table")
 
@@ -426,7 +469,10 @@ def detect_sheet_layout(
 def _detect_word_tables(
     package: OfficePackage, document: Document, sheet: str | None, answers: dict[str, Any]
 ) -> dict[str, Layout]:
-    """Return the layouts of a document's lists and count tables; `answers` hold for `sheet`, or for the first."""
+    """Return the layouts of a document's lists and count tables, each of which counts as a sheet.
+
+    `answers` are the keyword arguments of `read_form`. They hold for `sheet`, or else for the first table found.
+    """
     sheets = list_word_sheets(package)
     if not sheets:
         return {}
@@ -441,8 +487,8 @@ def _detect_word_tables(
             if not isinstance(layout, Layout):
                 continue
 
-            is_chosen = len(sheets) == 1 and answers["head_rows"]
-            if is_chosen or is_table_of_rows(layout, word_sheet, has_own_name=has_own_name):
+            is_chosen_by_header = len(sheets) == 1 and answers["head_rows"]
+            if is_chosen_by_header or is_table_of_rows(layout, word_sheet, has_own_name=has_own_name):
                 corrected = detect_sheet_layout(book, name, **answers) if answers_apply else layout
                 layouts[name] = corrected if isinstance(corrected, Layout) else layout
     return layouts
@@ -454,7 +500,8 @@ def _detect_word_form(package: OfficePackage, sheet: str | None, **answers: Any)
     layouts = _detect_word_tables(package, document, sheet, answers)
 
     if layouts and (not sheet or sheet in layouts):
-        layout = layouts[sheet or next(iter(layouts))]
+        first_table = next(iter(layouts))
+        layout = layouts[sheet or first_table]
         doubts = layout.doubts
         if len(layouts) > 1 and not sheet:
             doubts = ("sheet", *doubts)

@@ -73,7 +73,7 @@ def fill_sheet(
 
     """
     update = update or ListUpdate()
-    if layout.extension == "docx":
+    if layout.extension == "docx":  # its tables are filled as a workbook, and then copied back
         workbook = build_workbook_of_tables(list_word_sheets(OfficePackage(data)))
         sheet_layout = dataclasses.replace(layout, extension="xlsx")
         filled = fill_sheet(
@@ -96,19 +96,12 @@ def fill_sheet(
         must_clear = replace or (is_further_copy and layout.kind == "rows")
         _prepare_table(writer, update, clear=must_clear)
 
-        if rows:
-            writer.split_merges()
-        if parts:
-            writer.write_parts(rows, parts)
-        elif rows:
-            writer.ensure_free_rows(len(rows) - rows_written)
-        row_count = len(rows) if parts else writer.write_rows(rows, rows_written)
-
+        row_count = _write_new_rows(writer, rows, parts, rows_written)
+        if is_further_copy and not row_count:  # not even an empty copy has room
+            break
         if not is_further_copy:
             writer.write_cells(cells or {})
             writer.write_cells(update.changed, overwrite=True)
-        elif not row_count:
-            break
 
         saved = writer.save()
         files.append(saved.data)
@@ -119,6 +112,19 @@ def fill_sheet(
 
     problems += _list_unwritten_values(rows, rows_written)
     return Filled(files, problems, uncomputed, rows_added)
+
+
+def _write_new_rows(writer: TableWriter, rows: Sequence[Values], parts: Sequence[int], start: int) -> int:
+    """Write as many of the rows from index `start` as this copy of the form has room for, and return how many."""
+    if rows:
+        writer.split_merges()
+    if parts:
+        writer.write_parts(rows, parts)
+        return len(rows)
+
+    if rows:
+        writer.ensure_free_rows(len(rows) - start)
+    return writer.write_rows(rows, start)
 
 
 def _list_unwritten_values(rows: Sequence[Values], rows_written: int) -> Iterator[Problem]:
@@ -186,16 +192,21 @@ def fill_document(data: bytes, values: Mapping[str, Answer]) -> Filled:
 
     """
     package = OfficePackage(data)
-    if not is_word_document(package):
-        form = read_form(data)
-        if not isinstance(form, Document):
-            raise BadWorkbookError("no-table")
+    if is_word_document(package):
+        return _fill_word_document(data, package, values)
 
-        writer = FormWriter(data, form.sheet)
-        writer.fill_blanks(find_fillable_form_fields(list_single_person_form_cells(writer.grid)), values)
-        saved = writer.save()
-        return Filled([saved.data], writer.problems, saved.uncomputed)
+    form = read_form(data)
+    if not isinstance(form, Document):
+        raise BadWorkbookError("no-table")
 
+    writer = FormWriter(data, form.sheet)
+    writer.fill_blanks(find_fillable_form_fields(list_single_person_form_cells(writer.grid)), values)
+    saved = writer.save()
+    return Filled([saved.data], writer.problems, saved.uncomputed)
+
+
+def _fill_word_document(data: bytes, package: OfficePackage, values: Mapping[str, Answer]) -> Filled:
+    """Fill in a Word form, and read the saved file back to check it; a protected one is returned unchanged."""
     word_file = WordFile(package)
     edits, problems = plan_edits_to_fill_form(find_fillable_form_fields(word_file.fields), values)
     if word_file.protected:

@@ -112,16 +112,18 @@ class _FormulaParser:
             return Decimal(token["number"])
         if token["sign"] == "-":
             return FormulaCall("-", [Decimal(0), self.parse_expression(UNARY_PRECEDENCE)])
-        if not token["call"] and token["sign"] != "(":
+        function_name = token["call"]
+        if not function_name and token["sign"] != "(":
             raise NoResultError
 
+        # An opening bracket has been read. Only a function may have several arguments in it.
         arguments = [] if self.peek() == ")" else [self.parse_expression()]
-        while token["call"] and self.peek() == ",":
+        while function_name and self.peek() == ",":
             self.tokens.pop()
             arguments.append(self.parse_expression())
 
         self.expect(")")
-        return FormulaCall(token["call"] or "(", arguments)
+        return FormulaCall(function_name or "(", arguments)  # plain brackets count as a function named "("
 
 
 def _coerce_cell_value_to_number(value: RawValue) -> Decimal:
@@ -183,6 +185,7 @@ def _evaluate_excel_round_function(number: RawValue, places: RawValue) -> Decima
     return value.quantize(Decimal(1).scaleb(-decimal_places), ROUND_HALF_UP)
 
 
+# By name and number of arguments.
 SCALAR_FUNCTIONS: dict[tuple[str, int], Callable[..., RawValue]] = {
     ("(", 1): lambda value: value,
     ("&", 2): lambda left, right: _coerce_cell_value_to_text(left) + _coerce_cell_value_to_text(right),
@@ -219,7 +222,8 @@ class _FormulaCompiler:
             top_moves, bottom_moves = node.moving
             if (top, left, top_moves) != (bottom, right, bottom_moves):  # a range, where one cell is needed
                 return _raise_formula_not_computable
-            return lambda down: read_cell(node.sheet, top + down * top_moves, left)
+            rows_per_copy = 1 if top_moves else 0  # A$1 stays in its row; A1 moves down with the formula
+            return lambda down: read_cell(node.sheet, top + down * rows_per_copy, left)
 
         if isinstance(node, FormulaCall):
             return self.compile_call(node.name, node.arguments)
@@ -245,30 +249,39 @@ class _FormulaCompiler:
             )
 
         operands = [self.compile(argument) for argument in arguments]
+        if name in COMPARISONS or name in ARITHMETIC:
+            return _compile_operator(name, *operands)
 
-        def evaluate_excel_if_function(down: int) -> RawValue:
-            condition = operands[0](down)
-            if isinstance(condition, str):
-                raise NoResultError
-            chosen_branch = operands[1] if condition else operands[2]
-            return chosen_branch(down)
-
-        if name in COMPARISONS:
-            return lambda down: _evaluate_formula_comparison(name, operands[0](down), operands[1](down))
-        if name in ARITHMETIC:
-            return lambda down: Decimal(
-                ARITHMETIC[name](
-                    _coerce_cell_value_to_number(operands[0](down)), _coerce_cell_value_to_number(operands[1](down))
-                )
-            )
-        if function := SCALAR_FUNCTIONS.get((name, len(operands))):
+        signature = (name, len(operands))
+        if function := SCALAR_FUNCTIONS.get(signature):
             return lambda down: function(*[operand(down) for operand in operands])
+        if signature == ("IF", 3):
+            return _compile_excel_if_function(*operands)
+        if signature == ("ROW", 0):
+            return lambda down: Decimal(self.row + down)
+        return _raise_formula_not_computable
 
-        special_functions: dict[tuple[str, int], CompiledExpression] = {
-            ("IF", 3): evaluate_excel_if_function,
-            ("ROW", 0): lambda down: Decimal(self.row + down),
-        }
-        return special_functions.get((name, len(operands)), _raise_formula_not_computable)
+
+def _compile_operator(sign: str, left: CompiledExpression, right: CompiledExpression) -> CompiledExpression:
+    if sign in COMPARISONS:
+        return lambda down: _evaluate_formula_comparison(sign, left(down), right(down))
+
+    calculate = ARITHMETIC[sign]
+    return lambda down: Decimal(
+        calculate(_coerce_cell_value_to_number(left(down)), _coerce_cell_value_to_number(right(down)))
+    )
+
+
+def _compile_excel_if_function(
+    condition: CompiledExpression, if_true: CompiledExpression, if_false: CompiledExpression
+) -> CompiledExpression:
+    def evaluate_excel_if_function(down: int) -> RawValue:
+        condition_value = condition(down)
+        if isinstance(condition_value, str):
+            raise NoResultError
+        return if_true(down) if condition_value else if_false(down)
+
+    return evaluate_excel_if_function
 
 
 def compile_formula(formula: str, row: int, reader: CellReader) -> Callable[[int], str | Decimal | bool]:
