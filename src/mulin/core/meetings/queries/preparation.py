@@ -26,7 +26,10 @@ STEPS = ("call", "agenda", "roll", "posted", "room", "minutes")
 
 @dataclass(frozen=True)
 class MeetingProgress:
-    """A meeting's progress: `step` is the next step (empty when all are done), `against` its obstacles."""
+    """A meeting's progress: `step` is the next step (empty when all are done), `against` its obstacles.
+
+    `post_by` is the last day for posting the notice, and `steps` holds each step's label, day and status.
+    """
 
     state: rules.MeetingState
     step: str
@@ -50,6 +53,7 @@ class MeetingProgress:
         day = to_local_date(starts_at)
         subjects = []
         for order, item in self.state.items.items():
+            # An item with a `disposition` has its outcome; one that only informs or hears opinions has no vote.
             if not item.disposition and item.purpose not in ("inform", "hear"):
                 subject = str(SUBJECTS[get_agenda_item_category(procedure, item)])
                 obstacles = list(list_obstacles_to_vote(procedure, item, day))
@@ -74,18 +78,21 @@ def describe_voter_roll_shortfall(state: rules.MeetingState) -> str:
     """
     entitled = rules.count_entitled_voters(state)
     procedure = state.procedure or rules.NO_PROCEDURE
+    # The edition is 0 for a meeting without a procedure, and for one called before procedures had editions.
     if state.starts_at is None or not entitled or not procedure.edition:
         return ""
 
     day = to_local_date(state.starts_at)
-    listed_count = entitled
-    registered_count = 0
     if procedure.eligible == "delegates":
         registered_count = len(list_serving_members(GroupKind.DELEGATES, state.place, day))
         listed_count = sum(line.capacity == Capacity.REPRESENTATIVE for line in state.roll.values())
     elif procedure.eligible in ("residents", "households"):
         figure_name = "adults" if procedure.eligible == "residents" else "households"
-        registered_count = count_electorate(state.part or state.place, day)[figure_name]
+        area_path = state.part or state.place  # `part` is set if only a village group, compound or building meets
+        registered_count = count_electorate(area_path, day)[figure_name]
+        listed_count = entitled
+    else:
+        return ""  # the records give no figure to compare with
 
     if not 0 < listed_count < registered_count:
         return ""
@@ -119,7 +126,8 @@ def _get_next_preparation_step(state: rules.MeetingState) -> str:
         return "agenda"
 
     procedure = state.procedure or rules.NO_PROCEDURE
-    lacks_voters = (procedure.quorum or procedure.representatives_least) and not rules.count_entitled_voters(state)
+    needs_voters = procedure.quorum or procedure.representatives_least
+    lacks_voters = needs_voters and not rules.count_entitled_voters(state)
     if lacks_voters or any(list_representative_roll_violations(procedure, state)):
         return "roll"
 
@@ -155,6 +163,15 @@ def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgres
     if state.starts_at and procedure.notice_days and not state.urgent:
         post_by = to_local_date(state.starts_at) - timedelta(days=procedure.notice_days)
 
+    return MeetingProgress(
+        state=state, step=step, against=obstacles, post_by=post_by, steps=_build_step_rows(state, procedure, step)
+    )
+
+
+def _build_step_rows(
+    state: rules.MeetingState, procedure: Procedure, next_step: str
+) -> tuple[tuple[str, str, str], ...]:
+    """Return the label, day and status of each step that a meeting needs."""
     step_labels = {
         "call": _("安排会议"),
         "agenda": _("议题"),
@@ -172,7 +189,7 @@ def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgres
 
     is_needed = {"roll": is_voter_roll_needed(procedure), "posted": bool(procedure.notice_days or state.notices)}
     needed_steps = [code for code in STEPS if is_needed.get(code, True)]
-    current_index = needed_steps.index(step) if step in needed_steps else len(needed_steps)
+    current_index = needed_steps.index(next_step) if next_step in needed_steps else len(needed_steps)
 
     step_rows = []
     for index, code in enumerate(needed_steps):
@@ -184,7 +201,7 @@ def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgres
             status = "todo"
         step_rows.append((step_labels[code], days.get(code, ""), status))
 
-    return MeetingProgress(state, step, obstacles, post_by, tuple(step_rows))
+    return tuple(step_rows)
 
 
 def compute_earliest_meeting_day(procedure: Procedure | None, *, now: datetime) -> date | None:
@@ -196,7 +213,7 @@ def compute_earliest_meeting_day(procedure: Procedure | None, *, now: datetime) 
 
 def list_previous_meeting_roll(meeting: Meeting) -> list[Listed]:
     """List the roll of the latest other meeting at the same place under the same procedure."""
-    code, _at, _day = meeting.procedure.partition("@")
+    code, _at_sign, _version_day = meeting.procedure.partition("@")  # such as council@2000-01-01
     similar_meetings = Meeting.objects.filter(place=meeting.place, procedure__startswith=f"{code}@", roll__isnull=False)
     last_meeting = similar_meetings.exclude(pk=meeting.pk).order_by("-starts_at", "-pk").first()
     if last_meeting is None:

@@ -58,6 +58,7 @@ def apply_meeting_called(state: MeetingState, entry: MeetingEntry) -> MeetingSta
     require_meeting_not_over(state)
     payload = entry.payload
     starts_at = parse_entry_datetime(payload["starts_at"])
+    # A meeting that lacked its quorum is called again as a new sitting.
     is_next_sitting = state.phase is MeetingPhase.INQUORATE
 
     require(state.phase is not MeetingPhase.OPEN, _("会议正在进行，不能修改时间地点。"))
@@ -227,6 +228,7 @@ def apply_invitation_answered(state: MeetingState, entry: MeetingEntry) -> Meeti
     assert invitation is not None  # noqa: S101  asked just above
     require(payload["answer"] in ANSWERS, _("请选择是否参会。"))
 
+    # The entry holds only the UUID of the invitee's words, under "sealed".
     sealed_uuid = payload["words"]["sealed"] if payload["words"] else ""
     answered_invitation = replace(invitation, answer=payload["answer"], words=sealed_uuid)
     return replace(state, invited={**state.invited, payload["invited"]: answered_invitation})

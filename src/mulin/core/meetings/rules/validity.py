@@ -26,7 +26,7 @@ class ProcedureViolation:
     """A violation of a meeting's procedure; one that does not block is only a warning."""
 
     code: str
-    words: str
+    words: str  # the message for the user
     blocks: bool = True
 
 
@@ -146,16 +146,9 @@ def _check_meeting_may_open(
     yield from _check_notice_was_posted(procedure, meeting)
     yield from (ProcedureViolation("call", words) for words in list_meeting_announcement_faults(procedure, meeting))
 
-    is_material_late = procedure.material_first and any(
-        _is_agenda_material_late(meeting, item) for item in meeting.items.values() if not item.unannounced
-    )
-    if is_material_late and meeting.material_by:
-        yield ProcedureViolation(
-            "material",
-            _("听证材料最迟须于 %(day)s 送达，否则须改期。") % {"day": format_short_date(meeting.material_by)},
-        )
-
+    yield from _check_material_was_sent(procedure, meeting)
     yield from _check_representatives_on_roll(procedure, meeting)
+
     if procedure.quorum is not None and not count_entitled_voters(meeting):
         yield ProcedureViolation("entitled", _("尚未填写应到人数，无法计算法定人数。"))
     elif not is_early:
@@ -167,6 +160,19 @@ def _check_meeting_may_open(
 
     if procedure.neutral_chair and not meeting.chair:
         yield ProcedureViolation("chair", _("请先确定主持人。"), blocks=False)
+
+
+def _check_material_was_sent(procedure: Procedure, meeting: MeetingState) -> Iterator[ProcedureViolation]:
+    """Check the material of the announced items, if late material stops the opening (`material_first`)."""
+    if not procedure.material_first or not meeting.material_by:
+        return
+
+    announced_items = [item for item in meeting.items.values() if not item.unannounced]
+    if any(_is_agenda_material_late(meeting, item) for item in announced_items):
+        yield ProcedureViolation(
+            "material",
+            _("听证材料最迟须于 %(day)s 送达，否则须改期。") % {"day": format_short_date(meeting.material_by)},
+        )
 
 
 def _check_quorum(

@@ -47,7 +47,8 @@ def edit_agenda_item(request: Request, number: str, order: int) -> HttpResponse:
     by = request.viewer
     now = timezone.now()
     state = queries.load_meeting_state(meeting)
-    is_removing = get_requested_action(request) == "strike" or "reason" in request.POST
+    posts_removal_form = "reason" in request.POST  # a field of `RemoveAgendaItemForm`
+    is_removing = get_requested_action(request) == "strike" or posts_removal_form
     item = state.items.get(order)
     if item is None:
         if is_removing:  # the form was submitted twice

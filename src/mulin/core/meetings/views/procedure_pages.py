@@ -27,6 +27,7 @@ from mulin.core.workbench import (
 from mulin.core.workbench.action_pages import Text
 
 TITLE = _("议事规程")
+# Each group is a sequence or an app's kind of rules, with its procedures and their one-line summaries.
 Groups = Sequence[tuple[Any, Sequence[tuple[Any, str]]]]
 
 
@@ -45,11 +46,10 @@ def render_staff_procedure_list(
     """Render the staff list of meeting procedures, grouped by sequence, followed by the apps' rules."""
     groups = [(sequence.name if sequence else _("其他会议"), procedures) for sequence, procedures in sequences]
     groups += [(kind.title, procedures) for kind, procedures in app_groups]
-    procedure_rows = [
-        ProcedureRow(procedure.code, procedure.name, group, summary)
-        for group, procedures in groups
-        for procedure, summary in procedures
-    ]
+    procedure_rows = []
+    for group_name, procedures in groups:
+        for procedure, summary in procedures:
+            procedure_rows.append(ProcedureRow(procedure.code, procedure.name, group_name, summary))
 
     query = f"?place={place.code}" if place else ""
 
@@ -98,7 +98,7 @@ def render_staff_procedure_record(request: Request, context: Mapping[str, Any]) 
     links = []
     if context["may_call"]:
         links.append(Link(_("按此规程新建会议"), f"{reverse('meetings:new')}?way={procedure.code}", "plus"))
-    if context["may_differ"]:
+    if context["may_differ"]:  # the viewer may set rules for this community that differ from the sub-district's
         local_url = reverse("meetings:local_figures", args=[procedure.code, place_code])
         links.append(Link(_("修改本社区规程"), local_url, "pencil-line"))
     if context["may_change"]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import date, timedelta
 from functools import partial
+from itertools import pairwise
 from typing import Any
 
 from django.http import Http404, HttpResponse
@@ -25,6 +26,7 @@ from mulin.core.meetings.queries.procedures import (
     list_app_rules_in_force,
     list_rule_versions,
 )
+from mulin.core.meetings.rules.procedure import Procedure
 from mulin.core.meetings.rules.procedure_text import summarize_procedure
 from mulin.core.meetings.views.page_context import find_viewer_community
 from mulin.core.meetings.views.procedure_pages import render_staff_procedure_list, render_staff_procedure_record
@@ -81,17 +83,43 @@ def _list_communities_with_overrides(code: str, today: date) -> list[Place]:
     overrides = list(
         LocalFigures.objects.filter(code=code).select_related("place").order_by("place__path", "starts_on")
     )
+    # The latest override that has started wins, as they are sorted by their first day.
     current_by_place = {override.place: override for override in overrides if override.starts_on <= today}
-    relevant_overrides = [
-        override for override in overrides if override.starts_on > today or override == current_by_place[override.place]
-    ]
-    # An override without figures ends the one before it.
-    return list(dict.fromkeys(override.place for override in relevant_overrides if override.figures != "{}"))
+
+    places = []
+    for override in overrides:
+        is_current_or_planned = override.starts_on > today or override == current_by_place[override.place]
+        has_figures = override.figures != "{}"  # an override without figures ends the one before it
+        if is_current_or_planned and has_figures and override.place not in places:
+            places.append(override.place)
+    return places
+
+
+def _add_sources_to_meeting_rules(meeting_rules: Procedure, version: Procedure) -> Procedure:
+    """Return the rules that a meeting recorded, with the version's sources for the figures in which both agree."""
+    matching_sources = {
+        name: source
+        for name, source in version.sources.items()
+        if getattr(version, name) == getattr(meeting_rules, name)
+    }
+    is_same_edition = meeting_rules.edition == version.edition
+    return replace(meeting_rules, sources=matching_sources if is_same_edition else {})
+
+
+def _pair_versions_with_last_days(versions: list[Any]) -> list[tuple[Any, date | None]]:
+    """Pair each version, newest first, with the day before the next one starts; the newest has no last day."""
+    pairs: list[tuple[Any, date | None]] = [(versions[0], None)]
+    for later_version, version in pairwise(versions):
+        pairs.append((version, later_version.starts_on - timedelta(days=1)))
+    return pairs
 
 
 @declare_page_access(everybody=True)
 def show_procedure_detail(request: Request, code: str) -> HttpResponse:
-    """Show one meeting procedure with each rule, its legal or other basis, and the earlier versions."""
+    """Show one meeting procedure with each rule, its legal or other basis, and the earlier versions.
+
+    `?version=` chooses a version by its first day, and `?meeting=` the rules under which that meeting was called.
+    """
     viewer = request.viewer
     today = to_local_date(timezone.now())
     kind = rule_kinds.get_rule_kind(code)
@@ -102,7 +130,7 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
     if meeting_number:
         meetings = Meeting.objects.filter(procedure__startswith=f"{code}@").select_related("thread", "place")
         meeting = gate.get_visible_or_404(meetings, viewer, "read", thread__number=meeting_number)
-        _code, _at_sign, version_day = meeting.procedure.partition("@")
+        _code, _at_sign, version_day = meeting.procedure.partition("@")  # such as council@2000-01-01
         place = meeting.place if meeting.place.kind in COMMUNITIES else None
     else:
         place = _find_requested_community(request)
@@ -118,17 +146,10 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
     meeting_rules = queries.load_meeting_state(meeting).procedure if meeting else None
     if meeting_rules:
         # A version may have been corrected since, so only the meeting's entry is sure to have its figures.
-        matching_sources = {
-            name: source
-            for name, source in chosen_version.sources.items()
-            if getattr(chosen_version, name) == getattr(meeting_rules, name)
-        }
-        is_same_edition = meeting_rules.edition == chosen_version.edition
-        procedure = replace(meeting_rules, sources=matching_sources if is_same_edition else {})
+        procedure = _add_sources_to_meeting_rules(meeting_rules, chosen_version)
 
     earlier_versions = [version for version in versions if version.starts_on < chosen_version.starts_on]
-    # Each version ends on the day before the next one starts; the newest has no end.
-    last_days = [None, *(later_version.starts_on - timedelta(days=1) for later_version in versions[:-1])]
+    # `held_in` limits a procedure to communities or to villages; it is empty if the procedure is for both.
     may_differ = place and viewer.can(kind.verb, place.path) and chosen_version.held_in in ("", place.kind)
     context = {
         "procedure": procedure,
@@ -137,7 +158,7 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
         "place": place,
         "differing": _list_communities_with_overrides(code, today),
         "current": current_version,
-        "versions": list(zip(versions, last_days, strict=True)),
+        "versions": _pair_versions_with_last_days(versions),
         "since": chosen_version.starts_on if chosen_version != original_version else None,
         "kind": kind,
         "may_call": kind is rule_kinds.MEETING_RULE_KIND and viewer.can_somewhere("meeting.call"),
@@ -207,7 +228,7 @@ def edit_local_procedure(request: Request, code: str, community: str) -> HttpRes
     require_permission_at(request.viewer, rule_kinds.get_rule_kind(code).verb, place.path)
 
     newest_version = _list_rule_versions_or_404(code, place=None)[0]
-    if newest_version.held_in not in ("", place.kind):
+    if newest_version.held_in not in ("", place.kind):  # a procedure only for villages, or only for communities
         raise Http404
 
     local_rules = get_latest_local_rules(code, place.path, to_local_date(timezone.now()))

@@ -15,6 +15,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import to_local_date
+from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.meetings import pre_meeting_input, queries, rules
@@ -111,7 +112,7 @@ def _build_preparation_step_links(meeting: Meeting, progress: queries.MeetingPro
         call_label = _("安排会议")
 
     is_scheduled = is_active and meeting.starts_at
-    is_rating = procedure and procedure.supervisor_chairs
+    is_rating = procedure and procedure.supervisor_chairs  # only the committee's appraisal is chaired by a supervisor
     # By step: whether it is offered, its label, URL name, icon and menu group.
     pages = {
         "call": (is_upcoming, call_label, "meetings:call", "calendar-days", preparation_group),
@@ -133,7 +134,7 @@ def _build_preparation_step_links(meeting: Meeting, progress: queries.MeetingPro
 
 def _list_work_log_links(meeting: Meeting, state: rules.MeetingState, now: datetime) -> list[Link]:
     """Return the link that finishes a meeting in one form or, once it is over, to its photos and record."""
-    url = reverse("worklog:event", kwargs={"number": meeting.thread.number, "order": 0})
+    url = reverse("worklog:event", kwargs={"number": meeting.thread.number, "order": 0})  # a meeting's order is 0
     if meeting.kind == Meeting.Kind.MEDIATION:
         return []
     if state.phase in rules.HELD_PHASES:
@@ -184,12 +185,23 @@ def _list_meeting_deadlines(meeting: Meeting, progress: queries.MeetingProgress,
     if state.phase is rules.MeetingPhase.NOTICED:
         if not state.notices:
             deadlines.append((_("张贴通知"), progress.post_by))
+        # `prepare_by` is set while a notice or material is still to be sent.
         if meeting.prepare_by and any(not item.material_at for item in state.items.values()):
             deadlines.append((_("发送材料"), state.material_by))
     elif state.phase is rules.MeetingPhase.HELD:
         deadlines.append((_("公布纪要"), state.minutes_by))
 
     return [(label, build_due_cell(day, today)) for label, day in deadlines if day]
+
+
+def _build_agenda_rows(progress: queries.MeetingProgress, viewer: Viewer) -> list[tuple[Any, ...]]:
+    """Return each agenda item with its order, the thread it is about and, if a vote is ahead, subject and obstacles."""
+    items = progress.state.items
+    threads = queries.get_visible_threads_by_number([item.about for item in items.values()], viewer)
+    subjects = {}
+    if _is_meeting_upcoming_or_open(progress):
+        subjects = {order: (subject, obstacles) for order, _item, subject, obstacles in progress.subjects}
+    return [(order, item, threads.get(item.about), subjects.get(order)) for order, item in sorted(items.items())]
 
 
 def _build_meeting_record_context(
@@ -201,15 +213,7 @@ def _build_meeting_record_context(
 ) -> dict[str, Any]:
     viewer = request.viewer
     state = progress.state
-    is_active = _is_meeting_upcoming_or_open(progress)
-
-    threads = queries.get_visible_threads_by_number([item.about for item in state.items.values()], viewer)
-    subjects = {}
-    if is_active:
-        subjects = {order: (subject, obstacles) for order, _item, subject, obstacles in progress.subjects}
-    agenda = [
-        (order, item, threads.get(item.about), subjects.get(order)) for order, item in sorted(state.items.items())
-    ]
+    agenda = _build_agenda_rows(progress, viewer)
 
     headings = dict(MEETING_HEADINGS)
     extension_context: dict[str, Any] = {}
@@ -225,7 +229,7 @@ def _build_meeting_record_context(
         "turn": next_step,
         "status": build_meeting_status_cell(meeting),
         "deadlines": _list_meeting_deadlines(meeting, progress, to_local_date(timezone.now())),
-        "running": is_active,
+        "running": _is_meeting_upcoming_or_open(progress),
         "items": agenda,
         "guests": queries.list_meeting_invitees(meeting),
         "coming": pre_meeting_input.summarize_expected_attendees(meeting, viewer) if is_noticed else None,
@@ -247,6 +251,7 @@ def show_meeting(request: Request, number: str) -> HttpResponse:
     extensions = [extend(request, meeting) for extend in _extenders.values()]
     step_links = _build_preparation_step_links(meeting, progress)
 
+    # An app offers its next step as `turn`, which is put before the meeting's own only if it is `first`.
     app_step = next((extension.turn for extension in extensions if extension.turn), None)
     next_step: MeetingNextStep | None
     if app_step and app_step.first:

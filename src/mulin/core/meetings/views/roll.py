@@ -71,13 +71,19 @@ def _collect_people_to_add_to_roll(
         actions.NewRollLine(person=person, name=name, phone=phone, **line_options)
         for name, person, phone in pasted_names
     ]
-    if cleaned_data.get("last"):
+    if cleaned_data.get("last"):  # the box "use the previous roll" is ticked
         for line in previous_roll:
             has_left = line.person and line.person.left_on
             if line.name != ERASED_NAME and not has_left:
-                lines.append(
-                    actions.NewRollLine(line.capacity, line.person, line.name, line.affected, line.named, of_age=True)
+                copied_line = actions.NewRollLine(
+                    capacity=line.capacity,
+                    person=line.person,
+                    name=line.name,
+                    affected=line.affected,
+                    named=line.named,
+                    of_age=True,
                 )
+                lines.append(copied_line)
 
     return lines
 
@@ -107,8 +113,8 @@ def _serve_add_people_form(request: Request, meeting: Meeting, state: rules.Meet
         AddToRollForm,
         candidates=queries.search_possible_attendees(search_text, meeting, by),
         groups=list_groups_in_meeting_area(meeting).filter(memberships__isnull=False).distinct(),
-        last=len(previous_roll),
-        adults=bool(state.procedure and state.procedure.least_age),
+        last=len(previous_roll),  # offers to reuse the previous roll, if there is one
+        adults=bool(state.procedure and state.procedure.least_age),  # asks whether ages were checked
         capacities=ELIGIBLE[state.procedure.eligible] if state.procedure else (),
     )
     action = Action(
@@ -194,7 +200,8 @@ def list_meeting_roll(request: Request, number: str) -> HttpResponse:
     state = queries.load_meeting_state(meeting)
     is_editable = meeting.state in EDITABLE_STATES
 
-    is_searching = not action_name and "q" in request.GET and "save" not in request.GET
+    is_exporting = "save" in request.GET
+    is_searching = not action_name and "q" in request.GET and not is_exporting
     is_adding = action_name == "add" or is_searching
     is_submitting = request.method == "POST" and action_name in {"", "add"}
     if is_submitting or (is_adding and is_editable):
