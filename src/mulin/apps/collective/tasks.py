@@ -45,9 +45,14 @@ def _build_local_threshold_subquery(name: str) -> Coalesce:
 
 
 def _list_unpublished_large_transactions(viewer: Viewer, _now: datetime) -> QuerySet[Money]:
-    """Return the large transactions that no publicly posted statement covers, with the task key `days:number`."""
+    """Return the large transactions that no publicly posted statement covers, with the task key `days:number`.
+
+    The days allowed for posting depend on the transaction's date, but a task's `due` is given only that date. So
+    they travel in the key, in front of the books' number, until `_set_task_posting_deadline` takes them out.
+    """
     same_holder = {"thread__holder_ref": OuterRef("thread__holder_ref")}
     day = OuterRef("day")
+    # `upto` is the key of the last transaction that a statement includes.
     covering_statements = Statement.objects.filter(
         first__lte=day, last__gte=day, upto__gte=OuterRef("pk"), **same_holder
     )
@@ -73,6 +78,7 @@ def _set_task_posting_deadline(task: tasks.Task, _today: date) -> tasks.Task:
 
 
 def _build_task_type(name: str, title: Any, page: str, query: str = "", **options: Any) -> tasks.TaskType:
+    """Return a bookkeeper's task type, which links to the URL named `page` with `query` appended."""
     options.setdefault("key", "thread__number")
     return tasks.TaskType(
         name=f"collective.{name}",
@@ -89,8 +95,8 @@ def register_tasks() -> None:
         _build_task_type(
             "rent",
             _("催收租金"),
-            "contract",
-            "?do=rent",
+            page="contract",
+            query="?do=rent",
             rows=lambda viewer, now: _list_managed_contracts(viewer).filter(next_due__lte=to_local_date(now)),
             day="next_due",
             text="what",
@@ -100,7 +106,7 @@ def register_tasks() -> None:
         _build_task_type(
             "ending",
             _("处理到期合同"),
-            "contract",
+            page="contract",
             rows=lambda viewer, now: queries.filter_expiring_leases(
                 _list_managed_contracts(viewer), to_local_date(now)
             ),
@@ -111,8 +117,8 @@ def register_tasks() -> None:
         _build_task_type(
             "signing",
             _("签订合同"),
-            "contract",
-            "?do=sign",
+            page="contract",
+            query="?do=sign",
             rows=lambda viewer, _now: _list_managed_contracts(viewer).filter(state="draft", in_force_on__isnull=False),
             day="starts_on",
             whom="tenant",
@@ -121,8 +127,8 @@ def register_tasks() -> None:
         _build_task_type(
             "paying",
             _("发放收益"),
-            "payout",
-            "?do=pay",
+            page="payout",
+            query="?do=pay",
             rows=lambda viewer, _now: Payout.objects.filter(
                 viewer.build_scope_filter(KEEPER_PERMISSION, "books__place_path"), state="decided"
             ),
@@ -133,8 +139,8 @@ def register_tasks() -> None:
         _build_task_type(
             "account",
             _("公布上期账目"),
-            "desk",
-            "?do=account",
+            page="desk",
+            query="?do=account",
             rows=_list_books_due_for_posting,
             day="next_on",
             due=lambda last: last + timedelta(days=law.POSTING_DAYS),
@@ -144,8 +150,8 @@ def register_tasks() -> None:
         _build_task_type(
             "large",
             _("公布大额收支"),
-            "desk",
-            "?do=account",
+            page="desk",
+            query="?do=account",
             rows=_list_unpublished_large_transactions,
             day="day",
             text="what",
@@ -156,8 +162,8 @@ def register_tasks() -> None:
         _build_task_type(
             "missing",
             _("核实资产去向"),
-            "desk",
-            "?do=state&missing=1",
+            page="desk",
+            query="?do=state&missing=1",
             rows=_list_books_with_missing_assets,
             day="since",
             due=lambda since: since + WEEK,

@@ -44,10 +44,11 @@ def load_portions_for_export(request: Request, payout: Payout) -> tuple[list[Por
 def build_payout_actions(
     request: Request, payout: Payout, payments: list[households.HouseholdPayment]
 ) -> dict[str, Action]:
-    is_paid = payout.state == Payout.State.PAID or payout.unpaid > 0
+    has_payment_begun = payout.state == Payout.State.PAID or payout.unpaid > 0
     outstanding_payments = households.filter_outstanding_payments(payout, payments)
     made_payments = []
     if payout.paid:
+        # A payment has been made unless its portions are marked as unpaid.
         made_payments = [payment for payment in payments if not payment.portions[0].unpaid]
 
     return {
@@ -82,11 +83,11 @@ def build_payout_actions(
         ),
         "withdraw": components.build_form_action(
             request,
-            _("冲销发放") if is_paid else _("作废"),
+            _("冲销发放") if has_payment_begun else _("作废"),
             forms.PublicReasonForm,
             partial(payouts.withdraw_payout, payout=payout),
-            offered=is_paid or payout.state == Payout.State.DRAFT,
-            note=_("原因公开，方案恢复为待发放。") if is_paid else _("原因公开，作废后不能恢复。"),
+            offered=has_payment_begun or payout.state == Payout.State.DRAFT,
+            note=_("原因公开，方案恢复为待发放。") if has_payment_begun else _("原因公开，作废后不能恢复。"),
             icon="undo-2",
         ),
     }

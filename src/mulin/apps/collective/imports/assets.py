@@ -53,6 +53,12 @@ _UNTICKED = {"", "否", "×", "x", "0", *EMPTY_WORDS}
 def read_asset_inventory_columns(draft: ImportDraft) -> None:
     """Read two parts of the state's asset inventory form (清产核资): ticked uses, and quantity or floor area."""
     headings = [normalize_heading(head) for head in draft.sheet.head]
+    _read_ticked_uses(draft, headings)
+    _read_quantity_or_area(draft, headings)
+
+
+def _read_ticked_uses(draft: ImportDraft, headings: list[str]) -> None:
+    """Fill each row's "state" from the ticks in a column for each use, unless a column is mapped to it."""
     use_by_column = {
         column: _USE_BY_HEADING[heading] for column, heading in enumerate(headings) if heading in _USE_BY_HEADING
     }
@@ -64,6 +70,9 @@ def read_asset_inventory_columns(draft: ImportDraft) -> None:
             draft.set_text(line.number, "state", "、".join(sorted(ticked_uses)))
         draft.mark_columns_read(*use_by_column)
 
+
+def _read_quantity_or_area(draft: ImportDraft, headings: list[str]) -> None:
+    """Take the area from a column that holds either an area or a quantity, and empty the quantities."""
     area_columns = [column for column, heading in enumerate(headings) if heading in _COUNT_OR_AREA_HEADINGS]
     if "area" not in draft.mapped and area_columns:
         _choose_area_column(draft, area_columns)
@@ -118,23 +127,24 @@ class AssetMatcher:
     """A matcher of one collective's import rows to its stored assets.
 
     A code identifies an asset. A number that may only be a row number of its form identifies the asset
-    together with the name.
+    together with the name. `other_list` means that the rows come from another list than the stored assets,
+    so that the same number alone proves nothing.
     """
 
     def __init__(self, books: Books, rows: list[AssetRow]) -> None:
         self.inventory = assets.AssetIndex(books)
         self.rows = rows
-        self.numbers = find_row_numbers(row.code for row in rows)
-        self._names = {build_name_key(row.name) for row in rows}
-        self._codes = {build_name_key(row.code) for row in rows}
+        self.numbers = find_row_numbers(row.code for row in rows)  # the codes that may be mere row numbers
+        self._listed_names = {build_name_key(row.name) for row in rows}
+        self._listed_codes = {build_name_key(row.code) for row in rows}
         self._by_code_and_name: dict[tuple[str, str], list[Asset]] = defaultdict(list)
         for asset in self.inventory.rows:
             if asset.code:
                 self._by_code_and_name[build_name_key(asset.code), build_name_key(asset.name)].append(asset)
 
-        self._unmoved = {asset.pk for row in rows for asset in self._find_exact_matches(row)}
-        known_name_count = sum(bool(self.inventory.list_by_name(row.name)) for row in rows)
-        self._mostly_known = 2 * known_name_count > len(rows)
+        self._exactly_matched_ids = {asset.pk for row in rows for asset in self._find_exact_matches(row)}
+        stored_name_count = sum(bool(self.inventory.list_by_name(row.name)) for row in rows)
+        self._are_most_names_stored = 2 * stored_name_count > len(rows)
 
     def _find_exact_matches(self, row: AssetRow) -> list[Asset]:
         return self._by_code_and_name.get((build_name_key(row.code), build_name_key(row.name)), [])
@@ -145,26 +155,26 @@ class AssetMatcher:
 
         renumbered_assets = []
         for asset in self.inventory.list_by_name(row.name):
-            if asset.pk in self._unmoved or not _is_asset_location_compatible(asset, row.where):
+            if asset.pk in self._exactly_matched_ids or not _is_asset_location_compatible(asset, row.where):
                 continue
 
-            have_numbers_shifted = is_code_taken or build_name_key(asset.code) in self._codes
-            if not asset.code or (self._mostly_known and have_numbers_shifted):
+            have_numbers_shifted = is_code_taken or build_name_key(asset.code) in self._listed_codes
+            if not asset.code or (self._are_most_names_stored and have_numbers_shifted):
                 renumbered_assets.append(asset)
 
         return renumbered_assets
 
     def _find_renamed_assets(self, row: AssetRow) -> list[Asset]:
         """Return the stored assets that have the row's number and a name that appears nowhere in the list."""
-        return [
-            asset for asset in self.inventory.list_by_code(row.code) if build_name_key(asset.name) not in self._names
-        ]
+        same_number_assets = self.inventory.list_by_code(row.code)
+        return [asset for asset in same_number_assets if build_name_key(asset.name) not in self._listed_names]
 
     def find_asset(self, row: AssetRow, *, other_list: bool) -> Asset | None:
         """Return the stored asset that a row refers to, or None for a new asset."""
         if row.code not in self.numbers:
             return self.inventory.find_matching_asset(row.code, row.name, row.where)
 
+        # From the strongest evidence to the weakest: number, name and location; number and name; name; number.
         exact_matches = self._find_exact_matches(row)
         matches = [asset for asset in exact_matches if _is_asset_location_compatible(asset, row.where)]
         if not matches and not other_list:
@@ -190,7 +200,7 @@ class AssetMatcher:
     def looks_like_another_list(self) -> bool:
         """Return whether a list seems to be a different one: too few rows match the asset stored under their number."""
         clash_count = len(list(self.find_number_clashes()))
-        return NameAgreement(len(self._unmoved), clash_count).is_another_list
+        return NameAgreement(len(self._exactly_matched_ids), clash_count).is_another_list
 
     def find_unlisted_assets(self, *, other_list: bool) -> list[Asset]:
         """Return the stored assets that no row of the list refers to."""
@@ -283,7 +293,11 @@ def _build_unlisted_assets_question(unlisted_assets: list[Asset], *, part: bool)
 
 
 class AssetsImport(CollectiveImport):
-    """The importer of assets, matched by code or else by name; an empty cell keeps the stored value."""
+    """The importer of assets, matched by code or else by name; an empty cell keeps the stored value.
+
+    `check` gathers, for each collective, the assets to save in `rows` and those no longer listed in `missing`;
+    `write` then saves them.
+    """
 
     fields = ASSETS
 
@@ -296,16 +310,18 @@ class AssetsImport(CollectiveImport):
             return fields[code].normalize_cell(line.cells[mapped[code]]).text if code in mapped else ""
 
         self.other_list = answers.get(NUMBERS) == OTHER_LIST
-        self.matchings = _build_asset_matchers(sheet, get_cell_text, self.owners)
-        self.strange = {books for books, matcher in self.matchings.items() if matcher.looks_like_another_list()}
+        self.matchers = _build_asset_matchers(sheet, get_cell_text, self.owners)
+        self.books_with_other_list = {
+            books for books, matcher in self.matchers.items() if matcher.looks_like_another_list()
+        }
         self.rows: dict[Books, list[Asset]] = defaultdict(list)
-        self.seen: set[object] = set()
+        self.seen: set[object] = set()  # what identifies the asset of each row so far
         plan = super().check(sheet, mapped, progress)
 
         self.missing: dict[Books, list[Asset]] = {}
         is_complete_list = not sheet.partial and answers.get(EXTENT) == WHOLE
         if is_complete_list:
-            for books, matcher in self.matchings.items():
+            for books, matcher in self.matchers.items():
                 self.missing[books] = matcher.find_unlisted_assets(other_list=self.other_list)
 
         if missing_names := [asset.name for missing_assets in self.missing.values() for asset in missing_assets]:
@@ -316,9 +332,11 @@ class AssetsImport(CollectiveImport):
 
     def _find_stored_asset(self, row: ImportRow, books: Books) -> Asset | None:
         """Return the stored asset that a row refers to, flagging a second row for the same asset as an error."""
-        matcher = self.matchings[books]
+        matcher = self.matchers[books]
         asset_row = AssetRow(row.line, row.text("code"), row.text("name"), row.text("where"))
-        stored_asset = row.parse_field("name", None, lambda: matcher.find_asset(asset_row, other_list=self.other_list))
+        stored_asset = row.parse_field(
+            "name", otherwise=None, clean=lambda: matcher.find_asset(asset_row, other_list=self.other_list)
+        )
 
         is_identified_by_code = bool(asset_row.code) and asset_row.code not in matcher.numbers
         name_key = "" if is_identified_by_code else build_name_key(f"{asset_row.name}@{asset_row.where}")
@@ -333,22 +351,9 @@ class AssetsImport(CollectiveImport):
     def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
         """Validate one asset row and queue it for writing; return its outcome."""
         stored_asset = self._find_stored_asset(row, books)
-        texts = {
-            code: row.parse_field(code, "", clean_cell_text, row.text(code), max_length)
-            for code, max_length in (("code", 40), ("name", 80), ("where", 80), ("keeper", 40))
-        }
-        values = texts | {
-            "kind": parse_optional_cell(row, "kind", "", terms.parse_asset_kind, row.text("name")),
-            "state": parse_optional_cell(row, "state", "", terms.parse_asset_state),
-            "area": parse_optional_cell(
-                row, "area", None, _parse_area_hundredths, row.text(format_measurement_unit_key("area"))
-            ),
-            "fen": parse_optional_cell(
-                row, "fen", None, _parse_amount_in_fen, row.text(format_measurement_unit_key("fen"))
-            ),
-        }
+        values = _parse_asset_cells(row)
         if row.faults:
-            return ""
+            return ""  # a row with faults has no outcome
 
         filled_values = {name: value for name, value in values.items() if value not in (None, "")}
         if stored_asset is None:
@@ -356,7 +361,7 @@ class AssetsImport(CollectiveImport):
             return "new"
 
         updated_asset = _build_updated_asset(row, stored_asset, filled_values)
-        is_from_another_list = self.other_list and books in self.strange
+        is_from_another_list = self.other_list and books in self.books_with_other_list
         if row.changes and is_from_another_list and stored_asset.code:
             message = _("另一份清单中的 %(code)s 号资产与此同名。如为同一项，请单独导入该行；否则请修改名称。")
             raise Wrong("name", message % {"code": stored_asset.code})
@@ -367,12 +372,27 @@ class AssetsImport(CollectiveImport):
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated assets, and flag those missing from the list."""
-        for books in self.matchings:
+        for books in self.matchers:
             rows = self.rows[books]
             missing = self.missing.get(books, [])
             journal.track_changes(Asset, [row.pk for row in (*rows, *missing) if row.pk])
             assets.save_assets(books=books, rows=rows, missing=missing, by=self.by, now=self.now)
             journal.track_created(rows)
+
+
+def _parse_asset_cells(row: ImportRow) -> dict[str, Any]:
+    """Return an asset's fields from a row; an empty or invalid cell gives "" for a text and None for a number."""
+    values: dict[str, Any] = {}
+    for code, max_length in (("code", 40), ("name", 80), ("where", 80), ("keeper", 40)):
+        values[code] = row.parse_field(code, "", clean_cell_text, row.text(code), max_length)
+    values["kind"] = parse_optional_cell(row, "kind", "", terms.parse_asset_kind, row.text("name"))
+    values["state"] = parse_optional_cell(row, "state", "", terms.parse_asset_state)
+
+    area_unit = row.text(format_measurement_unit_key("area"))
+    values["area"] = parse_optional_cell(row, "area", None, _parse_area_hundredths, area_unit)
+    money_unit = row.text(format_measurement_unit_key("fen"))
+    values["fen"] = parse_optional_cell(row, "fen", None, _parse_amount_in_fen, money_unit)
+    return values
 
 
 def _parse_area_hundredths(text: str, unit: str) -> int:

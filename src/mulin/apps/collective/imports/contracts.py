@@ -29,10 +29,12 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 ENDED = "导入时已经结束"  # stored as the contract's reason; the sheet's own remark may be private
 _COUNT = r"(?:\d{1,2}|[一二两三四五六七八九十]{1,3})"
-_NUMBER_OF_YEARS = re.compile(rf"({_COUNT})\s?年")
+_NUMBER_OF_YEARS = re.compile(rf"(?P<years>{_COUNT})\s?年")  # such as 5年 or 二十年
 # A range of dates with its number of years after it or before it; the range is in "before" or "behind".
 _RANGE_WITH_YEARS = re.compile(rf"(?P<before>.+?) ?[(,] ?共?{_COUNT}年\)?|{_COUNT}年 ?[(,](?P<behind>[^)]+)\)?")
 _NO_RISE = (0, 1, 0)  # rise, rise_years, rise_fen
+_MAX_CODE_LENGTH = 40
+_MAX_TENANT_LENGTH = 80
 
 
 def read_contract_asset_names(draft: ImportDraft) -> None:
@@ -44,17 +46,22 @@ def read_contract_asset_names(draft: ImportDraft) -> None:
 
 
 class ContractsImport(CollectiveImport):
-    """The importer of pre-existing contracts, which recognises a stored one by assets, tenant and start date."""
+    """The importer of pre-existing contracts, which recognises a stored one by assets, tenant and start date.
+
+    A cell that cannot be parsed adds to the row's `faults` and gives a fallback, such as `date.min`, so that the
+    other cells are still checked. The row's `values` are what the preview shows.
+    """
 
     fields = CONTRACTS
     TERMS = ("ends_on", "yearly", "months", "rise", "rise_years", "rise_fen")
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        self.lists: dict[Books, tuple[assets.AssetIndex, contracts.ContractValidator]] = {}
+        self.lookups: dict[Books, tuple[assets.AssetIndex, contracts.ContractValidator]] = {}
         self.rows: dict[Books, list[contracts.ContractWithAssets]] = defaultdict(list)
         self.heads = {code: sheet.head[index] for code, index in mapped.items()}
         ended_contracts = Contract.objects.filter(state=Contract.State.DROPPED, why=ENDED)
+        # (asset, tenant, dates, rent) of the contracts that an import has recorded as dropped.
         self.ended = set(ended_contracts.values_list("assets", "tenant", "starts_on", "ends_on", "yearly"))
         return super().check(sheet, mapped, progress)
 
@@ -62,17 +69,7 @@ class ContractsImport(CollectiveImport):
         """Read a contract's first and last day, from separate columns or from one cell that holds both."""
         has_both_dates = row.text("starts_on") and row.text("ends_on")
         if row.text("term") and not has_both_dates:
-            first, last = row.parse_field(
-                "term", (date.min, date.min), _parse_lease_term, row.text("term"), row.text("starts_on")
-            )
-            if "term" not in row.faults:
-                row.values["term"] = board_text.format_date_range(first, last)
-                for code, day in (("starts_on", first), ("ends_on", last)):
-                    own_cell_day = parse_optional_cell(row, code, otherwise=day, read=self.day)
-                    if own_cell_day != day:
-                        row.faults[code] = _("与“租期”中的日期不一致。")
-
-            return first, last
+            return self._read_dates_from_term(row)
 
         for code in ("starts_on", "ends_on"):
             if not row.text(code):
@@ -80,22 +77,39 @@ class ContractsImport(CollectiveImport):
                 faulty_code = code if code in self.heads else "term"
                 row.faults.setdefault(faulty_code, _("不能为空。"))
 
-        starts_on = parse_optional_cell(row, "starts_on", date.min, self.day)
-        ends_on = parse_optional_cell(row, "ends_on", date.min, self.day)
+        starts_on = parse_optional_cell(row, "starts_on", otherwise=date.min, read=self.day)
+        ends_on = parse_optional_cell(row, "ends_on", otherwise=date.min, read=self.day)
         return starts_on, ends_on
+
+    def _read_dates_from_term(self, row: ImportRow) -> tuple[date, date]:
+        """Read both days from the cell for the term, with which a day in a column of its own must agree."""
+        no_dates = (date.min, date.min)
+        first, last = row.parse_field("term", no_dates, _parse_lease_term, row.text("term"), row.text("starts_on"))
+        if "term" in row.faults:
+            return first, last
+
+        row.values["term"] = board_text.format_date_range(first, last)
+        for code, day in (("starts_on", first), ("ends_on", last)):
+            own_cell_day = parse_optional_cell(row, code, otherwise=day, read=self.day)
+            if own_cell_day != day:
+                row.faults[code] = _("与“租期”中的日期不一致。")
+        return first, last
 
     def _mark_contract_ended(self, row: ImportRow, contract: Contract) -> None:
         """Mark a contract as ended; without an end date, one whose term still runs is recorded as dropped."""
         contract.why = ENDED
         if row.text("ended_on"):
             ended_on = row.parse_field("ends_on", contract.ends_on, self.day, row.text("ended_on"))
-            row.values["ends_on"] = contract.ends_on = min(ended_on, contract.ends_on)
+            contract.ends_on = min(ended_on, contract.ends_on)
+            row.values["ends_on"] = contract.ends_on
         elif contract.ends_on > self.today:
             contract.state = Contract.State.DROPPED
             row.values["ends_on"] = _("已结束，不再收租")
 
     def _build_contract(self, row: ImportRow) -> Contract:
-        is_household_contract = parse_optional_cell(row, "ground", False, terms.is_household_land_contract)
+        is_household_contract = parse_optional_cell(
+            row, "ground", otherwise=False, read=terms.is_household_land_contract
+        )
         if row.text("ground"):
             row.values["ground"] = Contract.Ground.HOUSEHOLDS if is_household_contract else _("租赁")
 
@@ -106,23 +120,18 @@ class ContractsImport(CollectiveImport):
         if not (is_household_contract or row.text("yearly")):
             row.faults.setdefault("yearly", _("不能为空。"))
 
+        rent_heading = self.heads.get("yearly", "")
+        rent_unit = row.text(format_measurement_unit_key("yearly"))
         return Contract(
             ground=Contract.Ground.HOUSEHOLDS if is_household_contract else Contract.Ground.BEFORE,
-            code=row.parse_field("code", "", clean_cell_text, row.text("code"), 40),
-            tenant=row.parse_field("tenant", "", clean_cell_text, row.text("tenant"), 80),
+            code=row.parse_field("code", "", clean_cell_text, row.text("code"), _MAX_CODE_LENGTH),
+            tenant=row.parse_field("tenant", "", clean_cell_text, row.text("tenant"), _MAX_TENANT_LENGTH),
             starts_on=starts_on,
             ends_on=ends_on,
-            signed_on=parse_optional_cell(row, "signed_on", None, self.day),
-            yearly=parse_optional_cell(
-                row,
-                "yearly",
-                0,
-                measures.parse_yearly_rent,
-                self.heads.get("yearly", ""),
-                row.text(format_measurement_unit_key("yearly")),
-            ),
-            months=parse_optional_cell(row, "months", 12, terms.parse_payment_interval),
-            found=parse_optional_cell(row, "found", "", terms.parse_tenant_selection),
+            signed_on=parse_optional_cell(row, "signed_on", otherwise=None, read=self.day),
+            yearly=parse_optional_cell(row, "yearly", 0, measures.parse_yearly_rent, rent_heading, rent_unit),
+            months=parse_optional_cell(row, "months", otherwise=12, read=terms.parse_payment_interval),
+            found=parse_optional_cell(row, "found", otherwise="", read=terms.parse_tenant_selection),
             rise=rise,
             rise_years=rise_years,
             rise_fen=rise_fen,
@@ -130,10 +139,10 @@ class ContractsImport(CollectiveImport):
 
     def _require_unchanged(self, stored_contract: Contract, contract: Contract, *, has_same_assets: bool) -> None:
         """Refuse a row that repeats an earlier row, or that would end or change a stored contract."""
-        require(stored_contract.pk, _("与前面的行重复。"))
+        require(stored_contract.pk, _("与前面的行重复。"))  # an earlier row's contract is not saved yet
         message_values = {"number": stored_contract.thread.number}
 
-        is_newly_ended = contract.why and not stored_contract.why
+        is_newly_ended = contract.why and not stored_contract.why  # `why` is the reason for which a contract ended
         is_still_running = is_newly_ended and stored_contract.ends_on > min(contract.ends_on, self.today)
         message = _("该合同已登记为 %(number)s，仍在履行中。如需终止，请在合同页面办理。")
         require(not is_still_running, message % message_values)
@@ -146,34 +155,42 @@ class ContractsImport(CollectiveImport):
 
     def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
         """Validate one contract row and queue it for writing; return its outcome."""
-        if books not in self.lists:
-            self.lists[books] = assets.AssetIndex(books), contracts.ContractValidator(books, self.today)
+        if books not in self.lookups:
+            self.lookups[books] = assets.AssetIndex(books), contracts.ContractValidator(books, self.today)
 
-        inventory, validator = self.lists[books]
+        inventory, validator = self.lookups[books]
         leased_assets: list[Asset] = row.parse_field(
             "assets", [], _find_contract_assets, row.text("assets"), row.text("asset_names"), inventory
         )
         contract = self._build_contract(row)
-        paid_through = parse_optional_cell(row, "paid_through", None, self.day)
+        paid_through = parse_optional_cell(row, "paid_through", otherwise=None, read=self.day)
         arrears = parse_optional_cell(
             row, "arrears", 0, measures.parse_amount_in_fen, row.text(format_measurement_unit_key("arrears"))
         )
         if row.text("ended") and not row.faults:
             self._mark_contract_ended(row, contract)
         if row.faults:
-            return ""
+            return ""  # a row with faults has no outcome
 
         identity = (leased_assets[0].pk, contract.tenant, contract.starts_on, contract.ends_on, contract.yearly)
         if contract.state == Contract.State.DROPPED and identity in self.ended:
             return "same"
 
-        for other_contract in validator.of[leased_assets[0].pk]:
+        leases_by_asset = validator.of
+        for other_contract in leases_by_asset[leased_assets[0].pk]:
             is_same_tenant = build_name_key(other_contract.tenant) == build_name_key(contract.tenant)
             if is_same_tenant and other_contract.starts_on == contract.starts_on:
-                has_same_assets = all(other_contract in validator.of[asset.pk] for asset in leased_assets)
+                has_same_assets = all(other_contract in leases_by_asset[asset.pk] for asset in leased_assets)
                 self._require_unchanged(other_contract, contract, has_same_assets=has_same_assets)
                 return "same"
 
+        self._set_rent_tracking(row, contract, paid_through, arrears)
+        if not row.faults:
+            self._queue_contract(books, contract, leased_assets, identity)
+        return "new"
+
+    def _set_rent_tracking(self, row: ImportRow, contract: Contract, paid_through: date | None, arrears: int) -> None:
+        """Set the day from which a lease's rent is tracked, and the arrears from before that day."""
         if contract.ground == Contract.Ground.BEFORE and contract.starts_on < contract.ends_on:
             contract.counts_from = row.parse_field(
                 "paid_through", None, contracts.compute_rent_tracking_start, contract, paid_through, self.today
@@ -189,13 +206,8 @@ class ContractsImport(CollectiveImport):
             )
             row.values["arrears"] = arrears
 
-        if not row.faults:
-            self._queue_contract(books, contract, leased_assets, identity)
-
-        return "new"
-
     def _queue_contract(self, books: Books, contract: Contract, leased_assets: list[Asset], identity: Any) -> None:
-        _inventory, validator = self.lists[books]
+        _inventory, validator = self.lookups[books]
         validator.validate_and_reserve(contract, leased_assets)
         self.rows[books].append((contract, leased_assets))
         if contract.state == Contract.State.DROPPED:
@@ -213,7 +225,7 @@ def _parse_lease_term(text: str, starts_on: str) -> tuple[date, date]:
     years_match = _NUMBER_OF_YEARS.fullmatch(normalized_text)
     if starts_on and years_match:
         first = parsing.parse_typed_date(starts_on)
-        years = parsing.parse_int(years_match[1])
+        years = parsing.parse_int(years_match["years"])
         if 0 < years <= contracts.LONGEST_LISTED:
             return first, rent.compute_term_end(first, years)
 
@@ -235,6 +247,7 @@ def _parse_rent_increase(text: str, head: str) -> tuple[int, int, int]:
 
 def _find_contract_assets(text: str, names: str, inventory: assets.AssetIndex) -> list[Asset]:
     """Find a contract's assets; a name outweighs a row number, which may come from another inventory form."""
+    # A cell may list several assets, one a line; the names are used only if they pair up with the codes.
     if text.count("\n") == names.count("\n"):
         codes_and_names = list(zip(text.split("\n"), names.split("\n"), strict=True))
     else:

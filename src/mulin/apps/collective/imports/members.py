@@ -125,32 +125,37 @@ def assign_row_households(draft: ImportDraft) -> None:
     ]
     blank_joins_above = _ask_about_blank_households(draft, code, lines)
 
+    # These carry over from row to row: `household` stays that of the row above unless a branch below changes it.
     head_counts = Counter[str]()
     household = ""
     previous_label = ""
-    team = ""
+    team = ""  # the villagers' group (村民小组)
 
     for line in lines:
         is_head = _is_household_head(draft, line)
         team = draft.get_row_text(line, "team") or team
-        label = draft.get_row_text(line, code) if code != "relation" else ""
+        label = draft.get_row_text(line, code) if code != "relation" else ""  # a household's number or head's name
         if not label and is_head:
             label = draft.get_row_text(line, "name")
 
         if not label:
-            if not (blank_joins_above or draft.get_row_text(line, "relation")):
+            joins_above = blank_joins_above or draft.get_row_text(line, "relation")
+            if not joins_above:
                 household = ""
         elif code == "household":
             household = f"{team}-{label}" if team else label  # numbering restarts in each team
-        elif label != previous_label or (is_head and code == "relation"):
-            head_counts[label] += 1  # two heads may have the same name
-            household = label if head_counts[label] == 1 else f"{label}{head_counts[label]}"
+        else:
+            starts_household = label != previous_label or (is_head and code == "relation")
+            if starts_household:
+                head_counts[label] += 1  # two heads may have the same name
+                household = label if head_counts[label] == 1 else f"{label}{head_counts[label]}"
 
         previous_label = label or previous_label
         draft.set_text(line.number, "household", household)
 
 
 def _choose_payee(draft: ImportDraft, lines: Sequence[SheetRow]) -> None:
+    """Mark one of a household's rows as its payee, and move the household's only account to that row."""
     living_members = [line for line in lines if not draft.get_row_text(line, ENDED)]
     account_holders = [line for line in living_members if draft.get_row_text(line, "account")]
     accounts = {draft.get_row_text(line, "account").replace(" ", "") for line in account_holders}
@@ -205,10 +210,10 @@ class StakesImport(CollectiveImport):
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        self.rolls = members.StakeValidator()
+        self.validator = members.StakeValidator()
         self.rows: dict[Books, list[Stake]] = defaultdict(list)
-        self.payees: dict[Books, dict[str, Stake]] = {}
-        self.people: dict[str, list[Person]] = defaultdict(list)
+        self.payees: dict[Books, dict[str, Stake]] = {}  # the stored ones, by household
+        self.people: dict[str, list[Person]] = defaultdict(list)  # by name key
 
         everybody = Person.objects.only("uuid", "name", "name_key", "place_path")
         visible_people = everybody if self.by.ref == SYSTEM.ref else gate.filter_visible(everybody, self.by, "list")
@@ -251,6 +256,7 @@ class StakesImport(CollectiveImport):
             bare_name = members.NON_RESIDENT_SUFFIX.sub("", row.text("name"))
             name = row.parse_field("name", "", clean_place_name, bare_name, _MAX_TEXT_LENGTH)
 
+        # The row's status is `Stake.Kind.KEPT` for a member who has died, and empty for an ordinary member.
         kind = Stake.Kind.COLLECTIVE if _COLLECTIVE_STAKE_NAME.fullmatch(name) else row.text(ENDED)
         if not person and kind != Stake.Kind.COLLECTIVE:
             row.values["name"] = _("%(name)s（无居民档案）") % {"name": name}
@@ -274,7 +280,7 @@ class StakesImport(CollectiveImport):
         """Validate one member row and queue it for writing; return its outcome."""
         stake = self._build_collective_member_stake(row, books)
         if row.faults:
-            return ""
+            return ""  # a row with faults has no outcome
         if books not in self.payees:
             self.payees[books] = households.get_household_payees(books)
 
@@ -282,10 +288,13 @@ class StakesImport(CollectiveImport):
         change_refusal = _("份额或账号与已登记的不一致，不能通过导入修改。请在“成员和份额”中变更，变更后将通知本人。")
         require(not payee or stake.account in {"", payee.account}, change_refusal)
 
-        if same_member_stakes := self.rolls.list_same_member_stakes(books, stake):
+        if same_member_stakes := self.validator.list_same_member_stakes(books, stake):
             existing_stake = same_member_stakes[-1]
+            # An earlier row's stake is not saved yet.
             require(existing_stake.pk, _("与前面的行重复。如为同名的另一人，请填写户号，并在姓名后注明“不在册”。"))
             require(not existing_stake.ends_on, _("该成员的身份已终止。如需恢复，请在“成员和份额”中登记。"))
+
+            # The row must repeat what is stored, or leave it empty.
             require(existing_stake.shares == stake.shares, change_refusal)
             if not payee:  # with a payee, the account was compared above
                 require(stake.account in {"", existing_stake.account}, change_refusal)
@@ -302,7 +311,7 @@ class StakesImport(CollectiveImport):
             is_own_stake = build_name_key(stake.name) == build_name_key(self.by.name)
         require(not is_own_stake, _("本人的份额和账号须由其他工作人员登记。"))
 
-        self.rolls.validate_new_stake(books, stake)
+        self.validator.validate_new_stake(books, stake)
         self.rows[books].append(stake)
         return "new"
 

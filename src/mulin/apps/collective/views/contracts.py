@@ -22,8 +22,10 @@ from mulin.apps.collective.desk.decisions import build_meeting_decision_context,
 from mulin.apps.collective.models import KINDS, Contract
 from mulin.apps.collective.rules import rent
 from mulin.core import gate
+from mulin.core.gate import Viewer
 from mulin.core.parsing import amounts
 from mulin.core.records import money
+from mulin.core.records.models import Money
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Record, serve_record
 
@@ -32,10 +34,12 @@ PAST = 6  # settled instalments shown
 AHEAD = 2  # future instalments shown
 
 
-def _build_instalment_rows(contract: Contract, paid: dict[date, int], today: date, *, keeps: bool) -> list[list[str]]:
+def _build_instalment_rows(
+    contract: Contract, paid: dict[date, int], today: date, *, is_bookkeeper: bool
+) -> list[list[str]]:
     """Return table rows for recent, overdue and upcoming rent. The public sees arrears only after a month."""
     instalments = list(queries.list_contract_instalments(contract))
-    arrears_cutoff = today if keeps else rent.get_public_arrears_cutoff(today)
+    arrears_cutoff = today if is_bookkeeper else rent.get_public_arrears_cutoff(today)
     past_instalments = [instalment for instalment in instalments if instalment.day <= today]
     recent_instalments = past_instalments[-PAST:]
     upcoming_instalments = instalments[len(past_instalments) : len(past_instalments) + AHEAD]
@@ -44,10 +48,13 @@ def _build_instalment_rows(contract: Contract, paid: dict[date, int], today: dat
     for instalment in (*past_instalments, *upcoming_instalments):
         paid_fen = paid.get(instalment.day, 0)
         unpaid_fen = instalment.fen - paid_fen
-        if unpaid_fen > 0 and instalment.day <= arrears_cutoff:
-            status = _("欠租 %(owed)s") % {"owed": board_text.format_yuan(unpaid_fen)}
-        elif instalment.day <= today and instalment not in recent_instalments:
+        is_in_arrears = unpaid_fen > 0 and instalment.day <= arrears_cutoff
+        is_long_past = instalment.day <= today and instalment not in recent_instalments
+        if is_long_past and not is_in_arrears:
             continue
+
+        if is_in_arrears:
+            status = _("欠租 %(owed)s") % {"owed": board_text.format_yuan(unpaid_fen)}
         elif unpaid_fen > 0:
             status = _("待收")
         else:
@@ -60,6 +67,28 @@ def _build_instalment_rows(contract: Contract, paid: dict[date, int], today: dat
     return rows
 
 
+def _sum_rent_paid_by_due_date(lines: list[Money]) -> dict[date, int]:
+    """Return the fen received, less those paid back, for each due date; a line's `about` holds its due date."""
+    paid: dict[date, int] = {}
+    for line in lines:
+        due_date = date.fromisoformat(line.about)
+        signed_fen = line.fen if line.incoming else -line.fen
+        paid[due_date] = paid.get(due_date, 0) + signed_fen
+    return paid
+
+
+def _list_comparable_leases(
+    contract: Contract, comparison_prices: dict[str, list[board.Price]], viewer: Viewer
+) -> list[tuple[Contract, int]]:
+    """Return some comparable leases that the viewer may see, each with its price, cheapest first."""
+    prices = board.list_comparable_prices(contract, comparison_prices)[-NEIGHBOURS:]
+    fen_by_contract = {price.contract_id: price.fen for price in prices}
+    leases = Contract.objects.filter(pk__in=fen_by_contract).select_related("thread")
+    visible_leases = gate.filter_visible(leases, viewer, "list")
+    cheapest_first = sorted(visible_leases, key=lambda lease: fen_by_contract[lease.pk])
+    return [(lease, fen_by_contract[lease.pk]) for lease in cheapest_first]
+
+
 @declare_page_access(everybody=True, post=True)
 def show_contract(request: Request, number: str) -> HttpResponse:
     """Show a contract's terms, comparable prices, approval and rent; the bookkeeper also gets actions."""
@@ -70,36 +99,24 @@ def show_contract(request: Request, number: str) -> HttpResponse:
     is_bookkeeper = gate.has_permission(by, "keep", contract)
 
     lines = list(money.list_money_lines(contract.thread))
-    paid: dict[date, int] = {}
-    for line in lines:
-        due_date = date.fromisoformat(line.about)
-        signed_fen = line.fen if line.incoming else -line.fen
-        paid[due_date] = paid.get(due_date, 0) + signed_fen
-
+    paid = _sum_rent_paid_by_due_date(lines)
     comparison_prices = board.load_comparison_prices([contract], today)
-    nearby_prices = {
-        contract_id: price
-        for contract_id, _home, price in board.list_comparable_prices(contract, comparison_prices)[-NEIGHBOURS:]
-    }
-    nearby_contracts = gate.filter_visible(
-        Contract.objects.filter(pk__in=nearby_prices).select_related("thread"), by, "list"
-    )
+    comparable_leases = _list_comparable_leases(contract, comparison_prices, by)
 
     pending_amendment = queries.find_pending_amendment(contract)
     lease = board.serialize_lease(contract, paid, comparison_prices, today)
     awaits_decision = contract.state == Contract.State.DRAFT and not contract.in_force_on
     undecided_draft = contract if awaits_decision else pending_amendment
-    cheapest_first = sorted(nearby_contracts, key=lambda neighbour: nearby_prices[neighbour.pk])
     context: dict[str, Any] = {
         "contract": contract,
         "books": contract.books,
         "said": board_text.build_lease_description(lease),
         "area": amounts.format_area(contract.area),
-        "beside": [(neighbour, nearby_prices[neighbour.pk]) for neighbour in cheapest_first],
+        "beside": comparable_leases,
         **build_meeting_decision_context(contract.thread, undecided_draft),
         "earlier": board_text.describe_untracked_rent(lease) if contract.earns else "",
         "heads": [_("应交日期"), _("应交"), _("已交"), _("情况")],
-        "dues": _build_instalment_rows(contract, paid, today, keeps=is_bookkeeper),
+        "dues": _build_instalment_rows(contract, paid, today, is_bookkeeper=is_bookkeeper),
         "ahead": rent.compute_rent_balance(queries.list_contract_instalments(contract), paid, date.max).ahead,
         "table": money.build_money_table(lines, KINDS),
     }

@@ -26,6 +26,15 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Record, serve_record
 
 
+def _build_payment_hint(payout: Payout, outstanding_count: int) -> str:
+    """Return what the bookkeeper is to do about a decided payout, or "" in any other state."""
+    if payout.state != Payout.State.DECIDED:
+        return ""
+    if payout.unpaid:
+        return _("尚有 %(n)s 户未发放，补发后请登记。") % {"n": outstanding_count}
+    return _("决议已生效，发放后请登记。")
+
+
 @declare_page_access(everybody=True, post=True)
 def show_payout(request: Request, number: str) -> HttpResponse:
     """Show a payout plan and, once decided, how its portions add up; `?save` downloads the bank file."""
@@ -69,14 +78,13 @@ def show_payout(request: Request, number: str) -> HttpResponse:
             raise Http404
         return render(request, "collective/payout.html", context)
 
-    hint, next_step = get_next_approval_step(payout, context["items"], by) if is_draft else ("", "pay")
     payments = households.list_household_payments(payout)
     outstanding_payments = households.filter_outstanding_payments(payout, payments)
-    if payout.state == Payout.State.DECIDED:
-        if payout.unpaid:
-            hint = _("尚有 %(n)s 户未发放，补发后请登记。") % {"n": len(outstanding_payments)}
-        else:
-            hint = _("决议已生效，发放后请登记。")
+    if is_draft:
+        hint, next_step = get_next_approval_step(payout, context["items"], by)
+    else:
+        hint = _build_payment_hint(payout, len(outstanding_payments))
+        next_step = "pay"
 
     context |= {
         "turn": hint,
