@@ -77,12 +77,12 @@ def _list_lines_to_retell(history: Sequence[EntryData]) -> list[EntryData]:
     """Return a matter's entries as corrected, without a result that was taken back and the closing that it caused."""
     steps = list_steps(history)
     # The positions in the thread from each undone step up to the correction that took it back.
-    undone_spans = [range(step.versions[0], step.versions[-1]) for step in steps if step.undone]
+    undone_ranges = [range(step.versions[0], step.versions[-1]) for step in steps if step.undone]
 
     lines = []
     for step in steps:
         position = step.versions[0]
-        is_undone_closing = step.entry.verb == "settled" and any(position in span for span in undone_spans)
+        is_undone_closing = step.entry.verb == "settled" and any(position in undone for undone in undone_ranges)
         if not step.undone and not is_undone_closing:
             lines.append(step.entry)
 
@@ -164,15 +164,17 @@ def _compute_commitment_statuses(
     reopen_counts = Counter(exclude_undone_verdicts(reopenings).values_list("thread", flat=True))
 
     for commitment in commitments:
-        state = news_text.compute_commitment_status(
+        status = news_text.compute_commitment_status(
             commitment.due_on, _find_commitment_delivery_day(commitment, span.until), to_local_date(span.until)
         )
-        if commitment.round <= reopen_counts[commitment.matter.thread_id]:
+        # Rounds count from 1, and each reopening ends one.
+        was_reopened_since = commitment.round <= reopen_counts[commitment.matter.thread_id]
+        if was_reopened_since:
             yield news_text.UNSOLVED
-        elif state.tone != "late" and _is_listed_as_overdue(commitment.matter, span):
-            yield state._replace(text=f"{state.text}，事项整体逾期")
+        elif status.tone != "late" and _is_listed_as_overdue(commitment.matter, span):
+            yield status._replace(text=f"{status.text}，事项整体逾期")
         else:
-            yield state
+            yield status
 
 
 class _CommitmentRow(NamedTuple):
@@ -187,8 +189,8 @@ def _build_commitments_news_table(span: NewsPeriod, story_states: dict[str, str]
     if not commitments:
         return
 
-    states = list(_compute_commitment_statuses(commitments, span))
-    rows = [_CommitmentRow(commitment, state) for commitment, state in zip(commitments, states, strict=True)]
+    statuses = list(_compute_commitment_statuses(commitments, span))
+    rows = [_CommitmentRow(commitment, status) for commitment, status in zip(commitments, statuses, strict=True)]
     # When the table is cut short, the commitments that were not kept are the ones that stay in it.
     late_first = sorted(rows, key=lambda row: row.status.tone != "late")
     listed = sorted(late_first[:ROWS], key=lambda row: (row.commitment.due_on, row.commitment.pk))
@@ -197,23 +199,23 @@ def _build_commitments_news_table(span: NewsPeriod, story_states: dict[str, str]
         key="promises",
         section=DEEDS,
         title="承诺兑现情况",
-        text=news_text.summarise_commitments(states, len(listed), today),
+        text=news_text.summarise_commitments(statuses, len(listed), today),
         weight=7,
         must=True,
         link=reverse("voice:matters"),
         table=StoryTable(
-            heads=(("事项", 9), ("承办单位", 7), ("承诺内容", 10), ("承诺期限", 7), ("办理情况", 9)),
+            heads=(("事项", 9), ("承办单位", 7), ("承诺内容", 10), ("承诺期限", 7), ("办理情况", 9)),  # with widths
             rows=tuple(
                 (
                     commitment.matter.title,
                     commitment.owner.name,
                     commitment.what,
                     _format_commitment_dates(commitment, today),
-                    news_text.describe_commitment_status(state, story_states.get(commitment.matter.thread.number, "")),
+                    news_text.describe_commitment_status(status, story_states.get(commitment.matter.thread.number, "")),
                 )
-                for commitment, state in listed
+                for commitment, status in listed
             ),
-            tones=tuple(state.tone for _commitment, state in listed),
+            tones=tuple(status.tone for _commitment, status in listed),
         ),
     )
 
@@ -222,51 +224,66 @@ def _find_deadline_day(matter: Matter) -> date | None:
     return to_deadline_day(matter.due_at) if matter.due_at else None
 
 
-def _build_overdue_and_new_matter_articles(span: NewsPeriod) -> Iterator[Story]:
-    """Yield one newspaper article that lists overdue matters and one that lists newly opened ones."""
+def _list_running_matters(span: NewsPeriod) -> QuerySet[Matter]:
+    return Matter.objects.filter(place_path__below=span.path, phase__in=[*LIVE]).select_related("holder", "thread")
+
+
+def _build_overdue_matters_article(span: NewsPeriod) -> Iterator[Story]:
+    """Yield the newspaper article that lists overdue matters, if there are any."""
     today = to_local_date(span.until)
-    running = Matter.objects.filter(place_path__below=span.path, phase__in=[*LIVE]).select_related("holder", "thread")
+    overdue_matters = _list_running_matters(span).filter(due_at__lte=span.until).order_by("due_at", "pk")
+    count = overdue_matters.count()
+    if not count:
+        return
 
-    late = running.filter(due_at__lte=span.until).order_by("due_at", "pk")
-    if count := late.count():
-        lines = [
-            news_text.describe_overdue_matter(
-                matter.thread.number, matter.title, matter.holder.name, _find_deadline_day(matter), today
-            )
-            for matter in late[:LISTED]
-        ]
-        remainder = (f"另有{count - LISTED}件，详见社区网站。",) if count > LISTED else ()
-        yield Story(
-            key="late",
-            section=DEEDS,
-            title=f"{format_chinese_count(count)}个事项逾期未办好",
-            text=(f"截至{format_chinese_date(today)}，以下事项已超过期限，尚未办好。", *lines, *remainder),
-            weight=6,
-            link=reverse("voice:matters") + "?state=late",
+    lines = [
+        news_text.describe_overdue_matter(
+            matter.thread.number, matter.title, matter.holder.name, _find_deadline_day(matter), today
         )
-
-    new_matters = running.filter(phase__in=[Phase.OPEN, Phase.ASKED, Phase.ACCEPTED], opened_at__gt=span.since)
-    new_matters = new_matters.exclude(
-        Exists(Entry.objects.filter(thread=OuterRef("thread"), verb__in=NEWSWORTHY_EVENT_TYPES))
+        for matter in overdue_matters[:LISTED]
+    ]
+    remainder = (f"另有{count - LISTED}件，详见社区网站。",) if count > LISTED else ()
+    yield Story(
+        key="late",
+        section=DEEDS,
+        title=f"{format_chinese_count(count)}个事项逾期未办好",
+        text=(f"截至{format_chinese_date(today)}，以下事项已超过期限，尚未办好。", *lines, *remainder),
+        weight=6,
+        link=reverse("voice:matters") + "?state=late",
     )
+
+
+def _build_new_matters_article(span: NewsPeriod) -> Iterator[Story]:
+    """Yield the article that lists the period's new matters that have no story and are not overdue, if any."""
+    today = to_local_date(span.until)
+    has_story = Exists(Entry.objects.filter(thread=OuterRef("thread"), verb__in=NEWSWORTHY_EVENT_TYPES))
     new_matters = (
-        new_matters.filter(opened_at__lte=span.until).exclude(due_at__lte=span.until).order_by("-opened_at", "-pk")
-    )
-    if count := new_matters.count():
-        lines = [
-            news_text.describe_new_matter(
-                matter.thread.number, matter.title, matter.holder.name, _find_deadline_day(matter)
-            )
-            for matter in new_matters[:LISTED]
-        ]
-        yield Story(
-            key="fresh",
-            section=DEEDS,
-            title="新受理的事项",
-            text=(f"截至{format_chinese_date(today)}，新受理{count}件，正在安排办理。", *lines),
-            weight=4,
-            link=reverse("voice:matters") + "?state=running",
+        _list_running_matters(span)
+        .filter(
+            phase__in=[Phase.OPEN, Phase.ASKED, Phase.ACCEPTED], opened_at__gt=span.since, opened_at__lte=span.until
         )
+        .exclude(has_story)
+        .exclude(due_at__lte=span.until)
+        .order_by("-opened_at", "-pk")
+    )
+    count = new_matters.count()
+    if not count:
+        return
+
+    lines = [
+        news_text.describe_new_matter(
+            matter.thread.number, matter.title, matter.holder.name, _find_deadline_day(matter)
+        )
+        for matter in new_matters[:LISTED]
+    ]
+    yield Story(
+        key="fresh",
+        section=DEEDS,
+        title="新受理的事项",
+        text=(f"截至{format_chinese_date(today)}，新受理{count}件，正在安排办理。", *lines),
+        weight=4,
+        link=reverse("voice:matters") + "?state=running",
+    )
 
 
 def build_voice_news(span: NewsPeriod) -> Iterator[Story]:
@@ -275,7 +292,8 @@ def build_voice_news(span: NewsPeriod) -> Iterator[Story]:
     yield from _build_commitments_news_table(span, {story.number: story.state for story in stories})
     yield from stories
     if not span.past:
-        yield from _build_overdue_and_new_matter_articles(span)
+        yield from _build_overdue_matters_article(span)
+        yield from _build_new_matters_article(span)
 
 
 def register_news() -> None:

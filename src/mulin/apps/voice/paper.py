@@ -124,7 +124,10 @@ def build_blank_paper_form(request: HttpRequest, form: str) -> typeset.Form:
     kind = Sheet.Form(form)
     link = request.build_absolute_uri(reverse(ONLINE_FORM_ROUTES[kind]))
     return typeset.Form(
-        **_build_paper_form_content(kind, ""), **build_form_header_and_footer(), link=link, code=BLANK_FORM_CODES[kind]
+        **_build_paper_form_content(kind, number=""),
+        **build_form_header_and_footer(),
+        link=link,
+        code=BLANK_FORM_CODES[kind],
     )
 
 

@@ -59,7 +59,8 @@ class SealedVoiceText:
     row: Sealed
 
 
-_unties: Registry[str, Callable[[Voice], None]] = Registry()
+# By model label, the functions with which other apps unlink their rows from an erased voice.
+_unlink_hooks: Registry[str, Callable[[Voice], None]] = Registry()
 
 
 def list_person_voices(person: Person) -> QuerySet[Voice]:
@@ -89,6 +90,7 @@ def group_sealed_texts_by_voice(voices: Sequence[Voice]) -> dict[int, list[Seale
         else:
             voice = by_number.get(payload["voice"])
         if voice is not None:
+            # A payload refers to a sealed text by a value such as {"sealed": "<uuid>"}.
             seals = [value["sealed"] for value in payload.values() if isinstance(value, dict) and "sealed" in value]
             source_by_seal |= dict.fromkeys(seals, (voice, entry))
 
@@ -163,10 +165,10 @@ def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(person.spoke_for.all())
     yield ErasureOutcome(voices)
     yield ErasureOutcome(list_person_wechat_links(person))
-    yield ErasureOutcome(Evaluation.objects.filter(voice__in=voice_ids), _explain_why_evaluation_not_erased())
+    yield ErasureOutcome(Evaluation.objects.filter(voice__in=voice_ids), stays=_explain_why_evaluation_not_erased())
     yield ErasureOutcome(
         _list_call_requests(voice_ids).filter(has_notes, _match_matter_with_other_voices(voice_ids)),
-        _explain_why_call_not_erased(),
+        stays=_explain_why_call_not_erased(),
     )
 
 
@@ -203,7 +205,11 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for evaluation in evaluations.order_by("pk"):
         answers = _describe_evaluation(evaluation)
         yield PersonalDataRow(
-            evaluation.at, _("评价"), answers, evaluation.matter.thread.number, _explain_why_evaluation_not_erased()
+            evaluation.at,
+            _("评价"),
+            answers,
+            evaluation.matter.thread.number,
+            stays=_explain_why_evaluation_not_erased(),
         )
 
     for spoken in person.spoke_for.select_related("thread").order_by("pk"):
@@ -262,8 +268,18 @@ def _erase_person_voices(person: Person, by: Viewer, now: datetime) -> ErasureRe
 
 def register_voice_erasure_hook(model: str, untie: Callable[[Voice], None]) -> None:
     """Register how another app's model unlinks itself from an erased report, so that erasure covers that model."""
-    _unties.add(model, untie)
-    register_personal_data()
+    _unlink_hooks.add(model, untie)
+    register_personal_data()  # again, so that `covers` includes the new model
+
+
+def _is_still_being_handled(voice: Voice) -> bool:
+    has_running_matter = voice.links.filter(undone_at=None).exclude(matter__phase__in=_FINISHED_PHASES).exists()
+    if voice.state == Voice.State.LINKED:
+        return has_running_matter
+    if voice.state == Voice.State.REFERRED:
+        open_petitions = Petition.objects.filter(voice=voice).exclude(due_on=None)
+        return open_petitions.exists()
+    return voice.state == Voice.State.WAITING
 
 
 def erase_voice(voice: Voice, *, by: Viewer, now: datetime) -> None:
@@ -274,12 +290,7 @@ def erase_voice(voice: Voice, *, by: Viewer, now: datetime) -> None:
         erase_voice_location(voice)  # first: shredding brings the search index up to date
         shred_texts(group_sealed_texts_by_voice([voice])[voice.pk], by=by, now=now)
 
-        has_running_matter = voice.links.filter(undone_at=None).exclude(matter__phase__in=_FINISHED_PHASES).exists()
-        has_open_petition = (
-            voice.state == Voice.State.REFERRED and Petition.objects.filter(voice=voice).exclude(due_on=None).exists()
-        )
-        is_in_running_matter = voice.state == Voice.State.LINKED and has_running_matter
-        if voice.state == Voice.State.WAITING or is_in_running_matter or has_open_petition:
+        if _is_still_being_handled(voice):
             writer.add_entry(voice.thread, "withdrawn", {}, on_behalf_of="")
             voice.state = Voice.State.WITHDRAWN
             voice.due_at = None
@@ -295,8 +306,8 @@ def erase_voice(voice: Voice, *, by: Viewer, now: datetime) -> None:
         voice.danger = ""  # its kind tells what the words said
         voice.danger_since = voice.escalates_at = None
 
-        for untie in _unties.values():
-            untie(voice)
+        for unlink in _unlink_hooks.values():
+            unlink(voice)
         WeChatLink.erase_for_voice(voice)
         voice.save()
         Posted.erase_for_voice(voice)
@@ -314,7 +325,7 @@ def register_personal_data() -> None:
         "voices",
         gettext_lazy("反映和评价记录"),
         lines=_list_personal_data_rows,
-        fates=_list_erasure_effects,
+        fates=_list_erasure_effects,  # what an erasure would remove or keep
         erase=_erase_person_voices,
         covers=[
             "voice.Voice",
@@ -326,8 +337,8 @@ def register_personal_data() -> None:
             "voice.WeChatLink",
             "voice.WeChatMessage",
             "records.Sealed",
-            *_unties,
+            *_unlink_hooks,
         ],
         rank=20,
-        busy=_list_speakers_with_retained_texts,
+        busy=_list_speakers_with_retained_texts,  # who is not erased merely because a retention period has passed
     )

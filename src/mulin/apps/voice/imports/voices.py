@@ -53,10 +53,11 @@ from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 COMPARED_FIELDS = ("words", "title", "user", "phone", "community", "where", "door")
-_SECONDS_OF_TIME = re.compile(r"(?<=\d:\d\d):\d\d(?:\.\d+)?")
-_SCIENTIFIC_NOTATION = re.compile(r"\d(?:\.\d+)?[Ee]\+?\d+")
-_TRAILING_DAY_PART = re.compile(rf"(?<!\s)\s*(?:{parsing.DAY_PART_PATTERN})(?<![ap]m)$")
+_SECONDS_OF_TIME = re.compile(r"(?<=\d:\d\d):\d\d(?:\.\d+)?")  # ":07" in "14:30:07"
+_SCIENTIFIC_NOTATION = re.compile(r"\d(?:\.\d+)?[Ee]\+?\d+")  # "2.02511E+13"
+_TRAILING_DAY_PART = re.compile(rf"(?<!\s)\s*(?:{parsing.DAY_PART_PATTERN})(?<![ap]m)$")  # " 上午" in "11月3日 上午"
 _24_HOUR_TIME = re.compile(r"(?<![\d:])(?:1[3-9]|2[0-3]|0):\d\d")  # as only a 24-hour clock writes it
+# "是否保密", "来电人要求匿名"
 _SECRECY_HEADING = re.compile(r".{0,4}?(?:是否)?(?:要求|需要)?(?:保密|匿名)(?:要求|标[志记识]|工单)?")
 _NO_SECRECY_ANSWERS = frozenset({"不保密", "非保密", "无需保密", "不需要", "公开", "实名", "不匿名", *NO, *EMPTY_WORDS})
 _REPLY_HEADINGS = ("答复内容", "回复内容", "答复意见", "办理结果", "处理结果", "办理情况", "处理情况", "答复", "回复")
@@ -77,18 +78,24 @@ def join_title_and_text(title: str, words: str) -> str:
 
 def parse_message_time(day: str, time: str, *, twenty_four: bool = False) -> datetime | None:
     """Parse a message's time from a date cell, a time cell or both; return None if both are empty."""
-    if not day or not _TRAILING_DAY_PART.sub("", time):  # "上午" or "下午" alone is no time
-        written = day or time
-        if not written:
-            return None
-        without_day_part = _TRAILING_DAY_PART.sub("", written)
-        return _parse_datetime_requiring_date(without_day_part or written, twenty_four=twenty_four)
+    if day and _has_more_than_day_part(time):
+        if not _is_time_of_day(time):  # the time cell gives a date of its own
+            return parsing.parse_typed_datetime(time, twenty_four=twenty_four)
+        return datetime.combine(
+            parsing.parse_typed_date(day), parsing.parse_time_of_day(time, twenty_four=twenty_four), tzinfo=ZONE
+        )
 
-    if not _is_time_of_day(time):
-        return parsing.parse_typed_datetime(time, twenty_four=twenty_four)
-    return datetime.combine(
-        parsing.parse_typed_date(day), parsing.parse_time_of_day(time, twenty_four=twenty_four), tzinfo=ZONE
-    )
+    # At most one cell is of use, so it has to give the date.
+    written = day or time
+    if not written:
+        return None
+    without_day_part = _TRAILING_DAY_PART.sub("", written)
+    return _parse_datetime_requiring_date(without_day_part or written, twenty_four=twenty_four)
+
+
+def _has_more_than_day_part(time: str) -> bool:
+    """Return whether a time cell says anything besides a part of the day, such as "上午" or "下午"."""
+    return bool(_TRAILING_DAY_PART.sub("", time))
 
 
 def _is_time_of_day(text: str) -> bool:
@@ -105,8 +112,9 @@ def _choose_date_field(day: str, time: str) -> str:
     """Return the field, "day" or "time", that supplies the date and that an error must name."""
     if not day:
         return "time"
-    has_no_time = not _TRAILING_DAY_PART.sub("", time)
-    return "day" if has_no_time or _is_time_of_day(time) else "time"
+    if _has_more_than_day_part(time) and not _is_time_of_day(time):
+        return "time"
+    return "day"
 
 
 def _parse_datetime_requiring_date(text: str, *, twenty_four: bool) -> datetime:
@@ -122,7 +130,7 @@ def _clean_report_text(text: str) -> str:
 
 
 def ask_about_confidential_callers(draft: ImportDraft) -> None:
-    """Ask what to record about callers who requested confidentiality."""
+    """Ask what to record about callers who requested confidentiality, and put the answer in their rows' `SECRET`."""
     for column, head in enumerate(draft.sheet.head):
         if not _SECRECY_HEADING.fullmatch(normalize_heading(head)):
             continue
@@ -152,10 +160,11 @@ def ask_about_confidential_callers(draft: ImportDraft) -> None:
 def read_ticket_replies(draft: ImportDraft) -> None:
     """Attach the reply column's text to the rows of tickets imported as answered."""
     keys = [normalize_heading(head) for head in draft.sheet.head]
-    column = next((keys.index(name) for name in _REPLY_HEADINGS if name in keys), None)
-    if column is None:
+    reply_headings = [name for name in _REPLY_HEADINGS if name in keys]
+    if not reply_headings:
         return
 
+    column = keys.index(reply_headings[0])
     for line in draft.sheet.lines:
         if draft.get_row_text(line, ENDED) == Voice.State.ANSWERED:
             draft.mark_columns_read(column)
@@ -168,35 +177,35 @@ class VoicesImport:
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         self._by = by
         self._now = now
-        self._whereabouts = LocationResolver(by=by, community=community)
-        self._rows: list[ImportedMessage] = []
-        self._seen: dict[str, list[KnownMessage]] = {}
+        self._location_resolver = LocationResolver(by=by, community=community)
+        self._messages: list[ImportedMessage] = []
+        self._known_by_key: dict[str, list[KnownMessage]] = {}
         self._times_by_row_key: dict[tuple[str, ...], list[str]] = {}
         self._whole_sheet: Sheet | None = None
         self._rounded_lines: Collection[int] = ()
-        self._still_waiting: list[int] = []  # lines that the list calls closed
-        self._twenty_four = False
+        self._waiting_lines: list[int] = []  # still waiting here, although the list calls them closed
+        self._is_24_hour_clock = False
         self._handover_texts: dict[int, str] = {}
-        self._unread: list[int] = []  # lines whose deadline cannot be read
-        self._changed: list[int] = []  # lines that came in before, with another deadline or without secrecy
+        self._bad_deadline_lines: list[int] = []  # their deadline cannot be read
+        self._changed_lines: list[int] = []  # they came in before, with another deadline or without secrecy
 
     def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> None:
         """Scan the whole list before its batches are validated, for rounded ticket numbers and the clock format."""
         self._whole_sheet = sheet
         self._rounded_lines = find_rounded_ticket_number_rows(sheet, mapped)
-        self._twenty_four = _has_24_hour_clock(sheet, mapped)
+        self._is_24_hour_clock = _has_24_hour_clock(sheet, mapped)
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate a list or one batch of it, and return the import plan with all problems found."""
         if self._whole_sheet is None:
             self.scan_whole_list(sheet, mapped)
 
-        self._rows = []
-        self._seen = defaultdict(list)
+        self._messages = []
+        self._known_by_key = defaultdict(list)
         self._times_by_row_key = _collect_earlier_identical_rows(self._whole_sheet or sheet, sheet, mapped)
-        self._still_waiting = []
-        self._unread = []
-        self._changed = []
+        self._waiting_lines = []
+        self._bad_deadline_lines = []
+        self._changed_lines = []
 
         column = find_ticket_handover_time_column(sheet.head)
         self._handover_texts = {} if column is None else {line.number: line.cells[column].text for line in sheet.lines}
@@ -208,51 +217,54 @@ class VoicesImport:
             progress,
         )
 
-        if self._still_waiting:
+        if self._waiting_lines:
             note = _("%(lines)s此前已导入，目前仍待受理。本次导入不会修改，请在“诉求受理”中答复。")
-            plan.notes.append(note % {"lines": format_line_numbers(self._still_waiting)})
-        if self._unread:
+            plan.notes.append(note % {"lines": format_line_numbers(self._waiting_lines)})
+        if self._bad_deadline_lines:
             note = _("%(lines)s的办理期限无法识别，未保存。请在导入后到“热线工单”中补填。")
-            plan.notes.append(note % {"lines": format_line_numbers(self._unread)})
-        if self._changed:
+            plan.notes.append(note % {"lines": format_line_numbers(self._bad_deadline_lines)})
+        if self._changed_lines:
             note = _("%(lines)s此前已导入，但办理期限或保密要求与本次不同。本次导入不会修改，请在“热线工单”中修改。")
-            plan.notes.append(note % {"lines": format_line_numbers(self._changed)})
+            plan.notes.append(note % {"lines": format_line_numbers(self._changed_lines)})
         return plan
 
     def _add_ticket_details(self, message: ImportedMessage, row: ImportRow) -> ImportedMessage:
         handed_at = parse_handover_time(self._handover_texts.get(row.line, ""))
+        # The answer to `ask_about_confidential_callers`: SECRET records no caller at all, KEEP a confidential one.
         secrecy = row.text(SECRET)
         due = parse_ticket_deadline(row.text("due"), handed_at or message.heard)
         if row.text("due") and due is None and not message.closed:
-            self._unread.append(row.line)
+            self._bad_deadline_lines.append(row.line)
         return replace(message, handed=handed_at, due=due, secret=secrecy == SECRET, confidential=bool(secrecy))
 
     def _parse_report_time(self, day: str, time: str) -> datetime | None:
-        heard = parse_message_time(day, time, twenty_four=self._twenty_four)
+        heard = parse_message_time(day, time, twenty_four=self._is_24_hour_clock)
         intake.clean_voice_received_time(heard, self._now)
         return heard
 
     def _get_ordinal_among_identical_rows(self, row: ImportRow) -> int:
-        """Return a row's ordinal among identical rows; rows with the very same second count as one."""
+        """Count a row and return its ordinal among identical rows; rows with the very same second count as one."""
         written_time = row.text("time") or row.text("day")
-        earlier = self._times_by_row_key[_build_duplicate_row_key(row.texts)]
+        earlier_times = self._times_by_row_key[_build_duplicate_row_key(row.texts)]
         seconds = _SECONDS_OF_TIME.search(written_time)
         has_nonzero_seconds = seconds is not None and seconds.group().strip(":0.") != ""
         if has_nonzero_seconds:
-            distinct_times = list(dict.fromkeys([*earlier, written_time]))
+            distinct_times = list(dict.fromkeys([*earlier_times, written_time]))
             nth = distinct_times.index(written_time) + 1
         else:
-            nth = len(earlier) + 1
+            nth = len(earlier_times) + 1
 
-        earlier.append(written_time)
+        earlier_times.append(written_time)
         return nth
 
     def _plan_message_row(self, row: ImportRow) -> str:
+        """Return "same" for a known message and "new" for one to record, or "" if the row has errors."""
         text = join_title_and_text(row.text("title"), row.text("words"))
         if not row.text("words"):  # the title may say it
             row.faults.pop("words", None)
         if earlier := find_by_register_number(row.text("number")):
-            if earlier.words not in {None, normalize_for_comparison(text)}:
+            is_erased = earlier.words is None
+            if not is_erased and earlier.words != normalize_for_comparison(text):
                 raise Wrong(
                     "words",
                     _("内容与 %(number)s 的原话不一致。原话不能修改，如需补充请打开该诉求。")
@@ -260,6 +272,24 @@ class VoicesImport:
                 )
             return "same"
 
+        message = self._parse_message(row, text)
+        if message is None:
+            return ""
+        if self._is_already_imported(message):
+            return "same"
+        if message.closed and self._by.ref != SYSTEM.ref and not self._by.can("matter.open", message.place.path):
+            raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": message.place.title})
+
+        self._messages.append(message)
+        for key in {message.key, normalize_ticket_number(message.number)} - {""}:
+            self._known_by_key[key].append(
+                KnownMessage.from_import_row(message, _("第 %(line)s 行") % {"line": row.line})
+            )
+        return "new"
+
+    def _parse_message(self, row: ImportRow, text: str) -> ImportedMessage | None:
+        """Return a row's message, or None after leaving its errors in `row.faults`."""
+        # `parse_field` takes a field, a fallback, a parser and its arguments. Words and phone are only checked.
         row.parse_field("words", "", _clean_report_text, text)
         day = row.text("day")
         time = row.text("time")
@@ -267,7 +297,7 @@ class VoicesImport:
         location = row.parse_field(
             "community",
             None,
-            self._whereabouts.resolve_location,
+            self._location_resolver.resolve_location,
             row.text("community"),
             row.text("where"),
             row.text("door"),
@@ -275,7 +305,7 @@ class VoicesImport:
         row.parse_field("phone", None, refuse_identity_number, row.text("phone"))
         nth = self._get_ordinal_among_identical_rows(row)
         if row.faults or location is None:
-            return ""
+            return None
 
         place, where = location
         typed_phone = row.text("phone").removesuffix(".0")  # programs that hold telephones as decimals write that
@@ -289,24 +319,25 @@ class VoicesImport:
             name=name,
             phone=phone,
             number=row.text("id") or row.text("number"),
-            spotted=bool(row.text("where")),
+            spotted=bool(row.text("where")),  # the location is the problem's, not the caller's address
             home=row.text("door"),
             category=match_hotline_category(row.text("category")),
         )
+        # Only a message that neither caller and time (`sure`) nor a row number identify needs its ordinal.
         if not (message.sure or message.numbered):
             message = replace(message, nth=nth)
         reply = row.text(REPLY) or row.text(ENDED_WORDS)
-        message = self._add_ticket_details(replace(message, closed=row.text(ENDED), reply=reply), row)
+        return self._add_ticket_details(replace(message, closed=row.text(ENDED), reply=reply), row)
 
-        if self._is_already_imported(message):
-            return "same"
-        if message.closed and self._by.ref != SYSTEM.ref and not self._by.can("matter.open", place.path):
-            raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": place.title})
+    def _note_differences_from_earlier(self, message: ImportedMessage, earlier: KnownMessage) -> None:
+        """Remember a repeated message's line for the plan's notes if it brings news that the import ignores."""
+        if message.closed and earlier.waiting:
+            self._waiting_lines.append(message.line)
 
-        self._rows.append(message)
-        for key in {message.key, normalize_ticket_number(message.number)} - {""}:
-            self._seen[key].append(KnownMessage.from_import_row(message, _("第 %(line)s 行") % {"line": row.line}))
-        return "new"
+        has_other_deadline = message.due not in {None, earlier.due}
+        is_newly_confidential = message.confidential and not earlier.confidential
+        if (has_other_deadline or is_newly_confidential) and not message.closed:
+            self._changed_lines.append(message.line)
 
     def _is_already_imported(self, message: ImportedMessage) -> bool:
         """Return whether a message is already in the register or earlier in the list.
@@ -316,43 +347,38 @@ class VoicesImport:
         Wrong
             Its ticket number is known, with other words.
         """
-        changed_in = ""
-        earlier_rows = [*self._seen[message.key], *self._seen[normalize_ticket_number(message.number)]]
+        conflicting_name = ""  # the number or line of the first message with this ticket number and other words
+        earlier_rows = [*self._known_by_key[message.key], *self._known_by_key[normalize_ticket_number(message.number)]]
         for earlier in (*earlier_rows, *find_duplicate_candidates(message)):
             outcome = earlier.compare_message(message)
             if outcome == MatchResult.SAME:
-                if message.closed and earlier.waiting:
-                    self._still_waiting.append(message.line)
-                has_other_deadline = message.due not in {None, earlier.due}
-                is_newly_confidential = message.confidential and not earlier.confidential
-                if (has_other_deadline or is_newly_confidential) and not message.closed:
-                    self._changed.append(message.line)
+                self._note_differences_from_earlier(message, earlier)
                 return True
-            if outcome == MatchResult.CHANGED and not changed_in:
-                changed_in = earlier.called
+            if outcome == MatchResult.CHANGED and not conflicting_name:
+                conflicting_name = earlier.called
 
-        if changed_in:
+        if conflicting_name:
             problem = _(
                 "该工单号已存在（%(where)s）且内容不同，本行未导入。如为补充，请在原诉求中补充；"
                 "如为其他诉求，请删除本行的工单号后重新导入。"
             )
-            raise Wrong("id", problem % {"where": changed_in})
+            raise Wrong("id", problem % {"where": conflicting_name})
         return False
 
     def write(self, journal: ImportJournal) -> None:
         """Record the validated messages as voices."""
         with write_to_register(by=self._by, now=self._now):
-            journal.track_created([self._record_voice(message) for message in self._rows])
+            journal.track_created([self._record_voice(message) for message in self._messages])
 
     def _record_voice(self, message: ImportedMessage) -> Voice:
-        is_within_community = message.place.path != get_community_path(message.place.path)
-        spot = message.place if is_within_community else None
-        if message.spotted:
+        is_below_community = message.place.path != get_community_path(message.place.path)
+        spot = message.place if is_below_community else None
+        if message.spotted:  # the row gives the problem's location
             place = coarsen_place_to_building(message.place)
             # A hotline asks for the location on behalf of whoever goes there, so the unit may read it.
             location = ProblemLocation(message.where, spot, for_unit=True)
             home = message.home
-        else:
+        else:  # it gives only the caller's address, which is kept as text unless it matched a known place
             place = message.place
             location = NOWHERE
             home = "" if spot else message.home
@@ -421,22 +447,22 @@ def find_rounded_ticket_number_rows(sheet: Sheet, mapped: Mapped) -> frozenset[i
         return frozenset()
 
     all_cells = ((line.number, line.cells[column]) for line in sheet.lines)
-    cells = [
-        (number, cell)
-        for number, cell in all_cells
+    suspect_cells = [
+        (line_number, cell)
+        for line_number, cell in all_cells
         if cell.fault or len(cell.text) > SPREADSHEET_PRECISION or "e+" in cell.text
     ]
 
     surely_rounded = {
-        number
-        for number, cell in cells
+        line_number
+        for line_number, cell in suspect_cells
         if _SCIENTIFIC_NOTATION.fullmatch(cell.text) or (cell.fault and _exceeds_spreadsheet_precision(cell))
     }
 
     long_numbers = {
-        number: cell.text
-        for number, cell in cells
-        if _exceeds_spreadsheet_precision(cell) and number not in surely_rounded
+        line_number: cell.text
+        for line_number, cell in suspect_cells
+        if _exceeds_spreadsheet_precision(cell) and line_number not in surely_rounded
     }
     all_end_in_zeros = all(not text[SPREADSHEET_PRECISION:].strip("0") for text in long_numbers.values())
     if all_end_in_zeros:
@@ -468,6 +494,7 @@ def ask_about_short_ticket_numbers(draft: ImportDraft) -> None:
         return
 
     numbers = dict.fromkeys(draft.get_row_text(line, "id") for line in draft.sheet.lines)
+    # `normalize_ticket_number` drops a number that is too short. Those of digits and dots alone are not asked about.
     short = [number for number in numbers if re.search(r"[^\d.]", number) and not normalize_ticket_number(number)]
     ask_about_dropped_values(draft, column, short)
 

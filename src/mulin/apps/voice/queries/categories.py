@@ -40,7 +40,7 @@ class CategoryInfo(NamedTuple):
     name: str
     name_en: str
     words: str
-    now: bool
+    now: bool  # in force today
 
     @property
     def title(self) -> str:
@@ -120,7 +120,7 @@ class CategorySuggestion:
 
 
 def _get_active_classifier_key() -> tuple[str, int]:
-    """Return the hash and primary key of the active classifier version; cached for a minute."""
+    """Return the hash and primary key of the active classifier version, or ("", 0) if none; cached for a minute."""
     active: tuple[str, int] | None = cache.get(IN_USE)
     if active is None:
         active = Learnt.objects.filter(in_use=True).values_list("sha256", "pk").first() or ("", 0)
@@ -140,18 +140,24 @@ class _ClassifierCache:
         self._lock = Lock()
         self._loaded: _LoadedClassifier | None = None
 
+    def _find_loaded_model(self, fingerprint: str) -> Model | None:
+        if self._loaded is None or self._loaded.fingerprint != fingerprint:
+            return None
+        return self._loaded.model
+
     def get_classifier(self) -> Model | None:
         """Return the trained classifier, else one built from category keywords; None if there are no categories."""
         sha, pk = _get_active_classifier_key()
         with self._lock:
-            is_loaded = self._loaded is not None and self._loaded.fingerprint == sha
-            if sha and not is_loaded:
+            if sha and self._find_loaded_model(sha) is None:
                 data = Learnt.objects.filter(pk=pk, forgotten_at=None).values_list("data", flat=True).first()
                 if data:
                     self._loaded = _LoadedClassifier(sha, Model.from_bytes(bytes(data)))
-            if self._loaded is not None and self._loaded.fingerprint == sha:
-                return self._loaded.model
+            trained_model = self._find_loaded_model(sha)
+        if trained_model is not None:
+            return trained_model
 
+        # No trained version is in use, or its data is gone.
         keywords = build_category_keywords(list_categories_on_date(to_local_date(timezone.now())))
         if not any(keywords.values()):
             return None
