@@ -8,7 +8,7 @@ A test walks every model of the project: one that nothing covers must state why 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any
@@ -60,7 +60,8 @@ class ErasureOutcome:
 class PersonalDataStore:
     """One category of personal data that an app holds, with the functions that list and erase it.
 
-    `rank` orders the erasure: dependent data goes first, the person's own record last.
+    `rank` orders the erasure: dependent data goes first, the person's own record last. `register` explains the
+    other fields. A "holding" in this module is a store.
     """
 
     name: str
@@ -89,12 +90,16 @@ def register(
 ) -> None:
     """Register a category of personal data that an app holds.
 
-    `lines` returns everything for the person's copy; `fates` tells cheaply what its rows tell about being
-    erased or kept. `covers` lists the models (`app.Model`) whose rows about a person it lists and erases.
+    `lines` returns everything for the person's copy. `fates` says, without loading them, which of the person's rows
+    an erasure would delete and which it would keep. `covers` lists the models (`app.Model`) whose rows about a person
+    it lists and erases.
     `busy` returns the primary keys of people with something still open or archived there, who are not
     erased merely because a retention period has passed.
     """
-    _holdings.add(name, PersonalDataStore(name, title, lines, fates, erase, tuple(covers), rank, busy))
+    store = PersonalDataStore(
+        name=name, title=title, lines=lines, fates=fates, erase=erase, covers=tuple(covers), rank=rank, busy=busy
+    )
+    _holdings.add(name, store)
 
 
 def list_personal_data_stores() -> list[PersonalDataStore]:
@@ -166,26 +171,32 @@ class ErasurePreview:
     stays: tuple[str, ...]
 
 
+def _check_which_outcomes_apply(person: Person, outcomes: Sequence[ErasureOutcome]) -> list[bool]:
+    """Return for each outcome whether it has any rows; all querysets are tested as columns of a single query."""
+    subqueries = {
+        f"fate_{position}": Exists(outcome.rows)
+        for position, outcome in enumerate(outcomes)
+        if isinstance(outcome.rows, QuerySet)
+    }
+    # The person's own row is only there to carry the columns.
+    has_rows: Mapping[str, Any] = Person.with_guests.filter(pk=person.pk).values(**subqueries).get()
+    return [
+        has_rows[f"fate_{position}"] if isinstance(outcome.rows, QuerySet) else outcome.rows
+        for position, outcome in enumerate(outcomes)
+    ]
+
+
 def preview_person_erasure(person: Person) -> list[ErasurePreview]:
     """Return what an erasure would do in each store that holds data on a person, checked in one query."""
     person_records = list_records_of_person(person)
-    outcomes = [
-        (store, outcome)
-        for store in list_personal_data_stores()
-        for record in person_records
-        for outcome in store.fates(record)
-    ]
+    stores_and_outcomes: list[tuple[PersonalDataStore, ErasureOutcome]] = []
+    for store in list_personal_data_stores():
+        for record in person_records:
+            stores_and_outcomes += [(store, outcome) for outcome in store.fates(record)]
 
-    subqueries = {
-        f"fate_{position}": Exists(outcome.rows)
-        for position, (_, outcome) in enumerate(outcomes)
-        if isinstance(outcome.rows, QuerySet)
-    }
-    has_rows: Mapping[str, Any] = Person.with_guests.filter(pk=person.pk).values(**subqueries).get()
-
+    checks = _check_which_outcomes_apply(person, [outcome for _store, outcome in stores_and_outcomes])
     outcomes_by_store: dict[str, list[ErasureOutcome]] = {}
-    for position, (store, outcome) in enumerate(outcomes):
-        applies = has_rows[f"fate_{position}"] if isinstance(outcome.rows, QuerySet) else outcome.rows
+    for (store, outcome), applies in zip(stores_and_outcomes, checks, strict=True):
         if applies:
             outcomes_by_store.setdefault(store.name, []).append(outcome)
 

@@ -83,6 +83,7 @@ def search_people(
     if not key:
         return people.none() if text.strip() else people.order_by(*by_name)
 
+    # The kinds of search are tried in turn: a number or initials, a name with a door, part of a name, an address.
     by_number_or_initials = _build_card_or_phone_filter(people, text)
     if by_number_or_initials is None:
         by_number_or_initials = _build_initials_filter(people, key, _get_single_community_path(viewer, within))
@@ -96,9 +97,11 @@ def search_people(
             return people.filter(pk__in=[person.pk for person in named]).order_by(*by_name)
 
     typed_address = address.parse_address(text)
-    if typed_address is not None and typed_address.compound and not typed_address.door:
+    is_building_of_compound = typed_address is not None and typed_address.compound and not typed_address.door
+    if is_building_of_compound:  # such as 桂花苑12号楼; it is searched as a name
         typed_address = None
     if typed_address is None and not has_door_with_prefix(key):
+        # `few`: hardly any name occurs in many rows. The index returns the newest first.
         matches = search_index.filter_by_search(people, people_search.PERSON, key, few=True, exact=True)
         return matches if newest else matches.order_by(*by_name)
 
@@ -144,7 +147,7 @@ def _get_single_community_path(viewer: Viewer, within: str) -> str:
     """Return the one community the search covers, small enough to scan; "" for the whole sub-district."""
     paths = {within} if within else {grant.path for grant in viewer.grants if grant.verb == "people.read"}
     widest_path = min(paths, key=len, default="")
-    is_below_subdistrict = widest_path.count("/") > 1
+    is_below_subdistrict = widest_path.count("/") > 1  # each level of a path ends in a slash
     if is_below_subdistrict and all(path.startswith(widest_path) for path in paths):
         return widest_path
     return ""
@@ -210,21 +213,31 @@ def get_person_by_typed_name(text: str, viewer: Viewer) -> Person:
     )
 
 
+def _list_name_and_door_readings(text: str, words: list[str]) -> list[tuple[str, str]]:
+    """Return each way to read a typed text as a name and a door, in the order in which they are to be tried."""
+    # First with the name in front, the longest name first; then with the door in front.
+    splits = [(" ".join(words[:count]), " ".join(words[count:])) for count in range(len(words), 0, -1)]
+    readings = splits + [(back, front) for front, back in splits if back]
+
+    # In 王桂芳3幢201 the address parser takes the name for a compound.
+    typed_address = address.parse_address(text)
+    if typed_address and typed_address.door and typed_address.compound and len(words) == 1:
+        name = typed_address.compound
+        readings.append((name, build_name_key(text).removeprefix(name)))
+    return readings
+
+
 def find_people_by_typed_name(text: str, viewer: Viewer) -> tuple[str, list[Person]]:
     """Return the name in a typed text, and the residents of exactly that name at the address it gives.
 
     The name may contain blanks; the door may follow or precede it.
     """
     words = _NAME_SEPARATORS.sub(" ", normalize_input(text)[:LONGEST]).split()
-    # Each reading is a name and a door: first with the name in front, longest name first, then with the door in front.
-    splits = [(" ".join(words[:split]), " ".join(words[split:])) for split in range(len(words), 0, -1)]
-    readings = splits + [(back, front) for front, back in splits if back]
-    typed_address = address.parse_address(text)
-    if typed_address and typed_address.door and typed_address.compound and len(words) == 1:  # 王桂芳3幢201
-        readings.append((typed_address.compound, build_name_key(text).removeprefix(typed_address.compound)))
+    readings = _list_name_and_door_readings(text, words)
 
-    residents = list_current_residents().filter(name_key__in={build_name_key(name) for name, _door in readings} - {""})
-    residents = residents.select_related("place__parent__parent__parent__parent")
+    name_keys = {build_name_key(name) for name, _door in readings} - {""}
+    residents = list_current_residents().filter(name_key__in=name_keys)
+    residents = residents.select_related("place__parent__parent__parent__parent")  # for `narrow_namesakes`
     people = list(gate.filter_visible(residents, viewer, "search").order_by("place_path", "pk"))
 
     for name, door in readings:

@@ -85,21 +85,22 @@ def _list_record_action_links(person: Person) -> list[Link]:
     ) -> Link:
         return Link(label, reverse(f"people:{name}", args=[person.uuid]) + query, icon, group, frequent)
 
-    move_links = [build_action_link(_("迁出或去世登记"), "left", "door-open", record_group, frequent=True)]
     if person.died:
         move_links = [
             build_action_link(_("更正去世日期"), "left", "calendar-days", record_group),
-            build_action_link(_("撤销去世登记"), "back", "undo-2", record_group, "?do=mistake"),
+            build_action_link(_("撤销去世登记"), "back", "undo-2", record_group, query="?do=mistake"),
         ]
     elif person.left_on:
         move_links = [
             build_action_link(_("更正迁出或去世日期"), "left", "calendar-days", record_group),
             build_action_link(_("迁回登记"), "back", "door-open", record_group, frequent=True),
-            build_action_link(_("撤销迁出或去世登记"), "back", "undo-2", record_group, "?do=mistake"),
+            build_action_link(_("撤销迁出或去世登记"), "back", "undo-2", record_group, query="?do=mistake"),
         ]
-    elif person.household:
-        query = {"at": str(person.place.uuid), "household": str(person.household.uuid)}
-        move_links.append(Link(_("新增家庭成员"), reverse("people:add", query=query), "plus", record_group))
+    else:
+        move_links = [build_action_link(_("迁出或去世登记"), "left", "door-open", record_group, frequent=True)]
+        if person.household:
+            query = {"at": str(person.place.uuid), "household": str(person.household.uuid)}
+            move_links.append(Link(_("新增家庭成员"), reverse("people:add", query=query), "plus", record_group))
 
     return [
         build_action_link(_("编辑档案"), "edit", "pencil-line", record_group, frequent=True),
@@ -139,6 +140,7 @@ def _build_timeline(request: Request, person: Person) -> dict[str, Any]:
 
 
 def _list_delegations(person: Person, viewer: Viewer, today: date) -> list[tuple[Delegation, list[Any], bool]]:
+    """Return a person's delegations, newest first, each with its purposes' labels and whether it has ended."""
     purpose_labels = dict(DELEGABLE_PURPOSES)
     delegations = gate.filter_visible(Delegation.objects.filter(principal=person), viewer, "read")
 
@@ -216,7 +218,10 @@ def _describe_household_member(person: Person, today: date) -> str:
 
 @deduplicate_access_log()
 def render_person_record(request: Request, person: Person, identity_number: str = "", **call: str) -> HttpResponse:
-    """Render a person's record and log the access, optionally with a revealed identity or phone number."""
+    """Render a person's record and log the access, optionally with a revealed identity or phone number.
+
+    `call` is what `reveal_phone_number` passes for the call panel: `number`, `key` and `back`.
+    """
     if person.guest:
         return _render_guest_record(request, person, call)
 
@@ -274,9 +279,9 @@ def render_person_record(request: Request, person: Person, identity_number: str 
 @never_cache
 def show_person(request: Request, uuid: UUID) -> HttpResponse:
     """Show a person's record and log the access; a merged record redirects to the one that was kept."""
-    merged = Person.records.filter(uuid=uuid).values_list("merged_into__uuid", flat=True).first()
-    if merged is not None:
-        return redirect("people:person", merged)
+    kept_uuid = Person.records.filter(uuid=uuid).values_list("merged_into__uuid", flat=True).first()
+    if kept_uuid is not None:
+        return redirect("people:person", kept_uuid)
     return render_person_record(request, get_person_or_404(request.viewer, uuid, guests=True))
 
 
@@ -293,9 +298,10 @@ def reveal_phone_number(request: Request, uuid: UUID) -> HttpResponse:
     # Another resident's number was shown by a POST; the way back leads to that record.
     back_url = back.removesuffix("call/").removesuffix("number/show/") if is_elsewhere else ""
 
-    kind = request.POST.get("kind", "")
-    key = "" if kind else uuid4().hex  # a relative's answer is not the resident's
+    phone_column = request.POST.get("kind", "")  # "" for the resident's own number
+    # The token offers the form that records how the call went; a relative's answer is not the resident's.
+    form_token = "" if phone_column else uuid4().hex
     with refusal_as_message(request, messages.WARNING):
-        number = reveal_phone(person, request.viewer, timezone.now(), kind)
-        return render_person_record(request, person, number=number, key=key, back=back_url)
+        number = reveal_phone(person, request.viewer, timezone.now(), phone_column)
+        return render_person_record(request, person, number=number, key=form_token, back=back_url)
     return redirect(url)

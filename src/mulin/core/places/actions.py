@@ -28,6 +28,8 @@ _NUMBER_AFFIXES = re.compile(r"^第|(?:号楼|幢|栋|楼|组|队|室|号|户|�
 LONGEST_NAME = 80
 LONGEST_PATH = 120
 LONGEST_CODE = 20
+_LONGEST_ENGLISH_NAME = 120
+_LONGEST_PHONE = 40
 EDITED = ("name", "name_en", "phone", "lat_e7", "lon_e7", "shape", "estate")
 TOP_KINDS = (Kind.STREET, *queries.COMMUNITIES)
 
@@ -158,8 +160,8 @@ def _create_place(
                 path=path,
                 name=clean_name,
                 name_key=build_name_key(clean_name, LONGEST_NAME),
-                name_en=collapse_whitespace(name_en)[:120],
-                phone=collapse_whitespace(phone)[:40],
+                name_en=collapse_whitespace(name_en)[:_LONGEST_ENGLISH_NAME],
+                phone=collapse_whitespace(phone)[:_LONGEST_PHONE],
                 lat_e7=lat_e7,
                 lon_e7=lon_e7,
                 shape=geometry.clean_geojson_outline(shape),
@@ -239,7 +241,7 @@ def rename_place(
 
     with transaction.atomic():
         locked_place = _lock_place_for_edit(place, based_on)
-        is_whole_site = _is_whole_site(locked_place)
+        is_whole_site = _is_whole_site(locked_place)  # asked now, as it compares the names before the change
         if locked_place.kind == Kind.DOOR and locked_place.parent:
             clean_name = derive_door_name(
                 clean_name, locked_place.code, locked_place.parent.name, locked_place.parent.code
@@ -250,9 +252,9 @@ def rename_place(
         locked_place.name = clean_name
         locked_place.name_key = build_name_key(clean_name, LONGEST_NAME)
         if name_en is not None:
-            locked_place.name_en = collapse_whitespace(name_en)[:120]
+            locked_place.name_en = collapse_whitespace(name_en)[:_LONGEST_ENGLISH_NAME]
         if phone is not None:
-            locked_place.phone = collapse_whitespace(phone)[:40]
+            locked_place.phone = collapse_whitespace(phone)[:_LONGEST_PHONE]
         if estate is not None and locked_place.kind == Kind.COMPOUND:
             locked_place.estate = estate
 
