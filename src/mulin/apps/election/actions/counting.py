@@ -28,6 +28,7 @@ from mulin.apps.election.rules import ballot_marks, paper_tallies, voting
 from mulin.core.access import tokens
 from mulin.core.gate import Viewer
 from mulin.core.people.life_events import fill_vacancy
+from mulin.core.people.models import Person
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.locking import bulk_save_locked_rows
 from mulin.core.refusals import Refusal, require
@@ -43,13 +44,10 @@ def compute_counting_seat_access_code(seat: Seat) -> str:
     return canon.compute_check_code(tokens.compute_mac("seat", str(seat.uuid)), CODE_LENGTH)
 
 
-def _create_counting_table_seat(locked: ElectionTransaction, table: Table, role: str, member: PersonOrName) -> None:
-    person, name = get_person_record_and_name(member)
-    locked.require_no_conflict(member)
-    if person:
-        require(not person.left_on, _("档案显示，%(name)s 已迁出或去世。") % {"name": name})
-
-    for other_seat in Seat.objects.filter(table__election=locked.row, table__vote=table.vote).select_related("table"):
+def _refuse_second_counting_role(table: Table, role: str, person: Person | None, name: str) -> None:
+    """Refuse somebody who has a seat in this vote's count, or who was relieved of another role at this table."""
+    seats = Seat.objects.filter(table__election=table.election_id, table__vote=table.vote).select_related("table")
+    for other_seat in seats:
         if person and other_seat.person_id:
             is_same_person = other_seat.person_id == person.pk
         else:
@@ -65,6 +63,14 @@ def _create_counting_table_seat(locked: ElectionTransaction, table: Table, role:
             raise Refusal(
                 message % {"name": name, "table": other_seat.table.order, "role": other_seat.get_role_display()}
             )
+
+
+def _create_counting_table_seat(locked: ElectionTransaction, table: Table, role: str, member: PersonOrName) -> None:
+    person, name = get_person_record_and_name(member)
+    locked.require_no_conflict(member)
+    if person:
+        require(not person.left_on, _("档案显示，%(name)s 已迁出或去世。") % {"name": name})
+    _refuse_second_counting_role(table, role, person, name)
 
     seat = Seat(uuid=uuid.uuid4(), table=table, role=role, person=person, name=name)
     seat.code_mac = tokens.compute_mac("seat-code", canon.normalize_typed_code(compute_counting_seat_access_code(seat)))
@@ -182,6 +188,13 @@ def _validate_and_serialize_ballot_marks(ballot: tally.Ballot, reading: tally.Re
     return ballot_marks.serialize_ballot_reading(reading)
 
 
+def _find_agreed_reading(ballot: tally.Ballot, sheet: Sheet) -> str:
+    """Return the marks of a ballot that both typists entered, or "" if their readings differ."""
+    first_reading = ballot_marks.parse_ballot_reading(sheet.first)
+    second_reading = ballot_marks.parse_ballot_reading(sheet.second)
+    return "" if tally.differences(ballot, first_reading, second_reading) else sheet.first
+
+
 def record_typed_ballots(*, seat: Seat, readings: Mapping[int, tally.Reading], now: datetime) -> None:
     """Store the ballot marks that a typist entered, by each ballot's pencilled number; repeats change nothing.
 
@@ -197,6 +210,7 @@ def record_typed_ballots(*, seat: Seat, readings: Mapping[int, tally.Reading], n
         for number, reading in sorted(readings.items()):
             text = _validate_and_serialize_ballot_marks(vote.ballot, reading)
             message_values = {"n": number, "next": last_number + 1, "all": vote.papers.returned}
+            # A `Sheet` is one paper ballot; the column named after the typist's role holds that typist's reading.
             sheet = stored_sheets.get(number) or Sheet(table=seat.table, number=number)
             if getattr(sheet, seat.role) == text:
                 continue
@@ -211,12 +225,7 @@ def record_typed_ballots(*, seat: Seat, readings: Mapping[int, tally.Reading], n
 
             setattr(sheet, seat.role, text)
             if sheet.first and sheet.second:
-                differences = tally.differences(
-                    vote.ballot,
-                    ballot_marks.parse_ballot_reading(sheet.first),
-                    ballot_marks.parse_ballot_reading(sheet.second),
-                )
-                sheet.agreed = "" if differences else sheet.first
+                sheet.agreed = _find_agreed_reading(vote.ballot, sheet)
 
             changed_sheets.append(sheet)
             last_number = max(last_number, number)
@@ -291,6 +300,15 @@ def reopen_counting_table(*, seat: Seat, now: datetime, key: str = "") -> None:
             seat.table.sheets.filter(number=paper_tallies.TOTALS_SHEET_NUMBER).delete()
 
 
+def _have_typists_entered_same_totals(ballot: tally.Ballot, sheet: Sheet) -> bool:
+    typed_totals = [
+        paper_tallies.flatten_tally_sheet_totals(ballot, paper_tallies.parse_tally_sheet_totals(typed_text))
+        for typed_text in (sheet.first, sheet.second)
+        if typed_text
+    ]
+    return len(typed_totals) == len(TYPISTS) and typed_totals[0] == typed_totals[1]
+
+
 def enter_tally_sheet_totals(*, seat: Seat, sums: paper_tallies.PaperSums, now: datetime) -> None:
     """Store one typist's copy of a signed tally sheet; once both typists agree, the counting table closes.
 
@@ -313,12 +331,7 @@ def enter_tally_sheet_totals(*, seat: Seat, sums: paper_tallies.PaperSums, now: 
         )
 
         setattr(sheet, seat.role, sums.text)
-        typed_totals = [
-            paper_tallies.flatten_tally_sheet_totals(vote.ballot, paper_tallies.parse_tally_sheet_totals(typed_text))
-            for typed_text in (sheet.first, sheet.second)
-            if typed_text
-        ]
-        if len(typed_totals) == len(TYPISTS) and typed_totals[0] == typed_totals[1]:
+        if _have_typists_entered_same_totals(vote.ballot, sheet):
             sheet.agreed = sheet.first
 
         sheet.save()

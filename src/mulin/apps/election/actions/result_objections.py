@@ -46,7 +46,7 @@ def object_to_result(
         if locked.is_replay:
             return
 
-        words = clean_long_text(text, 1000)
+        words = clean_long_text(text, max_length=1000)
         day = on or to_local_date(now)
         require(words, _("请填写具体内容。"))
         if person and is_own_objection:
@@ -79,7 +79,7 @@ def rule_on_result_objection(
             return
 
         objection = locked.row.objections.filter(order=order).first()
-        cleaned_reason = clean_required_line(reason, 200, _("请填写原因。"))
+        cleaned_reason = clean_required_line(reason, max_length=200, missing_message=_("请填写原因。"))
         if objection is None:
             raise Http404
 
@@ -101,19 +101,23 @@ def rule_on_result_objection(
 
 
 def _end_newly_elected_terms(locked: ElectionTransaction, today: date) -> list[int]:
-    """End the newly elected's terms as of yesterday; one too recent is deleted unless a record refers to it."""
+    """End the newly elected's terms as of yesterday, and return the ids of their offices.
+
+    A term too recent to end then is deleted, unless a record refers to it.
+    """
     offices = [candidate.office for candidate in locked.candidates.values() if candidate.office]
     office_ids = [office.pk for office in offices]
     locked.row.candidates.update(office=None)
 
     for office in offices:
-        last_day = max(today - ONE_DAY, office.starts_on + ONE_DAY)
         if office.ends_on and office.ends_on < today:
             continue
 
         locked.notify_people([office.person], f"选举结果已撤销，您的{office.title}职务从今天起终止。")
+        last_day = max(today - ONE_DAY, office.starts_on + ONE_DAY)  # a term must end after the day it starts
         Office.objects.filter(pk=office.pk).update(ends_on=last_day)
-        if last_day >= today:
+        is_too_recent = last_day >= today
+        if is_too_recent:
             with suppress(ProtectedError):
                 office.delete()
 
@@ -139,6 +143,16 @@ def _list_replaced_terms_of_office(
     ]
 
 
+def _reinstate_previous_members(group: Group, begun_on: date, today: date) -> None:
+    """Resume the memberships that ended when the elected took office, except those that may not be held now."""
+    current_member_ids = group.memberships.filter(ends_on=None).values("person")
+    ended_memberships = group.memberships.filter(ends_on=begun_on - ONE_DAY, person__left_on=None)
+    for membership in ended_memberships.exclude(person__in=current_member_ids).select_related("person"):
+        with suppress(Refusal):
+            require_supervisor_independence(group, membership.person, membership.person.name, today)
+            group.memberships.filter(pk=membership.pk).update(ends_on=None)
+
+
 def _reinstate_previous_office_holders(locked: ElectionTransaction, begun_on: date) -> None:
     """Reinstate the previous office holders until a new body takes office, except those no longer eligible."""
     group = locked.row.group
@@ -160,22 +174,16 @@ def _reinstate_previous_office_holders(locked: ElectionTransaction, begun_on: da
         Office.objects.filter(pk=office.pk).update(ends_on=ends_on)
         locked.notify_people([office.person], f"选举结果已撤销，新一届任职前，请您继续担任{office.title}。")
 
-    if not locked.state.rules.party:
-        current_member_ids = group.memberships.filter(ends_on=None).values("person")
-        ended_memberships = group.memberships.filter(ends_on=begun_on - ONE_DAY, person__left_on=None).exclude(
-            person__in=current_member_ids
-        )
-        for membership in ended_memberships.select_related("person"):
-            with suppress(Refusal):
-                require_supervisor_independence(group, membership.person, membership.person.name, today)
-                group.memberships.filter(pk=membership.pk).update(ends_on=None)
+    if not locked.state.rules.party:  # a branch has kept its members
+        _reinstate_previous_members(group, begun_on, today)
 
 
 def _invalidate_election_result(
-    locked: ElectionTransaction, verb: str, reason: str, news: str, **extra_payload: int
+    locked: ElectionTransaction, *, verb: str, reason: str, news: str, **extra_payload: int
 ) -> None:
-    cleaned_reason = clean_required_line(reason, 200, _("请填写原因。"))
-    begun_on = locked.state.begun_on
+    """Write the entry `verb`, tell candidates and objectors the `news`, and undo any taking of office."""
+    cleaned_reason = clean_required_line(reason, max_length=200, missing_message=_("请填写原因。"))
+    begun_on = locked.state.begun_on  # the day the elected took office; read before the entry changes the state
     locked.apply_entry(
         verb, {"reason": cleaned_reason, "body": _get_viewer_election_authority(locked), **extra_payload}
     )
@@ -200,7 +208,9 @@ def order_recount(*, number: str, vote: int, reason: str, by: Viewer, now: datet
     """Order a recount of one vote; once the elected have taken office, only the higher body may."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
-            _invalidate_election_result(locked, "recount_ordered", reason, "将重新计票，原公布的票数作废", vote=vote)
+            _invalidate_election_result(
+                locked, verb="recount_ordered", reason=reason, news="将重新计票，原公布的票数作废", vote=vote
+            )
 
 
 def annul_election(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -209,4 +219,6 @@ def annul_election(*, number: str, reason: str, by: Viewer, now: datetime, key: 
         if _get_viewer_election_authority(locked) != HIGHER:
             raise Http404
         if not locked.is_replay:
-            _invalidate_election_result(locked, "election_annulled", reason, "选举被认定无效，将重新投票")
+            _invalidate_election_result(
+                locked, verb="election_annulled", reason=reason, news="选举被认定无效，将重新投票"
+            )

@@ -44,10 +44,10 @@ ONE_DAY = timedelta(days=1)
 
 
 def _create_write_in_candidate(locked: ElectionTransaction, name: str, *, woman: bool, barred: bool) -> dict[str, Any]:
-    """Create a candidate for a name written on ballots; a name shared with a candidate elects nobody.
+    """Create a candidate for a name written on ballots, and return its part of the entry's payload.
 
-    If exactly one voter or resident has the name, the candidate is linked to that person, who is then
-    notified, is checked for age and household like any candidate, and gets any office won.
+    A name shared with a candidate elects nobody. If exactly one voter or resident has the name, the candidate is linked
+    to that person, who is then notified, is checked for age and household like any candidate, and gets any office won.
     """
     is_name_shared = any(build_name_key(other.name) == build_name_key(name) for other in locked.candidates.values())
     person = None if is_name_shared else find_write_in_person(locked, name)
@@ -73,9 +73,9 @@ def _create_write_in_candidate(locked: ElectionTransaction, name: str, *, woman:
         "key": str(candidate.order),
         "woman": woman,
         "barred": ineligibility,
-        "digest": compute_candidate_digest(candidate, []),
+        "digest": compute_candidate_digest(candidate, pledges=[]),
     }
-    if kin := list_candidates_in_same_family(locked, candidate, ()):
+    if kin := list_candidates_in_same_family(locked, candidate, kin_orders=()):
         payload["kin"] = kin
     return payload
 
@@ -90,12 +90,11 @@ def _clean_write_in_spelling_merges(
     allowed_joins = {(suggestion.name, suggestion.target) for suggestion in suggestions}
     require(allowed_joins.issuperset(joins), _("只能合并读音相近的另选人姓名。"))
 
+    message = _("一种写法只能计给一人；已合并给他人的写法，不能再作为合并对象。")
     has_one_target_each = len(targets_by_spelling) == len(joins)
-    merged_keys = map(resolve_write_in, targets_by_spelling)
-    require(
-        has_one_target_each and set(merged_keys).isdisjoint(targets_by_spelling.values()),
-        _("一种写法只能计给一人；已合并给他人的写法，不能再作为合并对象。"),
-    )
+    require(has_one_target_each, message)
+    merged_away_keys = {resolve_write_in(spelling) for spelling in targets_by_spelling}
+    require(merged_away_keys.isdisjoint(targets_by_spelling.values()), message)
     return {compute_write_in_spelling_digest(name): target for name, target in targets_by_spelling.items()}
 
 
@@ -110,6 +109,24 @@ def _store_tally_sheet_photos(locked: ElectionTransaction, vote: Vote, photos: M
         )
         digests_by_table[str(table)] = attachment.sha256
     return digests_by_table
+
+
+def _create_candidates_for_write_ins(
+    locked: ElectionTransaction, vote: Vote, *, women: Collection[str], barred: Collection[str]
+) -> dict[str, dict[str, Any]]:
+    """Make a candidate of each name that was written in; return their payloads by the key that the name had so far."""
+    total_lines = count.compute_vote_totals(locked, vote).lines
+    names = sorted(
+        {locked.get_candidate_name(line.name) for line in total_lines if line.name.startswith(WRITE_IN_PREFIX)}
+    )
+    spellings = count.list_write_in_spellings(locked, vote) if names else {}
+
+    payloads = {}
+    for name in names:
+        payloads[WRITE_IN_PREFIX + name] = _create_write_in_candidate(
+            locked, spellings[name], woman=name in women, barred=name in barred
+        )
+    return payloads
 
 
 def announce_vote_result(
@@ -138,32 +155,27 @@ def announce_vote_result(
         joined = _clean_write_in_spelling_merges(locked, vote, joins) if joins else {}
         vote = replace(vote, joined=joined)
 
-        # Each name that was written in becomes a candidate.
-        total_lines = count.compute_vote_totals(locked, vote).lines
-        names = sorted(
-            {locked.get_candidate_name(line.name) for line in total_lines if line.name.startswith(WRITE_IN_PREFIX)}
-        )
-        spellings = count.list_write_in_spellings(locked, vote) if names else {}
-        write_ins = [
-            _create_write_in_candidate(locked, spellings[name], woman=name in women, barred=name in barred)
-            for name in names
-        ]
-        new_keys = {WRITE_IN_PREFIX + name: write_in["key"] for name, write_in in zip(names, write_ins, strict=True)}
+        write_ins = _create_candidates_for_write_ins(locked, vote, women=women, barred=barred)
         # A spelling that was merged into a write-in now points to that write-in's new candidate.
+        new_keys = {old_key: write_in["key"] for old_key, write_in in write_ins.items()}
         vote = replace(vote, joined={digest: new_keys.get(target, target) for digest, target in vote.joined.items()})
 
-        piles = []
+        pooled_totals = []
         for tables in voting.pool_small_counting_tables(vote):
             totals = TableGroupTotals(tables, count.compute_vote_totals(locked, vote, tables))
-            piles.append(voting.serialize_table_group_totals(totals))
+            pooled_totals.append(voting.serialize_table_group_totals(totals))
 
-        optional_fields = {"joined": vote.joined, "photos": _store_tally_sheet_photos(locked, vote, photos or {})}
-        filled_fields = {field: value for field, value in optional_fields.items() if value}
-        locked.apply_entry("result_announced", {"piles": piles, "written": write_ins, **filled_fields})
+        payload: dict[str, Any] = {"piles": pooled_totals, "written": list(write_ins.values())}
+        if vote.joined:
+            payload["joined"] = vote.joined
+        if photo_digests := _store_tally_sheet_photos(locked, vote, photos or {}):
+            payload["photos"] = photo_digests
+        locked.apply_entry("result_announced", payload)
 
         if locked.state.open_seats and not vote.recommending:
-            next_ballot_keys = {key for _post, key in ballots.build_next_ballot(locked.state).lines}
-            people = [locked.candidates[key].person for key in sorted(next_ballot_keys)]
+            next_ballot = ballots.build_next_ballot(locked.state)
+            next_ballot_keys = {candidate_key for _post, candidate_key in next_ballot.lines}
+            people = [locked.candidates[candidate_key].person for candidate_key in sorted(next_ballot_keys)]
             locked.notify_people(people, "名额未选满，您仍是下一次投票的候选人。")
 
 
@@ -174,7 +186,9 @@ def compute_last_day_in_office(day: date, years: int) -> date:
     (datetime.date(2031, 12, 24), datetime.date(2033, 2, 28))
     """
     # Counted from the first of the month, because 29 February may not exist in the last year.
-    return day.replace(year=day.year + years, day=1) + timedelta(days=day.day - 2)
+    first_of_month = day.replace(year=day.year + years, day=1)
+    anniversary = first_of_month + timedelta(days=day.day - 1)
+    return anniversary - ONE_DAY
 
 
 def _list_current_terms_of_office(locked: ElectionTransaction, today: date) -> list[Office]:
@@ -186,7 +200,7 @@ def _end_previous_terms_of_office(locked: ElectionTransaction, today: date, now:
     """End the previous term's offices as of yesterday, since an office is still held on its last day."""
     group = locked.row.group
     for office in _list_current_terms_of_office(locked, today):
-        last_day = max(today - ONE_DAY, office.starts_on + ONE_DAY)
+        last_day = max(today - ONE_DAY, office.starts_on + ONE_DAY)  # a term must end after the day it starts
         if office.ends_on is None or office.ends_on > last_day:
             end_office_term(office=office, on=last_day, by=SYSTEM, now=now)
             locked.notify_people([office.person], f"新一届已任职，您的{office.title}任期至 {last_day} 结束。")
@@ -220,8 +234,54 @@ def _publish_dated_pledges(
         if pledge.due_on and not pledge.number:
             due = max(pledge.due_on, to_local_date(now))
             publish_event(
-                PledgeMade(locked.number, str(pledge.uuid), group_uuid, holder, pledge.text, due, by.ref, now)
+                PledgeMade(
+                    election=locked.number,
+                    pledge=str(pledge.uuid),
+                    group=group_uuid,
+                    holder=holder,
+                    what=pledge.text,
+                    due=due,
+                    by=by.ref,
+                    at=now,
+                )
             )
+
+
+def _appoint_winners(locked: ElectionTransaction, today: date, by: Viewer, now: datetime) -> None:
+    """Start each winner's term of office today, notify the winner and publish the dated pledges."""
+    group = locked.row.group
+    rules = locked.state.rules
+    last_day = compute_last_day_in_office(today, rules.term_years)
+    winner_keys_by_post = locked.state.seated
+    name_counts = Counter(
+        build_name_key(locked.candidates[key].name) for keys in winner_keys_by_post.values() for key in keys
+    )
+
+    for post, keys in winner_keys_by_post.items():
+        title = rules_text.OFFICES[rules.body][post]
+        for key in keys:
+            candidate = locked.candidates[key]
+            has_elected_namesake = name_counts[build_name_key(candidate.name)] > 1
+            note = candidate.note if has_elected_namesake else ""
+            # The voter register proves the membership.
+            if rules.party and candidate.person and group.memberships.exists():
+                add_group_member(group=group, person=candidate.person, by=SYSTEM, now=now)
+
+            office = appoint_to_office(
+                group=group,
+                title=title,
+                person=candidate.person,
+                holder_name=candidate.name,
+                note=note,
+                starts_on=today,
+                ends_on=last_day,
+                by=SYSTEM,
+                now=now,
+            )
+            candidate.office = office
+            candidate.save(update_fields=["office"])
+            locked.notify_people([candidate.person], f"您已当选{title}，任期至 {last_day}。")
+            _publish_dated_pledges(locked, candidate, f"{title}{office.holder_name}", by, now)
 
 
 def install_elected_officers(
@@ -241,7 +301,6 @@ def install_elected_officers(
             return
 
         today = to_local_date(now)
-        group = locked.row.group
         rules = locked.state.rules
         record_posted_notice(locked, "result", today, where, photo)
 
@@ -250,7 +309,9 @@ def install_elected_officers(
         payload: dict[str, Any] = {"ended": {str(office.uuid): str(office.ends_on or "") for office in current_offices}}
         if rules.party:
             payload["approved_by"] = clean_required_line(
-                approved_by, 80, _("党组织的选举结果须经上级党委批准，请填写批准单位和文号。")
+                approved_by,
+                max_length=80,
+                missing_message=_("党组织的选举结果须经上级党委批准，请填写批准单位和文号。"),
             )
 
         locked.apply_entry("offices_begun", {"vacant": vacant, **payload})
@@ -259,36 +320,7 @@ def install_elected_officers(
 
         _record_winners_in_meeting_agenda(locked, now)
         _end_previous_terms_of_office(locked, today, now)
-
-        term: dict[str, Any] = {"starts_on": today, "ends_on": compute_last_day_in_office(today, rules.term_years)}
-        name_counts = Counter(
-            build_name_key(locked.candidates[candidate_key].name)
-            for keys in locked.state.seated.values()
-            for candidate_key in keys
-        )
-        for post, keys in locked.state.seated.items():
-            title = rules_text.OFFICES[rules.body][post]
-            for candidate_key in keys:
-                candidate = locked.candidates[candidate_key]
-                has_elected_namesake = name_counts[build_name_key(candidate.name)] > 1
-                note = candidate.note if has_elected_namesake else ""
-                # The voter register proves the membership.
-                if rules.party and candidate.person and group.memberships.exists():
-                    add_group_member(group=group, person=candidate.person, by=SYSTEM, now=now)
-
-                candidate.office = office = appoint_to_office(
-                    group=group,
-                    title=title,
-                    person=candidate.person,
-                    holder_name=candidate.name,
-                    note=note,
-                    by=SYSTEM,
-                    now=now,
-                    **term,
-                )
-                candidate.save(update_fields=["office"])
-                locked.notify_people([candidate.person], f"您已当选{title}，任期至 {term['ends_on']}。")
-                _publish_dated_pledges(locked, candidate, f"{title}{office.holder_name}", by, now)
+        _appoint_winners(locked, today, by, now)
 
         locked.notify_people(
             [candidate.person for candidate in locked.candidates.values() if candidate.stands and not candidate.office],

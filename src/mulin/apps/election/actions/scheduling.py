@@ -34,6 +34,7 @@ from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.meetings.queries.procedures import get_rules_in_force
 from mulin.core.meetings.rooms import require_room_open
 from mulin.core.notifications import appointments, private_notices
+from mulin.core.people.models import Person
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import find_community_of_path
 from mulin.core.records import idempotency
@@ -56,42 +57,47 @@ def _clean_election_date_and_venue(starts_at: datetime, room: str, place_path: s
     return {"starts_at": starts_at.isoformat(), "room": room_name}
 
 
+def _list_representatives(
+    locked: ElectionTransaction, previous_meeting: Meeting | None
+) -> list[tuple[Person | None, str]]:
+    """Return the record, if any, and the name of each representative of the last meeting, else of their group."""
+    if previous_meeting:
+        roll = previous_meeting.roll.filter(capacity=Capacity.REPRESENTATIVE)
+        return [(roll_entry.person, roll_entry.name) for roll_entry in roll]
+
+    members = list_serving_members(GroupKind.DELEGATES, locked.row.place.path, locked.state.day)
+    return [(member.person, member.name) for member in members]
+
+
 def _convene_representatives(locked: ElectionTransaction, now: datetime) -> None:
     """Call the representatives' meeting, inviting those of this election's last meeting, else their group."""
     election = locked.row
-    previous_meeting = locked.row.meeting
-    action_arguments: dict[str, Any] = {"by": locked.convenor, "now": now}
+    previous_meeting = election.meeting
+    by = locked.convenor
 
     meeting = meetings.create_meeting(
         title=election.thread.title,
         place=election.place,
         procedure="delegates",
         convenor=election.group,
-        **action_arguments,
+        by=by,
+        now=now,
     )
-    action_arguments["number"] = meeting.thread.number
-    meetings.add_agenda_item(title="选举新一届居委会", about=locked.number, purpose="hear", **action_arguments)
-    meetings.call_meeting(starts_at=election.starts_at, room=election.room, **action_arguments)
+    number = meeting.thread.number
+    meetings.add_agenda_item(
+        number=number, title="选举新一届居委会", about=locked.number, purpose="hear", by=by, now=now
+    )
+    meetings.call_meeting(number=number, starts_at=election.starts_at, room=election.room, by=by, now=now)
 
-    if previous_meeting:
-        people = [
-            (roll_entry.person, roll_entry.name)
-            for roll_entry in previous_meeting.roll.filter(capacity=Capacity.REPRESENTATIVE)
-        ]
-    else:
-        people = [
-            (member.person, member.name)
-            for member in list_serving_members(GroupKind.DELEGATES, election.place.path, locked.state.day)
-        ]
-
+    representatives = _list_representatives(locked, previous_meeting)
     listed_person_ids = set(meeting.roll.exclude(person=None).values_list("person", flat=True))
     lines = []
-    for person, name in people:
+    for person, name in representatives:
         if person and (person.left_on or person.pk in listed_person_ids):
             continue
         lines.append(meetings.NewRollLine(Capacity.REPRESENTATIVE, person, name=name, of_age=True))
     if lines:
-        meetings.add_to_meeting_roll(lines=lines, **action_arguments)
+        meetings.add_to_meeting_roll(number=number, lines=lines, by=by, now=now)
 
     election.meeting = meeting
     election.save(update_fields=["meeting"])

@@ -42,6 +42,7 @@ GROUNDS = {
 MOBILE_BOX_NOTICE = "选举日流动票箱将上门，您无需去投票站。"
 MOBILE_BOX_CANCELLED_NOTICE = "流动票箱不再上门，请您到投票站投票。"
 SAME_ROUND = timedelta(days=366)  # neighbouring communities vote on different days of one round of elections
+_MAX_REFUSALS_SHOWN = 5
 
 
 def describe_voter_ineligibility(person: Person, day: date, *, of_age: bool) -> str:
@@ -97,6 +98,28 @@ def _record_voter_register_change(locked: ElectionTransaction, difference: int) 
         locked.apply_entry("voters_changed", {"by": difference})
 
 
+def _describe_registration_obstacle(
+    locked: ElectionTransaction,
+    person: Person | None,
+    name: str,
+    *,
+    already_registered: dict[int | None, str],
+    representatives_by_door: dict[int | None, str],
+    of_age: bool,
+) -> str:
+    """Return why somebody cannot be added to the voter register, or "" if nothing prevents it."""
+    if person is None:
+        has_namesake = locked.row.voters.filter(name=name, person=None).exists()
+        return _("名单中已有同名的不在册人员%(name)s。") % {"name": name} if has_namesake else ""
+
+    if person.pk in already_registered:
+        return already_registered[person.pk]
+    if person.place_id in representatives_by_door:
+        representative = representatives_by_door[person.place_id]
+        return _("%(name)s 所在户的代表是%(other)s。") % {"name": name, "other": representative}
+    return describe_voter_ineligibility(person, locked.state.day, of_age=of_age)
+
+
 def register_voters(
     *,
     number: str,
@@ -112,43 +135,37 @@ def register_voters(
         if locked.is_replay:
             return []
 
-        code = locked.state.rules.code
-        voters = locked.row.voters
-        require(ground in GROUNDS[code], _("请选择登记依据。"))
+        rules_code = locked.state.rules.code
+        require(ground in GROUNDS[rules_code], _("请选择登记依据。"))
         already_registered = find_already_registered_voters(
             locked, [person for person in people if isinstance(person, Person)]
         )
+        has_one_voter_per_door = rules_code == "households"
         representatives_by_door: dict[int | None, str] = {}
-        if code == "households":
-            representatives_by_door = dict(
-                voters.filter(person__place__kind=Kind.DOOR).values_list("person__place", "name")
-            )
+        if has_one_voter_per_door:
+            voters_at_doors = locked.row.voters.filter(person__place__kind=Kind.DOOR)
+            representatives_by_door = dict(voters_at_doors.values_list("person__place", "name"))
 
         new_voters = []
         refusals = []
         for person, name in map(get_person_record_and_name, dict.fromkeys(people)):
-            if person is None:
-                has_namesake = voters.filter(name=name, person=None).exists()
-                refusal = _("名单中已有同名的不在册人员%(name)s。") % {"name": name} if has_namesake else ""
-            elif person.place_id in representatives_by_door and person.pk not in already_registered:
-                refusal = _("%(name)s 所在户的代表是%(other)s。") % {
-                    "name": name,
-                    "other": representatives_by_door[person.place_id],
-                }
-            else:
-                refusal = already_registered.get(person.pk) or describe_voter_ineligibility(
-                    person, locked.state.day, of_age=of_age
-                )
-
+            refusal = _describe_registration_obstacle(
+                locked,
+                person,
+                name,
+                already_registered=already_registered,
+                representatives_by_door=representatives_by_door,
+                of_age=of_age,
+            )
             if refusal:
                 refusals.append(refusal)
                 continue
 
             new_voters.append(Voter(election=locked.row, person=person, name=name, ground=ground))
-            if person and code == "households" and person.place.kind == Kind.DOOR:
+            if has_one_voter_per_door and person and person.place.kind == Kind.DOOR:
                 representatives_by_door[person.place_id] = name
 
-        require(new_voters, "".join(refusals[:5]) or _("请选择要登记的居民。"))
+        require(new_voters, "".join(refusals[:_MAX_REFUSALS_SHOWN]) or _("请选择要登记的居民。"))
         _record_voter_register_change(locked, len(new_voters))
         Voter.objects.bulk_create(new_voters)
 
@@ -170,6 +187,8 @@ def remove_voter(*, number: str, voter: UUID, by: Viewer, now: datetime, key: st
 
         registered_voter = _get_registered_voter(locked, voter)
         _record_voter_register_change(locked, difference=-1)
+
+        # `held` are the voters whose proxy this one holds, and `holder` is whoever holds this one's.
         givers = list(registered_voter.held.select_related("person"))
         ended_proxy_count = len(givers)
         if registered_voter.holder_id is not None:
@@ -253,7 +272,8 @@ def assign_mobile_ballot_box(
         require_election_ongoing(locked)
         preparation.require_open_voter_register(locked.state, now)
         if box is not None:
-            require(locked.state.boxes.get(box), _("请选择流动票箱。"))
+            is_mobile_box = locked.state.boxes.get(box)
+            require(is_mobile_box, _("请选择流动票箱。"))
             require(registered_voter.holder_id is None, _("该选民已委托他人投票。"))
 
         new_box = locked.boxes[box] if box else None
@@ -273,7 +293,7 @@ def object_to_voter_list(
         if locked.is_replay:
             return
 
-        words = clean_long_text(text, 1000)
+        words = clean_long_text(text, max_length=1000)
         day = on or to_local_date(now)
         require(words, _("请填写具体内容。"))
         if is_own_objection:
@@ -299,7 +319,7 @@ def rule_on_voter_list_objection(
             return
 
         objection = locked.row.objections.filter(order=order).first()
-        words = clean_long_text(text, 1000)
+        words = clean_long_text(text, max_length=1000)
         if objection is None:
             raise Http404
 

@@ -55,6 +55,7 @@ def _get_candidate_state(candidate: schedule.CandidateRow) -> str:
 
 def _build_candidate_state_cell(candidate: schedule.CandidateRow) -> Cell:
     label, style = STATES[_get_candidate_state(candidate)]
+    # `withdrawn` is the reason for a withdrawal, and `won` the office won.
     return Cell(label, note=candidate.withdrawn or candidate.won, style=style)
 
 
