@@ -1,4 +1,7 @@
-"""Demo lending data: four reading rooms, things and rooms to borrow, a year of loans, a book box and thirty skills."""
+"""Demo lending data: four reading rooms, things and rooms to borrow, a year of loans, a book box and thirty skills.
+
+`seed_lending` is a timeline: it yields the time of its next step, and acts when the demo year reaches that time.
+"""
 
 from __future__ import annotations
 
@@ -158,44 +161,57 @@ class LendingSeeder:
             station = self.stations[_get_community_code(room.place_path)]
             yield NewCopy(ItemDetails(room.name, ItemKind.ROOM, about=about, facility=room), station)
 
+    def _pick_borrower(self, copy: Copy) -> Person:
+        """Pick a borrower for a past loan; half of the loans cross between town and village."""
+        villages = ("ZW", "HT", "LJ", "CP")
+        code = _get_community_code(copy.place_path)
+        far_side = ("GH", "ZT", "XZ", "SL", "YX") if code in villages else villages
+        borrower_code = code if self.chance.random() < 0.5 else self.chance.choice(far_side)
+        return self.pick_adult(borrower_code)
+
+    def _build_closed_loan(self, copy: Copy, now: datetime) -> Loan:
+        """Build an unsaved returned loan, without the borrower where retention would have erased it."""
+        person = self._pick_borrower(copy)
+        out_at = now - self.chance.randint(25, 340) * DAY + timedelta(hours=7)
+        duration = self.chance.randint(5, 22) * DAY if copy.item.is_book else timedelta(hours=5)
+        back_at = out_at + duration
+
+        loan = _build_open_loan(copy, person, out_at, to_local_date(back_at))
+        loan.state = Loan.State.BACK
+        loan.closed_at = back_at
+        loan.person = person if now - back_at < RETENTION_DAYS * DAY else None
+        if not copy.item.is_book:
+            loan.starts_at = out_at
+            loan.ends_at = end_of_day(loan.due_on)
+        return loan
+
+    def _turn_into_missed_request(self, loan: Loan) -> None:
+        """Make a loan a request that missed out because the item was taken."""
+        loan.state = Loan.State.MISSED
+        loan.why = Loan.Why.TAKEN
+        loan.copy = None
+        loan.out_at = None
+        loan.to_path = get_community_path(self.pick_adult("LJ").place_path)
+
     def seed_closed_loans(self, copies: list[Copy], now: datetime) -> None:
-        """Bulk-create the year's closed loans, without the borrower where retention would have erased it."""
+        """Bulk-create the year's closed loans; one in nine of those of things and rooms is a missed request."""
         weighted_kinds = [*[ItemKind.BOOK] * 6, ItemKind.TOOL, ItemKind.TOOL, ItemKind.VEHICLE, ItemKind.ROOM]
         copies_by_kind = {kind: [candidate for candidate in copies if candidate.item.kind == kind] for kind in ItemKind}
+
         loans = []
-        villages = ("ZW", "HT", "LJ", "CP")
-
         for index in range(PAST):
-            copy = self.chance.choice(copies_by_kind[weighted_kinds[index % len(weighted_kinds)]])
-            code = _get_community_code(copy.place_path)
-            # Half of the loans cross between town and village.
-            far_side = ("GH", "ZT", "XZ", "SL", "YX") if code in villages else villages
-            borrower_code = code if self.chance.random() < 0.5 else self.chance.choice(far_side)
-            person = self.pick_adult(borrower_code)
-
-            out_at = now - self.chance.randint(25, 340) * DAY + timedelta(hours=7)
-            duration = self.chance.randint(5, 22) * DAY if copy.item.is_book else timedelta(hours=5)
-            back_at = out_at + duration
-            loan = _build_open_loan(copy, person, out_at, to_local_date(back_at))
-            loan.state = Loan.State.BACK
-            loan.closed_at = back_at
-            loan.person = person if now - back_at < RETENTION_DAYS * DAY else None
-            if not copy.item.is_book:
-                loan.starts_at = out_at
-                loan.ends_at = end_of_day(loan.due_on)
-                if index % 9 == 4:  # one request in nine missed out, because the item was taken
-                    loan.state = Loan.State.MISSED
-                    loan.why = Loan.Why.TAKEN
-                    loan.copy = None
-                    loan.out_at = None
-                    loan.to_path = get_community_path(self.pick_adult("LJ").place_path)
-
+            kind = weighted_kinds[index % len(weighted_kinds)]
+            copy = self.chance.choice(copies_by_kind[kind])
+            loan = self._build_closed_loan(copy, now)
+            if not copy.item.is_book and index % 9 == 4:
+                self._turn_into_missed_request(loan)
             loans.append(loan)
 
         Loan.objects.bulk_create(loans)
 
     def seed_open_loans(self, books: list[Copy], now: datetime) -> None:
         """Seed the current book loans, some overdue, plus one hold and one home delivery request."""
+        # A resident of GH who has a neighbour card gets two of the loans and the hold.
         card_viewer = next((viewer for (code, _name), viewer in self.stage.cards.items() if code == "GH"), None)
         card_holder = Person.objects.get(uuid=card_viewer.person) if card_viewer else self.pick_adult("GH")
 
@@ -215,11 +231,13 @@ class LendingSeeder:
         Loan.objects.bulk_create(loans)
 
         village_copy = next(book for book in books[OUT:] if book.station == self.stations["ZW"])
-        for copy, person, to_door in ((books[0], card_holder, False), (village_copy, self.pick_adult("ZW"), True)):
-            by = self.get_station_worker(copy.station)
-            waiting_list.request_book(
-                item=copy.item, person=person, station=copy.station, to_door=to_door, by=by, now=now
-            )
+        villager = self.pick_adult("ZW")
+        self._request_book(books[0], card_holder, to_door=False, now=now)  # lent out above, so it is a hold
+        self._request_book(village_copy, villager, to_door=True, now=now)
+
+    def _request_book(self, copy: Copy, person: Person, *, to_door: bool, now: datetime) -> None:
+        by = self.get_station_worker(copy.station)
+        waiting_list.request_book(item=copy.item, person=person, station=copy.station, to_door=to_door, by=by, now=now)
 
     def seed_reservations(self, now: datetime) -> None:
         """Seed two approved reservations between town and village, and two competing for a tricycle."""
@@ -276,7 +294,7 @@ class LendingSeeder:
                 person=person, called=called, service=service, words=words, agreed=True, by=SYSTEM, now=now
             )
 
-        self.stage.done += OUT + len(self.data["skills"]) + 10
+        self.stage.done += OUT + len(self.data["skills"]) + 10  # the demo's count of actions run
 
 
 def seed_lending(stage: DemoContext, communities: set[str]) -> Iterator[datetime]:

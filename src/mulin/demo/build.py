@@ -178,14 +178,15 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         progress("单位和账号 · units and accounts", 8)
         groups = units.create_demo_units(ground, start)
         stage = DemoContext(ground, residents, staff.create_demo_staff(ground, groups, now=start), options.today)
-        stage.done += 2 * len(stage.cast.viewers)
+        stage.done += 2 * len(stage.cast.viewers)  # `done` counts the actions run
         stage.done += units.seed_report_routing_rules(ground, groups, by=stage.cast.get_office_member(0), now=start)
         year_length = timedelta(days=366)
 
         def report_month_progress(night: datetime) -> None:
             share = (night - start) / year_length
-            # The end weighs more: most pairs, courses and elections fall into the last weeks.
-            progress(f"一年的工作 · work of {night:%Y-%m}", 12 + int(50 * share + 26 * share**8))
+            # From 12 to 88. The end weighs more: most pairs, courses and elections fall into the last weeks.
+            percent_done = 12 + int(50 * share + 26 * share**8)
+            progress(f"一年的工作 · work of {night:%Y-%m}", percent_done)
 
         year.seed_demo_year(stage, selected_stories, showcase=options.showcase, progress=report_month_progress)
 

@@ -3,12 +3,16 @@
 A member says that residents of the estate must walk to the village office and back for a stamp. The
 remark is passed up the next day. The whole leadership attends a second meeting, which decides on a
 centre of five thousand square metres; it enters the plan, with milestones.
+
+The functions are timelines: each yields the time of its next step, and acts when the demo year reaches that time.
+`stage.done` counts the actions run.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import datetime, timedelta
+from uuid import UUID
 
 from mulin.apps.deliberation import actions as deliberation
 from mulin.core.dates import start_of_day, to_local_date
@@ -85,7 +89,7 @@ def _seed_party_members_forum(stage: DemoContext) -> Iterator[datetime]:
 
     yield (now := now + timedelta(minutes=15))
     with talk.batch_writes(now):
-        talk.record_item_outcome(1, "这里定不了。连原话一起，明天送到街道。", now)
+        talk.record_item_outcome(order=1, became="这里定不了。连原话一起，明天送到街道。", now=now)
         talk.close_meeting(now + timedelta(minutes=1))
 
     yield (now := talk.begins + NEXT_MORNING)
@@ -144,8 +148,14 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
         council.close_meeting(now + timedelta(minutes=2))
 
     stage.done += 2 * len(leaders) + 5
+    yield from _seed_resolution(stage, council, motion)
+
+
+def _seed_resolution(stage: DemoContext, council: MeetingSeeder, motion: UUID) -> Iterator[datetime]:
+    """Post the resolution of the council's motion, put it in force, and report its duty as done."""
+    by = council.by
     yield (now := start_of_day(get_demo_date(stage.today, POSTING_DAY)) + timedelta(hours=10))
-    resolution = deliberation.create_resolution(number=number, motion=motion, by=by, now=now)
+    resolution = deliberation.create_resolution(number=council.number, motion=motion, by=by, now=now)
     resolution_number = resolution.thread.number
     due = get_demo_date(stage.today, IN_FORCE_DAY + DAYS)
     deliberation.add_resolution_duty(

@@ -1,4 +1,8 @@
-"""Demo collective assets: the books of four villages and an estate, and one cheap lease that is renegotiated."""
+"""Demo collective assets: the books of four villages and an estate, and one cheap lease that is renegotiated.
+
+A `Timeline` yields the time of its next step, and acts when the demo year reaches that time. Money is in fen,
+written like `18_640_00` for 18,640 yuan.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +35,7 @@ from mulin.demo.meeting_seeder import MeetingSeeder, sample_adult_residents
 from mulin.demo.pictures import get_demo_photo
 
 Timeline = Iterator[datetime]
-OPENED = 130
+OPENED = 130  # days ago that the books were opened
 DELEGATES = 21
 WALL = "村务公开栏"
 # Name, kind, square metres, yuan per square metre and year, tenant. The estate has no areas, so its price is per year.
@@ -83,6 +87,7 @@ def _build_secretary_kwargs(stage: DemoContext, code: str, now: datetime) -> dic
 
 
 def _build_lease(stage: DemoContext, code: str, order: int, asset_line: tuple[Any, ...], village_name: str) -> Contract:
+    """Build the lease of one line of an asset table; `order` is the line's position in it."""
     _name, _kind, metres, price, tenant = asset_line
     # The letters of the community's code make the figures differ between communities, the same way in every build.
     usual_days_since_due = 20 + (order * 37 + ord(code[0])) % 100
@@ -91,7 +96,7 @@ def _build_lease(stage: DemoContext, code: str, order: int, asset_line: tuple[An
     days_since_due = OVERDUE_RENT_DAYS.get((code, order), usual_days_since_due)
     due_on = stage.today - timedelta(days=days_since_due)
     starts_on = add_months(due_on, -24)
-    exact_yearly_fen = (metres or 1) * price * price_percent
+    exact_yearly_fen = (metres or 1) * price * price_percent  # yuan times per cent is fen
     yearly_fen = exact_yearly_fen // 100_00 * 100_00  # in whole hundreds of yuan
     ends_on = rent.compute_term_end(starts_on, 5)
 
@@ -118,38 +123,45 @@ def _build_lease(stage: DemoContext, code: str, order: int, asset_line: tuple[An
     )
 
 
+def _build_asset(
+    code: str, order: int, asset_line: tuple[Any, ...], *, is_village: bool, where: str, keeper: str
+) -> Asset:
+    name, kind, metres, _price, tenant = asset_line
+    if tenant:
+        state = Asset.State.LET
+    elif metres:
+        state = Asset.State.IDLE
+    else:
+        state = Asset.State.USED
+
+    return Asset(
+        code=f"{code}{order + 1:03}",
+        name=name,
+        kind=kind,
+        area=metres * 100,
+        fen=VALUES.get(kind, 0) * 100 if is_village else 0,
+        where=where,
+        state=state,
+        keeper=keeper,
+    )
+
+
 def _open_collective_account_books(stage: DemoContext, code: str, now: datetime) -> Books:
+    """Open a village's or an estate's books with their assets, leases and balance, and a village's members."""
     home = stage.ground.communities[code]
     action_kwargs = _build_secretary_kwargs(stage, code, now)
+    secretary_name = action_kwargs["by"].name
     is_village = home.kind == "village"
     place = home if is_village else Place.objects.filter(parent=home, kind="compound").earliest("path")
     name, kind = ("股份经济合作社", "collective") if is_village else ("业主委员会", "owners")
     books = bookkeeping.open_account_books(place=place, kind=kind, name=place.name + name, **action_kwargs)
+
     asset_lines = VILLAGE_ASSETS if is_village else ESTATE_ASSETS
-
-    new_assets = []
-    let_orders = []
-    for order, (asset_name, asset_kind, metres, _price, tenant) in enumerate(asset_lines):
-        if tenant:
-            state = Asset.State.LET
-            let_orders.append(order)
-        elif metres:
-            state = Asset.State.IDLE
-        else:
-            state = Asset.State.USED
-
-        new_assets.append(
-            Asset(
-                code=f"{code}{order + 1:03}",
-                name=asset_name,
-                kind=asset_kind,
-                area=metres * 100,
-                fen=VALUES.get(asset_kind, 0) * 100 if is_village else 0,
-                where=place.name,
-                state=state,
-                keeper=action_kwargs["by"].name,
-            )
-        )
+    new_assets = [
+        _build_asset(code, order, asset_line, is_village=is_village, where=place.name, keeper=secretary_name)
+        for order, asset_line in enumerate(asset_lines)
+    ]
+    let_orders = [order for order, asset in enumerate(new_assets) if asset.state == Asset.State.LET]
     assets.save_assets(books=books, rows=new_assets, **action_kwargs)
 
     village_name = home.name[:2]  # without the word for village
@@ -162,17 +174,12 @@ def _open_collective_account_books(stage: DemoContext, code: str, now: datetime)
     opening_fen = 286_400_00 if is_village else 41_250_00
     opening = money.MoneyLineInput(OPENING, opening_fen, to_local_date(now), incoming=True)
     bookkeeping.record_income_and_spending(books=books, sums=[opening], **action_kwargs)
+
     if is_village:
         appoint_to_office(
-            group=books.group,
-            title="理事长",
-            holder_name=action_kwargs["by"].name,
-            starts_on=to_local_date(now),
-            **action_kwargs,
+            group=books.group, title="理事长", holder_name=secretary_name, starts_on=to_local_date(now), **action_kwargs
         )
-
         members.admit_members(books=books, rows=_build_stakes(stage, home), **action_kwargs)
-
     return books
 
 
@@ -249,8 +256,9 @@ def seed_collective_account_books(stage: DemoContext, code: str) -> Timeline:
     first_day, last_day = rent.get_accounting_period(opened_on, months=3)
     while first_day <= yesterday:
         # Posted three days after the quarter, but by yesterday, and only after the spending above.
-        days_ago = max((stage.today - last_day).days - 3, 1)
-        days_ago = min(days_ago, OPENED - 13)
+        days_since_quarter_end = (stage.today - last_day).days
+        first_day_after_spending = OPENED - 13  # as days ago
+        days_ago = min(max(days_since_quarter_end - 3, 1), first_day_after_spending)
         yield (now := _get_datetime_days_ago(stage, days_ago, hour=15))
         action_kwargs = _build_secretary_kwargs(stage, code, now)
         posting_place = WALL if books.has_members else "小区大门口"
@@ -356,6 +364,7 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     old_lease = books.contracts.get(what="老厂房")
     yield from _seed_factory_rent_meeting(stage, old_lease)
 
+    # The secretary drafts the new lease and the payout, and calls the delegates.
     yield (now := _get_datetime_days_ago(stage, 90))
     action_kwargs = _build_secretary_kwargs(stage, "HT", now)
     starts_on = old_lease.ends_on + rent.DAY
@@ -364,8 +373,8 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     terms = {
         "tenant": old_lease.tenant,
         "yearly": 126_000_00,
-        "months": 6,
-        "rise": 300,
+        "months": 6,  # between payments
+        "rise": 300,  # in hundredths of a per cent
         "found": Contract.Found.RENEWED,
     }
     new_lease = _draft_contract(
@@ -397,6 +406,7 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
         sitting.add_to_roll(delegates, "representative", now)
         meetings.record_notice_posted(number=number, posted_at=now, where=WALL, **action_kwargs)
 
+    # The delegates meet. Item 1 is the expiring lease, 2 the new one and 3 the payout.
     yield (now := sitting.begins)
     with sitting.batch_writes(now):
         seats = sitting.sign_in_attendees(delegates[:17], now)
@@ -405,24 +415,16 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
         lease_resolution = _pass_resolution(sitting, 2, motions.format_draft_motion(new_lease), seats, now)
         payout_resolution = _pass_resolution(sitting, 3, motions.format_draft_motion(plan), seats, now)
 
-    duties_by_resolution = {lease_resolution: "签老厂房的新合同", payout_resolution: "把收益发给成员"}
-
     yield (now := now + timedelta(hours=1))
     sitting.close_meeting(now)
 
+    # The minutes and both resolutions are posted.
     yield (now := _get_datetime_days_ago(stage, 69))
     sitting.post_drafted_minutes(now, signed=sitting.seats)
-    action_kwargs = _build_secretary_kwargs(stage, "HT", now)
-    for resolution_number, duty_text in duties_by_resolution.items():
-        deliberation.add_resolution_duty(
-            number=resolution_number,
-            owner=stage.cast.groups["HT:committee"],
-            what=duty_text,
-            due=starts_on,
-            **action_kwargs,
-        )
-        deliberation.post_resolution(number=resolution_number, where=WALL, **action_kwargs)
+    duties_by_resolution = {lease_resolution: "签老厂房的新合同", payout_resolution: "把收益发给成员"}
+    _post_resolutions(stage, duties_by_resolution, due=starts_on, now=now)
 
+    # The resolutions take effect and are carried out.
     yield (now := _get_datetime_days_ago(stage, 45))
     action_kwargs = _build_secretary_kwargs(stage, "HT", now)
     duties = []
@@ -436,6 +438,15 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     payouts.record_payout_payment(payout=plan, on=pay_on, **action_kwargs)
     for resolution_number, duty in duties:
         deliberation.record_duty_done(number=resolution_number, duty=duty, text="办好了。", **action_kwargs)
+
+
+def _post_resolutions(stage: DemoContext, duties_by_resolution: dict[str, str], *, due: date, now: datetime) -> None:
+    """Give each of HT's resolutions its one duty, for the village committee, and post it."""
+    action_kwargs = _build_secretary_kwargs(stage, "HT", now)
+    committee = stage.cast.groups["HT:committee"]
+    for number, duty_text in duties_by_resolution.items():
+        deliberation.add_resolution_duty(number=number, owner=committee, what=duty_text, due=due, **action_kwargs)
+        deliberation.post_resolution(number=number, where=WALL, **action_kwargs)
 
 
 def seed_collective_assets(stage: DemoContext, communities: set[str]) -> Iterator[Timeline]:

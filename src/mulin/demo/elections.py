@@ -1,4 +1,7 @@
-"""Two demo elections: a village's, held two days ago, and a community's that the visitor can run today."""
+"""Two demo elections: a village's, held two days ago, and a community's that the visitor can run today.
+
+The village's is a timeline: it yields the time of its next step, and acts when the demo year reaches that time.
+"""
 
 from __future__ import annotations
 
@@ -58,7 +61,7 @@ def _list_one_adult_per_door(stage: DemoContext, code: str) -> list[Person]:
     adults = adults.filter(birth_year__range=(year - 68, year - 28))
 
     adults_by_door = {person.place_id: person for person in adults.select_related("place").order_by("pk")}
-    adults_by_name = {person.name: person for person in adults_by_door.values()}
+    adults_by_name = {person.name: person for person in adults_by_door.values()}  # and only one of any namesakes
     return list(adults_by_name.values())
 
 
@@ -92,25 +95,30 @@ def _nominate_candidates(
     stage.done += 2 * len(specs)
 
 
+def _generate_post_marks(post: tally.Post, support_by_order: dict[int, int], rng: random.Random) -> str:
+    """Return one voter's marks for a post's candidates: "o" for, "x" against and "-" blank."""
+    liking = {order: support_by_order[int(order)] - rng.randrange(80) for order in post.names}
+    favourites = sorted(post.names, key=lambda order: liking[order], reverse=True)[: post.seats]
+
+    marks = ""
+    for order in post.names:
+        votes_for = order in favourites and liking[order] > -25  # a seat stays empty rather than go to one so disliked
+        marks += "o" if votes_for else rng.choice("x--")
+    return marks
+
+
 def _generate_ballots(election: Election, count: int) -> list[tally.Reading]:
     """Generate ballots on which each voter marks their favourite candidates, plus two spoiled ones."""
     rng = random.Random("ballots")
     ballot = load_election_with_state(election).state.votes[-1].ballot
     support_by_order = {order: support for order, (*_details, support) in enumerate(VILLAGE_CANDIDATES, 1)}
-    spoiled_readings = [tally.Reading(void=True), tally.Reading("o" * len(ballot.lines))]
+    votes_for_everybody = tally.Reading("o" * len(ballot.lines))
+    spoiled_readings = [tally.Reading(void=True), votes_for_everybody]
 
-    # The marks are "o" for, "x" against and "-" blank.
     readings = []
     for _ in range(count - len(spoiled_readings)):
-        marks = ""
-        for post in ballot.posts:
-            liking = {order: support_by_order[int(order)] - rng.randrange(80) for order in post.names}
-            favourites = sorted(post.names, key=liking.__getitem__, reverse=True)[: post.seats]
-            for order in post.names:
-                votes_for = order in favourites and liking[order] > -25
-                marks += "o" if votes_for else rng.choice("x--")
+        marks = "".join(_generate_post_marks(post, support_by_order, rng) for post in ballot.posts)
         readings.append(tally.Reading(marks))
-
     return [*readings, *spoiled_readings]
 
 
@@ -123,6 +131,28 @@ def _count_one_tables_ballots(seats: dict[str, Seat], papers: Sequence[tally.Rea
     counting.record_typed_ballots(seat=seats["second"], readings=readings | {3: mistyped}, now=now)
     counting.rule_on_ballot(seat=seats["scrutineer"], number=3, reading=third_paper, now=now)
     counting.close_counting_table(seat=seats["scrutineer"], now=now)
+
+
+def _open_ballot_boxes(election: Election, action_kwargs: dict[str, Any], now: datetime) -> int:
+    """Record each box's figures as it is opened, and return how many ballots came back in all."""
+    file = load_election_with_state(election)
+    stations = voter_register.StationAssigner(file)
+    voter_boxes = [stations.find_voter_box(voter.holder or voter) for voter in voter_register.list_voters_by_door(file)]
+
+    returned = 0
+    for order, station in file.boxes.items():
+        voter_count = voter_boxes.count(station)
+        issued = voter_count - voter_count // 7  # one voter in seven stays away
+        figures: dict[str, Any] = {"issued": issued, "spoiled": 0, "left": voter_count - issued, "returned": issued}
+        if order == 1:
+            # At the first station one spare ballot replaces a spoiled one, and one issued ballot does not come back.
+            figures["spoiled"] = 1
+            figures["left"] += SPARE_BALLOTS - 1
+            figures["returned"] -= 1
+
+        ballot_boxes.record_ballot_box_opened(box=order, seal=f"ZW-0{order}", now=now, **figures, **action_kwargs)
+        returned += figures["returned"]
+    return returned
 
 
 def _seed_election_day(
@@ -143,25 +173,9 @@ def _seed_election_day(
         box=_MOBILE_BOX, seal="ZW-04", keepers="、".join(keepers[:_KEEPERS_PER_BOX]), now=now, **action_kwargs
     )
 
-    file = load_election_with_state(election)
-    stations = voter_register.StationAssigner(file)
-    voter_boxes = [stations.find_voter_box(voter.holder or voter) for voter in voter_register.list_voters_by_door(file)]
-    returned = 0
-    for order, station in file.boxes.items():
-        voter_count = voter_boxes.count(station)
-        issued = voter_count - voter_count // 7  # one voter in seven stays away
-        figures: dict[str, Any] = {"issued": issued, "spoiled": 0, "left": voter_count - issued, "returned": issued}
-        if order == 1:
-            # At the first station one spare ballot replaces a spoiled one, and one issued ballot does not come back.
-            figures["spoiled"] = 1
-            figures["left"] += SPARE_BALLOTS - 1
-            figures["returned"] -= 1
-
-        ballot_boxes.record_ballot_box_opened(box=order, seal=f"ZW-0{order}", now=now, **figures, **action_kwargs)
-        returned += figures["returned"]
-
+    returned = _open_ballot_boxes(election, action_kwargs, now)
     ballot_boxes.begin_ballot_count(mixed=True, now=now, **action_kwargs)
-    for table_crew in (crew[:4], crew[4:8]):
+    for table_crew in (crew[:4], crew[4:8]):  # one person for each role at a table
         seats: dict[str, Any] = dict(zip(Seat.Role.values, table_crew, strict=True))
         counting.create_counting_table(declared=True, now=now, **seats, **action_kwargs)
 
@@ -176,6 +190,24 @@ def _seed_election_day(
         results.install_elected_officers(where="村务公开栏", now=now, **action_kwargs)
 
     stage.done += 22
+
+
+def _post_village_notices(kinds: Sequence[str], action_kwargs: dict[str, Any], now: datetime) -> None:
+    for kind in kinds:
+        scheduling.post_election_notices(kind=kind, on=to_local_date(now), where="村务公开栏", now=now, **action_kwargs)
+
+
+def _add_village_ballot_boxes(election: Election, action_kwargs: dict[str, Any], now: datetime) -> None:
+    """Add three polling stations, of which two serve two parts of the village each, and the mobile box."""
+    file = load_election_with_state(election)
+    subplaces = [subplace for subplace, _title in voter_register.list_community_subplaces(file)]
+    for name, served_places in (
+        ("文化礼堂投票站", []),
+        ("晒场投票站", subplaces[-4:-2]),
+        ("桥头投票站", subplaces[-2:]),
+    ):
+        ballot_boxes.add_ballot_box(name=name, mobile=False, places=served_places, now=now, **action_kwargs)
+    ballot_boxes.add_ballot_box(name="流动票箱", mobile=True, now=now, **action_kwargs)
 
 
 def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
@@ -199,14 +231,7 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
         now=now,
     )
     action_kwargs: dict[str, Any] = {"number": election.thread.number, "by": by}
-
-    def post_notices(*kinds: str) -> None:
-        for kind in kinds:
-            scheduling.post_election_notices(
-                kind=kind, on=to_local_date(now), where="村务公开栏", now=now, **action_kwargs
-            )
-
-    post_notices("day")
+    _post_village_notices(["day"], action_kwargs, now)
 
     yield (now := now + timedelta(days=10))
     omitted_voter = people[-1]
@@ -214,7 +239,7 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
     voters.register_voters(
         people=[adult for adult in adults if adult != omitted_voter], ground="hukou", now=now, **action_kwargs
     )
-    post_notices("list")
+    _post_village_notices(["list"], action_kwargs, now)
 
     yield (now := now + timedelta(days=2))
     voters.object_to_voter_list(
@@ -224,23 +249,15 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
         order=1, upheld=True, text="户籍在本村，本人表示参加，补进名单。", now=now, **action_kwargs
     )
     voters.register_voters(people=[omitted_voter], ground="away", now=now, **action_kwargs)
-    post_notices("rulings", "list")
+    _post_village_notices(["rulings", "list"], action_kwargs, now)
 
     yield (now := starts_at - timedelta(days=6))
     with write_to_register(by=by, now=now):
         _nominate_candidates(stage, election, people, VILLAGE_CANDIDATES, {**action_kwargs, "now": now})
 
-    subplaces = [
-        subplace for subplace, _title in voter_register.list_community_subplaces(load_election_with_state(election))
-    ]
-    for name, served_places in (
-        ("文化礼堂投票站", []),
-        ("晒场投票站", subplaces[-4:-2]),
-        ("桥头投票站", subplaces[-2:]),
-    ):
-        ballot_boxes.add_ballot_box(name=name, mobile=False, places=served_places, now=now, **action_kwargs)
-    ballot_boxes.add_ballot_box(name="流动票箱", mobile=True, now=now, **action_kwargs)
+    _add_village_ballot_boxes(election, action_kwargs, now)
 
+    # The candidates have been taken out of `people` by now.
     voter_uuids = dict(election.voters.values_list("person", "uuid"))
     for giver, holder in ((-1, 0), (-2, 0), (-3, 1)):  # positions in `people`: the last three name the first two
         voters.record_proxy(
@@ -253,7 +270,7 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
     for oldest in election.voters.order_by("person__birth_year", "pk")[:4]:
         voters.assign_mobile_ballot_box(voter=oldest.uuid, box=_MOBILE_BOX, now=now, **action_kwargs)
 
-    post_notices("candidates", "proxies", "voting")
+    _post_village_notices(["candidates", "proxies", "voting"], action_kwargs, now)
     ballot_boxes.record_ballots_printed(printed=len(voter_uuids) + SPARE_BALLOTS, now=now, **action_kwargs)
     stage.done += 24
     crew = people[: _MOBILE_BOX * _KEEPERS_PER_BOX]
@@ -290,10 +307,12 @@ def seed_election_today(stage: DemoContext, now: datetime) -> None:
             )
 
     if election.meeting:
-        action_kwargs["number"] = election.meeting.thread.number
-        meetings.record_notice_posted(posted_at=now - timedelta(days=5), where=NOTICE_LOCATION, **action_kwargs)
+        meeting_number = election.meeting.thread.number
+        meetings.record_notice_posted(
+            number=meeting_number, posted_at=now - timedelta(days=5), where=NOTICE_LOCATION, by=by, now=now
+        )
         roll = list(election.meeting.roll.order_by("capacity", "pk"))
         lines = [meetings.SignInLine(listed=roll_line.uuid) for roll_line in roll[:-LATE_REPRESENTATIVES]]
-        MeetingSeeder(stage, COMMUNITY, election.starts_at, action_kwargs["number"]).enter_sign_in_sheet(lines, now)
+        MeetingSeeder(stage, COMMUNITY, election.starts_at, meeting_number).enter_sign_in_sheet(lines, now)
 
     stage.done += 6

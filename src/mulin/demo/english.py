@@ -27,9 +27,10 @@ UNTRANSLATED = "/tour/tamper/"  # shows a Chinese word being changed
 HAN = "\u3400-\u9fff"
 # Never translated: a field's content, which would be posted back, and every tag with its attributes.
 MARKUP = re.compile(r"(<textarea\b.*?</textarea>|<script\b.*?</script>|<[^>]*>)", re.DOTALL)
-PHRASES = re.compile(r'(?:<span class="phrase">[^<]*</span>)+')
+PHRASES = re.compile(r'(?:<span class="phrase">[^<]*</span>)+')  # one text that the page has cut into phrases
 HIGHLIGHTED = re.compile(r"(?<=>)[^<>]*(?:<mark>[^<]*</mark>[^<]*)+")  # a text with words that a search has found
-SHORTENED = re.compile(f"(?:(?<=“)|(?=[{HAN}]))([^“”…]{{12,}})…")  # a text of which a page shows the beginning
+# A text of which a page shows only the beginning: twelve characters or more, from a quote mark or a Chinese one to "…".
+SHORTENED = re.compile(f"(?:(?<=“)|(?=[{HAN}]))([^“”…]{{12,}})…")
 # The description of a matter that an election has made of a candidate's commitment; the commitment follows.
 PLEDGE = re.compile(f"(?:副?主任|委员)(?P<name>[{HAN}·]+)在选举（(?P<election>[-A-Z0-9]+)）时的承诺：")
 CHINESE = re.compile(f"[{HAN}]")
@@ -79,7 +80,8 @@ def _compile_translation_pattern() -> tuple[re.Pattern[str], dict[str, str]]:
     texts = "|".join(map(re.escape, sorted(escaped_translations, key=len, reverse=True)))
     # Looking at the first character spares most positions the trial of two thousand alternatives.
     initials = re.escape("".join(sorted({text[0] for text in escaped_translations})))
-    return re.compile(f"(?<![{HAN}，。、])(?=[{initials}])(?:{texts})(?![{HAN}，。、])"), escaped_translations
+    chinese_prose = f"[{HAN}，。、]"  # a match may neither follow nor precede it
+    return re.compile(f"(?<!{chinese_prose})(?=[{initials}])(?:{texts})(?!{chinese_prose})"), escaped_translations
 
 
 def translate_demo_texts_in_html(page: str) -> str:
@@ -92,9 +94,10 @@ def translate_demo_texts_in_html(page: str) -> str:
 
     def translate_truncated_text(match: re.Match[str]) -> str:
         beginning = unescape(match[1])
-        full_text = next((en for zh, en in load_demo_translations().items() if zh.startswith(beginning)), "")
+        translations = load_demo_translations()
+        full_english = next((translations[chinese] for chinese in translations if chinese.startswith(beginning)), "")
         # About two Chinese characters make an English word.
-        shortened = Truncator(full_text).words(len(match[1]) // 2, truncate="…")
+        shortened = Truncator(full_english).words(len(match[1]) // 2, truncate="…")
         return escape(shortened) if shortened else match[0]
 
     def translate_text_node(text: str) -> str:
