@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import product
 
 import numpy as np
 import scipy
@@ -15,8 +16,8 @@ from numpy.typing import NDArray
 
 from mulin.engines.siting.errors import BadCosts, Impossible, TooLittleRoom
 
-ConstraintRow = dict[int, float]
-OfferedAreas = dict[tuple[str, str, str], int]
+ConstraintRow = dict[int, float]  # a variable's column -> its coefficient
+OfferedAreas = dict[tuple[str, str, str], int]  # (site, room, slot) -> square metres
 _TENTHS_PER_M2 = 10  # the unit of `Room.dm2_per_person`
 
 
@@ -137,13 +138,14 @@ def programme(
     """
     max_sites = len(sites) if p is None else p
     model = _ProgrammeModel(sites, rooms, wishes, max_sites, reach)
+    constraints = scipy.optimize.LinearConstraint(
+        model.build_constraint_matrix(), np.array(model.row_lows), np.array(model.row_highs)
+    )
     solution = scipy.optimize.milp(
         model.objective,
-        constraints=scipy.optimize.LinearConstraint(
-            model.build_constraint_matrix(), np.array(model.low), np.array(model.high)
-        ),
+        constraints=constraints,
         bounds=scipy.optimize.Bounds(0, np.array(model.upper_bounds, float)),
-        integrality=np.ones(len(model.upper_bounds)),
+        integrality=np.ones(len(model.upper_bounds)),  # every variable is a whole number
         options={"time_limit": time_s, "mip_rel_gap": 0.0},
     )
     if solution.x is None:
@@ -154,103 +156,123 @@ def programme(
 
 @dataclass
 class _ProgrammeModel:
-    """The mixed-integer programme that allocates floor area to rooms and time slots."""
+    """The mixed-integer programme that allocates floor area to rooms and time slots.
+
+    Creating it builds the variables, the constraints and the objective. A variable is known by its column. A constraint
+    is a row of coefficients, whose weighted sum of variables must lie between a low and a high limit.
+    """
 
     sites: Mapping[str, int]
     rooms: Sequence[Room]
     wishes: Sequence[Wish]
-    p: int
+    max_sites: int
     reach: Mapping[str, Iterable[str]] | None
     upper_bounds: list[float] = field(default_factory=list)  # of each variable
     rows: list[ConstraintRow] = field(default_factory=list)
-    low: list[float] = field(default_factory=list)
-    high: list[float] = field(default_factory=list)
+    row_lows: list[float] = field(default_factory=list)
+    row_highs: list[float] = field(default_factory=list)
 
     def __post_init__(self) -> None:
-        _validate_room_planning_input(self.sites, self.rooms, self.wishes, self.p)
+        _validate_room_planning_input(self.sites, self.rooms, self.wishes, self.max_sites)
         self.slots = sorted({wish.slot for wish in self.wishes})
-        self.near: dict[str, set[str]] = {}
-        for wish in self.wishes:
-            if self.reach is None:
-                self.near[wish.who] = set(self.sites)
-            else:
-                self.near[wish.who] = set(self.reach.get(wish.who, ())) & set(self.sites)
+        self.shares = sorted({room.share for room in self.rooms})  # the groups of rooms that use the same area
+        self.reachable_sites = {wish.who: self._find_reachable_sites(wish.who) for wish in self.wishes}
 
-        # Each of these dicts holds the columns of one kind of variable: whether a site is `open`, the area `built`
-        # for a group, whether a room is `on` in a slot, the area `used` by it, and the `people` served at a site.
-        largest_area = max(self.sites.values())
-        self.open = {site: self._add_variable(1) for site in self.sites}
-        shares = sorted({room.share for room in self.rooms})
-        self.built = {(site, share): self._add_variable(self.sites[site]) for site in self.sites for share in shares}
-        keys = [(site, room.code, slot) for site in self.sites for room in self.rooms for slot in self.slots]
-        self.on = {key: self._add_variable(1) for key in keys}
-        self.used = {key: self._add_variable(largest_area) for key in keys}
-        self.people = {
-            (number, site): self._add_variable(wish.people)
-            for number, wish in enumerate(self.wishes)
-            for site in sorted(self.near[wish.who])
-        }
+        self._add_all_variables()
+        self._add_all_constraints()
 
-        self._add_all_constraints(shares)
+        # The solver minimises, so each person served counts as minus the room's priority.
         priority = {room.code: room.priority for room in self.rooms}
         self.objective = np.zeros(len(self.upper_bounds))
-        for (number, _), column in self.people.items():
-            self.objective[column] = -priority[self.wishes[number].room]
+        for (wish_number, _site), column in self.people_served.items():
+            self.objective[column] = -priority[self.wishes[wish_number].room]
 
-        self.wanted = sum(wish.people * priority[wish.room] for wish in self.wishes)
+        self.wanted_score = sum(wish.people * priority[wish.room] for wish in self.wishes)  # if everybody is served
+
+    def _find_reachable_sites(self, who: str) -> set[str]:
+        if self.reach is None:
+            return set(self.sites)
+        return set(self.reach.get(who, ())) & set(self.sites)
+
+    def _add_all_variables(self) -> None:
+        """Set five dicts, each with the columns of one kind of variable."""
+        self.is_site_open = {site: self._add_variable(upper_bound=1) for site in self.sites}
+        self.built_area = {
+            (site, share): self._add_variable(upper_bound=self.sites[site])
+            for site, share in product(self.sites, self.shares)
+        }
+
+        sessions = list(product(self.sites, [room.code for room in self.rooms], self.slots))
+        largest_area = max(self.sites.values())
+        self.is_offered = {session: self._add_variable(upper_bound=1) for session in sessions}
+        self.used_area = {session: self._add_variable(upper_bound=largest_area) for session in sessions}
+
+        self.people_served: dict[tuple[int, str], int] = {}
+        for wish_number, wish in enumerate(self.wishes):
+            for site in sorted(self.reachable_sites[wish.who]):
+                self.people_served[wish_number, site] = self._add_variable(upper_bound=wish.people)
 
     def _add_variable(self, upper_bound: float) -> int:
+        """Add a variable that runs from 0 to `upper_bound`, and return its column."""
         self.upper_bounds.append(upper_bound)
         return len(self.upper_bounds) - 1
 
     def _add_constraint(self, row: ConstraintRow, *, low: float = -np.inf, high: float = np.inf) -> None:
         self.rows.append(row)
-        self.low.append(low)
-        self.high.append(high)
+        self.row_lows.append(low)
+        self.row_highs.append(high)
 
-    def _add_all_constraints(self, shares: list[str]) -> None:
-        for site, area in self.sites.items():
-            # What is built fits into the site, if that is open.
-            built_areas = {self.built[site, share]: 1.0 for share in shares}
-            self._add_constraint(built_areas | {self.open[site]: -area}, high=0)
-            for slot in self.slots:
-                for share in shares:
-                    # The rooms of a group fit into what is built for it.
-                    shared_rooms = {self.used[site, room.code, slot]: 1.0 for room in self.rooms if room.share == share}
-                    self._add_constraint(shared_rooms | {self.built[site, share]: -1}, high=0)
-
-                for room in self.rooms:
-                    self._add_room_constraints(site, room, slot)
+    def _add_all_constraints(self) -> None:
+        for site in self.sites:
+            self._add_site_constraints(site)
 
         # No more people are served than wish to come.
-        for number, wish in enumerate(self.wishes):
-            row = {self.people[number, site]: 1.0 for site in self.near[wish.who]}
+        for wish_number, wish in enumerate(self.wishes):
+            row = {self.people_served[wish_number, site]: 1.0 for site in self.reachable_sites[wish.who]}
             if row:
                 self._add_constraint(row, low=0, high=wish.people)
 
+        # A room is offered at least as often as it must be.
         for room in self.rooms:
             if room.sessions:
                 session_row: ConstraintRow = {
-                    column: 1 for (_site, code, _slot), column in self.on.items() if code == room.code
+                    column: 1 for (_site, code, _slot), column in self.is_offered.items() if code == room.code
                 }
                 self._add_constraint(session_row, low=room.sessions)
 
-        open_sites = dict.fromkeys(self.open.values(), 1.0)
-        self._add_constraint(open_sites, low=0, high=self.p)
+        open_sites = dict.fromkeys(self.is_site_open.values(), 1.0)
+        self._add_constraint(open_sites, low=0, high=self.max_sites)
+
+    def _add_site_constraints(self, site: str) -> None:
+        # The built areas add up to at most the site's area, or to 0 if the site is not open.
+        built_areas = {self.built_area[site, share]: 1.0 for share in self.shares}
+        self._add_constraint(built_areas | {self.is_site_open[site]: -self.sites[site]}, high=0)
+
+        for slot in self.slots:
+            for share in self.shares:
+                # The rooms of a group together use at most what is built for it.
+                used_areas = {self.used_area[site, room.code, slot]: 1.0 for room in self.rooms if room.share == share}
+                self._add_constraint(used_areas | {self.built_area[site, share]: -1}, high=0)
+
+            for room in self.rooms:
+                self._add_room_constraints(site, room, slot)
 
     def _add_room_constraints(self, site: str, room: Room, slot: str) -> None:
-        """Keep a room that is on within its least and most area, at an open site, and large enough for its guests."""
-        key = site, room.code, slot
-        self._add_constraint({self.used[key]: 1, self.on[key]: -room.most_m2}, high=0)
-        self._add_constraint({self.used[key]: 1, self.on[key]: -room.least_m2}, low=0)
-        self._add_constraint({self.on[key]: 1, self.open[site]: -1}, high=0)
+        """Keep an offered room within its least and most area, at an open site, and large enough for its guests."""
+        session = site, room.code, slot
+        area = self.used_area[session]
+        is_offered = self.is_offered[session]
+        self._add_constraint({area: 1, is_offered: -room.most_m2}, high=0)  # area <= most_m2 * is_offered
+        self._add_constraint({area: 1, is_offered: -room.least_m2}, low=0)  # area >= least_m2 * is_offered
+        self._add_constraint({is_offered: 1, self.is_site_open[site]: -1}, high=0)  # is_offered <= is_site_open
 
+        # guests * dm2_per_person <= area, both in tenths of a square metre
         guests: ConstraintRow = {}
-        for (number, guest_site), column in self.people.items():
-            wish = self.wishes[number]
-            if (guest_site, wish.room, wish.slot) == key:
+        for (wish_number, guest_site), column in self.people_served.items():
+            wish = self.wishes[wish_number]
+            if (guest_site, wish.room, wish.slot) == session:
                 guests[column] = room.dm2_per_person
-        self._add_constraint(guests | {self.used[key]: -_TENTHS_PER_M2}, high=0)
+        self._add_constraint(guests | {area: -_TENTHS_PER_M2}, high=0)
 
     def build_constraint_matrix(self) -> scipy.sparse.csr_array:
         """Return the constraints as a sparse matrix."""
@@ -258,44 +280,52 @@ class _ProgrammeModel:
         rows, columns, values = zip(*entries, strict=True)
         return scipy.sparse.csr_array((values, (rows, columns)), shape=(len(self.rows), len(self.upper_bounds)))
 
-    def build_programme(self, x: NDArray[np.int64], dual_bound: float) -> Programme:
-        """Convert the solver's solution vector into a `Programme`."""
-        served = {key: int(x[column]) for key, column in self.people.items() if x[column]}
+    def build_programme(self, solution: NDArray[np.int64], dual_bound: float) -> Programme:
+        """Convert the solver's value for each column into a `Programme`.
+
+        `dual_bound` is the lowest that the objective (minus the served score) can possibly be.
+        """
+        served = {key: int(solution[column]) for key, column in self.people_served.items() if solution[column]}
         priority = {room.code: room.priority for room in self.rooms}
-        unmet = self.wanted - sum(count * priority[self.wishes[number].room] for (number, _), count in served.items())
+        served_score = sum(people * priority[self.wishes[number].room] for (number, _site), people in served.items())
+        unmet = self.wanted_score - served_score
 
         # HiGHS computes in floating point: a bound a hair above a whole number is that number.
-        bound = int(np.ceil(self.wanted + dual_bound - 1e-6 * max(1.0, self.wanted)))
-        offered = self._compute_open_room_areas(served, {key for key, column in self.on.items() if x[column]})
+        tolerance = 1e-6 * max(1.0, self.wanted_score)
+        least_unmet = int(np.ceil(self.wanted_score + dual_bound - tolerance))
+
+        sessions = {session for session, column in self.is_offered.items() if solution[column]}
+        offered = self._compute_open_room_areas(served, sessions)
         return Programme(
-            sites=tuple(site for site, column in self.open.items() if x[column]),
+            sites=tuple(site for site, column in self.is_site_open.items() if solution[column]),
             area=self._compute_floor_areas_to_build(offered),
             offered=offered,
             served=served,
             unmet=unmet,
-            lower_bound=min(unmet, max(bound, 0)),
-            proven=bound >= unmet,
+            lower_bound=min(unmet, max(least_unmet, 0)),
+            proven=least_unmet >= unmet,
         )
 
     def _compute_open_room_areas(
-        self, served: Mapping[tuple[int, str], int], on: set[tuple[str, str, str]]
+        self, served: Mapping[tuple[int, str], int], sessions: set[tuple[str, str, str]]
     ) -> OfferedAreas:
         """Return the area of every open room, as large as its users need and no larger."""
-        guests: OfferedAreas = dict.fromkeys(on, 0)
-        for (number, site), people in served.items():
-            guests[site, self.wishes[number].room, self.wishes[number].slot] += people
+        guests = dict.fromkeys(sessions, 0)
+        for (wish_number, site), people in served.items():
+            wish = self.wishes[wish_number]
+            guests[site, wish.room, wish.slot] += people
 
         rooms_by_code = {room.code: room for room in self.rooms}
-        # A room nobody comes to stays shut, but for the sessions it must have.
+        # A room nobody comes to stays shut, but for the sessions it must have. So count the fullest sessions first.
         session_counts: dict[str, int] = dict.fromkeys(rooms_by_code, 0)
         offered: OfferedAreas = {}
-        for key in sorted(guests, key=lambda key: (-guests[key], key)):
-            _site, code, _slot = key
+        for session in sorted(guests, key=lambda session: (-guests[session], session)):
+            _site, code, _slot = session
             room = rooms_by_code[code]
-            if guests[key] or session_counts[code] < room.sessions:
+            if guests[session] or session_counts[code] < room.sessions:
                 session_counts[code] += 1
-                needed_m2 = -(-guests[key] * room.dm2_per_person // _TENTHS_PER_M2)  # rounded up
-                offered[key] = max(room.least_m2, needed_m2)
+                needed_m2 = -(-guests[session] * room.dm2_per_person // _TENTHS_PER_M2)  # rounded up
+                offered[session] = max(room.least_m2, needed_m2)
 
         return offered
 
@@ -325,27 +355,31 @@ def check_programme(
     reach: Mapping[str, Iterable[str]] | None = None,
 ) -> list[str]:
     """List the errors in a floor-area plan for rooms; empty if all constraints hold and its figures are right."""
-    kinds = {room.code: room for room in rooms}
+    rooms_by_code = {room.code: room for room in rooms}
     max_sites = len(sites) if p is None else p
     violations = []
     if len(plan.sites) > max_sites:
         violations.append("用的地点比允许的多")
-    violations += _list_floor_area_violations(sites, kinds, plan)
-    violations += _list_room_attendance_violations(kinds, wishes, plan, reach)
+    violations += _list_floor_area_violations(sites, rooms_by_code, plan)
+    violations += _list_room_attendance_violations(rooms_by_code, wishes, plan, reach)
 
     for room in rooms:
         session_count = sum(code == room.code for _site, code, _slot in plan.offered)
         if session_count < room.sessions:
             violations.append(f"{room.name}开放的场次少于 {room.sessions}")
 
-    wanted_score = sum(wish.people * kinds[wish.room].priority for wish in wishes)
-    served_score = sum(people * kinds[wishes[number].room].priority for (number, _), people in plan.served.items())
+    wanted_score = sum(wish.people * rooms_by_code[wish.room].priority for wish in wishes)
+    served_score = sum(
+        people * rooms_by_code[wishes[number].room].priority for (number, _), people in plan.served.items()
+    )
     if plan.unmet != wanted_score - served_score:
         violations.append("没有满足的人数算错了")
     return violations
 
 
-def _list_floor_area_violations(sites: Mapping[str, int], kinds: Mapping[str, Room], plan: Programme) -> list[str]:
+def _list_floor_area_violations(
+    sites: Mapping[str, int], rooms_by_code: Mapping[str, Room], plan: Programme
+) -> list[str]:
     violations = []
     for site in {site for site, *_rest in (*plan.area, *plan.offered)}:
         built_m2 = sum(area for (area_site, _), area in plan.area.items() if area_site == site)
@@ -353,14 +387,14 @@ def _list_floor_area_violations(sites: Mapping[str, int], kinds: Mapping[str, Ro
             violations.append(f"{site} 的面积不够或没有启用")
 
     for (site, code, slot), area in plan.offered.items():
-        if not kinds[code].least_m2 <= area <= kinds[code].most_m2:
-            violations.append(f"{slot} {kinds[code].name} 的面积 {area} 平方米不在允许的范围内")
+        if not rooms_by_code[code].least_m2 <= area <= rooms_by_code[code].most_m2:
+            violations.append(f"{slot} {rooms_by_code[code].name} 的面积 {area} 平方米不在允许的范围内")
 
-        share = kinds[code].share
+        share = rooms_by_code[code].share
         group_m2 = sum(
             other_area
             for (other_site, other_code, other_slot), other_area in plan.offered.items()
-            if (other_site, other_slot) == (site, slot) and kinds[other_code].share == share
+            if (other_site, other_slot) == (site, slot) and rooms_by_code[other_code].share == share
         )
         if group_m2 > plan.area.get((site, share), 0):
             violations.append(f"{slot} {site} 的 {share} 用了 {group_m2} 平方米，比建的多")
@@ -369,7 +403,10 @@ def _list_floor_area_violations(sites: Mapping[str, int], kinds: Mapping[str, Ro
 
 
 def _list_room_attendance_violations(
-    kinds: Mapping[str, Room], wishes: Sequence[Wish], plan: Programme, reach: Mapping[str, Iterable[str]] | None
+    rooms_by_code: Mapping[str, Room],
+    wishes: Sequence[Wish],
+    plan: Programme,
+    reach: Mapping[str, Iterable[str]] | None,
 ) -> list[str]:
     violations = []
     guests: dict[tuple[str, str, str], int] = {}
@@ -381,21 +418,21 @@ def _list_room_attendance_violations(
         guests[key] = guests.get(key, 0) + people
 
     for (site, code, slot), people in guests.items():
-        if people * kinds[code].dm2_per_person > plan.offered.get((site, code, slot), 0) * _TENTHS_PER_M2:
-            violations.append(f"{slot} {kinds[code].name} 坐不下 {people} 人")
+        if people * rooms_by_code[code].dm2_per_person > plan.offered.get((site, code, slot), 0) * _TENTHS_PER_M2:
+            violations.append(f"{slot} {rooms_by_code[code].name} 坐不下 {people} 人")
 
     for number, wish in enumerate(wishes):
         served_count = sum(people for (wish_number, _), people in plan.served.items() if wish_number == number)
         if served_count > wish.people:
-            violations.append(f"{wish.who}的 {kinds[wish.room].name} 排的人比要来的多")
+            violations.append(f"{wish.who}的 {rooms_by_code[wish.room].name} 排的人比要来的多")
 
     return violations
 
 
 def _validate_room_planning_input(
-    sites: Mapping[str, int], rooms: Sequence[Room], wishes: Sequence[Wish], p: int
+    sites: Mapping[str, int], rooms: Sequence[Room], wishes: Sequence[Wish], max_sites: int
 ) -> None:
-    if not sites or not rooms or not wishes or p < 1:
+    if not sites or not rooms or not wishes or max_sites < 1:
         raise BadCosts("至少要有一个地点、一种房间和一项需求")
     if min(sites.values()) < 1:
         raise BadCosts("有的地点没有面积")
@@ -410,10 +447,12 @@ def _validate_room_planning_input(
         if wish.people < 0:
             raise BadCosts(f"{wish.who}的人数是负数")
 
-    _validate_room_definitions(sites, rooms, len({wish.slot for wish in wishes}), p)
+    _validate_room_definitions(sites, rooms, len({wish.slot for wish in wishes}), max_sites)
 
 
-def _validate_room_definitions(sites: Mapping[str, int], rooms: Sequence[Room], slot_count: int, p: int) -> None:
+def _validate_room_definitions(
+    sites: Mapping[str, int], rooms: Sequence[Room], slot_count: int, max_sites: int
+) -> None:
     for room in rooms:
         are_areas_valid = 0 < room.least_m2 <= room.most_m2 and room.dm2_per_person >= 1
         if not are_areas_valid or room.sessions < 0 or room.priority < 0:
@@ -427,7 +466,7 @@ def _validate_room_definitions(sites: Mapping[str, int], rooms: Sequence[Room], 
         if room.sessions:
             min_area_by_group[room.share] = max(min_area_by_group.get(room.share, 0), room.least_m2)
 
-    available_m2 = sum(sorted(sites.values())[-p:])  # of the p largest sites
+    available_m2 = sum(sorted(sites.values())[-max_sites:])  # of the largest sites that may be used
     if sum(min_area_by_group.values()) > available_m2:
         raise TooLittleRoom(
             f"必须开放的房间至少要 {sum(min_area_by_group.values())} 平方米，地点一共只有 {available_m2} 平方米"

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from mulin.engines.tally.ballot import AGAINST, BLANK, FOR, UNCLEAR, Ballot, Post, Reading
 from mulin.engines.tally.rules import Rules, Twice, Voids, WriteIns
 
+# A paper's marks are a string with one character for each line: `FOR`, `AGAINST`, `BLANK`, `UNCLEAR` or `VOID`.
 VOID = "!"  # a line that counts for nothing; unlike `UNCLEAR` it spoils no more than itself
 
 
@@ -58,32 +59,34 @@ class _PaperEvaluator:
     def __init__(self, ballot: Ballot, rules: Rules, written: Iterable[tuple[str, str]]) -> None:
         self.ballot = ballot
         self.rules = rules
-        self.written = set(written)
+        self.written = set(written)  # the write-ins, as post and name
         self.lines: list[tuple[str, str]] = []  # post and name
         self.spans: list[tuple[Post, int, int]] = []  # each post, and where its lines begin and end
         for post in ballot.posts:
             if not post.seats:
                 continue
-            new_names = {name for key, name in self.written if key == post.key} - {*post.names, *ballot.struck}
+            written_names = {name for post_key, name in self.written if post_key == post.key}
+            new_names = written_names - {*post.names, *ballot.struck}  # `struck`: who withdrew after printing
             begin = len(self.lines)
             self.lines += [(post.key, name) for name in (*post.names, *sorted(new_names))]
             self.spans.append((post, begin, len(self.lines)))
 
         self.line_posts = [post_key for post_key, _name in self.lines]
-        line_indexes: dict[str, list[int]] = {}
+        line_indexes_by_name: dict[str, list[int]] = {}
         for index, (_post, name) in enumerate(self.lines):
-            line_indexes.setdefault(name, []).append(index)
+            line_indexes_by_name.setdefault(name, []).append(index)
 
-        # The lines of each person who stands under several posts, unless all those votes count.
-        self.twins: list[list[int]] = []
+        # For each person who stands under several posts, their lines. Not needed if all those votes count.
+        self.lines_of_same_person: list[list[int]] = []
         if rules.twice != Twice.BOTH:
-            self.twins = [indexes for indexes in line_indexes.values() if len(indexes) > 1]
+            self.lines_of_same_person = [indexes for indexes in line_indexes_by_name.values() if len(indexes) > 1]
 
     def _void_struck_and_add_write_ins(self, typed: str) -> str:
         """Return a ballot paper's vote on each line, with struck-off candidates voided and write-ins added."""
         printed_marks = iter(typed)
         marks = ""
         for post, begin, end in self.spans:
+            # The iterator carries on from post to post; each takes as many marks as it has printed names.
             for name, mark in zip(post.names, printed_marks, strict=False):
                 if name in self.ballot.struck:
                     marks += VOID
@@ -92,8 +95,8 @@ class _PaperEvaluator:
                 else:
                     marks += mark
 
-            write_in_count = end - len(marks)
-            if self.rules.write_ins == WriteIns.AFTER_AGAINST:
+            write_in_count = end - len(marks)  # the post's remaining lines
+            if self.rules.write_ins == WriteIns.AFTER_AGAINST:  # each write-in needs a vote against under this post
                 are_write_ins_valid = write_in_count <= marks.count(AGAINST, begin)
             else:
                 are_write_ins_valid = self.rules.write_ins == WriteIns.FREE
@@ -102,19 +105,21 @@ class _PaperEvaluator:
 
         return marks
 
-    def _collect_posts_with_void_votes(self, marks: str, spoiled: set[str]) -> bool:
-        """Add posts voided by too many votes or unclear marks to `spoiled`; return True if the whole paper is void."""
+    def _find_spoiled_posts(self, marks: str) -> set[str] | None:
+        """Return the posts made void by too many votes or an unclear mark, or None if the whole paper is void."""
+        spoiled = set()
         for post, begin, end in self.spans:
+            # For each of the two faults, the rules say what it makes void.
             for has_fault, voids in (
                 (marks.count(FOR, begin, end) > post.seats, self.rules.too_many),
                 (UNCLEAR in marks[begin:end], self.rules.unclear),
             ):
                 if has_fault and voids == Voids.BALLOT:
-                    return True
+                    return None
                 if has_fault and voids == Voids.POST:
                     spoiled.add(post.key)
 
-        return False
+        return spoiled
 
     def evaluate_paper(self, reading: Reading) -> tuple[str, set[str]] | None:
         """Return a ballot paper's countable votes and the posts it is void for, or None if it is wholly void."""
@@ -122,13 +127,15 @@ class _PaperEvaluator:
         has_unprinted_changes = self.written or self.ballot.struck
         marks = self._void_struck_and_add_write_ins(reading.marks) if has_unprinted_changes else reading.marks
 
-        spoiled: set[str] = set()
-        if self._collect_posts_with_void_votes(marks, spoiled):
+        spoiled = self._find_spoiled_posts(marks)
+        if spoiled is None:
             return None
 
+        # Votes for one person under several posts: `rules.twice` says whether that voids the paper, the posts, all
+        # those votes, or all but the one for the highest post. A vote under an already spoiled post is not one of them.
         twice = self.rules.twice
         already_spoiled = frozenset(spoiled)
-        for indexes in self.twins:
+        for indexes in self.lines_of_same_person:
             voted_indexes = [
                 index for index in indexes if marks[index] == FOR and self.line_posts[index] not in already_spoiled
             ]
@@ -143,9 +150,10 @@ class _PaperEvaluator:
                 if twice == Twice.POSTS:
                     spoiled.add(self.line_posts[index])
 
-        if spoiled and len(spoiled) == len(self.spans):
+        if spoiled and len(spoiled) == len(self.spans):  # void for every post
             return None
 
+        # Every line of a spoiled post is void, and so is any unclear mark that is left.
         for post, begin, end in self.spans:
             if post.key in spoiled:
                 marks = marks[:begin] + VOID * (end - begin) + marks[end:]
@@ -179,7 +187,11 @@ def effective(ballot: Ballot, rules: Rules, reading: Reading) -> Reading:
 def _build_vote_totals(
     ballot: Ballot, papers: int, void: int, void_posts: dict[str, int], mark_counts: Counter[tuple[str, str, str]]
 ) -> Sums:
-    """Build the vote totals from the valid parts of ballot papers; a candidate's remainder counts as blank."""
+    """Build the vote totals from the valid parts of ballot papers; a candidate's remainder counts as blank.
+
+    `mark_counts` is by post, name and mark. Under `UNCLEAR` it counts the void lines on papers that are valid for the
+    post; the other papers are in `void_posts`.
+    """
     post_rank = {post.key: rank for rank, post in enumerate(ballot.posts)}
     write_ins = {(post, name) for post, name, _mark in mark_counts} - set(ballot.lines)
 
@@ -196,6 +208,21 @@ def _build_vote_totals(
         lines.append(Line(post, name, yes, no, blank, void_votes, written=(post, name) in write_ins))
 
     return Sums(papers, void, void_posts, tuple(lines))
+
+
+def _count_marks(
+    lines: Sequence[tuple[str, str]], paper_marks: Sequence[str], spoiled: Counter[str]
+) -> Counter[tuple[str, str, str]]:
+    """Count the marks of papers that have the same lines; `spoiled` says how many of them are void for each post."""
+    mark_counts: Counter[tuple[str, str, str]] = Counter()
+    all_marks = "".join(paper_marks)
+    for index, (post, name) in enumerate(lines):
+        if len(paper_marks) > spoiled[post]:  # a name written only on void papers gets no line
+            column = all_marks[index :: len(lines)]  # this line's mark on every paper
+            mark_counts[post, name, FOR] = column.count(FOR)
+            mark_counts[post, name, AGAINST] = column.count(AGAINST)
+            mark_counts[post, name, UNCLEAR] = column.count(VOID) - spoiled[post]  # only where the post is valid
+    return mark_counts
 
 
 def count(ballot: Ballot, rules: Rules, readings: Iterable[Reading]) -> Sums:
@@ -228,17 +255,12 @@ def count(ballot: Ballot, rules: Rules, readings: Iterable[Reading]) -> Sums:
     for written, group in readings_by_write_ins.items():
         evaluator = _PaperEvaluator(ballot, rules, written)
         evaluations = [evaluation for evaluation in map(evaluator.evaluate_paper, group) if evaluation]
-        void += len(group) - len(evaluations)
-        spoiled = Counter(post for _marks, posts in evaluations for post in posts)
+        void += len(group) - len(evaluations)  # a wholly void paper has no evaluation
+        spoiled = Counter(post for _marks, spoiled_posts in evaluations for post in spoiled_posts)
         void_posts += spoiled
 
-        all_marks = "".join(marks for marks, _posts in evaluations)
-        for index, (post, name) in enumerate(evaluator.lines):
-            if len(evaluations) > spoiled[post]:  # a name written only on void papers gets no line
-                column = all_marks[index :: len(evaluator.lines)]  # this line's mark on every paper
-                mark_counts[post, name, FOR] += column.count(FOR)
-                mark_counts[post, name, AGAINST] += column.count(AGAINST)
-                mark_counts[post, name, UNCLEAR] += column.count(VOID) - spoiled[post]
+        paper_marks = [marks for marks, _spoiled_posts in evaluations]
+        mark_counts.update(_count_marks(evaluator.lines, paper_marks, spoiled))
 
     void_by_post = {post.key: void_posts[post.key] + void for post in ballot.posts}
     return _build_vote_totals(ballot, papers, void, void_by_post, mark_counts)
@@ -267,6 +289,7 @@ def total(ballot: Ballot, tables: Iterable[Sums]) -> Sums:
             if line.name not in ballot.struck:
                 mark_counts[line.post, line.name, FOR] += line.yes
                 mark_counts[line.post, line.name, AGAINST] += line.no
+                # Only the void lines of papers that are valid for the post, as `_build_vote_totals` expects.
                 mark_counts[line.post, line.name, UNCLEAR] += line.void - table.void_posts[line.post]
 
     return _build_vote_totals(ballot, papers, void, void_posts, mark_counts)

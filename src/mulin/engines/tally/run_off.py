@@ -47,7 +47,8 @@ def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collecti
         seats = result.open_seats[post.key]
         tied_seats = result.tied_seats[post.key]
         outcomes = [outcome for outcome in result.outcomes if outcome.post == post.key]
-        names = {outcome.name for outcome in outcomes if outcome.tied}
+        tied_names = {outcome.name for outcome in outcomes if outcome.tied}
+        # A name that was written in needs at least one vote; a printed one does not.
         contenders = [
             outcome
             for outcome in outcomes
@@ -56,15 +57,17 @@ def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collecti
 
         # The seat kept for a woman is under the lowest post; if a woman is among the tied, no more are added for it.
         womens_seats = 0
-        if post.key == lowest_post and not any(name in women for name in names):
+        if post.key == lowest_post and not any(name in women for name in tied_names):
             womens_seats = result.kept_for_women
+        other_seats = seats - tied_seats - womens_seats
 
         contending_women = [outcome for outcome in contenders if outcome.name in women]
-        names |= _select_top_candidates(contending_women, womens_seats, rules.spare)
-        names |= _select_top_candidates(contenders, seats - tied_seats - womens_seats, rules.spare)
+        best_women = _select_top_candidates(contending_women, womens_seats, rules.spare)
+        best_others = _select_top_candidates(contenders, other_seats, rules.spare)
+        standing_names = tied_names | best_women | best_others
 
-        printed_names = [name for name in post.names if name in names]
-        written_names = sorted(names - set(post.names))
+        printed_names = [name for name in post.names if name in standing_names]
+        written_names = sorted(standing_names - set(post.names))
         posts.append(Post(post.key, seats, names=(*printed_names, *written_names), held=result.seated[post.key]))
 
     return Ballot(tuple(posts), ballot.struck, ballot.vote + 1)

@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from itertools import groupby
+from typing import NamedTuple
 
 from mulin.engines.tally.ballot import Ballot, Post
 from mulin.engines.tally.counting import Sums
@@ -107,20 +108,30 @@ class Result:
         return not any(self.open_seats.values())
 
 
+class _Allocation(NamedTuple):
+    """The result of filling one post's seats."""
+
+    outcome_by_name: dict[str, Outcome]
+    tied_seats: int
+    kept_for_women: int  # reserved seats that stay open
+
+
 @dataclass(frozen=True)
 class _ElectedBody:
     """The committee being elected: its members so far, and the relatives who may not serve together."""
 
-    posts: dict[str, str]
-    pairs: frozenset[frozenset[str]]
+    post_by_member: dict[str, str]
+    relative_pairs: frozenset[frozenset[str]]
 
     def find_relative_among(self, name: str, among: Iterable[str]) -> str:
-        return next((other for other in among if frozenset((name, other)) in self.pairs), "")
+        """Return the first of these who is a near relative of the person, or "" if none is."""
+        return next((other for other in among if frozenset((name, other)) in self.relative_pairs), "")
 
     def find_disqualification(self, outcome: Outcome) -> Outcome | None:
-        if outcome.name in self.posts:
-            return replace(outcome, reason=Reason.HOLDS_POST, because=self.posts[outcome.name])
-        relative = self.find_relative_among(outcome.name, self.posts)
+        """Return the outcome of a candidate who is a member already or is related to one, else None."""
+        if outcome.name in self.post_by_member:
+            return replace(outcome, reason=Reason.HOLDS_POST, because=self.post_by_member[outcome.name])
+        relative = self.find_relative_among(outcome.name, self.post_by_member)
         return replace(outcome, reason=Reason.RELATIVE, because=relative) if relative else None
 
     def count_max_unrelated(self, names: list[str]) -> int:
@@ -135,26 +146,30 @@ class _ElectedBody:
         return max(with_first, self.count_max_unrelated(rest))
 
     def fill_seats(self, running: list[Outcome], seats: int) -> tuple[dict[str, Outcome], int]:
-        """Fill seats in order of votes; return each candidate's outcome and the number of seats left to ties."""
+        """Fill seats in order of votes; return each candidate's outcome and the number of seats left to ties.
+
+        `running` is sorted, most votes first. Candidates with equal votes are decided together.
+        """
         outcomes: dict[str, Outcome] = {}
-        names_ahead: list[str] = []
-        tied_seats = last_seat_votes = 0
-        for votes, group in groupby(running, key=lambda outcome: outcome.votes):
-            level_outcomes = []
-            for outcome in group:
+        names_ahead: list[str] = []  # who has more votes and is elected or tied
+        free_seats = seats
+        tied_seats = 0
+        last_seat_votes = 0
+        for votes, candidates in groupby(running, key=lambda outcome: outcome.votes):
+            contenders = []
+            for outcome in candidates:
                 if relative := self.find_relative_among(outcome.name, names_ahead):
                     outcomes[outcome.name] = replace(outcome, reason=Reason.RELATIVE, because=relative)
-                elif seats:
-                    level_outcomes.append(outcome)
+                elif not free_seats:
+                    missing = max(0, last_seat_votes - votes)
+                    outcomes[outcome.name] = replace(outcome, reason=Reason.OUTVOTED, missing=missing)
                 else:
-                    outcomes[outcome.name] = replace(
-                        outcome, reason=Reason.OUTVOTED, missing=max(0, last_seat_votes - votes)
-                    )
+                    contenders.append(outcome)
 
-            names = [outcome.name for outcome in level_outcomes]
+            names = [outcome.name for outcome in contenders]
             seats_claimed = self.count_max_unrelated(names)
-            for outcome in level_outcomes:
-                if seats_claimed > seats:
+            for outcome in contenders:
+                if seats_claimed > free_seats:
                     reason = Reason.TIED
                 elif self.find_relative_among(outcome.name, names):
                     reason = Reason.TIED_RELATIVES
@@ -162,10 +177,12 @@ class _ElectedBody:
                     reason = Reason.ELECTED
                 outcomes[outcome.name] = replace(outcome, reason=reason)
 
-            seats_taken = min(seats_claimed, seats)
-            tied_seats += seats_taken - sum(outcomes[name].elected for name in names)
-            seats -= seats_taken
-            if level_outcomes:
+            # The contenders use up their seats even if tied; those that nobody won wait for another vote.
+            seats_taken = min(seats_claimed, free_seats)
+            seats_won = sum(outcomes[name].elected for name in names)
+            tied_seats += seats_taken - seats_won
+            free_seats -= seats_taken
+            if contenders:
                 last_seat_votes = votes
             names_ahead += names
 
@@ -173,13 +190,15 @@ class _ElectedBody:
 
     def fill_seats_with_quota(
         self, running: list[Outcome], seats: int, women: Collection[str], reserved_seats: int
-    ) -> tuple[dict[str, Outcome], int, int]:
-        """Fill seats, `reserved_seats` of them with women; also return how many reserved seats stay open."""
+    ) -> _Allocation:
+        """Fill seats, `reserved_seats` of them with women."""
+        # The quota changes nothing if enough women are elected without it.
         without_quota, tied_seats = self.fill_seats(running, seats)
         women_without_quota = sum(outcome.elected and outcome.name in women for outcome in without_quota.values())
         if women_without_quota >= reserved_seats:
-            return without_quota, tied_seats, 0
+            return _Allocation(without_quota, tied_seats, kept_for_women=0)
 
+        # Otherwise the women compete for the reserved seats first.
         eligible_women = [
             outcome
             for outcome in running
@@ -188,28 +207,32 @@ class _ElectedBody:
         womens_outcomes, tied_womens_seats = self.fill_seats(eligible_women, reserved_seats)
         elected_women = [name for name, outcome in womens_outcomes.items() if outcome.elected]
 
+        # Then everybody else who is not related to those elected competes for the other seats.
         other_candidates = [
             outcome
             for outcome in running
             if outcome.name not in elected_women and not self.find_relative_among(outcome.name, elected_women)
         ]
-        outcomes, tied_seats = self.fill_seats(other_candidates, seats - reserved_seats)
+        outcomes, tied_other_seats = self.fill_seats(other_candidates, seats - reserved_seats)
 
+        # Merge the two contests, and say where the quota made the difference.
         for outcome in running:
             name = outcome.name
             if name in elected_women:
                 reason = Reason.ELECTED if without_quota[name].elected else Reason.WOMANS_SEAT
                 outcomes[name] = replace(outcome, reason=reason)
-            elif name not in outcomes:
+            elif name not in outcomes:  # left out of the second contest, as a relative of an elected woman
                 relative = self.find_relative_among(name, elected_women)
                 outcomes[name] = replace(outcome, reason=Reason.RELATIVE, because=relative)
             elif outcomes[name].reason == Reason.OUTVOTED:
-                if name in womens_outcomes and womens_outcomes[name].tied:
+                if name in womens_outcomes and womens_outcomes[name].tied:  # she may still win a reserved seat
                     outcomes[name] = womens_outcomes[name]
-                elif without_quota[name].elected or without_quota[name].tied:
+                elif without_quota[name].elected or without_quota[name].tied:  # lost only because of the quota
                     outcomes[name] = replace(outcome, reason=Reason.SEAT_KEPT)
 
-        return outcomes, tied_seats + tied_womens_seats, reserved_seats - len(elected_women)
+        return _Allocation(
+            outcomes, tied_other_seats + tied_womens_seats, kept_for_women=reserved_seats - len(elected_women)
+        )
 
 
 def _rank_candidates(post: Post, sums: Sums, carried_votes: Counter[str]) -> list[Outcome]:
@@ -239,6 +262,7 @@ def _find_candidate_exclusion_reason(
 
 def _compute_majority(ballot: Ballot, rules: Rules, sums: Sums, turnout: Turnout) -> tuple[int, int]:
     """Return the number of which the majority is taken, and the fewest votes that reach it."""
+    # Every base but `VALID` is the name of a field of `Turnout`.
     base: int = sums.papers - sums.void if rules.base == Base.VALID else getattr(turnout, rules.base)
 
     majority = rules.majority
@@ -255,12 +279,23 @@ def _count_seats_to_reserve(ballot: Ballot, rules: Rules, rank: int, body: _Elec
     if rank != lowest_rank:
         return 0
 
-    members = set(body.posts)
-    for lower_post in ballot.posts[rank + 1 :]:
+    members = set(body.post_by_member)
+    for lower_post in ballot.posts[rank + 1 :]:  # their holders from earlier votes are not in `body` yet
         members.update(lower_post.held)
 
     women_lacking = rules.women - sum(name in women for name in members)
     return min(ballot.posts[rank].seats, women_lacking)
+
+
+def _seat_earlier_winners(body: _ElectedBody, post: Post) -> list[Outcome]:
+    """Add those who won a post in an earlier vote to the body; return the outcomes of those who must give it up."""
+    vacated = []
+    for name in post.held:
+        if disqualification := body.find_disqualification(Outcome(post.key, name, votes=0, reason=Reason.ELECTED)):
+            vacated.append(disqualification)
+        else:
+            body.post_by_member[name] = post.key
+    return vacated
 
 
 def decide(
@@ -303,7 +338,7 @@ def decide(
 
     base, needed = _compute_majority(ballot, rules, sums, turnout)
     relative_pairs = frozenset(frozenset((name, other)) for name, other in relatives if name != other)
-    body = _ElectedBody(posts={}, pairs=relative_pairs)
+    body = _ElectedBody(post_by_member={}, relative_pairs=relative_pairs)
 
     outcomes: list[Outcome] = []
     vacated: list[Outcome] = []
@@ -311,37 +346,34 @@ def decide(
     seated = {}
     open_seats = {}
     tied_seats = {}
-    kept_open = 0
+    kept_for_women = 0
     for rank, post in enumerate(ballot.posts):
-        for name in post.held:
-            if disqualification := body.find_disqualification(Outcome(post.key, name, votes=0, reason=Reason.ELECTED)):
-                vacated.append(disqualification)
-            else:
-                body.posts[name] = post.key
+        vacated += _seat_earlier_winners(body, post)
 
         post_outcomes = _rank_candidates(post, sums, carried_votes)
-        tied_count = 0
-        if not vote_faults:
+        tied_seats[post.key] = 0
+        if not vote_faults:  # in a void vote everybody keeps the reason `VOTE_VOID`
             exclusions = {
                 outcome.name: _find_candidate_exclusion_reason(outcome, ballot, body, needed, ineligible)
                 for outcome in post_outcomes
             }
             running = [outcome for outcome in post_outcomes if exclusions[outcome.name] is None]
             reserved_seats = _count_seats_to_reserve(ballot, rules, rank, body, women)
-            allocations, tied_count, kept_count = body.fill_seats_with_quota(running, post.seats, women, reserved_seats)
-            post_outcomes = [exclusions[outcome.name] or allocations[outcome.name] for outcome in post_outcomes]
-            kept_open += kept_count
+            allocation = body.fill_seats_with_quota(running, post.seats, women, reserved_seats)
+            post_outcomes = [
+                exclusions[outcome.name] or allocation.outcome_by_name[outcome.name] for outcome in post_outcomes
+            ]
+            tied_seats[post.key] = allocation.tied_seats
+            kept_for_women += allocation.kept_for_women
 
-        body.posts.update({outcome.name: post.key for outcome in post_outcomes if outcome.elected})
-        if rules.carry_down:
-            carried_votes.update(
-                {outcome.name: outcome.votes - outcome.carried for outcome in post_outcomes if not outcome.elected}
-            )
+        body.post_by_member.update({outcome.name: post.key for outcome in post_outcomes if outcome.elected})
+        if rules.carry_down:  # the votes for those not elected also count under the lower posts
+            not_elected = [outcome for outcome in post_outcomes if not outcome.elected]
+            carried_votes.update({outcome.name: outcome.votes - outcome.carried for outcome in not_elected})
 
         outcomes += post_outcomes
-        seated[post.key] = tuple(name for name, key in body.posts.items() if key == post.key)
+        seated[post.key] = tuple(name for name, key in body.post_by_member.items() if key == post.key)
         open_seats[post.key] = post.seats + len(post.held) - len(seated[post.key])
-        tied_seats[post.key] = tied_count
 
     return Result(
         faults=vote_faults,
@@ -351,6 +383,6 @@ def decide(
         seated=seated,
         open_seats=open_seats,
         tied_seats=tied_seats,
-        kept_for_women=kept_open,
+        kept_for_women=kept_for_women,
         vacated=tuple(vacated),
     )

@@ -63,31 +63,40 @@ def categorise(model: Model, text: str, *, title: str = "", most: int = 3, reaso
         title = detail
         detail = ""
 
-    views = [(view, part) for view, part in ((model.title, title), (model.detail, detail)) if part]
-    readings = [(part, view.extract_features(part)) for view, part in views]
+    # The title and the detail each have their own classifier, and the two scores of a category are added.
+    classifiers_and_parts = [(model.title, title), (model.detail, detail)]
+    readings = [(part, classifier.extract_features(part)) for classifier, part in classifiers_and_parts if part]
     if readings:
-        values = np.sum([reading.values() for _, reading in readings], axis=0)
+        scores = np.sum([reading.values() for _, reading in readings], axis=0)
     else:
-        values = model.title.weights[-1] + model.detail.weights[-1]  # the last row of the weights is the bias
-    order = np.argsort(-values, kind="stable")
-    margin = float(values[order[0]] - values[order[1]]) if len(order) > 1 else 0.0
+        scores = model.title.weights[-1] + model.detail.weights[-1]  # the last row of the weights is the bias
+    best_first = np.argsort(-scores, kind="stable")  # indexes into `model.labels`
+    margin = float(scores[best_first[0]] - scores[best_first[1]]) if len(best_first) > 1 else 0.0
 
-    suggestions = []
-    top_indexes = order[:most].tolist()
+    top_indexes = best_first[:most].tolist()
+    # Each part's influence has a row for each of these categories and a column for each character.
     influences = [(part, reading.compute_character_influence(len(part), top_indexes)) for part, reading in readings]
+    suggestions = []
     for rank, index in enumerate(top_indexes):
-        term_weights: dict[str, float] = {}
+        terms: list[Term] = []
         for part, influence in influences:
-            for term in extract_influential_terms(part, influence[rank], reasons):
-                term_weights[term.words] = term_weights.get(term.words, 0.0) + term.weight
-        strongest_first = sorted(term_weights, key=lambda words: (-term_weights[words], words))
-        evidence = tuple(Term(words, term_weights[words]) for words in strongest_first[:reasons])
-        suggestions.append(Suggestion(model.labels[index], float(values[index]), evidence))
+            terms += extract_influential_terms(part, influence[rank], reasons)
+        evidence = _merge_terms(terms)[:reasons]
+        suggestions.append(Suggestion(model.labels[index], float(scores[index]), evidence))
 
     quality = model.qualities.get(classify_message_by_parts(title, detail))
     has_evidence = bool(suggestions and suggestions[0].evidence)
     sure = quality is not None and margin >= quality.margin and has_evidence
     return Ranking(tuple(suggestions), margin, sure)
+
+
+def _merge_terms(terms: list[Term]) -> tuple[Term, ...]:
+    """Add up the weights of terms with the same words, and return them strongest first."""
+    weights: dict[str, float] = {}
+    for term in terms:
+        weights[term.words] = weights.get(term.words, 0.0) + term.weight
+    strongest_first = sorted(weights, key=lambda words: (-weights[words], words))
+    return tuple(Term(words, weights[words]) for words in strongest_first)
 
 
 def classify_message_by_parts(title: str, detail: str) -> str:

@@ -42,33 +42,43 @@ def cluster_graph_nodes(graph: scipy.sparse.csr_matrix, gamma: float, cap: int) 
     [0, 0, 1, 1]
 
     """
-    group_of_node = np.arange(graph.shape[0])
-    sizes = np.ones(graph.shape[0], np.int64)
+    group_of_original_node = np.arange(graph.shape[0])
+    sizes = np.ones(graph.shape[0], np.int64)  # how many original nodes each node of `graph` stands for
     while True:
         labels = np.array(_move_nodes_to_best_clusters(graph, sizes.tolist(), gamma, cap), np.int64)
-        group, group_count = _number_groups_by_first_node(labels)
-        group_of_node = group[group_of_node]
-        node_count = graph.shape[0]
-        if group_count == node_count:  # nothing was merged
-            return group_of_node
+        group_of_node, group_count = _number_groups_by_first_node(labels)
+        group_of_original_node = group_of_node[group_of_original_node]
+        if group_count == graph.shape[0]:  # nothing was merged
+            return group_of_original_node
 
         # Each group becomes one node of the next graph, with the sum of its members' sizes and edges.
-        sizes = np.bincount(group, weights=sizes, minlength=group_count).astype(np.int64)
-        membership = scipy.sparse.csr_matrix(
-            (np.ones(node_count), (np.arange(node_count), group)), shape=(node_count, group_count)
-        )
-        graph = (membership.T @ graph @ membership).tocsr()
-        graph.setdiag(0)
-        graph.eliminate_zeros()
+        sizes = np.bincount(group_of_node, weights=sizes, minlength=group_count).astype(np.int64)
+        graph = _merge_groups_into_nodes(graph, group_of_node, group_count)
+
+
+def _merge_groups_into_nodes(
+    graph: scipy.sparse.csr_matrix, group_of_node: npt.NDArray[np.int64], group_count: int
+) -> scipy.sparse.csr_matrix:
+    """Return the graph of the groups: the weight between two is the sum of the weights between their members."""
+    node_count = graph.shape[0]
+    membership = scipy.sparse.csr_matrix(  # 1 at (node, its group)
+        (np.ones(node_count), (np.arange(node_count), group_of_node)), shape=(node_count, group_count)
+    )
+    group_graph = (membership.T @ graph @ membership).tocsr()
+    group_graph.setdiag(0)  # drop the edges inside a group
+    group_graph.eliminate_zeros()
+    return group_graph
 
 
 def _number_groups_by_first_node(labels: npt.NDArray[np.int64]) -> tuple[npt.NDArray[np.int64], int]:
     """Return each node's group, numbered from 0 in the order of the groups' first nodes, and the number of groups."""
-    distinct_labels, first_node, label_index = np.unique(labels, return_index=True, return_inverse=True)
+    # For [7, 3, 7]: the distinct labels are [3, 7], their first nodes [1, 0], and the groups [0, 1, 0].
+    distinct_labels, first_node_of_label, label_of_node = np.unique(labels, return_index=True, return_inverse=True)
     group_count = len(distinct_labels)
-    rank = np.empty(group_count, np.int64)
-    rank[np.argsort(first_node, kind="stable")] = np.arange(group_count)
-    return rank[label_index], group_count
+    labels_by_first_node = np.argsort(first_node_of_label, kind="stable")
+    group_of_label = np.empty(group_count, np.int64)
+    group_of_label[labels_by_first_node] = np.arange(group_count)
+    return group_of_label[label_of_node], group_count
 
 
 def _move_nodes_to_best_clusters(graph: scipy.sparse.csr_matrix, sizes: list[int], gamma: float, cap: int) -> list[int]:
@@ -77,7 +87,7 @@ def _move_nodes_to_best_clusters(graph: scipy.sparse.csr_matrix, sizes: list[int
     starts = graph.indptr.tolist()
     ends = graph.indices.tolist()
     weights = graph.data.tolist()
-    group = list(range(len(sizes)))
+    group = list(range(len(sizes)))  # each node starts in a group of its own
     group_size = list(sizes)
     queued_nodes = list(range(len(sizes)))
     for _ in range(_MAX_ROUNDS):
@@ -90,6 +100,8 @@ def _move_nodes_to_best_clusters(graph: scipy.sparse.csr_matrix, sizes: list[int
                 other_group = group[ends[edge]]
                 weight_to_group[other_group] = weight_to_group.get(other_group, 0.0) + weights[edge]
 
+            # Take the node out of its group, and put it into the one where it gains most. The gain is the weight of its
+            # edges into a group, less gamma for each pair that it would form with the group's members.
             group_size[current_group] -= size
             best_group = current_group
             best_gain = weight_to_group.get(current_group, 0.0) - gamma * size * group_size[current_group] + _MIN_GAIN
@@ -102,6 +114,7 @@ def _move_nodes_to_best_clusters(graph: scipy.sparse.csr_matrix, sizes: list[int
             group_size[best_group] += size
             if best_group != current_group:
                 group[node] = best_group
+                # Its neighbours outside the new group may now want to move too.
                 neighbours = ends[starts[node] : starts[node + 1]]
                 next_nodes.update(neighbour for neighbour in neighbours if group[neighbour] != best_group)
 
