@@ -14,9 +14,10 @@ from dataclasses import dataclass, field
 Spot = tuple[int, int]  # metres east, metres north
 Ring = tuple[Spot, ...]
 
+# The lines between the communities' blocks, in metres east and north.
 COLUMNS = (0, 950, 1600, 2250, 2900, 3850)
 ROWS = (0, 1050, 1800, 2650)
-CANAL_HALF = 18
+CANAL_HALF = 18  # half the canal's width, in metres
 _CANAL_ROW = 1  # the canal runs along this line of ROWS
 CORNER_LAT_E7 = 300_000_000
 CORNER_LON_E7 = 1_200_000_000
@@ -42,7 +43,8 @@ class CommunityPlan:
 
 
 def _build_urban_community_plan(code: str, name: str, name_en: str, *parts: str) -> CommunityPlan:
-    return CommunityPlan(code, "city", name, name_en, tuple(zip(parts, (16, 16, 12), strict=True)))
+    building_counts = (16, 16, 12)
+    return CommunityPlan(code, "city", name, name_en, tuple(zip(parts, building_counts, strict=True)))
 
 
 GRID: tuple[tuple[CommunityPlan, ...], ...] = (
@@ -222,7 +224,7 @@ def generate_town_layout(seed: int) -> Town:
         "榆钱桥": _compute_midpoint(canal_line[3], canal_line[4]),
         "柳浦大桥": canal_line[4],
     }
-    bridges = [(name, ((x, y - 60), (x, y + 60))) for name, (x, y) in bridge_centres.items()]
+    bridges = [(name, ((x, y - 60), (x, y + 60))) for name, (x, y) in bridge_centres.items()]  # from south to north
     return Town(tuple(areas), canal=(*south_bank, *reversed(north_bank)), roads=tuple(roads), bridges=tuple(bridges))
 
 
@@ -268,11 +270,17 @@ def compute_centre(ring: Ring) -> Spot:
 
 def interpolate_point(quad: Ring, across: int, up: int) -> Spot:
     """Return the point at `across` and `up` thousandths of a quadrilateral, by bilinear interpolation."""
-    (ax, ay), (bx, by), (cx, cy), (dx, dy) = quad
-    low_x = ax * (1000 - across) + bx * across
-    low_y = ay * (1000 - across) + by * across
-    high_x = dx * (1000 - across) + cx * across
-    high_y = dy * (1000 - across) + cy * across
+    south_west, south_east, north_east, north_west = quad
+    south_west_x, south_west_y = south_west
+    south_east_x, south_east_y = south_east
+    north_east_x, north_east_y = north_east
+    north_west_x, north_west_y = north_west
+
+    # Go across on the lower and on the upper edge, then up between these two points.
+    low_x = south_west_x * (1000 - across) + south_east_x * across
+    low_y = south_west_y * (1000 - across) + south_east_y * across
+    high_x = north_west_x * (1000 - across) + north_east_x * across
+    high_y = north_west_y * (1000 - across) + north_east_y * across
     return (
         (low_x * (1000 - up) + high_x * up) // 1_000_000,
         (low_y * (1000 - up) + high_y * up) // 1_000_000,
@@ -281,11 +289,11 @@ def interpolate_point(quad: Ring, across: int, up: int) -> Spot:
 
 def _generate_compounds(plan: CommunityPlan, quad: Ring, rng: random.Random) -> Iterator[CompoundLayout]:
     """Yield a community's compounds side by side; positions are thousandths of its outline's width and height."""
-    number = 0
+    building_number = 0
     width = 940 // len(plan.parts)
-    for index, (name, count) in enumerate(plan.parts):
+    for index, (name, building_count) in enumerate(plan.parts):
         left = 40 + index * width
-        right = 30 + (index + 1) * width
+        right = 30 + (index + 1) * width  # which leaves a gap of 10 before the next compound
         low, high = (250, 750) if plan.village else (60, 940)
         outline = tuple(
             interpolate_point(quad, across, up)
@@ -293,10 +301,10 @@ def _generate_compounds(plan: CommunityPlan, quad: Ring, rng: random.Random) -> 
         )
 
         column_count = 2 if plan.village else 4
-        row_count = math.ceil(count / column_count)
+        row_count = math.ceil(building_count / column_count)
         buildings = []
-        for position in range(count):
-            number += 1
+        for position in range(building_count):
+            building_number += 1
             # The building stands in the middle of its cell.
             row, column = divmod(position, column_count)
             x = left + (right - left) * (2 * column + 1) // (2 * column_count)
@@ -304,6 +312,6 @@ def _generate_compounds(plan: CommunityPlan, quad: Ring, rng: random.Random) -> 
             east, north = interpolate_point(quad, x, y)
             jitter = 25 if plan.village else 5
             spot = (east + rng.randint(-jitter, jitter), north + rng.randint(-jitter, jitter))
-            buildings.append(Building(number, spot))
+            buildings.append(Building(building_number, spot))
 
         yield CompoundLayout(name, outline, tuple(buildings))

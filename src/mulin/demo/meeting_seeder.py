@@ -51,13 +51,16 @@ def sample_adult_residents(stage: DemoContext, community: str, count: int, key: 
 
 @dataclass
 class MeetingSeeder:
-    """The seeder of one demo meeting; a step is recorded at `now` and may have happened at another time, `at`."""
+    """The seeder of one demo meeting; a step is recorded at `now` and may have happened at another time, `at`.
+
+    `number` is the meeting's reference number, once `create_meeting` has set it.
+    """
 
     stage: DemoContext
     community: str
     begins: datetime
     number: str = ""
-    invitations: list[tuple[Invitation, bool]] = field(default_factory=list)
+    invitations: list[tuple[Invitation, bool]] = field(default_factory=list)  # each with whether the unit comes
     seats: list[UUID] = field(default_factory=list)  # of the latest sign-in sheet
 
     @property
@@ -113,7 +116,10 @@ class MeetingSeeder:
     def announce_meeting(
         self, room: str, words: str, now: datetime, shown: str = "", since: datetime | None = None
     ) -> None:
-        """Set the time and room and post the notice, with a photo of it if `shown` gives a caption."""
+        """Set the time and room and post the notice `words`, with a photo of it if `shown` gives a caption.
+
+        `since` is when the notice went up, if that was not `now`.
+        """
         meetings.call_meeting(number=self.number, starts_at=self.begins, room=room, notice=words, by=self.by, now=now)
         photo = get_demo_photo(shown, self.number) if shown else None
         meetings.record_notice_posted(
@@ -169,7 +175,7 @@ class MeetingSeeder:
         self, seat: UUID, side: str, gist: str, now: datetime, item: int = 1, *, at: datetime | None = None
     ) -> None:
         """Record the gist of one attendee's speech on an agenda item."""
-        seconds = min(118, 30 + 2 * len(gist))
+        seconds = min(118, 30 + 2 * len(gist))  # just under two minutes at most
         deliberation.record_speech(
             number=self.number, item=item, seat=seat, side=side, seconds=seconds, gist=gist, by=self.by, now=now, at=at
         )

@@ -2,6 +2,9 @@
 
 The council is called again and passes a resolution. Three units take on duties, and one is late. The
 residents who spoke assess the result, and the matter is reopened.
+
+Each step yields the moment at which it happens, and goes on once the demo's clock has reached that moment.
+`stage.done` counts the actions run; `MeetingSeeder` counts its own, and the others are added here.
 """
 
 from __future__ import annotations
@@ -19,6 +22,7 @@ from mulin.apps.voice.models import Commitment, Evaluation
 from mulin.core.dates import start_of_day
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.rules import ChannelCount
+from mulin.core.people.models import Person
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.demo.context import DemoContext, get_story_reference_number
@@ -50,12 +54,14 @@ FIRST_CAME = 15
 LEFT = 2
 CALLS_PER_BATCH = 10  # follow-up calls that are entered in one transaction
 
+# Each speech has a side and a gist.
 TALK_SPEECHES = (
     ("for", "三百二十个位子，九百辆车，谁都没有错，错在加起来。"),
     ("against", "没有车的人说，绿地是交了钱的，不能一夜变成车位。"),
     ("ask", "开三轮的问，三轮算不算车，满场安静了一下，都说算。"),
     ("for", "先把救护车那条路让出来，别的慢慢争。"),
 )
+# Each opinion has a side, a text, the answer that it gets and the reason for that answer.
 OPINIONS = (
     ("for", "救命通道刷红漆，谁停谁拖走，不讲情面。", "adopted", "写进方案第一条，大门到最远一幢全程刷红。"),
     ("for", "每户头一辆抽签，第二辆停到外面去。", "adopted", "写进方案第二条，每三个月重抽一次。"),
@@ -145,13 +151,13 @@ def _seed_parking_discussion_meeting(stage: DemoContext, matter: str) -> Iterato
         talk.add_agenda_items([matter], "hear", now)
         talk.invite_units(come=["XZ:property", "street:construction"], away=["street:police"], now=now)
         talk.announce_meeting(
-            "香樟家园篮球场", "有车的、没车的、开三轮的都来。今晚不定办法，只把每个人的难处说完。", now
+            room="香樟家园篮球场", words="有车的、没车的、开三轮的都来。今晚不定办法，只把每个人的难处说完。", now=now
         )
 
     yield (now := talk.begins - timedelta(days=1))
     talk.answer_invitations(now)
     yield (now := talk.begins - timedelta(minutes=10))
-    seats = talk.sign_in_attendees(sample_adult_residents(stage, XZ, 18, "parking talk"), now)
+    seats = talk.sign_in_attendees(sample_adult_residents(stage, XZ, count=18, key="parking talk"), now)
     yield (now := talk.begins)
     talk.open_meeting_session(now)
     for seat, (side, gist) in zip(seats, TALK_SPEECHES, strict=False):
@@ -161,7 +167,9 @@ def _seed_parking_discussion_meeting(stage: DemoContext, matter: str) -> Iterato
     yield (now := now + timedelta(minutes=20))
     with talk.batch_writes(now):
         talk.record_item_outcome(
-            1, "四十个人说的并成三句：让出救命的路，公平地分，给三轮和电瓶车一个位置。办法写成草案，开听证会。", now
+            order=1,
+            became="四十个人说的并成三句：让出救命的路，公平地分，给三轮和电瓶车一个位置。办法写成草案，开听证会。",
+            now=now,
         )
         talk.close_meeting(now)
 
@@ -171,7 +179,7 @@ def _seed_parking_discussion_meeting(stage: DemoContext, matter: str) -> Iterato
 
 def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: str) -> Iterator[datetime]:
     """Seed a hearing of twelve representatives in which every opinion gets a reasoned answer."""
-    people = sample_adult_residents(stage, XZ, 12, "parking hearing")
+    people = sample_adult_residents(stage, XZ, count=12, key="parking hearing")
     yield (now := hearing.begins - timedelta(days=8))
     hearing.create_meeting("hearing", "香樟家园停车办法听证会", now)
     with hearing.batch_writes(now):
@@ -180,7 +188,9 @@ def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: st
         hearing.invite_units(come=["XZ:property", "street:construction"], away=[], now=now)
         meetings.publish_agenda_item_material(number=hearing.number, order=1, text=MOTION, by=hearing.by, now=now)
         hearing.announce_meeting(
-            "香樟家园活动室", "草案贴在门口，听证以前谁都可以在边上写字。代表每幢楼推选，有车没车各半。", now
+            room="香樟家园活动室",
+            words="草案贴在门口，听证以前谁都可以在边上写字。代表每幢楼推选，有车没车各半。",
+            now=now,
         )
 
     yield (now := hearing.begins - timedelta(days=1))
@@ -199,7 +209,7 @@ def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: st
 
     yield (now := now + timedelta(minutes=9))
     with hearing.batch_writes(now):
-        hearing.record_item_outcome(1, "六条意见记下，三天内逐条答复，再交议事会表决。", now)
+        hearing.record_item_outcome(order=1, became="六条意见记下，三天内逐条答复，再交议事会表决。", now=now)
         hearing.close_meeting(now)
 
     yield (now := _get_demo_datetime(stage, HEARING_DAY + 2, hour=10))
@@ -210,12 +220,12 @@ def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: st
             )
         hearing.post_drafted_minutes(now, signed=hearing.seats)
 
-    stage.done += 2 * len(opinions) + 1
+    stage.done += 2 * len(opinions) + 1  # each opinion and its answer, and the published draft
 
 
 def _seed_parking_council_meeting(stage: DemoContext, council: MeetingSeeder, matter: str) -> Iterator[datetime]:
     """Seed a council that loses its quorum at 19:42 and passes the motion a week later."""
-    members = sample_adult_residents(stage, XZ, MEMBERS, "parking council")
+    members = sample_adult_residents(stage, XZ, count=MEMBERS, key="parking council")
     yield (now := council.begins - timedelta(days=4))
     council.create_meeting("council", "香樟家园停车议事会", now)
     with council.batch_writes(now):
@@ -224,7 +234,10 @@ def _seed_parking_council_meeting(stage: DemoContext, council: MeetingSeeder, ma
         council.invite_units(come=["XZ:property", "street:construction"], away=["street:police"], now=now)
         meetings.publish_agenda_item_material(number=council.number, order=1, text=MOTION, by=council.by, now=now)
         council.announce_meeting(
-            "香樟家园议事厅", "听证会的六条意见都有了答复，附在后面。今晚表决。", now, "公告栏上的议事会通知"
+            room="香樟家园议事厅",
+            words="听证会的六条意见都有了答复，附在后面。今晚表决。",
+            now=now,
+            shown="公告栏上的议事会通知",
         )
 
     yield (now := council.begins - timedelta(days=1))
@@ -244,10 +257,21 @@ def _seed_parking_council_meeting(stage: DemoContext, council: MeetingSeeder, ma
     _expect_quorum_refusal(council, motion, now)
     meetings.adjourn_without_quorum(number=council.number, by=council.by, now=now)
 
+    yield from _seed_second_council_sitting(stage, council, members, motion)
+    yield from _seed_parking_resolution(stage, council, motion, matter)
+
+
+def _seed_second_council_sitting(
+    stage: DemoContext, council: MeetingSeeder, members: list[Person], motion: UUID
+) -> Iterator[datetime]:
+    """Call the adjourned council again, and pass the motion with seventeen members present."""
     yield (now := _get_demo_datetime(stage, FIRST_COUNCIL_DAY + 1, hour=9, minute=20))
     council.begins = get_demo_evening(stage, SECOND_COUNCIL_DAY)
     council.announce_meeting(
-        "香樟家园议事厅", "上一回走了两位，人数不够，没有表决。这一回请说好能坐到最后。", now, "单元门上重新贴的通知"
+        room="香樟家园议事厅",
+        words="上一回走了两位，人数不够，没有表决。这一回请说好能坐到最后。",
+        now=now,
+        shown="单元门上重新贴的通知",
     )
 
     yield (now := council.begins - timedelta(minutes=5))
@@ -259,10 +283,8 @@ def _seed_parking_council_meeting(stage: DemoContext, council: MeetingSeeder, ma
         deliberation.close_debate(number=council.number, motion=motion, by=council.by, now=now)
         hands = ChannelCount("hand", yes=13, no=3, abstain=1)
         deliberation.record_vote_count(number=council.number, motion=motion, counts=[hands], by=council.by, now=now)
-        council.record_item_outcome(1, "表决通过。谁来办、哪天办完，写在决议里，张贴十五天。", now)
+        council.record_item_outcome(order=1, became="表决通过。谁来办、哪天办完，写在决议里，张贴十五天。", now=now)
         council.close_meeting(now + timedelta(minutes=2))
-
-    yield from _seed_parking_resolution(stage, council, motion, matter)
 
 
 def _seed_motion_debate(
@@ -282,7 +304,7 @@ def _seed_motion_debate(
 
     yield (now := now + timedelta(minutes=4))
     deliberation.close_debate(number=number, motion=motion, by=by, now=now)
-    stage.done += 3
+    stage.done += 3  # moving, seconding and closing the debate
     return motion
 
 
@@ -317,7 +339,7 @@ def _seed_parking_resolution(
     council.post_drafted_minutes(now, signed=council.seats)
     yield (now := _get_demo_datetime(stage, IN_FORCE_DAY, hour=9, minute=30))
     deliberation.put_resolution_in_force(number=number, by=by, now=now)
-    stage.done += 3 + len(DUTIES)
+    stage.done += 3 + len(DUTIES)  # creating, posting and putting in force, and each duty
 
 
 def _seed_fulfilled_parking_duties(stage: DemoContext, matter: str) -> Iterator[datetime]:
@@ -333,7 +355,7 @@ def _record_commitment_fulfilled(stage: DemoContext, matter: str, duty: DutySpec
         commitment=Commitment.objects.get(matter__thread__number=matter, what=duty.what).uuid,
         text=duty.text,
         photos=[Photo(get_demo_photo(duty.shown, STORY), duty.shown)],
-        by=stage.cast.get_unit_responder(stage.cast.groups[duty.unit], 0),
+        by=stage.cast.get_unit_responder(stage.cast.groups[duty.unit], turn=0),
         now=now,
     )
     stage.done += 1
@@ -349,7 +371,7 @@ def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> It
         meeting.add_agenda_items([matter], "evaluate", now)
         meeting.invite_units(come=["XZ:property", "street:construction"], away=[], now=now)
         meeting.announce_meeting(
-            "香樟家园篮球场", "当初说过话的四十位都请到。三件事一件一件评，办的人坐在边上听。", now
+            room="香樟家园篮球场", words="当初说过话的四十位都请到。三件事一件一件评，办的人坐在边上听。", now=now
         )
 
     yield (now := meeting.begins - timedelta(days=1))
@@ -369,7 +391,9 @@ def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> It
                 _record_attendee_rating_of_duty(meeting, seat, duty, now, solved=True)
 
     yield (now := now + timedelta(minutes=6))
-    meeting.record_item_outcome(1, "红线和抽签，说好；外场太黑太远，说没有解决。重新打开，高一级来办。", now)
+    meeting.record_item_outcome(
+        order=1, became="红线和抽签，说好；外场太黑太远，说没有解决。重新打开，高一级来办。", now=now
+    )
     meeting.close_meeting(now)
     yield (now := meeting.begins + NEXT_MORNING)
     meeting.post_drafted_minutes(now, signed=meeting.seats)
@@ -399,7 +423,7 @@ def _seed_final_parking_solution(stage: DemoContext, matter: str, voice_count: i
     yield (now := _get_demo_datetime(stage, promised_day, hour=10, minute=20))
     due = get_demo_date(stage.today, promised_day + DUTY_AFTER_REOPENING.days)
     unit_actions.make_commitment(
-        number=matter, what=DUTY_AFTER_REOPENING.what, due=due, by=stage.cast.get_office_member(0), now=now
+        number=matter, what=DUTY_AFTER_REOPENING.what, due=due, by=stage.cast.get_office_member(turn=0), now=now
     )
 
     fulfilled_day = promised_day + DUTY_AFTER_REOPENING.took

@@ -34,6 +34,7 @@ THREE_AGES = ((64, 84), (36, 56), (34, 54), (2, 20))
 FULL = ((65, 86), (63, 84), (38, 56), (36, 54), (8, 22))
 NEWCOMERS = ((20, 45), (19, 43))
 SHARED_ROOM = ((18, 40), (18, 42), (19, 50))
+# For each kind of community, its household types with their weights.
 HOUSEHOLD_TYPES = {
     "city": ((OLD_PAIR, 24), (OLD_ALONE, 20), (COUPLE, 20), (PARENTS, 20), (THREE_AGES, 16)),
     "estate": ((OLD_PAIR, 18), (OLD_ALONE, 8), (COUPLE, 16), (PARENTS, 22), (FULL, 20), (NEWCOMERS, 16)),
@@ -109,7 +110,7 @@ def _generate_free_doors(
 ) -> Iterator[str]:
     """Yield unused door numbers in random order, adding floors or houses until there are enough."""
     building_numbers = [building.number for part in area.parts for building in part.buildings]
-    household_count = resident_count // 2 + 10
+    household_count = resident_count // 2 + 10  # an estimate, at two residents a household and ten to spare
     if area.plan.village:
         doors_per_group = max(9, math.ceil(household_count / len(building_numbers)) + 2)
         doors = [f"{number}-{door}" for number in building_numbers for door in range(1, doors_per_group + 1)]
@@ -141,8 +142,9 @@ def _generate_community_households(
     rng: random.Random,
     year: int,
 ) -> Iterator[list[PlannedResident]]:
+    """Yield households until they hold `target_count` residents: first some namesakes, then the visited doors."""
     names = NameGenerator(rng)
-    count = 0
+    resident_count = 0
     types, weights = zip(*HOUSEHOLD_TYPES[area.plan.kind], strict=True)
     doors = _generate_free_doors(area, target_count, taken_doors.union(visited_doors), rng)
 
@@ -150,28 +152,30 @@ def _generate_community_households(
         namesake_count = 2 if area.plan.village else 4
         for name in NAMESAKES[:namesake_count]:
             for _ in range(2):  # two neighbours of one name, told apart by the door
-                count += 1
-                yield [PlannedResident(area.plan.code, next(doors), name, year - rng.randint(60, 88))]
+                resident_count += 1
+                door = next(doors)
+                born = year - rng.randint(60, 88)
+                yield [PlannedResident(area.plan.code, door, name, born)]
 
-    while count < target_count:
+    while resident_count < target_count:
         ages: HouseholdType
         if visited_doors:
             ages = OLD_PAIR
             door = visited_doors.pop()
         else:
             (household_type,) = rng.choices(types, weights)
-            ages = household_type[: max(1, target_count - count)]  # the last household is cut to fit
+            ages = household_type[: max(1, target_count - resident_count)]  # the last household is cut to fit
             door = next(doors)
 
         home = _generate_household(area.plan.code, door, ages, names, year)
-        count += len(home)
+        resident_count += len(home)
         yield home
 
 
 def _generate_household(
     community: str, door: str, ages: HouseholdType, names: NameGenerator, year: int
 ) -> list[PlannedResident]:
-    rng = names.chance
+    rng = names.chance  # the name generator's own random numbers
     surname = names.pick_surname()
     home = []
     for position, (youngest, oldest) in enumerate(ages):
@@ -179,7 +183,7 @@ def _generate_household(
         coin_toss = rng.random() < 0.5
         is_woman = coin_toss if position % 2 else not coin_toss  # either sex is equally likely at any position
         is_child = len(ages) > 2 and position == len(ages) - 1
-        family_name = surname if position == 0 or is_child else ""
+        family_name = surname if position == 0 or is_child else ""  # the others get a surname of their own
         name = names.pick_full_name(born, woman=is_woman, surname=family_name)
         home.append(PlannedResident(community, door, name, born))
 
@@ -207,7 +211,7 @@ def generate_neighbours(
     free_doors = [
         door for door in list_showcase_flats(town.get_community_layout(SHOWCASE_COMMUNITY)) if door not in taken_doors
     ]
-    del free_doors[EMPTY_FLAT_INTERVAL - 1 :: EMPTY_FLAT_INTERVAL]
+    del free_doors[EMPTY_FLAT_INTERVAL - 1 :: EMPTY_FLAT_INTERVAL]  # these flats stay empty
 
     neighbours = []
     for door in free_doors:

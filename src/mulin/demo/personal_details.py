@@ -21,12 +21,15 @@ from mulin.core.people.choices import HukouArea, HukouKind, Relation, Sex
 from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
 from mulin.demo.context import DemoContext
 from mulin.demo.dwellings import seed_dwellings
-from mulin.demo.layout import COMMUNITIES
+from mulin.demo.layout import COMMUNITIES, CommunityPlan
 from mulin.demo.names import MEN, MINORITY, WOMEN
 from mulin.demo.people import SHOWCASE_COMMUNITY
 
 DISTRICT = "990101"
-_FEMALE_NAME_CHARACTERS, _MALE_NAME_CHARACTERS = (Counter("".join(names.values())) for names in (WOMEN, MEN))
+# How often each character occurs in the given names of women and of men.
+_FEMALE_NAME_CHARACTERS = Counter("".join(WOMEN.values()))
+_MALE_NAME_CHARACTERS = Counter("".join(MEN.values()))
+# The ethnicity of each name in `MINORITY`, in its order: three Uyghur, two Tibetan, two Mongolian and one more Uyghur.
 _ETHNICITIES = dict(zip(MINORITY, ("维吾尔族",) * 3 + ("藏族",) * 2 + ("蒙古族",) * 2 + ("维吾尔族",), strict=True))
 _HOMETOWNS = ("云岭省青溪县石桥镇", "江原省柳河县双井乡", "南泽省平湾市白沙镇")  # invented
 _UPDATE_PERSON_SQL = (
@@ -45,6 +48,7 @@ def _guess_sex(name: str) -> str:
 
 
 def _choose_relation_to_household_head(person: Person, home: Sequence[Person], year: int) -> str:
+    """Choose a relation that fits the ages and sexes; the members before this one must already have theirs."""
     head = home[0]
     if person is head:
         return Relation.HEAD
@@ -54,11 +58,11 @@ def _choose_relation_to_household_head(person: Person, home: Sequence[Person], y
     age = year - person.birth_year
     years_younger = person.birth_year - head.birth_year
     is_woman = person.sex == Sex.FEMALE
-    if years_younger < 18:
+    if years_younger < 18:  # too close in age to be the head's child
         is_of_other_sex = head.sex not in {"", person.sex}
         is_spouse = person is home[1] and is_of_other_sex and age > 22 and years_younger > -18
         return Relation.SPOUSE if is_spouse else Relation.OTHER_KIN
-    if years_younger > 46:
+    if years_younger > 46:  # a grandchild
         return Relation.SONS_DAUGHTER if is_woman else Relation.SONS_SON
 
     previous_member = home[home.index(person) - 1]
@@ -70,9 +74,9 @@ def _choose_relation_to_household_head(person: Person, home: Sequence[Person], y
     return Relation.OTHER_KIN if previous_member.sex == person.sex else in_law
 
 
-def _set_household_details(home: Sequence[Person], kind: str, today: date, rng: random.Random) -> None:
+def _set_household_details(home: Sequence[Person], community_kind: str, today: date, rng: random.Random) -> None:
     ages = [today.year - (member.birth_year or 0) for member in home]
-    renting_share = 0.35 if kind == "city" else 0.6
+    renting_share = 0.35 if community_kind == "city" else 0.6
     is_renting = all(18 <= age <= 50 for age in ages) and rng.random() < renting_share
     hometown = rng.choice(_HOMETOWNS) if is_renting else ""
     for person in home:
@@ -83,14 +87,16 @@ def _set_household_details(home: Sequence[Person], kind: str, today: date, rng: 
         usual_ethnicity = "汉族" if age >= 60 or is_renting else ""
         person.ethnicity = _ETHNICITIES.get(person.name, usual_ethnicity)
         person.hukou_kind = HukouKind.NEWCOMER if is_renting else HukouKind.LOCAL
-        person.hukou_area = HukouArea.RURAL if is_renting or kind == "village" else HukouArea.URBAN
+        person.hukou_area = HukouArea.RURAL if is_renting or community_kind == "village" else HukouArea.URBAN
         person.hukou_address = hometown
 
 
-def _generate_resident_marks(home: Sequence[Person], kind: str, year: int, rng: random.Random) -> Iterator[Mark]:
+def _generate_resident_marks(
+    home: Sequence[Person], community_kind: str, year: int, rng: random.Random
+) -> Iterator[Mark]:
     is_local = home[0].hukou_kind != HukouKind.NEWCOMER
     is_poor = is_local and rng.random() < 0.03
-    lost_land = kind in {"estate", "village"} and is_local and rng.random() < 0.2
+    lost_land = community_kind in {"estate", "village"} and is_local and rng.random() < 0.2
     for person in home:
         age = year - (person.birth_year or year)
         applies_by_kind = {
@@ -126,10 +132,10 @@ def _create_empty_nester_mark_kind(stage: DemoContext, now: datetime) -> MarkKin
         purpose="子女不在身边的老两口，节日和极端天气时安排探访",
         ground="居民委员会组织法第十条",
         months=12,
-        by=stage.cast.get_worker(SHOWCASE_COMMUNITY, 0),
+        by=stage.cast.get_worker(SHOWCASE_COMMUNITY, turn=0),
         now=proposed_at,
     )
-    approve_resident_mark_kind(kind=kind, by=stage.cast.get_office_member(0), now=proposed_at + timedelta(days=1))
+    approve_resident_mark_kind(kind=kind, by=stage.cast.get_office_member(turn=0), now=proposed_at + timedelta(days=1))
     return kind
 
 
@@ -147,35 +153,50 @@ def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> No
     for home in homes.values():
         _street_code, code, *_below_community = home[0].place_path.split("/")
         _set_household_details(home, plans[code].kind, today, rng)
-        home_marks = list(_generate_resident_marks(home, plans[code].kind, today.year, rng))
-        is_couple = [member.relation for member in home] == [Relation.HEAD, Relation.SPOUSE]
-        are_all_over_70 = all((member.birth_year or today.year) < today.year - 70 for member in home)
-        if code == SHOWCASE_COMMUNITY and is_couple and are_all_over_70:
-            home_marks += [Mark(person=member, kind=empty_nester_kind.code) for member in home]
+        marks += _generate_reviewed_marks(stage, home, plans[code], empty_nester_kind, rng)
+    _make_showcase_marks_due(stage, marks)
 
-        for mark in home_marks:
-            checked_on = today - timedelta(days=rng.randint(5, 300))
-            set_resident_mark_reviewed(
-                mark,
-                mark_kinds.BUILTIN_KINDS.get(mark.kind, empty_nester_kind),
-                stage.cast.get_worker(code, 0),
-                checked_on,
-            )
+    people = [person for home in homes.values() for person in home]
+    _save_personal_details(people)
+    Mark.objects.bulk_create(marks)
+    seed_dwellings(stage, list(homes.values()), showcase=SHOWCASE_COMMUNITY, seed=seed, now=now)
 
-        marks += home_marks
+    people_with_numbers = _choose_people_with_identity_numbers(people, marks, today.year, rng)
+    recorded_by = stage.cast.get_office_member(turn=0).ref
+    IdentityNumber.objects.bulk_create(_generate_identity_numbers(people_with_numbers, now, recorded_by))
 
+
+def _generate_reviewed_marks(
+    stage: DemoContext, home: Sequence[Person], plan: CommunityPlan, empty_nester_kind: MarkKind, rng: random.Random
+) -> list[Mark]:
+    """Return a household's unsaved marks, each last reviewed on some day of the past ten months."""
+    today = stage.today
+    marks = list(_generate_resident_marks(home, plan.kind, today.year, rng))
+    is_couple = [member.relation for member in home] == [Relation.HEAD, Relation.SPOUSE]
+    are_all_over_70 = all((member.birth_year or today.year) < today.year - 70 for member in home)
+    if plan.code == SHOWCASE_COMMUNITY and is_couple and are_all_over_70:
+        marks += [Mark(person=member, kind=empty_nester_kind.code) for member in home]
+
+    for mark in marks:
+        checked_on = today - timedelta(days=rng.randint(5, 300))
+        mark_kind = mark_kinds.BUILTIN_KINDS.get(mark.kind, empty_nester_kind)
+        set_resident_mark_reviewed(mark, mark_kind, stage.cast.get_worker(plan.code, turn=0), checked_on)
+    return marks
+
+
+def _make_showcase_marks_due(stage: DemoContext, marks: Sequence[Mark]) -> None:
+    """Date the review of three marks for living alone almost a year back, so that they fall due within the week."""
     showcase_path = stage.ground.communities[SHOWCASE_COMMUNITY].path
     alone_kind = mark_kinds.BUILTIN_KINDS[mark_kinds.ALONE]
     showcase_alone_marks = [
         mark for mark in marks if mark.kind == alone_kind.code and mark.person.place_path.startswith(showcase_path)
     ]
-    # Three were last reviewed almost a year ago, so they fall due within the week.
+    checked_on = stage.today - timedelta(days=359)
     for mark in showcase_alone_marks[:3]:
-        set_resident_mark_reviewed(
-            mark, alone_kind, stage.cast.get_worker(SHOWCASE_COMMUNITY, 0), today - timedelta(days=359)
-        )
+        set_resident_mark_reviewed(mark, alone_kind, stage.cast.get_worker(SHOWCASE_COMMUNITY, turn=0), checked_on)
 
-    people = [person for home in homes.values() for person in home]
+
+def _save_personal_details(people: Sequence[Person]) -> None:
     rows: list[list[str | int]] = [
         [
             *map(str, (person.sex, person.relation, person.ethnicity, person.hukou_kind, person.hukou_area)),
@@ -187,16 +208,16 @@ def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> No
     with connection.cursor() as cursor:
         cursor.executemany(_UPDATE_PERSON_SQL, rows)  # `bulk_update` takes several seconds for a whole street
 
-    Mark.objects.bulk_create(marks)
-    seed_dwellings(stage, list(homes.values()), showcase=SHOWCASE_COMMUNITY, seed=seed, now=now)
 
+def _choose_people_with_identity_numbers(
+    people: Sequence[Person], marks: Sequence[Mark], year: int, rng: random.Random
+) -> list[Person]:
+    """Return nearly all of those whom forms ask about: people with a mark, newcomers, and those aged 60 or more."""
     marked_ids = {mark.person_id for mark in marks}
     people_with_numbers = []
     for person in people:
-        is_old = (person.birth_year or today.year) <= today.year - 60
+        is_old = (person.birth_year or year) <= year - 60
         is_needed_on_forms = person.pk in marked_ids or person.hukou_address or is_old
         if is_needed_on_forms and rng.random() < 0.95:
             people_with_numbers.append(person)
-    IdentityNumber.objects.bulk_create(
-        _generate_identity_numbers(people_with_numbers, now, stage.cast.get_office_member(0).ref)
-    )
+    return people_with_numbers

@@ -65,6 +65,7 @@ PAINTERS_BY_KEYWORD: tuple[tuple[str, ObjectPainter], ...] = (
     ("货车 车 挖机", outdoors.draw_van),
     ("河 塘 池", outdoors.draw_water),
 )
+# Painters whose picture already shows what these others would draw.
 INCLUDED_PAINTERS = {
     indoors.draw_hand_on_rail: {outdoors.draw_people, outdoors.draw_lane, indoors.draw_lit_stairwell},
     indoors.draw_lit_stairwell: {
@@ -76,6 +77,7 @@ INCLUDED_PAINTERS = {
     indoors.draw_chalk_marked_stairs: {indoors.draw_stairs},
     indoors.draw_burnt_lamp_socket: {indoors.draw_hanging_lamp},
 }
+# Keywords, separated by spaces, that choose a caption's background.
 INDOORS = (
     "扶手 粉笔 灯座 桌 柜台 楼梯 楼 门厅 台板 墙 证 信 表 书 柜 锅 灶 屏幕 水池 女厕 淋浴 村部 活动室 衣领 会场 课堂"
 )
@@ -115,16 +117,34 @@ def choose_drawing_functions_for_caption(caption: str) -> list[ObjectPainter]:
 
 def _draw_background(brush: Brush, caption: str) -> float:
     """Draw the background that suits a caption, and return the y coordinate on which objects stand."""
-    width, height = SIZE
     is_dark = _mentions_any_keyword(DARK, caption)
     if _mentions_any_keyword(INDOORS, caption):
-        wall, floor = ("#d9c9a8", "#a98d6c") if is_dark else ("#f1e7d3", "#d2bd9b")
-        brush.draw_box(0, 0, width, 880, wall)
-        brush.draw_box(0, 880, width, height, floor)
-        brush.draw_box(0, 610, width, 622, "#cdbb98")  # a rail along the wall
-        brush.draw_box(0, 868, width, 884, "#9b7f5e")  # the skirting board
+        _draw_room(brush, is_dark=is_dark)
         return 960
 
+    width, height = SIZE
+    _draw_sky(brush, is_dark=is_dark)
+    _draw_houses(brush, is_dark=is_dark)
+    ground_colour = "#5d6a60" if is_dark else brush.chance.choice(("#c9c0ab", "#bfc4a9", "#d3c3a4"))
+    brush.draw_box(0, 860, width, height, ground_colour)
+    if _mentions_any_keyword(WET, caption):
+        outdoors.draw_water(brush, width / 2, 1010, 420)
+        return 1040
+
+    return 1010
+
+
+def _draw_room(brush: Brush, *, is_dark: bool) -> None:
+    width, height = SIZE
+    wall_colour, floor_colour = ("#d9c9a8", "#a98d6c") if is_dark else ("#f1e7d3", "#d2bd9b")
+    brush.draw_box(0, 0, width, 880, wall_colour)
+    brush.draw_box(0, 880, width, height, floor_colour)
+    brush.draw_box(0, 610, width, 622, "#cdbb98")  # a rail along the wall
+    brush.draw_box(0, 868, width, 884, "#9b7f5e")  # the skirting board
+
+
+def _draw_sky(brush: Brush, *, is_dark: bool) -> None:
+    width, _height = SIZE
     if is_dark:
         upper_sky, lower_sky = ("#33454f", "#46606a")
     else:
@@ -133,11 +153,14 @@ def _draw_background(brush: Brush, caption: str) -> float:
         )
     brush.draw_box(0, 0, width, 375, upper_sky)
     brush.draw_box(0, 375, width, 860, lower_sky)
+
     sun_x = brush.chance.choice((260, 1320))
     sun_colour = "#f3e3b0" if is_dark else "#f6d9a8"
     brush.draw_disc(sun_x, 210, 74, sun_colour)
 
-    # A row of houses, each with three by three windows.
+
+def _draw_houses(brush: Brush, *, is_dark: bool) -> None:
+    """Draw a row of seven houses, each with three by three windows."""
     for step in range(7):
         left = step * 240 - brush.chance.randint(0, 120)
         top = brush.chance.randint(430, 620)
@@ -152,14 +175,6 @@ def _draw_background(brush: Brush, caption: str) -> float:
                 pane_left = left + 28 + column * 54
                 pane_top = top + 40 + row * 78
                 brush.draw_box(pane_left, pane_top, pane_left + 30, pane_top + 44, pane_colour, radius=4)
-
-    ground_colour = "#5d6a60" if is_dark else brush.chance.choice(("#c9c0ab", "#bfc4a9", "#d3c3a4"))
-    brush.draw_box(0, 860, width, height, ground_colour)
-    if _mentions_any_keyword(WET, caption):
-        outdoors.draw_water(brush, width / 2, 1010, 420)
-        return 1040
-
-    return 1010
 
 
 def prerender_photos(captions_and_salts: Iterable[tuple[str, str]]) -> None:
