@@ -40,8 +40,8 @@ class KeysFile:
     """The parsed contents of a backup's keys file."""
 
     moment: datetime
-    first: str
-    heads: dict[str, list[Any]]
+    first: str  # the first register entry's hash, which identifies the installation
+    heads: dict[str, list[Any]]  # by hash chain: its last sequence number and hash
     sequence: int
     keys: dict[UUID, bytes] = field(default_factory=dict)
     living: dict[str, set[UUID]] = field(default_factory=dict)  # by model label: the rows that still exist
@@ -84,6 +84,7 @@ def _read_uuids(snapshot: Snapshot, query: str) -> list[str]:
 def _build_keys_file_records(
     snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]
 ) -> Iterator[dict[str, Any]]:
+    """Yield a keys file's lines: its header, the keys, each model's living and emptied rows, the withdrawn voices."""
     yield {"app": "mulin", "format": FORMAT, **header}
     for text_uuid, secret in keys.items():
         yield {"key": [str(text_uuid), base64.b64encode(secret).decode()]}

@@ -15,6 +15,7 @@ from urllib.parse import urlsplit, urlunsplit
 
 from django.conf import settings
 from django.db import connection
+from django.db.backends.utils import CursorWrapper
 
 from mulin.operations import storage_settings
 from mulin.operations.backup import opening
@@ -28,6 +29,8 @@ RESTORE = "restore"
 COUNTS = "counts and heads"
 VERIFY = "verify"
 SIGN_IN = "sign-in"
+_MAX_PROBLEMS_KEPT = 20
+_MAX_ERROR_LENGTH = 400
 
 
 def run_restore_drill(
@@ -48,9 +51,11 @@ def run_restore_drill(
     if not sets:
         raise Unusable("暂无备份，请先运行 mulin backup。 There is no backup yet: run mulin backup first.")
 
+    chosen_set = sets[-1]  # the newest, or the named one
     start_time = time.monotonic()
-    checks, problems = _restore_and_smoke_test_backup(sets[-1], identity)
-    drill = DrillResult(sets[-1].name, now, time.monotonic() - start_time, tuple(checks), tuple(problems))
+    checks, problems = _restore_and_smoke_test_backup(chosen_set, identity)
+    seconds = time.monotonic() - start_time
+    drill = DrillResult(chosen_set.name, now, seconds, tuple(checks), tuple(problems))
     save_restore_drill_result(shelf.root, drill)
     return drill
 
@@ -65,7 +70,7 @@ def _restore_and_smoke_test_backup(folder: Path, identity: Path | None) -> tuple
 
     cannot_decrypt = set_manifest.recipient and identity is None  # the server has no private key
     if damaged or cannot_decrypt:
-        return [PARTS], damaged[:20]
+        return [PARTS], damaged[:_MAX_PROBLEMS_KEPT]
 
     with (
         open_scratch_folder(settings.HOME) as scratch_folder,
@@ -84,18 +89,20 @@ def _restore_and_smoke_test_backup(folder: Path, identity: Path | None) -> tuple
         command = [sys.executable, "-m", "mulin", "restore", str(folder), "--to-home", str(home), "--without-films"]
         if identity:
             command += ["--identity", str(identity)]
-        process = _run_subprocess(command, env)
-        if process.returncode:
-            error_lines = [line for line in process.stderr.splitlines() if line.strip()]
-            return [PARTS], error_lines[-20:] or ["restore"]
+        restore_process = _run_subprocess(command, env)
+        if restore_process.returncode:
+            error_lines = [line for line in restore_process.stderr.splitlines() if line.strip()]
+            return [PARTS], error_lines[-_MAX_PROBLEMS_KEPT:] or ["restore"]
 
-        process = _run_subprocess([sys.executable, "-m", "mulin.operations.backup.smoke_test"], env)
-        if process.returncode:
-            return [PARTS, RESTORE, COUNTS, VERIFY], [process.stderr.strip()[-400:]]
+        # The restore command has also compared the counts and verified the data.
+        restore_checks = [PARTS, RESTORE, COUNTS, VERIFY]
+        smoke_test = _run_subprocess([sys.executable, "-m", "mulin.operations.backup.smoke_test"], env)
+        if smoke_test.returncode:
+            return restore_checks, [smoke_test.stderr.strip()[-_MAX_ERROR_LENGTH:]]
 
-    report = json.loads(process.stdout)
+    report = json.loads(smoke_test.stdout)
     sign_in_checks = [SIGN_IN] if report["signed_in"] else []
-    return [PARTS, RESTORE, COUNTS, VERIFY, *sign_in_checks, *report["pages"].values()], report["wrong"]
+    return [*restore_checks, *sign_in_checks, *report["pages"].values()], report["wrong"]
 
 
 def _run_subprocess(command: list[str], env: dict[str, str]) -> subprocess.CompletedProcess[str]:
@@ -115,20 +122,9 @@ def _create_scratch_database(schema: str) -> Iterator[dict[str, str]]:
     try:
         with admin_connection.cursor() as cursor:
             try:
-                cursor.execute("SELECT pg_advisory_lock(0, %s)", [os.getpid()])  # a pid says nothing to another machine
-                cursor.execute(  # other streets drill on the same server, under roles of their own
-                    "SELECT datname FROM pg_database WHERE datname ~ '^mulin_drill_[0-9]+$' "
-                    "AND pg_get_userbyid(datdba) = current_user"
-                )
-                # Drop the scratch databases that killed drills left behind.
-                for (old_name,) in cursor.fetchall():
-                    pid = int(old_name.removeprefix("mulin_drill_"))
-                    cursor.execute("SELECT pg_try_advisory_xact_lock(0, %s)", [pid])
-                    (got_lock,) = cursor.fetchone()
-                    is_abandoned = old_name == name or not _is_process_alive(pid)
-                    if got_lock and is_abandoned:
-                        cursor.execute(f'DROP DATABASE IF EXISTS "{old_name}" WITH (FORCE)')
-
+                # The lock tells other drills that this database is in use; a pid says nothing to another machine.
+                cursor.execute("SELECT pg_advisory_lock(0, %s)", [os.getpid()])
+                _drop_abandoned_scratch_databases(cursor, own_name=name)
                 cursor.execute(f'CREATE DATABASE "{name}" TEMPLATE template0')
             except Exception as error:
                 raise Unusable(
@@ -145,6 +141,21 @@ def _create_scratch_database(schema: str) -> Iterator[dict[str, str]]:
         with admin_connection.cursor() as cursor:
             cursor.execute(f'DROP DATABASE IF EXISTS "{name}" WITH (FORCE)')
         admin_connection.close()
+
+
+def _drop_abandoned_scratch_databases(cursor: CursorWrapper, own_name: str) -> None:
+    """Drop the scratch databases that killed drills left behind; each is named after its drill's pid."""
+    cursor.execute(  # other streets drill on the same server, under roles of their own
+        "SELECT datname FROM pg_database WHERE datname ~ '^mulin_drill_[0-9]+$' "
+        "AND pg_get_userbyid(datdba) = current_user"
+    )
+    for (old_name,) in cursor.fetchall():
+        pid = int(old_name.removeprefix("mulin_drill_"))
+        cursor.execute("SELECT pg_try_advisory_xact_lock(0, %s)", [pid])
+        (got_lock,) = cursor.fetchone()  # a running drill, on whatever machine, holds the lock of its pid
+        is_abandoned = old_name == own_name or not _is_process_alive(pid)
+        if got_lock and is_abandoned:
+            cursor.execute(f'DROP DATABASE IF EXISTS "{old_name}" WITH (FORCE)')
 
 
 def _is_process_alive(pid: int) -> bool:

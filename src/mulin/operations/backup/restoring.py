@@ -61,8 +61,13 @@ def _is_keys_file_recent_enough(keys: KeysFile, manifest: Manifest) -> bool:
     """Return whether a keys file is at least as recent as a backup set."""
     if keys.sequence < manifest.sequence:
         return False
+
     # The first item of a head is the length of its chain.
-    return all(keys.heads.get(name, [0])[0] >= head[0] for name, head in manifest.heads.items())
+    for chain, head in manifest.heads.items():
+        length_in_keys = keys.heads[chain][0] if chain in keys.heads else 0
+        if length_in_keys < head[0]:
+            return False
+    return True
 
 
 def newest_keys(backup: OpenedBackup, paths: list[Path], plain: Path) -> KeysFile:
@@ -85,14 +90,14 @@ def newest_keys(backup: OpenedBackup, paths: list[Path], plain: Path) -> KeysFil
 
     def rank_keys_file(path: Path) -> tuple[bool, bool, order.BackupRank]:
         keys = readable_files[path]
-        is_same_installation = manifest.first in {"", keys.first}
+        is_same_installation = manifest.first in {"", keys.first}  # `first` is the hash of the first register entry
         return (
             is_same_installation,
             _is_keys_file_recent_enough(keys, manifest),
             order.compute_backup_sort_key(keys.heads, keys.sequence),
         )
 
-    ranked_paths = sorted(readable_files, key=rank_keys_file)
+    ranked_paths = sorted(readable_files, key=rank_keys_file)  # the best comes last
     if errors_by_path:
         latest_unreadable_path = max(errors_by_path)  # the names are timestamps
         if not ranked_paths or latest_unreadable_path > ranked_paths[-1]:
@@ -187,6 +192,7 @@ def restore_backup_set(
 def _read_backed_up_personal_texts(
     backup: OpenedBackup, keys: KeysFile
 ) -> Iterator[tuple[list[str], Any, bytes | None, list[Any]]]:
+    """Yield each personal text as its table's columns, its uuid, its key (None if erased) and its row's values."""
     with open_scratch_folder(settings.HOME) as scratch_folder:
         with create_owner_only_file(scratch_folder / "sealed") as out:
             gunzip_writer = GunzipWriter(out)
@@ -200,15 +206,15 @@ def _insert_restored_personal_texts(backup: OpenedBackup, keys: KeysFile) -> Non
     rows = _read_backed_up_personal_texts(backup, keys)
     with transaction.atomic(), connection.cursor() as cursor:  # by itself each row would wait for the disk
         while batch := list(islice(rows, BATCH)):
-            columns, _name, _key, _values = batch[0]
+            columns, _uuid, _key, _values = batch[0]  # every row names the same columns
             placeholders = f"({', '.join(['%s'] * len(columns))})"
             cursor.executemany(
                 f"INSERT INTO {SEALED} ({', '.join(columns)}) VALUES {placeholders}",  # noqa: S608 - names of the set
-                [values for _columns, _name, _key, values in batch],
+                [values for _columns, _uuid, _key, values in batch],
             )
             id_index = columns.index("id")
             SealKey.objects.bulk_create(
-                SealKey(sealed_id=values[id_index], secret=key) for _columns, _name, key, values in batch if key
+                SealKey(sealed_id=values[id_index], secret=key) for _columns, _uuid, key, values in batch if key
             )
 
         for statement in connection.ops.sequence_reset_sql(_get_django_no_color_style(), [Sealed, SealKey]):
@@ -242,11 +248,32 @@ def _restore_sqlite(backup: OpenedBackup, keys: KeysFile) -> None:
     _insert_restored_personal_texts(backup, keys)
 
 
+def _run_pg_restore(archive: Path, section: str, target_schema: str) -> None:
+    database_settings = connection.settings_dict
+    command = [
+        locate_postgres_tool("pg_restore"),
+        "--no-owner",
+        "--no-privileges",
+        "--exit-on-error",
+        f"--section={section}",
+        *build_postgres_connection_args(database_settings),
+        str(archive),
+    ]
+    env = {
+        **build_pgpassword_environment(database_settings),
+        "PGAPPNAME": restore_marker.format_postgres_application_name(target_schema),
+    }
+    process = subprocess.run(command, env=env, capture_output=True, check=False)  # noqa: S603 - a fixed command
+    if process.returncode:
+        error_text = process.stderr.decode(errors="replace").strip()
+        raise Unusable(f"pg_restore 执行失败。 pg_restore failed: {error_text[:400]}")
+
+
 def _restore_postgres(backup: OpenedBackup, keys: KeysFile) -> None:
     """Run pg_restore in three sections, because personal texts must be inserted before the constraints."""
-    database_settings = connection.settings_dict
+    # The archive restores into the schema it was made from; its contents are then moved to the configured one.
     source = schemas.validate_schema_name(backup.manifest.schema)
-    target = schemas.get_configured_schema(database_settings)
+    target = schemas.get_configured_schema(connection.settings_dict)
     with connection.cursor() as cursor:
         if source != target and not schemas.is_schema_empty(cursor, source):
             raise Unusable(
@@ -262,24 +289,7 @@ def _restore_postgres(backup: OpenedBackup, keys: KeysFile) -> None:
             read_backup_part(backup.get_part_path("data"), out, backup.identity)
 
         for section in ("pre-data", "data", "post-data"):
-            command = [
-                locate_postgres_tool("pg_restore"),
-                "--no-owner",
-                "--no-privileges",
-                "--exit-on-error",
-                f"--section={section}",
-                *build_postgres_connection_args(database_settings),
-                str(scratch_folder / "data"),
-            ]
-            env = {
-                **build_pgpassword_environment(database_settings),
-                "PGAPPNAME": restore_marker.format_postgres_application_name(target),
-            }
-            process = subprocess.run(command, env=env, capture_output=True, check=False)  # noqa: S603 - a fixed command
-            if process.returncode:
-                error_text = process.stderr.decode(errors="replace").strip()
-                raise Unusable(f"pg_restore 执行失败。 pg_restore failed: {error_text[:400]}")
-
+            _run_pg_restore(scratch_folder / "data", section, target_schema=target)
             if section == "data":
                 with connection.cursor() as cursor:
                     cursor.execute(f'SET search_path TO "{source}"')

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import sys
 from collections.abc import Callable, Iterable
+from datetime import datetime
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -136,7 +137,8 @@ def _resolve_column_mapping(
         mapping[field_code] = head.index(column)
 
     for field_code, columns in find_ambiguous_fields(fields, head).items():
-        is_decided = field_code in mapping or field_code in remembered.columns or f"{field_code}=" in args.map
+        is_left_unread = f"{field_code}=" in args.map
+        is_decided = field_code in mapping or field_code in remembered.columns or is_left_unread
         if not is_decided:
             raise BadTable(
                 f"有几列都可能是“{field_code}”：{'、'.join(columns)}。请用 --map '{field_code}={columns[0]}' 指明。"
@@ -181,7 +183,7 @@ def _resolve_columns_and_answers(
     columns = _resolve_column_mapping(args, kind.fields, sheet.head, remembered)
     answers = console.parse_answer_options(args.answer)
     if missing_fields := list_unmapped_required_fields(kind.fields, columns):
-        _print_lines(sheet.told)
+        _print_lines(sheet.told)  # the notes on what was skipped or chosen in reading the file
         raise BadTable(f"无法识别以下列：{'、'.join(missing_fields)}。请用 --map 指明。")
 
     given_answers = console.parse_measurement_unit_options(args.unit) | answers
@@ -198,28 +200,80 @@ def _resolve_columns_and_answers(
     return draft, remembered.with_latest_choices(sheet.head, columns, draft)
 
 
-def _import_list_file(args: argparse.Namespace) -> int:
+def _find_chosen_community(code: str) -> Place | None:
+    """Return the community named by `--community`, or None if the option was not given."""
+    from mulin.core.places.queries import list_communities
+
+    if not code:
+        return None
+    community = list_communities().filter(code=code).first()
+    if community is None:
+        raise BadTable(f"未找到代号为 {code} 的社区（村）。")
+    return community
+
+
+def _store_list(
+    args: argparse.Namespace,
+    kind: ImportType,
+    draft: ImportDraft,
+    *,
+    data: bytes,
+    community: Place | None,
+    choices_to_remember: RememberedChoices,
+    now: datetime,
+) -> tuple[ImportPlan, Import | None]:
+    """Import a list in one transaction; return its plan and its record, which is None if nothing was stored."""
     from django.db import transaction
+
+    from mulin.core.gate import SYSTEM
+    from mulin.core.imports import history
+    from mulin.core.imports.lists import import_list
+
+    with transaction.atomic():
+        import_record = history.create_import_record(
+            kind=kind.code,
+            name=args.file.name,
+            data=data,
+            by=SYSTEM,
+            now=now,
+            sheet=args.sheet,
+            memory=choices_to_remember,
+        )
+        plan = import_list(
+            kind,
+            draft.sheet,
+            draft.mapped,
+            by=SYSTEM,
+            now=now,
+            community=community,
+            progress=_print_progress_bar,
+            leave_out=args.good_rows,
+            source=import_record,
+        )
+        if not plan.good or (plan.problems and not args.good_rows):
+            # Rolling back also removes the `Import` row created above, so a failed import leaves no record.
+            transaction.set_rollback(True)
+            return plan, None
+
+        history.mark_import_done(import_record)
+        return plan, import_record
+
+
+def _import_list_file(args: argparse.Namespace) -> int:
     from django.utils import timezone
 
     from mulin.core.gate import SYSTEM
-    from mulin.core.imports import history, rejected_rows
-    from mulin.core.imports.lists import import_list, with_coordinate_system
+    from mulin.core.imports import rejected_rows
+    from mulin.core.imports.lists import with_coordinate_system
     from mulin.core.imports.quantities import list_quantity_columns
     from mulin.core.imports.registry import IMPORT_TYPES
     from mulin.core.imports.value_descriptions import build_parsed_preview
-    from mulin.core.places.queries import list_communities
     from mulin.core.spreadsheet import ALL_BYTES, ALL_ROWS, convert_to_spreadsheet, read_spreadsheet
     from mulin.operations.import_commands import console
 
     if not args.file.is_file():
         raise BadTable(f"文件不存在：{args.file}")
-
-    community = None
-    if args.community:
-        community = list_communities().filter(code=args.community).first()
-        if community is None:
-            raise BadTable(f"未找到代号为 {args.community} 的社区（村）。")
+    community = _find_chosen_community(args.community)
 
     data = convert_to_spreadsheet(args.file.read_bytes(), most_bytes=ALL_BYTES)
     original_sheet = read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES)
@@ -228,42 +282,17 @@ def _import_list_file(args: argparse.Namespace) -> int:
     kind = IMPORT_TYPES[args.kind]
     now = timezone.now()
     draft, choices_to_remember = _resolve_columns_and_answers(args, kind, original_sheet, community)
-    sheet = draft.sheet
-    mapping = draft.mapped
     coordinates = _resolve_coordinate_system(args, kind, draft)
     kind = with_coordinate_system(kind, coordinates)
 
     if args.dry_run:
-        plan = kind.make(by=SYSTEM, now=now, community=community).check(sheet, mapping, _print_progress_bar)
+        importer = kind.make(by=SYSTEM, now=now, community=community)
+        plan = importer.check(draft.sheet, draft.mapped, _print_progress_bar)
         import_record = None
     else:
-        with transaction.atomic():
-            import_record = history.create_import_record(
-                kind=kind.code,
-                name=args.file.name,
-                data=data,
-                by=SYSTEM,
-                now=now,
-                sheet=args.sheet,
-                memory=choices_to_remember,
-            )
-            plan = import_list(
-                kind,
-                sheet,
-                mapping,
-                by=SYSTEM,
-                now=now,
-                community=community,
-                progress=_print_progress_bar,
-                leave_out=args.good_rows,
-                source=import_record,
-            )
-            if not plan.good or (plan.problems and not args.good_rows):
-                # Rolling back also removes the `Import` row created above, so a failed import leaves no record.
-                transaction.set_rollback(True)
-                import_record = None
-            else:
-                history.mark_import_done(import_record)
+        plan, import_record = _store_list(
+            args, kind, draft, data=data, community=community, choices_to_remember=choices_to_remember, now=now
+        )
 
     _print_lines(console.describe_parsed_values(build_parsed_preview(kind.code, draft, plan)))
     choices = rejected_rows.collect_choices_for_rejects_file(original_sheet.head, draft, coordinates)

@@ -86,6 +86,15 @@ def resolve_message_columns(
     return mapping
 
 
+def _read_messages_table(data: bytes, sheet: str, limit: int) -> Sheet:
+    """Read a file's first `limit` rows (0: all); a corrected file of rejects is read without its added parts."""
+    table = read_spreadsheet(data, sheet=sheet, most_rows=MAX_ROWS, most_bytes=ALL_BYTES, longest=ALL_BYTES)
+    if limit:
+        table = table.slice_rows(0, limit)
+    is_file_of_rejects = rejected_rows.CHOICES_PREFIX in table.title
+    return rejected_rows.strip_error_column_and_example_rows(table) if is_file_of_rejects else table
+
+
 def import_messages_file(
     path: Path,
     *,
@@ -114,36 +123,36 @@ def import_messages_file(
         raise BadTable(f"文件不存在：{path}")
 
     data = path.read_bytes()
-    table = read_spreadsheet(data, sheet=sheet, most_rows=MAX_ROWS, most_bytes=ALL_BYTES, longest=ALL_BYTES)
-    if limit:
-        table = table.slice_rows(0, limit)
-    if rejected_rows.CHOICES_PREFIX in table.title:
-        table = rejected_rows.strip_error_column_and_example_rows(table)
+    original_table = _read_messages_table(data, sheet, limit)
 
+    # Settle the columns and the answers, from the options and from the last file with these headings.
     kind = IMPORT_TYPES["voices"]
-    remembered = remembered_choices.load_remembered_choices(kind.code, table.head, by)
+    head = original_table.head
+    remembered = remembered_choices.load_remembered_choices(kind.code, head, by)
     given_answers = console.parse_answer_options(answers)
     if afresh:
         remembered = remembered_choices.RememberedChoices(remembered.headings)
-    remembered = remembered.with_returned_columns(table)
-    mapping = resolve_message_columns(table.head, chosen, remembered)
-    sys.stdout.writelines(f"{line}\n" for line in console.describe_remembered_columns(remembered, table.head))
+    remembered = remembered.with_returned_columns(original_table)
+    columns = resolve_message_columns(head, chosen, remembered)
+    sys.stdout.writelines(f"{line}\n" for line in console.describe_remembered_columns(remembered, head))
 
     draft = prepare_import_draft(
-        kind, table, mapping, by=by, community=place, given=given_answers, remembered=remembered.answers
+        kind, original_table, columns, by=by, community=place, given=given_answers, remembered=remembered.answers
     )
     console.validate_given_answers(draft, given_answers, other_sheets=other_sheets)
     sys.stdout.writelines(f"{line}\n" for line in console.describe_import_questions(draft))
     console.require_all_answered(draft)
 
-    choices = remembered.with_latest_choices(table.head, mapping, draft)
-    choices_for_rejects = rejected_rows.collect_choices_for_rejects_file(table.head, draft) if draft.answers else {}
+    choices_to_remember = remembered.with_latest_choices(head, columns, draft)
+    choices_for_rejects = rejected_rows.collect_choices_for_rejects_file(head, draft) if draft.answers else {}
+
+    # From here on, the table and its columns are the draft's, with the answers applied.
     table = draft.sheet
     mapping = draft.mapped
-    outcome = MessageImportResult(
-        unread=draft.unread_columns, notes=[*table.told, *kind.remarks(table, mapping)], choices=choices_for_rejects
-    )
+    notes = [*table.told, *kind.remarks(table, mapping)]  # `told`: what was skipped or chosen in reading the file
+    outcome = MessageImportResult(unread=draft.unread_columns, notes=notes, choices=choices_for_rejects)
 
+    # A dry run checks every row; a real one checks the first rows here, only to show how values were read.
     rows_to_check = table if dry else table.slice_rows(0, FIRST_ROWS)
     plan = kind.make(by=by, now=now, community=place).check(rows_to_check, mapping)
     readings = build_parsed_preview(kind.code, draft, plan)
@@ -155,17 +164,17 @@ def import_messages_file(
         return outcome
 
     import_record = history.create_import_record(
-        kind=kind.code, name=path.name, data=data, by=by, now=now, sheet=sheet, memory=choices
+        kind=kind.code, name=path.name, data=data, by=by, now=now, sheet=sheet, memory=choices_to_remember
     )
     # Marked done at once, so that the batches of an interrupted run can be undone too.
     history.mark_import_done(import_record)
     outcome.source = import_record
     for start in range(0, len(table.lines), BATCH):
         batch = table.slice_rows(start, start + BATCH)
-        plan = import_list(
+        batch_plan = import_list(
             kind, batch, mapping, by=by, now=now, community=place, leave_out=True, source=import_record, whole=table
         )
-        _add_batch_result(outcome, plan, batch)
+        _add_batch_result(outcome, batch_plan, batch)
         _print_progress(outcome)
 
     return outcome
