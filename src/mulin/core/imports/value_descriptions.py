@@ -92,31 +92,41 @@ class _ValueFormatter:
         """Format the parsed value of a field; return None for a value that has no display form."""
         if code in self.quantities and isinstance(value, int):
             measure = self.quantities[code].measure
-            hundredths = value * 100 if measure.is_whole else value
+            hundredths = value * 100 if measure.is_whole else value  # other quantities are parsed as hundredths
             return measure.show(hundredths)
         if code in self._labels:
             choices = value if isinstance(value, list) else [value]
             return _("、").join(str(self._labels[code].get(choice, choice)) for choice in choices)
         if code in self._formats:
             return self._formats[code](value)
-        if code == "id_card":
+        if code == "id_card":  # its parsed value is the year of birth
             return _("%(year)s 年生") % {"year": value}
 
         return _format_value_by_type(value)
 
 
+def _find_first_filled_code(row: ImportRow, codes: tuple[str, ...], default: str) -> str:
+    for code in codes:
+        if row.text(code):
+            return code
+    return default
+
+
 def _assign_values_to_columns(row: ImportRow, columns: Mapping[str, object]) -> dict[str, Any]:
     """Key a row's parsed values by the column that displays them, since one value may span several cells."""
     values = dict(row.values)
+
+    # A whole address is parsed under "community", and is shown beside the most precise cell that was filled.
     place = values.get("community")
     if isinstance(place, ResolvedHome):
-        finest_code = next((code for code in ("door", "building", "compound") if row.text(code)), "community")
-        values[finest_code] = values.pop("community")
+        place_code = _find_first_filled_code(row, ("door", "building", "compound"), default="community")
+        values[place_code] = values.pop("community")
     elif isinstance(place, tuple):  # a message's place, and the words for it
-        place_code = next((code for code in ("where", "door") if row.text(code)), "community")
+        place_code = _find_first_filled_code(row, ("where", "door"), default="community")
         message_place, *_words = values.pop("community")
         values[place_code] = message_place
 
+    # Both coordinates are parsed under "lat".
     point = values.get("lat")
     if isinstance(point, tuple):
         lon, lat = map(geometry.format_degrees, point)
@@ -130,7 +140,11 @@ def _assign_values_to_columns(row: ImportRow, columns: Mapping[str, object]) -> 
 
 
 def _format_parsed_cell_value(row: ImportRow, code: str, text: str, value: str | None) -> str:
-    """Return the parsed value to display beside a cell, or "" if it equals the cell's text."""
+    """Return the parsed value to display beside a cell, or "" if it equals the cell's text.
+
+    `text` is the cell as it stands in the file, and `row.text` what the import takes from it. A `value` of None has no
+    display form, and an empty one is not imported.
+    """
     if code in row.faults:
         return UNREAD
     if not row.text(code) or value == "":
@@ -150,12 +164,14 @@ def _build_parsed_cell_previews(
         if field.code == "birth_year" and row.text("birth_date"):
             value = row.text("birth_date")
 
+        shown_value = _format_parsed_cell_value(row, field.code, text, value)
         yield CellReading(
-            str(field.label),
-            mask_identity_numbers_in_text(text),
-            mask_identity_numbers_in_text(_format_parsed_cell_value(row, field.code, text, value)),
+            label=str(field.label),
+            text=mask_identity_numbers_in_text(text),
+            value=mask_identity_numbers_in_text(shown_value),
         )
 
+    # `further` holds the columns that are read although they belong to no field, each with its own description.
     for column, (label, describe) in sorted(draft.further.items()):
         text = line.cells[column].text
         value = describe(text)

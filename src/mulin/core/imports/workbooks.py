@@ -29,25 +29,38 @@ class SheetChoice(NamedTuple):
     allowed: bool
 
 
+def _strip_community_ending(name_key: str) -> str:
+    return name_key.removesuffix("社区").removesuffix("村")
+
+
+def _match_full_names(sheet_key: str, places: Sequence[Place]) -> list[Place]:
+    """Return the places whose full name stands in a sheet's; of two names that contain each other, the longer."""
+    named_places = [place for place in places if place.name_key in sheet_key]
+    matches = []
+    for place in named_places:
+        is_part_of_other = any(place.name_key in other.name_key for other in named_places if other != place)
+        if not is_part_of_other:
+            matches.append(place)
+    return matches
+
+
+def _match_short_names_and_codes(sheet_key: str, places: Sequence[Place]) -> list[Place]:
+    """Return the places whose code, or whose name without 社区 or 村, is a sheet's name."""
+    short_sheet_key = _strip_community_ending(sheet_key.strip("0123456789、-_"))
+    matches = []
+    for place in places:
+        short_name = _strip_community_ending(place.name_key)
+        has_short_name = len(short_name) >= MIN_SHORT_NAME_LENGTH and short_sheet_key == short_name
+        if sheet_key == build_name_key(place.code) or has_short_name:
+            matches.append(place)
+    return matches
+
+
 def find_community_by_worksheet_name(sheet: str, known: Sequence[Place] | None = None) -> Place | None:
     """Return the single community that a sheet is named after, as in 荷塘村, 荷塘, 2.荷塘村（312人） or its code."""
-    key = build_name_key(sheet)
+    sheet_key = build_name_key(sheet)
     places = list(list_communities()) if known is None else known
-    unnumbered_key = key.strip("0123456789、-_")
-
-    matches = [place for place in places if place.name_key in key]
-    # Of two names that contain each other, only the longer counts.
-    matches = [
-        place for place in matches if not any(place.name_key in other.name_key for other in matches if other != place)
-    ]
-    if not matches:
-        short_key = unnumbered_key.removesuffix("社区").removesuffix("村")
-        for place in places:
-            short_name = place.name_key.removesuffix("社区").removesuffix("村")
-            has_short_name = len(short_name) >= MIN_SHORT_NAME_LENGTH and short_key == short_name
-            if key == build_name_key(place.code) or has_short_name:
-                matches.append(place)
-
+    matches = _match_full_names(sheet_key, places) or _match_short_names_and_codes(sheet_key, places)
     return matches[0] if len(matches) == 1 else None
 
 

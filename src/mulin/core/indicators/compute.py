@@ -55,6 +55,11 @@ _EMPTY_CELL = _Cell(good=0, total=0, value=None)
 
 
 def _aggregate_indicator_observations(observations: CountedObservations, shape: Aggregation) -> dict[str, int | None]:
+    """Return the columns of `Measured` for one place's observations.
+
+    One whose `good` is None is not counted in `n`. `noted` ones were written down by a worker for somebody, and
+    `rushed` ones came in a burst. A survey has the shape ASKED.
+    """
     counted_observations = [(observation, times) for observation, times in observations if observation.good is not None]
     noted_observations = [(observation, times) for observation, times in counted_observations if observation.noted]
     good_count = sum(times for observation, times in counted_observations if observation.good)
@@ -67,53 +72,104 @@ def _aggregate_indicator_observations(observations: CountedObservations, shape: 
         "rushed": sum(times for observation, times in counted_observations if observation.rushed),
     }
 
-    repeated_observations = (observation for observation, times in counted_observations for _turn in range(times))
-    if counted_observations and shape is Aggregation.MEDIAN:
-        columns["value"] = median_high(observation.good or 0 for observation in repeated_observations)
-    elif counted_observations and shape is Aggregation.ASKED:
-        answers = (
-            (observation.weight, bool(observation.good), observation.unseen) for observation in repeated_observations
-        )
-        weights, chosen, unseen = zip(*answers, strict=True)
-        share = sample.share(weights, chosen, unseen)
-        columns["value"] = (share.permille + 5) // 10  # to the nearest percent
-        if share.sure:
-            # From permille to percent, widening the interval: the lower bound rounds down, the upper one up.
-            columns |= {"low": share.low // 10, "high": math.ceil(share.high / 10)}
+    if not counted_observations:
+        return columns
 
+    repeated_observations = (observation for observation, times in counted_observations for _repeat in range(times))
+    if shape is Aggregation.MEDIAN:
+        columns["value"] = median_high(observation.good or 0 for observation in repeated_observations)
+    elif shape is Aggregation.ASKED:
+        columns |= _compute_survey_columns(list(repeated_observations))
+    return columns
+
+
+def _compute_survey_columns(answers: Sequence[Observation]) -> dict[str, int | None]:
+    """Return the weighted share of a survey's answers in percent, with its interval if there are enough of them."""
+    share = sample.share(
+        weights=[answer.weight for answer in answers],
+        chosen=[bool(answer.good) for answer in answers],
+        unseen=[answer.unseen for answer in answers],
+    )
+    columns: dict[str, int | None] = {"value": (share.permille + 5) // 10}  # to the nearest percent
+    if share.sure:
+        # From permille to percent, widening the interval: the lower bound rounds down, the upper one up.
+        columns |= {"low": share.low // 10, "high": math.ceil(share.high / 10)}
     return columns
 
 
 def _group_observations_by_place(
     observations: Iterable[Observation], street_path: str, estates: dict[str, str]
 ) -> dict[str, CountedObservations]:
-    """Group an indicator's observations by sub-district, community, kind of estate and population group."""
-    by_place: dict[str, CountedObservations] = defaultdict(list, {street_path: []})
-    by_compound_and_groups: dict[tuple[str, ...], CountedObservations] = defaultdict(list)
+    """Group an indicator's observations by sub-district, community, kind of estate and population group.
+
+    The keys are paths, kinds of estate and names of groups. `estates` gives the kind of estate by path.
+    """
+    # Collect them by compound first, so that the places are looked up once for many observations.
+    by_compound_and_groups: dict[tuple[str, tuple[str, ...]], CountedObservations] = defaultdict(list)
     for observation, times in Counter(observations).items():
         codes_down_to_compound = observation.path.split("/", 3)[:3]  # sub-district, community, compound
         compound = "/".join(codes_down_to_compound).rstrip("/") + "/"
-        by_compound_and_groups[compound, *observation.groups].append((observation, times))
+        by_compound_and_groups[compound, observation.groups].append((observation, times))
 
-    for (compound, *groups), compound_observations in by_compound_and_groups.items():
+    by_place: dict[str, CountedObservations] = defaultdict(list)
+    by_place[street_path] = []  # the sub-district has a row even if nothing was observed
+    for (compound, groups), compound_observations in by_compound_and_groups.items():
         community_path = get_community_path(compound)
-        # A village is one kind of estate as a whole. With no kind, the sub-district stands in, and the set drops it.
-        estate = estates.get(community_path) or estates.get(compound) or street_path
-        for place in {street_path, community_path, estate, *groups}:
+        places = {street_path, community_path, *groups}
+        estate_kind = estates.get(community_path) or estates.get(compound)  # a village is one kind as a whole
+        if estate_kind:
+            places.add(estate_kind)
+
+        for place in places:
             by_place[place] += compound_observations
 
     return by_place
 
 
+def _compute_indicator_rows(
+    indicator: IndicatorDefinition, span: MonthRange, month: date, street_path: str, estates: dict[str, str]
+) -> list[Measured]:
+    """Return one indicator's rows for all places; a survey has none unless one ended in the span."""
+    if indicator.about:  # gives a survey's register number and days
+        survey = indicator.about(span)
+        if not survey:
+            return []
+        number, first_day, last_day = survey
+    else:
+        number = ""
+        first_day = span.first
+        last_day = span.last
+
+    estates_to_group_by = {} if indicator.shape is Aggregation.ASKED else estates
+    observations_by_place = _group_observations_by_place(indicator.count(span), street_path, estates_to_group_by)
+    return [
+        Measured(
+            month=month,
+            key=indicator.key,
+            version=indicator.version,
+            place=place,
+            number=number,
+            first=first_day,
+            last=last_day,
+            **_aggregate_indicator_observations(observations, indicator.shape),
+        )
+        for place, observations in observations_by_place.items()
+    ]
+
+
 def compute_monthly_indicators(
     month: date, top: str, between: Callable[[int], None] = lambda _done: None
 ) -> list[Measured]:
-    """Return a month's indicator rows, unsaved, from the current records; `between` receives the progress."""
+    """Return a month's indicator rows, unsaved, from the current records.
+
+    `top` is the sub-district's path, and `between` receives the number of indicators done after each.
+    """
     estates = dict(Place.objects.exclude(estate="").values_list("path", "estate"))
     estates |= dict.fromkeys(Place.objects.filter(kind=Kind.VILLAGE).values_list("path", flat=True), VILLAGE)
 
     whole_month = MonthRange(month, last_day_of_month(month))
-    residents_by_place = _group_observations_by_place(participation.count_residents_by_compound(whole_month), top, {})
+    residents = participation.count_residents_by_compound(whole_month)
+    residents_by_place = _group_observations_by_place(residents, top, estates={})
     rows = [
         Measured(
             month=month,
@@ -121,32 +177,14 @@ def compute_monthly_indicators(
             place=place,
             first=month,
             last=whole_month.last,
-            n=sum(dict(observations).values()),
+            n=sum(times for _observation, times in observations),
         )
         for place, observations in residents_by_place.items()
     ]
 
     for done_count, indicator in enumerate(indicator_definitions.list_indicators_in_force(month), 1):
         span = MonthRange(shift_month(month, 1 - indicator.months), whole_month.last, memo=whole_month.memo)
-        about = indicator.about(span) if indicator.about else ("", span.first, span.last)
-        if about:
-            number, first_day, last_day = about
-            estates_to_group_by = {} if indicator.shape is Aggregation.ASKED else estates
-            observations_by_place = _group_observations_by_place(indicator.count(span), top, estates_to_group_by)
-            rows += [
-                Measured(
-                    month=month,
-                    key=indicator.key,
-                    version=indicator.version,
-                    place=place,
-                    number=number,
-                    first=first_day,
-                    last=last_day,
-                    **_aggregate_indicator_observations(observations, indicator.shape),
-                )
-                for place, observations in observations_by_place.items()
-            ]
-
+        rows += _compute_indicator_rows(indicator, span, month, top, estates)
         between(done_count)
 
     return rows
@@ -187,6 +225,7 @@ def _index_displayed_indicator_values(rows: Iterable[Measured]) -> dict[str, dic
     values_by_key = {}
     sorted_rows = sorted(rows, key=lambda row: (row.key, row.turn))
     for (key, _turn), turn_rows in groupby(sorted_rows, lambda row: (row.key, row.turn)):
+        # The turns come in rising order, so a later one replaces an earlier one.
         values_by_key[key] = {row.place: _Cell(row.good, row.n, row.value) for row in turn_rows if row.n}
 
     indicators = indicator_definitions.list_indicators_in_force(date.max)
@@ -211,15 +250,21 @@ def store_monthly_indicators(*, now: datetime, between: Callable[[int], None] = 
     if not was_in_use:
         return
 
-    if last_stored_month != last_ended_month:
-        month_count = MOST_MONTHS if last_stored_month else 1
-        for months_back in reversed(range(month_count)):
-            month = shift_month(last_ended_month, -months_back)
-            if last_stored_month is None or month > last_stored_month:
-                rows = compute_monthly_indicators(month, street.path, between)
-                _store_indicator_rows(rows, street.path, turn=0, now=now)
-    else:
+    if last_stored_month == last_ended_month:
         _store_changes_of_recount(last_ended_month, street.path, now, between)
+        return
+
+    for month in _list_months_to_store(last_stored_month, last_ended_month):
+        rows = compute_monthly_indicators(month, street.path, between)
+        _store_indicator_rows(rows, street.path, turn=0, now=now)
+
+
+def _list_months_to_store(last_stored_month: date | None, last_ended_month: date) -> list[date]:
+    """Return the ended months that are not stored yet, oldest first; on the first run, only the latest."""
+    if last_stored_month is None:
+        return [last_ended_month]
+    recent_months = [shift_month(last_ended_month, -months_back) for months_back in reversed(range(MOST_MONTHS))]
+    return [month for month in recent_months if month > last_stored_month]
 
 
 def _store_changes_of_recount(month: date, street_path: str, now: datetime, between: Callable[[int], None]) -> None:
@@ -227,12 +272,16 @@ def _store_changes_of_recount(month: date, street_path: str, now: datetime, betw
     stored_rows = list(Measured.objects.filter(month=month).order_by("turn"))
     stored_values = _index_displayed_indicator_values(stored_rows)
     recounted_rows = compute_monthly_indicators(month, street_path, between)
-    versions = {(row.key, row.version) for row in stored_rows}
     recounted_values = _index_displayed_indicator_values(recounted_rows)
     changed_keys = {
         key for key, cells in recounted_values.items() if key in stored_values and stored_values[key] != cells
     }
-    changed_rows = [row for row in recounted_rows if row.key in changed_keys and (row.key, row.version) in versions]
+
+    # A figure that was stored under an earlier definition differs although no record has changed.
+    stored_versions = {(row.key, row.version) for row in stored_rows}
+    changed_rows = [
+        row for row in recounted_rows if row.key in changed_keys and (row.key, row.version) in stored_versions
+    ]
     if not changed_rows:
         return
 
@@ -259,7 +308,7 @@ def _format_month(first_day: str) -> str:
 
 
 def _verify_indicator_digests() -> Iterator[int | Finding]:
-    """Verify that the stored indicator rows match their digests in the register."""
+    """Verify that the stored indicator rows match their digests in the register; a number reports rows checked."""
     payloads = map(json.loads, Entry.objects.filter(verb__in=ENTRY_TEXTS).values_list("payload", flat=True))
     digests = {(payload["month"], payload["turn"]): payload["digest"] for payload in payloads}
     rows = Measured.objects.order_by("month", "turn").iterator()
@@ -269,7 +318,7 @@ def _verify_indicator_digests() -> Iterator[int | Finding]:
             yield Finding(_format_month(month), f"{_format_month(month)} 保存的四个距离与台账不一致")
         yield len(turn_rows)
 
-    for month, _turn in digests:
+    for month, _turn in digests:  # those left have no rows
         yield Finding(_format_month(month), f"{_format_month(month)} 保存的四个距离已缺失")
 
 

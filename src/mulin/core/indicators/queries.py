@@ -9,7 +9,7 @@ from datetime import date, datetime
 from functools import cached_property
 from typing import NamedTuple
 
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 
 from mulin.core.dates import shift_month
 from mulin.core.indicators.compute import RESIDENTS, VILLAGE
@@ -100,9 +100,10 @@ def _sum_monthly_counts(counts: Sequence[IndicatorCount]) -> IndicatorCount:
 
     cells = {}
     for place, place_cells in cells_by_place.items():
-        columns = list(zip(*place_cells, strict=True))
+        columns = list(zip(*place_cells, strict=True))  # for each field of a cell, its values in all months
         additive_columns = columns[: len(ADDITIVE_COLUMNS)]  # they come first in a cell
-        cells[place] = IndicatorCell(*map(sum, additive_columns))
+        column_sums = [sum(column) for column in additive_columns]
+        cells[place] = IndicatorCell(*column_sums)
 
     last_month = counts[-1]
     last_counted = max(counts, key=lambda count: count.at)
@@ -149,37 +150,57 @@ def _count_smallest_group(indicator: IndicatorDefinition, good: int, total: int)
     return min(part for part in (good, total - good) if part)
 
 
+def _select_history_rows(
+    month: date, indicators: Collection[IndicatorDefinition], *, series: bool
+) -> QuerySet[Measured]:
+    """Return the rows up to a month: every survey, two years of what is summed or charted, else two months.
+
+    Those two are the month itself and the same month a year earlier.
+    """
+    survey_keys = [indicator.key for indicator in indicators if indicator.shape is Aggregation.ASKED]
+    two_year_keys = [indicator.key for indicator in indicators if series or indicator.shape is Aggregation.SUMMED]
+    if series:
+        two_year_keys.append(RESIDENTS)
+    all_keys = [RESIDENTS, *(indicator.key for indicator in indicators)]
+    return Measured.objects.filter(
+        Q(key__in=survey_keys)
+        | Q(key__in=two_year_keys, month__gt=shift_month(month, -2 * YEAR))
+        | Q(key__in=all_keys, month__in=[month, shift_month(month, -YEAR)]),
+        month__lte=month,
+    )
+
+
 class IndicatorHistory:
-    """The stored values of some indicators up to a month; without `series`, only this year's and last year's."""
+    """The stored values of some indicators up to a month; without `series`, only this year's and last year's.
+
+    `counts` holds them by indicator key and month, oldest first.
+    """
 
     def __init__(self, month: date, indicators: Collection[IndicatorDefinition], *, series: bool = False) -> None:
         self.month = month
-        survey_keys = [indicator.key for indicator in indicators if indicator.shape is Aggregation.ASKED]
-        two_year_keys = [indicator.key for indicator in indicators if series or indicator.shape is Aggregation.SUMMED]
-        if series:
-            two_year_keys.append(RESIDENTS)
-        all_keys = [RESIDENTS, *(indicator.key for indicator in indicators)]
-        rows = Measured.objects.filter(
-            Q(key__in=survey_keys)
-            | Q(key__in=two_year_keys, month__gt=shift_month(month, -2 * YEAR))
-            | Q(key__in=all_keys, month__in=[month, shift_month(month, -YEAR)]),
-            month__lte=month,
-        )
+        rows = _select_history_rows(month, indicators, series=series)
 
         cells: dict[tuple[str, date, int], dict[str, IndicatorCell]] = defaultdict(dict)
         cell_rows = rows.values_list("key", "month", "turn", "place", *IndicatorCell._fields)
         for key, row_month, turn, place, *values in cell_rows:
             cells[key, row_month, turn][place] = IndicatorCell._make(values)
 
-        # The days are the same at every place, and reading them is what takes time.
+        # The days are the same at every place and slow to read, so they are taken from the sub-district's rows alone.
         street_rows = rows.filter(place=self.top.path).order_by("month", "turn")
-        heads = street_rows.values_list(
+        street_values = street_rows.values_list(
             "month", "version", "first", "last", "number", "counted_at", "erased", "key", "turn"
         )
         self.counts: dict[str, dict[date, IndicatorCount]] = defaultdict(dict)
-        for row_month, version, first, last, number, counted_at, erased, key, turn in heads:
+        for row_month, version, first, last, number, counted_at, erased, key, turn in street_values:
             count = IndicatorCount(
-                row_month, version, first, last, number, counted_at, erased, cells[key, row_month, turn]
+                month=row_month,
+                version=version,
+                first=first,
+                last=last,
+                number=number,
+                at=counted_at,
+                erased=erased,
+                cells=cells[key, row_month, turn],
             )
             if turn:  # a recount; the month's first count has turn 0 and was read before it
                 self.counts[key][count.month].again = count
@@ -234,7 +255,7 @@ class IndicatorHistory:
         ]
         year_counts = [count for count in year_counts if count.version == counts[month].version]
         total = _sum_monthly_counts(year_counts)
-        if any(count.again for count in year_counts):
+        if any(count.again for count in year_counts):  # `again` is a month's recount
             total.again = _sum_monthly_counts([count.again or count for count in year_counts])
 
         return total
@@ -260,12 +281,12 @@ class IndicatorHistory:
 
     def has_boundary_changed(self, place: str, count: IndicatorCount, other_count: IndicatorCount) -> bool:
         """Return whether a place's population changed so much that two counts cannot be compared."""
-        populations = (self._find_population_nearest_month(month) for month in (count.month, other_count.month))
-        sizes = sorted(population[place].n for population in populations if population)
-        if not sizes:
+        population = self._find_population_nearest_month(count.month)
+        other_population = self._find_population_nearest_month(other_count.month)
+        if population is None or other_population is None:
             return False
 
-        smaller, larger = sizes
+        smaller, larger = sorted([population[place].n, other_population[place].n])
         return (larger - smaller) * BOUNDARY_CHANGE_DIVISOR > larger
 
     def compute_suppressed_places(self, indicator: IndicatorDefinition, count: IndicatorCount) -> set[str]:
@@ -275,21 +296,24 @@ class IndicatorHistory:
             return set(count.cells)
 
         def hide_more_among(places: Iterable[str], beside: Iterable[str] = ()) -> None:
+            """Hide enough of these places that the sub-district's total, less `beside`, reveals no hidden one."""
             sizes = self._count_smallest_group_per_place(indicator, count, places, beside)
             hidden_places.update(_find_extra_places_to_hide(sizes, hidden_places) - {_REST})
 
+        community_paths = list(self._estates)
         # The villages' own total is published too, so villages and other communities must each cover their own.
         if VILLAGE in count.cells:
             villages = [place for place, kinds in self._estates.items() if VILLAGE in kinds]
             village_sizes = {place: count[place].n for place in villages}
             hidden_places |= _find_extra_places_to_hide(village_sizes, hidden_places)
-            hide_more_among([place for place in self._estates if place not in villages], beside=villages)
-        hide_more_among(self._estates)
+            hide_more_among([place for place in community_paths if place not in villages], beside=villages)
+        hide_more_among(community_paths)
 
         for estate in Estate.values:
             if self._leaves_small_remainder(estate, count, hidden_places):
                 hidden_places.add(estate)
 
+        # Each of these is another way in which the sub-district's total is divided.
         for places in (ESTATES, [NEWCOMERS], [LANDLESS]):
             hide_more_among(places)
         return hidden_places
@@ -322,7 +346,11 @@ class IndicatorHistory:
         return sizes
 
     def _leaves_small_remainder(self, estate: str, count: IndicatorCount, hidden_places: set[str]) -> bool:
-        """Return whether a kind of estate differs by only a few people from the communities that have it."""
+        """Return whether a kind of estate differs by only a few people from the communities that have it.
+
+        Subtracting their published figures from the estate's would then reveal those few.
+        """
+        # A pure community has no other kind of estate.
         shown_pure_communities = [
             place for place, kinds in self._estates.items() if kinds == {estate} and place not in hidden_places
         ]
@@ -343,6 +371,7 @@ class IndicatorHistory:
                 hidden_months.add(str(count.month))
 
         if indicator.shape is Aggregation.SUMMED:
+            # Each year's sum is published, so its months must cover each other as places do.
             for year_counts in (counts[:YEAR], counts[YEAR:]):
                 sizes = {str(count.month): count[place].n for count in year_counts}
                 hidden_months |= _find_extra_places_to_hide(sizes, hidden_months)

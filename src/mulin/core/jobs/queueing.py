@@ -74,6 +74,7 @@ def enqueue_job(
 def retry_failed_job(job: Job, *, by: Viewer, now: datetime) -> None:
     """Queue a failed job again, to resume after its last finished step."""
     gate.require_permission(by, "retry", job)
+    # `lost` counts the workers that vanished, and `refused` says that `failure` is a refusal's sentence.
     reset_fields = {"failures": 0, "lost": 0, "failure": "", "refused": False, "ended_at": None}
     updated_count = Job.objects.filter(pk=job.pk, state=State.FAILED).update(
         state=State.WAITING, due_at=now, **reset_fields

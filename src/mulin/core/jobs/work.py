@@ -50,13 +50,13 @@ class JobRun:
         self, job: Job, *, clock: Callable[[], datetime], lease: timedelta, stopping: Callable[[], bool]
     ) -> None:
         self.job = job
-        self.facts: dict[str, Any] = job.asked
+        self.facts: dict[str, Any] = job.asked  # the arguments with which the job was queued
         self.cursor: dict[str, Any] = json.loads(job.cursor)
-        self._told: dict[str, Any] = json.loads(job.told)
+        self._counters: dict[str, Any] = json.loads(job.told)
         self._clock = clock
         self._lease = lease
         self._stopping = stopping
-        self._held = 0.0  # seconds of writing since the last pause
+        self._write_seconds_since_pause = 0.0
 
     def now(self) -> datetime:
         """Return the current time by the worker's clock."""
@@ -65,12 +65,12 @@ class JobRun:
     def report_counters(self, **figures: Any) -> None:
         """Set the job's result counters; they are saved at the end of the next step or of the job."""
         payloads.serialize_job_data(figures)  # only to refuse free text at once
-        self._told.update(figures)
+        self._counters.update(figures)
 
     @property
     def told(self) -> dict[str, Any]:
         """Return the counters reported so far, including those of earlier workers that were killed."""
-        return dict(self._told)
+        return dict(self._counters)
 
     @contextmanager
     def step(self, *, done: int | None = None, size: int | None = None, **cursor: Any) -> Iterator[JobStep]:
@@ -102,8 +102,8 @@ class JobRun:
                 done=step.done,
                 size=step.size,
                 cursor=payloads.serialize_job_data(step.cursor),
-                told=payloads.serialize_job_data(self._told),
-                lost=0,
+                told=payloads.serialize_job_data(self._counters),
+                lost=0,  # counts the workers that vanished since the last finished step
                 lease_until=self._clock() + self._lease,
             )
 
@@ -114,9 +114,9 @@ class JobRun:
 
     def _yield_to_other_writers(self, write_seconds: float) -> None:
         """Pause between steps on SQLite, so that a page that needs to write does not wait for the whole job."""
-        self._held += write_seconds
-        if connection.vendor == "sqlite" and self._held >= MAX_WRITE_SECONDS:
-            self._held = 0.0
+        self._write_seconds_since_pause += write_seconds
+        if connection.vendor == "sqlite" and self._write_seconds_since_pause >= MAX_WRITE_SECONDS:
+            self._write_seconds_since_pause = 0.0
             time.sleep(YIELD_SECONDS)
 
     @contextmanager
@@ -148,8 +148,8 @@ class JobRun:
 
         self._renew_lease()
 
-    def _run_lease_heartbeat(self, over: threading.Event) -> None:
-        while not over.wait(self._lease.total_seconds() / 4):
+    def _run_lease_heartbeat(self, finished: threading.Event) -> None:
+        while not finished.wait(self._lease.total_seconds() / 4):
             try:
                 self._renew_lease()
             except LostLease:
@@ -172,5 +172,6 @@ class JobRun:
             Another worker has taken the job.
         """
         leased_job = Job.objects.filter(pk=self.job.pk, state=State.RUNNING, holder=self.job.holder)
-        if not leased_job.update(**columns):
+        updated_count = leased_job.update(**columns)
+        if not updated_count:
             raise LostLease

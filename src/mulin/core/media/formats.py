@@ -30,6 +30,8 @@ _MOST_BOXES = 100_000
 _MAX_BOX_DEPTH = 6
 _HEADER_BYTES = 8  # of a box: four for its size, four for its name
 _LONG_HEADER_BYTES = 16
+_HANDLER_TYPE_OFFSET = 8  # in the content of an `hdlr` box
+_FIRST_CODEC_OFFSET = 12  # in the content of an `stsd` box
 _BLANKING_CHUNK_BYTES = 2**20
 
 
@@ -95,6 +97,11 @@ class Mp4Codecs:
     sound: frozenset[bytes]
 
 
+def _read_four_letter_code(file: IO[bytes], position: int) -> bytes:
+    file.seek(position)
+    return file.read(4)
+
+
 def read_mp4_codecs(file: IO[bytes]) -> Mp4Codecs:
     """Read the video and audio codecs of an MP4 file.
 
@@ -104,28 +111,24 @@ def read_mp4_codecs(file: IO[bytes]) -> Mp4Codecs:
         The file is truncated or has no index.
     """
     codecs_by_track_type: dict[bytes, set[bytes]] = {b"vide": set(), b"soun": set()}
-    track_type = b""
+    track_type = b""  # of the track whose boxes are being read
     has_index = False
     file_size = file.seek(0, io.SEEK_END)
     for name, _start, content_start, _end in _iter_mp4_boxes(file, 0, file_size):
-        if name == b"moov":
+        if name == b"moov":  # the index of all tracks
             has_index = True
-        elif name == b"trak":
+        elif name == b"trak":  # a new track begins
             track_type = b""
-        elif name in {b"hdlr", b"stsd"}:
-            file.seek(content_start)
-            content = file.read(16)
-            if name == b"hdlr":
-                handler_type = content[8:12]
-                track_type = track_type or handler_type  # QuickTime has a second one further in
-            elif track_type in codecs_by_track_type:
-                codec = content[12:16]  # the name of the first sample description
-                codecs_by_track_type[track_type].add(codec)
+        elif name == b"hdlr" and not track_type:  # the track's type; QuickTime has a second such box further in
+            track_type = _read_four_letter_code(file, content_start + _HANDLER_TYPE_OFFSET)
+        elif name == b"stsd" and track_type in codecs_by_track_type:  # the track's sample descriptions
+            codec = _read_four_letter_code(file, content_start + _FIRST_CODEC_OFFSET)
+            codecs_by_track_type[track_type].add(codec)
 
     if not has_index:
         raise Broken
 
-    return Mp4Codecs(frozenset(codecs_by_track_type[b"vide"]), frozenset(codecs_by_track_type[b"soun"]))
+    return Mp4Codecs(film=frozenset(codecs_by_track_type[b"vide"]), sound=frozenset(codecs_by_track_type[b"soun"]))
 
 
 def blank_mp4_metadata(file: IO[bytes]) -> None:

@@ -84,17 +84,18 @@ def record_sign_in_sheet(
         state_before = locked.state
         outcomes = [_record_attendance_sheet_line(batch, line) for line in lines]
         batch.save()
-        locked.is_unchanged = locked.state is state_before
+        locked.is_unchanged = locked.state is state_before  # if so, the meeting's columns need no saving
         return outcomes
 
 
 def _record_attendance_sheet_line(batch: SignInBatch, line: SignInLine) -> Attendance | Refusal:
+    """Sign in the person on one line, and out again if the line says when they left; a refusal is returned."""
     outcome: Attendance | Refusal
     try:
         with _claim_idempotency_token(batch.locked, line.act) as is_replay:
             attendance = batch.assign_seat(line, again=is_replay)
             outcome = attendance
-    except Namesake as error:
+    except Namesake as error:  # a kind of `AlreadyThere`, but the seat may be somebody else's
         return error
     except AlreadyThere as error:  # the line may still say when the person left
         outcome = error
@@ -104,15 +105,21 @@ def _record_attendance_sheet_line(batch: SignInBatch, line: SignInLine) -> Atten
 
     if line.went:
         try:
-            # Leaving is a second action of the same line, so it gets a token derived from the line's.
-            leaving_token = uuid.uuid5(line.act, "went") if line.act else None
-            with _claim_idempotency_token(batch.locked, leaving_token) as is_replay:
-                if not is_replay:
-                    batch.apply_seat_event(attendance, "signed_out", left_at=line.went.isoformat())
+            _record_departure(batch, attendance, left_at=line.went, sign_in_token=line.act)
         except Refusal as refusal:
             return refusal
 
     return outcome
+
+
+def _record_departure(
+    batch: SignInBatch, attendance: Attendance, *, left_at: datetime, sign_in_token: uuid.UUID | None
+) -> None:
+    # Leaving is a second action of the same line, so it gets a token derived from the line's.
+    leaving_token = uuid.uuid5(sign_in_token, "went") if sign_in_token else None
+    with _claim_idempotency_token(batch.locked, leaving_token) as is_replay:
+        if not is_replay:
+            batch.apply_seat_event(attendance, "signed_out", left_at=left_at.isoformat())
 
 
 @contextmanager
