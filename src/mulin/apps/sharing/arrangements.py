@@ -60,6 +60,19 @@ def _has_active_station_keeper(group: Group, offices: Sequence[Office], day: dat
     return any(office.person is None or not office.person.left_on for office in current_offices)
 
 
+def _find_station_obstacle(station: Station, offices: Sequence[Office], today: date) -> Obstacle | None:
+    station_name = station.facility.name
+    if is_permanently_closed(station.facility, today):
+        text = f"{station_name}已停用，请暂勿前往。如需归还或领取，请致电社区。"
+        return Obstacle(Cause.STATION_CLOSED, _build_obstacle_message(text, "已停用，借还请先致电社区", station_name))
+
+    if not _has_active_station_keeper(station.group, offices, today + DAY):
+        text = f"{station_name}暂时无人值守，借还前请先致电社区。"
+        return Obstacle(Cause.NO_KEEPER, _build_obstacle_message(text, "暂无人值守，前往前请先来电", station_name))
+
+    return None
+
+
 def _list_station_arrangements(today: date) -> Iterator[Arrangement]:
     open_loan_totals = (
         Loan.objects.filter(state__in=OPEN_STATES)
@@ -82,16 +95,7 @@ def _list_station_arrangements(today: date) -> Iterator[Arrangement]:
         station_name = station.facility.name
         request_count, first_due_on = totals_by_station[station.pk]
         offices = offices_by_group[station.group_id]
-
-        obstacle = None
-        if is_permanently_closed(station.facility, today):
-            text = f"{station_name}已停用，请暂勿前往。如需归还或领取，请致电社区。"
-            message = _build_obstacle_message(text, "已停用，借还请先致电社区", station_name)
-            obstacle = Obstacle(Cause.STATION_CLOSED, message)
-        elif not _has_active_station_keeper(station.group, offices, today + DAY):
-            text = f"{station_name}暂时无人值守，借还前请先致电社区。"
-            message = _build_obstacle_message(text, "暂无人值守，前往前请先来电", station_name)
-            obstacle = Obstacle(Cause.NO_KEEPER, message)
+        obstacle = _find_station_obstacle(station, offices, today)
 
         view_name = "sharing:rules" if obstacle and obstacle.cause == Cause.NO_KEEPER else "sharing:loans"
         office_keys = {(Office, office.pk) for office in offices}
@@ -157,30 +161,35 @@ def _build_loan_arrangement(
     )
 
 
+def _list_copies_to_fetch(stock: _ItemStock, station_id: int, *, has_local_copies: bool) -> list[Copy]:
+    """Return the free copies at other stations that a station may fetch for its queue."""
+    taken_ids = {open_loan.copy_id for open_loan in stock.loans}
+    free_elsewhere = [
+        copy
+        for copy in stock.copies
+        if copy.state == Copy.State.KEPT and copy.station_id != station_id and copy.pk not in taken_ids
+    ]
+    if has_local_copies:  # a station that has copies fetches back only its own
+        return [copy for copy in free_elsewhere if copy.home_id == station_id]
+    return free_elsewhere
+
+
 def _find_book_obstacle(stock: _ItemStock, loan: Loan, position: int, today: date) -> Obstacle | None:
     """Return why the reader at `position` (from 0) of a station's queue cannot get the book."""
     station_name = loan.station.facility.name
-    due_by_copy = {lent.copy_id: lent.due_on for lent in stock.out}
     usable_copies = [copy for copy in stock.copies if copy.state in {Copy.State.KEPT, Copy.State.TRAVELLING}]
     if not usable_copies:
         text = f"您在{station_name}预约的书因损坏、遗失或下架，暂时无法借阅。有书后将为您预留。"
         return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "您预约的书暂时无法借阅", station_name))
 
     boxes_in_transit = [copy.box for copy in usable_copies if copy.state == Copy.State.TRAVELLING and copy.box]
-    if any(box.target_id == loan.station_id for box in boxes_in_transit):
+    if any(box.target_id == loan.station_id for box in boxes_in_transit):  # a copy is on its way
         return None
 
     local_copies = [
         copy for copy in usable_copies if copy.station_id == loan.station_id and copy.state == Copy.State.KEPT
     ]
-    taken_ids = {open_loan.copy_id for open_loan in stock.loans}
-    free_elsewhere = [
-        copy
-        for copy in usable_copies
-        if copy.state == Copy.State.KEPT and copy.pk not in taken_ids and copy not in local_copies
-    ]
-    if local_copies:  # a station that has copies fetches back only its own
-        free_elsewhere = [copy for copy in free_elsewhere if copy.home_id == loan.station_id]
+    free_elsewhere = _list_copies_to_fetch(stock, loan.station_id, has_local_copies=bool(local_copies))
     if position < len(free_elsewhere):
         other_station_name = free_elsewhere[position].station.facility.name
         text = f"您预约的书目前在{other_station_name}，社区会设法调回{station_name}并为您预留，您也可以直接前往借阅。"
@@ -191,6 +200,7 @@ def _find_book_obstacle(stock: _ItemStock, loan: Loan, position: int, today: dat
         text = f"您预约的书目前不在{station_name}，社区会设法调回并为您预留。"
         return Obstacle(Cause.ELSEWHERE, _build_obstacle_message(text, "您预约的书在别处，调回后预留", station_name))
 
+    due_by_copy = {lent.copy_id: lent.due_on for lent in stock.out}
     are_all_overdue = all(copy.pk in due_by_copy and due_by_copy[copy.pk] + GRACE < today for copy in local_copies)
     if position == 0 and are_all_overdue:
         text = f"您在{station_name}预约的书，上一位读者逾期未还，社区正在催还，归还后将为您预留。"
@@ -237,6 +247,7 @@ def _find_reservation_obstacle(
         text = f"您预约的“{title}”因损坏、遗失或下架，可能无法借出。前来领取前请先致电{station_name}。"
         return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "可能无法借出，请先来电确认", title))
 
+    # These are clones, because their dates are changed for this check only.
     lent_to_others = [clone(lent) for lent in item_stock.out if lent.person_id != loan.person_id]
     for lent in lent_to_others:
         if lent.due_on < today:  # overdue, so its return day is unknown
@@ -262,12 +273,11 @@ def _find_reservation_obstacle(
     return None
 
 
-def _list_reservation_arrangements(
+def _check_approved_reservations(
     stock: _ItemStock, now: datetime, open_days: OpenDays, history: HoursHistory
-) -> Iterator[Arrangement]:
-    """Yield an obstacle check for each approved reservation, with its first date that cannot be honoured."""
+) -> list[tuple[Loan, Obstacle | None]]:
+    """Return each approved request's first coming date with an obstacle, or else its first coming date."""
     room = stock.item.facility
-    title = stock.item.title
     loans_ahead: list[Loan] = []
     checks_by_series: dict[object, tuple[Loan, Obstacle | None]] = {}
     for loan in stock.loans:
@@ -278,21 +288,29 @@ def _list_reservation_arrangements(
             continue
 
         obstacle = _find_reservation_obstacle(stock, loan, loans_ahead, now, open_days)
-        if obstacle is None or obstacle.cause != Cause.NO_COPY:
+        gets_no_copy = obstacle is not None and obstacle.cause == Cause.NO_COPY
+        if not gets_no_copy:
             loans_ahead.append(loan)
         if (
             obstacle is None
             and room
             and history.is_now_outside_hours(room, starts_at, ends_at, arranged_at=loan.asked_at)
         ):
-            obstacle = arrangement_checks.build_opening_hours_obstacle(title, room.name)
+            obstacle = arrangement_checks.build_opening_hours_obstacle(stock.item.title, room.name)
 
-        # A series is represented by its first date with an obstacle, or else by its first date.
         _first_loan, first_obstacle = checks_by_series.setdefault(loan.series, (loan, obstacle))
         if obstacle and not first_obstacle:
             checks_by_series[loan.series] = loan, obstacle
 
-    for loan, obstacle in checks_by_series.values():
+    return list(checks_by_series.values())
+
+
+def _list_reservation_arrangements(
+    stock: _ItemStock, now: datetime, open_days: OpenDays, history: HoursHistory
+) -> Iterator[Arrangement]:
+    """Yield an obstacle check for each approved reservation, with its first date that cannot be honoured."""
+    title = stock.item.title
+    for loan, obstacle in _check_approved_reservations(stock, now, open_days, history):
         all_clear = _build_obstacle_message(
             f"您预约的“{title}”已可借用，请按预约日期领取。", "已可借用，请按预约日期领取", title
         )

@@ -46,6 +46,7 @@ def _group_loans_by_reminder(loans: Iterable[Loan]) -> dict[tuple[str, int | Non
 
 
 def _build_reminder_wording(loans: Sequence[Loan], today: date) -> MessageWording:
+    """Return the reminder for loans that share a borrower, a station and a due day."""
     due_on = loans[0].due_on
     station_name = loans[0].station.facility.name
     book_count = sum(loan.item.is_book for loan in loans)
@@ -62,14 +63,24 @@ def _build_reminder_wording(loans: Sequence[Loan], today: date) -> MessageWordin
     if due_on < today:
         text = f"您在{station_name}借的{borrowed_text}已于{due_day}到期，请尽快归还。如有困难，请来电告知。"
         short_message = ShortMessage(
-            f"{due_day}已到期，请尽快归还", TemplateKind.DUE, borrowed_text, "已经到期", due_on, place=station_name
+            f"{due_day}已到期，请尽快归还",
+            form=TemplateKind.DUE,
+            title=borrowed_text,
+            event="已经到期",
+            when=due_on,
+            place=station_name,
         )
         return MessageWording(text, short_message)
 
     moved_remark = "因原定日期不开放，改为" if any(loan.reminder == Reminder.MOVED for loan in loans) else ""
     text = f"您在{station_name}借的{borrowed_text}，{moved_remark}{due_day}到期，请在当天关门前归还。"
     short_message = ShortMessage(
-        f"请在{due_day}前归还", TemplateKind.DUE, borrowed_text, "请归还", due_on, place=station_name
+        f"请在{due_day}前归还",
+        form=TemplateKind.DUE,
+        title=borrowed_text,
+        event="请归还",
+        when=due_on,
+        place=station_name,
     )
     return MessageWording(text, short_message)
 
@@ -80,6 +91,7 @@ def _list_reminded_loans(people: Iterable[int | None]) -> QuerySet[Loan]:
 
 
 def _update_loan_reminder_texts(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
+    """Return each queued reminder's wording as of now, by its key; None if it no longer covers any loan."""
     today = to_local_date(now)
     reminded_loans = _list_reminded_loans(message.person_id for message in messages)
     groups = _group_loans_by_reminder(
@@ -104,20 +116,23 @@ def _queue_reminders(loans: Sequence[Loan], now: datetime) -> None:
     # The text also names the borrower's other reminded loans of that station and day.
     all_reminded_groups = _group_loans_by_reminder(_list_reminded_loans(loan.person_id for loan in loans))
     notes = []
-    for group_key, (loan, *_others) in _group_loans_by_reminder(loans).items():
-        if loan.person and group_key in all_reminded_groups:
-            delivery_records.expire_pending_notifications(_list_unsent_reminders(loan), now)
+    for group_key, new_loans in _group_loans_by_reminder(loans).items():
+        loan = new_loans[0]  # all of a group share the borrower, station and due day
+        if not loan.person or group_key not in all_reminded_groups:
+            continue
 
-            reference, _person_id = group_key
-            wording = _build_reminder_wording(all_reminded_groups[group_key], to_local_date(now))
-            link = reverse("sharing:mine")
-            is_overdue = loan.due_on < to_local_date(now)
-            until = None if is_overdue else end_of_day(loan.due_on)
-            notes.append(
-                private_notices.PersonalNote(
-                    loan.person, reference, wording.text, kind=DUE, short=wording.short, link=link, until=until
-                )
+        delivery_records.expire_pending_notifications(_list_unsent_reminders(loan), now)
+
+        reference, _person_id = group_key
+        wording = _build_reminder_wording(all_reminded_groups[group_key], to_local_date(now))
+        link = reverse("sharing:mine")
+        is_overdue = loan.due_on < to_local_date(now)
+        until = None if is_overdue else end_of_day(loan.due_on)
+        notes.append(
+            private_notices.PersonalNote(
+                loan.person, reference, wording.text, kind=DUE, short=wording.short, link=link, until=until
             )
+        )
 
     private_notices.queue_personal_notes(notes, now=now)
 
@@ -188,6 +203,7 @@ def _select_loan_if_unchanged(loan: Loan) -> QuerySet[Loan]:
 
 def _list_loans_on_closed_days(today: date, open_days: OpenDays) -> list[Loan]:
     """Return the loans whose due or collection day falls on a day when their station is shut."""
+    # Books held for collection by a reader who has been told; until then, the time to collect has not begun.
     held_books = Q(state=State.READY, item__kind=ItemKind.BOOK, untold=False, to_door=False)
     # A day that has just passed counts too: the hours may have been put right only afterwards.
     loans = Loan.objects.filter(
@@ -202,32 +218,37 @@ def _list_loans_on_closed_days(today: date, open_days: OpenDays) -> list[Loan]:
     for station_id, due_on, fetch_on in loan_days:
         station_days.update((station_id, day) for day in (due_on, fetch_on) if day)
 
-    on_closed_day = DAILY_RESERVATIONS & Q(fetch_on=None)  # these still need a collection day
+    needs_new_days = DAILY_RESERVATIONS & Q(fetch_on=None)  # these still need a collection day
     for station_id, day in station_days:
         if open_days.is_open_on(facilities[station_id], day):
             continue
         next_open_day = open_days.find_next_open_day(facilities[station_id], day) or day
         if next_open_day >= today:
-            on_closed_day |= Q(Q(due_on=day) | Q(fetch_on=day), station=station_id)
+            needs_new_days |= Q(Q(due_on=day) | Q(fetch_on=day), station=station_id)
 
-    loans = loans.filter(on_closed_day).exclude(station__facility__ends_on__lt=today)
+    loans = loans.filter(needs_new_days).exclude(station__facility__ends_on__lt=today)
     return list(loans.select_related(*JOINS).order_by("item", "due_on", "pk"))
 
 
-def _compute_pickup_and_due_days(loan: Loan, today: date, open_days: OpenDays) -> tuple[date | None, date]:
-    facility = loan.station.facility
-    fetch_on = loan.fetch_on
-    if loan.state != State.OUT and not loan.item.is_book:
-        starts_at, _ends_at = get_requested_loan_period(loan)
-        first_day = to_local_date(starts_at)
-        if fetch_on is None or not open_days.is_open_on(facility, fetch_on):
-            last_open_day = open_days.find_last_open_day(facility, today, first_day)
-            if last_open_day:
-                fetch_on = last_open_day
-            elif fetch_on is None:
-                fetch_on = first_day
+def _choose_pickup_day(loan: Loan, today: date, open_days: OpenDays) -> date | None:
+    """Return the day on which a reserved thing is collected; one that is lent out, or a book, keeps what it has."""
+    if loan.state == State.OUT or loan.item.is_book:
+        return loan.fetch_on
 
-    due_on = open_days.find_next_open_day(facility, loan.due_on) or loan.due_on
+    facility = loan.station.facility
+    starts_at, _ends_at = get_requested_loan_period(loan)
+    first_day = to_local_date(starts_at)
+    if loan.fetch_on is not None and open_days.is_open_on(facility, loan.fetch_on):
+        return loan.fetch_on
+
+    if last_open_day := open_days.find_last_open_day(facility, today, first_day):
+        return last_open_day
+    return loan.fetch_on or first_day  # no open day is left before the thing is needed
+
+
+def _compute_pickup_and_due_days(loan: Loan, today: date, open_days: OpenDays) -> tuple[date | None, date]:
+    fetch_on = _choose_pickup_day(loan, today, open_days)
+    due_on = open_days.find_next_open_day(loan.station.facility, loan.due_on) or loan.due_on
     return fetch_on, due_on
 
 
@@ -267,17 +288,22 @@ def move_loans_to_open_days(now: datetime, open_days: OpenDays) -> None:
             if must_tell_borrower:
                 moved_loans.append(loan)
         _queue_reminders([loan for loan in moved_loans if loan.state == State.OUT], now)
+        _notify_of_moved_pickups(moved_loans, now, open_days)
 
-        loans_by_series = defaultdict(list)
-        for loan in moved_loans:
-            can_fetch = loan.fetch_on is None or open_days.is_open_on(loan.station.facility, loan.fetch_on)
-            if loan.state == State.READY and can_fetch:  # otherwise it is a setback
-                loans_by_series[loan.series].append(loan)
 
-        notes = []
-        for series_loans in loans_by_series.values():
-            notes += _build_rescheduled_pickup_messages(series_loans)
-        private_notices.queue_personal_notes(notes, now=now)
+def _notify_of_moved_pickups(moved_loans: Sequence[Loan], now: datetime, open_days: OpenDays) -> None:
+    """Send one message for each held book or approved request whose days were moved."""
+    loans_by_series = defaultdict(list)
+    for loan in moved_loans:
+        # A collection day on which the station stays shut is reported by `arrangements` as an obstacle instead.
+        can_fetch = loan.fetch_on is None or open_days.is_open_on(loan.station.facility, loan.fetch_on)
+        if loan.state == State.READY and can_fetch:
+            loans_by_series[loan.series].append(loan)
+
+    notes = []
+    for series_loans in loans_by_series.values():
+        notes += _build_rescheduled_pickup_messages(series_loans)
+    private_notices.queue_personal_notes(notes, now=now)
 
 
 def _store_rescheduled_loan_dates(loan: Loan, fetch_on: date | None, due_on: date, now: datetime) -> bool:
@@ -285,12 +311,14 @@ def _store_rescheduled_loan_dates(loan: Loan, fetch_on: date | None, due_on: dat
     if not _select_loan_if_unchanged(loan).exists():
         return False
 
+    # A reservation that gets its first collection day is compared with the day on which it begins.
     old_fetch_on = loan.fetch_on
     if old_fetch_on is None and fetch_on:
         starts_at, _ends_at = get_requested_loan_period(loan)
         old_fetch_on = to_local_date(starts_at)
     old_days = (old_fetch_on, loan.due_on)
 
+    # Withdraw the unsent reminder of a loan that is out, or the notice of a held book: both name the old day.
     if loan.state == State.OUT:
         withdraw_loan_reminder(loan, now)
         loan.reminder = Reminder.MOVED

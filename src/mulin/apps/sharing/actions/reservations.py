@@ -141,6 +141,34 @@ def _require_may_borrow_for_group(group: Group | None, by: Viewer, today: date, 
     require(may_act_for_group, _("只有在该组织任职的人员才能代其借用。"))
 
 
+def _require_item_reservable_until(item: Item, last_end: datetime) -> None:
+    require(not item.is_book and loans.count_lendable_copies(item), _("目前暂不可借。"))
+    closing_day = item.facility.ends_on if item.facility else None
+    require(closing_day is None or last_end <= end_of_day(closing_day), str(notices.CLOSED))
+
+
+def _count_open_requests(person: Person, kind: str) -> int:
+    """Count a person's open requests for one kind of item; a weekly request counts once."""
+    open_loans = Loan.objects.filter(person=person, item__kind=kind, state__in=OPEN_STATES)
+    return open_loans.values("series").distinct().count()
+
+
+def _save_requested_dates(
+    new_loans: list[Loan], item: Item, person: Person, open_loans: list[Loan], now: datetime
+) -> None:
+    """Save the dates of a new request; those that are already taken are saved as missed."""
+    for loan, clash in list_unavailable_reservation_dates(item, new_loans, open_loans, now):
+        loan.state = State.MISSED
+        loan.why = Why.TAKEN
+        loan.answer = clash
+        loan.closed_at = now
+
+    # Asking again for a day that is taken must not count as a second missed day.
+    start_times = [loan.starts_at for loan in new_loans]
+    Loan.objects.filter(item=item, person=person, why=Why.TAKEN, starts_at__in=start_times).delete()
+    Loan.objects.bulk_create(new_loans)
+
+
 def reserve_item(
     *,
     item: Item,
@@ -169,37 +197,35 @@ def reserve_item(
             return list(Loan.objects.filter(series=earlier_series).order_by("starts_at"))
 
         item = lock_item(item.pk)
-        require(not item.is_book and loans.count_lendable_copies(item), _("目前暂不可借。"))
-        closing_day = item.facility.ends_on if item.facility else None
         _last_start, last_end = spans[-1]
-        require(closing_day is None or last_end <= end_of_day(closing_day), str(notices.CLOSED))
+        _require_item_reservable_until(item, last_end)
 
         terms = get_lending_terms(item, station, today)
         open_loans = loans.list_open_loans(item)
         age_objection = terms.describe_age_objection(person.birth_year, today, person.birth_date)
-        require(not (age_objection and item.kind == ItemKind.VEHICLE), age_objection)
+        if item.kind == ItemKind.VEHICLE:  # for a vehicle, not even a keeper may override the age limit
+            require(not age_objection, age_objection)
 
         own_periods = {
             get_requested_loan_period(open_loan) for open_loan in open_loans if open_loan.person_id == person.pk
         }
-        spans = [span for span in spans if span not in own_periods]
-        require(spans, _("该时段已预约过，请勿重复提交。"))
+        new_spans = [span for span in spans if span not in own_periods]
+        require(new_spans, _("该时段已预约过，请勿重复提交。"))
 
-        open_series = (
-            Loan.objects.filter(person=person, item__kind=item.kind, state__in=OPEN_STATES).values("series").distinct()
-        )
+        day_count = (wish.last - wish.first).days + 1
         reasons = (
             age_objection,
-            terms.describe_length_objection((wish.last - wish.first).days + 1),
-            terms.describe_quantity_objection(open_series.count()),
+            terms.describe_length_objection(day_count),
+            terms.describe_quantity_objection(_count_open_requests(person, item.kind)),
         )
         objections = " ".join(filter(None, reasons))
-        require(not objections or (is_keeper and override), objections)
+        is_overridden = is_keeper and override
+        require(not objections or is_overridden, objections)
 
         series = uuid4()
         new_loans = []
         open_days = OpenDays()
-        for starts_at, ends_at in spans:
+        for starts_at, ends_at in new_spans:
             loan = build_loan_request(item, person, station, now)
             loan.series = series
             loan.group = group
@@ -213,16 +239,7 @@ def reserve_item(
             _fit_loan_to_opening_days(loan, open_days, today, at_counter=is_keeper)
             new_loans.append(loan)
 
-        for loan, clash in list_unavailable_reservation_dates(item, new_loans, open_loans, now):
-            loan.state = State.MISSED
-            loan.why = Why.TAKEN
-            loan.answer = clash
-            loan.closed_at = now
-
-        # Asking again for a day that is taken must not count as a second missed day.
-        start_times = [loan.starts_at for loan in new_loans]
-        Loan.objects.filter(item=item, person=person, why=Why.TAKEN, starts_at__in=start_times).delete()
-        Loan.objects.bulk_create(new_loans)
+        _save_requested_dates(new_loans, item, person, open_loans, now)
         if group:
             fill_vacancy(format_replacement_borrower_key(group.pk, item.pk))
 
@@ -240,6 +257,37 @@ class ApprovalResult:
     behind: list[Loan]
 
 
+def _list_dates_to_approve(loan: Loan, open_loans: list[Loan], now: datetime) -> list[Loan]:
+    """Return a request's undecided dates that are still to come; refuse if all of them have passed."""
+    if loan.item.is_book:
+        return []
+
+    undecided_dates = [other for other in open_loans if other.series == loan.series and other.state == State.ASKED]
+    future_dates = [requested for requested in undecided_dates if _ends_in_future(requested, now)]
+    require(future_dates or not undecided_dates, _("申请的借用时间已过，不能再同意。"))
+    return future_dates
+
+
+def _is_outranked(
+    requested: Loan, stock: int, open_loans: list[Loan], use_counts: loans.TurnCounts, now: datetime
+) -> bool:
+    """Return whether competing requests that go first would take all the copies left on a date."""
+    rank = loans.compute_request_priority(requested, use_counts)  # the lower one goes first
+    ahead_count = sum(
+        loans.compute_request_priority(competitor, use_counts) < rank
+        for competitor in loans.list_competing_requests(requested, open_loans, now)
+    )
+    return ahead_count > 0 and ahead_count >= _count_copies_left_for(requested, stock, open_loans, now)
+
+
+def _notify_of_approval(loan: Loan, approval: ApprovalResult, now: datetime) -> None:
+    if approval.approved:
+        is_partial = approval.behind or Loan.objects.filter(series=loan.series, state=State.MISSED).exists()
+        notices.notify_borrower(approval.approved[0], notices.PARTLY if is_partial else notices.AGREED, now)
+    elif approval.taken:
+        notices.notify_borrower(approval.taken[0], notices.MISSED, now)
+
+
 def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalResult:
     """Approve all open dates of a request; when stock is short, whoever had the item less often goes first."""
     with transaction.atomic():
@@ -248,33 +296,23 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
 
         item = loan.item
         today = to_local_date(now)
-        open_loans = loans.list_open_loans(loan.item)
-        requested_dates = [
-            requested
-            for requested in open_loans
-            if requested.series == loan.series and requested.state == State.ASKED and not item.is_book
-        ]
-        future_dates = [requested for requested in requested_dates if _ends_in_future(requested, now)]
-        require(future_dates or not requested_dates, _("申请的借用时间已过，不能再同意。"))
-        requested_dates = future_dates
-
+        open_loans = loans.list_open_loans(item)
+        requested_dates = _list_dates_to_approve(loan, open_loans, now)
         stock = loans.count_lendable_copies(item)
         use_counts = loans.count_item_uses_per_borrower(item, today.year)
         approval = ApprovalResult(approved=[], taken=[], behind=[])
+
+        # Close the dates that have been taken meanwhile.
         for requested, clash in list_unavailable_reservation_dates(item, requested_dates, open_loans, now):
             requested.answer = clash
             close_loan(requested, State.MISSED, now, Why.TAKEN)
             approval.taken.append(requested)
 
+        # Approve the others, unless another request goes first.
         is_weekly = Loan.objects.filter(series=loan.series).count() > 1
         available_dates = [requested for requested in requested_dates if requested.state == State.ASKED]
         for requested in available_dates:
-            priority = loans.compute_request_priority(requested, use_counts)
-            ahead_count = sum(
-                loans.compute_request_priority(competitor, use_counts) < priority
-                for competitor in loans.list_competing_requests(requested, open_loans, now)
-            )
-            if ahead_count and ahead_count >= _count_copies_left_for(requested, stock, open_loans, now):
+            if _is_outranked(requested, stock, open_loans, use_counts, now):
                 approval.behind.append(requested)
             else:
                 # A weekly reservation must be confirmed again each quarter, or its remaining dates lapse.
@@ -283,6 +321,7 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
                 requested.save()
                 approval.approved.append(requested)
 
+        # Close the competing requests for which no copy is left now.
         competitors = {
             competitor
             for approved in approval.approved
@@ -294,11 +333,7 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
                 close_loan(competitor, State.MISSED, now, why)
                 notices.notify_borrower(competitor, notices.MISSED, now)
 
-        if approval.approved:
-            is_partial = approval.behind or Loan.objects.filter(series=loan.series, state=State.MISSED).exists()
-            notices.notify_borrower(approval.approved[0], notices.PARTLY if is_partial else notices.AGREED, now)
-        elif approval.taken:
-            notices.notify_borrower(approval.taken[0], notices.MISSED, now)
+        _notify_of_approval(loan, approval, now)
 
     return approval
 

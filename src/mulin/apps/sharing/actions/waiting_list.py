@@ -122,7 +122,7 @@ def request_book(
         require(loan.state != State.OUT, _("该读者已借阅此书。"))
         if to_door and not loan.to_door:
             loan.to_door = True
-            if loan.state == State.READY:
+            if loan.state == State.READY:  # the notice to collect the book gives way to a delivery
                 loan.untold = False
                 notices.withdraw_loan_notices(loan, now)
                 _request_home_delivery(loan, now)
@@ -130,6 +130,29 @@ def request_book(
         loan.save()
         assign_free_copies(item, now, by=by)
         return Loan.objects.select_related(*loans.JOINS).get(pk=loan.pk)
+
+
+def _return_loan_to_queue(loan: Loan, now: datetime) -> None:
+    loan.state = State.ASKED
+    loan.copy = None
+    loan.due_on = to_local_date(now) + QUEUE_PERIOD
+    loan.untold = False
+    loan.save()
+    notices.withdraw_loan_notices(loan, now)
+    _cancel_home_delivery(loan, now)
+
+
+def _hold_copy_for_reader(loan: Loan, copy_id: int, now: datetime, by: Viewer) -> None:
+    loan.due_on = response_deadlines.compute_response_deadline(loan, now)
+    loan.state = State.READY
+    loan.copy_id = copy_id
+    loan.untold = not loan.to_door  # the time to collect the book begins once the notice has reached the reader
+    loan.save()
+    if loan.to_door:
+        notices.notify_borrower(loan, notices.WILL_BE_DELIVERED, now, by=by)
+        _request_home_delivery(loan, now)
+    else:
+        response_deadlines.notify_of_deadline(loan, now, by=by)
 
 
 def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> None:
@@ -147,18 +170,12 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
     station_by_free_copy = dict(lendable_copies.exclude(pk__in=lent_copy_ids).values_list("pk", "station"))
 
     # First, each reader keeps the held copy if it is still there, or else goes back into the queue.
-    holding_a_copy = [loan for loan in waiting_loans if loan.copy_id]
-    for loan in holding_a_copy:
+    loans_that_held_a_copy = [loan for loan in waiting_loans if loan.copy_id]
+    for loan in loans_that_held_a_copy:
         if loan.copy_id and station_by_free_copy.get(loan.copy_id) == loan.station_id:
             del station_by_free_copy[loan.copy_id]
         else:
-            loan.state = State.ASKED
-            loan.copy = None
-            loan.due_on = to_local_date(now) + QUEUE_PERIOD
-            loan.untold = False
-            loan.save()
-            notices.withdraw_loan_notices(loan, now)
-            _cancel_home_delivery(loan, now)
+            _return_loan_to_queue(loan, now)
 
     # Then the copies that are left go to the queue, in its order.
     for loan in waiting_loans:
@@ -169,17 +186,8 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
         copy_id = next(free_ids, None)
         if copy_id:
             del station_by_free_copy[copy_id]
-            loan.due_on = response_deadlines.compute_response_deadline(loan, now)
-            loan.state = State.READY
-            loan.copy_id = copy_id
-            loan.untold = not loan.to_door
-            loan.save()
-            if loan.to_door:
-                notices.notify_borrower(loan, notices.WILL_BE_DELIVERED, now, by=by)
-                _request_home_delivery(loan, now)
-            else:
-                response_deadlines.notify_of_deadline(loan, now, by=by)
-        elif loan in holding_a_copy:
+            _hold_copy_for_reader(loan, copy_id, now, by)
+        elif loan in loans_that_held_a_copy:
             notices.notify_borrower(loan, notices.NO_LONGER_THERE, now, by=by)
 
 
@@ -195,7 +203,7 @@ def assign_copies_to_waiting_readers(items: Iterable[int], now: datetime) -> Non
 
 def _request_home_delivery(loan: Loan, now: datetime, *, is_return: bool = False) -> None:
     if loan.person:
-        publish_event(BringingWanted(str(loan.person.uuid), loan.station.facility.name, is_return, now))
+        publish_event(BringingWanted(str(loan.person.uuid), loan.station.facility.name, back=is_return, at=now))
 
 
 def _cancel_home_delivery(loan: Loan, now: datetime) -> None:
@@ -222,7 +230,10 @@ def request_book_pickup_from_home(*, loan: Loan, by: Viewer, now: datetime) -> N
 
 
 def close_loan(loan: Loan, state: str, now: datetime, reason: str = "") -> None:
-    """End a loan whose item is locked, which starts the period after which the borrower is anonymised."""
+    """End a loan whose item is locked, which starts the period after which the borrower is anonymised.
+
+    An `answer` or `out_at` that the caller has set on the loan is saved too.
+    """
     loan.state = state
     loan.why = reason
     loan.closed_at = now

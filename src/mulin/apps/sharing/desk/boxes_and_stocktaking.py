@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 from uuid import UUID
 
@@ -112,6 +113,7 @@ def list_book_boxes(request: Request, uuid: UUID) -> HttpResponse:
 
 
 def _pack_scanned_copies(request: Request, box: Box, form: BulkScanForm, *, out: bool) -> None:
+    """Put the scanned copies into a box, or with `out` take them out, and warn of those that were passed over."""
     matches_by_scan = {text: scanning.find_copies_by_code(text, box.station) for text in form.cleaned_data["scans"]}
     copies = [matches[0] for matches in matches_by_scan.values() if len(matches) == 1]
     unpacked_copies = boxes.pack_book_box(box=box, copies=copies, out=out, by=request.viewer, now=timezone.now())
@@ -212,6 +214,25 @@ def _list_missing_requested_items(stocktake: Stocktake) -> set[Item]:
     return set(Item.objects.filter(pk__in=missing_items, loans__state__in=WAITING_STATES))
 
 
+def _serve_finish_stocktake_form(request: Request, station: Station, now: datetime) -> HttpResponse:
+    viewer = request.viewer
+    finish_action = Action(
+        _("结束盘点"),
+        lambda form: stocktaking.finish_stocktake(station=station, by=viewer, now=now, **form.cleaned_data),
+        FinishStocktakeForm,
+        note=_("已盘和未找到的件数将记入公开台账。再次扫码将开始新的盘点。"),
+    )
+    subject = ActionSubject(
+        title=_("盘点"),
+        url=request.path,
+        parent=build_lending_counter_link(station),
+        layout=choose_base_template(viewer),
+    )
+    running = stocktaking_queries.find_running_stocktake(station)
+    affected_items = _list_missing_requested_items(running) if running else set()
+    return serve_action(request, subject, add_dependency_check(request, finish_action, *affected_items), "finish")
+
+
 @declare_page_access(signed_in=True, post=True)
 def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
     """Take shelf scans for a stocktake, over several days if needed, and show what is missing or misplaced."""
@@ -219,21 +240,7 @@ def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
     now = timezone.now()
     station = stations.get_managed_station_or_404(viewer, uuid, now)
     if get_requested_action(request) == "finish":
-        finish_action = Action(
-            _("结束盘点"),
-            lambda form: stocktaking.finish_stocktake(station=station, by=viewer, now=now, **form.cleaned_data),
-            FinishStocktakeForm,
-            note=_("已盘和未找到的件数将记入公开台账。再次扫码将开始新的盘点。"),
-        )
-        subject = ActionSubject(
-            title=_("盘点"),
-            url=request.path,
-            parent=build_lending_counter_link(station),
-            layout=choose_base_template(viewer),
-        )
-        running = stocktaking_queries.find_running_stocktake(station)
-        affected_items = _list_missing_requested_items(running) if running else set()
-        return serve_action(request, subject, add_dependency_check(request, finish_action, *affected_items), "finish")
+        return _serve_finish_stocktake_form(request, station, now)
 
     form = BulkScanForm(request.POST, request.FILES) if request.method == "POST" else BulkScanForm()
     if form.is_valid():
