@@ -215,6 +215,54 @@ def _build_matter_row_with_deadline(matter: Matter, viewer: Viewer, now: datetim
     }
 
 
+def _build_organisation_page_context(
+    request: Request,
+    organisation: Group,
+    open_matters: QuerySet[Matter],
+    *,
+    sees_members: bool,
+    may_write_up: bool,
+    now: datetime,
+) -> dict[str, object]:
+    viewer = request.viewer
+    today = to_local_date(now)
+    page = Paginator(open_matters, PAGE_SIZE).get_page(request.GET.get("page"))
+    logins = gate.filter_visible(Login.objects.filter(group=organisation, kind=Login.Kind.UNIT), viewer, "list")
+
+    context: dict[str, object] = {}
+    if sees_members:
+        context |= build_member_panel_context(request, organisation, today)
+    if may_write_up:
+        context |= build_group_work_context(request, organisation, today)
+
+    is_branch = organisation.kind == GroupKind.BRANCH
+    is_mainly_members = is_branch or not organisation.answers  # `answers`: matters can be assigned to it
+    return context | {
+        "group": organisation,
+        "is_branch": is_branch,
+        "members_come_first": sees_members and is_mainly_members,
+        "page": page,
+        "matters": [_build_matter_row_with_deadline(matter, viewer, now) for matter in page],
+        "late": open_matters.filter(due_at__lte=now).count(),
+        "officers": queries.list_office_holders(organisation, today)[:MAX_ACCOUNTS_SHOWN],
+        "may_manage": viewer.can("access.manage", organisation.place_path),
+        "sign_ins": logins.order_by("-is_active", "display_name")[:MAX_ACCOUNTS_SHOWN],
+    }
+
+
+def _build_edit_action(organisation: Group, viewer: Viewer, now: datetime) -> Action:
+    initial = {name: getattr(organisation, name) for name in ("name", "name_en", "phone", "hours", "answers")}
+    return Action(
+        _("编辑单位"),
+        lambda form: actions.update_group(group=organisation, by=viewer, now=now, **form.cleaned_data),
+        partial(GroupForm, initial={**initial, "based_on": actions.compute_group_version(organisation)}),
+        note=_("名称、电话和接听时间将对外公开。"),
+        button=_("保存"),
+        icon="pencil-line",
+        edits=True,
+    )
+
+
 @declare_page_access(verb="people.read", post=True)
 def show_organisation(request: Request, group: UUID) -> HttpResponse:
     """Show an organisation with its open matters, and handle editing it."""
@@ -230,49 +278,24 @@ def show_organisation(request: Request, group: UUID) -> HttpResponse:
     today = to_local_date(now)
     sees_members = queries.may_see_member_list(viewer, organisation)
     may_write_up = may_write_up_for_group(viewer, organisation)
-    is_branch = organisation.kind == GroupKind.BRANCH
 
     paper_response = serve_member_papers(request, organisation, today) if sees_members else None
     if paper_response:
         return paper_response
 
-    def build_organisation_page_context() -> dict[str, object]:
-        page = Paginator(open_matters, PAGE_SIZE).get_page(request.GET.get("page"))
-        logins = gate.filter_visible(Login.objects.filter(group=organisation, kind=Login.Kind.UNIT), viewer, "list")
-
-        context: dict[str, object] = {}
-        if sees_members:
-            context |= build_member_panel_context(request, organisation, today)
-        if may_write_up:
-            context |= build_group_work_context(request, organisation, today)
-
-        is_mainly_members = is_branch or not organisation.answers
-        return context | {
-            "group": organisation,
-            "is_branch": is_branch,
-            "members_come_first": sees_members and is_mainly_members,
-            "page": page,
-            "matters": [_build_matter_row_with_deadline(matter, viewer, now) for matter in page],
-            "late": open_matters.filter(due_at__lte=now).count(),
-            "officers": queries.list_office_holders(organisation, to_local_date(now))[:MAX_ACCOUNTS_SHOWN],
-            "may_manage": viewer.can("access.manage", organisation.place_path),
-            "sign_ins": logins.order_by("-is_active", "display_name")[:MAX_ACCOUNTS_SHOWN],
-        }
-
-    initial = {name: getattr(organisation, name) for name in ("name", "name_en", "phone", "hours", "answers")}
-    edit = Action(
-        _("编辑单位"),
-        lambda form: actions.update_group(group=organisation, by=viewer, now=now, **form.cleaned_data),
-        partial(GroupForm, initial={**initial, "based_on": actions.compute_group_version(organisation)}),
-        note=_("名称、电话和接听时间将对外公开。"),
-        button=_("保存"),
-        icon="pencil-line",
-        edits=True,
+    build_context = partial(
+        _build_organisation_page_context,
+        request,
+        organisation,
+        open_matters,
+        sees_members=sees_members,
+        may_write_up=may_write_up,
+        now=now,
     )
-
     # The record has the header of the action pages, with a context of its own.
-    subject = {**vars(build_organisation_page_header(organisation)), "context": build_organisation_page_context}
-    record = Record(**subject, template="portal/group.html", default_post="edit", dated=organisation)
+    header = build_organisation_page_header(organisation)
+    header_fields = {**vars(header), "context": build_context}
+    record = Record(**header_fields, template="portal/group.html", default_post="edit", dated=organisation)
 
     shows_matters = organisation.answers and viewer.can_somewhere("voice.read")
     all_matters_link = Link(_("查看全部事项"), reverse("voice:desk", query={"unit": organisation.uuid}), "layout-list")
@@ -284,12 +307,12 @@ def show_organisation(request: Request, group: UUID) -> HttpResponse:
     if may_write_up and organisation.ended_on is None:
         write_up_link = build_write_up_link(organisation)
         links += [write_up_link, build_year_log_link(request, organisation, today)]
-        if is_branch or not shows_matters:
+        if organisation.kind == GroupKind.BRANCH or not shows_matters:
             next_step = write_up_link
 
-    page_actions = build_member_actions(request, organisation, build_organisation_page_header(organisation))
+    page_actions = build_member_actions(request, organisation, header)
     if may_edit:
-        page_actions["edit"] = edit
+        page_actions["edit"] = _build_edit_action(organisation, viewer, now)
     return serve_record(request, record, page_actions, next_step=next_step, links=links)
 
 

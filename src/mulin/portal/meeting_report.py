@@ -6,7 +6,7 @@ It lives in the portal because it combines the agendas of meetings with the outc
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from datetime import date
 from functools import partial
@@ -109,6 +109,7 @@ def _list_discussed_register_numbers(meetings: QuerySet[Meeting]) -> Iterable[tu
         decided = bool(disposition) and not postponed and kind not in CONSULTATIVE_KINDS
         yield path, number, decided
 
+    # What was only said at a meeting is raised but not decided; a voice counts under the number that it continues in.
     in_remarks = Q(number__in=Remark.objects.filter(meeting__in=meetings).values("number"))
     in_reports = Q(number__in=list_report_numbers(meetings.values("thread")))
     threads = Thread.objects.filter(in_remarks | in_reports)
@@ -151,7 +152,7 @@ def compute_meeting_statistics(meetings: QuerySet[Meeting]) -> dict[str, Meeting
 
     attendances = Attendance.objects.filter(meeting__in=meetings).order_by()
     for path, capacity, count in attendances.values_list("meeting__place_path", "capacity").annotate(n=Count("pk")):
-        name = next(name for name, (_title, capacities) in PEOPLE.items() if capacity in capacities)
+        name = next(figure for figure, (_title, capacities) in PEOPLE.items() if capacity in capacities)
         statistics[path].people[name] += count
 
     for path, name, number in _list_outcomes_of_discussed_matters(meetings):
@@ -179,6 +180,7 @@ def _build_statistic_drilldown_url(name: str, year: int, place: Place | None = N
 
 
 def _build_meeting_statistic_column(position: int, year: int) -> Column:
+    """Build the column for the figure at `position` of `MeetingStatistics.cells`."""
     name, title, _value = MeetingStatistics().cells()[position]
 
     def build_cell(row: PlaceRow) -> Cell:
@@ -235,9 +237,24 @@ def _build_matter_link_cell(matter: Matter) -> Cell:
     return Cell(matter.title, href=reverse("voice:thread", args=[matter.thread.number]), note=matter.thread.number)
 
 
+def _build_meeting_listing(build_listing: Callable[..., Listing], meetings: QuerySet[Meeting], what: str) -> Listing:
+    """List the meetings held or, for a figure of `PEOPLE`, those that such people attended, with their number."""
+    title = HELD
+    columns = list(listing_of_meetings.COLUMNS)
+    if what in PEOPLE:
+        title, capacities = PEOPLE[what]
+        attendance_count = Count("attendance", filter=Q(attendance__capacity__in=capacities))
+        unnamed = F("unnamed") if what == UNNAMED else 0
+        meetings = meetings.annotate(n=attendance_count + unnamed).filter(n__gt=0)
+        columns.append(Column(_("人次"), "n", sort="n", numeric=True))
+
+    rows = meetings.select_related("thread", "place").order_by("-starts_at", "-pk")
+    return build_listing(title=title, rows=rows, columns=columns, export=listing_of_meetings.EXPORT)
+
+
 @declare_page_access(verb="meeting.call")
 def list_items_behind_meeting_statistic(request: Request, what: str) -> HttpResponse:
-    """List the meetings or the matters behind one figure of the yearly meeting report."""
+    """List the meetings or the matters behind the figure `what` of the yearly meeting report."""
     viewer = request.viewer
     today = to_local_date(timezone.now())
     year = _get_requested_year(request, today)
@@ -257,20 +274,7 @@ def list_items_behind_meeting_statistic(request: Request, what: str) -> HttpResp
     )
 
     if what == "held" or what in PEOPLE:
-        title = HELD
-        columns = list(listing_of_meetings.COLUMNS)
-        if what in PEOPLE:
-            title, capacities = PEOPLE[what]
-            attendance_count = Count("attendance", filter=Q(attendance__capacity__in=capacities))
-            unnamed = F("unnamed") if what == UNNAMED else 0
-            meetings = meetings.annotate(n=attendance_count + unnamed).filter(n__gt=0)
-            columns.append(Column(_("人次"), "n", sort="n", numeric=True))
-
-        rows = meetings.select_related("thread", "place").order_by("-starts_at", "-pk")
-        return serve_list(
-            request, build_listing(title=title, rows=rows, columns=columns, export=listing_of_meetings.EXPORT)
-        )
-
+        return serve_list(request, _build_meeting_listing(build_listing, meetings, what))
     if what not in MATTERS:
         raise Http404
 

@@ -40,8 +40,8 @@ from mulin.engines import typeset
 def build_resident_yearly_summary(person: Person, today: date, year: int | None = None) -> dict[str, Any]:
     """Collect a person's activity in a year; for this year (the default), offices and care pairs are today's."""
     year = year or today.year
-    first = start_of_day(date(year, 1, 1))
-    last = end_of_day(date(year, 12, 31))
+    year_start = start_of_day(date(year, 1, 1))
+    year_end = end_of_day(date(year, 12, 31))
 
     is_this_year = year == today.year
     if is_this_year:
@@ -55,15 +55,17 @@ def build_resident_yearly_summary(person: Person, today: date, year: int | None 
     if is_this_year:
         pairs = pairs.filter(state=Pair.State.ACTIVE)
     else:
-        pairs = pairs.filter(Q(ended_at=None) | Q(ended_at__gte=first), began_at__lt=last)
+        pairs = pairs.filter(Q(ended_at=None) | Q(ended_at__gte=year_start), began_at__lt=year_end)
 
-    visits = Visit.objects.filter(state=Visit.State.CONFIRMED, ended_at__gte=first, ended_at__lt=last)
-    loans = Loan.objects.filter(person=person, out_at__gte=first, out_at__lt=last).select_related("item")
-    helps = Help.objects.filter(helper=person, state=Help.State.CREDITED, began__gte=first, began__lt=last)
+    visits = Visit.objects.filter(state=Visit.State.CONFIRMED, ended_at__gte=year_start, ended_at__lt=year_end)
+    loans = Loan.objects.filter(person=person, out_at__gte=year_start, out_at__lt=year_end).select_related("item")
+    helps = Help.objects.filter(helper=person, state=Help.State.CREDITED, began__gte=year_start, began__lt=year_end)
     service_totals = helps.order_by("service").values_list("service").annotate(times=Count("pk"), all=Sum("minutes"))
-    attendances = Attendance.objects.filter(person=person, meeting__starts_at__gte=first, meeting__starts_at__lt=last)
+    attendances = Attendance.objects.filter(
+        person=person, meeting__starts_at__gte=year_start, meeting__starts_at__lt=year_end
+    )
     attendances = attendances.select_related("meeting__thread").order_by("-meeting__starts_at")
-    attended_activities = attendance.list_attended_activities(person, first, last)
+    attended_activities = attendance.list_attended_activities(person, year_start, year_end)
     proofs = Proof.objects.filter(person=person, last_on__year=year).select_related("thread")
     helper = Helper.objects.filter(person=person, left_at=None).first() if is_this_year else None
 
@@ -104,49 +106,50 @@ def _list_visits_made_and_received(summary: dict[str, Any]) -> list[tuple[str, s
     return [(label, ngettext("%(n)d 次", "%(n)d 次", count) % {"n": count}) for label, count in counts if count]
 
 
+def _list_role_lines(summary: dict[str, Any]) -> list[tuple[str, str]]:
+    lines = [
+        (f"{office.group.title} {office.title}", format_print_date(office.starts_on)) for office in summary["duties"]
+    ]
+    lines += [(membership.group.title, format_print_date(membership.starts_on)) for membership in summary["groups"]]
+    if home_count := summary["homes"]:
+        lines.append((_("结对帮扶"), ngettext("%(n)s 户", "%(n)s 户", home_count) % {"n": home_count}))
+    return lines
+
+
+def _list_learning_lines(summary: dict[str, Any]) -> list[tuple[str, str]]:
+    lines: list[tuple[str, str]] = []
+    if helper := summary["helper"]:
+        lines.append((_("帮扶培训，有效期至"), format_print_date(helper.trained_until)))
+    return lines + _format_attended_activities(summary["courses"]) + _format_attended_meetings(summary["party"])
+
+
+def _list_service_lines(summary: dict[str, Any]) -> list[tuple[str, str]]:
+    lines = []
+    for name, times, minutes in summary["service"]:
+        template = ngettext("%(what)s %(times)s 次", "%(what)s %(times)s 次", times)
+        lines.append((template % {"what": name, "times": times}, format_minutes(minutes)))
+    return lines
+
+
 def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) -> HttpResponse:
     """Render a person's yearly summary as a large-print PDF."""
     today = to_local_date(now)
     summary = build_resident_yearly_summary(person, today, parse_year(request.GET.get("year", ""), today))
-    helper = summary["helper"]
-    home_count = summary["homes"]
 
-    role_lines = [
-        (f"{office.group.title} {office.title}", format_print_date(office.starts_on)) for office in summary["duties"]
-    ]
-    role_lines += [
-        (membership.group.title, format_print_date(membership.starts_on)) for membership in summary["groups"]
-    ]
-    if home_count:
-        role_lines.append((_("结对帮扶"), ngettext("%(n)s 户", "%(n)s 户", home_count) % {"n": home_count}))
-
-    learning_lines: list[tuple[str, str]] = []
-    if helper:
-        learning_lines.append((_("帮扶培训，有效期至"), format_print_date(helper.trained_until)))
-    learning_lines += _format_attended_activities(summary["courses"])
-    learning_lines += _format_attended_meetings(summary["party"])
-
-    service_lines = []
-    for name, times, minutes in summary["service"]:
-        service_text = ngettext("%(what)s %(times)s 次", "%(what)s %(times)s 次", times) % {
-            "what": name,
-            "times": times,
-        }
-        service_lines.append((service_text, format_minutes(minutes)))
-
+    # Each part has a heading and lines, and each line a text and a date or amount.
     parts: list[tuple[str, list[tuple[str, str]]]] = [
-        (_("我的组织和职务"), role_lines),
-        (_("我的学习"), learning_lines),
-        (_("我的志愿服务"), service_lines),
+        (_("我的组织和职务"), _list_role_lines(summary)),
+        (_("我的学习"), _list_learning_lines(summary)),
+        (_("我的志愿服务"), _list_service_lines(summary)),
         (_("走访"), _list_visits_made_and_received(summary)),
         (_("我参加的活动"), _format_attended_activities(summary["activities"])),
         (_("我参加的会议"), _format_attended_meetings(summary["meetings"])),
     ]
     blocks: list[Any] = [typeset.Paragraph(_("%(name)s。本记录不评分、不排名。") % {"name": person.name})]
-    for title, lines in parts:
+    for heading, lines in parts:
         if lines:
             steps = [typeset.Step(text, when, "line") for text, when in lines]
-            blocks += [typeset.Heading(title), typeset.Steps(steps)]
+            blocks += [typeset.Heading(heading), typeset.Steps(steps)]
 
     title = _("我的 %(year)s 年") % {"year": summary["year"]}
     document = typeset.LargePrint(

@@ -39,7 +39,7 @@ FORMER = "former"
 
 @dataclass(frozen=True)
 class MemberRow:
-    """One line of the member list."""
+    """One line of the member list; `status` says why the member cannot come today, or is empty."""
 
     membership: Membership
     offices: str
@@ -84,7 +84,7 @@ def _list_current_member_rows(group: Group, viewer: Viewer, today: date) -> list
 
 
 def build_member_panel_context(request: Request, group: Group, today: date) -> dict[str, object]:
-    """Return the context of the panel of members; `?members=` chooses a tab."""
+    """Return the context of the panel of members; `?members=` chooses a tab, and "" is that of all current ones."""
     rows_by_tab: dict[str, list[MemberRow]] = defaultdict(list)
     for row in _list_member_rows(group, request.viewer, today):
         if row.membership.ends_on:

@@ -1,4 +1,8 @@
-"""Answering a resident's question from the public directory, or else saying whom to ask."""
+"""Answering a resident's question from the public directory, or else saying whom to ask.
+
+A `Listing` is one entry of the directory. A `Reading` is a question or a name reduced to the `subjects`, `steps` and
+`intents` that the word tables know, and the `unknown` words that they do not.
+"""
 
 from __future__ import annotations
 
@@ -80,22 +84,32 @@ def _has_words_in_name(listing: Listing, words: Sequence[str]) -> bool:
     return bool(words) and any(all(word in name for word in words) for name in listing.names)
 
 
+def _measure_unknown_words_fit(question: Reading, listing: Listing) -> float:
+    """Return the share of the characters of a question's unknown words that a listing's names have."""
+    if not question.unknown:
+        return 0.0
+
+    text = normal(" ".join(listing.names))
+    matched_length = sum(_measure_word_in_text(word, text) * len(word) for word in question.unknown)
+    return matched_length / sum(map(len, question.unknown))
+
+
 def _measure_fit(question: Reading, listing: Listing) -> float:
     """Return the share of a question that a listing covers, from 0 to 1."""
-    unknown_fit = 0.0
-    if question.unknown:
-        text = normal(" ".join(listing.names))
-        matched_length = sum(_measure_word_in_text(word, text) * len(word) for word in question.unknown)
-        unknown_fit = matched_length / sum(map(len, question.unknown))
+    unknown_fit = _measure_unknown_words_fit(question, listing)
     if not question.subjects:
         return unknown_fit
 
-    unknown_weight = UNKNOWN_WORD_WEIGHT if question.unknown else 0
-    shared_subjects: float = len(question.subjects & listing.subjects)
-    if not shared_subjects:  # 开证明 is not a name of 居住证明, but comes close
+    matched_subject_weight: float = len(question.subjects & listing.subjects)
+    if not matched_subject_weight:  # 开证明 is not a name of 居住证明, but comes close
         subject_words = [word for word in question.keywords if len(word) > 1 and word not in question.unknown]
-        shared_subjects = PART_OF_NAME_WEIGHT if _has_words_in_name(listing, subject_words) else 0
-    return (shared_subjects + unknown_weight * unknown_fit) / (len(question.subjects) + unknown_weight)
+        matched_subject_weight = PART_OF_NAME_WEIGHT if _has_words_in_name(listing, subject_words) else 0
+
+    # A weighted mean: each subject weighs 1, and the unknown words together weigh less.
+    unknown_weight = UNKNOWN_WORD_WEIGHT if question.unknown else 0
+    matched_weight = matched_subject_weight + unknown_weight * unknown_fit
+    total_weight = len(question.subjects) + unknown_weight
+    return matched_weight / total_weight
 
 
 def _is_about_more(question: Reading, listing: Listing) -> bool:
@@ -125,6 +139,18 @@ def _has_keyword_in_title(question: Reading, listing: Listing) -> bool:
     return any(word in listing.title for word in question.keywords)
 
 
+def _break_ties(question: Reading, listings: Sequence[Listing]) -> list[Listing]:
+    """Narrow equally fitting listings to the most helpful; those with a keyword in their title come first."""
+    remaining = _prefer(listings, lambda listing: not _is_about_more(question, listing))
+    if question.intents & {Intent.PHONE, Intent.HOURS}:
+        remaining = _prefer(remaining, lambda listing: listing.section != Section.ERRANDS)
+        helpful_headings = {listing.heading for listing in remaining if _has_what_was_asked(question, listing)}
+        remaining = _prefer(remaining, lambda listing: listing.heading in helpful_headings)
+    if question.steps:
+        remaining = _prefer(remaining, lambda listing: _shares_a_step(question, listing))
+    return sorted(remaining, key=lambda listing: not _has_keyword_in_title(question, listing))
+
+
 def _find_best_listings(question: Reading, listings: Sequence[Listing]) -> tuple[list[Listing], bool]:
     """Return the listings that fit a question best, and whether they fit all of it."""
     if Intent.TROUBLE in question.intents:  # 公厕太脏 does not ask the way to a toilet
@@ -136,17 +162,7 @@ def _find_best_listings(question: Reading, listings: Sequence[Listing]) -> tuple
     if not fits_enough:
         return [], False
 
-    best_listings = [listing for fit, listing in fits if fit == best_fit]
-    best_listings = _prefer(best_listings, lambda listing: not _is_about_more(question, listing))
-    if question.intents & {Intent.PHONE, Intent.HOURS}:
-        best_listings = _prefer(best_listings, lambda listing: listing.section != Section.ERRANDS)
-        helpful_headings = {listing.heading for listing in best_listings if _has_what_was_asked(question, listing)}
-        best_listings = _prefer(best_listings, lambda listing: listing.heading in helpful_headings)
-    if question.steps:
-        best_listings = _prefer(best_listings, lambda listing: _shares_a_step(question, listing))
-
-    # Titles with a keyword come first.
-    best_listings.sort(key=lambda listing: not _has_keyword_in_title(question, listing))
+    best_listings = _break_ties(question, [listing for fit, listing in fits if fit == best_fit])
     if question.subjects:
         return best_listings, question.subjects <= best_listings[0].subjects
     return best_listings, best_fit == 1
@@ -185,6 +201,7 @@ def _list_routed_bodies(
 
 def _list_by_subject(subjects: set[str], listings: Sequence[Listing]) -> list[Listing]:
     """Return the bodies and places that are one of the subjects."""
+    # `_is_about_more` takes a question, so make one that has nothing but these subjects.
     question = replace(parse_everyday_words(""), subjects=frozenset(subjects))
     return [
         listing
@@ -205,7 +222,8 @@ def _list_whom_to_ask(
     responsible_bodies = _list_by_subject(handlers, listings)
 
     # A route covers a whole category, and would send a question about gas to the waterworks.
-    category = _choose_category(question, text) if handlers <= {PROPERTY} else ""
+    has_no_specialist = handlers <= {PROPERTY}  # by custom it is for nobody, or for the property company alone
+    category = _choose_category(question, text) if has_no_specialist else ""
     if category:
         routed_bodies = _list_routed_bodies(category, paths, listings, now)
         responsible_bodies = list(dict.fromkeys([*routed_bodies, *responsible_bodies]))
@@ -281,6 +299,19 @@ def _list_covered_sections(question: Reading, listings: Sequence[Listing], *, is
     return frozenset(section.value for section in sections)
 
 
+def _find_answering_listings(question: Reading, listings: Sequence[Listing]) -> tuple[list[Listing], bool]:
+    """Return the listings that answer a question, and whether they are just what was asked for."""
+    best_listings, fits_whole_question = _find_best_listings(question, listings)
+
+    # Where a committee's listings lack the telephone or hours that were asked for, the counters that have them help.
+    if COMMITTEE in question.subjects and not any(_has_what_was_asked(question, listing) for listing in best_listings):
+        counters = _list_by_subject({COUNTER}, listings)
+        best_listings += [listing for listing in counters if _has_what_was_asked(question, listing)]
+
+    is_direct = fits_whole_question and any(_has_what_was_asked(question, listing) for listing in best_listings)
+    return best_listings, is_direct
+
+
 def answer_question(words: str, *, viewer: Viewer, home: str, now: datetime) -> Answer:
     """Answer a question from public data; `home` is the visitor's community, unless the question names a place."""
     place_names = PlaceNames()
@@ -297,29 +328,24 @@ def answer_question(words: str, *, viewer: Viewer, home: str, now: datetime) -> 
     if home:
         listings = [listing for listing in listings if _serves(listing, home) or not listing.serves_own_place_only]
 
-    best_listings, is_direct = _find_best_listings(question, listings)
-    if COMMITTEE in question.subjects and not any(_has_what_was_asked(question, listing) for listing in best_listings):
-        counters = _list_by_subject({COUNTER}, listings)
-        best_listings += [listing for listing in counters if _has_what_was_asked(question, listing)]
-
-    is_referral = not best_listings
-    if best_listings:
-        cards = _build_cards(best_listings, home)
-        is_direct = is_direct and any(_has_what_was_asked(question, listing) for listing in best_listings)
+    shown_listings, is_direct = _find_answering_listings(question, listings)
+    is_referral = not shown_listings
+    if not is_referral:
+        cards = _build_cards(shown_listings, home)
     elif question.intents or question.subjects:
         paths = [home] if home else [place.path for place in place_names.communities]
         home_listings = [listing for listing in listings if _serves(listing, home)]
-        best_listings = _list_whom_to_ask(question, text, paths, home_listings, now)
-        cards = [_build_card(_("咨询方式"), "", best_listings, home)] if best_listings else []
+        shown_listings = _list_whom_to_ask(question, text, paths, home_listings, now)
+        cards = [_build_card(_("咨询方式"), detail="", listings=shown_listings, home=home)] if shown_listings else []
     else:
         return Answer(question)
 
     covered: frozenset[str] = frozenset()
-    is_complete = len(cards) <= MOST_CARDS and len(best_listings) <= MOST_ROWS
+    is_complete = len(cards) <= MOST_CARDS and len(shown_listings) <= MOST_ROWS
     if cards and is_complete:
-        covered = _list_covered_sections(question, best_listings, is_referral=is_referral)
+        covered = _list_covered_sections(question, shown_listings, is_referral=is_referral)
 
-    communities = {get_community_path(listing.path) for listing in best_listings if _lies_in_a_community(listing)}
+    communities = {get_community_path(listing.path) for listing in shown_listings if _lies_in_a_community(listing)}
     return Answer(
         question,
         cards=cards[:MOST_CARDS],
