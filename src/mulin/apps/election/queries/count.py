@@ -110,11 +110,11 @@ def list_counting_table_progress(file: ElectionFile, vote: Vote, order: int | No
     first_typed = Q(sheets__first__gt="")
     second_typed = Q(sheets__second__gt="")
     figures = tables.annotate(
-        one=Max("sheets__number", filter=first_typed, default=0),
-        other=Max("sheets__number", filter=second_typed, default=0),
+        last_of_first=Max("sheets__number", filter=first_typed, default=0),
+        last_of_second=Max("sheets__number", filter=second_typed, default=0),
         settled=Count("sheets", filter=Q(sheets__agreed__gt="")),
         disputed=Count("sheets", filter=first_typed & second_typed & Q(sheets__agreed="")),
-    ).values_list("order", "one", "other", "settled", "disputed")
+    ).values_list("order", "last_of_first", "last_of_second", "settled", "disputed")
 
     progress_rows = []
     for table_order, last_of_first, last_of_second, settled, disputed in figures.order_by("order"):
@@ -172,8 +172,7 @@ class CandidateResultRow:
     piles: list[tally.Line]
     elected: bool = False
     outcome_text: str = ""  # the outcome in words
-
-    stacked: int = 1
+    stacked: int = 1  # how many tally marks stand above each other
 
     @property
     def view_box(self) -> str:
@@ -251,35 +250,41 @@ def _get_candidate_table_group_totals(sums: tally.Sums, line: tally.Line) -> tal
     return tally.Line(line.post, line.name, yes=0, no=0, blank=sums.papers - void, void=void, written=True)
 
 
+def _compute_tally_mark_stack_height(total: tally.Sums) -> int:
+    """Return how many tally marks must stand above each other for the most votes to fit on one line."""
+    most_votes = max((line.yes for line in total.lines), default=0)
+    votes_per_line = len(STROKES) * ACROSS
+    # Stacking n high also shrinks the marks to 1/n, so the line holds n * n times as many votes.
+    # This is the smallest n, at least 1, with n * n * votes_per_line >= most_votes.
+    return isqrt(max(0, most_votes - 1) // votes_per_line) + 1
+
+
 def build_vote_results_per_office(file: ElectionFile, vote: Vote, total: tally.Sums) -> list[PostResult]:
     """Group a vote's totals by post, in ballot order or, once there is a result, by votes."""
     outcomes = {(outcome.post, outcome.name): outcome for outcome in vote.result.outcomes} if vote.result else {}
-    most_votes = max((line.yes for line in total.lines), default=0)
-    # Stacking n high also shrinks the marks to 1/n, so the line holds n * n times as many votes.
-    votes_per_line = len(STROKES) * ACROSS
-    stacked = isqrt(max(0, most_votes - 1) // votes_per_line) + 1
+    stack_height = _compute_tally_mark_stack_height(total)
+
+    def build_row(line: tally.Line) -> CandidateResultRow:
+        outcome = outcomes.get((line.post, line.name))
+        outcome_text = ""
+        if outcome:
+            outcome_text = result_text.describe_candidate_outcome(file.state, outcome, file.get_candidate_name)
+        if outcome_text and vote.set_aside:
+            outcome_text = _("原结果：%(outcome)s") % {"outcome": outcome_text}
+
+        return CandidateResultRow(
+            name=file.get_candidate_name(line.name),
+            line=line,
+            struck=line.name in vote.ballot.struck,
+            piles=[_get_candidate_table_group_totals(pile.sums, line) for pile in vote.piles],
+            elected=bool(outcome and outcome.elected and not vote.set_aside),
+            outcome_text=outcome_text,
+            stacked=stack_height,
+        )
 
     post_results = []
     for post in vote.posts:
-        rows = []
-        post_lines = [line for line in total.lines if line.post == post.key]
-        for line in post_lines:
-            outcome = outcomes.get((line.post, line.name))
-            piles = [_get_candidate_table_group_totals(pile.sums, line) for pile in vote.piles]
-            outcome_text = (
-                result_text.describe_candidate_outcome(file.state, outcome, file.get_candidate_name) if outcome else ""
-            )
-            elected = bool(outcome and outcome.elected and not vote.set_aside)
-            struck = line.name in vote.ballot.struck
-            if outcome_text and vote.set_aside:
-                outcome_text = _("原结果：%(outcome)s") % {"outcome": outcome_text}
-
-            rows.append(
-                CandidateResultRow(
-                    file.get_candidate_name(line.name), line, struck, piles, elected, outcome_text, stacked
-                )
-            )
-
+        rows = [build_row(line) for line in total.lines if line.post == post.key]
         if vote.piles:  # the result is announced: the elected first, then by votes
             rows.sort(key=lambda row: (not row.elected, -row.line.yes))
 

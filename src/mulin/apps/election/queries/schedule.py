@@ -37,8 +37,8 @@ class ElectionPlan:
     """An election's next step, the obstacles to it, and all steps as the progress bar shows them."""
 
     step: str
-    against: list[str]
-    steps: list[tuple[str, str, str]]
+    against: list[str]  # the obstacles
+    steps: list[tuple[str, str, str]]  # each step's title, an empty note, and "done", "now" or "todo"
 
 
 def describe_ambiguous_names(file: ElectionFile) -> list[str]:
@@ -106,14 +106,14 @@ def build_election_plan(file: ElectionFile) -> ElectionPlan:
     step, obstacles = _compute_next_election_step(file)
     # An election that is over has no next step, so every step counts as done.
     current_index = list(STEPS).index(step) if step else len(STEPS)
-    marks = []
+    progress_marks = []
     for index in range(len(STEPS)):
         if index < current_index:
-            marks.append("done")
+            progress_marks.append("done")
         elif index == current_index:
-            marks.append("now")
+            progress_marks.append("now")
         else:
-            marks.append("todo")
+            progress_marks.append("todo")
 
     titles: dict[str, object] = dict(STEPS)
     if file.state.recommending:
@@ -121,10 +121,10 @@ def build_election_plan(file: ElectionFile) -> ElectionPlan:
             "ballots": _("印制推荐票"),
             "boxes": result_text.get_recommendation_round_title(file.state),
             "result": _("推荐结果"),
+            "offices": _("正式选举"),
         }
-        titles["offices"] = _("正式选举")
 
-    steps = [(str(title), "", mark) for title, mark in zip(titles.values(), marks, strict=True)]
+    steps = [(str(title), "", mark) for title, mark in zip(titles.values(), progress_marks, strict=True)]
     return ElectionPlan(step=step, against=obstacles, steps=steps)
 
 
@@ -135,8 +135,8 @@ class ElectionCalendarRow:
     day: date
     title: str
     notice: str = ""
-    hung: date | None = None
-    stale: bool = False
+    hung: date | None = None  # when the notice was first posted, or the handover took place
+    stale: bool = False  # the posted notice is out of date
 
     @property
     def printable(self) -> bool:
@@ -157,8 +157,8 @@ def _build_notice_row(state: ElectionState, kind: str, day: date) -> ElectionCal
 def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
     """Return an election's deadlines and notice dates, in order."""
     rules = state.rules
-    day = state.day
-    list_day = day - timedelta(days=rules.list_days or VOTING_DAYS)
+    election_day = state.day
+    list_day = election_day - timedelta(days=rules.list_days or VOTING_DAYS)
     objection_deadline = state.objections_until or list_day + timedelta(days=rules.objection_days)
     has_proxy_notice = state.proxies or state.find_first_posting_date("proxies")
 
@@ -170,23 +170,25 @@ def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
     if state.list_objections:
         notice_days["rulings"] = objection_deadline + timedelta(days=rules.ruling_days)
     for kind in ("audit", "candidates", "meeting"):
-        notice_days[kind] = day - timedelta(days=CANDIDATES_DAYS)
+        notice_days[kind] = election_day - timedelta(days=CANDIDATES_DAYS)
     if has_proxy_notice:
         # The eve of the election, or the day itself where proxies may still be given on it.
-        notice_days["proxies"] = day - timedelta(days=min(1, rules.proxy_days))
-    notice_days["voting"] = day - timedelta(days=VOTING_DAYS)
+        notice_days["proxies"] = election_day - timedelta(days=min(1, rules.proxy_days))
+    notice_days["voting"] = election_day - timedelta(days=VOTING_DAYS)
 
     rows = [_build_notice_row(state, kind, notice_day) for kind, notice_day in notice_days.items()]
     if rules.objection_days:
         rows.append(ElectionCalendarRow(objection_deadline, _("选民名单申诉截止")))
     if rules.proxies:
-        rows.append(ElectionCalendarRow(day - timedelta(days=rules.proxy_days), _("委托投票办理截止")))
+        rows.append(ElectionCalendarRow(election_day - timedelta(days=rules.proxy_days), _("委托投票办理截止")))
 
-    rows.append(ElectionCalendarRow(day, _("投票并当场计票")))
-    rows.append(_build_notice_row(state, "result", day))
+    rows.append(ElectionCalendarRow(election_day, _("投票并当场计票")))
+    rows.append(_build_notice_row(state, "result", election_day))
     if rules.handover_days:
         rows.append(
-            ElectionCalendarRow(day + timedelta(days=rules.handover_days), _("工作移交截止"), hung=state.handed_on)
+            ElectionCalendarRow(
+                election_day + timedelta(days=rules.handover_days), _("工作移交截止"), hung=state.handed_on
+            )
         )
 
     return sorted(rows, key=lambda row: row.day)
@@ -194,7 +196,8 @@ def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
 
 def list_overdue_notices(state: ElectionState, today: date) -> list[str]:
     """Return the titles of overdue or outdated notices; these block no step, so nothing else reports them."""
-    if state.over or state.decided or (state.running and state.running.boxes):
+    is_any_box_opened = state.running and state.running.boxes
+    if state.over or state.decided or is_any_box_opened:
         return []
 
     titles = []
@@ -250,7 +253,8 @@ def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
     for key in sorted(file.sort_by_stroke_order(state.runners), key=get_highest_post_rank):
         runner = state.runners[key]
         candidate = file.candidates[key]
-        if not runner.written or key in offices_won or key in keys_on_ballots or state.rules.recommends:
+        is_write_in = runner.written
+        if not is_write_in or key in offices_won or key in keys_on_ballots or state.rules.recommends:
             rows.append(
                 CandidateRow(
                     row=candidate,

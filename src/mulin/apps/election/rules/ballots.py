@@ -14,6 +14,7 @@ from mulin.engines import tally
 
 
 def _list_active_candidates_for_post(state: ElectionState, post: str, since: int = 0) -> list[str]:
+    """Return the keys of a post's candidates who were nominated after at least `since` votes had been decided."""
     return [
         key
         for key, runner in state.runners.items()
@@ -28,44 +29,61 @@ def _find_names_for_post(ballot: tally.Ballot, post: str) -> tuple[str, ...]:
     return next((ballot_post.names for ballot_post in ballot.posts if ballot_post.key == post), ())
 
 
+def _list_runoff_reserves(state: ElectionState, chosen_keys: list[str], *, women_only: bool) -> list[str]:
+    """Return the checked candidates who could join a runoff: not chosen yet, not elected, and not barred as kin."""
+    seated_keys = {key for keys in state.seated.values() for key in keys}
+    excluded_keys = {*seated_keys, *chosen_keys}
+    if state.rules.relatives == "post":  # of two relatives, only one can be elected
+        for pair in state.relatives:
+            if seated_keys.intersection(pair):
+                excluded_keys.update(pair)
+
+    reserves = [
+        key
+        for key, runner in state.runners.items()
+        if runner.checked and not runner.withdrawn and key not in excluded_keys
+    ]
+    return [key for key in reserves if key in state.women] if women_only else reserves
+
+
+def _group_reserves_by_rank(
+    state: ElectionState, result: tally.Result, post: str, reserves: list[str]
+) -> list[list[str]]:
+    """Group reserves of equal rank, the best first: those who stood for this post lead, then the votes decide."""
+    # The outcomes for this post come last, so they override a candidate's votes for another post.
+    outcomes = sorted(result.outcomes, key=lambda outcome: outcome.post == post)
+    votes_by_key = {outcome.name: outcome.votes for outcome in outcomes}
+
+    reserves_by_rank: dict[tuple[bool, int], list[str]] = {}
+    for key in reserves:
+        stood_for_post = post in state.runners[key].posts
+        rank = (stood_for_post, votes_by_key.get(key, 0))
+        reserves_by_rank.setdefault(rank, []).append(key)
+    return [reserves_by_rank[rank] for rank in sorted(reserves_by_rank, reverse=True)]
+
+
 def _select_runoff_candidates(state: ElectionState, last_vote: Vote, post: str, seats: int) -> list[str]:
-    """Return a post's runoff candidates: the engine's choice, less withdrawals, plus later nominees.
+    """Return the keys of a post's runoff candidates: the engine's choice, less withdrawals, plus later nominees.
 
     If these are too few, the next best fill up: first those who stood for this post, then those who lost
     another.
     """
     assert last_vote.result is not None  # noqa: S101  only counted votes are passed
     second_ballot = tally.second_vote(last_vote.ballot, state.rules.counting, last_vote.result, women=state.women)
-    chosen_keys = _find_names_for_post(second_ballot, post) if second_ballot else ()
-    names = [key for key in chosen_keys if not state.runners[key].withdrawn]
+    proposed_keys = _find_names_for_post(second_ballot, post) if second_ballot else ()
+    chosen_keys = [key for key in proposed_keys if not state.runners[key].withdrawn]
 
-    seated_keys = {key for keys in state.seated.values() for key in keys}
-    barred_keys = set(seated_keys)
-    if state.rules.relatives == "post":
-        for pair in state.relatives:
-            if seated_keys.intersection(pair):
-                barred_keys.update(pair)
-
-    reserves = [
-        key
-        for key, runner in state.runners.items()
-        if runner.checked and not runner.withdrawn and key not in {*barred_keys, *names}
-    ]
     # A seat that is kept for a woman belongs to the lowest post, which is the last on the ballot.
-    if last_vote.result.kept_for_women >= seats and post == last_vote.posts[-1].key:
-        reserves = [key for key in reserves if key in state.women]
+    women_only = last_vote.result.kept_for_women >= seats and post == last_vote.posts[-1].key
+    reserves = _list_runoff_reserves(state, chosen_keys, women_only=women_only)
 
-    # The outcomes for this post come last, so they override a candidate's votes for another post.
-    outcomes = sorted(last_vote.result.outcomes, key=lambda outcome: outcome.post == post)
-    votes = {outcome.name: outcome.votes for outcome in outcomes}
-    ranks = {key: (post in state.runners[key].posts, votes.get(key, 0)) for key in reserves}
     # Reserves of equal rank join together, until there are more candidates than seats.
-    for rank in sorted(set(ranks.values()), reverse=True):
-        if len(names) <= seats:
-            names += [key for key in reserves if ranks[key] == rank]
+    for equal_reserves in _group_reserves_by_rank(state, last_vote.result, post, reserves):
+        if len(chosen_keys) <= seats:
+            chosen_keys += equal_reserves
 
     later_nominees = _list_active_candidates_for_post(state, post, since=len(state.decided))
-    return [*names, *(key for key in later_nominees if key not in names)]
+    return [*chosen_keys, *(key for key in later_nominees if key not in chosen_keys)]
 
 
 def build_next_ballot(state: ElectionState) -> tally.Ballot:
@@ -80,7 +98,7 @@ def build_next_ballot(state: ElectionState) -> tally.Ballot:
             names = _select_runoff_candidates(state, decided_votes[-1], post, seats)
         else:
             names = []
-        posts.append(tally.Post(post, seats, tuple(names), seated_keys))
+        posts.append(tally.Post(post, seats, names=tuple(names), held=seated_keys))
 
     return tally.Ballot(tuple(posts), vote=len(decided_votes) + 1)
 
@@ -88,9 +106,9 @@ def build_next_ballot(state: ElectionState) -> tally.Ballot:
 def describe_candidate_shortages(state: ElectionState, ballot: tally.Ballot) -> Iterator[str]:
     """Yield the reasons why a ballot's remaining candidates are too few."""
     is_first_vote = ballot.vote == 1
-    if state.recommending and state.blank_lines:
+    if state.recommending and state.blank_lines:  # a recommendation needs no printed names
         return
-    if state.rules.nomination == "self" and is_first_vote:
+    if state.rules.nomination == "self" and is_first_vote:  # candidates sign up, and voters may write in others
         return
 
     rules = state.rules
@@ -103,6 +121,7 @@ def describe_candidate_shortages(state: ElectionState, ballot: tally.Ballot) -> 
         yield _("应选 %(seats)s 名，候选人至少需 %(least)s 名，现有 %(have)s 名。") % counts
 
     for post in ballot.posts:
+        # With the margin "each", every post needs more candidates than seats, and not only the ballot as a whole.
         minimum = post.seats + 1 if rules.margin == "each" else post.seats
         candidate_count = len(standing_keys.intersection(post.names))
         if post.seats and candidate_count < minimum:
@@ -119,6 +138,7 @@ def describe_candidate_shortages(state: ElectionState, ballot: tally.Ballot) -> 
 
 def list_candidate_problems_blocking_vote(state: ElectionState) -> Iterator[str]:
     """Yield the problems with the candidates that prevent printing the ballots."""
+    # A check has `lapsed` if the checker has since become a candidate or lives with one; `written` marks a write-in.
     if lapsed_count := sum(runner.lapsed and not runner.withdrawn for runner in state.runners.values()):
         message = _("%(n)s 名候选人须更换审查人重新审查，因原审查人或其家庭成员已成为候选人。请点击姓名办理。")
         yield message % {"n": lapsed_count}
@@ -132,7 +152,8 @@ def list_candidate_problems_blocking_vote(state: ElectionState) -> Iterator[str]
         return
 
     shortages = list(describe_candidate_shortages(state, build_next_ballot(state)))
-    if shortages and unchecked_count and any(vote.recommending and vote.piles for vote in state.votes):
+    has_recommendation_result = any(vote.recommending and vote.piles for vote in state.votes)
+    if shortages and unchecked_count and has_recommendation_result:
         if state.rules.party:
             yield _("被推荐人尚不是正式候选人。经上级党委确定后，请点击姓名登记。")
         else:
@@ -157,7 +178,7 @@ def list_voter_list_obstacles(state: ElectionState, listed: int) -> Iterator[str
             + rules_text.format_rule_citation(rules, "list_days")
             + _("如张贴日期登记有误，请按实际日期重新登记。")
         )
-    elif "list" in state.stale or listed != state.listed:
+    elif "list" in state.stale or listed != state.listed:  # `stale` holds the kinds of notice to be posted anew
         yield _("名单公布后有改动，请重新张贴。")
 
     if open_objection_count := sum(objection.upheld is None for objection in state.list_objections.values()):

@@ -60,9 +60,17 @@ def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> El
     )
 
     posts = tuple(replace(post, names=tuple(fact["names"][post.key])) for post in ballot.posts)
-    vote = Vote(len(state.votes) + 1, replace(ballot, posts=posts), fact["printed"], state.recommending)
-    # A candidate nominated after a vote that has since been set aside is on this ballot, so is no later nominee.
-    runners = {key: replace(runner, since=min(runner.since, ballot.vote - 1)) for key, runner in state.runners.items()}
+    vote = Vote(
+        number=len(state.votes) + 1,
+        ballot=replace(ballot, posts=posts),
+        printed=fact["printed"],
+        recommending=state.recommending,
+    )
+
+    # A candidate's `since` counts the votes decided before the nomination. If one of those has been set aside, the
+    # count is lowered: the candidate is on this ballot, and must not pass for somebody nominated after it.
+    decided_count = ballot.vote - 1
+    runners = {key: replace(runner, since=min(runner.since, decided_count)) for key, runner in state.runners.items()}
     return replace(state, votes=(*state.votes, vote), runners=runners)
 
 
@@ -114,7 +122,8 @@ def apply_ballot_box_opened(state: ElectionState, fact: Fact, at: datetime) -> E
         require(box in vote.seals, _("该票箱没有封箱记录，请先登记封条号和保管人员。"))
         _require_matching_ballot_box_seal(vote, box, fact["seal"])
 
-    vote = replace(vote, boxes={**vote.boxes, box: BallotFigures(*fact["papers"])})
+    figures = BallotFigures(*fact["papers"])  # issued, spoiled, left and returned
+    vote = replace(vote, boxes={**vote.boxes, box: figures})
     if len(state.boxes) == 1:
         _require_ballots_accounted_for(vote)
 
@@ -158,7 +167,8 @@ def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> 
         message = _("发出 %(issued)s 张，但可领票的只有 %(most)s 人。请核对签到和名单。")
         raise Refusal(message % {"issued": vote.papers.issued, "most": eligible_count})
     if vote.faults:
-        return _replace_last_vote(replace(state, stale=state.stale | {"result"}), vote, phase="void", ended_at=at)
+        state = replace(state, stale=state.stale | {"result"})  # the result's notice is now to be posted
+        return _replace_last_vote(state, vote, phase="void", ended_at=at)
 
     return _replace_last_vote(state, vote, phase="counting")
 
@@ -175,7 +185,7 @@ def apply_counting_table_added(state: ElectionState, fact: Fact, _at: datetime) 
     require(len(vote.tables) < MAX_TABLES, _("计票桌数量已达上限。"))
     if fact.get("on_paper"):
         vote = replace(vote, on_paper=vote.on_paper | {fact["table"]})
-    return _replace_last_vote(state, vote, tables={**vote.tables, fact["table"]: None})
+    return _replace_last_vote(state, vote, tables={**vote.tables, fact["table"]: None})  # None: the table is open
 
 
 def require_open_counting_table(state: ElectionState, table: int) -> Vote:
@@ -195,7 +205,8 @@ def apply_scrutineer_ballot_ruling(state: ElectionState, fact: Fact, _at: dateti
     """Record that the scrutineer ruled on a ballot or deleted a surplus last one; the entry holds no marks."""
     vote = require_open_counting_table(state, fact["table"])
     ruled_ballot = {(fact["table"], fact["number"])}
-    decided = vote.decided - ruled_ballot if fact["struck"] else vote.decided | ruled_ballot
+    was_deleted = fact["struck"]
+    decided = vote.decided - ruled_ballot if was_deleted else vote.decided | ruled_ballot
     return _replace_last_vote(state, vote, decided=decided)
 
 
@@ -228,6 +239,7 @@ def describe_obstacle_to_announcing_result(vote: Vote) -> str:
 
 def pool_small_counting_tables(vote: Vote) -> list[tuple[int, ...]]:
     """Group the counting tables for publication: each alone, but a small one with the next smallest."""
+    # A pile is a number of ballots and the tables that counted them; the smallest pile comes first.
     piles: list[tuple[int, tuple[int, ...]]] = sorted(
         (closed_table.papers, (order,)) for order, closed_table in vote.tables.items() if closed_table
     )
@@ -264,6 +276,17 @@ def _parse_table_group_totals(fact: Fact) -> TableGroupTotals:
     return TableGroupTotals(tuple(fact["tables"]), sums)
 
 
+def _parse_write_in_candidate(vote: Vote, write_in: Fact) -> CandidateState:
+    return CandidateState(
+        posts=tuple(line.post for line in vote.sums.lines if line.name == write_in["key"]),
+        digest=write_in["digest"],
+        woman=write_in["woman"],
+        kin=frozenset(write_in.get("kin", ())),
+        written=True,
+        withdrawn=write_in["barred"],  # the reason why the person cannot be elected, if any
+    )
+
+
 def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record a vote's published totals and compute the winners from them; no entry stores the winners."""
     vote = get_running_vote(state, "counting")
@@ -279,15 +302,7 @@ def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> El
 
     runners = dict(state.runners)
     for write_in in fact["written"]:
-        posts = tuple(line.post for line in vote.sums.lines if line.name == write_in["key"])
-        runners[write_in["key"]] = CandidateState(
-            posts,
-            write_in["digest"],
-            write_in["woman"],
-            frozenset(write_in.get("kin", ())),
-            written=True,
-            withdrawn=write_in["barred"],
-        )
+        runners[write_in["key"]] = _parse_write_in_candidate(vote, write_in)
 
     state = replace(state, runners=runners, stale=state.stale | {"result"})
     result = None
@@ -302,4 +317,5 @@ def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> El
             ineligible=[key for key, runner in runners.items() if runner.withdrawn],
         )
 
+    # `known` is the number of candidates at the count, including write-ins.
     return _replace_last_vote(state, vote, phase="counted", result=result, known=len(runners), ended_at=at)
