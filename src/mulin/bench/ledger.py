@@ -26,12 +26,21 @@ TITLE = "Ledger: single posts, batches, the hot pool, eight writers on SQLite, c
 
 POLICIES = (ledger.Policy("bench", date(2020, 1, 1), relatives=frozenset({"parent"})),)
 ACCOUNTS = 2_000
-FIRST = 1_000
-POOL = 3
-AT = 1_780_000_000
-BATCH = 1_000
+FIRST = 1_000  # the number of the first personal account
+POOL = 3  # the number of the pool's account
+AT = 1_780_000_000  # the time of every command
+BATCH = 1_000  # transfers in one batch
 _OVERDRAFT_FLOOR = -1_000_000_000  # so low that no transfer is refused
 _TRANSFER_MINUTES = 5
+# The modes of a writer process, with how many processes run each on PostgreSQL.
+_WORKERS_BY_MODE = {
+    "post": 4,  # the ledger, one transfer at a time
+    "orm": 4,  # plain Django ORM code
+    "function": 4,  # one SQL function
+    "batch": 1,  # the ledger, in batches
+    "hot_orm": 4,  # the ORM code, with every transfer leaving the pool's account
+    "hot": 1,  # the ledger in batches, with every transfer leaving the pool's account
+}
 _CRASH_WRITERS = 8
 
 # The peers: a transfer, two legs, two balances, written the way a Django tutorial would, and the same in one function.
@@ -84,42 +93,36 @@ def run(options: Options) -> Iterator[Figure]:
 
 def _bench_ledger_transfer_throughput(server: TemporaryPostgres, rounds: int, seconds: float) -> Iterator[Figure]:
     """Measure the transfers per second of each implementation in alternation, then audit the ledger."""
-    contestants = {"post": 4, "orm": 4, "function": 4, "batch": 1, "hot_orm": 4, "hot": 1}  # processes
-    rates = {name: list[float]() for name in (*contestants, "pgbench")}
-    cpu_costs = {name: list[float]() for name in contestants}
+    rates = {mode: list[float]() for mode in (*_WORKERS_BY_MODE, "pgbench")}
+    cpu_costs = {mode: list[float]() for mode in _WORKERS_BY_MODE}
     for round_number in range(rounds):
-        for name, workers in contestants.items():
-            totals = _run_ledger_writer_processes(name, server.url, workers, seconds, f"{name}{round_number}")
-            rates[name].append(totals.rate)
-            cpu_costs[name].append(totals.cpu_us)
+        for mode, workers in _WORKERS_BY_MODE.items():
+            totals = _run_ledger_writer_processes(mode, server.url, workers, seconds, name=f"{mode}{round_number}")
+            rates[mode].append(totals.rate)
+            cpu_costs[mode].append(totals.cpu_us)
         rates["pgbench"].append(server.run_pgbench(PGBENCH, seconds))
 
-    median_rates = {name: statistics.median(values) for name, values in rates.items()}
+    median_rates = {mode: statistics.median(values) for mode, values in rates.items()}
     orm_label = "Django ORM, 4 processes"
     notes = {"function": "one bare function through Django, no chain, no rules: what a single post could reach"}
-    for name, peer in (("post", "orm"), ("function", "orm"), ("batch", "orm"), ("hot", "hot_orm")):
-        yield Figure(f"{name}.per_s", median_rates[name], "1/s", rounds, orm_label, median_rates[peer])
+    for mode, peer_mode in (("post", "orm"), ("function", "orm"), ("batch", "orm"), ("hot", "hot_orm")):
+        rate = median_rates[mode]
+        peer_rate = median_rates[peer_mode]
+        yield Figure(f"{mode}.per_s", rate, "1/s", rounds, peer=orm_label, peer_value=peer_rate)
+        yield Figure(f"{mode}.ratio_orm", rate / peer_rate, "x", rounds, note=notes.get(mode, ""))
         yield Figure(
-            f"{name}.ratio_orm", median_rates[name] / median_rates[peer], "x", rounds, note=notes.get(name, "")
-        )
-        our_cpu_us = statistics.median(cpu_costs[name])
-        peer_cpu_us = statistics.median(cpu_costs[peer])
-        yield Figure(
-            f"{name}.cpu_us",
-            our_cpu_us,
+            f"{mode}.cpu_us",
+            statistics.median(cpu_costs[mode]),
             "us",
             rounds,
-            orm_label,
-            peer_cpu_us,
+            peer=orm_label,
+            peer_value=statistics.median(cpu_costs[peer_mode]),
             note="a transfer, writer and server together",
         )
 
-    yield Figure(
-        "pgbench.per_s", median_rates["pgbench"], "1/s", rounds, note="8 clients, one function, no chain, no rules"
-    )
-    yield Figure(
-        "batch.ratio_pgbench", median_rates["batch"] / median_rates["pgbench"], "x", rounds, target=0.4, at_most=False
-    )
+    pgbench_rate = median_rates["pgbench"]
+    yield Figure("pgbench.per_s", pgbench_rate, "1/s", rounds, note="8 clients, one function, no chain, no rules")
+    yield Figure("batch.ratio_pgbench", median_rates["batch"] / pgbench_rate, "x", rounds, target=0.4, at_most=False)
 
     store = ledger.PostgresStore(_connect_postgres(server.url), POLICIES)
     findings = ledger.audit(store.rows(), store.accounts(), store.head())
@@ -151,23 +154,30 @@ def _bench_sqlite_writers(folder: Path, seconds: float) -> Iterator[Figure]:
     yield Figure("sqlite_batch.per_s", batch_writer.rate, "1/s", peer="single posts", peer_value=one_writer.rate)
 
 
+def _crash_server_under_load(server: TemporaryPostgres, folder: Path, crash: int, rng: random.Random) -> list[Path]:
+    """Start the writers, crash the server at a random moment, and return the writers' log files."""
+    log_files = [folder / f"ack-{crash}-{writer_number}" for writer_number in range(_CRASH_WRITERS)]
+    writers = [
+        _spawn_ledger_writer_process("crash", server.url, f"c{crash}-{number}", seconds=60, log_file=log_file)
+        for number, log_file in enumerate(log_files)
+    ]
+    _start_writer_processes_together(writers)
+    time.sleep(0.2 + rng.random() * 0.6)
+    server.crash()
+    for writer in writers:
+        writer.communicate()
+    return log_files
+
+
 def _bench_crash_recovery(server: TemporaryPostgres, folder: Path, crashes: int) -> Iterator[Figure]:
     """Crash PostgreSQL under eight writers, retry unanswered transfers, and count lost or doubled ones."""
     lost = doubled = drift = unanswered = acknowledged = 0
     rng = random.Random(7)
     for crash in range(crashes):
-        log_files = [folder / f"ack-{crash}-{writer_number}" for writer_number in range(_CRASH_WRITERS)]
-        writers = [
-            _spawn_ledger_writer_process("crash", server.url, f"c{crash}-{number}", seconds=60, log_file=log_file)
-            for number, log_file in enumerate(log_files)
-        ]
-        _start_writer_processes_together(writers)
-        time.sleep(0.2 + rng.random() * 0.6)
-        server.crash()
-        for writer in writers:
-            writer.communicate()
+        log_files = _crash_server_under_load(server, folder, crash, rng)
 
         store = ledger.PostgresStore(_connect_postgres(server.url), POLICIES)
+        # A writer logs "ask <key>" before each post and "done <key>" once it is acknowledged.
         log_lines = [line.split() for log_file in log_files for line in log_file.read_text().splitlines()]
         answered_keys = {key for word, key in log_lines if word == "done"}
         unanswered_keys = [key for word, key in log_lines if word == "ask" and key not in answered_keys]
@@ -182,7 +192,7 @@ def _bench_crash_recovery(server: TemporaryPostgres, folder: Path, crashes: int)
         rows = list(store.rows())
         duplicate_count = len(rows) - len({row.key for row in rows})
         unposted_count = len(unanswered_keys) - len(store.find(unanswered_keys))
-        doubled += duplicate_count + unposted_count
+        doubled += duplicate_count + unposted_count  # the transfers that are not there exactly once
         drift += len(ledger.audit(rows, store.accounts(), store.head()))
         store.connection.close()
 
@@ -193,10 +203,14 @@ def _bench_crash_recovery(server: TemporaryPostgres, folder: Path, crashes: int)
 
 
 def _build_ledger_transfer_command(key: str, src: int | None = None) -> ledger.Command:
-    """Build a transfer whose accounts follow from its key, so that a retry is the same command."""
-    quotient, step = divmod(zlib.crc32(key.encode()), ACCOUNTS - 1)
+    """Build a transfer whose accounts follow from its key, so that a retry is the same command.
+
+    It is a gift between two people, or with `src` a grant from that account.
+    """
+    quotient, remainder = divmod(zlib.crc32(key.encode()), ACCOUNTS - 1)
     giver_index = quotient % ACCOUNTS
-    receiver_index = (giver_index + step + 1) % ACCOUNTS
+    distance = remainder + 1  # from 1 to ACCOUNTS - 1, so the receiver is never the giver
+    receiver_index = (giver_index + distance) % ACCOUNTS
 
     kind = "gift" if src is None else "grant"
     source = FIRST + giver_index if src is None else src
@@ -327,7 +341,10 @@ def _connect_django_to_bench_postgres(url: str) -> Any:
 
 
 def _make_orm_transfer_function(url: str, *, hot: bool) -> Any:
-    """Return a function that posts a transfer with plain Django ORM calls and sorted `select_for_update`."""
+    """Return a function that posts a transfer with plain Django ORM calls and sorted `select_for_update`.
+
+    Like every transfer function, it takes a key and returns how many transfers it posted.
+    """
     _connect_django_to_bench_postgres(url)
     from django.db import models, transaction
 
@@ -358,17 +375,18 @@ def _make_orm_transfer_function(url: str, *, hot: bool) -> Any:
             locked_accounts = (
                 account_model.objects.select_for_update().filter(id__in=[command.src, command.dst]).order_by("id")
             )
-            accounts_by_id = {side.id: side for side in locked_accounts}
-            accounts_by_id[command.src].posted -= command.minutes
-            accounts_by_id[command.dst].posted += command.minutes
+            accounts_by_id = {account.id: account for account in locked_accounts}
+            src = accounts_by_id[command.src]
+            dst = accounts_by_id[command.dst]
+            src.posted -= command.minutes
+            dst.posted += command.minutes
 
             new_transfer = transfer_model.objects.create(key=key, minutes=command.minutes)
             account_model.objects.bulk_update(accounts_by_id.values(), ["posted"])
-            legs = ((accounts_by_id[command.src], -command.minutes), (accounts_by_id[command.dst], command.minutes))
             leg_model.objects.bulk_create(
                 [
-                    leg_model(transfer=new_transfer, account=side, minutes=minutes, after=side.posted)
-                    for side, minutes in legs
+                    leg_model(transfer=new_transfer, account=src, minutes=-command.minutes, after=src.posted),
+                    leg_model(transfer=new_transfer, account=dst, minutes=command.minutes, after=dst.posted),
                 ]
             )
 
@@ -431,13 +449,13 @@ def _get_writer_cpu_seconds(mode: str) -> float:
     return time.process_time() + (int(user_ticks) + int(system_ticks)) / os.sysconf("SC_CLK_TCK")
 
 
-def main(mode: str, database_location: str, name: str, seconds: float, notes: str) -> None:
+def main(mode: str, database_location: str, name: str, seconds: float, log_path: str) -> None:
     """Run one writer process: post until time is up, then print count, duration, errors, longest wait and CPU."""
     post = _make_transfer_function_for_mode(mode, database_location)
-    post(f"{name}-first")
-    log = Path(notes or os.devnull).open("w", buffering=1)  # noqa: SIM115 - open until the end of the process
+    post(f"{name}-first")  # one post before the timing starts
+    log = Path(log_path or os.devnull).open("w", buffering=1)  # noqa: SIM115 - open until the end of the process
     print("ready", flush=True)
-    sys.stdin.readline()
+    sys.stdin.readline()  # wait for the parent's "go"
 
     total_posted = errors = attempts = 0
     worst_wait = 0.0

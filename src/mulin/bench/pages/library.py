@@ -7,6 +7,7 @@ import statistics
 import time
 from collections.abc import Callable, Iterator
 from datetime import date, timedelta
+from itertools import cycle
 from urllib.parse import quote
 
 from django.utils import timezone
@@ -29,8 +30,8 @@ from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 
 TITLE_CHARACTERS = "春夏秋冬山水花鸟城乡家国日月星风雨云河桥茶米竹梅书画诗歌人生故事旧新长远"
-TIMES = 40
-BROKEN_LINES = (7, 500, 900)
+TIMES = 40  # copies that are searched for, lent and returned
+BROKEN_LINES = (7, 500, 900)  # the spreadsheet lines that get a fault
 
 
 def _create_library_station(residents: int) -> Station:
@@ -62,7 +63,8 @@ def _create_library_station(residents: int) -> Station:
     return stations.open_lending_station(facility=room, group=group, by=SYSTEM, now=now)
 
 
-def _bench_book_import(books: int) -> Iterator[Figure]:
+def _build_book_spreadsheet(books: int) -> bytes:
+    """Build an XLSX list of made-up books, with one fault on each of `BROKEN_LINES`."""
     rng = random.Random(1)
     headings = ["书名", "作者", "出版社", "出版年", "ISBN", "索书号", "条码"]
     rows = [
@@ -78,12 +80,16 @@ def _bench_book_import(books: int) -> Iterator[Figure]:
         for index in range(books)
     ]
 
-    faults = ((0, ""), (4, "9787020002208"), (5, "不知道放哪里"))  # a column and the wrong text put there
-    for line_number, (column, text) in zip(BROKEN_LINES, faults, strict=True):
+    faults = (("书名", ""), ("ISBN", "9787020002208"), ("索书号", "不知道放哪里"))  # a column and its wrong text
+    for line_number, (heading, text) in zip(BROKEN_LINES, faults, strict=True):
         # Spreadsheet lines count from 1, and the first is the header.
-        rows[line_number - 2][column] = text
+        rows[line_number - 2][headings.index(heading)] = text
 
-    content = build_xlsx([headings, *rows])
+    return build_xlsx([headings, *rows])
+
+
+def _bench_book_import(books: int) -> Iterator[Figure]:
+    content = _build_book_spreadsheet(books)
 
     wall_start = time.perf_counter()
     cpu_start = time.process_time()
@@ -97,14 +103,14 @@ def _bench_book_import(books: int) -> Iterator[Figure]:
         guess_column_mapping(import_type.fields, sheet.head),
         by=SYSTEM,
         now=now,
-        leave_out=True,
+        leave_out=True,  # import the good lines despite the broken ones
         source=source,
     )
 
     note = f"{plan.new:,} came in from XLSX; {time.process_time() - cpu_start:.1f} s of CPU"
     yield Figure("import.s", round(time.perf_counter() - wall_start, 1), "s", target=30, note=note)
 
-    reported_count = 0
+    reported_count = 0  # stays 0 unless there are exactly as many problems as broken lines
     if len(plan.problems) == len(BROKEN_LINES):
         reported_count = len({problem.line for problem in plan.problems} & set(BROKEN_LINES))
     yield Figure("import.broken_named", reported_count, target=len(BROKEN_LINES), at_most=False)
@@ -119,12 +125,12 @@ def _create_loan_history(station: Station) -> None:
         loan = waiting_list.build_loan_request(copy.item, people[index % len(people)], station, lent_at)
         loan.copy = copy
         loan.out_at = lent_at
-        if index % 20:
-            loan.state = Loan.State.BACK
-            loan.closed_at = lent_at
-        else:
+        if index % 20 == 0:
             loan.state = Loan.State.OUT
             loan.closed_at = None
+        else:
+            loan.state = Loan.State.BACK
+            loan.closed_at = lent_at
         loans.append(loan)
 
     Loan.objects.bulk_create(loans, batch_size=500)
@@ -161,6 +167,8 @@ def bench_library(books: int, residents: int) -> Iterator[Figure]:
     free_copies = Copy.objects.exclude(loans__state=Loan.State.OUT).select_related("item").order_by("pk")
     copies = list(free_copies[:TIMES])
 
+    # Scanning a reader's card leads to that reader's lending page. A book scanned there is lent to them; one scanned
+    # on the desk's start page is returned.
     lending_paths = []
     for reader in readers:
         desk.send_request("/desk/lend/", {"code": reader.card.number})
@@ -176,26 +184,24 @@ def bench_library(books: int, residents: int) -> Iterator[Figure]:
 
         return submit_barcode
 
-    yield from _bench_library_requests(
-        "find", [build_page_request(Browser(), f"/borrow/?q={quote(copy.item.title[:4])}") for copy in copies]
-    )
-    yield from _bench_library_requests(
-        "find_common",
-        [build_page_request(Browser(), f"/borrow/?q={quote(character)}") for character in TITLE_CHARACTERS],
-    )
-    yield from _bench_library_requests(
-        "loan",
-        [
-            build_barcode_scan_request(lending_paths[index % len(lending_paths)], copy.barcode)
-            for index, copy in enumerate(copies)
-        ],
-    )
+    title_searches = [build_page_request(Browser(), f"/borrow/?q={quote(copy.item.title[:4])}") for copy in copies]
+    yield from _bench_library_requests("find", title_searches)
+
+    character_searches = [
+        build_page_request(Browser(), f"/borrow/?q={quote(character)}") for character in TITLE_CHARACTERS
+    ]
+    yield from _bench_library_requests("find_common", character_searches)
+
+    lending_scans = [
+        build_barcode_scan_request(lending_path, copy.barcode)
+        for copy, lending_path in zip(copies, cycle(lending_paths))
+    ]
+    yield from _bench_library_requests("loan", lending_scans)
     if Loan.objects.filter(copy__in=copies, state=Loan.State.OUT).count() != len(copies):
         raise Missing("有的书没有借出去")
 
-    yield from _bench_library_requests(
-        "line_page", [build_page_request(desk, lending_path) for lending_path in lending_paths]
-    )
-    yield from _bench_library_requests(
-        "return", [build_barcode_scan_request("/desk/lend/", copy.barcode) for copy in copies]
-    )
+    lending_pages = [build_page_request(desk, lending_path) for lending_path in lending_paths]
+    yield from _bench_library_requests("line_page", lending_pages)
+
+    return_scans = [build_barcode_scan_request("/desk/lend/", copy.barcode) for copy in copies]
+    yield from _bench_library_requests("return", return_scans)

@@ -90,8 +90,21 @@ def disable_page_caches() -> Iterator[None]:
         fragment_cache.SECONDS, cached_counts.CACHE_SECONDS, cached_counts.SETTLED_SECONDS = original_seconds
 
 
+def _describe_wall_time(cost: _RequestCost) -> str:
+    note = f"wall {cost.wall_ms:.1f} ms"
+    if connection.vendor != "postgresql":
+        return note
+    if cost.database_cpu_ms:
+        return f"{note}, of it {cost.database_cpu_ms:.1f} ms CPU in the server"
+    return f"{note}, the server's share cannot be seen"
+
+
 def bench_page(route: BenchmarkedPage, *, yardstick: BenchmarkedPage, rounds: int, times: int) -> Iterator[Figure]:
-    """Measure one page: uncached against the public matter list, then cached against its baseline view."""
+    """Measure one page: uncached against the `yardstick` page, then cached against its baseline view.
+
+    A page's `ours` requests it from Mulin, and its `bare` from a bare Django view. Each round repeats a request `times`
+    times, and the two sides take turns.
+    """
     with disable_page_caches():
         for _ in range(WARM_UP_REQUESTS):
             route.ours()
@@ -116,13 +129,6 @@ def bench_page(route: BenchmarkedPage, *, yardstick: BenchmarkedPage, rounds: in
     cost = _compute_median_cost(costs)
     bare_cost = _compute_median_cost(bare_costs)
 
-    note = f"wall {cost.wall_ms:.1f} ms"
-    if connection.vendor == "postgresql":
-        if cost.database_cpu_ms:
-            note += f", of it {cost.database_cpu_ms:.1f} ms CPU in the server"
-        else:
-            note += ", the server's share cannot be seen"
-
     yield Figure(
         f"{route.name}.cpu_ms",
         round(cost.total_cpu_ms, 2),
@@ -130,7 +136,7 @@ def bench_page(route: BenchmarkedPage, *, yardstick: BenchmarkedPage, rounds: in
         rounds,
         peer="bare Django view",
         peer_value=round(bare_cost.total_cpu_ms, 2),
-        note=note,
+        note=_describe_wall_time(cost),
     )
     yield Figure(
         f"{route.name}.anew_ms", round(uncached_ms, 2), "ms", rounds, note="for the first who asks after a change"

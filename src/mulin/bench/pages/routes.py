@@ -33,7 +33,10 @@ SAMPLED_MATTER_COUNT = 12  # different matters that are opened in turn
 
 @dataclass(frozen=True)
 class BenchmarkedPage:
-    """A page and its baseline as callables; uncached, it may cost `most_ratio` times the page `yardstick`."""
+    """A page (`ours`) and the bare Django view that it is compared with (`bare`), each as a call that requests it.
+
+    Uncached, the page may cost `most_ratio` times the page named by `yardstick`; None sets no limit.
+    """
 
     name: str
     ours: Callable[[], bytes]
@@ -68,7 +71,7 @@ def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
     live_voice_numbers = list(live_voices.values_list("thread__number", flat=True))
     voice_number = live_voice_numbers[0]
     page_count = Matter.objects.count() // 20
-    deep_page = min(500, max(2, page_count))
+    deep_page = min(500, max(2, page_count))  # page 500, or about the last one in a smaller town
 
     pages = [
         _build_page_benchmark("home", resident, reverse("home"), baseline_views.list_five_matters_due_soonest),
@@ -155,21 +158,18 @@ def _list_roll_pages_to_benchmark(community: Place, worker: Browser, office: Bro
     residents_url = reverse("people:list")
     grid = Grid.objects.filter(community=community).earliest("pk")
     view = baseline_views.build_baseline_resident_list_view(community.path)
-    # Name, browser, path and, for a filtered list, the name of the plain one that it is compared with.
-    pages = (
-        ("residents", worker, residents_url, ""),
-        ("residents_grid", worker, f"{residents_url}?grid={grid.uuid}", "residents"),
-        ("residents_grid_alone", worker, f"{residents_url}?grid={grid.uuid}&mark=alone", "residents"),
-        ("grids", office, reverse("grids"), ""),
-    )
+    plain_list = _build_page_benchmark("residents", worker, residents_url, view, COMBINED_PAGE_RATIO)
 
-    benchmarks = []
-    for name, browser, path, yardstick in pages:
-        benchmark = _build_page_benchmark(name, browser, path, view, COMBINED_PAGE_RATIO)
-        if yardstick:
-            benchmark = replace(benchmark, yardstick=yardstick, most_ratio=FILTER_RATIO)
-        benchmarks.append(benchmark)
-    return benchmarks
+    def build_filtered_list_benchmark(name: str, query: str) -> BenchmarkedPage:
+        benchmark = _build_page_benchmark(name, worker, f"{residents_url}?{query}", view, FILTER_RATIO)
+        return replace(benchmark, yardstick=plain_list.name)
+
+    return [
+        plain_list,
+        build_filtered_list_benchmark("residents_grid", f"grid={grid.uuid}"),
+        build_filtered_list_benchmark("residents_grid_alone", f"grid={grid.uuid}&mark=alone"),
+        _build_page_benchmark("grids", office, reverse("grids"), view, COMBINED_PAGE_RATIO),
+    ]
 
 
 def _list_round_pages_to_benchmark(office: Browser) -> list[BenchmarkedPage]:
@@ -200,8 +200,10 @@ def _list_election_pages_to_benchmark(office: Browser, resident: Browser) -> lis
     election = elections.create_election_at_counting_stage("YX", elections.VOTERS)
     elections.add_random_transcribed_ballots(election, elections.VOTERS * 9 // 10)
     seat = Seat.objects.get(table__election=election, role="first")
-    typist = Browser()
     number = election.thread.number
+
+    # Free the seat, so that a new browser can take it with the seat's access code.
+    typist = Browser()
     unbind_counting_seat_from_device(seat=seat)
     typist.send_request(reverse("election:door"), {"code": compute_counting_seat_access_code(seat)})
 
@@ -228,6 +230,7 @@ def _build_page_benchmark(
 
 
 def _build_matter_pages_benchmark(name: str, browser: Browser, url_name: str, numbers: list[str]) -> BenchmarkedPage:
+    """Return a benchmark that opens another of these matters on each request."""
     paths = cycle([reverse(url_name, args=[number]) for number in numbers])
     views = cycle([baseline_views.build_baseline_matter_view(number) for number in numbers])
     return BenchmarkedPage(

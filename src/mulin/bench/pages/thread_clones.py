@@ -39,7 +39,8 @@ UNCLONEABLE_EVENT_TYPES = frozenset(
     {"met", "merged", "unmerged", "recounted", "unlinked", "unlinked_from", "redacted", "corrected"}
 )
 DAY = re.compile(r"\d{4}-\d\d-\d\d")
-MOMENT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d\S*")
+MOMENT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d\S*")  # such as 2026-03-01T09:30:00+08:00
+_SEALED_UUID = re.compile(r'"sealed":"([0-9a-f-]{36})"')  # in a payload's JSON, the reference to a sealed text
 
 Row = TypeVar("Row", bound=Model)
 
@@ -68,15 +69,15 @@ class CloneSource:
     voices: list[Voice]
     matter: Matter | None
     entries: list[Entry]
-    sealed: dict[str, str]
+    sealed: dict[str, str]  # the sealed texts that the entries refer to, by UUID
 
     @property
-    def first(self) -> datetime:
+    def opened_at(self) -> datetime:
         """The time at which the first thread of the matter or report to be cloned was opened."""
         return self.threads[0].opened_at
 
     @property
-    def lasts(self) -> bool:
+    def is_open(self) -> bool:
         """Whether the source matter or voice is still open."""
         if self.matter:
             return self.matter.phase != Phase.CLOSED
@@ -111,21 +112,19 @@ def list_cloneable_matters_and_voices() -> tuple[list[CloneSource], list[CloneSo
 def _collect_thread_data_for_cloning(
     voices: list[Voice], matter: Matter | None, entries_by_thread: Mapping[int, list[Entry]], texts: Mapping[str, str]
 ) -> CloneSource | None:
-    entries = sorted(
-        (entry for voice in voices for entry in entries_by_thread[voice.thread_id]), key=lambda entry: entry.seq
-    )
+    """Gather what a clone needs, or return None if one of the entries cannot be cloned."""
+    entries = [entry for voice in voices for entry in entries_by_thread[voice.thread_id]]
+    entries.sort(key=lambda entry: entry.seq)
     if any(entry.verb in UNCLONEABLE_EVENT_TYPES for entry in entries):
         return None
 
-    sealed_uuids = {
-        sealed_uuid for entry in entries for sealed_uuid in re.findall(r'"sealed":"([0-9a-f-]{36})"', entry.payload)
-    }
+    sealed_uuids = {sealed_uuid for entry in entries for sealed_uuid in _SEALED_UUID.findall(entry.payload)}
     return CloneSource(
-        [voice.thread for voice in voices],
-        voices,
-        matter,
-        entries,
-        {sealed_uuid: texts[sealed_uuid] for sealed_uuid in sealed_uuids},
+        threads=[voice.thread for voice in voices],
+        voices=voices,
+        matter=matter,
+        entries=entries,
+        sealed={sealed_uuid: texts[sealed_uuid] for sealed_uuid in sealed_uuids},
     )
 
 
@@ -133,9 +132,9 @@ def _collect_thread_data_for_cloning(
 class PayloadRewriter:
     """The replacement identifiers, MACs and date shift for the entry payloads of one clone."""
 
-    by: timedelta
-    names: dict[str, str] = field(default_factory=dict)
-    macs: dict[str, str] = field(default_factory=dict)
+    by: timedelta  # how far dates are shifted
+    names: dict[str, str] = field(default_factory=dict)  # from an original's UUID, number or path to the clone's
+    macs: dict[str, str] = field(default_factory=dict)  # by the UUID of a clone's sealed text
 
     @singledispatchmethod
     def rewrite_value(self, value: Any) -> Any:
@@ -188,7 +187,7 @@ class CloneContext:
 
     def __init__(self, seed: int) -> None:
         self.chance = random.Random(f"twins {seed}")
-        self.series = {(series.place_code, series.year): series.last for series in Series.objects.all()}
+        self.series = {(series.place_code, series.year): series.last for series in Series.objects.all()}  # last serials
 
         self.neighbours: dict[str, list[_Neighbour]] = {}
         residents = Person.objects.order_by("pk").values_list("pk", "uuid", "place_id", "place_path")
@@ -220,7 +219,7 @@ class CloneBatch:
     voices: list[Voice] = field(default_factory=list)
     matters: list[Matter] = field(default_factory=list)
     rest: dict[type[Model], list[Model]] = field(default_factory=dict)
-    lines: list[tuple[Thread, EntryData]] = field(default_factory=list)
+    entries: list[tuple[Thread, EntryData]] = field(default_factory=list)
 
     def add(self, row: Model) -> None:
         """Add a row that no other row of the batch refers to."""
@@ -228,7 +227,7 @@ class CloneBatch:
 
     def insert(self) -> None:
         """Insert the batch's rows, index them for search, and append its entries in time order."""
-        with write_to_register(by=SYSTEM, now=max(line.at for _thread, line in self.lines)) as writer:
+        with write_to_register(by=SYSTEM, now=max(entry.at for _thread, entry in self.entries)) as writer:
             referenced_rows: list[list[Any]] = [self.threads, self.sealed, self.keys, self.voices, self.matters]
             for rows in (*referenced_rows, *self.rest.values()):
                 if rows:
@@ -237,11 +236,11 @@ class CloneBatch:
             search_index.refresh_search_index(search.VOICE, [voice.pk for voice in self.voices])
             search_index.refresh_search_index(search.MATTER, [matter.pk for matter in self.matters])
 
-            def get_entry_time(line: tuple[Thread, EntryData]) -> datetime:
-                _thread, entry = line
+            def get_entry_time(thread_and_entry: tuple[Thread, EntryData]) -> datetime:
+                _thread, entry = thread_and_entry
                 return entry.at
 
-            writer.pending += sorted(self.lines, key=get_entry_time)
+            writer.pending += sorted(self.entries, key=get_entry_time)
 
 
 class RelatedRows:
@@ -266,22 +265,29 @@ class RelatedRows:
         return self.rows.get(model, {}).get(key, [])
 
 
-def clone_thread(
-    source: CloneSource, shift: timedelta, town: CloneContext, related: RelatedRows, batch: CloneBatch
-) -> None:
-    """Add a clone of a matter or voice, with all its rows and entries, to the batch."""
-    rewriter = PayloadRewriter(shift)
-    sealed = {}
+def _clone_sealed_texts(source: CloneSource, rewriter: PayloadRewriter, batch: CloneBatch) -> dict[str, Sealed]:
+    """Add copies of the sealed texts, with new keys, to the batch and the rewriter; return them by original UUID."""
+    copies = {}
     for sealed_uuid, text in source.sealed.items():
         sealed_copy = Sealed(text=text)
         key = secrets.token_bytes(32)
         batch.sealed.append(sealed_copy)
         batch.keys.append(SealKey(sealed=sealed_copy, secret=key))
-        sealed[sealed_uuid] = sealed_copy
         rewriter.names[sealed_uuid] = str(sealed_copy.uuid)
         rewriter.macs[str(sealed_copy.uuid)] = compute_text_mac(key, text)
+        copies[sealed_uuid] = sealed_copy
+    return copies
 
-    day = to_local_date(source.first + shift)
+
+def clone_thread(
+    source: CloneSource, shift: timedelta, town: CloneContext, related: RelatedRows, batch: CloneBatch
+) -> None:
+    """Add a clone of a matter or voice, with all its rows and entries, to the batch."""
+    # The rewriter collects every new identifier, so the entries, which mention them, are cloned last.
+    rewriter = PayloadRewriter(shift)
+    sealed = _clone_sealed_texts(source, rewriter, batch)
+
+    day = to_local_date(source.opened_at + shift)
     for thread in source.threads:
         rewriter.names[thread.number] = town.issue_next_number(thread.number, day)
 
@@ -289,6 +295,7 @@ def clone_thread(
         for commitment in related.list_related(Commitment, source.matter.pk):
             rewriter.names[str(commitment.uuid)] = str(uuid.uuid4())
 
+    # The clones, by the primary key of their originals.
     threads = {}
     voices: dict[int, Voice] = {}
     for thread, voice in zip(source.threads, source.voices, strict=True):
@@ -324,13 +331,13 @@ def clone_thread(
 
     for entry in source.entries:
         entry_data = EntryData(
-            entry.verb,
-            entry.actor,
-            rewriter.names.get(entry.on_behalf_of, entry.on_behalf_of),
-            entry.at + shift,
-            rewriter.rewrite_value(json.loads(entry.payload)),
+            verb=entry.verb,
+            actor=entry.actor,
+            on_behalf_of=rewriter.names.get(entry.on_behalf_of, entry.on_behalf_of),
+            at=entry.at + shift,
+            payload=rewriter.rewrite_value(json.loads(entry.payload)),
         )
-        batch.lines.append((threads[entry.thread_id], entry_data))
+        batch.entries.append((threads[entry.thread_id], entry_data))
 
 
 def _is_original_text_of_voice(source: CloneSource, thread: Thread, sealed_uuid: str) -> bool:
@@ -343,7 +350,10 @@ def _is_original_text_of_voice(source: CloneSource, thread: Thread, sealed_uuid:
 def _pick_random_reporter_for_clone(
     voice: Voice, town: CloneContext, rewriter: PayloadRewriter
 ) -> tuple[dict[str, int | None], str]:
-    """Return field values and the place path of a random resident, to be the reporter of a cloned report."""
+    """Return field values and the place path of a random resident, to be the reporter of a cloned report.
+
+    The rewriter will put this resident and path in place of the original ones. An anonymous report keeps its place.
+    """
     if voice.speaker is None:
         return {"place_id": voice.place_id}, voice.place_path
 
@@ -368,6 +378,7 @@ def _clone_matter(
     thread = threads[matter.thread_id]
     opening_voice = next(voice for voice in voices.values() if voice.thread is thread)
     place_fields = {"place_id": opening_voice.place_id, "place_path": opening_voice.place_path}
+    # `klass_from` names a version of the urgency class, so it is passed to keep it from being shifted.
     cloned_matter = clone_row(matter, shift, thread=thread, klass_from=matter.klass_from, **place_fields)
     batch.matters.append(cloned_matter)
 
@@ -401,8 +412,8 @@ def clone_matters_to_target_count(matters: int, *, others: int, seed: int) -> It
     matter_sources, voice_sources = list_cloneable_matters_and_voices()
 
     missing_count = max(0, matters - Matter.objects.count())
-    open_sources = [source for source in matter_sources if source.lasts]
-    closed_sources = [source for source in matter_sources if not source.lasts]
+    open_sources = [source for source in matter_sources if source.is_open]
+    closed_sources = [source for source in matter_sources if not source.is_open]
     open_count = missing_count // 20
 
     # Each planned clone is a source and the number of days by which it is moved back.
@@ -413,12 +424,12 @@ def clone_matters_to_target_count(matters: int, *, others: int, seed: int) -> It
     ]
     for _ in range(others):
         source = town.chance.choice(voice_sources)
-        days_back = 0 if source.lasts else town.chance.randint(0, CLOSED_SPREAD_DAYS)
+        days_back = 0 if source.is_open else town.chance.randint(0, CLOSED_SPREAD_DAYS)
         plan.append((source, days_back))
 
     def get_clone_opening_time(planned_clone: tuple[CloneSource, int]) -> datetime:
-        original, age_days = planned_clone
-        return original.first - timedelta(days=age_days)
+        original, days_back = planned_clone
+        return original.opened_at - timedelta(days=days_back)
 
     # Oldest first, so that reference numbers and register entries follow the clones' dates.
     plan.sort(key=get_clone_opening_time)
