@@ -44,7 +44,7 @@ def _format_minute_taker_names(record: MeetingRecord) -> str:
         entry.actor for entry in record.lines if entry.verb in RECORDER_EVENT_TYPES and entry.actor != "system"
     )
     names = get_public_actor_names(entry_counts)
-    return _("、").join(names[actor] for actor, _n in entry_counts.most_common(2) if actor in names)
+    return _("、").join(names[actor] for actor, _count in entry_counts.most_common(2) if actor in names)
 
 
 def _list_minutes_header_lines(record: MeetingRecord, page: MeetingPage) -> Iterator[tuple[str, str]]:
@@ -64,15 +64,16 @@ def _list_minutes_header_lines(record: MeetingRecord, page: MeetingPage) -> Iter
 
     counts = _("，").join(f"{name} {count}" for name, count in page.present)
     yield _("实到"), _("%(n)s 人（%(counts)s）") % {"n": page.total, "counts": counts}
-    present_names = [official.name for official in page.powers if official.came]
+    officials = page.powers  # units and office holders: `asked` were invited, `came` attended
+    present_names = [official.name for official in officials if official.came]
     if present_names:
         yield _("到会单位及任职人员"), _("；").join(present_names)
 
-    absent_names = [official.name for official in page.powers if official.asked and not official.came]
+    absent_names = [official.name for official in officials if official.asked and not official.came]
     if absent_names:
         yield _("缺席"), _("；").join(_("%(name)s（受邀未到会）") % {"name": name} for name in absent_names)
 
-    for sitting in page.state.broken:
+    for sitting in state.broken:  # earlier sittings that broke off for lack of a quorum
         yield _("前次会议"), _describe_inquorate_sitting(sitting.at, sitting.entitled, sitting.present)
 
     agenda = "\n".join(f"{position}. {topic.item.title}" for position, topic in enumerate(page.topics, 1))
@@ -98,6 +99,7 @@ def _add_full_stop(text: str) -> str:
 
 
 def _list_agenda_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
+    """Yield an item's paragraphs: speeches by side, opinions, option ballots, votes, the outcome and the duties."""
     for title, texts in topic.sides:
         yield f"{title}：{' '.join(_add_full_stop(text) for text in texts)}"
 
@@ -107,8 +109,9 @@ def _list_agenda_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
             facts = {"side": opinion.side, "text": opinion.text, "answer": answer}
             yield _("意见（%(side)s）：%(text)s（%(answer)s）") % facts
 
-    if topic.ticked and topic.ticked.state.returned:
-        result = topic.ticked.result
+    option_ballots = topic.ticked
+    if option_ballots and option_ballots.state.returned:
+        result = option_ballots.result
         yield result.summary
         yield from (f"{row.name}（{row.cost}）：{row.ticked}，{row.label}。{row.why}" for row in result.rows)
 
@@ -122,11 +125,11 @@ def _list_agenda_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
         yield _("%(kind)s：%(text)s") % {"kind": kind, "text": vote.text}
         yield _("表决：应到 %(entitled)s 人。%(words)s") % {"entitled": vote.entitled, "words": vote.words}
 
-    if topic.became:
+    if outcome := topic.became:  # "" if it only repeats a passed motion
         template = _("留待下次：%(text)s") if topic.item.postponed else _("决定：%(text)s")
-        yield template % {"text": topic.became}
+        yield template % {"text": outcome}
 
-    for progress in topic.owed:
+    for progress in topic.owed:  # the duties assigned under this item
         facts = {
             "what": progress.duty.what,
             "owner": progress.duty.owner.title,
@@ -143,7 +146,7 @@ def draft_minutes(record: MeetingRecord, *, now: datetime) -> str:
 
 def _compose_minutes_text(record: MeetingRecord, now: datetime) -> str:
     # Minutes are published, so they are drafted from what an anonymous visitor may read.
-    page = build_meeting_page(record, ANONYMOUS, now=now, alone=True)
+    page = build_meeting_page(record, ANONYMOUS, now=now, alone=True)  # `alone`: without linked records
     sections = []
     for position, topic in enumerate(page.topics, 1):
         paragraphs = tuple(_list_agenda_item_paragraphs(topic))

@@ -102,7 +102,7 @@ class RoomAgendaItem:
     head: Headcount
     barred: str  # why the item cannot be voted on, or ""
     duties: Sequence[Duty] = ()
-    ticked: OptionBallotSummary | None = None
+    ticked: OptionBallotSummary | None = None  # the ballots on which attendees tick options
     drafted: str = ""  # the motion of the draft that the item is about
 
     @property
@@ -205,7 +205,7 @@ def _list_absent_members(
     meeting: Meeting, state: meeting_rules.MeetingState, viewer: Viewer
 ) -> list[tuple[UUID, str, str]]:
     """Return the people on the meeting's list who have not signed in, with a note where a name is ambiguous."""
-    signed_in_uuids = {seat.listed for seat in state.sitting_seats.values()}
+    signed_in_uuids = {seat.listed for seat in state.sitting_seats.values()}  # of their entries on the meeting's list
     if set(state.roll) <= signed_in_uuids:
         return []
 
@@ -271,14 +271,14 @@ class _RoomItemBuilder:
         state: meeting_rules.MeetingState,
         room: states.Room,
         people: Mapping[str, RoomAttendee],
-        words: Mapping[str, str],
+        texts: Mapping[str, str],
         now: datetime,
     ) -> None:
         self.state = state
         self.room = room
-        self.people = people
-        self.words = words
-        self.at = now
+        self.people = people  # by seat, which is the uuid of an attendance
+        self.texts = texts  # by the uuid of a sealed text
+        self.now = now
 
     def format_attendee(self, seat: str) -> str:
         """Return an attendee's display text, or "" if the attendee is unknown."""
@@ -295,39 +295,45 @@ class _RoomItemBuilder:
             key=lambda note: note.at,
             reverse=True,
         )
-        finished_motions = []
-        for motion_id, motion in self.room.motions.items():
-            if motion.item == order and motion.state not in states.OPEN:
-                at = motion.vote.at if motion.vote else motion.moved_at
-                finished_motions.append((at, motion_id))
-
         procedure = self.state.procedure or meeting_rules.NO_PROCEDURE
-        violations = meeting_rules.list_meeting_action_violations(procedure, self.state, "vote", self.at, order)
+        violations = meeting_rules.list_meeting_action_violations(procedure, self.state, "vote", self.now, order)
         # A missing quorum is shown once for the whole room, as `RoomPage.lost`.
         reasons_against_vote = [violation.words for violation in violations if violation.code != "quorum"]
         draft = None if item.disposition else drafts.find_undecided_draft(self.state.kind, item.about)
 
-        queue: list[QueuedSpeaker] = []
-        for speech_id in speaking_queue.order_speaking_queue(self.room, order, self.state.procedure):
-            speech = self.room.speeches[speech_id]
-            if speech.seat in self.people:
-                queue.append(QueuedSpeaker(speech_id, self.people[speech.seat], speech.side))
-
         return RoomAgendaItem(
             order=order,
             item=item,
-            queue=queue,
+            queue=self.list_queued_speakers(order),
             pending_motion=self.build_motion_row(pending_id) if pending_id else None,
             pending_amendment=self.build_motion_row(amendment_ids[0]) if amendment_ids else None,
-            decided=[self.build_motion_row(motion_id) for _at, motion_id in sorted(finished_motions)],
+            decided=self.list_finished_motions(order),
             notes=notes[:MAX_NOTES_SHOWN],
             more=max(0, len(notes) - MAX_NOTES_SHOWN),
-            head=meeting_rules.compute_headcount_at(procedure, self.state, self.at, order),
+            head=meeting_rules.compute_headcount_at(procedure, self.state, self.now, order),
             barred="".join(reasons_against_vote),
             duties=[duty for duty in duties if duty.number == item.about],
             ticked=find_option_ballots(self.room, order, item.title),
             drafted=draft.motion if draft else "",
         )
+
+    def list_queued_speakers(self, order: int) -> list[QueuedSpeaker]:
+        """Return the attendees who wait to speak on an agenda item, in speaking order."""
+        queue = []
+        for speech_id in speaking_queue.order_speaking_queue(self.room, order, self.state.procedure):
+            speech = self.room.speeches[speech_id]
+            if speech.seat in self.people:
+                queue.append(QueuedSpeaker(speech_id, self.people[speech.seat], speech.side))
+        return queue
+
+    def list_finished_motions(self, order: int) -> list[MotionRow]:
+        """Return an item's motions that are no longer open, by the time of their vote or else of their moving."""
+        times_and_ids = []
+        for motion_id, motion in self.room.motions.items():
+            if motion.item == order and motion.state not in states.OPEN:
+                at = motion.vote.at if motion.vote else motion.moved_at
+                times_and_ids.append((at, motion_id))
+        return [self.build_motion_row(motion_id) for _at, motion_id in sorted(times_and_ids)]
 
     def build_motion_row(self, motion_id: str) -> MotionRow:
         motion = self.room.motions[motion_id]
@@ -357,7 +363,7 @@ class _RoomItemBuilder:
         """Yield a display row for each speech, opinion and remark made on an agenda item."""
         for speech in self.room.speeches.values():
             if speech.item == order and speech.state == "spoken" and speech.spoke_at:
-                words = self.words.get(speech.gist, "")
+                words = self.texts.get(speech.gist, "")
                 side = str(SIDES[speech.side])
                 yield ContributionRow(
                     speech.spoke_at, self.format_attendee(speech.seat), words, side, seconds=speech.seconds
@@ -365,7 +371,7 @@ class _RoomItemBuilder:
 
         for opinion in self.room.opinions.values():
             if opinion.item == order:
-                words = self.words.get(opinion.text, "")
+                words = self.texts.get(opinion.text, "")
                 side = str(SIDES[opinion.side])
                 answer = str(ANSWERS.get(opinion.answer, ""))
                 yield ContributionRow(opinion.at, self.format_attendee(opinion.seat), words, side, answer=answer)
@@ -373,5 +379,5 @@ class _RoomItemBuilder:
         for remark in self.room.remarks.values():
             if remark.item == order:
                 yield ContributionRow(
-                    remark.at, self.format_attendee(remark.seat), self.words.get(remark.text, ""), number=remark.number
+                    remark.at, self.format_attendee(remark.seat), self.texts.get(remark.text, ""), number=remark.number
                 )

@@ -41,6 +41,25 @@ class SignInMatch:
         return f"person:{self.person.uuid}" if self.person else ""
 
 
+def _list_matches(
+    query: str, meeting: Meeting, viewer: Viewer, residents: list[Person], day: date
+) -> list[SignInMatch]:
+    """Return matches from the meeting's list, then office holders, then the other `residents`; each person once."""
+    office_holders = _find_office_holders(query, meeting, day)
+    roll_matches = _find_matches_on_meeting_list(query, meeting, viewer, residents, office_holders)
+
+    # A branch's secretary who is on the meeting's list attends as its member, and counts towards its quorum.
+    listed_people = {match.person for match in roll_matches if match.person}
+    matches = [*roll_matches, *(holder for holder in office_holders if holder.person not in listed_people)]
+    matched_person_ids = {match.person.pk for match in matches if match.person}
+    matches += [
+        SignInMatch(resident.name, note=resident.place.title, person=resident)
+        for resident in residents
+        if resident.pk not in matched_person_ids
+    ]
+    return matches
+
+
 def find_people_to_sign_in(
     query: str, meeting: Meeting, viewer: Viewer, now: datetime, *, door: str = ""
 ) -> list[SignInMatch]:
@@ -52,25 +71,16 @@ def find_people_to_sign_in(
             return [SignInMatch(roll_entry.name, note="", person=card.person, listed=roll_entry.uuid)]
         return [SignInMatch(card.person.name, note="", person=card.person)]
 
-    # This refuses a door where the named person does not live.
-    person = find_resident_by_typed_name(f"{query} {door}", meeting, viewer) if door else None
-    people = [person] if person else meetings.search_possible_attendees(query, meeting, viewer)
-    office_holders = _find_office_holders(query, meeting, to_local_date(now))
-    roll_matches = _find_matches_on_meeting_list(query, meeting, viewer, people, office_holders)
-
-    # A branch's secretary who is on the meeting's list attends as its member, and counts towards its quorum.
-    listed_people = {match.person for match in roll_matches if match.person}
-    matches = [*roll_matches, *(holder for holder in office_holders if holder.person not in listed_people)]
-    matched_person_ids = {match.person.pk for match in matches if match.person}
-    matches += [
-        SignInMatch(resident.name, resident.place.title, resident)
-        for resident in people
-        if resident.pk not in matched_person_ids
-    ]
-    if person:
-        own_matches = [match for match in matches if match.person == person]
+    # A name with a door may identify one resident. This refuses a door where the named person does not live.
+    today = to_local_date(now)
+    identified_resident = find_resident_by_typed_name(f"{query} {door}", meeting, viewer) if door else None
+    if identified_resident:
+        matches = _list_matches(query, meeting, viewer, [identified_resident], today)
+        own_matches = [match for match in matches if match.person == identified_resident]
         return own_matches[:1]
 
+    residents = meetings.search_possible_attendees(query, meeting, viewer)
+    matches = _list_matches(query, meeting, viewer, residents, today)
     if door:
         ids_at_door = {resident.pk for resident in meetings.search_possible_attendees(door, meeting, viewer)}
         matches_at_door = [match for match in matches if match.person and match.person.pk in ids_at_door]

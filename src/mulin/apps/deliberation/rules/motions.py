@@ -65,7 +65,7 @@ def apply_motion_moved(room: Room, meeting: MeetingState, entry: MeetingEntry) -
     if motion.amends:
         motion = replace(motion, replaces=room.motions[motion.amends].text)
 
-    return _replace_motion(room, payload["act"], motion)
+    return _replace_motion(room, payload["act"], motion)  # `act`, the id of this entry's action, becomes the motion's
 
 
 def apply_motion_seconded(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
@@ -143,9 +143,27 @@ def apply_vote_counted(room: Room, meeting: MeetingState, entry: MeetingEntry) -
 
 
 def _archive_superseded_motion_vote(motion: Motion, reason: str = "") -> Motion:
+    """Return a motion with its vote, if it has one, moved to the list of its earlier votes."""
     if not motion.vote:
         return motion
     return replace(motion, vote=None, earlier=(*motion.earlier, (motion.vote, reason)))
+
+
+def _reverse_amendment(room: Room, amendment: Motion, *, now_passed: bool) -> Room:
+    """Put an amendment's text into its main motion, or take it out again; refuse if that motion has changed since."""
+    main_motion = _get_motion(room, amendment.amends)
+    if now_passed:
+        expected_text = amendment.replaces  # the main motion's text when the amendment was moved
+        new_text = amendment.text
+    else:
+        expected_text = amendment.text
+        new_text = amendment.replaces
+
+    require(
+        main_motion.state in OPEN and main_motion.text == expected_text,
+        _("原动议此后已修改或表决，该修正案的结果不能变更。请另行提出动议。"),
+    )
+    return _replace_motion(room, amendment.amends, replace(main_motion, text=new_text))
 
 
 def apply_vote_count_corrected(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
@@ -164,21 +182,8 @@ def apply_vote_count_corrected(room: Room, meeting: MeetingState, entry: Meeting
     recorded_figures = {field: payload[field] for field in vote_counts.RECORDED_VOTE_FIELDS}
     require(vote_counts.serialize_vote_figures(vote) == recorded_figures, _("登记的票数与计算结果不一致。"))
 
-    # Reversing an amendment's verdict changes the main motion's text, which is possible only while that is
-    # untouched.
     if motion.amends and vote.passed != motion.vote.passed:
-        main_motion = _get_motion(room, motion.amends)
-        if vote.passed:
-            expected_text = motion.replaces
-            new_text = motion.text
-        else:
-            expected_text = motion.text
-            new_text = motion.replaces
-        require(
-            main_motion.state in OPEN and main_motion.text == expected_text,
-            _("原动议此后已修改或表决，该修正案的结果不能变更。请另行提出动议。"),
-        )
-        room = _replace_motion(room, motion.amends, replace(main_motion, text=new_text))
+        room = _reverse_amendment(room, motion, now_passed=vote.passed)
 
     corrected_motion = replace(
         _archive_superseded_motion_vote(motion, payload["reason"]),

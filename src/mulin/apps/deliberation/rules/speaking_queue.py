@@ -52,7 +52,7 @@ def order_speaking_queue(room: Room, item: int, procedure: Procedure | None) -> 
 
         speech = room.speeches[next_id]
         speech_counts[speech.seat] += 1
-        if speech.side in OPPOSITE:
+        if speech.side in OPPOSITE:  # a question takes no side
             last_side = speech.side
 
     return ordered_ids
@@ -70,6 +70,7 @@ def _find_last_speaker_side(room: Room, item: int, motion_id: str) -> str:
 
 
 def _require_within_speech_limit(room: Room, meeting: MeetingState, speech: Speech, besides: str = "") -> None:
+    """Refuse a speaker who has used up their speeches on a motion, not counting the one with the id `besides`."""
     procedure = meeting.procedure
     if procedure is None or not procedure.speeches_each:
         return
@@ -116,18 +117,23 @@ def apply_speech_given(room: Room, meeting: MeetingState, entry: MeetingEntry) -
     require(0 <= payload["seconds"] <= MAX_SPEECH_SECONDS, _("发言时间有误，请核对。"))
     require_attendee_may_debate(meeting, payload["seat"], at)
 
+    # `speech` is the id of the request in the queue, if there was one; `act` is the id of this entry's action.
     speech_id = payload["speech"] or payload["act"]
     queued_speech = room.speeches.get(speech_id)
     if payload["speech"]:
         require(queued_speech is not None and queued_speech.state == "asked", _("此人不在发言队列中，或已发言。"))
 
     speech = queued_speech or Speech(
-        payload["item"], payload["seat"], payload["side"], at, room.find_pending_motion(payload["item"])
+        item=payload["item"],
+        seat=payload["seat"],
+        side=payload["side"],
+        asked_at=at,
+        motion=room.find_pending_motion(payload["item"]),
     )
     require((speech.item, speech.seat) == (payload["item"], payload["seat"]), _("发言人或议题与排队记录不符。"))
     _require_within_speech_limit(room, meeting, speech, besides=speech_id)
 
-    gist = payload["gist"]["sealed"] if payload["gist"] else ""
+    gist = payload["gist"]["sealed"] if payload["gist"] else ""  # the uuid of the erasable text
     given_speech = replace(
         speech, side=payload["side"], state="spoken", spoke_at=at, seconds=payload["seconds"], gist=gist
     )

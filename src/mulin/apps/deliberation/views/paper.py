@@ -74,15 +74,16 @@ class PrintoutRequest:
         Ballots printed before any motion exists name the agenda item; the motion is then read out.
         """
         motions = list(Motion.objects.filter(meeting=self.page.meeting).order_by("-moved_at", "-pk"))
-        candidate_texts = [motion.text for motion in motions if str(motion.uuid) == self.query.get("motion")]
+        requested_texts = [motion.text for motion in motions if str(motion.uuid) == self.query.get("motion")]
         # Newest first, so an amendment precedes its motion.
-        candidate_texts += [motion.text for motion in motions if motion.state in OPEN]
-        candidate_texts += [motion.text for motion in motions if motion.amends_id is None]
-        candidate_texts += [topic.item.title for topic in self.page.topics if topic.item.purpose == "decide"]
+        pending_texts = [motion.text for motion in motions if motion.state in OPEN]
+        main_motion_texts = [motion.text for motion in motions if motion.amends_id is None]
+        item_titles = [topic.item.title for topic in self.page.topics if topic.item.purpose == "decide"]
 
-        if not candidate_texts:
+        texts_by_preference = [*requested_texts, *pending_texts, *main_motion_texts, *item_titles]
+        if not texts_by_preference:
             raise Http404
-        return candidate_texts[0]
+        return texts_by_preference[0]
 
 
 PrintoutPieces = typeset.Piece | Sequence[typeset.Piece]
@@ -100,37 +101,37 @@ class MeetingPrintoutType:
     discloses: Callable[[PrintoutRequest], Disclosure] = lambda _print_request: NOBODY
 
 
-def _build_requested_meeting_notice(printout_request: PrintoutRequest) -> PrintoutPieces:
-    paper = "A3" if printout_request.query.get("paper") == "A3" else "A4"
-    return pre_meeting.build_meeting_notice(printout_request.page, printout_request.frame, paper=paper)  # type: ignore[arg-type]
+def _build_requested_meeting_notice(print_request: PrintoutRequest) -> PrintoutPieces:
+    paper = "A3" if print_request.query.get("paper") == "A3" else "A4"
+    return pre_meeting.build_meeting_notice(print_request.page, print_request.frame, paper=paper)  # type: ignore[arg-type]
 
 
-def _build_latest_minutes(printout_request: PrintoutRequest) -> PrintoutPieces:
-    meeting = printout_request.page.meeting
+def _build_latest_minutes(print_request: PrintoutRequest) -> PrintoutPieces:
+    meeting = print_request.page.meeting
     minutes = meeting.minutes.order_by("-version").first()
     if minutes is None and not meeting.summary:
         raise Http404
 
     text = minutes.text if minutes else meeting.summary
-    return build_minutes_printout(meeting, printout_request.page.state, text, printout_request.frame)
+    return build_minutes_printout(meeting, print_request.page.state, text, print_request.frame)
 
 
-def _build_requested_option_ballots(printout_request: PrintoutRequest) -> PrintoutPieces:
+def _build_requested_option_ballots(print_request: PrintoutRequest) -> PrintoutPieces:
     """Build option ballots for the agenda item in the query string, else for the last item with options."""
-    polls_by_item = {str(topic.order): topic.ticked for topic in printout_request.page.topics if topic.ticked}
+    polls_by_item = {str(topic.order): topic.ticked for topic in print_request.page.topics if topic.ticked}
     if not polls_by_item:
         raise Http404
 
     last_poll = list(polls_by_item.values())[-1]
-    poll = polls_by_item.get(printout_request.query.get("item"), last_poll)
-    default_count = min(MAX_COPIES, printout_request.count_voters() or _DEFAULT_BALLOT_COUNT)
+    poll = polls_by_item.get(print_request.query.get("item"), last_poll)
+    default_count = min(MAX_COPIES, print_request.count_voters() or _DEFAULT_BALLOT_COUNT)
     return room.build_option_ballots(
-        printout_request.page, printout_request.frame, poll, count=printout_request.get_copy_count(default_count)
+        print_request.page, print_request.frame, poll, count=print_request.get_copy_count(default_count)
     )
 
 
-def _build_sign_in_sheet_disclosure(printout_request: PrintoutRequest) -> Disclosure:
-    roll = list_visible_meeting_roll(printout_request.page.meeting, printout_request.viewer)
+def _build_sign_in_sheet_disclosure(print_request: PrintoutRequest) -> Disclosure:
+    roll = list_visible_meeting_roll(print_request.page.meeting, print_request.viewer)
     people = iter_column_uuids(roll, "person__uuid")
     return Disclosure(people, "name", gettext_noop("打印会议签到表"))
 
