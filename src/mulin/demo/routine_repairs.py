@@ -34,15 +34,15 @@ def _list_named_story_residents(community: str) -> list[StoryVoice]:
 
 
 def _build_repair_steps(course: str, promised: str, done: str, day: int) -> tuple[StoryStep, ...]:
-    steps = [StoryStep("promise", 1, {"what": promised, "due": DUE})]
+    """Return a repair's promise, delivery and rating, as far as its `course` goes; `after` is in days."""
+    steps = [StoryStep("promise", after=1, fact={"what": promised, "due": DUE})]
     if course in DELIVERED_AFTER:
-        steps.append(StoryStep("deliver", DELIVERED_AFTER[course], {"text": done, "photo": done}))
+        steps.append(StoryStep("deliver", after=DELIVERED_AFTER[course], fact={"text": done, "photo": done}))
 
     if course in {"solved", "late"}:
         satisfied = 3 if course == "late" else 4 + day % 2  # 4 and 5 by turns
-        steps.append(
-            StoryStep("judge", 1, {"who": 0, "heard": True, "solved": True, "satisfied": satisfied, "how": "phone"})
-        )
+        rating = {"who": 0, "heard": True, "solved": True, "satisfied": satisfied, "how": "phone"}
+        steps.append(StoryStep("judge", after=1, fact=rating))
 
     return tuple(steps)
 

@@ -4,6 +4,8 @@ Every community is a block with a pavement round it. Blocks are joined by crossi
 only by four bridges, one of them an old stone bridge with steps. Compounds have walls, so their lanes
 end at gates. Details that no map shows (gates, their hours, a farmers' path) are added as manual edits
 in `circle.py`.
+
+A position in a block is given in thousandths of it: `across` from the west, and `up` from the south.
 """
 
 from __future__ import annotations
@@ -28,13 +30,15 @@ from mulin.engines import reach
 from mulin.engines.reach import Spot as Point
 from mulin.engines.reach import Way
 
-ALLEY = {"GH": "桂花弄", "YX": "银杏弄", "SL": "石榴弄", "WT": "梧桐弄", "ZT": "紫藤弄", "PP": "枇杷弄"}  # half-way up
+# The name of the alley that runs through a block from west to east, half-way up.
+ALLEY = {"GH": "桂花弄", "YX": "银杏弄", "SL": "石榴弄", "WT": "梧桐弄", "ZT": "紫藤弄", "PP": "枇杷弄"}
 WALL = 32  # thousandths inside the edge of a block
-# thousandths from the edge of a block
-PAVEMENT = 9
-FAR = 991
+PAVEMENT = 9  # the position of the pavement on the west or south side
+FAR = 991  # that of the pavement on the east or north side
 MIDDLE = 500
 LANE_OFFSET = 16  # thousandths between a row of houses and its lane
+_HALF_GAP = 6  # half the width of a gap in a wall
+_PASSAGE_OFFSET = 5  # from a compound's east edge to the passage between it and the next
 BRIDGES = (  # column, how far across, steps
     (1, PAVEMENT, 0),
     (2, MIDDLE, Way.STEPS),
@@ -55,8 +59,8 @@ HILL = "CP"
 class NetworkBuilder:
     """A builder that collects the points and paths of the demo's walking network, merging duplicate points."""
 
-    points: dict[Spot, int] = field(default_factory=dict)
-    spots: dict[Spot, int] = field(default_factory=dict)
+    points: dict[Spot, int] = field(default_factory=dict)  # the id of each point
+    spots: dict[Spot, int] = field(default_factory=dict)  # the kind of crossing, where a point is one
     heights: dict[Spot, int] = field(default_factory=dict)
     ways: list[dict[str, object]] = field(default_factory=list)
 
@@ -82,28 +86,14 @@ def build_walking_network(town: Town) -> reach.RawWays:
         for column_index, plan in enumerate(row):
             area = blocks[plan.code]
             _add_pavement(network, area, column_index, row_index)
-            for course, flags in _generate_lanes(area):
-                network.add_way(course, flags=int(flags))
-
-            if plan.code in ALLEY:
-                stops = (PAVEMENT, *(part.middle for part in _compute_house_rows(area)), FAR)
-                network.add_way([_get_point_in_town_block(area, stop, MIDDLE) for stop in stops], ALLEY[plan.code])
-
-            for wall in _generate_walls(area):
-                network.add_way(wall, flags=int(Way.WALL))
+            _add_ways_inside_block(network, area)
 
             if column_index + 1 < len(row):
                 _add_crossings_between_blocks(network, area, blocks[row[column_index + 1].code], east=True)
             if 0 < row_index < len(GRID) - 1:  # north of the first row lies the canal
                 _add_crossings_between_blocks(network, area, blocks[GRID[row_index + 1][column_index].code], east=False)
 
-    for (name, _line), (column, across, steps) in zip(town.bridges, BRIDGES, strict=True):
-        south_block = blocks[GRID[0][column].code]
-        north_block = blocks[GRID[1][column].code]
-        south_end = _get_point_in_town_block(south_block, across, FAR)
-        north_end = _get_point_in_town_block(north_block, across, PAVEMENT)
-        network.add_way([south_end, north_end], name, int(Way.FOOTPATH | steps))
-
+    _add_bridges(network, town, blocks)
     network.add_way([*town.canal, town.canal[0]], "运河", int(Way.WATER))
 
     points = [
@@ -119,6 +109,28 @@ def build_walking_network(town: Town) -> reach.RawWays:
     return reach.from_tables(points, network.ways)
 
 
+def _add_ways_inside_block(network: NetworkBuilder, area: CommunityLayout) -> None:
+    for course, flags in _generate_lanes(area):
+        network.add_way(course, flags=int(flags))
+
+    if area.plan.code in ALLEY:
+        stops = (PAVEMENT, *(part.middle for part in _compute_house_rows(area)), FAR)
+        network.add_way([_get_point_in_town_block(area, stop, MIDDLE) for stop in stops], ALLEY[area.plan.code])
+
+    for wall in _generate_walls(area):
+        network.add_way(wall, flags=int(Way.WALL))
+
+
+def _add_bridges(network: NetworkBuilder, town: Town, blocks: dict[str, CommunityLayout]) -> None:
+    """Add the bridges over the canal, which runs between the first and the second row of blocks."""
+    for (name, _line), (column, across, steps_flag) in zip(town.bridges, BRIDGES, strict=True):
+        south_block = blocks[GRID[0][column].code]
+        north_block = blocks[GRID[1][column].code]
+        south_end = _get_point_in_town_block(south_block, across, FAR)
+        north_end = _get_point_in_town_block(north_block, across, PAVEMENT)
+        network.add_way([south_end, north_end], name, int(Way.FOOTPATH | steps_flag))
+
+
 def _get_point_in_town_block(area: CommunityLayout, across: int, up: int) -> Spot:
     return interpolate_point(area.outline, across, up)
 
@@ -129,6 +141,7 @@ def _compute_height_cm(hill: CommunityLayout, spot: Spot) -> int:
     x, y = spot
     if not (west <= x <= east and south <= y <= north):
         return FLAT_HEIGHT_CM
+    # The hill rises by 2 cm a metre from its block's south, north and east edges.
     return FLAT_HEIGHT_CM + 2 * min(y - south, north - y, east - x)
 
 
@@ -228,22 +241,27 @@ def _generate_walls(area: CommunityLayout) -> Iterator[list[Spot]]:
         compounds = [HouseRows(compounds[0].left, compounds[-1].right, columns=0, lanes=())]
 
     gates = sorted(_list_gate_positions(area))
-    alley_gap = (MIDDLE - 6, MIDDLE + 6) if area.plan.code in ALLEY else ()
+    alley_positions = [MIDDLE] if area.plan.code in ALLEY else []
     for compound in compounds:
         left = compound.left - 4
         right = compound.right + 2
-        # In `ends`, the start and the end of each stretch of wall alternate.
         for side, up in ((SOUTH, WALL), (NORTH, 1000 - WALL)):
-            gate_middles = [middle for middle, gate_side in gates if gate_side == side and left < middle < right]
-            gate_posts = [middle + offset for middle in gate_middles for offset in (-6, 6)]
-            ends = [left, *gate_posts, right]
-            for start, end in zip(ends[::2], ends[1::2], strict=True):
+            gate_positions = [across for across, gate_side in gates if gate_side == side and left < across < right]
+            for start, end in _split_wall_at_gaps(left, right, gate_positions):
                 yield [_get_point_in_town_block(area, start, up), _get_point_in_town_block(area, end, up)]
 
         for across in (left, right):
-            ends = [WALL, *alley_gap, 1000 - WALL]
-            for start, end in zip(ends[::2], ends[1::2], strict=True):
+            for start, end in _split_wall_at_gaps(WALL, 1000 - WALL, alley_positions):
                 yield [_get_point_in_town_block(area, across, start), _get_point_in_town_block(area, across, end)]
+
+
+def _split_wall_at_gaps(start: int, end: int, gap_positions: Sequence[int]) -> Iterator[tuple[int, int]]:
+    """Yield the start and end of each stretch of a wall that has a gap at the given ascending positions."""
+    stretch_start = start
+    for position in gap_positions:
+        yield stretch_start, position - _HALF_GAP
+        stretch_start = position + _HALF_GAP
+    yield stretch_start, end
 
 
 def _list_central_lane_stops(area: CommunityLayout, compound: HouseRows) -> list[int]:
@@ -261,35 +279,42 @@ def _list_central_lane_stops(area: CommunityLayout, compound: HouseRows) -> list
     return stops
 
 
+def _list_house_positions(compound: HouseRows) -> list[int]:
+    """Return how far across each column of houses stands: in the middle of its share of the width."""
+    width = compound.right - compound.left
+    return [compound.left + width * (2 * column + 1) // (2 * compound.columns) for column in range(compound.columns)]
+
+
 def _generate_lanes(area: CommunityLayout) -> Iterator[tuple[list[Spot], int]]:
-    """Yield a block's lanes: one per row of houses, a central one leading out, and connecting alleys."""
+    """Yield a block's lanes: one per row of houses, a central one leading out, and passages between compounds."""
     lane_flags = Way.FOOTPATH | (Way.ROUGH if area.plan.village else 0)
     compounds = list(_compute_house_rows(area))
-    has_alleys = area.plan.kind not in {"city", "village"}
+    has_passages = area.plan.kind not in {"city", "village"}
     for index, compound in enumerate(compounds):
         if (area.plan.code, area.parts[index].name) in UNMAPPED:
             continue
 
-        width = compound.right - compound.left
-        houses = {
-            compound.left + width * (2 * column + 1) // (2 * compound.columns) for column in range(compound.columns)
-        }
-        alleys: set[int] = set()
-        if has_alleys:
-            # An alley runs along the right of every compound but the last.
-            previous_and_own = compounds[max(index - 1, 0) : index + 1]
-            alleys = {rows.right + 5 for rows in previous_and_own} - {compounds[-1].right + 5}
-
-        stops = sorted({*houses, *alleys, compound.middle})
+        stops = {*_list_house_positions(compound), compound.middle}
+        if has_passages and index > 0:
+            stops.add(compounds[index - 1].right + _PASSAGE_OFFSET)
+        if has_passages and index < len(compounds) - 1:
+            stops.add(compound.right + _PASSAGE_OFFSET)
         for up in compound.lanes:
-            yield [_get_point_in_town_block(area, across, up) for across in stops], int(lane_flags)
+            yield [_get_point_in_town_block(area, across, up) for across in sorted(stops)], int(lane_flags)
 
-        for number, ends in enumerate(pairwise(_list_central_lane_stops(area, compound))):
-            has_steps = area.plan.kind == "mixed" and index == 0 and number == 2
+        for stretch, ends in enumerate(pairwise(_list_central_lane_stops(area, compound))):
+            # A mixed quarter has one flight of steps, on the third stretch of its first compound's central lane.
+            has_steps = area.plan.kind == "mixed" and index == 0 and stretch == 2
             flags = lane_flags | (Way.STEPS if has_steps else 0)
             yield [_get_point_in_town_block(area, compound.middle, up) for up in ends], int(flags)
 
-    if has_alleys:
-        for west, east in pairwise(compounds):
-            stops = sorted({*west.lanes, *east.lanes})
-            yield [_get_point_in_town_block(area, west.right + 5, up) for up in stops], int(lane_flags)
+    if has_passages:
+        for course in _generate_passages(area, compounds):
+            yield course, int(lane_flags)
+
+
+def _generate_passages(area: CommunityLayout, compounds: Sequence[HouseRows]) -> Iterator[list[Spot]]:
+    """Yield the passage between each two neighbouring compounds, which joins the lanes of both."""
+    for west, east in pairwise(compounds):
+        stops = sorted({*west.lanes, *east.lanes})
+        yield [_get_point_in_town_block(area, west.right + _PASSAGE_OFFSET, up) for up in stops]

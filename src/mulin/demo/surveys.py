@@ -26,10 +26,11 @@ from mulin.demo.context import DemoContext
 from mulin.demo.schedule import get_demo_date
 
 Timeline = Iterator[datetime]
-Door = SurveyAnswer.Door
+Door = SurveyAnswer.Door  # the channel through which an answer comes in
 # of a hundred households asked; most of the others are not at home
 ANSWER_PERCENT = 67
 REFUSAL_PERCENT = 10
+# A question's key is left empty here; once added to a survey, the questions are "q1", "q2" and so on.
 NEEDS_QUESTIONS = (
     Question("", "one", "家里现在最需要什么？", options=("做饭送饭", "看病拿药", "有人说说话", "带孩子", "修修补补")),
     Question("", "many", "哪些地方要近一点？", options=("菜场", "药店", "公园", "图书室", "公交站"), most=3),
@@ -94,13 +95,14 @@ def _create_survey(
     *,
     by: Viewer,
     now: datetime,
-    words: tuple[str, str],
+    title: str,
+    purpose: str,
     questions: Sequence[Question],
     days: tuple[int, int],
     counting: str = CountingUnit.HOUSEHOLD,
 ) -> str:
+    """Create a survey that runs from the first to the second of `days` of the demo year; return its number."""
     first_day, last_day = (get_demo_date(stage.today, day) for day in days)
-    title, purpose = words
     plan = SurveyPlan(title, purpose, place, first_day, last_day, counting=counting, open_door=True)
     number = lifecycle.create_survey(plan=plan, by=by, now=now).thread.number
 
@@ -138,7 +140,10 @@ def _seed_population_figures(stage: DemoContext, by: Viewer, now: datetime) -> N
 
 
 def _generate_answers(questions: Sequence[Question], chance: random.Random, tick_chance: random.Random) -> FilledForm:
-    """Generate one household's survey answers, with preferences that depend on age."""
+    """Generate one household's survey answers, with preferences that depend on age.
+
+    Budget and agreement questions draw from `tick_chance`, and all else from `chance`.
+    """
     age_groups = rules.list_age_groups(18, 120)
     [age_index] = chance.choices(range(4), weights=(22, 38, 26, 14))
     option_weights = [*_OPTION_WEIGHTS[age_index], 1, 1]  # further options are rare
@@ -146,7 +151,7 @@ def _generate_answers(questions: Sequence[Question], chance: random.Random, tick
     values: dict[str, list[int]] = {}
     words: dict[str, str] = {}
     for number, question in enumerate(questions, 1):
-        options = range(1, question.top + 1)
+        options = range(1, question.top + 1)  # options are numbered from 1 to `top`
         key = f"q{number}"
         match question.kind:
             case question_types.TEXT:
@@ -159,7 +164,8 @@ def _generate_answers(questions: Sequence[Question], chance: random.Random, tick
                 tick_percents = TICKED[age_index]
                 values[key] = [option for option in options if tick_chance.randrange(100) < tick_percents[option - 1]]
             case question_types.AGREE:
-                values[key] = [tick_chance.choices((1, 2, 3), weights=odds)[0] for odds in AGREED[: question.top]]
+                yes_no_pass = (1, 2, 3)
+                values[key] = [tick_chance.choices(yes_no_pass, weights=odds)[0] for odds in AGREED[: question.top]]
             case question_types.RANK:
                 values[key] = chance.sample(options, question.top)
             case question_types.NUMBER:
@@ -207,25 +213,33 @@ def _seed_survey_responses(stage: DemoContext, number: str, questions: Sequence[
 
 def seed_needs_survey(stage: DemoContext) -> Timeline:
     """Seed the survey of residents' needs: a sample of 300 households, closed and published."""
-    office = stage.cast.get_office_member(0)
+    office = stage.cast.get_office_member(turn=0)
     street = stage.ground.street
     now = _get_demo_datetime(stage, day=249, hour=9, minute=5)
     yield now
     _seed_population_figures(stage, office, now)
 
-    words = ("街坊们需要什么", "定明年先办什么。结果公布，开会一件一件议。")
-    number = _create_survey(stage, street, by=office, now=now, words=words, questions=NEEDS_QUESTIONS, days=(250, 264))
+    number = _create_survey(
+        stage,
+        street,
+        by=office,
+        now=now,
+        title="街坊们需要什么",
+        purpose="定明年先办什么。结果公布，开会一件一件议。",
+        questions=NEEDS_QUESTIONS,
+        days=(250, 264),
+    )
     sampling.announce_sampling_method(number=number, seed="桂花开了满街香", total=300, fixed=False, by=office, now=now)
 
     now = _get_demo_datetime(stage, day=250, hour=9, minute=1)
     yield now
     sampling.draw_survey_sample(number=number, by=office, now=now)
     lifecycle.open_survey(number=number, by=office, now=now)
-    yield from _seed_survey_responses(stage, number, NEEDS_QUESTIONS, range(251, 263))
+    yield from _seed_survey_responses(stage, number, NEEDS_QUESTIONS, days=range(251, 263))
 
     now = _get_demo_datetime(stage, day=265, hour=9, minute=1)
     yield now
-    stage.done += 5
+    stage.done += 5  # announcing, drawing, opening, closing and publishing
     lifecycle.close_survey(number=number, by=office, now=now)
 
     now = _get_demo_datetime(stage, day=265, hour=9, minute=30)
@@ -236,18 +250,18 @@ def seed_needs_survey(stage: DemoContext) -> Timeline:
 
 def seed_canteen_survey(stage: DemoContext) -> Timeline:
     """Seed an open survey on one community's canteen, with half of the sample visited so far."""
-    office = stage.cast.get_office_member(1)
+    office = stage.cast.get_office_member(turn=1)
     place = stage.ground.communities["GH"]
     now = _get_demo_datetime(stage, day=358, hour=9, minute=10)
     yield now
 
-    words = ("食堂怎么开", "食堂下个月开张，几点开饭、收多少钱，听大家的。")
     number = _create_survey(
         stage,
         place,
         by=office,
         now=now,
-        words=words,
+        title="食堂怎么开",
+        purpose="食堂下个月开张，几点开饭、收多少钱，听大家的。",
         questions=CANTEEN_QUESTIONS,
         days=(359, 375),
         counting=CountingUnit.PERSON,
@@ -260,9 +274,10 @@ def seed_canteen_survey(stage: DemoContext) -> Timeline:
     yield now
     sampling.draw_survey_sample(number=number, by=office, now=now)
     lifecycle.open_survey(number=number, by=office, now=now)
-    stage.done += 3
+    stage.done += 3  # announcing, drawing and opening
 
-    for days_done, moment in enumerate(_seed_survey_responses(stage, number, CANTEEN_QUESTIONS, range(360, 370))):
+    responses = _seed_survey_responses(stage, number, CANTEEN_QUESTIONS, days=range(360, 370))
+    for days_done, moment in enumerate(responses):
         # Stop after five of the ten days, so that the survey is half done today.
         if days_done == 5:
             return

@@ -23,10 +23,9 @@ Timeline = Iterator[datetime]
 HOUR = timedelta(hours=1)
 HELP_DURATION = 1.5 * HOUR
 KINDS = ("company", "errands", "clinic", "phone", "repairs", "visit", "papers")
-# days; the last help falls on yesterday
-EVERY = 54
-FIRST = 40
-FORGED = 300
+EVERY = 54  # days between two sessions of regular help
+FIRST = 40  # the day of the first session; the last then falls on yesterday
+FORGED = 300  # the forged claim overlaps the last session up to this day
 APPROVED = (*range(FIRST_ROUND + 5, YEAR - 27, ROUND_INTERVAL_DAYS), YEAR - 14, YEAR - 3)  # when slips were typed in
 EXTRA_RECIPIENTS = 2  # more neighbours in a community who are helped now and then
 _HELPER_COUNT = 3
@@ -37,7 +36,11 @@ _SECRETARY = 2
 
 
 class TimebankSeeder:
-    """The seeder of time bank activity between one recipient and three helpers of a community."""
+    """The seeder of time bank activity between one recipient and three helpers of a community.
+
+    `served` is the recipient. `turn` is 0 for the community's main recipient, and counts the extra ones from 1.
+    Each `seed_` method yields the time of its next step, and takes that step when it is resumed.
+    """
 
     def __init__(self, stage: DemoContext, community: str, served: Person, turn: int = 0) -> None:
         self.stage = stage
@@ -59,12 +62,12 @@ class TimebankSeeder:
         spacing = len(candidates) // _HELPER_COUNT
         self.helpers = candidates[turn::spacing][:_HELPER_COUNT]
 
-    def get_staff_member(self, turn: int) -> Viewer:
+    def get_staff_member(self, index: int) -> Viewer:
         """Return one of the community's staff by index: its workers first, then its secretary."""
         viewers = self.stage.cast.viewers
         names = (f"{self.community.lower()}-{role}" for role in ("worker", "worker2", "secretary"))
         staff_names = [name for name in names if name in viewers]
-        return viewers[staff_names[turn]]
+        return viewers[staff_names[index]]
 
     def plan_help(
         self, helper: Person, served: Person, kind: str, starts_at: datetime, now: datetime, *, from_card: bool = False
@@ -73,7 +76,7 @@ class TimebankSeeder:
         self.stage.done += 1
         for sessions_earlier in range(4):
             start = starts_at - sessions_earlier * HELP_DURATION
-            plan = HelpPlan(kind, helper, served, start, start + HELP_DURATION, from_card)
+            plan = HelpPlan(kind, helper, served, starts=start, ends=start + HELP_DURATION, from_card=from_card)
             with suppress(Refusal):
                 return helping.schedule_help_session(
                     plan=plan, place_path=served.place_path, by=self.get_staff_member(_WORKER), now=now
@@ -108,39 +111,45 @@ class TimebankSeeder:
             helper = self.helpers[index % len(self.helpers)]
             kind = KINDS[index % len(KINDS)]
 
-            yield starts_at - 28 * HOUR
-            session = self.plan_help(helper, self.served, kind, starts_at, starts_at - 28 * HOUR)
+            now = starts_at - 28 * HOUR
+            yield now
+            session = self.plan_help(helper, self.served, kind, starts_at, now)
 
-            yield starts_at + 3 * HOUR
-            session = self.record_help_given(session, starts_at + 3 * HOUR)
+            now = starts_at + 3 * HOUR
+            yield now
+            session = self.record_help_given(session, now)
             if self.turn or day > YEAR - EVERY:
                 continue  # left to the office, or still to be approved this morning
 
-            yield starts_at + 20 * HOUR
-            session = self.approve_help(session, starts_at + 20 * HOUR)
+            now = starts_at + 20 * HOUR
+            yield now
+            session = self.approve_help(session, now)
             if session.state == Help.State.HELD:  # the two help each other
-                yield starts_at + 21 * HOUR
-                claims.review_help_on_hold(
-                    row=session, accept=True, by=self.get_staff_member(_SECRETARY), now=starts_at + 21 * HOUR
-                )
+                now += HOUR
+                yield now
+                claims.review_help_on_hold(row=session, accept=True, by=self.get_staff_member(_SECRETARY), now=now)
 
     def seed_returned_help(self) -> Timeline:
         """Seed help from the recipient to one of the helpers, which is held for a second review."""
         for day, is_reviewed in ((220, True), (YEAR - 4, False)):
             starts_at = start_of_day(get_demo_date(self.stage.today, day)) + 9 * HOUR
-            yield starts_at - 20 * HOUR
-            session = self.plan_help(self.served, self.helpers[0], "company", starts_at, starts_at - 20 * HOUR)
+            now = starts_at - 20 * HOUR
+            yield now
+            session = self.plan_help(
+                helper=self.served, served=self.helpers[0], kind="company", starts_at=starts_at, now=now
+            )
 
-            yield starts_at + 4 * HOUR
-            session = self.record_help_given(session, starts_at + 4 * HOUR)
+            now = starts_at + 4 * HOUR
+            yield now
+            session = self.record_help_given(session, now)
 
-            yield starts_at + 25 * HOUR
-            session = self.approve_help(session, starts_at + 25 * HOUR)
+            now = starts_at + 25 * HOUR
+            yield now
+            session = self.approve_help(session, now)
             if is_reviewed and session.state == Help.State.HELD:
-                yield starts_at + 26 * HOUR
-                claims.review_help_on_hold(
-                    row=session, accept=True, by=self.get_staff_member(_SECRETARY), now=starts_at + 26 * HOUR
-                )
+                now += HOUR
+                yield now
+                claims.review_help_on_hold(row=session, accept=True, by=self.get_staff_member(_SECRETARY), now=now)
 
     def seed_forged_claim(self) -> Timeline:
         """Seed a claim that overlaps another visit, and its refusal by the ledger and by the secretary."""
@@ -151,12 +160,13 @@ class TimebankSeeder:
         helper = self.helpers[session_index % len(self.helpers)]
         other_recipient = next(person for person in self.helpers if person.pk != helper.pk)
 
-        yield starts_at - 7 * HOUR
-        forged_session = self.plan_help(
-            helper, other_recipient, "visit", starts_at + HELP_DURATION, starts_at - 7 * HOUR
-        )
+        now = starts_at - 7 * HOUR
+        yield now
+        forged_session = self.plan_help(helper, other_recipient, "visit", starts_at + HELP_DURATION, now)
 
-        yield starts_at + 21 * HOUR
+        # The forged slip claims the time of both sessions.
+        now = starts_at + 21 * HOUR
+        yield now
         earlier_sessions = Help.objects.filter(helper=helper, served=self.served, planned_from__lte=starts_at)
         real_session = earlier_sessions.latest("planned_from")
         planned_times: list[datetime] = []
@@ -168,17 +178,18 @@ class TimebankSeeder:
             ended=max(planned_times),
             signed=True,
             by=self.get_staff_member(_WORKER),
-            now=starts_at + 21 * HOUR,
+            now=now,
         )
         with suppress(Refusal):
-            self.approve_help(forged_session, starts_at + 21 * HOUR)
+            self.approve_help(forged_session, now)
             # Reached only if the forged claim was accepted, which must stop the demo build.
             raise RuntimeError("hours were made up and credited")
 
-        yield starts_at + 22 * HOUR
+        now = starts_at + 22 * HOUR
+        yield now
         reason = "那个时候他在别家帮忙，有签过名的条子。"
         secretary = self.get_staff_member(_SECRETARY)
-        claims.reject_help(row=forged_session, reason=reason, by=secretary, now=starts_at + 22 * HOUR)
+        claims.reject_help(row=forged_session, reason=reason, by=secretary, now=now)
 
     def apply_for_hour(self, person: Person, kind: str, words: str, now: datetime, service: str = "") -> Application:
         """File a resident's one-hour time bank application for them, as staff at the service desk."""
@@ -204,19 +215,20 @@ class TimebankSeeder:
         applications.approve_card_application(row=application, by=self.get_staff_member(_SECOND_WORKER), now=now + HOUR)
 
         starts_at = start_of_day(get_demo_date(self.stage.today, YEAR - 30)) + 9 * HOUR
-        yield starts_at - 20 * HOUR
-        paid_session = self.plan_help(
-            self.helpers[1], self.served, "errands", starts_at, starts_at - 20 * HOUR, from_card=True
-        )
-        yield starts_at + 2 * HOUR
-        paid_session = self.record_help_given(paid_session, starts_at + 2 * HOUR)
-        yield starts_at + 25 * HOUR
-        self.approve_help(paid_session, starts_at + 25 * HOUR)
+        now = starts_at - 20 * HOUR
+        yield now
+        paid_session = self.plan_help(self.helpers[1], self.served, "errands", starts_at, now, from_card=True)
+        now = starts_at + 2 * HOUR
+        yield now
+        paid_session = self.record_help_given(paid_session, now)
+        now = starts_at + 25 * HOUR
+        yield now
+        self.approve_help(paid_session, now)
 
         now = start_of_day(self.stage.today) - 7 * HOUR
         yield now
         self.apply_for_hour(self.helpers[0], "redeem", "想请社区安排一次理发。", now, service="hair")
-        self.stage.done += 2
+        self.stage.done += 2  # the donation and the grant's approval
 
     def seed_request_and_offer(self) -> Timeline:
         """Seed one request for help and one offer of help, both made yesterday."""
@@ -239,7 +251,7 @@ def seed_volunteer_team(stage: DemoContext, seeder: TimebankSeeder, members: lis
     yield now
 
     place = stage.ground.communities[seeder.community]
-    by = stage.cast.get_office_member(0)
+    by = stage.cast.get_office_member(turn=0)
     name = f"{place.name.removesuffix('社区')}义工队"
     name_en = f"{place.name_en} volunteers" if place.name_en else ""
     key = f"{seeder.community}:team"
@@ -256,12 +268,13 @@ def seed_timebank_batch_approvals(stage: DemoContext) -> Timeline:
 
     Two plans for the same afternoon are not a forgery, but only one of them is credited.
     """
-    by = stage.cast.get_office_member(1)
+    by = stage.cast.get_office_member(turn=1)
     for day in APPROVED:
         now = start_of_day(get_demo_date(stage.today, day)) + 16 * HOUR
         yield now
         confirmed_uuids = Help.objects.filter(state=Help.State.CONFIRMED, ended__lt=now).values_list("uuid", flat=True)
-        for session, reason in claims.approve_help_batch(uuids=list(confirmed_uuids), by=by, now=now):
+        refused_claims = claims.approve_help_batch(uuids=list(confirmed_uuids), by=by, now=now)
+        for session, reason in refused_claims:
             claims.reject_help(row=session, reason=reason, by=by, now=now)
             stage.done += 1
         volunteer_system.mark_hours_reported(before=to_local_date(now), by=by, now=now)
@@ -272,14 +285,18 @@ def seed_cross_community_help(helpers_seeder: TimebankSeeder, recipient_seeder: 
     """Seed help given in another community, once before the settlement and once after it."""
     for day in (YEAR - 100, YEAR - 40):
         starts_at = start_of_day(get_demo_date(helpers_seeder.stage.today, day)) + 18 * HOUR
-        yield starts_at - 20 * HOUR
-        session = recipient_seeder.plan_help(
-            helpers_seeder.helpers[2], recipient_seeder.served, "repairs", starts_at, starts_at - 20 * HOUR
-        )
-        yield starts_at + 15 * HOUR
-        session = recipient_seeder.record_help_given(session, starts_at + 15 * HOUR)
-        yield starts_at + 16 * HOUR
-        recipient_seeder.approve_help(session, starts_at + 16 * HOUR)
+        now = starts_at - 20 * HOUR
+        yield now
+        helper = helpers_seeder.helpers[2]
+        session = recipient_seeder.plan_help(helper, recipient_seeder.served, "repairs", starts_at, now)
+
+        now = starts_at + 15 * HOUR
+        yield now
+        session = recipient_seeder.record_help_given(session, now)
+
+        now = starts_at + 16 * HOUR
+        yield now
+        recipient_seeder.approve_help(session, now)
 
 
 def seed_timebank_hours_settlement(stage: DemoContext) -> Timeline:
@@ -289,13 +306,31 @@ def seed_timebank_hours_settlement(stage: DemoContext) -> Timeline:
     if not any(balance.open for balance in community_balances.compute_community_balances()):
         return  # a street of one community
 
-    settlement = settlements.create_settlement(by=stage.cast.get_office_member(0), now=now)
+    settlement = settlements.create_settlement(by=stage.cast.get_office_member(turn=0), now=now)
     for code, place in stage.ground.communities.items():
         if place.path in community_balances.parse_settlement_lines(settlement):
-            settlements.sign_settlement(row=settlement, path=place.path, by=stage.cast.get_worker(code, 0), now=now)
+            worker = stage.cast.get_worker(code, turn=0)
+            settlements.sign_settlement(row=settlement, path=place.path, by=worker, now=now)
 
-    settlements.post_settlement_to_ledger(row=settlement, by=stage.cast.get_office_member(1), now=now + HOUR)
+    settlements.post_settlement_to_ledger(row=settlement, by=stage.cast.get_office_member(turn=1), now=now + HOUR)
     stage.done += 2
+
+
+def _build_extra_seeders(main_seeder: TimebankSeeder) -> list[TimebankSeeder]:
+    """Return a seeder for each of a few other residents of the community who are over 75."""
+    stage = main_seeder.stage
+    elderly_residents = [
+        person
+        for person in stage.people.values()
+        if person.place_path.startswith(main_seeder.path)
+        and person.pk != main_seeder.served.pk
+        and person.birth_year
+        and person.birth_year < stage.today.year - 75
+    ]
+    return [
+        TimebankSeeder(stage, main_seeder.community, person, turn)
+        for turn, person in enumerate(elderly_residents[:EXTRA_RECIPIENTS], start=1)
+    ]
 
 
 def seed_timebank(stage: DemoContext) -> Iterator[Timeline]:
@@ -320,18 +355,7 @@ def seed_timebank(stage: DemoContext) -> Iterator[Timeline]:
 
         previous_seeder = seeder
 
-        elderly_residents = [
-            person
-            for person in stage.people.values()
-            if person.place_path.startswith(seeder.path)
-            and person.pk != served.pk
-            and person.birth_year
-            and person.birth_year < stage.today.year - 75
-        ]
-        extra_seeders = [
-            TimebankSeeder(stage, community, person, turn)
-            for turn, person in enumerate(elderly_residents[:EXTRA_RECIPIENTS], start=1)
-        ]
+        extra_seeders = _build_extra_seeders(seeder)
         for extra_seeder in extra_seeders:
             yield extra_seeder.seed_regular_help()
 

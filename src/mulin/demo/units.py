@@ -171,7 +171,7 @@ def create_demo_units(ground: DemoPlaces, now: datetime) -> dict[str, Group]:
                 place=place,
                 by=SYSTEM,
                 now=now,
-                phone=f"000-0000-{300 + len(groups):04d}",
+                phone=f"000-0000-{300 + len(groups):04d}",  # the count of groups so far makes each number different
                 hours="每天 7:30–19:30",
             )
 

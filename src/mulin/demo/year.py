@@ -91,8 +91,12 @@ class Simulation:
 
     def run_until(self, until: datetime, progress: Callable[[datetime], None]) -> None:
         """Run all timeline steps and nightly jobs that fall before `until`."""
-        while self.queue and self.queue[0][0] < until:
-            at, order, timeline = heapq.heappop(self.queue)
+        while self.queue:
+            at, order, timeline = self.queue[0]  # the earliest step
+            if at >= until:
+                break
+
+            heapq.heappop(self.queue)
             self._run_nightly_jobs(at, progress)
             self.now = max(self.now, at)
             next_step_at = next(timeline, None)
@@ -103,6 +107,7 @@ class Simulation:
         self._run_nightly_jobs(until, progress)
 
     def _run_nightly_jobs(self, at: datetime, progress: Callable[[datetime], None]) -> None:
+        """Move the clock over each midnight up to `at`, and run that night's jobs."""
         while to_local_date(self.now) < to_local_date(at):
             night = start_of_day(to_local_date(self.now) + timedelta(days=1)) + AFTER_MIDNIGHT
             self.now = night
@@ -281,7 +286,7 @@ def issue_demo_neighbour_cards(stage: DemoContext, year_stories: Sequence[Story]
         if any(community == voice.community for community, _ in stage.cards):
             continue
 
-        worker = stage.cast.get_worker(voice.community, 0)
+        worker = stage.cast.get_worker(voice.community, turn=0)
         issue_neighbour_card(stage.get_speaker(voice), by=worker, now=now, pin=CARD_PINS[voice.community])
         login = get_or_create_resident_login(stage.get_speaker(voice), now=now)
         stage.cards[voice.community, voice.speaker] = build_login_viewer(login, today=to_local_date(now))
@@ -306,11 +311,11 @@ class EverydayVoiceSeeder:
         candidates = self.neighbours[voice_spec["community"]]
         if "door" in voice_spec:
             community_segment = f"{voice_spec['community']}/"
-            building, _, code = voice_spec["door"].partition("-")
+            building, _, flat = voice_spec["door"].partition("-")  # such as "6-301"
             residents_at_door = [
                 person
                 for person in candidates
-                if community_segment in person.place_path and person.place_path.endswith(f"/{building}/{code}/")
+                if community_segment in person.place_path and person.place_path.endswith(f"/{building}/{flat}/")
             ]
             candidates = residents_at_door or candidates
 
@@ -319,8 +324,10 @@ class EverydayVoiceSeeder:
     def _record_voice(
         self, voice_spec: dict[str, Any], key: str, index: int, now: datetime, stack: uuid.UUID | None
     ) -> str:
+        """Record a voice and return its number; the voices of one `stack` are all entered by the same worker."""
         person = self._pick_speaker(voice_spec, index)
-        worker = self.stage.cast.get_worker(voice_spec["community"], index)
+        worker_turn = index if stack is None else 0
+        worker = self.stage.cast.get_worker(voice_spec["community"], worker_turn)
         is_web = voice_spec["channel"] == "web"
         is_box = voice_spec["channel"] == "box"
         if is_box:
@@ -329,9 +336,6 @@ class EverydayVoiceSeeder:
             speaker = Speaker(name=person.name, phone=person.phone)
         else:
             speaker = Speaker(person)
-
-        if stack is not None:
-            worker = self.stage.cast.get_worker(voice_spec["community"], 0)
 
         slip = intake.record_voice(
             by=ANONYMOUS if is_web else worker,
