@@ -95,18 +95,20 @@ def show_public_accounts_board(request: Request, number: str) -> HttpResponse:
     year = next((candidate for candidate in years if str(candidate) == request.GET.get("year")), today.year)
 
     def render_board() -> SafeString:
-        first = date(year, 1, 1)
-        last = min(date(year, 12, 31), today)
-        year_lines = queries.list_money_lines(books).filter(day__range=(first, last)).order_by("-day", "-pk")
+        first_day = date(year, 1, 1)
+        last_day = min(date(year, 12, 31), today)
+        year_lines = queries.list_money_lines(books).filter(day__range=(first_day, last_day)).order_by("-day", "-pk")
         lines = year_lines.select_related("receipt").only(*SHOWN, "receipt__uuid")
         page = Paginator(list(lines), ROWS).get_page(request.GET.get("page"))
-        cancelled_ids = {line.counters_id for line in lines}  # a reversal has the same date as the line that it cancels
+        # A reversal names in `counters` the line that it cancels, and has the same date, so both are in this year.
+        cancelled_ids = {line.counters_id for line in lines}
         posted_statements = books.statements.exclude(posted_on=None).select_related("thread").defer("content")
+        content = board.build_public_accounts_content(books, first_day, last_day, today)
 
         context = {
             "request": request,  # for the pager's links
             "books": books,
-            **_build_public_accounts_context(board.build_public_accounts_content(books, first, last, today)),
+            **_build_public_accounts_context(content),
             "years": [other_year for other_year in years if other_year != year],
             "page": page,
             "table": {"rows": [(line, KINDS[line.kind].title, line.pk in cancelled_ids) for line in page]},
@@ -114,6 +116,7 @@ def show_public_accounts_board(request: Request, number: str) -> HttpResponse:
         }
         return render_to_string("collective/board_whole.html", context)
 
+    # `head` is the register's latest hash, which was annotated above.
     with pin_latest_register_hash(books.head):  # type: ignore[attr-defined]
         board_html = get_cached_fragment(f"board.{number}.{today}?{request.GET.urlencode()}", render_board)
 
@@ -134,26 +137,30 @@ def _get_statement_or_404(request: Request, number: str) -> Statement:
     return gate.get_visible_or_404(statements, request.viewer, "read", thread__number=number)
 
 
+def _build_statement_context(statement: Statement, content: dict[str, Any]) -> dict[str, Any]:
+    context: dict[str, Any] = {"statement": statement, "books": statement.books}
+    if statement.kind != Statement.Kind.ACCOUNT:  # a list of members
+        return context | {
+            "members": content.get("members", len(content["stakes"])),
+            "shares": board_text.format_shares(content["shares"]),
+        }
+
+    corrections = list(queries.list_statement_corrections(statement))
+    context |= _build_public_accounts_context(content)
+    return context | {
+        "table": money.build_money_table(queries.list_statement_lines(statement), KINDS),
+        "later": money.build_money_table(corrections, KINDS),
+        "corrected": content["closing"] + money.compute_money_totals(corrections).left,  # the closing balance
+    }
+
+
 @declare_page_access(everybody=True, post=True)
 def show_statement(request: Request, number: str) -> HttpResponse:
     """Show a frozen statement with its hash and any later corrections."""
     statement = _get_statement_or_404(request, number)
     content = json.loads(statement.content)
     is_bookkeeper = gate.has_permission(request.viewer, "keep", statement)
-
-    context: dict[str, Any] = {"statement": statement, "books": statement.books}
-    if statement.kind == Statement.Kind.ACCOUNT:
-        corrections = list(queries.list_statement_corrections(statement))
-        context |= _build_public_accounts_context(content) | {
-            "table": money.build_money_table(queries.list_statement_lines(statement), KINDS),
-            "later": money.build_money_table(corrections, KINDS),
-            "corrected": content["closing"] + money.compute_money_totals(corrections).left,
-        }
-    else:
-        context |= {
-            "members": content.get("members", len(content["stakes"])),
-            "shares": board_text.format_shares(content["shares"]),
-        }
+    context = _build_statement_context(statement, content)
 
     if not is_bookkeeper:
         if request.method == "POST":

@@ -73,6 +73,7 @@ def _require_not_closed(association: Association) -> None:
 
 
 def _apply_association_transition(writer: RegisterWriter, association: Association, verb: str, **facts: Any) -> None:
+    """Write the entry `verb`, and save the association with the state that follows and any fields the caller set."""
     earlier_verbs = [entry.verb for entry in writer.list_thread_entries(association.thread)]
     association.state = associations.compute_association_state([*earlier_verbs, verb])
     writer.add_entry(association.thread, verb, facts)
@@ -159,6 +160,23 @@ def compute_association_version(association: Association) -> str:
     return compute_row_fingerprint(association, *PROFILE_FIELDS) + groups.compute_group_version(association.group)
 
 
+def _record_change_of_filed_details(
+    writer: RegisterWriter, association: Association, about: AssociationProfile, name: str, by: Viewer
+) -> None:
+    """Check that the name, kind and field may be changed to these, and write the change to the register."""
+    group = association.group
+    may_change = association.state == associations.IDEA or by.can(FILE, group.place_path)
+    require(may_change, _("名称、类别和领域已备案，如需变更请联系街道办。"))
+
+    is_renamed = build_name_key(name, groups.LONGEST_NAME) != group.name_key
+    if is_renamed:
+        associations.require_resident_founders(associations.NEIGHBOURS, name)  # only the name can fail here
+        require(not _find_unfiled_group_by_name(name, group.place_path), _("已有同名组织，请更换名称。"))
+
+    writer.add_entry(association.thread, "association_changed", {"kind": about.kind, "field": about.field})
+    writer.update_thread(association.thread, title=name)
+
+
 def update_association(
     *, number: str, about: AssociationProfile, by: Viewer, now: datetime, based_on: str = ""
 ) -> None:
@@ -175,13 +193,7 @@ def update_association(
         group = association.group
         name = collapse_whitespace(about.name)
         if (name, about.kind, about.field) != (group.name, association.kind, association.field):
-            may_change = association.state == associations.IDEA or by.can(FILE, group.place_path)
-            require(may_change, _("名称、类别和领域已备案，如需变更请联系街道办。"))
-            if build_name_key(name, groups.LONGEST_NAME) != group.name_key:
-                associations.require_resident_founders(associations.NEIGHBOURS, name)
-                require(not _find_unfiled_group_by_name(name, group.place_path), _("已有同名组织，请更换名称。"))
-            writer.add_entry(association.thread, "association_changed", {"kind": about.kind, "field": about.field})
-            writer.update_thread(association.thread, title=name)
+            _record_change_of_filed_details(writer, association, about, name, by)
 
         groups.update_group(
             group=group, name=name, name_en=group.name_en, phone=about.phone, hours=group.hours, by=SYSTEM, now=now
@@ -204,7 +216,7 @@ def _appoint_leader(association: Association, person: Person, now: datetime, *, 
         return
 
     for office in leader_offices:
-        if office.starts_on == today:
+        if office.starts_on == today:  # a term cannot end on the day it starts
             groups.delete_mistaken_office(office=office, by=SYSTEM, now=now)
         else:
             groups.end_office_term(office=office, by=SYSTEM, now=now)
@@ -308,7 +320,8 @@ def record_association_filing(
 ) -> None:
     """Record an association's filing, or its registration by the civil affairs authority.
 
-    The requirements in force on the day `on` apply.
+    The requirements in force on the day `on` apply. `papers` are the documents handed in, `fen` the association's
+    funds, and `code` the credit code that registration gives.
     """
     today = to_local_date(now)
     day = on or today

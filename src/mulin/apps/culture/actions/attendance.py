@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from datetime import datetime
 
 from django.http import Http404
@@ -31,7 +31,7 @@ Attendee = Person | SignUp | GuestDetails | str
 
 def _get_timebank_actor_id(by: Viewer) -> str:
     """Return the identifier by which the time bank knows an actor."""
-    _kind, _colon, login_id = by.ref.rpartition(":")
+    _kind, _colon, login_id = by.ref.rpartition(":")  # a reference reads "login:<id>"
     return by.person or login_id
 
 
@@ -42,29 +42,34 @@ def _send_shifts_to_timebank(
 
     A guest's shift is held back in case the guest turns out to be a resident.
     """
-    presences = [presence for presence in presences if presence.person and not presence.person.guest]
-    shifts = tuple(
-        HelpGiven(
-            help=str(presence.sign_up.uuid),
-            service=SERVICE,
-            place_path=locked.activity.place_path,
-            helper=str(presence.person.uuid),
-            served="",
-            recorder=occasion.recorder,
-            confirmer=confirmer,
-            planned_at=presence.sign_up.signed_at,
-            planned_from=max(occasion.starts_at, presence.sign_up.signed_at),  # a late helper counts from signing up
-            planned_until=occasion.ends_at,
-            began=max(occasion.starts_at, presence.sign_up.signed_at),
-            ended=occasion.ends_at,
-            arranger=presence.sign_up.recorded_by,
+    resident_presences = [presence for presence in presences if presence.person and not presence.person.guest]
+    shifts = []
+    for presence in resident_presences:
+        if not (presence.person and presence.sign_up):
+            continue
+
+        began = max(occasion.starts_at, presence.sign_up.signed_at)  # a late helper counts from signing up
+        shifts.append(
+            HelpGiven(
+                help=str(presence.sign_up.uuid),
+                service=SERVICE,
+                place_path=locked.activity.place_path,
+                helper=str(presence.person.uuid),
+                served="",
+                recorder=occasion.recorder,
+                confirmer=confirmer,
+                planned_at=presence.sign_up.signed_at,
+                planned_from=began,
+                planned_until=occasion.ends_at,
+                began=began,
+                ended=occasion.ends_at,
+                arranger=presence.sign_up.recorded_by,
+            )
         )
-        for presence in presences
-        if presence.person and presence.sign_up
-    )
+
     if shifts:
-        Presence.objects.filter(pk__in=[presence.pk for presence in presences]).update(confirmer=confirmer)
-        publish_event(HelpConfirmed(shifts, locked.writer.now))
+        Presence.objects.filter(pk__in=[presence.pk for presence in resident_presences]).update(confirmer=confirmer)
+        publish_event(HelpConfirmed(tuple(shifts), locked.writer.now))
 
 
 def _get_attendee_key(row: SignUp | Presence) -> int | str:
@@ -76,7 +81,7 @@ def _build_attendance_records(
     occasion: Occasion, attendees: Sequence[Person | SignUp | str], expected: Sequence[SignUp]
 ) -> dict[int | str, Presence]:
     """Build one attendance row per attendee, linked to the attendee's shift or else sign-up."""
-    # A helper's shift takes precedence.
+    # Read backwards, so that of an attendee's several sign-ups the first wins: a helper's shift takes precedence.
     sign_ups_by_attendee = {
         _get_attendee_key(expected_sign_up): expected_sign_up for expected_sign_up in reversed(expected)
     }
@@ -103,7 +108,7 @@ def _build_attendance_records(
 
 def _update_excused_absences(expected: Sequence[SignUp], order: int, excused: Collection[int]) -> None:
     for sign_up in expected:
-        excused_orders = set(sign_up.excused.split())
+        excused_orders = set(sign_up.excused.split())  # the numbers of the occasions, such as "2 5"
         was_excused = str(order) in excused_orders
         is_excused = sign_up.pk in excused
         if was_excused != is_excused:
@@ -114,6 +119,43 @@ def _update_excused_absences(expected: Sequence[SignUp], order: int, excused: Co
 def _is_recorder(leader: Person, occasion: Occasion, by: Viewer) -> bool:
     """Return whether the leader recorded the list; names count too, as staff logins are seldom tied to a resident."""
     return str(leader.uuid) == occasion.recorder or build_name_key(leader.name) == build_name_key(by.name)
+
+
+def _replace_presences(
+    old_presences: dict[int | str, Presence], new_presences: dict[int | str, Presence], now: datetime
+) -> None:
+    """Make the stored attendance match the new list; both are keyed by attendee."""
+    removed_presences = [presence for key, presence in old_presences.items() if key not in new_presences]
+    for presence in removed_presences:
+        # This shift has already gone to the time bank, which must learn that it did not happen.
+        if presence.confirmer and presence.sign_up:
+            publish_event(VisitDenied(str(presence.sign_up.uuid), now))
+    if removed_presences:
+        Presence.objects.filter(pk__in=[presence.pk for presence in removed_presences]).delete()
+
+    Presence.objects.bulk_create(presence for key, presence in new_presences.items() if key not in old_presences)
+
+    for key, old_presence in old_presences.items():
+        new_presence = new_presences.get(key)
+        if new_presence and new_presence.helped and not old_presence.helped:  # took the shift after the first roll call
+            Presence.objects.filter(pk=old_presence.pk).update(helped=True, sign_up=new_presence.sign_up)
+
+
+def _confirm_shifts_signed_by_leader(
+    locked: ActivityTransaction,
+    occasion: Occasion,
+    leader: Person,
+    presences: Iterable[Presence],
+    *,
+    is_correction: bool,
+) -> None:
+    """Send the helpers' shifts to the time bank in the name of the leader, who signed the paper list."""
+    if is_correction:
+        unconfirmed_shifts = list(attendance.list_occasion_unconfirmed_shifts(occasion))
+    else:
+        unconfirmed_shifts = [presence for presence in presences if presence.helped]
+    vouched_shifts = [shift for shift in unconfirmed_shifts if shift.person not in (None, leader)]
+    _send_shifts_to_timebank(locked, occasion, vouched_shifts, confirmer=str(leader.uuid))
 
 
 def record_attendance(
@@ -160,24 +202,7 @@ def record_attendance(
         identified_presences = {
             _get_attendee_key(presence): presence for presence in old_presences if presence.person_id or presence.name
         }
-        removed_presences = [
-            presence for attendee_key, presence in identified_presences.items() if attendee_key not in new_presences
-        ]
-        for presence in removed_presences:
-            # This shift has already gone to the time bank, which must learn that it did not happen.
-            if presence.confirmer and presence.sign_up:
-                publish_event(VisitDenied(str(presence.sign_up.uuid), now))
-
-        if removed_presences:
-            Presence.objects.filter(pk__in=[presence.pk for presence in removed_presences]).delete()
-
-        Presence.objects.bulk_create(
-            presence for attendee_key, presence in new_presences.items() if attendee_key not in identified_presences
-        )
-        for attendee_key, presence in identified_presences.items():
-            new_presence = new_presences.get(attendee_key)
-            if new_presence and new_presence.helped and not presence.helped:  # took the shift after the first roll call
-                Presence.objects.filter(pk=presence.pk).update(helped=True, sign_up=new_presence.sign_up)
+        _replace_presences(identified_presences, new_presences, now)
 
         excused_ids = {sign_up.pk for sign_up in excused if _get_attendee_key(sign_up) not in new_presences}
         _update_excused_absences(expected_sign_ups, order, excused_ids)
@@ -194,15 +219,12 @@ def record_attendance(
         )
 
         leader = activity.leader
-        vouched = signed and helper_count and activity.traits.earns and occasion.ends_at <= now
+        has_shifts_to_confirm = helper_count and activity.traits.earns and occasion.ends_at <= now
         # A leader who records the list cannot also confirm it.
-        if vouched and leader and not _is_recorder(leader, occasion, by):
-            if old_presences:
-                unconfirmed_shifts = list(attendance.list_occasion_unconfirmed_shifts(occasion))
-            else:
-                unconfirmed_shifts = [presence for presence in new_presences.values() if presence.helped]
-            vouched_shifts = [shift for shift in unconfirmed_shifts if shift.person not in (None, leader)]
-            _send_shifts_to_timebank(locked, occasion, vouched_shifts, str(leader.uuid))
+        if signed and has_shifts_to_confirm and leader and not _is_recorder(leader, occasion, by):
+            _confirm_shifts_signed_by_leader(
+                locked, occasion, leader, new_presences.values(), is_correction=bool(old_presences)
+            )
 
     return occasion
 

@@ -42,6 +42,15 @@ def get_occasion_time_and_location(occasion: Occasion) -> Slot | None:
     return Slot(occasion.starts_at, occasion.ends_at, f"{room_name}{occasion.spot}")
 
 
+def _match_leaders(activity: Activity) -> Q:
+    """Match the leaders of an activity and of its festival, and one whose departure left such a post vacant."""
+    led_activities = [activity, activity.parent] if activity.parent else [activity]
+    leader_ids = [led_activity.leader_id for led_activity in led_activities if led_activity.leader_id]
+    vacancy_keys = [format_leader_vacancy_key(led_activity) for led_activity in led_activities]
+    departed_leaders = Vacancy.objects.filter(subject__in=vacancy_keys).values("departure__person")
+    return Q(pk__in=leader_ids) | Q(pk__in=departed_leaders)
+
+
 def list_date_notice_recipients(activity: Activity, now: datetime) -> tuple[list[Person], dict[int, list[Person]]]:
     """Return the people to notify about any date of an activity, and the helpers of each date.
 
@@ -52,19 +61,13 @@ def list_date_notice_recipients(activity: Activity, now: datetime) -> tuple[list
     recently_left = Q(person__left_on__gte=today - MAY_COME_BACK)
     sign_ups = activity.sign_ups.filter(Q(state__in=ACTIVE) | recently_left, person__isnull=False)
 
-    leader_ids = [activity.leader_id, activity.parent.leader_id if activity.parent else None]
-    is_recipient = Q(pk__in=sign_ups.filter(occasion=None).values("person"))
-    is_recipient |= Q(pk__in=[leader_id for leader_id in leader_ids if leader_id])
-    vacancy_keys = [format_leader_vacancy_key(activity)]
-    if activity.parent:
-        vacancy_keys.append(format_leader_vacancy_key(activity.parent))
-    is_recipient |= Q(pk__in=Vacancy.objects.filter(subject__in=vacancy_keys).values("departure__person"))
+    is_recipient = Q(pk__in=sign_ups.filter(occasion=None).values("person")) | _match_leaders(activity)
 
     if activity.group_id:
         offices = Office.objects.filter(group=activity.group_id)
         is_recipient |= Q(pk__in=filter_offices_held_on(offices, today).values("person"))
         is_recipient |= Q(pk__in=offices.filter(recently_left).values("person"))
-        if activity.traits.regular:
+        if activity.traits.regular:  # a group's regular meetings concern all its members
             memberships = Membership.objects.filter(
                 Q(ends_on=None) | Q(ends_on__gte=today) | recently_left, group=activity.group_id
             )
@@ -89,7 +92,7 @@ def _list_closed_rooms(activity: Activity) -> tuple[str, ...]:
     closures = Setback.objects.filter(key__startswith=f"{activity.number}/", cause=Setback.Cause.ROOM_CLOSED)
     room_uuids = []
     for key in closures.values_list("key", flat=True):
-        _number, _slash, room_uuid = key.partition("/")
+        _number, _slash, room_uuid = key.partition("/")  # the key is "<activity number>/<room uuid>"
         room_uuids.append(room_uuid)
 
     if not room_uuids:

@@ -180,7 +180,7 @@ def _update_activity_state(locked: ActivityTransaction) -> None:
 
     locked.writer.update_thread(activity.thread, state=state)
     if activity.places:
-        activity.look_at = locked.writer.now
+        activity.look_at = locked.writer.now  # when the lottery's scheduler looks at it next
         activity.save(update_fields=["look_at"])
 
 
@@ -223,6 +223,7 @@ def _remove_double_booked_helpers(locked: ActivityTransaction, occasion: Occasio
 
 
 def _apply_occasion_move(locked: ActivityTransaction, occasion: Occasion, plan: OccasionPlan, reason: str) -> None:
+    """Give an occasion a new time or place and notify people; a mere change of the helpers wanted is not announced."""
     activity = locked.activity
     now = locked.writer.now
     old_slot = get_occasion_time_and_location(occasion)
@@ -259,7 +260,12 @@ def _apply_occasion_move(locked: ActivityTransaction, occasion: Occasion, plan: 
     locked.writer.add_entry(activity.thread, "occasion_moved", {"occasion": serialize_occasion(occasion)})
     removed_helpers = _remove_double_booked_helpers(locked, occasion)
     notify_date_changes(locked, [(occasion, old_slot)])
+    _notify_removed_helpers(locked, occasion, removed_helpers, old_start)
 
+
+def _notify_removed_helpers(
+    locked: ActivityTransaction, occasion: Occasion, removed_helpers: list[SignUp], old_start: datetime
+) -> None:
     old_time = format_spoken_time(old_start)
     new_time = format_spoken_time(occasion.starts_at)
     text = f"原定{old_time}的场次改在{new_time}。因您届时另有安排，已取消您本场的志愿者报名。"
@@ -319,6 +325,27 @@ def _build_day_filter(day: date | None) -> Q:
     return Q(starts_at__gte=start_of_day(day), starts_at__lt=end_of_day(day)) if day else Q()
 
 
+def _move_occasions_and_notify(
+    locked: ActivityTransaction, occasions: Sequence[Occasion], *, offset: timedelta, room: Facility | None, reason: str
+) -> None:
+    """Move occasions by `offset` and, if a room is given, into that room."""
+    for occasion in occasions:
+        plan = OccasionPlan(
+            starts=occasion.starts_at + offset,
+            ends=occasion.ends_at + offset,
+            room=room or occasion.room,
+            spot="" if room else occasion.spot,
+            helpers=occasion.helpers_wanted,
+        )
+        _apply_occasion_move(locked, occasion, plan, reason)
+    _update_activity_state(locked)
+
+
+def _is_festival_held_on(locked: ActivityTransaction, day: date) -> bool:
+    is_festival = locked.activity.traits.whole  # other activities can be its parts
+    return is_festival and locked.list_upcoming_occasions().filter(_build_day_filter(day)).exists()
+
+
 def move_or_cancel_activity_day(
     *,
     number: str,
@@ -350,35 +377,19 @@ def move_or_cancel_activity_day(
         )
         numbers = list(dict.fromkeys(occasions.order_by("activity").values_list("activity__thread__number", flat=True)))
         require(numbers, _("当天没有可调整的场次。"))
+        offset = to - day if to and day else timedelta()
+        has_parts_to_move = len(numbers) > 1
+
         for part_number in numbers:
             with activity_transaction(part_number, by=by, now=now) as locked:
                 own_occasions = list(
                     occasions.filter(activity=locked.activity).select_related("room").order_by("starts_at")
                 )
                 # If the festival already takes place on the new day, only its parts move there.
-                already_on_new_day = (
-                    to
-                    and to != day
-                    and locked.activity.traits.whole
-                    and locked.list_upcoming_occasions().filter(_build_day_filter(to)).exists()
-                )
-                has_parts_to_move = len(numbers) > 1
+                already_on_new_day = to and to != day and _is_festival_held_on(locked, to)
                 if not is_move or (already_on_new_day and has_parts_to_move):
                     _cancel_occasions_and_notify(locked, own_occasions, why)
-                    continue
-
-                for occasion in own_occasions:
-                    offset = to - day if to and day else timedelta()
-                    spot = "" if room else occasion.spot
-                    plan = OccasionPlan(
-                        occasion.starts_at + offset,
-                        occasion.ends_at + offset,
-                        room or occasion.room,
-                        spot,
-                        occasion.helpers_wanted,
-                    )
-                    _apply_occasion_move(locked, occasion, plan, why)
-
-                _update_activity_state(locked)
+                else:
+                    _move_occasions_and_notify(locked, own_occasions, offset=offset, room=room, reason=why)
 
         _update_activity_state(locked_main)

@@ -25,6 +25,19 @@ Stage = Activity.Stage
 State = SignUp.State
 
 
+def _assign_lottery_slips(activity: Activity, entrants: list[SignUp]) -> None:
+    """Give each party one slip in the draw, plus one for each lost draw that counts for its first person."""
+    lost_draws = sign_up_lists.count_lost_seat_lotteries(activity.sign_ups.filter(state=State.ENTERED).values("person"))
+    entrants_by_slips: dict[int, list[SignUp]] = {}
+    for party in sign_up_lists.group_sign_ups_into_parties(entrants):
+        first_person_id = party[0].person_id or 0  # 0 for a sign-up without a person, which has lost nothing
+        slips = 1 + lost_draws.get(first_person_id, 0)
+        entrants_by_slips.setdefault(slips, []).extend(party)
+
+    for slips, slip_holders in entrants_by_slips.items():
+        waiting_list_offers.update_sign_ups(slip_holders, slips=slips)
+
+
 def _close_sign_up_list(locked: ActivityTransaction) -> None:
     """Close the sign-up list and write its hash to the register.
 
@@ -33,21 +46,11 @@ def _close_sign_up_list(locked: ActivityTransaction) -> None:
     activity = locked.activity
     today = to_local_date(locked.writer.now)
     entrants = list(activity.sign_ups.filter(state=State.ENTERED).select_related("person").order_by("pk"))
-
-    lost_draws = sign_up_lists.count_lost_seat_lotteries(activity.sign_ups.filter(state=State.ENTERED).values("person"))
-    entrants_by_slips: dict[int, list[SignUp]] = {}
-    for party in sign_up_lists.group_sign_ups_into_parties(entrants):
-        # A party gets one ticket, plus one for each lost draw that counts for its first person.
-        first_person_id = party[0].person_id or 0  # 0 for a sign-up without a person, which has lost nothing
-        slips = 1 + lost_draws.get(first_person_id, 0)
-        entrants_by_slips.setdefault(slips, []).extend(party)
-
-    for slips, slip_holders in entrants_by_slips.items():
-        waiting_list_offers.update_sign_ups(slip_holders, slips=slips)
+    _assign_lottery_slips(activity, entrants)
 
     tickets = sign_up_lists.list_lottery_tickets(activity)
     activity.closed_on = today
-    activity.drawn_for = (activity.places or 0) - activity.kept
+    activity.drawn_for = (activity.places or 0) - activity.kept  # the public seats; `kept` are the reserved ones
     pending_count = activity.sign_ups.filter(occasion=None, state=State.PENDING).count()  # they may still join today
     everybody_fits = len(entrants) + pending_count <= activity.drawn_for
     activity.stage = Stage.FITS if everybody_fits else Stage.CLOSED
@@ -85,6 +88,11 @@ def _draw_lots_for_seats(locked: ActivityTransaction, day: Day) -> None:
     locked.writer.add_entry(activity.thread, "places_drawn", facts)
 
     notify_admitted_people(locked, winners)
+    _notify_lottery_losers(locked, losers)
+
+
+def _notify_lottery_losers(locked: ActivityTransaction, losers: list[SignUp]) -> None:
+    activity = locked.activity
     lost_text = "本次未中签。如有名额空出会通知您；下次报名您可多得一支签。"
     short = ShortMessage("未中签，如有名额空出会通知您", title=activity.title)
     notes = [
