@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import random
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
 from datetime import datetime, time, timedelta
 from pathlib import Path
 from typing import Any
@@ -25,6 +24,7 @@ from mulin.demo import stories
 from mulin.demo.context import DemoContext
 from mulin.demo.schedule import YEAR, get_demo_date
 
+# A timeline yields the moment of its next step, and takes that step when the demo's clock has reached it.
 Timeline = Iterator[datetime]
 HOME = "GH"
 READING_ROOM = "桂花图书室"
@@ -43,6 +43,12 @@ OTHER_COMMUNITY_COURSES = (
     ("ZW", 5, 9, "编一只竹篮", "篾匠师傅带着做，从劈篾到收口。竹子村里出。"),
     ("HB", 6, 14, "老街的老照片", "把家里的老照片带来，一起认地方、认人，翻拍以后当场还给您。"),
 )
+
+
+def _parse_hour(clock_text: str) -> float:
+    """Return a time of day in hours: 9.5 for "09:30"."""
+    clock = time.fromisoformat(clock_text)
+    return clock.hour + clock.minute / 60
 
 
 class ActivitySeeder:
@@ -69,8 +75,8 @@ class ActivitySeeder:
             facility.name: facility
             for facility in Facility.objects.filter(name__in=(READING_ROOM, PARK)).order_by("-pk")
         }
-        self.turn = 0  # the position of the next helper among the young residents
-        self.free = dict[datetime, list[Person]]()  # the young residents who may help, by the time of asking
+        self._next_helper_index = 0  # among the young residents
+        self._available_helpers_by_time = dict[datetime, list[Person]]()  # by the time of asking
 
     def get_demo_datetime(self, day: int, hour: float = 0) -> datetime:
         """Return the datetime of an hour on a numbered day of the demo year."""
@@ -110,21 +116,29 @@ class ActivitySeeder:
 
     def assign_helpers(self, activity: Activity, order: int, count: int, now: datetime) -> list[Person]:
         """Sign up the next young residents as helpers; return an empty list if the action refuses."""
-        if now not in self.free:
+        if now not in self._available_helpers_by_time:
             care_helper_ids = set(Helper.objects.values_list("person", flat=True))
-            self.free[now] = self.filter_current_residents(
-                [person for person in self.young if person.pk not in care_helper_ids]
-            )
+            candidates = [person for person in self.young if person.pk not in care_helper_ids]
+            self._available_helpers_by_time[now] = self.filter_current_residents(candidates)
+        available = self._available_helpers_by_time[now]
 
-        available = self.free[now]
-        helpers = [available[(self.turn + offset) % len(available)] for offset in range(min(count, len(available)))]
-        self.turn += count
-        with suppress(Refusal):
-            if helpers:
-                sign_ups.sign_up_helpers(order=order, people=helpers, **self.build_action_kwargs(activity, now))
-            return helpers
+        # Take them in turn, starting over at the end of the list.
+        positions = range(self._next_helper_index, self._next_helper_index + min(count, len(available)))
+        helpers = [available[position % len(available)] for position in positions]
+        self._next_helper_index += count
+        if not helpers:
+            return []
 
-        return []
+        try:
+            sign_ups.sign_up_helpers(order=order, people=helpers, **self.build_action_kwargs(activity, now))
+        except Refusal:
+            return []
+        return helpers
+
+    def _confirm_shifts_as_second_worker(self, activity: Activity, now: datetime) -> None:
+        second_worker = self.stage.cast.get_worker(HOME, turn=1)
+        second_worker_kwargs = self.build_action_kwargs(activity, now) | {"by": second_worker}
+        attendance.confirm_helper_shifts(order=1, **second_worker_kwargs)
 
     def seed_course(
         self,
@@ -136,7 +150,7 @@ class ActivitySeeder:
         *,
         hour: float = 9,
     ) -> Timeline:
-        """Seed a weekly course: announced on `day`, sign-ups closed on day 7, first lesson on day 10."""
+        """Seed a weekly course: announced on `day`, sign-ups closed 7 days later, first lesson 10 days later."""
         teacher = self.old[-1]
         lesson_days = [day + 10 + 7 * week for week in range(weeks)]
 
@@ -162,14 +176,16 @@ class ActivitySeeder:
         lottery.advance_due_lotteries(now=now)
         yield (now := self.get_demo_datetime(day + 8, 8))
         lottery.advance_due_lotteries(now=now)  # most nights of the demo only seal the day
-        if course.sign_ups.filter(rank__isnull=False).exists():
+        was_drawn = course.sign_ups.filter(rank__isnull=False).exists()
+        if was_drawn:
             lottery.record_lottery_result_posted(**self.build_action_kwargs(course, now))
 
         for order, lesson_day in enumerate(lesson_days, 1):
             yield (now := self.get_demo_datetime(lesson_day + 1, 9))  # so yesterday's roll is still to be typed
             enrolled = list(course.sign_ups.filter(state=SignUp.State.IN, occasion=None).order_by("pk"))
             absent = [sign_up for sign_up in enrolled if self.chance.random() < 0.12]
-            attendees = [*(sign_up for sign_up in enrolled if sign_up not in absent), *helpers_by_lesson.get(order, ())]
+            present = [sign_up for sign_up in enrolled if sign_up not in absent]
+            attendees = [*present, *helpers_by_lesson.get(order, ())]
             attendance.record_attendance(
                 order=order, came=attendees, excused=absent[:1], signed=True, **self.build_action_kwargs(course, now)
             )
@@ -202,13 +218,13 @@ class ActivitySeeder:
         Residents who lose a draw apply again next term. The last draw took place last night.
         """
         unlucky_applicants = list[Person]()
-        rotation = self.old[:-1]
+        rotation = self.old[:-1]  # the last one is the teacher
         for term, day, seats, applicant_count in (("一", 60, 20, 27), ("二", 170, 12, 30), ("三", YEAR - 8, 20, 27)):
             name = f"学用智能手机（第{term}期）"
             newcomer_count = applicant_count - len(unlucky_applicants)
-            applicants = [*unlucky_applicants, *rotation[:newcomer_count]]
-            rotation = [*rotation[newcomer_count:], *rotation[:newcomer_count]]
-            applicants = list(dict.fromkeys(applicants))
+            newcomers = rotation[:newcomer_count]
+            rotation = [*rotation[newcomer_count:], *newcomers]
+            applicants = list(dict.fromkeys([*unlucky_applicants, *newcomers]))
 
             weeks = 2 if day < 200 else 4
             oversubscribed_seats = min(seats, len(applicants) * 3 // 4)
@@ -255,9 +271,7 @@ class ActivitySeeder:
             guests=31,
             **self.build_action_kwargs(campaign, now),
         )
-        second_worker = self.stage.cast.get_worker(HOME, turn=1)
-        second_worker_kwargs = self.build_action_kwargs(campaign, now) | {"by": second_worker}
-        attendance.confirm_helper_shifts(order=1, **second_worker_kwargs)
+        self._confirm_shifts_as_second_worker(campaign, now)
         self.record_activity_money(campaign, lines, now, planned=False)
         planning.report_activity_outcome(
             outcome="花都送到了。来的人比想的少，下回避开接孩子的钟点，早一个星期贴通知。",
@@ -283,10 +297,9 @@ class ActivitySeeder:
         items = []
         with write_to_register(by=self.worker, now=now):
             for day, kind, title, starts, ends, spot, helper_count, needs in plan["items"]:
-                start_hour, end_hour = (
-                    clock.hour + clock.minute / 60 for clock in map(time.fromisoformat, (starts, ends))
+                session = self.build_session(
+                    first_day + day, _parse_hour(starts), _parse_hour(ends), PARK, helper_count, spot=spot
                 )
-                session = self.build_session(first_day + day, start_hour, end_hour, PARK, helper_count, spot=spot)
                 description = ActivityDescription(title, needs=needs)
                 activity = self.announce_activity(kind, description, [session], now, parent=festival)
                 items.append((day, helper_count, activity))
@@ -306,17 +319,13 @@ class ActivitySeeder:
         first_day_activities = [activity for day, _helper_count, activity in items if day == 0]
         with write_to_register(by=self.worker, now=now):
             for activity in first_day_activities:
-                guests = self.chance.randint(18, 70)
+                helpers = helpers_by_activity.get(activity.pk, ())
+                guest_count = self.chance.randint(18, 70)
                 attendance.record_attendance(
-                    order=1,
-                    came=helpers_by_activity.get(activity.pk, ()),
-                    guests=guests,
-                    **self.build_action_kwargs(activity, now),
+                    order=1, came=helpers, guests=guest_count, **self.build_action_kwargs(activity, now)
                 )
-                if helpers_by_activity.get(activity.pk):
-                    second_worker = self.stage.cast.get_worker(HOME, turn=1)
-                    second_worker_kwargs = self.build_action_kwargs(activity, now) | {"by": second_worker}
-                    attendance.confirm_helper_shifts(order=1, **second_worker_kwargs)
+                if helpers:
+                    self._confirm_shifts_as_second_worker(activity, now)
 
             self.record_activity_money(festival, plan["money"], now, planned=False)
 

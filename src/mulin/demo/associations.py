@@ -27,6 +27,7 @@ from mulin.demo import stories
 from mulin.demo.context import DemoContext
 from mulin.demo.schedule import YEAR, get_demo_date
 
+# A timeline yields the moment of its next step, and takes that step when the demo's clock has reached it.
 Timeline = Iterator[datetime]
 REGISTERED = "百果助老协会"
 DORMANT = "采茶戏班"
@@ -35,6 +36,7 @@ CHOIR = "桂花合唱团"
 CREDIT_CODE = "51000000MJ0000001" + associations_rules.compute_credit_check_character("51000000MJ0000001")
 # Associations that are not filed, with their numbers of members.
 UNFILED_MEMBER_COUNTS = {"流浪猫绝育小组": 6, "河畔儿童议事会": 11}
+# What each association bought, and its price in fen.
 SPENT = {
     CHOIR: ("歌本三十册", 360_00),
     "桂花书画社": ("红纸和墨汁", 285_50),
@@ -44,6 +46,7 @@ SPENT = {
     REGISTERED: ("急救培训的讲课费", 800_00),
 }
 TEN_AM = timedelta(hours=10)
+_TUESDAY = 1
 
 
 @cache
@@ -68,6 +71,24 @@ def seed_associations(stage: DemoContext, communities: set[str], now: datetime) 
         _create_associations(stage, communities, now)
 
 
+def _draw_members(stage: DemoContext, name: str, code: str, adults: list[Person], rng: random.Random) -> list[Person]:
+    """Draw an association's members from its community's adults; the first one is its leader."""
+    if name in UNFILED_MEMBER_COUNTS:
+        size = UNFILED_MEMBER_COUNTS[name]
+    elif name == REGISTERED:
+        size = 56
+    else:
+        size = rng.randint(10, 18)
+    members = rng.sample(adults, min(size, len(adults)))
+    if name != CHOIR:
+        return members
+
+    # The choir is led by the resident whose card the demo offers.
+    card_holder_uuids = {viewer.person for (home, _name), viewer in stage.cards.items() if home == code}
+    card_holders = [person for person in stage.people.values() if str(person.uuid) in card_holder_uuids]
+    return [*card_holders, *members]
+
+
 def _create_associations(stage: DemoContext, communities: set[str], now: datetime) -> None:
     adults = _group_adults_by_community(stage)
     office = stage.cast.get_office_member(turn=2)
@@ -78,24 +99,13 @@ def _create_associations(stage: DemoContext, communities: set[str], now: datetim
                 continue
 
             rng = random.Random(name)
-            if name in UNFILED_MEMBER_COUNTS:
-                size = UNFILED_MEMBER_COUNTS[name]
-            elif name == REGISTERED:
-                size = 56
-            else:
-                size = rng.randint(10, 18)
-            members = rng.sample(adults[code], min(size, len(adults[code])))
-            if name == CHOIR:  # led by the resident whose card the demo offers
-                card_holder_uuids = {viewer.person for (home, _name), viewer in stage.cards.items() if home == code}
-                members = [
-                    *(person for person in stage.people.values() if str(person.uuid) in card_holder_uuids),
-                    *members,
-                ]
-
+            members = _draw_members(stage, name, code, adults[code], rng)
             default_field = "leisure" if kind == "culture" else "service"
             field = own_field[0] if own_field else default_field
             association = associations.found_association(
-                about=AssociationProfile(name, kind, field, purpose, meets, open_to="住在附近的都可以，不收钱"),
+                about=AssociationProfile(
+                    name=name, kind=kind, field=field, purpose=purpose, meets=meets, open_to="住在附近的都可以，不收钱"
+                ),
                 place=stage.ground.communities[code] if code else stage.ground.street,
                 leader=members[0],
                 members=members,
@@ -118,12 +128,12 @@ def _create_associations(stage: DemoContext, communities: set[str], now: datetim
                     now=now,
                 )
 
-            stage.done += 2
+            stage.done += 2  # the demo's count of actions
 
 
 def _seed_association_events(stage: DemoContext) -> Timeline:
     """Seed grants and purchases, one suspended association, one filing request and this year's accounts."""
-    office = stage.cast.get_office_member(2)
+    office = stage.cast.get_office_member(turn=2)
     associations_by_name = {
         association.group.name: association
         for association in queries.get_association_queryset().filter(
@@ -131,13 +141,18 @@ def _seed_association_events(stage: DemoContext) -> Timeline:
         )
     }
     purchases = [
-        (associations_by_name[name], *purchase) for name, purchase in SPENT.items() if name in associations_by_name
+        (associations_by_name[name], description, fen)
+        for name, (description, fen) in SPENT.items()
+        if name in associations_by_name
     ]
 
     yield (now := start_of_day(get_demo_date(stage.today, 120)) + TEN_AM)
     day = to_local_date(now)
     sums = [
-        (association.thread, money.MoneyLineInput("grant", 1000_00, day, incoming=True, what="街道的社团扶持金"))
+        (
+            association.thread,
+            money.MoneyLineInput("grant", fen=1000_00, day=day, incoming=True, what="街道的社团扶持金"),
+        )
         for association, _description, _fen in purchases
     ]
     sums += [
@@ -147,11 +162,10 @@ def _seed_association_events(stage: DemoContext) -> Timeline:
     money.record_money_for_threads(sums, by=office, now=now)
 
     yield (now := start_of_day(get_demo_date(stage.today, 280)) + TEN_AM)
-    if DORMANT in associations_by_name and associations_by_name[DORMANT].state == associations_rules.FILED:
+    dormant = associations_by_name.get(DORMANT)
+    if dormant and dormant.state == associations_rules.FILED:
         reason = "拉琴的师傅去外地带孙子了，开春再排。"
-        associations.suspend_or_close_association(
-            number=associations_by_name[DORMANT].number, why=reason, for_good=False, by=office, now=now
-        )
+        associations.suspend_or_close_association(number=dormant.number, why=reason, for_good=False, by=office, now=now)
 
     yield (now := start_of_day(get_demo_date(stage.today, YEAR - 1)) + timedelta(hours=16))
     with write_to_register(by=office, now=now):
@@ -164,7 +178,7 @@ def _seed_association_events(stage: DemoContext) -> Timeline:
         member_count = queries.list_current_memberships(associations_by_name[name]).count()
         if member_count >= associations_rules.DEFAULT_REQUIREMENTS[associations_rules.FILED].members:
             associations.request_association_filing(
-                number=associations_by_name[name].number, by=stage.cast.get_worker("HB", 0), now=now
+                number=associations_by_name[name].number, by=stage.cast.get_worker("HB", turn=0), now=now
             )
 
     stage.done += len(purchases) + 3
@@ -176,10 +190,10 @@ def _seed_choir_rehearsals(stage: DemoContext) -> Timeline:
     if choir is None:
         return
 
-    days_since_tuesday = (stage.today.weekday() - 2) % 7 + 1  # from 1 to 7, so never today
+    days_since_tuesday = (stage.today.weekday() - _TUESDAY) % 7 or 7  # on a Tuesday, last week's
     first_tuesday = stage.today - timedelta(days=days_since_tuesday, weeks=7)
     mornings = [start_of_day(first_tuesday + timedelta(weeks=week)) + timedelta(hours=9) for week in range(12)]
-    worker = stage.cast.get_worker("GH", 1)
+    worker = stage.cast.get_worker("GH", turn=1)
     rng = random.Random(CHOIR)
 
     yield (now := mornings[0] - timedelta(days=5))
@@ -214,12 +228,12 @@ def _seed_annual_financial_reports(stage: DemoContext) -> Timeline:
     yield (now := start_of_day(date(year, 1, 1)) + timedelta(hours=7))
     due_associations = Association.objects.filter(queries.build_annual_account_due_filter(year - 1)).order_by("pk")
     for number in due_associations.values_list("thread__number", flat=True):
-        associations.post_annual_account(number=number, year=year - 1, by=stage.cast.get_office_member(2), now=now)
+        associations.post_annual_account(number=number, year=year - 1, by=stage.cast.get_office_member(turn=2), now=now)
         stage.done += 1
 
 
 def _seed_published_lessons(stage: DemoContext) -> Timeline:
-    writer = stage.cast.get_office_member(1)
+    writer = stage.cast.get_office_member(turn=1)
     for raw in sorted(_load_association_data()["lesson"], key=lambda lesson: lesson["day"]):
         yield (now := start_of_day(get_demo_date(stage.today, raw["day"])) + TEN_AM)
         course: Activity | None = None
@@ -229,15 +243,15 @@ def _seed_published_lessons(stage: DemoContext) -> Timeline:
         with write_to_register(by=writer, now=now):
             number = lessons.create_lesson(words=words, place=stage.ground.street, by=writer, now=now).number
             lessons.submit_lesson_for_review(number=number, by=writer, now=now)
-            lessons.publish_lesson(number=number, by=stage.cast.get_office_member(0), now=now)
+            lessons.publish_lesson(number=number, by=stage.cast.get_office_member(turn=0), now=now)
 
         stage.done += 3
 
 
 def _seed_praise_article(stage: DemoContext, raw: dict[str, Any]) -> Timeline:
     code = raw["community"]
-    worker = stage.cast.get_worker(code, 0)
-    speaker, *_others, person = _group_adults_by_community(stage)[code]
+    worker = stage.cast.get_worker(code, turn=0)
+    speaker, *_others, praised_person = _group_adults_by_community(stage)[code]
 
     yield (now := start_of_day(get_demo_date(stage.today, raw["day"])) + TEN_AM)
     receipt = intake.record_voice(
@@ -246,8 +260,9 @@ def _seed_praise_article(stage: DemoContext, raw: dict[str, Any]) -> Timeline:
     )  # fmt: skip
     number = receipt.voice.thread.number
 
-    content = ArticleContent(raw["title"], (Paragraph(raw["text"].format(name=person.name)),), section=raw["section"])
-    article = praise.create_praise_article(voice=number, person=person, said=content, by=worker, now=now)
+    paragraph = Paragraph(raw["text"].format(name=praised_person.name))
+    content = ArticleContent(raw["title"], (paragraph,), section=raw["section"])
+    article = praise.create_praise_article(voice=number, person=praised_person, said=content, by=worker, now=now)
     praise.record_praise_consent(uuid=article.uuid, by=worker, now=now)
     article_review.submit_article_for_review(uuid=article.uuid, by=worker, now=now)
     article_review.approve_article(uuid=article.uuid, by=stage.cast.viewers[f"{code.lower()}-secretary"], now=now)

@@ -52,7 +52,10 @@ def _require_possible_day(facts: EventFacts, notified_on: date | None, now: date
 
 
 def _lock_event(event_key: str, by: Viewer) -> Event:
-    """Lock an event's write-up, if it has one, and return the event as it stands after that."""
+    """Lock an event's write-up, if it has one, and return the event as it stands after that.
+
+    An event's key is its register number, a slash and its order: which date of an activity it is, or 0 for a meeting.
+    """
     number, _slash, order = event_key.partition("/")
     # Only the lock is wanted; `list` makes the query run.
     list(Writeup.objects.select_for_update(of=("self",)).filter(thread__number=number, order=order))
@@ -152,7 +155,7 @@ def write_up_event(
         _save_writeup(writeup, key, writer)
         _save_notes(writeup, content.notes, facts, writer)
 
-        # The helpers of a planned activity get their hours through their shifts.
+        # Only a planned event is public, and its helpers get their hours through their shifts.
         if not thread.public:
             _announce_service_hours(thread, order, facts, writer)
         idempotency.store_form_token_result(key, f"{thread.number}/{order}")
@@ -191,9 +194,11 @@ def delete_recorded_event(*, event_key: str, by: Viewer, now: datetime) -> None:
     """Take back an event that was entered afterwards by mistake, with its write-up; its reports stay."""
     with write_to_register(by=by, now=now) as writer:
         event = _lock_event(event_key, by)
-        require(not event.own_url, _("该场次为事先安排，请在其详情页更正。"))
+        was_planned = bool(event.own_url)  # only a planned event has a page of its own
+        require(not was_planned, _("该场次为事先安排，请在其详情页更正。"))
 
         get_event_source(event).withdraw(event, by, now)
+        # Announcing the event without attendees takes back the hours of its volunteers.
         facts_without_attendees = EventFacts(
             category=event.category, title="", starts_at=event.starts_at, room="", place=event.place, group=None
         )

@@ -103,7 +103,7 @@ def _fill_cell(cell: _Cell, lines: Sequence[str], font: str = FONT) -> None:
 def _fill_label(cell: _Cell, label: str) -> None:
     # Ideographic spaces spread a label of two characters to the width of four.
     spread_label = "　　".join(label) if len(label) == 2 else label
-    _fill_cell(cell, [spread_label], word.HEADS)
+    _fill_cell(cell, [spread_label], font=word.HEADS)
     cell.paragraphs[0].alignment = word.CENTER
 
 
@@ -156,7 +156,7 @@ def _add_picture(paragraph: Paragraph, file: Attachment, box: tuple[int, int]) -
 
 
 def _add_photo_row(table: Table, label: str, photos: Sequence[Attachment]) -> None:
-    cell = _add_wide_row(table, label, [])
+    cell = _add_wide_row(table, label, lines=[])
     for start in range(0, len(photos), _PHOTOS_PER_LINE):
         paragraph = cell.paragraphs[0] if start == 0 else cell.add_paragraph(style=word.IN_TABLES)
         paragraph.alignment = word.CENTER
@@ -175,7 +175,8 @@ def _add_attendance_rows(table: Table, event: Event, details: EventDetails, view
     if members and queries.is_for_whole_branch(event):
         _add_double_row(table, ("党员人数", f"{len(members)}人"), ("实到人数", headcount))
     elif event.category == Category.SERVICE and event.minutes:
-        _add_double_row(table, ("参加人数", headcount), ("服务时长", f"{round(event.minutes / 60, 1):g}小时"))
+        hours = round(event.minutes / 60, 1)
+        _add_double_row(table, ("参加人数", headcount), ("服务时长", f"{hours:g}小时"))
     else:
         _add_wide_row(table, "参加人数", [headcount])
 
@@ -229,7 +230,7 @@ def _add_record_table(document: Document, event: Event, viewer: Viewer) -> None:
 
 def _add_signature_line(document: Document, event: Event) -> None:
     recorder = queries.get_recorder_name(event)
-    if event.writeup and not event.own_url:
+    if event.writeup and not event.own_url:  # one without a page of its own was entered afterwards
         recorder += f"（{format_chinese_date(to_local_date(event.writeup.recorded_at))}补记）"
 
     paragraph = document.add_paragraph(style=word.IN_TABLES)
@@ -242,7 +243,8 @@ def _add_signature_line(document: Document, event: Event) -> None:
 def _add_sheet_pages(document: Document, event: Event) -> None:
     for sheet in event.sheets:
         if sheet.content_type == "image/jpeg":
-            document.add_paragraph("附件：签到表").paragraph_format.page_break_before = True
+            caption = document.add_paragraph("附件：签到表")
+            caption.paragraph_format.page_break_before = True
             _add_picture(document.add_paragraph(style=word.IN_TABLES), sheet, SHEET_BOX)
 
 
@@ -289,5 +291,6 @@ def render_index(events: Sequence[Event], period: Period) -> bytes:
     word.add_table(document, headings, cells, column_widths)
 
     total_line = f"共{len(events)}场，{sum(event.headcount for event in events)}人次。"
-    document.add_paragraph(total_line, style=word.IN_TABLES).paragraph_format.space_before = Pt(8)
+    total_paragraph = document.add_paragraph(total_line, style=word.IN_TABLES)
+    total_paragraph.paragraph_format.space_before = Pt(8)
     return word.save_document(document)

@@ -91,11 +91,12 @@ class UploadsForm(TokenForm):
         self.fields["key"].required = True
 
         token = self.data.get("key", "").replace("\x00", "")
-        held_roles = list_temporary_files(token, viewer).values_list("role", flat=True) if token else ()
-        held_counts = Counter(held_roles)
-        for role, count in held_counts.items():
-            if role in self.fields:
-                self.fields[role].help_text = _("已上传 %(n)s 个，无需重复选择") % {"n": count}
+        if token:
+            # A held file's role is the name of the field through which it was uploaded.
+            held_counts = Counter(list_temporary_files(token, viewer).values_list("role", flat=True))
+            for role, count in held_counts.items():
+                if role in self.fields:
+                    self.fields[role].help_text = _("已上传 %(n)s 个，无需重复选择") % {"n": count}
 
 
 class EventFilesForm(UploadsForm):
@@ -199,7 +200,7 @@ class WriteupForm(UploadsForm):
     ) -> None:
         self.event = event
         self.details = queries.load_event_details(event) if event else EventDetails()
-        self.duplicates: list[Event] = []
+        self.duplicates: list[Event] = []  # similar events, which the view fills in before it refuses to save
         form_initial = dict(initial or {})
         if event:
             form_initial |= _build_event_initial(event, self.details, is_copy=False)
@@ -207,47 +208,70 @@ class WriteupForm(UploadsForm):
             form_initial |= _build_event_initial(copied, self.details, is_copy=True)
         super().__init__(*args, viewer=viewer, initial=form_initial)
 
-        self._set_choices()
+        self.places = self._load_places_by_path()
+        self.groups = self._load_groups_by_uuid()
+        self._set_category_choices()
+        self._set_place_and_group_choices()
+        self._set_duration_choices()
         self._add_note_fields()
         self._add_result_fields()
-        self._fix_fields()
-        self._add_attendee_fields(today)
+        self._lock_and_drop_fields()
+
+        # Who can be ticked, and whom a pasted name means, depends on the group and day that were sent.
+        self.chosen_group = self.groups.get(self["group"].value())
+        day = read_sent_day(self["day"]) or today
+        ticked_keys = set(self["ticked"].value() or ())
+        self.attendee_choices = self._list_attendee_choices(day, ticked_keys)
+        offered_keys = {choice.attendee.key for choice in self.attendee_choices}
+        self.has_stale_ticks = bool(ticked_keys - offered_keys)
+
+        listed_names, self.names_error = self._match_pasted_names(day)  # `clean` reports the error
+        self.name_questions = NameQuestions(self, listed_names)  # adds a field for each doubtful name
+
+    def _load_places_by_path(self) -> dict[str, Place]:
+        places = [self.event.place] if self.event else list_permitted_places(self.viewer, queries.PERMISSION)
+        return {place.path: place for place in places}
+
+    def _load_groups_by_uuid(self) -> dict[str, Group]:
+        groups = list(list_organising_groups(self.viewer))
+        if self.event and self.event.group:
+            groups.append(self.event.group)
+        return {str(group.uuid): group for group in groups}
 
     def _set_field_choices(self, name: str, choices: Iterable[tuple[Any, Any]]) -> None:
         cast("forms.ChoiceField", self.fields[name]).choices = list(choices)
 
-    def _set_choices(self) -> None:
-        event = self.event
-        categories = get_event_source(event).categories if event else Category.values
+    def _set_category_choices(self) -> None:
+        """Offer the event's possible categories; the Party's ones and `counts_as` are only for party workers."""
+        categories = get_event_source(self.event).categories if self.event else Category.values
         if not self.viewer.can_somewhere(PARTY_PERMISSION):
             categories = [code for code in categories if code not in PARTY_CATEGORIES]
             del self.fields["counts_as"]
         self._set_field_choices("category", [(code, label) for code, label in Category.choices if code in categories])
 
-        places = [event.place] if event else list_permitted_places(self.viewer, queries.PERMISSION)
-        self.places = {place.path: place for place in places}
+    def _set_place_and_group_choices(self) -> None:
         place_choices = [(path, place.title) for path, place in self.places.items()]
         self._set_field_choices("place", [("", _("与组织所在社区相同")), *place_choices])
         if len(self.places) == 1:
             del self.fields["place"]
 
-        groups = list(list_organising_groups(self.viewer))
-        if event and event.group:
-            groups.append(event.group)
-        self.groups = {str(group.uuid): group for group in groups}
         group_choices = [(group_uuid, group.title) for group_uuid, group in self.groups.items()]
         self._set_field_choices("group", [("", _("未指定")), *group_choices])
 
+    def _set_duration_choices(self) -> None:
         durations = set(_SERVICE_MINUTES)
-        if event and event.minutes:
-            durations.add(event.minutes)
+        if self.event and self.event.minutes:
+            durations.add(self.event.minutes)
         duration_choices = [
             (minutes, _("%(hours)s 小时") % {"hours": f"{round(minutes / 60, 2):g}"}) for minutes in sorted(durations)
         ]
         self._set_field_choices("minutes", [("", _("不记时长")), *duration_choices])
 
     def _add_note_fields(self) -> None:
-        """Add a text, a tick and an id for each point that is stored or was sent, and spare ones."""
+        """Add a text, a tick and an id for each point that is stored or was sent, and spare ones.
+
+        Sets `note_count`, the number of such rows, and `reported_ids`, the points that have become reports.
+        """
         stored_notes = queries.list_notes(self.event) if self.event else []
         self.reported_ids = {str(note.uuid) for note in stored_notes if note.report_number}
         sent_count = sum(f"note-{index}" in self.data for index in range(MAX_NOTES))
@@ -275,7 +299,7 @@ class WriteupForm(UploadsForm):
                 widget=forms.Textarea(attrs={"rows": 2}),
             )
 
-    def _fix_fields(self) -> None:
+    def _lock_and_drop_fields(self) -> None:
         """Lock what only the event's own page can change, and drop what a planned event has recorded already."""
         if self.event is None:
             return
@@ -285,38 +309,36 @@ class WriteupForm(UploadsForm):
                 self.fields[name].disabled = True
 
         del self.fields["is_new"]
-        if self.event.own_url:
+        if self.event.own_url:  # only a planned event has a page of its own
             del self.fields["minutes"], self.fields["notified_on"]
             for name in ("title", "room"):  # a planned event may already have a longer one
                 self.fields[name].validators = [MaxLengthValidator(len(self.initial[name]) + _MAX_TITLE_LENGTH)]
 
-    def _add_attendee_fields(self, today: date) -> None:
-        """Offer the chosen group's members and those recorded already, and ask about doubtful pasted names."""
-        self.chosen_group = self.groups.get(self["group"].value())
-        day = read_sent_day(self["day"]) or today
-        ticked_keys = set(self["ticked"].value() or ())
-
-        notes_by_member = {
+    def _list_attendee_choices(self, day: date, ticked_keys: set[str]) -> list[AttendeeChoice]:
+        """Return the names to tick, once each: those recorded, those expected and the chosen group's members."""
+        status_by_member = {
             Attendee(member.person.name, member.person): member.describe_status_on(day)
             for member in queries.list_event_members(self.chosen_group, day, self.viewer)
         }
-        attendees = {
-            attendee.key: attendee for attendee in (*self.details.attendees, *self.details.expected, *notes_by_member)
-        }
-        self.attendee_choices = [
-            AttendeeChoice(attendee, notes_by_member.get(attendee, ""), key in ticked_keys)
-            for key, attendee in attendees.items()
+        all_attendees = (*self.details.attendees, *self.details.expected, *status_by_member)
+        attendees_by_key = {attendee.key: attendee for attendee in all_attendees}
+        return [
+            AttendeeChoice(attendee, note=status_by_member.get(attendee, ""), is_ticked=key in ticked_keys)
+            for key, attendee in attendees_by_key.items()
         ]
-        self.has_stale_ticks = bool(ticked_keys - attendees.keys())
 
+    def _match_pasted_names(self, day: date) -> tuple[list[ListedName], str | None]:
+        """Match the pasted names to residents; if the list is refused, return no names and the reason."""
         listed_names: list[ListedName] = []
         place = self._find_place()
-        with catch_refusal() as self.name_reading:
+        with catch_refusal() as outcome:
             text = self.fields["names"].to_python(self["names"].value()) or ""
-            preferred_people = [attendee.person for attendee in attendees.values() if attendee.person]
+            preferred_people = [choice.attendee.person for choice in self.attendee_choices if choice.attendee.person]
             place_path = place.path if place else ""
             listed_names = match_name_list(text, self.viewer, within=place_path, preferred=preferred_people, on=day)
-        self.name_questions = NameQuestions(self, listed_names)
+
+        error = outcome.why if outcome.refusal else None
+        return listed_names, error
 
     def _find_place(self) -> Place | None:
         """Return the community or street of the event: the only one possible, the chosen one, or the group's."""
@@ -348,26 +370,31 @@ class WriteupForm(UploadsForm):
         is_branch = group is not None and group.kind == GroupKind.BRANCH
 
         if is_party and not is_branch:
-            branches = [
-                candidate
-                for candidate in self.groups.values()
-                if candidate.kind == GroupKind.BRANCH and candidate.place_path == place.path
-            ]
-            is_branch_unclear = group is not None or len(branches) > 1
-            if branches and is_branch_unclear:
-                self.add_error("group", _("请选择党支部。"))
-            if branches and group is None:
-                self.chosen_group = branches[0]
-
+            self._choose_party_branch(place)
         if not is_party and not is_branch:
             cleaned_data["counts_as"] = []
+
+        # `counts_as` holds the forms of Party meeting; if none is ticked, they are read from the title.
         if cleaned_data.get("category") == Category.PARTY_MEETING and not cleaned_data.get("counts_as"):
             title = cleaned_data.get("title", "")
             cleaned_data["counts_as"] = [
-                code.value for code, words in PARTY_FORM_WORDS.items() if re.search(words, title)
+                code.value for code, pattern in PARTY_FORM_WORDS.items() if re.search(pattern, title)
             ]
             if not cleaned_data["counts_as"]:
                 self.add_error("counts_as", _("请勾选会议类型：党员大会、支委会、党小组会或党课。"))
+
+    def _choose_party_branch(self, place: Place) -> None:
+        """Make the place's branch the `chosen_group`; ask if it has several, or if another group was chosen."""
+        branches = [
+            group for group in self.groups.values() if group.kind == GroupKind.BRANCH and group.place_path == place.path
+        ]
+        if not branches:
+            return
+
+        if self.chosen_group is not None or len(branches) > 1:
+            self.add_error("group", _("请选择党支部。"))
+        if self.chosen_group is None:
+            self.chosen_group = branches[0]
 
     def clean(self) -> dict[str, Any]:
         """Check what depends on several fields."""
@@ -379,8 +406,8 @@ class WriteupForm(UploadsForm):
         else:
             self._clean_party_fields(place)
 
-        if self.name_reading.refusal:
-            self.add_error("names", self.name_reading.why)
+        if self.names_error is not None:
+            self.add_error("names", self.names_error)
         if self.has_stale_ticks:
             self.add_error(None, _("组织或日期已更改，部分已勾选人员不在成员名单中。请核对参加人员后重新保存。"))
 
@@ -437,7 +464,7 @@ class WriteupForm(UploadsForm):
             is_ticked = self.cleaned_data[f"report-{index}"]
             note_uuid = self.cleaned_data[f"stored-{index}"]
             if note_uuid or is_ticked:
-                yield NoteInput(text, is_ticked, note_uuid)
+                yield NoteInput(text, becomes_report=is_ticked, uuid=note_uuid)
             else:
                 yield from (NoteInput(line.strip()) for line in text.splitlines() if line.strip())
 
