@@ -71,8 +71,8 @@ def _meeting_to_event(meeting: Meeting, within: str) -> CalendarEvent:
     assert meeting.starts_at is not None  # noqa: S101  only called meetings are asked for
     # The place's name is left out on a community's own calendar, and if the room's name already begins with it.
     is_place_clear = within or meeting.room.startswith(meeting.place.name[:_PLACE_STEM_LENGTH])
-    needs_place = not (meeting.room and is_place_clear)
-    where = f"{meeting.place.title} {meeting.room}".strip() if needs_place else meeting.room
+    is_room_enough = meeting.room and is_place_clear
+    where = meeting.room if is_room_enough else f"{meeting.place.title} {meeting.room}".strip()
     return CalendarEvent(
         day=to_local_date(meeting.starts_at),
         title=meeting.title,
@@ -182,32 +182,39 @@ def _get_event_sort_key(event: CalendarEvent) -> tuple[date, bool, datetime | No
     return event.day, has_time, event.at
 
 
+def _list_next_public_meetings(now: datetime, until: date, within: str, *, with_subdistrict: bool) -> QuerySet[Meeting]:
+    """List a place's public meetings before a day, including those that have just begun."""
+    start = now - GOING_ON
+    end = start_of_day(until)
+    if not (with_subdistrict and within):
+        return meetings.list_meetings_between(ANONYMOUS, start, end, within=within)
+
+    subdistrict_code, _slash, _rest = within.partition("/")
+    in_place_or_of_subdistrict = Q(place_path__startswith=within) | Q(place_path=f"{subdistrict_code}/")
+    return meetings.list_meetings_between(ANONYMOUS, start, end, within="").filter(in_place_or_of_subdistrict)
+
+
 def list_upcoming_events(now: datetime, *, within: str = "", above: bool = False) -> list[CalendarEvent]:
     """List a few public events of the next two months; `above` adds the sub-district's own meetings."""
     today = to_local_date(now)
     until = today + SOON
-    meetings_within = "" if above else within
-    called_meetings = meetings.list_meetings_between(
-        ANONYMOUS, now - GOING_ON, start_of_day(until), within=meetings_within
-    )
-    if above and within:
-        subdistrict_code, _slash, _rest = within.partition("/")
-        subdistrict_path = f"{subdistrict_code}/"
-        called_meetings = called_meetings.filter(Q(place_path__startswith=within) | Q(place_path=subdistrict_path))
+    next_meetings = _list_next_public_meetings(now, until, within, with_subdistrict=above)
+    meeting_events = [_meeting_to_event(meeting, within) for meeting in next_meetings[:FEW]]
 
-    events = [_meeting_to_event(meeting, within) for meeting in called_meetings[:FEW]]
     open_surveys = _list_surveys_closing_between(ANONYMOUS, today, until, within).filter(closed_at=None)
     closing_surveys = get_cached_rows(f"closing.{within}{today}", lambda: list(open_surveys[:FEW]))
-    events += [_survey_to_event(survey) for survey in closing_surveys]
+    survey_events = [_survey_to_event(survey) for survey in closing_surveys]
+
     occasions = get_cached_rows(
         f"on.{within}{today}",
         lambda: culture_calendar.list_next_occasions(now, start_of_day(until), within=within, most=FEW),
     )
+    activity_events = [_activity_to_event(occasion) for occasion in occasions if occasion.ends > now]
 
     # Meetings and surveys come first, but there is always room for one activity.
-    events = sorted(events, key=_get_event_sort_key)[:FEW]
-    activity_events = [_activity_to_event(occasion) for occasion in occasions if occasion.ends > now]
-    events += activity_events[: max(1, FEW - len(events))]
+    first_events = sorted([*meeting_events, *survey_events], key=_get_event_sort_key)[:FEW]
+    room_for_activities = max(1, FEW - len(first_events))
+    events = [*first_events, *activity_events[:room_for_activities]]
     return sorted(_exclude_events_of_disabled_features(events, within), key=_get_event_sort_key)
 
 

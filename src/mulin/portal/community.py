@@ -79,7 +79,7 @@ class PhoneContact:
     name: str
     phone: str
     hours: str
-    people: list[tuple[str, str]]
+    people: list[tuple[str, str]]  # name and role; the name is "" for a bare role or another organisation
 
 
 class _OfficeRow(NamedTuple):
@@ -97,6 +97,7 @@ class _OfficeRow(NamedTuple):
 
 
 def _list_organisations_with_phones(path: str, today: date) -> QuerySet[Group, Any]:
+    """Return the values of `_OfficeRow`: one row for each current office, or one for an organisation with none."""
     is_current_office = Q(offices__starts_on__lte=today) & (Q(offices__ends_on=None) | Q(offices__ends_on__gte=today))
     groups = Group.objects.filter(place_path=path, ended_on=None, kind__in=CONTACT_GROUP_KINDS).exclude(phone="")
     groups = groups.annotate(held=FilteredRelation("offices", condition=is_current_office)).order_by(
@@ -232,9 +233,9 @@ def build_home_context(request: Request, place: CommunitySummary | None, *, own_
         photo = find_home_photo(subdistrict.path)
         photo_place = subdistrict
 
-    photo_editor = ""
+    editable_photo_code = ""  # the code of the photo's place, if the viewer may change that photo
     if photo_place and request.viewer.can("press.publish", photo_place.path):
-        photo_editor = photo_place.code
+        editable_photo_code = photo_place.code
 
     own_phone = get_community_phone(place.path) if place else ""
     phone_contacts = list_public_phone_contacts(path, to_local_date(now)) if place else []
@@ -249,7 +250,7 @@ def build_home_context(request: Request, place: CommunitySummary | None, *, own_
     context: dict[str, Any] = {
         "place": place,
         "photo": photo,
-        "photo_editor": photo_editor,
+        "photo_editor": editable_photo_code,
         "desks": phone_contacts,
         "walks": has_walks,
         "shared_parts": shared_parts,

@@ -177,7 +177,7 @@ def _choose_duty_phone(request: HttpRequest, viewer: Viewer, street: SiteContact
     )
     place_reference = next((str(reference) for reference in references if reference), viewer.home)
 
-    # A place code, a path and a register number all yield the community's code this way.
+    # The last segment of a path, the part of a register number before its dash, or a bare code is a community's code.
     _parents, _slash, last_segment = place_reference.strip("/").rpartition("/")
     code, _dash, _rest = last_segment.partition("-")
     return dict(street.own_phones).get(code, street.phone)

@@ -97,11 +97,12 @@ def _load_stored_indicators_or_404(
 def _has_failing_buildings(text: IndicatorText) -> bool:
     if text.definition.rows != "buildings" or not text.cell:
         return False
-    return text.cell.good < text.cell.n
+    return text.cell.good < text.cell.n  # `good` of the `n` counted items meet the indicator
 
 
 def _find_indicator_action_link(request: Request, text: IndicatorText, place: Place) -> tuple[str, str] | None:
     """Return a link for acting on an indicator; residents get the list of buildings that fail it, if any."""
+    # A "door" is a page on which to act; the first that the viewer may open is offered.
     for door in text.definition.doors:
         if not get_feature_switches().is_enabled_for(door.name, request.viewer, place.path):
             continue
@@ -148,7 +149,7 @@ def _format_indicator_value_cells(
     if not is_published:
         return [WITHHELD_MARK, ""]
     if not cell.n:
-        return [str(indicator.nobody), ""]
+        return [str(indicator.nobody), ""]  # the words for "nothing to count"
 
     sample_size = str(cell.n) if indicator.shape is Aggregation.MEDIAN else f"{cell.good} / {cell.n}"
     return [format_indicator_value(indicator, cell), sample_size]
@@ -170,12 +171,13 @@ def _list_monthly_indicator_rows(
     history: IndicatorHistory, indicator: IndicatorDefinition, place: str
 ) -> Iterator[list[str]]:
     """Yield an indicator's table rows by month, noting years without a survey and changes in how it is counted."""
-    year = history.month.year  # the latest year that has no row yet; the counts come newest first
+    year_without_row = history.month.year  # the latest such year; the counts come newest first
     version = indicator.version
     for count, is_disclosed in history.list_monthly_counts(indicator, place):
-        if indicator.shape is Aggregation.ASKED:
-            yield from ([str(missed_year), _("未调查"), ""] for missed_year in range(year, count.month.year, -1))
-            year = count.month.year - 1
+        if indicator.shape is Aggregation.ASKED:  # it comes from the yearly survey
+            for missed_year in range(year_without_row, count.month.year, -1):
+                yield [str(missed_year), _("未调查"), ""]
+            year_without_row = count.month.year - 1
         if count.version != version:
             version = count.version
             yield [_("以下采用第 %(n)s 版统计方法") % {"n": version}, "", ""]
@@ -193,10 +195,20 @@ def _format_place_comparison_cells(text: IndicatorText, count: IndicatorCount, p
     verdicts = {0: _("无明显差异"), 1: _("明显较高"), -1: _("明显较低")}
     verdict = ""
     if is_disclosed and cell.n:
-        verdict = verdicts[cell.compare_significantly(count[text.book.top.path])]
+        subdistrict_cell = count[text.book.top.path]  # `book` is the indicator's history
+        verdict = verdicts[cell.compare_significantly(subdistrict_cell)]
 
     cells = _format_indicator_value_cells(indicator, cell, is_published=is_disclosed)
-    return [*cells, verdict] if indicator.chance else cells
+    return [*cells, verdict] if indicator.chance else cells  # only a figure in which chance plays a part is compared
+
+
+def _build_indicator_table(
+    caption: str, headings: list[str], rows: list[list[str]]
+) -> tuple[str, list[str], list[list[str]], list[str]]:
+    """Return a table as the template takes it: caption, headings, disclosed rows, and the withheld rows' labels."""
+    disclosed_rows = [[label, value, *rest] for label, value, *rest in rows if value != WITHHELD_MARK]
+    withheld_labels = [label for label, value, *_rest in rows if value == WITHHELD_MARK]
+    return caption, headings, disclosed_rows, withheld_labels
 
 
 @declare_page_access(everybody=True)
@@ -204,14 +216,13 @@ def show_indicator_detail(request: Request, key: str) -> HttpResponse:
     """Show one indicator's method and history, and for the sub-district its breakdown by community and estate."""
     history, place, (indicator,) = _load_stored_indicators_or_404(request, key, series=True)
     text = IndicatorText(history, indicator, place.path)
-    headings = [_("数值"), _("数量 / 总数")]
-    tables = [
-        (_("历史数据"), [_("时间"), *headings], list(_list_monthly_indicator_rows(history, indicator, place.path)))
-    ]
+    value_headings = [_("数值"), _("数量 / 总数")]
+    monthly_rows = list(_list_monthly_indicator_rows(history, indicator, place.path))
 
+    tables = []
     count = text.count
-    if count and place == history.top:
-        headings = [_("统计范围"), *headings]
+    if count and place == history.top:  # the sub-district
+        headings = [_("统计范围"), *value_headings]
         if indicator.chance:
             headings.append(_("与街道整体相比"))
 
@@ -224,24 +235,16 @@ def show_indicator_detail(request: Request, key: str) -> HttpResponse:
             [community.title, *_format_place_comparison_cells(text, count, community.path)]
             for community in history.communities
         ]
-        tables = [
-            (_("各社区（由北向南）"), headings, community_rows),
-            (_("分类统计"), headings, breakdown_rows),
-            *tables,
-        ]
-
-    shown_tables = []
-    for caption, table_headings, rows in tables:
-        disclosed_rows = [[label, value, *rest] for label, value, *rest in rows if value != WITHHELD_MARK]
-        withheld_labels = [label for label, value, *_rest in rows if value == WITHHELD_MARK]
-        shown_tables.append((caption, table_headings, disclosed_rows, withheld_labels))
+        tables.append(_build_indicator_table(_("各社区（由北向南）"), headings, community_rows))
+        tables.append(_build_indicator_table(_("分类统计"), headings, breakdown_rows))
+    tables.append(_build_indicator_table(_("历史数据"), [_("时间"), *value_headings], monthly_rows))
 
     context = {
         "title": TITLE,
         "told": text,
         "place": place,
         "door": _find_indicator_action_link(request, text, place),
-        "tables": shown_tables,
+        "tables": tables,
     }
     if count and count.number:
         context["survey"] = reverse("surveys:survey", args=[count.number])
@@ -252,6 +255,7 @@ def show_indicator_detail(request: Request, key: str) -> HttpResponse:
 def _build_indicator_rows_for_threads(
     request: Request, observations: list[Observation]
 ) -> list[tuple[str, str, str, str]]:
+    """Return each thread's title, link, number and whether it meets the indicator."""
     threads = Thread.objects.filter(number__in=[observation.number for observation in observations])
     visible_threads = {thread.number: thread for thread in gate.filter_visible(threads, request.viewer, "list")}
 
@@ -273,9 +277,21 @@ def _build_indicator_rows_for_threads(
     return rows
 
 
+def _count_doors_by_building(observations: list[Observation]) -> list[tuple[str, Counter[int | None]]]:
+    """Count each building's doors that meet, fail or were not measured (None); buildings with failures come first."""
+    counts_by_path: dict[str, Counter[int | None]] = defaultdict(Counter)
+    for observation in observations:
+        counts_by_path[observation.path][observation.good] += 1
+
+    failing_paths = sorted(path for path, counts in counts_by_path.items() if counts[_FAILS])
+    other_paths = sorted(path for path, counts in counts_by_path.items() if not counts[_FAILS])
+    return [(path, counts_by_path[path]) for path in (*failing_paths, *other_paths)]
+
+
 def _build_indicator_rows_for_buildings(
     door_counts: list[tuple[str, Counter[int | None]]],
 ) -> list[tuple[str, str, str, str]]:
+    """Return each building's name and coverage, in the columns of the rows for threads; it has no link or number."""
     buildings = Place.objects.filter(path__in=[path for path, _doors in door_counts]).select_related("parent")
     names = {}
     for building in buildings:
@@ -302,11 +318,9 @@ def list_indicator_observations(request: Request, key: str) -> HttpResponse:
         raise Http404
 
     span = MonthRange(text.count.first, text.count.last, place.path)
-    observations = [
-        observation
-        for observation in Counter(indicator.count(span)).elements()
-        if observation.path.startswith(place.path)
-    ]
+    # An indicator yields its observations one by one or as a Counter; `elements` gives them one by one either way.
+    all_observations = Counter(indicator.count(span)).elements()
+    observations = [observation for observation in all_observations if observation.path.startswith(place.path)]
     if indicator.rows == "threads":
         observations_failing_first = sorted(observations, key=lambda observation: observation.good != _FAILS)
         thread_page = Paginator(observations_failing_first, PAGE_SIZE).get_page(page_number)
@@ -315,26 +329,21 @@ def list_indicator_observations(request: Request, key: str) -> HttpResponse:
             "rows": _build_indicator_rows_for_threads(request, list(thread_page)),
         }
     else:
-        doors: dict[str, Counter[int | None]] = defaultdict(Counter)
-        for observation in observations:
-            doors[observation.path][observation.good] += 1
-
-        failing_paths = sorted(path for path in doors if doors[path][_FAILS])
-        other_paths = sorted(path for path in doors if not doors[path][_FAILS])
-        door_counts = [(path, doors[path]) for path in (*failing_paths, *other_paths)]
-        building_page = Paginator(door_counts, PAGE_SIZE).get_page(page_number)
+        building_page = Paginator(_count_doors_by_building(observations), PAGE_SIZE).get_page(page_number)
         context = {"page": building_page, "rows": _build_indicator_rows_for_buildings(list(building_page))}
 
     totals = {
         "n": sum(observation.good is not None for observation in observations),
         "good": sum(observation.good or 0 for observation in observations),
     }
-    context |= {"told": text, "place": place, "now": str(indicator.of) % totals}
+    live_totals = str(indicator.of) % totals  # "how many of how many", in words
+    context |= {"told": text, "place": place, "now": live_totals}
     return render(request, "portal/distance_rows.html", context)
 
 
 def _build_indicator_poster_blocks(sections: list[IndicatorSection]) -> Iterator[Block]:
     """Yield the indicator poster's blocks; the four outcome figures share their notes, to keep the print large."""
+    # Each of a lead's attributes used here is a sentence or "": `of` gives its counts, `silent` who did not answer.
     distance_leads = [(section.lead, section.caveats) for section in sections if section.key in DISTANCES]
     distance_points = [
         Point(lead.sentence, join_sentences([lead.of, lead.silent, lead.days, lead.before, lead.cautions, caveats]))

@@ -49,7 +49,7 @@ def list_submitted_texts(request: HttpRequest) -> list[str]:
     return [
         value
         for name, value in _list_submitted_fields(request)
-        if name != "key" and value.strip() and not is_encoded_upload_field(name)
+        if name != "key" and value.strip() and not is_encoded_upload_field(name)  # `key` is the form's token
     ]
 
 
@@ -102,8 +102,8 @@ def build_form_resubmit_context(request: HttpRequest) -> Facts:
     return {
         "fields": fields,
         "typed": _filter_form_values_worth_showing(fields),
-        "left_out": any(request.POST[name] for name in secret_names),
-        "once": bool(request.POST.get("key")),
+        "left_out": any(request.POST[name] for name in secret_names),  # a secret will have to be typed again
+        "once": bool(request.POST.get("key")),  # the form has a token, so that sending it twice does no harm
         "csrf_token": get_token(request),
     }
 
@@ -113,7 +113,7 @@ def _build_resubmit_context_with_files(request: HttpRequest) -> Facts:
     restore_uploads_from_hidden_fields(request)  # the fault may have come before the middleware did it
     context = build_form_resubmit_context(request)
     fields = context.get("fields")
-    if not isinstance(fields, list):
+    if not isinstance(fields, list):  # the form cannot be resubmitted
         return context
 
     uploads = encode_uploads_for_resubmission(request)

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import partial
 from uuid import UUID
 
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 from django.http import Http404, HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -21,6 +21,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.people.cells import get_home_url
+from mulin.core.people.models import Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.places.grids import NO_GRID, get_grid_title, list_grids, select_places_with_grid
 from mulin.core.places.models import Grid, Kind
@@ -56,7 +57,7 @@ NOTE = gettext_lazy(
 class GridRow:
     """One row of the grid list: a grid, or the part of a community that lies in none."""
 
-    home: str
+    home: str  # the community's path
     grid: Grid | None = None
 
     @property
@@ -87,6 +88,19 @@ def _build_grid_worker_name_cell(grid: Grid | None, workers: dict[int, str]) -> 
     return Cell(_("未指定"), style="soft")
 
 
+def _list_residents_to_count(request: Request, community_paths: list[str]) -> QuerySet[Person]:
+    """Return the residents of only those communities that the filter leaves on the page."""
+    requested_paths = set(request.GET.getlist("community")) - {""}
+    counted_paths = set(community_paths)
+    if requested_paths:
+        counted_paths &= requested_paths
+
+    within = Q(pk__in=[])  # matches nobody until a community is added
+    for path in counted_paths:
+        within |= Q(place_path__below=path)
+    return list_current_residents().filter(within)
+
+
 @declare_page_access(verb=READ)
 def list_grids_with_counts(request: Request) -> HttpResponse:
     """List the grids with their counts, and for each community a row for what lies in no grid."""
@@ -98,18 +112,9 @@ def list_grids_with_counts(request: Request) -> HttpResponse:
     rows: list[GridRow] = []
     for path in community_paths:
         rows += [GridRow(path, grid) for grid in grids if grid.place_path == path]
-        rows.append(GridRow(path, None))
+        rows.append(GridRow(path, grid=None))
 
-    # Residents are counted only in the communities that the filter leaves on the page.
-    requested_paths = set(request.GET.getlist("community")) - {""}
-    counted_paths = set(community_paths)
-    if requested_paths:
-        counted_paths &= requested_paths
-    within = Q(pk__in=[])
-    for path in counted_paths:
-        within |= Q(place_path__below=path)
-
-    counts = GridCounts(viewer, now, list_current_residents().filter(within))
+    counts = GridCounts(viewer, now, _list_residents_to_count(request, community_paths))
     workers = get_grid_worker_names(grids, to_local_date(now))
 
     def build_grid_name_cell(row: GridRow) -> Cell:
@@ -121,7 +126,7 @@ def list_grids_with_counts(request: Request) -> HttpResponse:
     filters = []
     if has_several_communities:
         community_choices = [(path, get_community_title(path)) for path in community_paths]
-        filters.append(ChoiceFilter("community", _("社区"), community_choices, "home"))
+        filters.append(ChoiceFilter("community", _("社区"), community_choices, lookup="home"))
 
     count_columns = [
         _build_grid_count_table_column(label, build) for label, build in _list_grid_count_cell_builders(counts, viewer)
