@@ -61,18 +61,7 @@ def record_import_batch(source: Import, plan: ImportPlan, journal: ImportJournal
         paths = [*outer_paths, *(row.path for row in chunk)]
         outer_paths = [min(paths), max(paths)]
         Made.objects.bulk_create(_build_created_row_records(source, chunk))
-        Changed.objects.bulk_create(
-            Changed(
-                source=source,
-                model=row.model._meta.label,
-                key=row.pk,
-                person_id=row.person,
-                old=json.dumps(row.old, ensure_ascii=False),
-                new=json.dumps(row.new, ensure_ascii=False),
-            )
-            for row in chunk
-            if row.old is not None
-        )
+        Changed.objects.bulk_create(_build_changed_row_records(source, chunk))
 
     common_path = commonpath(outer_paths) if outer_paths else ""
     source.place_path = f"{common_path}/" if common_path else ""
@@ -83,6 +72,19 @@ def record_import_batch(source: Import, plan: ImportPlan, journal: ImportJournal
     source.left_out = F("left_out") + len({problem.line for problem in plan.problems})
     source.save()
     source.refresh_from_db()
+
+
+def _build_changed_row_records(source: Import, written_rows: list[WrittenRow]) -> Iterator[Changed]:
+    for row in written_rows:
+        if row.old is not None:  # a created row has no old values
+            yield Changed(
+                source=source,
+                model=row.model._meta.label,
+                key=row.pk,
+                person_id=row.person,
+                old=json.dumps(row.old, ensure_ascii=False),
+                new=json.dumps(row.new, ensure_ascii=False),
+            )
 
 
 def _build_created_row_records(source: Import, written_rows: list[WrittenRow]) -> Iterator[Made]:

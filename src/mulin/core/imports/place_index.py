@@ -39,18 +39,22 @@ class ResolvedHome:
 
 
 class PlaceIndex:
-    """An index of places by path and name, and of buildings and doors by number unless `doors` is false."""
+    """An index of places by path and name, and of buildings and doors by number.
+
+    Without `doors` it leaves out doors, and buildings too unless `buildings` is set. A "house" is a building.
+    """
 
     def __init__(self, *, doors: bool = True, buildings: bool = False) -> None:
         self.by_path: dict[str, Place] = {}
         self._named: dict[str, list[Place]] = defaultdict(list)  # by name, code and path; no buildings or doors
         self._buildings: dict[tuple[str, str], list[Place]] = defaultdict(list)  # by community and code
-        self._houses: dict[tuple[str, str], Place] = {}  # by community and name: 敬老楼
-        self._doors: dict[tuple[str, str], Place] = {}  # by building and code
-        self._numbers: dict[tuple[str, str], list[Place]] = defaultdict(list)  # by building and number, whatever unit
+        self._buildings_by_name: dict[tuple[str, str], Place] = {}  # by community and name: 敬老楼
+        self._doors: dict[tuple[str, str], Place] = {}  # by building and code, such as "2-301"
+        # By building and number, such as "301", whatever the entrance.
+        self._doors_by_number: dict[tuple[str, str], list[Place]] = defaultdict(list)
         # By door path: the entrances that a list names for a door stored without one.
         self._entrances: dict[str, set[str]] = defaultdict(set)
-        self._children: dict[str, dict[str, Place]] = {}  # by code, stored and planned
+        self._children: dict[str, dict[str, Place]] = {}  # by parent's path, then by code; stored and planned
 
         places = Place.objects.defer("shape").order_by("path")
         if not doors:
@@ -64,12 +68,12 @@ class PlaceIndex:
         self.by_path[place.path] = place
         if place.kind == Kind.BUILDING:
             self._buildings[get_community_path(place.path), place.code].append(place)
-            self._houses[get_community_path(place.path), place.name_key] = place
+            self._buildings_by_name[get_community_path(place.path), place.name_key] = place
         elif place.kind == Kind.DOOR:
             building_path = self.get_parent_path(place.path)
             self._doors[building_path, place.code] = place
             _unit, _dash, door_number = place.code.rpartition("-")
-            self._numbers[building_path, door_number].append(place)
+            self._doors_by_number[building_path, door_number].append(place)
         else:
             for key in {place.name_key, build_name_key(place.code), build_name_key(place.path)}:
                 self._named[key].append(place)
@@ -163,7 +167,8 @@ class PlaceIndex:
         building = self._get_or_plan_unsaved_place(parent, Kind.BUILDING, name, parsed_address.building)
         return self._find_door(building, parsed_address, "door")
 
-    def _get_or_plan_unsaved_place(self, parent: Place, kind: Kind, name: str, code: str) -> Place:
+    def _get_children(self, parent: Place) -> dict[str, Place]:
+        """Return the places directly below a parent, other than doors, by code; the caller may add to them."""
         if parent.path not in self._children:
             candidates = (
                 child for child in self.by_path.values() if child.kind != Kind.DOOR and child.path != parent.path
@@ -171,8 +176,10 @@ class PlaceIndex:
             self._children[parent.path] = {
                 child.code: child for child in candidates if self.get_parent_path(child.path) == parent.path
             }
+        return self._children[parent.path]
 
-        children = self._children[parent.path]
+    def _get_or_plan_unsaved_place(self, parent: Place, kind: Kind, name: str, code: str) -> Place:
+        children = self._get_children(parent)
         for child in children.values():
             is_same_level = (child.kind == Kind.BUILDING) == (kind == Kind.BUILDING)  # both buildings, or neither
             if is_same_level and child.name_key == build_name_key(name):
@@ -202,6 +209,7 @@ class PlaceIndex:
         return houses
 
     def _find_door(self, house: Place, parsed_address: address.Address, field: str) -> ResolvedHome:
+        """Resolve an address within a building: to the building, a registered door, or a door to be created."""
         if not parsed_address.door:
             return ResolvedHome(house)
 
@@ -211,7 +219,7 @@ class PlaceIndex:
 
         same_number_doors: list[Place] = []
         if address.has_numbered_entrances(house.name):
-            same_number_doors = self._numbers.get((house.path, parsed_address.door), [])
+            same_number_doors = self._doors_by_number.get((house.path, parsed_address.door), [])
         if parsed_address.unit:
             # A door stored without an entrance fits, unless the list names it with several entrances.
             same_number_doors = [
@@ -236,12 +244,13 @@ class PlaceIndex:
             houses_of_type = [house for house in houses if address.matches_building_type(text, house.name)]
             return houses_of_type or houses, parsed_address
 
-        named_house = self._houses.get((community.path, build_name_key(normalize_input(text))))
+        # No building has that number. The whole text may be a building's name, or what was parsed as the compound.
+        named_house = self._buildings_by_name.get((community.path, build_name_key(normalize_input(text))))
         if named_house:
             return [named_house], address.Address(named_house.code)
 
         if parsed_address:
-            named_house = self._houses.get((community.path, parsed_address.compound))
+            named_house = self._buildings_by_name.get((community.path, parsed_address.compound))
             if named_house:
                 return [named_house], parsed_address.reinterpret_as_named_building(named_house.code)
         return [], parsed_address

@@ -40,6 +40,7 @@ CHOICES_PREFIX = "上次导入时的选择（请不要改）："
 DIVIDED = "divided"
 COORDINATES = "coordinates"
 MAX_CELL_LENGTH = 30_000  # the most characters written into one cell
+# The first cell of an example row: "例：张三", "示例" or "张三（例）".
 EXAMPLE = re.compile(r"例[：:]|(?:例|示例|样例|例如|举例)$|.{1,10}[（(](?:例|示例|样例)[)）]$")
 EXCEL = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 REASONS_COLUMN_WIDTH = 60
@@ -77,20 +78,20 @@ def strip_error_column_and_example_rows(sheet: Sheet) -> Sheet:
         sheet,
         head=tuple(sheet.head[index] for index in kept_columns),
         lines=tuple(SheetRow(line.number, tuple(line.cells[index] for index in kept_columns)) for line in lines),
-        told=(*sheet.told, *notes),
-        partial=sheet.partial or len(kept_columns) < len(sheet.head),
+        told=(*sheet.told, *notes),  # notes for the user
+        partial=sheet.partial or len(kept_columns) < len(sheet.head),  # rejected rows are only part of a list
     )
 
 
 def _extract_embedded_import_choices(sheet: Sheet) -> Sheet:
-    """Move the line of earlier import choices out of a re-uploaded sheet's title; ignore a corrupted line."""
+    """Move the earlier import choices from a re-uploaded sheet's title to `returned`; ignore a corrupted line."""
     title, prefix, choices_json = sheet.title.partition(CHOICES_PREFIX)
     if not prefix:
         return sheet
 
     choices = {}
     with suppress(ValueError, AttributeError, RecursionError):
-        stored_choices, _end = json.JSONDecoder().raw_decode(choices_json)
+        stored_choices, _end = json.JSONDecoder().raw_decode(choices_json)  # ignores any text after the JSON
         choices = {key: str(value) for key, value in stored_choices.items()}
 
     return replace(
@@ -137,6 +138,20 @@ def _add_rows_sharing_merged_cells(reasons_by_line: dict[int, list[str]], sheet:
                 reasons_by_line.setdefault(line.number, [_("与有错误的行共用合并单元格，一并退回。")])
 
 
+def _group_reasons_by_line(
+    sheet: Sheet, problems: Iterable[RowProblem], quantities: Iterable[int]
+) -> dict[int, list[str]]:
+    reasons_by_line: dict[int, list[str]] = defaultdict(list)
+    for problem in problems:
+        reason = f"{problem.column}：{problem.what}" if problem.column else problem.what
+        reasons_by_line[problem.line].append(reason)
+
+    for column in quantities:
+        if column < len(sheet.head):
+            _add_rows_sharing_merged_cells(reasons_by_line, sheet, column)
+    return reasons_by_line
+
+
 def build_rejected_rows_file(
     data: bytes,
     sheet: Sheet,
@@ -151,23 +166,17 @@ def build_rejected_rows_file(
     `more` are extra columns for answering a question, and `choices` come from `collect_choices_for_rejects_file`.
     Rows that share a merged cell in one of the columns `quantities` are returned together.
     """
-    reasons_by_line: dict[int, list[str]] = defaultdict(list)
-    for problem in problems:
-        reason = f"{problem.column}：{problem.what}" if problem.column else problem.what
-        reasons_by_line[problem.line].append(reason)
+    reasons_by_line = _group_reasons_by_line(sheet, problems, quantities)
 
-    for column in quantities:
-        if column < len(sheet.head):
-            _add_rows_sharing_merged_cells(reasons_by_line, sheet, column)
-
+    # Extra cells of a CSV row were joined to one cell in reading; undo that, unless the user chose to join them.
     choices = choices or {}
     has_overflow = sheet.overflow_head in sheet.head and sheet.overflow
     if has_overflow and choices.get(commas.KEY) != commas.JOIN:
         sheet = commas.split_overflow_cells(sheet)
 
-    more = [name for name in more if name not in sheet.head]
-    head = [*sheet.head, *more, _("哪里不对")]
-    blank_cells = [SheetCell("")] * len(more)
+    added_headings = [name for name in more if name not in sheet.head]
+    head = [*sheet.head, *added_headings, _("哪里不对")]
+    blank_cells = [SheetCell("")] * len(added_headings)
     rows = [
         [*line.cells, *blank_cells, SheetCell("；".join(reasons_by_line[line.number]))]
         for line in sheet.lines
@@ -175,17 +184,25 @@ def build_rejected_rows_file(
     ]
 
     # Columns that were only left unread need no line: the same headings recall that (`remembered_choices.py`).
-    needs_choices_line = choices and (more or any(choices.values()))
+    needs_choices_line = choices and (added_headings or any(choices.values()))
     choices_line = format_import_choices_line(choices) if needs_choices_line else ""
     title_lines = [text[:MAX_CELL_LENGTH] for text in (sheet.title, choices_line) if text]
+    return _build_file_like_upload(data, title_lines, head, rows)
+
+
+def _build_file_like_upload(
+    data: bytes, title_lines: Sequence[str], head: Sequence[str], rows: Sequence[Sequence[SheetCell]]
+) -> RejectedRowsFile:
+    """Build a CSV file or a workbook, whichever the uploaded `data` was and the rows allow."""
     if not data.startswith(WRITTEN_BY_EXCEL):
         return _build_csv_file(data, title_lines, head, rows)
 
     all_cells = [cell for row in rows for cell in row]
     has_date_without_year = any(cell.date and _parse_cell_datetime(cell) is None for cell in all_cells)
-    if has_date_without_year and not any(cell.group for cell in all_cells):
+    has_merged_cells = any(cell.group for cell in all_cells)
+    if has_date_without_year and not has_merged_cells:
         # A web page may say 3月12日, which a workbook cannot store as a date.
-        return _build_csv_file(b"", title_lines, head, rows)
+        return _build_csv_file(data=b"", title_lines=title_lines, head=head, rows=rows)
 
     return _build_xlsx_file(title_lines, head, rows)
 
@@ -287,20 +304,24 @@ def _parse_cell_datetime(cell: SheetCell) -> datetime | None:
 
 
 def _get_xlsx_value_and_format(cell: SheetCell, *, struck: bool) -> tuple[Any, str]:
-    """Return the value and number format that reproduce a cell in a workbook."""
+    """Return the value and number format that reproduce a cell in a workbook.
+
+    A cell's `fault` says that its text cannot be what was meant; being `struck` through is one such fault.
+    """
     text = cell.text
     moment = _parse_cell_datetime(cell) if cell.date else None
     if moment:
-        if cell.typed:
+        if cell.typed:  # typed as 3-12, and turned into a date by the spreadsheet
             return moment, "m-d"
         return moment, ("yyyy-mm-dd hh:mm:ss" if " " in text else "yyyy-mm-dd")
 
-    is_rounded = cell.fault and not struck and text.isdecimal()
+    has_damaged_value = bool(cell.fault) and not struck
+    is_rounded = has_damaged_value and text.isdecimal()
     if cell.number or cell.format or is_rounded:
         with suppress(ValueError):
             number = int(text) if text.isdecimal() else float(text)
             return number, cell.format or "0"
-    if cell.fault and not struck and text.startswith("="):  # an uncomputed formula would pass for a name as text
+    if has_damaged_value and text.startswith("="):  # an uncomputed formula would pass for a name as text
         text = "#VALUE!"
 
     # XML cannot hold control characters, so a workbook spells them as _xHHHH_.

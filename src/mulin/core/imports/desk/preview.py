@@ -47,7 +47,7 @@ PAGE_SIZE = 100
 MAP_EDIT_PERMISSION = "map.edit"
 MAP_RADIUS_METRES = 800  # wide enough to show where the other coordinate systems would put the point
 MAX_INLINE_ROWS = 500  # longer lists are imported in the background
-_UPLOAD_OPTIONS = {"instead", "sheet", "coordinates"}
+_UPLOAD_OPTIONS = {"instead", "sheet", "coordinates"}  # `instead` names another type of import
 _LONGEST_SHEET_NAME = 120
 _CLICK_KEY_LENGTH = 32
 
@@ -71,7 +71,7 @@ def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
     except WhichSheet as error:
         return _choose_worksheets_to_import(request, upload, kind, error.names)
 
-    if kind.points and not upload.coordinates:
+    if kind.points and not upload.coordinates:  # its rows may hold coordinates, of a system that is not chosen yet
         coordinates = detect_coordinate_system(sheet.head) or rejected_rows.find_embedded_coordinate_system(sheet)
         if coordinates:
             upload = replace(upload, coordinates=coordinates)
@@ -123,15 +123,31 @@ def _preview_or_import_worksheet(
         if not draft.open_questions:
             choices = last_choices.with_latest_choices(sheet.head, form.get_column_mapping(), draft)
             _save_choices_with_upload(upload, sheet, draft)
-            if len(draft.sheet.lines) > MAX_INLINE_ROWS or kind.partly:
+            always_needs_job = kind.partly
+            if len(draft.sheet.lines) > MAX_INLINE_ROWS or always_needs_job:
                 return _queue_import_job(request, upload, form, draft)
             plan, source = _store_valid_rows(request, upload, kind, draft, choices)
             if source is not None:
                 return redirect("imports:one", source.uuid)
 
+    # Nothing was stored. If that was tried and no row was valid, its plan says why.
     if draft and plan is None:
         plan = _build_preview_plan(kind, draft)
+    return _render_preview(request, upload, kind, sheet, form=form, last_choices=last_choices, draft=draft, plan=plan)
 
+
+def _render_preview(
+    request: Request,
+    upload: staging.StagedUpload,
+    kind: ImportType,
+    sheet: Sheet,
+    *,
+    form: ColumnMappingForm,
+    last_choices: remembered_choices.RememberedChoices,
+    draft: ImportDraft | None,
+    plan: ImportPlan | None,
+) -> HttpResponse:
+    """Render the preview; `draft` and `plan` are None while the form's choice of columns is invalid."""
     context = {"upload": upload, "kind": kind, "form": form, "plan": plan, "draft": draft}
     shown_sheet = draft.sheet if draft else sheet
     mapped = draft.mapped if draft else {}
@@ -141,15 +157,16 @@ def _preview_or_import_worksheet(
         context["column_offers"] = _list_column_offers(request, kind, draft)
         context["readings"] = build_parsed_preview(kind.code, draft, plan)
 
-    context["doubts"] = [] if form.chosen else _list_fields_with_ambiguous_columns(kind, sheet, last_choices)
-    if draft and plan and not context["doubts"]:
-        awaits_map = context.get("maps") and not upload.coordinates
-        context |= {
-            "asks": bool(draft.asked_questions),
-            "can_store": plan.good and not (draft.open_questions or awaits_map),
-        }
+    has_reviewed_columns = form.chosen
+    ambiguous_fields = [] if has_reviewed_columns else _list_fields_with_ambiguous_columns(kind, sheet, last_choices)
+    context["doubts"] = ambiguous_fields
+    context["remembered"] = not has_reviewed_columns and bool(last_choices.columns)
 
-    context["remembered"] = not form.chosen and bool(last_choices.columns)
+    if draft and plan and not ambiguous_fields:
+        awaits_coordinate_system = context.get("maps") and not upload.coordinates
+        context["asks"] = bool(draft.asked_questions)
+        context["can_store"] = plan.good and not (draft.open_questions or awaits_coordinate_system)
+
     problems = plan.problems if plan else staging.load_upload_problems(upload.uuid)
     context |= _paginate_problems(request, problems)
     return render(request, "imports/staged.html", context, status=get_form_status_code(request))
@@ -286,7 +303,7 @@ def _build_preview_context(
     return {
         "rows": len(sheet.lines),
         "tree_columns": [_("楼栋或组"), _("单元"), _("门牌数"), _("名单行数")],
-        "told": [*sheet.told, *kind.remarks(sheet, mapped)],
+        "told": [*sheet.told, *kind.remarks(sheet, mapped)],  # notes on how the list was read
         "key": secrets.token_hex(16),
         "earlier": history.find_previous_import(upload.data, kind.code, upload.sheet),
         "workbook": workbook,
@@ -333,7 +350,10 @@ def _store_valid_rows(
     draft: ImportDraft,
     choices: remembered_choices.RememberedChoices,
 ) -> tuple[ImportPlan | None, Import | None]:
-    """Revalidate and store the valid rows exactly once; no import results if none is valid or the write is refused."""
+    """Revalidate and store the valid rows exactly once, and return the plan and the import.
+
+    A repeated submission gives no plan, a list without a valid row gives no import, and a refusal gives neither.
+    """
     by = request.viewer
     now = timezone.now()
     token = f"import:{upload.uuid}"
@@ -379,7 +399,7 @@ def _store_valid_rows(
 
         return plan, source
 
-    return None, None
+    return None, None  # reached only after a refusal
 
 
 def _queue_import_job(

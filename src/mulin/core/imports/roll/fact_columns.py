@@ -41,15 +41,16 @@ class FactColumnFinder:
     def __init__(self, draft: ImportDraft) -> None:
         self._draft = draft
         self._heads = analyze_headings(draft.sheet.head)
-        self._taken = {column for code, column in draft.mapped.items() if code != "door"}  # may be the 户籍地址 too
+        # The door's column stays free, as it may be the 户籍地址 too.
+        self._taken = {column for code, column in draft.mapped.items() if code != "door"}
 
     def has_more(self) -> bool:
         """Return whether any column is not yet assigned to an import field or a resident attribute."""
         taken_columns = {*self._taken, *self._draft.mapped.values()}
         return any(name and column not in taken_columns for column, name in enumerate(self._draft.sheet.head))
 
-    def claim_fact_columns(self, fact: Fact, *, several: bool = False) -> list[int]:
-        """Claim a resident attribute's likeliest non-empty column, or with `several` all about the row's person."""
+    def _find_column_owners(self, fact: Fact) -> dict[int, ColumnOwner]:
+        """Return whom each free, non-empty column with one of a fact's headings is about."""
         draft = self._draft
         spellings = [key for key in self._heads.keys if key.startswith("是否") and find_fact_by_heading(key, [fact])]
         field = ImportField(fact.key, fact.headings[0], (*fact.headings, *spellings), others=RELATIVES, personal=True)
@@ -60,9 +61,13 @@ class FactColumnFinder:
                 continue
             is_doubtful = owner is ColumnOwner.OWN and self._may_describe_emergency_contact(fact, column)
             owners[column] = ColumnOwner.UNSURE if is_doubtful else owner
+        return owners
 
+    def claim_fact_columns(self, fact: Fact, *, several: bool = False) -> list[int]:
+        """Claim a resident attribute's likeliest non-empty column, or with `several` all about the row's person."""
+        owners = self._find_column_owners(fact)
         own_columns = [column for column, owner in owners.items() if owner is ColumnOwner.OWN]
-        if not own_columns:
+        if not own_columns:  # then the user is asked about the first doubtful one
             doubtful_owners = {ColumnOwner.LIKELY, ColumnOwner.UNSURE}
             candidate = next((column for column, owner in owners.items() if owner in doubtful_owners), None)
             if candidate is not None and self._confirm_column_describes_resident(candidate, owners[candidate]):

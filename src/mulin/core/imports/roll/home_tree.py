@@ -38,11 +38,12 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading
 LONGEST_ESTATE = 40
 MAX_NAMES_SHOWN = 8
 MOST_COMPARED = 200
-BACK = "back"
+BACK = "back"  # the answer that rejects the rows in question
 NONE = "none"
-_ESTATE_NAME = re.compile(r"\D{2,12}(?:小区|园|苑|公寓)(?:.期)?")
-_PHASE_OR_ZONE_SUFFIX = re.compile("(?:.期|[^小]区)$")
+_ESTATE_NAME = re.compile(r"\D{2,12}(?:小区|园|苑|公寓)(?:.期)?")  # 桂花园, 桂花园二期
+_PHASE_OR_ZONE_SUFFIX = re.compile("(?:.期|[^小]区)$")  # 二期, 东区
 Homes = dict[int, ParsedHome]  # by line
+_BuildingKey = tuple[str, str]  # the estate's name, and the building's number or else its name
 
 
 def plan_places_for_new_addresses(draft: ImportDraft) -> None:
@@ -54,16 +55,13 @@ def plan_places_for_new_addresses(draft: ImportDraft) -> None:
     place_index = PlaceIndex(doors=False, buildings=True)
     _infer_row_communities(draft, place_index)
     _ask_if_worksheet_names_estate(draft, place_index)
-    if (
-        draft.community
-        and not _may_create_places(draft, draft.community)
-        and not place_index.has_buildings(draft.community)
-    ):
+    community = draft.community
+    if community and not _may_create_places(draft, community) and not place_index.has_buildings(community):
         message = _("%(place)s尚无楼栋。请由社区书记或街道办导入该名单，系统将按住址自动创建楼栋。")
-        draft.add_note(message % {"place": draft.community.title})
+        draft.add_note(message % {"place": community.title})
 
-    for community, homes in _collect_unregistered_homes(draft, place_index).items():
-        _CommunityPlanner(draft, place_index, community, homes).plan_new_places()
+    for home_community, homes in _collect_unregistered_homes(draft, place_index).items():
+        _CommunityPlanner(draft, place_index, home_community, homes).plan_new_places()
 
 
 def _may_create_places(draft: ImportDraft, community: Place) -> bool:
@@ -81,6 +79,7 @@ def _infer_row_communities(draft: ImportDraft, place_index: PlaceIndex) -> None:
             text = draft.get_row_text(line, "door")
             mentioned_names = [name for name in names if name in text]
             longest_name = max(mentioned_names, key=len, default="")
+            # Several names may be mentioned only as parts of the longest.
             if mentioned_names and all(name in longest_name for name in mentioned_names):
                 draft.set_text(line.number, "community", longest_name)
 
@@ -127,21 +126,28 @@ def _collect_unregistered_homes(draft: ImportDraft, place_index: PlaceIndex) -> 
     return homes_by_community
 
 
+def _add_word_to_bare_building_number(draft: ImportDraft, row: ImportRow) -> None:
+    """Turn a bare number in the row's building cell into 3组 if the heading says so, or 3幢 if the row has no door."""
+    if not row.text("building").isdecimal():
+        return
+
+    heading = normalize_heading(draft.sheet.head[draft.mapped["building"]])
+    if GROUP in heading.replace("楼栋或组", ""):  # a heading that offers both does not say which is meant
+        row.texts["building"] += GROUP
+    elif not row.text("door"):
+        row.texts["building"] += "幢"
+
+
 def _parse_unregistered_address(
     draft: ImportDraft, place_index: PlaceIndex, row: ImportRow
 ) -> tuple[Place | None, ParsedHome | None]:
+    """Return a row's community and home, or (None, None) if its building is registered or cannot be planned."""
     community_name = row.text("community")
     community = place_index.get_community(community_name, "community") if community_name else draft.community
     if community is None or community.kind not in COMMUNITIES or not _may_create_places(draft, community):
         return None, None
 
-    if row.text("building").isdecimal():
-        heading = normalize_heading(draft.sheet.head[draft.mapped["building"]])
-        if GROUP in heading.replace("楼栋或组", ""):  # a heading that offers both does not say which is meant
-            row.texts["building"] += GROUP
-        elif not row.text("door"):
-            row.texts["building"] += "幢"
-
+    _add_word_to_bare_building_number(draft, row)
     text = join_address_cells(row)
     houses = place_index.find_buildings(community, text)
     if len(houses) == 1 and _is_certain_building_match(place_index, houses[0], text):
@@ -154,8 +160,10 @@ def _parse_unregistered_address(
     if len(houses) > 1 and not (home.estate or home.house):  # validation asks the user to name the estate
         return None, None
 
+    # A bare door number is a whole address only in a village, and in a list without a building column or sections.
     is_bare_number = home.house == community.name
-    if is_bare_number and (community.kind != Kind.VILLAGE or "building" in draft.mapped or draft.sheet.divided):
+    allows_bare_numbers = community.kind == Kind.VILLAGE and "building" not in draft.mapped and not draft.sheet.divided
+    if is_bare_number and not allows_bare_numbers:
         return None, None
 
     return community, home
@@ -172,22 +180,26 @@ def _is_certain_building_match(place_index: PlaceIndex, house: Place, text: str)
 
 
 class _CommunityPlanner:
-    """A planner of one community's new places; its question keys stay stable once part of the list is stored."""
+    """A planner of one community's new places; its question keys stay stable once part of the list is stored.
 
-    def __init__(self, draft: ImportDraft, atlas: PlaceIndex, community: Place, homes: Homes) -> None:
+    `_estates` and `_buildings` are the registered ones. The steps correct the estates in `_homes`, and remove the
+    lines that the user sends back. A home's `word` is the 幢 or 组 after its building's number.
+    """
+
+    def __init__(self, draft: ImportDraft, place_index: PlaceIndex, community: Place, homes: Homes) -> None:
         self._draft = draft
         self._community = community
         self._homes = homes
         places_below = [
             place
-            for place in atlas.by_path.values()
+            for place in place_index.by_path.values()
             if get_community_path(place.path) == community.path and place.path != community.path
         ]
         self._estates = {place.path: place.name for place in places_below if place.kind != Kind.BUILDING}
-        self._buildings: dict[tuple[str, str], str] = {}  # names, by estate and by number or name
+        self._buildings: dict[_BuildingKey, str] = {}  # names; each building is entered by number and by name
         for place in places_below:
             if place.kind == Kind.BUILDING:
-                estate = self._estates.get(atlas.get_parent_path(place.path), "")
+                estate = self._estates.get(place_index.get_parent_path(place.path), "")
                 self._buildings[estate, place.code] = self._buildings[estate, place.name_key] = place.name
 
     def plan_new_places(self) -> None:
@@ -198,8 +210,17 @@ class _CommunityPlanner:
         names = self._choose_building_names()
         new_buildings = {key: name for key, name in names.items() if key not in self._buildings}
         may_create = bool(new_buildings) and self._ask_to_create_buildings(new_buildings)
+
+        homes_by_building = self._assign_homes_to_rows(names, new_buildings, may_create=may_create)
+        homes_by_new_building = {key: homes for key, homes in homes_by_building.items() if key in new_buildings}
+        self._add_new_buildings_to_preview(names, homes_by_new_building)
+
+    def _assign_homes_to_rows(
+        self, names: dict[_BuildingKey, str], new_buildings: dict[_BuildingKey, str], *, may_create: bool
+    ) -> dict[_BuildingKey, list[ParsedHome]]:
+        """Give each row its planned home, or reject it if that is ambiguous; return the planned homes by building."""
         doors_with_unit = {(_get_building_key(home), home.door) for home in self._homes.values() if home.unit}
-        homes_by_building: dict[tuple[str, str], list[ParsedHome]] = defaultdict(list)
+        homes_by_building: dict[_BuildingKey, list[ParsedHome]] = defaultdict(list)
 
         for line, home in self._homes.items():
             key = _get_building_key(home)
@@ -207,19 +228,20 @@ class _CommunityPlanner:
             if key in new_buildings and not may_create:
                 continue
 
-            if home.word and not address.matches_building_type(f"1{home.word}", name):
+            # Such as 3组 where the building is named 3幢; the number 1 only makes the word an address.
+            is_other_type = home.word and not address.matches_building_type(f"1{home.word}", name)
+            lacks_unit = not home.unit and (key, home.door) in doors_with_unit
+            if is_other_type:
                 message = _("此处的 %(n)s 已登记为“%(name)s”。如为另一地点，请在前面加上小区或自然村名称。")
                 self._draft.reject_row(line, "door", message % {"n": home.number, "name": name})
-            elif not home.unit and (key, home.door) in doors_with_unit and key in new_buildings:
+            elif lacks_unit and key in new_buildings:
                 message = _("%(house)s的 %(n)s 在其他行填写了单元，本行未填写，请注明单元。")
                 self._draft.reject_row(line, "door", message % {"house": name, "n": home.door})
             else:
+                # A row holds only texts, so the home travels as JSON to `person_columns.py`.
                 self._draft.set_text(line, PLANNED, json.dumps([home.estate, home.number, name, home.unit, home.door]))
                 homes_by_building[key].append(home)
-
-        self._add_new_buildings_to_preview(
-            names, {key: homes for key, homes in homes_by_building.items() if key in new_buildings}
-        )
+        return homes_by_building
 
     def _ask_for_community(self, name: str, text: str, choices: list[tuple[str, str]], **options: str) -> str:
         question_text = _("%(place)s：%(text)s") % {"place": self._community.title, "text": text}
@@ -232,23 +254,23 @@ class _CommunityPlanner:
         counts_by_name = Counter(home.estate for home in self._homes.values())
         listed_names = [name for name, _count in counts_by_name.most_common() if name]
         registered_names = list(self._estates.values())
-        names: dict[str, str] = {}
+        names_by_key: dict[str, str] = {}
         for name in (*registered_names, *listed_names):
-            names.setdefault(build_estate_key(name), name)
+            names_by_key.setdefault(build_estate_key(name), name)
 
+        # Of two similar names the user may merge the later, if it is new, into the earlier.
         listed_keys = set(map(build_estate_key, listed_names))
-        for first_key, second_key in combinations(list(names)[:MOST_COMPARED], 2):
-            first_name = names[first_key]
-            second_name = names[second_key]
+        for first_key, second_key in combinations(list(names_by_key)[:MOST_COMPARED], 2):
+            first_name = names_by_key[first_key]
+            second_name = names_by_key[second_key]
             is_second_new = second_key in listed_keys and second_name not in registered_names
             may_be_same = is_second_new and first_name != second_name and is_similar_estate_name(first_key, second_key)
-            if may_be_same and self._ask_if_same_estate(first_key, second_key, names):
-                names[second_key] = first_name
+            if may_be_same and self._ask_if_same_estate(first_key, second_key, names_by_key):
+                names_by_key[second_key] = first_name
 
         for line, home in self._homes.items():
-            if home.estate:
-                estate = home.estate if home.estate in registered_names else names[build_estate_key(home.estate)]
-                self._homes[line] = home._replace(estate=estate)
+            if home.estate and home.estate not in registered_names:
+                self._homes[line] = home._replace(estate=names_by_key[build_estate_key(home.estate)])
 
     def _ask_if_same_estate(self, first_key: str, second_key: str, names: dict[str, str]) -> bool:
         text = _("“%(one)s”和“%(other)s”是否为同一地点？") % {"one": names[first_key], "other": names[second_key]}
@@ -260,8 +282,8 @@ class _CommunityPlanner:
         default = "other" if self._buildings else ""
         return self._ask_for_community(f"same:{pair}", text, choices, default=default) == "same"
 
-    def _ask_about_missing_estates(self) -> None:
-        """Ask which estate the rows without one belong to, if other rows do name an estate."""
+    def _group_lines_without_estate(self) -> dict[tuple[tuple[str, ...], bool], list[int]]:
+        """Group the lines that name no estate by the estates they may mean, and whether those have their number."""
         # Buildings and village groups are kept apart, by `is_group`.
         estates_by_kind: dict[bool, set[str]] = defaultdict(set)
         estates_by_number: dict[tuple[bool, str], set[str]] = defaultdict(set)
@@ -275,24 +297,31 @@ class _CommunityPlanner:
             if home.number and not home.estate and estates_by_kind[home.is_group]:
                 estates_with_number = estates_by_number[home.is_group, home.number]
                 candidates = estates_with_number or estates_by_kind[home.is_group]
-                is_taken = bool(estates_with_number)
-                lines_by_candidates[tuple(sorted(candidates)), is_taken].append(line)
+                is_number_taken = bool(estates_with_number)
+                lines_by_candidates[tuple(sorted(candidates)), is_number_taken].append(line)
+        return lines_by_candidates
 
-        for (estates, is_taken), lines in lines_by_candidates.items():
-            text = _("%(n)s 行未填写小区或自然村（首次出现在第 %(line)s 行），请选择其所在位置。")
-            choices = [(name, name) for name in estates]
-            if is_taken:  # an estate already has a building of this number
-                default = estates[0] if len(estates) == 1 else BACK
-            else:
-                choices.append((NONE, _("都不是，直接登记在社区（村）下")))
-                default = NONE
+    def _ask_which_estate(self, estates: tuple[str, ...], lines: list[int], *, is_number_taken: bool) -> str:
+        """Return the estate chosen for some lines, or `NONE` or `BACK`."""
+        text = _("%(n)s 行未填写小区或自然村（首次出现在第 %(line)s 行），请选择其所在位置。")
+        choices = [(name, name) for name in estates]
+        if is_number_taken:  # an estate already has a building of this number
+            default = estates[0] if len(estates) == 1 else BACK
+        else:
+            choices.append((NONE, _("都不是，直接登记在社区（村）下")))
+            default = NONE
 
-            answer = self._ask_for_community(
-                f"estate:{'|'.join(estates)}:{int(is_taken)}",
-                text % {"n": len(lines), "line": lines[0]},
-                [*choices, (BACK, _("退回这些行"))],
-                default=default,
-            )
+        return self._ask_for_community(
+            f"estate:{'|'.join(estates)}:{int(is_number_taken)}",
+            text % {"n": len(lines), "line": lines[0]},
+            [*choices, (BACK, _("退回这些行"))],
+            default=default,
+        )
+
+    def _ask_about_missing_estates(self) -> None:
+        """Ask which estate the rows without one belong to, if other rows do name an estate."""
+        for (estates, is_number_taken), lines in self._group_lines_without_estate().items():
+            answer = self._ask_which_estate(estates, lines, is_number_taken=is_number_taken)
             for line in lines:
                 if answer == BACK:
                     del self._homes[line]
@@ -300,9 +329,9 @@ class _CommunityPlanner:
                 elif answer != NONE:
                     self._homes[line] = self._homes[line]._replace(estate=answer)
 
-    def _choose_building_names(self) -> dict[tuple[str, str], str]:
+    def _choose_building_names(self) -> dict[_BuildingKey, str]:
         """Name each building as registered or as most rows do; a bare 3-12 may mean a building or a village group."""
-        words_by_building: dict[tuple[str, str], Counter[str]] = defaultdict(Counter)
+        words_by_building: dict[_BuildingKey, Counter[str]] = defaultdict(Counter)
         buildings_with_flats = set()
         for home in self._homes.values():
             key = _get_building_key(home)
@@ -315,8 +344,10 @@ class _CommunityPlanner:
         names = {}
         for key, word_counts in words_by_building.items():
             _estate, number = key
-            if key in self._buildings or not number.isascii():
-                names[key] = self._buildings.get(key, number)
+            if key in self._buildings:
+                names[key] = self._buildings[key]
+            elif not number.isascii():  # the name of a road or house
+                names[key] = number
             elif word_counts:
                 commonest_word, _count = word_counts.most_common(1)[0]
                 names[key] = number + commonest_word
@@ -330,7 +361,7 @@ class _CommunityPlanner:
 
         return names
 
-    def _ask_to_create_buildings(self, new_buildings: dict[tuple[str, str], str]) -> bool:
+    def _ask_to_create_buildings(self, new_buildings: dict[_BuildingKey, str]) -> bool:
         full_names = [estate + name for (estate, _number), name in new_buildings.items()]
         ellipsis = "…" if len(full_names) > MAX_NAMES_SHOWN else ""
         shown_names = _("、").join(sorted(full_names, key=build_natural_sort_key)[:MAX_NAMES_SHOWN]) + ellipsis
@@ -346,7 +377,7 @@ class _CommunityPlanner:
         return self._draft.ask_question(question) == "create"
 
     def _add_new_buildings_to_preview(
-        self, names: dict[tuple[str, str], str], homes_by_building: dict[tuple[str, str], list[ParsedHome]]
+        self, names: dict[_BuildingKey, str], homes_by_building: dict[_BuildingKey, list[ParsedHome]]
     ) -> None:
         # Each row holds a building's name, its units, its number of doors and its number of lines.
         rows_by_estate: dict[str, list[tuple[str, str, int, int]]] = defaultdict(list)
@@ -361,10 +392,10 @@ class _CommunityPlanner:
             self._draft.tree.append((" · ".join(filter(None, [self._community.title, estate])), rows))
 
 
-def _build_building_sort_key(key: tuple[str, str]) -> tuple[str, Any]:
+def _build_building_sort_key(key: _BuildingKey) -> tuple[str, Any]:
     estate, number = key
     return estate, build_natural_sort_key(number)
 
 
-def _get_building_key(home: ParsedHome) -> tuple[str, str]:
+def _get_building_key(home: ParsedHome) -> _BuildingKey:
     return home.estate, home.number or home.house
