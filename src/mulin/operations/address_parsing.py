@@ -12,7 +12,8 @@ from urllib.parse import parse_qsl, unquote, urlsplit
 from django.core.exceptions import ImproperlyConfigured
 
 LOCAL_ENDINGS = (".lan", ".local", ".localhost", ".internal", ".home.arpa")
-_ENTRY_WITH_PORT = re.compile(r"(?:\w+://)?(?:\[.*\]|[^:/]+)(:\d+)(?:/|$)")  # the group is the port with its colon
+# The start of an entry that names a port, such as "http://mulin.lan:8080/" or "[::1]:8080". The group is ":8080".
+_ENTRY_WITH_PORT = re.compile(r"(?:\w+://)?(?:\[.*\]|[^:/]+)(:\d+)(?:/|$)")
 
 
 def split_setting_list(text: str) -> list[str]:
@@ -41,7 +42,7 @@ def is_private_host(host: str) -> bool:
     >>> [is_private_host(host) for host in ("127.0.0.1", "192.168.1.20", "office-pc", "mulin.example.cn", "*")]
     [True, True, True, False, False]
     """
-    with suppress(ValueError):
+    with suppress(ValueError):  # not an IP address
         return not ip_address(host.strip("[]")).is_global
 
     if host == "*":
@@ -58,10 +59,11 @@ def find_public_origin(text: str, *, https: bool) -> str:
 
 
 def _normalize_host(typed: str) -> str:
-    with suppress(ValueError):
+    """Return an entry as ALLOWED_HOSTS wants it: IPv6 in brackets, and a leading dot for "with subdomains"."""
+    with suppress(ValueError):  # not a bare IPv6 address
         return f"[{IPv6Address(typed)}]"
 
-    with suppress(ValueError):
+    with suppress(ValueError):  # not an address at all, which is reported below
         url = typed if "://" in typed else f"//{typed}"
         name = (urlsplit(url).hostname or "").replace("。", ".")
         if ":" in name:

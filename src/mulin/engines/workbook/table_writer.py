@@ -9,7 +9,7 @@ from collections.abc import Collection, Mapping, Sequence
 from mulin.engines.workbook import removal
 from mulin.engines.workbook.body import is_ellipsis_cell, is_placeholder_value
 from mulin.engines.workbook.layout import Column, Layout
-from mulin.engines.workbook.references import LAST_ROW, format_cell_reference, parse_cell_range
+from mulin.engines.workbook.references import LAST_ROW, Area, format_cell_reference, parse_cell_range
 from mulin.engines.workbook.sheet import CellRefusedError, Value
 from mulin.engines.workbook.slots import replace_words
 from mulin.engines.workbook.writer import FormWriter
@@ -18,22 +18,29 @@ Values = Mapping[int, Value]
 
 
 class TableWriter(FormWriter):
-    """The writer that fills in one output file of a spreadsheet form that has a table."""
+    """The writer that fills in one output file of a spreadsheet form that has a table.
+
+    `grid` is the sheet as it came, and `shown` holds what each cell shows now. A panel is a repeat of the table's
+    columns further right, given as its distance from the first; a part is a section of the list.
+    """
 
     def __init__(self, data: bytes, layout: Layout) -> None:
         super().__init__(data, layout.sheet)
         self.layout = layout
         self.columns = {column.number: column for column in layout.columns}
-        self.serials = [column.number for column in layout.columns if column.serial and column.writable]
-        self.kept = [row.number for row in layout.rows]
-        self.free = list(layout.free_rows)
+        self.serials = [column.number for column in layout.columns if column.serial and column.writable]  # 序号 columns
+        self.kept = [row.number for row in layout.rows]  # the rows whose entries stay
+        self.free = list(layout.free_rows)  # the rows that can take a new entry
         self.moves: dict[int, int] = {}  # the rows that have changed place, by their number in the file as it came
         self.insertions: list[tuple[int, int]] = []  # after which row, and how many
-        self.added = 0
-        self.renumbered = False
+        self.added = 0  # how many rows were inserted
+        self.renumbered = False  # whether the serial numbers printed in the free rows must be overwritten
 
     def clear_existing_rows(self, *, forced: bool = False) -> None:
-        """Clear the rows that the form came with; in a statistics table, clear only the figures."""
+        """Clear the rows that the form came with; in a statistics table, clear only the figures.
+
+        `forced` clears locked cells too, except serial numbers and codes.
+        """
         is_statistics_table = self.layout.kind == "counts"
         last_label_column = max(self.layout.label_columns, default=0)
         code_columns = {
@@ -51,12 +58,18 @@ class TableWriter(FormWriter):
                     self.clear(row.number, column)
 
         if not is_statistics_table:
-            data_columns = [number for number, column in self.columns.items() if not column.serial]
-            emptied_rows = {row for row in self.kept if all(self.is_vacant(row, column) for column in data_columns)}
-            removal.erase_links_and_comments(self.book.package, self.sheet, emptied_rows)
-            self.kept = [row for row in self.kept if row not in emptied_rows]
-            self.free = sorted({*self.free, *(row for row in emptied_rows if not self.grid.is_hidden(row))})
-            self.renumbered = True
+            self._free_emptied_rows()
+
+    def _free_emptied_rows(self) -> None:
+        """Turn the kept rows that hold nothing but a serial number into free rows, unless they are hidden."""
+        data_columns = [number for number, column in self.columns.items() if not column.serial]
+        emptied_rows = {row for row in self.kept if all(self.is_vacant(row, column) for column in data_columns)}
+        removal.erase_links_and_comments(self.book.package, self.sheet, emptied_rows)
+
+        visible_emptied_rows = {row for row in emptied_rows if not self.grid.is_hidden(row)}
+        self.kept = [row for row in self.kept if row not in emptied_rows]
+        self.free = sorted({*self.free, *visible_emptied_rows})
+        self.renumbered = True
 
     def remove_rows(self, removed: Collection[int]) -> None:
         """Take entries out of the list; the others close up within their part, and the last rows become free."""
@@ -65,23 +78,26 @@ class TableWriter(FormWriter):
             groups = [[row for row in self.kept if part.top <= row <= part.bottom] for part in self.layout.parts]
 
         moves = removal.plan_row_moves(groups, removed)
-        merges = removal.find_surviving_merges(self.sheet, moves, removed)
+        staying_rows_by_merge = removal.find_surviving_merges(self.sheet, moves, removed)
         removal.require_movable_rows(self.book.package, self.sheet, moves)
 
+        # A merged cell, such as a household's address, has its value in its top row. If that row is removed, the first
+        # row that stays inherits the value.
         inherited_values = [
-            (rows[0], area.left, self.shown[area.top].get(area.left))
-            for area, rows in merges.items()
-            if rows and area.top in removed
+            (staying_rows[0], area.left, self.shown[area.top].get(area.left))
+            for area, staying_rows in staying_rows_by_merge.items()
+            if staying_rows and area.top in removed
         ]
         for row in removed:
             self.clear_entry(row)
         removal.erase_links_and_comments(self.book.package, self.sheet, removed)
 
+        # Serial numbers stay where they are, unless they are merged over several rows.
         serial_columns = {column.number for column in self.layout.columns if column.serial}
-        merged_columns = {area.left for area in merges if area.bottom > area.top}
-        self.move_rows(moves, serial_columns - merged_columns)
-        removal.move_merges(self.sheet, moves, merges)
-        for row, column, value in inherited_values:  # values shared by a household's rows were in the removed row
+        merged_columns = {area.left for area in staying_rows_by_merge if area.bottom > area.top}
+        self.move_rows(moves, fixed_columns=serial_columns - merged_columns)
+        removal.move_merges(self.sheet, moves, staying_rows_by_merge)
+        for row, column, value in inherited_values:
             self.write(moves[row], column, value)
 
         freed_rows = sorted(moves[row] for row in removed)
@@ -100,8 +116,8 @@ class TableWriter(FormWriter):
             self.clear(row, column)
             is_formula_column = column in self.columns and self.columns[column].formula
             if not is_formula_column:
-                cell[:] = []
-                cell.attrib.pop("t", None)
+                cell[:] = []  # drop the XML element's children: formula and value
+                cell.attrib.pop("t", None)  # and the value's type
 
     def move_rows(self, moves: Mapping[int, int], fixed_columns: Collection[int]) -> None:
         """Move rows in the sheet, and with them the values expected when it is read back."""
@@ -174,7 +190,6 @@ class TableWriter(FormWriter):
     def remove_examples(self) -> None:
         """Make a form's example rows available for data, or clear and hide them if the row numbering forbids it."""
         layout = self.layout
-        sheet = self.sheet
         has_fixed_numbers = any(column.serial and not column.writable for column in layout.columns)
         model_row = self._find_model_row()
         for row in layout.example_rows:
@@ -184,22 +199,24 @@ class TableWriter(FormWriter):
             for column in self.grid.read_row(row):
                 if not self.grid.is_locked(row, column):
                     self.clear(row, column)
+            removal.erase_links_and_comments(self.book.package, self.sheet, {row})
 
-            removal.erase_links_and_comments(self.book.package, sheet, {row})
-            if has_fixed_numbers or self.kept:
-                if not sheet.protected:
-                    sheet.rows[row].set("hidden", "1")
-                continue
+            can_take_entry = not has_fixed_numbers and not self.kept
+            if can_take_entry:
+                self._free_example_row(row, model_row)
+            elif not self.sheet.protected:
+                self.sheet.rows[row].set("hidden", "1")
 
-            if model_row:
-                sheet.copy_format(model_row, row)
+    def _free_example_row(self, row: int, model_row: int) -> None:
+        """Make a cleared example row look like a prepared one, and add it to the free rows."""
+        if model_row:
+            self.sheet.copy_format(model_row, row)
+        for column in list(self.sheet.cells[row]):
+            self.sheet.restyle(row, column, "black")
 
-            for column in list(sheet.cells[row]):
-                sheet.restyle(row, column, "black")
-
-            self.write_prefilled_values(row)
-            self.free = sorted([*self.free, row])
-            self.renumbered = True
+        self.write_prefilled_values(row)
+        self.free = sorted([*self.free, row])
+        self.renumbered = True
 
     def _find_model_row(self) -> int:
         """Return the row whose format a former example row should take, or 0 if there is none."""
@@ -228,7 +245,7 @@ class TableWriter(FormWriter):
         self.sheet.unmerge(areas)
 
     def ensure_free_rows(self, count: int) -> None:
-        """Add rows until `count` entries fit, if the sheet allows it."""
+        """Add rows until `count` entries fit, if the sheet allows it; wholly locked rows no longer count as free."""
         layout = self.layout
         sheet = self.sheet
         writable_columns = [column.number for column in layout.columns if column.writable]
@@ -269,36 +286,44 @@ class TableWriter(FormWriter):
                 self.write_prefilled_values(row)
 
     def extend_open_ended_list(self, last: int, count: int, writable: list[int]) -> None:
-        """Add rows below a list without ruled rows, growing any drop-downs and tables that end too soon."""
-        sheet = self.sheet
-        package = self.book.package
+        """Add `count` rows below row `last` of a list without ruled rows, growing drop-downs and tables to match."""
         if all(self.grid.is_locked(last + 1, column) for column in writable):
             return
 
-        _first_head_row, last_head_row = self.layout.head_rows
-        first_row = last_head_row + 1
-        areas = [area for column in writable for _, area in self.book.list_rules(sheet, first_row, column)]
-        areas += [
-            parse_cell_range(package.parse(part).get("ref"))
-            for part in package.list_related(sheet.part, "table").values()
-        ]
-        range_end = min((area.bottom for area in areas if area.bottom >= last), default=LAST_ROW)
-        if range_end < last + count and not sheet.protected:
-            self.add_free_rows(last + 1, range_end - last)
-            self.insert_rows(range_end, last + count - range_end)
+        range_end = self._find_end_of_ranges(last, writable)
+        if range_end < last + count and not self.sheet.protected:
+            # Use the rows up to the end of the range, and insert the others there, which makes the range grow.
+            self.add_free_rows(first=last + 1, count=range_end - last)
+            self.insert_rows(after=range_end, count=last + count - range_end)
             return
 
-        if last not in {*self.kept, *self.free}:  # the heads are no model for a row
-            self.add_free_rows(last + 1, 1)
-            last = last + 1
-            count = count - 1
+        model_row = last
+        copy_count = count
+        if last not in {*self.kept, *self.free}:  # the heads are no model for a row, so the next row is taken as it is
+            model_row = last + 1
+            copy_count = count - 1
+            self.add_free_rows(first=model_row, count=1)
 
-        if count:
-            sheet.add_copies(last, count)
-            self.add_free_rows(last + 1, count)
+        if copy_count:
+            self.sheet.add_copies(model_row, copy_count)
+            self.add_free_rows(first=model_row + 1, count=copy_count)
+
+    def _find_end_of_ranges(self, last_row: int, columns: list[int]) -> int:
+        """Return the first row, from `last_row` on, in which a drop-down of these columns or an Excel table ends."""
+        package = self.book.package
+        _first_head_row, last_head_row = self.layout.head_rows
+        areas: list[Area] = []
+        for column in columns:
+            areas += [area for _rule, area in self.book.list_rules(self.sheet, last_head_row + 1, column)]
+        for table_part in package.list_related(self.sheet.part, "table").values():
+            areas.append(parse_cell_range(package.parse(table_part).get("ref")))
+        return min((area.bottom for area in areas if area.bottom >= last_row), default=LAST_ROW)
 
     def write_parts(self, rows: Sequence[Values], parts: Sequence[int]) -> None:
-        """Write each row into its section or panel of the table, numbering each of those from 1."""
+        """Write each row into its section or panel of the table, numbering each of those from 1.
+
+        `parts` gives, for each of `rows`, the index of its part in the layout.
+        """
         full_layout = self.layout
         free_rows = self.free
         kept_rows = self.kept
@@ -308,9 +333,9 @@ class TableWriter(FormWriter):
         for number, part in enumerate(full_layout.parts):
             part_rows = [values for values, index in zip(rows, parts, strict=True) if index == number]
             self.layout = dataclasses.replace(full_layout, panels=(part.panel,), example_rows=())
-            if is_side_by_side:
+            if is_side_by_side:  # the panels share the same free rows
                 self.kept = []
-            else:
+            else:  # the rows inserted into earlier parts have moved this one down
                 self.free = [row + rows_added for row in free_rows if part.top <= row <= part.bottom]
                 self.kept = [row + rows_added for row in kept_rows if part.top <= row <= part.bottom]
             self.added = 0
@@ -336,28 +361,32 @@ class TableWriter(FormWriter):
         return max((int(text) for text in serial_texts if text.isdecimal()), default=len(self.kept))
 
     def write_rows(self, rows: Sequence[Values], start: int) -> int:
-        """Write as many rows from index `start` as there is room for, and return how many were written."""
-        panels = self.layout.panels
-        columns = self.columns
-        places = [(row, panel) for panel in panels for row in self.free]
+        """Write as many rows from index `start` as there is room for, and return how many were written.
+
+        `start` is above 0 in a further copy of the form, which takes the rows that did not fit into the earlier ones.
+        """
+        places = [(row, panel) for panel in self.layout.panels for row in self.free]  # down one panel, then the next
         last_serial = self._find_last_serial()
         count = min(len(places), len(rows) - start)
         is_further_copy = start > 0
         must_renumber = self.renumbered or bool(self.added) or (is_further_copy and not self.sheet.protected)
 
+        # The places that stay empty are visited too, because their printed serial numbers may have to change.
         for position, (row, panel) in enumerate(places):
-            values = rows[start + position] if position < count else {}
+            index = start + position  # in `rows`
+            has_entry = position < count
+            values = rows[index] if has_entry else {}
             for column in self.serials:
                 has_printed_number = self.shown.get(row, {}).get(column + panel) is not None
-                needs_number = must_renumber if has_printed_number else position < count
+                needs_number = must_renumber if has_printed_number else has_entry
                 if values.get(column) is not None:
-                    self.write(row, column + panel, values[column], start + position)
+                    self.write(row, column + panel, values[column], index)
                 elif needs_number:
-                    self.write(row, column + panel, last_serial + start + position + 1)
+                    self.write(row, column + panel, last_serial + index + 1)
 
             for column, value in values.items():
                 if value is not None and column not in self.serials:
-                    self.fill_table_cell(row, column + panel, columns[column], value, start + position)
+                    self.fill_table_cell(row, column + panel, self.columns[column], value, index)
 
         return count
 
@@ -367,5 +396,5 @@ class TableWriter(FormWriter):
             current_row = self.find_row(row)
             if overwrite and not self.grid.is_locked(current_row, column):
                 self.clear(current_row, column)
-            table_column = self.columns.get(column) or Column(column, ())
-            self.fill_table_cell(current_row, column, table_column, value, None)
+            table_column = self.columns.get(column) or Column(number=column, heads=())  # outside the table: a plain one
+            self.fill_table_cell(current_row, column, table_column, value, index=None)

@@ -1,4 +1,8 @@
-"""A Word document's paragraphs and table cells as editable texts, however they are split into runs."""
+"""A Word document's paragraphs and table cells as editable texts, however they are split into runs.
+
+In Word's XML a paragraph (`p`) holds runs (`r`), and a run holds texts (`t`), symbols (`sym`), tabs and line breaks
+(`br`). `pPr` and `rPr` are the properties of a paragraph and of a run, and `sdt` is a content control.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,8 @@ from mulin.engines.workbook.slots import TICKED, TextEdit
 
 W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
 W14 = "{http://schemas.microsoft.com/office/word/2010/wordml}"
-SYMBOL_BOXES = {("Wingdings", "A8"): "FE", ("Wingdings", "6F"): "FE", ("Wingdings 2", "A3"): "52"}  # empty: ticked
+# From the font and character code of an empty box to the code of the ticked one.
+SYMBOL_BOXES = {("Wingdings", "A8"): "FE", ("Wingdings", "6F"): "FE", ("Wingdings 2", "A3"): "52"}
 _WRAPPERS = {f"{W}{tag}" for tag in ("sdt", "sdtContent", "customXml", "smartTag", "hyperlink", "ins", "fldSimple")}
 
 
@@ -54,8 +59,10 @@ def _read_node_text(node: Element) -> str:
         ticked_codes = {ticked_code for (box_font, _), ticked_code in SYMBOL_BOXES.items() if box_font == font}
         return TICKED if code in ticked_codes else "·"
 
-    if node.tag != f"{W}t":
-        return "\t" if node.tag == f"{W}tab" else "\n"
+    if node.tag == f"{W}tab":
+        return "\t"
+    if node.tag != f"{W}t":  # a line break
+        return "\n"
 
     text = str(node.text or "")
     is_prompt = _find_docx_placeholder_flag(node) is not None
@@ -69,7 +76,7 @@ class WordPassage:
         self.paragraphs = paragraphs
         self.text = ""
         self.plain = ""
-        self._nodes: list[tuple[int, int, Element]] = []
+        self._nodes: list[tuple[int, int, Element]] = []  # start and end in `text`, and the node
         for number, paragraph in enumerate(paragraphs):
             if number:
                 self.text += "\n"
@@ -86,7 +93,7 @@ class WordPassage:
     def edit(self, edits: Sequence[TextEdit]) -> None:
         """Apply text edits; new text takes the format of the run that it replaces or follows."""
         edited_nodes = []
-        for start, end, text in sorted(edits, reverse=True):
+        for start, end, text in sorted(edits, reverse=True):  # from the end, so that the earlier positions stay valid
             overlapping_nodes = [
                 (node_start, node)
                 for node_start, node_end, node in self._nodes
@@ -94,7 +101,7 @@ class WordPassage:
             ]
             if text == TICKED and overlapping_nodes:
                 _node_start, box_node = overlapping_nodes[0]
-                if _tick_checkbox(box_node):
+                if _tick_checkbox(box_node):  # a symbol is done; a box that is text is replaced below
                     continue
 
             text_nodes = [(node_start, node) for node_start, node in overlapping_nodes if node.tag == f"{W}t"]
@@ -121,13 +128,11 @@ class WordPassage:
         for later_paragraph in later_paragraphs:
             later_paragraph.getparent().remove(later_paragraph)
 
-        run = next(iter_word_children(paragraph, "r"), None)
-        properties = paragraph.find(f"{W}pPr/{W}rPr") if run is None else run.find(f"{W}rPr")
-        paragraph[:] = paragraph.findall(f"{W}pPr")
+        first_run = next(iter_word_children(paragraph, "r"), None)
+        properties = paragraph.find(f"{W}pPr/{W}rPr") if first_run is None else first_run.find(f"{W}rPr")
+        paragraph[:] = paragraph.findall(f"{W}pPr")  # drop everything but the paragraph's properties
         new_run = etree.SubElement(paragraph, f"{W}r")
-        if properties is not None:
-            new_run.append(deepcopy(properties))
-            etree.strip_elements(new_run, f"{W}ins", f"{W}del")
+        _copy_run_properties(properties, new_run)
 
         node = etree.SubElement(new_run, f"{W}t", PRESERVE)
         node.text = NOT_XML.sub("", text)
@@ -137,11 +142,11 @@ class WordPassage:
     def is_struck_through(self) -> bool:
         """Return whether any of the passage's text is struck through."""
         runs = (node.getparent() for _start, _end, node in self._nodes if (node.text or "").strip())
-        values = (read_word_value(run, f"rPr/{tag}", "1") for run in runs for tag in ("strike", "dstrike"))
+        values = (read_word_value(run, f"rPr/{tag}", default="1") for run in runs for tag in ("strike", "dstrike"))
         return any(value in {"1", "true", "on"} for value in values)
 
     def _find_text_node_at(self, position: int) -> tuple[int, Element]:
-        """Return the text node that reaches a position, or create a new run there."""
+        """Return the start and the text node that reaches a position; create a new run there if there is none."""
         reaching_nodes = [(start, node) for start, end, node in self._nodes if start < position <= end]
         node_start, node = reaching_nodes[0] if reaching_nodes else (0, None)
         if node is not None and node.tag == f"{W}t":
@@ -149,18 +154,22 @@ class WordPassage:
 
         paragraph = self.paragraphs[0]
         run = etree.Element(f"{W}r")
-        run_properties = paragraph.find(f"{W}pPr/{W}rPr")
-        if run_properties is not None:
-            run.append(deepcopy(run_properties))
-            etree.strip_elements(run, f"{W}ins", f"{W}del")
+        _copy_run_properties(paragraph.find(f"{W}pPr/{W}rPr"), run)
 
-        if node is not None:
+        if node is not None:  # a symbol, tab or break: the new run follows its run
             node.getparent().addnext(run)
         else:
             index = 0 if paragraph.find(f"{W}pPr") is None else 1  # the paragraph's properties stay first
             paragraph.insert(index, run)
 
         return position, etree.SubElement(run, f"{W}t")
+
+
+def _copy_run_properties(properties: Element | None, run: Element) -> None:
+    """Give a new run a copy of some run properties, without their marks of tracked changes."""
+    if properties is not None:
+        run.append(deepcopy(properties))
+        etree.strip_elements(run, f"{W}ins", f"{W}del")
 
 
 def _tick_checkbox(node: Element) -> bool:
@@ -179,9 +188,11 @@ def _tick_checkbox(node: Element) -> bool:
 
 
 def _clear_docx_placeholder_text(node: Element) -> None:
-    if (prompt := _find_docx_placeholder_flag(node)) is not None:
-        control = prompt.getparent().getparent()
-        prompt.getparent().remove(prompt)
+    """Blank the prompt ("click here to type") of the content control around a node, if it still shows one."""
+    if (flag := _find_docx_placeholder_flag(node)) is not None:
+        control_properties = flag.getparent()
+        control = control_properties.getparent()
+        control_properties.remove(flag)
         for text in control.iter(f"{W}t"):
             text.text = " " * len(text.text or "")
             etree.strip_elements(text.getparent(), f"{W}rStyle")  # the grey of the prompt
@@ -189,7 +200,7 @@ def _clear_docx_placeholder_text(node: Element) -> None:
 
 def _convert_newlines_to_breaks(node: Element) -> None:
     node.text, *lines = NOT_XML.sub("", node.text or "").split("\n")
-    for line in reversed(lines):
+    for line in reversed(lines):  # each goes directly after `node`, so the last goes in first
         line_node = etree.Element(f"{W}t", PRESERVE)
         node.addnext(line_node)
         line_node.text = line
@@ -231,18 +242,18 @@ class WordFile:
                 self._read_table(block)
             else:
                 self._row += 1
-                self._add_paragraphs_as_form_cell([block], 1, 1, framed=False)
+                self._add_paragraphs_as_form_cell([block], left=1, right=1, framed=False)
 
     def _read_table(self, table: Element) -> None:
         field_index_by_column: dict[int, int] = {}  # the field that a vertical merge continues, by its first column
         for row in iter_word_children(table, "tr"):
             self._row += 1
-            left = 1 + int(read_word_value(row, "trPr/gridBefore", "0") or 0)
+            left = 1 + int(read_word_value(row, "trPr/gridBefore", default="0") or 0)  # a row may skip columns
             cells_with_tables = []
             for cell in iter_word_children(row, "tc"):
-                span = int(read_word_value(cell, "tcPr/gridSpan", "1") or 1)
+                span = int(read_word_value(cell, "tcPr/gridSpan", default="1") or 1)
                 paragraphs = [*iter_word_children(cell, "p")]
-                continues_merge = read_word_value(cell, "tcPr/vMerge", "continue") == "continue"
+                continues_merge = read_word_value(cell, "tcPr/vMerge", default="continue") == "continue"
                 if continues_merge and left in field_index_by_column:
                     index = field_index_by_column[left]
                     merged_area = self.fields[index].area._replace(bottom=self._row)
@@ -255,5 +266,5 @@ class WordFile:
 
                 left += span
 
-            for cell in cells_with_tables:
+            for cell in cells_with_tables:  # a nested table is read after the row that holds it
                 self._read_paragraphs_and_tables(cell)

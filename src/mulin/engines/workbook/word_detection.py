@@ -27,21 +27,27 @@ def asks_for_one_name(document: Document, sheets: Iterable[WordSheet]) -> bool:
 
     for sheet in sheets:
         for row in sheet.table.rows:
-            texts = [remove_spaces_nfkc(cell.passage.text).rstrip(":") for cell in row.cells if not cell.continues]
+            cells = [cell for cell in row.cells if not cell.continues]  # without the lower parts of merged cells
+            texts = [remove_spaces_nfkc(cell.passage.text).rstrip(":") for cell in cells]
             if any(_NAME_LABEL.fullmatch(label) and not answer for label, answer in pairwise(texts)):
                 return True
     return False
 
 
 def is_table_of_rows(layout: Layout, sheet: WordSheet, *, has_own_name: bool) -> bool:
-    """Return whether a table that was read as `layout` is one of like rows, and not part of one person's form."""
+    """Return whether a table that was read as `layout` is one of like rows, and not part of one person's form.
+
+    `has_own_name` says that the document asks for one person's name. A layout's kind is "counts" for a count table and
+    "blank" for a list with no entries yet.
+    """
     is_titled_list = _LIST_TITLE.search(layout.title) is not None
     is_numbered = any(column.serial for column in layout.columns)
     row_numbers = [*layout.free_rows, *layout.example_rows, *(row.number for row in layout.rows)]
     if not row_numbers:
         return False
 
-    rows_above_headings = layout.head_rows[0] - sheet.table_top
+    first_head_row, _last_head_row = layout.head_rows
+    rows_above_headings = first_head_row - sheet.table_top
     if not 0 <= rows_above_headings <= _MAX_ROWS_ABOVE_HEADINGS:
         return False
 
@@ -60,6 +66,7 @@ def is_table_of_rows(layout: Layout, sheet: WordSheet, *, has_own_name: bool) ->
 
 
 def _holds_figures(layout: Layout) -> bool:
+    """Return whether a table with labelled rows asks for figures, rather than one person's details or answers."""
     figure_headings = [column.heading for column in layout.columns if column.number not in layout.label_columns]
     labels = [row.heads[-1] for row in layout.rows if row.heads]
     detail_labels = [label for label in labels if _DETAIL_LABEL.fullmatch(label)]

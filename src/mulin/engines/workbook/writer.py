@@ -63,7 +63,10 @@ def is_same_cell_value(current_value: Value, new_value: Value) -> bool:
 
 
 class FormWriter:
-    """The writer that fills in one copy of a spreadsheet form."""
+    """The writer that fills in one copy of a spreadsheet form.
+
+    An `index` argument says which of the caller's rows a value comes from, and is only used to report a problem.
+    """
 
     def __init__(self, data: bytes, sheet: str) -> None:
         self.book = Workbook(data)
@@ -76,7 +79,7 @@ class FormWriter:
         self.problems: list[Problem] = []
         # The values that the saved file must show, by row and column. Those that the form came with are checked too.
         self.shown = {row: dict(self.grid.read_row(row)) for row in worksheet.cells}
-        self._widths = {column: width or math.inf for column, width in self.grid.widths.items()}
+        self._widths = {column: width or math.inf for column, width in self.grid.widths.items()}  # 0 needs no fitting
 
     def shift_expected_rows(self, after: int, count: int) -> None:
         """Shift the cell values expected when the saved file is read back, to allow for inserted rows."""
@@ -108,28 +111,30 @@ class FormWriter:
         return True
 
     def fill_table_cell(self, row: int, number: int, column: Column, value: Value, index: int | None) -> None:
-        """Write a value into a table cell unless it holds a different one; `number` is the column in any panel."""
-        original_value = value
+        """Write a value into a table cell unless it holds a different one.
+
+        `number` is the cell's column in the sheet. It differs from `column.number` in a repeat of the table.
+        """
         is_ready_text = type(value) is str and not column.codes
-        if not is_ready_text:
-            value = format_value_for_column(column, value)
-        if value is None or value == "":
+        cell_value = value if is_ready_text else format_value_for_column(column, value)
+        if cell_value is None or cell_value == "":
             return
 
         current_value = self.shown[row].get(number) if row in self.shown else None
         if isinstance(current_value, str) and is_placeholder_text(current_value):
-            self.fill_placeholder_cell(row, number, current_value, original_value, index)
+            self.fill_placeholder_cell(row, number, current_value, value, index)  # it formats the value itself
         elif current_value is not None:
-            if not is_same_cell_value(current_value, value):
-                self.record_problem("differs", row, number, index, value)
-        elif column.reserved:
-            self.record_problem("locked", row, number, index, value)
-        elif column.longest is not None and isinstance(value, str) and len(value) > column.longest:
-            self.record_problem("too-long", row, number, index, value)
-        elif self.write(row, number, value, index):
-            if column.choices and str(value) not in column.choices and value not in column.codes.values():
-                self.record_problem("not-a-choice", row, number, index, value)
-            self.fit_value(row, number, column, value)
+            if not is_same_cell_value(current_value, cell_value):
+                self.record_problem("differs", row, number, index, cell_value)
+        elif column.reserved:  # for a signature, a seal or a photograph
+            self.record_problem("locked", row, number, index, cell_value)
+        elif column.longest is not None and isinstance(cell_value, str) and len(cell_value) > column.longest:
+            self.record_problem("too-long", row, number, index, cell_value)
+        elif self.write(row, number, cell_value, index):
+            # A value that the drop-down lacks stays written, but is reported.
+            if column.choices and str(cell_value) not in column.choices and cell_value not in column.codes.values():
+                self.record_problem("not-a-choice", row, number, index, cell_value)
+            self.fit_value(row, number, column, cell_value)
 
     def fill_placeholder_cell(
         self, row: int, column: int, preprinted_text: str, value: Value, index: int | None
@@ -170,6 +175,7 @@ class FormWriter:
                 self._widths.get(merged_column, DEFAULT_WIDTH) for merged_column in range(column, merge.right + 1)
             )
 
+        # How many digits fit on one line in the cell's own font size.
         line_capacity = max(2.0, width * _DEFAULT_FONT_SIZE / style.size - 0.5)
         line_count = sum(max(1, math.ceil(measure_text_width(line) / line_capacity)) for line in text.split("\n"))
         spans_rows = merge is not None and merge.bottom > merge.top
@@ -182,7 +188,7 @@ class FormWriter:
             return
 
         self.sheet.restyle(row, column, "wrap")
-        height = self.sheet.read_height(row) or 0
+        height = self.sheet.read_height(row) or 0  # 0 if the row has no fixed height
         if not height and not merge:
             return  # the spreadsheet fits such a row to its content
 
@@ -196,24 +202,23 @@ class FormWriter:
         self.problems += problems
         for location in places:
             for field in location.fields:
-                if field.key not in edits:
-                    continue
+                if field.key in edits:
+                    text = apply_text_edits(field.text, edits.pop(field.key))  # popped, as blanks may share a cell
+                    fills_whole_cell = len(location.fields) == 1 and not field.text.strip()
+                    value = values.get(location.blank.key)
+                    self._write_blank(field.area.top, field.area.left, text, value, fills_whole_cell=fills_whole_cell)
 
-                row = field.area.top
-                column = field.area.left
-                text = apply_text_edits(field.text, edits.pop(field.key))
-                value = values.get(location.blank.key)
+    def _write_blank(self, row: int, column: int, text: str, value: Answer, *, fills_whole_cell: bool) -> None:
+        """Write a cell's filled-in text; a date or a figure that has the cell to itself is written as such instead."""
+        is_date = isinstance(value, date) and self.sheet.read_style(row, column).date
+        is_short_number = isinstance(value, int | Decimal) and -LONGEST_NUMBER < value < LONGEST_NUMBER
+        is_figure = is_short_number and not isinstance(value, bool)
+        keeps_type = fills_whole_cell and (is_date or is_figure)
+        cell_value = value if keeps_type else text
 
-                fills_whole_cell = len(location.fields) == 1 and not field.text.strip()
-                is_date = isinstance(value, date) and self.sheet.read_style(row, column).date
-                is_short_number = isinstance(value, int | Decimal) and -LONGEST_NUMBER < value < LONGEST_NUMBER
-                is_figure = is_short_number and not isinstance(value, bool)
-                keeps_type = fills_whole_cell and (is_date or is_figure)
-                cell_value = value if keeps_type else text
-
-                was_written = self.write(row, column, cell_value)  # type: ignore[arg-type]
-                if was_written and fills_whole_cell:
-                    self.fit_text(row, column, text)
+        was_written = self.write(row, column, cell_value)  # type: ignore[arg-type]
+        if was_written and fills_whole_cell:
+            self.fit_text(row, column, text)
 
     def save(self) -> Saved:
         """Save the file, and return it after checking that it reads back as written."""

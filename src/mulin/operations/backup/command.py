@@ -4,12 +4,16 @@ from __future__ import annotations
 
 import argparse
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from mulin.operations.backup import recovery_key
 from mulin.operations.backup.console import DONE, WRONG, print_error, print_line
 from mulin.operations.backup.refusals import Unusable, describe_system_error
 from mulin.operations.django_setup import prepare
+
+if TYPE_CHECKING:
+    from mulin.operations.backup.backup_folder import BackupFolder
+    from mulin.operations.backup.creation import BackupResult
 
 
 def add_backup_parsers(commands: Any) -> None:
@@ -102,7 +106,7 @@ def _create_and_copy_backup(args: argparse.Namespace) -> int:
         backup_settings = backup_status.read_backup_settings()
         if args.keep is not None and args.keep < 1:
             return print_error("--keep 不能小于 1。 --keep must be at least 1.")
-        rule = replace(backup_settings.rule, daily=args.keep) if args.keep else backup_settings.rule
+        rule = replace(backup_settings.rule, daily=args.keep) if args.keep else backup_settings.rule  # of retention
         backup_folder = BackupFolder((args.to or backup_settings.root).resolve())
         backup = creation.create_backup_set(
             backup_folder, rule, now=timezone.now(), recipient=backup_settings.recipient
@@ -110,6 +114,19 @@ def _create_and_copy_backup(args: argparse.Namespace) -> int:
     except Unusable as error:
         return print_error(error)
 
+    _print_backup_summary(backup, backup_folder)
+    if args.to:  # only a backup in the usual folder is copied to the secondary locations
+        return DONE
+
+    try:
+        for copy in copies.copy_backup_to_mirrors(backup, backup_settings, now=timezone.now()):
+            print_line(f"  已复制副本 copied: {copy}")
+    except Unusable as error:
+        return print_error(error, WRONG)
+    return DONE
+
+
+def _print_backup_summary(backup: BackupResult, backup_folder: BackupFolder) -> None:
     manifest = backup.manifest
     row_count = sum(manifest.counts.values())
     print_line(
@@ -123,22 +140,12 @@ def _create_and_copy_backup(args: argparse.Namespace) -> int:
     for name in manifest.missing:
         print_line(f"! 附件 {name} 不在磁盘上，本次未备份。 This attachment is not on the disk, so not in the set.")
 
-    newest_set = backup_folder.list_complete_sets()[-1]
-    if newest_set != backup.folder:
+    default_set = backup_folder.list_complete_sets()[-1]  # the one that `mulin restore` would take
+    if default_set != backup.folder:
         print_line(
-            f"! {newest_set.name} 的台账比本次备份长，默认会恢复它；如属有意回退，请移走该备份及其密钥文件。\n"
+            f"! {default_set.name} 的台账比本次备份长，默认会恢复它；如属有意回退，请移走该备份及其密钥文件。\n"
             "  That set has a longer register and is restored by default; if you went back on purpose, move it away."
         )
-
-    if args.to:
-        return DONE
-
-    try:
-        for copy in copies.copy_backup_to_mirrors(backup, backup_settings, now=timezone.now()):
-            print_line(f"  已复制副本 copied: {copy}")
-    except Unusable as error:
-        return print_error(error, WRONG)
-    return DONE
 
 
 def run_restore_drill_command(args: argparse.Namespace) -> int:

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
+from typing import NamedTuple
 
 import pyrage
 from django.conf import settings
@@ -48,6 +49,14 @@ class BackupResult:
     pruned: list[str]
 
 
+class _StoredFile(NamedTuple):
+    """A file as it lies in a set, and one line of the set's `files.jsonl`."""
+
+    name: str
+    size: int
+    sha256: str
+
+
 def read_hash_chain_heads(snapshot: Snapshot) -> dict[str, list[object]]:
     """Read the sequence number and head hash of every hash chain from a snapshot."""
     return {
@@ -77,12 +86,14 @@ def create_backup_set(
 ) -> BackupResult:
     """Create a backup set and its keys file, then prune expired ones; the manifest marks the set complete.
 
+    `shelf` is the backup folder, and `recipient` the age public key to encrypt to; empty means no encryption.
+
     Raises
     ------
     Unusable
         The folder cannot be written, a tool is missing, another backup runs, the disk is full.
     """
-    sealed_to = parse_age_encryption_public_key(recipient)
+    public_key = parse_age_encryption_public_key(recipient)
     name = format_backup_set_name(now)
     with shelf.lock_folder(), open_scratch_folder(settings.HOME) as scratch_folder:
         if (shelf.sets / name).exists():
@@ -94,7 +105,7 @@ def create_backup_set(
             partial_folder.mkdir(mode=0o700)
             with take_database_snapshot(scratch_folder) as snapshot:
                 set_manifest, keys_path = _write_backup_set(
-                    partial_folder, snapshot, shelf, now=now, name=name, sealed_to=sealed_to
+                    partial_folder, snapshot, shelf, now=now, name=name, public_key=public_key
                 )
             # The set gets its real name last, so a half-written one is never taken for a backup.
             replace_path(partial_folder, shelf.sets / name)
@@ -116,8 +127,8 @@ def create_backup_set(
 
 def create_keys_file(shelf: BackupFolder, rule: BackupRetention, *, now: datetime, recipient: str = "") -> Path:
     """Write a current keys file without a backup set, then prune expired sets and keys files."""
-    sealed_to = parse_age_encryption_public_key(recipient)
-    suffix = ".age" if sealed_to else ""
+    public_key = parse_age_encryption_public_key(recipient)
+    suffix = ".age" if public_key else ""
     keys_path = shelf.keys / f"{format_backup_set_name(now)}.keys{suffix}"
     partial_path = keys_path.with_name(f".making-{keys_path.name}")
     with shelf.lock_folder(), open_scratch_folder(settings.HOME) as scratch_folder:
@@ -129,7 +140,7 @@ def create_keys_file(shelf: BackupFolder, rule: BackupRetention, *, now: datetim
                 "sequence": shelf.next_sequence(now),
             }
             text_keys = keys_file.read_personal_text_keys(snapshot)
-            write_backup_part(partial_path, keys_file.stream_keys_file(snapshot, text_keys, header), sealed_to)
+            write_backup_part(partial_path, keys_file.stream_keys_file(snapshot, text_keys, header), public_key)
 
         replace_path(partial_path, keys_path)
         sync_to_disk(shelf.keys)
@@ -139,9 +150,9 @@ def create_keys_file(shelf: BackupFolder, rule: BackupRetention, *, now: datetim
 
 
 def _write_part(
-    folder: Path, name: str, chunks: Iterable[bytes], sealed_to: pyrage.x25519.Recipient | None
+    folder: Path, name: str, chunks: Iterable[bytes], public_key: pyrage.x25519.Recipient | None
 ) -> BackupPart:
-    size, sha256 = write_backup_part(folder / name, chunks, sealed_to)
+    size, sha256 = write_backup_part(folder / name, chunks, public_key)
     return BackupPart(name, size, sha256)
 
 
@@ -152,10 +163,11 @@ def _write_backup_set(
     *,
     now: datetime,
     name: str,
-    sealed_to: pyrage.x25519.Recipient | None,
+    public_key: pyrage.x25519.Recipient | None,
 ) -> tuple[Manifest, Path]:
+    """Write a set's parts, files and manifest into its folder; return the manifest and the path of its keys file."""
     start_time = time.monotonic()
-    suffix = ".age" if sealed_to else ""
+    suffix = ".age" if public_key else ""
     tables = snapshot.tables()
     if not {*EXCLUDED_TABLES, "records_chain", "django_migrations"} <= set(tables):
         raise Unusable("数据库为空，请先运行 mulin migrate。 The database is empty: run mulin migrate first.")
@@ -167,26 +179,28 @@ def _write_backup_set(
     first_entry_hash = read_first_register_entry_hash(snapshot)
     migrations = [list(row) for row in snapshot.rows("SELECT app, name FROM django_migrations ORDER BY id")]
 
+    # The keys of the personal texts go into a file outside the set. It gets its real name at the end.
     keys_path = shelf.keys / f"{name}.keys{suffix}"
     partial_keys_path = shelf.keys / f".making-{name}.keys{suffix}"
     sequence = shelf.next_sequence(now)
     header = {"made_at": now.isoformat(), "first": first_entry_hash, "heads": chain_heads, "sequence": sequence}
-    write_backup_part(partial_keys_path, keys_file.stream_keys_file(snapshot, text_keys, header), sealed_to)
+    write_backup_part(partial_keys_path, keys_file.stream_keys_file(snapshot, text_keys, header), public_key)
 
     attachment_paths = {str(path) for (path,) in snapshot.rows("SELECT path FROM records_attachment")}
+
+    # The parts: the personal texts, the database, the secret keys (under the recovery key) and the list of files.
     columns = snapshot.columns(SEALED)
     sealed_texts = gzip_chunks(encryption.export_encrypted_personal_texts(snapshot, columns, text_keys, nonce))
     sources = [(f"sealed.jsonl.gz{suffix}", sealed_texts), (f"{snapshot.suffix}{suffix}", snapshot.data())]
-    parts = []
-    for part_name, chunks in sources:
-        parts.append(_write_part(partial_folder, part_name, chunks, sealed_to))
+    parts = [_write_part(partial_folder, part_name, chunks, public_key) for part_name, chunks in sources]
 
     secret_keys = recovery_key.encrypt_secret_keys([settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS)])
-    parts.append(_write_part(partial_folder, recovery_key.PART, [secret_keys], sealed_to=None))
+    parts.append(_write_part(partial_folder, recovery_key.PART, [secret_keys], public_key=None))
 
-    files = list(_back_up_files(partial_folder, shelf, sealed_to))
+    files = list(_back_up_files(partial_folder, shelf, public_key))
     file_list = "".join(f"{json.dumps(file)}\n" for file in files).encode()
-    parts.append(_write_part(partial_folder, "files.jsonl", [file_list], sealed_to=None))
+    parts.append(_write_part(partial_folder, "files.jsonl", [file_list], public_key=None))
+    backed_up_paths = {file.name.removesuffix(suffix) for file in files}
 
     set_manifest = Manifest(
         version=__version__,
@@ -198,14 +212,14 @@ def _write_backup_set(
         counts=row_counts,
         migrations=migrations,
         secret=manifest.fingerprint_secret_key(settings.SECRET_KEY),
-        recipient=str(sealed_to or ""),
+        recipient=str(public_key or ""),
         nonce=nonce.hex(),
         seconds_ms=int(1000 * (time.monotonic() - start_time)),
         files=len(files),
-        size=sum(part.size for part in parts) + sum(int(size) for _name, size, _sha in files),
+        size=sum(part.size for part in parts) + sum(int(file.size) for file in files),
         parts=parts,
         sequence=sequence,
-        missing=sorted(attachment_paths - {name.removesuffix(suffix) for name, _size, _sha in files}),
+        missing=sorted(attachment_paths - backed_up_paths),
     )
 
     replace_path(partial_keys_path, keys_path)  # keys first: a finished set always has keys that are as new
@@ -215,11 +229,11 @@ def _write_backup_set(
 
 
 def _back_up_files(
-    partial_folder: Path, shelf: BackupFolder, sealed_to: pyrage.x25519.Recipient | None
-) -> Iterator[tuple[str, int, str]]:
-    """Copy or hard-link each stored file into the set; yield its path, size and SHA-256 as stored there."""
-    suffix = ".age" if sealed_to else ""
-    previous_files = _index_previous_backup_files(shelf, str(sealed_to or ""))
+    partial_folder: Path, shelf: BackupFolder, public_key: pyrage.x25519.Recipient | None
+) -> Iterator[_StoredFile]:
+    """Copy each stored file into the set, or hard-link it to the previous set's copy if it is unchanged."""
+    suffix = ".age" if public_key else ""
+    previous_files = _index_previous_backup_files(shelf, str(public_key or ""))
     for file in storage.list_files():
         if file.name.startswith(("imports/", server_reports.FOLDER)) or file.name.endswith(".part"):
             continue  # temporary files, such as uploads that wait for a decision
@@ -239,13 +253,15 @@ def _back_up_files(
             # The size of an encrypted copy cannot be compared with that of the file.
             is_unchanged = bool(suffix) or size == file.size
             if is_unchanged and _try_hard_link(previous_path, target, size, sha256):
-                yield name, size, sha256
+                yield _StoredFile(name, size, sha256)
                 continue
 
         try:
-            yield name, *write_backup_part(target, storage.read_file_chunks(file.name), sealed_to)
+            size, sha256 = write_backup_part(target, storage.read_file_chunks(file.name), public_key)
         except FileNotFoundError:  # erased meanwhile
             target.unlink(missing_ok=True)
+        else:
+            yield _StoredFile(name, size, sha256)
 
 
 def _try_hard_link(source: Path, target: Path, size: int, sha256: str) -> bool:
@@ -259,16 +275,17 @@ def _try_hard_link(source: Path, target: Path, size: int, sha256: str) -> bool:
 
 
 def _index_previous_backup_files(shelf: BackupFolder, recipient: str) -> dict[str, tuple[Path, int, str]]:
-    """Index the files of the newest readable backup set, if that set is encrypted to the same key."""
+    """Return the path, size and SHA-256 of each file of the newest readable set, if it is encrypted to the same key."""
     for folder in reversed(shelf.list_complete_sets()):
         try:
             previous_manifest = manifest.read_manifest(folder)
         except Unusable:
             continue
-        if previous_manifest.recipient == recipient and (folder / "files.jsonl").is_file():
-            lines = (folder / "files.jsonl").read_text(encoding="utf-8").splitlines()
-            return {name: (folder / FILES / name, size, sha) for name, size, sha in map(json.loads, lines)}
-        return {}
+        if previous_manifest.recipient != recipient or not (folder / "files.jsonl").is_file():
+            return {}
+
+        lines = (folder / "files.jsonl").read_text(encoding="utf-8").splitlines()
+        return {name: (folder / FILES / name, size, sha) for name, size, sha in map(json.loads, lines)}
 
     return {}
 
