@@ -16,9 +16,11 @@ _COMMON_HEADING = re.compile(
     r"序号|编号|备注|性别|年龄|民族|单位|指标|项目|类别|名称|合计|小计|数量|金额|社区|网格|村\(.*\)"
     r"|.{0,6}(?:姓名|名称|身份证号?码?|身份号码|电话|手机号?码?|住址|地址|日期|年月|时间|编号|人数|户数|人口)"
 )
+# Labels that stand above or below a table: "填报单位", "附件2".
 _SURROUNDING_LABEL = re.compile(r"(?:填报|填表|报送|制表|审核|上报)(?:单位|人|日期|时间)|.*盖章.*|附件?\d*|附表\d*")
+# What a row of column numbers has in the columns that it does not number: "甲", "栏次", "—".
 _NUMBER_ROW_STUB = re.compile(r"[甲乙丙丁]|栏|栏次|栏号|列号|序号|代码|[-—/*]+")
-_COLUMN_NUMBER = re.compile(r"[(\[-]?(\d{1,3})[)\]]?栏?(?:=.*)?")
+_COLUMN_NUMBER = re.compile(r"[(\[-]?(?P<number>\d{1,3})[)\]]?栏?(?:=.*)?")  # "3", "(3)", "3=1+2"
 _HINT_WORDING = re.compile(
     r"必填|选填|填写|格式|下拉|请[填选输按]|不超过|[如例]:|\d+位|文本|可为空|不能为空|自动|YYYY|^说明"
 )
@@ -32,7 +34,10 @@ HeadingPredicate = Callable[[str], bool]
 
 
 class TableHeader(NamedTuple):
-    """A table's header: the rows of headings, the rows that explain them, and the area they cover."""
+    """A table's header: the rows of headings, the rows that explain them, and the area they cover.
+
+    `sure` is false if the header is only the best guess.
+    """
 
     rows: tuple[int, ...]
     hint_rows: tuple[int, ...]
@@ -44,13 +49,14 @@ class TableHeader(NamedTuple):
 
 
 def _can_be_heading(text: str) -> bool:
+    """Return whether a text is short, is no datum, and has no colon or blank of its own to fill in."""
     heading, _notes, _starred = split_column_heading_and_notes(text)
     is_year = re.fullmatch(r"20\d\d", heading)  # a year may head a column of figures
     if looks_like_data_not_heading(heading) and not is_year:
         return False
     return (
         len(heading) <= _MAX_HEADING_LENGTH
-        and not re.search(r"(?<!其中):", heading)
+        and not re.search(r"(?<!其中):", heading)  # "其中:" ("of which") heads a sub-column
         and not find_fillable_text_spans(text)
     )
 
@@ -79,11 +85,11 @@ def _is_column_number_row(grid: SheetView, row: int) -> bool:
     """Return whether a row numbers the columns: 甲 1 2 3, or (1) (2) (3)."""
     texts = [remove_spaces_nfkc(text) for area, text in grid.list_texts(row).items() if area.top == row]
     matches = [_COLUMN_NUMBER.fullmatch(text) for text in texts if not _NUMBER_ROW_STUB.fullmatch(text)]
-    numbers = [int(match[1]) for match in matches if match]
-    if texts and texts[0] == "甲" and all(matches):
+    numbers = [int(match["number"]) for match in matches if match]
+    if texts and texts[0] == "甲" and all(matches):  # after 甲, any numbers will do
         return True
 
-    counts_from_one = numbers == list(range(1, len(matches) + 1))
+    counts_from_one = numbers == list(range(1, len(matches) + 1))  # also fails if one of the texts is no number
     return counts_from_one and len(numbers) >= 2 and len(texts) >= 3
 
 
@@ -94,6 +100,7 @@ def _is_machine_field_name_row(grid: SheetView, row: int) -> bool:
 
 
 def _is_column_hint_row(grid: SheetView, row: int) -> bool:
+    """Return whether a row says how to fill in the columns, or gives their units."""
     texts = [remove_spaces_nfkc(text).upper() for area, text in grid.list_texts(row).items() if area.top == row]
     unit_count = sum(bool(UNIT.fullmatch(text)) for text in texts)
     hint_count = sum(bool(_HINT_WORDING.search(text)) for text in texts)
@@ -103,18 +110,21 @@ def _is_column_hint_row(grid: SheetView, row: int) -> bool:
 
 
 def _score_as_header_row(grid: SheetView, row: int, knows: HeadingPredicate | None) -> float:
+    """Score how much a row looks like a header, 0 if it cannot be one; known headings and borders weigh most."""
     labels = list_heading_candidates(grid, row)
     texts = grid.list_texts(row)
-    surrounding_count = sum(
-        bool(_SURROUNDING_LABEL.fullmatch(split_column_heading_and_notes(text)[0])) for text in labels.values()
-    )
-    heading_count = len(labels) - surrounding_count
+    heading_count = 0
+    for text in labels.values():
+        heading, _notes, _starred = split_column_heading_and_notes(text)
+        if not _SURROUNDING_LABEL.fullmatch(heading):
+            heading_count += 1
     if heading_count < 2 or _is_column_hint_row(grid, row):
         return 0
 
-    is_ruled = grid.is_ruled(row, [area.left for area in labels])
+    border_bonus = 2 if grid.is_ruled(row, [area.left for area in labels]) else 0
+    known_bonus = 2 * count_known_headings(grid, row, knows)
     other_text_count = len(texts) - len(labels)
-    score = max(1, heading_count + 2 * count_known_headings(grid, row, knows) - other_text_count + 2 * is_ruled)
+    score = max(1, heading_count + known_bonus + border_bonus - other_text_count)
     is_for_machines = _is_machine_field_name_row(grid, row) or grid.is_hidden(row)
     return score / 4 if is_for_machines else float(score)
 
@@ -135,7 +145,7 @@ def _header_continues_below(grid: SheetView, row: int) -> bool:
     """Return whether a row and the next are both headers: a cell spans both, or the lower divides an upper cell."""
     upper_texts = grid.list_texts(row)
     lower_texts = grid.list_texts(row + 1)
-    new_texts = {area: text for area, text in lower_texts.items() if area.top > row}
+    new_texts = {area: text for area, text in lower_texts.items() if area.top > row}  # not merged down from above
     labels = list_heading_candidates(grid, row)
     label_spans_both_rows = any(area.bottom > row for area in labels)
     if label_spans_both_rows and (new_texts or len(labels) > 1):
@@ -153,15 +163,25 @@ def _header_continues_below(grid: SheetView, row: int) -> bool:
     if lower_has_data or _is_title_above(upper_texts, lower_texts):
         return False
 
-    if len(upper_texts) > 2 and max(area.right for area in new_texts) <= min(upper_texts).right:
+    return _divides_upper_row(grid, row, upper_texts, new_texts)
+
+
+def _divides_upper_row(grid: SheetView, row: int, upper_texts: dict[Area, str], new_texts: dict[Area, str]) -> bool:
+    """Return whether the texts that begin in the next row are sub-headings of those in `row`."""
+    first_upper_area = min(upper_texts)
+    are_all_under_first_head = max(area.right for area in new_texts) <= first_upper_area.right
+    if len(upper_texts) > 2 and are_all_under_first_head:
         return False  # the two labels of a count table's first row, under one head
 
-    divides_upper_cell = any(
-        sum(area.left <= lower_area.left <= area.right for lower_area in new_texts) > 1 for area in upper_texts
-    )
+    for upper_area in upper_texts:
+        areas_below = [area for area in new_texts if upper_area.left <= area.left <= upper_area.right]
+        if len(areas_below) > 1:
+            return True
+
+    # Without merged cells, a sub-heading has an empty cell above it, and the first heading an empty one below it.
     has_cell_without_head = any(not grid.read_text(row, area.left) for area in new_texts)
     first_upper_column = min(area.left for area in upper_texts)
-    return divides_upper_cell or (has_cell_without_head and not grid.read_text(row + 1, first_upper_column))
+    return has_cell_without_head and not grid.read_text(row + 1, first_upper_column)
 
 
 def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = True) -> TableHeader:
@@ -176,6 +196,7 @@ def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = T
     while is_explanatory_row(bottom + 1):
         bottom += 1
 
+    # A row of hints may also stand directly above the headings.
     hint_rows = tuple(
         row for row in range(max(1, top - 1), bottom + 1) if row not in rows and _is_column_hint_row(grid, row)
     )
@@ -205,6 +226,7 @@ def find_table_header(grid: SheetView, knows: HeadingPredicate | None, start: in
     if not best_score:
         return None
 
+    # Start from the first row that scores well, and extend the header upwards and downwards.
     top = bottom = next(row for row, score in scores.items() if score >= _MIN_SHARE_OF_BEST_SCORE * best_score)
     while top > start and _header_continues_below(grid, top - 1):
         top -= 1

@@ -6,29 +6,39 @@ import re
 import unicodedata
 from collections.abc import Iterable
 from contextlib import suppress
-from datetime import date
+from datetime import date, timedelta
 
-_BRACKETS = re.compile(r"[(\[【]([^()\[\]【】]*)[)\]】]")
+_BRACKETS = re.compile(r"[(\[【]([^()\[\]【】]*)[)\]】]")  # group 1 is the text inside
 _STARS = "*★☆※"
+# A word in brackets that belongs to the heading itself: "女", "80岁以上", "农历".
 _QUALIFIER = re.compile(
     r"[男女]性?|\d+(?:[-~至—]\d+)?周?岁(?:[及含]?以[上下])?|户籍|常住|现住|本人|配偶|子女|监护人|[农阴公阳]历"
     r"|虚岁|拼音|[前后末][\d四六八]位|固话|固定电话|座机|宅电"
 )
 _PLACE_WORD = re.compile(r"社区|居|居委|居委会|村|镇|乡|乡镇|街道|区|市|县")  # 村（社区） is one word
 _AGE_BAND_BOUND = re.compile(r"不?含\d*(?:周?岁)?")  # says on which side of a band its last year falls
+# The number before a heading: "(一)", "二、", "3.".
 _NUMBERING = re.compile(r"^(?:\([一二三四五六七八九十]\)|[一二三四五六七八九十]{1,3}[、.]|\d{1,2}(?:、|\.(?!\d)))")
+# "1.男", "A-是"; the groups are code, separator and word.
 _CODE_THEN_WORD = re.compile(r"(?<![\d.-])(\d{1,3}|[A-Z])\s*([-.、=:)]|为|表示|代表)?\s*([\u4e00-\u9fff]{1,12})")
+# "男填1", "是=1"; the groups are word and code.
 _WORD_THEN_CODE = re.compile(
     r"(?:^|(?<=[\s,;、:]))([\u4e00-\u9fff]{1,4}?)(?:的?[填写]写?|=)[“\"]?(\d{1,2})[”\"]?(?=$|[\s,;、。])"
 )
+# "YYYY-MM-DD", "XXXX年XX月"
 _DATE_PATTERN = re.compile(r"Y{4}([-/.年]?)M{1,2}(?:[-/.月]?D{1,2}日?|月)?|X{4}([-/.年])X{1,2}(?:[-/.月]X{1,2}日?|月)?")
+# "1950年7月1日", "1940.03", or packed: "19500701". `infer_date_pattern` names the groups.
 _SAMPLE_DATE = re.compile(
     r"(?<!\d)(?:19|20)\d\d(?:([-/.年])(\d\d?)(?:([-/.月])(\d\d?)(日?)|(月))?|([01]\d)([0-3]\d)?)(?!\d)"
 )
+# "2026年9月30日" or "2026年9月底" in groups 1 to 3, or "2026年底" in group 4.
 _DAY = r"(20\d\d)[-/.年](\d\d?)(?:[-/.月](\d\d?)|月[底末]|月)|(20\d\d)年[底末]"
+# "截至2026年9月底"
 _AS_OF_DATE = re.compile(rf"(?:截[至止]到?|(?:算|统计)[到至]|时点为?|基准日为?)(?:日期|时间)?为?:?(?:{_DAY})")
 _ENDS_IN_SUBMISSION_VERB = re.compile(r"(?:报送|上报|提交|报名|反馈|填报|公示|申报)$")
+# "不超过200字", "200字以内"
 _LENGTH_LIMIT = re.compile(r"(?:不超过|不得超过|不多于|最多|限|≤)(\d+)个?字|(\d+)个?字符?(?:以内|之内|内|以下)")
+# "没有的填/"; group 1 is the marker.
 _NOTHING_TO_REPORT_RULE = re.compile(
     r"(?:没有|[如若]无|无此|无则|无的|不涉及|空项)[^。;,]{0,8},?[^。;,]{0,3}[填写划画打]写?[“\"「']?([/\\—-]|无|0)"
 )
@@ -63,34 +73,38 @@ def split_column_heading_and_notes(text: str, *, asides: bool = False) -> tuple[
     (('出生日期', 'YYYYMMDD', True), ('人数80岁以上', '', False))
 
     """
-    hints: list[str] = []
+    notes: list[str] = []
 
     def extract_bracketed_note(match: re.Match[str]) -> str:
-        note = remove_spaces_nfkc(match[1])
-        if _QUALIFIER.fullmatch(note):
-            return note
-        if asides or _PLACE_WORD.fullmatch(note) or _AGE_BAND_BOUND.fullmatch(note):
-            return f"({note})"
-        hints.append(" ".join(match[1].split()))
+        """Return what stays in the heading of a bracketed text; if nothing does, add the text to `notes`."""
+        bracketed = remove_spaces_nfkc(match[1])
+        if _QUALIFIER.fullmatch(bracketed):
+            return bracketed
+        if asides or _PLACE_WORD.fullmatch(bracketed) or _AGE_BAND_BOUND.fullmatch(bracketed):
+            return f"({bracketed})"
+        notes.append(" ".join(match[1].split()))
         return ""
 
     normalized = unicodedata.normalize("NFKC", text).strip()
     heading = _BRACKETS.sub(extract_bracketed_note, normalized)
+
+    # A list of choices after the heading is a note too: "性别 1.男 2.女".
     first_code = _CODE_THEN_WORD.search(heading)
     if first_code and first_code.start() > 0:
         choice_list = heading[first_code.start() :]
         if parse_numbered_choice_list(choice_list):
-            hints.append(" ".join(choice_list.split()))
+            notes.append(" ".join(choice_list.split()))
             heading = heading[: first_code.start()]
 
     compact_text = remove_spaces_nfkc(normalized)
-    heading = _NUMBERING.sub("", remove_spaces_nfkc(heading).strip(f"{_STARS}:"))
-    if not heading:
-        heading = compact_text.strip(_STARS)
+    bare_heading = _NUMBERING.sub("", remove_spaces_nfkc(heading).strip(f"{_STARS}:"))
+    if not bare_heading:  # nothing was left, so the whole text is the heading
+        bare_heading = compact_text.strip(_STARS)
 
+    # A star counts near either end, or directly before a bracket.
     both_ends = normalized[:2] + normalized[-2:]
     starred = any(star in both_ends or f"{star}(" in compact_text for star in _STARS)
-    return heading, " ".join(hints), starred
+    return bare_heading, " ".join(notes), starred
 
 
 def parse_numbered_choice_list(text: str) -> list[tuple[str, str, str]]:
@@ -121,17 +135,20 @@ def parse_choices_from_column_hint(hint: str) -> tuple[tuple[str, ...], dict[str
     ((), {})
 
     """
-    if codes := parse_numbered_choice_list(hint):
-        _code, separator, _word = codes[0]
+    if coded_choices := parse_numbered_choice_list(hint):
+        _code, separator, _word = coded_choices[0]
         asks_for_codes = re.search("代码|编码|数字|序号", hint)
-        if separator == "-" and not asks_for_codes:
-            return tuple(f"{code}-{word}" for code, _, word in codes), {}
-        return tuple(word for _, _, word in codes), {word: code for code, _, word in codes}
+        if separator == "-" and not asks_for_codes:  # "1-男" is then entered whole
+            return tuple(f"{code}-{word}" for code, _, word in coded_choices), {}
+        return tuple(word for _, _, word in coded_choices), {word: code for code, _, word in coded_choices}
 
-    for part in re.split(r"[ ,;。]", re.sub('[“”"]', "", hint)):
-        words = re.split("[/、或]", re.sub(r"^.*(?:填写?|选择|可选|:)", "", part))
+    # Otherwise look in each clause for a list of words, as in "请填写是或否".
+    unquoted_hint = re.sub('[“”"]', "", hint)
+    for clause in re.split(r"[ ,;。]", unquoted_hint):
+        text_after_instruction = re.sub(r"^.*(?:填写?|选择|可选|:)", "", clause)
+        words = re.split("[/、或]", text_after_instruction)
         is_word_list = len(words) > 1 and all(re.fullmatch(r"[\u4e00-\u9fff]{1,8}", word) for word in words)
-        is_example_or_range = re.search("^如|^含|包括|等$|到", part)
+        is_example_or_range = re.search("^如|^含|包括|等$|到", clause)
         if is_word_list and not is_example_or_range and not any(map(NO_CHOICE.match, words)):
             return tuple(words), {}
 
@@ -197,6 +214,18 @@ def split_sentences(notes: Iterable[str]) -> list[str]:
     return sentences
 
 
+def _read_as_of_date(match: re.Match[str]) -> date:
+    """Return the day of an `_AS_OF_DATE` match, or the last of its month or year; may raise ValueError."""
+    year_text, month_text, day_text, year_end_text = match.groups()
+    year = int(year_text or year_end_text)
+    month = int(month_text or 12)
+    if day_text:
+        return date(year, month, int(day_text))
+
+    first_of_next_month = date(year + month // 12, month % 12 + 1, 1)
+    return first_of_next_month - timedelta(days=1)
+
+
 def find_form_as_of_date(texts: Iterable[str]) -> date | None:
     """Return the date as of which a form counts ages and figures, ignoring submission deadlines."""
     for text in map(remove_spaces_nfkc, texts):
@@ -204,13 +233,7 @@ def find_form_as_of_date(texts: Iterable[str]) -> date | None:
             if _ENDS_IN_SUBMISSION_VERB.search(text[: match.start()]):
                 continue
             with suppress(ValueError):
-                year_text, month_text, day_text, year_end_text = match.groups()
-                year = int(year_text or year_end_text)
-                month = int(month_text or 12)
-                next_month = date(year + month // 12, month % 12 + 1, 1)
-                if day_text:
-                    return date(year, month, int(day_text))
-                return date.fromordinal(next_month.toordinal() - 1)  # the last day of the month
+                return _read_as_of_date(match)
 
     return None
 

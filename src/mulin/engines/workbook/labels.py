@@ -24,18 +24,21 @@ from mulin.engines.workbook.slots import (
     format_answer_text,
 )
 
+# Labels of fields that are left for signatures, photos and approvals.
 RESERVED = re.compile(r"签字|签名|签章|手印|捺印|指印|(?<![答回]复)意见|照片|相片|审批|审核")
 _SEAL = re.compile(r"盖章|公章")
+# The title of a section about the form's own person: "申请人基本情况". It also matches an empty title.
 _OWN_DETAILS_TITLE = re.compile(r"(?:申请人|本人|个人|老人|老年人|对象)?的?(?:基本)?(?:情况|信息|资料)?")
 _OTHER_PERSON = re.compile(
     r"代办人|代理人|联系人|监护人|委托人|赡养人|照料人|配偶|子女|家属|经办人|填[表报]人|负责人|网格员"
 )
+# A detail that belongs to the person named before it in the row: "联系电话", "与老人关系".
 _PERSON_DETAIL_LABEL = re.compile(
     r"(?:联系)?(?:电话|方式|手机|地址|住址)(?:号码?)?|(?:公民)?身份证?号?码?|与.*关系|关系|工作单位"
 )
-_UNIT_AFTER_BLANK = re.compile(r"[\s_（(]*([人名户个元%％])(?!\w)")
-_UNIT_OR_HINT_ONLY = re.compile(r"[（(][^（()）]*[)）]|[元人户岁]|周岁")
-_LABEL_COLON_TEXT = re.compile(r"([\u4e00-\u9fff]{2,8})[:：] ?([^\s:：_]+)")
+_UNIT_AFTER_BLANK = re.compile(r"[\s_（(]*([人名户个元%％])(?!\w)")  # "__人"; group 1 is the unit
+_UNIT_OR_HINT_ONLY = re.compile(r"[（(][^（()）]*[)）]|[元人户岁]|周岁")  # "(必填)", "元"
+_LABEL_COLON_TEXT = re.compile(r"([\u4e00-\u9fff]{2,8})[:：] ?([^\s:：_]+)")  # "姓名：王桂芳"
 _NUMBERED_TITLE = re.compile(r"\s*[一二三四五六七八九十]、")
 _MAX_LABEL_LENGTH = 40
 FEWEST_DIGIT_CELLS = 11
@@ -68,24 +71,32 @@ def _is_form_field_label(field: FormCell) -> bool:
     return only_slot_is_final_colon or not slots
 
 
+def _is_reserved_for_signing(text: str, slot: TextSlot, labels: Sequence[str], own_head: str) -> bool:
+    """Return whether a blank is left for a signature, seal, photo or approval, or is the date that goes with one."""
+    all_labels = "".join(labels)
+    if RESERVED.search(remove_spaces_nfkc(all_labels)) or _SEAL.fullmatch(own_head.removeprefix("单位")):
+        return True
+    if slot.kind != "date":
+        return False
+
+    text_before_date = text[: slot.start]
+    follows_signature = RESERVED.search(text_before_date)
+    follows_seal = not slot.label and _SEAL.search(text_before_date)
+    return bool(follows_signature or follows_seal or _SEAL.search(all_labels))
+
+
 def _build_fillable_field_location(
     fields: tuple[FormCell, ...], slot: TextSlot, labels: Sequence[str], line: int = 0
 ) -> BlankLocation:
-    parts = [split_column_heading_and_notes(label) for label in labels if label.strip()]
-    heads = [heading for heading, _, _ in parts]
-    if not heads:
-        heads = ["日期" if slot.kind == "date" else ""]
-    *group_heads, own_head = heads
+    """Build a blank from its labels, the outermost first; `line` is its row in a nested table of several rows."""
+    split_labels = [split_column_heading_and_notes(label) for label in labels if label.strip()]
+    headings = [heading for heading, _notes, _starred in split_labels]
+    if not headings:
+        headings = ["日期" if slot.kind == "date" else ""]
+    *group_heads, own_head = headings
     heads = [*(head for head in group_heads if not _OWN_DETAILS_TITLE.fullmatch(head)), own_head]
     text = fields[0].text
-    hint = " ".join(hint for _, hint, _ in parts if hint)
-
-    text_before_date = text[: slot.start] if slot.kind == "date" else ""
-    is_signed = RESERVED.search(text_before_date) or (not slot.label and _SEAL.search(text_before_date))
-    is_sealed = _SEAL.fullmatch(own_head.removeprefix("单位")) or (
-        slot.kind == "date" and _SEAL.search("".join(labels))
-    )
-    has_reserved_label = RESERVED.search(remove_spaces_nfkc("".join(labels)))
+    hint = " ".join(notes for _heading, notes, _starred in split_labels if notes)
 
     pattern = infer_date_pattern(hint)
     if not pattern and own_head.endswith("年月"):
@@ -98,7 +109,7 @@ def _build_fillable_field_location(
         kind=slot.kind,
         choices=tuple(word for word, _ in slot.boxes),
         hint=hint,
-        reserved=bool(has_reserved_label or is_signed or is_sealed),
+        reserved=_is_reserved_for_signing(text, slot, labels, own_head),
         line=line,
         in_table=fields[0].framed,
         unit=unit_match[1] if unit_match else "",
@@ -125,44 +136,48 @@ class _BlankFinder:
     """A top-down scanner of a form's rows that tracks the current section and the headers of a small table."""
 
     def __init__(self, fields: Sequence[FormCell]) -> None:
-        self.rows: dict[int, list[FormCell]] = {}
+        self.rows: dict[int, list[FormCell]] = {}  # a merged cell stands in every row that it covers
         for field in sorted(fields, key=lambda cell: cell.area.left):
             for row in range(field.area.top, field.area.bottom + 1):
                 self.rows.setdefault(row, []).append(field)
 
-        self.labels = {field.key for field in fields if _is_form_field_label(field)}
-        self.section = ""
-        self.person = ""
-        self.heads: dict[tuple[int, int], str] = {}
-        self.line = 0
+        self.label_keys = {field.key for field in fields if _is_form_field_label(field)}
+
+        # What the scan has passed so far.
+        self.section = ""  # the title of the current section
+        self.person = ""  # the other person last named in the current row, such as 监护人
+        self.subtable_heads: dict[tuple[int, int], str] = {}  # of a nested table, by first and last column
+        self.subtable_line = 0  # the number of that table's rows read
 
     def is_empty_table_row(self, row: int) -> bool:
+        """Return whether a row has several table cells that hold nothing but spaces or a row number."""
         row_cells = [cell for cell in self.rows.get(row, ()) if cell.area.top == row]
         return len(row_cells) > 1 and all(
             cell.framed and not cell.text.strip(" \n\u30001234567890") for cell in row_cells
         )
 
     def find_blanks_in_row(self, row: int) -> Iterator[BlankLocation]:
+        """Yield a row's blanks; a row that is a section's title or a nested table's header is remembered instead."""
         fields = self.rows[row]
         row_cells = [cell for cell in fields if cell.area.top == row]
         self.person = ""
-        if self.heads and self.is_empty_table_row(row):
+        if self.subtable_heads and self.is_empty_table_row(row):
             yield from self.find_blanks_in_subtable_row(row, row_cells)
             return
 
-        self.heads = {}
-        self.line = 0
-        if len(fields) == 1 and fields[0].key in self.labels:
+        self.subtable_heads = {}
+        self.subtable_line = 0
+        if len(fields) == 1 and fields[0].key in self.label_keys:
             lone_label = fields[0]
             has_colon = ":" in remove_spaces_nfkc(lone_label.text)
-            if lone_label.framed or not has_colon:
+            if lone_label.framed or not has_colon:  # a paragraph with a colon leaves the section as it is
                 self.section = _read_section_title(lone_label)
-            if not has_colon:
+            if not has_colon:  # without a colon there is nothing to fill in after it
                 return
 
-        is_row_of_labels = len(row_cells) > 1 and all(cell.key in self.labels and cell.framed for cell in row_cells)
+        is_row_of_labels = len(row_cells) > 1 and all(cell.key in self.label_keys and cell.framed for cell in row_cells)
         if is_row_of_labels and self.is_empty_table_row(row + 1):
-            self.heads = {(cell.area.left, cell.area.right): cell.text for cell in row_cells}
+            self.subtable_heads = {(cell.area.left, cell.area.right): cell.text for cell in row_cells}
             return
 
         for position, field in enumerate(fields):
@@ -171,50 +186,58 @@ class _BlankFinder:
 
     def find_blanks_in_subtable_row(self, row: int, row_cells: list[FormCell]) -> Iterator[BlankLocation]:
         """Yield the fields to fill in a nested table's row; several such rows are taken to describe other people."""
-        self.line += 1
+        self.subtable_line += 1
         first_cell = self.rows[row][0]
-        group = first_cell.text if first_cell.area.top < row else self.section
-        has_several_rows = self.line > 1 or self.is_empty_table_row(row + 1)
+        is_merged_from_above = first_cell.area.top < row
+        group = first_cell.text if is_merged_from_above else self.section
+        has_several_rows = self.subtable_line > 1 or self.is_empty_table_row(row + 1)
         group_heading, _notes, _starred = split_column_heading_and_notes(group)
         if has_several_rows and _OWN_DETAILS_TITLE.fullmatch(group_heading):
             group = "其他人员"
 
-        line = self.line if has_several_rows else 0
+        line = self.subtable_line if has_several_rows else 0
         for field in row_cells:
-            head = self.heads.get((field.area.left, field.area.right))
+            head = self.subtable_heads.get((field.area.left, field.area.right))
             if head and not field.text.strip():
                 slot = TextSlot(start=0, end=len(field.text), label="", kind="text")
                 yield _build_fillable_field_location((field,), slot, [group, head], line)
 
+    def read_group_label(self, fields: list[FormCell], position: int) -> str:
+        """Return the first of two labels that begin a row if it names a group of fields, or else an empty string."""
+        starts_with_two_labels = position > 1 and all(cell.key in self.label_keys for cell in fields[:2])
+        if not starts_with_two_labels:
+            return ""
+
+        first_cell, _second_cell, third_cell, *_rest = fields
+        first_spans_rows = first_cell.area.bottom > first_cell.area.top
+        return first_cell.text if first_spans_rows or third_cell.key not in self.label_keys else ""
+
     def find_blanks_in_cell(self, fields: list[FormCell], position: int) -> Iterator[BlankLocation]:
+        """Yield the blanks in one cell of a row, and remember any other person whom they name."""
         field = fields[position]
         following_cells = fields[position + 1 :]
-        has_label_on_left = field.framed and position > 0 and fields[position - 1].key in self.labels
-        label = fields[position - 1].text if has_label_on_left else ""
+        next_cell_takes_answer = (
+            following_cells and following_cells[0].framed and following_cells[0].key not in self.label_keys
+        )
+        if field.key in self.label_keys and next_cell_takes_answer:
+            return
 
-        # A row that begins with two labels may name a group with the first.
-        starts_with_two_labels = position > 1 and all(cell.key in self.labels for cell in fields[:2])
-        first_spans_rows = fields[0].area.bottom > fields[0].area.top
-        has_group_label = starts_with_two_labels and (first_spans_rows or fields[2].key not in self.labels)
+        has_label_on_left = field.framed and position > 0 and fields[position - 1].key in self.label_keys
+        label = fields[position - 1].text if has_label_on_left else ""
+        group_label = self.read_group_label(fields, position)
         section_applies = field.framed or _OTHER_PERSON.search(self.section)
         section = self.section if section_applies else ""
-        group_label = fields[0].text if has_group_label else ""
-
-        next_cell_takes_answer = (
-            following_cells and following_cells[0].framed and following_cells[0].key not in self.labels
-        )
-        if field.key in self.labels and next_cell_takes_answer:
-            return
 
         slots = find_fillable_text_spans(field.text)
         cells: tuple[FormCell, ...] = (field,)
         is_empty = not field.text.strip()
+        # A cell beside a label takes the answer whole if it is empty or holds only a unit or hint.
         if label and not slots and (is_empty or _UNIT_OR_HINT_ONLY.fullmatch(remove_spaces_nfkc(field.text))):
             end = len(field.text) if is_empty else 0  # the answer replaces spaces, but goes before a unit or hint
             slots = [TextSlot(start=0, end=end, label="", kind="text")]
             cells = _list_cells_for_answer(field, following_cells)
             if re.search(f"{RESERVED.pattern}|{_SEAL.pattern}", field.text):
-                label += "（签字）"
+                label += "（签字）"  # so that `RESERVED` matches the label
 
         for slot in slots:
             heading, _notes, _starred = split_column_heading_and_notes(slot.label or label)
@@ -238,7 +261,12 @@ def list_labelled_texts(fields: Sequence[FormCell]) -> list[tuple[str, str]]:
     for field, following in pairwise(fields):
         if following.area.top == field.area.top and following.text.strip() and _is_form_field_label(field):
             pairs.append((field.text, following.text.strip()))
-    return [(split_column_heading_and_notes(label)[0], text) for label, text in pairs]
+
+    labelled_texts = []
+    for label, text in pairs:
+        heading, _notes, _starred = split_column_heading_and_notes(label)
+        labelled_texts.append((heading, text))
+    return labelled_texts
 
 
 def plan_edits_to_fill_form(
@@ -263,17 +291,21 @@ def plan_edits_to_fill_form(
         if not text:
             continue
 
+        first_cell = fields[0]
+        takes_one_character_per_cell = len(fields) > 1
         if blank.reserved:
             problems.append(Problem("locked", cell=key, column=0, index=None, wanted=text))
-        elif len(fields) > 1 and len(text) <= len(fields):
-            edits |= {cell.key: [TextEdit(0, len(cell.text), char)] for cell, char in zip(fields, text, strict=False)}
-        elif len(fields) > 1:
+        elif takes_one_character_per_cell and len(text) > len(fields):
             problems.append(Problem("too-long", cell=key, column=0, index=None, wanted=text))
-        elif not fields[0].text.strip():
-            edits[fields[0].key] = [TextEdit(slot.start, slot.end, format_answer_text(value, blank.date_pattern))]
-        elif (span_edits := build_edits_to_fill_span(fields[0].text, slot, value, blank.date_pattern)) is None:
-            problems.append(Problem("not-a-choice", cell=key, column=0, index=None, wanted=text))
+        elif takes_one_character_per_cell:
+            edits |= {cell.key: [TextEdit(0, len(cell.text), char)] for cell, char in zip(fields, text, strict=False)}
+        elif not first_cell.text.strip():
+            edits[first_cell.key] = [TextEdit(slot.start, slot.end, format_answer_text(value, blank.date_pattern))]
         else:
-            edits.setdefault(fields[0].key, []).extend(span_edits)
+            span_edits = build_edits_to_fill_span(first_cell.text, slot, value, blank.date_pattern)
+            if span_edits is None:
+                problems.append(Problem("not-a-choice", cell=key, column=0, index=None, wanted=text))
+            else:
+                edits.setdefault(first_cell.key, []).extend(span_edits)
 
     return edits, problems

@@ -15,11 +15,13 @@ from mulin.engines.workbook.references import LAST_ROW
 
 def find_repeated_column_group_offsets(columns: Sequence[Column]) -> tuple[int, ...]:
     """Return the column offset of each repetition of a table's columns, as in a list printed in two halves."""
-    names = [column.heads for column in columns]
+    headings = [column.heads for column in columns]
     is_list = any(column.serial or column.heads == ("姓名",) for column in columns)
-    for width in range(2, len(names) // 2 + 1):
-        if names == names[:width] * (len(names) // width) and is_list:
-            return tuple(column.number - columns[0].number for column in columns[::width])
+    for width in range(2, len(headings) // 2 + 1):
+        repeats_first_group = headings == headings[:width] * (len(headings) // width)
+        if repeats_first_group and is_list:
+            first_column_of_each_group = columns[::width]
+            return tuple(column.number - columns[0].number for column in first_column_of_each_group)
     return (0,)
 
 
@@ -28,6 +30,7 @@ def split_side_by_side_lists(columns: Sequence[Column]) -> tuple[list[Column], t
     if not all(len(column.heads) > 1 for column in columns):
         return list(columns), ()
 
+    # A panel is one repetition of the columns below the top headings, given by its column offset.
     inner_columns = [
         replace(column, heads=column.heads[1:], serial=column.heads[1:] == ("序号",)) for column in columns
     ]
@@ -36,7 +39,7 @@ def split_side_by_side_lists(columns: Sequence[Column]) -> tuple[list[Column], t
     top_headings = [column.heads[0] for column in columns]
     labels = top_headings[::width]
     each_panel_has_label = top_headings == [label for label in labels for _ in range(width)]
-    labels_differ = len(set(labels)) == len(panels) > 1
+    labels_differ = len(panels) > 1 and len(set(labels)) == len(panels)
 
     # 老人 and 志愿者 over the same headings are one list of pairs.
     has_serial_numbers = any(column.serial for column in inner_columns)
@@ -65,7 +68,10 @@ def find_table_sections(body: TableBody) -> tuple[Part, ...]:
 def find_statistics_table_repeat_offsets(
     grid: SheetView, body: TableBody, columns: Sequence[Column], labels: Sequence[int], edge: int
 ) -> list[int]:
-    """Return the column offsets at which a statistics table repeats sideways with other row labels."""
+    """Return the column offsets at which a statistics table repeats sideways with other row labels.
+
+    `labels` are the numbers of the columns with row labels, and the figures begin to the right of column `edge`.
+    """
     figure_columns = [column for column in columns if column.number > edge]
     distances = [
         column.number - figure_columns[0].number
@@ -74,8 +80,11 @@ def find_statistics_table_repeat_offsets(
     ]
 
     def has_row_labels_at_column_offset(distance: int) -> bool:
-        texts = (grid.read_text(row, labels[0] + distance) for row in body.entries)
-        return labels[0] + distance > edge + 1 and any(text and not looks_like_data_not_heading(text) for text in texts)
+        label_column = labels[0] + distance
+        if label_column <= edge + 1:
+            return False
+        texts = (grid.read_text(row, label_column) for row in body.entries)
+        return any(text and not looks_like_data_not_heading(text) for text in texts)
 
     return [0, *filter(has_row_labels_at_column_offset, distances)]
 

@@ -79,7 +79,11 @@ def clear_cell(element: Element) -> None:
 
 
 class Sheet:
-    """A worksheet with its rows and cells indexed by number."""
+    """A worksheet with its rows and cells indexed by number.
+
+    Rows added by `add_copies` are not in the XML but in `copies`, so most methods first ask whether a row is a copy.
+    In the XML, the attribute `r` is a row's number or a cell's reference, `s` its style index and `t` its type.
+    """
 
     def __init__(self, name: str, part: str, root: Element, shared: SharedParts, *, hidden: bool) -> None:
         self.name = name
@@ -166,6 +170,7 @@ class Sheet:
         shared_formulas = [
             (row, column, formula) for row, column, formula in self.list_formulas() if formula.get("t") == "shared"
         ]
+        # Of the cells that share an index (`si`), only the first has the formula's text.
         masters = {
             formula.get("si"): (row, column, formula.text) for row, column, formula in shared_formulas if formula.text
         }

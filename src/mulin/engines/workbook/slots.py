@@ -20,14 +20,17 @@ _WORD = rf"[^\s：:_＿，。；,;{BOXES}☑☒]"  # one character of a word
 _LABEL_WITH_COLON = re.compile(
     rf"((?<!\S)(?:[\u4e00-\u9fff][^\S\n]{{1,6}}){{1,4}}[\u4e00-\u9fff]|(?<!{_WORD}){_WORD}{{1,24}})[：:]"
 )
+# "年  月  日", "20__年__月"; "~" stands for `_GAP`.
 _EMPTY_DATE = re.compile(r"(?:20\d{0,2}~*|[_＿]+\s?)?年~+月(?:~+日)?".replace("~", _GAP))
-# In these two, group 1 is the gap to write in.
+# In these two, group 1 is the gap to write in: before at most a unit or hint ("____元"), or before other text.
 _EMPTY_REST_OF_LINE = re.compile(rf"({_GAP}*)(?:[（(][^（()）]*[)）]|(?<![：:])[元人户岁])?[\s，。；,;]*")
 _WIDE_GAP = re.compile(r"([^\S\n]{8,})[^\s_＿]")
+# Underscores, or the spaces before a kind of place in an address: "鼓楼区    街道".
 _LINE_TO_WRITE_ON = re.compile(
     r"[_＿]{2,}|(?:^|(?<=[县区市道镇乡]))[^\S\n]{3,}(?=(?:街道|社区|镇|乡|村)(?:\s|$|[（(居]))"
 )
-_NAME_AFTER_LINE = re.compile(r"[（(][^（()）]{1,8}[)）]|街道|社区|网格|乡镇|[省市县区镇乡村]")
+_NAME_AFTER_LINE = re.compile(r"[（(][^（()）]{1,8}[)）]|街道|社区|网格|乡镇|[省市县区镇乡村]")  # "（姓名）", "社区"
+# A label that introduces running text, not a value: "填表说明", "注意事项".
 _LABEL_OF_PROSE = re.compile(r"(?:注|说明|如下|附件\d*|要求|须知|提示|承诺|声明|事项|材料|关系式?)$")
 _END_OF_BOX_LABEL = re.compile(r"[（(_＿：:]|\s{3,}")
 Answer = Value | Sequence[str]
@@ -56,6 +59,7 @@ def _find_tick_boxes(text: str, start: int, end: int) -> tuple[tuple[str, int], 
     positions = [position for position in range(start, end) if text[position] in f"{BOXES}☑☒"]
     text_after_last_box = text[positions[-1] + 1 : end]
     labels_precede_boxes = not re.search(r"[^\W_]", text_after_last_box)  # no letter or digit follows
+    # Each label lies between two edges: "男□ 女□" if the labels precede the boxes, or else "□男 □女".
     edges = [start - 1, *positions] if labels_precede_boxes else [*positions, end]
 
     labels = []
@@ -92,6 +96,7 @@ def _find_fillable_lines(
 
 
 def _find_fillable_spans_after_label(text: str, label: str, start: int, end: int) -> Iterator[TextSlot]:
+    """Yield the slots between a label and the next: tick boxes, or else a gap after the colon, lines and dates."""
     if any(box in text[start:end] for box in BOXES):
         yield TextSlot(start, end, label, "boxes", _find_tick_boxes(text, start, end))
         return
@@ -107,6 +112,7 @@ def _find_fillable_spans_after_label(text: str, label: str, start: int, end: int
     is_prose = _LABEL_OF_PROSE.search(re.sub("与.*", "", label))  # 与户主关系 ends in 关系, but asks for a value
     if label and gap and not is_prose:
         yield TextSlot(start, gap.end(1), label, "text")
+        # The gap has used up the label, and the search goes on after it.
         start = gap.end(1)
         is_signature = re.search("签|章", label)  # its label also names the date that follows
         if not is_signature:
@@ -166,19 +172,35 @@ def format_answer_text(value: Answer, pattern: str = "") -> str:
     return str(value)
 
 
+def _build_edits_to_tick_boxes(slot: TextSlot, value: Answer) -> list[TextEdit] | None:
+    position_by_word = dict(slot.boxes)
+    if isinstance(value, Sequence) and not isinstance(value, str):
+        words = list(value)
+    else:
+        answer = format_answer_text(value)
+        words = [answer] if answer in position_by_word else answer.split("、")
+
+    if not set(words) <= set(position_by_word):
+        return None
+    return [TextEdit(position_by_word[word], position_by_word[word] + 1, TICKED) for word in set(words)]
+
+
+def _count_spaces_taken_by(new_text: str, spaces: str) -> int:
+    """Count the leading spaces that fit within a text's width, stopping at a tab and leaving at least two."""
+    count = 0
+    while (
+        count < len(spaces) - 2
+        and spaces[count] != "\t"
+        and measure_text_width(spaces[: count + 1]) <= measure_text_width(new_text)
+    ):
+        count += 1
+    return count
+
+
 def build_edits_to_fill_span(text: str, slot: TextSlot, value: Answer, pattern: str = "") -> list[TextEdit] | None:
     """Return the text edits that fill a form field with a value, or None if it names a missing tick box."""
     if slot.kind == "boxes":
-        boxes = dict(slot.boxes)
-        if isinstance(value, Sequence) and not isinstance(value, str):
-            words = list(value)
-        else:
-            answer = format_answer_text(value)
-            words = [answer] if answer in boxes else answer.split("、")
-
-        if not set(words) <= set(boxes):
-            return None
-        return [TextEdit(boxes[word], boxes[word] + 1, TICKED) for word in set(words)]
+        return _build_edits_to_tick_boxes(slot, value)
 
     old_text = text[slot.start : slot.end]
     if slot.kind == "date":
@@ -194,15 +216,8 @@ def build_edits_to_fill_span(text: str, slot: TextSlot, value: Answer, pattern: 
     if old_text.strip():  # a line, which the value replaces
         return [TextEdit(slot.start, slot.start + len(old_text.rstrip()), new_text)]
 
-    spaces_used = 0  # the value takes the room of spaces, so that what follows stays where it is
-    while (
-        spaces_used < len(old_text) - 2
-        and old_text[spaces_used] != "\t"
-        and measure_text_width(old_text[: spaces_used + 1]) <= measure_text_width(new_text)
-    ):
-        spaces_used += 1
-
-    return [TextEdit(slot.start, slot.start + spaces_used, new_text)]
+    # The value takes the room of spaces, so that what follows stays where it is.
+    return [TextEdit(slot.start, slot.start + _count_spaces_taken_by(new_text, old_text), new_text)]
 
 
 def apply_text_edits(text: str, edits: Sequence[TextEdit]) -> str:
@@ -222,7 +237,8 @@ def replace_words(text: str, old: str, new: str) -> str:
 
     """
     positions = [position for position, char in enumerate(text) if not char.isspace()]
-    old_chars, new_chars = ("".join(words.split()) for words in (old, new))
+    old_chars = "".join(old.split())
+    new_chars = "".join(new.split())
     offset = "".join(text.split()).find(old_chars)
     if offset < 0 or not old_chars:
         return ""

@@ -57,6 +57,7 @@ class StyleTable:
         self._formats = root.find(f"{MAIN}cellXfs")
         self._codes = {element.get("numFmtId"): element.get("formatCode", "") for element in root.iter(f"{MAIN}numFmt")}
         self._fonts = root.findall(f"{MAIN}fonts/{MAIN}font")
+        # By border index, whether the border has at least two sides.
         self._ruled = [
             sum(side.get("style", "none") != "none" for side in border) >= 2
             for border in root.iterfind(f"{MAIN}borders/{MAIN}border")
@@ -75,9 +76,9 @@ class StyleTable:
         else:
             is_date = int(number_format) in BUILT_IN_DATES
 
-        # Slices, so that a font or border that the file lacks counts as none.
+        # A font or border that the file lacks counts as none.
         border_index = int(element.get("borderId", 0))
-        is_ruled = any(self._ruled[border_index : border_index + 1])
+        is_ruled = any(self._ruled[border_index : border_index + 1])  # empty if the index is out of range
         font_index = int(element.get("fontId", 0))
         fonts_from_index = self._fonts[font_index:]
         font = fonts_from_index[0] if fonts_from_index else etree.Element(f"{MAIN}font")
@@ -107,7 +108,8 @@ class StyleTable:
         style = self[index]
         already_applies = {"date": style.date, "wrap": style.wrap, "shrink": style.shrink, "black": not style.red}
         if already_applies[variant] or self._formats is None:
-            return self._variants.setdefault((index, variant), index)
+            self._variants[index, variant] = index
+            return index
 
         new_format = deepcopy(self._formats[index]) if index < len(self._known) else etree.Element(f"{MAIN}xf")
         if variant == "date":
@@ -124,7 +126,9 @@ class StyleTable:
         self._formats.append(new_format)
         self._formats.set("count", str(len(self._formats)))
         self._known.append(self._read_cell_style(new_format))
-        return self._variants.setdefault((index, variant), len(self._known) - 1)
+        new_index = len(self._known) - 1
+        self._variants[index, variant] = new_index
+        return new_index
 
     def _add_black_font(self, index: int) -> int:
         font = deepcopy(self._fonts[index])
