@@ -91,61 +91,75 @@ def _list_sign_in_data(person: Person) -> Iterator[PersonalDataRow]:
 
 
 def _preview_sign_in_erasure(person: Person) -> Iterator[ErasureOutcome]:
-    """Preview the erasure of logins, roles and cards; sessions and TOTP devices follow their login."""
+    """Preview the erasure of logins, roles and cards; sessions and TOTP devices follow their login.
+
+    An outcome's `stays` is the reason why its rows are kept, or empty if they are erased.
+    """
     login = _find_person_login(person)
     if login is not None:
-        yield ErasureOutcome(rows=True, stays=_explain_why_login_is_retained() if _is_staff(login) else "")
+        retention_reason = _explain_why_login_is_retained() if _is_staff(login) else ""
+        yield ErasureOutcome(rows=True, stays=retention_reason)  # True: there is a row, the login itself
         yield ErasureOutcome(login.role_grants.all(), _explain_why_role_grant_retained())
     yield ErasureOutcome(person.work_logins.all(), _explain_why_login_is_retained())
     yield ErasureOutcome(person.cards.all())
 
 
 def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    """Delete a resident's cards, sessions and login; a staff login stays, anonymised and unlinked."""
+    """Delete a resident's cards, sessions and login; a staff login stays, anonymised and unlinked.
+
+    `person.work_logins` are the staff accounts linked to the resident's record; `sentences` are their stock phrases.
+    """
     if person.work_logins.filter(is_active=True).exists():
         raise Refusal(_("该居民仍有工作人员账号，请管理员先停用账号再删除。"))
 
     person.work_logins.update(resident=None, display_name=ERASED_NAME, sentences="")
-    erased_count = _erase_cards(person, now=now)
-    retention_reasons = []
+    card_count = _erase_cards(person, now=now)
     login = _find_person_login(person)
     if login is None:
-        return ErasureResult(erased_count)
+        return ErasureResult(gone=card_count)
     if by.ref == f"login:{login.uuid}":
         raise Refusal(_("不能为本人办理删除，请由其他同事办理。"))
 
-    if _is_staff(login):
-        if login.is_active:
-            raise Refusal(_("该居民仍有工作人员账号，请管理员先停用账号再删除。"))
-        login.person = None
-        login.display_name = ERASED_NAME
-        login.sentences = ""
-        login.save(update_fields=["person", "display_name", "sentences"])
-        kept_login = (1, _explain_why_login_is_retained())  # a count and its reason
-        return ErasureResult(erased_count, kept=(kept_login,))
+    login_result = _anonymize_staff_login(login) if _is_staff(login) else _erase_resident_login(login)
+    return ErasureResult(gone=card_count + login_result.gone, kept=login_result.kept)
 
-    for session in list_login_sessions(login):
+
+def _anonymize_staff_login(login: Login) -> ErasureResult:
+    """Unlink a disabled staff login from its person and remove the name; an active one is refused."""
+    if login.is_active:
+        raise Refusal(_("该居民仍有工作人员账号，请管理员先停用账号再删除。"))
+
+    login.person = None
+    login.display_name = ERASED_NAME
+    login.sentences = ""
+    login.save(update_fields=["person", "display_name", "sentences"])
+    kept_login = (1, _explain_why_login_is_retained())  # a count and its reason
+    return ErasureResult(gone=0, kept=(kept_login,))
+
+
+def _erase_resident_login(login: Login) -> ErasureResult:
+    """Erase a resident's login with its sessions and TOTP devices."""
+    sessions = list_login_sessions(login)
+    for session in sessions:
         session.delete()
-        erased_count += 1
 
-    deleted_devices, _counts_by_model = TOTPDevice.objects.filter(user=login).delete()
-    erased_count += deleted_devices
+    device_count, _counts_by_model = TOTPDevice.objects.filter(user=login).delete()
+    erased_count = len(sessions) + device_count + 1  # the login itself is the 1
+
+    if not login.role_grants.exists():
+        login.delete()
+        return ErasureResult(gone=erased_count)
 
     # The register refers to its role grants, so this login is anonymised instead of deleted.
-    if login.role_grants.exists():
-        end_sessions(login)
-        login.person = None
-        login.display_name = ERASED_NAME
-        login.username = f"gone-{login.uuid}"
-        login.is_active = False
-        login.password = make_password(None)
-        login.save()
-        retention_reasons = [_explain_why_role_grant_retained()] * login.role_grants.count()
-    else:
-        login.delete()
-
-    erased_count += 1  # the login itself
-    return ErasureResult(erased_count, kept=tuple(personal_data.count_retention_reasons(retention_reasons)))
+    end_sessions(login)
+    login.person = None
+    login.display_name = ERASED_NAME
+    login.username = f"gone-{login.uuid}"
+    login.is_active = False
+    login.password = make_password(None)
+    login.save()
+    retention_reasons = [_explain_why_role_grant_retained()] * login.role_grants.count()
+    return ErasureResult(gone=erased_count, kept=tuple(personal_data.count_retention_reasons(retention_reasons)))
 
 
 def _erase_cards(person: Person, *, now: datetime) -> int:
@@ -239,7 +253,7 @@ def _erase_submitted_files(person: Person, by: Viewer, now: datetime) -> Erasure
         erased_count += 1
 
     reasons = (row.stays for row in _list_personal_data_in_register(person))
-    return ErasureResult(erased_count, tuple(personal_data.count_retention_reasons(reasons)))
+    return ErasureResult(gone=erased_count, kept=tuple(personal_data.count_retention_reasons(reasons)))
 
 
 def _list_people_with_work_login() -> QuerySet[Any, Any]:
@@ -249,6 +263,11 @@ def _list_people_with_work_login() -> QuerySet[Any, Any]:
 
 
 def register_personal_data() -> None:
+    """Register this module's three stores of personal data.
+
+    `lines` lists the data for the person's copy, `fates` previews an erasure, `rank` orders the erasure, and `busy`
+    gives the people who are not erased merely because a retention period has passed.
+    """
     personal_data.register(
         "register",
         gettext_lazy("公开台账中的相关记录"),

@@ -79,6 +79,7 @@ def compute_task_hash(task: Task) -> str:
 
 
 def _get_task_thread_number(task: Task) -> str:
+    """Return the part of a task's key before any slash; for a task about a register thread, that is its number."""
     thread_number, _slash, _rest = task.key.partition("/")
     return thread_number
 
@@ -130,15 +131,18 @@ class _Roster:
         self.list_heads = cache(self._list_heads)
 
     def _list_heads(self, verb: str, place: str) -> list[str]:
-        """Return the staff who hold a permission at a place: the nearest first, and among them the widest role."""
+        """Return the staff who hold a permission at a place: the nearest first, and among them the widest role.
+
+        `place` is a path, and a longer path is a lower place. An empty `verb` admits every role.
+        """
         if not place:  # a task without a place counts as being at the viewer's highest one
             paths = (grant.path for grant in self.viewer.grants if not verb or grant.verb == verb)
             place = min(paths, key=len, default="")
 
-        roles = [role for role in self.staff.roles if place.startswith(role.path)]
-        roles = [role for role in roles if not verb or verb in ROLES[role.code].verbs]
-        roles.sort(key=lambda role: (-len(role.path), -len(ROLES[role.code].verbs)))
-        return list(dict.fromkeys(role.ref for role in roles))
+        roles_over_place = [role for role in self.staff.roles if place.startswith(role.path)]
+        permitted_roles = [role for role in roles_over_place if not verb or verb in ROLES[role.code].verbs]
+        permitted_roles.sort(key=lambda role: (-len(role.path), -len(ROLES[role.code].verbs)))
+        return list(dict.fromkeys(role.ref for role in permitted_roles))
 
     def iter_candidates(self, task: Task, preferred: Iterable[_Candidate]) -> Iterator[_Candidate]:
         """Yield a task's candidates in order; those who are away come last, in case nobody else may do it."""
@@ -152,12 +156,15 @@ class _Roster:
                     continue
 
                 absent_candidates.append(candidate)
-                if working_ref in self.staff.viewers:
+                if working_ref in self.staff.viewers:  # she has a stand-in who is at work
                     yield _Candidate(working_ref, candidate.ground, absent=candidate.ref)
         yield from absent_candidates
 
     def find_permitted(self, pairs: Iterable[tuple[str, Task]]) -> set[tuple[str, str]]:
-        """Keep the staff references and tasks where the task is in that person's own list; return them by hash."""
+        """Return (staff reference, task hash) for each pair whose task is in that staff member's own list.
+
+        The viewer's pairs need no check: the tasks come from her list.
+        """
         viewer_pairs = []
         colleague_pairs = []
         for ref, task in pairs:
@@ -169,26 +176,27 @@ class _Roster:
         permitted_pairs = [*viewer_pairs, *find_listed_tasks(colleague_pairs, now=self.now)]
         return {(viewer.ref, compute_task_hash(task)) for viewer, task in permitted_pairs}
 
-    def choose_candidates(self, preferred: Sequence[tuple[Task, list[_Candidate]]]) -> dict[str, _Candidate]:
+    def choose_candidates(self, preferred_by_task: Sequence[tuple[Task, list[_Candidate]]]) -> dict[str, _Candidate]:
         """Return the first permitted candidate of each task that has one, by task hash.
 
-        The first candidate nearly always may, so the others are asked about only where she may not.
+        The first candidate is nearly always permitted, so the others are checked only where she is not.
         """
         # Two passes: each task's first candidate, then the rest for the tasks that still have nobody.
-        first_chosen = self._choose_among(preferred, start=0, stop=1)
+        first_chosen = self._choose_among(preferred_by_task, start=0, stop=1)
         undecided = [
-            (task, candidates) for task, candidates in preferred if compute_task_hash(task) not in first_chosen
+            (task, candidates) for task, candidates in preferred_by_task if compute_task_hash(task) not in first_chosen
         ]
         return first_chosen | self._choose_among(undecided, start=1, stop=None)
 
     def _choose_among(
-        self, preferred: Sequence[tuple[Task, list[_Candidate]]], *, start: int, stop: int | None
+        self, preferred_by_task: Sequence[tuple[Task, list[_Candidate]]], *, start: int, stop: int | None
     ) -> dict[str, _Candidate]:
         """Return each task's first permitted candidate within a slice of its candidates, by task hash."""
         candidates_by_task = []
         pairs: list[tuple[str, Task]] = []
-        for task, preferred_candidates in preferred:
-            candidates = self._end_at_viewer(islice(self.iter_candidates(task, preferred_candidates), start, stop))
+        for task, preferred in preferred_by_task:
+            candidates_in_slice = islice(self.iter_candidates(task, preferred), start, stop)
+            candidates = self._end_at_viewer(candidates_in_slice)
             candidates_by_task.append((compute_task_hash(task), candidates))
             pairs.extend((candidate.ref, task) for candidate in candidates)
 
@@ -214,42 +222,52 @@ class _Roster:
     def build_assignee(self, candidate: _Candidate, claim: _Claim | None, *, had_owner: bool) -> Assignee:
         """Describe a task's chosen candidate; `had_owner` means that somebody came before the heads of its place."""
         ground = candidate.ground
-        is_viewer = candidate.ref == self.viewer.ref
+        chosen_is_viewer = candidate.ref == self.viewer.ref
         passed_on = ground is _Ground.HEAD and had_owner
+        is_in_own_name = passed_on or ground in {_Ground.CLAIM, _Ground.GRID}
+
         assigned_by = ""
         is_unacknowledged = False
         if claim and claim.assigned_by and ground is _Ground.CLAIM:
             assigned_by = claim.assigned_by
             is_unacknowledged = not claim.acknowledged
 
+        chosen = self.staff.viewers[candidate.ref]
+        absent_name = self.staff.viewers[candidate.absent].name if candidate.absent else ""
         return Assignee(
-            self.staff.viewers[candidate.ref].name,
+            name=chosen.name,
             taken=ground is _Ground.CLAIM,
-            is_viewer=is_viewer and (passed_on or ground in {_Ground.CLAIM, _Ground.GRID}),
-            head=ground in {_Ground.GRID, _Ground.HEAD},
-            worked=is_viewer and ground is _Ground.LAST_STEP,
+            is_viewer=chosen_is_viewer and is_in_own_name,
+            head=ground in {_Ground.GRID, _Ground.HEAD},  # responsible by default, as a grid's worker is too
+            worked=chosen_is_viewer and ground is _Ground.LAST_STEP,
             grid=ground is _Ground.GRID,
             passed_on=passed_on,
-            stands_in_for=self.staff.viewers[candidate.absent].name if candidate.absent else "",
+            stands_in_for=absent_name,
             assigned_by=assigned_by,
-            is_news=is_viewer and is_unacknowledged and not candidate.absent,
-            supervised=_supervises(self.viewer, self.staff.viewers[candidate.ref]),
+            is_news=chosen_is_viewer and is_unacknowledged and not candidate.absent,
+            supervised=_supervises(self.viewer, chosen),
             ref=candidate.ref,
         )
 
 
 def _list_preferred_candidates(task: Task, claim: _Claim | None, last_author: str, grids: GridMap) -> list[_Candidate]:
-    """Return the candidates that a task has apart from the heads of its place; a reference may be empty."""
+    """Return the candidates that a task has apart from the heads of its place; a reference may be empty.
+
+    `task.by` is whoever arranged the task. `task.kind.whose` says who does it: "anyone" who takes it, the "viewer"
+    alone, or the one "named" in `task.by`.
+    """
     arranger = _normalize_login_ref(task.by)
     claimant = claim.ref if claim else ""
     if task.kind.whose == "named":
         claimant = arranger
 
     grid = grids.find_grid(task.place)
-    grid_worker = [_Candidate(_normalize_login_ref(grid.worker), _Ground.GRID)] if grid else []
-    last_steps = [_Candidate(ref, _Ground.LAST_STEP) for ref in (arranger, last_author)]
-    other_candidates = grid_worker + last_steps if task.kind.grid_first else last_steps + grid_worker
-    return [_Candidate(claimant, _Ground.CLAIM), *other_candidates]
+    grid_workers = [_Candidate(_normalize_login_ref(grid.worker), _Ground.GRID)] if grid else []
+    last_workers = [_Candidate(arranger, _Ground.LAST_STEP), _Candidate(last_author, _Ground.LAST_STEP)]
+    claim_candidate = _Candidate(claimant, _Ground.CLAIM)
+    if task.kind.grid_first:
+        return [claim_candidate, *grid_workers, *last_workers]
+    return [claim_candidate, *last_workers, *grid_workers]
 
 
 def find_task_assignees(
@@ -266,7 +284,7 @@ def find_task_assignees(
         if task.kind.whose == "viewer":
             assignees[compute_task_hash(task)] = viewer_as_assignee
         else:
-            assignees[compute_task_hash(task)] = Assignee(head=True)
+            assignees[compute_task_hash(task)] = Assignee(head=True)  # nameless, unless somebody is chosen below
             shared_tasks.append(task)
 
     if not (shared_tasks and viewer.grants):
@@ -302,11 +320,13 @@ def may_assign_task(viewer: Viewer, task: Task) -> bool:
 def list_possible_assignees(tasks: Sequence[Task], viewer: Viewer, today: date, now: datetime) -> list[Viewer]:
     """Return the staff who may do every one of these tasks of the viewer's list, the nearest first."""
     roster = _Roster(viewer, today, now)
-    refs = dict.fromkeys(ref for task in tasks for ref in roster.list_heads(task.kind.verb, task.place))
-    permitted_pairs = roster.find_permitted((ref, task) for ref in refs for task in tasks)
+    head_refs = dict.fromkeys(ref for task in tasks for ref in roster.list_heads(task.kind.verb, task.place))
+    permitted_pairs = roster.find_permitted((ref, task) for ref in head_refs for task in tasks)
     task_hashes = [compute_task_hash(task) for task in tasks]
-    return [
-        roster.staff.viewers[ref]
-        for ref in refs
-        if all((ref, task_hash) in permitted_pairs for task_hash in task_hashes)
-    ]
+
+    possible_assignees = []
+    for ref in head_refs:
+        may_do_every_task = all((ref, task_hash) in permitted_pairs for task_hash in task_hashes)
+        if may_do_every_task:
+            possible_assignees.append(roster.staff.viewers[ref])
+    return possible_assignees

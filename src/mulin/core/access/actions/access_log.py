@@ -44,9 +44,10 @@ def write_access_log_rows(*, subjects: Iterable[UUID], field: str, purpose: str,
     ("上门前打电话"), never text about the person.
     """
     uuid_field: UUIDField[UUID, UUID] = UUIDField()
-    common_values = field, purpose, by.ref, DateTimeField().get_db_prep_save(now, connection)
+    viewer_ref = by.ref
+    stored_time = DateTimeField().get_db_prep_save(now, connection)
     rows = [
-        (uuid_field.get_db_prep_save(subject, connection), *common_values)
+        (uuid_field.get_db_prep_save(subject, connection), field, purpose, viewer_ref, stored_time)
         for subject in subjects
         if str(subject) != by.person
     ]
@@ -86,7 +87,7 @@ def hash_access_log_rows(looks: Iterable[Look]) -> tuple[int, str]:
 
 
 def build_seal_hash_input(*, seq: int, hour: datetime, last_id: int, count: int, looks: str) -> str:
-    """Return the canonical text that the hash of an access log seal covers."""
+    """Return the canonical text that the hash of an access log seal covers; `looks` is the hash of its rows."""
     return canon.to_canonical_json(
         {"seq": seq, "hour": format_chain_timestamp(hour), "last": last_id, "count": count, "looks": looks}
     )
@@ -116,15 +117,18 @@ def seal_access_log_hour(hour: datetime, *, now: datetime) -> LookSeal | None:
         previous_seal = LookSeal.objects.order_by("-seq").first()
         last_sealed_id = previous_seal.last_id if previous_seal else 0
         unsealed_looks = Look.objects.filter(pk__gt=last_sealed_id).order_by("pk")
-        first_later_id = unsealed_looks.filter(at__gte=start + HOUR).values_list("pk", flat=True).first()
-        if first_later_id is not None:
-            unsealed_looks = unsealed_looks.filter(pk__lt=first_later_id)
 
-        last_id = unsealed_looks.values_list("pk", flat=True).last()
+        # The seal ends before the first row of a later hour.
+        first_later_id = unsealed_looks.filter(at__gte=start + HOUR).values_list("pk", flat=True).first()
+        looks_to_seal = unsealed_looks
+        if first_later_id is not None:
+            looks_to_seal = unsealed_looks.filter(pk__lt=first_later_id)
+
+        last_id = looks_to_seal.values_list("pk", flat=True).last()
         if last_id is None:
             return None
 
-        count, looks_hash = hash_access_log_rows(unsealed_looks.iterator(chunk_size=2000))
+        count, looks_hash = hash_access_log_rows(looks_to_seal.iterator(chunk_size=2000))
         Chain.objects.get_or_create(name=CHAIN, defaults={"head": canon.GENESIS})
         chain = Chain.objects.select_for_update().get(name=CHAIN)
         seq = chain.seq + 1
@@ -156,7 +160,7 @@ def seal_pending_access_log(*, now: datetime) -> list[LookSeal]:
             return seals
 
         hour = truncate_to_hour(first_unsealed.at)
-        if previous_seal:
+        if previous_seal:  # a row written late for a sealed hour goes into the next seal
             hour = max(hour, previous_seal.hour + HOUR)
         if hour + HOUR > now:
             return seals

@@ -9,6 +9,7 @@ from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
+from django.db.models import QuerySet
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
@@ -73,6 +74,11 @@ def _build_requester_cell(data_request: DataRequest) -> Cell:
     return Cell(name, href=reverse("access:request", args=[data_request.uuid]), note=data_request.thread.number)
 
 
+def _build_data_request_disclosure(data_requests: QuerySet[DataRequest]) -> Disclosure:
+    person_uuids = iter_column_uuids(data_requests, "person__uuid")
+    return Disclosure(person_uuids, field="request", purpose=gettext_noop("导出资料申请的名单"))
+
+
 @declare_page_access(verb="people.edit")
 def show_data_request_list(request: Request) -> HttpResponse:
     """List the data subject requests, open ones first."""
@@ -98,12 +104,7 @@ def show_data_request_list(request: Request) -> HttpResponse:
                 _("答复时限"), lambda data_request: _build_data_request_due_cell(data_request, today), sort="due_on"
             ),
         ],
-        export=Export(
-            lambda rows: Disclosure(
-                iter_column_uuids(rows, "person__uuid"), "request", gettext_noop("导出资料申请的名单")
-            ),
-            build_data_request_export_rows,
-        ),
+        export=Export(_build_data_request_disclosure, build_data_request_export_rows),
         per_page=ROWS,
     )
     return serve_list(request, listing)
@@ -176,10 +177,16 @@ def _may_print_personal_data_copy(data_request: DataRequest, viewer: Viewer, now
 
 
 def _load_erasure_summary(data_request: DataRequest) -> list[data_request_documents.ErasureSummary]:
-    """Return what an erasure deleted and what it kept, by category."""
-    titles = {holding.name: holding.title for holding in personal_data.list_personal_data_stores()}
-    lines = json.loads(data_request.result) if data_request.result else []
-    return [(titles.get(line["part"], line["part"]), line["gone"], line["kept"]) for line in lines]
+    """Return, for each store of personal data, its title, how many items an erasure deleted, and what it kept."""
+    titles_by_name = {store.name: store.title for store in personal_data.list_personal_data_stores()}
+    store_results = json.loads(data_request.result) if data_request.result else []
+
+    summary = []
+    for store_result in store_results:
+        store_name = store_result["part"]
+        title = titles_by_name.get(store_name, store_name)
+        summary.append((title, store_result["gone"], store_result["kept"]))
+    return summary
 
 
 def _list_data_request_history(data_request: DataRequest) -> list[TimelineItem]:
@@ -339,7 +346,10 @@ def serve_data_request_action(request: Request, uuid: UUID, what: str) -> HttpRe
 @declare_page_access(verb="people.edit")
 @never_cache
 def download_personal_data_copy(request: Request, uuid: UUID, form: str = "html") -> HttpResponse:
-    """Let the worker who granted a copy request download the resident's data for two hours; log the access."""
+    """Let the worker who granted a copy request download the resident's data for two hours; log the access.
+
+    `form` is the file format: "html", "pdf" or "json".
+    """
     data_request = _get_data_request_or_404(request, uuid)
     viewer = request.viewer
     now = timezone.now()
@@ -347,7 +357,7 @@ def download_personal_data_copy(request: Request, uuid: UUID, form: str = "html"
         raise Http404
 
     parts = personal_data.collect_personal_data(data_request.person)
-    disclosure = Disclosure([data_request.person.uuid], "everything", data_request.thread.number)
+    disclosure = Disclosure([data_request.person.uuid], field="everything", purpose=data_request.thread.number)
     if form == "json":
         return data_request_documents.build_data_copy_json_response(
             data_request.person, parts, now=now, discloses=disclosure
@@ -355,7 +365,7 @@ def download_personal_data_copy(request: Request, uuid: UUID, form: str = "html"
     if form == "pdf":
         document = data_request_documents.build_data_copy_document(data_request.person, parts, today=to_local_date(now))
         return paper.render_pdf_or_explain(
-            "copy", "list", document, data_request.person.place_path, discloses=disclosure
+            name="copy", kind="list", piece=document, place_path=data_request.person.place_path, discloses=disclosure
         )
 
     context = {"row": data_request, "person": data_request.person, "parts": parts, "today": to_local_date(now)}
@@ -374,5 +384,7 @@ def download_data_request_answer(request: Request, uuid: UUID) -> HttpResponse:
         data_request, _load_erasure_summary(data_request), today=to_local_date(timezone.now())
     )
     person_uuid = data_request.person.uuid if data_request.person else None
-    disclosure = Disclosure([person_uuid], "request", data_request.thread.number)
-    return paper.render_pdf_or_explain("answer", "letter", letter, data_request.place_path, discloses=disclosure)
+    disclosure = Disclosure([person_uuid], field="request", purpose=data_request.thread.number)
+    return paper.render_pdf_or_explain(
+        name="answer", kind="letter", piece=letter, place_path=data_request.place_path, discloses=disclosure
+    )
