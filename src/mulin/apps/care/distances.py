@@ -1,10 +1,15 @@
-"""The monthly indicators of care for the vulnerable (弱势关爱) and of contact with households (组织渗透)."""
+"""The monthly indicators of care for the vulnerable (弱势关爱) and of contact with households (组织渗透).
+
+Each `_measure_` function gives an `Observation` for each household or pair. Its `good` is 1 or 0, a number of
+minutes, or None if it is left out of the figure. The `silent` ones are counted in a sentence of their own.
+"""
 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from datetime import date, datetime, timedelta
+from typing import NamedTuple
 
 from django.db.models import Min, Q, QuerySet
 from django.utils.translation import gettext_lazy as _
@@ -50,10 +55,23 @@ def _select_pairs_at_period_end(span: MonthRange) -> QuerySet[Pair]:
     return Pair.objects.filter(_build_not_ended_at_filter(span.end), began_at__lt=span.end, covers=None).order_by("pk")
 
 
-def _list_pair_walking_times(span: MonthRange) -> list[tuple[int, str, int, bool]]:
-    """Return each pair's resident, place path, walking time and whether that is estimated, at a period's end."""
-    columns = ("person", "person__place_path", "walk", "walk_guessed")
-    return span.memoize("pairs", lambda: list(_select_pairs_at_period_end(span).values_list(*columns)))
+class _PairWalk(NamedTuple):
+    """A pair's resident and place path, with the helper's walking time and whether that is only estimated."""
+
+    person_id: int
+    path: str
+    seconds: int
+    is_guessed: bool
+
+
+def _list_pair_walking_times(span: MonthRange) -> list[_PairWalk]:
+    """Return the walk of each pair at a period's end; they are loaded once for all indicators."""
+
+    def load_walks() -> list[_PairWalk]:
+        rows = _select_pairs_at_period_end(span).values_list("person", "person__place_path", "walk", "walk_guessed")
+        return [_PairWalk(*row) for row in rows]
+
+    return span.memoize("pairs", load_walks)
 
 
 def _select_assessments_current_at_time(at: datetime) -> QuerySet[Assessment]:
@@ -66,7 +84,7 @@ def _measure_urgent_households_paired(span: MonthRange) -> Iterator[Observation]
         assessments = _select_assessments_current_at_time(at).filter(risk__gte=URGENT_RISK, **filters)
         return dict(assessments.values_list("person", "person__place_path"))
 
-    paired_ids = {person_id for person_id, _path, *_walk in _list_pair_walking_times(span)}
+    paired_ids = {walk.person_id for walk in _list_pair_walking_times(span)}
     urgent_at_start = map_urgent_people_to_paths(span.start, person__left_on=None)
     urgent_at_end = map_urgent_people_to_paths(span.end)
 
@@ -78,6 +96,7 @@ def _measure_urgent_households_paired(span: MonthRange) -> Iterator[Observation]
 
 
 def _were_visits_on_time(began_on: date, interval: int, visit_days: Iterable[date], span: MonthRange) -> bool:
+    """Return whether no visit within a period was late and none was due at its end; `interval` is in days."""
     due_on = compute_first_visit_due(began_on, interval)
     for day in visit_days:
         if day > due_on and day >= span.first:
@@ -86,11 +105,11 @@ def _were_visits_on_time(began_on: date, interval: int, visit_days: Iterable[dat
     return due_on > span.last
 
 
-def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
-    interval_by_person = dict(_select_assessments_current_at_time(span.end).values_list("person", "every"))
-    first_began_at = dict(
-        Pair.objects.filter(began_at__lt=span.end).values_list("person").annotate(first=Min("began_at"))
-    )
+def _load_visit_days(span: MonthRange) -> tuple[dict[int, list[date]], dict[int, list[date]]]:
+    """Return, by resident, the days of all reported visits and those of the confirmed ones among them.
+
+    They begin one longest interval before the period, as an earlier visit decides when the next is due.
+    """
     visits = Visit.objects.filter(
         state__in=[Visit.State.ENDED, Visit.State.CONFIRMED],
         ended_at__gte=span.start - timedelta(days=max(VISIT_INTERVALS)),
@@ -99,17 +118,28 @@ def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
 
     reported_days = defaultdict[int, list[date]](list)
     confirmed_days = defaultdict[int, list[date]](list)
-    for person_id, at, state in visits.order_by("ended_at").values_list("pair__person", "ended_at", "state"):
-        day = to_local_date(at or span.end)
+    for person_id, ended_at, state in visits.order_by("ended_at").values_list("pair__person", "ended_at", "state"):
+        day = to_local_date(ended_at or span.end)  # never None after the filter; the fallback is for the type checker
         reported_days[person_id].append(day)
         if state == Visit.State.CONFIRMED:
             confirmed_days[person_id].append(day)
+    return reported_days, confirmed_days
 
-    path_by_person = {person_id: path for person_id, path, *_walk in _list_pair_walking_times(span)}
+
+def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
+    """Yield whether each paired household was visited on time; silent if it takes unconfirmed visits to say so."""
+    interval_by_person = dict(_select_assessments_current_at_time(span.end).values_list("person", "every"))
+    first_began_at = dict(
+        Pair.objects.filter(began_at__lt=span.end).values_list("person").annotate(first=Min("began_at"))
+    )
+    reported_days, confirmed_days = _load_visit_days(span)
+
+    path_by_person = {walk.person_id: walk.path for walk in _list_pair_walking_times(span)}
     for person_id, path in path_by_person.items():
         began_on = to_local_date(first_began_at[person_id])
         interval = interval_by_person.get(person_id, FIRST_DAYS)
-        if compute_first_visit_due(began_on, interval) > span.last and not reported_days[person_id]:
+        is_first_visit_ahead = compute_first_visit_due(began_on, interval) > span.last
+        if is_first_visit_ahead and not reported_days[person_id]:
             continue
 
         is_all_unconfirmed = bool(reported_days[person_id]) and not confirmed_days[person_id]
@@ -121,9 +151,9 @@ def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
 
 
 def _measure_walking_times(span: MonthRange) -> Iterator[Observation]:
-    pairs = _list_pair_walking_times(span)
-    yield from (Observation(path, round_up_to_minutes(walk)) for _person, path, walk, guessed in pairs if not guessed)
-    if any(guessed for *_rest, guessed in pairs):
+    walks = _list_pair_walking_times(span)
+    yield from (Observation(walk.path, round_up_to_minutes(walk.seconds)) for walk in walks if not walk.is_guessed)
+    if any(walk.is_guessed for walk in walks):
         yield from _remeasure_estimated_walking_times(span)
 
 
@@ -172,18 +202,19 @@ def _map_households_to_timely_answer(span: MonthRange) -> dict[str, bool]:
 def _count_households_by_answer_speed(span: MonthRange, covered_paths: tuple[str, ...]) -> Counter[Observation]:
     """Count households by whether their contact requests were answered in time.
 
-    A household under one of the `covered_paths` that never asked is counted without a result.
+    A household that never asked is counted without a result if it lies under one of the `covered_paths`, and as a
+    failure if not.
     """
     is_timely_by_path = span.memoize("asking", lambda: _map_households_to_timely_answer(span))
-    counts = Counter(Observation(path, int(is_timely)) for path, is_timely in is_timely_by_path.items())
+    counts = Counter(Observation(path, good=int(is_timely)) for path, is_timely in is_timely_by_path.items())
     for building, doors in group_doors_by_building(span).items():
-        other_doors = [door for door in doors if door not in is_timely_by_path]
+        never_asked_doors = [door for door in doors if door not in is_timely_by_path]
         if building.startswith(covered_paths):
-            silent_count = len(other_doors)
+            covered_count = len(never_asked_doors)
         else:
-            silent_count = sum(door.startswith(covered_paths) for door in other_doors)
-        counts[Observation(building, good=None, silent=True)] += silent_count
-        counts[Observation(building, good=0)] += len(other_doors) - silent_count
+            covered_count = sum(door.startswith(covered_paths) for door in never_asked_doors)
+        counts[Observation(building, good=None, silent=True)] += covered_count
+        counts[Observation(building, good=0)] += len(never_asked_doors) - covered_count
     return +counts  # unary plus drops the zero counts
 
 

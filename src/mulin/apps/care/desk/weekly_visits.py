@@ -105,6 +105,7 @@ def plan_coming_week_visits(request: Request) -> HttpResponse:
     ticked_values = request.POST.getlist("agreed")
     lines = []
     for suggestion in suggestions:
+        # A checkbox carries its whole suggestion, which `_parse_agreed_visits` takes apart again.
         value = f"{suggestion.pair.uuid} {suggestion.starts_at.isoformat()} {suggestion.service}"
         lines.append((suggestion, NEEDS[suggestion.service], value, value in ticked_values))
 
@@ -119,7 +120,7 @@ def plan_coming_week_visits(request: Request) -> HttpResponse:
 
 
 def _parse_agreed_visits(post_data: QueryDict, viewer: Viewer) -> list[AgreedVisit]:
-    """Parse the ticked suggestions into agreed visits: pair, start time and service."""
+    """Parse the ticked suggestions, each "<pair uuid> <start time> <service>", into agreed visits."""
     ticks_by_pair: dict[str, tuple[datetime, str]] = {}
     for text in post_data.getlist("agreed"):
         pair_uuid, _space, rest = text.partition(" ")

@@ -9,9 +9,9 @@ from __future__ import annotations
 import re
 from abc import ABC, abstractmethod
 from collections.abc import Mapping
-from datetime import datetime
+from datetime import date, datetime
 from types import MappingProxyType
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.utils import translation
 from django.utils.translation import gettext as _
@@ -60,6 +60,7 @@ class ChoiceParser:
     def __init__(self, field: str, codes: Mapping[Any, Any]) -> None:
         self._field = field
         self._names = [str(name) for name in codes.values()]
+        # From the text of a cell to its code: labels in the current language and in Chinese, codes, and synonyms.
         self._codes = {_normalize_choice_text(str(name)): code for code, name in codes.items()}
         with translation.override("zh-hans"):
             self._codes |= {_normalize_choice_text(str(name)): code for code, name in codes.items()}
@@ -97,10 +98,14 @@ class ChoiceParser:
 
 
 class _CareImport(ABC):
-    """The base of both care importers, which finds the resident of each row."""
+    """The base of both care importers, which finds the resident of each row.
+
+    A cell that cannot be parsed adds to the row's `faults` and gives a fallback, so that the other cells are
+    still checked. A row's outcome is "new", "changed" or "same", or "" if it has faults.
+    """
 
     fields: tuple[ImportField, ...]
-    coded: Mapping[str, Mapping[Any, Any]]
+    coded: Mapping[str, Mapping[Any, Any]]  # for each field with choices, their labels by code
     pair_side: str  # the lookup from a pair to the person of a row
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
@@ -109,10 +114,10 @@ class _CareImport(ABC):
         self._today = to_local_date(now)
         self._reader = PersonRowParser(by=by, now=now, community=community, verb=assessments.CARE_PERMISSION)
         self._choice_parsers = {name: ChoiceParser(name, codes) for name, codes in self.coded.items()}
-        self._living = Person.objects.filter(left_on=None).in_bulk()
-        self._rows: list[tuple[Person, Any]] = []
+        self._residents_by_id = Person.objects.filter(left_on=None).in_bulk()
+        self._rows: list[tuple[Person, Any]] = []  # what `write` is to save for each person
         self._taken: set[int] = set()  # the people of earlier rows
-        self._ending: list[Person] = []
+        self._ending: list[Person] = []  # those whose record `write` is to end
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
@@ -123,9 +128,12 @@ class _CareImport(ABC):
         return validate_import_rows(sheet, self.fields, mapped, self._plan_care_row_import, progress)
 
     def _plan_care_row_import(self, row: ImportRow) -> str:
-        if not row.text(ENDED):
-            return self._validate_and_queue_row(row)
+        if row.text(ENDED):
+            return self._validate_and_queue_ending(row)
+        return self._validate_and_queue_row(row)
 
+    def _validate_and_queue_ending(self, row: ImportRow) -> str:
+        """Validate a row whose status says that the person has stopped helping or needing help."""
         for code in row.faults.keys() - {field.code for field in PEOPLE}:  # only the person's identity matters now
             del row.faults[code]
 
@@ -144,6 +152,7 @@ class _CareImport(ABC):
         return "changed"
 
     def _find_row_resident(self, row: ImportRow) -> Person | None:
+        """Return a row's resident; None if the row has faults, or says "ended" of somebody who is not found."""
         parsed_person = self._reader.parse_person(row)
         if parsed_person is None:
             return None
@@ -154,7 +163,7 @@ class _CareImport(ABC):
             faulty_field = "door" if match.why == MatchDoubt.SEVERAL else "name"
             raise Wrong(faulty_field, question)
 
-        person = self._living.get(match.person.pk) if match.person else None
+        person = self._residents_by_id.get(match.person.pk) if match.person else None
         if person is None and row.text(ENDED):
             return None
         if person is None:
@@ -169,6 +178,9 @@ class _CareImport(ABC):
     def _queue_row(self, person: Person, parsed_input: Any) -> None:
         self._rows.append((person, parsed_input))
         self._taken.add(person.pk)
+
+    def _parse_single_choice(self, row: ImportRow, name: str, text: str, *, fallback: Any) -> Any:
+        return row.parse_field(name, fallback, self._choice_parsers[name].parse_choice, text)
 
     def _parse_choice_cell(self, row: ImportRow, name: str) -> list[Any]:
         return row.parse_field(name, [], self._choice_parsers[name].parse_choices, row.text(name))
@@ -210,13 +222,12 @@ class HelpersImport(_CareImport):
 
     def _validate_and_queue_row(self, row: ImportRow) -> str:
         person = row.parse_field("name", None, self._find_row_resident, row)
-        parsers = self._choice_parsers
-        kind = row.parse_field("kind", "", parsers["kind"].parse_choice, row.text("kind") or "volunteer")
-        capacity = row.parse_field("capacity", 1, parsers["capacity"].parse_choice, row.text("capacity") or "1")
+        kind = self._parse_single_choice(row, "kind", row.text("kind") or "volunteer", fallback="")
+        capacity = self._parse_single_choice(row, "capacity", row.text("capacity") or "1", fallback=1)
         skills, slots, dialects = (self._parse_choice_cell(row, name) for name in ("skills", "slots", "dialects"))
         sex = ""
         if row.text("sex"):
-            sex = row.parse_field("sex", "", parsers["sex"].parse_choice, row.text("sex"))
+            sex = self._parse_single_choice(row, "sex", row.text("sex"), fallback="")
         trained_until = row.parse_field(
             "trained_until", self._today, parsing.parse_typed_date, row.text("trained_until")
         )
@@ -224,6 +235,7 @@ class HelpersImport(_CareImport):
             return ""
 
         offer = HelperOffer(kind, trained_until, capacity, skills, dialects, slots, sex)
+        # Called only for its refusal, which becomes the fault of that cell.
         row.parse_field("trained_until", None, assessments.validate_helper_offer, person, offer, self._today)
         existing_helper = self._helpers.get(person.pk)
         if existing_helper and _is_helper_unchanged(existing_helper, offer):
@@ -254,6 +266,27 @@ def _is_helper_unchanged(helper: Helper, offer: HelperOffer) -> bool:
     )
 
 
+class _StoredAssessment(NamedTuple):
+    """The columns of a current assessment that an import sets; `every` is the number of days between visits."""
+
+    needs: str
+    risk: int
+    every: int
+    tips: str
+    slots: str
+    expires_on: date
+
+
+def _has_same_answers(stored: _StoredAssessment, assessment_input: AssessmentInput) -> bool:
+    return (
+        stored.needs == join_codes(assessment_input.needs, NEEDS)
+        and stored.risk == assessment_input.risk
+        and stored.every == assessment_input.every
+        and stored.tips == join_codes(assessment_input.tips, TIPS)
+        and stored.slots == join_codes(assessment_input.slots, SLOTS)
+    )
+
+
 class CareNeedsImport(_CareImport):
     """The importer that records residents' care needs from forms signed at home."""
 
@@ -263,38 +296,36 @@ class CareNeedsImport(_CareImport):
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         super().__init__(by=by, now=now, community=community)
-        current_assessments = Assessment.objects.filter(ended_at=None)
-        columns = ("person", "needs", "risk", "every", "tips", "slots", "expires_on")
-        self._standing = {person_id: facts for person_id, *facts in current_assessments.values_list(*columns)}
+        rows = Assessment.objects.filter(ended_at=None).values_list("person", *_StoredAssessment._fields)
+        self._stored_by_person = {person_id: _StoredAssessment(*values) for person_id, *values in rows}
 
     def _has_active_record(self, person: Person) -> bool:
-        return person.pk in self._standing
+        return person.pk in self._stored_by_person
 
     def _validate_and_queue_row(self, row: ImportRow) -> str:
         person = row.parse_field("name", None, self._find_row_resident, row)
-        risk = row.parse_field("risk", 1, self._choice_parsers["risk"].parse_choice, row.text("risk"))
-        every = row.parse_field("every", 7, self._choice_parsers["every"].parse_choice, row.text("every"))
+        risk = self._parse_single_choice(row, "risk", row.text("risk"), fallback=1)
+        every = self._parse_single_choice(row, "every", row.text("every"), fallback=7)
         needs, tips, slots = (self._parse_choice_cell(row, name) for name in ("needs", "tips", "slots"))
         expires_on = self._today + HALF_YEAR
         if row.text("expires_on"):
             expires_on = row.parse_field("expires_on", expires_on, parsing.parse_typed_date, row.text("expires_on"))
 
+        # This check and `validate_assessment` are called only for their refusals, which become faults of the row.
         row.parse_field("agreed", None, _require_signed_consent, row.text("agreed"))
         if row.faults or person is None:
             return ""
 
         assessment_input = AssessmentInput(needs, risk, every, expires_on, tips, slots)
-        stored_values = self._standing.get(person.pk)
-        facts = [join_codes(needs, NEEDS), risk, every, join_codes(tips, TIPS), join_codes(slots, SLOTS)]
-        if stored_values:
-            *stored_facts, stored_expiry = stored_values
-            keeps_expiry = stored_expiry == expires_on or not row.text("expires_on")
-            if stored_facts == facts and keeps_expiry:
+        stored = self._stored_by_person.get(person.pk)
+        if stored and _has_same_answers(stored, assessment_input):
+            keeps_expiry = stored.expires_on == expires_on or not row.text("expires_on")
+            if keeps_expiry:
                 return "same"
 
         row.parse_field("expires_on", None, assessments.validate_assessment, person, assessment_input, self._today)
         self._queue_row(person, assessment_input)
-        return "changed" if stored_values else "new"
+        return "changed" if stored else "new"
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated needs assessments, and end those marked as ended."""

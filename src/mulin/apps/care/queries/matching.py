@@ -1,4 +1,8 @@
-"""Translation between rows and the pairing engine, which sees only references, buildings, codes and risk."""
+"""Translation between rows and the pairing engine, which sees only references, buildings, codes and risk.
+
+A household, or "home", is referred to by its assessment's uuid, and a helper by the helper's uuid. A "node" is
+the index of a building in the table of walking times.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +35,7 @@ class PairingInput:
     """The input for matching helpers to households in one place on one day."""
 
     candidates: pairing.Candidates
-    walk: dict[tuple[str, str], int]
+    walk: dict[tuple[str, str], int]  # seconds, by household and helper, for every possible pair
     now: dict[str, str]  # the present helper of each household
     risks: dict[str, int]
     buildings: tuple[str, ...]
@@ -82,35 +86,40 @@ def _list_absent_helper_pairings(
     return pairings
 
 
-def build_pairing_input(path: str, now: datetime) -> PairingInput:
-    """Build the pairing problem from everybody who needs help under a place path and every helper there."""
-    assessments = list(
+def _load_assessments_to_pair(path: str) -> list[Assessment]:
+    """Load the current assessments under a place path, except of residents whose pair is pinned."""
+    return list(
         Assessment.objects.filter(ended_at=None, person__place_path__startswith=path, person__left_on=None)
         .exclude(person__in=Pair.objects.filter(state=Pair.State.ACTIVE, pinned=True).values("person"))
         .select_related("person__place")
         .only(*ADDRESS_FIELDS, "uuid", "risk", "needs", "dialect", "only_sex", "slots", "expires_on")
         .order_by("pk")
     )
-    consenting_ids = set(
-        Consent.objects.filter(
-            purpose=Purpose.CARE, withdrawn_at=None, person__in=[assessment.person_id for assessment in assessments]
-        ).values_list("person", flat=True)
-    )
 
-    today = to_local_date(now)
-    # A pair that the engine does not decide on is kept, so it takes up room: elsewhere, lapsed, pinned or a stand-in.
+
+def _load_consenting_ids(assessments: Iterable[Assessment]) -> set[int]:
+    person_ids = [assessment.person_id for assessment in assessments]
+    consents = Consent.objects.filter(purpose=Purpose.CARE, withdrawn_at=None, person__in=person_ids)
+    return set(consents.values_list("person", flat=True))
+
+
+def _count_kept_pairs(assessments: Iterable[Assessment], consenting_ids: set[int], today: date) -> Counter[int]:
+    """Count, by helper, the pairs that the engine does not decide on, which stay and so take up room.
+
+    These are the pairs of residents elsewhere, with a lapsed assessment or consent, or pinned, and those of stand-ins.
+    """
     decided_ids = [
         assessment.person_id
         for assessment in assessments
         if assessment.person_id in consenting_ids and assessment.expires_on >= today
     ]
-    kept_pair_counts = Counter(
-        Pair.objects.filter(state__in=OPEN)
-        .exclude(person__in=decided_ids, last_on=None)
-        .values_list("helper", flat=True)
-    )
+    # Only a stand-in's pair has a last day.
+    kept_pairs = Pair.objects.filter(state__in=OPEN).exclude(person__in=decided_ids, last_on=None)
+    return Counter(kept_pairs.values_list("helper", flat=True))
 
-    helpers = list(
+
+def _load_helpers(path: str) -> list[Helper]:
+    return list(
         Helper.objects.filter(left_at=None, person__place_path__startswith=path, person__left_on=None)
         .select_related("person__place")
         .only(
@@ -119,13 +128,39 @@ def build_pairing_input(path: str, now: datetime) -> PairingInput:
         .order_by("pk")
     )
 
-    home_by_person = {assessment.person_id: str(assessment.uuid) for assessment in assessments}
-    present_pair_rows = (
+
+def _load_present_helpers(home_by_person: dict[int, str]) -> dict[str, str]:
+    """Load the helper that each household has now, not counting stand-ins."""
+    rows = (
         Pair.objects.filter(state__in=OPEN, person__in=home_by_person, last_on=None)
         .order_by("state", "pk")  # "proposed" sorts after "active", so a proposed helper counts as the present one
         .values_list("person", "helper__uuid")
     )
-    present_helpers = {home_by_person[person_id]: str(helper_uuid) for person_id, helper_uuid in present_pair_rows}
+    return {home_by_person[person_id]: str(helper_uuid) for person_id, helper_uuid in rows}
+
+
+def _map_possible_pairs_to_walks(
+    problem: pairing.Problem, node_by_id: dict[str, int], walk_seconds: list[list[int]]
+) -> dict[tuple[str, str], int]:
+    """Return the walking seconds by (household, helper); `rows` and `cols` index the sides of each possible pair."""
+    walk_by_edge = {}
+    for row, column in zip(problem.rows.tolist(), problem.cols.tolist(), strict=True):
+        home_id = problem.households[row]
+        helper_id = problem.helpers[column]
+        walk_by_edge[home_id, helper_id] = walk_seconds[node_by_id[home_id]][node_by_id[helper_id]]
+    return walk_by_edge
+
+
+def build_pairing_input(path: str, now: datetime) -> PairingInput:
+    """Build the pairing problem from everybody who needs help under a place path and every helper there."""
+    today = to_local_date(now)
+    assessments = _load_assessments_to_pair(path)
+    consenting_ids = _load_consenting_ids(assessments)
+    kept_pair_counts = _count_kept_pairs(assessments, consenting_ids, today)
+    helpers = _load_helpers(path)
+
+    home_by_person = {assessment.person_id: str(assessment.uuid) for assessment in assessments}
+    present_helpers = _load_present_helpers(home_by_person)
 
     bans = frozenset(
         (helper_uuid, home_by_person[person_id]) for helper_uuid, person_id in list_barred_pairings(home_by_person)
@@ -168,16 +203,10 @@ def build_pairing_input(path: str, now: datetime) -> PairingInput:
     ]
 
     candidates = pairing.candidates(offers, households, walk_table, day=today, bans=bans)
-    problem = candidates.problem
 
-    walk_seconds = walk_table.tolist()
     node_by_id = {household.id: household.node for household in households}
     node_by_id |= {offer.id: offer.node for offer in offers}
-    walk_by_edge = {}
-    for row, column in zip(problem.rows.tolist(), problem.cols.tolist(), strict=True):
-        home_id = problem.households[row]
-        helper_id = problem.helpers[column]
-        walk_by_edge[home_id, helper_id] = walk_seconds[node_by_id[home_id]][node_by_id[helper_id]]
+    walk_by_edge = _map_possible_pairs_to_walks(candidates.problem, node_by_id, walk_table.tolist())
 
     unmapped_buildings = list_unmapped_buildings(buildings, now)
     unmeasured_ids = frozenset(ref for ref, node in node_by_id.items() if buildings[node] in unmapped_buildings)
@@ -192,7 +221,10 @@ def _ignore_progress(_done: int, _size: int) -> None:
 def compute_pairing_proposal(
     path: str, now: datetime, *, leaves: Helper | None = None, alive: ProgressCallback = _ignore_progress
 ) -> PairingProposal:
-    """Compute a place's provably best pairs; when a helper leaves, change other pairs only if worthwhile."""
+    """Compute a place's provably best pairs; when the helper `leaves` goes, change other pairs only if worthwhile.
+
+    `alive` is called with the progress.
+    """
     pairing_input = build_pairing_input(path, now)
     problem = pairing_input.candidates.problem
     leaving_uuid = str(leaves.uuid) if leaves else ""
@@ -200,7 +232,7 @@ def compute_pairing_proposal(
         plan = pairing.solve(problem)
     else:
         plan_before = pairing.solve(problem, stability=STABILITY_SECONDS)
-        leaving_helpers = {leaving_uuid} & set(problem.helpers)
+        leaving_helpers = {leaving_uuid} & set(problem.helpers)  # empty if the engine was not given this helper
         plan = pairing.repair(problem, plan_before, leave=leaving_helpers, price=REPAIR_PRICE_SECONDS)
         problem = problem.without(leaving_helpers)
 
@@ -217,6 +249,7 @@ def _clamp_extra_walking_seconds(seconds: int, problem: pairing.Problem) -> int:
 
     The solver then reports the price of displacing another household, which is not a walking time.
     """
+    # The dearest pair, given to a helper who then has the most households possible.
     highest_ordinary_cost = int(problem.cost.max()) + problem.load_cost[-1]
     return DISPLACES_OTHERS if seconds > highest_ordinary_cost else seconds
 
@@ -228,6 +261,39 @@ def _count_cover_by_risk(risks: dict[str, int], pairings: Iterable[dict[str, str
         count_paired_households_by_risk(risks, helper_by_home) for helper_by_home in pairings
     )
     return tuple((risk, totals_by_risk[risk], proposed[risk], present[risk], nearest_first[risk]) for risk in proposed)
+
+
+def _build_proposed_pair(
+    pairing_input: PairingInput, problem: pairing.Problem, home: str, helper: str, explanation: pairing.Why
+) -> ProposedPair:
+    next_best_helper = ""
+    extra_seconds = 0
+    if explanation.others:
+        next_best = explanation.others[0]
+        next_best_helper = next_best.helper
+        extra_seconds = _clamp_extra_walking_seconds(next_best.more, problem)
+
+    return ProposedPair(
+        home=home,
+        helper=helper,
+        risk=pairing_input.risks[home],
+        walk=pairing_input.walk[home, helper],
+        stays=pairing_input.now.get(home) == helper,
+        other=next_best_helper,
+        more=extra_seconds,
+        guessed=home in pairing_input.unmeasured or helper in pairing_input.unmeasured,
+    )
+
+
+def _list_recruiting_places(
+    pairing_input: PairingInput, problem: pairing.Problem, plan: pairing.Plan
+) -> tuple[tuple[str, int], ...]:
+    """Return the buildings where one more helper would save the most walking, each with the seconds saved."""
+    saving_by_node = pairing.shadow_prices(problem, plan)
+    best_nodes = sorted(saving_by_node, key=lambda node: (-saving_by_node[node], node))[:MAX_RECRUITING_PLACES]
+    return tuple(
+        (pairing_input.buildings[node], saving_by_node[node]) for node in best_nodes if saving_by_node[node] > 0
+    )
 
 
 def _build_pairing_proposal(
@@ -264,39 +330,17 @@ def _build_pairing_proposal(
             continue
 
         explanation = pairing.explain(problem, plan, home, most=1)
-        if home not in planned_helpers:
+        if home in planned_helpers:
+            lines.append(_build_proposed_pair(pairing_input, problem, home, planned_helpers[home], explanation))
+        else:
             obstacle_counts = dict(pairing_input.candidates.counts.get(home, {}))
             unpaired_households.append(UnpairedHousehold(home, risk, explanation.reason, obstacle_counts))
-            continue
-
-        next_best_helper = ""
-        extra_seconds = 0
-        if explanation.others:
-            next_best = explanation.others[0]
-            next_best_helper = next_best.helper
-            extra_seconds = _clamp_extra_walking_seconds(next_best.more, problem)
-
-        helper = planned_helpers[home]
-        lines.append(
-            ProposedPair(
-                home=home,
-                helper=helper,
-                risk=risk,
-                walk=pairing_input.walk[home, helper],
-                stays=present_helpers.get(home) == helper,
-                other=next_best_helper,
-                more=extra_seconds,
-                guessed=home in pairing_input.unmeasured or helper in pairing_input.unmeasured,
-            )
-        )
 
     pairings = (proposed_helpers, present_helpers, nearest_first_helpers)
     proof = pairing.verify(problem, plan)
-
-    # A building's shadow price is the walking time that one more helper living there would save.
-    has_prices = proof.optimal and bool(problem.households)
-    prices = pairing.shadow_prices(problem, plan) if has_prices else {}
-    best_nodes = sorted(prices, key=lambda node: (-prices[node], node))[:MAX_RECRUITING_PLACES]
+    recruiting_places: tuple[tuple[str, int], ...] = ()
+    if proof.optimal and problem.households:
+        recruiting_places = _list_recruiting_places(pairing_input, problem, plan)
 
     return PairingProposal(
         lines=tuple(lines),
@@ -307,6 +351,6 @@ def _build_pairing_proposal(
         proven=proof.optimal,
         gap=proof.gap,
         refused=dict(Counter(refusal.code for refusal in pairing_input.candidates.refused if refusal.helper)),
-        wanted=tuple((pairing_input.buildings[node], prices[node]) for node in best_nodes if prices[node] > 0),
+        wanted=recruiting_places,
         guessed=bool(pairing_input.unmeasured),
     )

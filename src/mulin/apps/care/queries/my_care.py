@@ -91,6 +91,7 @@ def group_own_pairs_by_state(viewer: Viewer, now: datetime) -> dict[str, list[Pa
     is_recipient = Q(person__uuid=viewer.person)
     is_either_side = is_recipient | Q(helper__person__uuid=viewer.person)
     ended_recently = is_either_side & Q(ended_at__gt=now - RECENT_PERIOD, began_at__isnull=False)
+    # A pair that ended as `ONCE` was only a single visit.
     own_pairs = Pair.objects.filter((is_recipient & Q(state__in=OPEN)) | ended_recently).exclude(end=Pair.End.ONCE)
     pairs = list(own_pairs.select_related("helper__person", "person").order_by("pk"))
     return {
