@@ -25,7 +25,7 @@ def run(options: Options) -> Iterator[Figure]:
     for poll in polls:
         if poll.rule == "equalshares/add1":
             winners = set(RULES["shares"](poll.costs, poll.ballots, poll.money).chosen)
-            score = len(winners & poll.selected) - len(winners - poll.selected)
+            score = len(winners & poll.selected) - len(winners - poll.selected)  # right winners less wrong ones
             yield Figure(f"official.{poll.name}", score, target=len(poll.selected), at_most=False, note="winners")
 
     for name in RULES:
@@ -41,9 +41,10 @@ def run(options: Options) -> Iterator[Figure]:
 
 def _compute_pabutools_winners(rule: str, poll: Poll) -> set[str]:
     """Return pabutools' winners for the same poll, with equal ballots grouped and ties in listed order."""
-    election, rules, tiebreaking = (
-        importlib.import_module(f"{PEER}.{part}") for part in ("election", "rules", "tiebreaking")
-    )
+    election = importlib.import_module(f"{PEER}.election")
+    rules = importlib.import_module(f"{PEER}.rules")
+    tiebreaking = importlib.import_module(f"{PEER}.tiebreaking")
+
     projects = {
         project_id: election.Project(project_id, cost) for project_id, cost in poll.costs.items() if cost <= poll.money
     }

@@ -94,14 +94,31 @@ def _build_spreadsheets(assets: int, leases: int, year: int) -> list[tuple[str, 
     ]
 
 
+def _pay_old_instalments(books: Any, today: date, now: datetime) -> int:
+    """Pay each instalment older than two months on its due day; return how many there were."""
+    from mulin.apps.collective import queries
+    from mulin.apps.collective.actions import rent_payments
+    from mulin.core.gate import SYSTEM
+
+    other_payer = ""
+    receipt = None
+    payments = [
+        (contract, instalment.day, instalment.fen, instalment.day, other_payer, receipt)
+        for contract in books.contracts.all()
+        for instalment in queries.list_contract_instalments(contract)
+        if instalment.day < add_months(today, -2)
+    ]
+    rent_payments.record_rent_payments(books=books, payments=payments, by=SYSTEM, now=now)
+    return len(payments)
+
+
 def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
     """Time a large spreadsheet import, and a village's public finances page with three years of rent."""
     from django.test import Client
     from django.urls import reverse
     from django.utils import timezone
 
-    from mulin.apps.collective import queries
-    from mulin.apps.collective.actions import books, rent_payments
+    from mulin.apps.collective.actions import books
     from mulin.bench.pages import measuring
     from mulin.core.gate import SYSTEM
     from mulin.core.places.actions import add_place
@@ -110,15 +127,16 @@ def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
     today = timezone.localdate()
     action_kwargs: dict[str, Any] = {"by": SYSTEM, "now": now}
     street = add_place(kind="street", code="BG", name="百果街道", parent=None, **action_kwargs)
-    large_village, usual_village = (
-        add_place(kind="village", code=code, name=f"{code} 村", parent=street, **action_kwargs) for code in ("DA", "XI")
-    )
-    _large_books, usual_books = (
-        books.open_account_books(place=village, kind="collective", name=f"{village.name}合作社", **action_kwargs)
-        for village in (large_village, usual_village)
-    )
+    large_village = add_place(kind="village", code="DA", name="DA 村", parent=street, **action_kwargs)
+    usual_village = add_place(kind="village", code="XI", name="XI 村", parent=street, **action_kwargs)
 
-    files = _build_spreadsheets(rows, rows, today.year)
+    def open_books(village: Any) -> Any:
+        return books.open_account_books(place=village, kind="collective", name=f"{village.name}合作社", **action_kwargs)
+
+    open_books(large_village)
+    usual_books = open_books(usual_village)
+
+    files = _build_spreadsheets(assets=rows, leases=rows, year=today.year)
     cpu_start = time.process_time()
     wall_start = time.perf_counter()
     _import_spreadsheets(large_village, files, now)
@@ -126,14 +144,7 @@ def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
     yield Figure("read_in.cpu_s", time.process_time() - cpu_start, "s", target=5, note=note)
 
     _import_spreadsheets(usual_village, _build_spreadsheets(ASSETS, LEASES, today.year), now)
-    # Each instalment older than two months is paid on its due day, with no other payer and no receipt.
-    payments = [
-        (contract, instalment.day, instalment.fen, instalment.day, "", None)
-        for contract in usual_books.contracts.all()
-        for instalment in queries.list_contract_instalments(contract)
-        if instalment.day < add_months(today, -2)
-    ]
-    rent_payments.record_rent_payments(books=usual_books, payments=payments, **action_kwargs)
+    payment_count = _pay_old_instalments(usual_books, today, now)
 
     client = Client(HTTP_HOST="localhost")
     url = reverse("collective:board", args=[usual_books.thread.number])
@@ -144,7 +155,7 @@ def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
         return response.content
 
     rounds = 15
-    note = f"{ASSETS} assets, {LEASES} leases, {len(payments)} rents"
+    note = f"{ASSETS} assets, {LEASES} leases, {payment_count} rents"
     with measuring.disable_page_caches():
         fetch_public_finances_page()
         query_count = len(measuring.capture_sql_queries(fetch_public_finances_page))

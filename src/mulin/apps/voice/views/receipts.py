@@ -54,9 +54,10 @@ MAX_TRIES_PER_IP = 60
 
 
 def _get_voice_and_secret(request: Request, number: str) -> tuple[Voice, str]:
+    """Return an own voice and its receipt's secret, which is "" unless this session can still derive it."""
     voice = voices.get_own_voice_or_404(request.viewer, number)
-    key = request.session.get(FORM_TOKENS_SESSION_KEY, {}).get(number, "")
-    secret = receipts.derive_receipt_secret(number, key) if key else ""
+    form_token = request.session.get(FORM_TOKENS_SESSION_KEY, {}).get(number, "")
+    secret = receipts.derive_receipt_secret(number, form_token) if form_token else ""
     if secret and receipts.is_receipt_secret_valid(voice, secret):
         return voice, secret
     return voice, ""
@@ -127,7 +128,7 @@ def enter_receipt_secret(request: Request) -> HttpResponse:
         status = 422
         if form.is_valid():
             number = _check_receipt_credentials(request, form)
-            if number:
+            if number is not None:
                 return redirect("voice:slip", number=number)
     return render_own_report_list(request, form, status=status)
 
@@ -140,13 +141,14 @@ def _find_scanned_voice(request: Request) -> Voice | None:
     return Voice.objects.select_related("thread", "speaker").filter(thread__number=number).first()
 
 
-def _check_receipt_credentials(request: Request, form: ReceiptForm) -> str:
+def _check_receipt_credentials(request: Request, form: ReceiptForm) -> str | None:
+    """Open the receipt for this session and return its number, or add an error to the form and return None."""
     now = timezone.now()
     try:
         number = parse_register_number(form.cleaned_data["number"])
     except BadNumber as error:
         form.add_error("number", str(error))
-        return ""
+        return None
 
     buckets = {
         f"slip:{number}": MAX_TRIES_PER_NUMBER,
@@ -155,12 +157,12 @@ def _check_receipt_credentials(request: Request, form: ReceiptForm) -> str:
     for bucket, limit in buckets.items():
         if not rate_limits.consume_rate_limit_attempt(bucket, limit=limit, window=timedelta(hours=1), now=now):
             form.add_error(None, _("尝试次数过多，请一小时后再试，或拨打值班电话。"))
-            return ""
+            return None
 
     voice = Voice.objects.select_related("thread").filter(thread__number=number).first()
     if voice is None or not receipts.is_receipt_secret_valid(voice, form.cleaned_data["secret"]):
         form.add_error("secret", _("编号或查询码不正确，请对照回执核对。回执遗失可到窗口补领。"))
-        return ""
+        return None
 
     for bucket in buckets:
         # Only wrong secrets count towards the limits.
@@ -171,13 +173,19 @@ def _check_receipt_credentials(request: Request, form: ReceiptForm) -> str:
 
 def _get_viewer_and_own_voice(request: Request, number: str) -> tuple[Viewer, Voice]:
     """Return a report with the viewer who acts as its author, which a phone that only remembers it can do too."""
-    viewer = request.viewer if number in request.viewer.slips else build_phone_viewer(request)
+    has_opened_receipt = number in request.viewer.slips
+    viewer = request.viewer if has_opened_receipt else build_phone_viewer(request)
     return viewer, voices.get_own_voice_or_404(viewer, number)
 
 
 def _build_supplement_forms(submitted: dict[str, Any]) -> dict[str, Any]:
     """Return the forms of a report's page by their names in the template, with any that was `submitted`."""
-    forms = {"judge_form": EvaluationForm(), "more_form": SupplementForm(), "again_form": SupplementForm(), **submitted}
+    forms = {
+        "judge_form": EvaluationForm(),
+        "more_form": SupplementForm(),  # to add something to the report
+        "again_form": SupplementForm(),  # to report that the problem is back
+        **submitted,
+    }
     forms["more_form"].set_text_label(_("补充内容（不公开）"))
     forms["again_form"].set_text_label(_("现在的情况（不公开）"))
     for name in ("judge", "more", "again"):
@@ -201,7 +209,7 @@ def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, *
         matter_page = build_matter_page(speaker_page.matter, now=now)
         matter_html = render_loaded_matter_body(matter_page, now=now)
     elif speaker_page.matter:
-        with pin_latest_register_hash(speaker_page.head):
+        with pin_latest_register_hash(speaker_page.head):  # the hash that was loaded with the page
             matter_html = get_cached_matter_body(speaker_page.matter)
 
     fresh_evaluation = None
@@ -212,14 +220,16 @@ def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, *
     if speaker_page.follows and not request.viewer.person:
         card_sign_in_url = build_card_sign_in_url(voice.thread.number)
 
+    report_and_matter_numbers = {voice.thread.number}
+    if speaker_page.matter:
+        report_and_matter_numbers.add(speaker_page.matter.thread.number)
+
     context: dict[str, Any] = {
         "own": speaker_page,
         "to_judge": matter_page.to_judge if matter_page else (),
         "by_card": card_sign_in_url,
         "body": matter_html,
-        "announced": upcoming.list_announced_meetings(
-            {voice.thread.number, (speaker_page.matter or voice).thread.number}, today=to_local_date(now)
-        ),
+        "announced": upcoming.list_announced_meetings(report_and_matter_numbers, today=to_local_date(now)),
         "verdict": build_verdict_forms(voice.thread.number, fresh_evaluation, forms.get("after_form")),
         "window_days": WINDOW_DAYS,
         **forms,
@@ -317,7 +327,7 @@ def add_to_own_evaluation(request: Request, number: str) -> HttpResponse:
 
 
 def _handle_supplement_form(
-    request: Request, number: str, context_key: str, success_message: str, action: Callable[..., object]
+    request: Request, number: str, *, context_key: str, success_message: str, action: Callable[..., object]
 ) -> HttpResponse:
     viewer, voice = _get_viewer_and_own_voice(request, number)
     form = SupplementForm(request.POST or None, request.FILES or None)
@@ -338,9 +348,9 @@ def submit_own_supplement(request: Request, number: str) -> HttpResponse:
     return _handle_supplement_form(
         request,
         number,
-        "more_form",
-        _("补充已提交，原内容仍会保留。"),
-        lambda text, **kwargs: intake.add_voice_supplement(number=number, words=text, **kwargs),
+        context_key="more_form",
+        success_message=_("补充已提交，原内容仍会保留。"),
+        action=lambda text, **kwargs: intake.add_voice_supplement(number=number, words=text, **kwargs),
     )
 
 
@@ -350,9 +360,9 @@ def report_problem_recurred(request: Request, number: str) -> HttpResponse:
     return _handle_supplement_form(
         request,
         number,
-        "again_form",
-        _("已收到，这件事将交上一级重新办理。"),
-        lambda text, **kwargs: evaluations.reopen_closed_matter(voice=number, text=text, **kwargs),
+        context_key="again_form",
+        success_message=_("已收到，这件事将交上一级重新办理。"),
+        action=lambda text, **kwargs: evaluations.reopen_closed_matter(voice=number, text=text, **kwargs),
     )
 
 

@@ -56,20 +56,27 @@ def _sign_in_with_wechat_links(request: Request, sender: links.Sender) -> bool:
     return bool(card or numbers)
 
 
+def _start_authorisation(request: Request, now: datetime) -> str:
+    """Remember in the session what the visitor asked for; return the `state` that WeChat must send back."""
+    state = secrets.token_hex(16)
+    request.session[ASKED] = {
+        "state": state,
+        "until": int((now + AUTHORISATION_TIMEOUT).timestamp()),
+        "link": "link" in request.GET,
+        "next": pending_sign_in.clean_redirect_url(request, request.GET.get("next", "")),
+    }
+    return state
+
+
 @declare_page_access(everybody=True)
 @never_cache
 def sign_in_with_wechat(request: Request) -> HttpResponse:
     """Redirect to WeChat's authorisation and handle the return; with `link`, only identify the user for linking."""
     account = get_sign_in_account_or_404()
     now = timezone.now()
-    if "state" not in request.GET:
-        state = secrets.token_hex(16)
-        request.session[ASKED] = {
-            "state": state,
-            "until": int((now + AUTHORISATION_TIMEOUT).timestamp()),
-            "link": "link" in request.GET,
-            "next": pending_sign_in.clean_redirect_url(request, request.GET.get("next", "")),
-        }
+    is_back_from_wechat = "state" in request.GET
+    if not is_back_from_wechat:
+        state = _start_authorisation(request, now)
         return redirect(account.authorize_url(request.build_absolute_uri(request.path), state))
 
     authorisation = request.session.pop(ASKED, None)
@@ -100,19 +107,24 @@ def sign_in_with_wechat(request: Request) -> HttpResponse:
 
 def _find_session_card(request: Request) -> Card | None:
     """Return the card whose PIN was entered in this session, or None."""
-    card_uuid = request.session.get(sessions.CARD_SHOWN) if request.viewer.person else None
+    if not request.viewer.person:
+        return None
+    card_uuid = request.session.get(sessions.CARD_SHOWN)
     return links.list_usable_cards().filter(uuid=card_uuid).first() if card_uuid else None
 
 
 def _list_session_receipts(request: Request) -> list[Voice]:
     """Return the voices whose receipts were issued or entered in this session and not replaced since."""
-    opened_at = request.session.get(OPENED, {})
-    voices = Voice.objects.filter(thread__number__in=request.viewer.slips & opened_at.keys()).exclude(slip_mac="")
-    return [
-        voice
-        for voice in voices.filter(speaker__left_on=None).select_related("thread").order_by("-pk")
-        if voice.slip_printed_at and voice.slip_printed_at <= datetime.fromisoformat(opened_at[voice.thread.number])
-    ]
+    opened_at_by_number = request.session.get(OPENED, {})
+    numbers = request.viewer.slips & opened_at_by_number.keys()  # a `slip` is a receipt
+    voices = Voice.objects.filter(thread__number__in=numbers).exclude(slip_mac="").filter(speaker__left_on=None)
+
+    def is_receipt_unreplaced(voice: Voice) -> bool:
+        if not voice.slip_printed_at:
+            return False
+        return voice.slip_printed_at <= datetime.fromisoformat(opened_at_by_number[voice.thread.number])
+
+    return [voice for voice in voices.select_related("thread").order_by("-pk") if is_receipt_unreplaced(voice)]
 
 
 def _list_removable_wechat_links(request: Request, sender: links.Sender) -> QuerySet[WeChatLink]:

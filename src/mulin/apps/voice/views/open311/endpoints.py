@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import timedelta
+from datetime import datetime, timedelta
 from functools import wraps
 from typing import Any
 
@@ -16,6 +16,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import open311_intake
+from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries import service_requests as queries
 from mulin.apps.voice.queries.emergency_phones import find_current_danger_advice
@@ -51,31 +52,36 @@ Method = Callable[..., HttpResponse]
 
 
 def open311_view(*, post: bool = False) -> Callable[[Method], Method]:
-    """Decorate a public, cookieless Open311 view, returning its errors in the requested format."""
+    """Decorate a public, cookieless Open311 view, returning its errors in the requested format.
+
+    The view is called with the request, the sub-district, the response's format ("xml" or "json") and the URL's
+    arguments.
+    """
 
     def decorate_view(view: Method) -> Method:
         @wraps(view)
         def serve_with_error_handling(request: Request, *, form: str = "", **url_kwargs: Any) -> HttpResponse:
+            url_format = form  # set by the URL patterns that end in .xml or .json
             view_kwargs = {}
             for name, value in url_kwargs.items():
                 if name in {"code", "number"}:  # these end the URL, so they carry its .xml or .json
-                    view_kwargs[name], form = split_format_suffix(value)
+                    view_kwargs[name], url_format = split_format_suffix(value)
                 else:
                     view_kwargs[name] = value
-            form = choose_response_format(request, form)
+            response_format = choose_response_format(request, url_format)
 
             try:
                 subdistrict = _require_subdistrict()
                 query = request.GET
                 parsing.check_jurisdiction(query.get("jurisdiction_id", "").strip(), subdistrict, request.get_host())
-                response = view(request, subdistrict, form, **view_kwargs)
+                response = view(request, subdistrict, response_format, **view_kwargs)
             except Wrong as error:
-                response = build_open311_error_response(form, error)
+                response = build_open311_error_response(response_format, error)
             except (DatabaseError, InterfaceError) as fault:
                 if not is_transient_error(fault):
                     raise
                 message = _("存储服务暂时不可用，无法确认是否已保存。请一分钟后原样重试，不会重复登记。")
-                response = build_open311_error_response(form, Wrong(503, message))
+                response = build_open311_error_response(response_format, Wrong(503, message))
 
             if response.status_code in {429, 503}:
                 response["Retry-After"] = "60"
@@ -96,7 +102,7 @@ def _require_subdistrict() -> Place:
 
 
 @open311_view()
-def show_open311_discovery(request: Request, street: Place, form: str) -> HttpResponse:
+def show_open311_discovery(request: Request, street: Place, response_format: str) -> HttpResponse:
     """Return the Open311 discovery document, which lists the production and test endpoints."""
     media_types = [content_type.removesuffix("; charset=utf-8") for content_type in TYPES.values()]
     endpoints = [
@@ -117,7 +123,7 @@ def show_open311_discovery(request: Request, street: Place, form: str) -> HttpRe
         "key_service": _("请向%(street)s的管理员申请 api_key；查询无需密钥。") % {"street": street.name},
         "endpoints": endpoints,
     }
-    return build_open311_response(form, "discovery", discovery)
+    return build_open311_response(response_format, "discovery", discovery)
 
 
 def _serialize_service(service: Open311Service) -> dict[str, Any]:
@@ -134,17 +140,19 @@ def _serialize_service(service: Open311Service) -> dict[str, Any]:
 
 
 @open311_view()
-def list_open311_services(request: Request, street: Place, form: str, *, testing: bool) -> HttpResponse:
+def list_open311_services(request: Request, street: Place, response_format: str, *, testing: bool) -> HttpResponse:
     """List the categories in which a request can be submitted."""
     return build_open311_response(
-        form,
+        response_format,
         "services",
         [_serialize_service(queries.get_open311_service(code)) for code in categories.get_current_category_names()],
     )
 
 
 @open311_view()
-def show_open311_service(request: Request, street: Place, form: str, *, code: str, testing: bool) -> HttpResponse:
+def show_open311_service(
+    request: Request, street: Place, response_format: str, *, code: str, testing: bool
+) -> HttpResponse:
     """Return an Open311 service's definition, with its extra attributes."""
     service = parsing.get_requested_service(code)
     attributes = [
@@ -160,41 +168,51 @@ def show_open311_service(request: Request, street: Place, form: str, *, code: st
         }
         for order, attribute in enumerate(service.attributes, 1)
     ]
-    return build_open311_response(form, "service_definition", {"service_code": service.code, "attributes": attributes})
+    return build_open311_response(
+        response_format, "service_definition", {"service_code": service.code, "attributes": attributes}
+    )
 
 
 @open311_view(post=True)
-def list_or_create_open311_requests(request: Request, street: Place, form: str, *, testing: bool) -> HttpResponse:
+def list_or_create_open311_requests(
+    request: Request, street: Place, response_format: str, *, testing: bool
+) -> HttpResponse:
     """List the service requests that match the query, or create one on POST."""
     if request.method == "POST":
-        return _create_service_request(request, street, form, testing=testing)
+        return _create_service_request(request, street, response_format, testing=testing)
 
     filters = parsing.parse_request_filters(request.GET, now=timezone.now())
     start, stop = parsing.parse_page_range(request.GET)
     return build_open311_response(
-        form,
+        response_format,
         "service_requests",
         queries.serialize_service_requests(queries.filter_service_requests(filters), start=start, stop=stop),
     )
 
 
 @open311_view()
-def show_open311_request(request: Request, street: Place, form: str, *, number: str, testing: bool) -> HttpResponse:
+def show_open311_request(
+    request: Request, street: Place, response_format: str, *, number: str, testing: bool
+) -> HttpResponse:
     """Return one service request by its number."""
     service_requests = queries.serialize_service_requests(
         queries.filter_service_requests(ServiceRequestFilters(numbers=(number,)))
     )
     if not service_requests:
         raise Wrong(404, _("service_request_id 不存在：%(given)s") % {"given": number[:80]})
-    return build_open311_response(form, "service_requests", service_requests)
+    return build_open311_response(response_format, "service_requests", service_requests)
 
 
 @open311_view()
-def resolve_open311_token(request: Request, street: Place, form: str, *, number: str, testing: bool) -> HttpResponse:
+def resolve_open311_token(
+    request: Request, street: Place, response_format: str, *, number: str, testing: bool
+) -> HttpResponse:
     """Return the request number for a token; numbers are issued at once, so each is its own token."""
     if not queries.filter_service_requests(ServiceRequestFilters(numbers=(number,))).exists():
         raise Wrong(404, _("token 不存在：%(given)s") % {"given": number[:80]})
-    return build_open311_response(form, "service_requests", [{"service_request_id": number, "token": number}])
+    return build_open311_response(
+        response_format, "service_requests", [{"service_request_id": number, "token": number}]
+    )
 
 
 def _read_posted_form(request: Request) -> QueryDict:
@@ -225,7 +243,32 @@ def _require_api_key(post: QueryDict, *, testing: bool) -> ApiKey:
     return key
 
 
-def _create_service_request(request: Request, subdistrict: Place, form: str, *, testing: bool) -> HttpResponse:
+def _describe_location_match(location_match: LocationMatch, subdistrict: Place) -> str:
+    notices = {
+        LocationMatch.PLACE: "",
+        LocationMatch.OUTSIDE: _("该位置不在%(street)s辖区内，暂由街道接收。") % {"street": subdistrict.name},
+        LocationMatch.UNKNOWN: _("无法确定所属社区，暂由街道接收。"),
+    }
+    return notices[location_match]
+
+
+def _build_receipt_notice(request: Request, receipt: Receipt, location_notice: str, now: datetime) -> str:
+    """Tell the sender how to follow the request; advice on a danger comes before everything else."""
+    receipt_url = request.build_absolute_uri(reverse("voice:slip_door"))
+    message = _(
+        "已收到，编号 %(number)s，社区将在一天内查看。凭编号和查询码 %(secret)s，"
+        "可在 %(door)s 查询进度、评价、补充或撤回。"
+    )
+    message_values = {"number": receipt.voice.thread.number, "secret": receipt.secret, "door": receipt_url}
+    notice = location_notice + message % message_values
+    if advice := find_current_danger_advice(receipt.voice, now):
+        return advice.sentence + _("这里不是报警和急救平台，请不要等社区回复。") + notice
+    return notice
+
+
+def _create_service_request(
+    request: Request, subdistrict: Place, response_format: str, *, testing: bool
+) -> HttpResponse:
     now = timezone.now()
     post = _read_posted_form(request)
     key = _require_api_key(post, testing=testing)
@@ -238,41 +281,31 @@ def _create_service_request(request: Request, subdistrict: Place, form: str, *, 
     jurisdiction_id = parsing.clean_parameter(post.get("jurisdiction_id", ""))
     parsing.check_jurisdiction(jurisdiction_id, subdistrict, request.get_host())
     submission, location_match = parsing.parse_open311_post(post, subdistrict)
-    notice = {
-        LocationMatch.PLACE: "",
-        LocationMatch.OUTSIDE: _("该位置不在%(street)s辖区内，暂由街道接收。") % {"street": subdistrict.name},
-        LocationMatch.UNKNOWN: _("无法确定所属社区，暂由街道接收。"),
-    }[location_match]
+    location_notice = _describe_location_match(location_match, subdistrict)
 
     try:
         if testing:
             open311_intake.validate_open311_request(service_request=submission, now=now)
-            number = f"{TESTED}-{submission.print[:12]}"
+            number = f"{TESTED}-{submission.print[:12]}"  # `print` is the request's fingerprint
             is_new = True
-            notice += _("测试通过，未保存任何数据。")
+            notice = location_notice + _("测试通过，未保存任何数据。")
         else:
             receipt, is_new = open311_intake.record_open311_request(service_request=submission, key=key, now=now)
             number = receipt.voice.thread.number
-            receipt_url = request.build_absolute_uri(reverse("voice:slip_door"))
-            notice += _(
-                "已收到，编号 %(number)s，社区将在一天内查看。凭编号和查询码 %(secret)s，"
-                "可在 %(door)s 查询进度、评价、补充或撤回。"
-            ) % {"number": number, "secret": receipt.secret, "door": receipt_url}
-            if advice := find_current_danger_advice(receipt.voice, now):
-                notice = advice.sentence + _("这里不是报警和急救平台，请不要等社区回复。") + notice
+            notice = _build_receipt_notice(request, receipt, location_notice, now)
     except Refusal as refusal:
         raise Wrong(400, str(refusal)) from refusal
 
     result = {"service_request_id": number, "service_notice": notice, "account_id": None}
-    return build_open311_response(form, "service_requests", [result], status=201 if is_new else 200)
+    return build_open311_response(response_format, "service_requests", [result], status=201 if is_new else 200)
 
 
 def _build_xml_and_json_url_patterns(name: str, route: str, view: Method, **url_kwargs: object) -> list[URLPattern]:
     """Return the URL patterns of a collection: bare, `.xml` and `.json`."""
-    bare_patterns = [path(route, view, url_kwargs, name=name)]
-    return bare_patterns + [
-        path(f"{route}.{form}", view, {"form": form, **url_kwargs}, name=f"{name}_{form}") for form in TYPES
+    suffixed_patterns = [
+        path(f"{route}.{suffix}", view, {"form": suffix, **url_kwargs}, name=f"{name}_{suffix}") for suffix in TYPES
     ]
+    return [path(route, view, url_kwargs, name=name), *suffixed_patterns]
 
 
 def _build_api_url_patterns(prefix: str, root: str, *, testing: bool) -> list[URLPattern]:

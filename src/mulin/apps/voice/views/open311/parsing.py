@@ -97,7 +97,7 @@ def parse_request_filters(get: QueryDict, *, now: datetime) -> ServiceRequestFil
 
     services = _split_comma_list(get.get("service_code", ""))
     for code in services:
-        get_requested_service(code, ended=True)
+        get_requested_service(code, ended=True)  # called only to refuse an unknown code
     statuses = _split_comma_list(get.get("status", ""))
     if not set(statuses) <= {OPEN, CLOSED}:
         raise Wrong(400, _("status 只能是 open 或 closed。"))
@@ -144,6 +144,7 @@ def _parse_positive_integer(get: QueryDict, name: str, *, default: int, maximum:
 
 
 def _parse_posted_coordinates(post: QueryDict, errors: list[str]) -> Point | None:
+    """Return the posted longitude and latitude, or None; what is wrong with them is added to `errors`."""
     lat = clean_parameter(post.get("lat", ""))
     lon = clean_parameter(post.get("long", ""))
     if not lat and not lon:
@@ -189,7 +190,8 @@ def parse_open311_post(post: QueryDict, street: Place) -> tuple[Open311Request, 
     point = _parse_posted_coordinates(post, errors)
     address = clean_parameter(post.get("address_string", ""))
     address_id = clean_parameter(post.get("address_id", ""))
-    if point is None and not address and not address_id and not errors:
+    has_no_location = point is None and not address and not address_id
+    if has_no_location and not errors:  # faulty coordinates have their own message
         errors.append(_("请提供位置：lat 和 long、address_string 或 address_id。"))
 
     answers, faults = clean_service_attributes(service, _parse_posted_attributes(post))
