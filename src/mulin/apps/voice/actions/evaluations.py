@@ -44,12 +44,14 @@ from mulin.core.refusals import Refusal, require
 
 def forbid_evaluation_by_answer_recorder(actor_ref: str, locked: MatterTransaction) -> None:
     """Refuse to let the worker who recorded a unit's answer also record its evaluation."""
-    if actor_ref in locked.state.writers:
+    if actor_ref in locked.state.writers:  # the logins that wrote a unit's answer
         raise Refusal(_("您曾代单位录入该事项的签收、承诺或办结，请由其他同事登记回访。"))
 
 
 def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, channel: str) -> None:
-    if by.groups & locked.state.owners:
+    """Refuse an evaluation by or through the responsible unit, by a stranger, or through the voice's recorder."""
+    belongs_to_unit_that_answered = by.groups & locked.state.owners
+    if belongs_to_unit_that_answered:
         raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
     if is_speaker_in_responsible_unit(voice, locked.matter, locked.state):
         raise Refusal(_("反映人在承办单位任职，不参加评价。"))
@@ -67,7 +69,8 @@ def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, c
         raise Http404
 
     speaker = str(voice.speaker.uuid) if voice.speaker else ""
-    if by.ref and by.ref == voice.recorded_by and by.person != speaker:
+    is_recorder = bool(by.ref) and by.ref == voice.recorded_by
+    if is_recorder and by.person != speaker:
         raise Refusal(_("登记人不能登记回访，请由其他同事回访。"))
 
 
@@ -82,7 +85,7 @@ def _check_late_evaluation_allowed(
     if own_deadline is None:
         return {}
 
-    if now < own_deadline.ends:
+    if now < own_deadline.ends:  # a speaker who was told of the result late has a later deadline
         return {"told_late": True}
     if channel != Evaluation.How.PAPER:
         return {}
@@ -104,6 +107,16 @@ def _clean_text_beside_recording(text: str, recording: ValidatedRecording | None
     if recording and not clean_text:
         return RECORDING_PLACEHOLDER
     return clean_text
+
+
+def _note_evaluation_words(
+    voice: Voice, comment: str, *, is_settled_with_worker: bool, has_photos: bool, has_recording: bool, now: datetime
+) -> None:
+    """Bring an evaluation's comment and photos to a worker's attention."""
+    if is_settled_with_worker and not has_recording:  # a worker has heard these words, and nothing is open
+        attention.note_danger_in_words(voice, comment, now)
+    elif comment or has_photos:
+        attention.note_later_words(voice, comment, recording=has_recording, now=now)
 
 
 def record_evaluation(
@@ -187,10 +200,14 @@ def record_evaluation(
             at=now,
         )
 
-        if solved and via_worker and not checked_recording:  # a worker has heard these words, and nothing is open
-            attention.note_danger_in_words(locked_voice, comment_text, now)
-        elif comment_text or photos:
-            attention.note_later_words(locked_voice, comment_text, recording=checked_recording is not None, now=now)
+        _note_evaluation_words(
+            locked_voice,
+            comment_text,
+            is_settled_with_worker=solved and via_worker,
+            has_photos=bool(photos),
+            has_recording=checked_recording is not None,
+            now=now,
+        )
 
         cancel_notifications_about(number=voice, about=matter_number, now=now)  # they ask for this evaluation
         if late_payload:
@@ -250,12 +267,17 @@ def _count_solved_share(state: MatterState) -> list[int]:
     return [solved_count, len(state.counted), len(state.speakers)]
 
 
+def _compute_verdict(state: MatterState, *, window_over: bool) -> Verdict | None:
+    """Return what the speakers' evaluations of this round come to, or None while that is undecided."""
+    solved_by_speaker = {voice: evaluation.solved for voice, evaluation in state.counted.items()}
+    return compute_joint_evaluation_verdict(state.speakers, solved_by_speaker, window_over=window_over)
+
+
 def _close_or_reopen_matter(locked: MatterTransaction, *, window_over: bool) -> None:
     """Close or reopen a matter once its speakers' evaluations, or the end of the window, have decided."""
     state = locked.state
     now = locked.writer.now
-    solved_by_speaker = {voice: evaluation.solved for voice, evaluation in state.counted.items()}
-    verdict = compute_joint_evaluation_verdict(state.speakers, solved_by_speaker, window_over=window_over)
+    verdict = _compute_verdict(state, window_over=window_over)
     if verdict is None:
         return
 
@@ -279,8 +301,7 @@ def recompute_matter_outcome(locked: MatterTransaction) -> None:
     if state.phase is not Phase.CLOSED:
         return
 
-    solved_by_speaker = {voice: evaluation.solved for voice, evaluation in state.counted.items()}
-    verdict = compute_joint_evaluation_verdict(state.speakers, solved_by_speaker, window_over=True)
+    verdict = _compute_verdict(state, window_over=True)
     if verdict is Verdict.NOT_SOLVED:
         _reopen_and_escalate_matter(locked)
         return
@@ -424,6 +445,7 @@ def record_call_attempt(
             if window_ends and again_at >= window_ends:
                 raise Refusal(_("评价于 %(day)s 截止，请约在此之前。") % {"day": language.format_deadline(window_ends)})
 
+        # The link counts the calls (`tries`) of one round of the matter (`rung_round`); `ring_at` is the next call.
         earlier_tries = link.tries if link.rung_round == link.matter.round else 0
         link.tries = (earlier_tries or 0) + 1
         link.rung_round = link.matter.round

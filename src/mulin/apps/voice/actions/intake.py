@@ -131,6 +131,23 @@ def _detach_speaker_from_record(speaker: Speaker) -> Speaker:
     return replace(speaker, home="")
 
 
+def _load_earlier_receipt(number: str, key: str, *, with_slip: bool) -> Receipt:
+    voice = Voice.objects.select_related("thread", "place", "words").get(thread__number=number)
+    # The secret is derived from the form token, so a repeated submission gets the same receipt.
+    secret = receipts.derive_receipt_secret(number, key) if with_slip else ""
+    return Receipt(voice, secret)
+
+
+def _build_speaker_payload(speaker: Speaker, *, words_public: bool) -> dict[str, object]:
+    payload: dict[str, object] = {
+        "unit": str(speaker.group.uuid) if speaker.group else "",
+        "words_public": words_public,
+    }
+    if speaker.through:
+        payload["spoken_by"] = str(speaker.through.uuid)
+    return payload
+
+
 def record_voice(
     *,
     by: Viewer,
@@ -173,12 +190,14 @@ def record_voice(
         The recording is invalid.
     """
     checked_recording = recordings.validate_optional_audio_recording(recording)
-    if checked_recording or name_file:
+    may_lack_text = checked_recording or name_file
+    if may_lack_text:
         text = clean_limited_text(words)
         heard_time = clean_voice_received_time(heard_at, now)
     else:
         text, heard_time = clean_voice_text_and_time(words, heard_at, now)
     words_public = words_public and bool(text)
+
     location = ProblemLocation(where) if isinstance(where, str) else where
     location_fields = location.to_voice_fields()
     response_due = now + FIRST_RESPONSE_TIME
@@ -197,14 +216,12 @@ def record_voice(
         require_guardian_consent(speaker.person, now)
 
     person_ref = str(speaker.person.uuid) if speaker.person else ""
-    on_behalf = bool(by.grants) and by.person != person_ref
-    with write_to_register(by=by, now=now, on_behalf_of=person_ref if on_behalf else "") as writer:
+    is_staff_acting_for_speaker = bool(by.grants) and by.person != person_ref
+    on_behalf_of = person_ref if is_staff_acting_for_speaker else ""
+    with write_to_register(by=by, now=now, on_behalf_of=on_behalf_of) as writer:
         earlier_number = idempotency.claim_form_token(key, now=now)
         if earlier_number is not None:
-            voice = Voice.objects.select_related("thread", "place", "words").get(thread__number=earlier_number)
-            # The secret is derived from the form token, so a repeated submission gets the same receipt.
-            secret = receipts.derive_receipt_secret(earlier_number, key) if with_slip else ""
-            return Receipt(voice, secret)
+            return _load_earlier_receipt(earlier_number, key, with_slip=with_slip)
 
         thread = writer.open_thread(
             kind="voice",
@@ -254,9 +271,7 @@ def record_voice(
                 "kind": kind,
                 "place": get_community_path(place.path),
                 "heard_at": heard_time.isoformat(),
-                "unit": str(speaker.group.uuid) if speaker.group else "",
-                "words_public": words_public,
-                **({"spoken_by": str(speaker.through.uuid)} if speaker.through else {}),
+                **_build_speaker_payload(speaker, words_public=words_public),
                 **store_resident_photos(thread, photos, role="said", now=now),
                 **recordings.build_recording_payload(checked_recording),
             },
@@ -391,6 +406,25 @@ def refer_voice_elsewhere(*, number: str, where: str, by: Viewer, now: datetime)
         return close_waiting_voice(writer, voice, Voice.State.REFERRED, "referred", {"where": where.strip()})
 
 
+def _erase_withdrawn_voice(writer: RegisterWriter, voice: Voice, *, by: Viewer, now: datetime) -> None:
+    """Erase a voice's contact details, location, texts and files."""
+    voice.speaker_name = voice.speaker_phone = voice.ticket = voice.danger = ""
+    voice.save(update_fields=["speaker_name", "speaker_phone", "ticket", "danger"])
+    erase_voice_location(voice)
+
+    sealed_texts = [voice.words, *(correction.words for correction in voice.corrections.select_related("words"))]
+    sealed_texts += list_sealed_letter_texts(writer.list_thread_entries(voice.thread))
+    sealed_texts += list_sealed_correction_texts(writer.list_thread_entries(voice.thread))
+    writer.add_entry(voice.thread, "redacted", {"sealed": [str(sealed_text.uuid) for sealed_text in sealed_texts]})
+    for sealed_text in sealed_texts:
+        erase_sealed_text(sealed_text, now=now)
+
+    WeChatLink.erase_for_voice(voice)
+    Posted.erase_for_voice(voice)
+    request_review_of_matters([voice], now=now)
+    delete_resident_attachments(voice, by=by, now=now)
+
+
 def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = False) -> Voice:
     """Withdraw one's own report (voice); a matter with other reports continues. `forget` also erases the text."""
     with write_to_register(by=by, now=now) as writer:
@@ -404,28 +438,11 @@ def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = Fal
         voice.due_at = None
         voice.save(update_fields=["state", "due_at"])
         writer.add_entry(voice.thread, "withdrawn", {}, on_behalf_of=get_represented_speaker(by, voice))
-        if voice.thread.kind == "voice":
+        if voice.thread.kind == "voice":  # a thread that has become a matter's keeps the matter's state
             writer.update_thread(voice.thread, state=Voice.State.WITHDRAWN, due=None)
 
         if forget:
-            voice.speaker_name = voice.speaker_phone = voice.ticket = voice.danger = ""
-            voice.save(update_fields=["speaker_name", "speaker_phone", "ticket", "danger"])
-            erase_voice_location(voice)
-            sealed_texts = [
-                voice.words,
-                *(correction.words for correction in voice.corrections.select_related("words")),
-            ]
-            sealed_texts += list_sealed_letter_texts(writer.list_thread_entries(voice.thread))
-            sealed_texts += list_sealed_correction_texts(writer.list_thread_entries(voice.thread))
-            writer.add_entry(
-                voice.thread, "redacted", {"sealed": [str(sealed_text.uuid) for sealed_text in sealed_texts]}
-            )
-            for sealed_text in sealed_texts:
-                erase_sealed_text(sealed_text, now=now)
-            WeChatLink.erase_for_voice(voice)
-            Posted.erase_for_voice(voice)
-            request_review_of_matters([voice], now=now)
-            delete_resident_attachments(voice, by=by, now=now)
+            _erase_withdrawn_voice(writer, voice, by=by, now=now)
         speakers.refresh_matter_evaluators([voice], writer)
     return voice
 

@@ -56,7 +56,7 @@ def build_voice_link_payload(
         marks["follows"] = True
     elif number in same:
         marks["same_as"] = same[number]
-    if voice.state in Voice.GONE:
+    if voice.state in Voice.GONE:  # withdrawn, or entered by mistake
         marks["gone"] = True
     return payload | marks
 
@@ -80,6 +80,7 @@ def find_repeat_speakers(locked: MatterTransaction, voices: Sequence[Voice]) -> 
     """Map each report by somebody who has already reported on the matter to that person's first report."""
     if not voices:
         return {}
+    # `heard` also has the voices that evaluated this round and have since moved to another matter.
     linked_numbers = [number for number in locked.state.heard if number not in locked.state.following]
     return speaker_marks.map_repeat_speakers([voice.thread.number for voice in voices], before=linked_numbers)
 
@@ -94,7 +95,7 @@ def attach_voices_to_matter(
 ) -> Matter:
     """Link already locked waiting voices to a matter and save the matter's new state.
 
-    With `herself`, an unverified speaker only follows the matter and does not evaluate it.
+    `herself` means that the speaker chose the link; an unverified one then only follows and does not evaluate.
     """
     number = locked.matter.thread.number
     follower_ids = {voice.pk for voice in voices if herself and is_speaker_unverified(voice)}
@@ -198,21 +199,20 @@ def build_voice_unlink_payload(locked: MatterTransaction, voice: Voice, reason: 
     """Build the payload for unlinking a report from a matter; the deadline then counts from the oldest left."""
     state = locked.state
     payload: dict[str, Any] = {"voice": voice.thread.number, "reason": reason}
-    remaining = [number for number in state.voices if number != voice.thread.number]
+    remaining_numbers = [number for number in state.voices if number != voice.thread.number]
     governs_clock = voice.recorded_at == state.clock_start
-    if state.round > 1 or not governs_clock or not remaining:
+    if state.round > 1 or not governs_clock or not remaining_numbers:
         return payload
 
-    start = Voice.objects.filter(thread__number__in=remaining).earliest("recorded_at").recorded_at
-    payload["clock_start"] = max(start, state.clock_start).isoformat()
+    new_start = Voice.objects.filter(thread__number__in=remaining_numbers).earliest("recorded_at").recorded_at
+    payload["clock_start"] = max(new_start, state.clock_start).isoformat()
 
+    # `own_due` is the matter's deadline apart from any hotline's. It moves as far as the standard deadline does.
     if state.own_due is not None and state.phase in UNANSWERED:
         response_class = get_matter_response_class(locked)
-        due = deadlines.shift_deadline_to_new_start(
-            state.own_due,
-            was=compute_response_deadline(response_class, state.clock_start),
-            now=compute_response_deadline(response_class, start),
-        )
+        old_standard_due = compute_response_deadline(response_class, state.clock_start)
+        new_standard_due = compute_response_deadline(response_class, new_start)
+        due = deadlines.shift_deadline_to_new_start(state.own_due, was=old_standard_due, now=new_standard_due)
         payload["due"] = max(due, state.own_due).isoformat()
     return payload
 

@@ -46,24 +46,29 @@ def _compute_raised_deadlines(
     return raised, {promise.id: last_day for promise in state.open_promises if promise.due > last_day}
 
 
+def _read_deadlines_before_correction(
+    state: MatterState, due: datetime, last_correction: EntryData | None
+) -> Deadlines:
+    """Return the deadlines that the last correction of urgency replaced, if its deadline is still in force."""
+    if last_correction is None or parse_entry_datetime(last_correction.payload["due"]) != due:
+        return due, {}
+
+    payload = last_correction.payload
+    open_ids = {promise.id for promise in state.open_promises}
+    promised_days = {
+        promise_id: parse_entry_date(day) for promise_id, day in payload["was_days"].items() if promise_id in open_ids
+    }
+    return parse_entry_datetime(payload["was_due"]), promised_days
+
+
 def _compute_lowered_deadlines(
     state: MatterState, due: datetime, response_class: ResponseClass, last_correction: EntryData | None
 ) -> Deadlines:
     """Count a less urgent class from the matter's start; a promised day stands unless a raise had moved it."""
-    days = {}
-    lowered = due
-    if last_correction is not None and parse_entry_datetime(last_correction.payload["due"]) == due:
-        payload = last_correction.payload
-        open_ids = {promise.id for promise in state.open_promises}
-        days = {
-            promise_id: parse_entry_date(day)
-            for promise_id, day in payload["was_days"].items()
-            if promise_id in open_ids
-        }
-        lowered = parse_entry_datetime(payload["was_due"])
-
+    earlier_due, earlier_promised_days = _read_deadlines_before_correction(state, due, last_correction)
     if state.phase in {Phase.PROMISED, Phase.PLANNED}:
-        return max(due, lowered), days
+        return max(due, earlier_due), earlier_promised_days
+
     paused_time = timedelta(days=state.paused_days)
     from_start = deadlines.compute_response_deadline(response_class, state.clock_start) + paused_time
     return max(due, from_start), {}
@@ -72,6 +77,30 @@ def _compute_lowered_deadlines(
 def _list_working_units(state: MatterState) -> set[str]:
     assisting = {unit for unit, part in state.assistants.items() if not part.done}
     return {state.holder, *assisting, *(promise.owner for promise in state.open_promises)}
+
+
+def _build_urgency_payload(
+    state: MatterState, old_class: ResponseClass, new_class: ResponseClass, new_deadlines: Deadlines, now: datetime
+) -> dict[str, Any]:
+    """Build the part of a correction's payload that holds the old (`was_…`) and the new class and deadlines."""
+    due, promised_days = new_deadlines
+    moved_promises = [promise for promise in state.open_promises if promise.id in promised_days]
+    payload = {
+        "was_class": old_class.code,
+        "was_class_from": old_class.starts_on.isoformat(),
+        "was_due": (state.own_due or now).isoformat(),
+        "was_days": {promise.id: promise.due.isoformat() for promise in moved_promises},
+        "class": new_class.code,
+        "class_from": new_class.starts_on.isoformat(),
+        "pause_days": new_class.pause_days,
+        "due": due.isoformat(),
+        "days": {promise_id: day.isoformat() for promise_id, day in promised_days.items()},
+    }
+    if state.limit is not None and state.limit < due:  # a hotline's deadline comes earlier
+        payload["limit"] = state.limit.isoformat()
+    if state.due is not None and state.due <= now:
+        payload["missed"] = state.due.isoformat()
+    return payload
 
 
 def correct_matter_urgency(
@@ -98,31 +127,18 @@ def correct_matter_urgency(
             deadlines.resume_locked_matter_clock(locked, now)
 
         state = locked.state
-        was_due = state.own_due or now
+        was_due = state.own_due or now  # the matter's own deadline, apart from any hotline's
         earlier_corrections = [
             entry for entry in entries if entry.verb == MATTER_CORRECTED and "class" in entry.payload
         ]
         if is_raised:
-            due, days = _compute_raised_deadlines(state, was_due, new_class, now)
+            new_deadlines = _compute_raised_deadlines(state, was_due, new_class, now)
         else:
             last_correction = earlier_corrections[-1] if earlier_corrections else None
-            due, days = _compute_lowered_deadlines(state, was_due, new_class, last_correction)
+            new_deadlines = _compute_lowered_deadlines(state, was_due, new_class, last_correction)
 
-        payload = correcting.build_correction_payload(Corrected.URGENCY, reason) | {
-            "was_class": old_class.code,
-            "was_class_from": old_class.starts_on.isoformat(),
-            "was_due": was_due.isoformat(),
-            "was_days": {promise.id: promise.due.isoformat() for promise in state.open_promises if promise.id in days},
-            "class": new_class.code,
-            "class_from": new_class.starts_on.isoformat(),
-            "pause_days": new_class.pause_days,
-            "due": due.isoformat(),
-            "days": {promise_id: day.isoformat() for promise_id, day in days.items()},
-        }
-        if state.limit is not None and state.limit < due:
-            payload["limit"] = state.limit.isoformat()
-        if state.due is not None and state.due <= now:
-            payload["missed"] = state.due.isoformat()
+        payload = correcting.build_correction_payload(Corrected.URGENCY, reason)
+        payload |= _build_urgency_payload(state, old_class, new_class, new_deadlines, now)
         locked.apply_entry(MATTER_CORRECTED, payload)
         save_commitment_dates(locked.matter, locked.state)
 
@@ -182,6 +198,23 @@ def _tell_reporting_unit(locked: MatterTransaction, step: Step, text: str) -> No
     correcting.notify_units(locked.matter, [unit], text, by=locked.writer.by, now=locked.writer.now)
 
 
+def _collect_changed_texts(
+    locked: MatterTransaction, step: Step, entries: Sequence[EntryData], *, text: str, ground: str, by: Viewer
+) -> dict[str, str]:
+    """Check a report's corrected texts, and return those that differ from the old ones, by payload key."""
+    old_payload = step.entry.payload
+    typed = {"text": text.strip()}
+    if "ground" in old_payload:  # the grounds (依据) of an explanation
+        typed["ground"] = ground.strip()
+    require(all(typed.values()), _("请填写更正后的内容。"))
+    if by.can("voice.read", locked.matter.place_path):  # staff only: a refusal would reveal the name to a unit
+        forbid_exposing_matter_hotline_callers(locked.matter.pk, *typed.values())
+
+    earlier_versions = [_format_report(entries[position]) for position in step.versions]
+    new_texts = {name: keep_words_hidden(value, earlier_versions) for name, value in typed.items()}
+    return {name: value for name, value in new_texts.items() if value != old_payload[name]}
+
+
 def correct_unit_report(
     *,
     number: str,
@@ -214,34 +247,26 @@ def correct_unit_report(
         correcting.require_unchanged(entries, based_on)
         require(not step.undone, _("该操作已撤回。"))
 
-        wrong = step.entry.payload
-        typed = {"text": text.strip()}
-        if "ground" in wrong:
-            typed["ground"] = ground.strip()
-        require(all(typed.values()), _("请填写更正后的内容。"))
-        if by.can("voice.read", locked.matter.place_path):  # staff only: a refusal would reveal the name to a unit
-            forbid_exposing_matter_hotline_callers(locked.matter.pk, *typed.values())
+        changed_texts = _collect_changed_texts(locked, step, entries, text=text, ground=ground, by=by)
+        old_hashes = step.entry.payload.get("photos", ())
+        removed_hashes = [digest for digest in old_hashes if digest in remove]
+        require(changed_texts or removed_hashes or photos, _("内容没有变化。"))
+        wrong_photos = _list_report_photos(locked, removed_hashes)
 
-        earlier_versions = [_format_report(entries[position]) for position in step.versions]
-        new_texts = {name: keep_words_hidden(value, earlier_versions) for name, value in typed.items()}
-        changed = {name: value for name, value in new_texts.items() if value != wrong[name]}
-        removed = [digest for digest in wrong.get("photos", ()) if digest in remove]
-        require(changed or removed or photos, _("内容没有变化。"))
-        wrong_photos = _list_report_photos(locked, removed)
-
-        kept = [digest for digest in wrong.get("photos", ()) if digest not in removed]
+        kept_hashes = [digest for digest in old_hashes if digest not in removed_hashes]
         role = "after" if step.entry.verb in corrections.RESULT_EVENT_TYPES else "before"
-        added = store_public_photos(locked.matter, photos, role=role, now=now)
-        right: dict[str, Any] = {**changed, "photos": kept + added}
-        right_entry = replace(step.entry, payload=wrong | right)
-        was = _format_report(step.entry) if changed else ""
-        payload = correcting.build_correction_payload(Corrected.REPORT, reason, step=step, was=was)
-        locked.apply_entry(MATTER_CORRECTED, payload | right | {"removed": removed})
+        added_hashes = store_public_photos(locked.matter, photos, role=role, now=now)
+        corrected_values: dict[str, Any] = {**changed_texts, "photos": kept_hashes + added_hashes}
+        corrected_entry = replace(step.entry, payload=step.entry.payload | corrected_values)
+
+        old_text = _format_report(step.entry) if changed_texts else ""
+        payload = correcting.build_correction_payload(Corrected.REPORT, reason, step=step, was=old_text)
+        locked.apply_entry(MATTER_CORRECTED, payload | corrected_values | {"removed": removed_hashes})
         _withdraw_from_public(locked, step.entry, wrong_photos)
 
         delivery_records.expire_pending_notifications(correcting.list_notifications_of_step(number, step, entries), now)
         _tell_reporting_unit(locked, step, "社区已更正贵单位填报的内容，请到事项页面查看。")
-        locked.new_entries.append(right_entry)  # the speakers hear the step again, in its right wording
+        locked.new_entries.append(corrected_entry)  # the speakers hear the step again, in its right wording
         return locked.save_and_notify()
 
 
@@ -288,7 +313,8 @@ def take_back_unit_result(
 
         wrong_news = "“已办好”" if step.entry.verb == "delivered" else "“无法办理”"
         # Nobody judged the result, but its time may have run out, and the closing was announced too.
-        entries_since_result = entries[step.versions[0] :]
+        result_position = step.versions[0]
+        entries_since_result = entries[result_position:]
         closings = [entry.at for entry in entries_since_result if entry.verb == "settled"]
         retracting.retract_notifications(
             correcting.list_notifications_of_step(number, step, entries, also_at=closings),

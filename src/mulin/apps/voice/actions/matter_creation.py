@@ -81,7 +81,8 @@ def create_matter(
 ) -> MatterTransaction:
     """Create a matter under the first voice's number and return it locked; the caller saves it.
 
-    The clock starts when that voice was recorded.
+    The clock starts when that voice was recorded. `extra_payload` goes into the first entry. Of its keys, `limits`
+    replaces the voices' hotline deadlines, `follow` lists those that only follow, and `reason` is stored on the links.
     """
     first_voice = voices[0]
     response_class = get_response_class_on_date(text.klass, to_local_date(writer.now))
