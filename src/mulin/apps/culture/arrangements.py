@@ -47,7 +47,8 @@ class _SignUpCounts:
 def _count_sign_ups(activities: Sequence[Activity]) -> dict[int, _SignUpCounts]:
     sign_ups = SignUp.objects.filter(activity__in=activities, occasion=None, state__in=ACTIVE)
     counts_by_activity: dict[int, _SignUpCounts] = defaultdict(_SignUpCounts)
-    for activity_id, state, _code, size in sign_ups.values_list("activity", "state", "code").annotate(Count("pk")):
+    parties = sign_ups.values_list("activity", "state", "code").annotate(Count("pk"))  # a party shares its code
+    for activity_id, state, _code, size in parties:
         counts = counts_by_activity[activity_id]
         counts.people += size
         if state in {State.IN, State.OFFERED}:
@@ -60,7 +61,7 @@ def _count_sign_ups(activities: Sequence[Activity]) -> dict[int, _SignUpCounts]:
 
 def _list_people_in_oversized_parties(activity: Activity) -> list[Person]:
     seatless_sign_ups = activity.sign_ups.filter(occasion=None, state__in=(State.ENTERED, State.WAITING))
-    drawn_seats = (activity.places or 0) - activity.kept
+    drawn_seats = (activity.places or 0) - activity.kept  # `kept` places are reserved
     oversized_parties = seatless_sign_ups.values("code").annotate(size=Count("pk")).filter(size__gt=drawn_seats)
     oversized_sign_ups = seatless_sign_ups.filter(code__in=oversized_parties.values("code"))
     return list(Person.with_guests.filter(pk__in=oversized_sign_ups.values("person")))
@@ -114,6 +115,70 @@ def _is_leaderless(activity: Activity, offices: Sequence[Office], day: date) -> 
     return all(office.ends_on is not None and office.ends_on < day for office in relevant_offices)
 
 
+def _build_room_arrangement(
+    base: Arrangement,
+    activity: Activity,
+    room: Facility,
+    room_occasions: Sequence[Occasion],
+    *,
+    obstacle: Obstacle | None,
+    now: datetime,
+) -> Arrangement:
+    title = activity.title
+    return replace(
+        base,
+        key=f"{activity.number}/{room.uuid}",
+        day=to_local_date(room_occasions[0].starts_at),
+        rests_on={(Facility, room.pk)},
+        obstacle=obstacle,
+        people=partial(list_participants_and_helpers, activity, room_occasions, now),
+        all_clear=MessageWording(
+            f"“{title}”：{room.name}已恢复使用，活动照常在此举办。",
+            ShortMessage(f"{room.name}已恢复，照常举办", title=title),
+        ),
+        all_clear_after={
+            **arrangement_checks.build_opening_hours_all_clear(title, room.name),
+            Cause.ROOM_SMALL: MessageWording(
+                f"“{title}”：{room.name}座位已足够，有名额的居民均可参加。",
+                ShortMessage("座位已足够，可照常参加", title=title),
+            ),
+        },
+    )
+
+
+def _build_seats_arrangement(base: Arrangement, activity: Activity, *, has_oversized_party: bool) -> Arrangement:
+    title = activity.title
+    text = f"“{title}”：名额已减少，不够您和同行人员一起参加。如仍想参加，请分开报名或减少人数。"
+    too_few = Obstacle(Cause.SEATS, MessageWording(text, ShortMessage("名额已减少，请分开报名", title=title)))
+    return replace(
+        base,
+        obstacle=too_few if has_oversized_party else None,
+        people=partial(_list_people_in_oversized_parties, activity),
+    )
+
+
+def _build_leader_arrangement(
+    base: Arrangement, activity: Activity, group_id: int, group_offices: Sequence[Office], day: date
+) -> Arrangement:
+    """Return an activity's dependence on its leader's offices or, if it names no leader, on all of its group's."""
+    leading_offices = [office for office in group_offices if activity.leader_id in {None, office.person_id}]
+    is_leaderless = _is_leaderless(activity, leading_offices, day)
+    return replace(
+        base,
+        key=f"{activity.number}/leader",
+        rests_on={(Group, group_id), *((Office, office.pk) for office in leading_offices)},
+        obstacle=Obstacle(Cause.NO_LEADER) if is_leaderless else None,
+    )
+
+
+def _load_offices_by_group(activities: Sequence[Activity]) -> dict[int | None, list[Office]]:
+    offices = Office.objects.filter(group__in={activity.group_id for activity in activities if activity.group_id})
+    offices_by_group: dict[int | None, list[Office]] = defaultdict(list)
+    for office in offices.select_related("person"):
+        offices_by_group[office.group_id].append(office)
+    return offices_by_group
+
+
 def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
     """Yield what each coming activity depends on (rooms, festival, seats, leader), with any obstacle."""
     upcoming_occasions = Occasion.objects.filter(cancelled=False, ends_at__gt=now).order_by("starts_at", "pk")
@@ -131,19 +196,16 @@ def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
     today = to_local_date(now)
     all_occasions = chain.from_iterable(occasions_by_activity.values())
     history = HoursHistory(occasion.room_id for occasion in all_occasions if occasion.room_id)
-    offices = Office.objects.filter(group__in={activity.group_id for activity in activities if activity.group_id})
-    offices_by_group: dict[int | None, list[Office]] = defaultdict(list)
-    for office in offices.select_related("person"):
-        offices_by_group[office.group_id].append(office)
+    offices_by_group = _load_offices_by_group(activities)
 
     festivals = FestivalDays(activities, occasions_by_activity)
     for activity in activities:
         own_occasions = occasions_by_activity[activity.pk]
         counts = counts_by_activity[activity.pk]
-        title = activity.title
+        # The arrangement for the seats; the others are copies of it with their own key and dependencies.
         base = Arrangement(
             key=f"{activity.number}/seats",
-            title=title,
+            title=activity.title,
             detail=format_lazy("{} {}", _("报名人数"), counts.people) if counts.people else "",
             day=to_local_date(own_occasions[0].starts_at),
             place_path=activity.place_path,
@@ -153,50 +215,19 @@ def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
         )
         for room in dict.fromkeys(occasion.room for occasion in own_occasions if occasion.room):
             room_occasions = [occasion for occasion in own_occasions if occasion.room_id == room.pk]
-            yield replace(
-                base,
-                key=f"{activity.number}/{room.uuid}",
-                day=to_local_date(room_occasions[0].starts_at),
-                rests_on={(Facility, room.pk)},
-                obstacle=_find_booked_room_problem(activity, room, room_occasions, counts, history),
-                people=partial(list_participants_and_helpers, activity, room_occasions, now),
-                all_clear=MessageWording(
-                    f"“{title}”：{room.name}已恢复使用，活动照常在此举办。",
-                    ShortMessage(f"{room.name}已恢复，照常举办", title=title),
-                ),
-                all_clear_after={
-                    **arrangement_checks.build_opening_hours_all_clear(title, room.name),
-                    Cause.ROOM_SMALL: MessageWording(
-                        f"“{title}”：{room.name}座位已足够，有名额的居民均可参加。",
-                        ShortMessage("座位已足够，可照常参加", title=title),
-                    ),
-                },
-            )
+            obstacle = _find_booked_room_problem(activity, room, room_occasions, counts, history)
+            yield _build_room_arrangement(base, activity, room, room_occasions, obstacle=obstacle, now=now)
 
         yield from festivals.list_arrangements(base, activity, now)
         if activity.places and counts.people:
-            text = f"“{title}”：名额已减少，不够您和同行人员一起参加。如仍想参加，请分开报名或减少人数。"
-            too_few = Obstacle(Cause.SEATS, MessageWording(text, ShortMessage("名额已减少，请分开报名", title=title)))
-            has_oversized_party = counts.largest > activity.places - activity.kept
-            yield replace(
-                base,
-                obstacle=too_few if has_oversized_party else None,
-                people=partial(_list_people_in_oversized_parties, activity),
-            )
+            drawn_seats = activity.places - activity.kept
+            yield _build_seats_arrangement(base, activity, has_oversized_party=counts.largest > drawn_seats)
 
         if activity.group_id:
-            leading_offices = [
-                office
-                for office in offices_by_group[activity.group_id]
-                if activity.leader_id in {None, office.person_id}
-            ]
-            day = min(to_local_date(own_occasions[-1].starts_at), today + SUCCESSOR_LEAD_TIME)
-            yield replace(
-                base,
-                key=f"{activity.number}/leader",
-                rests_on={(Group, activity.group_id), *((Office, office.pk) for office in leading_offices)},
-                obstacle=Obstacle(Cause.NO_LEADER) if _is_leaderless(activity, leading_offices, day) else None,
-            )
+            last_day = to_local_date(own_occasions[-1].starts_at)
+            checked_day = min(last_day, today + SUCCESSOR_LEAD_TIME)
+            group_offices = offices_by_group[activity.group_id]
+            yield _build_leader_arrangement(base, activity, activity.group_id, group_offices, checked_day)
 
 
 def list_activity_setbacks(activity: Activity) -> list[Setback]:

@@ -109,7 +109,7 @@ def _verify_associations() -> Iterator[int | checks.Finding]:
         if registered_figures != {account.year: account.figures for account in association.accounts.all()}:
             yield checks.Finding(association.number, "社团公示的账目与台账不一致")
 
-        yield 1
+        yield 1  # one more row checked
 
 
 def _list_filing_requests(viewer: Viewer, now: datetime) -> QuerySet[Association]:
@@ -122,6 +122,7 @@ def _list_filing_requests(viewer: Viewer, now: datetime) -> QuerySet[Association
 def _list_associations_owing_account(viewer: Viewer, now: datetime) -> QuerySet[Association]:
     """Return the associations that still owe last year's account, due by the end of March by local custom."""
     year = to_local_date(now).year
+    # An account is `whole` if it was posted after its year was over.
     posted_accounts = YearAccount.objects.filter(association=OuterRef("pk"), year=year - 1, whole=True)
     owing_associations = Association.objects.filter(build_annual_account_due_filter(year - 1), ~Exists(posted_accounts))
     return gate.filter_visible(owing_associations, viewer, "desk").annotate(
@@ -143,7 +144,7 @@ def _list_associations_showing_phone(person: Person) -> QuerySet[Group]:
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for group in _list_associations_showing_phone(person):
-        yield PersonalDataRow(None, _("入会联系电话"), group.phone, group.title)
+        yield PersonalDataRow(when=None, what=_("入会联系电话"), text=group.phone, where=group.title)
 
 
 def register_associations() -> None:

@@ -77,7 +77,10 @@ class ActivityDescription:
 
 @dataclass(frozen=True)
 class PlaceSettings:
-    """The settings for allotting an activity's seats; omitted values follow from the room and first day."""
+    """The settings for allotting an activity's seats; omitted values follow from the room and first day.
+
+    `kept` of the `places` are reserved for people who cannot sign up, and `words` seed the draw.
+    """
 
     places: int | None = None
     kept: int = 0
@@ -88,18 +91,21 @@ class PlaceSettings:
 def _open_sign_up_period(
     activity: Activity, seats: PlaceSettings, plans: Sequence[OccasionPlan], now: datetime
 ) -> None:
+    """Set an activity's places and sign-up deadline, without saving; one with no limit on places is left as it is."""
+    has_no_settings = seats == PlaceSettings()
     if not activity.traits.signs_up:
-        require(seats == PlaceSettings(), _("此类活动无需报名。请清空名额和截止时间，或更换类别。"))
+        require(has_no_settings, _("此类活动无需报名。请清空名额和截止时间，或更换类别。"))
         return
 
     first_start = min(plan.starts for plan in plans)
     closes_at = seats.closes_at or sign_up_period.compute_default_sign_up_deadline(first_start, now)
-    capacity = min((plan.room.capacity for plan in plans if plan.room and plan.room.capacity), default=None)
-    places = seats.places
-    if not places:
-        places = capacity if closes_at else None  # a room limits the places only if there is time to sign up
-    if places is None:
-        require(seats == PlaceSettings(), _("请填写名额总数。"))
+    room_capacities = [plan.room.capacity for plan in plans if plan.room and plan.room.capacity]
+    if seats.places:
+        places = seats.places
+    elif room_capacities and closes_at:  # a room limits the places only if there is time to sign up
+        places = min(room_capacities)
+    else:
+        require(has_no_settings, _("请填写名额总数。"))
         return
 
     require(0 <= seats.kept < places, _("预留名额须少于总名额。"))
@@ -112,7 +118,7 @@ def _open_sign_up_period(
     activity.words = sign_up_period.normalize_lottery_seed_phrase(seats.words)
     activity.stage = Activity.Stage.OPEN
     activity.closes_at = closes_at
-    activity.look_at = closes_at
+    activity.look_at = closes_at  # when the periodic tick must next process it
 
 
 def _may_announce_activity(
@@ -153,6 +159,7 @@ def announce_activity(
     require(when, _("请填写日期和起止时间。"))
     require(group is None or group.ended_on is None, _("该组织已终止，不能再举办活动。"))
     if parent is not None:
+        # A `whole` kind, a festival or campaign, consists of parts and cannot be one.
         may_be_part = parent.traits.whole and not kinds.KINDS[kind].whole
         require(may_be_part, _("只有睦邻节和公益行动可以下设项目，且项目不能再细分。"))
 
@@ -210,7 +217,8 @@ def update_activity(
             return
 
         activity = locked.activity
-        if (activity.hope, activity.hoped) != (words.hope.strip(), words.hoped):
+        are_goals_changed = activity.hope != words.hope.strip() or activity.hoped != words.hoped
+        if are_goals_changed:
             rolled_occasions = Occasion.objects.filter(build_occasions_filter(activity), rolled_at__isnull=False)
             require(not rolled_occasions.exists(), _("活动已点名，不能再修改活动目标。如需说明，请写入活动总结。"))
 

@@ -37,7 +37,7 @@ def receive_upload_chunk(
     """Append a chunk to an upload; return the bytes received so far, which is where the sender resumes.
 
     A chunk is added only if it begins where the file ends, so a repeated or empty chunk changes nothing.
-    The first chunk of another file replaces the unfinished upload.
+    `size` and `mark` identify the file, and the first chunk of another file replaces the unfinished upload.
     """
     require(size > 0, _("文件为空。"))
     require(size <= MAX_GIGABYTES * 2**30, _("文件不能超过 %(n)s GB，请拆分为多个课时。") % {"n": MAX_GIGABYTES})
@@ -52,7 +52,7 @@ def receive_upload_chunk(
                 return 0
             upload = _start_upload(lesson, size, mark, first_piece, now)
 
-        if upload.whole:
+        if upload.whole:  # every byte has been received
             return size
         if first_piece and offset == upload_parts.count_received_bytes(upload.uuid):
             upload_parts.append_chunks(upload.uuid, chain([first_piece], pieces), offset=offset, size=size)
@@ -92,8 +92,9 @@ def _store_without_conversion(source: Path) -> dict[str, str]:
 
         if codecs.film & recordings.HEVC:
             return {"problem": Problem.HEVC}
+        has_playable_video = bool(codecs.film & recordings.PLAYABLE)
         has_unplayable_sound = codecs.sound and b"mp4a" not in codecs.sound
-        if not codecs.film & recordings.PLAYABLE or has_unplayable_sound:
+        if not has_playable_video or has_unplayable_sound:
             return {"problem": Problem.FORMAT}
 
         recordings.blank_mp4_metadata(file)
@@ -109,27 +110,39 @@ def _has_video_track(path: Path) -> bool:
 def _run_conversion_step(upload: Upload, step: int) -> dict[str, str] | None:
     """Run one ffmpeg step of an upload: a video segment, the audio, or the final join.
 
-    The last step returns the lesson's new field values; the others return None.
+    The last step returns the lesson's new field values; the others return None. The progress is set on `upload`,
+    for the caller to save.
     """
     temp_path = partial(upload_parts.get_upload_temp_file_path, upload.uuid)
-    probe = ffmpeg.probe_recording(temp_path())
+    source = temp_path()
+    probe = ffmpeg.probe_recording(source)
+    segment_count = probe.spans
     upload.done = step + 1
-    upload.steps = probe.spans + 2  # the video segments, the audio and the join
-    if step < probe.spans:
-        ffmpeg.convert_video_segment(temp_path(), temp_path(str(step)), step, last=step == probe.spans - 1)
+    upload.steps = segment_count + 2  # the video segments, the audio and the join
+    if step < segment_count:
+        ffmpeg.convert_video_segment(source, temp_path(str(step)), step, last=step == segment_count - 1)
         upload_parts.store_conversion_step_output(upload.uuid, str(step))
         return None
 
-    if step == probe.spans:
+    if step == segment_count:
         if probe.sound:
-            ffmpeg.convert_audio_to_mp3(temp_path(), temp_path("sound"))
+            ffmpeg.convert_audio_to_mp3(source, temp_path("sound"))
             upload_parts.store_conversion_step_output(upload.uuid, "sound")
         return None
 
-    fetch = partial(upload_parts.fetch_conversion_step_output, upload.uuid)
-    lesson_fields = {"sound": recording_storage.store_recording(fetch("sound"), "mp3")} if probe.sound else {}
-    segment_names = [str(index) for index in range(probe.spans)]
-    segments = [temp_path(name) for name in segment_names if _has_video_track(fetch(name))]
+    return _store_converted_recording(upload, segment_count, has_sound=bool(probe.sound))
+
+
+def _store_converted_recording(upload: Upload, segment_count: int, *, has_sound: bool) -> dict[str, str]:
+    """Store the converted audio and the joined video segments; return the lesson's new field values."""
+    temp_path = partial(upload_parts.get_upload_temp_file_path, upload.uuid)
+    fetch_output = partial(upload_parts.fetch_conversion_step_output, upload.uuid)
+    lesson_fields = {}
+    if has_sound:
+        lesson_fields["sound"] = recording_storage.store_recording(fetch_output("sound"), "mp3")
+
+    segment_names = [str(index) for index in range(segment_count)]
+    segments = [temp_path(name) for name in segment_names if _has_video_track(fetch_output(name))]
     if segments:
         temp_path("film").unlink(missing_ok=True)  # a run that was killed may have linked it already
         ffmpeg.join_video_segments(segments, temp_path(), temp_path("list"), temp_path("film"))
@@ -165,7 +178,7 @@ def _run_conversion_job(work: JobRun) -> None:
         upload_exists = Upload.objects.filter(pk=upload.pk).update(done=upload.done, steps=upload.steps, touched_at=now)
         if lesson is None or not upload_exists:  # abandoned meanwhile; the sweep deletes its files
             return
-        if lesson_fields is None:
+        if lesson_fields is None:  # this was not the last step
             jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={**work.facts, "step": step + 1})
             return
 
@@ -201,7 +214,7 @@ def sweep_recordings(*, now: datetime) -> None:
     # First, because it works even if the file store is unavailable.
     recording_storage.prune_proxy_folder(published_names)
 
-    files = storage.list_files(recording_storage.get_recording_storage_name(""))
+    files = storage.list_files(recording_storage.get_recording_storage_name(""))  # the recordings' whole folder
     if files or upload_parts.get_working_folder().is_dir():
         Upload.objects.filter(touched_at__lt=now - UPLOAD_EXPIRY).delete()
         upload_names = {uuid.hex for uuid in Upload.objects.values_list("uuid", flat=True)}

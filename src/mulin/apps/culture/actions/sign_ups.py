@@ -89,7 +89,8 @@ class _SignUpRoster:
         rows = locked.activity.sign_ups.values_list(*columns)
         self.codes: set[str] = set()
         self.people: set[int] = set()
-        self.names: dict[str, set[bool]] = {}  # name key: for the people of that name, whether each is a resident
+        self._resident_name_keys: set[str] = set()
+        self._unlinked_name_keys: set[str] = set()  # of guests, and of names without any record
         self.size = 0
 
         for code, person_id, record_name, is_guest, name, state, occasion_id, unchecked in rows:
@@ -106,13 +107,23 @@ class _SignUpRoster:
         self.size += 1
         if person:
             self.people.add(person)
-        self.names.setdefault(build_name_key(name), set()).add(resident)
+        if resident:
+            self._resident_name_keys.add(build_name_key(name))
+        else:
+            self._unlinked_name_keys.add(build_name_key(name))
 
     def has_unlinked_namesake(self, person: Person) -> bool:
         """Return whether a resident's name is on the list without being linked to a resident's record."""
         if person.guest or person.left_on:
             return False
-        return not all(self.names.get(person.name_key, ()))
+        return person.name_key in self._unlinked_name_keys
+
+    def _may_be_listed_already(self, sign_up: SignUp) -> bool:
+        """Return whether a namesake on the list may be the same person, as one of the two is not a resident."""
+        name_key = build_name_key(sign_up.who)
+        if name_key in self._unlinked_name_keys:
+            return True
+        return name_key in self._resident_name_keys and not sign_up.is_resident
 
     def add_party(self, party: Sequence[SignUp], *, namesake: bool = False) -> str:
         """Add people who sign up together (a party) to the list and return their code, refusing duplicates.
@@ -123,12 +134,9 @@ class _SignUpRoster:
         self.codes.add(code)
         for index, sign_up in enumerate(party):
             details = {"name": sign_up.who}
-            namesake_residency = self.names.get(build_name_key(sign_up.who), set())
             require(sign_up.person_id not in self.people, _("%(name)s已在名单中，不能重复报名。") % details)
-            if not namesake and namesake_residency:
-                all_are_residents = all(namesake_residency) and sign_up.is_resident
-                if not all_are_residents:
-                    raise Refusal(_("名单中已有%(name)s。如为同名的另一人，请到窗口说明。") % details)
+            if not namesake and self._may_be_listed_already(sign_up):
+                raise Refusal(_("名单中已有%(name)s。如为同名的另一人，请到窗口说明。") % details)
 
             sign_up.code = code
             sign_up.first = index == 0
@@ -138,7 +146,10 @@ class _SignUpRoster:
 
 
 def _choose_party_sign_up_state(locked: ActivityTransaction, size: int, taken: int, *, has_reserved_seat: bool) -> str:
-    """Return the sign-up state of `size` people who sign up together, with `taken` already on the list."""
+    """Return the sign-up state of `size` people who sign up together, with `taken` already on the list.
+
+    An activity without `places` has no draw and is limited only by its rooms. `kept` places are the reserved ones.
+    """
     activity = locked.activity
     if activity.places is None:
         capacity = locked.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
@@ -158,7 +169,7 @@ def _choose_party_sign_up_state(locked: ActivityTransaction, size: int, taken: i
         require(not capacity or taken + size <= capacity, _("场地最多容纳 %(n)s 人，报名已满。") % {"n": capacity})
         return State.IN
     if activity.stage == Stage.OPEN:
-        return State.ENTERED
+        return State.ENTERED  # for the draw
     if activity.stage != Stage.CLOSED and size <= sign_up_lists.count_free_seats(activity):
         return State.IN
     return State.WAITING
@@ -193,6 +204,47 @@ def _link_to_namesake(
     return code
 
 
+def _require_sign_up_permission(
+    locked: ActivityTransaction,
+    parties: Sequence[Sequence[Participant]],
+    *,
+    by: Viewer,
+    reserved: bool,
+    decides_namesake: bool,
+) -> None:
+    """Raise 404 unless the actor may speak for each party and, if asked, give reserved places or judge namesakes."""
+    for party in parties:
+        if not party or not _may_act_for_participant(locked, party[0]):
+            raise Http404
+
+    if reserved and not locked.actor_is_organiser:
+        raise Http404
+    if decides_namesake and not (by.can_somewhere(RUN_PERMISSION) or locked.actor_is_organiser):
+        raise Http404
+
+
+def _build_party_sign_ups(
+    locked: ActivityTransaction, party: Sequence[Participant], *, state: str, kept: bool
+) -> list[SignUp]:
+    """Build the unsaved sign-ups of a party: its first person's, then those of the companions."""
+    first_participant, *companions = party
+    first_sign_up = _build_sign_up(locked, first_participant, state=state, kept=kept)
+    companion_sign_ups = [
+        _build_sign_up(locked, companion, comes_with=first_sign_up.person, state=state, kept=kept)
+        for companion in companions
+    ]
+    return [first_sign_up, *companion_sign_ups]
+
+
+def _notify_companions_signed_up_by_name(locked: ActivityTransaction, companion_sign_ups: Sequence[SignUp]) -> None:
+    """Tell the residents whom somebody else signed up by writing their name."""
+    text = "亲友已为您报名，报名号%s。如不参加，请告知社区。"
+    named_residents = [sign_up for sign_up in companion_sign_ups if sign_up.name and sign_up.is_resident]
+    locked.notify_people(
+        (sign_up.person, format_sign_up_reference(sign_up), text % sign_up.code) for sign_up in named_residents
+    )
+
+
 def sign_up_parties(
     *,
     number: str,
@@ -215,16 +267,8 @@ def sign_up_parties(
     the closing day, still join the draw.
     """
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
-        for party in parties:
-            if not party or not _may_act_for_participant(locked, party[0]):
-                raise Http404
-
-        if kept and not locked.actor_is_organiser:
-            raise Http404
-        if (namesake or same) and not (by.can_somewhere(RUN_PERMISSION) or locked.actor_is_organiser):
-            raise Http404
-
-        if locked.earlier_result is not None:
+        _require_sign_up_permission(locked, parties, by=by, reserved=kept, decides_namesake=namesake or same)
+        if locked.earlier_result is not None:  # a repeated request
             return locked.earlier_result.split()
 
         require(locked.activity.traits.signs_up, _("本活动无需报名，可直接参加。"))
@@ -235,8 +279,8 @@ def sign_up_parties(
 
         roster = _SignUpRoster(locked)
         codes = []
-        entrants = []
-        named_residents = []
+        draw_entrants = []
+        companion_sign_ups = []
         linked_codes = set()
         may_link = not namesake and not kept
         for party in parties:
@@ -247,29 +291,20 @@ def sign_up_parties(
                 continue
 
             state = _choose_party_sign_up_state(locked, len(party), roster.size, has_reserved_seat=kept)
-            first_participant, *companions = party
-            first_sign_up = _build_sign_up(locked, first_participant, state=state, kept=kept)
-            companion_sign_ups = [
-                _build_sign_up(locked, companion, comes_with=first_sign_up.person, state=state, kept=kept)
-                for companion in companions
-            ]
-            party_sign_ups = [first_sign_up, *companion_sign_ups]
-            named_residents += [sign_up for sign_up in companion_sign_ups if sign_up.name and sign_up.is_resident]
+            party_sign_ups = _build_party_sign_ups(locked, party, state=state, kept=kept)
+            companion_sign_ups += party_sign_ups[1:]
             codes.append(roster.add_party(party_sign_ups, namesake=namesake))
 
             favours_own_household = kept and any(_is_actor_or_household(sign_up, by) for sign_up in party_sign_ups)
             require(not favours_own_household, _("不能将预留名额给本人或家人，请交由他人办理。"))
 
             if state == State.ENTERED:
-                entrants += party_sign_ups
+                draw_entrants += party_sign_ups
             else:  # saved at once, because it takes seats that the next party cannot have
                 SignUp.objects.bulk_create(party_sign_ups)
 
-        SignUp.objects.bulk_create(entrants, batch_size=500)
-        text = "亲友已为您报名，报名号%s。如不参加，请告知社区。"
-        locked.notify_people(
-            (sign_up.person, format_sign_up_reference(sign_up), text % sign_up.code) for sign_up in named_residents
-        )
+        SignUp.objects.bulk_create(draw_entrants, batch_size=500)
+        _notify_companions_signed_up_by_name(locked, companion_sign_ups)
         if on_paper:
             paper_sign_ups.add_sign_ups_to_lottery(locked, [code for code in codes if code not in linked_codes])
 
@@ -360,6 +395,7 @@ def accept_offered_seat(*, number: str, code: str, by: Viewer, now: datetime, ke
         require(party, _("已超过确认时间或已取消报名。如仍想参加，请重新报名。"))
         require(party[0].state == State.OFFERED, _("该报名号尚未获得递补名额。"))
 
+        # `lost` marks those whom the draw left without a place, and `untold` those not yet told of an offer.
         SignUp.objects.filter(pk__in=[sign_up.pk for sign_up in party]).update(state=State.IN, lost=False, untold=False)
         private_notices.cancel_pending_private_notices(
             [format_sign_up_reference(sign_up) for sign_up in party], now=now
@@ -375,7 +411,7 @@ def _cancel_sign_ups(locked: ActivityTransaction, sign_ups: Sequence[SignUp]) ->
     private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up) for sign_up in sign_ups], now=now)
     drop_date_notices_for_leavers(locked, [sign_up.person for sign_up in sign_ups])
 
-    if first_sign_up.occasion:
+    if first_sign_up.occasion:  # a helper's shift, whose leader must find somebody else
         leader = activity.leader
         if not leader and activity.parent:
             leader = activity.parent.leader

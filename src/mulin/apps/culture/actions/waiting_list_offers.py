@@ -1,6 +1,8 @@
 """Offering free places to people on an activity's waiting list.
 
-The time to answer starts when the first person of a party has been told of the offer.
+The time to answer starts when the first person of a party has been told of the offer; until then its sign-ups are
+`untold`. A deadline with `rung` allows for being told by a worker's call. An activity's `look_at` is when the
+periodic tick must next process it, and its `kept` places are the reserved ones.
 """
 
 from __future__ import annotations
@@ -45,6 +47,10 @@ def update_sign_ups(sign_ups: Sequence[SignUp], **values: object) -> None:
     SignUp.objects.filter(pk__in=[sign_up.pk for sign_up in sign_ups]).update(**values)
 
 
+def _cancel_pending_messages(sign_ups: Sequence[SignUp], now: datetime) -> None:
+    private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up) for sign_up in sign_ups], now=now)
+
+
 def _build_seat_offer_message(activity: Activity, until: datetime) -> MessageWording:
     text = f"有名额空出，已轮到您。如参加，请在{format_spoken_time(until)}前致电社区或到窗口确认。"
     short = ShortMessage(
@@ -60,9 +66,7 @@ def _find_party_member_to_notify(party: Sequence[SignUp]) -> SignUp | None:
 def _notify_of_seat_offer(locked: ActivityTransaction, sign_ups: Sequence[SignUp], until: datetime) -> None:
     wording = _build_seat_offer_message(locked.activity, until)
     link = reverse("culture:activity", args=[locked.activity.number])
-    private_notices.cancel_pending_private_notices(
-        [format_sign_up_reference(sign_up) for sign_up in sign_ups], now=locked.writer.now
-    )
+    _cancel_pending_messages(sign_ups, locked.writer.now)
     notes = [
         private_notices.PersonalNote(
             sign_up.person, format_sign_up_reference(sign_up), wording.text, kind=KIND, short=wording.short, link=link
@@ -82,7 +86,14 @@ def _list_open_seat_offers() -> list[SignUp]:
     return list(sign_ups.select_related("activity").order_by("pk"))
 
 
+def _get_annotated_last_start(sign_up: SignUp) -> datetime | None:
+    """Return the `last_start` that `_list_open_seat_offers` adds; the type checker knows no such attribute."""
+    last_start: datetime | None = vars(sign_up)["last_start"]
+    return last_start
+
+
 def _reword_seat_offer_messages(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
+    """Return each message's wording with the deadline as of now, or None if its offer is no longer open."""
     offers = {format_sign_up_reference(sign_up): sign_up for sign_up in _list_open_seat_offers()}
     open_days = OpenDays()
     wordings: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
@@ -90,7 +101,7 @@ def _reword_seat_offer_messages(messages: Sequence[Notification], now: datetime)
         sign_up = offers.get(message.about)
         if sign_up is None:
             continue
-        last_start = vars(sign_up)["last_start"]  # annotated by `_list_open_seat_offers`
+        last_start = _get_annotated_last_start(sign_up)
         if not last_start:
             continue
 
@@ -98,7 +109,7 @@ def _reword_seat_offer_messages(messages: Sequence[Notification], now: datetime)
         until = deadlines.compute_response_deadline(
             ANSWER_ALLOWANCE, now, rung=by_worker, latest=last_start, open_days=open_days
         )
-        if sign_up.offer_until and not sign_up.untold:
+        if sign_up.offer_until and not sign_up.untold:  # the time to answer is already running
             until = min(sign_up.offer_until, last_start)
         if until > now:
             wordings[message.pk] = _build_seat_offer_message(sign_up.activity, until)
@@ -110,7 +121,7 @@ def _start_seat_offer_answer_period(message: Notification, now: datetime) -> Non
     for party in sign_up_lists.group_sign_ups_into_parties(_list_open_seat_offers()):
         contact = _find_party_member_to_notify(party)
         if contact and contact.untold and format_sign_up_reference(contact) == message.about:
-            last_start = vars(contact)["last_start"]
+            last_start = _get_annotated_last_start(contact)
             until = deadlines.compute_response_deadline(
                 ANSWER_ALLOWANCE, now, rung=deadlines.is_delivered_by_worker(message), latest=last_start
             )
@@ -144,9 +155,7 @@ def withdraw_all_seat_offers(locked: ActivityTransaction) -> None:
 def _withdraw_seat_offers(sign_ups: Sequence[SignUp], now: datetime) -> None:
     if sign_ups:
         update_sign_ups(sign_ups, state=State.WAITING, untold=False)
-        private_notices.cancel_pending_private_notices(
-            [format_sign_up_reference(sign_up) for sign_up in sign_ups], now=now
-        )
+        _cancel_pending_messages(sign_ups, now)
 
 
 def _has_undelivered_offer_message(sign_up: SignUp) -> bool:
@@ -159,31 +168,37 @@ def _expire_or_renew_seat_offer(
 ) -> None:
     """Let an offer of a seat lapse, or renew its deadline if the people are not yet told or the dates changed."""
     now = locked.writer.now
-    contact = _find_party_member_to_notify(party)
-    until = party[0].offer_until or last_start
-
+    is_seat_of_use = now < last_start
     if party[0].untold:
-        if last_start <= now:
+        if is_seat_of_use:
+            _renew_untold_offer(locked, party, new_deadline)
+        else:
             _withdraw_seat_offers(party, now)
-            return
-        update_sign_ups(party, offer_until=new_deadline)
-        if contact and not _has_undelivered_offer_message(contact):
-            _notify_of_seat_offer(locked, [contact], new_deadline)
-    elif last_start <= now < until:  # the last dates were cancelled, and may be put back
-        _withdraw_seat_offers(party, now)
-    elif until <= now:
+        return
+
+    until = party[0].offer_until or last_start
+    if until <= now:
         update_sign_ups(party, state=State.LAPSED)
-        private_notices.cancel_pending_private_notices(
-            [format_sign_up_reference(sign_up) for sign_up in party], now=now
-        )
-        if last_start > now:
+        _cancel_pending_messages(party, now)
+        if is_seat_of_use:
             locked.notify_people(
                 (sign_up.person, format_sign_up_reference(sign_up), "因未按时收到您的答复，名额已顺延给下一位。")
                 for sign_up in party
             )
+    elif not is_seat_of_use:  # the last dates were cancelled, and may be put back
+        _withdraw_seat_offers(party, now)
     elif last_start < until:  # the last date now begins before the time to answer ends
         update_sign_ups(party, untold=True, offer_until=new_deadline)
         _notify_of_seat_offer(locked, party, new_deadline)
+    # Otherwise the offer stands as it is.
+
+
+def _renew_untold_offer(locked: ActivityTransaction, party: list[SignUp], new_deadline: datetime) -> None:
+    """Move the deadline of an offer that nobody was told of, and send its message again unless one is waiting."""
+    update_sign_ups(party, offer_until=new_deadline)
+    contact = _find_party_member_to_notify(party)
+    if contact and not _has_undelivered_offer_message(contact):
+        _notify_of_seat_offer(locked, [contact], new_deadline)
 
 
 def _compute_reserved_seats_release_time(locked: ActivityTransaction) -> datetime:
@@ -192,7 +207,7 @@ def _compute_reserved_seats_release_time(locked: ActivityTransaction) -> datetim
     first_start: datetime = activity.occasions.filter(cancelled=False).aggregate(at=Min("starts_at"))["at"]
     working_day_before = OpenDays().calendar.subtract_working_days(to_local_date(first_start), 1)
     noon = start_of_day(working_day_before) + NOON
-    if activity.closed_on:
+    if activity.closed_on:  # not before noon on the day after the list was closed
         noon = max(noon, end_of_day(activity.closed_on) + NOON)
 
     entries = locked.writer.list_thread_entries(activity.thread)
@@ -230,7 +245,8 @@ def _offer_free_seats(locked: ActivityTransaction, until: datetime) -> datetime 
 
     # Offers beyond the free seats use up reserved ones, so the published number changes.
     if len(offered_sign_ups) > max(free_seats, 0):
-        activity.kept -= len(offered_sign_ups) - free_seats
+        reserved_seats_used = len(offered_sign_ups) - free_seats
+        activity.kept -= reserved_seats_used
         activity.save(update_fields=["kept"])
         locked.writer.add_entry(activity.thread, "places_changed", {"places": activity.places, "kept": activity.kept})
 
