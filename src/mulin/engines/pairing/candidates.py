@@ -218,6 +218,38 @@ def _list_refusals(helpers: Sequence[Helper], households: Sequence[Household], d
     return refusals
 
 
+def _rank_helpers(
+    household: Household,
+    helpers: Sequence[Helper],
+    seconds: NDArray[np.integer],
+    weights: Weights,
+    bans: frozenset[tuple[str, str]],
+) -> tuple[list[tuple[bool, int, int]], Counter[str]]:
+    """Rank the helpers whom a household may have, and count by rule those whom it may not.
+
+    `seconds` is the walk from each helper. An option is whether the helper is new to the household, the cost, and the
+    helper's index, so the current helper sorts first and then the cheapest.
+    """
+    is_near = (seconds >= 0) & (seconds <= weights.farthest)
+    near_cols = np.flatnonzero(is_near).tolist()
+    refusal_counts = Counter({"too_far": len(helpers) - len(near_cols)})
+
+    options = []
+    for col, walk_seconds in zip(near_cols, seconds[near_cols].tolist(), strict=True):
+        helper = helpers[col]
+        is_banned = (helper.id, household.id) in bans
+        broken_rule = find_broken_pairing_rule(helper, household, walk_seconds, weights, banned=is_banned)
+        if broken_rule:
+            refusal_counts[broken_rule] += 1
+        else:
+            cost = compute_pair_cost(helper, household, walk_seconds, weights)
+            is_new = helper.id != household.helper
+            options.append((is_new, cost, col))
+
+    options.sort()
+    return options, refusal_counts
+
+
 def candidates(
     helpers: Sequence[Helper],
     households: Sequence[Household],
@@ -260,27 +292,13 @@ def candidates(
 
     edges: list[tuple[int, int, int, bool]] = []  # household, helper, cost, whether they are a pair today
     counts: dict[str, Counter[str]] = {}
-    nodes = np.array([helper.node for helper in fit_helpers], np.int64)
+    helper_nodes = np.array([helper.node for helper in fit_helpers], np.int64)
     for row, household in enumerate(ready_households):
-        counts[household.id] = Counter()
-        seconds = walk[household.node][nodes] if len(nodes) else nodes
-        near_cols = np.flatnonzero((seconds >= 0) & (seconds <= weights.farthest)).tolist()
-        counts[household.id]["too_far"] += len(fit_helpers) - len(near_cols)
-
-        options: list[tuple[bool, int, int]] = []  # the current helper sorts first, then the cheapest
-        for col, walk_seconds in zip(near_cols, seconds[near_cols].tolist(), strict=True):
-            helper = fit_helpers[col]
-            is_banned = (helper.id, household.id) in bans
-            broken_rule = find_broken_pairing_rule(helper, household, walk_seconds, weights, banned=is_banned)
-            if broken_rule:
-                counts[household.id][broken_rule] += 1
-            else:
-                cost = compute_pair_cost(helper, household, walk_seconds, weights)
-                is_new = helper.id != household.helper
-                options.append((is_new, cost, col))
-
-        options.sort()
-        counts[household.id]["beyond_nearest"] = max(0, len(options) - k)
+        # Without helpers, the table of walks is not read at all.
+        seconds = walk[household.node][helper_nodes] if fit_helpers else np.zeros(0, np.int64)
+        options, refusal_counts = _rank_helpers(household, fit_helpers, seconds, weights, bans)
+        refusal_counts["beyond_nearest"] = max(0, len(options) - k)
+        counts[household.id] = refusal_counts
         edges += sorted([(row, col, cost, not is_new) for is_new, cost, col in options[:k]])
 
     # One array for each of the four values of an edge; the reshape gives four empty ones if there is no edge.

@@ -49,6 +49,7 @@ class Certificate:
 
 
 def _count_household_and_helper_pairs(problem: Problem, plan: Plan) -> tuple[Ints, Ints]:
+    """Return how many helpers each household has, and how many households each helper has."""
     per_household = np.bincount(problem.rows[plan.edges], minlength=len(problem.households)).astype(np.int64)
     per_helper = np.bincount(problem.cols[plan.edges], minlength=len(problem.helpers)).astype(np.int64)
     return per_household, per_helper
@@ -73,24 +74,26 @@ def compute_dual_bound(problem: Problem, plan: Plan) -> int:
     slot s, and c_e the cost of the edge e between household i and helper h.
     """
     problem = problem.without(plan.left)
-    u = plan.household_price
-    p = plan.helper_price
-    cost = discount_costs_of_current_pairs(problem, plan.stability)
-    base_penalty, last_penalty = _compute_missing_helper_penalties(problem)
+    household_price = plan.household_price  # u
+    helper_price = plan.helper_price  # p
+    cost = discount_costs_of_current_pairs(problem, plan.stability)  # c
+    base_penalty, last_penalty = _compute_missing_helper_penalties(problem)  # g
 
+    # By household. Of the k helpers it wants, one is missed at `last_penalty` and the others at `base_penalty`.
     wants_helper = problem.demand > 0
-    left_out = (
-        np.maximum(0, u - base_penalty) * np.maximum(problem.demand - 1, 0)
-        + np.maximum(0, u - last_penalty) * wants_helper
-    )
-    household_term = int((problem.demand * u - left_out).sum())
+    further_helpers = np.maximum(problem.demand - 1, 0)
+    excess_over_last = np.maximum(0, household_price - last_penalty) * wants_helper
+    excess_over_base = np.maximum(0, household_price - base_penalty) * further_helpers
+    household_term = int((problem.demand * household_price - excess_over_base - excess_over_last).sum())
 
     helper_term = 0
     for slot, load_cost in enumerate(problem.load_cost):
         has_slot = problem.capacity > slot
-        helper_term += int(np.maximum(0, p - load_cost)[has_slot].sum())
+        helper_term += int(np.maximum(0, helper_price - load_cost)[has_slot].sum())
 
-    edge_term = int(np.maximum(0, u[problem.rows] - cost - p[problem.cols]).sum())
+    # By edge; `rows` holds each edge's household and `cols` its helper.
+    edge_surplus = household_price[problem.rows] - cost - helper_price[problem.cols]
+    edge_term = int(np.maximum(0, edge_surplus).sum())
     return household_term - helper_term - edge_term
 
 
@@ -110,22 +113,23 @@ def verify(problem: Problem, plan: Plan) -> Certificate:
         `optimal` is a proof; otherwise `gap` bounds how much better a plan could be.
 
     """
-    problem = problem.without(plan.left)
-    problems: list[str] = []
+    problem = problem.without(plan.left)  # the helpers who have left
+    faults: list[str] = []
     edges = plan.edges
     if len(edges) and (edges.min() < 0 or edges.max() >= len(problem.rows)):
         return Certificate(feasible=False, cost=0, objective=0, bound=0, cover={}, problems=("an edge is not there",))
     if len(np.unique(edges)) != len(edges):
-        problems.append("an edge is used twice")
+        faults.append("an edge is used twice")
 
     served, load = _count_household_and_helper_pairs(problem, plan)
     overloaded = np.flatnonzero(load > problem.capacity).tolist()
     overserved = np.flatnonzero(served > problem.demand).tolist()
-    problems += [f"helper {problem.helpers[index]} above capacity" for index in overloaded]
-    problems += [f"household {problem.households[index]} above what it wants" for index in overserved]
-    if problems:
-        return Certificate(feasible=False, cost=0, objective=0, bound=0, cover={}, problems=tuple(problems))
+    faults += [f"helper {problem.helpers[index]} above capacity" for index in overloaded]
+    faults += [f"household {problem.households[index]} above what it wants" for index in overserved]
+    if faults:
+        return Certificate(feasible=False, cost=0, objective=0, bound=0, cover={}, problems=tuple(faults))
 
+    # At index n: what a helper's first n households cost together.
     total_cost_by_load = np.concatenate(([0], np.cumsum(np.array(problem.load_cost, np.int64))))
     pair_costs = discount_costs_of_current_pairs(problem, plan.stability)[edges]
     cost = int(pair_costs.sum() + total_cost_by_load[load].sum())

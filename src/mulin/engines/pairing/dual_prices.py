@@ -12,7 +12,7 @@ import numpy as np
 
 from mulin.engines.pairing.problem import RISK_CLASSES, Flags, Ints, Problem
 
-FAR = np.int64(2**62)
+FAR = np.int64(2**62)  # stands for infinity
 
 
 def _compute_extra_household_costs(problem: Problem, load: Ints) -> Ints:
@@ -26,7 +26,8 @@ def _compute_helper_loss_costs(problem: Problem, served: Ints) -> Ints:
     """Return each household's cost of losing one helper, or FAR if it has none."""
     any_wants_several = problem.wanted is not None and bool((problem.demand > 1).any())
     is_last_helper = (served == 1) & any_wants_several
-    cost = (problem.risk + np.where(is_last_helper, RISK_CLASSES, 0)) * problem.unmet
+    risk = problem.risk + np.where(is_last_helper, RISK_CLASSES, 0)  # having nobody outranks every class of risk
+    cost = risk * problem.unmet
     return np.where(served > 0, cost, FAR)
 
 
@@ -34,7 +35,8 @@ def _compute_extra_helper_gains(problem: Problem, served: Ints) -> Ints:
     """Return each household's saving from one more helper, or -FAR if it lacks none."""
     any_wants_several = problem.wanted is not None and bool((problem.demand > 1).any())
     is_first_helper = (served == 0) & any_wants_several
-    cost = (problem.risk + np.where(is_first_helper, RISK_CLASSES, 0)) * problem.unmet
+    risk = problem.risk + np.where(is_first_helper, RISK_CLASSES, 0)  # having nobody outranks every class of risk
+    cost = risk * problem.unmet
     return np.where(served < problem.demand, cost, -FAR)
 
 
@@ -45,6 +47,22 @@ class EdgeArrays(NamedTuple):
     cols: Ints
     cost: Ints
     used: Flags
+
+
+def _count_pairs(problem: Problem, pair_rows: Ints, pair_cols: Ints) -> tuple[Ints, Ints]:
+    """Return how many helpers each household has, and how many households each helper has."""
+    served = np.bincount(pair_rows, minlength=len(problem.households)).astype(np.int64)
+    load = np.bincount(pair_cols, minlength=len(problem.helpers)).astype(np.int64)
+    return served, load
+
+
+def _concatenate_ranges(begins: Ints, ends: Ints) -> Ints:
+    """Return the numbers of several ranges in one array: begins 2, 7 and ends 4, 10 give 2, 3, 7, 8, 9."""
+    sizes = ends - begins
+    first_positions = np.cumsum(sizes) - sizes  # where each range starts in the result
+    shifts = np.repeat(begins - first_positions, sizes)  # by position in the result
+    numbers: Ints = np.arange(sizes.sum()) + shifts
+    return numbers
 
 
 def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 1_000_000) -> tuple[Ints, Ints] | None:
@@ -66,41 +84,42 @@ def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 
 
     """
     rows, cols, cost, used = links
-    edges = np.flatnonzero(used)
-    served = np.bincount(rows[edges], minlength=len(problem.households)).astype(np.int64)
-    load = np.bincount(cols[edges], minlength=len(problem.helpers)).astype(np.int64)
+    pair_row = rows[used]
+    pair_col = cols[used]
+    pair_cost = cost[used]
+    served, load = _count_pairs(problem, pair_row, pair_col)
 
+    # The first prices: a helper takes one more household; a household loses a helper, or turns to one with room.
     helper_price = _compute_extra_household_costs(problem, load)
     household_price = _compute_helper_loss_costs(problem, served)
-    unused = np.flatnonzero(~used & (helper_price[cols] < FAR))
-    np.minimum.at(household_price, rows[unused], cost[unused] + helper_price[cols[unused]])
+    open_edges = np.flatnonzero(~used & (helper_price[cols] < FAR))
+    offers_to_households = cost[open_edges] + helper_price[cols[open_edges]]
+    np.minimum.at(household_price, rows[open_edges], offers_to_households)  # each keeps its lowest offer
 
-    pair_row = rows[edges]
-    pair_col = cols[edges]
-    pair_cost = cost[edges]
+    # Helper h's edges are `edges_by_helper[starts[h] : starts[h + 1]]`. Both are built only once a round needs them.
     edges_by_helper = np.zeros(0, np.int64)
     starts = np.zeros(0, np.int64)
-    # Each round lowers the helpers' prices along the pairs, then the households' along those helpers' other edges.
     for _ in range(most_rounds):
-        offered_price = np.where(household_price[pair_row] < FAR, household_price[pair_row] - pair_cost, FAR)
-        is_better = offered_price < helper_price[pair_col]
+        # A helper gets cheaper if one of its households could cheaply go elsewhere.
+        offers_to_helpers = np.where(household_price[pair_row] < FAR, household_price[pair_row] - pair_cost, FAR)
+        is_better = offers_to_helpers < helper_price[pair_col]
         if not is_better.any():
             break
 
-        np.minimum.at(helper_price, pair_col[is_better], offered_price[is_better])
+        np.minimum.at(helper_price, pair_col[is_better], offers_to_helpers[is_better])
         changed_helpers = np.unique(pair_col[is_better])
-        if not len(starts):  # the edges are grouped by helper only once a round needs them
+        if not len(starts):
             edges_by_helper = np.argsort(cols, kind="stable")
             starts = np.searchsorted(cols[edges_by_helper], np.arange(len(problem.helpers) + 1))
 
-        # Gather the edges of all changed helpers without a Python loop.
-        sizes = starts[changed_helpers + 1] - starts[changed_helpers]
-        positions = np.repeat(starts[changed_helpers] - np.cumsum(sizes) + sizes, sizes) + np.arange(sizes.sum())
-        touched_edges = edges_by_helper[positions]
-        touched_edges = touched_edges[~used[touched_edges]]
-        np.minimum.at(household_price, rows[touched_edges], cost[touched_edges] + helper_price[cols[touched_edges]])
+        # That in turn lowers the prices of the households which could move to such a helper.
+        positions = _concatenate_ranges(starts[changed_helpers], starts[changed_helpers + 1])
+        changed_edges = edges_by_helper[positions]
+        open_edges = changed_edges[~used[changed_edges]]
+        offers_to_households = cost[open_edges] + helper_price[cols[open_edges]]
+        np.minimum.at(household_price, rows[open_edges], offers_to_households)
     else:
-        return None
+        return None  # the prices never settled
 
     if problem.wanted is None:  # with one helper each, a household's price need not exceed the cost of its pair
         np.minimum.at(household_price, pair_row, pair_cost + helper_price[pair_col])
@@ -122,7 +141,7 @@ def compute_marginal_savings(problem: Problem, links: EdgeArrays, most_rounds: i
     Returns
     -------
     int64 array, int64 array
-        Shape (K,) and (H,).
+        By household, and by helper.
 
     Raises
     ------
@@ -131,22 +150,26 @@ def compute_marginal_savings(problem: Problem, links: EdgeArrays, most_rounds: i
 
     """
     rows, cols, cost, used = links
-    edges = np.flatnonzero(used)
+    pairs = np.flatnonzero(used)
     unused = np.flatnonzero(~used)
-    served = np.bincount(rows[edges], minlength=len(problem.households)).astype(np.int64)
-    load = np.bincount(cols[edges], minlength=len(problem.helpers)).astype(np.int64)
+    served, load = _count_pairs(problem, rows[pairs], cols[pairs])
 
+    # A saving of -FAR means that none has been found yet.
     load_costs = np.array((0, *problem.load_cost), np.int64)  # by load: what the helper's last household costs
     household_saving = _compute_extra_helper_gains(problem, served)
     helper_saving = np.where(load > 0, load_costs[load], -FAR)
     for _ in range(most_rounds):
         previous_saving = helper_saving.copy()
-        reached_pairs = edges[helper_saving[cols[edges]] > -FAR]
-        np.maximum.at(household_saving, rows[reached_pairs], cost[reached_pairs] + helper_saving[cols[reached_pairs]])
 
+        # A household that gives up a helper saves the pair's cost, and what that helper's free slot saves.
+        reached_pairs = pairs[helper_saving[cols[pairs]] > -FAR]
+        savings_by_pair = cost[reached_pairs] + helper_saving[cols[reached_pairs]]
+        np.maximum.at(household_saving, rows[reached_pairs], savings_by_pair)  # each keeps its highest saving
+
+        # A helper's free slot saves what a household would save by moving there, less the new pair's cost.
         reached_unused = unused[household_saving[rows[unused]] > -FAR]
-        offered_saving = household_saving[rows[reached_unused]] - cost[reached_unused]
-        np.maximum.at(helper_saving, cols[reached_unused], offered_saving)
+        savings_by_edge = household_saving[rows[reached_unused]] - cost[reached_unused]
+        np.maximum.at(helper_saving, cols[reached_unused], savings_by_edge)
         if (previous_saving == helper_saving).all():
             return np.maximum(household_saving, 0), np.maximum(helper_saving, 0)
 

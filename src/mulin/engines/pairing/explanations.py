@@ -7,7 +7,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from mulin.engines.pairing.dual_prices import EdgeArrays, compute_marginal_savings
-from mulin.engines.pairing.problem import Plan, Problem, discount_costs_of_current_pairs
+from mulin.engines.pairing.problem import Ints, Plan, Problem, discount_costs_of_current_pairs
 
 
 @dataclass(frozen=True)
@@ -58,6 +58,24 @@ class Why:
     blocked_by: tuple[str, ...] = ()
 
 
+def _compute_release_saving(problem: Problem, plan: Plan, row: int, pair_helpers: Ints, pair_costs: Ints) -> int:
+    """Return what a household saves by giving up the dearest of its helpers, or by no longer being left out."""
+    load = np.bincount(problem.cols[plan.edges], minlength=len(problem.helpers))  # households, by helper
+    savings = []
+    for helper, pair_cost in zip(pair_helpers.tolist(), pair_costs.tolist(), strict=True):
+        last_slot_cost = problem.load_cost[load[helper] - 1]
+        savings.append(pair_cost + last_slot_cost)
+    return max(savings) if savings else problem.unmet_cost(row, 0)
+
+
+def _list_rival_households(problem: Problem, plan: Plan, row: int, candidate_helpers: Ints) -> tuple[str, ...]:
+    """Return the other households that have one of a household's candidate helpers, highest risk first."""
+    is_with_candidate = np.isin(problem.cols[plan.edges], candidate_helpers)  # by pair of the plan
+    rival_rows = set(problem.rows[plan.edges[is_with_candidate]].tolist()) - {row}
+    highest_risk_first = sorted(rival_rows, key=lambda rival: (-int(problem.risk[rival]), rival))
+    return tuple(problem.households[rival] for rival in highest_risk_first)
+
+
 def explain(problem: Problem, plan: Plan, household: str, *, most: int = 3) -> Why:
     """Explain why a household got its helpers, and list the next best ones.
 
@@ -76,25 +94,22 @@ def explain(problem: Problem, plan: Plan, household: str, *, most: int = 3) -> W
         There is no such household.
 
     """
-    problem = problem.without(plan.left)
+    problem = problem.without(plan.left)  # the helpers who have left
     row = list(problem.households).index(household)
-    edges = np.arange(problem.start[row], problem.start[row + 1])
-    edges = edges[problem.capacity[problem.cols[edges]] > 0]
+    all_edges = np.arange(problem.start[row], problem.start[row + 1])  # a household's edges are consecutive
+    edges = all_edges[problem.capacity[problem.cols[all_edges]] > 0]
+
+    # Each of these arrays has one entry for each of `edges`.
+    helpers = problem.cols[edges]
     cost = discount_costs_of_current_pairs(problem, plan.stability)[edges]
-    price = plan.helper_price[problem.cols[edges]]
+    price = plan.helper_price[helpers]
     # Whether each edge is among the plan's, which are sorted; `np.isin` is slower.
     used = np.searchsorted(plan.edges, edges, side="right") > np.searchsorted(plan.edges, edges)
-
-    load = np.bincount(problem.cols[plan.edges], minlength=len(problem.helpers))
-    # What the household saves by giving up the dearest of its helpers, or by no longer being left out.
-    pair_costs = []
-    for position in np.flatnonzero(used):
-        helper_load = load[problem.cols[edges[position]]]
-        pair_costs.append(int(cost[position]) + problem.load_cost[helper_load - 1])
-    saving = max(pair_costs) if pair_costs else problem.unmet_cost(row, 0)
+    saving = _compute_release_saving(problem, plan, row, helpers[used], cost[used])
     extra_costs = np.where(used, 0, np.maximum(0, cost + price - saving))
 
-    helper_ids = [problem.helpers[col] for col in problem.cols[edges].tolist()]
+    # The lowest extra cost first, then the lowest cost, then by reference.
+    helper_ids = [problem.helpers[col] for col in helpers.tolist()]
     ranking = sorted(zip(extra_costs.tolist(), cost.tolist(), helper_ids, price.tolist(), used.tolist(), strict=True))
     chosen_options = []
     other_options = []
@@ -105,22 +120,18 @@ def explain(problem: Problem, plan: Plan, household: str, *, most: int = 3) -> W
         else:
             other_options.append(option)
 
-    blocked_by: tuple[str, ...] = ()
-    reason = "paired"
-    if len(chosen_options) < int(problem.demand[row]):
-        if chosen_options:
-            reason = "short"
-        elif len(edges):
-            reason = "taken"
-        else:
-            reason = "no_candidates"
+    chosen = tuple(chosen_options)
+    next_best = tuple(other_options[:most])
+    if len(chosen) >= int(problem.demand[row]):
+        return Why(household, chosen, next_best, reason="paired")
 
-        rival_edges = plan.edges[np.isin(problem.cols[plan.edges], problem.cols[edges])]
-        rival_rows = {int(problem.rows[edge]) for edge in rival_edges} - {row}
-        highest_risk_first = sorted(rival_rows, key=lambda rival: (-int(problem.risk[rival]), rival))
-        blocked_by = tuple(problem.households[rival] for rival in highest_risk_first)
-
-    return Why(household, tuple(chosen_options), tuple(other_options[:most]), reason, blocked_by)
+    if chosen:
+        reason = "short"
+    elif len(edges):
+        reason = "taken"
+    else:
+        reason = "no_candidates"
+    return Why(household, chosen, next_best, reason, blocked_by=_list_rival_households(problem, plan, row, helpers))
 
 
 def shadow_prices(problem: Problem, plan: Plan) -> dict[int, int]:
@@ -153,8 +164,9 @@ def shadow_prices(problem: Problem, plan: Plan) -> dict[int, int]:
 
     household_saving, _ = compute_marginal_savings(problem, EdgeArrays(problem.rows, problem.cols, cost, used))
     # A new helper has the edges of the one at the same node, and takes the household that gains most.
-    gain = np.zeros(len(problem.helpers), np.int64)
-    np.maximum.at(gain, problem.cols, household_saving[problem.rows] - cost - problem.load_cost[0])
+    gain_by_edge = household_saving[problem.rows] - cost - problem.load_cost[0]
+    gain = np.zeros(len(problem.helpers), np.int64)  # by helper: the highest over its edges
+    np.maximum.at(gain, problem.cols, gain_by_edge)
 
     saving_by_node: dict[int, int] = {}
     for node, saving in zip(nodes, gain.tolist(), strict=True):

@@ -16,7 +16,10 @@ def _get_helper_id_by_index(problem: Problem, helper: int | None) -> str | None:
 
 
 def _convert_path_to_helper_changes(problem: Problem, cost: Ints, path: list[int], orphans: dict[int, int]) -> Chain:
-    """Convert an augmenting path into the households' changes of helper."""
+    """Convert an augmenting path into the households' changes of helper.
+
+    `orphans` maps a household whose pair was dissolved beforehand to its former helper.
+    """
     new_helper_of: dict[int, int] = {}
     old_helper_of: dict[int, int] = dict(orphans)
     total = 0
@@ -30,6 +33,7 @@ def _convert_path_to_helper_changes(problem: Problem, cost: Ints, path: list[int
             new_helper_of[household] = helper
             total += int(cost[edge])
 
+    # An empty path leaves the orphan without a helper, which is a move too.
     households = list(dict.fromkeys(int(problem.rows[edge]) for edge in path)) or list(orphans)
     moves = tuple(
         Move(
@@ -88,17 +92,19 @@ def repair(
     departed_ids = tuple(sorted({*plan.left, *leave} - {*join}))
     problem = problem.without(departed_ids)
     cost = discount_costs_of_current_pairs(problem, plan.stability)
-    helper_price = np.where(problem.capacity == 0, compute_prohibitive_helper_price(problem, cost), plan.helper_price)
+    is_unavailable = problem.capacity == 0  # by helper
+    helper_price = np.where(is_unavailable, compute_prohibitive_helper_price(problem, cost), plan.helper_price)
     network = ResidualNetwork(problem, cost, plan.household_price, helper_price, toll=price)
 
     changed_households: set[int] = set()
     if change:
         changed_households = {index for index, name in enumerate(problem.households) if name in change}
 
-    served = np.bincount(problem.rows[plan.edges], minlength=len(problem.households))
+    served = np.bincount(problem.rows[plan.edges], minlength=len(problem.households))  # helpers, by household
     network.unmet = np.maximum(0, problem.demand - served)
 
-    is_dissolved = problem.capacity[problem.cols[plan.edges]] == 0
+    # Dissolve the pairs of helpers who have left and of households that have changed.
+    is_dissolved = is_unavailable[problem.cols[plan.edges]]  # by pair of the plan
     if changed_households:
         is_dissolved |= np.isin(problem.rows[plan.edges], list(changed_households))
 
@@ -109,24 +115,26 @@ def repair(
     waiting_households = _reset_changed_households(network, changed_households)
     joined_helpers = [index for index, name in enumerate(problem.helpers) if name in join] if join else []
 
+    # Find a helper for each dissolved pair's household, and then for what the changed households still want.
     chains = []
     for household, helper in _sort_highest_risk_first(problem, orphans):
         path = network.assign_helper_to(household)
-        chain = _convert_path_to_helper_changes(problem, cost, path, {household: helper})
+        chain = _convert_path_to_helper_changes(problem, cost, path, orphans={household: helper})
         if chain.moves:
             chains.append(chain)
 
     for household in waiting_households:
         path = network.assign_helper_to(household)
         if path:
-            chains.append(_convert_path_to_helper_changes(problem, cost, path, {}))
+            chains.append(_convert_path_to_helper_changes(problem, cost, path, orphans={}))
 
+    # Fill the slots that are new or have become free, for as long as that saves anything.
     for helper in joined_helpers:
         network.raise_helper_price(helper)
 
     for helper in dict.fromkeys((*joined_helpers, *sorted(freed_helpers))):
         while (saving_path := network.fill_free_slot(helper)) is not None:
-            chains.append(_convert_path_to_helper_changes(problem, cost, saving_path, {}))
+            chains.append(_convert_path_to_helper_changes(problem, cost, saving_path, orphans={}))
 
     return Plan(
         edges=network.list_paired_edges(),
@@ -145,6 +153,7 @@ def _reset_changed_households(network: ResidualNetwork, changed_households: set[
     problem = network.problem
     cost = network.cost
     for household in sorted(changed_households):
+        # The new price is that of the cheapest among its edges (`begin` to `end`), or of being left out.
         begin = int(problem.start[household])
         end = int(problem.start[household + 1])
         offers = cost[begin:end] + network.price[HELPER][problem.cols[begin:end]]

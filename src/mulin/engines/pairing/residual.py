@@ -16,7 +16,7 @@ from mulin.engines.pairing.problem import Ints, Problem
 HELPER = 0
 HOUSEHOLD = 1
 SINK = 2
-Node = tuple[int, int]
+Node = tuple[int, int]  # its kind (one of the three above) and its index
 NO_EDGE = -1  # an arc to or from the sink
 Arc = tuple[Node, int, int]  # to (or from) where, reduced cost, edge or NO_EDGE
 GOAL: Node = (SINK, 0)
@@ -53,11 +53,12 @@ class ResidualNetwork:
         self._index_initial_pairs(np.zeros(0, np.int64))
 
     def _index_initial_pairs(self, edges: Ints) -> None:
+        """Keep the initial ("given") pairs sorted by household and by helper, for binary search in either order."""
         self._given = edges
-        self._given_rows = self.problem.rows[edges]
+        self._given_rows = self.problem.rows[edges]  # the households of `_given`
         cols = self.problem.cols[edges]
         self._given_by_helper = edges[np.argsort(cols, kind="stable")]
-        self._given_cols = self.problem.cols[self._given_by_helper]
+        self._given_cols = self.problem.cols[self._given_by_helper]  # the helpers of `_given_by_helper`
         self._changed: dict[int, bool] = {}  # edge -> whether it is a pair now
 
     def set_initial_pairs(self, edges: Ints) -> None:
@@ -117,6 +118,7 @@ class ResidualNetwork:
         kind, index = node
         price = int(self.price[kind][index])
         if kind == HELPER:
+            # A helper takes one more household, or hands one of its households on.
             load_cost = self._get_extra_household_cost(index)
             if load_cost is not None:
                 yield GOAL, load_cost - price, NO_EDGE
@@ -125,6 +127,7 @@ class ResidualNetwork:
                 yield (HOUSEHOLD, household), reverse_cost + self.toll, edge
             return
 
+        # A household turns to a helper that it does not have yet, or does without one.
         begin = int(self.problem.start[index])
         end = int(self.problem.start[index + 1])
         cols = self.problem.cols[begin:end]
@@ -143,6 +146,7 @@ class ResidualNetwork:
         kind, index = node
         price = int(self.price[kind][index])
         if kind == HELPER:
+            # A helper is joined by a household that it does not have yet, or has one household less.
             if index not in self._edges_of:
                 self._edges_of[index] = np.flatnonzero(self.problem.cols == index)
 
@@ -159,6 +163,7 @@ class ResidualNetwork:
 
             return
 
+        # A household is given up by one of its helpers, or gets a helper that it was missing.
         for helper, edge in self.get_helpers_of(index).items():
             reduced_cost = price - int(self.cost[edge]) - int(self.price[HELPER][helper])
             yield (HELPER, helper), reduced_cost + self.toll, edge
@@ -202,8 +207,8 @@ class ResidualNetwork:
     @staticmethod
     def _trace_augmenting_path(origin: Node, predecessors: dict[Node, tuple[Node, int]]) -> tuple[list[int], Node]:
         """Return the edges of the path from the sink back to the origin, and the node next to the sink."""
-        node, edge = predecessors[GOAL]
-        last_node = node
+        last_node, _no_edge = predecessors[GOAL]
+        node = last_node
         path = []
         while node != origin:
             node, edge = predecessors[node]
@@ -236,6 +241,7 @@ class ResidualNetwork:
         origin = (HOUSEHOLD, household)
         distances, predecessors = self._run_dijkstra(origin, self._iter_outgoing_arcs)
         path_cost = distances[GOAL]
+        # Raising each settled node's price by its lead over the sink keeps all reduced costs from going negative.
         for (kind, index), distance in distances.items():
             if kind != SINK:
                 self.price[kind][index] += path_cost - distance
@@ -264,13 +270,14 @@ class ResidualNetwork:
 
         origin = (HELPER, helper)
         distances, predecessors = self._run_dijkstra(origin, self._iter_incoming_arcs)
+        # The free slot is worth `surplus`. A chain pays only if it costs less than that.
         surplus = price - load_cost
         path_cost = min(distances.get(GOAL, surplus), surplus)
         for (kind, index), distance in distances.items():
             if kind != SINK:
                 self.price[kind][index] -= max(0, path_cost - distance)
 
-        if path_cost == surplus:
+        if path_cost == surplus:  # no chain pays
             return None
 
         path, (last_kind, last_index) = self._trace_augmenting_path(origin, predecessors)

@@ -140,32 +140,44 @@ def rota(wishes: Sequence[Wish], slots: Sequence[Slot], *, away: Collection[tupl
     return Rota(tuple(duties), tuple(missing))
 
 
-def _schedule_helper_week(
+def _list_days_and_blocks(
     wishes: Sequence[Wish], slots_by_id: dict[str, Slot], block_of: dict[str, int], free_slot_ids: set[str]
-) -> tuple[list[Duty], list[tuple[str, str, int]]]:
-    """Schedule one helper's week as a network flow from wanted visits through days to blocks of time."""
-    # The nodes are numbered: source, sink, the wishes, each wish's days, then the blocks of time.
-    source = 0
-    sink = 1
-    first_wish = 2
-    day_keys: list[tuple[int, int]] = []  # a wish's index and a day
+) -> tuple[list[tuple[int, int]], list[int]]:
+    """Return each possible (wish's index, day) and each block of time that some wish can use, once each."""
+    wish_days: list[tuple[int, int]] = []
     blocks: list[int] = []
     for index, wish in enumerate(wishes):
         for slot_id in sorted(wish.slots & free_slot_ids):
-            day_keys.append((index, slots_by_id[slot_id].day))
+            wish_days.append((index, slots_by_id[slot_id].day))
             blocks.append(block_of[slot_id])
+    return list(dict.fromkeys(wish_days)), list(dict.fromkeys(blocks))
 
-    first_day = first_wish + len(wishes)
-    day_nodes = {key: node for node, key in enumerate(dict.fromkeys(day_keys), first_day)}
-    first_block = first_day + len(day_nodes)
-    block_nodes = {block: node for node, block in enumerate(dict.fromkeys(blocks), first_block)}
-    net = MinCostFlow(first_block + len(block_nodes))
+
+def _schedule_helper_week(
+    wishes: Sequence[Wish], slots_by_id: dict[str, Slot], block_of: dict[str, int], free_slot_ids: set[str]
+) -> tuple[list[Duty], list[tuple[str, str, int]]]:
+    """Schedule one helper's week; return the visits, and (helper, household, count) for those that found no time.
+
+    Each visit is one unit of a flow: source -> wish -> a day of that wish -> block of time -> sink.
+    """
+    wish_days, blocks = _list_days_and_blocks(wishes, slots_by_id, block_of, free_slot_ids)
+
+    # The nodes are numbered: source, sink, the wishes, each wish's days, then the blocks of time.
+    source = 0
+    sink = 1
+    first_wish_node = 2
+    first_day_node = first_wish_node + len(wishes)
+    first_block_node = first_day_node + len(wish_days)
+    day_nodes = {wish_day: node for node, wish_day in enumerate(wish_days, first_day_node)}
+    block_nodes = {block: node for node, block in enumerate(blocks, first_block_node)}
+
+    net = MinCostFlow(first_block_node + len(blocks))
     for node in block_nodes.values():
-        net.add_arc(node, sink, capacity=1, cost=0)
+        net.add_arc(node, sink, capacity=1, cost=0)  # one visit at a time
 
-    arcs: list[tuple[int, Duty]] = []
+    arcs: list[tuple[int, Duty]] = []  # each arc from a day to a block, with the visit that a flow through it means
     for index, wish in enumerate(wishes):
-        wish_node = first_wish + index
+        wish_node = first_wish_node + index
         visits = max(0, wish.visits)
         net.add_arc(source, wish_node, capacity=visits, cost=0)
         # This costly bypass takes the visits that find no time, so that the lowest risks are left out first.

@@ -7,7 +7,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 MOST_STOPS = 12
-HeldKarpTable = dict[tuple[int, int], tuple[int, int, int]]  # set of stops, last -> end, beginning, stop before
+# For a set of visited stops and the last of them: when that last visit ends, when it begins, and the stop before it.
+# A set of stops is an integer in which bit n stands for stop n.
+HeldKarpTable = dict[tuple[int, int], tuple[int, int, int]]
 _ANY_TIME = (0, 2**62)  # the window of a visit that has none
 _NO_STOP = -1  # stands before the first stop
 _NOT_REACHED = (math.inf, 0, _NO_STOP)  # any entry of the table finishes earlier
@@ -82,10 +84,11 @@ def route(
         windows = [_ANY_TIME] * count
     table = _compute_earliest_finish_times(stops, walk, windows)
     all_stops = (1 << count) - 1
+    home = count  # the last row and column of `walk`
 
     endings = []
     for last in range(count):
-        walk_home = walk[last][count]
+        walk_home = walk[last][home]
         if (all_stops, last) in table and walk_home >= 0:
             finish, _begin, _previous = table[all_stops, last]
             endings.append((finish + walk_home, last))
@@ -100,12 +103,14 @@ def _compute_earliest_finish_times(
     stops: Sequence[int], walk: Sequence[Sequence[int]], windows: Sequence[tuple[int, int]]
 ) -> HeldKarpTable:
     """Return the earliest finishing time for each set of stops and last stop."""
-    home = len(stops)
+    stop_count = len(stops)
+    home = stop_count  # the last row and column of `walk`
     table: HeldKarpTable = {}
 
     def try_next_stop(visited: int, leaves_at: int, start: int, stop: int) -> None:
-        # `visited` is a bit set of stops.
-        if (visited >> stop) & 1 or walk[start][stop] < 0:
+        """Enter the walk from `start` to `stop` in the table, if it keeps the window and finishes earlier."""
+        is_visited = (visited >> stop) & 1
+        if is_visited or walk[start][stop] < 0:
             return
 
         earliest, latest = windows[stop]
@@ -117,13 +122,14 @@ def _compute_earliest_finish_times(
             previous = _NO_STOP if start == home else start
             table[key] = (finish, begin, previous)
 
-    for stop in range(home):
+    for stop in range(stop_count):
         try_next_stop(visited=0, leaves_at=0, start=home, stop=stop)
-    for visited in range(1, 1 << home):
-        for last in range(home):
+    # Adding a stop makes a set's number larger, so each set is final by the time it is extended.
+    for visited in range(1, 1 << stop_count):
+        for last in range(stop_count):
             if (visited, last) in table:
                 leaves_at, _begin, _previous = table[visited, last]
-                for stop in range(home):
+                for stop in range(stop_count):
                     try_next_stop(visited, leaves_at, last, stop)
     return table
 
