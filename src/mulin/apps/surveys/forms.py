@@ -152,6 +152,7 @@ class QuestionForm(forms.Form):
     )
 
     def __init__(self, *args: Any, before: Sequence[Question], **kwargs: Any) -> None:
+        """Offer the questions `before` this one as those on whose answer it may depend."""
         super().__init__(*args, **kwargs)
         self.before = {question.key: question for question in before}
         condition_choices = [
@@ -200,10 +201,11 @@ class QuestionForm(forms.Form):
         values = self.cleaned_data
         require(values["money"], gettext("请填写总额。"))
 
-        total, area_count = AREA.subn("", values["money"])
-        unit = SQUARE_METRES if area_count else ""
-        money = amounts.parse_amount(total, unit)
-        options_text = AREA.sub("", values["options"]) if area_count else values["options"]
+        total_text, area_unit_count = AREA.subn("", values["money"])
+        is_area = area_unit_count > 0
+        unit = SQUARE_METRES if is_area else ""
+        money = amounts.parse_amount(total_text, unit)
+        options_text = AREA.sub("", values["options"]) if is_area else values["options"]
         costed_options = amounts.parse_costed_options(options_text, money, unit)
         names, prices = zip(*costed_options, strict=True)
         return replace(question, options=names, costs=prices, money=money, unit=unit, rule=values["rule"])
@@ -215,7 +217,7 @@ class TypoCorrectionForm(forms.Form):
     def __init__(self, data: Any = None, *, question: Question) -> None:
         super().__init__(data, auto_id=f"{question.key}_%s")
         self.question = question
-        for number, text in enumerate(question.texts):
+        for number, text in enumerate(question.texts):  # the question itself is number 0, and its options follow
             label = gettext("第 %(n)s 项") % {"n": number} if number else gettext("题目")
             field = forms.CharField(label=label, initial=text, max_length=LONGEST_LABEL)
             self.fields[f"text{number}"] = field

@@ -24,26 +24,29 @@ from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_c
 from mulin.core.questions import AGREE, BUDGET, MULTI_SELECT_KINDS, NUMBER, ONE, RANK, SCALE, TEXT, Question
 from mulin.engines import typeset
 
-QR_LINK_PATTERN = re.compile(r"/survey/([^/]{1,24})/answer/#([0-9A-Z]{4}-[0-9A-Z]{4})$")
+# Such as /survey/<survey number>/answer/#AB12-CD34
+QR_LINK_PATTERN = re.compile(r"/survey/(?P<number>[^/]{1,24})/answer/#(?P<code>[0-9A-Z]{4}-[0-9A-Z]{4})$")
 
 
 CIRCLED = ord("①") - 1  # up to ⑳, as many as a question may have
 
 
+def _format_circled_number(number: int) -> str:
+    return chr(CIRCLED + number)
+
+
 def _add_circled_numbers(options: Sequence[str]) -> list[str]:
-    return [f"{chr(CIRCLED + number)} {option}" for number, option in enumerate(options, 1)]
+    return [f"{_format_circled_number(number)} {option}" for number, option in enumerate(options, 1)]
 
 
 def _build_printed_question_field(
     question: Question, number: int, number_and_kind_by_key: dict[str, tuple[int, str]]
 ) -> typeset.Blank | typeset.Choice:
     label = f"{number}. {question.label}"
-    if question.when:
+    if question.when:  # it is asked only if the answer to that question is `among` these options
         condition_number, condition_kind = number_and_kind_by_key[question.when]
-        option_marks = [
-            chr(CIRCLED + option_number) if condition_kind != SCALE else str(option_number)
-            for option_number in question.among
-        ]
+        format_mark = str if condition_kind == SCALE else _format_circled_number
+        option_marks = [format_mark(option_number) for option_number in question.among]
         label += _("（第 %(q)s 题选 %(n)s 的请作答）") % {"q": condition_number, "n": "/".join(option_marks)}
 
     if question.kind in MULTI_SELECT_KINDS and question.most:
@@ -136,7 +139,7 @@ def _build_large_print_form(
 def parse_questionnaire_qr(text: str) -> tuple[str, str]:
     """Return the survey number and code in a questionnaire's QR link; both empty for any other text."""
     match = QR_LINK_PATTERN.search(text)
-    return (match[1], match[2]) if match else ("", "")
+    return (match["number"], match["code"]) if match else ("", "")
 
 
 def render_questionnaires_pdf(
@@ -192,8 +195,8 @@ def render_questionnaires_pdf(
 def _build_results_poster_content(survey: Survey) -> list[typeset.Block]:
     """Build the results poster's content: each question with its bars, then the methodology."""
     blocks: list[typeset.Block] = [typeset.Paragraph(survey.purpose)]
-    has_sample = bool(survey.published_results["n"])
-    part = "questions" if has_sample else "others"
+    has_sample = bool(survey.published_results["n"])  # `n` counts the answers from the sample
+    part = "questions" if has_sample else "others"  # "others" are the answers from outside it
     for question in results.list_question_results(survey, part):
         note_parts = [_("本题 %(n)s 份作答") % {"n": question.n} if question.n else _("作答人数过少，不予显示。")]
         if question.note:
@@ -203,14 +206,15 @@ def _build_results_poster_content(survey: Survey) -> list[typeset.Block]:
         note = " · ".join(note_parts)
 
         blocks.append(typeset.Heading(f"{question.number}. {question.label}"))
-        if question.first or question.verdicts:
+        budget_result = question.first
+        if budget_result or question.verdicts:  # budgets and statements are shown without bars
             blocks.append(typeset.Paragraph(note))
         else:
             bars = [(line.label, line.percent, line.says) for line in question.lines if line.percent is not None]
             blocks.append(typeset.Bars(bars, note))
 
-        if question.first:
-            blocks += question.first.blocks()
+        if budget_result:
+            blocks += budget_result.blocks()
         for heading, statements in question.verdicts:
             points = [typeset.Point(statement, figures) for statement, figures in statements]
             blocks += [typeset.Heading(heading), typeset.Points(points)]

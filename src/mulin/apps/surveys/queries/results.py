@@ -89,7 +89,11 @@ def round_permille_to_percent(permille: int) -> int:
 
 
 def describe_margin_of_error(row: dict[str, Any]) -> str:
-    """Describe a share's margin of error, or that too few answered; empty for answers outside the sample."""
+    """Describe a share's margin of error, or that too few answered; empty for answers outside the sample.
+
+    A row's `low` and `high` are the ends of its interval in thousandths, and `points` is the distance to the farther
+    end in percentage points. It is not `sure` if there were too few answers for an interval.
+    """
     if "points" not in row:
         return ""
     if not row["points"]:
@@ -101,7 +105,7 @@ def describe_margin_of_error(row: dict[str, Any]) -> str:
     if row["points"] <= share <= 100 - row["points"]:
         return _("误差 ±%(points)s 个百分点") % {"points": row["points"]}
 
-    # The lower end is rounded down and the upper end up.
+    # "±" would reach beyond 0 or 100%, so the ends are given: the lower rounded down and the upper up.
     interval = {"low": row["low"] // 10, "high": math.ceil(row["high"] / 10)}
     return _("在 %(low)s%% 到 %(high)s%% 之间") % interval
 
@@ -137,9 +141,18 @@ def _build_option_result(row: dict[str, Any], question: Question) -> OptionResul
     return OptionResult(label, round_permille_to_percent(row["permille"]), describe_margin_of_error(row))
 
 
+def _format_group_label(group: str, table_key: str, place_titles: dict[str, str]) -> str:
+    if group == MERGED_GROUP:
+        return _("人数较少的组合并")
+    if table_key == "age":
+        return rules.format_age_group(group)
+    return place_titles.get(group, group)
+
+
 def _build_cross_tables(
     tabulated: dict[str, Any], place_titles: dict[str, str], question: Question
 ) -> list[CrossTable]:
+    """Return a question's tables by age and by place; a stored one has a row of `cells` for each option."""
     table_names = {"age": _("按年龄"), "place": _("按社区")}
     cross_tables = []
     for key, table in sorted(tabulated.get("by", {}).items()):
@@ -151,21 +164,15 @@ def _build_cross_tables(
         if not columns:
             continue  # nothing in it can be shown
 
-        heads = []
-        for column in columns:
-            group = table["groups"][column]
-            if group == MERGED_GROUP:
-                group_label = _("人数较少的组合并")
-            elif key == "age":
-                group_label = rules.format_age_group(group)
-            else:
-                group_label = place_titles.get(group, group)
-            heads.append((group_label, table["n"][column]))
+        group_labels = {column: _format_group_label(table["groups"][column], key, place_titles) for column in columns}
+        heads = [(group_labels[column], table["n"][column]) for column in columns]
 
         rows = []
         for label, cells in lines:
-            percents = [None if cells[column] < 0 else round_permille_to_percent(cells[column]) for column in columns]
-            row_cells = [(percent, head) for percent, (head, _count) in zip(percents, heads, strict=True)]
+            row_cells = []
+            for column in columns:
+                percent = None if cells[column] < 0 else round_permille_to_percent(cells[column])
+                row_cells.append((percent, group_labels[column]))
             rows.append((_format_option_label(label, question), row_cells))
 
         has_omissions = len(lines) < len(table["cells"]) or len(columns) < len(table["groups"])
@@ -275,42 +282,47 @@ def _describe_people_or_household_basis(results: dict[str, Any]) -> list[str]:
     return []
 
 
+def _describe_sample(results: dict[str, Any]) -> list[str]:
+    """Explain who was sampled and how the answers were weighted.
+
+    Of the households `asked`, `n` answered, and the others `refused`, were `away`, stood `empty` or were not reached.
+    """
+    sentences = [
+        _("共抽取 %(asked)s 户，其中 %(n)s 户作答，%(refused)s 户拒答，%(away)s 户多次不在家。")
+        % {name: results[name] for name in ("asked", "n", "refused", "away")}
+    ]
+    reached_count = sum(results.get(name, 0) for name in ("n", "refused", "away", "empty"))
+    if results["asked"] > reached_count:
+        sentences.append(_("另有 %(n)s 户未访问到，也未交回问卷。") % {"n": results["asked"] - reached_count})
+
+    sentences.extend(_describe_people_or_household_basis(results))
+    sentences.append(_("加权后的有效样本量相当于 %(worth)s 份。") % {"worth": results["effective_tenths"] // 10})
+    if results["trimmed"]:
+        sentences.append(
+            _("有 %(n)s 份答卷权重过高或过低，已限制在平均权重的四分之一至四倍之间。") % {"n": results["trimmed"]}
+        )
+
+    if results["off_permille"] >= WEIGHT_ERROR_THRESHOLD:
+        sentences.append(
+            _("部分地区或年龄段的答卷过少，加权后与已知数据仍相差 %(n)s 个百分点。")
+            % {"n": round_permille_to_percent(results["off_permille"])}
+        )
+
+    sentences.append(
+        _(
+            "误差范围是指：按同样方法抽样一百次，真实数值约有九十五次落在该范围内。"
+            "未作答住户的看法可能不同，不包含在误差内。"
+        )
+    )
+    return sentences
+
+
 def describe_survey_methodology(results: dict[str, Any]) -> list[str]:
     """Explain in a few plain sentences how a survey was sampled and weighted."""
-    sentences = []
-    if results["n"]:
-        sentences.append(
-            _("共抽取 %(asked)s 户，其中 %(n)s 户作答，%(refused)s 户拒答，%(away)s 户多次不在家。")
-            % {name: results[name] for name in ("asked", "n", "refused", "away")}
-        )
-        reached_count = sum(results.get(name, 0) for name in ("n", "refused", "away", "empty"))
-        if results["asked"] > reached_count:
-            sentences.append(_("另有 %(n)s 户未访问到，也未交回问卷。") % {"n": results["asked"] - reached_count})
-
-        sentences.extend(_describe_people_or_household_basis(results))
-        sentences.append(_("加权后的有效样本量相当于 %(worth)s 份。") % {"worth": results["effective_tenths"] // 10})
-        if results["trimmed"]:
-            sentences.append(
-                _("有 %(n)s 份答卷权重过高或过低，已限制在平均权重的四分之一至四倍之间。") % {"n": results["trimmed"]}
-            )
-
-        if results["off_permille"] >= WEIGHT_ERROR_THRESHOLD:
-            sentences.append(
-                _("部分地区或年龄段的答卷过少，加权后与已知数据仍相差 %(n)s 个百分点。")
-                % {"n": round_permille_to_percent(results["off_permille"])}
-            )
-
-        sentences.append(
-            _(
-                "误差范围是指：按同样方法抽样一百次，真实数值约有九十五次落在该范围内。"
-                "未作答住户的看法可能不同，不包含在误差内。"
-            )
-        )
-    else:
-        sentences.append(_("本调查未抽样，答卷均为自愿填写，不代表全体居民。"))
-
+    has_sample = bool(results["n"])
+    sentences = _describe_sample(results) if has_sample else [_("本调查未抽样，答卷均为自愿填写，不代表全体居民。")]
     sentences.append(_("为保护隐私，不足 %(k)s 人的数据不予显示。") % {"k": MIN_CELL_SIZE})
-    if results["n"] and results["sources"]:
+    if has_sample and results["sources"]:
         sentences.append(_("加权依据：%(sources)s") % {"sources": _("；").join(results["sources"])})
 
     return sentences
@@ -319,6 +331,7 @@ def describe_survey_methodology(results: dict[str, Any]) -> list[str]:
 def build_results_context(survey: Survey) -> dict[str, Any]:
     """Build the context of `surveys/outcome.html` from a survey's stored results."""
     results = survey.published_results
+    # `apart` counts the answers from outside the sample; it is negative if they are too few to show.
     others = list_question_results(survey, "others") if results["apart"] > 0 else []
     return {
         "results": results,

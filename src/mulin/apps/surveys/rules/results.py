@@ -52,7 +52,7 @@ def compute_answer_weights(
     """Return each answer's weight, and the part of its stratum that did not answer, in millionths.
 
     A weight is the stratum's households divided by those that answered, times the people the answer
-    represents, raked to the known figures.
+    represents, raked (adjusted in turns) to the known figures by age and by place.
     """
     answers_by_stratum = Counter(answer.stratum for answer in answers)
     # The least common multiple of the strata's answer counts keeps every base weight an integer.
@@ -64,6 +64,13 @@ def compute_answer_weights(
         known.households.get(answer.stratum, 1) * (scale // answers_by_stratum[answer.stratum]) * answer.adults
         for answer in answers
     ]
+    margins = _list_margins(answers, known)
+    unseen_shares = [_compute_unseen_share(answer, known, answers_by_stratum[answer.stratum]) for answer in answers]
+    return sample.weigh(base_weights, margins), unseen_shares
+
+
+def _list_margins(answers: Sequence[CountedAnswer], known: PopulationTotals) -> list[tuple[list[str], dict[str, int]]]:
+    """Return, for age and for place, the group of each answer and the known total of each group."""
     by_age: Counter[str] = Counter()
     by_place: Counter[str] = Counter()
     for (place, age), count in known.figures.items():
@@ -71,20 +78,20 @@ def compute_answer_weights(
         by_place[place] += count
 
     margins: list[tuple[list[str], dict[str, int]]] = []
-    if any(by_age):  # looks at the age groups' names; figures of households have only the empty one
+    has_age_groups = any(by_age.keys())  # figures of households have only the age group ""
+    if has_age_groups:
         margins.append(([answer.age for answer in answers], by_age))
     if by_place:
         margins.append(([answer.place for answer in answers], by_place))
+    return margins
 
-    unseen_shares = []
-    for answer in answers:
-        answered_count = answers_by_stratum[answer.stratum]
-        household_count = max(known.households.get(answer.stratum, 0), answered_count)
-        represented_count = household_count * answer.adults
-        unseen_count = represented_count - answered_count
-        unseen_shares.append(-(-sample.MILLION * unseen_count // represented_count))  # rounded up
 
-    return sample.weigh(base_weights, margins), unseen_shares
+def _compute_unseen_share(answer: CountedAnswer, known: PopulationTotals, answered_count: int) -> int:
+    """Return the part of an answer's stratum that did not answer, in millionths, rounded up."""
+    household_count = max(known.households.get(answer.stratum, 0), answered_count)
+    represented_count = household_count * answer.adults
+    unseen_count = represented_count - answered_count
+    return -(-sample.MILLION * unseen_count // represented_count)  # negating twice makes `//` round up
 
 
 def _compute_gcd(first: int, second: int) -> int:
@@ -117,23 +124,24 @@ def tabulate_all_questions(
 def _hide_revealing_follow_up_results(
     tabulated: dict[str, Any], condition_result: dict[str, Any], among: Sequence[int]
 ) -> dict[str, Any]:
+    """Hide a follow-up question's results wherever one of the options `among` which it is asked is hidden."""
     rows = condition_result["rows"]
     if not rows or any(rows[number - 1]["count"] == _HIDDEN for number in among):
         return {"key": tabulated["key"], "kind": tabulated["kind"], "n": _HIDDEN, "rows": []}
 
     labels = [rows[number - 1]["label"] for number in among]
-    if "by" not in tabulated:
+    if "by" not in tabulated:  # "by" holds the tables by group
         return dict(tabulated)
 
-    open_tables = {}
+    safe_tables = {}
     for name, table in tabulated["by"].items():
         condition_table = condition_result.get("by", {}).get(name)
         if not condition_table:
             continue
         condition_rows = (condition_table["cells"][condition_table["labels"].index(label)] for label in labels)
         if not any(_HIDDEN in cells for cells in condition_rows):
-            open_tables[name] = table
-    return tabulated | {"by": open_tables}
+            safe_tables[name] = table
+    return tabulated | {"by": safe_tables}
 
 
 Option = tuple[str, Callable[[Sequence[int]], bool]]
@@ -190,6 +198,7 @@ def group_numbers_into_bands(numbers: Sequence[int], least: int = MIN_CELL_SIZE)
     if len(tally) > MAX_UNBANDED_VALUES:
         wanted_size = max(least, len(numbers) // TARGET_BAND_COUNT)
 
+    # Each band grows until it is large enough. A last band that is too small then joins the one before it.
     bands: list[_Band] = []
     for number, count in tally:
         if bands and bands[-1].size < wanted_size:
@@ -274,7 +283,7 @@ def tabulate_question(
         return _tabulate_budget_question(question, answers, deciding=weighted)
 
     answer_values = [answer.values[question.key] for answer in answers]
-    choices_by_option = []
+    choices_by_option = []  # each option's label, and for every answer whether it chose the option
     for label, is_chosen in list_counted_options(question, answer_values):
         choices_by_option.append((label, [is_chosen(values) for values in answer_values]))
 
@@ -290,7 +299,7 @@ def tabulate_question(
         else:
             tabulated["rows"].append(_build_option_percentage_row(label, answers, chosen, weighted=weighted))
 
-    if weighted:
+    if weighted:  # only the sample is broken down by group
         tables = {
             name: _tabulate_by_group(question, answers, choices_by_option, hidden_flags, group)
             for name, group in groups.items()
@@ -308,7 +317,7 @@ def _tabulate_agree_disagree_statement(
     statement_answers = []
     for answer in answers:
         choice = answer.values[question.key][position]
-        if choice:
+        if choice:  # 0 if this statement was not answered
             statement_answers.append(replace(answer, values={key: [choice]}))
 
     statement = Question(key=key, kind=ONE, label="", options=agreement.ANSWERS)
@@ -354,16 +363,21 @@ def _tabulate_by_group(
     if len(names) < 2:
         return None
 
-    lines = [
+    shown_options = [
         (label, chosen)
         for (label, chosen), is_hidden in zip(choices_by_option, hidden_options, strict=True)
         if not is_hidden
     ]
+    # For each group, the positions of its answers in `answers` and in an option's `chosen`.
     indices_by_group = [
         [index for index, answer_group in enumerate(answer_groups) if answer_group == name] for name in names
     ]
-    counts = [[sum(chosen[index] for index in indices) for indices in indices_by_group] for _label, chosen in lines]
     sizes = [len(indices) for indices in indices_by_group]
+
+    # `counts`, `masks` and `cells` all have a line for each shown option and a column for each group.
+    counts = []
+    for _label, chosen in shown_options:
+        counts.append([sum(chosen[index] for index in indices) for indices in indices_by_group])
 
     masks: list[list[bool]] | None
     if question.kind == MANY:
@@ -374,14 +388,14 @@ def _tabulate_by_group(
         return None
 
     cells = []
-    for (_label, chosen), mask in zip(lines, masks, strict=True):
+    for (_label, chosen), mask in zip(shown_options, masks, strict=True):
         line = []
         for indices, is_hidden in zip(indices_by_group, mask, strict=True):
             share = sample.share([answers[index].weight for index in indices], [chosen[index] for index in indices])
             line.append(_HIDDEN if is_hidden else share.permille)
         cells.append(line)
 
-    return {"groups": names, "n": sizes, "labels": [label for label, _chosen in lines], "cells": cells}
+    return {"groups": names, "n": sizes, "labels": [label for label, _chosen in shown_options], "cells": cells}
 
 
 def _mask_single_select_cells(counts: list[list[int]], sizes: Sequence[int]) -> list[list[bool]] | None:
@@ -403,6 +417,8 @@ def _mask_multi_select_cells(line: Sequence[int], sizes: Sequence[int]) -> list[
     while hidden and candidates and _can_derive_hidden_cells(line, sizes, hidden):
         _count, smallest_column = candidates.pop(0)
         hidden.add(smallest_column)
+
+    # If even that does not protect them, hide the whole line.
     if hidden and _can_derive_hidden_cells(line, sizes, hidden):
         hidden = set(range(len(line)))
     return [column in hidden for column in range(len(line))]

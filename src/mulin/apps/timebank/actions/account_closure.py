@@ -31,6 +31,28 @@ def _compute_heir_remaining_minute_limit(heir: Holder, now: datetime) -> int | N
     return max(0, rules.store_cap - heir_card.posted - heir_card.held_in)
 
 
+def _require_card_can_close(holder: Holder, card: Account) -> None:
+    """Refuse a closed card, one with minutes on hold or unapproved help, and one whose debt exceeds its balance."""
+    require(card.status != "closed", _("该卡已注销。"))
+    require(not card.held_in and not card.held_out, _("该卡还有一笔记录待复核，复核后才能注销。"))
+
+    unapproved_helps = Help.objects.filter(state__in=[Help.State.GIVEN, Help.State.CONFIRMED])
+    unapproved_count = unapproved_helps.filter(
+        Q(helper=holder.person) | Q(served=holder.person, from_card=True)
+    ).count()
+    if unapproved_count:
+        text = ngettext(
+            "还有 %(n)s 次服务待确认或审核。请先处理再注销，以免时长丢失。",
+            "还有 %(n)s 次服务待确认或审核。请先处理再注销，以免时长丢失。",
+            unapproved_count,
+        )
+        raise Refusal(text % {"n": unapproved_count})
+
+    if card.owed > card.posted:
+        shortfall = format_minutes(card.owed - card.posted)
+        raise Refusal(_("该卡尚欠 %(short)s。请先申请核销，经同事审核通过后再注销。") % {"short": shortfall})
+
+
 def close_time_bank_card(
     *, row: Holder, by: Viewer, now: datetime, heir: Person | None = None, relation: str = ""
 ) -> tuple[int, int]:
@@ -42,22 +64,7 @@ def close_time_bank_card(
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)
         card = Account.objects.get(pk=row.account)
-        require(card.status != "closed", _("该卡已注销。"))
-        require(not card.held_in and not card.held_out, _("该卡还有一笔记录待复核，复核后才能注销。"))
-
-        unapproved_helps = Help.objects.filter(state__in=[Help.State.GIVEN, Help.State.CONFIRMED])
-        unapproved_count = unapproved_helps.filter(Q(helper=row.person) | Q(served=row.person, from_card=True)).count()
-        if unapproved_count:
-            text = ngettext(
-                "还有 %(n)s 次服务待确认或审核。请先处理再注销，以免时长丢失。",
-                "还有 %(n)s 次服务待确认或审核。请先处理再注销，以免时长丢失。",
-                unapproved_count,
-            )
-            raise Refusal(text % {"n": unapproved_count})
-
-        if card.owed > card.posted:
-            shortfall = format_minutes(card.owed - card.posted)
-            raise Refusal(_("该卡尚欠 %(short)s。请先申请核销，经同事审核通过后再注销。") % {"short": shortfall})
+        _require_card_can_close(row, card)
 
         commands = list[Command]()
         timestamp = ledger_store.to_ledger_timestamp(now)
@@ -83,7 +90,7 @@ def close_time_bank_card(
         if card.owed:
             add_ledger_command("repay", ledger_store.DEBT, card.owed)
 
-        remaining_minutes = card.posted - card.owed
+        remaining_minutes = card.posted - card.owed  # `posted` is the balance
         heir_minutes = 0
         if heir is not None and remaining_minutes:
             require(relation, _("请选择与持卡人的关系。"))

@@ -62,7 +62,7 @@ def create_card_application(
 
     with transaction.atomic():
         saved_uuid = idempotency.claim_form_token(key, now=now)
-        if saved_uuid is not None:
+        if saved_uuid is not None:  # the same form was submitted before
             return Application.objects.get(uuid=saved_uuid)
         if Application.objects.filter(person=person, state=State.ASKED).count() >= MOST_OPEN:
             raise Refusal(_("已有多项申请正在审核，请等候结果后再提交。"))
