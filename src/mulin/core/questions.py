@@ -24,7 +24,7 @@ BUDGET = "budget"
 AGREE = "agree"
 KINDS = (ONE, MANY, SCALE, NUMBER, RANK, TEXT, BUDGET, AGREE)
 MULTI_SELECT_KINDS = frozenset({MANY, BUDGET})  # any number of options is ticked
-TICKS = "ticks"
+TICKS = "ticks"  # the two rules that decide a budget: most ticks first, or the Method of Equal Shares
 SHARES = "shares"
 SCALE_TOP = 5
 LONGEST_END = 20
@@ -45,7 +45,8 @@ class Question:
 
     Options are numbered from 1, on the screen, on paper and in the stored answer. A budget has the `costs` of its
     options and the `money` in hundredths of its `unit` (none: yuan), and the `rule` that decides. A scale has the
-    words of its two `ends`; without them it runs from very bad to very good.
+    words of its two `ends`; without them it runs from very bad to very good. `most` limits the ticks (0: no limit).
+    With `when`, the key of an earlier question, it is asked only if that was answered with one of the options `among`.
     """
 
     key: str
@@ -222,7 +223,7 @@ def _list_digit_splits(digits: str, top: int) -> list[list[str]]:
         return []
 
     splits = []
-    for length in (1, 2):
+    for length in (1, 2):  # an option number has one or two digits
         first = digits[:length]
         if len(first) == length and int(first) <= top:
             splits += [[first, *rest] for rest in _list_digit_splits(digits[length:], top) if first not in rest]
@@ -244,7 +245,7 @@ def _refuse_ambiguous_range(text: str, top: int) -> None:
     """Refuse input like 1-3, which may mean 1 and 3 or 1 to 3; 1-2 and 1-3-5 are unambiguous."""
     dashed_text = re.sub(r"\s*[-~〜到至]+\s*", "-", text)
     for piece in re.split(r"[\s,、.。;/+]+", dashed_text):
-        ends = [parse_natural_number(end) or 0 for end in piece.strip("-").split("-")]
+        ends = [parse_natural_number(end) or 0 for end in piece.strip("-").split("-")]  # 0 for what is no number
         if len(ends) != 2:
             continue
 
@@ -256,8 +257,9 @@ def _refuse_ambiguous_range(text: str, top: int) -> None:
             raise Refusal(message % {"first": first, "last": last, "two": f"{first} {last}", "all": whole_range})
 
 
-def _parse_option_numbers(question: Question, raw: str | Sequence[str]) -> list[int]:
-    """Parse chosen or typed option numbers, with any separator or, where unambiguous, with none."""
+def _split_into_option_numbers(question: Question, raw: str | Sequence[str]) -> list[str]:
+    """Split an answer into one text for each option; `raw` is a typed text, or the values ticked on a screen."""
+    was_typed = isinstance(raw, str)
     parts = [raw] if isinstance(raw, str) else list(raw)
     text = unicodedata.normalize("NFKC", " ".join(parts)).translate(str.maketrans("①②③④⑤⑥⑦⑧⑨", "123456789"))
     takes_several = question.kind in {*MULTI_SELECT_KINDS, RANK}
@@ -267,14 +269,17 @@ def _parse_option_numbers(question: Question, raw: str | Sequence[str]) -> list[
     pieces = [piece for piece in re.split(r"[\s,、.。;/+-]+", text) if piece]
     is_one_run_of_digits = len(pieces) == 1 and pieces[0].isdecimal() and len(pieces[0]) > 1
     has_one_digit_options = question.top <= 9
-    was_typed = isinstance(raw, str)
     if is_one_run_of_digits and has_one_digit_options:
-        pieces = list(pieces[0])
-    elif was_typed and takes_several and re.fullmatch(r"\d{2,}", text.strip()):
-        pieces = _split_unspaced_option_numbers(text.strip(), question.top)
+        return list(pieces[0])  # "135" is 1, 3 and 5
+    if was_typed and takes_several and re.fullmatch(r"\d{2,}", text.strip()):  # "12." with its dot stays 12
+        return _split_unspaced_option_numbers(text.strip(), question.top)
+    return pieces
 
+
+def _parse_option_numbers(question: Question, raw: str | Sequence[str]) -> list[int]:
+    """Parse chosen or typed option numbers, with any separator or, where unambiguous, with none."""
     numbers = []
-    for piece in pieces:
+    for piece in _split_into_option_numbers(question, raw):
         number = parse_natural_number(piece)
         if number is None or not 1 <= number <= question.top:
             message = _("“%(typed)s”不是有效的选项序号，请输入 1 至 %(top)s。")

@@ -56,7 +56,7 @@ def _compute_stored_image_size(width: int, height: int) -> tuple[int, int]:
 
 def _flatten_to_rgb(image: Image.Image) -> Image.Image:
     """Convert an image to RGB, with white behind transparency and 16-bit scanner greys reduced to 8 bits."""
-    if image.mode.startswith("I"):
+    if image.mode.startswith("I"):  # Pillow's modes for greys of more than 8 bits
         return image.point(lambda grey: grey * (1 / 256)).convert("L").convert("RGB")
     if not image.has_transparency_data:
         return image.convert("RGB")
@@ -64,21 +64,27 @@ def _flatten_to_rgb(image: Image.Image) -> Image.Image:
     return Image.alpha_composite(Image.new("RGBA", rgba.size, "white"), rgba).convert("RGB")
 
 
-def _reencode_photo(data: bytes) -> tuple[bytes, int, int]:
-    try:
-        with warnings.catch_warnings():
-            warnings.simplefilter("ignore", Image.DecompressionBombWarning)  # the size is looked at below
-            with Image.open(io.BytesIO(data)) as image:
-                if image.format not in PHOTOS:
-                    raise BadFile(_("请上传 JPG、PNG 或 WebP 格式的照片。"))
+def _decode_upright_photo(data: bytes) -> Image.Image:
+    """Decode a photo to RGB and turn it upright, unless its format or its number of pixels is refused."""
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore", Image.DecompressionBombWarning)  # the size is looked at below
+        with Image.open(io.BytesIO(data)) as image:
+            if image.format not in PHOTOS:
+                raise BadFile(_("请上传 JPG、PNG 或 WebP 格式的照片。"))
 
-                full_pixels = image.width * image.height
-                can_decode_smaller = image.format in {"JPEG", "MPO"} and not image.info.get("progressive")
-                image.draft("RGB", (MAX_LONG_EDGE, MAX_LONG_EDGE))
-                decoded_pixels = image.width * image.height if can_decode_smaller else full_pixels
-                if full_pixels > PIXELS_JPEG or decoded_pixels > PIXELS:
-                    raise BadFile(str(TOO_LARGE))
-                upright = _flatten_to_rgb(ImageOps.exif_transpose(image))
+            full_pixels = image.width * image.height
+            can_decode_smaller = image.format in {"JPEG", "MPO"} and not image.info.get("progressive")
+            image.draft("RGB", (MAX_LONG_EDGE, MAX_LONG_EDGE))  # asks a JPEG to decode smaller, which changes its size
+            decoded_pixels = image.width * image.height if can_decode_smaller else full_pixels
+            if full_pixels > PIXELS_JPEG or decoded_pixels > PIXELS:
+                raise BadFile(str(TOO_LARGE))
+            return _flatten_to_rgb(ImageOps.exif_transpose(image))
+
+
+def _reencode_photo(data: bytes) -> tuple[bytes, int, int]:
+    """Return a photo as a new JPEG, with its width and height."""
+    try:
+        upright = _decode_upright_photo(data)
     except Image.DecompressionBombError as error:
         raise BadFile(str(TOO_LARGE)) from error
     except UnidentifiedImageError as error:
@@ -191,5 +197,5 @@ def delete_attachment(row: Attachment, *, by: Viewer, now: datetime) -> None:
         publish_event(FileRemoved(str(row.uuid), now))
         writer.add_entry(row.thread, "redacted", {"sealed": [], "files": [row.sha256]}, on_behalf_of="")
         row.delete()
-        # a conversion that was killed leaves a second file under the row's uuid
+        # A conversion that was killed leaves a second file under the row's UUID. The final dot matches every extension.
         file_removal.delete_files_on_commit(row.path, f"{row.uuid.hex[:2]}/{row.uuid.hex}.", now=now)

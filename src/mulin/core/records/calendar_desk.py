@@ -108,7 +108,7 @@ class CalendarDaysForm(forms.Form):
             if (upload.size or 0) > MOST_BYTES:
                 raise forms.ValidationError(_("文件过大，请确认只包含一年的放假安排。"))
             content = _decode_upload(upload.read())
-            if content.lstrip().startswith("{"):
+            if content.lstrip().startswith("{"):  # holiday-cn's JSON, whose year replaces the typed one
                 with refusal_as_validation_error():
                     data["year"], file_days, _source = holiday_file.parse_holiday_file(content)
             else:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from functools import partial
 
 from django import forms
@@ -49,10 +50,10 @@ class RetentionRuleForm(forms.Form):
 def build_retention_basis_cell(period: retention.RetentionPeriod) -> Cell:
     """Return the table cell with the basis of a retention period and its legal minimum."""
     category = period.kept
-    floor = ""
-    if category.floor:
-        floor = _("至少 %(days)s 天：%(law)s") % {"days": category.floor, "law": category.floor_source}
-    return Cell(period.source, note=floor)
+    minimum_note = ""
+    if category.floor:  # the fewest days that a law demands
+        minimum_note = _("至少 %(days)s 天：%(law)s") % {"days": category.floor, "law": category.floor_source}
+    return Cell(period.source, note=minimum_note)
 
 
 def build_retention_columns(url_name: str) -> list[Column]:
@@ -87,19 +88,13 @@ def _build_rule_timeline_item(rule: RetentionRule) -> TimelineItem:
     return TimelineItem(rule.starts_on, title, text=rule.source, icon="history")
 
 
-@declare_page_access(verb="system.run", post=True)
-def edit_retention_period(request: Request, name: str) -> HttpResponse:
-    """Show a data category with what would be deleted tonight, and preview or change its retention period."""
-    category = retention.find_retention_category(name)
-    if category is None:
-        raise Http404
-
-    now = timezone.now()
-    period = retention.RetentionPeriod(category, retention.find_retention_rule(name, on=to_local_date(now)))
+def _build_category_page(
+    request: Request, period: retention.RetentionPeriod, now: datetime, preview: dict[str, int]
+) -> Record:
+    """Build a category's page; `preview` has the `days` that were tried out and the `count` they would delete."""
+    category = period.kept
     rules = RetentionRule.objects.filter(kind=category.name).order_by("-starts_on", "-pk")[:ROWS]
-    preview: dict[str, int] = {}  # filled below, before the page's context is built
-
-    record = Record(
+    return Record(
         title=category.title,
         url=request.path,
         parent=Link(TITLE, reverse("records:retention")),
@@ -116,6 +111,16 @@ def edit_retention_period(request: Request, name: str) -> HttpResponse:
         },
     )
 
+
+@declare_page_access(verb="system.run", post=True)
+def edit_retention_period(request: Request, name: str) -> HttpResponse:
+    """Show a data category with what would be deleted tonight, and preview or change its retention period."""
+    category = retention.find_retention_category(name)
+    if category is None:
+        raise Http404
+
+    now = timezone.now()
+    period = retention.RetentionPeriod(category, retention.find_retention_rule(name, on=to_local_date(now)))
     action = Action(
         _("修改保存期限"),
         lambda form: retention.create_retention_rule(kept=category, by=request.viewer, now=now, **form.cleaned_data),
@@ -125,12 +130,13 @@ def edit_retention_period(request: Request, name: str) -> HttpResponse:
         edits=True,
     )
 
-    if "try" in request.POST:
+    if "try" in request.POST:  # the form's second button, which only counts what the period would delete
         form = RetentionRuleForm(request.POST)
         if form.is_valid():
             days = form.cleaned_data["days"]
-            expired_rows = retention.list_expired_rows(category, now=now, days=days)
-            preview.update(days=days, count=retention.count_expired_rows(expired_rows))
+            count = retention.count_expired_rows(retention.list_expired_rows(category, now=now, days=days))
+            record = _build_category_page(request, period, now, preview={"days": days, "count": count})
             return render_action(request, record, action, "change", form)
 
+    record = _build_category_page(request, period, now, preview={})
     return serve_record(request, record, {"change": action}, next_step="change")

@@ -1,7 +1,7 @@
 """Income and expenses (收支) of any thread, planned or actual; a mistake is undone by a reversing line.
 
-A line is never changed. The thread's app checks the permission before it calls these functions, and
-skips entries of the type `VERB` when it replays the thread.
+A line is never changed; a reversing line points to the one it undoes in `counters`. The thread's app checks the
+permission before it calls these functions, and skips entries of the type `VERB` when it replays the thread.
 """
 
 from __future__ import annotations
@@ -102,7 +102,7 @@ def record_money_for_threads(
         require(line.planned or line.day <= today, _("日期不能晚于今天，请在实际收付后登记。"))
 
     with write_to_register(by=by, now=now) as writer:
-        if idempotency.claim_form_token(key, now=now) is not None:
+        if idempotency.claim_form_token(key, now=now) is not None:  # the form was submitted before
             return []
 
         rows = []
@@ -201,24 +201,24 @@ def describe_money_entry(line: EntryData) -> tuple[str, str]:
 
 def _verify_money_lines() -> Iterator[int | checks.Finding]:
     """Verify that money lines match their entries and none is missing; a redacted receipt may be absent."""
-    recorded = {}  # a line's thread number and facts in the register, by its id; matched ones are taken out
+    unmatched = {}  # the thread number and the facts of each line in the register, by its id
     entries = Entry.objects.filter(verb=VERB).values_list("thread__number", SHOWN_PAYLOAD)
     for number, payload in entries.iterator():
         for line in json.loads(payload)["lines"]:
-            recorded[line["id"]] = (number, line)
+            unmatched[line["id"]] = (number, line)
 
     redactions = Entry.objects.filter(verb="redacted").values_list("payload", flat=True)
     removed_files = {file for payload in redactions.iterator() for file in json.loads(payload).get("files", ())}
 
     for row in Money.objects.select_related("thread", "receipt", "counters").iterator(chunk_size=2000):
-        number, facts = recorded.pop(str(row.uuid), ("", {}))
+        number, facts = unmatched.pop(str(row.uuid), ("", {}))  # a row without an entry fails the comparison below
         if row.receipt is None and facts.get("receipt") in removed_files:
             facts["receipt"] = ""
         if (number, facts) != (row.thread.number, _build_money_payload(row)):
             yield checks.Finding(row.thread.number, f"{row.day} 的一笔收支和台账对不上")
         yield 1  # one more row examined
 
-    for number, facts in recorded.values():
+    for number, facts in unmatched.values():
         yield checks.Finding(number, f"台账记着 {facts['day']} 的一笔收支，如今不见了")
 
 

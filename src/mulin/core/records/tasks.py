@@ -124,12 +124,12 @@ class Task:
     text: str
     key: str
     due: date
-    at: datetime | None = None
+    at: datetime | None = None  # the moment of an appointment (`TaskType.timed`)
     by: str = ""
     place: str = ""
     whom: str = ""
     person: str = ""
-    ends: datetime | None = None
+    ends: datetime | None = None  # the moment from which it is overdue (`TaskType.hourly`)
     stored_key: str = field(default="", compare=False)  # the key as the query gave it; `refine` may change `key`
 
     @property
@@ -178,7 +178,9 @@ def build_last_second_expression(column: str) -> Expression:
 def is_always_listed_task(kind: TaskType) -> bool:
     """Return whether a task type is listed even if its feature is off: danger, a waiting person, a legal deadline."""
     owner = find_owning_feature(kind.name)
-    return kind.urgent or owner is None or owner.always or kind.name.startswith(owner.lasting)
+    if kind.urgent or owner is None or owner.always:  # `always`: the feature cannot be switched off
+        return True
+    return kind.name.startswith(owner.lasting)  # the prefixes of the task types that outlast their feature
 
 
 def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
@@ -188,6 +190,7 @@ def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Ta
     if only:
         task_types = [kind for kind in task_types if kind.name == only]
 
+    # Leave out a type whose feature is off for the viewer, and below, a task whose feature is off at its place.
     switches = get_feature_switches()
     task_types = [
         kind for kind in task_types if is_always_listed_task(kind) or switches.is_enabled_for(kind.name, viewer)
@@ -207,10 +210,10 @@ def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Ta
                 tasks.append(_defer_task_until_feature_enabled(refined, switches))
 
     def get_task_sort_key(task: Task) -> tuple[object, ...]:
-        is_not_appointment_today = task.at is None or task.due != today
+        is_appointment_today = task.at is not None and task.due == today
         return (
-            not task.kind.urgent,
-            is_not_appointment_today,
+            not task.kind.urgent,  # False sorts first
+            not is_appointment_today,
             task.due,
             task.at or now,
             task.kind.name,
@@ -233,31 +236,37 @@ def find_listed_tasks(pairs: Iterable[tuple[Viewer, Task]], *, now: datetime) ->
             viewers[viewer.ref] = viewer
             tasks_by_viewer_and_type[viewer.ref, task.kind.name].append(task)
 
-    # Keyed by the viewer's reference, "task" or "recusal", and the name of the task type or recusal.
+    # Collect the queries for each viewer's own tasks and for the recusals that apply to them, and run them together.
+    # A query is known by the viewer's reference, "task" or "recusal", and the name of the task type or recusal.
     queries: dict[tuple[str, str, str], tuple[QuerySet[Any], Column]] = {}
-    for (ref, name), tasks in tasks_by_viewer_and_type.items():
+    for (ref, type_name), tasks in tasks_by_viewer_and_type.items():
         kind = tasks[0].kind
-        queries[ref, "task", name] = (kind.rows(viewers[ref], now), kind.key)
-        for recusal_name, recusal in _recusals.items():
-            if recusal.verb == kind.verb and (ref, "recusal", recusal_name) not in queries:
+        queries[ref, "task", type_name] = (kind.rows(viewers[ref], now), kind.key)
+        for recusal_name, recusal in _select_recusals(kind.verb).items():
+            if (ref, "recusal", recusal_name) not in queries:
                 queries[ref, "recusal", recusal_name] = (recusal.rows(viewers[ref]), recusal.key)
-    keys = dict(zip(queries, _load_keys_together(list(queries.values())), strict=True))
+    task_keys_by_query = dict(zip(queries, _load_keys_together(list(queries.values())), strict=True))
 
     listed = []
-    for (ref, name), tasks in tasks_by_viewer_and_type.items():
-        verb = tasks[0].kind.verb
-        recused: set[str] = set()
-        for recusal_name, recusal in _recusals.items():
-            if recusal.verb == verb:
-                recused |= keys[ref, "recusal", recusal_name]
+    for (ref, type_name), tasks in tasks_by_viewer_and_type.items():
+        own_keys = task_keys_by_query[ref, "task", type_name]
+        recused_keys: set[str] = set()
+        for recusal_name in _select_recusals(tasks[0].kind.verb):
+            recused_keys |= task_keys_by_query[ref, "recusal", recusal_name]
 
-        own_keys = keys[ref, "task", name]
-        listed += [(viewers[ref], task) for task in tasks if task.stored_key in own_keys and task.key not in recused]
+        own_tasks = [task for task in tasks if task.stored_key in own_keys and task.key not in recused_keys]
+        listed += [(viewers[ref], task) for task in own_tasks]
     return listed
+
+
+def _select_recusals(verb: str) -> dict[str, Recusal]:
+    """Return, by name, the recusals that apply to the task types of a permission."""
+    return {name: recusal for name, recusal in _recusals.items() if recusal.verb == verb}
 
 
 def _load_keys_together(queries: Sequence[tuple[QuerySet[Any], Column]]) -> list[set[str]]:
     """Return the values of one column of each queryset as text, read in a single UNION."""
+    # Each row of the UNION carries the index of the query that it comes from.
     parts = [
         rows.order_by().values_list(Cast(column, TextField()), Value(index))
         for index, (rows, column) in enumerate(queries)
@@ -291,8 +300,8 @@ def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterat
     if not place and any(column.name == "place_path" for column in rows.model._meta.fields):
         place = "place_path"
 
-    # The database writes the key as text, because who took a task is stored under the hash of that spelling.
-    sources = {
+    # The column for each of a task's texts; empty where the type has none.
+    column_by_field = {
         "text": kind.text,
         "key": kind.key,
         "by": kind.by,
@@ -300,13 +309,16 @@ def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterat
         "whom": kind.whom,
         "person": kind.person,
     }
-    columns = {name: Cast(column, TextField()) for name, column in sources.items() if column}
+    # The database writes the key as text, because who took a task is stored under the hash of that spelling.
+    text_columns = {name: Cast(column, TextField()) for name, column in column_by_field.items() if column}
 
-    last_day = cache(kind.due or (lambda day: day))  # counting working days is slow, and days repeat
+    compute_due_day = cache(kind.due or (lambda day: day))  # counting working days is slow, and days repeat
     day_column = F(kind.day) if isinstance(kind.day, str) else kind.day  # an alias cannot be selected by its name
 
-    for stored_day, *values in rows.order_by().values_list(day_column, *columns.values()):
-        texts = dict.fromkeys(sources, "") | {name: value or "" for name, value in zip(columns, values, strict=True)}
+    for stored_day, *values in rows.order_by().values_list(day_column, *text_columns.values()):
+        texts = dict.fromkeys(column_by_field, "")
+        for name, value in zip(text_columns, values, strict=True):
+            texts[name] = value or ""
         when = _parse_sql_date_or_datetime(stored_day) if isinstance(stored_day, str) else stored_day
 
         at = None
@@ -317,12 +329,12 @@ def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterat
             day = to_local_date(when)
             if kind.timed:
                 at = when
-            if kind.hourly:
+            if kind.hourly:  # `when` is the deadline's last second
                 ends = when + timedelta(seconds=1)
         else:
             day = when
 
-        yield Task(kind, due=last_day(day), at=at, ends=ends, stored_key=texts["key"], **texts)
+        yield Task(kind, due=compute_due_day(day), at=at, ends=ends, stored_key=texts["key"], **texts)
 
 
 def _parse_sql_date_or_datetime(text: str) -> date | datetime:

@@ -28,14 +28,18 @@ class SheetHeadings:
     def find_columns_named(self, field: ImportField, headings: Collection[str]) -> list[int]:
         """Return the columns with one of the wanted headings, except those marked as somebody else's."""
         columns = (index for index, key in enumerate(self.keys) if key in headings)
+        # `field.others` is a pattern of the words that mark a column as somebody else's.
         return [index for index in columns if not is_other_persons_column(self.names, index, field.others)]
 
     def find_column_owners(self, field: ImportField, subject: int) -> dict[int, ColumnOwner]:
-        """Map each column that may hold a personal field to whom it seems to describe, likeliest first."""
+        """Map each column that may hold a personal field to whom it seems to describe, likeliest first.
+
+        `subject` is the column with the name of the person whom a row is about.
+        """
         owners = {}
         for column in range(len(self.keys)):
             role = self.people.find_column_role(column, field.keys)
-            if role is None:
+            if role is None:  # not a column of this field; "" is one whose heading names nobody
                 continue
 
             owner = self.people.classify_column_owner(column, role, subject=subject, telephone=field.code == "phone")
@@ -50,6 +54,7 @@ class SheetHeadings:
         return {column: owners[column] for column in ranked_columns}
 
     def _rank_column_for_field(self, field: ImportField, column: int, owner: ColumnOwner) -> tuple[int, int]:
+        """Return a sort key, the best column lowest: by owner, then by the order of the field's headings."""
         key = self.keys[column]
         heading_rank = field.keys.index(key) if key in field.keys else len(field.keys)
         return owner.value, heading_rank
@@ -77,6 +82,8 @@ class SheetHeadings:
     def _find_columns_by_heading(
         self, field: ImportField, names: Sequence[str], taken_columns: Collection[int]
     ) -> list[int]:
+        # The headings are tried one by one, in order. For a field marked `alone` they are tried all at once, so that a
+        # second column with any of them leaves the choice open.
         heading_groups = [names] if field.alone else [(name,) for name in names]
         for headings in heading_groups:
             columns = [index for index in self.find_columns_named(field, headings) if index not in taken_columns]
@@ -85,7 +92,10 @@ class SheetHeadings:
         return []
 
     def _find_main_person_name_columns(self, columns: list[int]) -> list[int]:
-        """Return the columns that may name the row's person; beside a household head's column, either may."""
+        """Return the columns that may name the row's person, given the `columns` that were found by heading.
+
+        Beside a household head's column, a member's may name the person too. If none was found, the roles decide.
+        """
         roles = self.people.roles
         subject_columns = [column for column, role in roles.items() if is_main_person_role(role)]
         if columns:
@@ -103,19 +113,20 @@ class SheetHeadings:
         taken_columns: set[int] = set()
         for field in fields:
             name_columns = columns_by_code.get("name", [])
-            if field.personal and len(name_columns) == 1:
+            if field.personal and len(name_columns) == 1:  # it must be about the person in that name column
                 personal_columns = self.find_personal_columns(field, name_columns[0])
                 columns = [column for column in personal_columns if column not in taken_columns]
             else:
                 columns = self._find_columns_by_heading(field, field.keys, taken_columns)
 
-            if field.person:
+            if field.person:  # the field that names the row's person
                 columns = self._find_main_person_name_columns(columns)
             if columns:
                 columns_by_code[field.code] = columns
                 taken_columns.update(columns)
 
-        # Last-resort headings are tried only after every field has had its usual ones.
+        # Last-resort headings are tried only after every field has had its usual ones, and not if the field that can
+        # stand `instead` has a column.
         for field in fields:
             if field.code in columns_by_code or field.instead in columns_by_code:
                 continue

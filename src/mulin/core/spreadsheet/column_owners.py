@@ -6,13 +6,14 @@ import re
 from collections.abc import Collection, Sequence
 from enum import Enum, auto
 
-BRACKETED_TEXT = re.compile(r"[（(【\[]([^（(【\[)）】\]]*)[)）】\]]")
+BRACKETED_TEXT = re.compile(r"[（(【\[]([^（(【\[)）】\]]*)[)）】\]]")  # the group is 子女 in 手机（子女）
 RELATIVES = "紧急|应急|联系人|家属|亲属|子女|儿子|女儿|配偶|监护|赡养|房东|网格员"  # and other carers
 FORMER_HOMES = f"{RELATIVES}|户籍|户口|原住|原籍"
 HANDLERS = "答复|回复|办理|办结|承办|经办|处理|处置|回访|反馈|被投诉|被举报|被反映"
 HIDDEN_SUFFIX = "（隐藏）"  # after the name of a column that its sheet does not show: often last year's values
 HOUSEHOLD_HEAD = "户主"
 # Roles in headings: whom a list may be about, their relatives, and contacts of whom it has only a telephone.
+# The last pattern of `SUBJECTS` takes any other …人员 or …成员, except those that name staff, contacts or co-residents.
 SUBJECTS = (
     r"(?:家庭)?(?:成员|人员)\d?|本人|居民|村民|业主|房主|产权人|住户|租[户客]|承租人|居住人|老年?人|长者|儿童|幼儿|学生|孩子|"
     "党员|志愿者|义工|申[请报]人|参保人|残疾人|股东|员工|职工|会员|学员|遗属|退役[军士][人兵]|个人|流动人口|[租暂]住人|"
@@ -33,8 +34,8 @@ _ROLE = re.compile(f"{SUBJECTS}|{_FAMILY}|{_CONTACTS}")
 _TICK_COLUMN_HEADING = re.compile(
     "党员|志愿者|义工|残疾人|老年?人|[学会][生员]|儿童|租[户客]|遗属|退役..|流动人口|(?!帮扶|服务|救助).+对象|(?!家庭).+[人成]员"
 )
-_NAME_HEADING = re.compile(r"(.{0,7}?)的?(?:姓名|名字)(\d?)")
-_ANY_PHONE = re.compile(r"(?:联系)?(?:电话|手机)(?:号码?)?|联系方式")
+_NAME_HEADING = re.compile(r"(.{0,7}?)的?(?:姓名|名字)(\d?)")  # 子女姓名2: the role 子女 and the number 2
+_ANY_PHONE = re.compile(r"(?:联系)?(?:电话|手机)(?:号码?)?|联系方式")  # a phone heading that does not say whose
 _INSTRUCTION = re.compile(r"[必选]填[，,；;：: ]|[没无]|可填")  # （必填，没有手机的填子女的）
 
 
@@ -56,6 +57,8 @@ def heading_may_mean_other_person(group: str) -> bool:
 def is_other_persons_column(heads: Sequence[str], column: int, others: str) -> bool:
     """Return whether a column is about somebody else: by a bracketed note, or as the phone after their name.
 
+    `others` is a pattern of the words that name other people, such as `RELATIVES`.
+
     >>> heads = ("姓名", "电话", "紧急联系人", "关系", "联系电话", "手机（子女）", "手机（本人或家属）")
     >>> [is_other_persons_column(heads, column, RELATIVES) for column in (1, 4, 5, 6)]
     [False, True, True, False]
@@ -63,12 +66,15 @@ def is_other_persons_column(heads: Sequence[str], column: int, others: str) -> b
     if not others or "本人" in heads[column]:
         return False
 
-    if any(re.search(others, note) and not _INSTRUCTION.match(note) for note in BRACKETED_TEXT.findall(heads[column])):
+    notes = BRACKETED_TEXT.findall(heads[column])
+    if any(re.search(others, note) and not _INSTRUCTION.match(note) for note in notes):
         return True
 
     if not _ANY_PHONE.fullmatch(BRACKETED_TEXT.sub("", heads[column])):
         return False
 
+    # A plain phone column is somebody else's if it follows their name, such as 紧急联系人姓名. A column for the
+    # relationship (关系) may stand between the two.
     earlier_headings = [head for head in heads[:column] if "关系" not in head]
     previous_heading = BRACKETED_TEXT.sub("", earlier_headings[-1]) if earlier_headings else ""
     return re.fullmatch(rf"(?:{others})+(?:人|人员|单位|部门)?(?:姓名)?", previous_heading) is not None
@@ -79,6 +85,7 @@ def _normalize_role_in_heading(role: str) -> str:
 
 
 def _find_role_in_brackets(heading: str) -> str:
+    """Return the role in a heading's brackets, such as 配偶 in 电话（配偶信息）, or "" if there is none."""
     notes = (re.sub("(?:基本)?(?:信息|情况)$", "", note) for note in BRACKETED_TEXT.findall(heading))
     return next((_normalize_role_in_heading(note) for note in notes if _ROLE.fullmatch(note)), "")
 
@@ -144,13 +151,14 @@ class NameColumns:
         return max((other for other in self.roles if other < column), default=None)
 
     def classify_column_owner(self, column: int, role: str, *, subject: int, telephone: bool = False) -> ColumnOwner:
-        """Decide whether a column describes the person whom the row is about or somebody else."""
-        subject_role = self.roles.get(subject, "")
-        if role:
-            is_unnamed_subject = not subject_role and role not in self.roles.values() and is_main_person_role(role)
-            is_subject = role in {subject_role, "本人"} or is_unnamed_subject
-            return ColumnOwner.OWN if is_subject else ColumnOwner.OTHER
+        """Decide whether a column describes the person whom the row is about or somebody else.
 
+        `role` is the one in the column's own heading, if any, and `subject` is the column with that person's name.
+        """
+        if role:
+            return ColumnOwner.OWN if self._is_role_of_subject(role, subject) else ColumnOwner.OTHER
+
+        # Without a role, it goes by the nearest name to its left.
         # A contact comes with a telephone only, so other columns after a contact's name are not the contact's.
         name_columns = [
             name_column
@@ -158,16 +166,25 @@ class NameColumns:
             if name_column < column and (telephone or not is_contact_role(name_role))
         ]
         nearest_column = max(name_columns, default=subject)
-        if nearest_column == subject or nearest_column < subject < column:
+        if nearest_column == subject or nearest_column < subject < column:  # no other name comes between
             return ColumnOwner.OWN
-        if column < subject:
-            return ColumnOwner.OWN if is_contact_role(self.roles[nearest_column]) else ColumnOwner.EARLIER
 
         nearest_role = self.roles[nearest_column]
-        # Its own columns are labelled if a later heading repeats the role: 配偶, 配偶电话.
-        has_labelled_columns = nearest_role and any(
-            key.startswith(nearest_role) for key in self._keys[nearest_column + 1 :]
-        )
+        if column < subject:
+            return ColumnOwner.OWN if is_contact_role(nearest_role) else ColumnOwner.EARLIER
+
+        # Another name stands between the subject's and this column. That person's columns are labelled if a later
+        # heading repeats the role (配偶, 配偶电话), and then an unlabelled one is probably not theirs.
+        later_keys = self._keys[nearest_column + 1 :]
+        has_labelled_columns = nearest_role and any(key.startswith(nearest_role) for key in later_keys)
         if nearest_role == HOUSEHOLD_HEAD or is_contact_role(nearest_role) or has_labelled_columns:
             return ColumnOwner.LIKELY
         return ColumnOwner.UNSURE
+
+    def _is_role_of_subject(self, role: str, subject: int) -> bool:
+        subject_role = self.roles.get(subject, "")
+        if role in {subject_role, "本人"}:
+            return True
+
+        # Beside a plain 姓名, a heading such as 居民电话 means that person, unless 居民 has a name column of its own.
+        return not subject_role and role not in self.roles.values() and is_main_person_role(role)
