@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from itertools import groupby
+from itertools import groupby, pairwise
 
 import numpy as np
 from numpy.typing import NDArray
@@ -98,44 +98,56 @@ def explain(reach: Reach, door: Snap, need: str, name: str = "", facility_name: 
         The answer does not know the need.
 
     """
-    number = reach.index(need)
+    need_number = reach.index(need)
     name = name or need
     access_costs = compute_times_to_edge_ends(reach.cost, door)
-    time, facilities, first_junctions = compute_home_to_facility_times(reach, number, door, access_costs)
-    if time[0] == UNREACHED:
-        return _explain_unreachable(reach, number, door, name)
+    # Each array has one entry, as there is one door.
+    times, facilities, first_junctions = compute_home_to_facility_times(reach, need_number, door, access_costs)
+    if times[0] == UNREACHED:
+        return _explain_unreachable(reach, need_number, door, name)
 
-    goal = reach.places[number].take([int(facilities[0])])
-    pieces = trace_route_segments(reach, number, door, goal, int(first_junctions[0]))
+    facility = int(facilities[0])
+    goal = reach.places[need_number].take([facility])
+    pieces = trace_route_segments(reach, need_number, door, goal, int(first_junctions[0]))
     place_label = f"{facility_name}（{name}）" if facility_name else f"最近的{name}"
-    return _describe_route(reach.cost, (door, goal, pieces), int(facilities[0]), int(time[0]), place_label)
+    return _describe_route(reach.cost, door, goal, pieces, facility=facility, ms=int(times[0]), place=place_label)
 
 
-def _describe_route(
-    cost: Costs, way: tuple[Snap, Snap, list[SegmentSpan]], facility: int, ms: int, place: str
-) -> Route:
-    door, goal, pieces = way
+def _sum_climb_cm(cost: Costs, pieces: list[SegmentSpan]) -> int:
     net = cost.net
-    flags = net.raw.flags[net.seg_way]
-    length_mm = sum(abs(end - begin) for _, begin, end in pieces)
-    stairs_mm = sum(abs(end - begin) for seg, begin, end in pieces if flags[seg] & Way.STEPS)
-    off_way_mm = int(door.offset_mm[0] + goal.offset_mm[0])
-
-    crossings = climb_cm = 0
-    for index, (seg, begin, end) in enumerate(pieces):
-        a, b = (net.seg_a[seg], net.seg_b[seg]) if end >= begin else (net.seg_b[seg], net.seg_a[seg])
-        start_height = int(net.raw.height_cm[a])
-        end_height = int(net.raw.height_cm[b])
+    climb_cm = 0
+    for seg, begin, end in pieces:
+        near_point, far_point = (net.seg_a[seg], net.seg_b[seg]) if end >= begin else (net.seg_b[seg], net.seg_a[seg])
+        start_height = int(net.raw.height_cm[near_point])
+        end_height = int(net.raw.height_cm[far_point])
         if NO_HEIGHT not in {start_height, end_height}:
             rise_cm = max(end_height - start_height, 0)
             climb_cm += rise_cm * abs(end - begin) // max(int(net.length_mm[seg]), 1)  # for the part that is walked
+    return climb_cm
 
-        # A crossing is passed where one piece ends in it and the next goes on, on foot on both sides.
-        if index + 1 < len(pieces):
-            next_seg, _begin, _end = pieces[index + 1]
-            is_on_foot = flags[seg] & flags[next_seg] & Way.FOOTPATH
-            if is_on_foot and net.raw.spot[b] & CROSSINGS:
-                crossings += 1
+
+def _count_crossings(cost: Costs, pieces: list[SegmentSpan], segment_flags: Ints) -> int:
+    """Count the crossings at which one piece of a route ends and the next goes on, with a footpath on both sides."""
+    net = cost.net
+    crossings = 0
+    for (seg, begin, end), (next_seg, _begin, _end) in pairwise(pieces):
+        far_point = net.seg_b[seg] if end >= begin else net.seg_a[seg]
+        are_both_footpaths = segment_flags[seg] & segment_flags[next_seg] & Way.FOOTPATH
+        if are_both_footpaths and net.raw.spot[far_point] & CROSSINGS:
+            crossings += 1
+    return crossings
+
+
+def _describe_route(
+    cost: Costs, door: Snap, goal: Snap, pieces: list[SegmentSpan], *, facility: int, ms: int, place: str
+) -> Route:
+    net = cost.net
+    segment_flags = net.raw.flags[net.seg_way]
+    length_mm = sum(abs(end - begin) for _, begin, end in pieces)
+    stairs_mm = sum(abs(end - begin) for seg, begin, end in pieces if segment_flags[seg] & Way.STEPS)
+    off_way_mm = int(door.offset_mm[0] + goal.offset_mm[0])
+    climb_cm = _sum_climb_cm(cost, pieces)
+    crossings = _count_crossings(cost, pieces, segment_flags)
 
     metres = (length_mm + off_way_mm) // 1000
     details = []
@@ -166,28 +178,36 @@ def _reverse_spans(spans: list[SegmentSpan]) -> list[SegmentSpan]:
     return [(seg, end, begin) for seg, begin, end in reversed(spans)]
 
 
+def _find_fastest_arc(cost: Costs, node: int, next_node: int) -> int:
+    """Return the fastest of the parallel arcs that lead from one junction to the next."""
+    topology = cost.net.topology
+    slot = topology.get_arc_slot(next_node, node)
+    is_last_slot = slot + 1 >= len(topology.first)
+    start = int(topology.first[slot])
+    stop = len(topology.arcs) if is_last_slot else int(topology.first[slot + 1])
+    parallel_arcs = topology.arcs[start:stop]
+    return int(parallel_arcs[np.argmin(cost.arc_ms[parallel_arcs])])
+
+
 def trace_route_segments(reach: Reach, number: int, door: Snap, goal: Snap, first: int) -> list[SegmentSpan]:
-    """Return the segment spans walked from a home's snapped position to the facility's."""
+    """Return the segment spans walked from a home's snapped position to the facility's.
+
+    `number` is that of the need, and `first` the first junction on the way, or -1 if the walk passes none.
+    """
     cost = reach.cost
     net = reach.cost.net
     door_position = int(door.segment[0]), int(door.along_mm[0])
     goal_position = int(goal.segment[0]), int(goal.along_mm[0])
-    if first < 0:  # the walk passes no junction
+    if first < 0:
         return _list_segment_spans_between(cost, door_position, goal_position)
 
-    parent, _ = reach.tree(number)
+    next_junctions, _facilities = reach.tree(number)
     pieces = _trace_route_to_junction(cost, int(door.edge[0]), door_position, first)
     node = first
-    topology = net.topology
     edge_count = len(net.u)
-    while parent[node] >= 0:
-        next_node = int(parent[node])
-        # Of the parallel arcs between the two junctions, take the fastest.
-        slot = topology.get_arc_slot(next_node, node)
-        low = int(topology.first[slot])
-        high = int(topology.first[slot + 1]) if slot + 1 < len(topology.first) else len(topology.arcs)
-        arcs = topology.arcs[low:high]
-        arc = int(arcs[np.argmin(cost.arc_ms[arcs])])
+    while next_junctions[node] >= 0:
+        next_node = int(next_junctions[node])
+        arc = _find_fastest_arc(cost, node, next_node)
 
         # Arcs from `edge_count` on walk their edge backwards.
         edge = arc % edge_count
@@ -205,26 +225,28 @@ def _trace_route_to_junction(
 ) -> list[SegmentSpan]:
     """Return the cheapest spans from a position on an edge to a junction at its end or added on it."""
     net = cost.net
-    first = int(net.seg_start[edge])
-    last = int(net.seg_start[edge + 1])
+    first_segment = int(net.seg_start[edge])
+    last_segment = int(net.seg_start[edge + 1]) - 1
 
-    ends = []
+    # The junction's positions on the edge, as (segment, mm); both ends of a loop are the same junction.
+    targets = []
     if net.u[edge] == node:
-        ends.append((first, 0))
+        targets.append((first_segment, 0))
     if net.v[edge] == node:
-        ends.append((last - 1, int(net.length_mm[last - 1])))
-    ends += [
+        targets.append((last_segment, int(net.length_mm[last_segment])))
+    targets += [
         (station.segment, station.along_mm) for station in net.stations if station.node == node and station.edge == edge
     ]
 
-    ways = [_list_segment_spans_between(cost, position, end) for end in ends]
-    return min(ways, key=lambda pieces: sum_walking_ms(cost, pieces, towards=towards))
+    routes = [_list_segment_spans_between(cost, position, target) for target in targets]
+    return min(routes, key=lambda pieces: sum_walking_ms(cost, pieces, towards=towards))
 
 
 def sum_walking_ms(cost: Costs, pieces: list[SegmentSpan], *, towards: bool = False) -> int:
     """Return the milliseconds needed to walk the segment spans, or to walk them backwards if `towards`."""
     total = 0
     for seg, begin, end in pieces:
+        # For either direction, the times at the span's two ends; their difference is the time of the span.
         ahead_ms, back_ms = cost.part(np.array([seg, seg]), np.array([begin, end]))
         is_forward = (end >= begin) != towards
         begin_ms, end_ms = ahead_ms if is_forward else back_ms
@@ -305,7 +327,9 @@ def _group_spans_into_legs(cost: Costs, pieces: list[SegmentSpan]) -> tuple[Leg,
             stretches[-1].length_mm += abs(end - begin)
             stretches[-1].last_bearing = bearing
         else:
-            stretches.append(_Stretch(name, kind, abs(end - begin), bearing, bearing))
+            stretches.append(
+                _Stretch(name, kind, length_mm=abs(end - begin), first_bearing=bearing, last_bearing=bearing)
+            )
 
     legs = []
     for index, stretch in enumerate(stretches):
@@ -389,6 +413,29 @@ def _find_blocking_obstacle(reach: Reach, number: int, door: Snap) -> Obstacle |
     return _find_first_obstacle(cost, pieces)
 
 
+def _describe_blocked_segment(cost: Costs, seg: int) -> tuple[str, str]:
+    """Return the kind of obstacle that blocks a segment for this walker, and the sentence that names it."""
+    flags = int(cost.net.raw.flags[cost.net.seg_way[seg]])
+    if flags & Way.STEPS and cost.walker.stairs_ms_per_m is None:
+        return "steps", "有台阶，没有坡道"
+    if flags & Way.NO_WHEELS and cost.walker.kerb_ms is None:
+        return "unfit", "有一段轮椅、婴儿车无法通行"
+
+    is_blocked_both_ways = cost.ahead[seg] == cost.back[seg]
+    if flags & Way.CLOSED or is_blocked_both_ways:
+        return "works", "有一段路封闭了"
+    return "steep", "有一段坡太陡"
+
+
+def _describe_shut_point(spot: int) -> tuple[str, str]:
+    """Return the kind of obstacle at a point with these `Spot` flags, and the sentence that names it."""
+    if spot & Spot.GATE:
+        return "gate", "有一处出入口此时关闭"
+    if spot & Spot.KERB:
+        return "kerb", "有一处路缘石没有坡道"
+    return "barrier", "有过不去的栏杆"
+
+
 def _find_first_obstacle(cost: Costs, pieces: list[SegmentSpan]) -> Obstacle | None:
     net = cost.net
     raw = cost.net.raw
@@ -396,34 +443,13 @@ def _find_first_obstacle(cost: Costs, pieces: list[SegmentSpan]) -> Obstacle | N
     for index, (seg, begin, end) in enumerate(pieces):
         segment_ms = cost.ahead if end >= begin else cost.back
         if segment_ms[seg] >= BLOCKED:
-            flags = int(raw.flags[net.seg_way[seg]])
-            if flags & Way.STEPS and cost.walker.stairs_ms_per_m is None:
-                kind = "steps"
-                sentence = "有台阶，没有坡道"
-            elif flags & Way.NO_WHEELS and cost.walker.kerb_ms is None:
-                kind = "unfit"
-                sentence = "有一段轮椅、婴儿车无法通行"
-            elif flags & Way.CLOSED or cost.ahead[seg] == cost.back[seg]:  # or blocked in both directions
-                kind = "works"
-                sentence = "有一段路封闭了"
-            else:
-                kind = "steep"
-                sentence = "有一段坡太陡"
-
+            kind, sentence = _describe_blocked_segment(cost, seg)
             return Obstacle(kind, sentence, *_interpolate_position(cost, seg, (begin + end) // 2))
 
         far_point = int(net.seg_b[seg] if end >= begin else net.seg_a[seg])
-        if index + 1 < len(pieces) and far_point in shut_points:
-            spot = int(raw.spot[far_point])
-            kind = "barrier"
-            sentence = "有过不去的栏杆"
-            if spot & Spot.GATE:
-                kind = "gate"
-                sentence = "有一处出入口此时关闭"
-            elif spot & Spot.KERB:
-                kind = "kerb"
-                sentence = "有一处路缘石没有坡道"
-
+        is_last_piece = index + 1 == len(pieces)
+        if not is_last_piece and far_point in shut_points:
+            kind, sentence = _describe_shut_point(int(raw.spot[far_point]))
             return Obstacle(kind, sentence, int(raw.lon7[far_point]), int(raw.lat7[far_point]))
 
     return None

@@ -111,12 +111,13 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
     if len(x7) and (np.abs(x7).max() > 180 * 10**7 or np.abs(y7).max() > 85 * 10**7):
         raise BadPlace("有的点的经纬度不在地球上，单位应为千万分之一度")
 
-    foot = project_onto_segments(net, x7, y7).nearest()
+    foot = project_onto_segments(net, x7, y7).nearest()  # the foot of the perpendicular on the nearest segment
     segment = foot.segment
     metres = foot.metres
-    share = foot.share
+    share = foot.share  # how far along its segment the foot lies, from 0 to 1
     attached = metres <= max_m
 
+    # A point with a wall or water before its nearest way is detached, and then tries all the ways within `max_m`.
     across = np.zeros(len(x7), bool)
     behind_barrier = np.flatnonzero(attached & (find_crossed_barriers(net, x7, y7, foot) > 0))
     if len(behind_barrier):
@@ -126,7 +127,8 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
         across[behind_barrier] = True
         # The second pass overwrites the first: a way with nothing in between beats a nearer one behind a wall.
         for allowed_barriers in (int(Way.WALL), 0):
-            best = alternatives.select_rows((crossed_barriers & ~allowed_barriers) == 0).nearest()
+            crosses_nothing_else = (crossed_barriers & ~allowed_barriers) == 0
+            best = alternatives.select_rows(crosses_nothing_else).nearest()
             moved_points = behind_barrier[best.point]
             segment[moved_points] = best.segment
             metres[moved_points] = best.metres
@@ -157,16 +159,21 @@ def find_pairs_on_same_edge(doors: Snap, points: Snap) -> tuple[Ints, Ints]:
     past_last = np.searchsorted(edges, doors.edge, side="right")
     count = np.where(doors.edge >= 0, past_last - first, 0)
 
-    door = np.repeat(np.arange(len(doors)), count)
+    # One entry a pair: with counts [2, 0, 1], the doors are [0, 0, 2] and the places in their runs [0, 1, 0].
+    pair_doors = np.repeat(np.arange(len(doors)), count)
     first_pair_of_door = np.cumsum(count) - count
-    offset = np.arange(len(door)) - np.repeat(first_pair_of_door, count)
-    return door, order[np.repeat(first, count) + offset]
+    place_in_run = np.arange(len(pair_doors)) - np.repeat(first_pair_of_door, count)
+    sorted_positions = np.repeat(first, count) + place_in_run
+    return pair_doors, order[sorted_positions]
 
 
 def compute_same_edge_times(
     doors: Snap, foot: AccessCosts, points: Snap, goal: AccessCosts, pairs: tuple[Ints, Ints]
 ) -> Ints:
-    """Return the milliseconds from each home to a point along their common edge, off-way distances included."""
+    """Return the milliseconds from each home to a point along their common edge, off-way distances included.
+
+    `foot` and `goal` are the access costs of the doors and of the points.
+    """
     door, point = pairs
     is_on_later_segment = points.segment[point] > doors.segment[door]
     is_on_same_segment = points.segment[point] == doors.segment[door]
@@ -228,17 +235,18 @@ def compute_times_to_edge_ends(cost: Costs, points: Snap) -> AccessCosts:
     rest_ahead = cost.ahead[segment] - part_ahead
     rest_back = cost.back[segment] - part_back
 
-    first = net.seg_start[edge]
-    last = net.seg_start[edge + 1]
+    first = net.seg_start[edge]  # the edge's first segment
+    past_last = net.seg_start[edge + 1]
     # Running sums over all segments: the difference of two is the time of the segments between them.
     ahead = cost.sum_ahead
     back = cost.sum_back
     offset = np.where(is_attached, points.offset_mm * 1000 // cost.walker.speed_mm_s, BLOCKED)
+    # Each time is that of the whole segments on the way, a part of the point's own segment, and the offset.
     return AccessCosts(
         to_u=back[segment] - back[first] + part_back + offset,
-        to_v=ahead[last] - ahead[segment + 1] + rest_ahead + offset,
+        to_v=ahead[past_last] - ahead[segment + 1] + rest_ahead + offset,
         from_u=ahead[segment] - ahead[first] + part_ahead + offset,
-        from_v=back[last] - back[segment + 1] + rest_back + offset,
+        from_v=back[past_last] - back[segment + 1] + rest_back + offset,
         offset_ms=offset,
         ahead=ahead[segment] + part_ahead,
         back=back[segment] + part_back,

@@ -290,7 +290,8 @@ def from_tables(points: Iterable[Mapping[str, int]], ways: Iterable[Mapping[str,
             raise BadTable(f"路网点 {row['id']} 的经纬度不在地球上：{row['lon7']}, {row['lat7']}")
         index_by_id[int(row["id"])] = number
 
-    lon7, lat7 = (np.array([int(row[key]) for row in rows], np.int64) for key in ("lon7", "lat7"))
+    lon7 = np.array([int(row["lon7"]) for row in rows], np.int64)
+    lat7 = np.array([int(row["lat7"]) for row in rows], np.int64)
     start = [0]
     refs = list[int]()
     lengths = list[int]()
@@ -369,15 +370,16 @@ def compute_distance_mm(lon7: Ints, lat7: Ints, lon7_to: Ints, lat7_to: Ints) ->
 
 
 def _split_way_length_among_segments(lon7: Ints, lat7: Ints, total: int) -> list[int]:
+    """Return the length of the step from each point of a way; without a `total`, zeros, which mean straight lines."""
     if not total:
         return [0] * len(lon7)
 
     straight_mm = compute_distance_mm(lon7[:-1], lat7[:-1], lon7[1:], lat7[1:]).astype(float)
     if straight_mm.sum():
-        share = np.cumsum(straight_mm) / straight_mm.sum()
-    else:
-        share = np.arange(1, len(lon7)) / (len(lon7) - 1)
+        running_share = np.cumsum(straight_mm) / straight_mm.sum()
+    else:  # all the points coincide, so the steps share equally
+        running_share = np.arange(1, len(lon7)) / (len(lon7) - 1)
 
     # Rounding the running totals, not the parts, makes the parts add up to the whole.
-    running_mm = np.rint(np.concatenate([[0.0], share]) * total).astype(np.int64)
+    running_mm = np.rint(np.concatenate([[0.0], running_share]) * total).astype(np.int64)
     return [*np.diff(running_mm).tolist(), 0]  # no step leaves the last point

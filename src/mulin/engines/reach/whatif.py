@@ -50,7 +50,8 @@ class Delta:
         rows = []
         for old_times, nodes, time in zip(self.before.time_ms, self.nodes, self.time_ms, strict=True):
             row = old_times
-            if len(nodes) or len(old_times) < size:
+            has_new_junctions = len(old_times) < size  # added by a link
+            if len(nodes) or has_new_junctions:
                 row = np.concatenate([old_times, np.full(size - len(old_times), UNREACHED, np.int32)])
                 row[nodes] = time
             rows.append(row)
@@ -114,31 +115,36 @@ def what_if(
             nodes = np.empty(0, np.int64)
             time = np.empty(0, np.int32)
         elif has_same_costs:
-            # Only junctions that led to a removed facility are stale; with none, only added ones can change a time.
-            if len(removed_numbers):
-                _parent, nearest_facility = reach.tree(number)
-                stale_nodes = np.flatnonzero(np.isin(nearest_facility, removed_numbers))
-                seed_points = points
-            else:
-                stale_nodes = np.empty(0, np.int64)
-                seed_points = points if added_points is None else added_points
-            seeds = _find_facility_entry_junctions(new_cost, seed_points)
-            nodes, time = _recompute_changed_walking_times(
-                new_cost, reach.time_ms[number], stale_nodes, seeds, reach.limit_ms
-            )
+            nodes, time = _update_times_for_new_facilities(reach, number, points, added_points, removed_numbers)
         else:
             seeds = _find_facility_entry_junctions(new_cost, points)
             stale_nodes = _find_junctions_needing_new_route(reach, number, seeds, slower)
             faster_starts = _find_dijkstra_starts_at_faster_arcs(reach.time_ms[number], new_cost, stale_nodes, faster)
-            seeds = _concatenate_dijkstra_starts(seeds, faster_starts)
+            all_starts = _concatenate_dijkstra_starts(seeds, faster_starts)
             nodes, time = _recompute_changed_walking_times(
-                new_cost, reach.time_ms[number], stale_nodes, seeds, reach.limit_ms
+                new_cost, reach.time_ms[number], stale_nodes, all_starts, reach.limit_ms
             )
 
         all_nodes.append(nodes)
         all_times.append(time)
 
     return Delta(reach, new_cost, tuple(places), tuple(all_nodes), tuple(all_times))
+
+
+def _update_times_for_new_facilities(
+    reach: Reach, number: int, points: Snap, added_points: Snap | None, removed_numbers: Sequence[int]
+) -> tuple[Ints, Times]:
+    """Return the changed junctions and times of one need whose facilities are now `points`, with costs unchanged."""
+    if len(removed_numbers):  # the junctions that led to a removed facility are stale
+        _parent, nearest_facility = reach.tree(number)
+        stale_nodes = np.flatnonzero(np.isin(nearest_facility, removed_numbers))
+        seed_points = points
+    else:  # only the added facilities can change a time
+        stale_nodes = np.empty(0, np.int64)
+        seed_points = points if added_points is None else added_points
+
+    seeds = _find_facility_entry_junctions(reach.cost, seed_points)
+    return _recompute_changed_walking_times(reach.cost, reach.time_ms[number], stale_nodes, seeds, reach.limit_ms)
 
 
 def _add_and_remove_facilities(facilities: Snap, added_points: Snap | None, removed_numbers: Sequence[int]) -> Snap:
@@ -178,9 +184,10 @@ def _find_junctions_needing_new_route(
     reach: Reach, number: int, new_entries: SearchStarts, slower: Iterable[tuple[int, int]]
 ) -> Ints:
     """Return, in ascending order, the junctions whose shortest route no longer holds."""
-    parent, _ = reach.tree(number)
+    parent, _ = reach.tree(number)  # each junction's next one towards its facility, or -1
     time = reach.time_ms[number]
     topology = reach.cost.net.topology
+    # For each junction that existed before, the least time from it directly to a facility after the change.
     new_entry_ms = np.full(len(time), UNREACHED, np.int64)
     entry_nodes, entry_ms = new_entries
     is_old_node = entry_nodes < len(time)
@@ -200,7 +207,8 @@ def _find_junctions_needing_new_route(
             continue
         stale_nodes.add(junction)
         neighbours = topology.indices[topology.indptr[junction] : topology.indptr[junction + 1]]
-        queue.extend(neighbours[parent[neighbours] == junction].tolist())
+        routed_through_junction = neighbours[parent[neighbours] == junction]
+        queue.extend(routed_through_junction.tolist())
 
     return np.array(sorted(stale_nodes), np.int64)
 
@@ -209,11 +217,16 @@ def _find_dijkstra_starts_at_faster_arcs(
     time: Times, after: Costs, stale_nodes: Ints, faster: Iterable[tuple[int, int]]
 ) -> SearchStarts:
     """Return Dijkstra start points at the ends of faster arcs from junctions whose walking time still holds."""
-    is_valid = np.concatenate([time < UNREACHED, np.zeros(after.net.size - len(time), bool)])
-    is_valid[stale_nodes] = False
-    arcs = [(row, column, after.net.topology.get_arc_slot(row, column)) for row, column in faster if is_valid[row]]
-    row, column, slot = np.array(arcs, np.int64).reshape(-1, 3).T
-    return column, time[row].astype(np.int64) + after.to_goal[slot]
+    new_junction_count = after.net.size - len(time)
+    has_valid_time = np.concatenate([time < UNREACHED, np.zeros(new_junction_count, bool)])
+    has_valid_time[stale_nodes] = False
+    arcs = [
+        (row, column, after.net.topology.get_arc_slot(row, column)) for row, column in faster if has_valid_time[row]
+    ]
+    rows, columns, slots = (
+        np.array(arcs, np.int64).reshape(-1, 3).T
+    )  # the reshape keeps three columns if there are none
+    return columns, time[rows].astype(np.int64) + after.to_goal[slots]
 
 
 def _concatenate_dijkstra_starts(first_starts: SearchStarts, second_starts: SearchStarts) -> SearchStarts:
@@ -225,14 +238,16 @@ def _concatenate_dijkstra_starts(first_starts: SearchStarts, second_starts: Sear
 def _find_dijkstra_starts_at_stale_border(time: Times, after: Costs, stale_nodes: Ints) -> SearchStarts:
     """Return as Dijkstra start points the junctions with a stale walking time that adjoin an up-to-date one."""
     topology = after.net.topology
-    # The slots of all stale junctions in one array: each junction has `count` of them in a row, from its `indptr`.
-    count = np.diff(topology.indptr)[stale_nodes]
-    slots_before = np.cumsum(count) - count
-    slot = np.repeat(topology.indptr[stale_nodes] - slots_before, count) + np.arange(int(count.sum()))
+    # A junction's arcs are a run of slots that begins at its `indptr`. Join the runs of all stale junctions.
+    arc_counts = np.diff(topology.indptr)[stale_nodes]
+    arcs_before = np.cumsum(arc_counts) - arc_counts
+    place_in_run = np.arange(int(arc_counts.sum())) - np.repeat(arcs_before, arc_counts)
+    slots = np.repeat(topology.indptr[stale_nodes], arc_counts) + place_in_run
 
-    # The arc into a lost junction is the reverse of its slot's: the same walk, seen from the other end.
-    ms = time[topology.indices[slot]].astype(np.int64) + after.from_start[slot]
-    return np.repeat(stale_nodes, count), ms
+    # Through each arc, a stale junction's time is that of its neighbour plus the walk there.
+    neighbours = topology.indices[slots]
+    ms = time[neighbours].astype(np.int64) + after.from_start[slots]
+    return np.repeat(stale_nodes, arc_counts), ms
 
 
 def _recompute_changed_walking_times(
@@ -257,8 +272,8 @@ def _run_dijkstra_in_place(after: Costs, time: Times, heap: list[tuple[int, int]
     """Run Dijkstra's search in plain Python: a change touches few junctions, and SciPy would fill whole rows."""
     topology = after.net.topology
     # A junction has about three ways, too few for NumPy's calls; an array's `data` gives plain integers.
-    begins = topology.indptr.data
-    ends = topology.indices.data
+    first_slots = topology.indptr.data
+    neighbours = topology.indices.data
     weight = after.to_goal.data
     best_ms = time.data
     heapq.heapify(heap)
@@ -268,8 +283,8 @@ def _run_dijkstra_in_place(after: Costs, time: Times, heap: list[tuple[int, int]
             continue
 
         best_ms[node] = ms
-        for slot in range(begins[node], begins[node + 1]):
-            neighbour = ends[slot]
+        for slot in range(first_slots[node], first_slots[node + 1]):
+            neighbour = neighbours[slot]
             neighbour_ms = ms + weight[slot]
             if neighbour_ms < best_ms[neighbour] and neighbour_ms <= limit:
                 heapq.heappush(heap, (neighbour_ms, neighbour))

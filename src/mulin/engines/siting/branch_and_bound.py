@@ -108,14 +108,25 @@ def _search_branch_and_bound_tree(
     deadline: float | None,
     kernel: bool,
 ) -> tuple[Certificate, int, int]:
-    """Search the tree once; return its certificate, the lower bound it proves and its number of cases."""
+    """Search the tree once; return its certificate, the lower bound it proves and its number of cases.
+
+    A case is a `status` of every site: IN, OUT or FREE. `upper` is the cost to beat, and a case whose bound reaches it
+    is closed. `branches` and `prices` record each case for the certificate.
+
+    Raises
+    ------
+    _CheaperChoiceFound
+        A choice cheaper than `upper` turned up.
+
+    """
     status = np.where(problem.fixed, IN, FREE).astype(np.int8)
     bound, status = compute_branch_node_bound(problem.cost, root.price, status, scale=scale, p=problem.p, upper=upper)
     branches = [_LEAF]
     prices = [root.price]
-    if bound >= upper:
+    if bound >= upper:  # the root alone proves it
         return Certificate(scale, np.array(branches), np.array(prices)), upper, 1
 
+    # Leave out the sites that the root's bound has ruled out.
     kept_columns = np.flatnonzero(status != OUT)
     reduced_problem = problem.restrict_to_sites(kept_columns)
     status = status[kept_columns]
@@ -123,19 +134,23 @@ def _search_branch_and_bound_tree(
     branch_site = _choose_branching_site(status, root.often[kept_columns])
     branches[0] = int(reduced_problem.sites[branch_site])  # the root is split after all
 
-    # Where little is missing, prices that are a little better may close both halves at once.
+    # Where the bound is close to `upper`, slightly better prices may close both halves at once.
     start_price = root.price
     lp_choice = None
-    if (upper - bound) * SMALL_GAP_DIVISOR <= upper:
+    is_gap_small = (upper - bound) * SMALL_GAP_DIVISOR <= upper
+    if is_gap_small:
         start_price, lp_choice = refine_dual_prices_by_lp(reduced_problem, status, root.price, scale)
     if lp_choice is not None and reduced_problem.compute_total_cost(lp_choice) < upper:
         raise _CheaperChoiceFound(reduced_problem.compute_total_cost(lp_choice), kept_columns[lp_choice])
 
+    # An entry is a parent's status and prices, and the decision on one more site. IN is pushed last, so it goes first.
     stack = [(status, start_price, branch_site, OUT), (status, start_price, branch_site, IN)]
     while stack:
-        status, price, site, state = stack.pop()
-        status = status.copy()
-        status[site] = state
+        parent_status, price, site, decision = stack.pop()
+        status = parent_status.copy()
+        status[site] = decision
+
+        # Once the budget is spent, the remaining cases become leaves with their parent's prices.
         is_out_of_budget = len(branches) + len(stack) >= max_nodes or _has_passed(deadline)
         ascent = None
         if not is_out_of_budget:
@@ -175,6 +190,7 @@ def _has_one_site_selection_left(status: SiteStatus, p: int) -> bool:
 
 
 def _get_sites_not_ruled_out(status: SiteStatus, p: int) -> NDArray[np.bool_]:
+    """Return the sites that may still be chosen: those that are IN if there are `p` of them, else all but the OUT."""
     is_in = status == IN
     remaining: NDArray[np.bool_] = is_in if int(is_in.sum()) >= p else status != OUT
     return remaining
@@ -183,5 +199,5 @@ def _get_sites_not_ruled_out(status: SiteStatus, p: int) -> NDArray[np.bool_]:
 def _choose_branching_site(status: SiteStatus, often: NDArray[np.float64]) -> int:
     """Return the undecided site to branch on: the one that subgradient steps chose nearest half the time."""
     free_sites = np.flatnonzero(status == FREE)
-    doubt = np.abs(often[free_sites] - 0.5)
-    return int(free_sites[np.argmin(doubt)])
+    distance_from_half = np.abs(often[free_sites] - 0.5)
+    return int(free_sites[np.argmin(distance_from_half)])
