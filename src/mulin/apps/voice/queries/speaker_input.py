@@ -101,16 +101,16 @@ def _build_reported_locations(voices: Iterable[Voice]) -> Iterator[ReportedLocat
 
 
 class _SupplementRow(NamedTuple):
-    """One row of the supplements union: an evaluation, more text, a photo, or a recording (text is its role)."""
+    """One row of the supplements union; a column that a kind does not have holds a filler."""
 
-    kind: str
+    kind: str  # "judged": an evaluation; "added": more text; "photo"; "aloud": a recording
     voice: int
     at: datetime
-    text: str | None
-    yes: bool  # solved; or: broken again
-    for_unit: bool
-    round: int
-    uuid: UUID | None
+    text: str | None  # of a recording: its role
+    yes: bool  # of an evaluation: solved; of more text: the problem is back
+    for_unit: bool  # the unit may read the text
+    round: int  # of an evaluation
+    uuid: UUID | None  # this and the size are of a photo or recording
     width: int | None
     height: int | None
 
@@ -125,28 +125,30 @@ def _build_supplement_querysets() -> tuple[QuerySet[Any, Any], ...]:
 
     They are built once and cached, so callers run only copies of them.
     """
-    false = Value(value=False)
-    zero = Value(0)
+    empty_text = _build_sql_text_literal("")
+    not_yes = Value(value=False)
+    not_for_unit = Value(value=False)
+    no_round = Value(0)
     no_file = [Cast(Value(None), field) for field in FILE_COLUMNS.values()]
 
     evaluations = Evaluation.objects.values_list(
         _build_sql_text_literal("judged"), "voice", "at", "comment__text", "solved", "for_unit", "round", *no_file
     )
     additions = Correction.objects.values_list(
-        _build_sql_text_literal("added"), "voice", "at", "words__text", "again", "for_unit", zero, *no_file
+        _build_sql_text_literal("added"), "voice", "at", "words__text", "again", "for_unit", no_round, *no_file
     )
     photos = Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).values_list(
         _build_sql_text_literal("photo"),
         "thread__voice",
         "at",
-        _build_sql_text_literal(""),
-        false,
-        false,
-        zero,
+        empty_text,
+        not_yes,
+        not_for_unit,
+        no_round,
         *FILE_COLUMNS,
     )
     recordings = Attachment.objects.filter(role__in=RECORDING_ROLES).values_list(
-        _build_sql_text_literal("aloud"), "thread__voice", "at", "role", false, false, zero, *FILE_COLUMNS
+        _build_sql_text_literal("aloud"), "thread__voice", "at", "role", not_yes, not_for_unit, no_round, *FILE_COLUMNS
     )
     return evaluations, additions, photos, recordings
 
@@ -154,10 +156,11 @@ def _build_supplement_querysets() -> tuple[QuerySet[Any, Any], ...]:
 def _load_supplement_rows(voices: Iterable[int], matter: int | None) -> list[_SupplementRow]:
     """Return the latest additions to these voices, and their evaluations of the matter, in one query."""
     voice_ids = list(voices)
-    (evaluations, additions, *files) = _build_supplement_querysets()
+    evaluations, additions, photos, recordings = _build_supplement_querysets()
     rows = evaluations.filter(voice__in=voice_ids, matter=matter).union(
         additions.filter(voice__in=voice_ids),
-        *(attachments.filter(thread__voice__in=voice_ids) for attachments in files),
+        photos.filter(thread__voice__in=voice_ids),
+        recordings.filter(thread__voice__in=voice_ids),
         all=True,
     )
     return [_SupplementRow(*row) for row in rows.order_by("-at")[:MAX_SUPPLEMENTS_SHOWN]]
@@ -172,7 +175,8 @@ def _describe_supplement_kind(row: _SupplementRow) -> str:
 def _supplement_explains_why_unsolved(row: _SupplementRow, matter: Matter) -> bool:
     """Return whether a supplement says why the matter, in its current round, is not solved."""
     if row.kind == "judged":
-        return not row.yes and row.round >= matter.round - 1
+        is_of_this_or_last_round = row.round >= matter.round - 1
+        return not row.yes and is_of_this_or_last_round
     if row.at < matter.clock_start:
         return False
     # 没解决 takes one press, and the speaker's reason follows as a supplement.
@@ -180,33 +184,42 @@ def _supplement_explains_why_unsolved(row: _SupplementRow, matter: Matter) -> bo
     return row.yes or follows_reopening
 
 
+def _group_photos_by_voice_and_time(rows: list[_SupplementRow]) -> dict[tuple[int, datetime], list[_SupplementRow]]:
+    """Group the photos among rows that come newest first; the groups come oldest first."""
+    photos: dict[tuple[int, datetime], list[_SupplementRow]] = defaultdict(list)
+    for row in reversed(rows):
+        if row.kind == "photo":
+            photos[row.voice, row.at].append(row)
+    return photos
+
+
 def _build_voice_supplements(
     voices: dict[int, Voice], matter: Matter | None, *, staff: bool, includes_report: bool = True
 ) -> Iterator[Supplement]:
-    """Yield supplements with their photos and, for staff, recordings; optionally also the request's own recording."""
-    photos: dict[tuple[int, datetime], list[_SupplementRow]] = defaultdict(list)
+    """Yield supplements with their photos and, for staff, recordings; optionally also the request's own recording.
+
+    A file belongs to the text that the same voice sent at the same time. The files that no text claims follow as
+    supplements of their own.
+    """
     shown_ids = [voice_id for voice_id, voice in voices.items() if staff or not voice.confidential]
     if not shown_ids:
         return
 
     rows = _load_supplement_rows(shown_ids, matter.pk if matter else None)
-    for row in reversed(rows):
-        if row.kind == "photo":
-            photos[row.voice, row.at].append(row)
-
+    text_rows = [row for row in rows if row.kind not in {"photo", "aloud"}]
     # A recording identifies its speaker, so a unit never gets it.
     recordings = [row for row in rows if row.kind == "aloud" and staff]
-    later_recordings = {(row.voice, row.at): row.uuid for row in recordings if row.text != REPORT_RECORDING}
+    unclaimed_photos = _group_photos_by_voice_and_time(rows)
+    unclaimed_recordings = {(row.voice, row.at): row.uuid for row in recordings if row.text != REPORT_RECORDING}
 
-    for row in rows:
-        if row.kind in {"photo", "aloud"}:
-            continue
-        sent_photos = photos.pop((row.voice, row.at), ())
-        text = row.text if staff or row.for_unit else ""
+    for row in text_rows:
+        sent_photos = unclaimed_photos.pop((row.voice, row.at), ())
+        may_read_text = staff or row.for_unit
+        text = row.text if may_read_text else ""
         if text or sent_photos:
             number = voices[row.voice].thread.number
             is_pressing = matter is not None and _supplement_explains_why_unsolved(row, matter)
-            recording = later_recordings.pop((row.voice, row.at), None)
+            recording = unclaimed_recordings.pop((row.voice, row.at), None)
             yield Supplement(
                 at=row.at,
                 what=_describe_supplement_kind(row),
@@ -219,13 +232,15 @@ def _build_voice_supplements(
 
     for row in recordings:  # the original recording, and those of another matter's evaluation
         is_original = row.text == REPORT_RECORDING
-        is_left_over = (row.voice, row.at) in later_recordings
-        is_shown = includes_report if is_original else is_left_over
+        is_unclaimed = (row.voice, row.at) in unclaimed_recordings
+        is_shown = includes_report if is_original else is_unclaimed
         if is_shown:
-            yield Supplement(row.at, _("录音"), "", voices[row.voice].thread.number, recording=row.uuid)
+            number = voices[row.voice].thread.number
+            yield Supplement(at=row.at, what=_("录音"), text="", number=number, recording=row.uuid)
 
-    for (voice, at), sent_photos in photos.items():  # the photos left over came with the original voice
-        yield Supplement(at, _("反映时提供的照片"), "", voices[voice].thread.number, sent_photos)
+    for (voice_id, at), sent_photos in unclaimed_photos.items():  # these came with the original voice
+        number = voices[voice_id].thread.number
+        yield Supplement(at=at, what=_("反映时提供的照片"), text="", number=number, photos=sent_photos)
 
 
 def load_locations_and_supplements(

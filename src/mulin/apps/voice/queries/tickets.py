@@ -75,7 +75,7 @@ class _ReplyStep(NamedTuple):
     verb: str
     actor: str
     day: date
-    facts: dict[str, Any]
+    facts: dict[str, Any]  # the entry's payload; "elsewhere" in it marks a ticket answered before its import
 
 
 @dataclass(frozen=True)
@@ -131,18 +131,21 @@ def _format_chinese_day(day: date) -> str:
 
 
 def _format_step_for_hotline_reply(step: _ReplyStep, sealed: dict[str, str]) -> str:
+    """Return a step as one dated sentence, or "" if its due date is missing; `sealed` holds sealed texts by uuid."""
     facts = dict(step.facts)
     for name, value in step.facts.items():
         if isinstance(value, dict):  # a reference to a sealed text
             facts[name] = sealed.get(value.get("sealed", ""), "")
 
-    if "{due}" in _PHRASES[step.verb]:
+    template = _PHRASES[step.verb]
+    if "{due}" in template:
         if "due" not in facts:
             return ""
         facts["due"] = _format_chinese_day(date.fromisoformat(facts["due"]))
 
-    facts = {name: " ".join(str(value).split()).rstrip("。") for name, value in facts.items()}
-    phrase = _PHRASES[step.verb].format_map(defaultdict(str, facts)).rstrip("：")
+    one_line_facts = {name: " ".join(str(value).split()).rstrip("。") for name, value in facts.items()}
+    # A missing fact becomes "", and the colon that led up to it is dropped.
+    phrase = template.format_map(defaultdict(str, one_line_facts)).rstrip("：")
     # A ticket that was answered before its import has only the day of the import.
     day = "" if "elsewhere" in facts else _format_chinese_day(step.day)
     full_stop = "" if phrase[-1] in "！？" else "。"
@@ -168,7 +171,7 @@ def _pick_steps_for_hotline_reply(steps: Sequence[_ReplyStep], matter: Matter | 
 
 def _find_caller_evaluation(link: VoiceLink, evaluations: Iterable[tuple[Evaluation, int]]) -> Evaluation | None:
     """Return the caller's evaluation of the current round, or the negative one that reopened the matter."""
-    caller = link.same_as_id or link.voice_id
+    caller = link.same_as_id or link.voice_id  # a speaker is known by their first voice in the matter
     by_caller = [evaluation for evaluation, speaker in evaluations if speaker == caller]
     last = by_caller[-1] if by_caller else None
     matter = link.matter
@@ -177,6 +180,48 @@ def _find_caller_evaluation(link: VoiceLink, evaluations: Iterable[tuple[Evaluat
 
     caused_reopening = last.round == matter.round - 1 and matter.phase in LIVE and not last.solved
     return last if caused_reopening else None
+
+
+def _read_steps_by_thread(
+    entry_rows: Sequence[Entry], threads: set[int], verbs: Sequence[str]
+) -> dict[int, list[_ReplyStep]]:
+    """Return each thread's steps of these types, as they stand after its corrections."""
+    verbs_with_corrections = {*verbs, *corrections.CORRECTION_EVENT_TYPES}
+    rows_by_thread: dict[int, list[Entry]] = defaultdict(list)
+    for row in entry_rows:
+        if row.thread_id in threads and row.verb in verbs_with_corrections:
+            rows_by_thread[row.thread_id].append(row)
+
+    steps_by_thread = {}
+    for thread_id, rows in rows_by_thread.items():
+        steps_by_thread[thread_id] = [
+            _ReplyStep(rows[position].seq, entry.verb, entry.actor, to_local_date(entry.at), entry.payload)
+            for position, entry in corrections.iter_standing_entries(parse_entry_rows(rows))
+            if entry.verb in verbs
+        ]
+    return steps_by_thread
+
+
+def _load_sealed_texts(steps: Iterable[_ReplyStep]) -> dict[str, str]:
+    """Return the sealed texts to which these steps refer, by uuid."""
+    sealed_uuids = [step.facts["text"]["sealed"] for step in steps if isinstance(step.facts.get("text"), dict)]
+    rows = Sealed.objects.filter(uuid__in=sealed_uuids).values_list("uuid", "text")
+    return {str(uuid): text for uuid, text in rows}
+
+
+def _load_evaluations_with_speakers(matters: Sequence[Matter]) -> dict[int, list[tuple[Evaluation, int]]]:
+    """Return each matter's evaluations, oldest first, each with the id of its speaker's first voice.
+
+    The id is 0 if the evaluation's voice has left the matter.
+    """
+    link_rows = VoiceLink.objects.filter(matter__in=matters, undone_at=None).values_list("matter", "voice", "same_as")
+    speaker_of = {(matter, voice): same_as or voice for matter, voice, same_as in link_rows}
+
+    evaluations: dict[int, list[tuple[Evaluation, int]]] = defaultdict(list)
+    for evaluation in Evaluation.objects.filter(matter__in=matters).order_by("round", "at", "pk"):
+        speaker = speaker_of.get((evaluation.matter_id, evaluation.voice_id), 0)
+        evaluations[evaluation.matter_id].append((evaluation, speaker))
+    return evaluations
 
 
 class _ReplyData:
@@ -193,45 +238,15 @@ class _ReplyData:
         verbs = {*_VOICE_EVENT_TYPES, *_MATTER_EVENT_TYPES, *corrections.CORRECTION_EVENT_TYPES}
         entries = Entry.objects.filter(thread__in=voice_threads | matter_threads, verb__in=verbs)
         entry_rows = list(exclude_undone_verdicts(entries).order_by("seq"))
-        self.own = self.read_steps(entry_rows, voice_threads, _VOICE_EVENT_TYPES)
-        self.shared = self.read_steps(entry_rows, matter_threads, _MATTER_EVENT_TYPES)
+        self.voice_steps_by_thread = _read_steps_by_thread(entry_rows, voice_threads, _VOICE_EVENT_TYPES)
+        self.matter_steps_by_thread = _read_steps_by_thread(entry_rows, matter_threads, _MATTER_EVENT_TYPES)
 
-        own_steps = [step for steps in self.own.values() for step in steps]
-        sealed_uuids = [step.facts["text"]["sealed"] for step in own_steps if isinstance(step.facts.get("text"), dict)]
-        self.sealed = {
-            str(uuid): text for uuid, text in Sealed.objects.filter(uuid__in=sealed_uuids).values_list("uuid", "text")
-        }
+        voice_steps = [step for steps in self.voice_steps_by_thread.values() for step in steps]
+        matter_steps = [step for steps in self.matter_steps_by_thread.values() for step in steps]
+        self.sealed = _load_sealed_texts(voice_steps)
         with translation.override("zh-hans"):
-            self.names = get_public_actor_names(
-                {step.actor for steps in (own_steps, *self.shared.values()) for step in steps}
-            )
-
-        link_rows = VoiceLink.objects.filter(matter__in=matters, undone_at=None).values_list(
-            "matter", "voice", "same_as"
-        )
-        speaker_of = {(matter, voice): same_as or voice for matter, voice, same_as in link_rows}
-        self.evaluations: dict[int, list[tuple[Evaluation, int]]] = defaultdict(list)
-        for evaluation in Evaluation.objects.filter(matter__in=matters).order_by("round", "at", "pk"):
-            speaker = speaker_of.get((evaluation.matter_id, evaluation.voice_id), 0)
-            self.evaluations[evaluation.matter_id].append((evaluation, speaker))
-
-    @staticmethod
-    def read_steps(entry_rows: Sequence[Entry], threads: set[int], verbs: Sequence[str]) -> dict[int, list[_ReplyStep]]:
-        """Return each thread's steps of these types, as they stand after its corrections."""
-        wanted = {*verbs, *corrections.CORRECTION_EVENT_TYPES}
-        rows_by_thread: dict[int, list[Entry]] = defaultdict(list)
-        for row in entry_rows:
-            if row.thread_id in threads and row.verb in wanted:
-                rows_by_thread[row.thread_id].append(row)
-
-        return {
-            thread: [
-                _ReplyStep(rows[position].seq, entry.verb, entry.actor, to_local_date(entry.at), entry.payload)
-                for position, entry in corrections.iter_standing_entries(parse_entry_rows(rows))
-                if entry.verb in verbs
-            ]
-            for thread, rows in rows_by_thread.items()
-        }
+            self.names = get_public_actor_names({step.actor for step in voice_steps + matter_steps})
+        self.evaluations = _load_evaluations_with_speakers(matters)
 
     def _find_handler_name(self, steps: Sequence[_ReplyStep]) -> str:
         """Return the name of the last person who handled the ticket, without their unit."""
@@ -241,10 +256,10 @@ class _ReplyData:
                 return name
         return ""
 
-    def _compose_edited_reply(self, own_steps: Sequence[_ReplyStep], steps: Sequence[_ReplyStep]) -> str:
+    def _compose_edited_reply(self, voice_steps: Sequence[_ReplyStep], steps: Sequence[_ReplyStep]) -> str:
         """Return a worker's saved wording followed by the steps since, or "" if none is saved."""
-        saved = next((step for step in reversed(own_steps) if step.verb == TICKET_REPLY_SAVED), None)
-        if not saved or not saved.facts:
+        saved = next((step for step in reversed(voice_steps) if step.verb == TICKET_REPLY_SAVED), None)
+        if not saved or not saved.facts:  # saving an empty reply restores the draft
             return ""
 
         saved_text = self.sealed.get(saved.facts["text"]["sealed"], "")
@@ -258,22 +273,23 @@ class _ReplyData:
         link = self.links.get(voice.pk) if voice.state == Voice.State.LINKED else None
         matter = link.matter if link else None
 
-        own_steps = self.own.get(voice.thread_id, [])
+        voice_steps = self.voice_steps_by_thread.get(voice.thread_id, [])
         if matter:
-            all_steps = self.shared.get(matter.thread_id, [])
+            all_steps = self.matter_steps_by_thread.get(matter.thread_id, [])
         else:
-            all_steps = [step for step in own_steps if step.verb != TICKET_REPLY_SAVED]
+            all_steps = [step for step in voice_steps if step.verb != TICKET_REPLY_SAVED]
         steps = _pick_steps_for_hotline_reply(all_steps, matter)
         evaluation = _find_caller_evaluation(link, self.evaluations.get(link.matter_id, ())) if link else None
 
         ending = next((step for step in reversed(steps) if step.verb in _ENDINGS), None)
         is_waiting_again = voice.state == Voice.State.WAITING and bool(steps)
-        finished = not is_waiting_again and (matter is None or matter.phase in {*JUDGING, Phase.CLOSED})
+        has_running_matter = matter is not None and matter.phase not in {*JUDGING, Phase.CLOSED}
+        finished = not is_waiting_again and not has_running_matter
         draft = "".join(_format_step_for_hotline_reply(step, self.sealed) for step in steps)
         if not finished:
             draft += "目前仍在办理。"
 
-        edited_text = self._compose_edited_reply(own_steps, steps)
+        edited_text = self._compose_edited_reply(voice_steps, steps)
         finished_on = None
         if finished and ending and "elsewhere" not in ending.facts:
             finished_on = ending.day

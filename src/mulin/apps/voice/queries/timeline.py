@@ -6,7 +6,7 @@ words are sealed and shown only to those who may read the voice.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from typing import Any
@@ -85,11 +85,12 @@ def _format_commitment_and_reason(payload: dict[str, Any]) -> str:
 
 
 def _format_evaluation_counts(share: list[int]) -> str:
-    yes, judged, voices = share
+    """Format an entry's "share": how many speakers said solved, how many evaluated, and how many there are."""
+    solved_count, judged_count, speaker_count = share
     return _("反映人 %(voices)s 位，已评价 %(judged)s 位，确认解决 %(yes)s 位") % {
-        "voices": voices,
-        "judged": judged,
-        "yes": yes,
+        "voices": speaker_count,
+        "judged": judged_count,
+        "yes": solved_count,
     }
 
 
@@ -420,6 +421,30 @@ def _describe_actor(entry: EntryData, actor_names: dict[str, str]) -> str:
     return who
 
 
+def _describe_actor_to_speaker(entry: EntryData, actor_names: dict[str, str]) -> str:
+    """Address the speaker as 您, and name the worker who made the entry for them, if any."""
+    worker = actor_names.get(entry.actor)
+    return _("您（%(worker)s代办）") % {"worker": worker} if worker else _("您")
+
+
+def _load_public_photos(thread: Thread, entries: Sequence[EntryData]) -> dict[str, Attachment]:
+    """Return a thread's public files by hash; no query runs if no entry names a photo."""
+    if not any(entry.payload.get("photos") for entry in entries):
+        return {}
+    public_files = Attachment.objects.filter(thread=thread, audience=Attachment.PUBLIC)
+    return {photo.sha256: photo for photo in public_files}
+
+
+def _load_actor_names(entries: Sequence[EntryData]) -> dict[str, str]:
+    """Return the public names of everybody who acted, was acted for, or had an answer relayed, by reference."""
+    actor_refs = []
+    for entry in entries:
+        actor_refs += [entry.actor, entry.on_behalf_of]
+        if "relayed" in entry.payload:
+            actor_refs.append(entry.payload["relayed"]["by"])
+    return get_public_actor_names(ref for ref in actor_refs if ref)
+
+
 def build_thread_history(thread: Thread, *, private: bool = False, unabridged: bool = False) -> list[HistoryLine]:
     """Return a thread's history lines, oldest first, in four queries for any length.
 
@@ -427,28 +452,19 @@ def build_thread_history(thread: Thread, *, private: bool = False, unabridged: b
     """
     rows = list(Entry.objects.filter(thread=thread).order_by("seq"))
     entries = parse_entry_rows(rows)
-
-    has_photos = any(entry.payload.get("photos") for entry in entries)
-    public_files = Attachment.objects.filter(thread=thread, audience=Attachment.PUBLIC)
-    photos = {photo.sha256: photo for photo in public_files} if has_photos else {}
-
-    actor_refs = []
-    for entry in entries:
-        actor_refs += [entry.actor, entry.on_behalf_of]
-        if "relayed" in entry.payload:
-            actor_refs.append(entry.payload["relayed"]["by"])
-    actor_names = get_public_actor_names(ref for ref in actor_refs if ref)
+    photos_by_hash = _load_public_photos(thread, entries)
+    actor_names = _load_actor_names(entries)
 
     shows_private = private or unabridged
-    undone = find_undone_entries(entries)
+    undone_seqs = find_undone_entries(entries)
     last_wording = next((entry for entry in reversed(entries) if entry.verb in WORDING_EVENT_TYPES), None)
 
     history = []
     for position, entry in corrections.iter_standing_entries(entries):
-        row = rows[position]
-        if entry.verb not in _DESCRIBERS or (entry.verb in PRIVATE and not shows_private):
-            continue
-        if row.seq in undone or entry.verb in _REGISTER_ONLY_EVENT_TYPES:
+        seq = rows[position].seq
+        is_step = entry.verb in _DESCRIBERS and entry.verb not in _REGISTER_ONLY_EVENT_TYPES
+        is_hidden = entry.verb in PRIVATE and not shows_private
+        if not is_step or is_hidden or seq in undone_seqs:
             continue
 
         headline, text = describe_voice_entry(entry)
@@ -456,16 +472,28 @@ def build_thread_history(thread: Thread, *, private: bool = False, unabridged: b
             text = ""  # a title is often changed because it should not have been public
 
         who = _describe_actor(entry, actor_names)
-        if private and entry.verb in SECOND_PERSON_TEXTS and "anew" not in entry.payload:
+        # With "anew", it was staff who withdrew a mistyped voice, to type it in again.
+        is_speakers_step = entry.verb in SECOND_PERSON_TEXTS and "anew" not in entry.payload
+        if private and is_speakers_step:
             headline = SECOND_PERSON_TEXTS[entry.verb]()
             is_units_voice = entries[0].payload.get("unit")
             if not is_units_voice:  # a unit needs to see which of its staff spoke
-                worker = actor_names.get(entry.actor)
-                who = _("您（%(worker)s代办）") % {"worker": worker} if worker else _("您")
+                who = _describe_actor_to_speaker(entry, actor_names)
 
-        entry_photos = tuple(photos[name] for name in entry.payload.get("photos", ()) if name in photos)
+        photo_hashes = entry.payload.get("photos", ())
+        photos = tuple(photos_by_hash[sha256] for sha256 in photo_hashes if sha256 in photos_by_hash)
         heard_at = datetime.fromisoformat(entry.payload["heard_at"]) if "heard_at" in entry.payload else None
         history.append(
-            HistoryLine(entry.at, who, headline, text, entry.verb, row.seq, entry_photos, heard_at, entry.payload)
+            HistoryLine(
+                at=entry.at,
+                who=who,
+                what=headline,
+                text=text,
+                verb=entry.verb,
+                seq=seq,
+                photos=photos,
+                heard_at=heard_at,
+                facts=entry.payload,
+            )
         )
     return history

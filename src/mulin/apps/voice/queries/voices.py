@@ -72,27 +72,28 @@ def list_ticked_voices(viewer: Viewer, numbers: Sequence[str], *, heaps: bool) -
     if not heaps:
         return waiting.filter(is_ticked)
 
-    identical = (
+    ticked_with_same_text = (
         waiting.filter(is_ticked)
-        .alias(home=select_community_path())
-        .filter(home=OuterRef("home"), words__text=OuterRef("words__text"))
+        .alias(community_path=select_community_path())
+        .filter(community_path=OuterRef("community_path"), words__text=OuterRef("words__text"))
     )
-    return waiting.alias(home=select_community_path()).filter(is_ticked | Q(Exists(identical), words__shredded_at=None))
+    is_identical_to_ticked = Q(Exists(ticked_with_same_text), words__shredded_at=None)
+    return waiting.alias(community_path=select_community_path()).filter(is_ticked | is_identical_to_ticked)
 
 
 def find_next_waiting_voice_number(voice: Voice, viewer: Viewer) -> str:
     """Return the number of the next waiting voice that the viewer may handle, or "" at the end of the list."""
-    behind = Q()
+    later_in_list = Q()
     if voice.due_at:
         due_later = Q(due_at__gt=voice.due_at) | Q(due_at=voice.due_at, pk__gt=voice.pk)
         rank = get_urgency_rank(voice)
-        behind = Q(urgency__gt=rank) | (Q(urgency=rank) & due_later)
+        later_in_list = Q(urgency__gt=rank) | (Q(urgency=rank) & due_later)
 
     later_voices = (
         list_unhandled_voices(viewer)
         .filter(viewer.build_scope_filter("matter.open"))
         .alias(urgency=URGENCY_RANK)
-        .filter(behind)
+        .filter(later_in_list)
         .exclude(pk=voice.pk)
     )
     return later_voices.values_list("thread__number", flat=True).first() or ""
@@ -238,12 +239,15 @@ class SpeakerPage:
 
 @cache
 def _get_active_voice_links_queryset() -> QuerySet[VoiceLink]:
-    """Return the base queryset of active report-to-matter links, each with whether the author has evaluated."""
+    """Return the base queryset of active report-to-matter links, with three annotations.
+
+    `first` is the speaker's first voice in the matter, `said` whether the speaker has evaluated this round, and
+    `head` the register's latest hash.
+    """
     links = VoiceLink.objects.filter(undone_at=None).annotate(first=Coalesce("same_as", "voice"))
+    has_evaluated = _match_speaker_already_evaluated(matter_field="matter", first_voice_field="first")
     related = (f"matter__{name}" for name in PAGE_RELATIONS)
-    return annotate_latest_register_hash(
-        links.annotate(said=_match_speaker_already_evaluated("matter", "first")).select_related(*related)
-    )
+    return annotate_latest_register_hash(links.annotate(said=has_evaluated).select_related(*related))
 
 
 def _list_speaker_evaluations(matter: int, first_voice: int, round_number: int) -> QuerySet[Evaluation]:
@@ -295,33 +299,44 @@ def _is_evaluation_window_open(matter: Matter, now: datetime) -> bool:
     return matter.window_ends is None or now < matter.window_ends
 
 
+class _EvaluationChance(NamedTuple):
+    """Whether a speaker may evaluate now, and what bars them; the defaults mean that there is nothing to evaluate."""
+
+    late_deadline: datetime | None = None  # the speaker's own last moment, after the matter's window is over
+    is_staff: bool = False  # the speaker works for a responsible unit
+    known_better: bool = False  # an unverified voice claims to be a registered speaker of the matter
+    may_judge: bool = False
+
+
+def _find_evaluation_chance(voice: Voice, matter: Matter, *, follows: bool, now: datetime) -> _EvaluationChance:
+    """Return the chance of a speaker who has not evaluated this round; one who only `follows` may not."""
+    late_deadline = None if follows else find_late_evaluation_deadline(matter, voice.thread.number, now=now)
+    if not late_deadline and not _is_evaluation_window_open(matter, now):
+        return _EvaluationChance()
+
+    is_staff = is_speaker_in_responsible_unit(voice, matter)
+    known_better = not is_staff and claims_registered_speaker_identity(voice, matter)
+    may_judge = not (follows or is_staff or known_better)
+    return _EvaluationChance(late_deadline, is_staff, known_better, may_judge)
+
+
 def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
     """Build the data of a voice's page for its speaker."""
-    link = min(
-        _get_active_voice_links_queryset().filter(voice=voice),
-        key=lambda active_link: active_link.matter_id,
-        default=None,
-    )
+    active_links = _get_active_voice_links_queryset().filter(voice=voice)
+    link = min(active_links, key=lambda active_link: active_link.matter_id, default=None)
     matter = link.matter if link else None
     evaluation = None
     if link and getattr(link, "said", False):  # an annotation: the speaker has evaluated this round
-        evaluation = _list_speaker_evaluations(link.matter_id, link.same_as_id or voice.pk, link.matter.round).first()
+        first_voice_id = link.same_as_id or voice.pk
+        evaluation = _list_speaker_evaluations(link.matter_id, first_voice_id, link.matter.round).first()
 
     live = voice.state not in Voice.GONE
     follows = live and link is not None and not link.judges
     added = list_voice_supplements(voice, matter)
 
-    late_deadline = None
-    is_staff = False
-    known_better = False
-    may_judge = False
+    chance = _EvaluationChance()
     if matter and live and evaluation is None:
-        if not follows:
-            late_deadline = find_late_evaluation_deadline(matter, voice.thread.number, now=now)
-        if late_deadline or _is_evaluation_window_open(matter, now):
-            is_staff = is_speaker_in_responsible_unit(voice, matter)
-            known_better = not is_staff and claims_registered_speaker_identity(voice, matter)
-            may_judge = not (follows or is_staff or known_better)
+        chance = _find_evaluation_chance(voice, matter, follows=follows, now=now)
 
     replies = _list_replies_since_supplement(added, matter)
     if matter is None:
@@ -332,7 +347,7 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
     else:
         answer = ""
         story = []
-        window_ends = to_last_second(late_deadline or matter.window_ends)
+        window_ends = to_last_second(chance.late_deadline or matter.window_ends)
         may_say_again = live and not follows and can_report_recurrence(matter, now=now)
 
     was_rung_this_round = link is not None and link.rung_round == link.matter.round
@@ -344,33 +359,41 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
         story=story,
         matter=matter,
         window_ends=window_ends,
-        told_late=late_deadline is not None,
+        told_late=chance.late_deadline is not None,
         judged=evaluation,
         follows=follows,
-        staff=is_staff,
-        known_better=known_better,
+        staff=chance.is_staff,
+        known_better=chance.known_better,
         live=live,
-        may_judge=may_judge,
+        may_judge=chance.may_judge,
         may_say_again=may_say_again,
         rung=link if was_rung_this_round else None,
         head=getattr(link, "head", ""),
     )
 
 
-def _match_speaker_already_evaluated(matter: str, first: str) -> Exists:
-    """Return the condition that a resident evaluated a matter's current round, through any of their reports."""
-    evaluations = Evaluation.objects.filter(matter=OuterRef(matter), round=OuterRef(f"{matter}__round"))
-    links = VoiceLink.objects.filter(matter=OuterRef("matter"), voice=OuterRef("voice"))
-    by_first_voice = Q(voice=OuterRef(first))
-    by_repeat_voice = Exists(links.filter(same_as=OuterRef(OuterRef(first))))
+def _match_speaker_already_evaluated(*, matter_field: str, first_voice_field: str) -> Exists:
+    """Return the condition that a resident evaluated a matter's current round, through any of their reports.
+
+    The arguments name the outer query's fields that hold the matter and the speaker's first voice in it.
+    """
+    evaluations = Evaluation.objects.filter(matter=OuterRef(matter_field), round=OuterRef(f"{matter_field}__round"))
+    by_first_voice = Q(voice=OuterRef(first_voice_field))
+
+    # This subquery is inside `evaluations`: one OuterRef reaches the evaluation, two reach the outer query.
+    evaluators_links = VoiceLink.objects.filter(matter=OuterRef("matter"), voice=OuterRef("voice"))
+    by_repeat_voice = Exists(evaluators_links.filter(same_as=OuterRef(OuterRef(first_voice_field))))
     return Exists(evaluations.filter(by_first_voice | by_repeat_voice))
 
 
 def _match_departed_speaker() -> Exists:
-    """Return the condition that a person with the voice's name and phone number has died or moved away."""
+    """Return the condition that a person with the voice's name and phone number has died or moved away.
+
+    The outer query must have the digits of the voice's phone number as `given_digits`.
+    """
     departed = Person.objects.filter(left_on__isnull=False, name_key=OuterRef("speaker_name")).exclude(phone="")
     digits = Right(phone.build_phone_digits_expression("phone"), MOBILE_NUMBER_DIGITS)
-    return Exists(departed.alias(bare=digits).filter(bare=OuterRef("given")))
+    return Exists(departed.alias(bare=digits).filter(bare=OuterRef("given_digits")))
 
 
 def list_voices_awaiting_evaluation(viewer: Viewer) -> QuerySet[Voice]:
@@ -384,8 +407,8 @@ def _get_unevaluated_voices_queryset() -> QuerySet[Voice]:
         Voice.objects.filter(links__undone_at__isnull=True, links__matter__phase__in=[*JUDGING])
         .filter(links__same_as=None, links__judges=True, speaker__left_on=None)
         .exclude(state__in=Voice.GONE)
-        .filter(~_match_speaker_already_evaluated("links__matter", "pk"))
-        .alias(given=Right(phone.build_phone_digits_expression("speaker_phone"), MOBILE_NUMBER_DIGITS))
+        .filter(~_match_speaker_already_evaluated(matter_field="links__matter", first_voice_field="pk"))
+        .alias(given_digits=Right(phone.build_phone_digits_expression("speaker_phone"), MOBILE_NUMBER_DIGITS))
         .filter(~_match_departed_speaker())
         # The call list searches this name; a confidential caller must not be found by it.
         .alias(open_name=Case(When(confidential=False, then="speaker_name")))
@@ -423,9 +446,8 @@ def list_recent_person_voices(person: str) -> list[Voice]:
 
 def _list_voice_links_awaiting_evaluation() -> QuerySet[VoiceLink]:
     links = VoiceLink.objects.filter(undone_at=None, judges=True, matter__phase__in=[*JUDGING])
-    return links.annotate(first=Coalesce("same_as", "voice")).filter(
-        ~_match_speaker_already_evaluated("matter", "first")
-    )
+    has_evaluated = _match_speaker_already_evaluated(matter_field="matter", first_voice_field="first")
+    return links.annotate(first=Coalesce("same_as", "voice")).filter(~has_evaluated)
 
 
 def find_voice_ids_awaiting_evaluation(rows: Sequence[Voice]) -> set[int]:

@@ -3,6 +3,9 @@
 Each commitment has its own date, and the nearest undelivered one is the matter's deadline; entries mark
 this with `NEAREST`. In entries of earlier versions the farthest date was the deadline, and a new date
 applied to all commitments.
+
+A later date that awaits approval is `wanted` on its commitment. For a plan's milestone, and in entries of earlier
+versions, it is the matter's `proposal`. `asked_day` is set if there is either.
 """
 
 from __future__ import annotations
@@ -32,8 +35,9 @@ NEAREST = {"clock": "nearest"}
 def _compute_commitment_deadline(state: MatterState, entry: EntryData) -> datetime | None:
     if entry.payload.get("clock") == NEAREST["clock"]:
         return state.nearest
-    days = [promise.due for promise in state.open_promises]
-    return end_of_day(max(days)) if days else state.due
+    # An entry of an earlier version: the farthest date counts.
+    due_days = [promise.due for promise in state.open_promises]
+    return end_of_day(max(due_days)) if due_days else state.due
 
 
 def _replace_commitment(state: MatterState, changed: CommitmentState) -> MatterState:
