@@ -14,7 +14,7 @@ from mulin.engines.siting.median import MAX_ALTERNATIVES, Alternative
 from mulin.engines.siting.problem import MAX_TOTAL_COST, get_allowed_and_fixed_sites, validate_cost_table
 
 Ints = NDArray[np.int64]
-SCALE = 1024
+SCALE = 1024  # prices are whole numbers in units of 1 / SCALE
 
 
 @dataclass(frozen=True)
@@ -150,7 +150,8 @@ def _validate_vector(values: ArrayLike, label: str) -> Ints:
 class _CapacitatedProblem:
     """A validated capacitated facility location problem.
 
-    The solvers' variables are the n * m flows, row by row, and then m flags for whether a site is open.
+    There are n addresses and m sites. The solvers' variables are the n * m flows of people from an address to a site,
+    address by address, and then m flags for whether a site is open.
     """
 
     def __init__(
@@ -183,23 +184,28 @@ class _CapacitatedProblem:
 
         self.p = p
         if p is None:
-            self.may, self.must = _get_allowed_and_required_sites(m, fixed, forbidden)
+            self.allowed_sites, self.required_sites = _get_allowed_and_required_sites(m, fixed, forbidden)
         else:
-            self.may, self.must = get_allowed_and_fixed_sites(m, p, fixed, forbidden)
+            self.allowed_sites, self.required_sites = get_allowed_and_fixed_sites(m, p, fixed, forbidden)
 
-        required_capacity = self.capacity[self.must].sum()
-        optional_sites = np.setdiff1d(self.may, self.must)
-        optional_capacities = np.sort(self.capacity[optional_sites])[::-1]  # largest first
-        free_site_count = None if p is None else p - len(self.must)
-        room = int(required_capacity + optional_capacities[:free_site_count].sum())
+        room = self._compute_largest_total_capacity()
         if room < self.demand.sum():
             raise TooLittleRoom(f"要服务 {self.demand.sum()} 人，能开的地点最多只容得下 {room} 人")
+
+    def _compute_largest_total_capacity(self) -> int:
+        """Return how many people the required sites and the largest of the others can take."""
+        required_capacity = self.capacity[self.required_sites].sum()
+        optional_sites = np.setdiff1d(self.allowed_sites, self.required_sites)
+        optional_capacities = np.sort(self.capacity[optional_sites])[::-1]  # largest first
+        if self.p is not None:
+            optional_capacities = optional_capacities[: self.p - len(self.required_sites)]
+        return int(required_capacity + optional_capacities.sum())
 
     def allows_sites(self, chosen: Ints) -> bool:
         """Return whether these are as many sites as wanted, all allowed, and include the required ones."""
         if self.p is not None and len(chosen) != self.p:
             return False
-        return bool(np.isin(chosen, self.may).all() and np.isin(self.must, chosen).all())
+        return bool(np.isin(chosen, self.allowed_sites).all() and np.isin(self.required_sites, chosen).all())
 
     def allows_flow(self, flow: Ints, chosen: Ints) -> bool:
         """Return whether everybody goes to an open site, and no site is overfull."""
@@ -216,18 +222,20 @@ class _CapacitatedProblem:
 
     def solve_for_sites(self, time_s: float) -> tuple[Ints, int]:
         """Solve the problem with HiGHS and return the sites to open and the solver's lower bound."""
+        is_integer_variable = np.concatenate([np.zeros(self.cost.size), np.ones(len(self.capacity))])  # only the flags
         solution = scipy.optimize.milp(
             self._build_objective_coefficients(),
             constraints=self._build_constraints(),
             bounds=scipy.optimize.Bounds(self._build_variable_lower_bounds(), self._build_variable_upper_bounds()),
-            integrality=np.concatenate([np.zeros(self.cost.size), np.ones(len(self.capacity))]),
+            integrality=is_integer_variable,
             options={"time_limit": time_s, "mip_rel_gap": 0.0},
         )
         if solution.x is None:
             raise Impossible("在规定的时间内没有找到可行的安排，请放宽条件或给更长的时间")
 
         # HiGHS computes in floating point: a bound a hair above a whole number is that number.
-        bound = int(np.ceil(solution.mip_dual_bound - 1e-6 * max(1.0, abs(solution.mip_dual_bound))))
+        tolerance = 1e-6 * max(1.0, abs(solution.mip_dual_bound))
+        bound = int(np.ceil(solution.mip_dual_bound - tolerance))
         open_flags = solution.x[self.cost.size :]
         return np.flatnonzero(open_flags > 0.5), bound
 
@@ -235,6 +243,7 @@ class _CapacitatedProblem:
         """Return the cheapest assignment of people to opened sites, shape (n, m); a transport LP, so integral."""
         n = len(self.demand)
         k = len(chosen)
+        # The variables are the n * k flows. Each row of these matrices adds up the flows of one address, or one site.
         people_per_address = scipy.sparse.kron(np.eye(n), np.ones((1, k)), format="csr")
         people_per_site = scipy.sparse.kron(np.ones((1, n)), np.eye(k), format="csr")
         solution = scipy.optimize.linprog(
@@ -255,16 +264,18 @@ class _CapacitatedProblem:
     def list_alternative_plans(self, chosen: Ints, max_cost: int) -> tuple[Alternative, ...]:
         """Return the plans that differ by one site and cost at most `max_cost`, cheapest first."""
         candidates = []
-        for removed_site in np.setdiff1d(chosen, self.must):
-            for site in np.setdiff1d(self.may, chosen):
-                sites = np.sort(np.append(chosen[chosen != removed_site], site))
-                # Without capacities it costs less: what is too dear even then is not looked at.
-                lower_bound = int((self.demand * self.cost[:, sites].min(axis=1)).sum() + self.opening[sites].sum())
+        for removed_site in np.setdiff1d(chosen, self.required_sites):
+            for site in np.setdiff1d(self.allowed_sites, chosen):
+                kept_sites = chosen[chosen != removed_site]
+                sites = np.sort(np.append(kept_sites, site))
+                # A plan costs at least what it would if everybody could go to the nearest site, so skip dear ones.
+                nearest_cost = self.cost[:, sites].min(axis=1)
+                lower_bound = int((self.demand * nearest_cost).sum() + self.opening[sites].sum())
                 if lower_bound <= max_cost and self.capacity[sites].sum() >= self.demand.sum():
                     candidates.append((lower_bound, tuple(sites.tolist())))
 
         plans = []
-        for _, candidate_sites in sorted(candidates)[:MAX_ALTERNATIVES]:
+        for _lower_bound, candidate_sites in sorted(candidates)[:MAX_ALTERNATIVES]:
             sites = np.array(candidate_sites)
             value = self.compute_plan_cost(self.assign_people(sites), sites)
             if value <= max_cost:
@@ -290,7 +301,8 @@ class _CapacitatedProblem:
         if solution.x is None:
             return np.zeros(n, np.int64)
 
-        price: Ints = np.rint(solution.eqlin.marginals[:n] * SCALE).astype(np.int64)
+        demand_marginals = solution.eqlin.marginals[:n]  # the first n equalities are the addresses' rows
+        price: Ints = np.rint(demand_marginals * SCALE).astype(np.int64)
         return price
 
     def compute_lower_bound(self, price: Ints) -> int:
@@ -302,50 +314,67 @@ class _CapacitatedProblem:
         net_cost = self.cost * SCALE - np.asarray(price, np.int64)[:, None]  # below zero, a person gains
         site_costs = self.opening * SCALE
         for site in range(len(self.capacity)):
-            order = np.argsort(net_cost[:, site], kind="stable")
-            filled_so_far = np.minimum(np.cumsum(self.demand[order]), self.capacity[site])
+            best_gain_first = np.argsort(net_cost[:, site], kind="stable")  # (n,) addresses
+            filled_so_far = np.minimum(np.cumsum(self.demand[best_gain_first]), self.capacity[site])
             admitted = np.diff(filled_so_far, prepend=0)  # how many of each address still find a place
-            site_costs[site] += int((np.minimum(net_cost[order, site], 0) * admitted).sum())
+            cost_per_head = np.minimum(net_cost[best_gain_first, site], 0)  # those who gain nothing stay away
+            site_costs[site] += int((cost_per_head * admitted).sum())
 
-        optional_costs = np.sort(site_costs[np.setdiff1d(self.may, self.must)])
+        optional_sites = np.setdiff1d(self.allowed_sites, self.required_sites)
+        optional_costs = np.sort(site_costs[optional_sites])
         if self.p is None:
             opened_costs = optional_costs[optional_costs < 0]
         else:
-            opened_costs = optional_costs[: self.p - len(self.must)]
+            opened_costs = optional_costs[: self.p - len(self.required_sites)]
 
-        total = int((self.demand * price).sum()) + int(site_costs[self.must].sum()) + int(opened_costs.sum())
+        total = int((self.demand * price).sum()) + int(site_costs[self.required_sites].sum()) + int(opened_costs.sum())
         return -(-total // SCALE)  # rounded up
 
     def _build_objective_coefficients(self) -> NDArray[np.float64]:
         return np.concatenate([self.cost.ravel(), self.opening]).astype(float)
 
     def _build_variable_lower_bounds(self) -> NDArray[np.float64]:
-        low = np.zeros(self.cost.size + len(self.capacity))
-        low[self.cost.size + self.must] = 1
-        return low
+        lower_bounds = np.zeros(self.cost.size + len(self.capacity))
+        lower_bounds[self.cost.size + self.required_sites] = 1  # the flags of the required sites
+        return lower_bounds
 
     def _build_variable_upper_bounds(self) -> NDArray[np.float64]:
-        open_ = np.zeros(len(self.capacity))
-        open_[self.may] = 1
-        return np.concatenate([np.repeat(self.demand, len(self.capacity)), open_]).astype(float)
+        max_flows = np.repeat(self.demand, len(self.capacity))  # all of an address's people may go to any one site
+        max_flags = np.zeros(len(self.capacity))
+        max_flags[self.allowed_sites] = 1
+        return np.concatenate([max_flows, max_flags]).astype(float)
 
     def _build_constraints(self) -> scipy.optimize.LinearConstraint:
+        """Build the constraints in blocks of rows; each block has a part for the flows and a part for the flags."""
         n, m = self.cost.shape
         sparse = scipy.sparse
-        demand_rows = sparse.hstack([sparse.kron(np.eye(n), np.ones((1, m))), sparse.csr_array((n, m))])
-        capacity_rows = sparse.hstack(
-            [sparse.kron(np.ones((1, n)), np.eye(m)), sparse.csr_array(-np.diag(self.capacity.astype(float)))]
-        )
-        # Nobody goes to a site that is not open: implied by the capacities, but tighter person by person.
-        open_site_rows = sparse.hstack(
-            [sparse.eye_array(n * m), sparse.kron(-self.demand[:, None].astype(float), np.eye(m))]
-        )
+        demand = self.demand.astype(float)
 
-        blocks = [demand_rows, capacity_rows, open_site_rows]
-        low = [self.demand.astype(float), np.full(m, -np.inf), np.full(n * m, -np.inf)]
-        high = [self.demand.astype(float), np.zeros(m), np.zeros(n * m)]
-        if self.p is not None:  # exactly p sites are open
-            blocks.append(sparse.hstack([sparse.csr_array((1, n * m)), sparse.csr_array(np.ones((1, m)))]))
+        # For each address: the sum of its flows = its demand.
+        flows_of_address = sparse.kron(np.eye(n), np.ones((1, m)))  # (n, n * m)
+        no_flags = sparse.csr_array((n, m))
+        blocks = [sparse.hstack([flows_of_address, no_flags])]
+        low = [demand]
+        high = [demand]
+
+        # For each site: the sum of its flows - its capacity * its flag <= 0.
+        flows_to_site = sparse.kron(np.ones((1, n)), np.eye(m))  # (m, n * m)
+        minus_capacities = sparse.csr_array(-np.diag(self.capacity.astype(float)))  # (m, m)
+        blocks.append(sparse.hstack([flows_to_site, minus_capacities]))
+        low.append(np.full(m, -np.inf))
+        high.append(np.zeros(m))
+
+        # For each flow: the flow - its address's demand * its site's flag <= 0, so nobody goes to a closed site.
+        # The capacities imply this, but it is tighter when said flow by flow.
+        minus_demands = sparse.kron(-demand[:, None], np.eye(m))  # (n * m, m)
+        blocks.append(sparse.hstack([sparse.eye_array(n * m), minus_demands]))
+        low.append(np.full(n * m, -np.inf))
+        high.append(np.zeros(n * m))
+
+        if self.p is not None:  # the sum of the flags = p
+            no_flows = sparse.csr_array((1, n * m))
+            all_flags = sparse.csr_array(np.ones((1, m)))
+            blocks.append(sparse.hstack([no_flows, all_flags]))
             low.append(np.array([float(self.p)]))
             high.append(np.array([float(self.p)]))
 

@@ -29,6 +29,26 @@ def _compute_trivial_bound(problem: MedianProblem) -> int:
     return int(problem.cost.min(axis=1).max())
 
 
+def _bisect_for_shortest_radius(problem: MedianProblem, trivial_bound: int) -> Ints:
+    """Return the sites whose longest walk is shortest, by bisection over the costs that occur in the table."""
+    radii = np.unique(problem.cost)  # ascending
+    radii = radii[radii >= trivial_bound]
+    chosen = _choose_sites_farthest_first(problem)
+
+    # Both are indexes into `radii`: none below `low` can be achieved, and `chosen` achieves the one at `high`.
+    low = 0
+    high = int(np.searchsorted(radii, _measure_longest_walk(problem, chosen)))
+    while low < high:
+        middle = (low + high) // 2
+        covering_sites = _find_covering_sites(problem, int(radii[middle]))
+        if covering_sites is None:
+            low = middle + 1
+        else:
+            chosen = covering_sites
+            high = int(np.searchsorted(radii, _measure_longest_walk(problem, chosen)))
+    return chosen
+
+
 def p_centre(
     cost: ArrayLike,
     p: int,
@@ -69,19 +89,7 @@ def p_centre(
     """
     problem = build_median_problem(cost, p, weight=None, fixed=fixed, forbidden=forbidden)
     trivial_bound = _compute_trivial_bound(problem)
-    radii = np.unique(problem.cost)
-    radii = radii[radii >= trivial_bound]
-    chosen = _choose_sites_farthest_first(problem)
-    high = int(np.searchsorted(radii, _measure_longest_walk(problem, chosen)))
-    low = 0
-    while low < high:
-        middle = (low + high) // 2
-        covering_sites = _find_covering_sites(problem, int(radii[middle]))
-        if covering_sites is None:
-            low = middle + 1
-        else:
-            chosen = covering_sites
-            high = int(np.searchsorted(radii, _measure_longest_walk(problem, chosen)))
+    chosen = _bisect_for_shortest_radius(problem, trivial_bound)
 
     value = _measure_longest_walk(problem, chosen)
     use_kernel = kernel and load_siting_c_library() is not None
@@ -106,13 +114,17 @@ def p_centre(
 def _list_alternative_p_centre_plans(problem: MedianProblem, chosen: Ints, longest: int) -> tuple[Alternative, ...]:
     """Return the plans that differ by one site and whose longest walk is at most `longest`."""
     alternatives = []
-    for index in np.flatnonzero(~problem.fixed[chosen]):
-        other_sites = np.delete(chosen, index)
+    for position in np.flatnonzero(~problem.fixed[chosen]):  # of a chosen site that may be given up
+        other_sites = np.delete(chosen, position)
+        # (n,) each demand's walk without that site; if no site is left, the farthest one stands in.
         walk_without_site = problem.cost[:, other_sites].min(axis=1) if len(other_sites) else problem.cost.max(axis=1)
-        longest_walks = np.minimum(problem.cost, walk_without_site[:, None]).max(axis=0)
-        for column in np.setdiff1d(np.flatnonzero(longest_walks <= longest), chosen):
+        walks_by_new_site = np.minimum(problem.cost, walk_without_site[:, None])  # (n, m)
+        longest_by_new_site = walks_by_new_site.max(axis=0)  # (m,)
+
+        acceptable_columns = np.flatnonzero(longest_by_new_site <= longest)
+        for column in np.setdiff1d(acceptable_columns, chosen):
             sites = np.sort(problem.sites[np.append(other_sites, column)])
-            alternatives.append(Alternative(tuple(sites.tolist()), int(longest_walks[column])))
+            alternatives.append(Alternative(tuple(sites.tolist()), int(longest_by_new_site[column])))
 
     return tuple(sorted(alternatives, key=lambda plan: (plan.value, plan.sites))[:MAX_ALTERNATIVES])
 
@@ -137,6 +149,7 @@ def verify_centre(
     if siting.certificate is None:
         return False
 
+    # In this problem a plan's cost is the number of demands left uncovered; the proof must show at least one.
     coverage_problem = _build_radius_coverage_problem(problem, siting.lower_bound)
     return compute_certified_lower_bound(coverage_problem, siting.certificate, upper=1) >= 1
 
@@ -164,34 +177,43 @@ def _prove_covering_radius_minimal(
 def _choose_sites_farthest_first(problem: MedianProblem) -> Ints:
     """Choose the required sites, then repeatedly add the best site for the farthest demand point."""
     chosen = np.flatnonzero(problem.fixed).tolist()
+    # (n,) each demand's walk so far; before any site is chosen, it is longer than the walk to any site.
     nearest_walk = problem.cost[:, chosen].min(axis=1) if chosen else problem.cost.max(axis=1) + 1
     while len(chosen) < problem.p:
         farthest_demand = int(np.argmax(nearest_walk))
-        cost = problem.cost[farthest_demand].astype(np.float64)
-        cost[chosen] = np.inf
-        chosen.append(int(np.argmin(cost)))
-        nearest_walk = np.minimum(nearest_walk, problem.cost[:, chosen[-1]])
+        walk_to_site = problem.cost[farthest_demand].astype(np.float64)
+        walk_to_site[chosen] = np.inf  # no site is chosen twice
+        new_site = int(np.argmin(walk_to_site))
+        chosen.append(new_site)
+        nearest_walk = np.minimum(nearest_walk, problem.cost[:, new_site])
 
     return np.sort(np.array(chosen, np.int64))
 
 
 def _find_covering_sites(problem: MedianProblem, radius: int) -> Ints | None:
     """Return p sites that cover every demand within the radius, or None if HiGHS finds no such choice."""
-    covers = problem.cost <= radius
-    # A demand whose sites include another one's is served with it.
+    covers = problem.cost <= radius  # (n, m) whether a site is near enough to a demand
+    # If every site that covers demand A also covers demand B, then covering A covers B, so B's row can go.
     covers = covers[_drop_redundant_coverage_rows(covers)]
     site_count = covers.shape[1]
+
+    # One variable of 0 or 1 for each site; open as few as possible.
+    each_demand_covered = scipy.optimize.LinearConstraint(
+        scipy.sparse.csr_array(covers.astype(np.float64)), lb=1, ub=np.inf
+    )
     solution = scipy.optimize.milp(
         np.ones(site_count),
-        constraints=scipy.optimize.LinearConstraint(scipy.sparse.csr_array(covers.astype(np.float64)), 1, np.inf),
-        bounds=scipy.optimize.Bounds(problem.fixed.astype(float), 1),
+        constraints=each_demand_covered,
+        bounds=scipy.optimize.Bounds(lb=problem.fixed.astype(float), ub=1),
         integrality=np.ones(site_count),
     )
     if solution.x is None or round(solution.fun) > problem.p:
         return None
 
+    # If fewer than p sites suffice, any others make up the number.
     chosen = np.flatnonzero(solution.x > 0.5)
-    spare_sites = np.setdiff1d(np.arange(site_count), chosen)[: problem.p - len(chosen)]
+    unused_sites = np.setdiff1d(np.arange(site_count), chosen)
+    spare_sites = unused_sites[: problem.p - len(chosen)]
     return np.sort(np.concatenate([chosen, spare_sites]))
 
 
@@ -202,8 +224,9 @@ def _drop_redundant_coverage_rows(covers: NDArray[np.bool_]) -> Ints:
     rows = covers[distinct_indexes].astype(np.float32)
 
     # Row i contains row j if they share as many sites as j has.
-    size = rows.sum(axis=1)
-    contains_row = rows @ rows.T >= size[None, :]
+    site_counts = rows.sum(axis=1)
+    shared_site_counts = rows @ rows.T  # [i, j] for rows i and j
+    contains_row = shared_site_counts >= site_counts[None, :]
     np.fill_diagonal(contains_row, val=False)
     needed_rows: Ints = distinct_indexes[~contains_row.any(axis=1)]
     return needed_rows

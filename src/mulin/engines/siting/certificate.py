@@ -67,43 +67,46 @@ def compute_certified_lower_bound(problem: MedianProblem, certificate: Certifica
 
     """
     column_of_site = {int(site): column for column, site in enumerate(problem.sites)}
-    status = np.where(problem.fixed, IN, FREE).astype(np.int8)
-    proven_bound = upper
-    # A case is its parent's status, with one site and the state it is given; the root changes no site.
-    stack: list[tuple[SiteStatus, int, int]] = [(status, 0, FREE)]
+    root_status = np.where(problem.fixed, IN, FREE).astype(np.int8)
     cost = problem.cost
-    for node in range(certificate.cases):
-        if not stack:
+    proven_bound = upper
+
+    # The cases still to be checked, the next one last. Each is its parent's status of all sites, the column on which
+    # the parent split, and whether that column is now IN or OUT. The root changes no column, which FREE stands for.
+    pending_cases: list[tuple[SiteStatus, int, int]] = [(root_status, 0, FREE)]
+    for case in range(certificate.cases):
+        if not pending_cases:
             return 0
 
-        status, site, state = stack.pop()
-        status = status.copy()
-        if state != FREE:
-            if status[site] != FREE:
+        parent_status, split_column, split_state = pending_cases.pop()
+        status = parent_status.copy()
+        if split_state != FREE:
+            if status[split_column] != FREE:
                 return 0
-            status[site] = state
+            status[split_column] = split_state
 
         bound, status = compute_branch_node_bound(
-            cost, certificate.price[node], status, scale=certificate.scale, p=problem.p, upper=upper
+            cost, certificate.price[case], status, scale=certificate.scale, p=problem.p, upper=upper
         )
-        branch = int(certificate.branch[node])
-        if node == 0:
-            # Columns that are out at the root are out in every case.
-            columns = np.flatnonzero(status != OUT)
-            cost = cost[:, columns]
-            status = status[columns]
-            column_of_site = {int(problem.sites[column]): number for number, column in enumerate(columns)}
+        if case == 0:
+            # Columns that are out at the root are out in every case, so they are dropped and the rest renumbered.
+            kept_columns = np.flatnonzero(status != OUT)
+            cost = cost[:, kept_columns]
+            status = status[kept_columns]
+            column_of_site = {int(site): column for column, site in enumerate(problem.sites[kept_columns])}
 
-        if branch < 0:
+        next_split_site = int(certificate.branch[case])
+        is_leaf = next_split_site < 0
+        if is_leaf:
             proven_bound = min(proven_bound, bound)
             continue
-        if branch not in column_of_site:
+        if next_split_site not in column_of_site:
             return 0
 
-        stack.append((status, column_of_site[branch], OUT))
-        stack.append((status, column_of_site[branch], IN))
+        pending_cases.append((status, column_of_site[next_split_site], OUT))
+        pending_cases.append((status, column_of_site[next_split_site], IN))
 
-    if stack:  # some cases were never looked at
+    if pending_cases:  # some cases were never looked at
         return 0
     return proven_bound
 
@@ -145,7 +148,7 @@ def _is_site_selection_forced(status: SiteStatus, p: int) -> bool:
 def compute_forced_selection_cost(cost: Ints, status: SiteStatus, p: int) -> int:
     """Return the cost of the only remaining choice of sites, or the largest int64 if there is none."""
     chosen = np.flatnonzero(status == IN)
-    if len(chosen) < p:
+    if len(chosen) < p:  # then every free site is needed too
         chosen = np.flatnonzero(status != OUT)
     if len(chosen) != p:
         return int(np.iinfo(np.int64).max)

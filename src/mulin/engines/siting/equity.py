@@ -54,6 +54,13 @@ class Equity:
     worst_s: int
 
 
+def _compute_log_costs(seconds: Ints, people: Ints, kappa: float) -> NDArray[np.float64]:
+    """Return the (n, m) logarithms of people * exp(kappa * seconds); an empty address counts as one person."""
+    log_people = np.log(np.maximum(people, 1))
+    log_costs: NDArray[np.float64] = log_people[:, None] + kappa * seconds
+    return log_costs
+
+
 def equity(
     cost_s: ArrayLike,
     p: int,
@@ -106,20 +113,23 @@ def equity(
         fixed=np.isin(allowed_sites, fixed_sites),
         p=p,
     )
-    known_sites = run_local_search(plain_problem, rounds=20, kernel=kernel)
+    quick_plan_columns = run_local_search(plain_problem, rounds=20, kernel=kernel)
+    quick_plan_sites = allowed_sites[quick_plan_columns]
 
-    # A quickly found plan sets the unit of cost. Its costs are added up as logarithms, which cannot overflow.
-    log_costs = np.log(np.maximum(people, 1))[:, None] + kappa * seconds
-    known_log_costs = log_costs[:, allowed_sites[known_sites]].min(axis=1)[people > 0]
-    known_log_sum = float(np.logaddexp.reduce(known_log_costs))
-    log_unit = known_log_sum - math.log(UNITS)
-    known_ede = (known_log_sum - math.log(int(people.sum()))) / kappa
+    # The quickly found plan sets the unit of cost. Its costs are added up as logarithms, which cannot overflow.
+    log_costs = _compute_log_costs(seconds, people, kappa)
+    log_cost_at_nearest_site = log_costs[:, quick_plan_sites].min(axis=1)  # (n,)
+    is_inhabited = people > 0
+    quick_plan_log_sum = float(np.logaddexp.reduce(log_cost_at_nearest_site[is_inhabited]))
+    log_unit = quick_plan_log_sum - math.log(UNITS)
+    quick_plan_ede = (quick_plan_log_sum - math.log(int(people.sum()))) / kappa
 
     kolm_pollak_costs = compute_kolm_pollak_costs(seconds, people, kappa, log_unit)
     problem = build_median_problem(kolm_pollak_costs, p, weight=None, fixed=fixed, forbidden=forbidden)
 
-    # A longer equivalent is a larger sum: exp(kappa * longer) times the one before.
-    margin_exponent = min(kappa * known_ede * within_permille / 1000, _MAX_MARGIN_EXPONENT)
+    # The margin is given for the equivalent, but the solver needs it for the sum of costs. An equivalent that is
+    # d seconds longer has a sum that is exp(kappa * d) times as large.
+    margin_exponent = min(kappa * quick_plan_ede * within_permille / 1000, _MAX_MARGIN_EXPONENT)
     cost_margin_permille = int(math.expm1(margin_exponent) * 1000)
     siting = solve_p_median(
         problem,
@@ -135,11 +145,11 @@ def equity(
 def compute_kolm_pollak_costs(seconds: Ints, people: Ints, kappa: float, log_unit: float) -> Ints:
     """Return the (n, m) inequality-averse (Kolm-Pollak) exponential walking costs, rounded to whole units.
 
-    A single demand that costs more than a whole known plan is in no best plan: such costs are cut there, exactly.
+    A cost that alone exceeds a whole known plan (`UNITS`) is in no best plan, so capping it changes no result.
     """
-    power = np.log(np.maximum(people, 1))[:, None] + kappa * seconds - log_unit
-    capped_power = np.minimum(power, math.log(UNITS + 1.0))
-    cost: Ints = np.rint(np.exp(capped_power)).astype(np.int64)
+    log_units = _compute_log_costs(seconds, people, kappa) - log_unit
+    capped_log_units = np.minimum(log_units, math.log(UNITS + 1.0))
+    cost: Ints = np.rint(np.exp(capped_log_units)).astype(np.int64)
     cost[people == 0] = 0
     return cost
 
@@ -182,8 +192,10 @@ def _summarise_walking_times(seconds: Ints, people: Ints, kappa: float, siting: 
     times = seconds[:, list(siting.sites)].min(axis=1)
     is_inhabited = people > 0
     total = int(people.sum())
-    log_sum = float(np.logaddexp.reduce(np.log(people[is_inhabited]) + kappa * times[is_inhabited]))
+    log_costs = np.log(people[is_inhabited]) + kappa * times[is_inhabited]
+    log_sum = float(np.logaddexp.reduce(log_costs))
     # A rounding error of the logarithm must not make a whole second more.
     ede = math.ceil((log_sum - math.log(total)) / kappa - 1e-6)
-    mean = -(-int(people @ times) // total)  # rounded up
+    person_seconds = int(people @ times)
+    mean = -(-person_seconds // total)  # rounded up
     return ede, mean, int(times[is_inhabited].max())

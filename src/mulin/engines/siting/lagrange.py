@@ -25,7 +25,11 @@ OUT = -1
 
 @dataclass(frozen=True)
 class SubgradientSettings:
-    """The iteration limits and step sizes of a subgradient search."""
+    """The iteration limits and step sizes of a subgradient search.
+
+    The step size starts at `theta` and shrinks after `patience` rounds without progress; below `theta_end` the search
+    ends.
+    """
 
     rounds: int
     patience: int
@@ -88,7 +92,8 @@ def compute_lagrangian_bound(price: Ints, earn: Ints, status: SiteStatus, p: int
 def fix_sites_by_reduced_cost(bound: int, earn: Ints, status: SiteStatus, p: int, target: int) -> SiteStatus:
     """Force each undecided site in or out if the opposite costs at least the scaled target; return all states.
 
-    Without site r of the cheapest pick the next cheapest comes in; with site j the dearest of the pick goes.
+    The bound picks the cheapest free sites. Opening another one pushes out the dearest of those, and closing a picked
+    one brings in the cheapest of the others.
     """
     free_sites = np.flatnonzero(status == FREE)
     missing_count = p - int((status == IN).sum())
@@ -104,8 +109,10 @@ def fix_sites_by_reduced_cost(bound: int, earn: Ints, status: SiteStatus, p: int
         new_status[picked_sites] = IN
         return new_status
 
-    bound_if_opened = bound - earn[picked_sites[-1]] + earn[other_sites]
-    bound_if_closed = bound - earn[picked_sites] + earn[other_sites[0]]
+    dearest_picked = picked_sites[-1]
+    cheapest_other = other_sites[0]
+    bound_if_opened = bound - earn[dearest_picked] + earn[other_sites]  # for each of `other_sites`
+    bound_if_closed = bound - earn[picked_sites] + earn[cheapest_other]  # for each of `picked_sites`
     new_status[other_sites[bound_if_opened >= target]] = OUT
     new_status[picked_sites[bound_if_closed >= target]] = IN
     return new_status
@@ -205,23 +212,28 @@ def _run_subgradient_ascent_numpy(
     theta = steps.theta
     stalled_rounds = 0
     for _ in range(steps.rounds):
-        earn = np.minimum(scaled_cost - current_price[:, None], 0).sum(axis=0)
-        order = free_sites[np.lexsort((free_sites, earn[free_sites]))]  # cheapest first, ties by site number
-        picked_sites = np.sort(np.concatenate([open_sites, order[:missing_count]]))
+        # Pick the sites that are cheapest at the current prices; they give a lower bound.
+        earn = np.minimum(scaled_cost - current_price[:, None], 0).sum(axis=0)  # (m,)
+        cheapest_first = free_sites[np.lexsort((free_sites, earn[free_sites]))]  # ties by site number
+        picked_sites = np.sort(np.concatenate([open_sites, cheapest_first[:missing_count]]))
         bound = int(current_price.sum()) + int(earn[picked_sites].sum())
 
         # A moving average of how often each site is picked.
         best.often *= 0.95
         best.often[picked_sites] += 0.05
 
-        picked_cost = cost[:, picked_sites]
-        value = int(picked_cost.min(axis=1).sum())
-        if value < best.upper:
-            best.upper = value
+        # The picked sites are also a plan, whose real cost is an upper bound.
+        picked_cost = cost[:, picked_sites]  # (n, p)
+        plan_cost = int(picked_cost.min(axis=1).sum())
+        if plan_cost < best.upper:
+            best.upper = plan_cost
             best.chosen = picked_sites
 
-        # Each demand should be served once: 1 less the number of picked sites that are cheaper than its price.
-        subgradient = 1 - (picked_cost * scale < current_price[:, None]).sum(axis=1)
+        # A picked site serves a demand that offers more than it costs. Each demand should be served once:
+        # the price of an unserved one has to rise, and that of one served several times to fall.
+        times_served = (picked_cost * scale < current_price[:, None]).sum(axis=1)  # (n,)
+        subgradient = 1 - times_served
+
         has_progressed = bound > best.bound + _MIN_RELATIVE_PROGRESS * abs(best.bound)
         stalled_rounds = 0 if has_progressed else stalled_rounds + 1
         if bound > best.bound:
@@ -233,7 +245,7 @@ def _run_subgradient_ascent_numpy(
         if best.bound >= (best.upper - 1) * scale + 1 or not subgradient.any():
             break
 
-        if stalled_rounds >= steps.patience:
+        if stalled_rounds >= steps.patience:  # start again from the best prices, with smaller steps
             stalled_rounds = 0
             theta = theta * _THETA_DECAY
             if theta < steps.theta_end:

@@ -85,7 +85,7 @@ def _generate_xorshift_numbers(seed: int) -> Iterator[int]:
 
 
 def _run_local_search_numpy(problem: MedianProblem, rounds: int, seed: int, chosen: Ints) -> Ints:
-    numbers = _generate_xorshift_numbers(seed)
+    random_numbers = _generate_xorshift_numbers(seed)
     site_count = problem.cost.shape[1]
     best_sites, best_cost = _descend_to_local_optimum(problem, chosen)
     movable_count = int((~problem.fixed[best_sites]).sum())
@@ -94,15 +94,16 @@ def _run_local_search_numpy(problem: MedianProblem, rounds: int, seed: int, chos
 
     for _ in range(rounds):
         trial = best_sites.copy()
-        swap_count = 1 + next(numbers) % min(movable_count, 4)
+        swap_count = 1 + next(random_numbers) % min(movable_count, 4)
         for _swap in range(swap_count):
-            position = next(numbers) % problem.p
+            # Draw a chosen site that is not fixed, and a site that is not chosen.
+            position = next(random_numbers) % problem.p
             while problem.fixed[trial[position]]:
-                position = next(numbers) % problem.p
+                position = next(random_numbers) % problem.p
 
-            new_site = next(numbers) % site_count
+            new_site = next(random_numbers) % site_count
             while new_site in trial:
-                new_site = next(numbers) % site_count
+                new_site = next(random_numbers) % site_count
 
             trial[position] = new_site
 
@@ -116,6 +117,7 @@ def _run_local_search_numpy(problem: MedianProblem, rounds: int, seed: int, chos
 
 
 def _descend_to_local_optimum(problem: MedianProblem, chosen: Ints) -> tuple[Ints, int]:
+    """Make the best swap until none saves anything; return the sites and their cost."""
     chosen = chosen.copy()
     while True:
         savings = compute_swap_savings(problem, chosen)
@@ -136,26 +138,30 @@ def compute_swap_savings(problem: MedianProblem, chosen: Ints) -> Ints:
 
     """
     cost = problem.cost
-    chosen_cost = cost[:, chosen]
-    nearest = np.argmin(chosen_cost, axis=1)
+    chosen_cost = cost[:, chosen]  # (n, p)
+    nearest = np.argmin(chosen_cost, axis=1)  # (n,) positions in `chosen`
     rows = np.arange(len(cost))
-    nearest_cost = chosen_cost[rows, nearest]
+    nearest_cost = chosen_cost[rows, nearest]  # (n,)
 
-    # The cost at the second nearest chosen site; with only one chosen, the dearest site stands in for it.
+    # (n,) the cost at the second nearest chosen site; with only one chosen, the dearest site stands in for it.
     other_cost = chosen_cost.copy()
     other_cost[rows, nearest] = np.iinfo(np.int64).max
-    second_cost = cost.max(axis=1)
-    if len(chosen) > 1:
-        second_cost = np.minimum(other_cost.min(axis=1), second_cost)
-    second_cost = np.maximum(nearest_cost, second_cost)
+    dearest_cost = cost.max(axis=1)
+    next_best_cost = np.minimum(other_cost.min(axis=1), dearest_cost) if len(chosen) > 1 else dearest_cost
+    second_cost = np.maximum(nearest_cost, next_best_cost)
 
-    # What opening a site saves, less what those who lose their nearest site pay more.
+    # (m,) what opening a site saves, whichever site is closed for it.
     opening_savings = np.maximum(nearest_cost[:, None] - cost, 0).sum(axis=0)
     savings = np.broadcast_to(opening_savings, (len(chosen), cost.shape[1])).copy()
-    fallback_cost = np.minimum(np.maximum(cost, nearest_cost[:, None]), second_cost[:, None])
+
+    # (n, m) what a demand pays if it loses its nearest site: it goes to the new one or to its second nearest.
+    # This is never below the old cost, because any gain is already in `opening_savings`.
+    cost_without_gain = np.maximum(cost, nearest_cost[:, None])
+    fallback_cost = np.minimum(cost_without_gain, second_cost[:, None])
     for position in range(len(chosen)):
         loses_nearest = nearest == position
-        savings[position] -= (fallback_cost[loses_nearest] - nearest_cost[loses_nearest, None]).sum(axis=0)
+        extra_cost = fallback_cost[loses_nearest] - nearest_cost[loses_nearest, None]
+        savings[position] -= extra_cost.sum(axis=0)
 
     not_allowed = np.iinfo(np.int64).min // 2
     savings[:, chosen] = not_allowed  # a chosen site cannot come in again

@@ -160,10 +160,10 @@ def solve_p_median(
     first_rounds = 60 if is_search_cheap else 8
     chosen = run_local_search(question, rounds=first_rounds, kernel=kernel)
     root = compute_root_lagrange_multipliers(question, question.compute_total_cost(chosen), scale, kernel=kernel)
-    if root.chosen is not None:
+    if root.chosen is not None:  # the ascent came across a better plan
         chosen = run_local_search(question, rounds=30, seed=2, start=root.chosen, kernel=kernel)
 
-    root.upper = question.compute_total_cost(chosen)
+    root.upper = question.compute_total_cost(chosen)  # from here on, always the cost of `chosen`
 
     # A proof takes longest where the plan is not yet the best: look again before proving.
     max_fruitless_searches = 3 if kernel else 1
@@ -212,6 +212,7 @@ def build_siting_result(
 
 def choose_dual_price_scale(question: MedianProblem) -> int:
     """Return the integer scale for Lagrange multipliers: as fine as 64 bits allow, and at most 1024."""
+    # A scaled bound adds up at most p times the worst total cost, and must stay well within 64 bits.
     worst_total_cost = float(question.cost.max(axis=1).astype(float).sum())
     largest_total = worst_total_cost * max(question.p, 1) + 1.0
     finest_scale = int(2.0**61 / largest_total)
@@ -222,8 +223,8 @@ def compute_root_lagrange_multipliers(question: MedianProblem, upper: int, scale
     """Run the subgradient ascent at the root node, before any branching."""
     status = np.where(question.fixed, IN, FREE).astype(np.int8)
     # Each demand's price starts at its second-lowest cost, or at its only one.
-    rank = min(question.cost.shape[1] - 1, 1)
-    start_price = np.partition(question.cost, rank, axis=1)[:, rank] * scale
+    second_lowest = min(question.cost.shape[1] - 1, 1)  # an index into each demand's sorted costs
+    start_price = np.partition(question.cost, second_lowest, axis=1)[:, second_lowest] * scale
     settings = ROOT_SETTINGS if kernel else SubgradientSettings(rounds=500, patience=12, theta=1.2, theta_end=1e-2)
     return run_subgradient_ascent(question, status, start_price, settings, upper=upper, scale=scale, kernel=kernel)
 
@@ -286,6 +287,7 @@ def is_valid_siting_plan(question: MedianProblem, siting: Siting) -> bool:
     if not np.isin(question.sites[question.fixed], sites).all():
         return False
 
+    # The plan has site numbers; the problem's columns are only the allowed sites.
     columns = np.searchsorted(question.sites, np.sort(sites))
     assigned_columns = np.searchsorted(question.sites, siting.assign)
     if not np.isin(siting.assign, sites).all():
