@@ -223,9 +223,8 @@ def _find_dijkstra_starts_at_faster_arcs(
     arcs = [
         (row, column, after.net.topology.get_arc_slot(row, column)) for row, column in faster if has_valid_time[row]
     ]
-    rows, columns, slots = (
-        np.array(arcs, np.int64).reshape(-1, 3).T
-    )  # the reshape keeps three columns if there are none
+    arc_table = np.array(arcs, np.int64).reshape(-1, 3)  # three columns, even if there are no arcs
+    rows, columns, slots = arc_table.T
     return columns, time[rows].astype(np.int64) + after.to_goal[slots]
 
 
