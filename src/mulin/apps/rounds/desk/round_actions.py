@@ -63,8 +63,9 @@ def _build_edit_form(round_: Round, viewer: Viewer, now: datetime, *form_data: A
     if round_.kind != Round.Kind.PAIRING:
         offers = [OfferedQuestion(question) for question in round_.questions]
 
+    candidates_by_place = list_grid_worker_candidates([round_.place_path], to_local_date(now))
     choices = RoundChoices(
-        handlers=list_grid_worker_candidates([round_.place_path], to_local_date(now))[round_.place_path],
+        handlers=candidates_by_place[round_.place_path],
         offers=offers,
         facts=list_facts(viewer, round_.place_path, internal=True),
     )
@@ -145,10 +146,11 @@ def show_group_link(request: Request, uuid: UUID) -> HttpResponse:
             actions.set_round_link(round_=round_, enabled=get_posted_action(request) != "end", by=request.viewer)
         return redirect("rounds:link", uuid)
 
-    context: dict[str, object] = {"round": round_}
     if not has_public_address():
         messages.warning(request, _("系统未设置对外网址，居民无法打开链接。请上门或电话询问。"))
         return redirect("rounds:round", uuid)
+
+    context: dict[str, object] = {"round": round_}
     if round_.link_code:
         link = to_public_url(request.build_absolute_uri(reverse("rounds:reply_by_link", args=[round_.link_code])))
         context |= {"text": _write_group_message(round_, link), "qr": render_qr_svg(link, _("二维码"))}

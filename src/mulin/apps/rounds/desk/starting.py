@@ -53,7 +53,7 @@ from mulin.core.workbench.list_request import ALL_PAGES, AS_SHOWN, FILL_COLUMN
 PREVIEW_COUNT = 12  # people beside the form
 LISTED = "listed"  # the residents' list from which the page was opened
 REPEATED = "repeat"
-SAVED = "saved:"
+SAVED = "saved:"  # begins the choice of a saved list, and is followed by that list's query string
 TILES = (Round.Kind.CHECK, Round.Kind.WELFARE, Round.Kind.HANDOUT, Round.Kind.INSPECTION, Round.Kind.FORM)
 
 
@@ -91,7 +91,10 @@ def _label_targets(label: Text, count: int, target: str) -> str:
 
 
 class ListedResidents:
-    """The residents whom the address carries over from their list: the ticked ones, or all that its filters find."""
+    """The residents whom the address carries over from their list: the ticked ones, or all that its filters find.
+
+    `is_given` says whether the address names any, and `url` leads back to that list.
+    """
 
     def __init__(self, request: Request, now: datetime) -> None:
         query = request.GET.copy()
@@ -102,6 +105,7 @@ class ListedResidents:
 
         is_filtered = self.list_query.selection.conditions or self.list_query.refusal
         self.is_given = bool(self.ticked or self.is_searched or is_filtered or ALL_PAGES in query)
+
         for name in ("do", "page", ALL_PAGES, AS_SHOWN, FILL_COLUMN):
             query.pop(name, None)
         self.url = reverse("people:list", query=query)
@@ -118,9 +122,10 @@ class ListedResidents:
         """Return them as targets; a list that is only filtered can be chosen again when the round is repeated."""
         selection = self.list_query.selection
         require_permitted_selection(selection)
+        # An `uncounted` selection stands for the residents who lack the data that its filters need.
         is_picked = self.ticked or self.is_searched or selection.uncounted
-        query = None if is_picked else selection.to_query().urlencode()
-        return TargetList(Round.Target.PEOPLE, list_person_targets(self.people), query)
+        repeatable_query = None if is_picked else selection.to_query().urlencode()
+        return TargetList(Round.Target.PEOPLE, list_person_targets(self.people), selection=repeatable_query)
 
 
 class StartPage:
@@ -133,14 +138,14 @@ class StartPage:
         self.kind = kind
         self.template = TEMPLATES[kind]
         self.listed = ListedResidents(request, self.now)
-        self.homes = [place.path for place in list_permitted_communities(self.viewer, ROUND_PERMISSION)]
+        self.community_paths = [place.path for place in list_permitted_communities(self.viewer, ROUND_PERMISSION)]
 
-        self.earlier = None
+        self.earlier = None  # the round that is being repeated
         if earlier_uuid := parsing.parse_uuid(request.GET.get(REPEATED, "")):
             self.earlier = gate.get_visible_or_404(
                 Round.objects.filter(kind=kind), self.viewer, "read", uuid=earlier_uuid
             )
-            self.homes = [self.earlier.place_path]
+            self.community_paths = [self.earlier.place_path]
 
     def _find_repeated_targets(self, earlier: Round) -> TargetList:
         """Choose the earlier round's targets again, so that newcomers join; hand-picked ones stay the same."""
@@ -166,8 +171,11 @@ class StartPage:
             label, target, selection = TARGETS[name]
             with catch_refusal():  # a tag is not offered to a worker who may not read tags
                 count = count_targets(target, selection, self.viewer, self.now)
-                choices = choices_with_targets if count else empty_choices
-                choices.append((name, _label_targets(label, count, target)))
+                choice = (name, _label_targets(label, count, target))
+                if count:
+                    choices_with_targets.append(choice)
+                else:
+                    empty_choices.append(choice)
 
         saved_choices = [
             (SAVED + query, _("我的名单：%(name)s") % {"name": name})
@@ -210,7 +218,7 @@ class StartPage:
         """Create the rounds and return the address that shows them."""
         terms = form.read_terms()
         require(terms.questions or not self.template.questions, _("请至少保留一个问题。"))
-        if self.kind == Round.Kind.CHECK:
+        if self.kind == Round.Kind.CHECK:  # in a check of the roll, exactly the questions about its facts are optional
             questions = [replace(question, optional=bool(question.fact)) for question in terms.questions]
             terms = replace(terms, questions=questions)
 
@@ -223,7 +231,7 @@ class StartPage:
 
     def build_action(self) -> Action:
         """Return the action of the page."""
-        initial = build_initial_terms(self.kind, self.viewer, self.homes, self.now)
+        initial = build_initial_terms(self.kind, self.viewer, self.community_paths, self.now)
         default_targets, _label = self.target_choices[0]
         initial["targets"] = default_targets
         if self.earlier:
@@ -233,7 +241,7 @@ class StartPage:
             }
 
         choices = RoundChoices(
-            handlers=list_handlers(self.viewer, self.homes, self.now),
+            handlers=list_handlers(self.viewer, self.community_paths, self.now),
             offers=self._list_offers(),
             facts=list_facts(self.viewer, internal=True),
             targets=self.target_choices,
@@ -254,9 +262,10 @@ class StartPage:
         query = QueryDict() if self.earlier else self.request.GET
         tiles = []
         for kind in TILES:
-            url = reverse("rounds:new", args=[kind.value], query=query)
-            if kind == Round.Kind.FORM:
+            if kind == Round.Kind.FORM:  # a superior's form starts its round from its own page
                 url = reverse("sheets:forms", query={"do": "upload"})
+            else:
+                url = reverse("rounds:new", args=[kind.value], query=query)
             if get_feature_switches().should_show_link(url, self.request):
                 tiles.append(
                     {"label": kind.label, "template": TEMPLATES[kind], "url": url, "is_current": kind == self.kind}
@@ -292,7 +301,6 @@ def start_round(request: Request, kind: str) -> HttpResponse:
             messages.warning(request, caught.why)
             return redirect(listed_residents.url)
 
-    if listed_residents.is_given:
         subject = ActionSubject(
             title=_("居民档案"), url=listed_residents.url, facts="rounds/listed_people.html", context=page.build_context
         )

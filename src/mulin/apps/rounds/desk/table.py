@@ -56,6 +56,7 @@ from mulin.core.workbench import (
 from mulin.core.workbench.list_request import ListRequest
 
 EXPORTED = gettext_noop("导出走访或电话名单")
+_ALL = ""  # in place of a state: all stops
 STATES = {
     "open": Q(is_open=True),
     "missed": Q(is_open=True, outcome__in=(Stop.Outcome.MISSED, Stop.Outcome.UNANSWERED)),
@@ -96,11 +97,15 @@ class RoundPage:
         self.stops = select_stops(self.viewer).filter(round=round_)
         self.grids = GridListing(request, ROUND_PERMISSION, "path")
         self.grids.grids = [grid for grid in self.grids.grids if grid.place_path == round_.place_path]
+        # The parameters that the page's own links pass on.
         self.kept_query = {name: request.GET[name] for name in ("grid", "day", "how") if request.GET.get(name)}
 
     @cached_property
     def counts_by_grid(self) -> dict[str, Counter[str]]:
-        """The number of stops in each state, by the grid's value; "" counts all states."""
+        """The number of stops in each state, by the grid's value in the filter (its uuid, or `NO_GRID`).
+
+        Besides `STATES` and `_ALL`, it counts the stops that were "tried" and those that "received" a handout.
+        """
         grid_values = {grid.pk: str(grid.uuid) for grid in self.grids.grids}
         path_column = "path" if grid_values else Value("")  # without grids, stops need not be told apart by place
         columns: Any = (path_column, "is_open", "outcome", "has_conflict", "receipt_count")
@@ -111,7 +116,7 @@ class RoundPage:
             grid = self.grids.map.find_grid(path) if path else None
             grid_value = grid_values.get(grid.pk, NO_GRID) if grid else NO_GRID
             grid_counts = counts[grid_value]
-            grid_counts[""] += stop_count
+            grid_counts[_ALL] += stop_count
             grid_counts["open" if is_open else "done"] += stop_count
             if not outcome:
                 continue
@@ -127,10 +132,11 @@ class RoundPage:
 
     def count_stops(self, grid_values: Sequence[str] = ()) -> Counter[str]:
         """Return the number of stops in each state, in some grids or in all."""
-        chosen_counts = (
-            grid_counts for value, grid_counts in self.counts_by_grid.items() if value in grid_values or not grid_values
-        )
-        return sum(chosen_counts, Counter())
+        total = Counter[str]()
+        for grid_value, grid_counts in self.counts_by_grid.items():
+            if not grid_values or grid_value in grid_values:
+                total += grid_counts
+        return total
 
     def _build_url(self, **changes: str) -> str:
         parameters = {name: value for name, value in (self.kept_query | changes).items() if value}
@@ -139,22 +145,23 @@ class RoundPage:
     def list_grid_progress(self) -> list[GridProgress]:
         """Return the progress of each grid that has stops, unless there is only one."""
         workers = get_grid_worker_names(self.grids.grids, to_local_date(self.now))
-        titles = {
-            str(grid.uuid): " · ".join(filter(None, (get_grid_title(grid), workers.get(grid.pk))))
-            for grid in self.grids.grids
-        }
+        titles = {}
+        for grid in self.grids.grids:
+            title_parts = (get_grid_title(grid), workers.get(grid.pk))
+            titles[str(grid.uuid)] = " · ".join(part for part in title_parts if part)
+        titles[NO_GRID] = _("未划入网格")
 
         progress = []
-        for value, title in (titles | {NO_GRID: _("未划入网格")}).items():
-            if grid_counts := self.counts_by_grid.get(value):
-                is_current = self.request.GET.getlist("grid") == [value]
-                url = self._build_url(grid="" if is_current else value)  # the current grid's link clears the filter
-                progress.append(GridProgress(title, grid_counts["done"], grid_counts[""], url, is_current))
+        for grid_value, title in titles.items():
+            if grid_counts := self.counts_by_grid.get(grid_value):
+                is_current = self.request.GET.getlist("grid") == [grid_value]
+                url = self._build_url(grid="" if is_current else grid_value)  # the current one's link clears the filter
+                progress.append(GridProgress(title, grid_counts["done"], grid_counts[_ALL], url, is_current))
         return progress if len(progress) > 1 else []
 
     def _describe_progress(self) -> str:
         counts = self.count_stops()
-        values = {"done": counts["done"], "total": counts[""], "unit": self.round.get_target_display()}
+        values = {"done": counts["done"], "total": counts[_ALL], "unit": self.round.get_target_display()}
         parts = [self.round.get_kind_display(), _("已完成 %(done)s / %(total)s %(unit)s") % values]
         if self.round.kind == Round.Kind.HANDOUT:
             parts.append(_("已领取 %(n)s") % {"n": counts["received"]})
@@ -193,8 +200,8 @@ class RoundPage:
         total_counts = self.count_stops()
         chosen_grids = [value for value in self.request.GET.getlist("grid") if value]
         counts = self.count_stops(chosen_grids)
-        states = {"open": _("待完成"), "missed": _("未联系上"), "done": _("已完成"), "review": _("待核实")}
-        tab_labels = {"": _("全部"), **states}
+        state_labels = {"open": _("待完成"), "missed": _("未联系上"), "done": _("已完成"), "review": _("待核实")}
+        tab_labels = {_ALL: _("全部"), **state_labels}
         if not counts["review"]:
             del tab_labels["review"]
         tabs = [ListTab(label, self._build_url(state=state), counts[state]) for state, label in tab_labels.items()]
@@ -210,7 +217,7 @@ class RoundPage:
             filters=[
                 SearchFilter(_("姓名或门牌"), ["person__name", "person__place__name", "place__name"]),
                 ChoiceFilter(
-                    "state", _("状态"), states.items(), apply=build_any_choice_filter(lambda state: STATES[state])
+                    "state", _("状态"), state_labels.items(), apply=build_any_choice_filter(lambda state: STATES[state])
                 ),
                 self.grids.build_filter(counts=False),
             ],
@@ -259,18 +266,19 @@ class RoundPage:
             messages.warning(request, _("该居民已不在名单中。"))
         else:
             with refusal_as_message(request, messages.WARNING):
-                result = self._record_outcome(stop, outcome)
+                result = self._record_outcome(stop, outcome) if outcome else self._withdraw_last_attempt(stop)
                 messages.success(
                     request, _("%(act)s：%(subject)s") % {"act": stop.person or stop.home, "subject": result}
                 )
         return redirect(f"{request.path}?{query.urlencode()}".removesuffix("?"))
 
-    def _record_outcome(self, stop: Stop, outcome: str) -> str:
-        if not outcome:
-            last_attempt = stop.attempts.order_by("pk").last()
-            remarks = withdraw_attempt(attempt=last_attempt, by=self.viewer, now=self.now) if last_attempt else []
-            return " ".join([_("已撤回"), *remarks])
+    def _withdraw_last_attempt(self, stop: Stop) -> str:
+        last_attempt = stop.attempts.order_by("pk").last()
+        remarks = withdraw_attempt(attempt=last_attempt, by=self.viewer, now=self.now) if last_attempt else []
+        return " ".join([_("已撤回"), *remarks])
 
+    def _record_outcome(self, stop: Stop, outcome: str) -> str:
+        """Record a stop's outcome, and return the words that tell the worker what was recorded."""
         query = self.request.GET
         was_recorded = record_stop_outcomes(
             stops=[stop],

@@ -73,7 +73,7 @@ def build_answer_sheet(stop: Stop, roll: RollValues, questions: Sequence[RoundQu
 def list_door_sheets(stops: Sequence[Stop], roll: RollValues) -> list[AnswerSheet]:
     """Return the sheet of each stop at a door; a fact that several rounds want is asked in the first of them."""
     one_press = is_one_press_door(stops)
-    asked_facts = set[tuple[int | None, str]]()
+    asked_facts = set[tuple[int | None, str]]()  # each with the id of the person whom it is about
     sheets = []
     for stop in stops:
         questions = [
@@ -109,7 +109,7 @@ class SentDoor:
     """What was sent from a door's page, read for the stops that the page had, whatever has happened to them since."""
 
     def __init__(self, data: QueryDict, files: Any) -> None:
-        self.pressed = data.get("do", "")
+        self.pressed = data.get("do", "")  # the button: `NOBODY_HOME`, `ALL_UNCHANGED` or neither
         self.visit_form = VisitForm(data)
         sent_uuids = filter(None, map(parse_uuid, data.getlist("stop")))
         self.stop_uuids = list(dict.fromkeys(sent_uuids))[:MOST_SECTIONS]
@@ -128,22 +128,27 @@ class SentDoor:
     def _read_answers(self) -> dict[int, dict[str, AnswerInput]]:
         """Return the answers by stop, with each fact given to every round that asks for it."""
         all_unchanged = self.pressed == ALL_UNCHANGED
-        answers = {section.stop.pk: section.form.read_answers(all_unchanged=all_unchanged) for section in self.sections}
+        answers_by_stop = {
+            section.stop.pk: section.form.read_answers(all_unchanged=all_unchanged) for section in self.sections
+        }
         fact_questions = []
         for section in self.sections:
             fact_questions += [(section.stop, question) for question in section.stop.round.questions if question.fact]
 
-        fact_answers = {
-            (stop.person_id, question.fact): answers[stop.pk][question.key]
-            for stop, question in fact_questions
-            if question.key in answers[stop.pk]
-        }
+        # Collect each person's answers about facts, then fill them in wherever the same fact has no answer.
+        fact_answers = {}
+        for stop, question in fact_questions:
+            stop_answers = answers_by_stop[stop.pk]
+            if question.key in stop_answers:
+                fact_answers[stop.person_id, question.fact] = stop_answers[question.key]
+
         for stop, question in fact_questions:
             if shared_answer := fact_answers.get((stop.person_id, question.fact)):
-                answers[stop.pk].setdefault(question.key, shared_answer)
-        return answers
+                answers_by_stop[stop.pk].setdefault(question.key, shared_answer)
+        return answers_by_stop
 
     def _list_stop_inputs(self) -> list[StopInput]:
+        """Return the outcome of each stop; a stop about which the page says nothing is left out."""
         answers = self._read_answers()
         seen_people = {section.stop.person_id for section in self.sections if answers[section.stop.pk]}
 
@@ -158,7 +163,7 @@ class SentDoor:
             elif result in Outcome.values:
                 inputs.append(StopInput(stop.uuid, result))
             elif was_seen_anyway or self.pressed == ALL_UNCHANGED:
-                inputs.append(StopInput(stop.uuid))
+                inputs.append(StopInput(stop.uuid, Outcome.REACHED))
             elif self.pressed == NOBODY_HOME and stop.person_id not in seen_people:
                 inputs.append(StopInput(stop.uuid, Outcome.MISSED))
         return inputs

@@ -80,6 +80,26 @@ def get_item_details(item: Item) -> ItemDetails:
     return ItemDetails(**{name: getattr(item, name) for name in ItemDetails.__dataclass_fields__})
 
 
+def _get_or_create_items(lines: Sequence[NewCopy], item_keys: Sequence[str]) -> tuple[dict[str, Item], list[Item]]:
+    """Return the items of all lines by key, and those among them that had to be created."""
+    items_by_key: dict[str, Item] = {}
+    for start in range(0, len(item_keys), BATCH):
+        items_by_key |= {item.key: item for item in Item.objects.filter(key__in=item_keys[start : start + BATCH])}
+
+    new_items = []
+    for item_key, line in zip(item_keys, lines, strict=True):
+        if item_key not in items_by_key:
+            item = Item(
+                station=line.station, place_path=line.station.place_path, **line.facts.build_field_values(item_key)
+            )
+            items_by_key[item_key] = item
+            new_items.append(item)
+
+    Item.objects.bulk_create(new_items, batch_size=BATCH)
+    search.index_search_texts(ITEM, map(build_item_search_text, new_items))
+    return items_by_key, new_items
+
+
 def add_copies_to_catalogue(
     *, lines: Sequence[NewCopy], by: Viewer, now: datetime, imported: bool = False
 ) -> tuple[list[Item], list[Copy]]:
@@ -96,20 +116,7 @@ def add_copies_to_catalogue(
             for station in sorted(stations, key=lambda station: station.pk)
         }
 
-        items_by_key: dict[str, Item] = {}
-        for start in range(0, len(item_keys), BATCH):
-            items_by_key |= {item.key: item for item in Item.objects.filter(key__in=item_keys[start : start + BATCH])}
-
-        new_items = []
-        for item_key, line in zip(item_keys, lines, strict=True):
-            if item_key not in items_by_key:
-                items_by_key[item_key] = Item(
-                    station=line.station, place_path=line.station.place_path, **line.facts.build_field_values(item_key)
-                )
-                new_items.append(items_by_key[item_key])
-
-        Item.objects.bulk_create(new_items, BATCH)
-        search.index_search_texts(ITEM, map(build_item_search_text, new_items))
+        items_by_key, new_items = _get_or_create_items(lines, item_keys)
 
         copies = [
             Copy(
@@ -125,7 +132,7 @@ def add_copies_to_catalogue(
             )
             for item_key, line in zip(item_keys, lines, strict=True)
         ]
-        Copy.objects.bulk_create(copies, BATCH)
+        Copy.objects.bulk_create(copies, batch_size=BATCH)
         # A new copy may be the one that a reader is waiting for.
         assign_copies_to_waiting_readers((item.pk for item in items_by_key.values()), now)
 
@@ -181,7 +188,7 @@ def _replace_item_picture(item: Item, photo: bytes, by: Viewer, now: datetime) -
         item.picture = attachments.create_attachment(
             entries.thread, photo, role="item", audience=Attachment.PUBLIC, now=now
         )
-        require(item.picture.width, _("请上传 JPG、PNG 或 WebP 格式的照片。"))
+        require(item.picture.width, _("请上传 JPG、PNG 或 WebP 格式的照片。"))  # only an image has a width
 
         item.save(update_fields=["picture"])
         entries.add_entry("thing_photographed", name=item.station.facility.name, file=item.picture.sha256)

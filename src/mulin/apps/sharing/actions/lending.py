@@ -82,7 +82,7 @@ def _put_copy_on_shelf(copy: Copy, station: Station, now: datetime) -> None:
     if copy.station_id != station.pk or copy.state == Copy.State.TRAVELLING:
         copy.box = None
     if copy.state != Copy.State.BROKEN:
-        copy.state = Copy.State.KEPT
+        copy.state = Copy.State.KEPT  # in stock and in good order
     copy.station = station
     copy.seen_at = now
     copy.save(update_fields=["state", "station", "box", "seen_at"])
@@ -144,6 +144,12 @@ def _list_item_and_borrower_loans(item: Item, person: Person) -> list[Loan]:
     return list(open_loans.order_by("asked_at", "pk"))
 
 
+def _renew_scanned_loan(loan: Loan, now: datetime, *, override: bool) -> LendResult:
+    objections = _try_loan_renewal(loan, now, override=override)
+    renewed_loan = None if objections else loan
+    return LendResult(renewed_loan, already_borrowed=True, objections=objections)
+
+
 def lend_copy(
     *,
     copy: Copy,
@@ -160,20 +166,18 @@ def lend_copy(
         copy = _lock_scanned_copy(copy, station)
         open_loans = _list_item_and_borrower_loans(copy.item, person)
         current_loan = _find_current_loan(copy, open_loans)
-        is_own_loan = current_loan is not None and current_loan.person_id == person.pk
-        if current_loan and is_own_loan and not _find_due_reservation(copy.item, person, open_loans, now):
-            objections = _try_loan_renewal(current_loan, now, override=override)
-            renewed_loan = None if objections else current_loan
-            return LendResult(renewed_loan, already_borrowed=True, objections=objections)
-
-        if current_loan and not is_own_loan and _was_just_lent(current_loan, now):
-            return _handle_simultaneous_scan(copy.item, person, station, open_loans, now)
-
-        # The copy is at the counter, so whatever the records say, it has come back and is at this station.
         if current_loan:
+            is_own_loan = current_loan.person_id == person.pk
+            # A borrower whose next reservation is due gets a new loan for it, and no renewal.
+            if is_own_loan and not _find_due_reservation(copy.item, person, open_loans, now):
+                return _renew_scanned_loan(current_loan, now, override=override)
+            if not is_own_loan and _was_just_lent(current_loan, now):
+                return _handle_simultaneous_scan(copy.item, person, station, open_loans, now)
             _end_loan(current_loan, now)
 
-        if current_loan or copy.station_id != station.pk or copy.state != Copy.State.KEPT:
+        # The copy is at the counter, so whatever the records say, it has come back and is at this station.
+        is_recorded_on_shelf = not current_loan and copy.station_id == station.pk and copy.state == Copy.State.KEPT
+        if not is_recorded_on_shelf:
             _put_copy_on_shelf(copy, station, now)
             assign_free_copies(copy.item, now)
             open_loans = _list_item_and_borrower_loans(copy.item, person)
@@ -254,12 +258,31 @@ def _list_reasons_against_lending(
         reasons.append(_("此书已为排队在前的读者预留。"))
     if copy.state == Copy.State.BROKEN:
         reasons.append(_("该件损坏待修。"))
-    return list(filter(None, reasons))
+    return [reason for reason in reasons if reason]  # the objection to the quantity is empty if there is none
 
 
 def _get_last_reserved_day(reservation: Loan) -> date:
     _starts_at, ends_at = get_requested_loan_period(reservation)
     return to_deadline_day(ends_at)
+
+
+def _save_as_checked_out(
+    loan: Loan, copy: Copy, station: Station, now: datetime, *, due_on: date, condition_note: str, overruled: bool
+) -> None:
+    loan.state = State.OUT
+    loan.copy = copy
+    loan.station = station
+    loan.from_path = copy.place_path
+    loan.out_at = now
+    loan.due_on = due_on
+    loan.look_out = collapse_whitespace(condition_note)
+    loan.overruled = loan.overruled or overruled
+
+    # These belonged to the wait for collection.
+    loan.untold = False
+    loan.fetch_on = None
+    loan.reminder = Loan.Reminder.NONE
+    loan.save()
 
 
 def _check_out_copy(
@@ -289,12 +312,15 @@ def _check_out_copy(
         copy, person, terms, open_loans, has_reservation=reservation is not None
     )
 
-    existing_request = reservation
     if item.is_book:
-        existing_request = next(iter(_list_borrower_requests(item, person, open_loans)), None)
+        own_requests = _list_borrower_requests(item, person, open_loans)
+        existing_request = own_requests[0] if own_requests else None
+    else:
+        existing_request = reservation
     loan = existing_request or build_loan_request(item, person, station, now)
     other_loans = [other for other in open_loans if other.item_id == item.pk and other is not loan]
 
+    # `last_day` is the last day of the lending period; `due_on` also allows for the station's opening days.
     last_day = _get_last_reserved_day(reservation) if reservation else terms.compute_last_day(today)
     due_on = compute_due_date(station, last_day, now)
     # Tools and vehicles are reserved by date, so the loan is shortened to end before the next reservation.
@@ -303,27 +329,18 @@ def _check_out_copy(
             due_on, last_day = fitted_dates
         else:
             objections.append(_("今天已被他人预约。"))
-            if not reservation:
-                due_on = last_day = today
+            if not reservation:  # if the keeper overrides, it is lent for today only
+                due_on = today
+                last_day = today
         loan.starts_at = now
         loan.ends_at = end_of_day(last_day)
 
     if objections and not override:
         return LendResult(objections=objections)
 
-    loan.state = State.OUT
-    loan.copy = copy
-    loan.station = station
-    loan.from_path = copy.place_path
-    loan.out_at = now
-    loan.due_on = due_on
-    loan.look_out = collapse_whitespace(condition_note)
-    loan.overruled = loan.overruled or bool(objections)
-    loan.untold = False
-    loan.fetch_on = None
-    loan.reminder = Loan.Reminder.NONE
-    loan.save()
-
+    _save_as_checked_out(
+        loan, copy, station, now, due_on=due_on, condition_note=condition_note, overruled=bool(objections)
+    )
     if existing_request and item.is_book:
         notices.withdraw_loan_notices(loan, now)
     if any(other.state in WAITING_STATES for other in other_loans):
@@ -353,7 +370,7 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
 
     was_lent_today = loan.out_at and to_local_date(loan.out_at) == today
     if due_on <= loan.due_on or item.kind == ItemKind.ROOM or was_lent_today:
-        return []
+        return []  # nothing to renew, and nothing to object to
 
     other_loans = [other for other in loans.list_open_loans(item) if other.pk != loan.pk]
     objections = []
@@ -365,6 +382,7 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
 
     if not item.is_book:
         fitted_dates = fit_due_date_around_reservations(item, loan.station, other_loans, last_day, now)
+        # If no day is free, the present due date stands in, which gains nothing.
         fitted_due_on, fitted_last_day = fitted_dates or (loan.due_on, last_day)
         if fitted_due_on > loan.due_on:
             due_on = fitted_due_on
@@ -377,7 +395,7 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
 
     reminders.withdraw_loan_reminder(loan, now)
     loan.due_on = due_on
-    loan.renewals = loan.renewals + 1
+    loan.renewals += 1
     loan.overruled = loan.overruled or bool(objections)
     loan.ends_at = None if item.is_book else end_of_day(last_day)
     loan.reminder = Loan.Reminder.NONE
@@ -432,6 +450,7 @@ def record_return_condition(
         condition_note = collapse_whitespace(condition_note)
         require(not broken or condition_note or photo, _("请填写损坏情况，或上传照片。"))
 
+        # `look_back` is the condition on return, as `look_out` is at lending.
         changes: dict[str, object] = {"look_back": condition_note} if condition_note else {}
         if photo and loan.photo_id is None:
             attachment = attachments.create_attachment(entries.thread, photo, role="damage", now=now)
@@ -452,7 +471,8 @@ def mark_loan_lost(*, loan: Loan, by: Viewer, now: datetime) -> None:
     with transaction.atomic():
         loan = lock_loan(loan, by, now)
         if loan.state == State.OUT:
-            Copy.objects.filter(pk=loan.copy_id or 0).update(state=Copy.State.LOST, box=None)
+            copy_id = loan.copy_id or 0  # the 0 only satisfies the type checker, and matches no copy
+            Copy.objects.filter(pk=copy_id).update(state=Copy.State.LOST, box=None)
             close_loan(loan, State.LOST, now)
             reminders.withdraw_loan_reminder(loan, now)
             recheck_item_reservations(loan.item, now)
