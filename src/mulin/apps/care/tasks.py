@@ -53,8 +53,9 @@ def _make_list_url_builder(name: str) -> Callable[[str], str]:
 
 def _select_follow_ups(condition: Q, viewer: Viewer, _now: datetime) -> QuerySet[FollowUp]:
     """Return the open follow-ups that the viewer may decide, which excludes those that involve the viewer."""
-    _kind, _colon, login_uuid = viewer.ref.partition(":")
+    _kind, _colon, login_uuid = viewer.ref.partition(":")  # a signed-in viewer's is "login:<uuid>"
     actor_uuids = {get_actor_uuid(viewer), login_uuid} - {""}
+    # The viewer is involved by having begun or recorded a visit that is denied, or by being one of the people.
     involved = Q(kind=FollowUp.Kind.DENIED) & (Q(visit__began_by__in=actor_uuids) | Q(visit__recorder__in=actor_uuids))
     if viewer.person:
         involved |= Q(pair__person__uuid=viewer.person) | Q(pair__helper__person__uuid=viewer.person)
@@ -186,7 +187,7 @@ def register_tasks() -> None:
             text=HELPER_NAME_COLUMN,
             refine=_label_task_with_helper,
             key="uuid",
-            url=_make_detail_url_builder("pair", "plan"),
+            url=_make_detail_url_builder("pair", action="plan"),
             pile_url=partial(reverse, "care:week"),
             by="run__made_by",
             covers=("care.Pair.next_due",),
@@ -230,7 +231,7 @@ def register_tasks() -> None:
             day="expires_on",
             text=Value(""),
             key="person__uuid",
-            url=_make_detail_url_builder("person", "assess"),
+            url=_make_detail_url_builder("person", action="assess"),
             by="assessed_by",
             covers=("care.Assessment.expires_on",),
             **RESIDENT_COLUMNS,
@@ -256,7 +257,7 @@ def register_tasks() -> None:
             day="trained_until",
             text=Value(""),
             key="person__uuid",
-            url=_make_detail_url_builder("person", "enlist"),
+            url=_make_detail_url_builder("person", action="enlist"),
             by="added_by",
             covers=("care.Helper.trained_until",),
             **RESIDENT_COLUMNS,

@@ -104,6 +104,7 @@ def _get_person_name(rows: dict[str, Any], ref: str) -> str:
 
 
 def _describe_next_best_helper(line: ProposedPair, helpers: dict[str, Helper], *, guessed: bool) -> str:
+    """Describe the next best helper, `line.other`, with whom the walking takes `line.more` seconds longer."""
     if line.other not in helpers:
         return _("无其他人选")
 
@@ -137,8 +138,13 @@ def _round_mean_walk(seconds: int, pair_count: int, *, guessed: bool) -> int | N
 
 def _compute_mean_walk_minutes(proposal: PairingProposal) -> list[int | None]:
     """Return the mean walks in minutes; None where walks were guessed, or there are no pairs to take a mean of."""
-    # Columns 2 to 4 of `cover` count the pairs as proposed, at present and nearest-first, in the order of `walks`.
-    pair_counts = [sum(row[column] for row in proposal.cover) for column in (2, 3, 4)]
+    proposed_count = present_count = nearest_first_count = 0
+    for _risk, _total, proposed, present, nearest_first, *_rest in proposal.cover:
+        proposed_count += proposed
+        present_count += present
+        nearest_first_count += nearest_first
+
+    pair_counts = (proposed_count, present_count, nearest_first_count)  # in the order of `walks`
     return [
         _round_mean_walk(walk, pair_count, guessed=proposal.guessed)
         for walk, pair_count in zip(proposal.walks, pair_counts, strict=True)
@@ -147,6 +153,7 @@ def _compute_mean_walk_minutes(proposal: PairingProposal) -> list[int | None]:
 
 def _summarise_previous_pairing_run(run: Run) -> tuple[datetime | None, dict[int, str], int | None]:
     """Return the last adopted full pairing run's time, households paired per risk level and mean walk."""
+    # A run with `left` only repaired the pairs after that helper had left.
     earlier_runs = Run.objects.filter(
         place_path=run.place_path, state=Run.State.ADOPTED, left=None, made_at__lt=run.made_at
     )
@@ -158,6 +165,24 @@ def _summarise_previous_pairing_run(run: Run) -> tuple[datetime | None, dict[int
     cover_by_risk = {risk: f"{paired_count}/{total}" for risk, total, paired_count, *_rest in proposal.cover}
     proposed_walk, _present_walk, _nearest_first_walk = _compute_mean_walk_minutes(proposal)
     return previous_run.made_at, cover_by_risk, proposed_walk
+
+
+def _name_replacing_chains(
+    proposal: PairingProposal, assessments: dict[str, Assessment], helpers: dict[str, Helper]
+) -> list[list[tuple[str, str, str]]]:
+    """Return the chains of changes in which a helper is replaced, as names of resident, old helper and new helper."""
+
+    def name_change(home: str, old_helper: str, new_helper: str) -> tuple[str, str, str]:
+        return (
+            _get_person_name(assessments, home),
+            _get_person_name(helpers, old_helper) if old_helper else "",
+            _get_person_name(helpers, new_helper) if new_helper else "",
+        )
+
+    replacing_chains = [
+        chain for chain in proposal.chains if any(old_helper for _home, old_helper, _new_helper in chain)
+    ]
+    return [[name_change(*change) for change in chain] for chain in replacing_chains]
 
 
 def build_pairing_run_context(run: Run, proposal: PairingProposal) -> dict[str, Any]:
@@ -175,18 +200,7 @@ def build_pairing_run_context(run: Run, proposal: PairingProposal) -> dict[str, 
         next_best = _describe_next_best_helper(line, helpers, guessed=proposal.guessed)
         rows.append(ProposedPairRow(line, assessment, helper, why, next_best))
 
-    def name_change(home: str, old_helper: str, new_helper: str) -> tuple[str, str, str]:
-        return (
-            _get_person_name(assessments, home),
-            _get_person_name(helpers, old_helper) if old_helper else "",
-            _get_person_name(helpers, new_helper) if new_helper else "",
-        )
-
-    replacing_chains = [
-        chain for chain in proposal.chains if any(old_helper for _home, old_helper, _new_helper in chain)
-    ]
-    named_chains = [[name_change(*change) for change in chain] for chain in replacing_chains]
-
+    named_chains = _name_replacing_chains(proposal, assessments, helpers)
     unpaired_rows = [
         (assessments.get(household.home), _describe_why_unpaired(household, guessed=proposal.guessed))
         for household in proposal.alone
@@ -203,7 +217,7 @@ def build_pairing_run_context(run: Run, proposal: PairingProposal) -> dict[str, 
         "found": proposal,
         "new": new_rows,
         "stays": helped_count - len(new_rows),
-        "lapsed": helped_count - len(rows),
+        "lapsed": helped_count - len(rows),  # not paired anew, as with an expired assessment, and keeping their helper
         "alone": unpaired_rows,
         "last": previous_made_at,
         "cover": cover_rows,

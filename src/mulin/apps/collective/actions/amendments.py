@@ -1,4 +1,8 @@
-"""Amendments to a signed contract (rent remissions and new terms), each a draft until a meeting passes it."""
+"""Amendments to a signed contract (rent remissions and new terms), each a draft until a meeting passes it.
+
+An amendment's `fen` is the sum remitted or the new yearly rent, from the due date `first` on. If it sets a new end
+date, `was` keeps the old one.
+"""
 
 from __future__ import annotations
 
@@ -57,8 +61,12 @@ def validate_amendment(amendment: Amendment) -> None:
             0 < amendment.fen <= max_fen,
             _("自本期起的应收租金合计仅 %(most)s，请核对金额。") % {"most": format_yuan(max_fen)},
         )
-        return
+    else:
+        _validate_new_terms(amendment)
 
+
+def _validate_new_terms(amendment: Amendment) -> None:
+    lease = amendment.contract
     require(amendment.fen or amendment.ends_on, _("请填写新的年租金或新的到期日期。"))
     if amendment.first:
         require(amendment.first > queries.get_arrears_due_date(lease), _("历史欠租只能减免，不能变更。"))
@@ -66,7 +74,8 @@ def validate_amendment(amendment: Amendment) -> None:
     if amendment.ends_on:
         latest_end = rent.compute_term_end(lease.starts_on, rent.LONGEST_YEARS)
         message = _("租期不得超过二十年（《民法典》第 705 条），到期日期最迟为%(day)s。")
-        require(amendment.ends_on <= max(latest_end, lease.ends_on), message % {"day": format_full_date(latest_end)})
+        is_legal_term = amendment.ends_on <= max(latest_end, lease.ends_on)  # an old lease may already be longer
+        require(is_legal_term, message % {"day": format_full_date(latest_end)})
         require(amendment.ends_on >= (amendment.first or lease.starts_on), _("到期日期须晚于起始日期。"))
         require_no_overlapping_lease(lease, amendment.ends_on)
 

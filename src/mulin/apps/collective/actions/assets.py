@@ -104,7 +104,7 @@ def save_assets(
 
 
 def add_or_update_asset(*, books: Books, said: Mapping[str, Any], by: Viewer, now: datetime, key: str = "") -> None:
-    """Add an asset, or update the one with the same code or name; empty fields keep their values."""
+    """Add an asset, or update the one with the same code or name, from `said`; empty fields keep their values."""
     with books_transaction(books, by=by, now=now):
         asset = AssetIndex(books).find_matching_asset(said["code"], said["name"], said["where"]) or Asset()
         for name, value in said.items():
@@ -145,6 +145,6 @@ def undo_asset_import(*, books: Books, rows: Sequence[Asset], by: Viewer, now: d
         contracts = books.contracts.exclude(state=Contract.State.DROPPED)
         used_ids = set(contracts.values_list("assets", flat=True))
         if unused_assets := [asset for asset in rows if asset.pk not in used_ids]:
-            locked.record_row_hashes(books.thread, "list_undone", [], unused_assets)
+            locked.record_row_hashes(books.thread, "list_undone", rows=[], deleted_rows=unused_assets)
             Asset.objects.filter(pk__in=[asset.pk for asset in unused_assets]).delete()
     return [asset for asset in rows if asset.pk in used_ids]

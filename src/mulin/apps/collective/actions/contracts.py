@@ -28,8 +28,8 @@ State = Contract.State
 Ground = Contract.Ground
 ContractWithAssets = tuple[Contract, Sequence[Asset]]
 OLDEST = date(1950, 1, 1)
-LONGEST_LISTED = 100
-MOST_FEN = 10**15
+LONGEST_LISTED = 100  # years, for any contract
+MOST_FEN = 10**15  # of a yearly rent
 _MAX_TEXT_LENGTH = 120  # of `Contract.what` and `Amendment.dropped_why`
 
 
@@ -62,20 +62,23 @@ class ContractValidator:
                 if other_contract.starts_on < contract.ends_on and contract.starts_on < other_contract.ends_on:
                     raise Refusal(_describe_lease_overlap(asset, contract, other_contract))
 
-        kinds = {asset.kind for asset in assets}
+        self._fill_derived_fields(contract, assets)
+        for asset in reserved_assets:
+            self.of[asset.pk].append(contract)
+
+    def _fill_derived_fields(self, contract: Contract, assets: Sequence[Asset]) -> None:
+        """Set the books and the board member behind the tenant; a new contract also copies from its assets."""
         contract.books = self.books
         contract.place_path = self.books.place_path
         if contract.pk is None:
             contract.what = truncate_text("、".join(asset.name for asset in assets), _MAX_TEXT_LENGTH)
+            kinds = {asset.kind for asset in assets}
             contract.kind = kinds.pop() if len(kinds) == 1 else ""
             areas = [asset.area for asset in assets]
             contract.area = sum(areas) if all(areas) else 0
 
         if not contract.insider:
             contract.insider = self._find_board_member_in(contract.tenant)
-
-        for asset in reserved_assets:
-            self.of[asset.pk].append(contract)
 
     def _find_board_member_in(self, tenant: str) -> str:
         """Return the first board member whose name, of two characters or more, is part of the tenant's, or ""."""
@@ -90,7 +93,7 @@ class ContractValidator:
         if contract.ground == Ground.HOUSEHOLDS:
             is_farmland = all(asset.kind in {Asset.Kind.LAND, Asset.Kind.POND} for asset in assets)
             require(is_farmland and self.books.has_members, _("家庭承包仅适用于村集体的土地和水面。"))
-        elif contract.ground == Ground.BEFORE:
+        elif contract.ground == Ground.BEFORE:  # signed before the books were opened
             if (contract.signed_on or contract.starts_on) > self.books.opened_on:
                 message = _("建账日期为%(day)s，此后签订的合同不能补录。请起草合同，待决议生效后签订。")
                 raise Refusal(message % {"day": format_full_date(self.books.opened_on)})
@@ -161,7 +164,7 @@ def compute_arrears_before_rent_tracking(contract: Contract, arrears: int, today
         return 0
 
     instalments = rent.list_instalments(contract.terms, contract.counts_from)
-    tracked_arrears = rent.compute_rent_balance(instalments, {}, today - rent.DAY).owed
+    tracked_arrears = rent.compute_rent_balance(instalments, paid={}, day=today - rent.DAY).owed
 
     message = _(
         "按“已交至”计算，欠租为 %(owed)s，高于所填金额，请核对。如已部分交纳，请将欠租留空，登记合同后再登记该笔租金。"
@@ -234,7 +237,10 @@ def _has_conflicted_board_member_recused(contract: Contract) -> bool:
 def _require_signing_approval(
     locked: BooksTransaction, contract: Contract, minutes: str, minutes_on: date | None, *, has_recused: bool
 ) -> date:
-    """Return the day on which a resolution or board minutes approved a contract; refuse if neither did."""
+    """Return the day on which a resolution or board minutes approved a contract; refuse if neither did.
+
+    Minutes are noted on the contract as its legal basis.
+    """
     if contract.in_force_on:
         approved_on = contract.in_force_on
         # For a resolution, the meeting's record counts and not what the bookkeeper states.
@@ -270,7 +276,10 @@ def sign_contract(
     aside: bool = False,
     key: str = "",
 ) -> None:
-    """Record the signing of a draft contract. The start may be later than drafted; the end stays."""
+    """Record the signing of a draft contract. The start may be later than drafted; the end stays.
+
+    `paper` is the signed copy. `aside` states that the board member behind the tenant stood aside from the decision.
+    """
     with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
@@ -318,14 +327,14 @@ def void_contract(*, contract: Contract, why: str, by: Viewer, now: datetime, ke
             return
 
         require(not contract.amendments.filter(state=Amendment.State.APPLIED).exists(), _("经会议变更的合同不能作废。"))
-        was_listed = contract.ground in {Ground.BEFORE, Ground.HOUSEHOLDS}
+        was_listed = contract.ground in {Ground.BEFORE, Ground.HOUSEHOLDS}  # entered as signed, without a draft
         is_listed_and_unpaid = was_listed and not any(queries.get_rent_paid(contract).values())
         require(
             contract.state == State.DRAFT or is_listed_and_unpaid, _("已签订或已收取租金的合同不能作废，只能提前终止。")
         )
         if is_listed_and_unpaid:
             days_listed = (locked.today - to_local_date(contract.thread.opened_at)).days
-            if days_listed > law.MISTAKE_DAYS:
+            if days_listed > law.MISTAKE_DAYS:  # until then, even its tenant may void it as a mistake
                 require_actor_not_tenant(contract, by)
 
         contract.state = State.DROPPED
@@ -388,7 +397,7 @@ def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, no
             require(on >= rent.get_public_arrears_cutoff(locked.today), _("终止日期最多可往前追溯一个月。"))
         require_no_overlapping_lease(contract, on)
 
-        is_correction = old_end != agreed_end
+        is_correction = old_end != agreed_end  # it has been terminated before
         contract.ends_on = on
         if on < agreed_end:
             contract.agreed_until = agreed_end

@@ -118,9 +118,11 @@ class StakeValidator:
         ]
         require(not overlapping_stakes, _("%(name)s在该日期已是成员，不能重复登记。") % {"name": stake.name})
         self.list_namesakes(books, stake.name).append(stake)  # the list is cached, so later stakes meet this one
-        if stake.person_id is None:
-            return
+        if stake.person_id is not None:
+            self._require_no_stake_in_other_village(books, stake)
+            self.of[stake.person_id].append(stake)
 
+    def _require_no_stake_in_other_village(self, books: Books, stake: Stake) -> None:
         for other_stake in self.of[stake.person_id]:
             if other_stake.ends_on is not None and other_stake.ends_on < stake.starts_on:
                 continue
@@ -129,8 +131,6 @@ class StakeValidator:
                 raise Refusal(
                     message % {"name": stake.name, "other": other_stake.books.group.title, "own": books.group.title}
                 )
-
-        self.of[stake.person_id].append(stake)
 
 
 def _require_actor_not_member(stake: Stake, by: Viewer) -> None:
@@ -151,7 +151,10 @@ def validate_stake_start(stake: Stake, old_start: date, by: Viewer) -> None:
 
 
 def _choose_household_payees(books: Books, stakes: Sequence[Stake]) -> None:
-    """Choose a payee for each new household: the marked member, else one with an account, else the first."""
+    """Choose a payee for each new household: the marked member, else one with an account, else the first.
+
+    Only a household's payee keeps an account; the others must give the same one, or none.
+    """
     payees = households.get_household_payees(books)
     by_preference = sorted(stakes, key=lambda stake: (bool(stake.payee), bool(stake.account)), reverse=True)
     for stake in by_preference:
@@ -319,7 +322,8 @@ def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, k
         Stake.objects.filter(pk__in=[version.pk for version in _list_stake_history(stake)]).update(account=account)
         changed_stakes = [stake]
         if becomes_payee:
-            changed_stakes += locked.books.stakes.filter(household=stake.household, payee=True).order_by("pk")
+            former_payees = locked.books.stakes.filter(household=stake.household, payee=True).order_by("pk")
+            changed_stakes += former_payees
             for changed_stake in changed_stakes:
                 changed_stake.payee = changed_stake is stake
                 changed_stake.save(update_fields=["payee"])
@@ -335,6 +339,7 @@ def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, k
 def delete_mistaken_stakes(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime) -> list[Stake]:
     """Delete stakes entered by mistake; return those kept because they were posted, changed or paid."""
     with books_transaction(books, by=by, now=now) as locked:
+        # The texts of all posted member lists, in which a stake is found by its uuid.
         posted_lists = " ".join(
             books.statements.filter(kind="members").exclude(posted_on=None).values_list("content", flat=True)
         )
@@ -347,7 +352,7 @@ def delete_mistaken_stakes(*, books: Books, rows: Sequence[Stake], by: Viewer, n
             if stake.pk in paid_ids or stake.name in changed_names or stake.uuid.hex in posted_lists
         ]
         if unused_stakes := [stake for stake in rows if stake not in kept_stakes]:
-            locked.record_row_hashes(books.thread, "list_undone", [], unused_stakes)
+            locked.record_row_hashes(books.thread, "list_undone", rows=[], deleted_rows=unused_stakes)
             Stake.objects.filter(pk__in=[stake.pk for stake in unused_stakes]).delete()
 
     return kept_stakes
