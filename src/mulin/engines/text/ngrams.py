@@ -51,20 +51,23 @@ def extract_ngrams(texts: Sequence[str], sizes: Sequence[int]) -> tuple[Grams, n
     (['路', '灯', '灯', '路灯'], [0, 0, 1, 0])
 
     """
+    # One entry for each character of all texts in a row: its code point, and the index of its text.
     codes = np.frombuffer("".join(texts).encode("utf-32-le"), dtype="<u4").astype(np.int64)
     text_indices = np.repeat(np.arange(len(texts)), [len(text) for text in texts])
+
     grams = []
     rows = []
     for size in sizes:
-        count = max(len(codes) - size + 1, 0)
-        gram = np.zeros(count, dtype=np.int64)
+        # Build the n-gram at every start at once, shifting in one more character each time.
+        start_count = max(len(codes) - size + 1, 0)
+        gram_at_start = np.zeros(start_count, dtype=np.int64)
         for offset in range(size):
-            gram = (gram << _BITS) | codes[offset : offset + count]
+            gram_at_start = (gram_at_start << _BITS) | codes[offset : offset + start_count]
 
-        text_of_first_character = text_indices[:count]
-        text_of_last_character = text_indices[size - 1 : size - 1 + count]
+        text_of_first_character = text_indices[:start_count]
+        text_of_last_character = text_indices[size - 1 : size - 1 + start_count]
         is_within_one_text = text_of_first_character == text_of_last_character
-        grams.append(gram[is_within_one_text])
+        grams.append(gram_at_start[is_within_one_text])
         rows.append(text_of_first_character[is_within_one_text])
 
     if not grams:
@@ -131,6 +134,7 @@ class Vocabulary:
         """Return each n-gram's column in the vocabulary, or -1 if it is unknown."""
         if not self.width:
             return np.full(len(grams), -1, dtype=np.int64)
+        # Where each n-gram would stand among the known ones; it is known if it is what stands there.
         positions = np.minimum(np.searchsorted(self.grams, grams), self.width - 1)
         return np.where(self.grams[positions] == grams, positions, -1)
 
@@ -157,6 +161,7 @@ class Vocabulary:
         columns = self.get_column_indices(grams)
         is_known = columns >= 0
 
+        # A CSR matrix takes its values row by row, with the position at which each row starts.
         known_per_text = np.bincount(rows[is_known], minlength=len(texts))
         row_starts = np.zeros(len(texts) + 1, dtype=np.int64)
         np.cumsum(known_per_text, out=row_starts[1:])
@@ -165,13 +170,17 @@ class Vocabulary:
 
 
 def weight_and_normalize_rows(matrix: scipy.sparse.csr_matrix, columns: Floats) -> scipy.sparse.csr_matrix:
-    """Multiply each column by its weight, then scale each row to unit length (an empty row stays empty)."""
-    data = matrix.data * columns[matrix.indices]
-    rows = np.repeat(np.arange(matrix.shape[0]), np.diff(matrix.indptr))  # the row of each stored value
-    length = np.sqrt(np.bincount(rows, weights=data.astype(np.float64) ** 2, minlength=matrix.shape[0]))
-    length[length == 0] = 1
-    data = (data / length[rows]).astype(np.float32)
-    return scipy.sparse.csr_matrix((data, matrix.indices, matrix.indptr), shape=matrix.shape)
+    """Multiply each column by its weight in `columns`, then scale each row to unit length; an empty row stays so."""
+    row_count = matrix.shape[0]
+    weighted = matrix.data * columns[matrix.indices]  # one entry for each stored value
+    values_per_row = np.diff(matrix.indptr)
+    row_of_value = np.repeat(np.arange(row_count), values_per_row)
+
+    squared_lengths = np.bincount(row_of_value, weights=weighted.astype(np.float64) ** 2, minlength=row_count)
+    lengths = np.sqrt(squared_lengths)
+    lengths[lengths == 0] = 1
+    normalized = (weighted / lengths[row_of_value]).astype(np.float32)
+    return scipy.sparse.csr_matrix((normalized, matrix.indices, matrix.indptr), shape=matrix.shape)
 
 
 def compute_smoothed_idf(matrix: scipy.sparse.csr_matrix) -> Floats:

@@ -20,6 +20,7 @@ _PUNCTUATION = re.compile(
     rf"""[。、;?!"“”‘’()\[\]《》〈〉【】「」『』·•…—]|(?<![0-9])[,:]|[,:](?![0-9])"""
     rf"""|(?<=[{_HAN}])[-.~/+]+(?![0-9a-z])|(?<![0-9a-z])[-.~/+]+(?=[{_HAN}])"""
 )
+# Line by line, such as: 请问; 怎么办理; 在哪里申请; 需要带什么材料; a closing 吗; "how do i apply for a".
 _QUESTION_WORDS = re.compile(
     r"请问|我想问?|我要|为什么|有没有|是不是|能不能|可不可以|多少钱|多久|几点"
     r"|(?:应?该|要)?(?:怎么样?|怎样|如何|咋)(?:办理|申请|办|弄|回事)?"
@@ -28,14 +29,15 @@ _QUESTION_WORDS = re.compile(
     r"|[吗呢](?= |$)"
     r"|\b(?:how (?:do|can) i|how to|where (?:do|can) i|where is)(?: (?:get|find|apply for))?(?: (?:an?|the|my))?\b"
 )
-_LEADING_VERB = re.compile(rf"^(?:办理|申请|办)(?=[{_HAN}]{{2}})")
+_LEADING_VERB = re.compile(rf"^(?:办理|申请|办)(?=[{_HAN}]{{2}})")  # 办 of 办居住证
+# A number below 100 with what it counts, such as 7号楼, 二单元 or 第三组.
 _NUMBERED_WORD = re.compile(
     r"(?<![0-9零一二两三四五六七八九十百千])第?"
     r"(?P<number>[1-9][0-9]?|[二三四五六七八九]?十[一二三四五六七八九]?|[一二两三四五六七八九])"
     r" ?(?P<what>号楼|#楼|幢|栋|棟|单元|楼|层|组|期|号)"
 )
-_COMPANY_SUFFIX = re.compile(rf"(?<=[{_HAN}]{{2}})(?:股份)?(?:有限)?(?:责任)?公司$")
-_EVEN_RUN_OF_HAN = re.compile(rf"(?:[{_HAN}]{{2}}){{2,}}")
+_COMPANY_SUFFIX = re.compile(rf"(?<=[{_HAN}]{{2}})(?:股份)?(?:有限)?(?:责任)?公司$")  # 有限公司 of 桂花物业有限公司
+_EVEN_RUN_OF_HAN = re.compile(rf"(?:[{_HAN}]{{2}}){{2,}}")  # four, six or more Chinese characters
 
 
 def parse_search_question(text: str) -> list[Spellings]:
@@ -64,18 +66,7 @@ def parse_search_question(text: str) -> list[Spellings]:
     [('二单元', '2单元', '2 单元'), ('漏水',)]
 
     """
-    typed = normal(text)
-    without_punctuation = _PUNCTUATION.sub(" ", typed)
-    without_question_words, question_word_count = _QUESTION_WORDS.subn(" ", without_punctuation)
-    if question_word_count:
-        without_question_words = " ".join(_LEADING_VERB.sub("", word) for word in without_question_words.split())
-
-    if without_question_words.strip():
-        search_text = without_question_words
-    elif without_punctuation.strip():
-        search_text = without_punctuation
-    else:
-        search_text = typed
+    search_text = _strip_punctuation_and_question_words(normal(text))
 
     words: list[Spellings] = []
     end = 0
@@ -86,6 +77,20 @@ def parse_search_question(text: str) -> list[Spellings]:
 
     words += [(word,) for word in search_text[end:].split()]
     return list(dict.fromkeys(words))
+
+
+def _strip_punctuation_and_question_words(typed: str) -> str:
+    """Return a question without its punctuation and question words, keeping them if nothing else would be left."""
+    without_punctuation = _PUNCTUATION.sub(" ", typed)
+    without_question_words, question_word_count = _QUESTION_WORDS.subn(" ", without_punctuation)
+    if question_word_count:
+        without_question_words = " ".join(_LEADING_VERB.sub("", word) for word in without_question_words.split())
+
+    if without_question_words.strip():
+        return without_question_words
+    if without_punctuation.strip():
+        return without_punctuation
+    return typed
 
 
 def _parse_number_below_100(number: str) -> int:
@@ -153,6 +158,7 @@ def build_numbered_word_regex(spellings: Spellings) -> str:
             forbidden = "十百零"
         by_forbidden_prefix.setdefault(forbidden, []).append(spelling)
 
+    # Such as (^|[^0-9])(7号楼|7幢): the start of the text or a harmless character, then one of the spellings.
     return "|".join(f"(^|[^{forbidden}])({'|'.join(group)})" for forbidden, group in by_forbidden_prefix.items())
 
 
@@ -184,7 +190,7 @@ def broaden_search_question(text: str) -> str:
     """
     words: list[str] = []
     for typed, *other_spellings in parse_search_question(text):
-        if other_spellings:
+        if other_spellings:  # a numbered word stays whole
             words.append(typed)
             continue
 

@@ -47,6 +47,7 @@ _MAX_UNSORTED_TERMS = 200_000
 _STOCK_PHRASE = re.compile("|".join(sorted(STOCK_PHRASES, key=lambda phrase: (-len(phrase), phrase))))
 _WEAK_WORD = re.compile("|".join(sorted(WEAK_WORDS, key=lambda word: (-len(word), word))))
 _DIGITS = "〇一二三四五六七八九"
+# A building's number, such as 12 of 12幢 or 十二 of 十二号楼.
 _BUILDING = re.compile(
     r"(?<![0-9])([0-9]{1,4}|[一二三四五六七八九]?十[一二三四五六七八九]?|[一二三四五六七八九]) ?(?:幢|栋|号楼)"
 )
@@ -146,7 +147,10 @@ def _weigh_terms(text: str) -> dict[str, float]:
 
 
 class _Terms(NamedTuple):
-    """A text's terms in the order of their columns; `emphasis` is already part of `weights`."""
+    """A text's terms in the order of their columns, the numbers to which they are hashed.
+
+    `emphasis` is lower for a term that is not in the text's opening; it is already part of `weights`.
+    """
 
     columns: npt.NDArray[np.int32]
     weights: npt.NDArray[np.float64]
@@ -213,9 +217,9 @@ class RepeatIndex:
 
     def __init__(self) -> None:
         self._items: dict[str, _Item] = {}
-        self._item_of_row: list[_Item | None] = []
+        self._item_of_row: list[_Item | None] = []  # a "row" is one text; None once its item is removed
         self._distinct_items = 0
-        self._frequency = np.zeros(_COLUMNS, np.int32)
+        self._frequency = np.zeros(_COLUMNS, np.int32)  # by column: how many distinct items have the term
         # The terms of all texts, one text after the other; `_starts` says where each begins.
         self._columns = array("i")
         self._weights = array("f")
@@ -299,40 +303,51 @@ class RepeatIndex:
         return sorted(likenesses, key=lambda likeness: -likeness.score)
 
     def _count_terms(self, item: _Item, step: int) -> None:
-        if item.distinct:
-            columns = self._columns[self._starts[item.rows.start] : self._starts[item.rows.stop]]
-            self._frequency[np.unique(np.array(columns, np.int32))] += step
-            self._distinct_items += step
+        """Count an item in (`step` 1) or out (-1) of the terms' frequencies, if it is a distinct one."""
+        if not item.distinct:
+            return
+
+        first_position = self._starts[item.rows.start]
+        end_position = self._starts[item.rows.stop]
+        columns = np.unique(np.array(self._columns[first_position:end_position], np.int32))
+        self._frequency[columns] += step
+        self._distinct_items += step
 
     def _compute_rarity(self, columns: npt.NDArray[np.int32]) -> npt.NDArray[np.float64]:
         """Return 1 for a term that at most one item has, and less for commoner ones."""
         item_count = self._distinct_items + _ASSUMED_OTHER_ITEMS
-        share = np.log1p(item_count / self._frequency[columns].clip(min=1)) / np.log1p(item_count)
-        rarity: npt.NDArray[np.float64] = share**_RARITY_POWER
+        frequencies = self._frequency[columns].clip(min=1)
+        share_of_highest_idf = np.log1p(item_count / frequencies) / np.log1p(item_count)
+        rarity: npt.NDArray[np.float64] = share_of_highest_idf**_RARITY_POWER
         return rarity
+
+    def _find_term_positions(self, columns: npt.NDArray[np.int32]) -> npt.NDArray[np.integer]:
+        """Return where these terms stand in `_columns`: by bisection in the sorted part, by a scan in the rest."""
+        firsts = np.searchsorted(self._sorted_columns, columns, "left")
+        ends = np.searchsorted(self._sorted_columns, columns, "right")
+        sorted_hits = [self._sorted_positions[first:end] for first, end in zip(firsts, ends, strict=True)]
+
+        sorted_count = len(self._sorted_columns)
+        unsorted_columns = np.frombuffer(self._columns, np.int32)[sorted_count:]
+        unsorted_hits = sorted_count + np.flatnonzero(np.isin(unsorted_columns, columns))
+        return np.concatenate([*sorted_hits, unsorted_hits])
 
     def _sum_shared_weights(self, terms: _Terms) -> npt.NDArray[np.floating]:
         """Return, for each text, the weight of its terms that are among these."""
         if len(self._columns) - len(self._sorted_columns) > _MAX_UNSORTED_TERMS:
             self.sort_terms()
 
-        columns = terms.columns
-        stored_columns = np.frombuffer(self._columns, np.int32)
-        sorted_count = len(self._sorted_columns)
-
-        # Find where the message's terms are stored: by bisection in the sorted part, by a scan in the rest.
-        firsts = np.searchsorted(self._sorted_columns, columns, "left")
-        lasts = np.searchsorted(self._sorted_columns, columns, "right")
-        sorted_hits = [self._sorted_positions[first:last] for first, last in zip(firsts, lasts, strict=True)]
-        unsorted_hits = sorted_count + np.flatnonzero(np.isin(stored_columns[sorted_count:], columns))
-        positions = np.concatenate([*sorted_hits, unsorted_hits])
+        # Each of these arrays has one entry for each hit: a stored term that the message has too.
+        positions = self._find_term_positions(terms.columns)
+        hit_columns = np.frombuffer(self._columns, np.int32)[positions]
+        stored_weights = np.frombuffer(self._weights, np.float32)[positions]
+        message_emphasis = terms.emphasis[np.searchsorted(terms.columns, hit_columns)]
+        hit_weights = stored_weights * self._compute_rarity(hit_columns) * message_emphasis
 
         # A position belongs to the last text that starts at or before it.
-        rows = np.searchsorted(np.frombuffer(self._starts, np.int64), positions, "right") - 1
-        hit_columns = stored_columns[positions]
-        weights = np.frombuffer(self._weights, np.float32)[positions] * self._compute_rarity(hit_columns)
-        weights *= terms.emphasis[np.searchsorted(columns, hit_columns)]  # the message's emphasis on each term
-        return np.bincount(rows, weights, minlength=len(self._item_of_row)).astype(np.float64)  # summed by text
+        hit_rows = np.searchsorted(np.frombuffer(self._starts, np.int64), positions, "right") - 1
+        weight_by_row = np.bincount(hit_rows, hit_weights, minlength=len(self._item_of_row))
+        return weight_by_row.astype(np.float64)
 
     def _choose_candidates(self, shared: npt.NDArray[np.floating], most: int) -> list[tuple[int, _Item]]:
         """Return the texts that share the most weight, up to `most` of distinct items and as many of the others."""
@@ -351,6 +366,7 @@ class RepeatIndex:
         return candidates
 
     def _score_text(self, row: int, item: _Item, shared: float, query_weight: float) -> float:
+        """Return the better of a text's evidence and its cosine, each as a multiple of what a repeat needs."""
         span = slice(self._starts[row], self._starts[row + 1])
         rarity = self._compute_rarity(np.array(self._columns[span], np.int32))
         text_weight = float(np.array(self._weights[span]) @ rarity)

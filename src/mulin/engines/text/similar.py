@@ -33,9 +33,9 @@ class Match:
 class Index:
     """An in-memory similarity index of messages, stored by key.
 
-    Each n-gram lists where it stands in the messages' vectors, `NGRAMS_PER_MESSAGE` entries a message. Frequencies
-    are those of the moment a message comes in: build the index anew at night, so that early messages are weighed like
-    late ones.
+    Each message has `NGRAMS_PER_MESSAGE` consecutive slots in `_weights`, and each n-gram, hashed to a "column", lists
+    the slots that hold its weights. Frequencies are those of the moment a message comes in: build the index anew at
+    night, so that early messages are weighed like late ones.
 
     Parameters
     ----------
@@ -56,7 +56,7 @@ class Index:
     def __init__(self, *, others: int = 0) -> None:
         self._others = others
         self._frequency = np.zeros(COLUMNS, np.int32)
-        self._entries: dict[int, int | array[int]] = {}  # most n-grams stand in one message only
+        self._slots: dict[int, int | array[int]] = {}  # by column; a bare int, as most stand in one message only
         self._weights: array[float] = array("f")
         self._keys: list[str | None] = []  # by position; None for a removed message
         self._positions: dict[str, int] = {}
@@ -88,14 +88,14 @@ class Index:
 
         kept_columns, weights = self._build_tfidf_vector(columns, damped)
         self._weights.extend(weights + [0.0] * (NGRAMS_PER_MESSAGE - len(weights)))
-        for entry, column in enumerate(kept_columns, start=position * NGRAMS_PER_MESSAGE):
-            entries = self._entries.get(column)
-            if entries is None:
-                self._entries[column] = entry
-            elif isinstance(entries, int):
-                self._entries[column] = array("q", (entries, entry))
+        for slot, column in enumerate(kept_columns, start=position * NGRAMS_PER_MESSAGE):
+            earlier_slots = self._slots.get(column)
+            if earlier_slots is None:
+                self._slots[column] = slot
+            elif isinstance(earlier_slots, int):
+                self._slots[column] = array("q", (earlier_slots, slot))
             else:
-                entries.append(entry)
+                earlier_slots.append(slot)
 
     def remove(self, key: str) -> None:
         """Remove a message from search results; n-gram frequencies keep counting it until the next rebuild.
@@ -125,26 +125,22 @@ class Index:
 
         """
         columns, weights = self._build_tfidf_vector(*self._count_hashed_ngrams(text, title))
-        postings = [
-            (self._entries[column], weight)
-            for column, weight in zip(columns, weights, strict=True)
-            if column in self._entries
-        ]
-        if not postings:
+        slot_arrays = []  # these two lists have an entry for each of the query's n-grams that the index knows
+        known_weights = []
+        for column, weight in zip(columns, weights, strict=True):
+            if column in self._slots:
+                stored = self._slots[column]
+                slot_arrays.append(np.array([stored] if isinstance(stored, int) else stored, np.int64))
+                known_weights.append(weight)
+        if not slot_arrays:
             return []
 
         # A message's score is the sum, over the n-grams it shares with the query, of the two weights' product.
-        entry_arrays = [
-            np.array([ngram_entries] if isinstance(ngram_entries, int) else ngram_entries, np.int64)
-            for ngram_entries, _ in postings
-        ]
-        entries = np.concatenate(entry_arrays)
-        query_weights = np.repeat(
-            [weight for _, weight in postings], [len(ngram_entries) for ngram_entries in entry_arrays]
-        )
-        stored_weights = np.frombuffer(self._weights, np.float32)[entries]
-        entry_positions = entries // NGRAMS_PER_MESSAGE
-        scores = np.bincount(entry_positions, weights=query_weights * stored_weights, minlength=len(self._keys))
+        slots = np.concatenate(slot_arrays)
+        query_weights = np.repeat(known_weights, [len(ngram_slots) for ngram_slots in slot_arrays])  # one for each slot
+        stored_weights = np.frombuffer(self._weights, np.float32)[slots]
+        message_of_slot = slots // NGRAMS_PER_MESSAGE
+        scores = np.bincount(message_of_slot, weights=query_weights * stored_weights, minlength=len(self._keys))
 
         candidates = np.flatnonzero(scores >= least)
         best_first = np.argsort(-scores[candidates].round(9), kind="stable")  # rounded, so that near ties are ties
@@ -168,6 +164,7 @@ class Index:
         ['路灯']
 
         """
+        # Normalising may drop or expand a character, so each letter remembers where it came from.
         letters = []
         original_positions = []
         for position, character in enumerate(other):
@@ -188,13 +185,17 @@ class Index:
                 continue
             start = original_positions[position]
             end = original_positions[position + 1] + 1
-            if spans and start < spans[-1][1]:
-                start, _end = spans.pop()  # extend the span that this pair overlaps
+            if spans:
+                previous_start, previous_end = spans[-1]
+                if start < previous_end:  # the two overlap, and become one
+                    spans.pop()
+                    start = previous_start
             spans.append((start, end))
 
         return spans
 
     def _count_hashed_ngrams(self, text: str, title: str) -> tuple[Columns, Floats]:
+        """Return a message's columns and their damped counts."""
         _, columns, damped = count_hashed_ngrams([title], [text])
         return columns, damped
 

@@ -57,41 +57,58 @@ def fit_linear_svm(
     [0, 0, 1]
 
     """
-    n, d = rows.shape
-    signs = np.full((n, count), -1, np.float32)
-    signs[np.arange(n), classes] = 1
-    cost = costs[:, None].astype(np.float32)
+    example_count, feature_count = rows.shape
+    signs = np.full((example_count, count), -1, np.float32)  # y: 1 for the example's own class, -1 for the others
+    signs[np.arange(example_count), classes] = 1
+    cost = costs[:, None].astype(np.float32)  # a column, the same for all classes
     transposed = rows.T.tocsr()
-    weights = np.zeros((d, count), np.float32)
-    values = np.zeros((n, count), np.float32)
-    initial_length: npt.NDArray[np.float64] | None = None
+
+    weights = np.zeros((feature_count, count), np.float32)
+    values = np.zeros((example_count, count), np.float32)  # the decision values, kept equal to rows @ weights
+    initial_gradient_length: npt.NDArray[np.float64] | None = None
     for _ in range(_MAX_NEWTON_STEPS):
         slack = 1 - signs * values
         is_inside_margin = slack > 0
-        gradient = weights - 2 * (transposed @ (cost * signs * np.where(is_inside_margin, slack, 0)))
-        length = np.sqrt(_compute_columnwise_dot_products(gradient, gradient))
-        if initial_length is None:
-            initial_length = length
-        if (length <= tolerance * initial_length).all():
+        weighted_errors = cost * signs * np.where(is_inside_margin, slack, 0)
+        gradient = weights - 2 * (transposed @ weighted_errors)
+        gradient_length = np.sqrt(_compute_columnwise_dot_products(gradient, gradient))  # one for each class
+        if initial_gradient_length is None:
+            initial_gradient_length = gradient_length
+        if (gradient_length <= tolerance * initial_gradient_length).all():
             break
 
         curvature = np.where(is_inside_margin, 2 * cost, np.float32(0))
         step = _solve_newton_step(rows, transposed, gradient, curvature)
         value_step = rows @ step
         slope = _compute_columnwise_dot_products(gradient, step)
-        loss = _squared_hinge_loss(weights, values, signs, cost)
-        step_size = np.ones(count, np.float32)
-        for _ in range(_MAX_HALVINGS):
-            trial_loss = _squared_hinge_loss(weights + step_size * step, values + step_size * value_step, signs, cost)
-            too_far = trial_loss > loss + 1e-4 * step_size * slope  # Armijo's condition
-            if not too_far.any():
-                break
-            step_size = np.where(too_far, step_size / 2, step_size).astype(np.float32)
+        step_size = _find_step_size(weights, step, values, value_step, slope=slope, signs=signs, cost=cost)
 
         weights += step_size * step
         values += step_size * value_step
 
     return weights
+
+
+def _find_step_size(
+    weights: Floats,
+    step: Floats,
+    values: Floats,
+    value_step: Floats,
+    *,
+    slope: npt.NDArray[np.float64],
+    signs: Floats,
+    cost: Floats,
+) -> Floats:
+    """Return for each class the share of the step to take: 1, halved until the loss falls enough."""
+    loss = _squared_hinge_loss(weights, values, signs, cost)
+    step_size: Floats = np.ones(len(slope), np.float32)
+    for _ in range(_MAX_HALVINGS):
+        trial_loss = _squared_hinge_loss(weights + step_size * step, values + step_size * value_step, signs, cost)
+        too_far = trial_loss > loss + 1e-4 * step_size * slope  # Armijo's condition
+        if not too_far.any():
+            break
+        step_size = np.where(too_far, step_size / 2, step_size).astype(np.float32)
+    return step_size
 
 
 def _compute_columnwise_dot_products(a: Floats, b: Floats) -> npt.NDArray[np.float64]:
@@ -109,7 +126,10 @@ def _squared_hinge_loss(weights: Floats, values: Floats, signs: Floats, cost: Fl
 def _solve_newton_step(
     rows: scipy.sparse.csr_matrix, transposed: scipy.sparse.csr_matrix, gradient: Floats, curvature: Floats
 ) -> Floats:
-    """Solve (I + X' diag(curvature) X) step = -gradient for all classes side by side."""
+    """Solve (I + X' diag(curvature) X) step = -gradient by conjugate gradients, for all classes side by side.
+
+    Each class is a column; one that has converged takes steps of size 0 while the others go on.
+    """
     step = np.zeros_like(gradient)
     residual = -gradient
     direction = residual.copy()

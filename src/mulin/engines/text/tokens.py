@@ -24,6 +24,7 @@ import unicodedata
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
+from typing import NamedTuple
 
 _LETTERS_PER_CHARACTER = 4
 _UNKNOWN = "\N{REPLACEMENT CHARACTER}"
@@ -239,32 +240,38 @@ def build_query_from_spellings(words: Iterable[Sequence[str]]) -> Query:
 
     """
     spellings = tuple(dict.fromkeys(tuple(word_spellings) for word_spellings in words))
-    fts5 = []
-    phrases = []
-    unordered_queries = []
+    fts5_parts = []
+    tsquery_parts = []
+    unordered_parts = []
     for word_spellings in spellings:
-        forms = [_format_full_text_phrases(spelling) for spelling in word_spellings]
-        fts5.append(_join_search_terms_with_or([fts5_form for fts5_form, _, _ in forms], " OR "))
-        phrases.append(_join_search_terms_with_or([phrase for _, phrase, _ in forms], " | "))
-        unordered_queries.append(_join_search_terms_with_or([unordered for _, _, unordered in forms], " | "))
+        phrases = [_format_full_text_phrases(spelling) for spelling in word_spellings]
+        fts5_parts.append(_join_search_terms_with_or([phrase.fts5 for phrase in phrases], " OR "))
+        tsquery_parts.append(_join_search_terms_with_or([phrase.tsquery for phrase in phrases], " | "))
+        unordered_parts.append(_join_search_terms_with_or([phrase.unordered_tsquery for phrase in phrases], " | "))
 
     return Query(
         words=tuple(word_spellings[0] for word_spellings in spellings),
-        fts5=" AND ".join(fts5),
-        tsquery=" & ".join(phrases),
-        tsquery_any_length=" & ".join(unordered_queries),
+        fts5=" AND ".join(fts5_parts),
+        tsquery=" & ".join(tsquery_parts),
+        tsquery_any_length=" & ".join(unordered_parts),
         like=tuple(_build_like_pattern(word_spellings[0]) for word_spellings in spellings),
         spellings=spellings,
     )
 
 
-def _format_full_text_phrases(spelling: str) -> tuple[str, str, str]:
+class _Phrases(NamedTuple):
+    fts5: str
+    tsquery: str
+    unordered_tsquery: str
+
+
+def _format_full_text_phrases(spelling: str) -> _Phrases:
     """Return a search word as an SQLite FTS5 phrase, a PostgreSQL tsquery phrase, and an unordered tsquery."""
     terms = index_terms(spelling).split()
     last_run = spelling.rsplit(maxsplit=1)[-1]
-    is_prefix = len(last_run) == 1
+    is_prefix = len(last_run) == 1  # a lone character also matches each pair that begins with it
     if not is_prefix:
-        terms = terms[:-1]  # the run may go on in the text
+        terms = terms[:-1]  # drops the term that ends the run, as the run may go on in the text
 
     fts5_phrase = f'"{" ".join(terms)}"'
     quoted_terms = [f"'{term}'" for term in terms]
@@ -275,7 +282,7 @@ def _format_full_text_phrases(spelling: str) -> tuple[str, str, str]:
     is_lone_prefix = is_prefix and len(quoted_terms) == 1
     tsquery_phrase = quoted_terms[0] if is_lone_prefix else "(" + " <-> ".join(quoted_terms) + ")"
     unordered_tsquery = " & ".join(dict.fromkeys(quoted_terms))
-    return fts5_phrase, tsquery_phrase, unordered_tsquery
+    return _Phrases(fts5_phrase, tsquery_phrase, unordered_tsquery)
 
 
 def _join_search_terms_with_or(parts: list[str], sign: str) -> str:

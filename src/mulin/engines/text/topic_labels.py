@@ -26,6 +26,7 @@ _MIN_TEXT_SHARE = 0.2  # of the texts must share a piece
 _DISTRICT_SUFFIX = re.compile(r"[市区县](?![民场城长域])")  # the end of a district's name
 _FUNCTION_WORDS = frozenset("的了是在个也都就还很我你他")  # a name never begins or ends with one of these
 _PLACE_SUFFIXES = "小区|新城|家园|花园|公寓|社区|街道|广场|公园|市场|学校|小学|中学|医院|[苑村镇]"
+# A whole phrase with any ending of a place (桂花里), or else its start up to an unmistakable one (银杏苑).
 _LEADING_PLACE_NAME = re.compile(rf".+({_PLACE_SUFFIXES}|[组乡路街巷桥府园里楼栋])$|.+({_PLACE_SUFFIXES})")
 
 
@@ -55,7 +56,7 @@ def find_shared_phrases(
     remaining_texts = list(texts)
     phrases: list[str] = []
     while len(phrases) < most:
-        phrase = _pick_best_topic_phrase(remaining_texts, character_weights, lone=not phrases)
+        phrase = _pick_best_topic_phrase(remaining_texts, character_weights, allow_fragment=not phrases)
         if not phrase:
             break
         if not any(phrase in earlier_phrase for earlier_phrase in phrases):
@@ -66,12 +67,12 @@ def find_shared_phrases(
     return phrases
 
 
-def _pick_best_topic_phrase(
-    texts: Sequence[str], character_weights: Sequence[npt.NDArray[np.float64]], *, lone: bool
-) -> str:
-    """Return the phrase scoring highest by weight times log(variety of adjacent characters), or an empty one.
+def _measure_shared_phrases(
+    texts: Sequence[str], character_weights: Sequence[npt.NDArray[np.float64]]
+) -> tuple[dict[str, float], dict[str, int]]:
+    """Return each phrase's weight summed over the texts, and the variety of those that enough texts share.
 
-    If no phrase has any variety, all are fragments of one sentence; one of them is returned only if `lone` is set.
+    The variety is the number of different characters before the phrase, or after it if that is smaller.
     """
     phrase_weights: dict[str, float] = {}
     left_neighbours: dict[str, set[str]] = {}
@@ -101,16 +102,27 @@ def _pick_best_topic_phrase(
         for phrase, count in text_counts.items()
         if count >= min_text_count
     }
+    return phrase_weights, varieties
 
+
+def _pick_best_topic_phrase(
+    texts: Sequence[str], character_weights: Sequence[npt.NDArray[np.float64]], *, allow_fragment: bool
+) -> str:
+    """Return the phrase scoring highest by weight times log(variety), or an empty one.
+
+    If no phrase has any variety, all are fragments of one sentence; one is returned only with `allow_fragment`.
+    """
+    phrase_weights, varieties = _measure_shared_phrases(texts, character_weights)
     scores = {
         phrase: phrase_weights[phrase] * math.log(variety) for phrase, variety in varieties.items() if variety > 1
     }
-    if not scores and lone:
+    if not scores and allow_fragment:
         scores = {phrase: phrase_weights[phrase] for phrase in varieties}
-    return min(scores, key=lambda phrase: (-scores[phrase], phrase), default="")
+    return min(scores, key=lambda phrase: (-scores[phrase], phrase), default="")  # the text breaks ties
 
 
 def _iter_phrase_candidates(text: str, weights: npt.NDArray[np.float64]) -> Iterator[tuple[int, int]]:
+    """Yield the start and end of each piece of two or more characters that could be a word of the topic."""
     is_weak = weights <= _WEAK_WEIGHT_SHARE * weights.max()
     for start in range(len(text)):
         if text[start] in _FUNCTION_WORDS or _DISTRICT_SUFFIX.match(text, start):

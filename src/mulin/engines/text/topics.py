@@ -11,6 +11,7 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from typing import NamedTuple
 
 import numpy as np
 import numpy.typing as npt
@@ -78,6 +79,20 @@ class Topic:
     heat: float
 
 
+class _Cluster(NamedTuple):
+    members: list[int]  # indices of the messages
+    heat: float
+    people: int
+
+
+def _group_indices_by_cluster(clusters: npt.NDArray[np.int64]) -> list[list[int]]:
+    """Return the indices of each cluster's messages, given each message's cluster number."""
+    by_cluster = np.argsort(clusters, kind="stable")
+    # With the messages sorted by cluster, a cluster starts wherever the number changes.
+    cluster_starts = np.flatnonzero(np.diff(clusters[by_cluster])) + 1
+    return [members.tolist() for members in np.split(by_cluster, cluster_starts)]
+
+
 def topics(
     messages: Sequence[Message],
     *,
@@ -133,21 +148,18 @@ def topics(
     vectors = distinct_vectors[distinct_index_of_message]
 
     now = now or max(message.time for message in messages)
-    order = np.argsort(clusters, kind="stable")
-    candidates: list[tuple[float, list[int], int]] = []
-
-    # With the messages sorted by cluster, a cluster starts wherever the number changes.
-    cluster_starts = np.flatnonzero(np.diff(clusters[order])) + 1
-    for cluster_members in np.split(order, cluster_starts):
-        members = cluster_members.tolist()
+    candidates = []
+    for members in _group_indices_by_cluster(clusters):
         heat, people = _compute_topic_trending_score([messages[index] for index in members], now, half_life)
         if people >= fewest:
-            candidates.append((heat, members, people))
+            candidates.append(_Cluster(members, heat, people))
 
-    candidates.sort(key=lambda candidate: (-candidate[0], candidate[1]))  # by heat, then by members
+    candidates.sort(key=lambda cluster: (-cluster.heat, cluster.members))
     return [
-        _summarise_message_cluster(messages, vectors, members, heat=heat, people=people, gazetteer=gazetteer)
-        for heat, members, people in candidates[:most]
+        _summarise_message_cluster(
+            messages, vectors, cluster.members, heat=cluster.heat, people=cluster.people, gazetteer=gazetteer
+        )
+        for cluster in candidates[:most]
     ]
 
 
@@ -173,6 +185,24 @@ def _cluster_messages(vectors: scipy.sparse.csr_matrix) -> npt.NDArray[np.int64]
     return _merge_similar_clusters(vectors, clusters)
 
 
+def _compute_centroids(
+    vectors: scipy.sparse.csr_matrix, clusters: npt.NDArray[np.int64], wanted_clusters: npt.NDArray[np.int64]
+) -> scipy.sparse.csr_matrix:
+    """Return a row of unit length for each of the wanted clusters, which are in ascending order."""
+    is_member = np.isin(clusters, wanted_clusters)  # by message
+    row_of_member = np.searchsorted(wanted_clusters, clusters[is_member])
+    member_count = len(row_of_member)
+
+    # `membership` has a row for each cluster, with a 1 for each of its messages, so the product sums them.
+    ones = np.ones(member_count, np.float32)
+    membership = scipy.sparse.csr_matrix(
+        (ones, (row_of_member, np.arange(member_count))), shape=(len(wanted_clusters), member_count)
+    )
+    sums = (membership @ vectors[is_member]).tocsr()
+    equal_weights = np.ones(sums.shape[1], np.float32)
+    return weight_and_normalize_rows(sums, equal_weights)
+
+
 def _merge_similar_clusters(vectors: scipy.sparse.csr_matrix, clusters: npt.NDArray[np.int64]) -> npt.NDArray[np.int64]:
     """Merge clusters of three or more messages whose centroids are similar, most similar first, up to the cap."""
     sizes = np.bincount(clusters)
@@ -180,17 +210,11 @@ def _merge_similar_clusters(vectors: scipy.sparse.csr_matrix, clusters: npt.NDAr
     if len(large_clusters) < 2:
         return clusters
 
-    # `membership` has a row for each large cluster, with a 1 for each of its messages, so the product sums them.
-    in_large_cluster = np.isin(clusters, large_clusters)
-    rows = np.searchsorted(large_clusters, clusters[in_large_cluster])
-    membership = scipy.sparse.csr_matrix(
-        (np.ones(len(rows), np.float32), (rows, np.arange(len(rows)))), (len(large_clusters), len(rows))
-    )
-    sums = (membership @ vectors[in_large_cluster]).tocsr()
-    centroids = weight_and_normalize_rows(sums, np.ones(sums.shape[1], np.float32))
+    centroids = _compute_centroids(vectors, clusters, large_clusters)
+    # An edge's `row` and `col` are positions in `large_clusters`, and its `data` is their cosine.
     similar_pairs = build_neighbour_graph(centroids, NEIGHBOURS, SAME_CENTRE).tocoo()
 
-    merged_into = np.arange(len(sizes))
+    merged_into = np.arange(len(sizes))  # by cluster number; at first each cluster stands for itself
     # lexsort sorts by its last key first: the most similar pair leads, and row and column break ties.
     edges = np.lexsort((similar_pairs.col, similar_pairs.row, -similar_pairs.data))
     for edge in edges.tolist():
