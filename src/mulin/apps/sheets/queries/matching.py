@@ -87,16 +87,21 @@ class _ResidentMatcher:
         self.by_number = find_people_by_identity_numbers(
             filter(None, map(_parse_identity_number, numbers)), viewer=opened.viewer
         )
+        self.fact_values = facts.load_fact_values(
+            self._list_likely_people(names, numbers),
+            ("id_number", "address"),
+            viewer=opened.viewer,
+            now=opened.now,
+            log=False,
+        )
+
+    def _list_likely_people(self, names: Sequence[str], numbers: Sequence[str]) -> Collection[Person]:
+        """Return the residents whose numbers and addresses may have to be compared with the sheet's."""
         # Without a name, only the digits that a masked number shows can find anybody.
         has_nameless_rows = any(is_masked(number) and not name for name, number in zip(names, numbers, strict=True))
-        likely_people: Collection[Person]
         if has_nameless_rows:
-            likely_people = self.people.values()
-        else:
-            likely_people = {person for name in names for person in self.list_by_name(name)}
-        self.known = facts.load_fact_values(
-            likely_people, ("id_number", "address"), viewer=opened.viewer, now=opened.now, log=False
-        )
+            return self.people.values()
+        return {person for name in names for person in self.list_by_name(name)}
 
     def list_by_name(self, name: str) -> list[Person]:
         if not is_masked(name):
@@ -110,7 +115,7 @@ class _ResidentMatcher:
 
     def get_fact_text(self, person: Person, key: str) -> str:
         """Return one loaded data field of a resident, such as the address, as text."""
-        return str(self.known[person.pk][key] or "")
+        return str(self.fact_values[person.pk][key] or "")
 
     def find_candidates(self, name: str, printed_number: str, door: str) -> tuple[list[Person], str]:
         """Return the residents a row may refer to and the reason for doubt, which is empty for a sure match."""
@@ -165,6 +170,22 @@ class _ResidentMatcher:
         return namesakes, doubt
 
 
+def _build_row_match(opened: OpenForm, row: Row, name: str, people: list[Person], doubt: str) -> RowMatch:
+    """Return a row's match from the residents it may mean; a doubt is settled only by the worker's answer."""
+    if not people:
+        return RowMatch(row, name, reason="absent")
+    if not doubt:
+        return RowMatch(row, name, person=people[0])
+
+    candidates = people[:MOST_CANDIDATES]
+    answer = opened.answers.get(f"row:{row.number}", "")  # a candidate's uuid, NOBODY, or nothing yet
+    if answer == NOBODY:
+        return RowMatch(row, name, candidates=candidates, reason="absent", answered=True)
+
+    chosen = next((person for person in candidates if str(person.uuid) == answer), None)
+    return RowMatch(row, name, person=chosen, candidates=candidates, reason=doubt, answered=chosen is not None)
+
+
 def match_rows_to_residents(opened: OpenForm) -> list[RowMatch]:
     """Match each row of a sheet to a resident, applying the worker's answers to ambiguous rows."""
     rows = opened.layout.rows if opened.layout else ()
@@ -177,18 +198,9 @@ def match_rows_to_residents(opened: OpenForm) -> list[RowMatch]:
 
     matches = []
     for row, name, number in zip(rows, names, numbers, strict=True):
-        people, reason = matcher.find_candidates(name, number, read_cell_text(row, door_slot))
+        people, doubt = matcher.find_candidates(name, number, read_cell_text(row, door_slot))
         masked_name = identity_numbers.mask_identity_numbers_in_text(name)
-        match = RowMatch(row, masked_name, reason=reason if people else "absent")
-        if people and not reason:
-            match.person = people[0]
-        elif people:
-            match.candidates = people[:MOST_CANDIDATES]
-            answer = opened.answers.get(f"row:{row.number}", "")
-            match.person = next((person for person in match.candidates if str(person.uuid) == answer), None)
-            match.answered = match.person is not None or answer == NOBODY
-            match.reason = "absent" if answer == NOBODY else reason
-
+        match = _build_row_match(opened, row, masked_name, people, doubt)
         if match.person and match.person.left_on and match.person.left_on <= opened.day:
             match.reason = "left"
 

@@ -17,7 +17,7 @@ from mulin.apps.sheets.queries.row_subjects import RowSubject, get_fact_word, li
 from mulin.apps.sheets.rules import value_formats
 from mulin.apps.sheets.rules.headings import DAY_PARTS
 from mulin.apps.sheets.rules.labels import find_age_band
-from mulin.apps.sheets.rules.setup import FACT, IS, MARKS, PLACE, TODAY, TYPED, Slot
+from mulin.apps.sheets.rules.setup import FACT, IS, MARKS, PLACE, TODAY, TYPED, Slot, SlotAssignment
 from mulin.apps.sheets.rules.value_formats import FormattedValue, NotRecorded, Value, Word, WrittenValue
 from mulin.core.dates import to_local_date
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
@@ -109,7 +109,8 @@ class CellFormatter:
         self.notes = " ".join(opened.form.notes)
         self.withheld = list_withheld_form_fields(opened)
         nothing_symbol = opened.layout.nothing if opened.layout else ""
-        self.nothing = nothing_symbol or None
+        self.nothing = nothing_symbol or None  # what the form wants for "there is none", such as /
+        # `opened.source` is set if the rows are records other than residents.
         columns = opened.source.columns if opened.source else ()
         self.optional = {FACT + column.key for column in columns if column.optional}
         self.private = {column.key for column in columns if column.private}
@@ -137,7 +138,11 @@ class CellFormatter:
         return {slot.key: self.get_constant_value(slot) for slot in self.opened.slots if slot.blank}
 
     def format_slot_value(self, item: RowSubject, slot: Slot, *, report: bool = True) -> WrittenValue:
-        """Return a person's or record's value formatted for a form field; None leaves the cell empty."""
+        """Return a person's or record's value formatted for a form field; None leaves the cell empty.
+
+        Without `report`, the value is only for comparison: answers given at the door are not used, and nothing is
+        noted in the plan.
+        """
         assignment = self.opened.setup.get(slot)
         answer = self._find_door_answer(item, slot) if report else None
         if answer is not None:
@@ -146,7 +151,12 @@ class CellFormatter:
         reads_roll = bool(assignment.fact) or assignment.source in {MARKS, *item.values}
         if not reads_roll or slot.key in self.withheld:
             return self.get_constant_value(slot)
+        return self._format_roll_value(item, slot, assignment, report=report)
 
+    def _format_roll_value(
+        self, item: RowSubject, slot: Slot, assignment: SlotAssignment, *, report: bool
+    ) -> WrittenValue:
+        """Format a value from the residents' roll, or from another kind of record."""
         value = self._read_value(item, slot)
         fact = self.opened.catalogue.get(assignment.fact)
         if isinstance(value, NotRecorded):
@@ -159,7 +169,7 @@ class CellFormatter:
 
         is_yes_no = fact is not None and fact.type == FactType.YES_NO and not self.opened.source
         if self.opened.source and isinstance(value, str) and slot.choices and not self._is_private_column(slot):
-            value = Word(value)
+            value = Word(value)  # so that it is matched with the field's choices
         title = get_fact_word(fact).label if fact and is_yes_no else ""
         formatted = value_formats.format_value_for_form_field(
             _strip_preprinted_place_suffix(value, slot), slot, assignment, title=title, notes=self.notes
@@ -175,7 +185,7 @@ class CellFormatter:
         value = item.values.get(assignment.source)
         if assignment.fact == "door" and isinstance(value, str) and self.has_entrance_field:
             _entrance, _separator, value = value.rpartition("单元")
-        if self.opened.setup.wall:
+        if self.opened.setup.wall:  # the list will be posted publicly
             value = self._get_mask(assignment.fact)(value)
         if assignment.source == FACT + "age" and isinstance(value, int) and slot.choices:
             value = find_age_band(value, slot.choices) or value
@@ -196,7 +206,8 @@ class CellFormatter:
 
     def _format_door_answer(self, slot: Slot, answer: str | bool) -> WrittenValue:  # noqa: FBT001 - a value
         wants_tick = slot.column and slot.column.tick
-        if isinstance(answer, str) and not (wants_tick and answer):
+        is_to_be_ticked = wants_tick and answer
+        if isinstance(answer, str) and not is_to_be_ticked:
             return answer if answer in slot.choices else value_formats.parse_typed_cell_value(answer)
 
         is_yes = answer is True or answer in value_formats.YES
@@ -211,8 +222,9 @@ class CellFormatter:
         if formatted.word:
             self.plan.codes[slot.key, formatted.word] = formatted
         elif value is None and is_yes_no:
+            # The slot gets an entry in any case, but only a column of words counts the resident.
             is_plain_column = not (slot.column and slot.column.tick) and not slot.blank
-            self.plan.unrecorded[slot.key] += int(is_plain_column)
+            self.plan.unrecorded[slot.key] += 1 if is_plain_column else 0
         elif value in {None, ""} and self.opened.setup.get(slot).source not in self.optional:
             self.plan.missing[slot.key].append(item)
 

@@ -21,6 +21,7 @@ from mulin.apps.sheets.rules.setup import (
     FACT,
     MARKS,
     RowMode,
+    Slot,
 )
 from mulin.core.people.facts import SelectionCount
 from mulin.core.people.models import Person
@@ -84,31 +85,36 @@ def _compute_resident_list_values(formatter: CellFormatter, reported: Sequence[P
     plan.lines = [formatter.build_planned_row(item, columns, part) for part, item in placements]
 
 
-def _complete_existing_row(formatter: CellFormatter, row: Row, item: RowSubject, *, known: bool) -> None:
+def _note_difference(formatter: CellFormatter, line: PlannedRow, slot: Slot, sheet_value: object) -> None:
+    """Note in the plan a pre-filled cell that says something other than the roll, whether in words or as a code."""
+    fact_key = formatter.opened.setup.get(slot).fact
+    roll_value = formatter.format_slot_value(line.item, slot, report=False)
+    coded_value = slot.column.codes.get(str(roll_value), roll_value) if slot.column else roll_value
+    is_same = any(
+        value_formats.matches_resident_roll_value(sheet_value, value, fact_key) for value in (roll_value, coded_value)
+    )
+    if roll_value not in (None, formatter.nothing) and not is_same:
+        formatter.plan.differences.append(CellDifference(line, slot, sheet_value, roll_value))
+
+
+def _complete_existing_row(formatter: CellFormatter, row: Row, item: RowSubject, *, is_matched: bool) -> None:
     """Fill a row's empty cells and note differing ones; an unmatched row gets only the worker's answers."""
     opened = formatter.opened
     line = PlannedRow(item, row=row.number)
     for slot in list_writable_columns(opened):
         column_number = slot.column.number if slot.column else 0
         assignment = opened.setup.get(slot)
-        is_open = column_number in row.open
+        is_empty = column_number in row.open
         sheet_value = row.values.get(column_number)
         is_filled = sheet_value not in {None, "", formatter.nothing}
 
-        if is_open and assignment.source == BY_ROW:
+        if is_empty and assignment.source == BY_ROW:  # the worker chooses for each row
             answer = opened.answers.get(f"cell:{row.number}:{column_number}")
             line.cells[slot.key] = answer if answer in slot.choices else formatter.format_slot_value(item, slot)
-        elif is_open and known:
+        elif is_empty and is_matched:
             line.cells[slot.key] = formatter.format_slot_value(item, slot)
-        elif known and assignment.fact and is_filled:
-            roll_value = formatter.format_slot_value(item, slot, report=False)
-            coded_value = slot.column.codes.get(str(roll_value), roll_value) if slot.column else roll_value
-            is_same = any(
-                value_formats.matches_resident_roll_value(sheet_value, value, assignment.fact)
-                for value in (roll_value, coded_value)
-            )
-            if roll_value not in (None, formatter.nothing) and not is_same:
-                formatter.plan.differences.append(CellDifference(line, slot, sheet_value, roll_value))
+        elif is_matched and assignment.fact and is_filled:
+            _note_difference(formatter, line, slot, sheet_value)
 
     formatter.plan.lines.append(line)
 
@@ -118,8 +124,8 @@ def _compute_prefilled_row_values(formatter: CellFormatter, *, log: bool) -> Non
     plan = formatter.plan
     name_slot = opened.find_column_by_source(FACT + "name", FACT + "head_name", FACT + "id_number")
     rows = opened.layout.rows if opened.layout else ()
-    if opened.setup.is_submission and not name_slot:
-        plan.lines = [PlannedRow(RowSubject("", ""), row=row.number) for row in rows]
+    if opened.setup.is_submission and not name_slot:  # a community's completed file: its rows are taken as they are
+        plan.lines = [PlannedRow(RowSubject(label="", url=""), row=row.number) for row in rows]
         return
 
     require(name_slot, _("表中已有内容，但未识别到姓名或身份证号列。请在“调整各列”中指定。"))
@@ -138,19 +144,20 @@ def _compute_prefilled_row_values(formatter: CellFormatter, *, log: bool) -> Non
     subject_by_person = dict(zip(present_people, subjects, strict=True))
 
     for match in plan.matches:
-        if match.person:
-            item = subject_by_person.get(match.person)
+        if match.person is None:
+            _complete_existing_row(formatter, match.row, RowSubject(label=match.name, url=""), is_matched=False)
+        elif match.person in subject_by_person:
+            _complete_existing_row(formatter, match.row, subject_by_person[match.person], is_matched=True)
+        else:  # the resident has moved away or died
             empty_subject = row_subjects.build_empty_row_for_person(match.person)
-        else:
-            item = None
-            empty_subject = RowSubject(match.name, "")
-        _complete_existing_row(formatter, match.row, item or empty_subject, known=item is not None)
+            _complete_existing_row(formatter, match.row, empty_subject, is_matched=False)
 
     if opened.setup.update_rows:
         plan_list_update(formatter, log=log)
 
 
 def _compute_record_list_values(formatter: CellFormatter) -> None:
+    """Plan a list of records other than residents: all those of its period, or those whose keys it already has."""
     opened = formatter.opened
     plan = formatter.plan
     source = opened.source
@@ -178,7 +185,7 @@ def _compute_record_list_values(formatter: CellFormatter) -> None:
         item = record_by_key.get(_normalize_record_key(key))
         if not item:
             plan.not_found.append((row.number, key))
-        _complete_existing_row(formatter, row, item or RowSubject(key, ""), known=item is not None)
+        _complete_existing_row(formatter, row, item or RowSubject(label=key, url=""), is_matched=item is not None)
 
 
 def _normalize_record_key(key: object) -> str:

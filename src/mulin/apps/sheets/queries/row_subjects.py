@@ -95,8 +95,9 @@ def _list_form_data_sources(opened: OpenForm) -> set[str]:
 
 
 def _list_needed_fact_keys(opened: OpenForm, sources: Collection[str], *prefixes: str) -> set[str]:
+    """Return the keys of the facts that must be loaded for the sources with one of these prefixes."""
     keys = {SlotAssignment(source).fact for source in sources if source.startswith(prefixes)}
-    keys |= {key.removesuffix(DETAIL) for key in keys}
+    keys |= {key.removesuffix(DETAIL) for key in keys}  # a mark's detail needs the mark too
     if MARKS in sources and FACT in prefixes:
         keys |= {key for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO}
     return keys
@@ -104,7 +105,8 @@ def _list_needed_fact_keys(opened: OpenForm, sources: Collection[str], *prefixes
 
 def _convert_resident_value_for_form(fact: Fact, roll_values: Mapping[str, facts.Value]) -> Value:
     value = roll_values[fact.key]
-    if value is None and fact.key.endswith(DETAIL) and not roll_values[fact.key.removesuffix(DETAIL)]:
+    is_empty_detail = value is None and fact.key.endswith(DETAIL)
+    if is_empty_detail and not roll_values[fact.key.removesuffix(DETAIL)]:  # the resident does not have that mark
         return NotRecorded()
     if not isinstance(value, str) or fact.verbatim:
         return value
@@ -115,6 +117,7 @@ def _convert_resident_value_for_form(fact: Fact, roll_values: Mapping[str, facts
 def _map_data_sources_to_values(
     opened: OpenForm, sources: Collection[str], roll_values: Mapping[str, facts.Value]
 ) -> dict[str, Value]:
+    """Return one resident's value for each source; most are a prefix and a fact's key, as in "fact:phone"."""
     values: dict[str, Value] = {}
     for source in sources:
         _prefix, _colon, fact_key = source.partition(":")
@@ -125,9 +128,9 @@ def _map_data_sources_to_values(
             )
         elif fact and source.startswith(FACT):
             values[source] = _convert_resident_value_for_form(fact, roll_values)
-        elif fact and source.startswith(OR_NO):
+        elif fact and source.startswith(OR_NO):  # 否 where no mark is recorded
             values[source] = bool(roll_values[fact.key])
-        elif source.startswith(IS):
+        elif source.startswith(IS):  # whether the resident meets a condition on sex or age
             condition = facts.Condition.from_text(source.removeprefix(IS))
             value = roll_values[condition.key]
             values[source] = None if value is None else is_value_within_condition(condition, value)
@@ -135,46 +138,53 @@ def _map_data_sources_to_values(
     return values
 
 
+def _load_facts(
+    opened: OpenForm, people: Iterable[Person], keys: set[str], *, log: bool
+) -> dict[int, dict[str, facts.Value]]:
+    return facts.load_fact_values(
+        people, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
+    )
+
+
 def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
     """Return each person's values for a form's row. With `log`, access to sensitive values is logged."""
     sources = _list_form_data_sources(opened)
-
-    def load_facts(persons: Iterable[Person], *prefixes: str) -> dict[int, dict[str, facts.Value]]:
-        keys = _list_needed_fact_keys(opened, sources, *prefixes)
-        return facts.load_fact_values(
-            persons, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
-        )
-
-    own_values = load_facts(people, FACT, OR_NO, IS)
+    own_values = _load_facts(opened, people, _list_needed_fact_keys(opened, sources, FACT, OR_NO, IS), log=log)
     items = [build_empty_row_for_person(person) for person in people]
     for person, item in zip(people, items, strict=True):
         item.values = _map_data_sources_to_values(opened, sources, own_values[person.pk])
 
     if head_sources := [source for source in sources if source.startswith(HEAD)]:
-        households = facts.group_households(people, viewer=opened.viewer, day=opened.day, now=opened.now)
-        head_by_member: dict[int, Person] = {}
-        for household in households:
-            if household.has_head:
-                head_by_member |= {member.pk: household.head for member in household.chosen}
-
-        head_values = load_facts(set(head_by_member.values()), HEAD)
-        for person, item in zip(people, items, strict=True):
-            if head := head_by_member.get(person.pk):
-                item.people += (head.uuid,)
-                for source in head_sources:
-                    fact = opened.catalogue[source.removeprefix(HEAD)]
-                    item.values[source] = _convert_resident_value_for_form(fact, head_values[head.pk])
+        _add_values_of_heads(opened, people, items, head_sources, log=log)
     return items
+
+
+def _add_values_of_heads(
+    opened: OpenForm, people: Sequence[Person], items: Sequence[RowSubject], head_sources: Sequence[str], *, log: bool
+) -> None:
+    """Add to each person's row the values of their household's head, whose data the row then discloses too."""
+    households = facts.group_households(people, viewer=opened.viewer, day=opened.day, now=opened.now)
+    head_by_member: dict[int, Person] = {}
+    for household in households:
+        if household.has_head:
+            head_by_member |= {member.pk: household.head for member in household.chosen}  # those among `people`
+
+    heads = set(head_by_member.values())
+    head_values = _load_facts(opened, heads, _list_needed_fact_keys(opened, head_sources, HEAD), log=log)
+    for person, item in zip(people, items, strict=True):
+        if head := head_by_member.get(person.pk):
+            item.people += (head.uuid,)
+            for source in head_sources:
+                fact = opened.catalogue[source.removeprefix(HEAD)]
+                item.values[source] = _convert_resident_value_for_form(fact, head_values[head.pk])
 
 
 def load_member_rows(opened: OpenForm, members: Sequence[Person], *, log: bool) -> list[RowSubject]:
     """Return each member's values for the lines of a form's small table."""
     sources = [source for source in _list_form_data_sources(opened) if source.startswith(MEMBER)]
-    own_sources = {source: source.replace(MEMBER, FACT) for source in sources}
+    own_sources = {source: source.replace(MEMBER, FACT) for source in sources}  # to each member, its facts are its own
     keys = _list_needed_fact_keys(opened, own_sources.values(), FACT)
-    roll_values = facts.load_fact_values(
-        members, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
-    )
+    roll_values = _load_facts(opened, members, keys, log=log)
 
     items = [build_empty_row_for_person(member) for member in members]
     for member, item in zip(members, items, strict=True):
@@ -199,6 +209,7 @@ def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool
     """Return a row for each household of these people, with its head's details and the marks of any member."""
     households = group_by_household(opened, people)
     sources = _list_form_data_sources(opened)
+    # The row is about the head, so the head's facts are read as the row's own.
     own_sources = {
         source: source.replace(HEAD, FACT)
         for source in sources

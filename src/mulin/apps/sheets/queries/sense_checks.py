@@ -28,7 +28,7 @@ _SEXES = {"male": "男", "female": "女"}
 
 def check_plan_for_sense(opened: OpenForm, plan: FillPlan) -> None:
     """Add a question to the plan for whatever in the filled file would make no sense."""
-    rows = {}
+    rows = {}  # those that the file came with and keeps, by number
     if opened.layout and not opened.setup.replace_rows:
         rows = {row.number: row for row in opened.layout.rows}
 
@@ -47,9 +47,11 @@ def _read_final_value(line: PlannedRow, slot: Slot, rows: Mapping[int, Row]) -> 
     """Return what a cell will hold: the planned value, or else what the file came with."""
     if slot.key in line.changed:
         return line.changed[slot.key]
-    if line.cells.get(slot.key) is not None or line.row not in rows or slot.column is None:
-        return line.cells.get(slot.key)
-    return rows[line.row].values.get(slot.column.number)
+
+    planned_value = line.cells.get(slot.key)
+    if planned_value is None and line.row in rows and slot.column is not None:
+        return rows[line.row].values.get(slot.column.number)
+    return planned_value
 
 
 def _name_lines(lines: Sequence[PlannedRow]) -> str:
@@ -67,6 +69,7 @@ def _is_allowed(slot: Slot, value: object) -> bool:
 
 
 def _check_dropdowns(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) -> Iterator[str]:
+    """Question each value that a drop-down would refuse; one that Mulin planned is also left out."""
     for slot in opened.slots:
         if slot.column:
             has_dropdown = slot.column.has_dropdown
@@ -104,20 +107,23 @@ def _index_uploaded_count_rows(opened: OpenForm) -> dict[int, Row]:
     return rows
 
 
-def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
-    """Question each figure that exceeds its whole; one that Mulin computed is also left out."""
+_Cell = tuple[PlannedRow, Slot]
+
+
+def _list_cells_with_wholes(opened: OpenForm, plan: FillPlan) -> list[tuple[_Cell, _Cell]]:
+    """Return each cell of a count table that counts a part (其中), together with the cell that counts its whole."""
     columns = list_columns_or_blanks(opened)
     row_slots = [slot for slot in opened.slots if slot.row]
-    rows = _index_uploaded_count_rows(opened)
+    cell_pairs: list[tuple[_Cell, _Cell]] = []
 
-    # Each pair is a part's cell and its whole's cell, a cell being a line and a slot.
-    cell_pairs = []
+    # A column that is a part of another: compare the two in every row.
     column_wholes = find_wholes(columns)
     for slot in columns:
         whole = column_wholes.get(slot.key)
         if whole and whole.is_certain and not _counts_households(whole.slot):
             cell_pairs += [((line, slot), (line, whole.slot)) for line in plan.lines]
 
+    # A row that is a part of another: compare the two in every column of figures.
     line_by_slot = dict(zip((slot.key for slot in row_slots), plan.lines, strict=False))
     for key, whole in find_wholes(row_slots).items():
         if whole.is_certain and not _counts_households(whole.slot):
@@ -127,7 +133,13 @@ def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
                 if not _is_label(slot)
             ]
 
-    for (line, slot), (whole_line, whole_slot) in cell_pairs:
+    return cell_pairs
+
+
+def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
+    """Question each figure that exceeds its whole; one that Mulin computed is also left out."""
+    rows = _index_uploaded_count_rows(opened)
+    for (line, slot), (whole_line, whole_slot) in _list_cells_with_wholes(opened, plan):
         part = _read_final_value(line, slot, rows)
         total = _read_final_value(whole_line, whole_slot, rows)
         if isinstance(part, int | Decimal) and isinstance(total, int | Decimal) and part > total:
@@ -151,11 +163,34 @@ def _counts_households(slot: Slot) -> bool:
 
 
 def _is_label(slot: Slot) -> bool:
+    """Return whether a column holds no counts: serial numbers, codes, rates or averages."""
     return bool(slot.column and (slot.column.serial or re.search("[代编]码|编号|[率比均]", slot.label)))
 
 
 def _name_cell(line: PlannedRow, slot: Slot) -> str:
     return " · ".join(filter(None, (line.item.label, slot.label)))
+
+
+def _list_misplaced_identity_slots(opened: OpenForm) -> list[Slot]:
+    """Return the fields that are set to a resident's own sex, age or number, but seem to ask for the head's.
+
+    That is all of them if the form names only the head, and otherwise those that come again after the head's name.
+    """
+    setup = opened.setup
+    misplaced_slots = []
+    owner = FACT  # whose name stands last before a column: the resident's, or with `HEAD` the head's
+    own_sources = set()
+    for slot in opened.slots:
+        assignment = setup.get(slot)
+        owner = _OWNER_BY_NAME_SOURCE.get(assignment.source, owner)
+        if not assignment.source.startswith(FACT) or assignment.fact not in _IDENTITY_FACTS:
+            continue
+
+        if setup.is_about_household or (owner == HEAD and assignment.source in own_sources):
+            misplaced_slots.append(slot)
+        if owner == FACT:
+            own_sources.add(assignment.source)
+    return misplaced_slots
 
 
 def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
@@ -165,20 +200,7 @@ def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     if setup.mode == RowMode.HOUSEHOLDS or is_known_household:
         return
 
-    owner = FACT  # whose name stands last before a column: the resident's, or with `HEAD` the head's
-    own_sources = set()
-    for slot in opened.slots:
-        assignment = setup.get(slot)
-        owner = _OWNER_BY_NAME_SOURCE.get(assignment.source, owner)
-        if not assignment.source.startswith(FACT) or assignment.fact not in _IDENTITY_FACTS:
-            continue
-
-        is_misplaced = setup.is_about_household or (owner == HEAD and assignment.source in own_sources)
-        if owner == FACT:
-            own_sources.add(assignment.source)
-        if not is_misplaced:
-            continue
-
+    for slot in _list_misplaced_identity_slots(opened):
         lines = [line for line in plan.lines if line.is_filled(slot) and not _is_head(line)]
         for line in lines:
             line.cells[slot.key] = None
@@ -196,15 +218,16 @@ def _is_head(line: PlannedRow) -> bool:
 def _check_identity_numbers(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) -> Iterator[str]:
     """Question a sex or a birth date that contradicts the identity number beside it."""
     # The slots about one person: those with the same prefix and, in a small table, on the same line.
-    blocks: dict[tuple[str, int], dict[str, Slot]] = {}
+    slots_by_person: dict[tuple[str, int], dict[str, Slot]] = {}
     for slot in opened.slots:
         assignment = opened.setup.get(slot)
         if assignment.source.startswith((FACT, HEAD, MEMBER)) and assignment.fact in _IDENTITY_FACTS:
             owner_prefix = assignment.source.removesuffix(assignment.fact)
             line_number = slot.blank.line if slot.blank else 0
-            blocks.setdefault((owner_prefix, line_number), {}).setdefault(assignment.fact, slot)
+            slots_by_fact = slots_by_person.setdefault((owner_prefix, line_number), {})
+            slots_by_fact.setdefault(assignment.fact, slot)  # the first field for each fact
 
-    for slots in blocks.values():
+    for slots in slots_by_person.values():
         if "id_number" in slots and len(slots) > 1:
             lines = [line for line in plan.lines if _contradicts_identity_number(line, slots, rows)]
             if lines:
@@ -227,4 +250,5 @@ def _contradicts_identity_number(line: PlannedRow, slots: Mapping[str, Slot], ro
     # A spreadsheet stores 1940年10月 as the first of the month.
     if isinstance(birth_date, date) and birth_date.day == 1:
         birth_date = birth_date.strftime("%Y-%m")
-    return has_other_sex or bool(is_a_day and not matches_resident_roll_value(birth_date, extract_birth_date(number)))
+    has_other_birth_date = is_a_day and not matches_resident_roll_value(birth_date, extract_birth_date(number))
+    return has_other_sex or bool(has_other_birth_date)

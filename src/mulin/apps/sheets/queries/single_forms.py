@@ -1,4 +1,7 @@
-"""Building the plan of a form for one person, household or record: a copy of the file for each."""
+"""Building the plan of a form for one person, household or record: a copy of the file for each.
+
+`speller` is the form's cell formatter, which also holds the opened form and the plan being built.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +27,7 @@ FOR_EACH = "for-each"  # the answer that a copy is wanted for everybody in the s
 RECORD = "record"  # the answer that holds a record's key
 MOST_COPIES = 300
 _MAX_QUOTED_LENGTH = 40  # characters of an unknown key that a refusal repeats
+# A note that wants the head listed among the members too, such as 含户主 or 第一行填本人.
 _INCLUDES_HEAD = re.compile("(?<!不)(?:含|包括)(?:户主|本人|申请人)|第一行.{0,3}(?:户主|本人)")
 
 
@@ -46,22 +50,24 @@ def plan_forms_for_residents(speller: CellFormatter, *, log: bool) -> None:
     message = _("每次最多填写 %(most)s 份，当前为 %(n)s 份。请按网格或其他条件分批填写。")
     require(copy_count <= MOST_COPIES, message % {"most": MOST_COPIES, "n": copy_count})
 
+    # One row of values and one household for each copy.
     if opened.setup.is_about_household:
         items = row_subjects.load_household_rows(opened, people, log=log)
+        copy_households = households
     else:
         items = row_subjects.load_person_rows(opened, people, log=log)
         household_by_person = {person: household for household in households for person in household.chosen}
-        households = [household_by_person[person] for person in people]
+        copy_households = [household_by_person[person] for person in people]
 
     has_members = any(opened.setup.get(slot).source.startswith(MEMBER) for slot in opened.slots)
     all_members = []
     if has_members:
-        all_members = list(dict.fromkeys(member for household in households for member in household.members))
+        all_members = list(dict.fromkeys(member for household in copy_households for member in household.members))
     member_rows = dict(zip(all_members, row_subjects.load_member_rows(opened, all_members, log=log), strict=True))
-    for item, household in zip(items, households, strict=True):
+    for item, household in zip(items, copy_households, strict=True):
         plan.lines += _plan_copies(speller, item, _list_members(opened, item, household, member_rows))
 
-    plan.blanks = plan.lines[0].cells if plan.lines else {}
+    plan.blanks = plan.lines[0].cells if plan.lines else {}  # those of the first copy
     plan.who = plan.who or items[0].label
 
 
@@ -113,7 +119,10 @@ def _plan_copies(speller: CellFormatter, item: RowSubject, members: Sequence[Row
     own_cells = speller.build_planned_row(item, own_slots).cells
     lines_per_copy = max(map(_get_line, member_slots), default=1)
 
-    item.people = tuple(dict.fromkeys((*item.people, *(uuid for member in members for uuid in member.people))))
+    # The copy discloses the members' data too.
+    member_uuids = [uuid for member in members for uuid in member.people]
+    item.people = tuple(dict.fromkeys((*item.people, *member_uuids)))
+
     copies = []
     for start in range(0, max(1, len(members)), lines_per_copy):  # one copy even without members
         copy_members = members[start : start + lines_per_copy]
@@ -127,6 +136,7 @@ def _plan_copies(speller: CellFormatter, item: RowSubject, members: Sequence[Row
 
 
 def _get_line(slot: Slot) -> int:
+    """Return a field's line in the form's small table of members, counted from 1."""
     return max(1, slot.blank.line) if slot.blank else 1
 
 

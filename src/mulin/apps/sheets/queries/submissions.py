@@ -115,6 +115,7 @@ def _list_submitted_counts(blank: OpenForm, opened: OpenForm, layout: Layout, pl
         if slot.key in plan.elsewhere or (is_total and not blank_row_numbers):
             continue
 
+        # What the community typed, or its formulas computed, comes first; Mulin's planned figures are laid over it.
         used_columns = {*row.values, *row.results, *row.open}
         typed_values = {**row.results, **row.values}
         cells: dict[str, WrittenValue] = {
@@ -156,6 +157,7 @@ def summarize_gaps(fill: Fill, opened: OpenForm, plan: FillPlan, rows: list[Plan
 
 
 def _encode_value(value: object) -> dict[str, str]:
+    """Return a value that JSON cannot hold under the name of its type: {"Decimal": "1.5"}."""
     return {type(value).__name__: str(value)}
 
 
@@ -164,7 +166,7 @@ def _decode_value(stored: Any) -> WrittenValue:
         return stored  # type: ignore[no-any-return]
 
     readers = {"Decimal": Decimal, "date": date.fromisoformat, "datetime": datetime.fromisoformat}
-    ((kind, text),) = stored.items()
+    ((kind, text),) = stored.items()  # the only entry, as `_encode_value` wrote it
     return readers[kind](text)  # type: ignore[operator, no-any-return]
 
 
