@@ -37,15 +37,16 @@ def _list_due_commitments(viewer: Viewer, now: datetime) -> QuerySet[Commitment]
 
 
 def _list_extension_requests(viewer: Viewer, _now: datetime) -> QuerySet[Commitment]:
-    requests = _list_open_commitments(viewer).exclude(wanted_on=None).exclude(owner__uuid__in=viewer.groups)
-    return task_bars.exclude_own_extension_requests(requests, viewer)
+    requests = _list_open_commitments(viewer).exclude(wanted_on=None)  # `wanted_on` is the later day asked for
+    other_units_requests = requests.exclude(owner__uuid__in=viewer.groups)
+    return task_bars.exclude_own_extension_requests(other_units_requests, viewer)
 
 
 def _list_matters_awaiting_evaluation(viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
     """Return the matters with a speaker whose evaluation the viewer may still ask for and record."""
     speakers = voices.list_voices_awaiting_evaluation(viewer).exclude(task_bars.match_voices_barred_to_caller(viewer))
     links = VoiceLink.objects.filter(matter=OuterRef("pk"), undone_at=None, voice__in=speakers.order_by().values("pk"))
-    links = links.exclude(declined_at__isnull=False, rung_round=F("matter__round"))
+    links = links.exclude(declined_at__isnull=False, rung_round=F("matter__round"))  # declined a call in this round
     return Matter.objects.filter(
         viewer.build_scope_filter("voice.judge"), Exists(links), phase__in=[*JUDGING], window_ends__isnull=False
     )
@@ -162,8 +163,8 @@ def register_tasks() -> None:
             url=lambda key: reverse("voice:call_done", args=[key]),
             place=MATTER_PLACE_LOOKUP,
         ),
-        _build_reminder_task_type("urged_unit", _("回复催办"), "", _list_reminders_to_unit),
-        _build_reminder_task_type("urged", _("回复催办"), "matter.open", _list_reminders_at_viewer_places),
-        _build_reminder_task_type("urged_in_vain", _("催办未回复"), STEER, _list_overdue_reminders),
-        _build_reminder_task_type("watched", _("检查督办事项"), STEER, _list_active_supervision_entries),
+        _build_reminder_task_type("urged_unit", _("回复催办"), verb="", rows=_list_reminders_to_unit),
+        _build_reminder_task_type("urged", _("回复催办"), verb="matter.open", rows=_list_reminders_at_viewer_places),
+        _build_reminder_task_type("urged_in_vain", _("催办未回复"), verb=STEER, rows=_list_overdue_reminders),
+        _build_reminder_task_type("watched", _("检查督办事项"), verb=STEER, rows=_list_active_supervision_entries),
     )

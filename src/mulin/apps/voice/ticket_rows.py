@@ -92,9 +92,9 @@ def _build_ticket_row(reply: HotlineReply) -> SourceRow:
     }
 
     url = reverse("voice:voice_desk", args=[voice.thread.number])
-    person_uuid = (voice.speaker or voice).uuid
+    person_uuid = (voice.speaker or voice).uuid  # an unregistered caller is known by the voice
     cell_values = {key: None if value == "" else value for key, value in values.items()}
-    return SourceRow(voice.ticket, url, cell_values, (person_uuid,))
+    return SourceRow(label=voice.ticket, url=url, values=cell_values, people=(person_uuid,))
 
 
 def list_ticket_rows(query: RowQuery) -> list[SourceRow]:
@@ -106,7 +106,7 @@ def list_ticket_rows(query: RowQuery) -> list[SourceRow]:
     else:
         wanted_numbers = {normalise_ticket_number(key).upper() for key in query.keys}
         matching = tickets.alias(upper=Upper("ticket")).filter(upper__in=wanted_numbers)
-        latest_by_number = {voice.ticket.upper(): voice for voice in matching}
+        latest_by_number = {voice.ticket.upper(): voice for voice in matching}  # oldest first, so the latest stays
         voices = list(latest_by_number.values())
 
     with translation.override("zh-hans"):
@@ -115,4 +115,7 @@ def list_ticket_rows(query: RowQuery) -> list[SourceRow]:
 
 def register_ticket_rows() -> None:
     """Register hotline tickets as a source of rows for filling in spreadsheets."""
-    row_sources.register(RowSource("hotline", _("热线工单"), "voice.read", COLUMNS, "ticket", list_ticket_rows))
+    source = RowSource(
+        "hotline", _("热线工单"), verb="voice.read", columns=COLUMNS, key="ticket", list_rows=list_ticket_rows
+    )
+    row_sources.register(source)

@@ -21,6 +21,7 @@ from mulin.apps.voice.rules.second_thoughts import EVALUATION_UNDONE
 from mulin.apps.voice.rules.state import (
     JUDGING,
     LIVE,
+    CommitmentState,
     MatterState,
     Outcome,
     Phase,
@@ -75,20 +76,22 @@ def list_steps(entries: Sequence[EntryData]) -> list[Step]:
     for position, entry in enumerate(entries):
         nth = counts[entry.verb]
         counts[entry.verb] += 1
-        steps[entry.verb, nth] = Step(entry, nth, (position,))
+        steps[entry.verb, nth] = Step(entry, nth, versions=(position,))
         if entry.verb not in CORRECTION_EVENT_TYPES:
             continue
+
         target = (entry.payload.get("verb", ""), entry.payload.get("nth", 0))
         if target not in steps:  # it corrects no step, or one of a type that the caller left out
             continue
 
+        # The right facts move from the correction to the step that it corrects.
         wrong = steps[target]
         right_facts = {name: entry.payload[name] for name in REPLACEABLE_FACTS if name in entry.payload}
         right_entry = replace(wrong.entry, payload=wrong.entry.payload | right_facts)
         steps[target] = Step(right_entry, wrong.nth, (*wrong.versions, position), undone="undone" in entry.payload)
 
         other_facts = {name: value for name, value in entry.payload.items() if name not in right_facts}
-        steps[entry.verb, nth] = Step(replace(entry, payload=other_facts), nth, (position,))
+        steps[entry.verb, nth] = Step(replace(entry, payload=other_facts), nth, versions=(position,))
     return list(steps.values())
 
 
@@ -114,23 +117,31 @@ def list_current_reports(entries: Sequence[EntryData]) -> list[Step]:
     return reports[::-1]
 
 
+def _remember_result(before: MatterState, after: MatterState, verb: str) -> MatterState:
+    """Add a reported result to the state, with all that is needed to take it back."""
+    newly_delivered_ids = frozenset(
+        promise.id for promise in after.promises if promise.delivered and promise not in before.promises
+    )
+    nth = before.result_counts.get(verb, 0)
+    result = ReportedResult(verb, nth, commitments=newly_delivered_ids, before=replace(before, results=()))
+    return replace(after, results=(*before.results, result), result_counts={**before.result_counts, verb: nth + 1})
+
+
+def _hold_round_to_missed_deadline(state: MatterState) -> MatterState:
+    """Keep a deadline that passed unanswered before the urgency was corrected as the current round's deadline."""
+    *earlier, current = state.rounds
+    if current.missed_due is None or current.answer_due == current.missed_due:
+        return state
+    return replace(state, rounds=(*earlier, replace(current, answer_due=current.missed_due)))
+
+
 def track_corrections(before: MatterState | None, after: MatterState, entry: EntryData) -> MatterState:
     """Remember what a reported result replaced, and hold a round to a deadline that it missed before a correction."""
     if before is not None and entry.verb in RESULT_EVENT_TYPES:
-        commitments = frozenset(
-            promise.id for promise in after.promises if promise.delivered and promise not in before.promises
-        )
-        nth = before.result_counts.get(entry.verb, 0)
-        result = ReportedResult(entry.verb, nth, commitments, replace(before, results=()))
-        counts = {**before.result_counts, entry.verb: nth + 1}
-        after = replace(after, results=(*before.results, result), result_counts=counts)
-    elif entry.verb == "reopened":
+        after = _remember_result(before, after, entry.verb)
+    elif entry.verb == "reopened":  # the results of an earlier round cannot be taken back
         after = replace(after, results=())
-
-    *earlier, current = after.rounds
-    if current.missed_due is None or current.answer_due == current.missed_due:
-        return after
-    return replace(after, rounds=(*earlier, replace(current, answer_due=current.missed_due)))
+    return _hold_round_to_missed_deadline(after)
 
 
 def find_obstacle_to_correcting_report(phase: str, outcome: str, *, judged: bool) -> str:
@@ -147,9 +158,9 @@ def _resume_handling(state: MatterState, before: MatterState) -> MatterState:
     return replace(
         state,
         phase=before.phase,
-        due=before.own_due,
+        due=before.own_due,  # without a hotline's deadline, which the caller applies again
         unlimited=None,
-        told=before.told,
+        told=before.told,  # how many levels up were told that the deadline was missed
         proposal=before.proposal,
         milestone=before.milestone,
         handover=before.handover,
@@ -164,34 +175,42 @@ def _resume_handling(state: MatterState, before: MatterState) -> MatterState:
     )
 
 
+def _reopen_commitments(promises: Sequence[CommitmentState], result: ReportedResult) -> tuple[CommitmentState, ...]:
+    """Return the commitments with those that a result delivered open again.
+
+    Work that was finished without a commitment leaves nothing behind.
+    """
+    ids_promised_before = {promise.id for promise in result.before.promises}
+    reopened = []
+    for promise in promises:
+        if promise.id not in result.commitments:
+            reopened.append(promise)
+        elif promise.id in ids_promised_before:
+            reopened.append(replace(promise, delivered=False))
+    return tuple(reopened)
+
+
 def _apply_result_taken_back(state: MatterState, entry: EntryData) -> MatterState:
     target = (entry.payload["verb"], entry.payload["nth"])
     result = next((result for result in state.results if (result.verb, result.nth) == target), None)
     if result is None:
         raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
 
-    last = state.results[-1]
-    is_finished = state.phase in JUDGING | {Phase.CLOSED}
-    require(result is last or last.verb == "delivered", _("请先撤回之后提交的“无法办理”。"))
-    if is_finished:
-        state = _resume_handling(state, last.before)
-
-    # Work that was finished without a commitment leaves nothing behind.
-    promised = {promise.id for promise in result.before.promises}
-    promises = []
-    for promise in state.promises:
-        if promise.id not in result.commitments:
-            promises.append(promise)
-        elif promise.id in promised:
-            promises.append(replace(promise, delivered=False))
+    last_result = state.results[-1]
+    was_finished = state.phase in JUDGING | {Phase.CLOSED}
+    require(result is last_result or last_result.verb == "delivered", _("请先撤回之后提交的“无法办理”。"))
+    if was_finished:
+        state = _resume_handling(state, last_result.before)
 
     remaining_results = tuple(other for other in state.results if other is not result)
-    state = replace(state, promises=tuple(promises), results=remaining_results)
+    state = replace(state, promises=_reopen_commitments(state.promises, result), results=remaining_results)
+
+    # Make the phase and the deadline fit the commitments that are open now.
     if not state.open_promises:
         return replace(state, phase=Phase.ACCEPTED) if state.phase is Phase.PROMISED else state
-    if is_finished and result is last:
+    if was_finished and result is last_result:  # they have just been restored as they were before this result
         return state
-    return replace(state, phase=Phase.PROMISED, due=state.nearest, milestone="")
+    return replace(state, phase=Phase.PROMISED, due=state.nearest, milestone="")  # `nearest`: the first commitment due
 
 
 def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterState:
@@ -199,14 +218,16 @@ def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterStat
     require(state.phase in LIVE, _("该事项不在办理中，无需更正紧急程度。"))
     require(payload["class"] != state.klass, _("紧急程度没有变化。"))
 
-    days = {name: parse_entry_date(day) for name, day in payload["days"].items()}
+    new_day_by_id = {promise_id: parse_entry_date(day) for promise_id, day in payload["days"].items()}
     promises = tuple(
-        promise.with_due_date(days[promise.id]) if promise.id in days else promise for promise in state.promises
+        promise.with_due_date(new_day_by_id[promise.id]) if promise.id in new_day_by_id else promise
+        for promise in state.promises
     )
     due = parse_entry_datetime(payload["due"])
     shift = due - state.due if state.due else timedelta()
-    capped_due = min(due, state.limit) if state.limit else due
+    capped_due = min(due, state.limit) if state.limit else due  # `limit` is a hotline's deadline
 
+    # An unanswered round gets the new deadline, unless it has already missed its old one.
     *earlier, current = state.rounds
     if current.answered_at is None:
         missed_due = current.missed_due
@@ -224,7 +245,7 @@ def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterStat
         promises=promises,
         due=due,
         unpaused_due=state.unpaused_due + shift if state.unpaused_due else None,
-        told=state.told if is_still_overdue else 0,
+        told=state.told if is_still_overdue else 0,  # otherwise the escalation starts again
         rounds=(*earlier, current),
     )
 
@@ -234,12 +255,15 @@ def apply_matter_corrected(state: MatterState, entry: EntryData) -> MatterState:
     state = replace(state, verdict=None)  # the matter has moved on, so no evaluation can be taken back over it
     uncapped = tickets.restore_matter_own_deadline(state) or state
     if entry.payload["what"] == Corrected.URGENCY:
-        return tickets.cap_with_hotline_deadline(None, _apply_urgency_corrected(uncapped, entry))
+        corrected = _apply_urgency_corrected(uncapped, entry)
+        return tickets.cap_with_hotline_deadline(before=None, after=corrected)
 
     obstacle = find_obstacle_to_correcting_report(state.phase, state.outcome, judged=bool(state.counted))
     require(not obstacle, obstacle)
-    if "undone" not in entry.payload:
+    if "undone" not in entry.payload:  # only a report's text or photos change
         return state
 
+    # Stricter than above: `judged` also has the evaluations that no longer count, such as those of withdrawn voices.
     require(not state.judged, _("反映人已评价，不能再更正。如需说明，请使用“答复反映人”。"))
-    return tickets.cap_with_hotline_deadline(None, _apply_result_taken_back(uncapped, entry))
+    corrected = _apply_result_taken_back(uncapped, entry)
+    return tickets.cap_with_hotline_deadline(before=None, after=corrected)

@@ -79,13 +79,13 @@ def _apply_matter_opened(_state: None, entry: EntryData) -> MatterState:
         due=parse_entry_datetime(payload["due"]),
         clock_start=parse_entry_datetime(payload["clock_start"]),
         voices=tuple(payload["voices"]),
-        same=payload.get("same", {}),
-        gone=frozenset(payload.get("gone", ())),
-        following=frozenset(payload.get("follow", ())),
+        same=payload.get("same", {}),  # from a speaker's later voices to their first
+        gone=frozenset(payload.get("gone", ())),  # withdrawn voices
+        following=frozenset(payload.get("follow", ())),  # voices that may not evaluate yet
         category=payload["category"],
         klass_from=parse_entry_date(payload["class_from"]) if "class_from" in payload else FIRST_RULES,
         pause_limit=payload.get("pause_days"),
-        limits={voice: parse_entry_datetime(due) for voice, due in payload.get("limits", {}).items()},
+        limits={voice: parse_entry_datetime(due) for voice, due in payload.get("limits", {}).items()},  # a hotline's
     )
 
 
@@ -97,14 +97,14 @@ def _apply_voice_linked(state: MatterState, entry: EntryData) -> MatterState:
     )
     require(voice not in state.voices, _("该诉求已在本事项中。"))
 
+    # The deadline runs from the oldest voice.
     start = min(state.clock_start, parse_entry_datetime(entry.payload["recorded_at"]))
-    due = state.due  # the deadline runs from the oldest voice
-    if "due" in entry.payload:
-        if entry.payload["due"]:
-            due = parse_entry_datetime(entry.payload["due"])
-        require(due is None or state.due is None or due <= state.due, _("合并诉求不能推迟办理时限。"))
-    # Entries without a `due` of their own move the deadline by the difference in start times.
-    elif due is not None and state.phase in UNANSWERED:
+    due = state.due
+    if entry.payload.get("due"):
+        due = parse_entry_datetime(entry.payload["due"])
+        require(state.due is None or due <= state.due, _("合并诉求不能推迟办理时限。"))
+    elif "due" not in entry.payload and due is not None and state.phase in UNANSWERED:
+        # An empty `due` keeps the deadline. An entry without one moves it by the difference in start times.
         due -= state.clock_start - start
 
     after = replace(state, voices=(*state.voices, voice), clock_start=start, due=due)
@@ -121,11 +121,9 @@ def _apply_voice_unlinked(state: MatterState, entry: EntryData) -> MatterState:
     voice = entry.payload["voice"]
     require(voice in state.voices, _("该诉求不属于本事项。"))
     require(len(state.voices) > 1, _("事项须至少保留一条诉求。如不再需要，请合并到其他事项。"))
-    require(
-        # Otherwise unlinking could be used to remove a negative evaluation.
-        voice not in state.judged or "back_to" in entry.payload,
-        _("该反映人已评价，不能单独移出。如合并有误，请取消合并。"),
-    )
+    # A voice that has evaluated stays, or unlinking could be used to remove a negative evaluation.
+    is_undoing_merge = "back_to" in entry.payload
+    require(voice not in state.judged or is_undoing_merge, _("该反映人已评价，不能单独移出。如合并有误，请取消合并。"))
 
     # The clock now runs from the oldest remaining voice.
     start = state.clock_start
@@ -183,7 +181,7 @@ def _apply_milestone_set(state: MatterState, entry: EntryData) -> MatterState:
     owners = state.owners | {state.holder}
     due = parse_entry_date(payload["due"])
     proposal = state.proposal
-    if "until" in payload:  # a later day than the unit may set by itself
+    if "until" in payload:  # the day is later than the unit may set by itself: `until` holds while it awaits approval
         proposal = due
         due = parse_entry_date(payload["until"])
     return replace(
@@ -280,6 +278,7 @@ def _apply_matter_merged(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in LIVE, _("已办结的事项不能合并。"))
     require(not state.watched, _("该事项正由街道督办。请将另一事项合并到本事项，或先请街道结束督办。"))
     due = state.unpaused_due or state.due
+    # `stood` and `stood_due` keep the phase and the deadline, for undoing the merge.
     return replace(
         state, phase=Phase.MERGED, merged_into=entry.payload["into"], stood=state.phase, stood_due=due, due=None
     )
@@ -372,7 +371,7 @@ def _apply_entry_with_hotline_deadline(state: MatterState | None, entry: EntryDa
     after = _TRANSITIONS[entry.verb](uncapped, entry)
     if uncapped is not None and after.due != uncapped.due and entry.verb not in {"paused", "resumed"}:
         is_postponed = after.due is None or uncapped.due is None or after.due > uncapped.due
-        # A later deadline restarts the escalation of an overdue matter.
+        # A later deadline restarts the escalation of an overdue matter; `told` counts the levels notified so far.
         after = replace(after, unpaused_due=None, told=0 if is_postponed else after.told)
 
     was_capped = uncapped is not state
@@ -387,6 +386,14 @@ def _require_entry_in_order(state: MatterState | None, entry: EntryData) -> None
         raise Refusal(_("该事项尚未受理。"))
     if state is not None and entry.verb == "opened":
         raise Refusal(_("该事项已受理。"))
+
+
+def _drop_outdated_handover(before: MatterState | None, after: MatterState, entry: EntryData) -> MatterState:
+    """End a proposed handover once the matter leaves the phases that allow one, or goes to another unit."""
+    holder_changed = before is not None and after.holder != before.holder and entry.verb != handovers.ACCEPTANCE_UNDONE
+    if after.handover and (after.phase not in HANDOVER_PHASES or holder_changed):
+        return replace(after, handover="")
+    return after
 
 
 def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterState | None:
@@ -404,16 +411,16 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
     if entry.verb == corrections.MATTER_CORRECTED:  # it sets the clock and the round itself
         return transition(state, entry)
 
-    after = transition(state, entry) if entry.verb == "late_told" else _apply_entry_with_hotline_deadline(state, entry)
-    holder_changed = state is not None and after.holder != state.holder and entry.verb != handovers.ACCEPTANCE_UNDONE
-    if after.handover and (after.phase not in HANDOVER_PHASES or holder_changed):
-        after = replace(after, handover="")
+    is_escalation = entry.verb == "late_told"  # it needs the deadline in force, even if that is a hotline's
+    after = transition(state, entry) if is_escalation else _apply_entry_with_hotline_deadline(state, entry)
+    after = _drop_outdated_handover(state, after, entry)
 
     is_answer_by_staff = entry.verb in UNIT_ANSWER_EVENT_TYPES and entry.actor.startswith("login:")
     if is_answer_by_staff and "resolution" not in entry.payload:
         # Whoever records a unit's answer is barred from recording its evaluation.
         after = replace(after, writers=after.writers | {entry.actor})
 
+    # Keep the rounds up to date, and what is needed to undo an evaluation, an acceptance or a result.
     verdict = second_thoughts.track_undoable_verdict(state, entry)
     if verdict is not after.verdict:
         after = replace(after, verdict=verdict)

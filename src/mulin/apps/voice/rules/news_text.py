@@ -1,6 +1,7 @@
 """Newspaper text about matters: a thread's entries become a short story, with varied phrasing.
 
-What people wrote (commitments, progress) is quoted unchanged and joined by a few plain words.
+What people wrote (commitments, progress) is quoted unchanged and joined by a few plain words. A `key` decides which of
+several wordings is used. A deck is a story's subheading, and a weight says how newsworthy the story is.
 """
 
 from __future__ import annotations
@@ -73,7 +74,7 @@ def summarise_commitments(states: Sequence[CommitmentStatus], listed: int, today
     on_time = sum(state.tone == "good" for state in states)
     overdue = sum("尚未办好" in state.text for state in states)
     unsolved = states.count(UNSOLVED)
-    late = sum(state.tone == "late" for state in states) - overdue - unsolved
+    late = sum(state.tone == "late" for state in states) - overdue - unsolved  # those two have the tone "late" too
     not_due = len(states) - on_time - late - overdue - unsolved
 
     counts = [
@@ -175,7 +176,7 @@ def _narrate_milestone(_key: str, on: date, payload: Payload) -> str:
 
 
 def _narrate_reopening(key: str, on: date, payload: Payload) -> str:
-    _solved, judged, _speakers = payload["share"]
+    _solved, judged, _speakers = payload["share"]  # how many said "solved", evaluated, and could have
     holder = payload["holder_name"]
     if not judged:
         return f"但问题没有解决，已交上一级{holder}重新办理。"
@@ -227,6 +228,35 @@ OUTCOMES = {"solved": "已解决", "explained": "未能办成，已说明原因"
 PARAGRAPH_ENDING_EVENT_TYPES = frozenset({"reopened", "settled", "explained"})  # a paragraph ends behind these
 
 
+def _write_opening_paragraph(key: str, description: str, opened_on: date, voice_count: int) -> str:
+    day = format_chinese_date(opened_on)
+    about = ensure_full_stop(description)
+    speaker_count_text = f"先后有{format_chinese_count(voice_count)}位居民反映此事。" if voice_count > 1 else ""
+    opening = choose_wording(
+        key,
+        f"{about}{day}，社区受理了此事。",
+        f"{day}，社区受理了居民反映的一个问题。{about}",
+        f"此事于{day}受理。{about}",
+    )
+    return opening + speaker_count_text
+
+
+def _narrate_entries(key: str, entries: Sequence[EntryData]) -> list[str]:
+    """Return the paragraphs that tell a matter's steps."""
+    paragraphs = []
+    sentences: list[str] = []
+    for entry in entries:
+        if entry.verb in NARRATORS:
+            sentences.append(NARRATORS[entry.verb](key, to_local_date(entry.at), entry.payload))
+        ends_paragraph = entry.verb in PARAGRAPH_ENDING_EVENT_TYPES or len(sentences) == _SENTENCES_PER_PARAGRAPH
+        if sentences and ends_paragraph:
+            paragraphs.append("".join(sentences))
+            sentences = []
+    if sentences:
+        paragraphs.append("".join(sentences))
+    return paragraphs
+
+
 def write_matter_story(
     key: str,
     title: str,
@@ -243,32 +273,12 @@ def write_matter_story(
     `history` has the entries as written where `lines` leaves out steps that were taken back.
     """
     opened = next(entry for entry in lines if entry.verb == "opened")
-    opened_on = format_chinese_date(to_local_date(opened.at))
-    about = ensure_full_stop(description)
-    speaker_count_text = f"先后有{format_chinese_count(voices)}位居民反映此事。" if voices > 1 else ""
-    paragraphs = [
-        choose_wording(
-            key,
-            f"{about}{opened_on}，社区受理了此事。",
-            f"{opened_on}，社区受理了居民反映的一个问题。{about}",
-            f"此事于{opened_on}受理。{about}",
-        )
-        + speaker_count_text
-    ]
+    opened_on = to_local_date(opened.at)
+    paragraphs = [_write_opening_paragraph(key, description, opened_on, voices), *_narrate_entries(key, lines)]
 
-    sentences: list[str] = []
-    for entry in lines:
-        if entry.verb in NARRATORS:
-            sentences.append(NARRATORS[entry.verb](key, to_local_date(entry.at), entry.payload))
-        ends_paragraph = entry.verb in PARAGRAPH_ENDING_EVENT_TYPES or len(sentences) == _SENTENCES_PER_PARAGRAPH
-        if sentences and ends_paragraph:
-            paragraphs.append("".join(sentences))
-            sentences = []
-    if sentences:
-        paragraphs.append("".join(sentences))
-
+    # The latest turn gives the deck and the weight, unless the matter is overdue or has an open commitment.
     turning_point = next(entry for entry in reversed(lines) if entry.verb in DECK_BUILDERS)
-    days_taken = (to_local_date(turning_point.at) - to_local_date(opened.at)).days
+    days_taken = (to_local_date(turning_point.at) - opened_on).days
     deck, weight = DECK_BUILDERS[turning_point.verb](turning_point.payload, days_taken)
     if overdue:
         deck = f"{deck}，再次逾期" if turning_point.verb == "reopened" else "已逾期，尚未办好"
@@ -311,7 +321,7 @@ def extract_subheading(text: str) -> str:
     '请来老石匠，十九级，每级錾了六道'
     """
     subheading = ""
-    for clause in re.split("(?<=[，；。：])", text.strip()):
+    for clause in re.split("(?<=[，；。：])", text.strip()):  # each clause keeps its closing mark
         if len(subheading + clause) > MAX_DECK_LENGTH or subheading.endswith("。"):
             break
         subheading += clause

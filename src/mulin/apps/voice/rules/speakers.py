@@ -48,13 +48,13 @@ def map_repeat_voices_to_first(known: Iterable[SpeakerIdentity]) -> dict[str, st
     {}
     """
     speakers = list(known)
-    registered: dict[tuple[str, str], str] = {}
+    registered: dict[tuple[str, str], str] = {}  # the person who has a name and phone number
     for speaker in speakers:
         if speaker.person:
             for phone in speaker.phones:
                 registered.setdefault((speaker.name, phone), speaker.person)
 
-    first_voices: dict[tuple[str, ...], str] = {}
+    first_voices: dict[tuple[str, ...], str] = {}  # by a key that is the same for all voices of one speaker
     repeats = {}
     for speaker in speakers:
         contacts = [(speaker.name, phone) for phone in speaker.phones]
@@ -80,7 +80,7 @@ def map_repeat_voices_to_first(known: Iterable[SpeakerIdentity]) -> dict[str, st
 
 
 def group_voices_by_speaker(voices: Iterable[str], same: Mapping[str, str]) -> Iterator[list[str]]:
-    """Yield the voices of each speaker who has more than one."""
+    """Yield the voices of each speaker who has more than one; `same` maps later voices to the speaker's first."""
     if not same:
         return iter(())
 
@@ -100,7 +100,8 @@ class SpeakerMark(NamedTuple):
 def compute_evaluator_flags(state: MatterState) -> dict[str, SpeakerMark]:
     """Return the evaluator flags of the reports that only follow a matter or share another report's author."""
     flags = {voice: SpeakerMark(judges=False) for voice in state.voices if voice in state.following}
-    for group in group_voices_by_speaker(state.heard, state.same):
+    for group in group_voices_by_speaker(state.heard, state.same):  # `heard` includes evaluators who have moved away
+        # The speaker is asked through their first voice that is still in the matter and not withdrawn (`gone`).
         remaining = [voice for voice in group if voice in state.voices and voice not in state.gone]
         first = remaining[0] if remaining else group[0]
         flags |= {voice: SpeakerMark(first) for voice in group if voice != first}
@@ -109,14 +110,15 @@ def compute_evaluator_flags(state: MatterState) -> dict[str, SpeakerMark]:
 
 def flag_newly_linked_voice(state: MatterState, voice: str, payload: Mapping[str, Any]) -> MatterState:
     """Record in a matter's state whether a newly linked report is a repeat, only follows it, or is withdrawn."""
-    marked_before = state.same or voice in state.gone or voice in state.following
+    may_be_marked_already = state.same or voice in state.gone or voice in state.following  # from an earlier link
     is_marked_now = payload.keys() & {"same_as", "follows", "gone"}
-    if not marked_before and not is_marked_now:
+    if not may_be_marked_already and not is_marked_now:
         return state
 
     same = _detach_voice_from_same_speaker_map(state.same, voice)
     if "same_as" in payload:
-        same[voice] = same.get(payload["same_as"], payload["same_as"])
+        earlier_voice = payload["same_as"]
+        same[voice] = same.get(earlier_voice, earlier_voice)  # that one may itself point to the speaker's first
     return replace(
         state,
         same=same,
@@ -138,10 +140,10 @@ def _detach_voice_from_same_speaker_map(same: Mapping[str, str], voice: str) -> 
 
 def apply_evaluator_flag_changes(state: MatterState, payload: Mapping[str, Any]) -> MatterState:
     """Update a matter's state with reports' shared authors, withdrawals, new evaluators and void evaluations."""
-    undone = payload.get("unjudged", ())
+    voided_voices = payload.get("unjudged", ())
     judged = state.judged
-    if undone:
-        judged = {voice: evaluation for voice, evaluation in judged.items() if voice not in undone}
+    if voided_voices:
+        judged = {voice: evaluation for voice, evaluation in judged.items() if voice not in voided_voices}
 
     return replace(
         state,
@@ -155,7 +157,10 @@ def apply_evaluator_flag_changes(state: MatterState, payload: Mapping[str, Any])
 def build_evaluator_flags_payload(
     state: MatterState, known: Iterable[SpeakerIdentity], departed_numbers: Collection[str], judge: Collection[str] = ()
 ) -> dict[str, Any]:
-    """Return the entry payload that updates which of a matter's reports may evaluate; empty if nothing changed."""
+    """Return the entry payload that updates which of a matter's reports may evaluate; empty if nothing changed.
+
+    `departed_numbers` are the withdrawn reports, and `judge` those that only followed and may evaluate from now on.
+    """
     following = state.following - {*judge}
     same = map_repeat_voices_to_first(speaker for speaker in known if speaker.voice not in following)
     heard = [voice for voice in state.heard if voice not in following]

@@ -113,7 +113,7 @@ def _record_resident_voice(
         source_key = build_pre_meeting_voice_key(meeting.thread.number, submission_kind)
         if not place.path.startswith(meeting.place_path):
             place = meeting.place  # those who prepare the meeting must be able to read it
-    if facility and facility.point and facility.title in data["where"]:
+    if facility and facility.point and facility.title in data["where"]:  # the resident kept the prefilled location
         location = replace(location, point=facility.point)
 
     return intake.record_voice(
@@ -158,6 +158,18 @@ def _build_initial_values(
     return {}
 
 
+def _build_draft_name(request: Request) -> str:
+    """Return the name under which the browser keeps the unsent form, one for each thread or facility it is about."""
+    subject = request.GET.get("about") or request.GET.get("at")
+    return f"say-{slugify(subject)[:_MAX_DRAFT_SUBJECT_LENGTH]}" if subject else "say"
+
+
+def _adapt_form_to_meeting(form: ResidentVoiceForm) -> None:
+    form.fields["words"].help_text = _("筹备会议的社工会看到，可能在会上匿名宣读。答复可凭回执查看。")
+    for name in ("where", "at_home"):
+        form.fields[name].widget = HiddenInput()
+
+
 @declare_page_access(everybody=True, post=True)
 def submit_resident_voice(request: Request) -> HttpResponse:
     """Show the form in which a resident submits a voice, record it and redirect to its receipt."""
@@ -173,16 +185,13 @@ def submit_resident_voice(request: Request) -> HttpResponse:
     if person is None and not initial.get("community"):
         initial["community"] = find_known_community(request, list(list_communities()))
 
-    subject = request.GET.get("about") or request.GET.get("at")
-    draft = f"say-{slugify(subject)[:_MAX_DRAFT_SUBJECT_LENGTH]}" if subject else "say"
+    draft = _build_draft_name(request)
     files = request.FILES or None
     form = ResidentVoiceForm(
         request.POST or None, files, communities=list_communities(), known=person is not None, initial=initial
     )
     if meeting:
-        form.fields["words"].help_text = _("筹备会议的社工会看到，可能在会上匿名宣读。答复可凭回执查看。")
-        for name in ("where", "at_home"):
-            form.fields[name].widget = HiddenInput()
+        _adapt_form_to_meeting(form)
 
     if request.method == "POST" and form.is_valid() and not reject_over_daily_limit(request, form, now=now):
         to_meeting = (meeting, submission_kind) if meeting else None
@@ -196,7 +205,7 @@ def submit_resident_voice(request: Request) -> HttpResponse:
 
             number = receipt.voice.thread.number
             remember_receipt_in_session(request, number, key=form.cleaned_data["key"])
-            messages.success(request, _("已收到，谢谢您。"), extra_tags=f"draft-{draft}")
+            messages.success(request, _("已收到，谢谢您。"), extra_tags=f"draft-{draft}")  # the tag clears the draft
             return redirect("voice:said", number=number)
 
     # An unverified resident who joins a matter can follow it, but not evaluate it.
