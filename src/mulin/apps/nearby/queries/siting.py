@@ -58,13 +58,14 @@ class _CandidateSites:
 def _build_candidate_sites(
     walking_map: WalkingMap, cost: reach.Costs, place_path: str, question: SitingQuestion
 ) -> _CandidateSites:
+    """Return the sites that a study may choose from, leaving out those that are not on the main path network."""
     excluded = set(question.never)
-    if question.only:
+    if question.only:  # points picked on the map
         keys = [key for key in dict.fromkeys(question.only) if key not in excluded]
         spots = np.array([key.split(",") for key in keys], np.int64).reshape(-1, 2)  # a key is "longitude,latitude"
         lon7, lat7 = spots.T
         snap = reach.snap(walking_map.net, lon7, lat7)
-    else:
+    else:  # every building in the allowed places
         allowed_paths = tuple(question.inside) or (place_path,)
         building_numbers = [
             number
@@ -117,7 +118,8 @@ def compute_siting_baseline(
 
     in_place = np.array([path.startswith(place_path) for path in walking_map.buildings], bool)
     _label, age_groups = TARGET_GROUPS[question.who]
-    weight = people[:, list(age_groups)].sum(axis=1) * in_place
+    target_residents = people[:, list(age_groups)].sum(axis=1)  # `people` is (buildings, age groups)
+    weight = target_residents * in_place
     return SitingBaseline(cost, seconds_today, seconds_to_kept, weight, len(existing_numbers), in_place)
 
 
@@ -130,6 +132,7 @@ def compute_best_sites(
     seconds_today = baseline.today
     weight = baseline.weight
     in_place = baseline.in_place
+    # (buildings, sites): the walk if that site opens, to it or to a facility that stays, whichever is nearer.
     seconds_per_site = np.minimum(sites.seconds, baseline.remaining_seconds[:, None])
 
     # Residents who can reach no candidate are left out of the problem and reported as `left_out`.
@@ -140,15 +143,21 @@ def compute_best_sites(
     require(len(required_columns) == len(question.must), _("部分指定位置未接入路网。"))
 
     problem = SitingProblem(
-        question.aim, question.count, seconds_per_site[is_counted], weight[is_counted], required_columns
+        aim=question.aim,
+        count=question.count,
+        seconds=seconds_per_site[is_counted],
+        weight=weight[is_counted],
+        must=required_columns,
     )
     plan = problem.solve()
-    seconds_after = seconds_per_site[:, list(plan.sites)].min(axis=1)
+    seconds_after = seconds_per_site[:, list(plan.sites)].min(axis=1)  # per building, with all the chosen sites open
 
+    is_walk_shortened = seconds_after < baseline.remaining_seconds
     site_summaries = []
     for column in plan.sites:
-        is_served = (seconds_after < baseline.remaining_seconds) & (seconds_per_site[:, column] == seconds_after)
-        site_summaries.append(_build_site_summary(walking_map, sites, column, int(weight[is_served].sum())))
+        is_nearest_site = seconds_per_site[:, column] == seconds_after
+        people_served = int(weight[is_walk_shortened & is_nearest_site].sum())
+        site_summaries.append(_build_site_summary(walking_map, sites, column, people=people_served))
 
     counted_weight = weight[is_counted]
     newly_served = in_place & (seconds_today > WALK_LIMIT_SECONDS) & (seconds_after <= WALK_LIMIT_SECONDS)
@@ -202,9 +211,11 @@ def _build_site_summary(
         nearest_building = key
     else:
         # A site picked on the map is named after the nearest building.
-        doors = walking_map.net.project(walking_map.doors.lon7, walking_map.doors.lat7)
-        x_offsets, y_offsets = (doors - walking_map.net.project(np.array([lon7]), np.array([lat7]))).T
-        nearest_building = walking_map.buildings[int(np.hypot(x_offsets, y_offsets).argmin())]
+        doors_xy = walking_map.net.project(walking_map.doors.lon7, walking_map.doors.lat7)
+        site_xy = walking_map.net.project(np.array([lon7]), np.array([lat7]))
+        x_offsets, y_offsets = (doors_xy - site_xy).T
+        distances = np.hypot(x_offsets, y_offsets)
+        nearest_building = walking_map.buildings[int(distances.argmin())]
 
     return {"key": key, "at": [lon7, lat7], "near": nearest_building, "people": people}
 
@@ -247,9 +258,11 @@ def _list_alternative_sites(
             continue
 
         seen_compounds.add(compound)
-        seconds = problem.seconds[:, [*swap.rest, swap.column]].min(axis=1)
+        columns_after_swap = [*swap.rest, swap.column]
+        seconds = problem.seconds[:, columns_after_swap].min(axis=1)
         walk_summary = summarize_walking_times(seconds, problem.weight)
-        alternatives.append({**site, "instead": plan.sites.index(swap.removed_site), "after": walk_summary})
+        replaced_index = plan.sites.index(swap.removed_site)
+        alternatives.append({**site, "instead": replaced_index, "after": walk_summary})
 
     return alternatives
 

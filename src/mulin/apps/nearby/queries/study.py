@@ -47,6 +47,38 @@ def _format_site_name(place: Place | None) -> str:
     return place.title if place.title.startswith(parent_title) else f"{parent_title} {place.title}"
 
 
+def _label_answer_sites(answer: dict[str, Any], places_by_path: dict[str, Place]) -> None:
+    """Add titles to the chosen sites and the alternatives (`others`) of a stored answer, and number the latter."""
+    for site in [*answer["sites"], *answer["others"]]:
+        site["title"] = _format_site_name(places_by_path.get(site["near"]))
+
+    # The alternatives are numbered on from the chosen sites; `instead` turns from an index into such a number.
+    for number, site in enumerate(answer["others"], start=len(answer["sites"]) + 1):
+        site["after"] = convert_walking_times_to_minutes(site["after"])
+        site["number"] = number
+        site["instead"] = site["instead"] + 1
+
+
+def _build_study_map_context(question: rules.SitingQuestion, answer: dict[str, Any], now: datetime) -> dict[str, Any]:
+    walking_map = load_walking_map(now)
+    if not walking_map:
+        return {"map": "", "corners": "", "stays": [], "gone": [], "credit": "", "source": ""}
+
+    times = walking_times.compute_walking_times(walking_map, question.pace)
+    existing_numbers = times.numbers.get(question.need, ())
+    kept_numbers = list_facilities_kept_in_siting(times, question)
+    return {
+        "map": map_svg.draw_siting_study_map(
+            walking_map, answer, kept_numbers, label=_("新设施的位置及步行可达的楼栋")
+        ),
+        "corners": map_svg.format_siting_map_corners(walking_map, answer),
+        "stays": [walking_map.facilities[number] for number in kept_numbers],
+        "gone": [walking_map.facilities[number] for number in existing_numbers if number not in kept_numbers],
+        "credit": walking_map.credit,
+        "source": walking_map.source,
+    }
+
+
 def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) -> dict[str, Any]:
     """Build a study's template context; a public page omits communities below `rules.MIN_PEOPLE_TO_PUBLISH` people."""
     if study.thread.kind == rules.ROOMS:
@@ -72,14 +104,7 @@ def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) 
     sites = [*answer["sites"], *answer["others"]]
     paths = {site["near"] for site in sites} | {path for path, *_more in answer["communities"]}
     places_by_path = {place.path: place for place in Place.objects.filter(path__in=paths).select_related("parent")}
-    for site in sites:
-        site["title"] = _format_site_name(places_by_path.get(site["near"]))
-
-    # The alternatives are numbered on from the chosen sites; `instead` turns from an index into such a number.
-    for number, site in enumerate(answer["others"], start=len(answer["sites"]) + 1):
-        site["after"] = convert_walking_times_to_minutes(site["after"])
-        site["number"] = number
-        site["instead"] = site["instead"] + 1
+    _label_answer_sites(answer, places_by_path)
 
     min_people = rules.MIN_PEOPLE_TO_PUBLISH if everybody else 1
     context |= {
@@ -92,21 +117,4 @@ def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) 
         ],
         "checked": None,
     }
-
-    walking_map = load_walking_map(now)
-    if not walking_map:
-        return context | {"map": "", "corners": "", "stays": [], "gone": [], "credit": "", "source": ""}
-
-    times = walking_times.compute_walking_times(walking_map, question.pace)
-    existing_numbers = times.numbers.get(question.need, ())
-    kept_numbers = list_facilities_kept_in_siting(times, question)
-    return context | {
-        "map": map_svg.draw_siting_study_map(
-            walking_map, answer, kept_numbers, label=_("新设施的位置及步行可达的楼栋")
-        ),
-        "corners": map_svg.format_siting_map_corners(walking_map, answer),
-        "stays": [walking_map.facilities[number] for number in kept_numbers],
-        "gone": [walking_map.facilities[number] for number in existing_numbers if number not in kept_numbers],
-        "credit": walking_map.credit,
-        "source": walking_map.source,
-    }
+    return context | _build_study_map_context(question, answer, now)

@@ -59,6 +59,16 @@ def parse_walk_options(request: Request) -> WalkOptions:
     return WalkOptions(pace=pace, open=request.GET.get("open") == "1")
 
 
+def _build_facility_list_context(community: Place) -> dict[str, object]:
+    now = timezone.now()
+    return {
+        "home": community,
+        "offers": list_community_facilities(community.path, now),
+        "why": NO_MAP,
+        "coming": home_services.list_home_services(community.path, to_local_date(now)),
+    }
+
+
 @declare_page_access(everybody=True)
 def choose_home_building(request: Request) -> HttpResponse:
     """Let a resident find their building by its number or in a community's list."""
@@ -81,17 +91,11 @@ def choose_home_building(request: Request) -> HttpResponse:
 
         buildings = Place.objects.filter(kind=Kind.BUILDING, path__startswith=community.path, lat_e7__isnull=False)
         paginator = Paginator(buildings.select_related("parent").order_by("parent__path", "pk"), HOUSES_PER_PAGE)
-        houses = paginator.get_page(request.GET.get("page"))
-        # Without a map or any building on it, list the community's facilities instead.
-        if not (has_map and houses):
-            now = timezone.now()
-            houses = None
-            facility_context = {
-                "home": community,
-                "offers": list_community_facilities(community.path, now),
-                "why": NO_MAP,
-                "coming": home_services.list_home_services(community.path, to_local_date(now)),
-            }
+        building_page = paginator.get_page(request.GET.get("page"))
+        if has_map and building_page:
+            houses = building_page
+        else:  # without a map or any building on it, list the community's facilities instead
+            facility_context = _build_facility_list_context(community)
 
     public_studies = (
         Study.objects.filter(thread__public=True).select_related("thread", "place").defer("proof", "answer")
@@ -162,6 +166,7 @@ def _is_beyond_reach(nearest: NearestFacility) -> bool:
     """Return whether a need that counts is known to have no facility within a ten-minute walk."""
     if nearest.within or not nearest.need.counts:
         return False
+    # An `unplaced` facility is not on the map, so its distance is unknown.
     is_only_facility_unplaced = not nearest.facility and nearest.unplaced
     return not is_only_facility_unplaced
 

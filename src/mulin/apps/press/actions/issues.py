@@ -115,7 +115,11 @@ def create_newspaper_issue(
 
 
 def sync_newspaper_piece_slots(issue: Issue, pieces: list[news.Story]) -> None:
-    """Create or update the record (slot) of each story offered to a newspaper issue, keeping editors' choices."""
+    """Create or update the record (slot) of each story offered to a newspaper issue, keeping editors' choices.
+
+    A slot's `offered…` columns hold the story as offered, `title`, `deck` and `text` an editor's rewrite, and `stands`
+    the page that it is on.
+    """
     slots_by_key = {slot.key: slot for slot in issue.slots.all()}
     new_slots = []
     for piece in pieces:
@@ -293,6 +297,21 @@ def _warn_about_unchecked_photos(pieces: list[ComposedPiece]) -> list[str]:
     return [remark % {"titles": "".join(titles)}] if titles else []
 
 
+def _collect_and_fit_pieces(issue: Issue, now: datetime) -> LayoutResult:
+    """Bring an issue's slots up to date with the news, drop duplicate stories, and lay out the rest."""
+    offered_stories = queries.list_candidate_newspaper_pieces(issue, now)
+    with transaction.atomic():
+        sync_newspaper_piece_slots(issue, offered_stories)
+
+    slots = list(issue.slots.all())
+    edits_by_key = {slot.key: slot.edit for slot in slots}
+    stories, duplicate_titles = issue_composition.drop_duplicate_stories(offered_stories, edits_by_key)
+    fitted = _fit_newspaper_pieces_on_pages(issue, queries.compose_issue_pieces(issue, slots, stories), now)
+    for key, title in duplicate_titles.items():
+        fitted.refused[key] = f"与《{title}》内容重复。如需同时刊登，请设为必登。"
+    return fitted
+
+
 def lay_out_newspaper_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
     """Lay out an issue's pages and store the proof; return False if it has changed or been printed.
 
@@ -302,17 +321,7 @@ def lay_out_newspaper_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
     if issue.version != version or issue.printed_at:
         return False
 
-    pieces = queries.list_candidate_newspaper_pieces(issue, now)
-    with transaction.atomic():
-        sync_newspaper_piece_slots(issue, pieces)
-
-    slots = list(issue.slots.all())
-    pieces, duplicate_titles = issue_composition.drop_duplicate_stories(pieces, {slot.key: slot.edit for slot in slots})
-    fitted = _fit_newspaper_pieces_on_pages(issue, queries.compose_issue_pieces(issue, slots, pieces), now)
-    fitted.refused.update(
-        {key: f"与《{title}》内容重复。如需同时刊登，请设为必登。" for key, title in duplicate_titles.items()}
-    )
-
+    fitted = _collect_and_fit_pieces(issue, now)
     permit_remarks = _apply_printing_permit_to_issue(issue, now)
     paper = queries.build_masthead(issue, now)
     rendered = render_issue_pdf(paper, fitted.layout)
@@ -337,9 +346,9 @@ def lay_out_newspaper_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
         locked_issue.remarks = canon.to_canonical_json(
             [*permit_remarks, *font_remarks, *_warn_about_unchecked_photos(placed_pieces), *fitted.layout.remarks]
         )
-        locked_issue.white = round(fitted.layout.white_percent * 10)  # per thousand
+        locked_issue.white = round(fitted.layout.white_percent * 10)  # empty lines per thousand
         locked_issue.sheet = rendered.pdf
-        locked_issue.laid = version
+        locked_issue.laid = version  # the version that the pages show
         locked_issue.laid_at = now
         locked_issue.state = Issue.State.PROOF
         locked_issue.save()

@@ -76,7 +76,10 @@ def _get_article_uuid(photo: Photo) -> UUID:
 def record_people_on_photo(
     *, issue: Issue, key: str, people: str, shown: Sequence[Person], by: Viewer, now: datetime
 ) -> Photo:
-    """Record who is on a photo that a newspaper story took from the matter it reports; earlier names are kept."""
+    """Record who is on a photo that a newspaper story took from the matter it reports; earlier names are kept.
+
+    `shown` are the recognisable people, and `people` is the `Photo.People` code that says whether they agreed.
+    """
     gate.require_permission(by, PUBLISH, issue)
     _require_pictured_people_named(people, shown)
     photo_files = [piece.photo.file for piece in issue.pieces if piece.key == key and piece.photo]
@@ -211,6 +214,7 @@ def remove_person_photos(person: Person, photos: Sequence[Photo], *, by: Viewer,
 def remove_person_name_from_articles(person: Person, *, now: datetime, subject: str = "") -> None:
     """Remove a person's name from the thanks and articles that rested on their consent."""
     consent_subjects = set(person.consents.filter(purpose=Purpose.NEWS).values_list("subject", flat=True))
+    # With a `subject`, only the consent to that one article counts.
     numbers = consent_subjects & {subject} if subject else consent_subjects
     if numbers:
         # A consent's subject is an article's number; one without a subject covers the newspaper's thanks.

@@ -6,7 +6,7 @@ A PDF holds a caption as glyphs and again as alternative text, so a printed issu
 from __future__ import annotations
 
 import json
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
@@ -72,7 +72,7 @@ def redact_newspaper_issues(
         Slot.objects.filter(key__in=keys).update(**masked_texts)
         Correction.objects.filter(key__in=keys).update(text=masked_texts["text"])
 
-    # An issue whose layout is pending may be about to show them.
+    # An issue whose layout is pending may be about to show them; `laid` is the version that its pages show.
     affected = Q(printed_at=None) & ~Q(laid=F("version"))
     for text in (*files, *names):
         affected |= Q(content__contains=text)
@@ -93,7 +93,7 @@ def redact_newspaper_issues(
 
 def _choose_rewrite(change: TextChange, key: str, *, is_about_newspaper: bool) -> Rewrite:
     """Return how a take-down changes a piece: fully if it is about the thread, else only where it quotes it."""
-    _kind, _colon, thread_number = key.partition(":")
+    _kind, _colon, thread_number = key.partition(":")  # the key of a piece about a thread is "kind:number"
     if is_about_newspaper or thread_number in change.numbers:
         return change.rewrite
     return change.rewrite_copy
@@ -115,9 +115,22 @@ def _rewrite_row_texts(row: Slot | Correction, fields: Collection[str], rewrite:
     return bool(changed_fields)
 
 
+def _rewrite_issue_pieces(
+    issue: Issue, choose_rewrite: Callable[[str], Rewrite], hidden_files: Collection[str]
+) -> list[ComposedPiece]:
+    """Return an issue's pieces with their texts rewritten and hidden photos removed; the issue is not changed."""
+    stored_pieces = json.loads(issue.content)
+    rewritten_pieces = [
+        rewrite_value(piece, choose_rewrite(piece["key"]), fixed_keys=PIECE_REFERENCES) for piece in stored_pieces
+    ]
+    pieces = issue_composition.load_newspaper_pieces(json.dumps(rewritten_pieces))
+    return [_remove_photo(piece, hidden_files) for piece in pieces]
+
+
 def rewrite_newspaper_issues(change: TextChange) -> None:
     """Carry a take-down, or its way back, into the community's issues; a printed one that changes is set anew."""
     issues = Issue.objects.filter(place_path__startswith=get_community_path(change.place_path))
+    # The places whose newspaper is itself what was taken down.
     newspaper_paths = set(
         Thread.objects.filter(kind=KIND, number__in=change.numbers).values_list("place_path", flat=True)
     )
@@ -134,14 +147,7 @@ def rewrite_newspaper_issues(change: TextChange) -> None:
         for correction in Correction.objects.filter(issue=issue):
             _rewrite_row_texts(correction, ["text"], choose_rewrite(correction.key))
 
-        written_pieces = json.loads(issue.content)
-        rewritten_pieces = [
-            rewrite_value(piece, choose_rewrite(piece["key"]), fixed_keys=PIECE_REFERENCES) for piece in written_pieces
-        ]
-        pieces = [
-            _remove_photo(piece, change.hidden_files)
-            for piece in issue_composition.load_newspaper_pieces(json.dumps(rewritten_pieces))
-        ]
+        pieces = _rewrite_issue_pieces(issue, choose_rewrite, change.hidden_files)
         if issue.printed_at is None:
             if any_slot_changed or pieces != issue.pieces:
                 request_new_newspaper_layout(issue, by=SYSTEM, now=change.now)
@@ -181,7 +187,7 @@ def _redo_printed_newspaper_layout(issue: Issue, pages: int, laid_at: datetime) 
 
 
 def _recall_printed_newspaper_issue(issue: Issue, now: datetime) -> None:
-    """Delete a printed issue's PDFs and page images at once, then reprint it or queue the reprint.
+    """Save a printed issue's changed `content`, delete its PDFs and page images, then reprint it or queue that.
 
     The files go whether or not new ones can be made. The web edition remains.
     """
