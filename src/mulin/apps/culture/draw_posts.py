@@ -64,7 +64,7 @@ def _list_result_facts(activity: Activity, parties: Sequence[Party]) -> list[tup
     offered = [party for party in parties if party[0].state == State.OFFERED]
     waiting = [party for party in parties if party[0].state == State.WAITING]
 
-    if activity.day_code:
+    if activity.day_code:  # lots were drawn, with this day's check code as the seed
         lots = sign_up_lists.compute_lottery_result(activity, sign_up_lists.list_lottery_tickets(activity))
         won_codes = {lot.ticket.code for lot in lots if lot.placed}
         facts = [
@@ -82,6 +82,7 @@ def _list_result_facts(activity: Activity, parties: Sequence[Party]) -> list[tup
 def build_result_posts_for_group(thread: Thread, viewer: Viewer, now: datetime) -> Iterator[GroupPost]:
     """Yield, for an organiser, the allotted places by the numbers and names that people wrote in the group."""
     activity = Activity.objects.select_related("thread", "leader", "parent__leader").get(thread=thread)
+    # In the stage CLOSED the draw is still to come.
     is_allotted = bool(activity.closed_on) and activity.stage != Activity.Stage.CLOSED
     if not (is_allotted and policies.may_run_activity(viewer, activity, to_local_date(now))):
         return
@@ -94,7 +95,8 @@ def build_result_posts_for_group(thread: Thread, viewer: Viewer, now: datetime) 
         return
 
     if activity.day_code:
-        counts = {"n": activity.sign_ups.filter(slips__gt=0).count(), "places": activity.drawn_for}
+        entrant_count = activity.sign_ups.filter(slips__gt=0).count()  # those who had a slip in the draw
+        counts = {"n": entrant_count, "places": activity.drawn_for}
         summary = _("共 %(n)s 人报名，抽取 %(places)s 个名额。") % counts
     else:
         summary = _("报名截止时名额充足，无需抽签。")

@@ -34,24 +34,25 @@ def _list_activity_threads(occasions: QuerySet[Occasion]) -> QuerySet[Thread]:
 
 
 def register_figures() -> None:
+    # `ask` returns the figure and `rows` the threads behind it; the scope is a place, a first day and a last day.
     for figure in (
         QuotableFigure(
-            "occasions",
-            _("举办活动场次"),
-            lambda *scope: list_held_occasions(*scope).count(),
-            lambda *scope: _list_activity_threads(list_held_occasions(*scope)),
+            key="occasions",
+            title=_("举办活动场次"),
+            ask=lambda *scope: list_held_occasions(*scope).count(),
+            rows=lambda *scope: _list_activity_threads(list_held_occasions(*scope)),
         ),
         QuotableFigure(
-            "came",
-            _("活动参加人次"),
-            lambda *scope: _sum_attendance(list_held_occasions(*scope)),
-            lambda *scope: _list_activity_threads(list_held_occasions(*scope)),
+            key="came",
+            title=_("活动参加人次"),
+            ask=lambda *scope: _sum_attendance(list_held_occasions(*scope)),
+            rows=lambda *scope: _list_activity_threads(list_held_occasions(*scope)),
         ),
         QuotableFigure(
-            "learners",
-            _("课程和讲座参加人次"),
-            lambda *scope: _sum_attendance(_list_held_classes(*scope)),
-            lambda *scope: _list_activity_threads(_list_held_classes(*scope)),
+            key="learners",
+            title=_("课程和讲座参加人次"),
+            ask=lambda *scope: _sum_attendance(_list_held_classes(*scope)),
+            rows=lambda *scope: _list_activity_threads(_list_held_classes(*scope)),
         ),
     ):
         figures.register(figure)

@@ -55,6 +55,26 @@ def _list_upcoming_activities(now: datetime) -> QuerySet[Activity]:
     return Activity.objects.filter(Exists(Occasion.objects.filter(family, cancelled=False, ends_at__gt=now)))
 
 
+def _notify_leader_of_lost_helper(work: DepartureContext, activity: Activity, sign_up: SignUp, shift: Occasion) -> None:
+    leader = activity.leader
+    if leader is None and activity.parent:
+        leader = activity.parent.leader
+    shift_text = f"“{activity.title}”：{format_spoken_time(shift.starts_at)}的场次"
+    text = f"{shift_text}有一名志愿者退出，需要补人。"
+    undo_text = f"{shift_text}，该志愿者仍会参加。"
+    work.notify_affected([leader] if leader else [], text, undone=undo_text, subject=str(sign_up.uuid))
+
+
+def _notify_rest_of_party(work: DepartureContext, activity: Activity, sign_up: SignUp) -> None:
+    party = activity.sign_ups.filter(code=sign_up.code, state__in=ACTIVE).values("person")
+    work.notify_affected(
+        Person.with_guests.filter(pk__in=party).order_by("pk"),
+        f"“{activity.title}”：为您报名的人无法参加，您的报名仍有效，报名号{sign_up.code}。",
+        undone=f"“{activity.title}”：此前通知有误，为您报名的人并未退出。",
+        subject=str(sign_up.uuid),
+    )
+
+
 def _cancel_departing_person_sign_ups(work: DepartureContext) -> None:
     """Cancel a departing person's coming sign-ups and notify those affected.
 
@@ -71,27 +91,16 @@ def _cancel_departing_person_sign_ups(work: DepartureContext) -> None:
             work.add_undo_note([sign_up.pk, sign_up.state, list(open_offer_ids)])
             SignUp.objects.filter(pk=sign_up.pk).update(state=State.GONE, untold=False)
             if sign_up.occasion:
-                leader = activity.leader
-                if leader is None and activity.parent:
-                    leader = activity.parent.leader
-                shift_text = f"“{activity.title}”：{format_spoken_time(sign_up.occasion.starts_at)}的场次"
-                text = f"{shift_text}有一名志愿者退出，需要补人。"
-                undo_text = f"{shift_text}，该志愿者仍会参加。"
-                work.notify_affected([leader] if leader else [], text, undone=undo_text, subject=str(sign_up.uuid))
-            elif sign_up.first:
-                party = activity.sign_ups.filter(code=sign_up.code, state__in=ACTIVE).values("person")
-                work.notify_affected(
-                    Person.with_guests.filter(pk__in=party).order_by("pk"),
-                    f"“{activity.title}”：为您报名的人无法参加，您的报名仍有效，报名号{sign_up.code}。",
-                    undone=f"“{activity.title}”：此前通知有误，为您报名的人并未退出。",
-                    subject=str(sign_up.uuid),
-                )
+                _notify_leader_of_lost_helper(work, activity, sign_up, sign_up.occasion)
+            elif sign_up.first:  # this person signed up the whole party
+                _notify_rest_of_party(work, activity, sign_up)
 
             lottery.advance_lottery(locked)
 
 
 def _restore_sign_ups(work: DepartureUndoContext) -> None:
-    for sign_up_id, state, open_offer_ids in work.notes:
+    """Restore the sign-ups that a mistaken departure cancelled, unless the person has signed up again."""
+    for sign_up_id, former_state, open_offer_ids in work.notes:
         sign_up = (
             SignUp.objects.filter(pk=sign_up_id, state=State.GONE)
             .select_related("activity__thread", "occasion")
@@ -100,20 +109,22 @@ def _restore_sign_ups(work: DepartureUndoContext) -> None:
         if sign_up is None or sign_up.person is None:
             continue
 
-        twins = sign_up.activity.sign_ups.filter(person=sign_up.person, occasion=sign_up.occasion, state__in=ACTIVE)
+        newer_sign_ups = sign_up.activity.sign_ups.filter(
+            person=sign_up.person, occasion=sign_up.occasion, state__in=ACTIVE
+        )
         upcoming_occasions = sign_up.activity.occasions.filter(ends_at__gt=work.now)
         if sign_up.occasion_id:
             upcoming_occasions = upcoming_occasions.filter(pk=sign_up.occasion_id)
 
         with activity_transaction(sign_up.activity.number, by=SYSTEM, now=work.now) as locked:
-            if work.mistake and not twins.exists():
+            if work.mistake and not newer_sign_ups.exists():
                 if upcoming_occasions.exists():
                     sign_up_restoration.restore_sign_up(
-                        locked, sign_up, state, since=work.since, offered=open_offer_ids
+                        locked, sign_up, former_state, since=work.since, offered=open_offer_ids
                     )
                     lottery.advance_lottery(locked)
                 sign_up.refresh_from_db()
-                _report_restored_sign_up(work, locked, sign_up, state)
+                _report_restored_sign_up(work, locked, sign_up, former_state)
             else:
                 private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up)], now=work.now)
 
@@ -125,10 +136,11 @@ def _report_restored_sign_up(
 ) -> None:
     """Tell the worker and the person if a restored sign-up differs from what it was before."""
     details = {"title": locked.activity.title}
-    missed_draw = former_state == State.ENTERED and sign_up.state not in (State.ENTERED, State.IN) and not sign_up.slips
-    text = ""
+    awaited_draw = former_state == State.ENTERED
+    missed_draw = awaited_draw and sign_up.state not in (State.ENTERED, State.IN) and not sign_up.slips
+    text = ""  # for the person; it stays empty if there is nothing to tell
     if sign_up.state == State.GONE:
-        work.replaced.add(str(sign_up.uuid))
+        work.replaced.add(str(sign_up.uuid))  # so that nobody is told that all is as before
         work.add_warning(_("“%(title)s”的报名未恢复：活动已满员或已结束。") % details)
         if locked.list_upcoming_occasions().exists():
             text = "很抱歉，因登记有误，您的报名被取消，目前名额已满。"
@@ -138,7 +150,7 @@ def _report_restored_sign_up(
     elif missed_draw:
         work.add_warning(_("“%(title)s”已截止报名，该居民未能参加抽签，现列入候补，将收到通知。") % details)
         text = "很抱歉，因登记有误，您未能参加抽签。您已列入候补，如有名额空出会通知您。"
-    elif former_state == State.ENTERED and sign_up.state in (State.IN, State.WAITING):
+    elif awaited_draw and sign_up.state in (State.IN, State.WAITING):
         text = "您已获得名额。" if sign_up.state == State.IN else "本次未中签。如有名额空出会通知您。"
 
     if sign_up.state != State.OFFERED and (text or sign_up.state == State.GONE):
@@ -222,6 +234,7 @@ def restore_sign_ups_after_unmerge(work: MergeContext) -> None:
             lottery.advance_lottery(locked)
             former_state = sign_up.state
             sign_up.refresh_from_db()
+            # The report is written for an undone departure; this stand-in passes its warnings on to the merge's.
             undo_context = DepartureUndoContext(
                 since=work.now, notes=[], steps=[], by=work.by, now=work.now, said=work.said
             )

@@ -8,7 +8,7 @@ from datetime import date, datetime, timedelta
 from typing import Any
 
 from django import forms
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
@@ -49,7 +49,10 @@ class _RoomChoiceForm(forms.Form):
     room = forms.ChoiceField(label=_("场地"), required=False)
 
     def set_room_choices(self, rooms: Sequence[Facility], home: str, nowhere: object = _("其他地点")) -> None:
-        """Set the room choices, each labelled with its number of seats."""
+        """Set the room choices, each labelled with its number of seats, and keep the rooms by uuid in `self.rooms`.
+
+        `home` is the path of the community whose rooms come first, and `nowhere` labels the empty choice.
+        """
         home_rooms_first = sorted(rooms, key=lambda room: room.place_path != home)
         self.rooms = {str(room.uuid): room for room in home_rooms_first}
 
@@ -80,11 +83,11 @@ class _ScheduleForm(_RoomChoiceForm):
         days = [cleaned["day"] + timedelta(weeks=week) for week in range(cleaned.get("weeks") or 1)]
         return [
             OccasionPlan(
-                datetime.combine(day, cleaned["starts"], ZONE),
-                datetime.combine(day, cleaned["ends"], ZONE),
-                self.rooms.get(cleaned["room"]),
-                cleaned["spot"],
-                cleaned["helpers"] or 0,
+                starts=datetime.combine(day, cleaned["starts"], ZONE),
+                ends=datetime.combine(day, cleaned["ends"], ZONE),
+                room=self.rooms.get(cleaned["room"]),
+                spot=cleaned["spot"],
+                helpers=cleaned["helpers"] or 0,
             )
             for day in days
         ]
@@ -151,48 +154,62 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         super().__init__(*args, **kwargs)
         self.viewer = viewer
         self.parent = parent
-        self.works = viewer.can_somewhere(RUN_PERMISSION)
+        self.works = viewer.can_somewhere(RUN_PERMISSION)  # the viewer is staff, not a group's officer
 
-        may_organise = Q(pk__in=list_groups_managed_by(viewer, today))
-        may_organise |= Q(viewer.build_scope_filter(RUN_PERMISSION), kind__in=ORGANISING)
-        if parent:  # any group may have a stall
-            may_organise |= Q(kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM))
-
-        self.groups = {
-            str(group.uuid): group for group in Group.objects.filter(may_organise, ended_on=None).order_by("kind", "pk")
-        }
+        # What the choices of group and of place stand for, by their values.
+        self.groups = {str(group.uuid): group for group in self._list_organising_groups(today)}
         places = Place.objects.filter(kind__in=(PlaceKind.STREET, *COMMUNITIES)).order_by("path")
         self.homes = {place.path: place for place in places}
-        place_choices = [(path, place.title) for path, place in self.homes.items() if viewer.can(RUN_PERMISSION, path)]
-        group_choices: list[tuple[str, Any]] = [(group_uuid, group.title) for group_uuid, group in self.groups.items()]
 
-        fields: dict[str, Any] = self.fields
-        kind_choices = kinds.list_activity_kind_choices()
-        if parent:  # a part cannot have parts of its own
-            kind_choices = [(code, label) for code, label in kind_choices if not kinds.KINDS[code].whole]
-        fields["kind"].choices = kind_choices
-
-        if place_choices and is_community_alone():
-            community_path, community_title = place_choices[-1]  # the street comes first
-            place_choices = [(community_path, community_title)]
-            fields["place"].widget = forms.HiddenInput()
-            fields["place"].initial = community_path
-
-        fields["place"].choices = place_choices
-        fields["group"].required = not (self.works or parent)
-        fields["group"].choices = group_choices if fields["group"].required else [("", _("社区主办")), *group_choices]
-        if parent:
-            del fields["then_post"]
-        if parent or not place_choices:
-            del fields["place"]
-
-        if parent:
-            home = parent.place_path
-        elif place_choices:
-            home, _title = place_choices[0]
-        else:
-            home = ""
+        self._set_kind_choices()
+        self._set_group_choices()
+        home = self._set_place_choices()
         self.set_room_choices(list(bookings.list_bookable_rooms(today)), home)
+        if parent:
+            del self.fields["then_post"]
+
+    def _list_organising_groups(self, today: date) -> QuerySet[Group]:
+        may_organise = Q(pk__in=list_groups_managed_by(self.viewer, today))
+        may_organise |= Q(self.viewer.build_scope_filter(RUN_PERMISSION), kind__in=ORGANISING)
+        if self.parent:  # any group may have a stall
+            may_organise |= Q(kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM))
+        return Group.objects.filter(may_organise, ended_on=None).order_by("kind", "pk")
+
+    def _set_kind_choices(self) -> None:
+        kind_field: Any = self.fields["kind"]
+        choices = kinds.list_activity_kind_choices()
+        if self.parent:  # a part cannot have parts of its own
+            choices = [(code, label) for code, label in choices if not kinds.KINDS[code].whole]
+        kind_field.choices = choices
+
+    def _set_group_choices(self) -> None:
+        group_field: Any = self.fields["group"]
+        choices: list[tuple[str, Any]] = [(group_uuid, group.title) for group_uuid, group in self.groups.items()]
+        may_omit_group = self.works or self.parent
+        group_field.required = not may_omit_group
+        group_field.choices = [("", _("社区主办")), *choices] if may_omit_group else choices
+
+    def _set_place_choices(self) -> str:
+        """Offer the places where the viewer runs activities, or remove the field; return the likeliest place's path."""
+        if self.parent:  # a part is held where its festival is
+            del self.fields["place"]
+            return self.parent.place_path
+
+        choices = [(path, place.title) for path, place in self.homes.items() if self.viewer.can(RUN_PERMISSION, path)]
+        if not choices:
+            del self.fields["place"]
+            return ""
+
+        place_field: Any = self.fields["place"]
+        if is_community_alone():
+            community_path, community_title = choices[-1]  # the street comes first
+            choices = [(community_path, community_title)]
+            place_field.widget = forms.HiddenInput()
+            place_field.initial = community_path
+        place_field.choices = choices
+
+        first_path, _title = choices[0]
+        return first_path
 
     def parts(self) -> list[tuple[Any, list[forms.BoundField]]]:
         """Return the bound fields grouped under their headings."""
@@ -215,7 +232,12 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
             "group": group,
             "leader": NameResolver(self.viewer, self.parent, runs=True).resolve_leader(self, "leader"),
             "parent": self.parent,
-            "seats": PlaceSettings(cleaned["places"], cleaned["kept"] or 0, cleaned["closes_at"], cleaned["sentence"]),
+            "seats": PlaceSettings(
+                places=cleaned["places"],
+                kept=cleaned["kept"] or 0,
+                closes_at=cleaned["closes_at"],
+                words=cleaned["sentence"],
+            ),
             "key": cleaned["key"],
         }
 
@@ -314,7 +336,7 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
     def adapt_fields(self) -> None:
         """Offer the days that still have an occasion that can be changed."""
         self.order_fields(["day", "how", "to", "room", "why"])
-        self.set_room_choices(self.file.rooms, self.file.row.place_path, _("场地不变"))
+        self.set_room_choices(self.file.rooms, self.file.row.place_path, nowhere=_("场地不变"))
 
         days = dict.fromkeys(
             to_local_date(slot.row.starts_at) for slot in self.file.coming if slot.open and not slot.row.came

@@ -51,7 +51,7 @@ class _ParticipantForm(ActivityActionForm):
         """Ask for a name only if the viewer may sign up other people."""
         if not self.for_others:
             del self.fields["who"], self.fields["phone"]
-        elif self.names.searches:
+        elif self.names.searches:  # the viewer may search the residents' records
             self.fields["who"].help_text = _("填写姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”")
         else:
             self.fields["who"].help_text = _("填写姓名或邻里卡卡号；为本人报名请留空")
@@ -152,10 +152,12 @@ class ShiftSignUpForm(_ParticipantForm):
 
         if self.occasion:
             del self.fields["shift"]
-            return
+        else:
+            self._set_shift_choices()
 
+    def _set_shift_choices(self) -> None:
         posted_shift = self.data.get("shift")
-        shown_slots = self.file.gaps[:MAX_SHIFTS_SHOWN]
+        shown_slots = self.file.gaps[:MAX_SHIFTS_SHOWN]  # `gaps` are the occasions that still need helpers
         if posted_shift:  # it stays a valid choice even if it has been filled meanwhile
             posted_slots = [slot for slot in self.file.slots if str(slot.row.uuid) == posted_shift]
             shown_slots += [slot for slot in posted_slots if slot not in shown_slots]
@@ -234,6 +236,21 @@ class AttendanceForm(ActivityActionForm):
         """Return the visible fields below the attendance list."""
         return [self[name] for name in ("rest", "others", "guests", "signed") if name in self.fields]
 
+    def _resolve_unlisted_attendees(self) -> list[Attendee]:
+        """Return the people typed below the list, refusing a bare name that the list already has."""
+        listed_names = {build_name_key(line.name) for line in self.lines}
+        attendees = []
+        for typed in self.names.resolve_names(self.cleaned_data["others"], strangers=True):
+            attendee: Attendee = typed
+            if isinstance(typed, GuestDetails) and not typed.phone:
+                attendee = typed.name  # without a telephone the guest cannot be notified, so no record is made
+            is_duplicate = isinstance(attendee, str) and build_name_key(attendee) in listed_names
+            require(
+                not is_duplicate, _("点名册中已有%(name)s。如为同名的另一人，请计入未留名的人数。") % {"name": attendee}
+            )
+            attendees.append(attendee)
+        return attendees
+
     def build_action_arguments(self) -> dict[str, Any]:
         """Return who attended and who was excused, refusing if a signed-up person is unmarked.
 
@@ -249,16 +266,7 @@ class AttendanceForm(ActivityActionForm):
             require(not unmarked_names, _("以下人员尚未标记：%(names)s。") % {"names": names})
 
         came: list[Attendee] = [line.who for line, mark in marked_lines if mark in present_marks]
-        listed_names = {build_name_key(line.name) for line in self.lines}
-        for typed in self.names.resolve_names(cleaned["others"], strangers=True):
-            attendee: Attendee = typed
-            if isinstance(typed, GuestDetails) and not typed.phone:
-                attendee = typed.name  # without a telephone the guest cannot be notified, so no record is made
-            is_duplicate = isinstance(attendee, str) and build_name_key(attendee) in listed_names
-            require(
-                not is_duplicate, _("点名册中已有%(name)s。如为同名的另一人，请计入未留名的人数。") % {"name": attendee}
-            )
-            came.append(attendee)
+        came += self._resolve_unlisted_attendees()
 
         optional_arguments = {name: cleaned[name] for name in ("signed", "based_on", "key") if name in cleaned}
         return {

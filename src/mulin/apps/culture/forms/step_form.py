@@ -26,7 +26,8 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal, require
 
 NAME_SEPARATORS = re.compile(r"[\n、，,；;]+")
-SPACED_NAMES = re.compile(r"[\u3400-\u9fff]{2,4}(?:\s+[\u3400-\u9fff]{2,4})+")
+SPACED_NAMES = re.compile(r"[\u3400-\u9fff]{2,4}(?:\s+[\u3400-\u9fff]{2,4})+")  # such as "王芳 李建国"
+# The comma between a name and a mobile number, as in "王芳，13800001234".
 BEFORE_PHONE = re.compile(r"(?<=[\u3400-\u9fff])[，,]\s*(?=1\d{2}[ -]?\d{4}[ -]?\d{4}(?!\d))")
 _MAX_QUOTED_LENGTH = 60  # of typed text in a refusal
 MOST_NAMES = 200
@@ -57,9 +58,9 @@ class NameResolver:
         is_findable = Q(household__people__uuid=self.viewer.person) if self.viewer.person else Q(pk__in=[])
         activity = self.activity
         if self.runs and activity:
-            family = [activity, activity.parent] if activity.parent else [activity]
-            group_ids = [relative.group_id for relative in family if relative.group_id]
-            leader_ids = [relative.leader_id for relative in family if relative.leader_id]
+            activity_and_festival = [activity, activity.parent] if activity.parent else [activity]
+            group_ids = [row.group_id for row in activity_and_festival if row.group_id]
+            leader_ids = [row.leader_id for row in activity_and_festival if row.leader_id]
             memberships = Membership.objects.filter(group__in=group_ids, ends_on=None)
 
             is_findable |= Q(pk__in=SignUp.objects.filter(activity=activity).values("person"))
@@ -86,6 +87,7 @@ class NameResolver:
         if self.searches:
             matches, is_certain = person_lookup.find_people_by_typed_text(typed, self.viewer)
             if is_certain:
+                # With several matches, the second look-up refuses and asks for the door.
                 return matches[0] if len(matches) == 1 else people.get_person_by_typed_name(typed, self.viewer)
 
         if name and phone:
@@ -98,19 +100,24 @@ class NameResolver:
         if namesakes:
             return namesakes[0]
 
+        self._refuse_unknown_name(typed, strangers=strangers)
+        return typed
+
+    def _refuse_unknown_name(self, typed: str, *, strangers: bool) -> None:
+        """Refuse a text that matched nobody, unless it may be kept as a bare name."""
         # A resident who can search nobody may type a neighbour's name and door, which the action looks up.
         is_plain_resident = not self.searches and not self.runs
-        may_include_door = is_plain_resident and not strangers and not typed[:1].isascii()
+        starts_with_chinese = not typed[:1].isascii()
+        may_include_door = is_plain_resident and not strangers and starts_with_chinese
         has_stray_digits = any(character.isdigit() for character in typed) and not may_include_door
         should_have_been_found = self.searches and (typed.isascii() or not strangers)
         if has_stray_digits or should_have_been_found:
             message = _("未找到“%(text)s”。请核对姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”。")
             raise Refusal(message % {"text": typed[:_MAX_QUOTED_LENGTH]})
 
-        return typed
-
     def resolve_names(self, text: str, *, strangers: bool) -> list[Person | GuestDetails | str]:
         """Resolve several names separated by line breaks, commas or spaces."""
+        # A comma before a telephone number, or before the marker 不在册 ("not registered"), separates no two people.
         text = BEFORE_PHONE.sub(" ", text)
         text = re.sub(f"[，,（( ]*{UNREGISTERED}", UNREGISTERED, text)
 
@@ -125,6 +132,13 @@ class NameResolver:
         require(len(names) <= MOST_NAMES, _("每次最多填写 %(n)s 个姓名。") % {"n": MOST_NAMES})
         return [self.resolve_name(name, strangers=strangers) for name in names]
 
+    def _find_only_guest_named(self, name: str) -> Person | None:
+        """Return the guest of this name who has a telephone number, if the viewer finds exactly one."""
+        known_guests = guests.list_guests().filter(name_key=build_name_key(name)).exclude(phone="")
+        # Two are enough to see whether there is only one.
+        visible_guests = gate.filter_visible(known_guests, self.viewer, "search")[:2]
+        return visible_guests[0] if len(visible_guests) == 1 else None
+
     def resolve_field(self, form: forms.Form, name: str, phone: str = "") -> Person | GuestDetails | str:
         """Resolve the one name in a form field; a worker is asked to choose if several residents match.
 
@@ -136,13 +150,10 @@ class NameResolver:
             if residents:
                 return person_lookup.resolve_person_field(form, name, self.viewer)
 
-            known_guests = guests.list_guests().filter(name_key=build_name_key(typed)).exclude(phone="")
-            if not phone:
-                # Two are enough to see whether there is only one.
-                visible_guests = gate.filter_visible(known_guests, self.viewer, "search")[:2]
-                if len(visible_guests) == 1:
-                    return visible_guests[0]
+            if not phone and (guest := self._find_only_guest_named(typed)):
+                return guest
 
+        # The name without a telephone number and without the marker 不在册 ("not registered").
         typed_name, _typed_phone = guests.split_name_and_phone(typed)
         before_marker, _marker, _rest = typed_name.partition(UNREGISTERED)
         bare_name = before_marker.rstrip("，,")

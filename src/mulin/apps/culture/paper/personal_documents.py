@@ -67,9 +67,10 @@ def build_attendance_sheet(print_context: ActivityPrintContext, occasion: Occasi
         reference = ""
         if line.sign_up:
             reference = _("志愿者") if line.sign_up.occasion_id else line.sign_up.code
-        rows.append([line.name, reference, *"□□□"])
+        tick_boxes = ["□", "□", "□"]  # one for each of `mark_columns`
+        rows.append([line.name, reference, *tick_boxes])
 
-    mark_columns = [Column(title, 2, "center") for title in (_("1 已到"), _("0 未到"), _("2 请假"))]
+    mark_columns = [Column(title, share=2, align="center") for title in (_("1 已到"), _("0 未到"), _("2 请假"))]
     when = formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at)
     return ListSheet(
         title=_("点名册：%(title)s") % {"title": activity.title},
@@ -80,7 +81,7 @@ def build_attendance_sheet(print_context: ActivityPrintContext, occasion: Occasi
             + _("名单号 %(code)s") % {"code": attendance.compute_attendance_checksum(lines)},
             _("老师或带队人签名：________________"),
         ],
-        columns=[Column(_("姓名"), 5), Column(_("报名号"), 3), *mark_columns],
+        columns=[Column(_("姓名"), share=5), Column(_("报名号"), share=3), *mark_columns],
         rows=rows,
         blank_rows=max(ROWS_PER_PAGE - len(rows), _MIN_BLANK_ROWS),
         row_mm=9,
@@ -117,14 +118,19 @@ def build_duty_roster(print_context: ActivityPrintContext) -> ListSheet:
         helpers_text = _("、").join(helpers)[:_MAX_HELPERS_TEXT_LENGTH]
         rows.append([when, slot.activity.title, slot.row.where, slot.activity.needs, helpers_text])
 
-    headings = ((_("时间"), 6), (_("项目"), 5), (_("地点"), 5), (_("所需物资"), 6), (_("志愿者"), 6))
     return ListSheet(
         title=_("分工表：%(title)s") % {"title": details.row.title},
         intro=[f"{_('雨天安排')} · {details.row.rain_plan}"] if details.row.rain_plan else [],
-        columns=[Column(title, share) for title, share in headings],
+        columns=[
+            Column(_("时间"), share=6),
+            Column(_("项目"), share=5),
+            Column(_("地点"), share=5),
+            Column(_("所需物资"), share=6),
+            Column(_("志愿者"), share=6),
+        ],
         rows=rows,
         blank_rows=0 if rows else 1,
-        lying=True,
+        lying=True,  # landscape
         **print_context.head,
     )
 
