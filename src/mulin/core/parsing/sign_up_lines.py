@@ -13,14 +13,18 @@ from mulin.core.parsing.sign_up_remarks import EVERYDAY_SURNAMES, PLAIN_SURNAMES
 from mulin.core.parsing.text import normalize_input
 
 LONGEST_LINE = 200
-SPOKEN = "[零〇一二两三四五六七八九十]"
+SPOKEN = "[零〇一二两三四五六七八九十]"  # one Chinese numeral; [一-鿿] below is any Chinese character
 
+# Such as "+86 138 0000 1234", "0571-8888-1234", "88881234"
 _PHONE = re.compile(
     r"(?<![\d-])(?:\+?86[ -]?)?(?:1[3-9]\d[ -]?\d{4}[ -]?\d{4}|0\d{2,3}-?\d{3,4}-?\d{4}|[2-9]\d{6,7})(?!\d)"
 )
+# The gap before the mobile number in "30213800001234"
 _GLUED_PHONE = re.compile(r"(?<=\d)(?=1[3-9]\d{9}(?!\d))")
+# Such as "138****1234", "1380000123", "138..."
 _BROKEN_PHONE = re.compile(r"\d{7,}[\dxX*….]*|1[3-9]\d[\d ]*[*xX…]+[\d*xX….]*|1[3-9]\d\.{3,}")
 _DOOR_PART = rf"(?:[A-Za-z]?\d{{1,4}}|{SPOKEN}{{1,4}})"
+# With words: "5幢2单元302室", "五栋三零二". With digits only: "3-1-201", "3-12", "5 201", "1201室".
 _DOOR = re.compile(
     rf"(?:[A-Za-z]|{_DOOR_PART}) ?(?:号楼|[幢栋棟座组队#])(?: ?-?{_DOOR_PART} ?(?:单元|门))?"
     rf"(?: ?-?\d{{1,4}}(?:-\d{{2,4}})?(?![\d人位个大岁])[室号]?"
@@ -30,9 +34,10 @@ _DOOR = re.compile(
 )
 _NOT_IN_A_NAME = "(?<!^[一-鿿])(?<![^一-鿿][一-鿿])"  # 刘一名 and 杨加一 are one person each
 _COUNT = rf"(\d{{1,2}}|{SPOKEN}(?! ))"
-_AGE = re.compile(rf"(?:\d{{1,3}}|{SPOKEN}{{1,3}})(?:周岁|岁)半?")
-_MISTYPED_DASH = re.compile(r"(?<=\d)(?: ?[一﹣] ?|-{2,}| - ?|- )(?=\d)")
+_AGE = re.compile(rf"(?:\d{{1,3}}|{SPOKEN}{{1,3}})(?:周岁|岁)半?")  # "5岁半", "七十周岁"
+_MISTYPED_DASH = re.compile(r"(?<=\d)(?: ?[一﹣] ?|-{2,}| - ?|- )(?=\d)")  # in "3一201", "3--201", "3 - 201"
 # A number with its unit is a time, a date or a measure, and so neither a door nor a count of people.
+# Such as "9:30-11:00", "10月1日", "9点半", "50元", "第二场", and the digits of a nickname such as "Lily_88"
 _MEASURE = re.compile(
     r"(?<![\d幢栋楼元#-])(?:\d{1,2}:\d\d(?!\d)(?:[-~]\d{1,2}:\d\d)?|(?:19|20)\d\d年(?:\d{1,2}月)?|\d{1,2}月\d{1,2}[日号]?"
     r"|\d{1,2}点(?:\d{1,2}分?(?![\d人位个-])|半)?"
@@ -40,28 +45,34 @@ _MEASURE = re.compile(
     rf"|第(?:\d{{1,2}}|{SPOKEN}{{1,2}})[场期批班次节轮个天]|{SPOKEN}{{1,2}}个(?:小时|月)"
     r"|(?<=[A-Za-z]{2})_?\d{1,6}(?![\d幢栋号#人位-])"
 )
-_LONE_DIGIT = re.compile(r"(?<![\w.:-])([1-9])(?![\w.:-])")
-_BARE_AGE = re.compile(r"(?<![\w.:+×*-])[3-9]\d(?![\w.:-])")  # no party is that large
+_LONE_DIGIT = re.compile(r"(?<![\w.:-])([1-9])(?![\w.:-])")  # the 2 of "张三 2"
+_BARE_AGE = re.compile(r"(?<![\w.:+×*-])[3-9]\d(?![\w.:-])")  # the 72 of "张三 72": no party is that large
 _ADULT = "(?:大人|成人|老人|家长)"
 _CHILD = "(?:小朋友|小孩子?|孩子|儿童|宝宝|娃)"
+# In the next three patterns every group is a number of people.
+# Such as "2大1小", "1个孩子2个大人", "大人2小孩1"
 _ADULTS_AND_CHILDREN = re.compile(
     rf"{_COUNT} ?[个位名]?(?:{_ADULT}|[大老])[\s,、+和带加]*{_COUNT} ?[个位名]?(?:{_CHILD}|[小少孩])"
     rf"|{_COUNT} ?[个位名]?{_CHILD}[\s,、+和加]*{_COUNT} ?[个位名]?{_ADULT}"
     rf"|{_ADULT} ?{_COUNT}[个位名人]?[ ,、+]*{_CHILD} ?{_COUNT}[个位名人]?"
 )
+# Such as "+1", "带2个孩子"
 _COMPANION_COUNT = re.compile(
     rf"(?:\+|{_NOT_IN_A_NAME}[加带]) ?{_COUNT} ?(?:[个位名]?(?:人|孩子|小孩|娃|朋友|家属)|[个位名]|(?![一-鿿\d]))"
 )
+# Such as "共3人", "一家三口", "2张票", "×2", "人数:3"
 _STATED_TOTAL = re.compile(
     rf"(?:一?共 ?|一家|报名? ?|(?=\d)|{_NOT_IN_A_NAME}){_COUNT} ?"
     r"(?:个?名额|个人|个?大人|[人位名口个]|张?票|张(?![一-鿿]))"
     r"|(?:[×xX*✖]|人数:?) ?(\d{1,2})(?!\d)"
 )
+# Such as "夫妻俩", "带孙子"
 _ONE_COMPANION = re.compile(
     r"夫妻俩?|夫妇俩?|老?两口子?|(?:母女|母子|父女|父子|祖孙|姐妹)俩?|"
     r"(?:\+|[带和及与跟携]着?) ?"
     r"(?:小?外?孙[子女]?|孩子|小孩|娃|宝宝|老伴儿?|爱人|家属|老公|老婆|女儿|儿子|妈妈|爸爸|朋友)"
 )
+# In "替王阿姨", "代报", "小明妈妈"
 _FOR_ANOTHER = re.compile(
     r"(?:^| )(?:[替帮给]|代(?![表步]))|[代帮替]报|代填"
     r"|的?(?:妈|爸|母亲|父亲|婆婆|公公|儿子|女儿|孙[子女]|老伴|爱人|老公|老婆|家属|家长)"
@@ -82,11 +93,14 @@ _FILLER = re.compile(
     r"|门牌号?|房号|[住地]址|人数|\[[^\]]{1,4}\]|[\u115f\u1160]"  # the last two make a nickname look empty
 )
 _RUN_OF_LETTERS = re.compile(r"[^\W\d_]+(?:[·•][^\W\d_]+)*")
-_SPACED_NAME = re.compile(r"(?<!\S)([一-鿿]) ([一-鿿])(?: ([一-鿿]))?(?![一-鿿])")
+_SPACED_NAME = re.compile(
+    r"(?<!\S)([一-鿿]) ([一-鿿])(?: ([一-鿿]))?(?![一-鿿])"
+)  # "王 桂 芳"; each character is a group
 _PLACEHOLDER = re.compile(r"某某|(?<![\dA-Za-z×])[xX×]{2,}(?![A-Za-z\d])|同上|楼上")
 # The commonest family names, to tell a second person on a line from a nickname or a remark.
 _FULL_NAME = re.compile(f"(?:欧阳|司马|上官|诸葛|[{PLAIN_SURNAMES}{EVERYDAY_SURNAMES}])[一-鿿]{{1,2}}")
-_JOINED_WORDS = re.compile(r"([^\W\d_]+) ?([、&+]) ?(?=([^\W\d_]+))")
+_JOINED_WORDS = re.compile(r"([^\W\d_]+) ?([、&+]) ?(?=([^\W\d_]+))")  # "张三、李四" gives 张三, 、 and 李四
+# Such as "老王", "何阿姨"
 _FORM_OF_ADDRESS = re.compile(
     r"[老小阿].|.{1,3}(?:阿姨|大[妈爷叔伯姐哥]|奶奶|爷爷|师傅|老师|先生|女士|妈妈?|爸爸?|[叔伯姐哥姨婶])"
 )
@@ -214,17 +228,8 @@ def choose_written_name(party: SignUpParty, known_names: Sequence[str] = ()) -> 
     return party.words[0] if party.words else ""
 
 
-def parse_sign_up_line(line: str) -> SignUpParty:
-    """Parse one line of a chat sign-up list, or a group nickname.
-
-    >>> party = parse_sign_up_line("5幢302 王阿姨🌹 2人 138 0000 1234")
-    >>> party.words, party.door, party.phone, party.size
-    (('王阿姨',), '5幢302', '13800001234', 2)
-    """
-    line = _MISTYPED_DASH.sub("-", normalize_input(line.replace("➕", "+"))[:LONGEST_LINE])
-
-    # Each step takes what it recognises out of `text`.
-    text = line
+def _extract_phone(text: str) -> tuple[str, str]:
+    """Return the digits of a text's first phone number, and the text without any phone number, whole or broken."""
     if re.search(r"(?<!\d)\d{14,15}(?!\d)", text):  # a door and a mobile number without a space between them
         text = _GLUED_PHONE.sub(" ", text)
 
@@ -232,28 +237,48 @@ def parse_sign_up_line(line: str) -> SignUpParty:
     phone = ""
     if phone_match and phones.looks_like_phone_number(phone_match[0]):
         phone = phones.extract_phone_digits(phone_match[0])
-    for pattern in (_PHONE, _BROKEN_PHONE, _AGE):
-        text = pattern.sub(" ", text)
 
+    text = _PHONE.sub(" ", text)
+    return phone, _BROKEN_PHONE.sub(" ", text)
+
+
+def _describe_doubt(remaining_text: str, withdrawal_match: re.Match[str] | None) -> str:
+    """Return why a worker should check a line, or ""; `remaining_text` is what no step of the parsing took."""
+    doubt_match = withdrawal_match or _PLACEHOLDER.search(remaining_text) or _HESITANT.search(remaining_text)
+    if doubt_match:
+        return _("内容含“%(word)s”。") % {"word": doubt_match[0]}
+    if re.search(r"(?<![A-Za-z\d])\d", remaining_text):  # a number that no step has explained
+        return _("有数字无法识别，请核对门牌和人数。")
+    return ""
+
+
+def parse_sign_up_line(line: str) -> SignUpParty:
+    """Parse one line of a chat sign-up list, or a group nickname.
+
+    >>> party = parse_sign_up_line("5幢302 王阿姨🌹 2人 138 0000 1234")
+    >>> party.words, party.door, party.phone, party.size
+    (('王阿姨',), '5幢302', '13800001234', 2)
+    """
+    normalized_line = normalize_input(line.replace("➕", "+"))[:LONGEST_LINE]
+    line = _MISTYPED_DASH.sub("-", normalized_line)
+
+    # Each step takes what it recognises out of `text`.
+    phone, text = _extract_phone(line)
+    text = _AGE.sub(" ", text)
     withdrawal_match, text = _split_off_first_regex_match(_WITHDRAWN, text)
-    door, text = _extract_door_number(_MEASURE.sub(" ", text))
+    text = _MEASURE.sub(" ", text)
+    door, text = _extract_door_number(text)
     has_flat_number = re.search(r"\d{3}", door)
     if has_flat_number:
         text = _BARE_AGE.sub(" ", text)
-
     text = re.sub(r"(?<!\d)1[3-9]\d$", "", text)  # what is left of 138…
     size, text = _extract_party_size(text)
+
     words, lists_several_names = _split_name_words(text)
     names = tuple(word for word in words if _FULL_NAME.fullmatch(word) or may_be_personal_name(word))
     if lists_several_names:
-        size = max(size, sum(map(may_be_personal_name, names)))
-
-    doubt = ""
-    doubt_match = withdrawal_match or _PLACEHOLDER.search(text) or _HESITANT.search(text)
-    if doubt_match:
-        doubt = _("内容含“%(word)s”。") % {"word": doubt_match[0]}
-    elif re.search(r"(?<![A-Za-z\d])\d", text):  # a number that no step has explained
-        doubt = _("有数字无法识别，请核对门牌和人数。")
+        named_count = sum(may_be_personal_name(name) for name in names)
+        size = max(size, named_count)
 
     several_names = names if len(names) > 1 else ()
     return SignUpParty(
@@ -262,7 +287,7 @@ def parse_sign_up_line(line: str) -> SignUpParty:
         phone=phone,
         size=size,
         for_another=bool(_FOR_ANOTHER.search(" ".join(words))),
-        doubt=doubt,
+        doubt=_describe_doubt(text, withdrawal_match),
         names=several_names,
         withdrawn=bool(withdrawal_match),
         joined=_find_joined_words(_FILLER.sub(" ", text), line, door),

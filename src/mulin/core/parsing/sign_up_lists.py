@@ -33,16 +33,18 @@ _CIRCLED_RUNS = (
 _CIRCLED_TO_PLAIN = {
     code_point + offset: f" {value + offset}、" for code_point, value, count in _CIRCLED_RUNS for offset in range(count)
 }
-# The number at the start of an entry: group 1 holds it in digits, group 2 in Chinese numerals.
+# The number at the start of an entry: "1.", "(2)", "3 张三", "4张三" (group 1, digits) or "五、" (group 2, numerals)
 _LIST_NUMBER = re.compile(
     r"[(\[【]?(\d{1,3})(?:\u20e3|[.、。,:)\]】]|$|\s(?![\d\s]*$|[幢栋号楼])|(?=[一-鿿])(?![幢栋号楼座组队单室月点人位]|一\d))"
     rf"|({SPOKEN}{{1,3}})[、.]"
 )
 _TIME_OR_DATE = re.compile(r"\d{1,2}(?::\d\d(?!\d*[幢栋号-])|\.\d{1,2}(?:日|号(?!楼)| |$))")  # 9:30 and 10.1
-_NUMBER_OR_DOOR = re.compile(r"\d{1,2}[. ]\d{3,4}(?!\d)|\d{3}(?![\d.、])")
+_NUMBER_OR_DOOR = re.compile(r"\d{1,2}[. ]\d{3,4}(?!\d)|\d{3}(?![\d.、])")  # "5 201", "5.201", "302"
+# The 2 of "张三 2.李四" (group 1, after a gap) or of "张三2.李四" (group 2, straight after a character)
 _LIST_NUMBER_WITHIN_LINE = re.compile(
     r"(?<=[\s,，;；])(\d{1,3})(?:、|[.．](?!\d)|[.．](?=\d{1,3}(?:[幢栋#-]|号楼)))|(?<=[一-鿿])(\d{1,3})[.．](?!\d)"
 )
+# A line that shows how to sign up: "例 3-201 张三", "姓名+电话", "XXX"
 _EXAMPLE = re.compile(
     r"(?:例如?|示例|举例|比如|(?:接龙|报名)?格式|e\.?g\.?)(?:[\s:\d]|$)|如:|.*[(【]示?例[)】]"
     r"|\D*姓名\D*(?:电话|门牌|房号|人数)\D*$|[xX×\s]+$"
@@ -53,8 +55,9 @@ _ANNOUNCEMENT_WORDS = re.compile(
     r"|\S{2}[课班]报名|名单|:$"
 )
 _RULES_HEADING = re.compile(r"(?:注意|须知|要求|规则|说明|提示|提醒|事项|安排|流程|内容)(?:如下)?\W*$")
-_MEDIA_PLACEHOLDER = re.compile(r"\[[^\]]{1,4}\][\d\s\"′]*")
+_MEDIA_PLACEHOLDER = re.compile(r"\[[^\]]{1,4}\][\d\s\"′]*")  # "[图片]", "[语音] 5"
 _SAYS_COMING = re.compile(r"报名|参加|我也?[去来]|\+1|算我")
+# Such as "#接龙", "活动时间:"
 _HEADING = re.compile(
     r"#|(?:活动|报名|上课|集合|截止)?(?:时间|地点|地址|内容|对象|名额|要求|费用|日期|注意事项|备注|说明) ?:"
 )
@@ -80,13 +83,13 @@ class SignUpList:
 
 @dataclass
 class _PastedLine:
-    """A pasted line as `written`, and as `text` without its number; `aside` marks one that is no sign-up."""
+    """A pasted line as `written`, and as `text` without its number; the steps of the parsing set its two flags."""
 
     written: str
     number: int | None
     text: str
-    aside: bool = False
-    unsure: bool = False
+    aside: bool = False  # it is no sign-up, and goes to the list's `other` lines
+    unsure: bool = False  # it is kept as a sign-up, but a worker is asked to check it
 
     @property
     def is_sentence(self) -> bool:
@@ -137,12 +140,12 @@ def _split_off_line_numbers(raw_lines: list[str]) -> list[_PastedLine]:
         text = normalize_input(raw_line)
         match = None if _TIME_OR_DATE.match(text) else _LIST_NUMBER.match(text)
         if match is None:
-            lines.append(_PastedLine(raw_line, None, text))
+            lines.append(_PastedLine(raw_line, number=None, text=text))
             continue
 
         number = int(numerals.convert_chinese_numerals(match[1] or match[2]))
         if _NUMBER_OR_DOOR.match(text) and number != last_number + 1:
-            lines.append(_PastedLine(raw_line, None, text))
+            lines.append(_PastedLine(raw_line, number=None, text=text))
         else:
             lines.append(_PastedLine(raw_line, number, text[match.end() :].lstrip(" .、,")))
             last_number = number
@@ -150,17 +153,22 @@ def _split_off_line_numbers(raw_lines: list[str]) -> list[_PastedLine]:
     return lines
 
 
+def _find_names_before_colon(unnumbered_lines: dict[int, _PastedLine]) -> dict[int, str]:
+    """Return the speakers of message headers such as "张三:" by position."""
+    names = {
+        index: line.text.removesuffix(":")
+        for index, line in unnumbered_lines.items()
+        if line.text.endswith(":") and not _ANNOUNCEMENT_WORDS.search(line.text.removesuffix(":"))
+    }
+    # Such lines name speakers only if the paste starts with one and has more of them.
+    has_speaker_lines = 0 in names and len(names) > 1
+    return names if has_speaker_lines else {}
+
+
 def _find_message_speakers(lines: list[_PastedLine]) -> dict[int, str]:
     """Return speakers' names by the position of their message header, and mark headers as no sign-ups."""
     unnumbered_lines = {index: line for index, line in enumerate(lines) if line.number is None}
-    names_before_colon = {
-        index: line.text[:-1]
-        for index, line in unnumbered_lines.items()
-        if line.text.endswith(":") and not _ANNOUNCEMENT_WORDS.search(line.text[:-1])
-    }
-    # Such lines name speakers only if the paste starts with one and has more of them.
-    has_speaker_lines = 0 in names_before_colon and len(names_before_colon) > 1
-    speakers = names_before_colon if has_speaker_lines else {}
+    speakers = _find_names_before_colon(unnumbered_lines)
 
     for index, line in unnumbered_lines.items():
         name = chats.parse_speaker_name(line.text)
@@ -220,6 +228,7 @@ def _split_where_numbering_restarts(lines: list[_PastedLine]) -> list[tuple[list
 
 
 def _is_continuation(line: _PastedLine, line_above: _PastedLine) -> bool:
+    """Return whether a line belongs to the one above: it fills its empty number, or only adds what that one lacks."""
     if line.number is not None or line.aside or line_above.aside or line.is_sentence:
         return False
     if not line_above.text:
@@ -259,22 +268,44 @@ def _is_list_of_event_rules(lines_above: list[_PastedLine], run: list[_PastedLin
     return bool(lines_above and _RULES_HEADING.search(lines_above[-1].text))
 
 
-def _mark_heading_lines(lines_above: list[_PastedLine], run: list[_PastedLine], *, first: bool) -> None:
+def _mark_lines_above_run(lines_above: list[_PastedLine], run: list[_PastedLine], *, is_first_list: bool) -> None:
     """Mark the heading of a numbered run as no sign-up; a line with a door may be a sign-up anywhere."""
     first_number = run[0].number if run else None
     missing_count = (first_number or 1) - 1  # whoever wrote above number 3 may be 1 and 2
     for distance, line in enumerate(reversed(lines_above)):
-        is_above_list = first and distance >= missing_count
-        line.aside |= line.is_sentence or (is_above_list and not line.has_door)
+        is_above_list = is_first_list and distance >= missing_count
+        if line.is_sentence or (is_above_list and not line.has_door):
+            line.aside = True
 
-    is_at_top = first  # no line has been kept as a sign-up yet
-    for line in [*lines_above, *run]:
+
+def _mark_labelled_headings(lines: list[_PastedLine], *, is_first_list: bool) -> None:
+    """Mark lines such as "时间: 周六" as no sign-ups, and the first line left as unsure if it may be a title."""
+    is_at_top = is_first_list  # no line has been kept as a sign-up yet
+    for line in lines:
         is_unnumbered = line.number is None
-        if _HEADING.match(line.text) and not line.text.startswith("地址"):  # 地址: may give a sign-up's door
-            line.aside |= is_unnumbered or (is_at_top and not line.text.startswith("#"))
+        has_label = _HEADING.match(line.text) and not line.text.startswith("地址")  # 地址: may give a sign-up's door
+        is_label_at_top = is_at_top and not line.text.startswith("#")
+        if has_label and (is_unnumbered or is_label_at_top):
+            line.aside = True
+
         if is_at_top and not line.aside:
-            line.unsure |= is_unnumbered and not line.is_personal  # the title of a list without numbers
+            if is_unnumbered and not line.is_personal:  # the title of a list without numbers
+                line.unsure = True
             is_at_top = False
+
+
+def _mark_examples_and_repeated_headings(lines: list[_PastedLine], heading_texts: set[str]) -> None:
+    for line in lines:
+        repeats_heading = line.number is None and line.text in heading_texts
+        if repeats_heading or _EXAMPLE.match(line.text):
+            line.aside = True
+
+
+def _mark_event_rules(run: list[_PastedLine]) -> None:
+    """Mark a numbered run of an event's rules as no sign-ups, except lines with a door."""
+    for line in run:
+        if not line.has_door:
+            line.aside = True
 
 
 def _build_sign_up_lines(lines: list[_PastedLine]) -> list[SignUpLine]:
@@ -285,6 +316,22 @@ def _build_sign_up_lines(lines: list[_PastedLine]) -> list[SignUpLine]:
             if (line.unsure or line.is_sentence) and not party.withdrawn:
                 party = replace(party, doubt=_("疑似说明文字，可能不是报名。"))
             entries.append(SignUpLine(line.number, line.text[:LONGEST_LINE], party))
+    return entries
+
+
+def _build_new_entries_of_run(run: list[_PastedLine], earlier_entries: list[SignUpLine]) -> list[SignUpLine]:
+    """Return a run's entries; empty numbers, and what a copy of the list repeats, are marked as no sign-ups."""
+    earlier_texts = {entry.text for entry in earlier_entries}
+    repeated_count = sum(line.text in earlier_texts for line in run)
+    is_copy = 2 * repeated_count > len(earlier_texts)  # it repeats most of the entries so far
+    for line in run:
+        is_copied = is_copy and line.text in earlier_texts
+        if not line.text or is_copied:
+            line.aside = True
+
+    entries = _build_sign_up_lines(run)
+    if earlier_texts and entries and not is_copy:
+        entries[0] = replace(entries[0], begins_list=True)
     return entries
 
 
@@ -311,27 +358,18 @@ def parse_sign_up_list(text: str) -> SignUpList:
     runs = _split_where_numbering_restarts(lines)
     heading_texts = set[str]()
     for index, (lines_above, run) in enumerate(runs):
-        for line in [*lines_above, *run]:
-            repeats_heading = line.number is None and line.text in heading_texts
-            line.aside |= repeats_heading or bool(_EXAMPLE.match(line.text))
-
+        _mark_examples_and_repeated_headings([*lines_above, *run], heading_texts)
         _join_continuation_lines(run)
-        _mark_heading_lines(lines_above, run, first=not entries)
-        is_rule_list = index + 1 < len(runs) and _is_list_of_event_rules(lines_above, run)
-
+        _mark_lines_above_run(lines_above, run, is_first_list=not entries)
+        _mark_labelled_headings([*lines_above, *run], is_first_list=not entries)
         heading_texts |= {line.text for line in lines_above if line.aside}
-        earlier_texts = {entry.text for entry in entries}
-        repeated_count = sum(line.text in earlier_texts for line in run)
-        is_copy = 2 * repeated_count > len(earlier_texts)  # it repeats most of the entries so far
-        for line in run:
-            is_copied = is_copy and line.text in earlier_texts
-            is_rule = is_rule_list and not line.has_door
-            line.aside |= not line.text or is_copied or is_rule
 
-        run_entries = _build_sign_up_lines(run)
-        if earlier_texts and run_entries and not is_copy:
-            run_entries[0] = replace(run_entries[0], begins_list=True)
+        is_last_run = index == len(runs) - 1
+        if not is_last_run and _is_list_of_event_rules(lines_above, run):
+            _mark_event_rules(run)
 
+        run_entries = _build_new_entries_of_run(run, earlier_entries=entries)
         entries += [*_build_sign_up_lines(lines_above), *run_entries]
 
-    return SignUpList(tuple(entries), tuple(line.written for line in lines if line.aside))
+    other_lines = tuple(line.written for line in lines if line.aside)
+    return SignUpList(entries=tuple(entries), other=other_lines)

@@ -110,7 +110,10 @@ def create_data_request(
     note: str = "",
     key: str = "",
 ) -> DataRequest:
-    """Record a data subject request, how identity was proved, and the deadline for the answer."""
+    """Record a data subject request, how identity was proved, and the deadline for the answer.
+
+    `wrong` is the correction that is asked for; the other kinds of request take a `note` instead.
+    """
     _require_self_or_editor(by, person)
     if kind not in Kind.values or channel not in Channel.values:
         raise Refusal(_("请选择申请类别：副本、更正或删除。"))
@@ -185,7 +188,7 @@ def _clean_correction(correction: Correction) -> Correction:
 
 @contextmanager
 def _answer_open_request(
-    request: DataRequest, kind: str, verb: str, by: Viewer, now: datetime
+    request: DataRequest, *, kind: str, verb: str, by: Viewer, now: datetime
 ) -> Iterator[tuple[RegisterWriter, DataRequest]]:
     """Lock and yield an open data request of the given kind ("" for any), and save it as answered afterwards."""
     require_permission_at(by, verb, request.place_path)
@@ -210,7 +213,7 @@ def _answer_open_request(
 
 def grant_copy_request(*, request: DataRequest, by: Viewer, now: datetime) -> DataRequest:
     """Grant a request for a copy of personal data; the granting worker may print it for a limited time."""
-    with _answer_open_request(request, Kind.COPY, "people.edit", by, now) as (writer, current):
+    with _answer_open_request(request, kind=Kind.COPY, verb="people.edit", by=by, now=now) as (writer, current):
         current.state = State.DONE
         writer.add_entry(current.thread, "rights.given", {"proof": current.proof})
     return current
@@ -218,7 +221,7 @@ def grant_copy_request(*, request: DataRequest, by: Viewer, now: datetime) -> Da
 
 def grant_correction_request(*, request: DataRequest, by: Viewer, now: datetime) -> DataRequest:
     """Apply a requested correction through `update_person`; one of field "other" was already made by hand."""
-    with _answer_open_request(request, Kind.CORRECTION, "people.edit", by, now) as (writer, current):
+    with _answer_open_request(request, kind=Kind.CORRECTION, verb="people.edit", by=by, now=now) as (writer, current):
         correction = Correction.from_request(current)
         if correction is None or current.person is None:
             raise Http404
@@ -260,16 +263,27 @@ def refuse_data_request(*, request: DataRequest, reason: str, by: Viewer, now: d
     if not clean_reason:
         raise Refusal(_("请填写驳回理由。"))
 
-    with _answer_open_request(request, "", "people.edit", by, now) as (writer, current):
+    with _answer_open_request(request, kind="", verb="people.edit", by=by, now=now) as (writer, current):
         current.reason, reference = store_sealed_text(clean_reason)
         current.state = State.REFUSED
         writer.add_entry(current.thread, "rights.refused", {"reason": reference})
     return current
 
 
+def _summarize_erasures(erasures: list[AppErasureResult]) -> str:
+    """Return, as JSON, how many items each store deleted ("gone") and kept; stores that held none are left out."""
+    summaries = []
+    for erasure in erasures:
+        result = erasure.done
+        if result.gone or result.kept:
+            kept = [[count, reason] for count, reason in result.kept]
+            summaries.append({"part": erasure.holding.name, "gone": result.gone, "kept": kept})
+    return json.dumps(summaries, ensure_ascii=False)
+
+
 def grant_erasure_request(*, request: DataRequest, by: Viewer, now: datetime) -> list[AppErasureResult]:
     """Erase a person's data in every app, and record how many rows had to be kept and why."""
-    with _answer_open_request(request, Kind.ERASURE, "people.erase", by, now) as (writer, current):
+    with _answer_open_request(request, kind=Kind.ERASURE, verb="people.erase", by=by, now=now) as (writer, current):
         person = current.person
         if person is None:
             raise Http404
@@ -280,12 +294,7 @@ def grant_erasure_request(*, request: DataRequest, by: Viewer, now: datetime) ->
             current.words.refresh_from_db()
 
         current.state = State.DONE
-        summaries = []
-        for erasure in erasures:
-            if erasure.done.gone or erasure.done.kept:
-                kept = [list(pair) for pair in erasure.done.kept]
-                summaries.append({"part": erasure.holding.name, "gone": erasure.done.gone, "kept": kept})
-        current.result = json.dumps(summaries, ensure_ascii=False)
+        current.result = _summarize_erasures(erasures)
 
         erased_count = sum(erasure.done.gone for erasure in erasures)
         kept_count = sum(count for erasure in erasures for count, _reason in erasure.done.kept)

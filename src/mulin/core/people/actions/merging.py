@@ -87,17 +87,24 @@ def merge_people(
             raise Refusal(_("其中一份档案已与其他档案合并，请刷新页面。"))
 
         context = MergeContext(kept, absorbed, by, now)
+        # The record whose home is chosen decides whether the person still lives here.
         record_with_home = absorbed if HOME in taken else kept
         if record_with_home.left_on is None:
             departures.record_return_of_departed_people((kept, absorbed), by=by, now=now)
         either_lived_here = kept.left_on is None or absorbed.left_on is None
+
         merging.apply_merge_rules(context)
-
         _copy_values_to_kept_record(context, taken)
-
         context.update_rows(Person.records.filter(pk=absorbed.pk), merged_into=kept)
-        merge_fields = {"made_at": now, "made_by": by.ref, "steps": context.dump_undo_steps(), "two_homes": two_homes}
-        Merge.objects.create(other=absorbed, kept=kept, one_of_each=True, **merge_fields)
+        Merge.objects.create(
+            other=absorbed,
+            kept=kept,
+            one_of_each=True,  # rows that a person may have only once were reduced to one
+            made_at=now,
+            made_by=by.ref,
+            steps=context.dump_undo_steps(),
+            two_homes=two_homes,
+        )
 
         kept.refresh_from_db()
         if kept.left_on and either_lived_here:
@@ -139,7 +146,8 @@ def _reassign_departures_after_unmerge(context: MergeContext, since: datetime) -
     later_departures = Departure.objects.filter(person=context.kept, noted_at__gte=since)
     noted_times = sorted(set(later_departures.values_list("noted_at", flat=True)))
     kept_died = later_departures.filter(died=True).exists()
-    context.said += departures.undo_departures(later_departures, by=context.by, now=context.now)
+    warnings = departures.undo_departures(later_departures, by=context.by, now=context.now)
+    context.said += warnings  # for the worker: what could not be restored
 
     for person in (context.kept, context.other):
         if person.left_on:
@@ -165,6 +173,7 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
             raise Refusal(_("此后还合并过其他档案，请先撤销较晚的合并。"))
 
         context = MergeContext(kept, absorbed, by, now, since=current_merge.made_at)
+        # An app's rules have two hooks: `apart` undoes what the stored steps cannot, and `parted` runs last.
         for rules in merging.list_merge_rules():
             if rules.apart is not None:
                 rules.apart(context)

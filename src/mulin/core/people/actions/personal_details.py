@@ -73,6 +73,21 @@ def _require_agreement_with_number(resident: Person, changed: list[str], stored_
         raise Disagreement(_("出生日期或性别与已登记的身份证号不一致，请核对。"))
 
 
+def _apply_detail_values(resident: Person, values: Mapping[str, str | date | None], now: datetime) -> list[str]:
+    """Set the detail values that differ on a resident, without saving; return their columns."""
+    changed = [
+        name for name in facts.list_detail_columns() if name in values and values[name] != getattr(resident, name)
+    ]
+    for name in changed:
+        setattr(resident, name, values[name])
+
+    # These two are called only to refuse an invalid value.
+    if "birth_date" in changed:
+        clean_birth_date(resident.birth_date, now)
+    clean_ethnicity(resident.ethnicity)
+    return changed
+
+
 def update_personal_details(
     *,
     person: Person,
@@ -85,6 +100,7 @@ def update_personal_details(
     """Update the personal detail fields named in `values`; without a birth date, the birth year stays.
 
     A new birth date or sex that contradicts the identity number is accepted only with `despite_number`.
+    `based_on` is the version of the details that the editor saw.
     """
     if values.get("hukou_kind") in HukouArea.values:  # as older forms and callers send it
         values = {**values, "hukou_kind": "", "hukou_area": values["hukou_kind"]}
@@ -98,15 +114,8 @@ def update_personal_details(
         if based_on and compute_personal_details_version(resident) != based_on:
             raise Changed(_("该档案已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
 
-        changed = [
-            name for name in facts.list_detail_columns() if name in values and values[name] != getattr(resident, name)
-        ]
         before = former_values.read_tracked_values(resident)
-        for name in changed:
-            setattr(resident, name, values[name])
-        if "birth_date" in changed:
-            clean_birth_date(resident.birth_date, now)
-        clean_ethnicity(resident.ethnicity)
+        changed = _apply_detail_values(resident, values, now)
         for fact in detail_facts:
             setattr(resident, fact.column, clean_detail(fact, getattr(resident, fact.column)))
 
@@ -117,8 +126,19 @@ def update_personal_details(
         resident.save(update_fields=changed)
         former_values.record_corrections(resident, before, now)
         if "relation" in changed:
+            # With no reasons, no review is opened; those that have lapsed are closed.
             reviews.review_households([resident.household_id], now, reasons=())
     return resident
+
+
+def _require_number_not_registered(number: str, resident: Person, by: Viewer) -> None:
+    """Refuse an identity number that is on another person's record."""
+    holder_ids = find_people_by_identity_numbers([number], viewer=by).get(number, [])
+    other_ids = [person_id for person_id in holder_ids if person_id != resident.pk]
+    other = Person.objects.filter(pk__in=other_ids).select_related("place").order_by("pk").first()
+    if other:
+        message = _("该身份证号已登记在%(name)s（%(home)s）名下。如为同一人，请合并档案；否则请核对号码。")
+        raise Refusal(message % {"name": other.name, "home": format_full_address(other.place)})
 
 
 def set_identity_number(*, person: Person, number: str, by: Viewer, now: datetime, right: str = "") -> list[str]:
@@ -131,16 +151,7 @@ def set_identity_number(*, person: Person, number: str, by: Viewer, now: datetim
         clean_number = parse_identity_number(number)
         born = clean_birth_date(extract_birth_date(clean_number), now)
         sex = parse_sex_from_identity_number(clean_number)
-
-        other_ids = [
-            person_id
-            for person_id in find_people_by_identity_numbers([clean_number], viewer=by).get(clean_number, [])
-            if person_id != resident.pk
-        ]
-        other = Person.objects.filter(pk__in=other_ids).select_related("place").order_by("pk").first()
-        if other:
-            message = _("该身份证号已登记在%(name)s（%(home)s）名下。如为同一人，请合并档案；否则请核对号码。")
-            raise Refusal(message % {"name": other.name, "home": format_full_address(other.place)})
+        _require_number_not_registered(clean_number, resident, by)
 
         recorded_birth = resident.birth_date or resident.birth_year
         conflicts = _describe_identity_number_conflicts(clean_number, recorded_birth, resident.sex)
