@@ -1,4 +1,7 @@
-"""Actions that create and update notifications. None of them writes a register entry."""
+"""Actions that create and update notifications. None of them writes a register entry.
+
+A `way` is a channel, a `pace` is how often messages are sent, and a `draft` is the addressee of a message.
+"""
 
 from __future__ import annotations
 
@@ -71,7 +74,7 @@ class _ContactPreference(NamedTuple):
 @cache
 def _get_preferences_queryset() -> QuerySet[Person, tuple[Any, ...]]:
     """Return people with their notification preferences, a row per consent; cached, as most actions need it."""
-    preference_columns = ("told_by__way", "told_by__pace", "told_by__set_at")
+    preference_columns = ("told_by__way", "told_by__pace", "told_by__set_at")  # `told_by` is the person's `Wish`
     return Person.with_guests.values_list(
         "pk", "phone", *preference_columns, "consents__purpose", "consents__withdrawn_at"
     )
@@ -114,13 +117,12 @@ def _choose_channel_and_frequency(
     if lacks_gateway or (awaited and way == Channel.NONE):
         way = Channel.CALL
 
-    if (
-        way in REMOTE_CHANNELS
-        and has_refused
-        and people.has_withdrawn_consent(draft.person, Purpose.CONTACT, now=now, subject=draft.number)
-    ):
+    # The full check of consent needs queries, so it is made only for someone who has withdrawn one.
+    may_have_refused = has_refused and way in REMOTE_CHANNELS
+    if may_have_refused and people.has_withdrawn_consent(draft.person, Purpose.CONTACT, now=now, subject=draft.number):
         way = Channel.VISIT
 
+    # Without a number on the record, a worker calls the one known from elsewhere, or else visits.
     if way in {Channel.CALL, Channel.SMS} and not phone:
         way = Channel.CALL if draft.phone else Channel.VISIT
 
@@ -171,9 +173,8 @@ def set_notification_channels_and_times(messages: Sequence[tuple[Addressee, Noti
     preferences = _load_contact_preferences(draft for draft, _notification in messages)
     for draft, notification in messages:
         kind = kinds.get_notification_kind(notification.kind)
-        notification.way, pace = _choose_channel_and_frequency(
-            draft, preferences, now, awaited=kind.on_told is not None
-        )
+        is_awaited = kind.on_told is not None  # its app has a hook that waits for the delivery
+        notification.way, pace = _choose_channel_and_frequency(draft, preferences, now, awaited=is_awaited)
         if kind.at_once:
             pace = Pace.ONCE
 
@@ -205,17 +206,8 @@ def readdress_pending_notifications(draft: Addressee, *, now: datetime) -> None:
         pending_notifications.update(person=draft.person, way=way, ready_at=ready_at)
 
 
-def set_notification_preference(
-    *, person: Person, way: str, address: str, pace: str, by: Viewer, now: datetime
-) -> Wish:
-    """Set a person's notification channel and frequency, and reroute the pending notifications."""
-    if str(person.uuid) != by.person and not by.can("people.edit", person.place_path):
-        raise Http404
-    if way not in dict(backends.list_available_channels()):
-        raise Refusal(_("该通知方式暂未开通，请选择其他方式。"))
-    if pace not in Pace.values:
-        raise Refusal(_("请选择通知频率。"))
-
+def _clean_channel_address(person: Person, way: str, address: str) -> str:
+    """Return the address to store for a channel; refuse if the person cannot be reached by that channel."""
     clean_address = address.strip()[:120]  # as much as the column holds
     needs_openid = way == Channel.WECHAT and backends.find_wechat_oauth_backend() is not None
     if needs_openid and not backends.OPENID.fullmatch(clean_address):
@@ -228,33 +220,49 @@ def set_notification_preference(
         raise Refusal(_("请填写邮箱或微信号。"))
     if way in {Channel.CALL, Channel.SMS} and not person.phone:
         raise Refusal(_("档案中没有电话号码，请先补充，或选择上门通知。"))
+    return clean_address
+
+
+def _reroute_pending_notifications(person: Person, now: datetime, *, is_same_gateway: bool) -> None:
+    """Give a person's pending notifications the channel and time of the new preference; without one they lapse."""
+    all_pending = Notification.objects.filter(person=person, done_at=None)
+    # If the gateway stays the same, the messages that it could not deliver stay with the workers.
+    not_handed_over = all_pending.exclude(way__in=MANUAL_CHANNELS, announced_at__isnull=False)
+    pending_notifications = list(not_handed_over if is_same_gateway else all_pending)
+
+    messages = [
+        (Addressee(notification.number, person, notification.place_path), notification)
+        for notification in pending_notifications
+    ]
+    set_notification_channels_and_times(messages, now)
+    for notification in pending_notifications:
+        if notification.way == Channel.NONE:
+            notification.done_at = now
+            notification.outcome = Notification.Outcome.LAPSED
+
+    Notification.objects.bulk_update(pending_notifications, ["way", "ready_at", "done_at", "outcome"])
+
+
+def set_notification_preference(
+    *, person: Person, way: str, address: str, pace: str, by: Viewer, now: datetime
+) -> Wish:
+    """Set a person's notification channel and frequency, and reroute the pending notifications."""
+    if str(person.uuid) != by.person and not by.can("people.edit", person.place_path):
+        raise Http404
+    if way not in dict(backends.list_available_channels()):
+        raise Refusal(_("该通知方式暂未开通，请选择其他方式。"))
+    if pace not in Pace.values:
+        raise Refusal(_("请选择通知频率。"))
+    clean_address = _clean_channel_address(person, way, address)
 
     with transaction.atomic():
-        is_same_gateway = (
-            Wish.objects.filter(person=person, way=way, address=clean_address).exists()
-            and way in backends.GATEWAY_SETTINGS
-        )
+        is_unchanged = Wish.objects.filter(person=person, way=way, address=clean_address).exists()
+        is_same_gateway = is_unchanged and way in backends.GATEWAY_SETTINGS
         preference, _created = Wish.objects.update_or_create(
             person=person,
             defaults={"way": way, "address": clean_address, "pace": pace, "set_at": now, "set_by": by.ref},
         )
-
-        all_pending = Notification.objects.filter(person=person, done_at=None)
-        # If the gateway stays the same, the messages that it could not deliver stay with the workers.
-        not_handed_over = all_pending.exclude(way__in=MANUAL_CHANNELS, announced_at__isnull=False)
-        pending_notifications = list(not_handed_over if is_same_gateway else all_pending)
-
-        messages = [
-            (Addressee(notification.number, person, notification.place_path), notification)
-            for notification in pending_notifications
-        ]
-        set_notification_channels_and_times(messages, now)
-        for notification in pending_notifications:
-            if notification.way == Channel.NONE:
-                notification.done_at = now
-                notification.outcome = Notification.Outcome.LAPSED
-
-        Notification.objects.bulk_update(pending_notifications, ["way", "ready_at", "done_at", "outcome"])
+        _reroute_pending_notifications(person, now, is_same_gateway=is_same_gateway)
 
     return preference
 
@@ -293,6 +301,7 @@ def record_contact_attempt(*, numbers: Sequence[str], reached: bool, by: Viewer,
     that came meanwhile stays pending.
     """
     manual_notifications = Notification.objects.filter(build_worker_scope_filter(by), way__in=MANUAL_CHANNELS)
+    # A message that the worker saw counts even if it has expired since.
     candidates = manual_notifications if said else manual_notifications.filter(done_at=None)
     person_ids = set(candidates.filter(number__in=numbers).values_list("person", flat=True)) - {None}
     # The same call or visit also covers these people's messages under other numbers.
@@ -346,6 +355,7 @@ def expire_stale_notifications(*, now: datetime) -> int:
         pending_notifications.filter(RECIPIENT_NOT_DEPARTED, kind__in=kinds.list_reworded_kinds())
     )
     current_notifications = kinds.refresh_notification_wording(rewordable_notifications, now)
-    return stale_count + delivery_records.expire_outdated_notifications(
+    outdated_count = delivery_records.expire_outdated_notifications(
         rewordable_notifications, current_notifications, now
     )
+    return stale_count + outdated_count

@@ -3,6 +3,9 @@
 An app reports what changed; the text is built from what each person was last told and what is now true.
 One message is pending per person and subject. A further change replaces it and keeps everything that the
 person has not heard yet.
+
+An "account" is all that concerns one person and one subject. A "belief" is one date of it: the times that the person
+may take for true (`known`), and the one that is true (`holds`).
 """
 
 from __future__ import annotations
@@ -107,6 +110,7 @@ def _deserialize_time_slot(stored: list[str] | None) -> Slot | None:
 
 
 def _serialize_date_known_to_recipient(key: str, belief: DateBelief) -> list[Any]:
+    """Return a belief as the JSON list that `_load_dates_known_to_recipient` reads from `Notification.dates`."""
     return [
         key,
         [_serialize_time_slot(slot) for slot in belief.known],
@@ -163,10 +167,10 @@ class _RecipientDates:
         self.draft = draft
         self.app = app
         self.subject = subject
-        self.heard: dict[str, Slot | None] = {}
-        self.dates: dict[str, DateBelief] = {}
-        self.waiting: list[Notification] = []
-        self.changed = False
+        self.heard: dict[str, Slot | None] = {}  # by a date's key: what the last delivered message said of it
+        self.dates: dict[str, DateBelief] = {}  # by a date's key: what the next message must cover
+        self.waiting: list[Notification] = []  # the pending messages, which the next one replaces
+        self.changed = False  # whether a new message is needed
 
     def absorb_message(self, message: Notification) -> None:
         """Add the dates in one stored message to what the recipient knows; call it for the oldest message first."""
@@ -188,15 +192,15 @@ class _RecipientDates:
         """Apply a date change, remembering every earlier time that the recipient may still think is valid."""
         belief = self.dates.get(change.key) or DateBelief(known=(change.before,), holds=change.before)
         knows_upcoming_slot = any(slot and slot.over_at > now for slot in belief.known)
-        if self.subject.style.agreed and not knows_upcoming_slot:
+        if self.subject.style.agreed and not knows_upcoming_slot:  # an agreed date may be known without any message
             belief = _add_slots_known_to_recipient(belief, [belief.holds])
         if change.key in self.heard:
             belief = _add_slots_known_to_recipient(belief, [self.heard[change.key]])
-        if change.in_doubt:
+        if change.in_doubt:  # after a warning, the recipient may think that it does not take place
             belief = _add_slots_known_to_recipient(belief, [None])
 
-        is_back = belief.back or change.in_doubt or change.key in self.heard
-        self.dates[change.key] = replace(belief, holds=change.after, why=change.why, back=is_back)
+        was_heard_before = belief.back or change.in_doubt or change.key in self.heard
+        self.dates[change.key] = replace(belief, holds=change.after, why=change.why, back=was_heard_before)
         self.changed = True
 
     def build_message(self, now: datetime) -> Notification:
@@ -239,6 +243,7 @@ def _get_message_addressee(message: Notification) -> Addressee:
 def _load_recipient_dates(
     notices: Sequence[DateChangeNotice], references: Collection[str]
 ) -> dict[tuple[str, object], _RecipientDates]:
+    """Return an account for each notice, and for everybody else with a message about the subjects; lock those."""
     accounts: dict[tuple[str, object], _RecipientDates] = {}
     for notice in notices:
         accounts.setdefault(notice.account, _RecipientDates(notice.draft, notice.app, notice.subject))
@@ -261,7 +266,7 @@ def _replace_pending_messages(accounts: Iterable[_RecipientDates], now: datetime
     new_messages = []
     for account in changed_accounts:
         message = account.build_message(now)
-        if message.text or account.waiting:
+        if message.text or account.waiting:  # one without text still keeps the dates of those it replaces
             new_messages.append((account.draft, message))
 
     return actions.save_deliverable_notifications(new_messages, now)
@@ -285,7 +290,7 @@ def announce_date_changes(
         return []
 
     accounts = _load_recipient_dates(notices, references)
-    applied_changes = set()
+    applied_changes = set()  # a change is applied to an account only once
     for notice in notices:
         if (notice.account, notice.change) not in applied_changes:
             applied_changes.add((notice.account, notice.change))
@@ -322,6 +327,7 @@ def _correct_superseded_message(message: Notification, now: datetime) -> None:
     for later_message in later_messages:
         account.dates |= _load_dates_known_to_recipient(later_message)
 
+    # The recipient now believes just what the late message said.
     for key, told_belief in _load_dates_known_to_recipient(message).items():
         if key in account.dates:
             account.dates[key] = replace(account.dates[key], known=(told_belief.holds,), back=True)

@@ -98,6 +98,7 @@ def register(watch: ArrangementWatch) -> None:
                 viewer.build_scope_filter(watch.verb), watch=watch.name, handled_at=None
             ),
             day="due_on",
+            # A task has one text, so the cause's code is put in front of the title, and `refine` takes it apart again.
             text=Concat("cause", Value(" "), "title", output_field=TextField()),
             refine=_add_obstacle_cause_to_task,
             key="uuid",
@@ -117,7 +118,7 @@ class SetbackPolicy:
     """Access to blocked appointments (setbacks): open to staff with the app's chosen permission at the place."""
 
     def visible(self, rows: QuerySet[Setback], viewer: Viewer, purpose: str) -> QuerySet[Setback]:
-        is_permitted = Q(pk__in=[])
+        is_permitted = Q(pk__in=[])  # matches nothing until a watch is added
         for watch in _watches.values():
             is_permitted |= Q(viewer.build_scope_filter(watch.verb), watch=watch.name)
         return rows.filter(is_permitted)
@@ -302,44 +303,64 @@ def _list_setback_addressees(arrangement: Arrangement, *, is_warning: bool) -> l
     return addressees
 
 
+def _map_texts_known_to_recipients(
+    messages: list[Notification], new_text: str, link: str, *, is_warning: bool
+) -> dict[int | str, str]:
+    """Return, by recipient, the text of the last message that may have reached them; "" if it no longer counts."""
+
+    def may_have_arrived(message: Notification) -> bool:
+        # For an all-clear, a warning counts as soon as it was handed to a gateway.
+        is_attempted_warning = not is_warning and message.announced_at is not None and message.text != new_text
+        return message.outcome in DELIVERED_OUTCOMES or is_attempted_warning
+
+    heard_messages = [message for message in messages if may_have_arrived(message)]
+    known_texts = {_get_recipient_key(message): message.text for message in heard_messages}
+    if is_warning and known_texts and link:
+        known_texts |= dict.fromkeys(_list_people_invited_after_warning(heard_messages, link), "")
+    return known_texts
+
+
+def _build_owed_messages(
+    arrangement: Arrangement, wording: MessageWording | None, messages: list[Notification], *, is_warning: bool
+) -> dict[int | str, tuple[Addressee, Notification]]:
+    """Return, by recipient, an unsaved message for each who should hear the wording and, by `messages`, has not."""
+    about = format_setback_reference(arrangement.key)
+    text = wording.text if wording else ""
+    known_texts = _map_texts_known_to_recipients(messages, text, arrangement.link, is_warning=is_warning)
+    addressees = _list_setback_addressees(arrangement, is_warning=is_warning)
+    details = MessageDetails(kind=SETBACK_KIND.name, short=wording.short if wording else None, link=arrangement.link)
+
+    owed_messages = {}
+    for app, draft in addressees:
+        new_message = actions.build_notification(app, draft, about, text, details)
+        key = _get_recipient_key(new_message)
+        is_concerned = is_warning or key in known_texts  # an all-clear goes only to those who may have been warned
+        if wording and is_concerned and known_texts.get(key) != text:
+            owed_messages[key] = draft, new_message
+    return owed_messages
+
+
 def _diff_setback_messages(
     setback: Setback, arrangement: Arrangement
 ) -> tuple[list[int], list[tuple[Addressee, Notification]]]:
     """Return a blocked appointment's pending messages that are no longer true, and the missing ones, unsaved."""
     warning = arrangement.obstacle.warning if arrangement.obstacle else None
-    wording = warning or arrangement.all_clear_after.get(setback.cause, arrangement.all_clear)
-    about = format_setback_reference(arrangement.key)
-    messages = list(Notification.objects.filter(about=about).order_by("pk"))
-    # An all-clear is owed for any warning that may have arrived, including one from an earlier setback.
-    relevant_messages = messages
+    all_clear = arrangement.all_clear_after.get(setback.cause, arrangement.all_clear)
+    wording = warning or all_clear
+
+    messages = list(Notification.objects.filter(about=format_setback_reference(arrangement.key)).order_by("pk"))
     if warning:
-        relevant_messages = [message for message in messages if message.done_at is None or message.at >= setback.since]
-    if not (relevant_messages or warning):
+        # Earlier setbacks' messages count only for an all-clear, which is owed for any warning that may have arrived.
+        messages = [message for message in messages if message.done_at is None or message.at >= setback.since]
+    elif not messages:
         return [], []
 
+    missing_messages = _build_owed_messages(arrangement, wording, messages, is_warning=bool(warning))
+
+    # A pending message that already says what is owed stands in for the new one; any other is outdated.
     text = wording.text if wording else ""
-
-    def may_have_arrived(message: Notification) -> bool:
-        is_attempted_warning = not warning and message.announced_at is not None and message.text != text
-        return message.outcome in DELIVERED_OUTCOMES or is_attempted_warning
-
-    heard_messages = list(filter(may_have_arrived, relevant_messages))
-    known_texts = {_get_recipient_key(message): message.text for message in heard_messages}
-    if warning and known_texts and arrangement.link:
-        known_texts |= dict.fromkeys(_list_people_invited_after_warning(heard_messages, arrangement.link), "")
-
-    addressees = _list_setback_addressees(arrangement, is_warning=bool(warning))
-    details = MessageDetails(kind=SETBACK_KIND.name, short=wording.short if wording else None, link=arrangement.link)
-    missing_messages = {}
-    for app, draft in addressees:
-        new_message = actions.build_notification(app, draft, about, text, details)
-        key = _get_recipient_key(new_message)
-        is_owed = warning or key in known_texts  # an all-clear goes only to those who may have been warned
-        if wording and is_owed and known_texts.get(key) != text:
-            missing_messages[key] = draft, new_message
-
     outdated_ids = []
-    for message in relevant_messages:
+    for message in messages:
         if message.done_at is None:
             key = _get_recipient_key(message)
             if key in missing_messages and message.text == text:

@@ -100,11 +100,13 @@ class DateWordingStyle:
 
 @dataclass
 class _Sentence:
+    """One sentence of a message, before its phrase is filled in."""
+
     phrase: Phrase
     form: TemplateKind
-    was: list[Slot] = field(default_factory=list)
-    when: list[Slot] = field(default_factory=list)
-    count: int = 1
+    was: list[Slot] = field(default_factory=list)  # the times that the recipient may believe, and that no longer hold
+    when: list[Slot] = field(default_factory=list)  # the times that hold; none for a cancellation
+    count: int = 1  # how many dates were merged into it
 
 
 def _name_part_of_day(at: datetime) -> str:
@@ -167,6 +169,7 @@ def _format_time_slot_list(slots: Sequence[Slot], separator: str, format_slot: C
 
 
 def _choose_date_change_sentence(style: DateWordingStyle, belief: DateBelief, now: datetime) -> _Sentence | None:
+    """Return the sentence that corrects what a recipient believes about one date, or None if none is needed."""
     known_slots = [slot for slot in belief.known if slot]
     current_slot = belief.holds
     if current_slot is None or current_slot.over_at <= now:
@@ -181,40 +184,49 @@ def _choose_date_change_sentence(style: DateWordingStyle, belief: DateBelief, no
     if other_places:
         return _Sentence(style.relocated or style.moved, TemplateKind.MOVED, was=other_places, when=[current_slot])
 
-    if belief.known == (current_slot,):
+    if belief.known == (current_slot,):  # the recipient believes just what holds
         if not style.asks_again:
             return None
         return _Sentence(style.moved, TemplateKind.MOVED, was=known_slots, when=[current_slot])
 
+    # The recipient may think that it does not take place, or has never heard of it.
     phrase = style.kept if style.kept and belief.back else style.new
     return _Sentence(phrase, TemplateKind.DATE, when=[current_slot])
 
 
+def _get_first_start(sentence: _Sentence) -> datetime:
+    slots = sentence.was or sentence.when
+    return slots[0].starts
+
+
 def _merge_date_change_sentences(sentences: Iterable[_Sentence]) -> list[_Sentence]:
     """Merge cancelled dates into one sentence, and likewise new dates at the same place."""
-    sorted_sentences = sorted(sentences, key=lambda sentence: (sentence.was or sentence.when)[0].starts)
+    sorted_sentences = sorted(sentences, key=_get_first_start)
     sentences_by_key: dict[object, _Sentence] = {}
     for index, sentence in enumerate(sorted_sentences):
         place = sentence.when[0].place if sentence.when else ""
         # A moved date gets a key of its own, so it is never merged.
         key: object = index if sentence.form is TemplateKind.MOVED else (sentence.phrase, place)
 
-        merged_sentence = sentences_by_key.setdefault(key, sentence)
-        if merged_sentence is not sentence:
+        if key in sentences_by_key:
+            merged_sentence = sentences_by_key[key]
             merged_sentence.was += sentence.was
             merged_sentence.when += sentence.when
             merged_sentence.count += 1
+        else:
+            sentences_by_key[key] = sentence
 
     return list(sentences_by_key.values())
 
 
 def _fill_sentence_templates(sentence: _Sentence, title: str, style: DateWordingStyle) -> tuple[str, str]:
+    """Return a sentence's long and short text."""
     names_end = style.names_end
     format_as_spoken = partial(format_time_slot_as_spoken, digits=style.digits)
     only_end_changed = (
         names_end and bool(sentence.when) and all(slot.starts == sentence.when[0].starts for slot in sentence.was)
     )
-    separator = "、" if sentence.count > 1 else "或"
+    separator = "、" if sentence.count > 1 else "或"  # several dates, or several times that one date may have had
     placeholders = {
         "title": title,
         "n": "一" if sentence.count == 1 else sentence.count,
@@ -244,7 +256,7 @@ def _build_short_date_message(sentences: Sequence[_Sentence], news: str, title: 
     if has_several_dates or has_several_former_times:
         return ShortMessage(news, title=title, note=note)
 
-    slot = (sentence.when or sentence.was)[0]
+    slot = sentence.when[0] if sentence.when else sentence.was[0]  # the time that holds, or the cancelled one
     was_at: datetime | None = None
     names_former_time = sentence.when and sentence.was and "{was}" in sentence.phrase.short
     if names_former_time and sentence.was[0].starts != slot.starts:

@@ -50,7 +50,7 @@ def add_meeting(request: Request) -> HttpResponse:
     now = timezone.now()
     places = list_permitted_places(viewer, "meeting.call")
     own_community = find_viewer_community(viewer)
-    procedure_code = request.GET.get("way", "")
+    procedure_code = request.GET.get("way", "")  # the form's field for the procedure is named "way"
     own_path = own_community.path if own_community else ""
     procedures = queries.list_procedures_in_force(to_local_date(now), own_path)
     chosen_procedure = next((procedure for procedure in procedures if procedure.code == procedure_code), None)
@@ -87,9 +87,10 @@ def _require_statutory_notice_period(cleaned_data: dict[str, Any], state: rules.
     """
     starts_at = cleaned_data["starts_at"]
     procedure = find_applicable_procedure(state, cleaned_data["procedure"], starts_at) or rules.NO_PROCEDURE
-    is_unchanged = starts_at == state.starts_at and procedure == state.procedure and not state.urgent
     if starts_at <= now or not is_notice_period_statutory(procedure):
         return
+
+    is_unchanged = starts_at == state.starts_at and procedure == state.procedure and not state.urgent
     if is_unchanged or cleaned_data["particulars"].urgent:
         return
 
@@ -115,6 +116,7 @@ def _build_schedule_form(
         "convenor": convenor,
         "entitled": state.entitled or None,
         "notice": meeting.notice,
+        # Fields that only some procedures ask for; `part` is the sub-area that the meeting is for.
         **{name: getattr(state, name) or None for name in ("urgent", "part", "women", "area")},
         "based_on": compute_meeting_version(meeting),
     }
@@ -124,8 +126,9 @@ def _build_schedule_form(
         *form_args, groups=list_groups_in_meeting_area(meeting), parts=parts, procedures=procedures, initial=initial
     )
 
-    counts_residents = form.chosen.eligible in ("residents", "households")
-    is_area_known = state.part or not form.chosen.of_part
+    procedure = form.chosen
+    counts_residents = procedure.eligible in ("residents", "households")
+    is_area_known = state.part or not procedure.of_part  # `of_part`: only a sub-area of the place meets
     if counts_residents and is_area_known:
         hint = _("居民档案中有成年人 %(adults)s 人，共 %(households)s 户；有应到名单的，以名单为准")
         electorate = count_electorate(state.part or meeting.place_path, to_local_date(now))
@@ -153,7 +156,8 @@ def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
             _require_statutory_notice_period(cleaned_data, state, now)
 
         actions.call_meeting(number=number, by=request.viewer, now=now, **cleaned_data)
-        if meeting.starts_at is None:
+        is_first_scheduling = meeting.starts_at is None  # `meeting` was loaded before the change
+        if is_first_scheduling:
             enlist_branch_members(number=number, by=request.viewer, now=now)
 
         new_state = queries.load_meeting_state(meeting)
