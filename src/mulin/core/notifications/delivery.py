@@ -1,4 +1,7 @@
-"""The job that sends notifications through gateways; what they cannot send in full goes to a worker."""
+"""The job that sends notifications through gateways; what they cannot send in full goes to a worker.
+
+A notification's `way` is its channel, and `about` is the register number of its subject.
+"""
 
 from __future__ import annotations
 
@@ -80,6 +83,25 @@ def deliver_notifications(work: JobRun) -> None:
             _send_message_group(claimed_notifications, now)
 
 
+def _select_due_notifications(
+    pending_notifications: list[Notification], group_ids: set[int], now: datetime
+) -> list[Notification]:
+    """Return the group's notifications that are ready, from a list in order of primary key.
+
+    Earlier news of the same subject goes along, so that it cannot arrive after what has overtaken it.
+    """
+    last_ids_by_subject = {
+        notification.about: notification.pk
+        for notification in pending_notifications
+        if notification.pk in group_ids and notification.ready_at <= now
+    }
+    return [
+        notification
+        for notification in pending_notifications
+        if notification.pk <= last_ids_by_subject.get(notification.about, 0)
+    ]
+
+
 def _claim_notifications_for_sending(group: list[Notification], now: datetime) -> list[Notification]:
     """Count a send attempt and schedule the next, so that no other process takes the rows and a crash loses none."""
     is_quiet_hour = rules.skip_quiet_hours(now) != now
@@ -94,18 +116,7 @@ def _claim_notifications_for_sending(group: list[Notification], now: datetime) -
         pending_notifications.order_by("pk").select_for_update(of=("self",)).select_related("person")
     )
     group_ids = {notification.pk for notification in group}
-
-    # Earlier news of the same subject goes along, so that it cannot arrive after what has overtaken it.
-    last_ids_by_subject = {
-        notification.about: notification.pk
-        for notification in locked_notifications
-        if notification.pk in group_ids and notification.ready_at <= now
-    }
-    due_notifications = [
-        notification
-        for notification in locked_notifications
-        if notification.pk <= last_ids_by_subject.get(notification.about, 0)
-    ]
+    due_notifications = _select_due_notifications(locked_notifications, group_ids, now)
 
     claimed_notifications = kinds.refresh_notification_wording(due_notifications, now)
     delivery_records.expire_outdated_notifications(due_notifications, claimed_notifications, now)
@@ -168,18 +179,23 @@ def _send_message_group(group: list[Notification], now: datetime) -> None:
             _record_send_result(notifications, message, now)
     except Exception as fault:  # a gateway's failure must not stop the job or lose this person's message
         log.warning("a message was not sent", exc_info=True, extra={"event": "gateway.failed", "kind": group[0].way})
-        if isinstance(fault, RefusedError | ConnectionRefusedError):
-            Notification.objects.bulk_update(unsent_notifications, ["announced_at"])  # as it was before this try
+        _handle_send_failure(unsent_notifications, fault, now)
 
-        is_final = isinstance(fault, UndeliverableError)
-        has_given_up = any(
-            is_final
-            or notification.tries >= MAX_TRIES
-            or rules.is_too_late_to_retry(notification.ready_at, notification.needed_by)
-            for notification in unsent_notifications
-        )
-        if has_given_up:
-            _fall_back_to_call_or_visit(unsent_notifications, now)
+
+def _handle_send_failure(unsent_notifications: list[Notification], fault: Exception, now: datetime) -> None:
+    """Leave unsent notifications for their next try, or pass them to a worker if there should be none."""
+    if isinstance(fault, RefusedError | ConnectionRefusedError):  # so the message certainly did not go out
+        Notification.objects.bulk_update(unsent_notifications, ["announced_at"])  # as it was before this try
+
+    is_final = isinstance(fault, UndeliverableError)
+    has_given_up = any(
+        is_final
+        or notification.tries >= MAX_TRIES
+        or rules.is_too_late_to_retry(notification.ready_at, notification.needed_by)
+        for notification in unsent_notifications
+    )
+    if has_given_up:
+        _fall_back_to_call_or_visit(unsent_notifications, now)
 
 
 def _record_send_result(notifications: list[Notification], message: Message, now: datetime) -> None:

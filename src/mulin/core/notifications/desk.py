@@ -90,7 +90,7 @@ def _build_waiting_since_cell(recipient: RecipientRow) -> Cell:
 def _build_contact_outcome_button(label: str, outcome: str, recipient: RecipientRow) -> Cell:
     query = {"outcome": outcome}
     if outcome == "told":
-        query["said"] = recipient.said
+        query["said"] = recipient.said  # the messages now shown, so that any that arrive later stay pending
     return Cell(label, post=reverse("notifications:told", args=[recipient.number], query=query))
 
 
@@ -216,7 +216,7 @@ def record_contact_outcome(request: Request, number: str) -> HttpResponse:
 def reveal_recipient_phone(request: Request, number: str) -> HttpResponse:
     """Show a recipient's telephone number with the message to pass on, and log the access."""
     viewer = request.viewer
-    lookup = {"first": number}
+    lookup = {"first": number}  # an annotation: the number by which a recipient's row is known
     pending_row = queries.list_recipients_to_call_or_visit(viewer, Channel.CALL).filter(**lookup).first()
     pending_rows = [pending_row] if pending_row else []
     recipients = queries.build_recipient_rows(pending_rows, viewer, timezone.now())

@@ -16,10 +16,12 @@ LONGEST = 30_000
 MOST_MESSAGES = 120
 _MAX_HEADER_LENGTH = 240
 
+# Such as 2026-12-20, 12月20日, 12/20/26 (with a `late_year`), 昨天 or 星期三.
 _DAY = (
     r"(?:(?P<year>20\d\d)[-/.年])?(?P<month>\d{1,2})[-/.月](?P<day>\d{1,2})(?:日|/(?P<late_year>(?:20)?\d\d),?)?"
     r"|(?P<ago>今天|昨天|前天)|(?:星期|周)(?P<weekday>[一二三四五六日天])"
 )
+# Such as 09:12, 下午 3:05, 9:12:30 or 3:05 PM; `half` is the part of the day.
 _TIME = (
     r"(?P<half>凌晨|早上|上午|中午|下午|傍晚|晚上)? ?"
     r"(?P<hour>[012]?\d):(?P<minute>[0-5]\d|\d(?=:))(?P<second>:[0-5]?\d)?(?: ?(?P<pm>[AP]M))?"
@@ -27,15 +29,16 @@ _TIME = (
 _STAMP = rf"[\[(]?(?:(?:{_DAY}) ?)?{_TIME}[\])]?"
 _NAME = r"(?P<name>[^:,。!?]{1,40}?)"
 _STAMP_ALONE = re.compile(_STAMP)
-_DAY_ALONE = re.compile(rf"[-= ]*(?:{_DAY})(?: ?(?:星期|周).)?[-= ]*")
+_DAY_ALONE = re.compile(rf"[-= ]*(?:{_DAY})(?: ?(?:星期|周).)?[-= ]*")  # ----- 2026-12-20 -----
 _WECOM_NAME_SUFFIX = re.compile(r"@微信(?:@微信联系人)?$")
 _MESSAGE_HEADERS = (
-    re.compile(rf"{_NAME}(?::? |(?<=@微信)|(?<=@微信联系人)){_STAMP}:?"),  # name, time
-    re.compile(rf"{_STAMP} {_NAME}(?:\(\d{{5,}}\))?(?::(?P<words>.*))?"),  # time, name, perhaps words
-    re.compile(rf"{_NAME} {_STAMP} ?:(?!\d\d?(?!\d))(?P<words>.+)"),  # name, time, words
+    re.compile(rf"{_NAME}(?::? |(?<=@微信)|(?<=@微信联系人)){_STAMP}:?"),  # 王阿姨 09:12
+    re.compile(rf"{_STAMP} {_NAME}(?:\(\d{{5,}}\))?(?::(?P<words>.*))?"),  # 09:12 王阿姨(12345), perhaps with :words
+    re.compile(rf"{_NAME} {_STAMP} ?:(?!\d\d?(?!\d))(?P<words>.+)"),  # 王阿姨 09:12:灯坏了
 )
 _ANY_NAME_HEADER = re.compile(rf"(?P<name>.{{1,40}}?) {_STAMP}")  # a nickname may be 。 or 加油!
 _NAME_ALONE = re.compile(rf"{_NAME} ?:")
+# Such as 王阿姨：灯坏了, but not the colon of a URL or of a time.
 _NAME_AND_WORDS = re.compile(r"\s*(?P<name>[^:：，。！？「」]{1,24}?)\s*[:：](?!//|\d\d(?!\d))\s*(?P<words>\S.*)")
 # What may stand before a colon without being a speaker's name, such as 电话 or 各位邻居.
 _LABEL_OR_ADDRESS = re.compile(
@@ -123,6 +126,7 @@ def _is_machine_timestamp(match: re.Match[str]) -> bool:
 
 
 def _match_message_header(line: str, *, any_name: bool = False) -> re.Match[str] | None:
+    """Match a line with a speaker and a time; with `any_name`, a name with punctuation too, if a program wrote it."""
     if len(line) > _MAX_HEADER_LENGTH or _STAMP_ALONE.fullmatch(line):
         return None
 
@@ -160,11 +164,13 @@ def _find_detached_timestamps(lines: list[str], follows_blank: list[bool]) -> se
         if match:
             stamps[index] = match
 
+    # If a name stands above every time, the whole paste has this layout.
     starts_with_stamp = 0 in stamps
     lines_above_stamps = (normalize_input(lines[index - 1]) for index in stamps)
     if not starts_with_stamp and all(re.fullmatch(f"{_NAME}:?", line) for line in lines_above_stamps):
         return set(stamps)
 
+    # Otherwise only a time that a program wrote counts, below the start of a paragraph or in a paste that opens so.
     starts_with_name_and_stamp = 1 in stamps
     positions = set()
     for index, stamp in stamps.items():
@@ -214,32 +220,53 @@ def _get_date_layout(match: re.Match[str]) -> str:
     return re.sub(r"\d+", "0", date_text)
 
 
-def _find_message_headers(lines: list[str], paragraph_starts: set[int]) -> dict[int, re.Match[str]]:
-    """Return the chat lines that give a speaker and a time, by position.
+def _is_header_rather_than_text(
+    match: re.Match[str],
+    last_header: re.Match[str] | None,
+    *,
+    is_below_last_header: bool,
+    starts_paragraph: bool,
+    is_last_line: bool,
+) -> bool:
+    """Return whether a line that reads like a header is one; a message may end in a time too.
 
-    A message may end in a time too. So a line is text if it follows a header or writes its date unlike
-    the headers, unless only a program would write so. A copied picture may leave a header without text.
+    The line is text if it follows a header or writes its date unlike the headers, unless only a program would
+    write so. A copied picture may leave a header without text.
     """
+    is_dated_otherwise = False
+    is_where_text_belongs = False
+    if last_header:
+        both_have_dates = bool(last_header["month"] and match["month"])
+        if both_have_dates and _get_date_layout(match) == _get_date_layout(last_header):
+            return True
+        is_dated_otherwise = not starts_paragraph and bool(last_header["year"] or both_have_dates)
+        is_where_text_belongs = is_below_last_header and not last_header.groupdict().get("words")
+
+    has_text = bool(match.groupdict().get("words")) or not is_last_line
+    if not has_text:
+        return False
+    return _is_machine_timestamp(match) or not (is_where_text_belongs or is_dated_otherwise)
+
+
+def _find_message_headers(lines: list[str], paragraph_starts: set[int]) -> dict[int, re.Match[str]]:
+    """Return the chat lines that give a speaker and a time, by position."""
     headers: dict[int, re.Match[str]] = {}
     last_header: re.Match[str] | None = None
     for index, line in enumerate(lines):
-        any_name = index in paragraph_starts or bool(last_header and _is_machine_timestamp(last_header))
+        starts_paragraph = index in paragraph_starts
+        any_name = starts_paragraph or bool(last_header and _is_machine_timestamp(last_header))
         match = _match_message_header(normalize_input(line), any_name=any_name)
         if match is None:
             continue
 
-        is_dated_alike = False
-        is_dated_otherwise = False
-        follows_header = False
-        if last_header:
-            both_have_dates = bool(last_header["month"] and match["month"])
-            is_dated_alike = both_have_dates and _get_date_layout(match) == _get_date_layout(last_header)
-            is_dated_otherwise = index not in paragraph_starts and bool(last_header["year"] or both_have_dates)
-            follows_header = index - 1 in headers and not last_header.groupdict().get("words")
-
-        has_text = match.groupdict().get("words") or index + 1 < len(lines)
-        looks_like_header = _is_machine_timestamp(match) or not (follows_header or is_dated_otherwise)
-        if is_dated_alike or (has_text and looks_like_header):
+        is_header = _is_header_rather_than_text(
+            match,
+            last_header,
+            is_below_last_header=index - 1 in headers,
+            starts_paragraph=starts_paragraph,
+            is_last_line=index + 1 == len(lines),
+        )
+        if is_header:
             headers[index] = match
             last_header = match
 
@@ -267,6 +294,12 @@ def _append_message_text(messages: list[ChatMessage], line: str, at: datetime | 
     messages.append(ChatMessage(at=at, lines=[line]))
 
 
+def _extract_words_as_written(line: str, header: re.Match[str]) -> str:
+    """Return the words on a header's line; the header matched the normalised line, so cut at the same colon."""
+    colon_count = header.string.count(":", 0, header.start("words"))
+    return re.split("[:：]", line, maxsplit=colon_count)[-1].strip()
+
+
 def _parse_timestamped_messages(
     lines: list[str], headers: dict[int, re.Match[str]], now: datetime
 ) -> list[ChatMessage]:
@@ -277,9 +310,8 @@ def _parse_timestamped_messages(
         if header:
             name = _WECOM_NAME_SUFFIX.sub("", header["name"]).strip()
             message = ChatMessage(name, _parse_chat_timestamp(header, day, now))
-            if header.groupdict().get("words"):  # taken from the line as it was written, not from its plain form
-                colon_count = header.string.count(":", 0, header.start("words"))
-                message.lines.append(re.split("[:：]", line, maxsplit=colon_count)[-1].strip())
+            if header.groupdict().get("words"):
+                message.lines.append(_extract_words_as_written(line, header))
             messages.append(message)
             continue
 
@@ -292,27 +324,33 @@ def _parse_timestamped_messages(
     return messages
 
 
+def _are_names_inline(lines: list[str], lone_name_positions: list[int]) -> bool:
+    """Return whether speakers' names share a line with their words, judged by the lines above the first lone name."""
+    if not lone_name_positions:
+        return True
+
+    opening_lines = lines[: lone_name_positions[0]]
+    return len(opening_lines) > 1 and any(_parse_speaker_line(line, inline=True) for line in opening_lines)
+
+
 def _parse_untimed_messages(lines: list[str], paragraph_starts: set[int], now: datetime) -> list[ChatMessage]:
     """Parse messages headed by a name alone; a line with a time applies to the messages below it."""
     name_positions = [index for index, line in enumerate(lines) if _parse_speaker_line(line, inline=False)]
-    inline = True  # each speaker's name and words share a line
-    if name_positions:
-        opening_lines = lines[: name_positions[0]]
-        inline = len(opening_lines) > 1 and any(_parse_speaker_line(line, inline=True) for line in opening_lines)
+    inline = _are_names_inline(lines, name_positions)
 
-    # Where blank lines part the messages, a name without one above it is text.
+    # Where blank lines part the messages, a name with neither a blank line nor a time above it is text.
     is_spaced = not inline and any(index in paragraph_starts for index in name_positions[1:])
 
     messages: list[ChatMessage] = []
     current_time = None
     for index, line in enumerate(lines):
-        if messages and not messages[-1].lines:
+        if messages and not messages[-1].lines:  # the line below a name is its text, whatever it looks like
             messages[-1].lines.append(line)
             continue
 
         stamp = _STAMP_ALONE.fullmatch(normalize_input(line))
         if stamp:
-            current_time = _parse_chat_timestamp(stamp, None, now)
+            current_time = _parse_chat_timestamp(stamp, day=None, now=now)
             continue
 
         new_message = _parse_speaker_line(line, inline=inline)

@@ -26,29 +26,32 @@ _LETTER_O_AS_ZERO = re.compile("(?<=[一二九])o|o(?=[一二三四五六七八�
 _ROUGH_DAY = re.compile("[年月][一二两三四五六七八九]{2}")  # 一二月 is not December
 _DAY_ENDS = r"(?:(?!\d)|(?<=\d\d)(?=\d\d:))"  # some exports leave no blank before the time
 _DATE_FORMS = (
-    re.compile(r"(?P<year>\d{4})(?P<month>\d\d)(?P<day>\d\d)"),
-    re.compile(
+    re.compile(r"(?P<year>\d{4})(?P<month>\d\d)(?P<day>\d\d)"),  # 20261103
+    re.compile(  # 2026-11-03, with the same mark twice; the day may be missing
         r"(?P<year>\d{4}) ?(?P<mark>[-./\\,、。 ]) ?(?P<month>\d{1,2})(?!\d)"
         rf"(?: ?(?P=mark) ?(?P<day>\d{{1,2}}){_DAY_ENDS}[日号]?)?"
     ),
+    # 2026年11月3日; the day may be missing
     re.compile(r"(?P<year>\d{4}) ?年 ?(?P<month>\d{1,2}) ?月(?: ?(?P<day>\d{1,2})(?![\d:点时]) ?[日号]?)?"),
-    re.compile(r"(?P<year>\d{4}) ?年 ?(?P<month>\d{1,2})\.(?P<day>\d{1,2})(?![\d:点时])[日号]?"),
+    re.compile(r"(?P<year>\d{4}) ?年 ?(?P<month>\d{1,2})\.(?P<day>\d{1,2})(?![\d:点时])[日号]?"),  # 2026年11.3
 )
 _MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
 _MONTH = rf"(?P<month>{'|'.join(_MONTHS)})(?:r?uary|ch|il|e|y|ust|t|tember|[eo]m?ber)?"
 _ENGLISH_DATE_FORMS = (
-    re.compile(rf"(?P<day>\d\d?)[ -]{_MONTH}[ -](?P<year>\d{{4}})(?P<time> .*)?"),
-    re.compile(rf"{_MONTH} (?P<day>\d\d?),? (?P<year>\d{{4}})(?P<time> .*)?"),
+    re.compile(rf"(?P<day>\d\d?)[ -]{_MONTH}[ -](?P<year>\d{{4}})(?P<time> .*)?"),  # 3 nov 2026
+    re.compile(rf"{_MONTH} (?P<day>\d\d?),? (?P<year>\d{{4}})(?P<time> .*)?"),  # november 3, 2026
     re.compile(rf"[a-z]{{3}} {_MONTH} (?P<day>\d\d)(?P<time> [\d:]{{8}}) cst (?P<year>\d{{4}})"),  # as Java exports it
 )
-_YEAR_LAST = re.compile(r"\d{1,2} ?[-./ ] ?\d{1,2} ?[-./ ] ?\d{4}(?!\d).*")
-_YEAR_SHORT = re.compile(r"\d\d(?: ?[-./] ?\d{1,2} ?[-./] ?\d{1,2}| ?年.*)")
-_YEAR_MISSING = re.compile(r"\d{1,2} ?[-./月] ?\d{1,2} ?[日号]?(?: .*)?")
+_YEAR_LAST = re.compile(r"\d{1,2} ?[-./ ] ?\d{1,2} ?[-./ ] ?\d{4}(?!\d).*")  # 3/11/2026
+_YEAR_SHORT = re.compile(r"\d\d(?: ?[-./] ?\d{1,2} ?[-./] ?\d{1,2}| ?年.*)")  # 26-11-3
+_YEAR_MISSING = re.compile(r"\d{1,2} ?[-./月] ?\d{1,2} ?[日号]?(?: .*)?")  # 11月3日
 
+# Such as 08:05, 8点许 or t08:05:00+08:00.
 _TIME_WITH_ZONE = re.compile(r"(?P<iso>t)?(?P<clock>.*?)(?: ?(?P<zone>z|utc|[+-]\d\d:?\d\d)|许)?")
 _REPUBLIC_YEAR = re.compile(r"民国 ?([1-9]|[12]\d|3[0-8]) ?年")  # as old household registers count: its year 1 is 1912
 _YEAR_AND_OPTIONAL_MONTH = re.compile(r"(?P<year>\d{4})(?: ?年| ?[-./年] ?(?:0?[1-9]|1[0-2]) ?月?|(?:0[1-9]|1[0-2]))?")
-_LUNAR_DATE = re.compile(r"(\d{4})年(?:农历)?(?:[1-9正]|10)月初\d\d?")  # a later lunar month may lie in the next year
+# Such as 1944年3月初5, which is reduced to its year. A later lunar month may lie in the next year.
+_LUNAR_DATE = re.compile(r"(\d{4})年(?:农历)?(?:[1-9正]|10)月初\d\d?")
 _YEAR_AS_AMOUNT = re.compile(r"\d,?\d{3}(?:\.0+)?")
 _START_OF_FULL_DATE = re.compile(r"\d{8}(?!\d)|\d{4}\D")
 _MALFORMED_DATE = re.compile(r"\d[-./年月]\d+[-./年月]|^\d{5,7}$")
@@ -75,27 +78,33 @@ def _normalize_english_date(text: str) -> str:
     return f"{match['year']}-{month}-{match['day']}{match['time'] or ''}"
 
 
+def _rewrite_date_in_digits(normalized_text: str) -> str:
+    """Return a date without its weekday and words such as 截至, in digits; "" for a rough one."""
+    bare_text = _WEEKDAY.sub(" ", normalized_text).strip()
+    bare_text = _LETTER_O_AS_ZERO.sub("〇", bare_text)
+    bare_text = _FROM_OR_UNTIL_WORDS.sub("", bare_text).replace("年元月", "年1月")
+    if _ROUGH_DAY.search(bare_text) or ROUGH_TIME.search(bare_text):
+        return ""
+    return convert_chinese_numerals(bare_text).strip()
+
+
+def _build_unrecognised_date_refusal(date_text: str, typed_text: str) -> Refusal:
+    for pattern, message in _MESSAGES_FOR_NEAR_MISSES:
+        if pattern.fullmatch(date_text):
+            return build_invalid_input_refusal(message, typed_text)
+    return build_invalid_input_refusal(_("无法识别日期“%(text)s”，请按 2026-11-03 的格式填写。"), typed_text)
+
+
 def _parse_leading_date(text: str) -> tuple[date, str]:
     """Return the date that a text begins with, and the rest of the text."""
     normalized_text = _normalize_english_date(normalize_for_parsing(text))
     if not normalized_text:
         raise Refusal(_("请填写此项"))
 
-    weekday_match = _WEEKDAY.search(normalized_text)
-    bare_text = _WEEKDAY.sub(" ", normalized_text).strip()
-    bare_text = _LETTER_O_AS_ZERO.sub("〇", bare_text)
-    bare_text = _FROM_OR_UNTIL_WORDS.sub("", bare_text).replace("年元月", "年1月")
-    is_rough = _ROUGH_DAY.search(bare_text) or ROUGH_TIME.search(bare_text)
-    # A rough date or time is blanked, so that it matches no form and is refused.
-    normalized_text = "" if is_rough else convert_chinese_numerals(bare_text).strip()
-
-    match = _find_first_match(pattern.match(normalized_text) for pattern in _DATE_FORMS)
+    date_text = _rewrite_date_in_digits(normalized_text)
+    match = _find_first_match(pattern.match(date_text) for pattern in _DATE_FORMS)
     if match is None:
-        general_message = _("无法识别日期“%(text)s”，请按 2026-11-03 的格式填写。")
-        specific_messages = (
-            message for pattern, message in _MESSAGES_FOR_NEAR_MISSES if pattern.fullmatch(normalized_text)
-        )
-        raise build_invalid_input_refusal(next(specific_messages, general_message), text)
+        raise _build_unrecognised_date_refusal(date_text, text)
     if match["day"] is None:
         raise build_invalid_input_refusal(_("“%(text)s”缺少具体日期，请按 2026-11-03 的格式填写。"), text)
 
@@ -106,12 +115,12 @@ def _parse_leading_date(text: str) -> tuple[date, str]:
 
     if parsed_date.year not in YEARS:
         raise build_invalid_input_refusal(_("请核对“%(text)s”的年份。"), text)
-    if weekday_match:
+    if weekday_match := _WEEKDAY.search(normalized_text):
         named_weekday = "一二三四五六日".index(weekday_match[1].replace("天", "日"))
         if named_weekday != parsed_date.weekday():
             raise build_invalid_input_refusal(_("“%(text)s”的日期与星期不符，请核对。"), text)
 
-    return parsed_date, normalized_text[match.end() :].strip()
+    return parsed_date, date_text[match.end() :].strip()
 
 
 def _parse_time_and_zone(text: str) -> tuple[ParsedTime, tzinfo] | None:

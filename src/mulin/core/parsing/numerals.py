@@ -17,12 +17,13 @@ _AS_SPOKEN = str.maketrans(dict(zip(_RECEIPT_SIGNS, "一二二三三四五六六
 _TENS = str.maketrans({"廿": "二十", "卅": "三十"})
 _AS_DIGITS = str.maketrans(_SPOKEN_DIGITS, "0001234567892")
 _UNITS = {"亿": 10**8, "万": 10**4, "千": 1000, "百": 100, "十": 10}
-_FIGURE = re.compile(r"(?:[1-9][0-9]{0,2}(?:,[0-9]{3})+|[0-9]+)(?:\.[0-9]+)?|\.[0-9]+")
+_FIGURE = re.compile(r"(?:[1-9][0-9]{0,2}(?:,[0-9]{3})+|[0-9]+)(?:\.[0-9]+)?|\.[0-9]+")  # 1200, 1,200.5 or .5
 _DIGIT = re.compile("[1-9一二三四五六七八九]")
-# Without a zero, two digits such as 七八 are an estimate.
+# Such as 二〇二六. Without a zero, two digits such as 七八 are an estimate.
 _DIGIT_BY_DIGIT = re.compile("[一二三四五六七八九]+[零〇○][零〇○一二三四五六七八九]*")
 _DECIMALS = re.compile("[0-9]+|[零〇○一二三四五六七八九]+")
 _NOT_A_COUNT = re.compile(r"^[1-9]\d{0,2}\.000$|\d[万亿]")  # 3.000 may be 3,000; 10万 is a sum in the wrong field
+# A whole run of Chinese numerals with no digit before or after it, such as 十一 of 十一月.
 _NUMERAL_IN_TEXT = re.compile(
     rf"(?<![\d{_SPOKEN_DIGITS}十百千])[{_SPOKEN_DIGITS}十百千][0{_SPOKEN_DIGITS}十百千万]*+(?!\d)"
 )
@@ -62,10 +63,12 @@ def _parse_chinese_numeral_by_magnitude(numeral: str, *, clipped: bool) -> Fract
 
 
 def _parse_numeral_around_unit(numeral: str, sign: str, *, clipped: bool) -> Fraction | None:
+    """Parse multiplier, unit and remainder: 三, 百 and 二十 of 三百二十."""
     multiplier_text, _sign, remainder_text = numeral.partition(sign)
     unit = _UNITS[sign]
     implied_multiplier = "一" if sign == "十" else ""  # 十二 is 一十二
     multiplier = _parse_chinese_numeral_by_magnitude(multiplier_text or implied_multiplier, clipped=False)
+    # Any number may multiply 万 and 亿, but only a digit the smaller units.
     fits_unit = unit >= 10**4 or _is_valid_numeral_multiplier(multiplier_text, sign, alone=not remainder_text)
     if not multiplier or not fits_unit:
         return None
@@ -94,19 +97,19 @@ def _parse_numeral_after_magnitude(numeral: str, unit: int, *, clipped: bool) ->
         value = Fraction(numeral.translate(_AS_DIGITS)) * (unit // 10)  # the 二 of 一万二 counts thousands
         is_unambiguous = clipped or unit == 10  # after 十 a digit has no unit to leave out
         return value if is_unambiguous else None
-    if unit == 10 or numeral.endswith("两"):
+    if unit == 10 or numeral.endswith("两"):  # only one digit may follow 十, and 两 is never a last digit
         return None
     # A zero says that places are skipped, as in 一万零五 and 1万0五.
     if numeral[0] in "零〇○" or (numeral[0] == "0" and not _FIGURE.fullmatch(numeral)):
         return _parse_chinese_numeral_by_magnitude(numeral[1:], clipped=False)
 
-    if _FIGURE.fullmatch(numeral):
+    if _FIGURE.fullmatch(numeral):  # 1万2500 is clear, 1万25 is not
         whole_digits, _point, _decimals = numeral.partition(".")
         places_below_unit = len(str(unit)) - 1
         fills_all_places = len(whole_digits) == places_below_unit
         return _parse_chinese_numeral_by_magnitude(numeral, clipped=False) if fills_all_places else None
 
-    if unit == 10**8 and "万" not in numeral:
+    if unit == 10**8 and "万" not in numeral:  # 1亿2千 may mean 2千万
         return None
 
     return _parse_chinese_numeral_by_magnitude(numeral, clipped=clipped)

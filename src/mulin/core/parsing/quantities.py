@@ -40,18 +40,20 @@ _DIGIT = "[1-9一二两三四五六七八九壹贰叁肆伍陆柒捌玖]"
 _SPACE_WITHIN_NUMBER = re.compile(rf"[{NUMERAL_SIGNS}.,] [.,0-9零一二两三四五六七八九]")
 _LATIN_MAGNITUDE = re.compile(r"(?<=\d)[wk](?![a-z])")  # 3w is 3万, 5k is 5千
 _CURRENCY = re.compile(r"(?:(?:人民币|rmb|cny):?)?¥?")
-_SUM = re.compile(rf"(?P<number>{_NUMBER})(?P<yuan>[元圆块]钱?(?:人民币)?|人民币|yuan|rmb)?[整正]?")
-_WITH_CHANGE = re.compile(  # 35块5, 35元5角2分, 5毛
+_SUM = re.compile(rf"(?P<number>{_NUMBER})(?P<yuan>[元圆块]钱?(?:人民币)?|人民币|yuan|rmb)?[整正]?")  # 1.2万元整
+# Such as 35元5角2分 or 5毛. `last` is the 角 of 35块5, and `least` the 分 of 5毛2, whose units are left out.
+_WITH_CHANGE = re.compile(
     rf"(?:(?P<number>{_NUMBER})[元圆块])?(?:零?(?P<jiao>{_DIGIT})[角毛]|(?<=[元圆块])(?P<last>{_DIGIT})$)?"
     rf"(?:零?(?P<fen>{_DIGIT})分|(?<=[角毛])(?P<least>{_DIGIT})$)?(?:钱|[整正])?"
 )
 _THREE_DECIMALS = re.compile(r"\.\d{3}$")  # 3.000 may be 3,000
 _AREA = re.compile(rf"(?P<number>{_NUMBER})(?P<word>{_AREA_WORD})?")
-_MU_AND_PARTS = re.compile(  # a 分 is a tenth of a 亩, a 厘 a hundredth
+# Such as 3亩2分5厘 or 一亩半. A 分 is a tenth of a 亩, a 厘 a hundredth; `last` is the 分 of 3亩2.
+_MU_AND_PARTS = re.compile(
     rf"(?:(?P<number>{_NUMBER})亩)?"
     rf"(?:(?P<half>(?<=亩)半|^半亩)|(?<=亩)(?P<last>{_DIGIT})|(?P<fen>{_DIGIT})分(?:(?P<li>{_DIGIT})厘?)?)(?:地)?"
 )
-_PERCENT = re.compile(rf"(?P<before>[百千]分之)?(?P<number>{_NUMBER})(?P<sign>[%‰]|个百分点)?")
+_PERCENT = re.compile(rf"(?P<before>[百千]分之)?(?P<number>{_NUMBER})(?P<sign>[%‰]|个百分点)?")  # 5%, 百分之五
 
 
 @dataclass(frozen=True, slots=True)

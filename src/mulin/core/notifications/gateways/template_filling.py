@@ -1,4 +1,8 @@
-"""Pure functions that fill a provider's message template without truncating anything."""
+"""Pure functions that fill a provider's message template without truncating anything.
+
+Mulin's variables are `title` (the subject), `news` (what happened) and `note` (what was written about it). For a date
+there are also `event`, `when`, `place` and `was`, the former time.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +14,7 @@ from mulin.core.notifications.message import CONTENT, WILL_CALL, Message
 from mulin.core.notifications.template_fields import TemplateKind
 
 Accepts = Callable[[str, str, str], bool]  # the template's name for a variable, our name, and the value
-PAUSE = re.compile(r"(?<=[。；！？，：;])")
+PAUSE = re.compile(r"(?<=[。；！？，：;])")  # the position just after a punctuation mark
 OPEN_LINK = "有新消息，请点开看全文"
 MORE = "，另有说明"
 FILLERS = ("-", "无", "0")  # providers refuse an empty value; one of these suits each type
@@ -69,18 +73,24 @@ def _list_ways_to_split_text(text: str, template: Template, note_start: int) -> 
 
 
 def _list_message_bodies(message: Message, template: Template, values: Mapping[str, str]) -> list[str]:
-    """List the texts that could say what happened, given what the template's own variables already say."""
-    bodies = []
-    filled_names = [name for name in ("when", "place") if values[name]]
-    if values["event"] and template.uses_variables(*filled_names):
-        must_say_former_time = values["was"] and not template.uses_variables("was")
-        former_time = f"原定{values['was']}" if must_say_former_time else ""
-        says_cancelled = template.dedicated and message.form == TemplateKind.CANCELLED
-        if not template.uses_variables("event") and not says_cancelled:
-            bodies.append(_join_sentences(values["event"], former_time))
-        if template.uses_variables("event") or template.dedicated:
-            bodies.append(former_time)
+    """List the texts that could say what happened, given what the template's own variables already say.
 
+    The whole `news` will always do, and comes last. Shorter texts need a template with the event's time and place.
+    """
+    filled_names = [name for name in ("when", "place") if values[name]]
+    if not values["event"] or not template.uses_variables(*filled_names):
+        return [values["news"]]
+
+    must_say_former_time = values["was"] and not template.uses_variables("was")
+    former_time = f"原定{values['was']}" if must_say_former_time else ""
+    has_event_variable = template.uses_variables("event")
+    says_cancelled = template.dedicated and message.form == TemplateKind.CANCELLED
+
+    bodies = []
+    if not has_event_variable and not says_cancelled:
+        bodies.append(_join_sentences(values["event"], former_time))
+    if has_event_variable or template.dedicated:  # the template itself says what happened
+        bodies.append(former_time)
     return [*bodies, values["news"]]
 
 
@@ -96,12 +106,12 @@ def _list_variable_arrangements(message: Message, template: Template) -> Iterato
     if values["title"]:
         titles.append(("", f"{values['title']}："))
     if message.own_number and template.uses_variables("number"):
-        titles.append(("", ""))
+        titles.append(("", ""))  # the number alone names the subject
 
     for title, heading in titles:
         for body in bodies:
             text = heading + _join_sentences(body, values["note"])
-            for text_values in _list_ways_to_split_text(text, template, len(heading + body)):
+            for text_values in _list_ways_to_split_text(text, template, note_start=len(heading + body)):
                 yield values | {"title": title, "news": "", "note": ""} | text_values
 
 
@@ -113,6 +123,13 @@ def _are_template_values_accepted(values: Mapping[str, str], template: Template,
     )
 
 
+def _find_accepted_arrangement(message: Message, template: Template, accepts: Accepts) -> dict[str, str] | None:
+    for values in _list_variable_arrangements(message, template):
+        if _are_template_values_accepted(values, template, accepts):
+            return values
+    return None
+
+
 def fit_message_to_template(
     message: Message, templates: Mapping[str, Template], accepts: Accepts, *, opens_link: bool
 ) -> Message:
@@ -120,14 +137,21 @@ def fit_message_to_template(
 
     If none does, the result is not `whole`: the general template says what fits, or just that there is news.
     """
-    for form in dict.fromkeys((message.form, TemplateKind.NEWS)):
+    for form in dict.fromkeys((message.form, TemplateKind.NEWS)):  # its own kind of template, then the general one
         if form not in templates:
             continue
-        for values in _list_variable_arrangements(message, templates[form]):
-            if _are_template_values_accepted(values, templates[form], accepts):
-                return replace(message, form=form, variables={**message.variables, **values})
+        values = _find_accepted_arrangement(message, templates[form], accepts)
+        if values is not None:
+            return replace(message, form=form, variables={**message.variables, **values})
 
-    general_template = templates[TemplateKind.NEWS]
+    variables = _fit_shortened_message(message, templates[TemplateKind.NEWS], accepts, opens_link=opens_link)
+    return replace(message, form=TemplateKind.NEWS, variables=variables, whole=False)
+
+
+def _fit_shortened_message(
+    message: Message, template: Template, accepts: Accepts, *, opens_link: bool
+) -> dict[str, str]:
+    """Return the variables that say the news without its note or, failing that, only that there is news."""
     news, note, title = (_collapse_to_one_line(message.variables.get(name, "")) for name in ("news", "note", "title"))
     notice = OPEN_LINK if opens_link and message.link else WILL_CALL
     blank_values = {**message.variables, **dict.fromkeys(CONTENT, "")}
@@ -135,13 +159,11 @@ def fit_message_to_template(
     fallback_texts = [f"{news}{MORE}", notice] if note else [notice]
     for text in fallback_texts:
         shorter_message = replace(message, variables=blank_values | {"title": title, "news": text})
-        for values in _list_variable_arrangements(shorter_message, general_template):
-            if _are_template_values_accepted(values, general_template, accepts):
-                return replace(message, form=TemplateKind.NEWS, variables=blank_values | values, whole=False)
+        values = _find_accepted_arrangement(shorter_message, template, accepts)
+        if values is not None:
+            return blank_values | values
 
-    return replace(
-        message, form=TemplateKind.NEWS, variables=blank_values | {"title": title, "news": notice}, whole=False
-    )
+    return blank_values | {"title": title, "news": notice}
 
 
 def fill_template_variables(message: Message, template: Template, accepts: Accepts) -> dict[str, str]:
