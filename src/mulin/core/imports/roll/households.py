@@ -44,13 +44,13 @@ class HouseholdAssignments:
         self._corrections = corrections
         self._person_ids = sorted(person_ids)
         self._lines: dict[_HouseholdKey, list[int]] = defaultdict(list)
-        self._known_ids: dict[int, int] = {}  # by line
-        self._changed_paths: set[str] = set()
-        self._keys: dict[int, _HouseholdKey] = {}  # the first that each stored household appeared under
+        self._known_ids: dict[int, int] = {}  # of the registered residents, by line
+        self._changed_paths: set[str] = set()  # the doors that `write` has to rearrange
+        self._first_key_by_household: dict[int, _HouseholdKey] = {}  # by the stored household's id
 
     @cached_property
     def _stored(self) -> dict[int, tuple[int | None, str | None]]:
-        """The household's key and 户号 of each resident whom the list may name."""
+        """The household's id and 户号 of each resident whom the list may name."""
         stored: dict[int, tuple[int | None, str | None]] = {}
         for batch in split_into_batches(self._person_ids):
             rows = Person.objects.filter(pk__in=batch).values_list("pk", "household", "household__number")
@@ -58,7 +58,10 @@ class HouseholdAssignments:
         return stored
 
     def accept_row(self, row: ImportRow, subject: str, path: str, known: RegisteredPerson | None) -> bool:
-        """Take a valid row's household, and return whether that is news about a registered resident."""
+        """Take a valid row's household, and return whether that is news about a registered resident.
+
+        `subject` is the person's name, `path` the door, and `known` the registered resident whom the row matched.
+        """
         key = _HouseholdKey(path, row.text(NUMBER), build_name_key(row.text(HEAD)))
         if not (key.number or key.head):
             return False
@@ -84,11 +87,13 @@ class HouseholdAssignments:
             return False
         if key.number:
             return key.number != number
-        first_key = self._keys.setdefault(household_id, key)
+
+        # Without a 户号, a change shows only where one stored household is listed under a second key.
+        first_key = self._first_key_by_household.setdefault(household_id, key)
         return first_key != key
 
     def write(self, journal: ImportJournal, new_ids: Mapping[int, int], now: datetime) -> None:
-        """Put the residents into their households; `new_ids` are the keys of the new ones, by line."""
+        """Put the residents into their households; `new_ids` are the ids of the new residents, by line."""
         person_ids = {**self._known_ids, **new_ids}
         keys_by_path = defaultdict(list)
         for key in self._lines:
@@ -129,6 +134,7 @@ class _Door:
         self.assigned.append(household)
 
     def _find_household(self, key: _HouseholdKey, members: Sequence[Person]) -> Household | None:
+        """Return the household with the key's 户号, else the head's present one; None if a new one is needed."""
         if key.number:
             for household in self.households:
                 if household.number == key.number:
@@ -144,6 +150,7 @@ class _Door:
         if current_household is None or not other_members:
             return current_household
 
+        # Others live in it too, so it is taken only if nothing shows that it is theirs.
         has_another_head = (
             any(person.relation == Relation.HEAD for person in other_members) and head.relation == Relation.HEAD
         )
@@ -175,14 +182,14 @@ def _save_doors(doors: Collection[_Door], journal: ImportJournal, new_ids: Colle
     Household.objects.bulk_update(renumbered, ["number"], batch_size=BATCH)
 
     moved_people = []
-    left_household_ids = set()
+    former_household_ids = set()
     for door in doors:
         for person, household in door.household_of.items():
             if household and household.pk != person.household_id:
-                left_household_ids.add(person.household_id)
+                former_household_ids.add(person.household_id)
                 person.household = household
                 moved_people.append(person)
 
     journal.track_changes(Person, [person.pk for person in moved_people if person.pk not in new_ids])
     Person.objects.bulk_update(moved_people, ["household"], batch_size=BATCH)
-    reviews.review_households(left_household_ids, now, reasons=())
+    reviews.review_households(former_household_ids, now, reasons=())

@@ -46,21 +46,24 @@ CONTACT_RELATIONS = ("关系", "与本人关系", "紧急联系人关系", "与�
 YES = "yes"
 NO = "no"
 _LIST_ITEM = re.compile(r"(?:[^;；,，、/|+\s(（]|\s*[(（][^)）]*[)）]?)+")  # separators inside brackets do not count
-_NAME_AND_ASIDE = re.compile(r"(?P<name>[^(（]+?)\s*(?:[(（](?P<aside>[^)）]*)[)）]?)?")
+_NAME_AND_ASIDE = re.compile(r"(?P<name>[^(（]+?)\s*(?:[(（](?P<aside>[^)）]*)[)）]?)?")  # 独居, 残疾（二级）
 _DISABILITY_GRADE = re.compile(
     r"(?:视力|听力|言语|肢体|智力|精神|多重)?(?:残疾?)?(?:[一二三四壹贰叁肆1-4]级)?(?:残疾?)?"
 )
 _ENDED_WORD = re.compile(r"已?(?:取消|退出|退保|停发|停保|结束|终止|注销)|原|曾经?")
 _UNSURE_WORD = re.compile("申请|待|拟|疑|边缘|未|非|不|[?？]")
-_UNTIL_DAY = re.compile(r"(?:有效期)?(?:至|到|截至|截止到?)(.+)|(.+?)(?:为?止|到期|取消|退出|停发|结束)")
-_SINCE_DAY = re.compile(r"[自从]?(.+?)(?:起|开始|纳入)")
+# Such as 至2026-03-31 or 2026-03-31止
+_UNTIL_DAY = re.compile(
+    r"(?:有效期)?(?:至|到|截至|截止到?)(?P<after_word>.+)|(?P<before_word>.+?)(?:为?止|到期|取消|退出|停发|结束)"
+)
+_SINCE_DAY = re.compile(r"[自从]?(?P<day>.+?)(?:起|开始|纳入)")  # such as 自2025-01-01起
 
 
 class ImportedMark(NamedTuple):
     """A resident's imported status tag; its kind goes by name, as two communities may each define it."""
 
     name: str
-    holds: bool
+    holds: bool  # false if the row says that the tag does not apply, or no longer does
     value: str = ""
     starts_on: str = ""
     ends_on: str = ""
@@ -85,18 +88,19 @@ def _parse_resident_mark_details(name: str, text: str) -> ImportedMark:
     for part in filter(None, parts):
         until_match = _UNTIL_DAY.fullmatch(part)
         since_match = _SINCE_DAY.fullmatch(part)
-        ends_on = _parse_optional_day(until_match[1] or until_match[2]) if until_match else None
-        if ends_on:
-            mark = mark._replace(ends_on=ends_on.isoformat())
-            continue
+        if until_match:
+            ends_on = _parse_optional_day(until_match["after_word"] or until_match["before_word"])
+            if ends_on:
+                mark = mark._replace(ends_on=ends_on.isoformat())
+                continue
 
-        starts_on = _parse_optional_day(since_match[1]) if since_match else None
+        starts_on = _parse_optional_day(since_match["day"]) if since_match else None
         if starts_on:
             mark = mark._replace(starts_on=starts_on.isoformat())
         elif _ENDED_WORD.fullmatch(part):
             mark = mark._replace(holds=False)
         elif until_match or _UNSURE_WORD.search(part) or _ENDED_WORD.search(part):
-            raise Refusal(part)
+            raise Refusal(part)  # it may say that the tag has ended or is not certain, so it is no mere detail
         else:
             try:
                 first_day, last_day = parsing.parse_date_range(part)
@@ -156,7 +160,10 @@ def _parse_one_resident_mark(flags: Sequence[Fact], text: str) -> ImportedMark:
 
 
 def _parse_mark_text(fact: Fact, flags: Sequence[Fact], parent_flag: Fact | None, text: str) -> list[ImportedMark]:
-    """Parse a cell, or one item of a cell that lists tags, as its column's kind requires."""
+    """Parse a cell, or one item of a cell that lists tags, as its column's kind requires.
+
+    `fact` is what the column holds: "mark" for a list of tags. `flags` are all the tags that are a yes or a no.
+    """
     if fact.key == "mark":
         return [_parse_one_resident_mark(flags, text.strip())]
     if fact.type is FactType.YES_NO:
@@ -172,55 +179,66 @@ def _parse_resident_mark_column(
 ) -> dict[str, list[ImportedMark]]:
     """Map each distinct text of a column to the resident status tags that it states."""
     marks_by_text = defaultdict[str, list[ImportedMark]](list)
-    unknown_texts = dict[str, None]()
+    unknown_texts = dict[str, None]()  # a set that keeps its order
     cells_with_unknown = []
     # The tag whose detail the column holds, such as 残疾 for its grade.
     parent_flag = next((flag for flag in flags if f"{flag.key}.detail" == fact.key), None)
-    for word in list_distinct_values(draft, column):
-        if fact.type is FactType.TEXT and word.lower() in EMPTY_WORDS | {"否", "0"}:
+    for cell_text in list_distinct_values(draft, column):
+        if fact.type is FactType.TEXT and cell_text.lower() in EMPTY_WORDS | {"否", "0"}:
             continue
 
-        mark_texts = _LIST_ITEM.findall(word) if fact.key == "mark" else [word]
+        mark_texts = _LIST_ITEM.findall(cell_text) if fact.key == "mark" else [cell_text]
         for mark_text in mark_texts:
             try:
-                marks_by_text[word] += _parse_mark_text(fact, flags, parent_flag, mark_text)
+                marks_by_text[cell_text] += _parse_mark_text(fact, flags, parent_flag, mark_text)
             except Refusal:
                 unknown_texts[mark_text.strip()] = None
-                cells_with_unknown.append(word)
+                cells_with_unknown.append(cell_text)
 
-    if fact.type is not FactType.YES_NO:
+    if fact.type is FactType.YES_NO:
+        marks_by_text.update(_ask_whether_texts_mean_yes(draft, fact, column, list(unknown_texts)))
+    else:
         ask_about_dropped_values(draft, column, list(unknown_texts), cells_with_unknown)
-        return marks_by_text
+    return marks_by_text
 
+
+def _ask_whether_texts_mean_yes(
+    draft: ImportDraft, fact: Fact, column: int, unknown_texts: list[str]
+) -> dict[str, list[ImportedMark]]:
+    """Ask what the unknown texts of a yes/no column mean; one that means yes is kept as the tag's detail."""
     choices = ((YES, _("是“%(mark)s”") % {"mark": fact.label}), (NO, _("不是“%(mark)s”") % {"mark": fact.label}))
-    for word, answer in ask_about_unknown_values(draft, column, list(unknown_texts), choices).items():
+    marks_by_text = {}
+    for text, answer in ask_about_unknown_values(draft, column, unknown_texts, choices).items():
         holds = answer == YES
         detail = ""
         if holds:
             with suppress(Refusal):
-                detail = _clean_resident_mark_value(word)
-        marks_by_text[word] = [ImportedMark(_get_resident_mark_name(fact), holds=holds, value=detail)]
-
+                detail = _clean_resident_mark_value(text)
+        marks_by_text[text] = [ImportedMark(_get_resident_mark_name(fact), holds=holds, value=detail)]
     return marks_by_text
 
 
 def _parse_column_value(fact: Fact, text: str) -> list[ImportedMark]:
     """Parse the cell of a text or telephone column; a number beside an emergency contact goes to its own column."""
-    value = str(fact.parse(text) or "")
-    values = {_get_resident_mark_name(fact): value}
+    cell_value = str(fact.parse(text) or "")
+    value_by_mark_name = {_get_resident_mark_name(fact): cell_value}
     if fact.key == CONTACT:
-        name, phone = split_off_phone(value)
-        values = {_get_resident_mark_name(fact): name, BUILTIN_COLUMNS[mark_kinds.CONTACT_PHONE].name: phone}
+        contact_name, phone = split_off_phone(cell_value)
+        phone_mark_name = BUILTIN_COLUMNS[mark_kinds.CONTACT_PHONE].name
+        value_by_mark_name = {_get_resident_mark_name(fact): contact_name, phone_mark_name: phone}
 
     return [
         ImportedMark(name, holds=True, value=_clean_resident_mark_value(value))
-        for name, value in values.items()
+        for name, value in value_by_mark_name.items()
         if value
     ]
 
 
 def _claim_mark_columns(finder: FactColumnFinder, fact: Fact, contact_columns: Sequence[int]) -> list[int]:
-    """Claim the columns of a tag or a roll column; one that is about somebody else by its very name is the row's."""
+    """Claim the columns that hold a tag, or one of the roll's own columns.
+
+    A fact that is by its nature about somebody else, such as an emergency contact, is claimed by its exact headings.
+    """
     if fact.key == CONTACT:
         columns = finder.claim_columns_named(fact.headings)
         relation_columns = []
@@ -278,8 +296,11 @@ def _merge_row_resident_marks(marks: Sequence[ImportedMark]) -> Iterator[Importe
             yield chosen_mark._replace(value=value)
 
 
-def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]) -> list[int]:
-    """Read all columns of residents' status tags; return the line numbers of those tagged as newcomers."""
+def _parse_resident_mark_columns(
+    draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]
+) -> dict[int, dict[str, list[ImportedMark]]]:
+    """Return the tags that each cell text states, by column, and add these columns to the preview."""
+    # Keys such as "mark", "mark.disabled" and "newcomer"
     mark_facts = [fact for fact in catalogue if fact.key.partition(".")[0] in {"mark", NEWCOMER}]
     flags = [fact for fact in mark_facts if fact.type is FactType.YES_NO]
     labels = {_get_resident_mark_name(fact): str(fact.label) for fact in mark_facts}
@@ -295,12 +316,17 @@ def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, cat
                 draft.add_preview_column(
                     column, str(fact.label), partial(_describe_resident_marks_in_cell, labels, marks_by_text)
                 )
+    return marks_by_column
+
+
+def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]) -> list[int]:
+    """Read all columns of residents' status tags; return the line numbers of those tagged as newcomers."""
+    marks_by_column = _parse_resident_mark_columns(draft, finder, catalogue)
+    if not marks_by_column:
+        return []
 
     newcomer_lines: list[int] = []
     contradicting_lines: list[int] = []
-    if not marks_by_column:
-        return newcomer_lines
-
     for line in draft.sheet.lines:
         stated_marks = [
             mark
@@ -308,7 +334,7 @@ def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, cat
             for mark in marks_by_text.get(line.cells[column].text, ())
         ]
         merged_marks = list(_merge_row_resident_marks(stated_marks))
-        if len(merged_marks) < len({mark.name for mark in stated_marks}):
+        if len(merged_marks) < len({mark.name for mark in stated_marks}):  # merging has dropped a tag
             contradicting_lines.append(line.number)
         if any(mark.name == NEWCOMER and mark.holds for mark in merged_marks):
             newcomer_lines.append(line.number)

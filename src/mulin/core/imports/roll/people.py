@@ -127,7 +127,12 @@ class _PendingResident:
 
 
 class PeopleImport:
-    """The importer of residents, which updates those already registered instead of duplicating them."""
+    """The importer of residents, which updates those already registered instead of duplicating them.
+
+    `check` plans each row and queues its changes, and `write` saves them. A `_plan_` method returns the row's
+    outcome: "new", "changed" or "same", or "" if the row has faults. An imported person's `said` holds the same
+    details, normalised for matching.
+    """
 
     _corrections: NewerCorrections
     _dwellings: DwellingChanges
@@ -140,29 +145,29 @@ class PeopleImport:
         self._rows: list[_PendingResident] = []
         self._leaving: dict[int, _Departure] = {}
         self._taken: set[int] = set()  # the keys of the people who already have a row
-        self._undated = 0  # rows that say somebody is gone, but not since when
-        self._others: ImportedListIndex | None = None
-        self._foreign_numbers: set[str] = set()
+        self._undated_count = 0  # rows that say somebody is gone, but not since when
+        self._list_index: ImportedListIndex | None = None
+        self._foreign_numbers: set[str] = set()  # row numbers (编号) that seem to be those of another list
         self._grids = GridAssignments()
         self._branches = BranchMemberships(by)
 
     def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> None:
         """Scan the whole list before its batches are validated, in order to tell namesakes apart."""
-        self._others = self._reader.scan_whole_list(sheet, mapped)
+        self._list_index = self._reader.scan_whole_list(sheet, mapped)
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         self._rows = []
         self._taken = set()
         self._leaving = {}
-        self._undated = 0
-        if self._others is None:
+        self._undated_count = 0
+        if self._list_index is None:
             self.scan_whole_list(sheet, mapped)
 
         # The index of residents is large: it lives for the check only, so that writing can use its memory.
         stored_details = StoredDetails(sheet, by=self._by, now=self._now)
         id_number_holders = {person_id for person_ids in stored_details.holders.values() for person_id in person_ids}
-        residents = ResidentIndex(self._others or EMPTY_LIST_INDEX, id_number_holders)
+        residents = ResidentIndex(self._list_index or EMPTY_LIST_INDEX, id_number_holders)
         names = {build_name_key(line.cells[mapped["name"]].text) for line in sheet.lines}
         candidate_ids = id_number_holders.union(residents.find_ids_by_name(names))
         stored_details.load_people(candidate_ids)
@@ -173,16 +178,17 @@ class PeopleImport:
         self._foreign_numbers = residents.find_foreign_numbers(self._reader.numbered)
         self._grids = GridAssignments()
 
-        plan_row = partial(self._plan_row, residents, stored_details)
-        plan = validate_import_rows(
-            sheet, PEOPLE, mapped, lambda row: self._grids.accept_row_grid(row, plan_row(row)), progress
-        )
+        def plan_row_with_grid(row: ImportRow) -> str:
+            outcome = self._plan_row(residents, stored_details, row)
+            return self._grids.accept_row_grid(row, outcome)
+
+        plan = validate_import_rows(sheet, PEOPLE, mapped, plan_row_with_grid, progress)
 
         stored_details.log_sensitive_access()
         plan.notes += self._corrections.list_notes()
-        if self._undated:
+        if self._undated_count:
             message = _("%(n)s 行未填写迁出或去世日期，已记为不详。确认日期后请在居民档案中更正。")
-            plan.notes.append(message % {"n": self._undated})
+            plan.notes.append(message % {"n": self._undated_count})
 
         for name in stored_details.foreign_kinds:
             plan.notes.append(_("标签“%(name)s”为其他社区自设，未启用该标签的社区不导入此项。") % {"name": name})
@@ -219,30 +225,23 @@ class PeopleImport:
         self._grids.check(row, row.text("name"), home.path, gone=False)
         if not self._dwellings.accept_row(row, home):
             return "same"
-        return "changed" if home.door is None else "new"
+        return "changed" if home.door is None else "new"  # `door` is set only if it has yet to be created
 
-    def _plan_resident_row_import(
-        self, residents: ResidentIndex, stored_details: StoredDetails, row: ImportRow, imported_person: ImportedPerson
-    ) -> str:
-        list_index = self._others or EMPTY_LIST_INDEX
-        listed_person = imported_person.said
+    def _require_told_from_namesakes(self, listed_person: PersonInRow, name: str) -> None:
+        """Refuse a row that gives only a name, if the list has that name more than once."""
+        list_index = self._list_index or EMPTY_LIST_INDEX
         has_only_name = (
             listed_person.year is None
             and listed_person.phone == ""
             and listed_person.path == get_community_path(listed_person.path)
         )
         if has_only_name and list_index.is_repeated_row(listed_person):
-            raise Wrong(
-                "name", _("名单中有多位%(name)s，请填写出生年份、门牌或电话以区分。") % {"name": imported_person.name}
-            )
+            raise Wrong("name", _("名单中有多位%(name)s，请填写出生年份、门牌或电话以区分。") % {"name": name})
 
-        departure = self._read_move_out_or_death(row)
-        stored_details.require_unique_number(row)
-        match = match_resident_by_identity_number(
-            residents, stored_details, row, listed_person, has_left=departure is not None
-        )
+    def _settle_match(self, match: MatchResult, name: str, residents: ResidentIndex) -> RegisteredPerson | None:
+        """Return the matched resident, or None for a new one; refuse a repeated row or a doubtful match."""
         if match.why is MatchDoubt.UNASKED and match.ask[0].pk in self._taken:  # that person has another row
-            match = MatchResult()
+            return None
 
         resident = match.person
         # A negative key belongs to a new person from an earlier row.
@@ -250,9 +249,22 @@ class PeopleImport:
         if (resident and resident.pk in self._taken) or matches_only_earlier_rows:
             raise Wrong("name", _("与前面的行重复。如为另一人，请填写出生年份或电话，并在“同一位”列填“不是”。"))
         if match.ask:
-            raise Wrong("name", residents.format_match_question(match, imported_person.name, self._reader))
+            raise Wrong("name", residents.format_match_question(match, name, self._reader))
+        return resident
 
-        if resident and resident.former:
+    def _plan_resident_row_import(
+        self, residents: ResidentIndex, stored_details: StoredDetails, row: ImportRow, imported_person: ImportedPerson
+    ) -> str:
+        listed_person = imported_person.said
+        self._require_told_from_namesakes(listed_person, imported_person.name)
+        departure = self._read_move_out_or_death(row)
+        stored_details.require_unique_number(row)
+        match = match_resident_by_identity_number(
+            residents, stored_details, row, listed_person, has_left=departure is not None
+        )
+        resident = self._settle_match(match, imported_person.name, residents)
+
+        if resident and resident.former:  # the row matched a former door or name of this resident
             resident = residents.get_surviving_record(resident)
             if not self._reader.may_edit_at(resident.path):
                 self._corrections.note_handed_over(imported_person.name)
@@ -347,7 +359,7 @@ class PeopleImport:
         try:
             day = parsing.parse_typed_date(row.text(ENDED_ON))
         except Refusal:
-            self._undated += 1
+            self._undated_count += 1
             return _Departure(today, day_unknown=True, died=died)
 
         if not _EARLIEST_DEPARTURE <= day <= today:
@@ -377,6 +389,7 @@ class PeopleImport:
         imported_person: ImportedPerson,
         resident: RegisteredPerson,
     ) -> str:
+        """Queue what a row changes in a resident's `record`; the matched `resident` may be a merged duplicate of it."""
         listed_person = imported_person.said
         home = imported_person.home
         record = residents.get_surviving_record(resident)
@@ -390,27 +403,31 @@ class PeopleImport:
         if branch:
             row.note_change(imported_person.name, _("党支部"), "", branch.title)
 
-        is_unchanged = _is_resident_unchanged(listed_person, home, record) or (
-            record != resident and _is_resident_unchanged(listed_person, imported_person.home, resident)
-        )
+        is_unchanged = _is_resident_unchanged(listed_person, home, record)
+        if not is_unchanged and record != resident:  # a row that only repeats the duplicate is no news either
+            is_unchanged = _is_resident_unchanged(listed_person, imported_person.home, resident)
         if is_unchanged:
             if not detail_changes and not branch:
                 return "same"
             self._reader.require_edit_at(record.path)
             # The row may have matched a merged duplicate, whose door and phone must not replace the survivor's.
             home = ResolvedHome(self._reader.atlas.by_path[record.path])
-            self._rows.append(
-                _PendingResident(ImportedPerson(name="", home=home), home, record, news=detail_changes, branch=branch)
-            )
+            unchanged_person = ImportedPerson(name="", home=home)  # empty values leave the record's as they are
+            self._rows.append(_PendingResident(unchanged_person, home, record, news=detail_changes, branch=branch))
             return "changed"
 
         self._reader.require_edit_at(record.path)  # the resident may have a second home here
-        self._note_resident_changes(row, imported_person, home, record, residents.get_display_name(record))
+        self._note_resident_changes(row, imported_person, home, record, stored_name=residents.get_display_name(record))
         self._rows.append(_PendingResident(imported_person, home, record, news=detail_changes, branch=branch))
         return "changed"
 
     def _note_resident_changes(
-        self, row: ImportRow, imported_person: ImportedPerson, home: ResolvedHome, resident: RegisteredPerson, name: str
+        self,
+        row: ImportRow,
+        imported_person: ImportedPerson,
+        home: ResolvedHome,
+        resident: RegisteredPerson,
+        stored_name: str,
     ) -> None:
         """Note a resident's changed name, door, phone number and birth year for the preview."""
         labels = {field.code: field.label for field in PEOPLE}
@@ -420,7 +437,7 @@ class PeopleImport:
         new_door = f"{home.place.title}{door_code}"
 
         if resident.name != imported_person.said.name:
-            row.note_change(listed_name, labels["name"], name, listed_name)
+            row.note_change(listed_name, labels["name"], stored_name, listed_name)
         if resident.path != home.path or resident.left:
             old_door = _("已迁出或去世") if resident.left else old_place.title
             row.note_change(listed_name, labels["door"], old_door, new_door)
@@ -433,16 +450,7 @@ class PeopleImport:
         """Save the validated residents, all or none."""
         with transaction.atomic(savepoint=False):
             journal.track_changes(Person, [*self._leaving, *(row.known.pk for row in self._rows if row.known)])
-            for pk, person in Person.objects.in_bulk(self._leaving).items():
-                departure = self._leaving[pk]
-                record_departure(
-                    person=person,
-                    on=departure.day,
-                    day_unknown=departure.day_unknown,
-                    died=departure.died,
-                    by=self._by,
-                    now=self._now,
-                )
+            self._record_departures()
 
             homes = [*(row.home for row in self._rows), *self._dwellings.homes]
             planned_places = self._reader.atlas.list_planned_places(homes)
@@ -459,6 +467,18 @@ class PeopleImport:
             self._create_doors([home for home in self._dwellings.homes if home.path not in resident_paths], journal)
             self._dwellings.write(journal, by=self._by, now=self._now)
             self._grids.write(journal, by=self._by)
+
+    def _record_departures(self) -> None:
+        for pk, person in Person.objects.in_bulk(self._leaving).items():
+            departure = self._leaving[pk]
+            record_departure(
+                person=person,
+                on=departure.day,
+                day_unknown=departure.day_unknown,
+                died=departure.died,
+                by=self._by,
+                now=self._now,
+            )
 
     def _write_batch(self, rows: Sequence[_PendingResident], journal: ImportJournal) -> dict[int, int]:
         """Save some residents with their branches, numbers and marks; return the new ones' keys by line."""

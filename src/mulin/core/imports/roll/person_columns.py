@@ -35,8 +35,8 @@ PLANNED = "planned_home"  # the text that `home_tree.py` gives a row
 _MAX_QUOTED_LENGTH = 20  # of a cell's text in a message
 _MOBILE = re.compile(r"1[3-9]\d{9}")
 _IDENTITY_NUMBER = re.compile(r"\d{6}(?P<year>\d{4})\d{7}[\dXx]|\d{6}(?P<short_year>\d{2})\d{7}")
-_DATE = re.compile(r"(?:19|20)\d\d[-/](\d\d?)[-/](\d\d?)")
-_BARE_DOOR = re.compile(r"(\d+)[号室]?")
+_DATE = re.compile(r"(?:19|20)\d\d[-/](?P<month>\d\d?)[-/](?P<day>\d\d?)")  # 2026-03-05
+_BARE_DOOR = re.compile(r"(?P<digits>\d+)[号室]?")  # 201 or 201室
 _BUILDING_COLUMN_HEADING = re.compile(r".{0,3}[组队幢栋楼][号名别数]?")
 _SEVERAL_NAMES = re.compile(r"[\u4e00-\u9fff]{2,4}(?:\s*[、，,;；/&+\n]\s*[\u4e00-\u9fff]{2,4})+")
 _SURNAMES = "王李张刘陈杨赵黄周吴徐孙胡朱高林何郭马罗梁宋郑谢韩唐冯于董萧程曹袁邓许傅沈曾彭吕"
@@ -60,8 +60,8 @@ class ImportedPerson:
     home: ResolvedHome
     phone: str = ""
     birth_year: int | None = None
-    number: str = ""
-    same: bool | None = None
+    number: str = ""  # the list's own number (编号) for the person
+    same: bool | None = None  # the answer to whether this is the registered person who was asked about
     birth_date: date | None = None
 
     @property
@@ -90,31 +90,12 @@ class PersonRowParser:
         self.numbered: dict[str, dict[str, str]] = defaultdict(dict)  # the list's names, by community and number
 
     def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> ImportedListIndex:
-        """Collect everybody in the whole list, with doors and phone numbers for names that occur more than once."""
-        has_building_column = "building" in mapped and any(line.cells[mapped["building"]].text for line in sheet.lines)
-        unread_headings = [normalize_heading(head) for head in list_unmapped_headings(sheet, mapped)]
-        self._by_building = (
-            has_building_column or sheet.divided or any(map(_BUILDING_COLUMN_HEADING.fullmatch, unread_headings))
-        )
-        self._by_floor = bool({"楼层", "层", "层数"} & set(unread_headings))
+        """Collect everybody in the whole list, with doors and phone numbers for names that occur more than once.
 
-        paths_by_community_text = {"": self._community.path if self._community else ""}
-        names = []  # each prefixed with its community's path
-        for line in sheet.lines:
-            step_texts = sheet.texts.get(line.number, {})
-            community_text = line.cells[mapped["community"]].text if "community" in mapped else ""
-            community_text = step_texts.get("community", community_text)
-            if community_text not in paths_by_community_text:
-                place = self.atlas.find_place_by_name(community_text, tuple(COMMUNITIES))
-                paths_by_community_text[community_text] = place.path if place else community_text
-            community_path = paths_by_community_text[community_text]
-
-            name = build_name_key(step_texts.get("name", line.cells[mapped["name"]].text))
-            names.append(f"{community_path}{name}")
-            if "source_key" in mapped:
-                number = collapse_whitespace(line.cells[mapped["source_key"]].text).removesuffix(".0")
-                self.numbered[community_path][number] = name
-
+        It also notes how the list writes its addresses, which parsing a row's home depends on, and fills `numbered`.
+        """
+        self._note_address_columns(sheet, mapped)
+        names = self._collect_names_and_numbers(sheet, mapped)
         if self.atlas.has_doors_without_entrance:
             self._collect_building_entrances(sheet, mapped)
 
@@ -131,7 +112,36 @@ class PersonRowParser:
 
         return list_index
 
+    def _note_address_columns(self, sheet: Sheet, mapped: Mapped) -> None:
+        has_building_column = "building" in mapped and any(line.cells[mapped["building"]].text for line in sheet.lines)
+        unread_headings = [normalize_heading(head) for head in list_unmapped_headings(sheet, mapped)]
+        self._by_building = (
+            has_building_column or sheet.divided or any(map(_BUILDING_COLUMN_HEADING.fullmatch, unread_headings))
+        )
+        self._by_floor = bool({"楼层", "层", "层数"} & set(unread_headings))
+
+    def _collect_names_and_numbers(self, sheet: Sheet, mapped: Mapped) -> list[str]:
+        """Return each line's name behind its community's path, and note its number (编号) in `numbered`."""
+        paths_by_community_text = {"": self._community.path if self._community else ""}
+        names = []
+        for line in sheet.lines:
+            step_texts = sheet.texts.get(line.number, {})  # what the import's earlier steps put in place of cells
+            community_text = line.cells[mapped["community"]].text if "community" in mapped else ""
+            community_text = step_texts.get("community", community_text)
+            if community_text not in paths_by_community_text:
+                place = self.atlas.find_place_by_name(community_text, tuple(COMMUNITIES))
+                paths_by_community_text[community_text] = place.path if place else community_text
+            community_path = paths_by_community_text[community_text]
+
+            name = build_name_key(step_texts.get("name", line.cells[mapped["name"]].text))
+            names.append(f"{community_path}{name}")
+            if "source_key" in mapped:
+                number = collapse_whitespace(line.cells[mapped["source_key"]].text).removesuffix(".0")
+                self.numbered[community_path][number] = name
+        return names
+
     def _collect_building_entrances(self, sheet: Sheet, mapped: Mapped) -> None:
+        """Tell the index of places about every entrance (单元) that the list's addresses name."""
         fields = [field for field in PEOPLE if field.code in ADDRESS_FIELDS and field.code in mapped]
         columns = ([line.cells[mapped[field.code]] for line in sheet.lines] for field in fields)
         distinct_address_cells = dict.fromkeys(zip(*columns, strict=True))
@@ -149,9 +159,9 @@ class PersonRowParser:
         """Parse the person that a row names; on errors, record them in the row and return None."""
         name = row.parse_field("name", "", _parse_person_name, row.text("name"))
         phone = row.parse_field("phone", "", phones.parse_imported_phone, row.text("phone"))
-        year = row.parse_field("birth_year", None, _parse_birth_year, row.text("birth_year"), self._now)
+        stated_year = row.parse_field("birth_year", None, _parse_birth_year, row.text("birth_year"), self._now)
         identity_number = row.text("id_card") or row.text(NUMBER)
-        year = row.parse_field("id_card", None, _derive_birth_year_from_id, identity_number, year, self._now)
+        year = row.parse_field("id_card", None, _derive_birth_year_from_id, identity_number, stated_year, self._now)
         number = row.parse_field("source_key", "", _parse_external_record_number, row.text("source_key"))
         is_same_person = row.parse_field("same", None, _parse_same_person_flag, row.text("same"))
         home = self.parse_home(row)
@@ -193,11 +203,9 @@ class PersonRowParser:
             raise Wrong("building", message % {"door": door[:_MAX_QUOTED_LENGTH]})
 
         bare_door = _BARE_DOOR.fullmatch(row.text("door")) if self._by_floor else None
-        if bare_door:
-            digits = bare_door[1]
-            if len(digits) < 3:
-                message = _("房号“%(door)s”缺少楼层，不同楼层会被合为一户。请填写完整，例如 201。")
-                raise Wrong("door", message % {"door": bare_door.group()})
+        if bare_door and len(bare_door["digits"]) < 3:  # a number with its floor, such as 201, has three
+            message = _("房号“%(door)s”缺少楼层，不同楼层会被合为一户。请填写完整，例如 201。")
+            raise Wrong("door", message % {"door": bare_door.group()})
 
         community = self._get_row_community(row)
         if row.text(PLANNED):
@@ -299,8 +307,7 @@ def join_address_cells(row: ImportRow) -> str:
     door = row.text("door")
     date_match = _DATE.fullmatch(door)
     if date_match:
-        month, day = date_match.groups()
-        guess = f"{int(month)}-{int(day)}"
+        guess = f"{int(date_match['month'])}-{int(date_match['day'])}"
         raise Wrong(
             "door",
             _("门牌被 Excel 转成了日期（原值可能是 %(guess)s）。请将该列设为“文本”格式后重新填写。") % {"guess": guess},

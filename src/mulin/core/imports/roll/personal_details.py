@@ -62,14 +62,15 @@ def read_personal_details(draft: ImportDraft) -> None:
     for fact in facts.list_detail_facts():
         if fact.column == "birth_date":  # it shares a column with the year
             continue
-        if not fact.verb or viewer.can_somewhere(fact.verb):
+        if not fact.verb or viewer.can_somewhere(fact.verb):  # `verb` is the permission that the fact needs
             for column in finder.claim_fact_columns(fact, several=fact.key in _HUKOU_KEYS):
                 _read_fact_column(draft, fact, column)
 
     if finder.has_more():
         read_dwelling_columns(draft, finder)
-        for line in read_resident_mark_columns(draft, finder, facts.list_facts(viewer, internal=True)):
-            draft.set_text(line, "hukou_kind", HukouKind.NEWCOMER.value)
+        newcomer_lines = read_resident_mark_columns(draft, finder, facts.list_facts(viewer, internal=True))
+        for line_number in newcomer_lines:
+            draft.set_text(line_number, "hukou_kind", HukouKind.NEWCOMER.value)
 
     read_household_columns(draft, finder)
     if "birth_year" in draft.mapped:
@@ -78,15 +79,11 @@ def read_personal_details(draft: ImportDraft) -> None:
         _ask_about_identity_number_conflicts(draft, _read_identity_numbers(draft))
 
 
-def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:
-    if fact.key in _HUKOU_KEYS:  # lists mix the two questions under any of their headings
-        hukou_facts = facts.get_facts(_HUKOU_KEYS).values()
-        fact = replace(fact, choices=tuple(choice for hukou_fact in hukou_facts for choice in hukou_fact.choices))
-
+def _parse_column_texts(draft: ImportDraft, fact: Fact, column: int) -> dict[str, str]:
+    """Return the value to store for each distinct text of a column, asking about those that are not understood."""
     values = dict[str, str]()
     unknown_words = []
-    field_name = fact.column
-    max_length = get_column_length(field_name) if fact.type is facts.FactType.TEXT else LONGEST_CELL
+    max_length = get_column_length(fact.column) if fact.type is facts.FactType.TEXT else LONGEST_CELL
     for word in list_distinct_values(draft, column):
         if word in {"无", "暂无"}:
             values[word] = ""
@@ -100,16 +97,25 @@ def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:
     offered_choices = fact.choices if len(fact.choices) <= MOST_CHOICES else ()
     choices = [(choice.code, str(choice.label)) for choice in offered_choices]
     values |= ask_about_unknown_values(draft, column, unknown_words, choices)
+    return values
 
+
+def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:
+    if fact.key in _HUKOU_KEYS:  # lists mix the two questions under any of their headings
+        hukou_facts = facts.get_facts(_HUKOU_KEYS).values()
+        fact = replace(fact, choices=tuple(choice for hukou_fact in hukou_facts for choice in hukou_fact.choices))
+
+    values = _parse_column_texts(draft, fact, column)
     for line in draft.sheet.lines:
         value = values.get(line.cells[column].text)
         if not value:
             continue
 
+        field_name = fact.column
         if fact.key in _HUKOU_KEYS:
             field_name = "hukou_area" if value in HukouArea.values else "hukou_kind"
         earlier_value = draft.get_row_text(line, field_name)
-        if earlier_value:
+        if earlier_value:  # only the hukou is read from several columns
             value = min(value, earlier_value, key=_HUKOU_ORDER.index)
         draft.set_text(line.number, field_name, value)
 
