@@ -26,7 +26,7 @@ from mulin.engines.pairing.problem import Ints
 
 TITLE = "Pairing: 50,000 helpers with 20,000 households, proven; a helper leaves"
 
-FULL = (50_000, 20_000)
+FULL = (50_000, 20_000)  # helpers and households
 QUICK = (12_000, 5_000)
 NEAREST_HELPERS = 50
 
@@ -39,12 +39,14 @@ def run(options: Options) -> Iterator[Figure]:
     departures = 8 if options.quick else 20
 
     problem, walk_metres = _generate_pairing_problem(seed=7, helpers=helpers, households=households)
-    yield from _bench_helper_household_matching(problem, walk_metres, rounds, f"{len(problem.rows):,} edges")
+    yield from _bench_helper_household_matching(
+        problem, walk_metres, rounds, note=f"{len(problem.rows):,} edges", is_main_case=True
+    )
     yield from _bench_pairing_plan_repairs(problem, departures)
 
     scarce_problem = _make_helpers_scarce(problem)
     yield from _bench_helper_household_matching(
-        scarce_problem, walk_metres, scarce_rounds, "12 helpers for 20 households, one each", prefix="scarce."
+        scarce_problem, walk_metres, scarce_rounds, note="12 helpers for 20 households, one each", is_main_case=False
     )
     yield Figure("peak_mb", get_peak_memory_mb(), "MB")
 
@@ -56,26 +58,29 @@ def _generate_pairing_problem(seed: int, helpers: int, households: int) -> tuple
     helper_homes = centres[rng.integers(0, 60, helpers)] + rng.normal(0, 350, (helpers, 2))
     household_homes = centres[rng.integers(0, 60, households)] + rng.normal(0, 350, (households, 2))
 
-    distance, nearest_helpers = KDTree(helper_homes).query(
+    # Both have one row for each household and one column for each of its nearest helpers.
+    distances, nearest_helpers = KDTree(helper_homes).query(
         household_homes, k=NEAREST_HELPERS, distance_upper_bound=1_800
     )
-    edge_households = np.repeat(np.arange(households), NEAREST_HELPERS)
-    is_too_far = ~np.isfinite(distance.ravel())  # the tree gives infinity where it finds too few within the bound
-    rows = edge_households[~is_too_far]
-    cols = nearest_helpers.ravel()[~is_too_far]
-    walk_metres = distance.ravel()[~is_too_far]
+    # Flattened, they give one candidate edge each. The tree gives infinity where it finds too few within the bound.
+    is_near = np.isfinite(distances.ravel())
+    edge_households = np.repeat(np.arange(households), NEAREST_HELPERS)[is_near]
+    edge_helpers = nearest_helpers.ravel()[is_near]
+    walk_metres = distances.ravel()[is_near]
 
-    allowed = rng.random(len(rows)) < 0.84  # bans, sex, times that do not suit
-    rows = rows[allowed]
-    cols = cols[allowed]
+    allowed = rng.random(len(edge_households)) < 0.84  # bans, sex, times that do not suit
+    edge_households = edge_households[allowed]
+    edge_helpers = edge_helpers[allowed]
     walk_metres = walk_metres[allowed]
 
-    mismatch_cost = 300 * (rng.random(len(rows)) < 0.25) + 120 * (rng.random(len(rows)) < 0.2)  # a skill, a dialect
+    lacks_skill = rng.random(len(edge_households)) < 0.25
+    lacks_dialect = rng.random(len(edge_households)) < 0.2
+    mismatch_cost = 300 * lacks_skill + 120 * lacks_dialect
     problem = pairing.Problem(
         helpers=[f"h{index}" for index in range(helpers)],
         households=[f"k{index}" for index in range(households)],
-        rows=rows.astype(np.int64),
-        cols=cols.astype(np.int64),
+        rows=edge_households.astype(np.int64),
+        cols=edge_helpers.astype(np.int64),
         cost=(walk_metres.astype(np.int64) + mismatch_cost).astype(np.int64),
         capacity=rng.integers(1, 4, helpers).astype(np.int64),
         risk=rng.choice([1, 2, 3, 4], households, p=[0.5, 0.3, 0.15, 0.05]).astype(np.int64),
@@ -95,23 +100,32 @@ class _ScipyBaseline:
     """SciPy's bipartite matching on a prebuilt matrix, with no model building, prices or proof."""
 
     def __init__(self, problem: pairing.Problem) -> None:
+        # The matrix has a row for each household. A helper has one column (a slot) for each household that they can
+        # take, and after all slots every household has a column of its own for staying unpaired.
         households = len(problem.households)
-        # A helper gets one column for each household that they can take; every household gets one more for staying
-        # unpaired.
         first_slot = np.concatenate(([0], np.cumsum(problem.capacity)))  # each helper's first column, then the total
-        # Each edge is repeated once for each of its helper's slots; `slot` counts 0, 1, 2 within these copies.
-        copies = problem.capacity[problem.cols]
-        slot_edges = np.repeat(np.arange(len(problem.rows)), copies)
-        first_copy = np.cumsum(copies) - copies
-        slot = np.arange(len(slot_edges)) - np.repeat(first_copy, copies)
-        loads = np.array(problem.load_cost, np.int64)
+        slot_count = int(first_slot[-1])
 
-        household_indices = np.arange(households)
-        row = np.concatenate((problem.rows[slot_edges], household_indices))
-        column = np.concatenate((first_slot[problem.cols[slot_edges]] + slot, first_slot[-1] + household_indices))
+        # An edge, from household `rows` to helper `cols`, becomes one entry for each slot of that helper.
+        entry_counts = problem.capacity[problem.cols]  # by edge
+        first_entry = np.cumsum(entry_counts) - entry_counts  # by edge
+        entry_edge = np.repeat(np.arange(len(problem.rows)), entry_counts)  # by entry, as are the following
+        entry_slot = np.arange(len(entry_edge)) - first_entry[entry_edge]  # 0, 1, 2 among the helper's slots
+        entry_helper = problem.cols[entry_edge]
+        entry_row = problem.rows[entry_edge]
+        entry_column = first_slot[entry_helper] + entry_slot
+        load_by_slot = np.array(problem.load_cost, np.int64)
+        entry_cost = problem.cost[entry_edge] + load_by_slot[entry_slot]
+
+        unpaired_row = np.arange(households)
+        unpaired_column = slot_count + unpaired_row
+        unpaired_cost = problem.risk * problem.unmet
+
+        row = np.concatenate((entry_row, unpaired_row))
+        column = np.concatenate((entry_column, unpaired_column))
         # SciPy takes a zero for a missing edge, so every weight is raised by 1; `__call__` takes that off again.
-        weight = np.concatenate((problem.cost[slot_edges] + loads[slot] + 1, problem.risk * problem.unmet + 1))
-        shape = (households, int(first_slot[-1]) + households)
+        weight = np.concatenate((entry_cost, unpaired_cost)) + 1
+        shape = (households, slot_count + households)
         self.matrix = csr_array((weight.astype(np.float64), (row, column)), shape=shape)
         self.households = households
 
@@ -125,6 +139,7 @@ def _solve_with_ortools(problem: pairing.Problem) -> int:
     """Return the optimal objective from OR-Tools' minimum-cost flow, including building the model."""
     from ortools.graph.python import min_cost_flow  # an optional peer
 
+    # The nodes are the households, then the helpers, then the sink.
     households = len(problem.households)
     helpers = len(problem.helpers)
     sink = households + helpers
@@ -132,6 +147,7 @@ def _solve_with_ortools(problem: pairing.Problem) -> int:
     helper_indices = np.arange(helpers)
 
     # One unit flows from each household to the sink, through a helper's slot or directly if it stays unpaired.
+    # The arcs are listed in groups: household to helper, household to sink, then helper to sink for each slot.
     tails = [problem.rows, household_nodes]
     heads = [households + problem.cols, np.full(households, sink)]
     costs: list[NDArray[np.int64]] = [problem.cost, problem.risk * problem.unmet]
@@ -142,11 +158,11 @@ def _solve_with_ortools(problem: pairing.Problem) -> int:
         costs.append(np.full(len(helpers_with_slot), load))
 
     solver = min_cost_flow.SimpleMinCostFlow()
-    tail = np.concatenate(tails)
-    head = np.concatenate(heads)
-    cost = np.concatenate(costs)
-    solver.add_arcs_with_capacity_and_unit_cost(tail, head, np.ones(len(tail), np.int64), cost)
-    solver.set_nodes_supplies(np.append(household_nodes, sink), np.append(np.ones(households, np.int64), -households))
+    arc_tails = np.concatenate(tails)
+    arc_capacities = np.ones(len(arc_tails), np.int64)
+    solver.add_arcs_with_capacity_and_unit_cost(arc_tails, np.concatenate(heads), arc_capacities, np.concatenate(costs))
+    supplies = np.append(np.ones(households, np.int64), -households)  # 1 for each household, and the sink takes all
+    solver.set_nodes_supplies(np.append(household_nodes, sink), supplies)
     if solver.solve() != solver.OPTIMAL:
         raise ArithmeticError("the peer found no flow")
     return int(solver.optimal_cost())
@@ -157,14 +173,15 @@ def _pair_households_greedily(problem: pairing.Problem, edge_costs: Ints) -> Int
     free_capacity = problem.capacity.tolist()
     chosen_edges = []
     order = np.lexsort((edge_costs, problem.rows))  # by household, then by cost
-    edges = order.tolist()
-    cols = problem.cols[order].tolist()
-    start = problem.start.tolist()
+    sorted_edges = order.tolist()
+    sorted_helpers = problem.cols[order].tolist()
+    first_position = problem.start.tolist()  # where each household's edges begin
     for household in np.argsort(-problem.risk, kind="stable").tolist():
-        for position in range(start[household], start[household + 1]):
-            if free_capacity[cols[position]]:
-                free_capacity[cols[position]] -= 1
-                chosen_edges.append(edges[position])
+        for position in range(first_position[household], first_position[household + 1]):
+            helper = sorted_helpers[position]
+            if free_capacity[helper]:
+                free_capacity[helper] -= 1
+                chosen_edges.append(sorted_edges[position])
                 break
 
     return np.array(sorted(chosen_edges), np.int64)
@@ -177,8 +194,10 @@ def _count_paired_households_by_risk(proof: pairing.Certificate) -> list[int]:
 
 
 def _bench_helper_household_matching(
-    problem: pairing.Problem, walk_metres: Ints, rounds: int, note: str, prefix: str = "match."
+    problem: pairing.Problem, walk_metres: Ints, rounds: int, *, note: str, is_main_case: bool
 ) -> Iterator[Figure]:
+    """Time the solver against its peers and compare their results; only the main case has targets for ratios."""
+    prefix = "match." if is_main_case else "scarce."
     scipy_baseline = _ScipyBaseline(problem)
     latest_result: list[tuple[pairing.Plan, pairing.Certificate]] = []  # filled by `run_mulin_solver`
     objectives: dict[str, int] = {}
@@ -202,12 +221,11 @@ def _bench_helper_household_matching(
     our_cpu_s = timings["ours"].cpu_s
     scipy_cpu_s = timings["scipy"].cpu_s
     ortools_cpu_s = timings["ortools"].cpu_s if "ortools" in timings else None
-    is_main_case = prefix == "match."
     yield Figure(
         f"{prefix}cpu_s",
         our_cpu_s,
         "s",
-        rounds,
+        rounds=rounds,
         peer="OR-Tools min-cost flow",
         peer_value=ortools_cpu_s,
         note=f"model and proof included; {note}",
@@ -217,7 +235,7 @@ def _bench_helper_household_matching(
         f"{prefix}ratio_scipy",
         our_cpu_s / scipy_cpu_s,
         "x",
-        rounds,
+        rounds=rounds,
         target=scipy_target,
         note="bare SciPy call on a finished matrix",
     )
@@ -229,34 +247,52 @@ def _bench_helper_household_matching(
     yield Figure(
         f"{prefix}same_objective",
         float(is_same_objective),
-        "",
         target=1,
         at_most=False,
         note=f"proven, and equal to {peer_names}",
     )
 
     greedy_prefix = "greedy." if is_main_case else "scarce.greedy_"
-    by_hand_target = 1.3 if is_main_case else None
-    for name, edge_order, target, greedy_note in (
-        ("", walk_metres, by_hand_target, "nearest first, as done by hand"),
-        ("by_cost_", problem.cost, None, "least cost first, which nobody does by hand"),
-    ):
-        greedy_proof = pairing.verify(problem, replace(plan, edges=_pair_households_greedily(problem, edge_order)))
-        our_cover = _count_paired_households_by_risk(proof)
-        greedy_cover = _count_paired_households_by_risk(greedy_proof)
-        yield Figure(
-            f"{greedy_prefix}{name}cost_ratio",
-            greedy_proof.cost / max(1, proof.cost),
-            "x",
-            target=target,
-            at_most=False,
-            note=greedy_note,
-        )
+    yield from _compare_with_greedy(
+        problem,
+        plan,
+        proof,
+        edge_costs=walk_metres,
+        prefix=greedy_prefix,
+        target=1.3 if is_main_case else None,
+        note="nearest first, as done by hand",
+    )
+    yield from _compare_with_greedy(
+        problem,
+        plan,
+        proof,
+        edge_costs=problem.cost,
+        prefix=f"{greedy_prefix}by_cost_",
+        target=None,
+        note="least cost first, which nobody does by hand",
+    )
 
-        note = f"by risk: ours {our_cover}, greedy {greedy_cover}"
-        yield Figure(
-            f"{greedy_prefix}{name}not_below", float(our_cover >= greedy_cover), "", target=1, at_most=False, note=note
-        )
+
+def _compare_with_greedy(
+    problem: pairing.Problem,
+    plan: pairing.Plan,
+    proof: pairing.Certificate,
+    *,
+    edge_costs: Ints,
+    prefix: str,
+    target: float | None,
+    note: str,
+) -> Iterator[Figure]:
+    greedy_plan = replace(plan, edges=_pair_households_greedily(problem, edge_costs))
+    greedy_proof = pairing.verify(problem, greedy_plan)
+    cost_ratio = greedy_proof.cost / max(1, proof.cost)
+    yield Figure(f"{prefix}cost_ratio", cost_ratio, "x", target=target, at_most=False, note=note)
+
+    our_cover = _count_paired_households_by_risk(proof)
+    greedy_cover = _count_paired_households_by_risk(greedy_proof)
+    is_not_below = our_cover >= greedy_cover  # as lists, so the highest risk decides first
+    cover_note = f"by risk: ours {our_cover}, greedy {greedy_cover}"
+    yield Figure(f"{prefix}not_below", float(is_not_below), target=1, at_most=False, note=cover_note)
 
 
 def _bench_pairing_plan_repairs(problem: pairing.Problem, departures: int) -> Iterator[Figure]:
@@ -282,22 +318,22 @@ def _bench_pairing_plan_repairs(problem: pairing.Problem, departures: int) -> It
         time_ratios.append((repair_end - repair_start) / (solve_end - repair_end))
 
         leaver_edges = {edge for edge in original_edges if problem.cols[edge] == helper}
-        other_households = {
-            int(problem.rows[edge]) for edge in original_edges - set(repaired.edges.tolist()) - leaver_edges
-        }
+        other_dropped_edges = original_edges - set(repaired.edges.tolist()) - leaver_edges
+        other_households = {int(problem.rows[edge]) for edge in other_dropped_edges}
         changed_counts.append(len(other_households))
 
         fresh_proof = pairing.verify(problem.without([leaver]), fresh_plan)
         repaired_proof = pairing.verify(problem, repaired)
         gaps.append((repaired_proof.objective - fresh_proof.objective) / max(1, fresh_proof.cost))
 
+        # If changing a pair has no price, the repair must be as good as solving afresh.
         free_repair_proof = pairing.verify(problem, pairing.repair(problem, plan, leave=[leaver], price=0))
         if free_repair_proof.optimal and free_repair_proof.objective == fresh_proof.objective:
             exact_count += 1
 
     yield Figure(
-        "repair.ratio_full", statistics.median(time_ratios), "x", departures, target=0.15, note="CPU, price 300"
+        "repair.ratio_full", statistics.median(time_ratios), "x", rounds=departures, target=0.15, note="CPU, price 300"
     )
-    yield Figure("repair.other_pairs_changed_max", float(max(changed_counts)), "", departures, target=2)
-    yield Figure("repair.cost_above_best", 100 * max(gaps), "%", departures, note="worst, price 300")
-    yield Figure("repair.exact_at_price_0", exact_count / departures, "", departures, target=1, at_most=False)
+    yield Figure("repair.other_pairs_changed_max", float(max(changed_counts)), rounds=departures, target=2)
+    yield Figure("repair.cost_above_best", 100 * max(gaps), "%", rounds=departures, note="worst, price 300")
+    yield Figure("repair.exact_at_price_0", exact_count / departures, rounds=departures, target=1, at_most=False)

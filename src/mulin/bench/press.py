@@ -194,7 +194,7 @@ def _render_page_element_html(element: PageElement, pitch: float) -> str:
         return f'<img style="{position}height:{element["h"]}pt" src="{source}" alt="{html.escape(element["alt"])}">'
 
     lines = "<br>".join(map(html.escape, element["lines"]))
-    if "size" in element:
+    if "size" in element:  # a text with a font of its own; the rest is body text
         face = "Noto Serif CJK SC" if element["face"] == "serif" else "Noto Sans CJK SC"
         tag = f"h{element['level']}" if element["level"] else "p"
         weight = 700 if element["bold"] else 400
@@ -211,7 +211,8 @@ def _render_page_element_html(element: PageElement, pitch: float) -> str:
 
 def render_layout_html(layout: Layout) -> str:
     """Render a newspaper layout as HTML, for typesetting with WeasyPrint."""
-    pages = build_page_elements(PAPER, layout, TextSanitizer(FontBook.of_machine(), 10**6))
+    sanitizer = TextSanitizer(FontBook.of_machine(), room=10**6)  # no run of text is too long for a line
+    pages = build_page_elements(PAPER, layout, sanitizer)
     body = ""
     for elements in pages:
         page_html = "".join(_render_page_element_html(element, layout.grid.pitch) for element in elements)
@@ -243,7 +244,7 @@ def _compare_with_weasyprint(layouts: list[Layout]) -> Figure:
     )
     ratio = timings["peer"].cpu_s / timings["ours"].cpu_s
     note = f"CPU: WeasyPrint {timings['peer'].cpu_s:.2f} s, typst {timings['ours'].cpu_s:.2f} s"
-    return Figure("typst.ratio_weasyprint", ratio, "x", len(layouts), target=3, at_most=False, note=note)
+    return Figure("typst.ratio_weasyprint", ratio, "x", rounds=len(layouts), target=3, at_most=False, note=note)
 
 
 def _lay_out_next_issue(issues: list[list[Story]], pages: int, layouts: list[Layout]) -> None:
@@ -253,37 +254,41 @@ def _lay_out_next_issue(issues: list[list[Story]], pages: int, layouts: list[Lay
     render_issue_pdf(PAPER, layout)
 
 
+def _bench_issue_layout(*, pages: int, article_count: int, target_s: float, rounds: int) -> Iterator[Figure]:
+    issues = [generate_articles(article_count, seed) for seed in range(1, rounds + 1)]
+    layouts: list[Layout] = []  # each timed call adds one
+    lay_out_next_issue = partial(_lay_out_next_issue, issues, pages, layouts)
+    timing = time_callables_in_alternation(rounds, ours=lay_out_next_issue)["ours"]
+
+    name = f"paper{pages}"
+    note = f"CPU of all threads, so no less than wall time on a quiet machine; here {timing.wall_s:.1f} s"
+    yield Figure(f"{name}.s", timing.cpu_s, "s", rounds=rounds, target=target_s, note=note)
+    white_percent = max(layout.white_percent for layout in layouts)
+    yield Figure(f"{name}.white_percent", white_percent, "%", rounds=rounds, target=1.5, note="the worst round")
+
+    dropped_keys_by_round = [{dropped.key for dropped in layout.dropped} for layout in layouts]
+    required_keys = {story.key for story in issues[0] if story.must}  # the same in every issue
+    placed_required_count = min(len(required_keys - dropped_keys) for dropped_keys in dropped_keys_by_round)
+    yield Figure(
+        f"{name}.must_in",
+        placed_required_count,
+        rounds=rounds,
+        target=len(required_keys),
+        at_most=False,
+        note="the worst round",
+    )
+    placed_count = article_count - max(len(dropped_keys) for dropped_keys in dropped_keys_by_round)
+    yield Figure(f"{name}.pieces_in", placed_count, rounds=rounds, note=f"of {article_count}, the worst round")
+
+
 def run(options: Options) -> Iterator[Figure]:
     """Measure newspaper layout and typesetting, then the branding kit and a community's public page.
 
     Every round uses different texts, because Typst caches what it has typeset.
     """
     rounds = 1 if options.quick else 3
-    for pages, count, target in ((4, 24, 5.0), (8, 48, 15.0)):
-        issues = [generate_articles(count, seed) for seed in range(1, rounds + 1)]
-        layouts: list[Layout] = []
-        lay_out_next_issue = partial(_lay_out_next_issue, issues, pages, layouts)
-        timing = time_callables_in_alternation(rounds, ours=lay_out_next_issue)["ours"]
-        dropped_keys = [{dropped.key for dropped in layout.dropped} for layout in layouts]
-        required_keys = {story.key for story in issues[0] if story.must}
-
-        name = f"paper{pages}"
-        note = f"CPU of all threads, so no less than wall time on a quiet machine; here {timing.wall_s:.1f} s"
-        yield Figure(f"{name}.s", timing.cpu_s, "s", rounds, target=target, note=note)
-        white_percent = max(layout.white_percent for layout in layouts)
-        yield Figure(f"{name}.white_percent", white_percent, "%", rounds, target=1.5, note="the worst round")
-        required_count = min(len(required_keys - round_dropped_keys) for round_dropped_keys in dropped_keys)
-        yield Figure(
-            f"{name}.must_in",
-            required_count,
-            "",
-            rounds,
-            target=len(required_keys),
-            at_most=False,
-            note="the worst round",
-        )
-        placed_count = count - max(map(len, dropped_keys))
-        yield Figure(f"{name}.pieces_in", placed_count, "", rounds, note=f"of {count}, the worst round")
+    yield from _bench_issue_layout(pages=4, article_count=24, target_s=5.0, rounds=rounds)
+    yield from _bench_issue_layout(pages=8, article_count=48, target_s=15.0, rounds=rounds)
 
     quick_layouts = [
         fit_stories_to_pages(generate_articles(24, seed=10 + seed), pages=4, fillers=FILLERS, node_budget=1)

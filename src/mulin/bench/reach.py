@@ -1,4 +1,8 @@
-"""Benchmark of walking-time computation against pandana, plain SciPy, networkx and pyrosm."""
+"""Benchmark of walking-time computation against pandana, plain SciPy, networkx and pyrosm.
+
+A network's edges run from junction `u` to junction `v`. Each consists of segments that run from point `seg_a` to point
+`seg_b`, and `node_point` gives each junction's point. `lon7` and `lat7` are degrees times ten million.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +40,7 @@ NEEDS = 10
 def run(options: Options) -> Iterator[Figure]:
     """Measure nearest-facility queries, what-if updates, accuracy, map reading and growth with network size."""
     path = _find_osm_extract(options)
-    net = reach.build(reach.read_osm(path)) if path else _generate_grid_street_network(120)
+    net = reach.build(reach.read_osm(path)) if path else _generate_grid_street_network(size=120)
     label = path.name if path else "synthetic grid"
     rounds = 3 if options.quick else 7
     yield Figure("network.junctions", net.size, note=f"{label}, {len(net.u)} edges, {len(net.seg_a)} steps")
@@ -73,14 +77,12 @@ def _find_osm_extract(options: Options) -> Path | None:
 def _generate_grid_street_network(size: int) -> reach.Network:
     """Generate a square of `size` by `size` slightly displaced junctions, with 85 per cent of its streets."""
     rng = np.random.default_rng(0)
-    points = [
-        {
-            "id": number,
-            "lon7": 1_200_000_000 + number % size * 9000 + int(rng.integers(-2000, 2000)),
-            "lat7": 300_000_000 + number // size * 9000 + int(rng.integers(-2000, 2000)),
-        }
-        for number in range(size * size)
-    ]
+    points = []
+    for number in range(size * size):
+        row, column = divmod(number, size)
+        lon7 = 1_200_000_000 + column * 9000 + int(rng.integers(-2000, 2000))
+        lat7 = 300_000_000 + row * 9000 + int(rng.integers(-2000, 2000))
+        points.append({"id": number, "lon7": lon7, "lat7": lat7})
 
     ways: list[dict[str, object]] = []
     for number in range(size * size):
@@ -99,7 +101,8 @@ def _place_random_facilities(net: reach.Network, total: int) -> dict[str, reach.
     counts = np.maximum(shares / shares.sum() * total, 2).astype(int)
     facilities = {}
     for need, count in enumerate(counts):
-        points = net.node_point[rng.choice(net.size, int(count), replace=False)]
+        junctions = rng.choice(net.size, int(count), replace=False)
+        points = net.node_point[junctions]
         facilities[f"need {need}"] = reach.snap(net, net.raw.lon7[points], net.raw.lat7[points])
     return facilities
 
@@ -129,21 +132,27 @@ def _bench_nearest_facility(cost: reach.Costs, shops: dict[str, reach.Snap], rou
     )
     our_timing = timings["ours"]
     scipy_timing = timings["bare"]
-    yield Figure("nearest.ms", our_timing.wall_s * 1000, "ms", rounds, note="ten needs, every junction, 800 m")
+    yield Figure("nearest.ms", our_timing.wall_s * 1000, "ms", rounds=rounds, note="ten needs, every junction, 800 m")
     note = f"bare scipy calls {scipy_timing.wall_s * 1000:.1f} ms"
-    yield Figure("nearest.ratio_scipy", our_timing.wall_s / scipy_timing.wall_s, "x", rounds, target=1.2, note=note)
+    yield Figure(
+        "nearest.ratio_scipy", our_timing.wall_s / scipy_timing.wall_s, "x", rounds=rounds, target=1.2, note=note
+    )
 
     doors = reach.snap(cost.net, cost.net.raw.lon7, cost.net.raw.lat7)
     nearest = reach.nearest(cost, shops, LIMIT_S)
     door_timing = time_callables_in_alternation(rounds, doors=lambda: nearest.seconds(doors))["doors"]
     yield Figure(
-        "doors.us_per_door", door_timing.wall_s / len(doors) * 1e6, "us", rounds, note=f"{len(doors)} doors x {NEEDS}"
+        "doors.us_per_door",
+        door_timing.wall_s / len(doors) * 1e6,
+        "us",
+        rounds=rounds,
+        note=f"{len(doors)} doors x {NEEDS}",
     )
 
 
 def _compare_with_pandana(cost: reach.Costs, shops: dict[str, reach.Snap], rounds: int) -> Iterator[Figure]:
     if not is_comparison_library_installed("pandana"):
-        yield Figure("nearest.ratio_pandana", None, "", peer="pandana", target=20, at_most=False)
+        yield Figure("nearest.ratio_pandana", None, peer="pandana", target=20, at_most=False)
         return
 
     with contextlib.redirect_stdout(io.StringIO()), warnings.catch_warnings():
@@ -179,20 +188,22 @@ def _compare_with_pandana(cost: reach.Costs, shops: dict[str, reach.Snap], round
 
         nearest = reach.nearest(cost, shops, LIMIT_S)
         worst_metres = 0.0
-        for peer_table, ms in zip(query_nearest_pois(1), nearest.time_ms, strict=True):
-            metres = peer_table[1].to_numpy()  # the column of the nearest facility
-            is_compared = (metres < 799) & (ms < reach.UNREACHED)  # only where both reach one within the limit
-            worst_metres = max(worst_metres, float(np.abs(metres - ms / 1000)[is_compared].max()))
+        for peer_table, our_ms in zip(query_nearest_pois(1), nearest.time_ms, strict=True):
+            peer_metres = peer_table[1].to_numpy()  # the column of the nearest facility
+            our_metres = our_ms / 1000  # at a metre per second
+            both_reach = (peer_metres < 799) & (our_ms < reach.UNREACHED)  # within the limit
+            errors = np.abs(peer_metres - our_metres)[both_reach]
+            worst_metres = max(worst_metres, float(errors.max()))
 
     our_s = timings["ours"].wall_s
     peer_s = timings["peer"].wall_s
     note = f"pandana's nearest_pois {peer_s * 1000:.0f} ms"
-    yield Figure("nearest.ratio_pandana", peer_s / our_s, "x", rounds, target=20, at_most=False, note=note)
+    yield Figure("nearest.ratio_pandana", peer_s / our_s, "x", rounds=rounds, target=20, at_most=False, note=note)
     yield Figure(
         "several5.ratio_pandana",
         timings["peer_five"].wall_s / timings["five"].wall_s,
         "x",
-        rounds,
+        rounds=rounds,
         note=f"with the facilities' identity; pandana {timings['peer_five'].wall_s * 1000:.0f} ms",
     )
     yield Figure("pandana.build_s", build_s, "s", note="the peer's preparation, not counted above")
@@ -213,7 +224,8 @@ def _bench_incremental_walking_time_updates(
     template_site = shops[need].take([0])
 
     for _ in range(trials):
-        site = _place_site_at_junction(template_site, net, int(net.node_point[rng.integers(net.size)]))
+        junction_point = int(net.node_point[rng.integers(net.size)])
+        site = _place_site_at_junction(template_site, net, junction_point)
         started = time.perf_counter()
         delta = reach.what_if(nearest, add={need: site})
         add_times.append(time.perf_counter() - started)
@@ -224,26 +236,27 @@ def _bench_incremental_walking_time_updates(
         remove_times.append(time.perf_counter() - started)
 
     yield Figure(
-        "what_if.median_ms", statistics.median(add_times) * 1000, "ms", trials, target=1.0, note="add a facility"
+        "what_if.median_ms", statistics.median(add_times) * 1000, "ms", rounds=trials, target=1.0, note="add a facility"
     )
     yield Figure(
         "what_if.max_ms",
         max(add_times) * 1000,
         "ms",
-        trials,
+        rounds=trials,
         note=f"{statistics.mean(touched_counts):.0f} junctions on average",
     )
-    yield Figure("what_if.remove_median_ms", statistics.median(remove_times) * 1000, "ms", trials)
+    yield Figure("what_if.remove_median_ms", statistics.median(remove_times) * 1000, "ms", rounds=trials)
 
 
 def _place_site_at_junction(site: reach.Snap, net: reach.Network, point: int) -> reach.Snap:
     """Return a site snapped to a junction, without searching all ways for the nearest one."""
-    segment = np.flatnonzero(net.seg_a == point)
+    # The site stands at the start of a segment that begins there, or else at the end of one that ends there.
+    segments = np.flatnonzero(net.seg_a == point)
     along_mm = 0
-    if not len(segment):
-        segment = np.flatnonzero(net.seg_b == point)
-        along_mm = int(net.length_mm[segment[0]])
-    first_segment = segment[:1]  # as an array of one
+    if not len(segments):
+        segments = np.flatnonzero(net.seg_b == point)
+        along_mm = int(net.length_mm[segments[0]])
+    first_segment = segments[:1]  # as an array of one
     return replace(
         site,
         edge=net.seg_edge[first_segment],
@@ -253,15 +266,8 @@ def _place_site_at_junction(site: reach.Snap, net: reach.Network, point: int) ->
     )
 
 
-def _compare_with_networkx(cost: reach.Costs, shops: dict[str, reach.Snap]) -> Iterator[Figure]:
-    if not is_comparison_library_installed("networkx"):
-        yield Figure("agreement.max_m", None, "m", peer="networkx", target=0.02)
-        return
-
-    nx = importlib.import_module("networkx")
-    net = cost.net
-
-    # The lengths are computed again as floats, segment by segment, on the uncontracted ways.
+def _measure_segments_in_metres(net: reach.Network) -> NDArray[np.float64]:
+    """Return the length of every segment, computed anew as floats from its coordinates."""
     starts = net.seg_a
     ends = net.seg_b
     raw = net.raw
@@ -273,16 +279,33 @@ def _compare_with_networkx(cost: reach.Costs, shops: dict[str, reach.Snap]) -> I
     )
     east_e7 = (raw.lon7[starts] - raw.lon7[ends]) * metres_per_degree_east
     north_e7 = (raw.lat7[starts] - raw.lat7[ends]) * metres_per_degree_north
-    metres = np.hypot(east_e7, north_e7) / 1e7
+    metres: NDArray[np.float64] = np.hypot(east_e7, north_e7) / 1e7
+    return metres
 
+
+def _build_networkx_graph(nx: Any, cost: reach.Costs) -> Any:
+    """Build a graph of the uncontracted segments, without those at shut junctions; `m` is an edge's length."""
+    net = cost.net
+    metres = _measure_segments_in_metres(net)
     shut_points = set(net.node_point[np.flatnonzero(cost.shut)].tolist())
     graph = nx.Graph()
     graph.add_nodes_from(set(net.node_point.tolist()))
-    for start, end, length in zip(starts.tolist(), ends.tolist(), metres.tolist(), strict=True):
+    for start, end, length in zip(net.seg_a.tolist(), net.seg_b.tolist(), metres.tolist(), strict=True):
         if start not in shut_points and end not in shut_points:
             existing_edge = graph.get_edge_data(start, end)
             shortest = min(length, existing_edge["m"]) if existing_edge else length
             graph.add_edge(start, end, m=shortest)
+    return graph
+
+
+def _compare_with_networkx(cost: reach.Costs, shops: dict[str, reach.Snap]) -> Iterator[Figure]:
+    if not is_comparison_library_installed("networkx"):
+        yield Figure("agreement.max_m", None, "m", peer="networkx", target=0.02)
+        return
+
+    nx = importlib.import_module("networkx")
+    net = cost.net
+    graph = _build_networkx_graph(nx, cost)
 
     nearest = reach.nearest(cost, shops, LIMIT_S)
     worst_metres = 0.0
@@ -292,7 +315,8 @@ def _compare_with_networkx(cost: reach.Costs, shops: dict[str, reach.Snap]) -> I
         distances = nx.multi_source_dijkstra_path_length(graph, sources, cutoff=LIMIT_S, weight="m")
         expected_metres = np.array([distances.get(int(point), math.inf) for point in net.node_point])
         both_reach = np.isfinite(expected_metres) & (ms < reach.UNREACHED)
-        errors = np.abs(expected_metres[both_reach] - ms[both_reach] / 1000)
+        our_metres = ms[both_reach] / 1000  # at a metre per second
+        errors = np.abs(expected_metres[both_reach] - our_metres)
         worst_metres = max(worst_metres, float(errors.max(initial=0.0)))
         compared_count += int(both_reach.sum())
 
@@ -313,15 +337,23 @@ def _bench_osm_reading(path: Path, rounds: int) -> Iterator[Figure]:
 
     timings = time_callables_in_alternation(rounds, **contestants)
     our_timing = timings["ours"]
-    yield Figure("pbf.s", our_timing.wall_s, "s", rounds, note=f"{path.name}: read, marked, contracted")
+    yield Figure("pbf.s", our_timing.wall_s, "s", rounds=rounds, note=f"{path.name}: read, marked, contracted")
     if "peer" not in timings:
         yield Figure("pbf.ratio_pyrosm", None, "x", peer="pyrosm", target=1.5, at_most=False)
         return
 
     peer_s = timings["peer"].wall_s
     note = f"pyrosm {timings['peer'].wall_s:.2f} s"
-    yield Figure("pbf.ratio_pyrosm", peer_s / our_timing.wall_s, "x", rounds, target=1.5, at_most=False, note=note)
-    yield Figure("pbf.cpu_ratio_pyrosm", timings["peer"].cpu_s / our_timing.cpu_s, "x", rounds)
+    yield Figure(
+        "pbf.ratio_pyrosm", peer_s / our_timing.wall_s, "x", rounds=rounds, target=1.5, at_most=False, note=note
+    )
+    yield Figure("pbf.cpu_ratio_pyrosm", timings["peer"].cpu_s / our_timing.cpu_s, "x", rounds=rounds)
+
+
+def _repeat_with_offsets(values: Ints, offsets: Ints) -> Ints:
+    """Return the values once for each offset, with that offset added: [1, 2] and [0, 10] give [1, 2, 11, 12]."""
+    rows: Ints = offsets[:, None] + values[None, :]
+    return rows.ravel()
 
 
 def _enlarge_network_by_tiling(cost: reach.Costs, target: int) -> reach.Costs:
@@ -333,19 +365,18 @@ def _enlarge_network_by_tiling(cost: reach.Costs, target: int) -> reach.Costs:
     tile_width = int(np.ptp(raw.lon7)) + 10_000
     tile_height = int(np.ptp(raw.lat7)) + 10_000
 
-    # Adding a column of offsets to a row of values gives one row for each copy; `ravel` joins the rows.
+    # Each array holds the values of the first copy, then those of the second, and so on.
     tile = np.arange(copies)
-    lon_offsets = (tile % tiles_per_row * tile_width)[:, None]
-    lat_offsets = (tile // tiles_per_row * tile_height)[:, None]
-    lon7 = (raw.lon7[net.node_point][None, :] + lon_offsets).ravel()
-    lat7 = (raw.lat7[net.node_point][None, :] + lat_offsets).ravel()
+    lon7 = _repeat_with_offsets(raw.lon7[net.node_point], offsets=tile % tiles_per_row * tile_width)
+    lat7 = _repeat_with_offsets(raw.lat7[net.node_point], offsets=tile // tiles_per_row * tile_height)
+    first_junctions = tile * net.size
+    copied_u = _repeat_with_offsets(net.u, offsets=first_junctions)
+    copied_v = _repeat_with_offsets(net.v, offsets=first_junctions)
 
     # A street of ten metres joins the first junction of each copy to that of the next.
-    junction_offsets = (tile * net.size)[:, None]
-    joints = np.arange(copies - 1) * net.size
-    u = np.concatenate([(net.u[None, :] + junction_offsets).ravel(), joints])
-    v = np.concatenate([(net.v[None, :] + junction_offsets).ravel(), joints + net.size])
-    length = np.concatenate([np.tile(net.edge_mm, copies), np.full(len(joints), 10_000)])
+    u = np.concatenate([copied_u, first_junctions[:-1]])
+    v = np.concatenate([copied_v, first_junctions[1:]])
+    length = np.concatenate([np.tile(net.edge_mm, copies), np.full(copies - 1, 10_000)])
 
     size = copies * net.size
     edges = len(u)
@@ -372,6 +403,27 @@ def _enlarge_network_by_tiling(cost: reach.Costs, target: int) -> reach.Costs:
     return reach.costs(tiled_network, ONE_METRE_PER_SECOND)
 
 
+def _place_facilities_on_tiled_network(net: reach.Network, total: int) -> dict[str, reach.Snap]:
+    """Place `total` facilities, equally many of each kind, at the starts of random edges."""
+    rng = np.random.default_rng(3)
+    shops = {}
+    for need in range(NEEDS):
+        edges = rng.choice(len(net.u), total // NEEDS, replace=False)
+        start_points = net.node_point[net.u[edges]]
+        zeros = np.zeros(len(edges), np.int64)
+        shops[f"need {need}"] = reach.Snap(
+            edge=edges,
+            segment=edges,  # in the tiled network every edge is one segment
+            along_mm=zeros,
+            offset_mm=zeros,
+            lon7=net.raw.lon7[start_points],
+            lat7=net.raw.lat7[start_points],
+            island=np.zeros(len(edges), bool),
+            across=np.zeros(len(edges), bool),
+        )
+    return shops
+
+
 def _bench_scaling_with_network_size(cost: reach.Costs, *, quick: bool) -> Iterator[Figure]:
     sizes = []
     seconds = []
@@ -381,37 +433,19 @@ def _bench_scaling_with_network_size(cost: reach.Costs, *, quick: bool) -> Itera
 
     for target in targets:
         large_cost = _enlarge_network_by_tiling(cost, target)
-        rng = np.random.default_rng(3)
         facility_count = round(27_000 * large_cost.net.size / 1_000_000)
-        shops = {}
-        for need in range(NEEDS):
-            edges = rng.choice(len(large_cost.net.u), facility_count // NEEDS, replace=False)
-            start = large_cost.net.node_point[large_cost.net.u[edges]]
-            zeros = np.zeros(len(edges), np.int64)
-            # In the tiled network every edge is one segment, and each facility stands at the start of one.
-            shops[f"need {need}"] = reach.Snap(
-                edge=edges,
-                segment=edges,
-                along_mm=zeros,
-                offset_mm=zeros,
-                lon7=large_cost.net.raw.lon7[start],
-                lat7=large_cost.net.raw.lat7[start],
-                island=np.zeros(len(edges), bool),
-                across=np.zeros(len(edges), bool),
-            )
+        shops = _place_facilities_on_tiled_network(large_cost.net, facility_count)
 
         # Build the cached graphs now, so that they are not part of the timing.
         _ = large_cost.to_goal, large_cost.goal_graph
-        timings = time_callables_in_alternation(
-            3,
-            ours=partial(reach.nearest, large_cost, shops, LIMIT_S),
-        )
+        rounds = 3
+        timing = time_callables_in_alternation(rounds, ours=partial(reach.nearest, large_cost, shops, LIMIT_S))["ours"]
         sizes.append(large_cost.net.size)
-        seconds.append(timings["ours"].wall_s)
+        seconds.append(timing.wall_s)
         if target == 1_000_000:
             note = f"{large_cost.net.size} junctions, {facility_count} facilities, {NEEDS} needs"
-            yield Figure("million.s", timings["ours"].wall_s, "s", 3, target=4.0, note=note)
-            yield Figure("million.cpu_s", timings["ours"].cpu_s, "s", 3, note="one core; apart from what else runs")
+            yield Figure("million.s", timing.wall_s, "s", rounds=rounds, target=4.0, note=note)
+            yield Figure("million.cpu_s", timing.cpu_s, "s", rounds=rounds, note="one core; apart from what else runs")
 
     exponent = math.log(seconds[-1] / seconds[0]) / math.log(sizes[-1] / sizes[0])
     yield Figure("growth_exponent.nearest", exponent, target=1.3, note=f"{sizes[0]} to {sizes[-1]} junctions")

@@ -138,7 +138,8 @@ def build_everyday_set() -> RepeatSet:
     """Build the set of short messages such as are said at a counter."""
     rows = (line.split("|") for line in _EVERYDAY_COMPLAINTS.split())
     complaints = [Complaint(title, first, tuple(repeats)) for title, first, *repeats in rows]
-    return RepeatSet(complaints, [], _OTHER_EVERYDAY_MESSAGES.replace("|", " ").split())
+    unrelated = _OTHER_EVERYDAY_MESSAGES.replace("|", " ").split()
+    return RepeatSet(complaints, other_matters=[], unrelated=unrelated)
 
 
 def drop_repeats_of(matters: Sequence[Complaint], messages: Sequence[str]) -> list[str]:
@@ -154,9 +155,9 @@ def find_repeated_complaints(messages: Sequence[Message], patterns: Sequence[tup
     A text that was sent twice counts once, and a complaint has at most eight repeats, so that the largest do not
     decide the figure. A message that names a complaint's place but not its subject is left out.
     """
-    # Going backwards lets the first copy of a text overwrite the later ones.
+    # Each text is kept as the message that first had it, at the position of the one that last had it.
     messages_by_text = {message.text: message for message in reversed(messages)}
-    distinct = list(messages_by_text.values())[::-1]
+    distinct = list(reversed(messages_by_text.values()))
 
     complaints = []
     for pattern in patterns:
@@ -168,8 +169,9 @@ def find_repeated_complaints(messages: Sequence[Message], patterns: Sequence[tup
             repeat_texts = tuple(message.text for message in repeats[:_MAX_REPEATS])
             complaints.append(Complaint(first.title, first.text, repeat_texts))
 
-    names = re.compile("|".join(name for name, *_subject in (*patterns, *TUNING_COMPLAINTS, *FRESH_COMPLAINTS)))
-    remaining = [message for message in distinct if not names.search(message.title + message.text)]
+    place_names = [name for name, *_subject in (*patterns, *TUNING_COMPLAINTS, *FRESH_COMPLAINTS)]
+    any_place_name = re.compile("|".join(place_names))
+    remaining = [message for message in distinct if not any_place_name.search(message.title + message.text)]
 
     # The remaining messages are dealt out in turn.
     other_matters = [Complaint(message.title, message.text) for message in remaining[::2]]

@@ -100,8 +100,12 @@ def _generate_distance_matrix(node_count: int, seed: int) -> Ints:
 
 
 def _bench_pmedian(instances: list[_Instance]) -> Iterator[Figure]:
-    optimal_count = proven_count = certified_count = most_cases = 0
-    solving_s = checking_s = 0.0
+    optimal_count = 0
+    proven_count = 0
+    certified_count = 0
+    most_cases = 0
+    solving_s = 0.0
+    checking_s = 0.0
     slowest_name = ""
     slowest_s = 0.0
     for name, cost, p, published_optimum in instances:
@@ -117,7 +121,7 @@ def _bench_pmedian(instances: list[_Instance]) -> Iterator[Figure]:
         is_optimal = plan.proven if published_optimum is None else plan.value == published_optimum
         optimal_count += is_optimal
         proven_count += plan.proven
-        most_cases = max(most_cases, plan.nodes)
+        most_cases = max(most_cases, plan.nodes)  # the cases that the search examined
         if instance_s > slowest_s:
             slowest_name = name
             slowest_s = instance_s
@@ -151,9 +155,9 @@ def _compare_with_highs(instances: dict[str, tuple[Ints, int]], rounds: int) -> 
         ratio = timings["peer"].cpu_s / max(timings["ours"].cpu_s, 1e-4)
         ratios.append(ratio)
         note = f"CPU: HiGHS on the classic model {timings['peer'].cpu_s:.3f} s, ours {timings['ours'].cpu_s:.4f} s"
-        yield Figure(f"highs.ratio.{name}", ratio, "x", rounds, target=10, at_most=False, note=note)
+        yield Figure(f"highs.ratio.{name}", ratio, "x", rounds=rounds, target=10, at_most=False, note=note)
 
-    yield Figure("highs.ratio_min", min(ratios), "x", rounds, target=10, at_most=False)
+    yield Figure("highs.ratio_min", min(ratios), "x", rounds=rounds, target=10, at_most=False)
 
 
 def _solve_with_highs(cost: Ints, p: int) -> int:
@@ -162,20 +166,30 @@ def _solve_with_highs(cost: Ints, p: int) -> int:
     clients, sites = cost.shape
 
     # The variables are x_ij (client i is served by site j), client by client, and then y_j (site j is open).
-    served_once = hstack([kron(eye_array(clients), np.ones((1, sites))), csr_array((clients, sites))])
-    only_open_sites = hstack([eye_array(clients * sites), -kron(np.ones((clients, 1)), eye_array(sites))])
-    site_count = hstack([csr_array((1, clients * sites)), csr_array(np.ones((1, sites)))])
+    x_count = clients * sites
+    variable_count = x_count + sites
+
+    # Each block of constraints is its columns for x beside its columns for y.
+    # For each client i: the sum of x_ij over all sites is 1.
+    x_of_own_client = kron(eye_array(clients), np.ones((1, sites)))
+    served_once = hstack([x_of_own_client, csr_array((clients, sites))])
+    # For each client i and site j: x_ij - y_j <= 0.
+    y_of_own_site = kron(np.ones((clients, 1)), eye_array(sites))
+    only_open_sites = hstack([eye_array(x_count), -y_of_own_site])
+    # The sum of all y_j is p.
+    site_count = hstack([csr_array((1, x_count)), csr_array(np.ones((1, sites)))])
     constraints = csr_array(vstack([served_once, only_open_sites, site_count]))
 
     model = highspy.HighsLp()
-    model.num_col_ = clients * sites + sites
+    model.num_col_ = variable_count
     model.num_row_ = constraints.shape[0]
     model.col_cost_ = np.concatenate([cost.ravel(), np.zeros(sites)]).astype(float)
-    model.col_lower_ = np.zeros(clients * sites + sites)
-    model.col_upper_ = np.ones(clients * sites + sites)
-    model.row_lower_ = np.concatenate([np.ones(clients), np.full(clients * sites, -highspy.kHighsInf), [p]])
-    model.row_upper_ = np.concatenate([np.ones(clients), np.zeros(clients * sites), [p]])
-    x_types = [highspy.HighsVarType.kContinuous] * (clients * sites)
+    model.col_lower_ = np.zeros(variable_count)
+    model.col_upper_ = np.ones(variable_count)
+    # The bounds of the three blocks, in the same order.
+    model.row_lower_ = np.concatenate([np.ones(clients), np.full(x_count, -highspy.kHighsInf), [p]])
+    model.row_upper_ = np.concatenate([np.ones(clients), np.zeros(x_count), [p]])
+    x_types = [highspy.HighsVarType.kContinuous] * x_count
     y_types = [highspy.HighsVarType.kInteger] * sites
     model.integrality_ = x_types + y_types
     model.a_matrix_.format_ = highspy.MatrixFormat.kRowwise
@@ -193,11 +207,12 @@ def _solve_with_highs(cost: Ints, p: int) -> int:
 
 
 def _bench_equitable_siting(rounds: int) -> Iterator[Figure]:
-    cost = _generate_distance_matrix(300, seed=5)
-    people = np.random.default_rng(6).integers(1, 60, 300)
-    timings = time_callables_in_alternation(rounds, ours=lambda: siting.equity(cost, 5, weight=people))
-    plan = siting.equity(cost, 5, weight=people)
+    cost = _generate_distance_matrix(node_count=300, seed=5)
+    people = np.random.default_rng(6).integers(1, 60, size=300)
+    p = 5
+    timings = time_callables_in_alternation(rounds, ours=lambda: siting.equity(cost, p, weight=people))
+    plan = siting.equity(cost, p, weight=people)
 
-    is_verified = siting.verify_equity(cost, 5, plan, weight=people)
+    is_verified = siting.verify_equity(cost, p, plan, weight=people)
     note = f"300 x 300, p = 5, proven: {plan.siting.proven}, checked: {is_verified}"
-    yield Figure("equity300.cpu_s", timings["ours"].cpu_s, "s", rounds, target=1.0, note=note)
+    yield Figure("equity300.cpu_s", timings["ours"].cpu_s, "s", rounds=rounds, target=1.0, note=note)
