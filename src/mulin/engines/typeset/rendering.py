@@ -223,6 +223,7 @@ def _validate_document_batch(name: str, data: Piece | Sequence[Piece]) -> list[P
     if not all(type(piece) is document_class for piece in pieces):
         raise BadSheet("内容", f"“{name}”只收 {document_class.__name__}")
 
+    # Only some kinds have a choice of paper, or of landscape (`lying`).
     paper_formats = {(getattr(piece, "paper", ""), getattr(piece, "lying", False)) for piece in pieces}
     if len(paper_formats) > 1:
         raise BadSheet("纸张", "一批里要用同一种纸")

@@ -14,23 +14,27 @@ from mulin.engines.workbook.references import REFERENCE, parse_cell_range
 from mulin.engines.workbook.sheet import Value
 from mulin.engines.workbook.slots import is_placeholder_text
 
+# "合计", "全街道"
 _TOTAL_LABEL = re.compile(
     r".{0,6}(?:合计|总计|小计|共计)(?:[:(].*|人数|金额)?|总数|汇总|累计|全(?:街道?|镇|乡|区|社区)"
 )
+# The start of a note or signature line below a table: "注:", "填表人:", "单位(盖章)".
 _FOOTER_TEXT = re.compile(
     r"\(?(?:注意?|备注|附注|说明|填[表报写]说明|填[表报写]要求|注意事项|逻辑关系|以下空白)(?:[:\d)]|$)"
     r"|.{0,8}(?:负责人|填[表报]人|制表人?|审核人?|经办人|领导|书记|主任|电话|日期|时间|单位|签字|签名|意见)(?:\(.*\))?:"
     r"|.*\((?:盖章|公章|签字|签章)\)|(?:单位|社区)?(?:负责人|填[表报]人|制表人|审核人)$"
 )
+# A cell that says that its row is an example: "示例", "张三(例)".
 _EXAMPLE_MARKER = re.compile(
     r"\(?(?:填[写表报])?(?:[示样范举]?例|例如|例子|如|样表|样本)\d?[:)]?|.*\([示样范]?例\)|[示样范]?例:.*|.*(?:[此本]行.*[示样]例|[示样]例.*删).*"
     r"|\$?\{.*\}|</?JX:.*"  # a program's placeholders
 )
+# A made-up value: "张三", "XXX", "13812345678".
 _DUMMY_VALUE = re.compile(
     r"^(?:张三|李四|王五|赵六)$|某某|^.某$|(?<![\dX×])[X×]{2,}(?![\dX×])|^[示样]例|^测试|(?<!\d)1\d\d?12345678"
 )
 _PLACE_HEADING = re.compile(r"街道|乡镇|区县|社区")
-_FIRST_IS_EXAMPLE = re.compile(r"(?:第一|首)[行条].{0,6}[示样范]例")
+_FIRST_IS_EXAMPLE = re.compile(r"(?:第一|首)[行条].{0,6}[示样范]例")  # "第一行为示例"
 _DOTS = re.compile(r"[.…·]{2,}|…")
 AGE_OR_GRID_HEADING = re.compile("岁|网格(?![员长])")
 MOST_EXAMPLES = 3
@@ -71,6 +75,8 @@ def _read_first_text(content: dict[int, Value]) -> str:
 
 
 class _RowClassifier:
+    """A top-down scanner that sorts the rows below a header into `body`; `serials` are the serial-number columns."""
+
     def __init__(
         self,
         grid: SheetView,
@@ -83,9 +89,9 @@ class _RowClassifier:
         self.columns = columns
         self.serials = serials
         self.body = TableBody()
-        self.ruled = any(grid.is_ruled(heads.bottom + offset, columns) for offset in (1, 2, 3))
-        self.signature = self.read_row_signature(heads.rows[0])
-        self.started = False
+        self.is_ruled_table = any(grid.is_ruled(heads.bottom + offset, columns) for offset in (1, 2, 3))
+        self.header_signature = self.read_row_signature(heads.rows[0])
+        self.has_started = False  # whether an entry, or an empty row with borders, has been passed
 
     def read_row_signature(self, row: int) -> list[str]:
         """Return a row's values as normalised texts without spaces, for comparison with other rows."""
@@ -103,7 +109,8 @@ class _RowClassifier:
         return content
 
     def is_repeated_header(self, row: int) -> bool:
-        return len(self.grid.read_row(row)) == len(self.signature) and self.read_row_signature(row) == self.signature
+        has_same_length = len(self.grid.read_row(row)) == len(self.header_signature)
+        return has_same_length and self.read_row_signature(row) == self.header_signature
 
     def find_repeated_header(self, rows: Sequence[int]) -> int | None:
         """Return the first of these rows that repeats the header, as on the next printed page."""
@@ -134,6 +141,7 @@ class _RowClassifier:
         return len(content) == 1 and covers_most_columns
 
     def is_footer_row(self, row: int, content: dict[int, Value]) -> bool:
+        """Return whether a row's content is a note, signature line or banner, and not an entry."""
         first_text = _read_first_text(content)
         if _FOOTER_TEXT.match(first_text) or self.is_banner(row, content):
             return True
@@ -148,7 +156,7 @@ class _RowClassifier:
 
         # The row is not ruled, so in a ruled table it stands outside.
         is_lone_note = len(content) == 1 and len(first_text) > _MAX_HEADING_LENGTH
-        return self.ruled or is_lone_note
+        return self.is_ruled_table or is_lone_note
 
     def is_new_table(self, row: int) -> bool:
         """Return whether a row looks like the header of another table."""
@@ -163,15 +171,17 @@ class _RowClassifier:
         body = self.body
         while row <= grid.last:
             content = self.read_content(row)
-            # Merged cells may make one entry several rows high.
-            height = min(grid.find_area(row, column).bottom for column in self.columns) - row + 1
             if content and self.is_repeated_header(row):
-                height = self.heads.bottom - self.heads.rows[0] + 1
-                body.repeated_heads += range(row, row + height)
-            elif self.is_total(row, content):
+                header_height = self.heads.bottom - self.heads.rows[0] + 1
+                body.repeated_heads += range(row, row + header_height)
+                row += header_height
+                continue
+
+            if self.is_total(row, content):
                 body.totals.append(row)
+                # A grand total below the rows ends the table; one above them, or a subtotal, does not.
                 is_subtotal = any("小计" in remove_spaces_nfkc(str(value)) for value in content.values())
-                has_rows_above = self.started or body.free
+                has_rows_above = self.has_started or body.free
                 if has_rows_above and not is_subtotal and not self.table_continues_below(row):
                     return row + 1
             else:
@@ -179,18 +189,19 @@ class _RowClassifier:
                 if not is_in_table:
                     return row
 
-            row += height
+            # Merged cells may make one entry several rows high.
+            row = min(grid.find_area(row, column).bottom for column in self.columns) + 1
 
         return row
 
     def classify_filled_row(self, row: int, content: dict[int, Value]) -> bool:
         """Classify a row that has content, and return whether it belongs to the table."""
         if not self.is_footer_row(row, content):
-            follows_gap = self.started and not self.read_content(row - 1)
+            follows_gap = self.has_started and not self.read_content(row - 1)
             if follows_gap and self.is_new_table(row):
                 return False
             self.body.entries.append(row)
-            self.started = True
+            self.has_started = True
             return True
 
         text = _read_first_text(content)
@@ -199,18 +210,24 @@ class _RowClassifier:
             self.body.sections[row] = text
             return True
 
-        if self.started:
+        if self.has_started:
             return False
         # Before the first entry, such a text may be a note inside the table.
         return self.table_continues_below(row) or _is_instruction_row(self.grid, row, text)
 
     def classify_empty_row(self, row: int) -> bool:
         """Classify an empty row, and return whether the table continues."""
-        if not self.ruled or self.grid.is_ruled(row, self.columns):
+        if not self.is_ruled_table:
             self.body.free.append(row)
-            self.started = self.started or self.ruled
             return True
-        return not self.started or self.is_entry(row + 1)
+
+        if self.grid.is_ruled(row, self.columns):
+            self.body.free.append(row)
+            self.has_started = True
+            return True
+
+        # A row without borders ends a ruled table, unless the table has not begun or an entry follows.
+        return not self.has_started or self.is_entry(row + 1)
 
     def is_entry(self, row: int) -> bool:
         """Return whether a row holds data, and is neither a footer nor the header of another table."""
@@ -221,10 +238,10 @@ class _RowClassifier:
         """Return whether the row below the given one still belongs to the table."""
         next_row = row + 1
         if not self.read_content(next_row):
-            return self.ruled and self.grid.is_ruled(next_row, self.columns)
+            return self.is_ruled_table and self.grid.is_ruled(next_row, self.columns)
         if not self.is_entry(next_row):
             return False
-        return not self.ruled or self.grid.is_ruled(next_row, self.columns)
+        return not self.is_ruled_table or self.grid.is_ruled(next_row, self.columns)
 
     def mark_example_rows(self, notes: str) -> None:
         """Mark the leading example rows; an unmarked row among real entries is never taken for an example."""
@@ -246,7 +263,8 @@ class _RowClassifier:
             else:
                 break
 
-        if len(self.body.examples) + len(suspect_rows) == len(entries):
+        has_no_real_entry = len(self.body.examples) + len(suspect_rows) == len(entries)
+        if has_no_real_entry:
             self.body.examples += suspect_rows
 
         may_have_missed_example = notes_mention_example and not self.body.examples and 0 < len(entries) <= 2
@@ -280,10 +298,14 @@ class _RowClassifier:
             body.printed = common_values
             body.entries = sorted({*body.entries} - {*matching_rows})
 
-        if body.free:
-            for column, value in self.grid.read_row(body.free[0]).items():
-                if isinstance(value, str) and is_placeholder_text(value):
-                    body.printed[column] = value
+    def record_printed_placeholders(self) -> None:
+        """Add the placeholders of the first free row, such as boxes to tick, to what the free rows already contain."""
+        if not self.body.free:
+            return
+
+        for column, value in self.grid.read_row(self.body.free[0]).items():
+            if isinstance(value, str) and is_placeholder_text(value):
+                self.body.printed[column] = value
 
 
 def _is_instruction_row(grid: SheetView, row: int, text: str) -> bool:
@@ -292,6 +314,31 @@ def _is_instruction_row(grid: SheetView, row: int, text: str) -> bool:
         return False
     rows_below = range(row + 1, min(grid.last, row + _ROWS_BELOW_INSTRUCTION) + 1)
     return not any(grid.read_row(lower_row) for lower_row in rows_below)
+
+
+def _classify_all_parts(classifier: _RowClassifier) -> list[int]:
+    """Classify a table's rows, going on wherever its header is repeated; return the filled rows left below it."""
+    grid = classifier.grid
+    heads = classifier.heads
+    end = classifier.classify_rows_from(heads.bottom + 1)
+    rows_below = [row for row in sorted(grid.sheet.cells) if row >= end and grid.read_row(row)]
+
+    while next_header_row := classifier.find_repeated_header(rows_below):
+        title_rows = [
+            row for row in rows_below if row < next_header_row and _is_title_of_second_table(grid, row, heads)
+        ]
+        if title_rows:
+            # With a title of its own it is another table, unless both titles name an age band or a grid.
+            first_title_row = heads.top - 1
+            section_headings = {row: _read_section_heading(grid, row) for row in (first_title_row, title_rows[-1])}
+            if not all(section_headings.values()):
+                break
+            classifier.body.sections |= section_headings
+
+        end = classifier.classify_rows_from(next_header_row)
+        rows_below = [row for row in rows_below if row >= end]
+
+    return rows_below
 
 
 def classify_table_body_rows(
@@ -304,20 +351,7 @@ def classify_table_body_rows(
     """Classify the rows below a table's header; `examples` overrides the detection of example rows."""
     classifier = _RowClassifier(grid, heads, columns, serials)
     body = classifier.body
-    end = classifier.classify_rows_from(heads.bottom + 1)
-    rows_below = [row for row in sorted(grid.sheet.cells) if row >= end and grid.read_row(row)]
-
-    while next_header_row := classifier.find_repeated_header(rows_below):
-        title_rows = [
-            row for row in rows_below if row < next_header_row and _is_title_of_second_table(grid, row, heads)
-        ]
-        if title_rows:
-            section_headings = {row: _read_section_heading(grid, row) for row in (heads.top - 1, title_rows[-1])}
-            if not all(section_headings.values()):
-                break
-            body.sections |= section_headings  # one list, with its heads repeated for each age band or grid
-        end = classifier.classify_rows_from(next_header_row)
-        rows_below = [row for row in rows_below if row >= end]
+    rows_below = _classify_all_parts(classifier)
 
     body.second_table = any(classifier.is_new_table(row) or classifier.is_repeated_header(row) for row in rows_below)
     if examples is None:
@@ -329,11 +363,13 @@ def classify_table_body_rows(
 
     body.entries = [row for row in body.entries if row not in body.examples]
     classifier.mark_prefilled_rows()
+    classifier.record_printed_placeholders()
 
     last_entry = max(body.entries, default=0)
     body.free = [row for row in body.free if row > last_entry and not grid.is_hidden(row)]
     last_row = max([last_entry, *body.free])
-    body.open_ended = not classifier.ruled and not rows_below and all(row < last_row for row in body.totals)
+    has_total_at_foot = any(row >= last_row for row in body.totals)
+    body.open_ended = not classifier.is_ruled_table and not rows_below and not has_total_at_foot
     return body
 
 

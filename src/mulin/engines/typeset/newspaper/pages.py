@@ -3,6 +3,9 @@
 A page is a stack of bands; a band holds one to three stories side by side, two of which may be stacked. The most
 important remaining story always leads the next band, so importance falls from the top of the page. Within that rule,
 dynamic programming tries every arrangement of every set of stories and keeps the cheapest for each number of rows.
+
+A piece is the index of a story, or of one part of it, in `CellLayouts.items`. `CostsByHeight` is an array whose entry h
+is the least cost at a height of h rows.
 """
 
 from __future__ import annotations
@@ -47,13 +50,14 @@ def list_band_arrangements(band: tuple[int, ...]) -> list[tuple[Column, ...]]:
     if len(band) == 1:
         return [((COLUMNS, band),)]
 
-    lead, *others = band
-    first = (lead,)
+    lead_piece, *other_pieces = band
+    first = (lead_piece,)
+    second = (other_pieces[0],)
     if len(band) == 2:
-        return [((lead_width, first), (COLUMNS - lead_width, (others[0],))) for lead_width in (3, 4, 2)]
+        return [((lead_width, first), (COLUMNS - lead_width, second)) for lead_width in (3, 4, 2)]
 
-    second = (others[0],)
-    third = (others[1],)
+    # Each column is (width, pieces); `second + third` stacks the two in one column.
+    third = (other_pieces[1],)
     return [
         ((3, first), (2, second + third)),
         ((4, first), (1, second + third)),
@@ -65,9 +69,10 @@ def list_band_arrangements(band: tuple[int, ...]) -> list[tuple[Column, ...]]:
 
 @cache
 def list_possible_next_story_groups(count: int) -> tuple[tuple[tuple[int, tuple[int, ...]], ...], ...]:
-    """List, for each set of stories already on a page, the groups of stories that can go in the next row.
+    """List, for each set of stories already on a page, the groups of stories that can go in the next band.
 
-    A set is a bitmask; a band has the first unplaced story and up to two others.
+    A set is a bitmask; a band has the first unplaced story and up to two others. Each step is the set afterwards and
+    the positions of the band's stories.
 
     Examples
     --------
@@ -78,12 +83,13 @@ def list_possible_next_story_groups(count: int) -> tuple[tuple[tuple[int, tuple[
     steps_by_set = []
     for placed in range(1 << count):
         unplaced = [position for position in range(count) if not placed & (1 << position)]
-        bands = [
-            (unplaced[0], *companions)
-            for companion_count in range(min(3, len(unplaced)))
-            for companions in combinations(unplaced[1:], companion_count)
-        ]
-        steps_by_set.append(tuple((placed | sum(1 << position for position in band), band) for band in bands))
+        steps = []
+        for companion_count in range(min(3, len(unplaced))):
+            for companions in combinations(unplaced[1:], companion_count):
+                band = (unplaced[0], *companions)
+                band_mask = sum(1 << position for position in band)
+                steps.append((placed | band_mask, band))
+        steps_by_set.append(tuple(steps))
     return tuple(steps_by_set)
 
 
@@ -128,28 +134,29 @@ class PageSolver:
         self._shift = np.where(height_differences < 0, size - 1, height_differences)
         self._shift[-1] = size - 1
 
+        # Caches: by band, its least costs and those of each arrangement; by (width, pieces), the costs of a stack.
         self._bands: dict[tuple[int, ...], tuple[CostsByHeight, tuple[CostsByHeight, ...]]] = {}
         self._stacks: dict[tuple[int, tuple[int, ...]], CostsByHeight] = {}
-        self._solved: dict[tuple[int, tuple[int, ...]], SolvedPage] = {}
+        self._solved: dict[tuple[int, tuple[int, ...]], SolvedPage] = {}  # by (rows, pieces)
         # The cost of the strip at the foot of a page, by its height: empty lines, or a filler box where one fits.
         self._strip = COLUMNS * EMPTY_LINE_COST * np.arange(size, dtype=np.int64)
         if fillers:
             min_filler_rows, max_filler_rows = FILLER_ROW_RANGE
-            self._strip[min_filler_rows : max_filler_rows + 1] = (
-                FILLER_BOX_COST + COLUMNS * FILLER_LINE_COST * np.arange(min_filler_rows, max_filler_rows + 1)
-            )
+            filler_heights = np.arange(min_filler_rows, max_filler_rows + 1)
+            self._strip[filler_heights] = FILLER_BOX_COST + COLUMNS * FILLER_LINE_COST * filler_heights
 
-        self.nodes = 0
+        self.nodes = 0  # the work done so far, which the search holds against its budget
 
     def _combine_stacked_story_costs(self, above: CostsByHeight, below: CostsByHeight) -> CostsByHeight:
         """Return, for every total height, the least cost of stacking one block above another."""
         self.nodes += 1
-        heights = np.flatnonzero(below < IMPOSSIBLE_COST)
-        if not len(heights):
+        lower_heights = np.flatnonzero(below < IMPOSSIBLE_COST)
+        if not len(lower_heights):
             return below
 
         # One row for each total height and one column for each possible lower height; each row keeps its cheapest.
-        costs_by_split = above[self._shift[:, heights]] + below[heights]
+        upper_heights = self._shift[:, lower_heights]
+        costs_by_split = above[upper_heights] + below[lower_heights]
         stacked_costs: CostsByHeight = np.minimum(costs_by_split.min(axis=1), IMPOSSIBLE_COST)
         return stacked_costs
 
@@ -162,6 +169,7 @@ class PageSolver:
         return self._stacks[width, pieces]
 
     def _get_story_row_layout_costs(self, band: tuple[int, ...]) -> tuple[CostsByHeight, tuple[CostsByHeight, ...]]:
+        """Return a band's least costs over all its arrangements, and the costs of each arrangement."""
         if band not in self._bands:
             band_penalty = SINGLE_STORY_BAND_COST if len(band) == 1 else 0
             costs_by_arrangement = []
@@ -191,6 +199,7 @@ class PageSolver:
         start_costs = np.full(len(self._strip), IMPOSSIBLE_COST, dtype=np.int64)
         start_costs[0] = 0
         costs: dict[int, CostsByHeight] = {0: start_costs}
+        # For each bitmask, the steps that lead to it: (bitmask before, band), with an empty band for an omitted story.
         predecessors: dict[int, list[tuple[int, tuple[int, ...]]]] = {}
 
         for placed in range(all_placed):
@@ -238,9 +247,8 @@ class PageSolver:
             previous_placed, band, height = self._find_previous_layout_step(costs, predecessors, pieces, placed, row)
             if band:
                 _band_costs, costs_by_arrangement = self._get_story_row_layout_costs(band)
-                cheapest = min(
-                    range(len(costs_by_arrangement)), key=lambda index: int(costs_by_arrangement[index][height])
-                )
+                costs_at_height = [int(arrangement_costs[height]) for arrangement_costs in costs_by_arrangement]
+                cheapest = costs_at_height.index(min(costs_at_height))
                 bands.append(Band(list_band_arrangements(band)[cheapest], height))
             else:
                 left_out.append(_get_piece_added_by_step(pieces, previous_placed, placed))
@@ -280,5 +288,6 @@ class PageSolver:
         if len(pieces) == 1:
             return (height,)
         above, below = (self._cells.get_costs_by_height(piece, width) for piece in pieces)
-        upper_height = int((above[: height + 1] + below[height::-1]).argmin())  # pairs h above with height - h below
+        costs_by_upper_height = above[: height + 1] + below[height::-1]  # pairs h above with height - h below
+        upper_height = int(costs_by_upper_height.argmin())
         return upper_height, height - upper_height

@@ -1,4 +1,8 @@
-"""Rendering a laid-out issue: every line, rule and photo gets a position in points, and typst draws it there."""
+"""Rendering a laid-out issue: every line, rule and photo gets a position in points, and typst draws it there.
+
+`grid.pitch` is the height of a row. The whole page is printed `grid.times` as large as it is measured, so a size that
+is divided by it stays the same on paper. Pages are numbered from 0.
+"""
 
 from __future__ import annotations
 
@@ -141,6 +145,7 @@ def _build_typst_compiler(
 def _build_text_element(
     x: float, y: float, width: float, texts: Sequence[str], size: float, **options: Any
 ) -> PageElement:
+    """Build a block of text lines; `level` is its heading level, and `leading` the space between its lines in em."""
     defaults = {"face": "sans", "bold": False, "align": "left", "colour": INK, "level": 0, "leading": 0.3}
     return {"kind": "text", "x": x, "y": y, "w": width, "lines": list(texts), "size": size} | defaults | options
 
@@ -242,10 +247,11 @@ def _draw_page_teasers(paper: Newspaper, layout: Layout) -> Iterator[PageElement
 
     leads = []
     for number, frames in enumerate(layout.pages):
-        first_parts = [frame for frame in frames if frame.part == 0]
+        first_parts = [frame for frame in frames if frame.part == 0]  # not continued from another page
         is_inside_page = number > 0
         if is_inside_page and first_parts:
-            leads.append((number, max(first_parts, key=lambda frame: frame.story.priority)))
+            lead = max(first_parts, key=lambda frame: frame.story.priority)
+            leads.append((number, lead))
     leads = leads[:_MOST_TEASERS]
     if not leads:
         return
@@ -287,11 +293,25 @@ def _draw_page_header(paper: Newspaper, layout: Layout, number: int, sanitizer: 
 
 
 def _draw_story(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
+    yield from _draw_story_headline(grid, frame, colour)
+
+    picture_box = frame.photo  # where the story's photo or table stands
+    if picture_box:
+        yield from _draw_photo(grid, frame, picture_box)
+        if frame.table:
+            yield from _draw_table(grid, picture_box, frame.table, frame.story.table, colour)
+
+    yield from _draw_story_text(grid, frame, colour)
+
+
+def _draw_story_headline(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
+    """Draw a story's headline with its deck and byline, about in the middle of the rows above the text."""
     headline = frame.head
     box = frame.box
     x = grid.get_column_left(box.column)
     width = grid.get_span_width(box.columns)
-    spare_height = (headline.rows + frame.air) * grid.pitch - headline.height - 5
+    rows_above_text = headline.rows + frame.air  # `air` are the rows that the fit added
+    spare_height = rows_above_text * grid.pitch - headline.height - 5
     y = grid.get_row_top(box.row) + max(2.0, spare_height * 0.55)
     is_wide = box.columns >= 3
     align = "center" if is_wide else "left"
@@ -303,16 +323,13 @@ def _draw_story(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
 
     y += len(headline.lines) * headline.size * LEADING
     if headline.deck:
-        yield _build_text_element(x, y + 2, width, headline.deck, DECK, align=align, colour=colour, leading=0.4)
+        yield _build_text_element(x, y + 2, width, headline.deck, size=DECK, align=align, colour=colour, leading=0.4)
         y += len(headline.deck) * DECK * 1.4
     if headline.byline:
-        yield _build_text_element(x, y + 2, width, headline.byline, SMALL, align=align, colour=SOFT, leading=0.5)
+        yield _build_text_element(x, y + 2, width, headline.byline, size=SMALL, align=align, colour=SOFT, leading=0.5)
 
-    if frame.photo:
-        yield from _draw_photo(grid, frame, frame.photo)
-    if frame.photo and frame.table:
-        yield from _draw_table(grid, frame.photo, frame.table, frame.story.table, colour)
 
+def _draw_story_text(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
     for column, row, block in frame.text:
         if block.kind == "code":
             yield from _draw_story_qr_code(grid, column, row, block, frame.story.link)
@@ -325,8 +342,8 @@ def _draw_story(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
             "lines": block.lines,
         }
         indent: float = 0
-        if block.opens and block.kind == "text":
-            # An opening mark brings half an em of white with it.
+        if block.opens and block.kind == "text":  # the paragraph begins here
+            # An opening quotation mark or bracket brings half an em of white with it.
             first_character = block.lines[0][:1]
             indent = 1.5 if first_character in OPENING else 2
         yield {"kind": block.kind, "indent": indent, "closes": block.closes, "colour": colour} | placement
@@ -431,17 +448,20 @@ def _draw_story_separators(grid: Grid, frames: Sequence[Frame]) -> Iterator[Page
         box = frame.box
         if box.row > top:
             yield _build_ruled_line_element(
-                grid.get_column_left(box.column),
-                grid.get_row_top(box.row) - 0.62 * grid.pitch,
-                grid.get_span_width(box.columns),
-                HAIRLINE,
-                HAIRLINE_COLOUR,
+                x=grid.get_column_left(box.column),
+                y=grid.get_row_top(box.row) - 0.62 * grid.pitch,
+                width=grid.get_span_width(box.columns),
+                height=HAIRLINE,
+                colour=HAIRLINE_COLOUR,
             )
 
-        if box.column:
-            x = grid.get_column_left(box.column) - grid.gutter / 2
+        if box.column > 0:
             yield _build_ruled_line_element(
-                x, grid.get_row_top(box.row) + 2, HAIRLINE, (box.rows - 1) * grid.pitch - 6, HAIRLINE_COLOUR
+                x=grid.get_column_left(box.column) - grid.gutter / 2,
+                y=grid.get_row_top(box.row) + 2,
+                width=HAIRLINE,
+                height=(box.rows - 1) * grid.pitch - 6,
+                colour=HAIRLINE_COLOUR,
             )
 
 
