@@ -1,6 +1,8 @@
 """Merging, unmerging and splitting matters.
 
 None of these changes a voice's words, receipt or recording time.
+
+A matter's state has `limits`, the hotline's deadlines by voice number, and `own_due`, its deadline apart from those.
 """
 
 from __future__ import annotations
@@ -42,15 +44,15 @@ PHASES_WITH_DUE_DATE = frozenset({Phase.PROMISED, Phase.PLANNED})
 
 
 def _move_voice_links(
-    voices: Sequence[Voice], *, away: Matter, home: Matter, by: Viewer, now: datetime, reason: str
+    voices: Sequence[Voice], *, from_matter: Matter, to_matter: Matter, by: Viewer, now: datetime, reason: str
 ) -> None:
     """Move voices' links from one matter to another."""
-    undo_voice_links(away, voices, now=now)
+    undo_voice_links(from_matter, voices, now=now)
     VoiceLink.objects.bulk_create(
-        VoiceLink(voice=voice, matter=home, at=now, by=by.ref, reason=reason) for voice in voices
+        VoiceLink(voice=voice, matter=to_matter, at=now, by=by.ref, reason=reason) for voice in voices
     )
     threads = [voice.thread_id for voice in voices]
-    Thread.objects.filter(pk__in=threads, kind="voice").update(continues_in=home.thread.number, changed_at=now)
+    Thread.objects.filter(pk__in=threads, kind="voice").update(continues_in=to_matter.thread.number, changed_at=now)
 
 
 def _list_voices_by_number(numbers: Sequence[str]) -> list[Voice]:
@@ -92,6 +94,20 @@ def _build_merge_delays_deadline_refusal(due: datetime, into: str) -> Refusal:
     return Refusal(message % {"day": format_short_date(to_deadline_day(due)), "into": into})
 
 
+def _record_voices_joining(source: MatterTransaction, target: MatterTransaction, reason: str) -> list[Voice]:
+    """Record on the target that each of the source's voices joins it, with its hotline deadline; return the voices."""
+    voices = _list_voices_by_number(source.state.voices)
+    followers = source.state.following
+    judging_voices = [voice for voice in voices if voice.thread.number not in followers]
+    repeat_speakers = find_repeat_speakers(target, judging_voices)
+    for voice in voices:
+        follows = voice.thread.number in followers
+        hotline_deadline = source.state.limits.get(voice.thread.number)
+        payload = build_voice_link_payload(target, voice, reason, repeat_speakers, follows=follows)
+        target.apply_entry("linked", payload | build_hotline_deadline_payload(hotline_deadline))
+    return voices
+
+
 def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: str) -> Matter:
     """Merge one matter into another, to which its voices and receipts then lead. Undone by `unmerge_matter`.
 
@@ -99,7 +115,8 @@ def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: 
     """
     if number == into:
         raise Refusal(_("不能合并到事项本身。"))
-    if not reason.strip():
+    reason = reason.strip()
+    if not reason:
         raise Refusal(_("请填写合并原因。"))
 
     with write_to_register(by=by, now=now) as writer:
@@ -113,29 +130,39 @@ def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: 
         gate.require_permission(by, "matter.open", target.matter)
         _forbid_merge_losing_commitment(source, target, now)
 
-        due = source.state.due if source.state.phase in UNANSWERED else None
-        source.apply_entry("merged", {"into": into, "reason": reason.strip()})
-
-        voices = _list_voices_by_number(source.state.voices)
-        followers = source.state.following
-        judging_voices = [voice for voice in voices if voice.thread.number not in followers]
-        repeat_speakers = find_repeat_speakers(target, judging_voices)
-        for voice in voices:
-            follows = voice.thread.number in followers
-            hotline_deadline = source.state.limits.get(voice.thread.number)
-            payload = build_voice_link_payload(target, voice, reason.strip(), repeat_speakers, follows=follows)
-            target.apply_entry("linked", payload | build_hotline_deadline_payload(hotline_deadline))
+        source_due = source.state.due if source.state.phase in UNANSWERED else None
+        source.apply_entry("merged", {"into": into, "reason": reason})
+        voices = _record_voices_joining(source, target, reason)
 
         # Checked only after linking, because an older voice may just have brought the surviving matter's deadline
         # forward.
         target_due = target.state.due if target.state.phase in UNANSWERED else None
-        if due and target_due and due < target_due:
-            raise _build_merge_delays_deadline_refusal(due, into)
+        if source_due and target_due and source_due < target_due:
+            raise _build_merge_delays_deadline_refusal(source_due, into)
 
-        _move_voice_links(voices, away=source.matter, home=target.matter, by=by, now=now, reason=reason.strip())
+        _move_voice_links(voices, from_matter=source.matter, to_matter=target.matter, by=by, now=now, reason=reason)
         assistance.carry_over_assistance(source, target)
         source.save_and_notify()
         return target.save_and_notify()
+
+
+def _copy_hotline_deadlines_back(source: MatterTransaction, target: MatterTransaction, voices: Sequence[Voice]) -> None:
+    """Record on the source each hotline deadline that changed while its voice was in the target."""
+    for voice in voices:
+        voice_number = voice.thread.number
+        hotline_deadline = target.state.limits.get(voice_number)
+        if hotline_deadline != source.state.limits.get(voice_number):
+            due_text = hotline_deadline.isoformat() if hotline_deadline else ""
+            source.apply_entry(TICKET_DUE_SET, {"voice": voice_number, "due": due_text})
+
+
+def _restore_state_before_merge(source: MatterTransaction, reason: str) -> None:
+    """Record the unmerge with the phase and deadline that the matter had when merged (`stood`, `stood_due`)."""
+    due = source.state.stood_due
+    if due is None:
+        due = compute_response_deadline(get_matter_response_class(source), source.state.clock_start)
+    phase = str(source.state.stood or Phase.OPEN)
+    source.apply_entry("unmerged", {"due": due.isoformat(), "phase": phase, "reason": reason})
 
 
 def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Matter:
@@ -145,7 +172,8 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
     out. Its speakers' evaluations of the other matter stay in the register but no longer count there: the
     remaining speakers decide.
     """
-    if not reason.strip():
+    reason = reason.strip()
+    if not reason:
         raise Refusal(_("请填写取消合并的原因。"))
 
     with matter_transaction(number, "matter.open", by=by, now=now) as source:
@@ -158,36 +186,25 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
                 % {"home": source.state.merged_into, "third": target.state.merged_into}
             )
 
-        voices = [
-            voice for voice in _list_voices_by_number(source.state.voices) if voice.thread.number in target.state.voices
-        ]
+        merged_voices = _list_voices_by_number(source.state.voices)
+        voices = [voice for voice in merged_voices if voice.thread.number in target.state.voices]
         numbers_unlinked_meanwhile = set(source.state.voices) - {voice.thread.number for voice in voices}
         for voice_number in sorted(numbers_unlinked_meanwhile):
-            source.apply_entry("unlinked", {"voice": voice_number, "reason": reason.strip()})
+            source.apply_entry("unlinked", {"voice": voice_number, "reason": reason})
 
-        counted_before = len(target.state.counted)
+        evaluation_count_before = len(target.state.counted)
         for voice in voices:
-            payload = build_voice_unlink_payload(target, voice, reason.strip())
+            payload = build_voice_unlink_payload(target, voice, reason)
             target.apply_entry("unlinked", payload | {"back_to": number})
-        _move_voice_links(voices, away=target.matter, home=source.matter, by=by, now=now, reason=reason.strip())
+        _move_voice_links(voices, from_matter=target.matter, to_matter=source.matter, by=by, now=now, reason=reason)
 
-        # A hotline's deadline may have changed meanwhile.
-        for voice in voices:
-            voice_number = voice.thread.number
-            end = target.state.limits.get(voice_number)
-            if end != source.state.limits.get(voice_number):
-                due_text = end.isoformat() if end else ""
-                source.apply_entry(TICKET_DUE_SET, {"voice": voice_number, "due": due_text})
-
-        due = source.state.stood_due or compute_response_deadline(
-            get_matter_response_class(source), source.state.clock_start
-        )
-        phase = str(source.state.stood or Phase.OPEN)
-        source.apply_entry("unmerged", {"due": due.isoformat(), "phase": phase, "reason": reason.strip()})
-        speaker_marks.update_matter_evaluator_flags(source, judge=source.state.following - target.state.following)
+        _copy_hotline_deadlines_back(source, target, voices)
+        _restore_state_before_merge(source, reason)
+        no_longer_only_following = source.state.following - target.state.following
+        speaker_marks.update_matter_evaluator_flags(source, judge=no_longer_only_following)
         source.saved_marks = {}  # its voices have new links, which carry no marks yet
 
-        if counted_before != len(target.state.counted) or target.state.phase in JUDGING:
+        if evaluation_count_before != len(target.state.counted) or target.state.phase in JUDGING:
             evaluations.recompute_matter_outcome(target)
         target.save_and_notify()
         return source.save_and_notify()
@@ -236,21 +253,24 @@ def split_matter(
         )
         undo_voice_links(source.matter, split_voices, now=now)
 
-        holder = source.matter.holder if level else get_community_committee(oldest_voice.place_path)
+        is_escalated = bool(level)
+        holder = source.matter.holder if is_escalated else get_community_committee(oldest_voice.place_path)
         extra_payload: dict[str, Any] = {"follow": followers} if followers else {}
         extra_payload["limits"] = {
-            voice_number: end for voice_number, end in source.state.limits.items() if voice_number in voices
+            voice_number: hotline_deadline
+            for voice_number, hotline_deadline in source.state.limits.items()
+            if voice_number in voices
         }
-        locked = create_matter(
+        split_off = create_matter(
             source.writer, split_voices, text, holder=holder, level=level, out_of=number, reason=reason, **extra_payload
         )
         for voice in later_voices:
             source.writer.add_entry(voice.thread, "linked_to", {"matter": new_number})
             source.writer.update_thread(voice.thread, continues_in=new_number)
-        record_category_decision(locked.matter, category, by=by, now=now)
+        record_category_decision(split_off.matter, category, by=by, now=now)
 
         if source.state.phase in JUDGING:
             recompute_matter_outcome(source)
         source.save_and_notify()
-        publish_event(MatterOpened(new_number, text.title, locked.matter.place_path, now))
-        return locked.save_and_notify()
+        publish_event(MatterOpened(new_number, text.title, split_off.matter.place_path, now))
+        return split_off.save_and_notify()

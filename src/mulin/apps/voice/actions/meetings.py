@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from django.db.models import QuerySet
 from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
@@ -37,7 +38,7 @@ from mulin.core.meetings import audience
 from mulin.core.meetings.audience import AgendaTopics, Recipient
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.writing import write_to_register
+from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
 MEETING_LINK_REASON = "会上说到这件事"
@@ -140,31 +141,43 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
             locked.apply_entry("discussed", {"meeting": event.meeting, "text": f"会议决议已撤销：{event.reason}"})
             locked.save_and_notify()
 
-    open_commitments = Commitment.objects.filter(uuid__in=event.duties, delivered_at=None, dropped_at=None)
-    for commitment in open_commitments.select_related("matter__thread").order_by("matter", "pk"):
+    for commitment in _list_open_commitments(event).select_related("matter__thread").order_by("matter", "pk"):
         with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
-            locked = lock_matter(writer, commitment.matter.thread.number)
-            state = locked.state
-            commitment_id = str(commitment.uuid)
-            if state.phase is Phase.PROMISED and any(promise.id == commitment_id for promise in state.open_promises):
-                due = compute_response_deadline(get_matter_response_class(locked), event.at).isoformat()
-                locked.apply_entry(
-                    "released", {"id": commitment_id, "what": commitment.what, "resolution": event.number, "due": due}
-                )
-                open_commitments.filter(pk=commitment.pk).update(dropped_at=event.at)
-                locked.save_and_notify()
+            _release_commitment(writer, commitment, event)
+
+
+def _release_commitment(writer: RegisterWriter, commitment: Commitment, event: ResolutionRevoked) -> None:
+    """Drop a revoked resolution's commitment, if its matter still has it open."""
+    locked = lock_matter(writer, commitment.matter.thread.number)
+    commitment_id = str(commitment.uuid)
+    open_ids = {promise.id for promise in locked.state.open_promises}
+    if locked.state.phase is not Phase.PROMISED or commitment_id not in open_ids:
+        return
+
+    due = compute_response_deadline(get_matter_response_class(locked), event.at).isoformat()
+    locked.apply_entry(
+        "released", {"id": commitment_id, "what": commitment.what, "resolution": event.number, "due": due}
+    )
+    _list_open_commitments(event).filter(pk=commitment.pk).update(dropped_at=event.at)
+    locked.save_and_notify()
+
+
+def _list_open_commitments(event: ResolutionRevoked) -> QuerySet[Commitment]:
+    return Commitment.objects.filter(uuid__in=event.duties, delivered_at=None, dropped_at=None)
 
 
 def list_reporters_of_agenda_matters(topics: AgendaTopics) -> Iterator[Recipient]:
     """Yield, as notification recipients, the residents whose reports or matters are on a meeting's agenda."""
-    matter_numbers = {number: _resolve_matter_number_after_merges(number) for number in topics.numbers}
-    matters = [matter_number for matter_number in matter_numbers.values() if matter_number]
-    if matters:
-        linked_voices = notifying.ACTIVE_VOICES.filter(links__matter__thread__number__in=matters, links__undone_at=None)
+    matter_by_topic = {topic: _resolve_matter_number_after_merges(topic) for topic in topics.numbers}
+    matter_numbers = [matter_number for matter_number in matter_by_topic.values() if matter_number]
+    if matter_numbers:
+        linked_voices = notifying.ACTIVE_VOICES.filter(
+            links__matter__thread__number__in=matter_numbers, links__undone_at=None
+        )
         for draft in notifying.build_speaker_notification_drafts(linked_voices):
             yield Recipient(draft, notifying.APP, follows_matter=True)
 
-    voice_numbers = [number for number, matter_number in matter_numbers.items() if not matter_number]
+    voice_numbers = [topic for topic, matter_number in matter_by_topic.items() if not matter_number]
     if voice_numbers:
         unlinked_voices = notifying.ACTIVE_VOICES.filter(thread__number__in=voice_numbers)
         for draft in notifying.build_speaker_notification_drafts(unlinked_voices):
@@ -198,8 +211,9 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
     with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
         locked = lock_matter(writer, matter_number)
         evaluations.forbid_evaluation_by_answer_recorder(event.by, locked)
-        recorded_answer = any(ref in locked.state.writers for ref in event.logins)
-        if recorded_answer or is_person_in_responsible_unit(event.person, locked.matter, locked.state):
+        # `event.logins` are the appraiser's own logins; `writers` are the logins that wrote a unit's answer.
+        appraiser_wrote_answer = any(ref in locked.state.writers for ref in event.logins)
+        if appraiser_wrote_answer or is_person_in_responsible_unit(event.person, locked.matter, locked.state):
             raise Refusal(_("此人在承办单位工作，或曾代该单位登记答复，不能参加评议。"))
     if not event.person:
         return
@@ -211,7 +225,7 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
         links__matter__thread__number=matter_number,
     )
     for index, voice in enumerate(voices.select_related("thread", "speaker").order_by("pk")):
-        if index:  # reload the state: the person's previous voice may just have been evaluated
+        if index > 0:  # reload the state: the person's previous voice may just have been evaluated
             with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
                 locked = lock_matter(writer, matter_number)
 
@@ -238,8 +252,9 @@ def _may_record_appraisal(event: CommitmentAppraised, voice: Voice, locked: Matt
     if state.phase not in JUDGING or is_window_over or has_evaluated:
         return False
 
-    is_recorder_barred = voice.recorded_by == event.by or state.owners & set(event.groups)
-    if is_recorder_barred:
+    recorder_took_down_voice = voice.recorded_by == event.by
+    recorder_is_in_responsible_unit = state.owners & set(event.groups)
+    if recorder_took_down_voice or recorder_is_in_responsible_unit:
         return False
     return not is_speaker_in_responsible_unit(voice, locked.matter, state)
 

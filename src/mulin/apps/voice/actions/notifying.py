@@ -170,14 +170,15 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
     messages = []
     evaluators = (voice for voice in voices if not is_speaker_in_responsible_unit(voice, matter, state))
     for draft in build_speaker_notification_drafts(evaluators):
-        ends = deadlines[draft.number].ends
+        evaluation_ends = deadlines[draft.number].ends
         was_notified = deadlines[draft.number].is_notified
         if was_notified:
-            span = f"{format_brief_time(to_deadline_day(ends))}前"
-            send_until = ends
+            span = f"{format_brief_time(to_deadline_day(evaluation_ends))}前"
+            send_until = evaluation_ends
         else:
+            # The message promises a whole window, so it is sent only while one still fits.
             span = f"{WINDOW_DAYS}天内"
-            last_start_of_window = ends - timedelta(days=WINDOW_DAYS)
+            last_start_of_window = evaluation_ends - timedelta(days=WINDOW_DAYS)
             send_until = min(last_start_of_window, now + MAX_PENDING_AGE)
 
         details = MessageDetails(
@@ -214,6 +215,15 @@ def _find_speakers_who_said_so(matter: Matter, announced: Sequence[EntryData], w
     return {number for number in state.voices if state.get_speaker_key(number) == speaker}
 
 
+def _withdraw_outdated_invitations(matter: Matter, event_types: set[str], now: datetime) -> None:
+    """Stop unsent notifications from asking for an evaluation, once these events have decided the round."""
+    if event_types & ENDS_ASSESSMENT:
+        unsent = Notification.objects.filter(ASKS_TO_EVALUATE, about=matter.thread.number, done_at=None)
+        remove_evaluation_requests(list(unsent))
+    if "reopened" in event_types:
+        delivery_records.expire_pending_notifications(_list_late_evaluation_invitations(matter), now)
+
+
 def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer: RegisterWriter) -> None:
     """Notify a matter's speakers and followers of its new entries, in Chinese."""
     announced = [entry for entry in entries if entry.verb not in SILENT_EVENT_TYPES]
@@ -221,11 +231,7 @@ def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer:
         return
 
     event_types = {entry.verb for entry in announced}
-    if event_types & ENDS_ASSESSMENT:
-        unsent = Notification.objects.filter(ASKS_TO_EVALUATE, about=matter.thread.number, done_at=None)
-        remove_evaluation_requests(list(unsent))
-    if "reopened" in event_types:
-        delivery_records.expire_pending_notifications(_list_late_evaluation_invitations(matter), writer.now)
+    _withdraw_outdated_invitations(matter, event_types, writer.now)
 
     voices = _list_matter_voices(matter.pk)
     followers = following.list_thread_followers(matter.thread.number) if matter.thread.public else []
@@ -243,10 +249,11 @@ def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer:
     details = _build_notification_details(steps, matter.title, link)
 
     speakers = build_speaker_notification_drafts(voices)
-    if event_types & OPENS_ASSESSMENT and not has_open_work:
-        text += ASK_IF_ACCEPTED if "explained" in event_types else ASK_IF_SOLVED
-        request_details = _build_notification_details(steps, matter.title, link, SHORT_REQUEST)
-        _ask_speakers_to_evaluate(matter, voices, text, request_details, writer.now)
+    is_ready_for_evaluation = event_types & OPENS_ASSESSMENT and not has_open_work
+    if is_ready_for_evaluation:
+        question = ASK_IF_ACCEPTED if "explained" in event_types else ASK_IF_SOLVED
+        request_details = _build_notification_details(steps, matter.title, link, request=SHORT_REQUEST)
+        _ask_speakers_to_evaluate(matter, voices, text + question, request_details, writer.now)
     else:
         informed = _find_speakers_who_said_so(matter, announced, writer)
         uninformed = [draft for draft in speakers if draft.number not in informed]

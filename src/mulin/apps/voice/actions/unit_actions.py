@@ -57,7 +57,8 @@ def _lock_matter_for_unit(
     `relayed` says who in the holding unit gave the answer, and when, where a worker records it for the unit.
     """
     with matter_transaction(number, permission, by=by, now=now, key=key) as locked:
-        if str(locked.matter.holder.uuid) not in by.groups and gate.has_permission(by, "answer", locked.matter):
+        is_in_holding_unit = str(locked.matter.holder.uuid) in by.groups
+        if not is_in_holding_unit and gate.has_permission(by, "answer", locked.matter):
             locked.writer.on_behalf_of = f"unit:{locked.matter.holder.uuid}"
             locked.relayed = relayed.build_payload(now) if relayed else {}
         yield locked
@@ -151,7 +152,8 @@ def set_next_milestone(
         if locked.is_replay:
             return locked.matter
         payload: dict[str, Any] = {"text": clean_text, "due": clean_due_date(due, now)}
-        later_steps = "；".join(filter(None, map(collapse_whitespace, later.splitlines())))
+        later_lines = [collapse_whitespace(line) for line in later.splitlines()]
+        later_steps = "；".join(line for line in later_lines if line)
         if later_steps:
             payload["text"] = require_max_length(f"{clean_text}；此后：{later_steps}", 260)
 
@@ -161,10 +163,11 @@ def set_next_milestone(
 
         latest_allowed = commitments.compute_max_date_without_approval(locked, now)
         state = locked.state
-        if state.own_due is not None and state.milestone and commitments.is_same_wording(state.milestone, clean_text):
+        repeats_milestone = state.milestone and commitments.is_same_wording(state.milestone, clean_text)
+        if repeats_milestone and state.own_due is not None:
             latest_allowed = min(latest_allowed, to_deadline_day(state.own_due))
         if due > latest_allowed:
-            payload["until"] = latest_allowed.isoformat()
+            payload["until"] = latest_allowed.isoformat()  # the deadline while `due` awaits approval
         locked.apply_entry("milestone", payload)
         return locked.save_and_notify()
 
@@ -225,6 +228,7 @@ def explain_why_matter_unsolvable(*, number: str, text: str, ground: str, by: Vi
     clean_reason = _require_non_blank_text(text, _("请用通俗的语言说明无法办理的原因。"))
     clean_ground = _require_non_blank_text(ground, _("请填写依据（相关规定或实际情况）。"))
     with _lock_matter_for_unit(number, by, now) as locked:
+        # With `rung`, the allowance's minimum of working days applies too.
         window_ends = compute_response_deadline(EVALUATION_WINDOW, now, rung=True)
         locked.apply_entry(
             "explained", {"text": clean_reason, "ground": clean_ground, "window_ends": window_ends.isoformat()}
@@ -238,8 +242,8 @@ def explain_why_matter_unsolvable(*, number: str, text: str, ground: str, by: Vi
 def reply_to_evaluation(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
     """Publish a unit's reply to the evaluations; a unit that held the matter before escalation may reply too."""
     clean_text = _require_non_blank_text(text, _("请填写答复内容。"))
-    with matter_transaction(number, None, by=by, now=now, key=key) as locked:
-        involved_units = by.groups & locked.state.owners
+    with matter_transaction(number, permission=None, by=by, now=now, key=key) as locked:
+        involved_units = by.groups & locked.state.owners  # the actor's units that ever accepted or promised
         if involved_units:
             unit = Group.objects.get(uuid=min(involved_units))
         else:
@@ -338,7 +342,7 @@ def propose_matter_handover(*, number: str, unit: Group, text: str, by: Viewer, 
 
 def accept_or_refuse_handover(*, number: str, agreed: bool, text: str, by: Viewer, now: datetime) -> Matter:
     """Accept or refuse a proposed handover; a refused matter stays with the unit now responsible."""
-    with matter_transaction(number, None, by=by, now=now) as locked:
+    with matter_transaction(number, permission=None, by=by, now=now) as locked:
         if not locked.state.handover:
             raise Refusal(_("该事项没有待处理的转派申请。"))
         gate.require_permission(by, "take", locked.matter)
