@@ -14,12 +14,12 @@ from mulin.core.places.normalization import build_name_key
 
 LONGEST = 120  # characters of a written door, the names of community and compound before it
 _MAX_LEADING_LENGTH = 30  # characters of a note's first phrase that may be an address
-_SPOKEN = "零〇幺一二三四五六七八九十百两"
+_SPOKEN = "零〇幺一二三四五六七八九十百两"  # the characters of a number as it is said
 # Nothing between two numbers is dropped. A blank, dot or slash (3 201, 3/201) becomes ~, which the grammar takes only
 # where one door is meant; a comma or bracket there (1、2号) makes two doors.
 _GAP_BETWEEN_NUMBERS = re.compile(rf"(?<=\d)[ .·•‧∙⋅・᛫◦●~/]+(?=\d)|(?<=[{_SPOKEN}])[ .·•‧∙⋅・᛫◦●~/]+(?=[{_SPOKEN}])")
 _BRACKET_OR_COMMA = re.compile(r"[()\[\]【】,、;]")
-_TWO_NUMBERS = re.compile(rf"[\d{_SPOKEN}][ .·]*[()\[\]【】,、;][ .·()\[\]【】,、;]*[\d{_SPOKEN}]")
+_TWO_NUMBERS = re.compile(rf"[\d{_SPOKEN}][ .·]*[()\[\]【】,、;][ .·()\[\]【】,、;]*[\d{_SPOKEN}]")  # 1、2 or 1(2)
 _DOOR_IN_COMPOUND = re.compile(  # what stands before the building is itself a door, or the first of several
     rf"[\d{_SPOKEN}](?:[幢栋棟室#]|号楼|单元|[组队社][\d{_SPOKEN}]+(?:号|$)|号?[和与及或至到附之、/+&]$)"
 )
@@ -29,21 +29,25 @@ _ENGLISH_WORDS = (  # as the English pages say it, without blanks
     (re.compile(r"-?(?:entrance|unit|room|flat)-?(?=\d)"), "-"),
 )
 _PLACE_KIND_WORD = re.compile("小区|社区|居委会|村委会|村|街道|community|village|estate")
-_NUMBER = r"(?:\d{1,5}[a-z]?|[a-z]\d{0,4}|[零〇幺一二三四五六七八九十百两]+)"
-_BUILDING = r"(?:号楼|幢|栋|棟|座|村民小组|村民组|小组|组|队|社(?!区)|排|楼|#楼|#|号)"
+_NUMBER = r"(?:\d{1,5}[a-z]?|[a-z]\d{0,4}|[零〇幺一二三四五六七八九十百两]+)"  # 3, 3a, b12 or 十二
+_BUILDING = r"(?:号楼|幢|栋|棟|座|村民小组|村民组|小组|组|队|社(?!区)|排|楼|#楼|#|号)"  # the word after its number
+# Whatever stands before the building's number, as short as possible and perhaps nothing; a dash after it is left out.
 _COMPOUND = r"(?P<compound>(?:.*?[^0-9a-z~-])??)(?:(?<=[^0-9a-z~-])-)?"
+# 桂花苑3栋2单元201室: compound 桂花苑, building 3, building_word 栋, unit (entrance) 2, unit_word 单元, door 201.
 _DOOR = re.compile(
-    rf"{_COMPOUND}第?(?P<building>{_NUMBER})(?:(?P<what>{_BUILDING})-?|[-~])"
-    rf"(?:第?(?P<unit>{_NUMBER})(?P<mark>单元?-?|门|梯|[-~]))?"
+    rf"{_COMPOUND}第?(?P<building>{_NUMBER})(?:(?P<building_word>{_BUILDING})-?|[-~])"
+    rf"(?:第?(?P<unit>{_NUMBER})(?P<unit_word>单元?-?|门|梯|[-~]))?"
     rf"第?(?P<door>{_NUMBER})(?:室|号|户|房间?)?"
 )
-_BUILDING_ALONE = re.compile(rf"{_COMPOUND}第?(?P<building>{_NUMBER})(?P<what>{_BUILDING})?")
+_BUILDING_ALONE = re.compile(rf"{_COMPOUND}第?(?P<building>{_NUMBER})(?P<building_word>{_BUILDING})?")  # 桂花苑12号楼
+# A floor after a building or an entrance, with the door if one follows: 2楼201 in 3幢2楼201.
 _FLOOR = re.compile(
     rf"(?:(?<=[幢栋棟座元])|(?<=号楼))(?P<dash>-)?第?(?P<floor>{_NUMBER})[楼层](?:-?(?P<door>{_NUMBER})|$)"
 )
-# An entrance without a door stands for the building.
+# An entrance without a door stands for the building: 2单元 in 3幢2单元.
 _ENTRANCE_ALONE = re.compile(rf"(?:(?<=[幢栋棟座])|(?<=号楼))第?{_NUMBER}(?:单元|门)$")
 _VILLAGE_GROUP_WORDS = ("组", "队", "社")
+# The name of a building or door as it is stored: 3幢, 3幢2单元201, 6组1号.
 _REGISTERED_NAME = re.compile(
     r"(?P<building>\d{1,5}[A-Za-z]?)(?P<what>幢|栋|号楼|组|队)(?:(?P<unit>\w{1,5})单元)?(?:(?P<door>[0-9A-Za-z-]+)[号室]?)?"
 )
@@ -108,9 +112,12 @@ def parse_address(text: str) -> Address | None:
     if _is_door_mistaken_for_building(normalized_text, parts):
         return None
 
-    building, unit, door = (parts.get(name, "") for name in ("building", "unit", "door"))
-    for part in (building, unit, door):
-        if not normalize_address_number(part).isascii() or _TWO_SPOKEN_DIGITS.fullmatch(part):
+    building = parts["building"]
+    unit = parts.get("unit", "")  # `_BUILDING_ALONE` has no groups for these two
+    door = parts.get("door", "")
+    for number in (building, unit, door):
+        is_readable = normalize_address_number(number).isascii()  # no Chinese numeral is left
+        if not is_readable or _TWO_SPOKEN_DIGITS.fullmatch(number):
             return None
 
     parsed_address = Address(
@@ -124,20 +131,23 @@ def parse_address(text: str) -> Address | None:
     is_from_english_page = "building" in text.lower()
     if not unit or is_from_english_page:
         return parsed_address
-    return _interpret_middle_address_number(parsed_address, parts["mark"], parts["what"])
+    return _interpret_middle_address_number(parsed_address, parts["unit_word"], parts["building_word"])
 
 
 def _is_door_mistaken_for_building(normalized_text: str, parts: dict[str, str]) -> bool:
     """Return whether the supposed building number is really a door, as in 1号、2号, 3组12号-1 and 3弄5号."""
-    if parts["what"] not in {"", "号"}:
+    building_word = parts["building_word"]
+    if building_word not in {"", "号"}:  # a word such as 幢 leaves no doubt
         return False
-    if not parts.get("door"):
-        return re.search(rf"\d|[{_SPOKEN}][组队社]", parts["compound"]) is not None
 
-    if not parts["what"]:
+    if not parts.get("door"):  # 3弄5号: there is another number before it
+        return re.search(rf"\d|[{_SPOKEN}][组队社]", parts["compound"]) is not None
+    if not building_word:  # 3-201
         return False
-    names_two_doors = normalized_text.endswith("号") and not parts["unit"]
-    return names_two_doors or parts["compound"].endswith(_VILLAGE_GROUP_WORDS)
+
+    names_two_doors = normalized_text.endswith("号") and not parts["unit"]  # 1号2号
+    follows_village_group = parts["compound"].endswith(_VILLAGE_GROUP_WORDS)  # 3组12号-1
+    return names_two_doors or follows_village_group
 
 
 def _normalize_address_text(text: str) -> str:
@@ -146,7 +156,8 @@ def _normalize_address_text(text: str) -> str:
     if _TWO_NUMBERS.search(normalized_text):
         return ""
 
-    normalized_text = build_name_key(_BRACKET_OR_COMMA.sub("", _GAP_BETWEEN_NUMBERS.sub("~", normalized_text)))
+    normalized_text = _GAP_BETWEEN_NUMBERS.sub("~", normalized_text)
+    normalized_text = build_name_key(_BRACKET_OR_COMMA.sub("", normalized_text))
     for pattern, sign in _ENGLISH_WORDS:
         normalized_text = pattern.sub(sign, normalized_text)
     return normalized_text
@@ -169,16 +180,16 @@ def _strip_floor_from_address(normalized_text: str) -> str:
     return normalized_text[: match.start()] + door + normalized_text[match.end() :]
 
 
-def _interpret_middle_address_number(parsed_address: Address, mark: str, building_word: str) -> Address | None:
+def _interpret_middle_address_number(parsed_address: Address, unit_word: str, building_word: str) -> Address | None:
     """Interpret an unlabelled number between building and door; return None if it may mean two doors."""
-    if mark not in {"-", "~"}:
+    if unit_word not in {"-", "~"}:  # a word such as 单元 says that it is an entrance
         return parsed_address
     if building_word.endswith(_VILLAGE_GROUP_WORDS):
         # A village has no entrances: 12-1号 is the house built beside number 12.
-        return replace(parsed_address, door=parsed_address.code, unit="") if mark == "-" else None
+        return replace(parsed_address, door=parsed_address.code, unit="") if unit_word == "-" else None
 
     is_door_range = len(parsed_address.unit) > 2  # 201-202
-    is_door_pair = mark == "~" and bool(building_word) and len(parsed_address.door) < 3  # 3幢1/2号
+    is_door_pair = unit_word == "~" and bool(building_word) and len(parsed_address.door) < 3  # 3幢1/2号
     if is_door_range or is_door_pair:
         return None
     return parsed_address
@@ -192,8 +203,8 @@ def has_numbered_entrances(building: str) -> bool:
 def matches_building_type(text: str, building: str) -> bool:
     """Return whether a written address may mean the named building: 3组 is not 3幢, and 3-12 is either."""
     says_group = re.search(rf"[\d{_SPOKEN}](?:村民)?小?[组队]", text) is not None
-    says_block = re.search(rf"[\d{_SPOKEN}](?:[幢栋棟]|号楼|单元)|\d-\d+-\d{{3}}", text) is not None
-    if says_group == says_block:
+    says_block = re.search(rf"[\d{_SPOKEN}](?:[幢栋棟]|号楼|单元)|\d-\d+-\d{{3}}", text) is not None  # also 3-2-201
+    if says_group == says_block:  # it says neither, or both
         return True
     other_endings = ("幢", "栋", "号楼") if says_group else ("组", "队")
     return not building.endswith(other_endings)
@@ -216,7 +227,7 @@ def is_address_parsed_literally(text: str, *, dictated: bool = False) -> bool:
     False
     """
     parsed_address = parse_address(text)
-    if parsed_address is None:
+    if parsed_address is None:  # nothing was read into it
         return True
     if parsed_address.compound.endswith("楼"):  # 敬老楼202 is a door, but only the places know that
         return True
@@ -225,6 +236,7 @@ def is_address_parsed_literally(text: str, *, dictated: bool = False) -> bool:
     if dictated and parsed_address.door and "百" not in normalized_text:
         return True
 
+    # Numbers in digits count, and Chinese ones only before the word for a building or an entrance: 六 in 六组1号.
     typed_numbers = re.findall(r"\d+|[一二三四五六七八九十]+(?=[组队社幢栋单]|号楼)", normalized_text)
     parsed_numbers = re.findall(r"\d+", f"{parsed_address.building}-{parsed_address.code}")
     return [normalize_address_number(number) for number in typed_numbers] == parsed_numbers
@@ -247,9 +259,10 @@ def matches_ancestor_names(written: str, names: Iterable[str]) -> bool:
     """
     variants = set()
     for name in names:
-        variants |= {name, _PLACE_KIND_WORD.sub("", name)}
+        variants |= {name, _PLACE_KIND_WORD.sub("", name)}  # with and without a word such as 小区
     known_names = sorted(variants - {""}, key=len)
 
+    # Cross out every known name, the longest first. What is left must be only such words, or a part of a known name.
     positions = [written.index(name) for name in known_names if name in written]
     leftover = written[min(positions) :] if positions else written  # a city or a district may stand in front
     for name in reversed(known_names):

@@ -90,6 +90,7 @@ def list_buildings(request: Request) -> HttpResponse:
     viewer = request.viewer
     permitted_buildings = Place.objects.filter(viewer.build_scope_filter("people.read", "path"), kind=Kind.BUILDING)
     buildings = gate.filter_visible(permitted_buildings, viewer, "list")
+    buildings = buildings.select_related("parent").defer("shape", "parent__shape")
     grids = GridListing(request, "people.read", "path")
     links = []
     if viewer.can_somewhere("places.edit"):
@@ -97,9 +98,7 @@ def list_buildings(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=gettext_lazy("楼栋房屋"),
-        rows=buildings.select_related("parent")
-        .defer("shape", "parent__shape")
-        .order_by("parent__path", Length("code"), "code"),
+        rows=buildings.order_by("parent__path", Length("code"), "code"),  # by length first, so 2 comes before 10
         views=list_place_tabs(viewer),
         filters=[
             SearchFilter(

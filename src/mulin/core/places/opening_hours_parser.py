@@ -36,6 +36,7 @@ LONGEST = 600  # characters; the short form of a week with other hours on every 
 EARLIEST = 5 * 60
 LATE_MORNING = 11 * 60
 MOST_EXCEPTED = 4  # days excepted from hours that name no days; more than that are the days of those hours
+# From a day's English abbreviation, Chinese numeral or digit to its number; Monday is 0, and 日 and 天 are both Sunday.
 _DAYS = (
     {name.lower(): number for number, name in enumerate(SHORT)}
     | {sign: min(number, 6) for number, sign in enumerate("一二三四五六日天")}
@@ -49,11 +50,21 @@ _DAY_SETS = dict.fromkeys(("每天", "每日", "天天", "全年无休", "全年
 }
 _PUNCTUATION = str.maketrans({"、": ",", "。": ";", "\n": ";"})
 _BLANK_BEFORE_HOUR_WORD = re.compile(r"(?<=\d)\s+(?=[点时])")  # 20 点
-_CHINESE_TIME_NUMERAL = re.compile(r"(?<![周期拜])[零一二两三四五六七八九十]{1,3}(?=点|时|分|刻|小时)")
+_CHINESE_TIME_NUMERAL = re.compile(r"(?<![周期拜])[零一二两三四五六七八九十]{1,3}(?=点|时|分|刻|小时)")  # 八 in 八点
 _IDIOM = re.compile(r"[早朝]([五六七八九十\d])晚([四五六七八九十\d]|10)(?![\d:点时.一二])")  # 朝九晚五
 _NUMBERED_DAYS = re.compile(r"((?:周|星期)[1-7][-–—~到至])(?=[1-7](?![\d:点时.]))")  # 周1-5
-_SHORT_FORM = re.compile(r"(?:mo|tu|we|th|fr|sa|su)\b[ -~]*", re.IGNORECASE)
+_SHORT_FORM = re.compile(r"(?:mo|tu|we|th|fr|sa|su)\b[ -~]*", re.IGNORECASE)  # Mo-Fr 08:00-17:00
 _MEALS = {"早餐": "上午", "晚餐": "下午"}
+# The name of the group that matches is the token's kind:
+#   pause    a break (午休)                        through  no break (不午休); ignored
+#   closed   休息, off                             open     照常开放
+#   holiday  public holidays (节假日)              whole    all day (24小时)
+#   rest     the days not yet named (其余时间)     set      several days in one word (工作日)
+#   half     a part of the day (下午)              next     on the following day (次日)
+#   but      the start of an exception (除)        time     8:30, 8点半, 8pm, 0830, or the 8 of 8-17
+#   day      周一, Monday                          to       the sign of a range
+#   end      a semicolon or closing bracket        aside    an opening bracket
+#   skip     blanks and filler words; ignored
 _TOKEN = re.compile(
     r"(?P<pause>午休)|(?P<through>中午不休息?|不午休|午餐|中餐)"
     r"|(?P<closed>(?:休息|休馆|闭馆|关门|关闭|停业|除外|外|不开放|不营业|不办公|不上班|不开门|不开|off|closed)(?! on)"
@@ -89,6 +100,9 @@ class _AmbiguousTime(_UnparsableHours):
 class _HoursParser:
     """The state of parsing opening hours: days that await their times, and times not yet assigned.
 
+    The text is a series of rules, each with days and time slots. Tokens are collected until the next rule begins or a
+    clause ends; then the rule is written into `week`.
+
     The `short_form`, which is stored and which maps use, has a 24-hour clock, so no time is ambiguous.
     """
 
@@ -97,30 +111,30 @@ class _HoursParser:
 
         # The result so far.
         self.week: list[set[Slot]] = [set() for _day in range(7)]
-        self.named: set[int] = set()  # the days that have been mentioned
-        self.shut: set[int] = set()  # those of them on which it is closed
-        self.holidays = True  # it opens on public holidays
+        self.named_days: set[int] = set()
+        self.closed_days: set[int] = set()
+        self.opens_on_holidays = True
 
         # The rule that is being read.
         self.days: list[int] = []
         self.times: list[int] = []  # minutes of the day: opening, closing, opening, …
-        self.afternoon = False  # `times` were said to be in the afternoon
-        self.daily = False  # `days` were called 每天
-        self.outside = 0  # how many of `days` precede a bracket or 除, so that the exception is not about them
-        self.pause = False  # a break, such as 午休, is to be cut out of a slot
-        self.holiday = False  # public holidays were mentioned, but not yet whether it opens on them
-        self.but = False  # 除 has begun an exception
-        self.span = False  # the last word was "to", so that the next day ends a range
+        self.is_afternoon = False  # `times` were said to be in the afternoon
+        self.is_daily = False  # `days` were called 每天
+        self.outer_day_count = 0  # how many of `days` precede a bracket or 除, so that the exception is not about them
+        self.is_break_pending = False  # a break, such as 午休, is to be cut out of a slot
+        self.is_holiday_pending = False  # public holidays were mentioned, but not yet whether it opens on them
+        self.is_in_exception = False  # 除 has begun an exception
+        self.is_in_range = False  # the last word was "to", so that the next day ends a range
 
         # The slot that is being read.
-        self.start = ParsedTime(timedelta(), certain=True)
-        self.start_has_half = False  # the start named its part of the day
-        self.half = ""  # the part of the day named for the next time
-        self.next = False  # the next time is on the following day
+        self.opening_time = ParsedTime(timedelta(), certain=True)
+        self.opening_has_day_part = False
+        self.day_part = ""  # the part of the day named for the next time, such as 下午
+        self.is_next_day = False  # the next time is on the following day
 
         # The previous rule.
-        self.before = list[int]()  # its days
-        self.bare = False  # it named no days
+        self.previous_days = list[int]()
+        self.previous_named_no_days = False
 
     def assign_times_to_days(self) -> None:
         """Assign the times just parsed to the days named; without any, to the previous rule's days, else to all.
@@ -128,94 +142,109 @@ class _HoursParser:
         A later rule wins, but opens no day that was closed. It only adds to earlier hours where it is for the
         same days, an afternoon or an evening. 每天 adds too, and skips the days whose hours it would overwrite.
         """
-        has_whole_slots = bool(self.times) and len(self.times) % 2 == 0
-        if not has_whole_slots or self.holiday or self.but or self.pause:
+        slots = self._pair_times_into_slots()
+        meant_days = self.days or self.previous_days or range(7)
+        days = [day for day in meant_days if day not in self.closed_days]
+        if not days:
             raise _UnparsableHours
-        if not self.days and len(self.shut) > MOST_EXCEPTED and not self.before:  # 工作日 节假日除外 9-17
+
+        adds = self._decide_whether_slots_add(days, slots)
+        if self.is_daily and not adds:
+            unnamed_days = [day for day in days if day not in self.named_days]
+            days = unnamed_days or days
+
+        # A rule that takes over the days of the previous one counts as naming days if that one did.
+        names_no_days = not self.days and (self.previous_named_no_days or not self.previous_days)
+        self._set_time_slots_for_days(days, slots, adds=adds)
+        self.previous_named_no_days = names_no_days
+
+    def _pair_times_into_slots(self) -> set[Slot]:
+        """Return the rule's times as slots; reject a rule that is unfinished."""
+        has_whole_slots = bool(self.times) and len(self.times) % 2 == 0
+        if not has_whole_slots or self.is_holiday_pending or self.is_in_exception or self.is_break_pending:
+            raise _UnparsableHours
+        if not self.days and len(self.closed_days) > MOST_EXCEPTED and not self.previous_days:  # 工作日 节假日除外 9-17
             raise _UnparsableHours
 
         opening_minutes = self.times[::2]
         closing_minutes = self.times[1::2]
-        slots = set(zip(opening_minutes, closing_minutes, strict=True))
+        return set(zip(opening_minutes, closing_minutes, strict=True))
 
-        meant_days = self.days or self.before or range(7)
-        days = [day for day in meant_days if day not in self.shut]
-        known_slots = {slot for day in days for slot in self.week[day]}
+    def _decide_whether_slots_add(self, days: list[int], slots: set[Slot]) -> bool:
+        """Return whether new slots add to the hours that these days have, or replace them; reject a doubtful case."""
+        earlier_slots = {slot for day in days for slot in self.week[day]}
         are_disjoint = all(
-            end <= known_start or known_end <= start for known_start, known_end in known_slots for start, end in slots
+            end <= earlier_start or earlier_end <= start
+            for earlier_start, earlier_end in earlier_slots
+            for start, end in slots
         )
-        continues_previous_rule = not self.days and bool(self.before)
-        if not days or (continues_previous_rule and not are_disjoint):
+        continues_previous_rule = not self.days and bool(self.previous_days)
+        if continues_previous_rule and not are_disjoint:
             raise _UnparsableHours
 
-        is_for_same_days = not self.days or set(days) == set(self.before)
-        adds = are_disjoint and (self.afternoon or self.daily or is_for_same_days)
-        if not self.short_form:
-            first_start, _first_end = min(slots)
-            if are_disjoint and first_start >= EVENING:
-                adds = True
-            # In 每天 8-12，周三 14-17 the second hours may be meant in addition or instead.
-            is_ambiguous = known_slots and are_disjoint and not adds
-            if _has_overlapping_slots(slots) or is_ambiguous:
-                raise _UnparsableHours
+        is_for_same_days = not self.days or set(days) == set(self.previous_days)
+        is_meant_to_add = self.is_afternoon or self.is_daily or is_for_same_days
+        if self.short_form:
+            return are_disjoint and is_meant_to_add
 
-        if self.daily and not adds:
-            unnamed_days = [day for day in days if day not in self.named]
-            days = unnamed_days or days
-
-        names_no_days = not self.days and (self.bare or not self.before)
-        self._set_time_slots_for_days(days, slots, adds=adds)
-        self.bare = names_no_days
+        first_start, _first_end = min(slots)
+        adds = are_disjoint and (is_meant_to_add or first_start >= EVENING)
+        # In 每天 8-12，周三 14-17 the second hours may be meant in addition or instead.
+        is_ambiguous = earlier_slots and are_disjoint and not adds
+        if _has_overlapping_slots(slots) or is_ambiguous:
+            raise _UnparsableHours
+        return adds
 
     def _set_time_slots_for_days(self, days: Iterable[int], slots: set[Slot], *, adds: bool = False) -> None:
-        if self.bare and len(set(self.days)) > MOST_EXCEPTED:  # 9-17 周一至周五，节假日休息
+        """Write a rule into the week, where no slots mean closed, and get ready for the next rule."""
+        if self.previous_named_no_days and len(set(self.days)) > MOST_EXCEPTED:  # 9-17 周一至周五，节假日休息
             raise _UnparsableHours
 
         for day in days:
             self.week[day] = (self.week[day] | slots) if adds else set(slots)
-            self.named.add(day)
+            self.named_days.add(day)
             if not slots:
-                self.shut.add(day)
+                self.closed_days.add(day)
 
-        self.before = list(days) if slots else []
+        self.previous_days = list(days) if slots else []
         self.days = []
         self.times = []
-        self.half = ""
-        self.outside = 0
-        self.afternoon = self.daily = self.bare = False
+        self.day_part = ""
+        self.outer_day_count = 0
+        self.is_afternoon = self.is_daily = self.previous_named_no_days = False
 
     def _end_opening_hours_clause(self, mark: str) -> None:
         """Handle the end of a clause or a bracket in the text of opening hours."""
-        has_only_days = bool(self.days) and not (self.times or self.half or self.holiday)
-        if self.but:  # 除周一
-            self._set_days_closed_or_open("", closed=True)
+        has_only_days = bool(self.days) and not (self.times or self.day_part or self.is_holiday_pending)
+        if self.is_in_exception:  # 除周一
+            self._set_days_closed_or_open(text="", closed=True)
         elif self.times and mark == ";":
             self.assign_times_to_days()
-        elif has_only_days and self.bare:
+        elif has_only_days and self.previous_named_no_days:
             self._limit_hours_to_days_named_after()
-        self.outside = 0
+        self.outer_day_count = 0
 
     def _limit_hours_to_days_named_after(self) -> None:
         """Limit hours that were given to all days to the days named after them: 8:00-17:00（周一至周五）."""
-        slots = self.week[self.before[0]]
+        slots = self.week[self.previous_days[0]]
         if _has_overlapping_slots(slots):  # 9-17，10-16（周末）
             raise _UnparsableHours
 
-        self.named -= set(self.before)
-        self.week = [set() if day in self.before else self.week[day] for day in range(7)]
-        self.bare = False
-        self._set_time_slots_for_days([day for day in self.days if day not in self.shut], slots)
+        self.named_days -= set(self.previous_days)
+        self.week = [set() if day in self.previous_days else self.week[day] for day in range(7)]
+        self.previous_named_no_days = False
+        self._set_time_slots_for_days([day for day in self.days if day not in self.closed_days], slots)
 
     def finish_parsing(self) -> None:
         """Finish the last clause, and reject text that leaves days without hours or is never open."""
         self._end_opening_hours_clause(";")
-        if self.days or self.holiday or not any(self.week):
+        if self.days or self.is_holiday_pending or not any(self.week):
             raise _UnparsableHours
 
     def consume_token(self, kind: str, text: str) -> None:
         """Process one token of the opening hours."""
         if kind == "pause" or (kind == "closed" and self._is_last_time_slot_a_break()):
-            self.pause = True
+            self.is_break_pending = True
         elif kind in {"closed", "open"}:
             self._set_days_closed_or_open(text, closed=kind == "closed")
         elif kind in {"holiday", "but"}:
@@ -229,10 +258,10 @@ class _HoursParser:
         elif kind == "end":
             self._end_opening_hours_clause(text)
         elif kind == "aside":
-            self.outside = len(self.days)
+            self.outer_day_count = len(self.days)
 
         self._validate_slot_and_cut_break(text)
-        self.span = kind == "to" or (self.span and kind == "skip")
+        self.is_in_range = kind == "to" or (self.is_in_range and kind == "skip")
 
     def _is_last_time_slot_a_break(self) -> bool:
         """Return whether the last slot lies within the one before, as in 8:30-17:00（12:00-13:30休息）."""
@@ -245,83 +274,85 @@ class _HoursParser:
         """Reject a comma inside a time range, and cut a break (such as lunch) out of the range before it."""
         if "," in word and len(self.times) % 2:  # 8、10点 are two times
             raise _UnparsableHours
-        if self.pause and self._is_last_time_slot_a_break():
+        if self.is_break_pending and self._is_last_time_slot_a_break():
             # Opening, closing, break start and break end, once sorted, are the two slots around the break.
             self.times[-4:] = sorted(self.times[-4:])
-            self.pause = False
+            self.is_break_pending = False
 
     def _begin_holiday_or_except_clause(self, kind: str) -> None:
         if self.times:
             self.assign_times_to_days()
-        self.holiday |= kind == "holiday"
+        self.is_holiday_pending |= kind == "holiday"
         if kind == "but":
-            self.but = True
-            self.outside = len(self.days)
+            self.is_in_exception = True
+            self.outer_day_count = len(self.days)
 
     def _set_part_of_day(self, text: str) -> None:
         if text in _NEXT_DAY_WORDS:
-            self.next = True
+            self.is_next_day = True
             return
-        self.half = _MEALS.get(text, text)
-        self.afternoon |= self.half.startswith(("下", "傍", "晚", "夜"))
+        self.day_part = _MEALS.get(text, text)
+        self.is_afternoon |= self.day_part.startswith(("下", "傍", "晚", "夜"))
 
     def _set_days_closed_or_open(self, text: str, *, closed: bool) -> None:
+        """Handle a word such as 休息 or 照常, which is about the days or the holidays named just before it."""
         if self.times:
             self.assign_times_to_days()
 
         # In 周一至周五（周三除外）9-17 the days outside the bracket still await their hours.
-        inner_days = self.days[self.outside :]
-        outer_days = self.days[: self.outside] if inner_days or self.holiday else []
-        was_daily = self.daily
+        inner_days = self.days[self.outer_day_count :]
+        has_inner_subject = inner_days or self.is_holiday_pending  # if not, the word is about the outer days
+        outer_days = self.days[: self.outer_day_count] if has_inner_subject else []
+        was_daily = self.is_daily
 
-        del self.days[: len(outer_days)]
-        is_about_holidays = self.holiday or "holidays" in text
+        del self.days[: len(outer_days)]  # set aside until the end of this method
+        is_about_holidays = self.is_holiday_pending or "holidays" in text
         if not self.days and not is_about_holidays:
             raise _UnparsableHours
         if is_about_holidays:
-            self.holidays = not closed
-            self.holiday = False
+            self.opens_on_holidays = not closed
+            self.is_holiday_pending = False
 
         repeats_a_day = len(set(self.days)) < len(self.days)  # 周二至周日，周三休息
         if repeats_a_day or (self.days and not closed):
             raise _UnparsableHours
 
-        if self.days and self.half:
+        if self.days and self.day_part:
             self._close_half_day()
         elif self.days:
-            self._set_time_slots_for_days(self.days, set())
+            self._set_time_slots_for_days(self.days, slots=set())
 
         self.days = outer_days
-        self.but = False
-        self.daily = was_daily and bool(outer_days)
-        self.outside = 0
+        self.is_in_exception = False
+        self.is_daily = was_daily and bool(outer_days)
+        self.outer_day_count = 0
 
     def _close_half_day(self) -> None:
         """Close half a day, as in 周五下午休息; reject this if the day's hours run through noon."""
         day, *other_days = self.days  # in 周五下午、周六休息 only the first is a half day
         morning_slots = {(start, end) for start, end in self.week[day] if start < NOON}
         runs_through_noon = any(end > NOON for _start, end in morning_slots)
-        if other_days or self.half not in {"上午", "下午"} or not self.week[day] or runs_through_noon:
+        if other_days or self.day_part not in {"上午", "下午"} or not self.week[day] or runs_through_noon:
             raise _UnparsableHours
 
-        self.week[day] = morning_slots if self.half == "下午" else self.week[day] - morning_slots
-        self._set_time_slots_for_days([], set())
+        self.week[day] = morning_slots if self.day_part == "下午" else self.week[day] - morning_slots
+        self._set_time_slots_for_days(days=[], slots=set())  # only ends the rule
 
     def _consume_day_token(self, text: str) -> None:
         if self.times:  # the next days begin without a mark between
             self.assign_times_to_days()
 
         if text in _DAY_SETS:
-            self.daily |= len(_DAY_SETS[text]) == len(self.week)
+            self.is_daily |= len(_DAY_SETS[text]) == len(self.week)
             self.days += _DAY_SETS[text]
         elif text.startswith(("其余", "其他")):
-            self.days = [day for day in range(7) if day not in self.named]
+            self.days = [day for day in range(7) if day not in self.named_days]
         elif len(text) == 1 and not self.days:  # 逢一、六 are market days of the lunar month
             raise _UnparsableHours
         else:
             day_name = text[:2] if text[:2] in _DAYS else text[-1]  # "mo" of monday, 一 of 周一
             day = _DAYS[day_name]
-            ends_range = self.span and bool(self.days)
+            ends_range = self.is_in_range and bool(self.days)
             first_day = self.days[-1] + 1 if ends_range else day
             day_count = (day - first_day) % 7 + 1  # a range may run over Sunday
             self.days += [(first_day + offset) % 7 for offset in range(day_count)]
@@ -333,56 +364,63 @@ class _HoursParser:
 
         is_bare_hour = text.isdigit() and len(text) < 3
         time_text = f"{text}点" if is_bare_hour else text
-        parsed_time = match_time_of_day(self.half + time_text)
+        parsed_time = match_time_of_day(self.day_part + time_text)
         if parsed_time is None:
-            raise _AmbiguousTime if self.half else _UnparsableHours
+            raise _AmbiguousTime if self.day_part else _UnparsableHours
 
-        has_half = bool(self.half) or text.endswith("m")  # am or pm
+        has_day_part = bool(self.day_part) or text.endswith("m")  # am or pm
         is_closing_time = len(self.times) % 2 == 1
         if is_closing_time:
-            self.times.append(self._resolve_closing_minute(parsed_time, has_half=has_half))
+            self.times.append(self._resolve_closing_minute(parsed_time, has_day_part=has_day_part))
         else:
-            self.times.append(self._resolve_opening_minute(parsed_time, has_half=has_half))
-            self.start = parsed_time
-            self.start_has_half = has_half
+            self.times.append(self._resolve_opening_minute(parsed_time, has_day_part=has_day_part))
+            self.opening_time = parsed_time
+            self.opening_has_day_part = has_day_part
 
-        self.half = ""
-        self.next = False
+        self.day_part = ""
+        self.is_next_day = False
 
-    def _resolve_opening_minute(self, parsed_time: ParsedTime, *, has_half: bool) -> int:
+    def _resolve_opening_minute(self, parsed_time: ParsedTime, *, has_day_part: bool) -> int:
+        """Return the minute at which a slot opens; reject an early hour that may be meant as an afternoon one.
+
+        A time is `certain` if only a 24-hour clock writes it so (02:00), and `doubtful` if it reads as night where the
+        afternoon is as likely (2:30).
+        """
         minute = _to_minute_of_day(parsed_time)
-        goes_back = bool(self.times) and minute < self.times[-1]
-        if self.short_form or has_half or self.next:
+        if self.short_form or has_day_part or self.is_next_day:
             return minute
 
-        if minute < EARLIEST and (parsed_time.doubtful or goes_back):
+        precedes_last_closing = bool(self.times) and minute < self.times[-1]  # 2:00 in 8:00-11:30，2:00-5:00
+        if minute < EARLIEST and (parsed_time.doubtful or precedes_last_closing):
             raise _AmbiguousTime
-        if goes_back and not parsed_time.certain and minute < LATE_MORNING:
+        if precedes_last_closing and not parsed_time.certain and minute < LATE_MORNING:
             raise _AmbiguousTime
 
         return minute
 
-    def _resolve_closing_minute(self, parsed_time: ParsedTime, *, has_half: bool) -> int:
+    def _resolve_closing_minute(self, parsed_time: ParsedTime, *, has_day_part: bool) -> int:
+        """Return the minute at which a slot closes, above `DAY` if that is after midnight; reject a doubtful one."""
         start = self.times[-1]
         minute = _to_minute_of_day(parsed_time)
-        is_explicit = self.short_form or has_half or self.next
+        is_explicit = self.short_form or has_day_part or self.is_next_day
 
         # After a start that names its part of the day, an earlier hour from 1 to 12 is in the afternoon:
         # 下午2点到5点, 上午8点到1点.
         is_earlier_clock_hour = 60 <= minute < NOON + 60 and minute <= start
-        if self.start_has_half and not is_explicit and is_earlier_clock_hour:
+        if self.opening_has_day_part and not is_explicit and is_earlier_clock_hour:
             if start < minute + NOON <= DAY:
                 minute += NOON
             is_explicit = minute > start
 
-        if self.start.doubtful and not is_explicit and minute < LATE_MORNING:
+        if self.opening_time.doubtful and not is_explicit and minute < LATE_MORNING:
             raise _AmbiguousTime
         if minute > start:
-            if self.next:
+            if self.is_next_day:
                 raise _UnparsableHours  # longer than a day
             return minute
 
-        may_mean_afternoon = self.start_has_half or minute + NOON > start
+        # It closes at or before the opening time: either on the next day, or the afternoon was meant.
+        may_mean_afternoon = self.opening_has_day_part or minute + NOON > start
         if not is_explicit and not parsed_time.certain and may_mean_afternoon:
             raise _AmbiguousTime  # 9点到5点 ends in the afternoon, 22点到6点 in the morning
         if not is_explicit and is_probable_am_pm_mistake((start, minute + DAY)):
@@ -411,8 +449,8 @@ def _tokenize_opening_hours(text: str) -> Iterator[tuple[str, str]]:
         raise _UnparsableHours
 
     plain_text = unicodedata.normalize("NFKC", text).lower().translate(_PUNCTUATION)
-    plain_text = _IDIOM.sub(r"早\1点到晚\2点", plain_text)
-    plain_text = _NUMBERED_DAYS.sub(r"\1周", plain_text)
+    plain_text = _IDIOM.sub(r"早\1点到晚\2点", plain_text)  # 朝九晚五 becomes 早九点到晚五点
+    plain_text = _NUMBERED_DAYS.sub(r"\1周", plain_text)  # 周1-5 becomes 周1-周5
     plain_text = _CHINESE_TIME_NUMERAL.sub(_numeral_to_digits, plain_text)
     plain_text = _BLANK_BEFORE_HOUR_WORD.sub("", plain_text)
 
@@ -452,7 +490,7 @@ def parse_opening_hours(text: str) -> OpeningHours | None:
         message_with_example = _("无法识别“%(text)s”。开放时间格式示例：周一至周五 8:00-17:00；周六 8:00-12:00。")
         raise build_invalid_input_refusal(message_with_example, text) from error
 
-    return OpeningHours(tuple(tuple(sorted(slots)) for slots in parser.week), parser.holidays)
+    return OpeningHours(tuple(tuple(sorted(slots)) for slots in parser.week), parser.opens_on_holidays)
 
 
 def translate_opening_hours(text: str) -> str:

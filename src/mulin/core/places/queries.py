@@ -104,7 +104,10 @@ def find_community_of_path(path: str) -> Place | None:
 
 
 def _get_cached_communities(path: str = "") -> dict[str, tuple[str, str, str]]:
-    """Return names and telephones of the sub-district and communities, cached a minute; a new path reloads."""
+    """Return the name, English name and telephone of the sub-district and each community, by path.
+
+    They are cached for a minute, and reloaded if `path` is not among them.
+    """
     communities: dict[str, tuple[str, str, str]] = cache.get(COMMUNITY_CACHE_KEY) or {}
     is_new_path = bool(path) and path not in communities
     if not communities or is_new_path:
@@ -155,7 +158,7 @@ def list_cached_communities() -> list[CommunitySummary]:
 def is_community_alone() -> bool:
     """Return whether one community runs this installation by itself; the top of the tree then bears its name."""
     names = [name for name, _english, _phone in _get_cached_communities().values()]
-    return len(names) == 2 and names[0] == names[1]
+    return len(names) == 2 and names[0] == names[1]  # the one community and the sub-district
 
 
 def get_community_or_404(code: str) -> CommunitySummary:
@@ -271,7 +274,10 @@ def find_matching_doors(building: Place, parsed_address: address.Address) -> lis
 
 
 def _find_place_by_name(within: str, text: str) -> Place | None:
-    """Return the one place with this name (`桂花楼201`), optionally preceded by its ancestors' names, or None."""
+    """Return the one place with this name (`桂花楼201`), optionally preceded by its ancestors' names, or None.
+
+    If the text ends in the names of several places, the longest name wins.
+    """
     key = build_name_key(normalize_input(text), address.LONGEST)
     key_endings = [key[start:] for start in range(len(key))]
     may_match = Q(name_key__in=key_endings) | ~Q(name_en="")  # English names are compared below
@@ -282,7 +288,8 @@ def _find_place_by_name(within: str, text: str) -> Place | None:
         for name in {place.name_key, build_name_key(place.name_en)} - {""}:
             if not key.endswith(name):
                 continue
-            if address.matches_ancestor_names(key.removesuffix(name), list_ancestor_name_keys(place)):
+            text_before_name = key.removesuffix(name)
+            if address.matches_ancestor_names(text_before_name, list_ancestor_name_keys(place)):
                 matches_by_length.setdefault(len(name), []).append(place)
 
     if not matches_by_length:
@@ -297,16 +304,18 @@ def _find_candidate_buildings(within: str, text: str) -> tuple[list[Place], addr
     parsed_address = address.parse_address(text)
     buildings = find_matching_buildings(within, parsed_address) if parsed_address else []
     if buildings:
-        typed_matches = [building for building in buildings if address.matches_building_type(text, building.name)]
-        return typed_matches or buildings, parsed_address
+        same_type = [building for building in buildings if address.matches_building_type(text, building.name)]
+        return same_type or buildings, parsed_address
 
+    # No building has that number, so the whole text may be the name of a building or a door.
     named_place = _find_place_by_name(within, text)
     if named_place and named_place.kind == Kind.BUILDING:
-        return [named_place], address.Address(named_place.code)
+        return [named_place], address.Address(building=named_place.code)
     if named_place and named_place.kind == Kind.DOOR and named_place.parent:
-        unit, _dash, number = named_place.code.rpartition("-")
-        return [named_place.parent], address.Address(named_place.parent.code, number, unit)
+        unit, _dash, door = named_place.code.rpartition("-")  # 2-201, or only 201
+        return [named_place.parent], address.Address(building=named_place.parent.code, door=door, unit=unit)
 
+    # Or what was taken for a compound is the name of a building: 敬老楼202.
     if parsed_address and parsed_address.compound:
         named_place = _find_place_by_name(within, parsed_address.compound)
         if named_place and named_place.kind == Kind.BUILDING:
@@ -368,7 +377,7 @@ def geocode_address(within: str, text: str) -> tuple[int, int]:
 
 def build_village_filter(column: str) -> Q:
     """Return a Q for rows whose place path in the column lies in a village."""
-    is_in_village = Q(pk__in=[])
+    is_in_village = Q(pk__in=[])  # matches nothing, unlike an empty `Q()`
     for path in Place.objects.filter(kind=Kind.VILLAGE).values_list("path", flat=True):
         is_in_village |= Q((f"{column}__startswith", path))
     return is_in_village
