@@ -1,4 +1,7 @@
-"""A helper's temporary absence: the pairs stay, and each household gets a stand-in whom both sides accept."""
+"""A helper's temporary absence: the pairs stay, and each household gets a stand-in whom both sides accept.
+
+A stand-in's pair `covers` the absent helper's pair. Only such a pair has a `first_on` and a `last_on`.
+"""
 
 from __future__ import annotations
 
@@ -57,12 +60,15 @@ def record_helper_absence(*, helper: Helper, first_on: date, last_on: date, by: 
         for visit in visits_in_absence:
             visits.cancel_visit(visit=visit, by=SYSTEM, now=now)
 
+        # The pairs in which others stand in for this helper
         for stand_in_pair in Pair.objects.filter(covers__helper=locked_helper, state__in=OPEN):
             _shorten_stand_in_period(stand_in_pair, first_on, last_on, now)
 
+        # The helper's own pairs
         for pair in locked_helper.pairs.filter(state__in=OPEN):
-            if pair.first_on and pair.last_on:
-                if pair.first_on <= last_on and first_on <= pair.last_on:  # the helper was to stand in here
+            if pair.first_on and pair.last_on:  # the helper stands in for somebody else
+                overlaps_absence = pair.first_on <= last_on and first_on <= pair.last_on
+                if overlaps_absence:
                     close_pair(pair, Pair.End.COVERED, now)
             elif pair.state == Pair.State.ACTIVE:
                 notices.notify_helper_absence(pair, now, changed=is_change)

@@ -32,7 +32,7 @@ class AssessmentInput:
 
     needs: Sequence[str]
     risk: int
-    every: int
+    every: int  # days between visits
     expires_on: date
     tips: Sequence[str] = ()
     slots: Sequence[str] = ()
@@ -116,16 +116,18 @@ def record_assessments(
             for person, assessment_input in listed
         )
 
-        # A shorter interval applies at once, not only after the next visit.
-        for interval in {assessment_input.every for _person, assessment_input in listed}:
-            latest_due = today + timedelta(days=interval)
-            affected_people = [person for person, assessment_input in listed if assessment_input.every == interval]
-            active_pairs = Pair.objects.filter(
-                person__in=affected_people, state=Pair.State.ACTIVE, next_due__gt=latest_due
-            )
-            active_pairs.update(next_due=latest_due)
+        _bring_due_dates_forward(listed, today)
 
     return assessments
+
+
+def _bring_due_dates_forward(listed: Sequence[tuple[Person, AssessmentInput]], today: date) -> None:
+    """Apply a shorter interval between visits at once, not only after the next visit."""
+    for interval in {assessment_input.every for _person, assessment_input in listed}:
+        latest_due = today + timedelta(days=interval)
+        affected_people = [person for person, assessment_input in listed if assessment_input.every == interval]
+        active_pairs = Pair.objects.filter(person__in=affected_people, state=Pair.State.ACTIVE, next_due__gt=latest_due)
+        active_pairs.update(next_due=latest_due)
 
 
 def validate_helper_offer(person: Person, offer: HelperOffer, today: date) -> None:
@@ -143,7 +145,7 @@ def enlist_helper(
     with transaction.atomic():
         [helper] = enlist_helpers(listed=[(person, said)], by=by, now=now)
         require(
-            helper.capacity == said.capacity,
+            helper.capacity == said.capacity,  # it stays higher if the helper has more households than offered
             _("该帮扶人现已结对 %(n)s 户。如需减少户数，请先结束相应结对。") % {"n": helper.capacity},
         )
         if photo:

@@ -1,4 +1,8 @@
-"""Computing pairs, reviewing them, and asking both sides."""
+"""Computing pairs, reviewing them, and asking both sides.
+
+A proposal has `lines`, its pairs, and `alone`, the households left without a helper. A pair with a `last_on` is
+a stand-in's.
+"""
 
 from __future__ import annotations
 
@@ -100,11 +104,12 @@ def adopt_pairing_run(*, run: Run, by: Viewer, now: datetime, without: Collectio
         person_ids = {str(uuid): person_id for uuid, person_id in assessments.values_list("uuid", "person")}
         helper_ids = {str(uuid): helper_id for uuid, helper_id in available_helpers.values_list("uuid", "pk")}
 
-        # The proposal may be older than a parting, or than another proposal.
+        # The proposal may be older than a parting, or than another proposal, so neither a barred pair nor one that
+        # exists already is created.
         pairs_to_replace: dict[int, Pair] = {}
         barred_pairings = list_barred_pairings(person_ids.values())
         open_pairs = Pair.objects.filter(state__in=OPEN, person__in=person_ids.values()).select_related("helper")
-        for pair in open_pairs.order_by("state", "pk"):
+        for pair in open_pairs.order_by("state", "pk"):  # "proposed" sorts after "active", so that one is replaced
             barred_pairings.add((str(pair.helper.uuid), pair.person_id))
             if pair.last_on is None:
                 pairs_to_replace[pair.person_id] = pair
@@ -191,7 +196,8 @@ def record_pair_agreements(*, willing: Mapping[str, Collection[str]], by: Viewer
                 pair_ids_by_column[column].append(pair_id)
 
         for column, pair_ids in pair_ids_by_column.items():
-            Pair.objects.filter(pk__in=pair_ids, **{column: None}).update(**{column: now})
+            unanswered_pairs = Pair.objects.filter(pk__in=pair_ids, **{column: None})  # an earlier yes keeps its time
+            unanswered_pairs.update(**{column: now})
 
         return begin_agreed_pairs(now=now)
 
@@ -254,32 +260,42 @@ def begin_agreed_pairs(*, now: datetime) -> int:
         person_ids = [ready_pair.person_id for ready_pair in ready_pairs.values()]
         interval_by_person = dict(assessments.filter(person__in=person_ids).values_list("person", "every"))
 
-        related_pairs = Pair.objects.filter(Q(helper__in=capacity_by_helper) | Q(person__in=person_ids), state__in=OPEN)
-        open_pairs = list(related_pairs.only("state", "helper", "person", "last_on").order_by("pk"))
-        active_ids_by_helper: dict[int, set[int]] = defaultdict(set)
-        for pair in open_pairs:
-            if pair.state == Pair.State.ACTIVE:
-                active_ids_by_helper[pair.helper_id].add(pair.pk)
-
-        ends_by_pair = _compute_pairs_to_be_replaced(list(ready_pairs.values()), open_pairs, active_ids_by_helper)
-        candidates = [
-            ReadyPair(pair_id, ready_pair.helper_id, frozenset(ends_by_pair[pair_id]))
-            for pair_id, ready_pair in ready_pairs.items()
-        ]
-        fitting_candidates = list_pairs_within_capacity(candidates, active_ids_by_helper, capacity_by_helper)
-        end_by_pair_id: dict[int, str] = {}
-        for candidate in fitting_candidates:
-            end_by_pair_id |= ends_by_pair[candidate.pair]
-        begun_pairs = [
-            ready_pairs[candidate.pair] for candidate in fitting_candidates if candidate.pair not in end_by_pair_id
-        ]
-
+        begun_pairs, end_reason_by_pair_id = _choose_pairs_to_begin(ready_pairs, capacity_by_helper)
         _activate_pairs(begun_pairs, interval_by_person, now)
         notices.notify_pairs_begun(begun_pairs, now)
-        for pair in Pair.objects.filter(pk__in=end_by_pair_id).order_by("pk"):
-            close_pair(pair, end_by_pair_id[pair.pk], now)
+        for pair in Pair.objects.filter(pk__in=end_reason_by_pair_id).order_by("pk"):
+            close_pair(pair, end_reason_by_pair_id[pair.pk], now)
 
     return len(begun_pairs)
+
+
+def _choose_pairs_to_begin(
+    ready_pairs: dict[int, Pair], capacity_by_helper: dict[int, int]
+) -> tuple[list[Pair], dict[int, str]]:
+    """Return the agreed pairs that fit their helpers' capacity, and the reason for each pair that ends in turn."""
+    person_ids = [ready_pair.person_id for ready_pair in ready_pairs.values()]
+    related_pairs = Pair.objects.filter(Q(helper__in=capacity_by_helper) | Q(person__in=person_ids), state__in=OPEN)
+    open_pairs = list(related_pairs.only("state", "helper", "person", "last_on").order_by("pk"))
+    active_ids_by_helper: dict[int, set[int]] = defaultdict(set)
+    for pair in open_pairs:
+        if pair.state == Pair.State.ACTIVE:
+            active_ids_by_helper[pair.helper_id].add(pair.pk)
+
+    replaced_by_new_pair = _compute_pairs_to_be_replaced(list(ready_pairs.values()), open_pairs, active_ids_by_helper)
+    candidates = [
+        ReadyPair(pair_id, ready_pair.helper_id, frozenset(replaced_by_new_pair[pair_id]))
+        for pair_id, ready_pair in ready_pairs.items()
+    ]
+    fitting_candidates = list_pairs_within_capacity(candidates, active_ids_by_helper, capacity_by_helper)
+    fitting_ids = [candidate.pair for candidate in fitting_candidates]
+
+    end_reason_by_pair_id: dict[int, str] = {}
+    for pair_id in fitting_ids:
+        end_reason_by_pair_id |= replaced_by_new_pair[pair_id]
+
+    # A pair that fits may itself be replaced by another that fits, and then never begins.
+    begun_pairs = [ready_pairs[pair_id] for pair_id in fitting_ids if pair_id not in end_reason_by_pair_id]
+    return begun_pairs, end_reason_by_pair_id
 
 
 def _activate_pairs(pairs: list[Pair], interval_by_person: Mapping[int, int], now: datetime) -> None:
@@ -291,7 +307,7 @@ def _activate_pairs(pairs: list[Pair], interval_by_person: Mapping[int, int], no
         if pair.covers and pair.covers.next_due and pair.first_on:  # a stand-in keeps the regular pair's rhythm
             pair.next_due = max(pair.covers.next_due, pair.first_on)
 
-    for day in {pair.next_due for pair in pairs}:
+    for day in {pair.next_due for pair in pairs}:  # one update for each due date, not for each pair
         due_pairs = Pair.objects.filter(pk__in=[pair.pk for pair in pairs if pair.next_due == day])
         due_pairs.update(state=Pair.State.ACTIVE, began_at=now, next_due=day)
 
@@ -308,12 +324,12 @@ def _compute_pairs_to_be_replaced(
     regular_pairs = [pair for pair in open_pairs if pair.last_on is None]
     load_by_helper = {helper_id: len(pair_ids) for helper_id, pair_ids in active_ids_by_helper.items()}
 
-    ends_by_pair: dict[int, dict[int, str]] = {}
+    replaced_by_new_pair: dict[int, dict[int, str]] = {}
     for new_pair in ready_pairs:
-        ends_by_pair[new_pair.pk] = {}
+        replaced_by_new_pair[new_pair.pk] = {}
         load_by_helper[new_pair.helper_id] = load_by_helper.get(new_pair.helper_id, 0) + 1
-        is_full = load_by_helper[new_pair.helper_id] > new_pair.helper.capacity
-        if not (new_pair.replaces_id or is_full):
+        is_over_capacity = load_by_helper[new_pair.helper_id] > new_pair.helper.capacity
+        if not (new_pair.replaces_id or is_over_capacity):
             continue
 
         unpaired_ids = unpaired_by_run.get(new_pair.run_id, ()) if new_pair.run_id else ()
@@ -321,11 +337,20 @@ def _compute_pairs_to_be_replaced(
             is_households_earlier_pair = old_pair.person_id == new_pair.person_id and old_pair.pk < new_pair.pk
             is_left_out_by_run = old_pair.helper_id == new_pair.helper_id and old_pair.person_id in unpaired_ids
             if new_pair.replaces_id and is_households_earlier_pair:
-                ends_by_pair[new_pair.pk][old_pair.pk] = Pair.End.REPLACED
-            elif is_full and is_left_out_by_run:
-                ends_by_pair[new_pair.pk][old_pair.pk] = Pair.End.URGENT
+                replaced_by_new_pair[new_pair.pk][old_pair.pk] = Pair.End.REPLACED
+            elif is_over_capacity and is_left_out_by_run:
+                replaced_by_new_pair[new_pair.pk][old_pair.pk] = Pair.End.URGENT
 
-    return ends_by_pair
+    return replaced_by_new_pair
+
+
+def _give_back_extra_capacity(pair: Pair) -> None:
+    """Lower the capacity that was raised for an extra stand-in, once only, and not below the helper's pairs."""
+    was_still_extra = Pair.objects.filter(pk=pair.pk, extra=True).update(extra=False)
+    if was_still_extra:
+        pair_count = Pair.objects.filter(helper=pair.helper_id, state=Pair.State.ACTIVE).count()
+        min_capacity = max(pair_count, 1)
+        Helper.objects.filter(pk=pair.helper_id, capacity__gt=min_capacity).update(capacity=F("capacity") - 1)
 
 
 def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False) -> Pair:
@@ -339,13 +364,8 @@ def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False) -> 
     pair.parted = parted
     pair.save(update_fields=["state", "end", "ended_at", "parted"])
 
-    # Give back the capacity that was added for an extra stand-in, once only.
     if pair.extra:
-        was_still_extra = Pair.objects.filter(pk=pair.pk, extra=True).update(extra=False)
-        if was_still_extra:
-            pair_count = Pair.objects.filter(helper=pair.helper_id, state=Pair.State.ACTIVE).count()
-            min_capacity = max(pair_count, 1)
-            Helper.objects.filter(pk=pair.helper_id, capacity__gt=min_capacity).update(capacity=F("capacity") - 1)
+        _give_back_extra_capacity(pair)
 
     upcoming_visits = pair.visits.filter(Q(state=Visit.State.BEGUN) | Q(state=Visit.State.PLANNED, starts_at__gt=now))
     notices.notify_visits_called_off(

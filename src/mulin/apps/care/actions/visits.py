@@ -162,9 +162,10 @@ def update_next_visit_due(pair: Pair, now: datetime) -> None:
     ended_visits = Visit.objects.filter(pair__person=pair.person_id, ended_at__isnull=False).exclude(state=State.DENIED)
     last_visit = ended_visits.order_by("ended_at").last()
 
-    due_on = compute_first_visit_due(to_local_date(pair.began_at or now), interval)
     if last_visit and last_visit.ended_at:
         due_on = compute_next_visit_due(to_local_date(last_visit.ended_at), interval, last_visit.outcome)
+    else:
+        due_on = compute_first_visit_due(to_local_date(pair.began_at or now), interval)
     Pair.objects.filter(pk=pair.pk, state=Pair.State.ACTIVE).update(next_due=due_on)
 
 
@@ -253,7 +254,7 @@ def confirm_or_deny_visit(*, visit: Visit, happened: bool, by: Viewer, now: date
         locked_visit.save(update_fields=["state", "confirmer", "confirmed_at"])
         update_visit_contacts([locked_visit], now)
         if happened:
-            # A visit entered without its length earns no hours.
+            # A visit that was entered afterwards (`unbooked`) without its length earns no hours.
             earns_hours = not locked_visit.unbooked or locked_visit.minutes
             help_events = (build_help_given_event(locked_visit),) if earns_hours else ()
             publish_event(HelpConfirmed(help_events, now))

@@ -141,26 +141,33 @@ def record_paper_visit_reports(*, slips: Sequence[VisitSlip], by: Viewer, now: d
         bulk_save_locked_rows(visits, SLIP_FIELDS)
         notices.withdraw_pending_notices(visits, now)
 
-        due_by_pair: dict[int, date] = {}
-        household_visits = Visit.objects.filter(pair__person__in=person_ids).exclude(state=State.DENIED)
-        last_ended_by_person = dict(household_visits.values_list("pair__person").annotate(Max("ended_at")))
         for visit in visits:
             follow_ups.create_follow_up_for_outcome(visit, now)
-            person_id = visit.pair.person_id
-            if visit.ended_at == last_ended_by_person[person_id]:  # a slip may come in after that of a later visit
-                day = to_local_date(visit.ended_at or now)
-                interval_days = interval_by_person.get(person_id, 7)  # weekly, if the assessment has ended
-                due_by_pair[visit.pair_id] = compute_next_visit_due(day, interval_days, visit.outcome)
-
-        for day in set(due_by_pair.values()):
-            pair_ids = [pair_id for pair_id, due_on in due_by_pair.items() if due_on == day]
-            Pair.objects.filter(pk__in=pair_ids, state=Pair.State.ACTIVE).update(next_due=day)
-
+        _update_next_visits_due(visits, interval_by_person, now)
         update_visit_contacts(visits, now)
         help_events = [build_help_given_event(visit) for visit in visits if visit.state == State.CONFIRMED]
         publish_event(HelpConfirmed(tuple(help_events), now))
 
     return len(help_events)
+
+
+def _update_next_visits_due(visits: Sequence[Visit], interval_by_person: dict[int, int], now: datetime) -> None:
+    """Count each pair's next visit from its visit here, unless the household has had a later one."""
+    person_ids = {visit.pair.person_id for visit in visits}
+    household_visits = Visit.objects.filter(pair__person__in=person_ids).exclude(state=State.DENIED)
+    last_ended_by_person = dict(household_visits.values_list("pair__person").annotate(Max("ended_at")))
+
+    due_by_pair: dict[int, date] = {}
+    for visit in visits:
+        person_id = visit.pair.person_id
+        if visit.ended_at == last_ended_by_person[person_id]:  # a slip may come in after that of a later visit
+            day = to_local_date(visit.ended_at or now)  # a slip always has an end; `now` is for the type checker
+            interval_days = interval_by_person.get(person_id, 7)  # weekly, if the assessment has ended
+            due_by_pair[visit.pair_id] = compute_next_visit_due(day, interval_days, visit.outcome)
+
+    for day in set(due_by_pair.values()):
+        pair_ids = [pair_id for pair_id, due_on in due_by_pair.items() if due_on == day]
+        Pair.objects.filter(pk__in=pair_ids, state=Pair.State.ACTIVE).update(next_due=day)
 
 
 def _lock_visits_awaiting_paper_reports(visit_ids: Sequence[int]) -> list[Visit]:
