@@ -40,7 +40,7 @@ def list_dashboard_figures(viewer: Viewer, items: Sequence[TaskItem], now: datet
         return _list_dashboard_matter_counts(viewer, now)
 
     role_figures = []
-    if not viewer.grants:
+    if not viewer.grants:  # a member of a unit, who has no staff permissions
         role_figures = [
             _build_dashboard_count_of_task_type(items, _("待签收"), "voice.unit_accept"),
             _build_dashboard_count_of_task_type(items, _("待承诺时限"), "voice.unit_promise"),
@@ -56,9 +56,8 @@ def list_dashboard_figures(viewer: Viewer, items: Sequence[TaskItem], now: datet
         role_figures.append(unconfirmed_visits._replace(href=reverse("care:confirming")))
 
     if viewer.can_somewhere("system.run"):
-        role_figures.append(
-            _build_dashboard_count_of_task_type(items, _("夜间任务失败"), "upkeep.night")._replace(warm=True)
-        )
+        failed_night_jobs = _build_dashboard_count_of_task_type(items, _("夜间任务失败"), "upkeep.night")
+        role_figures.append(failed_night_jobs._replace(warm=True))
 
     deadline_figures = [
         _build_dashboard_count_of_task_filter(items, _("7 天内到期"), "week"),
@@ -81,25 +80,26 @@ def _build_dashboard_count_of_task_filter(items: Sequence[TaskItem], label: str,
 
 
 def _count_matters_by_state(viewer: Viewer, now: datetime) -> dict[str, Any]:
+    """Return the counts of voices and matters for the key figures, and in `oldest` the earliest missed deadline."""
     today = to_local_date(now)
-    scope = viewer.build_scope_filter("voice.read", lookup="below")
+    scope = viewer.build_scope_filter("voice.read", lookup="below")  # this lookup can use the index on the path
 
-    counts = voices.list_unhandled_voices(viewer).aggregate(
+    voice_counts = voices.list_unhandled_voices(viewer).aggregate(
         waiting=Count("pk"), new=Count("pk", filter=Q(recorded_at__gte=start_of_day(today)))
     )
     count_by_state = {
         state: Count("pk", filter=build_state_condition(state, now)) for state in ("running", "late", "week", "judging")
     }
-    counts |= Matter.objects.filter(scope, phase__in=[*LIVE, *JUDGING]).aggregate(
+    matter_counts = Matter.objects.filter(scope, phase__in=[*LIVE, *JUDGING]).aggregate(
         oldest=Min("due_at", filter=build_state_condition("late", now)),
         done=Count("pk", filter=Q(phase=Phase.DONE)),
         **count_by_state,
     )
 
-    solved_matters = Matter.objects.filter(
+    solved_this_month = Matter.objects.filter(
         scope, outcome=Outcome.SOLVED, closed_at__gte=start_of_day(today.replace(day=1))
     )
-    return counts | {"solved": solved_matters.exclude(phase=Phase.MERGED).count()}
+    return voice_counts | matter_counts | {"solved": solved_this_month.exclude(phase=Phase.MERGED).count()}
 
 
 def _list_dashboard_matter_counts(viewer: Viewer, now: datetime) -> list[DashboardFigure]:

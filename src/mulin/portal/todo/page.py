@@ -72,32 +72,40 @@ def _count_tasks_by_grid(request: Request, items: list[TaskItem], view: str) -> 
     ]
 
 
+def _limit_rows(rows: list[TaskRow]) -> list[TaskRow]:
+    """Return the first rows; the urgent ones, which come first, do not count against the limit."""
+    urgent_count = sum(row.kind.urgent for row in rows)
+    return rows[: MAX_ROWS + urgent_count]
+
+
+def _add_details_to_rows(rows: list[TaskRow], viewer: Viewer, now: datetime) -> None:
+    """Add the place to the task that each row shows; a single task also gets its resident and a link to assign it."""
+    single_items = [row.first for row in rows if not row.is_pile]
+    add_place_and_resident_to_tasks([row.first for row in rows], viewer, now, named=single_items)
+    for row in rows:
+        item = row.first
+        item.assign_url = "" if row.is_pile else assigning.build_assignment_url(item, viewer, back_url="today")
+
+
 @declare_page_access(signed_in=True)
 def show_todo_page(request: Request) -> HttpResponse:
     """Show the open tasks of a staff member or a unit; redirect a resident to the home page."""
     viewer = request.viewer
     now = timezone.now()
-    if not (viewer.grants or viewer.groups):
+    if not (viewer.grants or viewer.groups):  # staff have grants, and members of units have groups
         return redirect("home")
 
     items = list_task_items(viewer, now)
     tabs = {"mine": _("我的")} if viewer.grants else {}
     tabs |= {"": get_all_tasks_tab_label(viewer), "late": _("逾期")}
-    view = request.GET.get("view", "")
+    view = request.GET.get("view", "")  # the selected tab; empty for all tasks
     if view not in tabs:
         view = ""
 
-    all_rows = group_tasks_into_rows(filter_tasks_by_named_preset(items, view))
-    rows = all_rows
-    if "all" not in request.GET:
-        # Urgent rows do not count against the limit.
-        urgent_count = sum(row.kind.urgent for row in all_rows)
-        rows = all_rows[: MAX_ROWS + urgent_count]
-
-    single_items = [row.first for row in rows if not row.is_pile]
-    add_place_and_resident_to_tasks([row.first for row in rows], viewer, now, named=single_items)
-    for row in rows:
-        row.first.assign_url = "" if row.is_pile else assigning.build_assignment_url(row.first, viewer, "today")
+    items_in_view = filter_tasks_by_named_preset(items, view)
+    all_rows = group_tasks_into_rows(items_in_view)
+    rows = all_rows if "all" in request.GET else _limit_rows(all_rows)
+    _add_details_to_rows(rows, viewer, now)
 
     may_read_voices = viewer.can_somewhere("voice.read")
     appointments = agenda.list_todays_appointments(viewer, items, now)
@@ -116,7 +124,7 @@ def show_todo_page(request: Request) -> HttpResponse:
         "has_buttons": has_buttons,
         "rows_left": sum(len(row.items) for row in hidden_rows),
         "by_community": works_in_several_communities(viewer),
-        "grids": _count_tasks_by_grid(request, filter_tasks_by_named_preset(items, view), view),
+        "grids": _count_tasks_by_grid(request, items_in_view, view),
         "appointments": appointments,
         "next_appointment": next_appointment,
         "reads": may_read_voices,

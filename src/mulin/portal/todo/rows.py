@@ -50,7 +50,11 @@ ICONS = {  # by the first part of a kind's name
 
 @dataclass
 class TaskItem:
-    """A task with its assignee; `add_place_and_resident_to_tasks` adds the resident, the place and the community."""
+    """A task with its assignee; `add_place_and_resident_to_tasks` adds the resident, the place and the community.
+
+    `hand` is the assignee. It is `taken` if they claimed the task or were assigned it, `head` if they are only
+    responsible by default, `grid` if they work its grid, and `passed_on` if it came from a colleague who cannot do it.
+    """
 
     task: records_tasks.Task
     hand: task_assignment.Assignee
@@ -77,7 +81,7 @@ class TaskItem:
         if not self.task.text:
             return ""
 
-        text = of_place(retold(self.task.text))
+        text = of_place(retold(self.task.text))  # translates a stored title, or else a place's name
         max_length = LONGEST_ENGLISH_TEXT if text.isascii() else LONGEST_TEXT
         return truncatechars(text, max_length)
 
@@ -101,10 +105,10 @@ class TaskItem:
 
     @property
     def awaits_viewer(self) -> bool:
-        """Return whether the task is the viewer's, or is unhandled and not at a level that the viewer only
-        supervises.
-        """
-        return self.is_mine or not (self.has_handler or self.hand.supervised)
+        """Return whether the task is the viewer's, or is nobody's yet and not one that the viewer only supervises."""
+        if self.is_mine:
+            return True
+        return not self.has_handler and not self.hand.supervised
 
     @property
     def is_late(self) -> bool:
@@ -134,7 +138,7 @@ class TaskItem:
     def deadline(self) -> Cell:
         """Return a table cell that states the task's deadline in a few words."""
         task = self.task
-        days_left = (self.task.due - self.today).days
+        days_left = (task.due - self.today).days
         late_text = ""
         if days_left < 0:
             late_text = ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", -days_left) % {"n": -days_left}
@@ -143,7 +147,7 @@ class TaskItem:
             return Cell(_("立即"), style="late", note=late_text)
         if days_left < 0:
             return Cell(late_text, style="late")
-        if task.ends and self.is_late:
+        if task.ends and self.is_late:  # a deadline within today has passed
             return build_hours_late_cell(task.ends, self.now)
 
         day_text = {0: _("今天"), 1: _("明天")}.get(days_left) or format_short_date(task.due, self.today)
@@ -254,7 +258,7 @@ class TaskRow:
     def where(self) -> str:
         """Return the place of the row's tasks; if there are several, the first and their number."""
         place_count = len({item.task.place for item in self.items})
-        if place_count > 1 and self.first.where == self.first.community:
+        if place_count > 1 and self.first.where == self.first.community:  # it names nothing within the community
             return ngettext("%(n)s 处", "%(n)s 处", place_count) % {"n": place_count}
         if place_count > 1 and self.first.where:
             return _("%(first)s 另 %(more)s 处") % {"first": self.first.where, "more": place_count - 1}
