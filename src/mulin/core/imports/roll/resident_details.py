@@ -50,7 +50,11 @@ class DetailChanges:
 
 
 class StoredDetails:
-    """The stored details of the residents that an import may refer to, loaded in bulk."""
+    """The stored details of the residents that an import may refer to, loaded in bulk.
+
+    A "number" is an identity number. `holders` maps each number in the list to the ids of the people who have it.
+    `is_empty` says that the list has no details, numbers or status tags to compare.
+    """
 
     def __init__(self, sheet: Sheet, *, by: Viewer, now: datetime) -> None:
         self._by = by
@@ -62,8 +66,10 @@ class StoredDetails:
         self._facts = {fact.column: fact for fact in facts.list_detail_facts()}
         compared_codes = {*self._facts, NUMBER, MARKS}
         self.is_empty = not any(compared_codes & texts.keys() for texts in texts_by_row)
+
         numbers = {texts[NUMBER] for texts in texts_by_row if NUMBER in texts}
         self.holders = find_people_by_identity_numbers(numbers, viewer=self._reader) if numbers else {}
+
         has_marks = any(MARKS in texts for texts in texts_by_row)
         self._kinds = list_visible_resident_mark_kinds(self._reader) if has_marks else []
 
@@ -115,7 +121,10 @@ class StoredDetails:
     def compute_detail_changes(
         self, row: ImportRow, key: int, subject: str, path: str, corrections: NewerCorrections
     ) -> DetailChanges:
-        """Return what a row adds to a person's stored details; a negative `key` means a new person."""
+        """Return what a row adds to a person's stored details; a negative `key` means a new person.
+
+        `subject` is the person's name. Changes to a stored person are also noted on the row, for the preview.
+        """
         if self.is_empty:
             return DetailChanges()
 
@@ -129,19 +138,19 @@ class StoredDetails:
             return DetailChanges(particulars)
 
         marks = tuple(self._compare_resident_marks(row, person, subject, path, corrections))
-        number = "" if self._numbers.get(key) else row.text(NUMBER)
-        if number:
-            self._numbers[key] = number
+        new_number = "" if self._numbers.get(key) else row.text(NUMBER)
+        if new_number:
+            self._numbers[key] = new_number
             if person:
                 row.note_change(subject, _("身份证号"), "", _("加密保存"))
 
-        return DetailChanges(particulars, number, marks)
+        return DetailChanges(particulars, new_number, marks)
 
     def _read_listed_values(self, row: ImportRow, *, may_see_sensitive: bool) -> dict[str, str | date]:
         listed_values: dict[str, str | date] = {}
         for name, fact in self._facts.items():
             text = row.text(name)
-            is_permitted = may_see_sensitive or not fact.verb
+            is_permitted = may_see_sensitive or not fact.verb  # `verb`: the extra permission that a fact needs
             if text and is_permitted:
                 listed_values[name] = date.fromisoformat(text) if fact.type is facts.FactType.DAY else text
         return listed_values
@@ -155,13 +164,11 @@ class StoredDetails:
         *,
         may_see_sensitive: bool,
     ) -> Iterator[tuple[str, str | date]]:
+        """Yield the name and value of each detail that the row changes, itself or through its identity number."""
         listed_values = self._read_listed_values(row, may_see_sensitive=may_see_sensitive)
 
         stored_number = self._numbers.get(person.pk, "") if person else ""
-        number = row.text(NUMBER) or stored_number
-        number_values: dict[str, str | date] = {}
-        if number:
-            number_values = {"birth_date": extract_birth_date(number), "sex": parse_sex_from_identity_number(number)}
+        number_values = _extract_details_from_number(row.text(NUMBER) or stored_number)
 
         # A number that is on record was compared with the record then; somebody may have kept another day on purpose.
         if not stored_number:
@@ -183,12 +190,24 @@ class StoredDetails:
 
             if person:
                 fact = self._facts[name]
-                old_text = fact.describe(old_value) if old_value else None
-                row.note_change(person_name, fact.label, old_text, fact.describe(value))
-                if old_value and fact.sensitive:
-                    self._shown[fact.logged_as].append(person)
-
+                self._note_detail_change(row, person, person_name, fact, old_value=old_value, new_value=value)
             yield name, value
+
+    def _note_detail_change(
+        self,
+        row: ImportRow,
+        person: Person,
+        person_name: str,
+        fact: facts.Fact,
+        *,
+        old_value: str | date | None,
+        new_value: str | date,
+    ) -> None:
+        """Note a change for the preview, and remember the person for the access log if it shows a sensitive value."""
+        old_text = fact.describe(old_value) if old_value else None
+        row.note_change(person_name, fact.label, old_text, fact.describe(new_value))
+        if old_value and fact.sensitive:
+            self._shown[fact.logged_as].append(person)
 
     def _check_birth_date(self, row: ImportRow, day: date) -> None:
         try:
@@ -205,6 +224,7 @@ class StoredDetails:
     def _compare_resident_marks(
         self, row: ImportRow, person: Person | None, person_name: str, path: str, corrections: NewerCorrections
     ) -> Iterator[Mark]:
+        """Yield the status tags that the row adds or changes; kinds that are not kept here go to `foreign_kinds`."""
         for imported_mark in load_imported_resident_marks(row.text(MARKS)):
             kind = self._find_mark_kind(imported_mark.name, path)
             if kind is None:
@@ -217,7 +237,8 @@ class StoredDetails:
             mark = self._build_resident_mark(imported_mark, kind, current_mark)
             if mark is None:
                 continue
-            if _get_resident_mark_value_and_dates(mark) in map(_get_resident_mark_value_and_dates, stored_marks):
+            stored_states = map(_get_resident_mark_value_and_dates, stored_marks)
+            if _get_resident_mark_value_and_dates(mark) in stored_states:
                 continue
 
             field = former_values.get_mark_field(kind.code)
@@ -247,7 +268,7 @@ class StoredDetails:
             mark.starts_on = date.fromisoformat(imported_mark.starts_on)
         if imported_mark.ends_on:
             mark.ends_on = date.fromisoformat(imported_mark.ends_on)
-        if not imported_mark.holds:
+        if not imported_mark.holds:  # the row says that the tag no longer applies
             mark.ends_on = self._today - timedelta(days=1)
         if mark.starts_on and mark.ends_on and mark.ends_on < mark.starts_on:
             mark.starts_on = None
@@ -260,6 +281,12 @@ class StoredDetails:
             authorize_sensitive_read(
                 people[:FIRST_CHANGES], field=field, purpose=PURPOSE, viewer=self._by, now=self._now
             )
+
+
+def _extract_details_from_number(identity_number: str) -> dict[str, str | date]:
+    if not identity_number:
+        return {}
+    return {"birth_date": extract_birth_date(identity_number), "sex": parse_sex_from_identity_number(identity_number)}
 
 
 def _get_resident_mark_value_and_dates(mark: Mark) -> tuple[str, date | None, date | None]:

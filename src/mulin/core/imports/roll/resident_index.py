@@ -82,8 +82,9 @@ class ResidentIndex:
             return replace(match, person=candidates_as_present[match.person]) if match.person else match
 
         match = match_row_to_person(row, candidates, self._listed)
+        candidates_in_doubt = match.ask
         # A telephone that fits several people of other names identifies nobody.
-        if len(match.ask) > 1 and all(person.name != row.name for person in match.ask):
+        if len(candidates_in_doubt) > 1 and all(person.name != row.name for person in candidates_in_doubt):
             return match_row_to_person(row._replace(shared_phone=True), candidates, self._listed)
 
         return match
@@ -91,25 +92,30 @@ class ResidentIndex:
     def find_foreign_numbers(self, listed: Mapping[str, Mapping[str, str]]) -> set[str]:
         """Return the row numbers not to be matched to stored residents, as they seem to be from another list.
 
-        `listed` holds names by community and number. One name that agrees does not show that it is the same list.
+        `listed` holds names by community path and row number. The result's numbers have the form `path#number`.
         """
         foreign_numbers: set[str] = set()
         for path, names in listed.items():
             listed_names = {f"{path}#{number}": names[number] for number in find_row_numbers(names)}
-            stored_names: dict[str, str] = {}
-            for number, name in listed_names.items():
-                holders = self._candidates.list_by_number(number)
-                if holders:
-                    has_same_name = any(person.name == name for person in holders)
-                    stored_names[number] = name if has_same_name else holders[0].name
+            stored_names = self._find_stored_names(listed_names)
 
             agreement = compare_names_by_number(listed_names, stored_names)
             if agreement.is_another_list:
                 foreign_numbers.update(listed_names)
-            elif agreement.same == 1:
+            elif agreement.same == 1:  # one name that agrees does not show that it is the same list
                 foreign_numbers.update(stored_names)
 
         return foreign_numbers
+
+    def _find_stored_names(self, listed_names: Mapping[str, str]) -> dict[str, str]:
+        """Return the name stored under each listed number that is in use; of several, the listed name is preferred."""
+        stored_names: dict[str, str] = {}
+        for number, name in listed_names.items():
+            holders = self._candidates.list_by_number(number)
+            if holders:
+                has_same_name = any(person.name == name for person in holders)
+                stored_names[number] = name if has_same_name else holders[0].name
+        return stored_names
 
     def has_only_unlisted_residents(self, path: str) -> bool:
         """Return whether a door already had residents and none of them appears in the list."""
@@ -122,7 +128,10 @@ class ResidentIndex:
         return self._names.get(person.pk, person.name)
 
     def format_match_question(self, answer: MatchResult, name: str, reader: PersonRowParser) -> str:
-        """Format the message that asks the user to settle an uncertain match, and says how to answer."""
+        """Format the message that asks the user to settle an uncertain match, and says how to answer.
+
+        `answer.ask` holds the candidates, and `answer.why` the reason for the doubt.
+        """
         shown_candidates = answer.ask[:_MAX_CANDIDATES_SHOWN]
         descriptions = _("；").join(self._describe_candidate(person, reader) for person in shown_candidates)
         params = {"name": name, "who": descriptions}

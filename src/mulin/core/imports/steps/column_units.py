@@ -29,17 +29,20 @@ QUOTE_CONTEXT_LENGTH = 16
 MOST_QUOTES = 4
 _MAX_QUOTED_LENGTH = 20  # of a cell's text
 _UNIT_HEADS = {"单位", "计量单位", "金额单位", "货币单位", "价值单位", "租金单位", "原值单位", "面积单位", "unit"}
+# The name of a unit, supported or not: 元, 万元, 美元, a bare 万; 平方米, 亩, m².
 _UNIT_WORD = {
     MONEY.name: re.compile(r"(?:[百十]?万|[百千亿美港]|)[元圆]|[万千亿](?![\u4e00-\u9fff㎡m])"),
     AREA.name: re.compile(r"万?(?:平方公里|平方米|平米|平方|亩|公顷|㎡|(?<![a-z])[mM][2²])"),
 }
+# What may stand around a unit that is stated on its own, as in （万元）, 单位：元 or 以万元计.
 _BOUNDARY_BEFORE_UNIT = re.compile(r"(?:^|[\s(（\[【:：、,，;；/／以按为是表]|单位|人民币)$")
 _BOUNDARY_AFTER_UNIT = re.compile(r"$|[\s)）\]】、,，;；。./／计为填]|人民币")
 _FIGURE_BEFORE = re.compile(r"(?:\d ?|[一二两三四五六七八九十百])$")
-_UNIT_LINE = re.compile(r"[(（]?(?:金额|面积)?单位[:：(（]")
-_STRAY_UNIT = re.compile(r"(?:.{0,6}(?:单位|金额|[以按])[为是:： ]?)?[万千亿]元计?。?")
+_UNIT_LINE = re.compile(r"[(（]?(?:金额|面积)?单位[:：(（]")  # the start of 金额单位：万元
+_STRAY_UNIT = re.compile(r"(?:.{0,6}(?:单位|金额|[以按])[为是:： ]?)?[万千亿]元计?。?")  # a whole cell such as 以万元计
 _PER_AREA_OR_PERIOD = re.compile(r"[/／]\s*(?:[亩月季天日㎡m]|平|半年)")
 _HAS_FIGURE = re.compile(r"[1-9１-９一二两三四五六七八九十壹贰叁肆伍陆柒捌玖]|^0")
+# Any sign of a unit in a figure's own cell: 3万, 5w, 2亩.
 _OWN_UNIT = {
     MONEY.name: re.compile(r"[元圆块万萬千仟亿角毛]|\d[wk]|yuan|rmb", re.IGNORECASE),
     AREA.name: re.compile(r"[亩分平㎡顷]|m|ha", re.IGNORECASE),
@@ -50,8 +53,9 @@ _OWN_UNIT = {
 class UnitEvidence:
     """The clues in a spreadsheet about one column's unit of measurement.
 
-    `clear` has a sentence for each unit that is stated for the whole column, `by_row` the units stated for single rows
-    and `rows_say` where. `hints` are sentences about what may or may not be a unit.
+    `clear` has a sentence for each unit that is stated for the whole column; `in_head` is set if its heading states
+    one. `by_row` has the units stated for single rows, by line number, and `rows_say` a sentence for each of those.
+    `hints` are sentences about what may or may not be a unit. `contradicted` is set if cells disagree.
     """
 
     clear: dict[str, str] = field(default_factory=dict)
@@ -69,11 +73,23 @@ def _normalize_measurement_unit(word: str, measure: Measure) -> str:
 
 
 def _quote_match_in_context(text: str, match: re.Match[str]) -> str:
-    before = text[max(match.start() - QUOTE_CONTEXT_LENGTH, 0) : match.start()]
-    after = text[match.start() : match.end() + QUOTE_CONTEXT_LENGTH]
-    _earlier_words, _blank, word_before = before.rstrip().rpartition(" ")
-    word_after, _blank, _later_words = after.partition(" ")
-    return word_before + word_after
+    """Return a match with the text on either side of it, cut at blanks or at the length of a quote."""
+    text_before = text[max(match.start() - QUOTE_CONTEXT_LENGTH, 0) : match.start()]
+    text_from_match = text[match.start() : match.end() + QUOTE_CONTEXT_LENGTH]
+    _earlier_words, _blank, word_before = text_before.rstrip().rpartition(" ")
+    word_from_match, _blank, _later_words = text_from_match.partition(" ")
+    return word_before + word_from_match
+
+
+def _stands_alone(text: str, match: re.Match[str], origin: str) -> bool:
+    """Return whether a unit is stated on its own, not as part of a longer word or of an amount such as 5万元."""
+    before = text[max(match.start() - 3, 0) : match.start()]  # as long as the longest boundary, 人民币
+    if _FIGURE_BEFORE.search(before):
+        return False
+
+    starts_apart = origin == "head" or _BOUNDARY_BEFORE_UNIT.search(before) is not None
+    ends_apart = _BOUNDARY_AFTER_UNIT.match(text, match.end()) is not None
+    return starts_apart and ends_apart
 
 
 def _collect_measurement_units_from_text(
@@ -91,14 +107,11 @@ def _collect_measurement_units_from_text(
     sentences_by_unit = dict[str, str]()
     for match in _UNIT_WORD[measure.name].finditer(text):
         word = match.group()
-        before = text[max(match.start() - 3, 0) : match.start()]  # as long as the longest boundary, 人民币
         unit = _normalize_measurement_unit(word, measure)
         sentence = templates[origin] % {"text": _quote_match_in_context(text, match)}
 
-        follows_figure = _FIGURE_BEFORE.search(before) is not None
-        starts_apart = origin == "head" or _BOUNDARY_BEFORE_UNIT.search(before)
-        ends_apart = _BOUNDARY_AFTER_UNIT.match(text, match.end())
-        stands_alone = starts_apart and ends_apart and not follows_figure
+        stands_alone = _stands_alone(text, match, origin)
+        # 元/亩 or 元/月 outside the heading is a rate, and not the unit of the yearly rent.
         is_rate = code == "yearly" and origin != "head" and _PER_AREA_OR_PERIOD.match(text, match.end())
         is_prominent_multiple = origin in {"head", "title"} and word in {"万元", "千元"}
         if stands_alone and unit and not is_rate:
@@ -125,13 +138,9 @@ def _infer_unit_from_number_format(form: str, measure_name: str) -> str:
     if measure_name == AREA.name:
         return parsing.find_area_unit(re.sub(r'["\\]', "", form))
 
-    # A literal point hides as many digits as follow it, and each trailing comma three more.
-    point = re.search(r'(?:[!\\]\.|"\.")(0+)', form)
-    commas = re.search(r"0(,+)(?![#0,])", form)
-    hidden_digits = len(point[1]) if point else 0
-    hidden_digits += 3 * len(commas[1]) if commas else 0
-    divisor = 10**hidden_digits
+    divisor = 10 ** _count_hidden_digits(form)
 
+    # What a displayed 1 is worth, in yuan.
     unit_match = re.search("[万千亿]|元", form)
     if unit_match:
         shown_yuan = parsing.MONEY_UNITS[_normalize_measurement_unit(unit_match.group(), MONEY)]
@@ -139,7 +148,22 @@ def _infer_unit_from_number_format(form: str, measure_name: str) -> str:
         shown_yuan = divisor
     else:
         return ""
+
+    # The stored number is `divisor` times the displayed one, so its unit is that much smaller.
     return next((unit for unit, yuan in parsing.MONEY_UNITS.items() if yuan * divisor == shown_yuan), "")
+
+
+def _count_hidden_digits(number_format: str) -> int:
+    """Count the digits by which a number format scales a number down: four for `0!.0000` and for `0!.0,`."""
+    hidden_digits = 0
+    literal_point = re.search(r'(?:[!\\]\.|"\.")(?P<zeros>0+)', number_format)
+    if literal_point:
+        hidden_digits += len(literal_point["zeros"])
+
+    trailing_commas = re.search(r"0(?P<commas>,+)(?![#0,])", number_format)
+    if trailing_commas:
+        hidden_digits += 3 * len(trailing_commas["commas"])
+    return hidden_digits
 
 
 def _describe_cell(head: str, text: str) -> str:
@@ -176,7 +200,7 @@ def _collect_row_measurement_units(
             elif measure is MONEY and not evidence.hints and _UNIT_WORD[measure.name].match(text):
                 evidence.hints.append(_describe_cell(heads[unit_column], text[:_MAX_QUOTED_LENGTH]))
 
-        columns_by_unit.pop("", None)
+        columns_by_unit.pop("", None)  # left by a number format that names no unit
         evidence.contradicted |= len(columns_by_unit) > 1
         for unit, source in columns_by_unit.items():
             evidence.by_row[line.number] = unit
@@ -241,7 +265,8 @@ def _gather_measurement_unit_clues(
         _collect_measurement_unit_remarks(draft, bare_lines, evidence)
 
     texts = [line.cells[column].text for line in draft.all_lines]
-    _collect_conflicting_measurement_units(texts, [line.cells[column].text for line in bare_lines], measure, evidence)
+    bare_texts = [line.cells[column].text for line in bare_lines]
+    _collect_conflicting_measurement_units(texts, bare_texts, measure, evidence)
     return evidence
 
 
@@ -320,7 +345,10 @@ def _states_own_unit(text: str, measure: Measure) -> bool:
 
 
 def ask_about_measurement_units(draft: ImportDraft) -> None:
-    """Ask for the unit of the bare figures in each money or area column, and give each row its unit."""
+    """Ask for the unit of the bare figures in each money or area column, and give each row its unit.
+
+    A figure is bare if its cell names no unit.
+    """
     for code, column, measure in list_quantity_columns(draft):
         if not measure.units:
             continue
@@ -336,10 +364,28 @@ def ask_about_measurement_units(draft: ImportDraft) -> None:
 
         evidence = _gather_measurement_unit_clues(draft, code, measure, bare_lines)
         answer = draft.ask_question(_build_measurement_unit_question(draft, column, measure, bare_lines, evidence))
-        unit = answer if answer in measure.units else ""
-        if answer == BY_ROW and len(evidence.clear) == 1:
-            [unit] = evidence.clear
+        _set_row_measurement_units(draft, code, measure, bare_lines, evidence, answer=answer)
 
-        for line in (*bare_lines, *draft.sheet.totals):
-            own_unit = evidence.by_row.get(line.number, "") if answer == BY_ROW else ""
-            draft.set_text(line.number, format_measurement_unit_key(code), own_unit or unit)
+
+def _set_row_measurement_units(
+    draft: ImportDraft,
+    code: str,
+    measure: Measure,
+    bare_lines: Sequence[SheetRow],
+    evidence: UnitEvidence,
+    *,
+    answer: str,
+) -> None:
+    """Give the rows with bare figures, and the total rows, the unit that follows from the answer; "" if none does."""
+    units_by_line: dict[int, str] = {}
+    column_unit = ""
+    if answer == BY_ROW:
+        units_by_line = evidence.by_row
+        if len(evidence.clear) == 1:
+            [column_unit] = evidence.clear
+    elif answer in measure.units:
+        column_unit = answer
+
+    for line in (*bare_lines, *draft.sheet.totals):
+        unit = units_by_line.get(line.number) or column_unit
+        draft.set_text(line.number, format_measurement_unit_key(code), unit)

@@ -35,9 +35,9 @@ def ask_about_ambiguous_columns(draft: ImportDraft) -> None:
         if draft.mapped.get(field.code) != guessed_columns.get(field.code):
             continue
 
-        if field.person:
+        if field.person:  # the field that names the row's person
             _ask_which_person_to_import(draft, heads, field)
-        elif field.personal and "name" in draft.mapped:
+        elif field.personal and "name" in draft.mapped:  # a field that must be about that person
             _ask_whom_column_describes(draft, heads, field)
         else:
             is_settled = field.code == "door" and _ask_about_address_column(draft, heads, field)
@@ -48,19 +48,23 @@ def ask_about_ambiguous_columns(draft: ImportDraft) -> None:
 def ask_to_choose_column(
     draft: ImportDraft, field: ImportField, columns: Sequence[int], question: ImportQuestion
 ) -> None:
-    """Offer columns, each with its first value as an example, and map the field to the chosen one."""
+    """Offer columns, each with its first value as an example, and map the field to the chosen one.
+
+    The question gets its key here, and its own choices follow the columns.
+    """
     head = draft.sheet.head
-    choices = list(question.choices)
-    for position, column in enumerate(columns):
+    column_choices = []
+    for column in columns:
         texts = (line.cells[column].text for line in draft.sheet.lines)
         example = next(filter(None, texts), "")
         label = _("使用“%(column)s”（例如 %(example)s）") % {
             "column": head[column],
             "example": mask_identity_numbers_in_text(example)[:_MAX_EXAMPLE_LENGTH],
         }
-        choices.insert(position, (head[column], label))
+        column_choices.append((head[column], label))
 
-    answer = draft.ask_question(replace(question, key=f"column:{field.code}", choices=tuple(choices)))
+    choices = (*column_choices, *question.choices)
+    answer = draft.ask_question(replace(question, key=f"column:{field.code}", choices=choices))
     if answer == NONE:
         draft.mapped.pop(field.code, None)
     elif answer:
@@ -128,7 +132,7 @@ def _ask_which_column_holds_field(draft: ImportDraft, field: ImportField, column
         for column in _filter_available_columns(draft, field, columns)
         if column != chosen_column and _has_different_column_values(draft, field, chosen_column, column)
     ]
-    if not other_columns or field.either:
+    if not other_columns or field.either:  # `either`: any of the matching columns will do
         return
 
     # Beside 现住址, a plain 住址 is often the one on the identity card.
@@ -142,7 +146,10 @@ def _ask_which_column_holds_field(draft: ImportDraft, field: ImportField, column
 
 
 def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> bool:
-    """Ask when the only address is a household number or a former address; return False if a real one exists."""
+    """Ask when the only address is a household number or a former address.
+
+    Return whether that settles the field; False if the list has a real address column.
+    """
     chosen_column = draft.mapped.get(field.code)
     head = draft.sheet.head
     former_home_columns = _filter_available_columns(
@@ -150,6 +157,7 @@ def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: I
     )
     no_door_choices = ((NONE, _("不导入门牌，新增居民只登记到社区（村）")),)
     if chosen_column is None:
+        # `others` are the words by which this import tells that a column is somebody else's.
         if former_home_columns and field.others:
             text = _("名单中没有现住址，只有“%(column)s”。是否将其作为现住址？") % {
                 "column": head[former_home_columns[0]]
@@ -195,11 +203,17 @@ def _ask_whom_column_describes(draft: ImportDraft, heads: SheetHeadings, field: 
         _ask_about_doubtful_columns(draft, heads, field, owners)
         return
 
-    if field.code in draft.mapped or len(heads.find_personal_columns(field, name_column)) == 1:
-        if draft.mapped.get(field.code) not in own_columns:
-            draft.mapped[field.code] = own_columns[0]
-        rival_columns = _list_rivals_before_name(heads, field, draft.mapped[field.code], name_column)
-        _ask_which_column_holds_field(draft, field, list(dict.fromkeys([*own_columns, *rival_columns])))
+    if field.code not in draft.mapped:
+        best_columns = heads.find_personal_columns(field, name_column)
+        if len(best_columns) != 1:
+            return
+
+    if draft.mapped.get(field.code) not in own_columns:
+        draft.mapped[field.code] = own_columns[0]
+
+    rival_columns = _list_rivals_before_name(heads, field, draft.mapped[field.code], name_column)
+    candidate_columns = list(dict.fromkeys([*own_columns, *rival_columns]))
+    _ask_which_column_holds_field(draft, field, candidate_columns)
 
 
 def _ask_about_doubtful_columns(
@@ -239,7 +253,7 @@ def _build_column_ownership_question(
     question = ImportQuestion(key="", text=text, choices=((NONE, _("否，属于他人，不导入")),))
 
     is_repeated = _is_value_repeated_per_other_person(draft, column, name_column, other_name_column)
-    if is_repeated is False:
+    if is_repeated is False:  # None means that the rows do not tell
         evidence = _("“%(other)s”相同的各行，该列内容不同。") % placeholders
         return replace(question, preselected=head[column], evidence=evidence)
     if owner is ColumnOwner.EARLIER:
@@ -251,13 +265,15 @@ def _build_column_ownership_question(
     return replace(question, default=default)
 
 
-def _is_value_repeated_per_other_person(draft: ImportDraft, column: int, subject: int, other: int) -> bool | None:
+def _is_value_repeated_per_other_person(
+    draft: ImportDraft, column: int, name_column: int, other_name_column: int
+) -> bool | None:
     """Return whether import rows naming the same other person repeat a column's value; None if unknown."""
     first_rows: dict[str, tuple[str, str]] = {}  # the name and the value in each other person's first row
     repeated_count = 0
     differing_count = 0
     for line in draft.sheet.lines:
-        other_name, name, value = (line.cells[index].text for index in (other, subject, column))
+        other_name, name, value = (line.cells[index].text for index in (other_name_column, name_column, column))
         if not other_name or not value:
             continue
 

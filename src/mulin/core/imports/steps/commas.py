@@ -18,7 +18,10 @@ FREE_TEXT = {"words", "title", "where"}  # a comma may as well stand in these, a
 
 
 def ask_about_extra_commas(draft: ImportDraft) -> None:
-    """Ask whether a CSV row's surplus cells belong to the last column, into which the reader has joined them."""
+    """Ask whether a CSV row's surplus cells belong to the last column, into which the reader has joined them.
+
+    `sheet.overflow_head` is that column's heading; `sheet.overflow` has its cell without the surplus, by line number.
+    """
     sheet = draft.sheet
     lines = [line for line in sheet.lines if line.number in sheet.overflow]
     if not lines or sheet.overflow_head not in sheet.head:
@@ -30,9 +33,11 @@ def ask_about_extra_commas(draft: ImportDraft) -> None:
     answer = APART if reads_later_column else draft.ask_question(_build_extra_csv_commas_question(draft, lines, column))
     if answer == APART:
         draft.sheet = split_overflow_cells(sheet)
-    else:
-        blank_headings = [""] * (len(sheet.head) - column - 1)
-        draft.sheet = replace(sheet, head=(*sheet.head[: column + 1], *blank_headings))
+        return
+
+    # The cells stay joined, so the columns behind them lose their headings.
+    blank_headings = [""] * (len(sheet.head) - column - 1)
+    draft.sheet = replace(sheet, head=(*sheet.head[: column + 1], *blank_headings))
 
     if answer == BACK:
         message = _("本行的单元格多于列名，可能是内容中含逗号。请核对各项内容是否在对应的列。")
