@@ -11,7 +11,7 @@ from mulin import canon
 
 Rewrite = Callable[[str], str]
 
-PLACEHOLDER = re.compile(r"〔已隐去\d+(?:-\d+)?〕")
+PLACEHOLDER = re.compile(r"〔已隐去\d+(?:-\d+)?〕")  # 〔已隐去17〕 or 〔已隐去17-2〕
 DIGEST = re.compile(r"[0-9a-f]{64}")
 SHORTEST_EXCERPT = 8  # characters by which the shortened copy of a text is recognised
 SHORTEST_CLAUSE = 4  # a shorter one, say 已修好, may be anybody's
@@ -19,7 +19,7 @@ ELLIPSES = ("…", "...")
 
 _CLAUSE_END = re.compile(r"[，。；：！？,;!?\n]")
 _ISO_TIME = re.compile(r"\d{4}-\d\d-\d\d([T ][\d:.+Z-]+)?")
-_LONG_NUMBER = re.compile(r"\+?\d[\d -]{5,20}[\dXx]")
+_LONG_NUMBER = re.compile(r"\+?\d[\d -]{5,20}[\dXx]")  # a telephone or an ID number
 # A lower-case code, a register number, a place path, or references such as `login:<uuid>`.
 _CODE = re.compile(r"[a-z0-9_.:+-]+|[A-Z0-9]+(-[A-Z0-9]+)+|([\w-]+/)+|(\w+:[0-9a-f-]{36} ?)+", re.ASCII)
 # Payload keys that say who answers for something and under which rules.
@@ -85,6 +85,7 @@ def _parse_json_container(value: str) -> list[Any] | dict[str, Any] | None:
 
 def iter_typed_texts(value: Any, fixed_keys: Collection[str] = ()) -> Iterator[str]:
     """Yield the typed texts in a string or a JSON value, leaving out what may never be hidden."""
+    # Walk the value exactly as a rewrite would, with one that only collects the texts.
     texts: list[str] = []
 
     def collect_text(text: str) -> str:
@@ -173,7 +174,7 @@ class Masker:
         self.words = sorted(words, key=len, reverse=True)
         self.whole_texts = whole_texts
         self.limits = limits
-        self.placeholders: dict[str, str] = {}
+        self.placeholders: dict[str, str] = {}  # by the words that each has replaced
         self._masked_texts: dict[str, str] = {}
         patterns = [f"(?:{_build_words_pattern(words)})" for words in self.words]
         any_words = "|".join(patterns) if patterns else "(?!)"  # (?!) never matches
@@ -218,11 +219,12 @@ class Masker:
         if not spans:
             return text
 
-        longest_placeholder = len(format_placeholder(self.number, len(self.placeholders) + len(spans)))
-        growth = sum(longest_placeholder - (end - start) for start, end in spans)
+        highest_spelling = len(self.placeholders) + len(spans)  # if every span needs a new placeholder
+        placeholder_length = len(format_placeholder(self.number, highest_spelling))
+        growth = sum(placeholder_length - (end - start) for start, end in spans)
         if text in self.limits and len(text) + growth > self.limits[text]:
             # The column is full, so the placeholder takes the room of the neighbouring characters.
-            spans = _join_overlapping_spans([_widen_span(text, span, longest_placeholder) for span in spans])
+            spans = _join_overlapping_spans([_widen_span(text, span, placeholder_length) for span in spans])
 
         parts = []
         position = 0
@@ -243,6 +245,7 @@ def _find_shortened_copies(text: str, words: str) -> Iterator[tuple[int, int]]:
         start = match.start()
         end = match.end()
         latest_end = min(len(text), start + len(words))
+        # Extend the match for as long as the text goes on like the words.
         while end < latest_end and text[end] == words[end - start]:
             end += 1
         if end == len(text) or text.startswith(ELLIPSES, end):
@@ -252,6 +255,7 @@ def _find_shortened_copies(text: str, words: str) -> Iterator[tuple[int, int]]:
 def _widen_span(text: str, span: tuple[int, int], length: int) -> tuple[int, int]:
     """Return a span of at least the given length around another, never cutting an earlier placeholder in two."""
     span_start, span_end = span
+    # Widen it to the right first, and to the left only as far as the end of the text forces.
     end = min(len(text), max(span_end, span_start + length))
     start = max(0, min(span_start, end - length))
 
@@ -263,10 +267,14 @@ def _widen_span(text: str, span: tuple[int, int], length: int) -> tuple[int, int
 
 
 def _join_overlapping_spans(spans: list[tuple[int, int]]) -> list[tuple[int, int]]:
-    joined_spans: list[tuple[int, int]] = []
-    for start, end in sorted(spans):
-        if joined_spans and start < joined_spans[-1][1]:
-            previous_start, previous_end = joined_spans[-1]
+    if not spans:
+        return []
+
+    first_span, *later_spans = sorted(spans)
+    joined_spans = [first_span]
+    for start, end in later_spans:
+        previous_start, previous_end = joined_spans[-1]
+        if start < previous_end:
             joined_spans[-1] = (previous_start, max(end, previous_end))
         else:
             joined_spans.append((start, end))

@@ -77,7 +77,7 @@ def _find_path_to_thread(model: type[Model], depth: int = DEEPEST_PATH) -> tuple
 
     paths = []
     for field in model._meta.concrete_fields:
-        if isinstance(field.related_model, type) and not field.null:
+        if isinstance(field.related_model, type) and not field.null:  # a required foreign key
             remaining_path = _find_path_to_thread(field.related_model, depth - 1)
             if remaining_path is not None:
                 paths.append((field, *remaining_path))
@@ -101,7 +101,14 @@ def _list_models_of_threads() -> list[tuple[type[Model], tuple[models.Field[Any,
     return [(model, paths[model]) for model in ordered_models]
 
 
+def _is_free_text_field(field: models.Field[Any, Any]) -> bool:
+    """Return whether a field can hold typed text; one with choices holds a code, and a unique one a key."""
+    is_text = isinstance(field, models.CharField | models.TextField | models.JSONField)
+    return is_text and not field.choices and not field.unique
+
+
 def _list_text_fields(model: type[Model], untouched: Collection[str]) -> list[models.Field[Any, Any]]:
+    """List a model's text fields, without those that `untouched` names as `app.Model` or `app.Model.field`."""
     label = model._meta.label
     if label in untouched:
         return []
@@ -109,13 +116,12 @@ def _list_text_fields(model: type[Model], untouched: Collection[str]) -> list[mo
     return [
         field
         for field in model._meta.concrete_fields
-        if isinstance(field, models.CharField | models.TextField | models.JSONField)
-        and not (field.choices or field.unique)
-        and f"{label}.{field.name}" not in untouched
+        if _is_free_text_field(field) and f"{label}.{field.name}" not in untouched
     ]
 
 
 def _filter_public_rows(rows: QuerySet[Any], path: tuple[models.Field[Any, Any], ...]) -> QuerySet[Any]:
+    """Keep the rows that a passer-by may read; without a policy, those whose parent on the `path` is public."""
     if rows.model in gate.get_registered_policies():
         return gate.filter_visible(rows, gate.ANONYMOUS, "read")
 
@@ -170,11 +176,8 @@ def list_related_threads(threads: Collection[Thread]) -> list[Thread]:
     return list(related_threads.exclude(pk__in=[thread.pk for thread in threads]).order_by("pk"))
 
 
-def load_thread_texts(threads: Collection[Thread], *, lock: bool = False, private_too: bool = False) -> ThreadTexts:
-    """Load the entries and the public columns of threads; `lock` keeps actions on them waiting.
-
-    `private_too` adds the rows that are not public now, since they may have been when words were hidden.
-    """
+def _load_columns(threads: Collection[Thread], *, lock: bool) -> tuple[list[StoredText], list[StoredText]]:
+    """Return the text columns of all rows that belong to the threads: those of public rows, and the others."""
     thread_ids = [thread.pk for thread in threads]
     untouched = registry.list_untouched_labels()
     public_columns: list[StoredText] = []
@@ -184,29 +187,45 @@ def load_thread_texts(threads: Collection[Thread], *, lock: bool = False, privat
         if not fields:
             continue
 
-        lookup = "__".join(field.name for field in path) or "pk"
-        rows = model._default_manager.filter(**{f"{lookup}__in": thread_ids})
+        thread_lookup = "__".join(field.name for field in path) or "pk"  # `Thread` itself has an empty path
+        rows = model._default_manager.filter(**{f"{thread_lookup}__in": thread_ids})
         rows_to_load = rows.select_for_update(of=["self"], no_key=True) if lock else rows
-        loaded_rows = list(rows_to_load.annotate(owning_thread=models.F(lookup)).order_by("pk"))
+        loaded_rows = list(rows_to_load.annotate(owning_thread=models.F(thread_lookup)).order_by("pk"))
         if not loaded_rows:
             continue
 
         public_ids = set(_filter_public_rows(rows, path).values_list("pk", flat=True))
         for row in loaded_rows:
-            columns = public_columns if row.pk in public_ids else private_columns
-            columns += [StoredText(vars(row)["owning_thread"], row, field) for field in fields]
+            thread_id = vars(row)["owning_thread"]  # the type checker does not know the annotation
+            row_columns = [StoredText(thread_id, row, field) for field in fields]
+            if row.pk in public_ids:
+                public_columns += row_columns
+            else:
+                private_columns += row_columns
+
+    return public_columns, private_columns
+
+
+def load_thread_texts(threads: Collection[Thread], *, lock: bool = False, private_too: bool = False) -> ThreadTexts:
+    """Load the entries and the public columns of threads; `lock` keeps actions on them waiting.
+
+    `private_too` adds the rows that are not public now, since they may have been when words were hidden.
+    """
+    public_columns, private_columns = _load_columns(threads, lock=lock)
 
     # Read after the rows are locked, so that no entry is added unseen.
+    thread_ids = [thread.pk for thread in threads]
     entries = list(Entry.objects.filter(thread__in=thread_ids).select_related("thread").order_by("seq"))
 
     # A private row may hold what an entry has in clear; the two must stay equal.
     entry_texts = {text for entry in entries for text in iter_entry_texts(entry)}
+    included_private_columns = []
     for column in private_columns:
         is_in_entry = isinstance(column.value, str) and column.value in entry_texts
         if private_too or is_in_entry:
-            public_columns.append(column)
+            included_private_columns.append(column)
 
-    return ThreadTexts(threads, entries, [*public_columns, *_list_quoted_words(threads)])
+    return ThreadTexts(threads, entries, [*public_columns, *included_private_columns, *_list_quoted_words(threads)])
 
 
 def build_quote_column(thread_id: int, words: Sealed, owner: Model | None) -> StoredText:
@@ -257,7 +276,7 @@ def list_public_texts(stored: ThreadTexts, thread_ids: Collection[int]) -> list[
     for column in columns:
         for text in iter_typed_texts(column.value):
             is_quote = isinstance(column.row, Sealed)
-            if is_quote or text not in texts:
+            if is_quote or text not in texts:  # a resident's own words count as a quote even if an entry has them
                 texts[text] = PublicText(text, is_quote=is_quote, is_decision=text in decisions)
 
     threads = [thread for thread in stored.threads if thread.pk in thread_ids]

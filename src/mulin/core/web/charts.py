@@ -40,8 +40,59 @@ def choose_chart_gridline_step(most: int) -> int:
         scale *= 10
 
 
+def _compute_y(value: int, step: int) -> int:
+    """Return the y coordinate of a value on a scale whose grid lines are `step` apart."""
+    return BOTTOM - (BOTTOM - TOP) * value // (step * GRID_LINES)
+
+
 def _format_svg_points(points: Sequence[tuple[int, int]]) -> str:
     return " ".join(f"{x},{y}" for x, y in points)
+
+
+def _render_grid_lines(step: int) -> SafeString:
+    """Render the axis and the grid lines above it, each with its value on the left."""
+    lines = []
+    for index in range(GRID_LINES + 1):
+        value = index * step
+        style = "axis" if index == 0 else "grid"
+        y = _compute_y(value, step)
+        lines.append({"style": style, "left": LEFT, "right": WIDTH, "y": y, "label_x": LEFT - 6, "value": value})
+    return format_html_join(
+        "",
+        '<path class="chart__{style}" d="M{left} {y}H{right}"/>'
+        '<text x="{label_x}" y="{y}" dy="5" text-anchor="end">{value}</text>',
+        lines,
+    )
+
+
+def _render_bars(bar_tops: Sequence[tuple[int, int]], labels: Sequence[str]) -> SafeString:
+    """Render a bar from the axis up to each point, with its label below the axis."""
+    bars = [
+        {"left": x - 10, "top": y, "height": BOTTOM - y, "centre": x, "label_y": BOTTOM + 20, "label": label}
+        for (x, y), label in zip(bar_tops, labels, strict=True)
+    ]
+    return format_html_join(
+        "",
+        '<rect class="chart__bar" x="{left}" y="{top}" width="20" height="{height}" rx="2"/>'
+        '<text x="{centre}" y="{label_y}" text-anchor="middle">{label}</text>',
+        bars,
+    )
+
+
+def _render_bar_values(bar_tops: Sequence[tuple[int, int]], values: Sequence[int]) -> SafeString:
+    """Render the value above the highest bar and above the latest one, unless it is zero."""
+    labelled_indexes = []
+    if values:
+        peak_index = values.index(max(values))
+        latest_index = len(values) - 1
+        labelled_indexes = sorted({peak_index, latest_index})
+
+    texts = []
+    for index in labelled_indexes:
+        if values[index]:
+            x, y = bar_tops[index]
+            texts.append((x, y - 7, values[index]))
+    return format_html_join("", '<text class="chart__value" x="{}" y="{}" text-anchor="middle">{}</text>', texts)
 
 
 def render_trend_chart(
@@ -55,63 +106,24 @@ def render_trend_chart(
     # Each label has an equal slot of the plot's width; its bar stands an odd number of half slots from the left.
     bar_centres = [LEFT + (WIDTH - LEFT) * (2 * index + 1) // (2 * len(labels)) for index in range(len(labels))]
 
-    def scale_to_height(value: int) -> int:
-        return (BOTTOM - TOP) * value // (step * GRID_LINES)
+    def compute_points(values: Sequence[int]) -> list[tuple[int, int]]:
+        return [(x, _compute_y(value, step)) for x, value in zip(bar_centres, values, strict=True)]
 
-    def compute_line_points(values: Sequence[int]) -> list[tuple[int, int]]:
-        return [(x, BOTTOM - scale_to_height(value)) for x, value in zip(bar_centres, values, strict=True)]
-
-    grid_lines = []
-    for index in range(GRID_LINES + 1):
-        line_y = BOTTOM - scale_to_height(index * step)
-        style = "axis" if index == 0 else "grid"
-        label_x = LEFT - 6
-        grid_lines.append((style, LEFT, line_y, WIDTH, label_x, line_y, index * step))
-    grid = format_html_join(
-        "",
-        '<path class="chart__{}" d="M{} {}H{}"/><text x="{}" y="{}" dy="5" text-anchor="end">{}</text>',
-        grid_lines,
-    )
-
-    columns = format_html_join(
-        "",
-        '<rect class="chart__bar" x="{}" y="{}" width="20" height="{}" rx="2"/>'
-        '<text x="{}" y="{}" text-anchor="middle">{}</text>',
-        (
-            (x - 10, y, BOTTOM - y, x, BOTTOM + 20, label)
-            for (x, y), label in zip(compute_line_points(bars), labels, strict=True)
-        ),
-    )
-    dots = format_html_join("", '<circle class="chart__dot" cx="{}" cy="{}" r="3.5"/>', compute_line_points(solid))
-
-    labelled_indexes = []
-    if bars:
-        peak_index = bars.index(max(bars))
-        latest_index = len(bars) - 1
-        labelled_indexes = sorted({peak_index, latest_index})
-    values = format_html_join(
-        "",
-        '<text class="chart__value" x="{}" y="{}" text-anchor="middle">{}</text>',
-        (
-            (bar_centres[index], BOTTOM - scale_to_height(bars[index]) - 7, bars[index])
-            for index in labelled_indexes
-            if bars[index]
-        ),
-    )
-
+    bar_tops = compute_points(bars)
+    solid_points = compute_points(solid)
     return format_html(
-        '<svg class="chart" viewBox="0 0 {} {}" role="img" aria-label="{}">{}{}'
-        '<polyline class="chart__line chart__line--done" points="{}"/><polyline class="chart__line" points="{}"/>'
-        "{}{}</svg>",
-        WIDTH,
-        HEIGHT,
-        description,
-        grid,
-        columns,
-        _format_svg_points(compute_line_points(dashed)),
-        _format_svg_points(compute_line_points(solid)),
-        dots,
-        values,
+        '<svg class="chart" viewBox="0 0 {width} {height}" role="img" aria-label="{description}">{grid}{bars}'
+        '<polyline class="chart__line chart__line--done" points="{dashed}"/>'
+        '<polyline class="chart__line" points="{solid}"/>{dots}{values}</svg>',
+        width=WIDTH,
+        height=HEIGHT,
+        description=description,
+        grid=_render_grid_lines(step),
+        bars=_render_bars(bar_tops, labels),
+        dashed=_format_svg_points(compute_points(dashed)),
+        solid=_format_svg_points(solid_points),
+        dots=format_html_join("", '<circle class="chart__dot" cx="{}" cy="{}" r="3.5"/>', solid_points),
+        values=_render_bar_values(bar_tops, bars),
     )
 
 

@@ -122,7 +122,8 @@ def declare_page_access(
             if not admission.admits(viewer):
                 return _turn_visitor_away(request)
 
-            is_identified = bool(viewer.ref or viewer.slips)  # read first: the view may sign in or out
+            # `slips` are the receipts that the visitor has opened. Read first: the view may sign in or out.
+            is_identified = bool(viewer.ref or viewer.slips)
             with _nul_as_bad_request(request):
                 response = view(request, *args, **kwargs)
 
@@ -153,5 +154,5 @@ def allow_large_file(megabytes: int, refuse: Callable[[Request], HttpResponse]) 
 def may_open_url(path: str, viewer: Viewer) -> bool:
     """Return whether the viewer may open the page at a local URL, so that links to forbidden pages can be hidden."""
     view = resolve(urlsplit(path).path).func
-    admission: PageAccess = vars(view)["admission"]
+    admission: PageAccess = vars(view)["admission"]  # set by `declare_page_access`
     return admission.admits(viewer)

@@ -31,7 +31,7 @@ MAX_CHANGES = 1000
 
 
 class CellChange(NamedTuple):
-    """A new value for the cell of a row, by its key, in the column of this name."""
+    """A new value for the cell of a row, by its key, in the column of this name; `was` is the value it replaces."""
 
     key: str
     column: str
@@ -62,6 +62,7 @@ def _build_value_field(column: Column, editor: CellEditor) -> forms.Field:
 
 
 def _lock_subject(subject: Model) -> Model:
+    """Lock and reload a cell's subject: the record that holds its value, which need not be the list's row."""
     locked = type(subject)._base_manager.select_for_update(no_key=True).filter(pk=subject.pk).first()
     if locked is None:
         raise Refusal(_("该行已删除。"))
@@ -73,12 +74,13 @@ def _write_cell(editor: CellEditor, subject: Model, value: str, expected_value: 
     with transaction.atomic():
         locked = _lock_subject(subject)
         old = editor.read(locked)
+        # A cell that already holds the new value is no conflict.
         if expected_value is not None and old not in {expected_value, value}:
             raise CellConflict(editor, old, value)
 
         outcome = editor.write(locked, value) if old != value else None
         remark = outcome if isinstance(outcome, str) else ""
-        stored = editor.read(_lock_subject(subject))
+        stored = editor.read(_lock_subject(subject))  # read again, to see what the editor really stored
         return CellWrite(old, stored, remark)
 
 
@@ -138,11 +140,12 @@ def save_posted_cells(list_request: ListRequest) -> HttpResponse:
     if not request.accepts("text/html"):
         return JsonResponse({"results": results})
 
-    failed = sum("error" in result for result in results)
-    if failed < len(results):
-        messages.success(request, _("已撤销 %(n)s 项修改。") % {"n": len(results) - failed})
-    if failed:
-        messages.warning(request, _("%(n)s 项此后又被修改，未撤销。") % {"n": failed})
+    failed_count = sum("error" in result for result in results)
+    undone_count = len(results) - failed_count
+    if undone_count:
+        messages.success(request, _("已撤销 %(n)s 项修改。") % {"n": undone_count})
+    if failed_count:
+        messages.warning(request, _("%(n)s 项此后又被修改，未撤销。") % {"n": failed_count})
 
     back = request.POST.get("back", "")
     back_path, _question_mark, _query = back.partition("?")
@@ -168,8 +171,10 @@ def find_fill_builder(list_request: ListRequest) -> Callable[[list[Any]], Action
 
 def _build_fill_action(list_request: ListRequest, column: Column, editor: CellEditor, rows: list[Any]) -> Action:
     # Rows that share a subject, as the residents of a flat share its use, are changed once.
-    subjects = [editor.subject(row) for row in rows]
-    row_keys = {subject: list_request.get_row_key(row) for subject, row in zip(subjects, rows, strict=True) if subject}
+    subjects = [editor.subject(row) for row in rows]  # None for a row in which this cell cannot be edited
+    key_by_subject = {
+        subject: list_request.get_row_key(row) for subject, row in zip(subjects, rows, strict=True) if subject
+    }
     only_subject = subjects[0] if len(rows) == 1 else None
 
     def build_form(*args: Any) -> forms.Form:
@@ -179,16 +184,16 @@ def _build_fill_action(list_request: ListRequest, column: Column, editor: CellEd
         return form
 
     def fill_cells(form: forms.Form) -> None:
-        require(row_keys, _("所选记录均不可修改此项。"))
+        require(key_by_subject, _("所选记录均不可修改此项。"))
         undo = []
         remarks: list[str] = []
         with transaction.atomic():
-            for subject in sorted(row_keys, key=lambda subject: subject.pk):
+            for subject in sorted(key_by_subject, key=lambda subject: subject.pk):
                 old, stored, remark = _write_cell(editor, subject, form.cleaned_data["value"], expected_value=None)
                 if remark:
                     remarks.append(remark)
                 if old != stored:
-                    undo.append(CellChange(row_keys[subject], column.name, value=old, was=stored))
+                    undo.append(CellChange(key_by_subject[subject], column.name, value=old, was=stored))
 
         messages.success(list_request.request, _("已修改 %(n)s 项。") % {"n": len(undo)})
         for remark in dict.fromkeys(remarks):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
 from typing import Any, cast
 
 from django.db.models import QuerySet
@@ -61,29 +62,41 @@ def _build_table_of_columns(listing: Listing, rows: Rows) -> Iterator[list[objec
             yield [cell.exported for cell in cells]
 
 
-def _build_table_as_shown(list_request: ListRequest, rows: Rows) -> Iterator[list[object]]:
-    """Yield the columns on the screen; second lines get a column beside theirs, and one of buttons is left out."""
+@dataclass
+class _ShownColumn:
+    """What one column of the screen holds in all rows: the values, their second lines, and whether any is a button."""
+
+    label: str
+    values: list[object] = field(default_factory=list)
+    remarks: list[object] = field(default_factory=list)
+    has_button: bool = False
+
+
+def _read_shown_columns(list_request: ListRequest, rows: Rows) -> list[_ShownColumn]:
     columns = [column for column in list_request.columns if column.exported]
-    values: list[list[object]] = [[] for _column in columns]
-    remarks: list[list[object]] = [[] for _column in columns]
-    button_columns = set()
+    shown_columns = [_ShownColumn(str(column.label)) for column in columns]
 
     all_rows = list(rows)
     for start in range(0, len(all_rows), EXPORT_BATCH):
         for cells in _build_cell_rows(list_request.listing, columns, all_rows[start : start + EXPORT_BATCH]):
-            for index, cell in enumerate(cells):
+            for shown_column, cell in zip(shown_columns, cells, strict=True):
                 value, remark = cell.exported_as_shown
-                values[index].append(value)
-                remarks[index].append(remark)
+                shown_column.values.append(value)
+                shown_column.remarks.append(remark)
                 if cell.is_button:
-                    button_columns.add(index)
+                    shown_column.has_button = True
+    return shown_columns
 
+
+def _build_table_as_shown(list_request: ListRequest, rows: Rows) -> Iterator[list[object]]:
+    """Yield the columns on the screen; second lines get a column beside theirs, and one of buttons is left out."""
     table_columns = []  # each is a heading and its values
-    for index, column in enumerate(columns):
-        if index not in button_columns or any(values[index]):
-            table_columns.append([str(column.label), *values[index]])
-        if any(remarks[index]):
-            table_columns.append([_("%(column)s（附注）") % {"column": column.label}, *remarks[index]])
+    for column in _read_shown_columns(list_request, rows):
+        has_only_buttons = column.has_button and not any(column.values)
+        if not has_only_buttons:
+            table_columns.append([column.label, *column.values])
+        if any(column.remarks):
+            table_columns.append([_("%(column)s（附注）") % {"column": column.label}, *column.remarks])
 
     for table_row in zip(*table_columns, strict=True):
         yield list(table_row)
@@ -165,7 +178,7 @@ def _can_export_by_job(list_request: ListRequest) -> bool:
         return False
 
     try:
-        serialize_job_data(dict(query.lists()))
+        serialize_job_data(dict(query.lists()))  # only to learn whether it refuses the query as free text
     except ValueError:
         return False
     return True
@@ -177,12 +190,13 @@ def list_export_links(list_request: ListRequest, row_count: int) -> list[tuple[L
         return []
 
     by_job = row_count > LONG_LIST and _can_export_by_job(list_request)
-    xlsx = {PARAMETER: JOB_ACTION} if by_job else {"save": "xlsx"}
+    xlsx_parameters = {PARAMETER: JOB_ACTION} if by_job else {"save": "xlsx"}
+    is_xlsx_download = not by_job
     as_shown = {AS_SHOWN: "1"}
     return [
-        (Link("Excel / WPS", list_request.build_url(**xlsx, **as_shown)), not by_job),
+        (Link("Excel / WPS", list_request.build_url(**xlsx_parameters, **as_shown)), is_xlsx_download),
         (Link("CSV", list_request.build_url(save="csv", **as_shown)), True),
-        (Link(_("完整表格（Excel）"), list_request.build_url(**xlsx)), not by_job),
+        (Link(_("完整表格（Excel）"), list_request.build_url(**xlsx_parameters)), is_xlsx_download),
     ]
 
 

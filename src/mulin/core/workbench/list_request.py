@@ -106,19 +106,19 @@ class ListRequest:
     def build_rows(self, rows: Iterable[Any]) -> list[TableRow]:
         """Build the table rows, with their cells, for some of the list's rows."""
         listing = self.listing
-        page_rows = list(rows)
-        prepared = listing.prepare(page_rows)
-        cells = name_instances_in_cells([[column.build_cell(row) for column in self.columns] for row in prepared])
+        source_rows = list(rows)
+        prepared_rows = listing.prepare(source_rows)  # the columns read these; keys and editors use the source rows
+        cells = name_instances_in_cells([[column.build_cell(row) for column in self.columns] for row in prepared_rows])
 
         table_rows = []
-        for source, row, row_cells in zip(page_rows, prepared, cells, strict=True):
+        for source_row, prepared_row, row_cells in zip(source_rows, prepared_rows, cells, strict=True):
             column_cells = list(zip(self.columns, row_cells, strict=True))
             table_rows.append(
                 TableRow(
-                    key=self.get_row_key(source),
+                    key=self.get_row_key(source_row),
                     cells=column_cells,
-                    urgent=bool(listing.urgent and listing.urgent(row)),
-                    edits=[self._build_cell_edit(source, column, cell) for column, cell in column_cells],
+                    urgent=bool(listing.urgent and listing.urgent(prepared_row)),
+                    edits=[self._build_cell_edit(source_row, column, cell) for column, cell in column_cells],
                 )
             )
         return table_rows
@@ -151,16 +151,20 @@ class ListRequest:
     def is_current_tab(self, href: str) -> bool:
         """Return whether a tab's URL shows the same rows as this request."""
         parts = urlsplit(href)
-        linked = {(name, value) for name, value in parse_qsl(parts.query) if name != "sort"}
-        names_columns = any(name == COLUMNS for name, _value in linked)
+        tab_parameters = {(name, value) for name, value in parse_qsl(parts.query) if name != "sort"}
+        # The order never counts, and the chosen columns count only for a tab that names its own.
+        names_columns = any(name == COLUMNS for name, _value in tab_parameters)
         ignored = ["sort"] if names_columns else ["sort", COLUMNS]
-        current = self.build_query(*ignored).urlencode()
-        return parts.path in {"", self.request.path} and linked == set(parse_qsl(current))
+        current_parameters = set(parse_qsl(self.build_query(*ignored).urlencode()))
+        is_same_list = parts.path in {"", self.request.path}
+        return is_same_list and tab_parameters == current_parameters
 
     @property
     def tabs(self) -> list[tuple[ListTab, bool]]:
         """Return the list's tabs, each with whether it is the current one."""
-        views = [*self.listing.views, *(view for view in self.listing.more_views if self.is_current_tab(view.href))]
+        # A view from the menu beside the tabs becomes a tab while it is the current one.
+        current_menu_views = [view for view in self.listing.more_views if self.is_current_tab(view.href)]
+        views = [*self.listing.views, *current_menu_views]
         return [
             (self._keep_columns(view), self.is_current_tab(view.href))
             for view in views
@@ -248,16 +252,24 @@ class ListRequest:
 
         counts = []
         for list_filter in self.listing.filters:
-            if isinstance(list_filter, ChoiceFilter) and list_filter.count:
-                numbers = list_filter.count(self.form.filter_rows(self.listing.rows, list_filter))
-                ticked = self.form[list_filter.name].value()
-                for value, label in list_filter.choices:
-                    is_selected = ticked == [value]
-                    if is_selected:
-                        url = self.build_url(list_filter.name)
-                    else:
-                        url = self.build_url(**{list_filter.name: str(value)})
-                    counts.append((label, numbers.get(str(value), 0), url, is_selected))
+            if isinstance(list_filter, ChoiceFilter):
+                counts += self._count_filter_choices(list_filter)
+        return counts
+
+    def _count_filter_choices(self, list_filter: ChoiceFilter) -> list[tuple[Text, int, str, bool]]:
+        if not list_filter.count:
+            return []
+
+        rows_under_other_filters = self.form.filter_rows(self.listing.rows, but=list_filter)
+        count_by_value = list_filter.count(rows_under_other_filters)
+        ticked = self.form[list_filter.name].value()
+
+        counts = []
+        for value, label in list_filter.choices:
+            is_selected = ticked == [value]
+            # The link of the selected choice removes the filter.
+            url = self.build_url(list_filter.name) if is_selected else self.build_url(**{list_filter.name: str(value)})
+            counts.append((label, count_by_value.get(str(value), 0), url, is_selected))
         return counts
 
     @property
@@ -292,18 +304,19 @@ class ListRequest:
     def buttons(self) -> list[tuple[Link, bool]]:
         """Return the buttons beside the list's title, each with whether it is the primary one."""
         listing = self.listing
-        buttons = [(link, False) for link in listing.links if self.is_link_shown(link.href)]
-        buttons += [
-            (Link(action.label, self.build_url(**{PARAMETER: name}), action.icon), name == listing.primary)
-            for name, action in listing.actions.items()
-            if action.offered and action.in_menu
-        ]
+        secondary_links = [link for link in listing.links if self.is_link_shown(link.href)]
+        primary_links = []
+        for name, action in listing.actions.items():
+            if action.offered and action.in_menu:
+                link = Link(action.label, self.build_url(**{PARAMETER: name}), action.icon)
+                if name == listing.primary:
+                    primary_links.append(link)
+                else:
+                    secondary_links.append(link)
         if isinstance(listing.primary, Link):
-            buttons.append((listing.primary, True))
+            primary_links.append(listing.primary)
 
-        secondary_buttons = [(link, False) for link, is_primary in buttons if not is_primary]
-        primary_buttons = [(link, True) for link, is_primary in buttons if is_primary]
-        return [*secondary_buttons, *primary_buttons]
+        return [(link, False) for link in secondary_links] + [(link, True) for link in primary_links]
 
 
 def select_columns(columns: Sequence[Column], query: QueryDict) -> list[Column]:
