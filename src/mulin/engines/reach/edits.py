@@ -64,7 +64,11 @@ class Outcome:
 
 
 class _NearestSegment(NamedTuple):
-    """A point's projection onto a segment: the distance, the segment's index in `refs`, and the fraction along it."""
+    """A point's projection onto a segment.
+
+    `step` is the segment's position in `RawWays.refs`: it runs from `refs[step]` to `refs[step + 1]`.
+    `share` is how far along it the projection lies, from 0 to 1, and `metres` how far that is from the point.
+    """
 
     metres: float
     step: int
@@ -107,13 +111,7 @@ def _apply_map_edit(raw: RawWays, edit: Edit, reach_m: float) -> tuple[bool, Raw
         return False, raw, _describe_edit_out_of_reach(edit, nearest, reach_m)
 
     if isinstance(edit, Gate):
-        raw, point = _insert_gate_point_off_junction(raw, edit.at, nearest)
-        spot = raw.spot.copy()
-        gate_flags = Spot.GATE | Spot.SHUT if edit.shut else Spot.GATE
-        spot[point] |= int(gate_flags)
-        hours = dict(raw.hours or {})
-        hours[point] = edit.hours
-        return True, replace(raw, spot=spot, hours=hours), "已加小区门"
+        return True, _add_gate(raw, edit, nearest), "已加小区门"
 
     raw, way = _split_way_at_junctions(raw, nearest.step)
     flags = raw.flags.copy()
@@ -122,6 +120,16 @@ def _apply_map_edit(raw: RawWays, edit: Edit, reach_m: float) -> tuple[bool, Raw
     name = raw.names[int(raw.name[way])] or "无名路"
     message_start = "坡道已标在" if isinstance(edit, Ramp) else "已封闭"
     return True, replace(raw, flags=flags), f"{message_start}{name}"
+
+
+def _add_gate(raw: RawWays, gate: Gate, nearest: _NearestSegment) -> RawWays:
+    raw, point = _insert_gate_point_off_junction(raw, gate.at, nearest)
+    spot = raw.spot.copy()
+    gate_flags = Spot.GATE | Spot.SHUT if gate.shut else Spot.GATE
+    spot[point] |= int(gate_flags)
+    hours = dict(raw.hours or {})
+    hours[point] = gate.hours
+    return replace(raw, spot=spot, hours=hours)
 
 
 def _describe_edit_out_of_reach(edit: Gate | Ramp | Closed, nearest: _NearestSegment | None, reach_m: float) -> str:
@@ -150,24 +158,35 @@ def _split_way_at_junctions(raw: RawWays, step: int) -> tuple[RawWays, int]:
     way = _find_way_of_segment(raw, step)
     inner_positions = np.arange(raw.start[way] + 1, raw.start[way + 1] - 1)
     is_junction = _find_junction_points(raw)
-    crossings = inner_positions[is_junction[raw.refs[inner_positions]]]
+    inner_points = raw.refs[inner_positions]
+    junction_positions = inner_positions[is_junction[inner_points]]
+    positions_before = junction_positions[junction_positions <= step]
+    positions_after = junction_positions[junction_positions > step]
 
-    # The nearest crossing on each side, as an array that is empty if there is none.
-    cut_before = crossings[crossings <= step][-1:]
-    cut_after = crossings[crossings > step][:1]
-    for at in (*cut_after, *cut_before):  # the later cut first, so that the earlier position still holds
-        # The crossing's point is doubled: it ends one way and begins a new one.
-        raw = replace(
-            raw,
-            refs=np.insert(raw.refs, at, raw.refs[at]),
-            length_mm=np.insert(raw.length_mm, at, 0),
-            start=np.insert(raw.start + (raw.start > at), way + 1, at + 1),
-            flags=np.insert(raw.flags, way, raw.flags[way]),
-            way_id=np.insert(raw.way_id, way, raw.way_id[way]),
-            name=np.insert(raw.name, way, raw.name[way]),
-        )
+    # Cut at the later junction first, because a cut shifts all positions after it.
+    if len(positions_after):
+        raw = _cut_way(raw, way, position=positions_after[0])
+    if len(positions_before):
+        raw = _cut_way(raw, way, position=positions_before[-1])
+        way += 1  # the segment lies in the second part
+    return raw, way
 
-    return raw, way + len(cut_before)
+
+def _cut_way(raw: RawWays, way: int, position: int) -> RawWays:
+    """Cut a way in two at a position in `refs`; the second part gets the index `way + 1`."""
+    # The point at the cut is listed twice: it ends the first part and begins the second.
+    refs = np.insert(raw.refs, position, raw.refs[position])
+    second_part_start = position + 1
+    shifted_starts = np.where(raw.start > position, raw.start + 1, raw.start)
+    return replace(
+        raw,
+        refs=refs,
+        length_mm=np.insert(raw.length_mm, position, 0),
+        start=np.insert(shifted_starts, way + 1, second_part_start),
+        flags=np.insert(raw.flags, way, raw.flags[way]),
+        way_id=np.insert(raw.way_id, way, raw.way_id[way]),
+        name=np.insert(raw.name, way, raw.name[way]),
+    )
 
 
 def _insert_gate_point_off_junction(raw: RawWays, at: Point, nearest: _NearestSegment) -> tuple[RawWays, int]:
@@ -176,13 +195,14 @@ def _insert_gate_point_off_junction(raw: RawWays, at: Point, nearest: _NearestSe
     if not _find_junction_points(edited_ways)[point]:
         return edited_ways, point
 
+    # The point fell on a junction: start again a little inside the segment, and reuse neither of its ends.
     inner_share = min(max(nearest.share, 0.01), 0.99)
     return _insert_point_on_segment(raw, at, nearest._replace(share=inner_share), within_m=0)
 
 
-def _find_nearest_segment(raw: RawWays, at: Point, only: int = 0) -> _NearestSegment | None:
-    """Return the segment nearest to a point, or None if no way has the flags in `only`."""
-    steps = raw.steps(only)
+def _find_nearest_segment(raw: RawWays, at: Point, required_flags: int = 0) -> _NearestSegment | None:
+    """Return the segment nearest to a point, or None if there is none; without flags, any walkable way will do."""
+    steps = raw.steps(required_flags)
     if not len(steps):
         return None
 
@@ -206,7 +226,7 @@ def _find_nearest_segment(raw: RawWays, at: Point, only: int = 0) -> _NearestSeg
 def _insert_point_on_segment(
     raw: RawWays, at: Point, nearest: _NearestSegment, within_m: int = 1
 ) -> tuple[RawWays, int]:
-    """Return a network point at a projected position: a nearby end of the segment, or a newly inserted point."""
+    """Return a network point at a projected position: an end of the segment if `within_m` of it, else a new point."""
     _, step, share = nearest
     a = int(raw.refs[step])
     b = int(raw.refs[step + 1])
@@ -225,24 +245,28 @@ def _insert_point_on_segment(
     has_heights = NO_HEIGHT not in {height_a, height_b}
     height = round(height_a + share * (height_b - height_a)) if has_heights else NO_HEIGHT
     raw, point = _append_point(raw, (int(lon7), int(lat7)), height)
+    return _split_segment_at_point(raw, nearest, point), point
 
+
+def _split_segment_at_point(raw: RawWays, nearest: _NearestSegment, point: int) -> RawWays:
+    """Lead the segment's way through a new point, sharing the segment's given length between the two parts."""
+    _, step, share = nearest
     given_length = int(raw.length_mm[step])
-    lengths = raw.length_mm.copy()
-    is_later_way = np.arange(len(raw.start)) > _find_way_of_segment(raw, step)
     # A split step of given length keeps at least 1 mm on each side, for 0 means "straight line".
     first_length = second_length = 0
     if given_length:
         first_length = max(1, round(given_length * share))
         second_length = max(1, given_length - round(given_length * share))
+    lengths = raw.length_mm.copy()
     lengths[step] = first_length
 
-    raw = replace(
+    is_later_way = np.arange(len(raw.start)) > _find_way_of_segment(raw, step)
+    return replace(
         raw,
         refs=np.insert(raw.refs, step + 1, point),
         length_mm=np.insert(lengths, step + 1, second_length),
-        start=raw.start + is_later_way,
+        start=np.where(is_later_way, raw.start + 1, raw.start),
     )
-    return raw, point
 
 
 def _append_point(raw: RawWays, at: Point, height: int = NO_HEIGHT) -> tuple[RawWays, int]:
@@ -264,29 +288,37 @@ def _add_drawn_path(raw: RawWays, edit: Path, reach_m: float) -> tuple[bool, Raw
     if len(edit.points) < 2:
         return False, raw, "手画的路至少要有两个点"
 
-    original_ways = raw
-    joined_points = {}  # by position in the drawn path
     is_wall = edit.flags & BARRIERS
+    joined_points = {}  # position of an end in the drawn path -> the network point it joins
     if not is_wall:
         for position in (0, len(edit.points) - 1):
             nearest = _find_nearest_segment(raw, edit.points[position])
             if nearest is not None and nearest.metres <= reach_m:
                 raw, joined_points[position] = _insert_point_on_segment(raw, edit.points[position], nearest)
 
-    if not joined_points and not is_wall:
-        return False, original_ways, f"手画的路两头 {reach_m:.0f} 米内都没有路，没有接上"
+        if not joined_points:
+            return False, raw, f"手画的路两头 {reach_m:.0f} 米内都没有路，没有接上"
 
     refs = []
-    for position, point in enumerate(edit.points):
+    for position, coordinates in enumerate(edit.points):
         if position in joined_points:
             refs.append(joined_points[position])
         else:
-            raw, index = _append_point(raw, point)
-            refs.append(index)
+            raw, new_point = _append_point(raw, coordinates)
+            refs.append(new_point)
 
+    raw = _append_drawn_way(raw, edit, refs)
+    if is_wall:
+        return True, raw, "已画上围墙"
+    if len(joined_points) == 2:
+        return True, raw, "手画的路两头都接上了"
+    return True, raw, "手画的路只接上了一头"
+
+
+def _append_drawn_way(raw: RawWays, edit: Path, refs: list[int]) -> RawWays:
     names = raw.names if edit.name in raw.names else (*raw.names, edit.name)
     lowest_id = min(0, int(raw.way_id.min(initial=0)))  # drawn ways get negative ids
-    raw = replace(
+    return replace(
         raw,
         refs=np.concatenate([raw.refs, refs]).astype(np.int64),
         length_mm=np.concatenate([raw.length_mm, np.zeros(len(refs), np.int64)]),
@@ -296,8 +328,3 @@ def _add_drawn_path(raw: RawWays, edit: Path, reach_m: float) -> tuple[bool, Raw
         name=np.append(raw.name, names.index(edit.name)),
         names=names,
     )
-    if is_wall:
-        return True, raw, "已画上围墙"
-    if len(joined_points) == 2:
-        return True, raw, "手画的路两头都接上了"
-    return True, raw, "手画的路只接上了一头"

@@ -74,69 +74,75 @@ def isochrone(cost: Costs, origin: Snap, limits_s: Sequence[int], width_m: float
     if len(origin) != 1 or origin.edge[0] < 0:
         raise BadPlace("起点没有接上路网，画不出能走到的范围")
 
-    foot = compute_times_to_edge_ends(cost, origin)
-    _, node, ms = find_network_entry_junctions(cost, origin, foot, towards=False)
+    access_costs = compute_times_to_edge_ends(cost, origin)
+    _, entry_nodes, entry_ms = find_network_entry_junctions(cost, origin, access_costs, towards=False)
     longest_ms = max(convert_limit_to_ms(limit) for limit in limits_s)
-    [junction_times] = compute_junction_times(cost, [(node, ms)], longest_ms, towards=False)
+    [junction_times] = compute_junction_times(cost, [(entry_nodes, entry_ms)], longest_ms, towards=False)
     return [_build_reachable_area(cost, origin, junction_times, limit, width_m) for limit in limits_s]
 
 
-def _build_reachable_area(cost: Costs, origin: Snap, time: NDArray[np.int32], limit_s: int, width_m: float) -> Area:
-    segment, low, high = _find_reachable_segment_parts(cost, origin, time, limit_s * 1000)
+def _build_reachable_area(
+    cost: Costs, origin: Snap, junction_ms: NDArray[np.int32], limit_s: int, width_m: float
+) -> Area:
+    segment, from_mm, to_mm = _find_reachable_segment_parts(cost, origin, junction_ms, limit_s * 1000)
     net = cost.net
+
+    # Each reached part becomes a straight line, in the network's metres.
     length = np.maximum(net.length_mm[segment], 1)[:, None]
     a = net.xy[net.seg_a[segment]]
     b = net.xy[net.seg_b[segment]]
-    begin = a + (b - a) * (low[:, None] / length)
-    end = a + (b - a) * (high[:, None] / length)
+    begin = a + (b - a) * (from_mm[:, None] / length)
+    end = a + (b - a) * (to_mm[:, None] / length)
     lines = shapely.linestrings(np.stack([begin, end], axis=1))
 
     origin_xy = net.project(origin.lon7, origin.lat7)
     widened_ways = shapely.buffer(shapely.union_all(lines), width_m)
     origin_disc = shapely.buffer(shapely.Point(origin_xy[0]), width_m)
     shape = shapely.union_all([widened_ways, origin_disc])
-    origin_lon = net.origin[0] / 1e7
-    origin_lat = net.origin[1] / 1e7
-    east, north = metres_per_degree(np.array(origin_lat))
+
+    # The network's metres count from a reference point of its own, not from the walker's origin.
+    reference_lon = net.origin[0] / 1e7
+    reference_lat = net.origin[1] / 1e7
+    east, north = metres_per_degree(np.array(reference_lat))
 
     def metres_to_degrees(xy: Floats) -> Floats:
-        return xy / [float(east), float(north)] + [origin_lon, origin_lat]
+        return xy / [float(east), float(north)] + [reference_lon, reference_lat]
 
     return Area(
         limit_s=limit_s,
         shape=shapely.transform(shape, metres_to_degrees),
-        metres=int((high - low).sum()) // 1000,
+        metres=int((to_mm - from_mm).sum()) // 1000,
         square_metres=int(shape.area),
     )
 
 
 def _find_reachable_segment_parts(
-    cost: Costs, origin: Snap, time: NDArray[np.int32], limit: int
+    cost: Costs, origin: Snap, junction_ms: NDArray[np.int32], limit_ms: int
 ) -> tuple[Ints, Ints, Ints]:
     """Return the reached parts of segments as (segment, from mm, to mm), without overlap."""
     net = cost.net
     edge = net.seg_edge
     size = len(net.seg_a)
-    time64 = np.where(time < UNREACHED, time.astype(np.int64), BLOCKED)
+    arrival_ms = np.where(junction_ms < UNREACHED, junction_ms.astype(np.int64), BLOCKED)
 
-    # When each segment's two ends, a and b, are reached from the junctions at the ends of its edge.
-    first = net.seg_start[edge]
-    last = net.seg_start[edge + 1]
+    # When each segment's end a is reached from its edge's junction u, and its end b from junction v.
+    # The difference of two running sums is the time of the segments between them.
+    first_of_edge = net.seg_start[edge]
+    past_last_of_edge = net.seg_start[edge + 1]
     segments = np.arange(size)
-    from_a = time64[net.u[edge]] + cost.sum_ahead[segments] - cost.sum_ahead[first]
-    from_b = time64[net.v[edge]] + cost.sum_back[last] - cost.sum_back[segments + 1]
+    arrival_at_a_ms = arrival_ms[net.u[edge]] + cost.sum_ahead[segments] - cost.sum_ahead[first_of_edge]
+    arrival_at_b_ms = arrival_ms[net.v[edge]] + cost.sum_back[past_last_of_edge] - cost.sum_back[segments + 1]
 
-    # Each segment is walked from a and from b; where the two parts meet, the first covers it all.
+    # Each segment is walked from a and from b. Where the two meet, the part from a covers it and the other is empty.
     length = net.length_mm
-    ahead = _compute_distance_walked(limit - from_a, cost.ahead, length)
-    back = _compute_distance_walked(limit - from_b, cost.back, length)
-    is_fully_reached = ahead + back >= length
-    pieces = [
-        (segments, np.zeros(size, np.int64), np.where(is_fully_reached, length, ahead)),
-        (segments, np.where(is_fully_reached, length, length - back), length),
-    ]
+    walked_from_a_mm = _compute_distance_walked(limit_ms - arrival_at_a_ms, cost.ahead, length)
+    walked_from_b_mm = _compute_distance_walked(limit_ms - arrival_at_b_ms, cost.back, length)
+    is_fully_reached = walked_from_a_mm + walked_from_b_mm >= length
+    parts_from_a = (segments, np.zeros(size, np.int64), np.where(is_fully_reached, length, walked_from_a_mm))
+    parts_from_b = (segments, np.where(is_fully_reached, length, length - walked_from_b_mm), length)
+    pieces = [parts_from_a, parts_from_b]
     if origin.edge[0] >= 0:
-        pieces = _add_reachable_parts_of_start_edge(cost, origin, limit, pieces)
+        pieces = _add_reachable_parts_of_start_edge(cost, origin, limit_ms, pieces)
 
     segment, low, high = (np.concatenate(column) for column in zip(*pieces, strict=True))
     is_non_empty = high > low
@@ -158,10 +164,8 @@ def _compute_distance_walked_on_part(remaining_ms: int, part_ms: int, part_mm: i
     return int(walked_mm)
 
 
-def _add_reachable_parts_of_start_edge(
-    cost: Costs, origin: Snap, limit: int, pieces: list[tuple[Ints, Ints, Ints]]
-) -> list[tuple[Ints, Ints, Ints]]:
-    """Add the stretches walked outwards from the origin along its own edge, merging those that overlap."""
+def _walk_along_start_edge(cost: Costs, origin: Snap, limit_ms: int) -> list[tuple[int, int, int]]:
+    """Return the parts walked both ways from the origin along its own edge, as (segment, from mm, to mm)."""
     net = cost.net
     edge = int(origin.edge[0])
     origin_segment = int(origin.segment[0])
@@ -176,7 +180,7 @@ def _add_reachable_parts_of_start_edge(
         ahead_ms, _back_ms = cost.part(np.array([seg]), np.array([begin_mm]))
         rest_ms = int(cost.ahead[seg]) - int(ahead_ms[0])
         rest_mm = int(net.length_mm[seg]) - begin_mm
-        walked_mm = _compute_distance_walked_on_part(limit - spent_ms, rest_ms, rest_mm)
+        walked_mm = _compute_distance_walked_on_part(limit_ms - spent_ms, rest_ms, rest_mm)
         own_parts.append((seg, begin_mm, begin_mm + walked_mm))
         spent_ms += rest_ms
         begin_mm = 0
@@ -187,9 +191,20 @@ def _add_reachable_parts_of_start_edge(
         end_mm = int(origin.along_mm[0]) if seg == origin_segment else int(net.length_mm[seg])
         _ahead_ms, back_ms = cost.part(np.array([seg]), np.array([end_mm]))
         rest_ms = int(back_ms[0])
-        walked_mm = _compute_distance_walked_on_part(limit - spent_ms, rest_ms, end_mm)
+        walked_mm = _compute_distance_walked_on_part(limit_ms - spent_ms, rest_ms, end_mm)
         own_parts.append((seg, end_mm - walked_mm, end_mm))
         spent_ms += rest_ms
+
+    return own_parts
+
+
+def _add_reachable_parts_of_start_edge(
+    cost: Costs, origin: Snap, limit_ms: int, pieces: list[tuple[Ints, Ints, Ints]]
+) -> list[tuple[Ints, Ints, Ints]]:
+    """Add the stretches walked outwards from the origin along its own edge, merging those that overlap."""
+    net = cost.net
+    edge = int(origin.edge[0])
+    own_parts = _walk_along_start_edge(cost, origin, limit_ms)
 
     # Parts of this edge that were reached from its junctions are merged with these.
     other_pieces = []
@@ -199,7 +214,7 @@ def _add_reachable_parts_of_start_edge(
         own_parts.extend(zip(segments[on_edge].tolist(), lows[on_edge].tolist(), highs[on_edge].tolist(), strict=True))
 
     merged_parts: list[tuple[int, int, int]] = []
-    for seg in edge_segments:
+    for seg in range(int(net.seg_start[edge]), int(net.seg_start[edge + 1])):
         stretches = [(low, high) for part_seg, low, high in own_parts if part_seg == seg]
         merged_parts.extend((seg, low, high) for low, high in _merge_intervals(stretches))
 

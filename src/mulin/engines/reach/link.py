@@ -82,7 +82,7 @@ def link(cost: Costs, a: Snap, b: Snap, *, length_mm: int | None = None, flags: 
             raise BadPlace(f"新通道的{end_label}离最近的路 {int(end.offset_mm[0]) // 1000:,} 米，没有接上路网")
 
     net = cost.net
-    stations = list(net.stations)
+    stations = list(net.stations)  # the mid-edge junctions of earlier links; each end of this one adds another
     added_edges = _AddedEdges()
     lon7: list[int] = []
     lat7: list[int] = []
@@ -95,34 +95,47 @@ def link(cost: Costs, a: Snap, b: Snap, *, length_mm: int | None = None, flags: 
             along_mm=int(end.along_mm[0]),
         )
         point = len(net.raw.lon7) + len(new_points)
-        point_a = net.seg_a[station.segment]
-        point_b = net.seg_b[station.segment]
-        share = station.along_mm / max(int(net.length_mm[station.segment]), 1)
-        lon7.append(_interpolate_coordinate(net.raw.lon7[point_a], net.raw.lon7[point_b], share))
-        lat7.append(_interpolate_coordinate(net.raw.lat7[point_a], net.raw.lat7[point_b], share))
+        point_lon7, point_lat7 = _locate_junction(net, station)
+        lon7.append(point_lon7)
+        lat7.append(point_lat7)
         new_points.append(point)
         _connect_new_junction(cost, added_edges, station, stations, new_points)
         stations.append(station)
 
-    length = length_mm
-    if length is None:
-        lon7_from, lon7_to = lon7
-        lat7_from, lat7_to = lat7
-        distances = compute_distance_mm(
-            np.array([lon7_from]), np.array([lat7_from]), np.array([lon7_to]), np.array([lat7_to])
-        )
-        length = int(distances[0])
+    if length_mm is None:
+        length_mm = _measure_straight_line_mm(lon7, lat7)
 
-    lengths = np.array([max(length, 1)])
+    # The new way is one edge of one segment, between the two new junctions.
+    lengths = np.array([max(length_mm, 1)])
     flat_ms, blocked = compute_flat_ground_walking_times(lengths, np.array([flags]), cost.walker)
     ms = np.where(blocked, BLOCKED, np.rint(flat_ms).astype(np.int64))
-    way = np.array([len(net.raw.flags)])
+    way = np.array([len(net.raw.flags)])  # the next free index
     point_from, point_to = new_points
     segments = _Segments(a=np.array([point_from]), b=np.array([point_to]), way=way, length=lengths, ahead=ms, back=ms)
-    added_edges.add_edge(net.size, net.size + 1, segments)
+    added_edges.add_edge(u=net.size, v=net.size + 1, segments=segments)
     return _build_costs_with_added_edges(
         cost, added_edges, stations, new_points=new_points, lon7=lon7, lat7=lat7, flags=flags
     )
+
+
+def _locate_junction(net: Network, station: MidEdgeJunction) -> tuple[int, int]:
+    """Return a mid-edge junction's longitude and latitude in 1e-7 degree."""
+    point_a = net.seg_a[station.segment]
+    point_b = net.seg_b[station.segment]
+    share = station.along_mm / max(int(net.length_mm[station.segment]), 1)
+    lon7 = _interpolate_coordinate(net.raw.lon7[point_a], net.raw.lon7[point_b], share)
+    lat7 = _interpolate_coordinate(net.raw.lat7[point_a], net.raw.lat7[point_b], share)
+    return lon7, lat7
+
+
+def _measure_straight_line_mm(lon7: list[int], lat7: list[int]) -> int:
+    """Return the distance between two points, given as their two longitudes and their two latitudes."""
+    lon7_from, lon7_to = lon7
+    lat7_from, lat7_to = lat7
+    distances = compute_distance_mm(
+        np.array([lon7_from]), np.array([lat7_from]), np.array([lon7_to]), np.array([lat7_to])
+    )
+    return int(distances[0])
 
 
 def _interpolate_coordinate(begin: np.int64, end: np.int64, share: float) -> int:
@@ -170,22 +183,28 @@ def _connect_new_junction(
 def _copy_segments_between(cost: Costs, begin: _Position, end: _Position, points: tuple[int, int]) -> _Segments:
     """Copy the segments between two positions on an edge, cut at both and ending at the given points."""
     net = cost.net
-    run = np.arange(begin.segment, end.segment + 1)
-    low = np.where(run == begin.segment, begin.along_mm, 0)
-    high = np.where(run == end.segment, end.along_mm, net.length_mm[run])
+    segments = np.arange(begin.segment, end.segment + 1)
+    from_mm = np.where(segments == begin.segment, begin.along_mm, 0)
+    to_mm = np.where(segments == end.segment, end.along_mm, net.length_mm[segments])
 
-    a = net.seg_a[run].copy()
-    b = net.seg_b[run].copy()
+    a = net.seg_a[segments].copy()
+    b = net.seg_b[segments].copy()
     a[0], b[-1] = points
 
-    ahead_low, back_low = cost.part(run, low)
-    ahead_high, back_high = cost.part(run, high)
-    # Running totals keep the rounding of the whole edge: the parts add up to it.
-    reaches_end = high >= net.length_mm[run]
-    ahead_high = np.where(reaches_end, cost.ahead[run], ahead_high)
-    back_high = np.where(reaches_end, cost.back[run], back_high)
+    # The time of a copied part is the time up to its far end less the time up to its near end.
+    ahead_from_ms, back_from_ms = cost.part(segments, from_mm)
+    ahead_to_ms, back_to_ms = cost.part(segments, to_mm)
+    # Where a part ends with its segment, the segment's own time is used, so that the parts add up to the whole edge.
+    reaches_end = to_mm >= net.length_mm[segments]
+    ahead_to_ms = np.where(reaches_end, cost.ahead[segments], ahead_to_ms)
+    back_to_ms = np.where(reaches_end, cost.back[segments], back_to_ms)
     return _Segments(
-        a=a, b=b, way=net.seg_way[run], length=high - low, ahead=ahead_high - ahead_low, back=back_high - back_low
+        a=a,
+        b=b,
+        way=net.seg_way[segments],
+        length=to_mm - from_mm,
+        ahead=ahead_to_ms - ahead_from_ms,
+        back=back_to_ms - back_from_ms,
     )
 
 
@@ -238,7 +257,7 @@ def _build_costs_with_added_edges(
         component=label_connected_components(u, v, net.size + 2),
         outcomes=net.outcomes,
         stations=tuple(stations),
-        links_from=net.surveyed,
+        links_from=net.surveyed,  # the first segment that belongs to a link
     )
     shut = np.concatenate([cost.shut, [False, False]])  # both new junctions are open
     return Costs(extended_net, cost.walker, segments.ahead, segments.back, shut)

@@ -1,4 +1,8 @@
-"""The nearest facility of each type, and the walking time to it, from every junction and every home."""
+"""The nearest facility of each type, and the walking time to it, from every junction and every home.
+
+A "need" is a facility type, a "door" a home's snapped entrance, and `foot` the times between snapped points and the
+ends of their edges. In array shapes, N counts junctions, D doors and C facility types.
+"""
 
 from __future__ import annotations
 
@@ -61,6 +65,8 @@ def find_network_entry_junctions(
 ) -> tuple[Ints, Ints, Ints]:
     """Return the junctions at which searches for snapped points enter the network, with the time to each.
 
+    With `towards` the times are those of walking from the junction to the point; without it, the other way.
+
     Returns
     -------
     (K,) point, (K,) junction, (K,) milliseconds
@@ -72,6 +78,7 @@ def find_network_entry_junctions(
     edge = points.edge[attached]
     u_ms, v_ms = (foot.from_u, foot.from_v) if towards else (foot.to_u, foot.to_v)
 
+    # A point enters at both ends of its edge, and at any junction that a what-if link has put on that edge.
     point_parts = [attached, attached]
     node_parts = [net.u[edge], net.v[edge]]
     ms_parts = [u_ms[attached], v_ms[attached]]
@@ -138,6 +145,8 @@ class Reach:
     def tree(self, number: int) -> tuple[Ints, Ints]:
         """Return each junction's next junction towards its nearest facility (-1 at the last), and that facility.
 
+        `number` is the index of the facility type.
+
         Notes
         -----
         A function of the times alone: of several equally fast ways on, the lowest junction; of several equally near
@@ -183,6 +192,9 @@ def compute_home_to_facility_times(
 ) -> tuple[Times, Times, Ints]:
     """Return each home's milliseconds to one facility type, that facility, and the first junction (-1 if none).
 
+    `number` is the index of the facility type. With `facility=False` the facilities are not worked out, which saves
+    building the shortest-path tree; every home within reach then gets facility 0.
+
     Returns
     -------
     (D,) int32, (D,) int32, (D,) int64
@@ -190,66 +202,88 @@ def compute_home_to_facility_times(
     """
     net = reach.cost.net
     junction_ms = reach.time_ms[number]
-    entry_door, node, ms = find_network_entry_junctions(reach.cost, doors, foot, towards=False)
-    total = ms + np.where(junction_ms[node] < UNREACHED, junction_ms[node].astype(np.int64), BLOCKED)
 
-    points = reach.places[number]
-    pairs = find_pairs_on_same_edge(doors, points)
-    direct_door, direct_facility = pairs
+    # The candidate walks of a door: first, one through each junction at which it enters the network.
+    entry_door, entry_node, entry_ms = find_network_entry_junctions(reach.cost, doors, foot, towards=False)
+    onward_ms = np.where(junction_ms[entry_node] < UNREACHED, junction_ms[entry_node].astype(np.int64), BLOCKED)
+
     # A facility on the home's own edge is reached without passing any junction, so the search misses it.
-    direct_ms = compute_same_edge_times(doors, foot, points, compute_times_to_edge_ends(reach.cost, points), pairs)
+    facilities = reach.places[number]
+    pairs = find_pairs_on_same_edge(doors, facilities)
+    direct_door, direct_facility = pairs
+    facility_costs = compute_times_to_edge_ends(reach.cost, facilities)
+    direct_ms = compute_same_edge_times(doors, foot, facilities, facility_costs, pairs)
+
+    # From here on, each array has one element for each candidate walk of either kind.
+    door = np.concatenate([entry_door, direct_door])
+    total_ms = np.concatenate([entry_ms + onward_ms, direct_ms])
+    first_junction = np.concatenate([entry_node, np.full(len(direct_door), -1)])
     if facility:
         _parent, facility_of_junction = reach.tree(number)
-        facility_index = np.concatenate([facility_of_junction[node], direct_facility])
+        facility_index = np.concatenate([facility_of_junction[entry_node], direct_facility])
     else:
-        facility_index = np.zeros(len(node) + len(direct_facility), np.int64)
+        facility_index = np.zeros(len(entry_node) + len(direct_facility), np.int64)
 
-    first_junction = np.concatenate([node, np.full(len(direct_door), -1)])
-    door = np.concatenate([entry_door, direct_door])
-    total = np.concatenate([total, direct_ms])
-
-    # Keep the fastest way of each door: lexsort orders by its last key first.
-    order = np.lexsort((first_junction, facility_index, total, door))
-    best = order[_mark_run_starts(door[order])]
-    best = best[total[best] <= reach.limit_ms]
+    # Keep the fastest walk of each door: lexsort orders by its last key first.
+    order = np.lexsort((first_junction, facility_index, total_ms, door))
+    fastest_walks = order[_mark_run_starts(door[order])]
+    kept_walks = fastest_walks[total_ms[fastest_walks] <= reach.limit_ms]
+    reached_doors = door[kept_walks]
 
     time = np.full(len(doors), UNREACHED, np.int32)
     nearest_facility = np.full(len(doors), -1, np.int32)
     next_junction = np.full(len(doors), -1, np.int64)
-    time[door[best]] = total[best]
-    nearest_facility[door[best]] = facility_index[best]
-    next_junction[door[best]] = first_junction[best]
+    time[reached_doors] = total_ms[kept_walks]
+    nearest_facility[reached_doors] = facility_index[kept_walks]
+    next_junction[reached_doors] = first_junction[kept_walks]
     assert net.size == len(junction_ms)  # noqa: S101  an answer of another network would be read without an error
     return time, nearest_facility, next_junction
 
 
 def _build_shortest_path_tree(cost: Costs, points: Snap, time: Times) -> tuple[Ints, Ints]:
-    topology = cost.net.topology
+    """Return each junction's parent (the next junction towards its nearest facility, or -1) and that facility."""
     time64 = np.where(time < UNREACHED, time.astype(np.int64), BLOCKED)
-    # An arc is tight if a fastest way uses it: its cost is just the difference between the times at its ends.
-    tight_arcs = np.flatnonzero(time64[topology.rows] + cost.to_goal == time64[topology.indices])
-    parent = np.full(cost.net.size, -1, np.int64)
-    # Slots ascend by row; assigned backwards, the lowest row is written last and stays.
-    parent[topology.indices[tight_arcs][::-1]] = topology.rows[tight_arcs][::-1]
+    parent = _find_next_junctions(cost, time64)
     parent[time == UNREACHED] = -1
 
-    entry_facility, node, ms = find_network_entry_junctions(
-        cost, points, compute_times_to_edge_ends(cost, points), towards=True
-    )
-    # A junction whose time is that of walking straight to a facility is a root of the tree.
-    order = np.lexsort((entry_facility, ms, node))
-    fastest_entries = order[_mark_run_starts(node[order])]
-    fastest_entries = fastest_entries[ms[fastest_entries] == time64[node[fastest_entries]]]
-    facility = np.full(cost.net.size, -1, np.int64)
-    parent[node[fastest_entries]] = -1
-    facility[node[fastest_entries]] = entry_facility[fastest_entries]
+    # The fastest walk from each entry junction straight to a facility: lexsort orders by its last key first.
+    facility_costs = compute_times_to_edge_ends(cost, points)
+    entry_facility, entry_node, entry_ms = find_network_entry_junctions(cost, points, facility_costs, towards=True)
+    order = np.lexsort((entry_facility, entry_ms, entry_node))
+    fastest_entries = order[_mark_run_starts(entry_node[order])]
 
-    root = np.where(parent < 0, np.arange(cost.net.size), parent)
-    # Pointer jumping: each round doubles how far every junction has looked towards its root.
-    while (root[root] != root).any():
-        root = root[root]
+    # A junction for which the search found nothing faster than that walk is a root of the tree.
+    searched_ms = time64[entry_node[fastest_entries]]
+    root_entries = fastest_entries[entry_ms[fastest_entries] == searched_ms]
+    roots = entry_node[root_entries]
+    parent[roots] = -1
+    facility_of_root = np.full(cost.net.size, -1, np.int64)
+    facility_of_root[roots] = entry_facility[root_entries]
 
-    return parent, facility[root]
+    return parent, facility_of_root[_find_tree_roots(parent)]
+
+
+def _find_next_junctions(cost: Costs, time_ms: Ints) -> Ints:
+    """Return for each junction the lowest neighbour that a fastest way passes next, or -1 if there is none."""
+    walk_from = cost.net.topology.indices
+    walk_to = cost.net.topology.rows
+    # A fastest way uses an arc if the arc's cost is just the difference between the times at its ends.
+    used_arcs = np.flatnonzero(time_ms[walk_to] + cost.to_goal == time_ms[walk_from])
+
+    # The arcs are sorted by `walk_to`. Assigned in reverse, a junction's lowest neighbour is written last and stays.
+    reversed_arcs = used_arcs[::-1]
+    next_junction = np.full(cost.net.size, -1, np.int64)
+    next_junction[walk_from[reversed_arcs]] = walk_to[reversed_arcs]
+    return next_junction
+
+
+def _find_tree_roots(parent: Ints) -> Ints:
+    """Return the root above each junction; one whose parent is -1 is its own root."""
+    ancestor = np.where(parent < 0, np.arange(len(parent)), parent)
+    # Each round replaces a junction's ancestor by that ancestor's own, until all of them are roots.
+    while (ancestor[ancestor] != ancestor).any():
+        ancestor = ancestor[ancestor]
+    return ancestor
 
 
 def nearest(
@@ -296,14 +330,14 @@ def select_k_nearest_per_group(group: Ints, time: Ints, item: Ints, k: int) -> I
     # Keep the fastest row of each item in each group: lexsort orders by its last key first.
     order = np.lexsort((time, item, group))
     is_first_of_item = _mark_run_starts(group[order]) | _mark_run_starts(item[order])
-    order = order[is_first_of_item]
+    item_rows = order[is_first_of_item]
 
-    # Number each group's rows from 0, fastest first.
-    order = order[np.lexsort((item[order], time[order], group[order]))]
-    group_starts = np.flatnonzero(_mark_run_starts(group[order]))
-    group_sizes = np.diff(np.append(group_starts, len(order)))
-    rank = np.arange(len(order)) - np.repeat(group_starts, group_sizes)
-    nearest_rows: Ints = order[rank < k]
+    # Sort those rows by group, fastest first, and number them from 0 within each group.
+    ranked_rows = item_rows[np.lexsort((item[item_rows], time[item_rows], group[item_rows]))]
+    group_starts = np.flatnonzero(_mark_run_starts(group[ranked_rows]))
+    group_sizes = np.diff(np.append(group_starts, len(ranked_rows)))
+    rank = np.arange(len(ranked_rows)) - np.repeat(group_starts, group_sizes)
+    nearest_rows: Ints = ranked_rows[rank < k]
     return nearest_rows
 
 
@@ -331,34 +365,45 @@ class Several:
     def at(self, doors: Snap) -> tuple[Times, Times]:
         """Return each home's k nearest times (ms) and facilities, shape (D, k), padded with `UNREACHED` and -1."""
         foot = compute_times_to_edge_ends(self.cost, doors)
-        entry_door, node, ms = find_network_entry_junctions(self.cost, doors, foot, towards=False)
+        entry_door, entry_node, entry_ms = find_network_entry_junctions(self.cost, doors, foot, towards=False)
 
-        # List the entries of every junction that a door leads to, one junction after another.
-        count = np.diff(self.indptr)[node]
-        listed_before = np.cumsum(count) - count
-        row = np.repeat(self.indptr[node] - listed_before, count) + np.arange(int(count.sum()))
+        # The candidate walks of a door: first, to each facility stored for a junction at which it enters the network.
+        rows_per_entry = np.diff(self.indptr)[entry_node]
+        stored_rows = _concatenate_ranges(starts=self.indptr[entry_node], lengths=rows_per_entry)
+        indirect_door = np.repeat(entry_door, rows_per_entry)
+        indirect_ms = np.repeat(entry_ms, rows_per_entry) + self.time_ms[stored_rows]
 
+        # Then, to each facility on the door's own edge, without passing a junction.
         pairs = find_pairs_on_same_edge(doors, self.places)
         direct_door, direct_facility = pairs
         facility_costs = compute_times_to_edge_ends(self.cost, self.places)
         direct_ms = compute_same_edge_times(doors, foot, self.places, facility_costs, pairs)
 
-        door = np.concatenate([np.repeat(entry_door, count), direct_door])
-        total = np.concatenate([np.repeat(ms, count) + self.time_ms[row], direct_ms])
-        facility = np.concatenate([self.facility[row], direct_facility])
-        within_limit = np.flatnonzero(total <= self.limit_ms)
-        nearest_rows = within_limit[
-            select_k_nearest_per_group(door[within_limit], total[within_limit], facility[within_limit], self.k)
-        ]
+        door = np.concatenate([indirect_door, direct_door])
+        total_ms = np.concatenate([indirect_ms, direct_ms])
+        facility = np.concatenate([self.facility[stored_rows], direct_facility])
+        within_limit = np.flatnonzero(total_ms <= self.limit_ms)
+        chosen = select_k_nearest_per_group(door[within_limit], total_ms[within_limit], facility[within_limit], self.k)
+        kept_walks = within_limit[chosen]
+
+        # The kept walks are sorted by door, nearest first, so a walk's rank is its distance from its door's first.
+        sorted_doors = door[kept_walks]
+        first_walk_of_door = np.searchsorted(sorted_doors, sorted_doors)
+        rank = np.arange(len(kept_walks)) - first_walk_of_door
 
         time = np.full((len(doors), self.k), UNREACHED, np.int32)
         facilities = np.full((len(doors), self.k), -1, np.int32)
-        sorted_doors = door[nearest_rows]
-        first_row_of_door = np.searchsorted(sorted_doors, sorted_doors)
-        rank = np.arange(len(nearest_rows)) - first_row_of_door
-        time[sorted_doors, rank] = total[nearest_rows]
-        facilities[sorted_doors, rank] = facility[nearest_rows]
+        time[sorted_doors, rank] = total_ms[kept_walks]
+        facilities[sorted_doors, rank] = facility[kept_walks]
         return time, facilities
+
+
+def _concatenate_ranges(starts: Ints, lengths: Ints) -> Ints:
+    """Return ranges of numbers one after another: the starts [10, 4] and lengths [3, 2] give [10, 11, 12, 4, 5]."""
+    start_in_result = np.cumsum(lengths) - lengths
+    shifts = np.repeat(starts - start_in_result, lengths)
+    numbers: Ints = np.arange(int(lengths.sum())) + shifts
+    return numbers
 
 
 def several(
@@ -387,15 +432,16 @@ def several(
     node_parts = [empty]
     ms_parts = [empty]
     facility_parts = [empty]
-    for number, reached_nodes, ms in search_from_each_start(cost, starts, limit_ms):
+    for facility_index, reached_nodes, ms in search_from_each_start(cost, starts, limit_ms):
         node_parts.append(reached_nodes)
         ms_parts.append(ms.astype(np.int64))
-        facility_parts.append(np.full(len(reached_nodes), number))
+        facility_parts.append(np.full(len(reached_nodes), facility_index))
 
     node = np.concatenate(node_parts)
     ms_all = np.concatenate(ms_parts)
     facility = np.concatenate(facility_parts)
     nearest_rows = select_k_nearest_per_group(node, ms_all, facility, k)
+    # The rows are sorted by junction, so this finds where each junction's rows begin.
     indptr = np.searchsorted(node[nearest_rows], np.arange(cost.net.size + 1))
     return Several(cost, limit_ms, k, points, indptr, ms_all[nearest_rows], facility[nearest_rows])
 

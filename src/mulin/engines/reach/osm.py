@@ -112,23 +112,24 @@ class ParsedWays:
 
     def to_raw_ways(self) -> RawWays:
         """Convert the parsed data to `RawWays`, storing each point once."""
-        # `first`: where each distinct point first occurs; `refs`: the distinct point of each occurrence.
-        point_id, first, refs = np.unique(self.ids, return_index=True, return_inverse=True)
+        point_id, first_occurrence, refs = np.unique(self.ids, return_index=True, return_inverse=True)
         height_cm = np.full(len(point_id), NO_HEIGHT, np.int64)
         spot = np.zeros(len(point_id), np.int64)
 
         tagged_ids = np.array(list(self.spots), np.int64)
         if len(tagged_ids) and len(point_id):
             # Look up each tagged point among the sorted ids; one that lies on no way finds another id there.
-            positions = np.minimum(np.searchsorted(point_id, tagged_ids), len(point_id) - 1)
-            on_ways = np.flatnonzero(point_id[positions] == tagged_ids)
+            insertion_positions = np.searchsorted(point_id, tagged_ids)
+            positions = np.minimum(insertion_positions, len(point_id) - 1)  # an id above all others lands past the end
+            is_on_way = point_id[positions] == tagged_ids
+            tagged_points = positions[is_on_way]
             tagged_flags, tagged_heights = np.array(list(self.spots.values()), np.int64).T
-            spot[positions[on_ways]] = tagged_flags[on_ways]
-            height_cm[positions[on_ways]] = tagged_heights[on_ways]
+            spot[tagged_points] = tagged_flags[is_on_way]
+            height_cm[tagged_points] = tagged_heights[is_on_way]
 
         return RawWays(
-            lon7=self.xs[first],
-            lat7=self.ys[first],
+            lon7=self.xs[first_occurrence],
+            lat7=self.ys[first_occurrence],
             height_cm=height_cm,
             spot=spot,
             point_id=point_id,
@@ -143,6 +144,7 @@ class ParsedWays:
 
 
 def _parse_point_tags(tags: Tags) -> tuple[int, int] | None:
+    """Return a point's flags and its height in centimetres, or None if its tags give neither."""
     flag = parse_point_flags(tags)
     height = _parse_height_cm(tags.get("ele", ""))
     if not flag and height == NO_HEIGHT:
@@ -166,7 +168,7 @@ def _parse_osm_file(path: Path, progress: Progress | None, box: Box | None = Non
     flags = list[int]()
     way_ids = list[int]()
     name_indexes = list[int]()
-    names = {"": 0}
+    names = {"": 0}  # street name -> its index
     spots = dict[int, tuple[int, int]]()
 
     kinds = osmium.osm.NODE | osmium.osm.WAY
@@ -257,17 +259,22 @@ def read_features(path: Path, keys: tuple[str, ...] = ("amenity", "shop", "leisu
 
     kinds = osmium.osm.NODE | osmium.osm.WAY
     try:
-        for element in (
-            osmium.FileProcessor(str(path), kinds).with_locations().with_filter(osmium.filter.KeyFilter(*keys))
-        ):
+        key_filter = osmium.filter.KeyFilter(*keys)
+        for element in osmium.FileProcessor(str(path), kinds).with_locations().with_filter(key_filter):
             if isinstance(element, osmium.osm.Node):
                 yield Feature("node", element.id, element.location.x, element.location.y, dict(element.tags))
             elif isinstance(element, osmium.osm.Way):
                 ring = tuple((node.x, node.y) for node in element.nodes if node.x != _UNKNOWN_COORDINATE)
                 if ring:
-                    is_closed = len(ring) > 1 and ring[0] == ring[-1]
-                    corners = ring[:-1] if is_closed else ring  # the closing point would count twice
-                    lon7, lat7 = (sum(axis) // len(corners) for axis in zip(*corners, strict=True))
+                    lon7, lat7 = _compute_outline_centre(ring)
                     yield Feature("way", element.id, lon7, lat7, dict(element.tags), ring)
     except (RuntimeError, ValueError, osmium.InvalidLocationError) as error:
         raise BadExtract(f"{path.name} 读不完整，可能没有下载完或不是 OSM 数据：{error}") from error
+
+
+def _compute_outline_centre(ring: tuple[tuple[int, int], ...]) -> tuple[int, int]:
+    """Return the mean of an outline's corners."""
+    is_closed = len(ring) > 1 and ring[0] == ring[-1]
+    corners = ring[:-1] if is_closed else ring  # the closing point would count twice
+    lons, lats = zip(*corners, strict=True)
+    return sum(lons) // len(corners), sum(lats) // len(corners)
