@@ -94,8 +94,10 @@ def compute_check_code(text: str, length: int = 12, group: int = 4) -> str:
     'MGSW-HEM3-20E7'
     """
     # Each character stands for five bits, taken from the start of the hash's 256.
-    number = int.from_bytes(hashlib.sha256(text.encode()).digest(), "big") >> (256 - 5 * length)
-    characters = "".join(ALPHABET[(number >> (5 * position)) & 0b11111] for position in reversed(range(length)))
+    whole_hash = int.from_bytes(hashlib.sha256(text.encode()).digest(), "big")
+    leading_bits = whole_hash >> (256 - 5 * length)
+    digits = [(leading_bits >> (5 * position)) & 0b11111 for position in reversed(range(length))]
+    characters = "".join(ALPHABET[digit] for digit in digits)
     return "-".join(characters[start : start + group] for start in range(0, length, group))
 
 

@@ -26,24 +26,23 @@ PRINTED_PERIOD = timedelta(days=183)
 MOST = 60  # headings and paragraphs in one printout
 
 
-def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = True) -> HttpResponse:
-    """Render the last half year of a resident's access log by day, with repeats on one day as one line."""
-    own_log = Look.objects.filter(subject=person.uuid, at__gte=now - PRINTED_PERIOD)
-    # Looks at marks and the purposes of handovers can tell that the resident has a mark.
-    printable_log = own_log if complete else own_log.exclude(field__in=FIELDS)
-    recent_looks = list(printable_log.order_by("-pk")[: MOST * 4])  # more than are printed, as repeats are merged
-    actor_names = get_actor_names_for_data_subject(look.viewer for look in recent_looks)
+def _build_handover_blocks(person: Person, now: datetime) -> list[typeset.Heading | typeset.Paragraph]:
+    """Return a section on the resident's data that went to other organisations; empty if none did."""
+    handovers = list(list_data_handovers(person).filter(made_at__gte=now - PRINTED_PERIOD)[:MOST])
+    if not handovers:
+        return []
+
+    lines = (f"{to_local_date(handover.made_at)} {describe_handover(handover)}" for handover in handovers)
+    return [typeset.Heading(_("向其他单位提供的记录")), *map(typeset.Paragraph, lines)]
+
+
+def _build_look_blocks(looks: list[Look]) -> list[typeset.Heading | typeset.Paragraph]:
+    """Return a heading for each day and a line for each of its looks, without repeats."""
+    actor_names = get_actor_names_for_data_subject(look.viewer for look in looks)
     field_labels = get_access_log_field_labels()
 
     blocks: list[typeset.Heading | typeset.Paragraph] = []
-    handovers = []
-    if complete:
-        handovers = list(list_data_handovers(person).filter(made_at__gte=now - PRINTED_PERIOD)[:MOST])
-    if handovers:
-        handover_lines = (f"{to_local_date(handover.made_at)} {describe_handover(handover)}" for handover in handovers)
-        blocks += [typeset.Heading(_("向其他单位提供的记录")), *map(typeset.Paragraph, handover_lines)]
-
-    for day, days_looks in groupby(recent_looks, key=lambda look: to_local_date(look.at)):
+    for day, days_looks in groupby(looks, key=lambda look: to_local_date(look.at)):
         lines = []
         for look in days_looks:
             placeholders = {
@@ -55,10 +54,25 @@ def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = Tru
 
         heading = format_english_date(day) if is_english_active() else format_chinese_date(day)
         blocks += [typeset.Heading(heading), *map(typeset.Paragraph, dict.fromkeys(lines))]
+    return blocks
 
-    if not complete:
+
+def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = True) -> HttpResponse:
+    """Render the last half year of a resident's access log by day, with repeats on one day as one line.
+
+    Unless it is `complete`, it leaves out the looks at sensitive fields and the handovers, and says so.
+    """
+    own_log = Look.objects.filter(subject=person.uuid, at__gte=now - PRINTED_PERIOD)
+    # Looks at marks and the purposes of handovers can tell that the resident has a mark.
+    printable_log = own_log if complete else own_log.exclude(field__in=FIELDS)
+    recent_looks = list(printable_log.order_by("-pk")[: MOST * 4])  # more than are printed, as repeats are merged
+    look_blocks = _build_look_blocks(recent_looks)
+
+    if complete:
+        blocks = [*_build_handover_blocks(person, now), *look_blocks]
+    else:
         notice = _("本记录不含身份证号、登记情况的查阅记录和对外提供记录。如有需要，请联系社工另行打印。")
-        blocks.insert(0, typeset.Paragraph(notice))
+        blocks = [typeset.Paragraph(notice), *look_blocks]
 
     if not blocks:
         blocks = [typeset.Paragraph(_("近半年没有人查看过您的资料。"))]

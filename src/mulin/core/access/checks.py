@@ -15,8 +15,34 @@ from mulin.core.records.checks import Check, Finding, register
 from mulin.core.records.models import Chain, Day, Entry
 
 
+def _verify_seal(
+    seal: LookSeal, location: str, *, after_id: int, deleted_at: datetime | None
+) -> Iterator[int | Finding]:
+    """Verify one hour's seal against its rows, those after `after_id`; yield any findings, then the row count."""
+    sealed_looks = Look.objects.filter(pk__gt=after_id, pk__lte=seal.last_id).order_by("pk")
+    count, looks_hash = hash_access_log_rows(sealed_looks.iterator(chunk_size=2000))
+    tombstone = getattr(seal, "tombstone", None)
+    if tombstone is not None:  # the rows have expired and been deleted, and the tombstone keeps their hash
+        yield from _verify_access_log_tombstone(seal, location, remaining_count=count, deleted_at=deleted_at)
+        count = seal.count
+        looks_hash = tombstone.looks
+
+    hash_input = build_seal_hash_input(
+        seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=seal.count, looks=looks_hash
+    )
+    if count != seal.count:
+        yield Finding(location, f"这一小时封存时有 {seal.count} 条查阅记录，现在有 {count} 条")
+    elif canon.compute_chain_hash(seal.previous, hash_input) != seal.hash:
+        yield Finding(location, "这一小时的查阅记录被改动过")
+    yield count
+
+
 def _verify_access_log() -> Iterator[int | Finding]:
-    """Verify the access log's hourly hashes against their rows, their chain, and the hashes stored each day."""
+    """Verify the access log's hourly hashes against their rows, their chain, and the hashes stored each day.
+
+    Like every check, it yields its findings and the numbers of rows that it has examined.
+    """
+    # The hash, sequence number and last row of the previous seal
     head = canon.GENESIS
     seq = 0
     last_id = 0
@@ -24,33 +50,14 @@ def _verify_access_log() -> Iterator[int | Finding]:
     deletion_times = _load_access_log_deletion_times()
     for seal in LookSeal.objects.select_related("tombstone").order_by("seq").iterator():
         location = f"查阅记录 {seal.hour:%Y-%m-%d %H}"
-        seq += 1
-        if seal.seq != seq or seal.previous != head:
+        if seal.seq != seq + 1 or seal.previous != head:
             yield Finding(location, f"第 {seal.seq} 次封存与前一次不连续")
-            seq = seal.seq
-
-        sealed_looks = Look.objects.filter(pk__gt=last_id, pk__lte=seal.last_id).order_by("pk")
-        count, looks_hash = hash_access_log_rows(sealed_looks.iterator(chunk_size=2000))
-        tombstone = getattr(seal, "tombstone", None)
-        if tombstone is not None:
-            yield from _verify_access_log_tombstone(
-                seal, location, remaining_count=count, deleted_at=deletion_times.get(seal.seq)
-            )
-            count = seal.count
-            looks_hash = tombstone.looks
-
-        hash_input = build_seal_hash_input(
-            seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=seal.count, looks=looks_hash
-        )
-        if count != seal.count:
-            yield Finding(location, f"这一小时封存时有 {seal.count} 条查阅记录，现在有 {count} 条")
-        elif canon.compute_chain_hash(seal.previous, hash_input) != seal.hash:
-            yield Finding(location, "这一小时的查阅记录被改动过")
+        yield from _verify_seal(seal, location, after_id=last_id, deleted_at=deletion_times.get(seal.seq))
 
         head = seal.hash
+        seq = seal.seq
         last_id = seal.last_id
         heads_by_seq[seal.seq] = head
-        yield count
 
     chain = Chain.objects.filter(name=CHAIN).first()
     stored_seq = chain.seq if chain else 0
@@ -82,7 +89,8 @@ def _load_access_log_deletion_times() -> dict[int, datetime]:
     entries = Entry.objects.filter(thread__kind=KIND, verb="looks.expired").order_by("seq")
     for at, payload in entries.values_list("at", "payload").iterator():
         facts = json.loads(payload)
-        deletion_times.update(dict.fromkeys(range(facts["from"], facts["to"] + 1), at))
+        expired_seqs = range(facts["from"], facts["to"] + 1)
+        deletion_times.update(dict.fromkeys(expired_seqs, at))
     return deletion_times
 
 
@@ -112,7 +120,7 @@ def _verify_role_grants() -> Iterator[int | Finding]:
 
         yield 1
 
-    for grant_uuid in recorded_grants:
+    for grant_uuid in recorded_grants:  # those that no row of the table has matched
         yield Finding(grant_uuid, "台账中有该授权，但授权记录缺失")
 
 

@@ -119,6 +119,7 @@ def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, n
         if login.person is not None:
             end_sessions(login)  # one of them may have been opened with the previous resident's card
 
+        # `person` would let the resident's card open this login; `resident` only says who the worker is.
         login.person = None
         login.resident = person
         login.save(update_fields=["person", "resident"])
@@ -170,11 +171,12 @@ def disable_login(login: Login, *, by: Viewer, now: datetime) -> None:
 
 def discard_unused_login(login: Login, *, by: Viewer, now: datetime) -> None:
     """Disable a login whose owner never set a password and free its username; the row stays for the register."""
-    if login.has_usable_password() and login.first_until is None:
+    has_own_password = login.has_usable_password() and login.first_until is None  # not an initial one, which expires
+    if has_own_password:
         raise BadLogin(_("本人已设置密码，账号保留，角色已移除。"))
     with open_access_register_transaction(login.home, by=by, now=now):
         disable_login(login, by=by, now=now)
-        login.username = f"{login.username[:40]}~{login.uuid.hex[:8]}"
+        login.username = f"{login.username[:40]}~{login.uuid.hex[:8]}"  # no chosen username can contain "~"
         login.set_unusable_password()
         login.save(update_fields=["username", "password"])
 

@@ -1,4 +1,7 @@
-"""Password actions: signing in, choosing a password, and issuing a printed initial password."""
+"""Password actions: signing in, choosing a password, and issuing a printed initial password.
+
+A login's `first_until` is when its initial password expires, or None once its owner has chosen one.
+"""
 
 from __future__ import annotations
 
