@@ -19,6 +19,7 @@ from docx.opc.constants import RELATIONSHIP_TYPE
 from docx.oxml import OxmlElement
 from docx.oxml.ns import qn
 from docx.shared import Mm, Pt, RGBColor
+from docx.table import Table
 from docx.text.paragraph import Paragraph
 from docx.text.run import Run
 
@@ -59,14 +60,29 @@ def _set_up_page_and_styles(document: Document) -> None:
     section.left_margin = Mm(28)
     section.right_margin = Mm(26)
 
+    _add_table_text_styles(document)
+    _set_style_fonts(document)
+    _set_paragraph_formats(document)
+
+    for language in document.styles.element.iter(qn("w:lang")):
+        language.set(qn("w:eastAsia"), "zh-CN")  # else every character is marked as a mistake
+
+    document.settings.odd_and_even_pages_header_footer = True
+    _add_page_number(section.footer.paragraphs[0], WD_ALIGN_PARAGRAPH.RIGHT)
+    _add_page_number(section.even_page_footer.paragraphs[0], WD_ALIGN_PARAGRAPH.LEFT)
+
+
+def _add_table_text_styles(document: Document) -> None:
     styles = document.styles
     for name, points in ((IN_TABLES, 12), (SMALL, 10.5)):
         styles.add_style(name, WD_STYLE_TYPE.PARAGRAPH).base_style = styles["Normal"]
         styles[name].paragraph_format.line_spacing_rule = WD_LINE_SPACING.SINGLE
         styles[name].font.size = Pt(points)
 
-    for name, (font, points) in SIZES.items():
-        style = styles[name]
+
+def _set_style_fonts(document: Document) -> None:
+    for name, (chinese_font, points) in SIZES.items():
+        style = document.styles[name]
         style.font.name = LATIN
         style.font.size = Pt(points)
         style.font.bold = False
@@ -75,8 +91,12 @@ def _set_up_page_and_styles(document: Document) -> None:
         for attribute in ("asciiTheme", "hAnsiTheme", "eastAsiaTheme", "cstheme"):
             fonts.attrib.pop(qn(f"w:{attribute}"), None)  # a theme's font would win over the one that is named
 
-        fonts.set(qn("w:eastAsia"), font)
+        fonts.set(qn("w:eastAsia"), chinese_font)
 
+
+def _set_paragraph_formats(document: Document) -> None:
+    """Set the spacing of text and headings, and centre the title without the border that the template gives it."""
+    styles = document.styles
     styles["Normal"].paragraph_format.line_spacing = LINE_SPACING
     styles["Normal"].paragraph_format.space_after = Pt(0)
     heading = styles["Heading 1"].paragraph_format
@@ -88,13 +108,6 @@ def _set_up_page_and_styles(document: Document) -> None:
     title.paragraph_format.alignment = CENTER
     for border in title.element.pPr.findall(qn("w:pBdr")):
         title.element.pPr.remove(border)
-
-    for language in styles.element.iter(qn("w:lang")):
-        language.set(qn("w:eastAsia"), "zh-CN")  # else every character is marked as a mistake
-
-    document.settings.odd_and_even_pages_header_footer = True
-    _add_page_number(section.footer.paragraphs[0], WD_ALIGN_PARAGRAPH.RIGHT)
-    _add_page_number(section.even_page_footer.paragraphs[0], WD_ALIGN_PARAGRAPH.LEFT)
 
 
 def _add_page_number(footer: Paragraph, alignment: WD_ALIGN_PARAGRAPH) -> None:
@@ -155,11 +168,20 @@ def add_table(
             if cell.below:
                 paragraph.add_run(f"\n{cell.below}").font.size = Pt(9)
 
-    for table_cell in table.rows[0].cells:
+    _repeat_header_row(table)
+    _set_cell_margins(table)
+
+
+def _repeat_header_row(table: Table) -> None:
+    """Repeat the first row on each page, and keep it on the same page as the second."""
+    header_row = table.rows[0]
+    for table_cell in header_row.cells:
         table_cell.paragraphs[0].paragraph_format.keep_with_next = True
 
-    table.rows[0]._tr.get_or_add_trPr().append(OxmlElement("w:tblHeader"))  # noqa: SLF001
+    header_row._tr.get_or_add_trPr().append(OxmlElement("w:tblHeader"))  # noqa: SLF001
 
+
+def _set_cell_margins(table: Table) -> None:
     margins = OxmlElement("w:tblCellMar")
     for side in ("left", "right"):
         margin = OxmlElement(f"w:{side}")

@@ -31,6 +31,9 @@ LONGEST_NAME = 80
 LONGEST_ENGLISH = 120
 LONGEST_KEY = 60
 LONGEST_TITLE = 40
+_LONGEST_PHONE = 40
+_LONGEST_HOURS = 80
+_LONGEST_HOLDER_NAME = 120
 RESPONSIBLE_KINDS = {GroupKind.COMMITTEE, GroupKind.PROPERTY, GroupKind.UNIT, GroupKind.BUREAU, GroupKind.OFFICE}
 LEVELS = {GroupKind.COMMITTEE: EscalationLevel.COMMUNITY, GroupKind.OFFICE: EscalationLevel.STREET}
 EDITED = ("name", "name_en", "phone", "hours", "answers", "ended_on")
@@ -57,7 +60,11 @@ def create_group(
     phone: str = "",
     hours: str = "",
 ) -> Group:
-    """Create a group; units and committees are by default responsible for matters. Writes no register entry."""
+    """Create a group. Writes no register entry.
+
+    `answers` says whether it can be responsible for matters, and `level` is its rank in escalation. Both default to
+    what is usual for its kind.
+    """
     require_permission_at(by, "places.edit", place.path)
     cleaned_name = clean_place_name(name, LONGEST_NAME)
     cleaned_key = collapse_whitespace(key)
@@ -89,8 +96,8 @@ def create_group(
                 name_en=collapse_whitespace(name_en)[:LONGEST_ENGLISH],
                 answers=answers,
                 level=level,
-                phone=collapse_whitespace(phone)[:40],
-                hours=collapse_whitespace(hours)[:80],
+                phone=collapse_whitespace(phone)[:_LONGEST_PHONE],
+                hours=collapse_whitespace(hours)[:_LONGEST_HOURS],
             )
     except IntegrityError as error:  # a concurrent request took the key since the check above
         raise key_taken from error
@@ -124,8 +131,8 @@ def update_group(
         locked_group.name = cleaned_name
         locked_group.name_key = build_name_key(cleaned_name, LONGEST_NAME)
         locked_group.name_en = collapse_whitespace(name_en)[:LONGEST_ENGLISH]
-        locked_group.phone = collapse_whitespace(phone)[:40]
-        locked_group.hours = collapse_whitespace(hours)[:80]
+        locked_group.phone = collapse_whitespace(phone)[:_LONGEST_PHONE]
+        locked_group.hours = collapse_whitespace(hours)[:_LONGEST_HOURS]
         if answers is not None:
             locked_group.answers = answers
 
@@ -216,9 +223,9 @@ def appoint_to_office(
     """
     require_permission_at(by, "places.edit", group.place_path)
     cleaned_title = collapse_whitespace(title)
-    name = person.name if person else clean_place_name(holder_name, 120)
+    name = person.name if person else clean_place_name(holder_name, _LONGEST_HOLDER_NAME)
     if note:
-        name = f"{name}（{note}）"[:120]
+        name = f"{name}（{note}）"[:_LONGEST_HOLDER_NAME]
     if not cleaned_title or len(cleaned_title) > LONGEST_TITLE:
         raise Refusal(_("请填写职务，最多 40 个字。"))
 
@@ -285,11 +292,10 @@ def appoint_unless_terms_overlap(
         )
 
         # This also catches a form that was submitted twice. The refusal rolls the new row back.
-        same_offices = Office.objects.filter(
-            group=locked_group, title=new_office.title, starts_on__lt=ends_on or date.max
-        )
+        same_offices = Office.objects.filter(group=locked_group, title=new_office.title)
+        overlapping_terms = same_offices.filter(starts_on__lt=ends_on or date.max).exclude(ends_on__lte=starts_on)
         new_holder = ServingMember(person, new_office.holder_name)
-        for other_office in same_offices.exclude(pk=new_office.pk).exclude(ends_on__lte=starts_on):
+        for other_office in overlapping_terms.exclude(pk=new_office.pk):
             if new_holder.is_same_person(other_office.person_id, other_office.holder_name):
                 message = _("%(name)s 在此期间已担任%(title)s。如需连任，请先结束上一任期。")
                 raise Refusal(message % {"name": new_office.holder_name, "title": new_office.title})

@@ -26,6 +26,7 @@ from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import Changed, require
 
 VERSIONED_FIELDS = ("starts_on", "ends_on", "start_unknown", "subgroup", "status", "status_until", "lesson_bringer_id")
+_LONGEST_SUBGROUP = 20
 
 
 @dataclass(frozen=True)
@@ -87,7 +88,7 @@ def add_group_members(
         new_memberships = []
         for member in members:
             person = member.person
-            if isinstance(person, GuestDetails):
+            if isinstance(person, GuestDetails):  # lives elsewhere, and is recognised by name
                 if person.name in guest_names:
                     continue
                 guest_names.add(person.name)
@@ -103,12 +104,12 @@ def add_group_members(
                     person=person,
                     starts_on=since or today,
                     start_unknown=since is None,
-                    subgroup=member.subgroup[:20],
+                    subgroup=member.subgroup[:_LONGEST_SUBGROUP],
                 )
             )
 
         if new_memberships and group.kind == GroupKind.DELEGATES:
-            fill_vacancy(build_office_vacancy_key(group, title=""))
+            fill_vacancy(build_office_vacancy_key(group, title=""))  # a delegate's seat has no title
         return Membership.objects.bulk_create(new_memberships)
 
 
@@ -133,6 +134,20 @@ def _require_may_rejoin(membership: Membership, today: date) -> None:
     require_supervisor_independence(membership.group, person, person.name, today)
 
 
+def _require_valid_dates(membership: Membership, details: MembershipDetails, today: date) -> None:
+    """Refuse new dates that cannot be, and an end or a return that this member is not allowed."""
+    _require_past_day(details.ends_on, today)
+    if details.starts_on != membership.starts_on:
+        _require_past_day(details.starts_on, today)
+    if details.starts_on and details.ends_on:
+        require(details.starts_on <= details.ends_on, _("结束日期不能早于开始日期。"))
+
+    if details.ends_on and membership.ends_on is None:  # the member leaves
+        _require_not_leader(membership, today)
+    if details.ends_on is None and membership.ends_on:  # the end is taken back
+        _require_may_rejoin(membership, today)
+
+
 def update_membership(
     *, membership: Membership, details: MembershipDetails, by: Viewer, now: datetime, based_on: str = ""
 ) -> Membership:
@@ -145,16 +160,7 @@ def update_membership(
         if based_on and compute_membership_version(locked_membership) != based_on:
             raise Changed(_("该成员信息已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
 
-        _require_past_day(details.ends_on, today)
-        if details.starts_on != locked_membership.starts_on:
-            _require_past_day(details.starts_on, today)
-        if details.starts_on and details.ends_on:
-            require(details.starts_on <= details.ends_on, _("结束日期不能早于开始日期。"))
-
-        if details.ends_on and locked_membership.ends_on is None:
-            _require_not_leader(locked_membership, today)
-        if details.ends_on is None and locked_membership.ends_on:
-            _require_may_rejoin(locked_membership, today)
+        _require_valid_dates(locked_membership, details, today)
 
         if details.status != locked_membership.status:
             locked_membership.status_since = today if details.status else None

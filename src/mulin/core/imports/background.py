@@ -38,7 +38,11 @@ HEARTBEAT_ROWS = 1000  # rows checked between two heartbeats
 
 
 def run_import_job(work: JobRun) -> None:
-    """Validate an uploaded list, then import its valid rows."""
+    """Validate an uploaded list, then import its valid rows.
+
+    `work.facts` holds the job's arguments. `work.cursor` outlives a killed worker: "row" counts the rows dealt with,
+    and "source" is the id of the `Import` row, which is created once the whole list has been validated.
+    """
     kind = IMPORT_TYPES[work.facts["list"]]
     upload_uuid = work.facts["upload"]
     has_unwritten_rows = work.cursor.get("row", 0) < work.facts["rows"]
@@ -52,15 +56,15 @@ def run_import_job(work: JobRun) -> None:
         kind = with_coordinate_system(kind, staged_upload.coordinates)
         raw_sheet = read_spreadsheet(staged_upload.data, sheet=staged_upload.sheet, longest=kind.longest)
         sheet = rejected_rows.strip_error_column_and_example_rows(raw_sheet)
-        community_path = work.facts["whose"]
-        community = Place.objects.filter(path=community_path).first() if community_path else None
+        community = _find_default_community(work)
         columns = work.facts["columns"]
         draft = prepare_import_draft(kind, sheet, columns, by=by, community=community, given=staged_upload.answers)
         if draft.open_questions:
             _finish_import_record(work)
             raise Refusal(_("还有问题待确认：%(question)s") % {"question": draft.open_questions[0].text})
 
-        if "source" not in work.cursor:
+        is_validated = "source" in work.cursor
+        if not is_validated:
             _validate_whole_list(work, kind, draft)
             last_choices = remembered_choices.load_remembered_choices(kind.code, sheet.head, by)
             choices = last_choices.with_latest_choices(sheet.head, columns, draft)
@@ -71,6 +75,12 @@ def run_import_job(work: JobRun) -> None:
     _finish_import_record(work)
     if not staging.load_upload_problems(upload_uuid):
         staging.delete_staged_upload(upload_uuid)
+
+
+def _find_default_community(work: JobRun) -> Place | None:
+    """Return the community that the user chose for the rows that name none."""
+    community_path = work.facts["whose"]
+    return Place.objects.filter(path=community_path).first() if community_path else None
 
 
 def _get_requesting_viewer(work: JobRun, kind: ImportType) -> Viewer:
@@ -95,7 +105,8 @@ def _validate_whole_list(work: JobRun, kind: ImportType, draft: ImportDraft) -> 
 
     sheet = draft.sheet
     problems = []
-    if kind.batch and not kind.partly:  # the others are checked when they are written
+    # A list that is written all at once, or whose invalid rows are always skipped (`partly`), is checked when written.
+    if kind.batch and not kind.partly:
         importer = kind.make(by=draft.by, now=work.now(), community=draft.community)
         problems = importer.check(sheet, draft.mapped, send_heartbeat).problems
 
@@ -147,7 +158,7 @@ def _write_rows_in_batches(work: JobRun, kind: ImportType, draft: ImportDraft) -
         end = min(start + batch_size, row_count)
         batch = sheet.slice_rows(start, end)
         batch_line_numbers = {line.number for line in batch.lines}
-        earlier_counts = {name: work.told.get(name, 0) for name in RESULT_LABELS}
+        earlier_counts = {name: work.told.get(name, 0) for name in RESULT_LABELS}  # `told`: the counters so far
         with work.step(done=end, size=row_count, row=end):
             plan = import_list(
                 kind,

@@ -42,7 +42,7 @@ class StandInRow(NamedTuple):
 
 
 def _list_roles_lendable_to_stand_in(viewer: Viewer) -> QuerySet[RoleGrant]:
-    """Return the viewer's role grants that can be lent to a stand-in."""
+    """Return the viewer's role grants that can be lent to a stand-in; a grant that `stands_for` one is itself lent."""
     grants = RoleGrant.objects.current(to_local_date(timezone.now())).filter(stands_for=None, role__in=LENDABLE_ROLES)
     return grants.filter(login__uuid=viewer.ref.removeprefix("login:")).select_related("place", "login").order_by("pk")
 
@@ -69,9 +69,17 @@ def _list_stand_in_rows(viewer: Viewer, today: date) -> list[StandInRow]:
         Q(login__in=managed_login_ids) | Q(stand_in__uuid=own_uuid), ends_on__gte=today
     )
     for absence in coming_absences.select_related("login", "stand_in").order_by("pk"):
-        names = (absence.login.display_name, absence.stand_in.display_name)
         end_url = reverse("access:back", args=[absence.uuid]) if absence.login_id in managed_login_ids else ""
-        rows.append(StandInRow(*names, absence.starts_on, absence.ends_on, lent_role=Cell(), end_url=end_url))
+        rows.append(
+            StandInRow(
+                absent=absence.login.display_name,
+                stand_in=absence.stand_in.display_name,
+                starts_on=absence.starts_on,
+                ends_on=absence.ends_on,
+                lent_role=Cell(),
+                end_url=end_url,
+            )
+        )
 
     lent_grants = RoleGrant.objects.filter(Q(stands_for__login__in=managed_login_ids) | Q(login__uuid=own_uuid))
     lent_grants = lent_grants.filter(ended_at=None, ends_on__gte=today).select_related(
@@ -83,8 +91,16 @@ def _list_stand_in_rows(viewer: Viewer, today: date) -> list[StandInRow]:
         lender = grant.stands_for.login
         role_cell = Cell(ROLES[grant.role].name, note=grant.place.title)
         end_url = reverse("access:back", args=[grant.uuid]) if str(lender.uuid) == own_uuid else ""
-        names = (lender.display_name, grant.login.display_name)
-        rows.append(StandInRow(*names, grant.starts_on, grant.ends_on, role_cell, end_url))
+        rows.append(
+            StandInRow(
+                absent=lender.display_name,
+                stand_in=grant.login.display_name,
+                starts_on=grant.starts_on,
+                ends_on=grant.ends_on,
+                lent_role=role_cell,
+                end_url=end_url,
+            )
+        )
 
     return sorted(rows, key=lambda row: row.starts_on)
 
