@@ -35,9 +35,10 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading
 ENDED = "ended"
 ENDED_WORDS = "ended_words"
 ENDED_ON = "ended_on"
-KEEP = "keep"
-SKIP = "skip"
-BACK = "back"
+# The answers besides the code of an `EndedStatus`; a question that is still open has the answer "".
+KEEP = "keep"  # import the rows and ignore the word
+SKIP = "skip"  # leave the rows out
+BACK = "back"  # reject the rows, so that the user checks them and uploads again
 MOST_UNKNOWN = 8  # unknown words of a column with a question each; the rarer ones share one
 LONGEST_WORD = 8
 LONGEST_SUBJECT = 3  # characters of a clause that may be the subject of the next
@@ -54,17 +55,19 @@ _OTHER_TOPIC = (
     "兵役|审[核批]|核[实验查]|认证|采集|绑定|激活|同步|上报|录入|打印|编目|加工|回访|评价|满意|超期|逾期|时限|督办|签收|"
     "签约|培训|房屋|住房|产权|权属|确权|抵押|卫生|交通"
 )
+# The heading of a status column: 户籍状态 or 经营情况, but not 婚姻状态.
 _STATE_HEAD = re.compile(
     rf"(?!.*(?:{_OTHER_TOPIC})).{{0,6}}(?:状态|现状)|(?:使用|经营|营业|运营|运行|开放|履行|履约|存续|生存|馆藏)(?:情况|状况)"
     "|状况|status|state"
 )
+# The heading of a column of free text: 备注, 情况说明, 其他.
 _REMARK_HEAD = re.compile(
     r".*(?:[备附标]注|[变异]动).*|.{0,8}(?:说明|状态|现状|状况|情况|去向|结果|类别|类型|标记|标签)\d?|注|其[他它]|[a-z]{1,2}列"
 )
 _REMARK_HEADS = frozenset({"note", "notes", "remark", "remarks", "comment", "comments"})
 _CLAUSE_SEPARATOR = re.compile(r"[，,；;。！!\n（）()]")
 _DAY_OR_FILLER = re.compile(r"\d+[-./年月日号]?[份初底]?|[今去前]年|已经?|[于了]|本人|因病|不幸|将?户口|\s")
-_DESTINATION = re.compile("^[至往到去].*")
+_DESTINATION = re.compile("^[至往到去].*")  # 至上海, after 迁出
 _NEGATED_OR_HYPOTHETICAL = re.compile(  # before the word: denied, planned or only a condition
     r"(?:[未没非]|不(?![幸慎善久])).?$|(?:未办理|[无将])$|如果|如有|若|一旦|否则|有权|(?<![许认])可(?!能)|拟|即将|将[于要在]|"
     "准备|计划|打算|防止|避免"
@@ -157,7 +160,7 @@ class StatusVocabulary:
         if self.about_people:
             return self._summarize_remark(remark)
 
-        subject = ""
+        subject = ""  # a short clause may be the subject of the next one: 老伴，2020年去世
         for clause in _split_into_clauses(remark):
             match = self._words.search(clause)
             if match:
@@ -165,11 +168,14 @@ class StatusVocabulary:
                 is_about_other = re.search(self.others_before, subject + before) or re.search(self.others, clause)
                 if not is_about_other and not _NEGATED_OR_HYPOTHETICAL.search(before):
                     return match[0], self._get_matched_status(match)
-            subject = clause if len(clause) <= LONGEST_SUBJECT else ""  # 老伴，2020年去世
+            subject = clause if len(clause) <= LONGEST_SUBJECT else ""
         return None
 
     def _summarize_remark(self, remark: str) -> tuple[str, EndedStatus] | None:
-        """Return what like remarks have in common, with the status of their first word."""
+        """Return what like remarks have in common, with the status of their first word.
+
+        That is the clauses with a status word, without dates and destinations: 老伴，2020年去世 gives 老伴去世.
+        """
         clauses = []
         matches = []
         subject = ""
@@ -200,7 +206,7 @@ class StatusVocabulary:
         answers = [(group, draft.ask_question(_build_status_question(draft, self, group))) for group in groups]
 
         # Columns that exist only to state a status count as read; so do remark columns that raised a question.
-        read_columns = [column for column in columns if column.sort < StatusColumnType.NAME]
+        read_columns = [column for column in columns if column.sort < StatusColumnType.NAME]  # STATE to DETAIL
         read_columns += [
             group.column for group in groups if _is_remark_heading(draft.sheet.head[group.column.position])
         ]
@@ -211,14 +217,7 @@ class StatusVocabulary:
             for line in group.cells:
                 _apply_status_answer(draft, self, group, answer, line)
 
-        day_columns = [column for column in columns if column.sort is StatusColumnType.DAY]
-        for column in day_columns:
-            draft.mark_columns_read(column.position)
-            for row in draft.sheet.lines:
-                text = row.cells[column.position].text
-                if text:
-                    draft.set_text(row.number, ENDED_ON, text)
-
+        _copy_ending_dates(draft, columns)
         skip_declined_rows(draft, skipped_lines)
 
 
@@ -235,7 +234,7 @@ class StatusColumnType(IntEnum):
 
 
 class StatusColumn(NamedTuple):
-    """A column that may state a status; `ending` is the status that its heading names."""
+    """A column that may state a status; `sort` is its type, and `ending` the status that its heading names."""
 
     position: int
     sort: StatusColumnType
@@ -249,7 +248,18 @@ class StatusGroup:
     column: StatusColumn
     word: str
     ending: EndedStatus | None
-    cells: dict[int, str] = field(default_factory=dict)
+    cells: dict[int, str] = field(default_factory=dict)  # the cell's text, by line number
+
+
+def _copy_ending_dates(draft: ImportDraft, columns: Sequence[StatusColumn]) -> None:
+    """Hand each cell of a date column such as 注销日期 to its row as `ENDED_ON`."""
+    day_columns = [column for column in columns if column.sort is StatusColumnType.DAY]
+    for column in day_columns:
+        draft.mark_columns_read(column.position)
+        for line in draft.sheet.lines:
+            text = line.cells[column.position].text
+            if text:
+                draft.set_text(line.number, ENDED_ON, text)
 
 
 def _find_status_columns(draft: ImportDraft, vocabulary: StatusVocabulary) -> Iterator[StatusColumn]:
@@ -278,6 +288,7 @@ def _is_remark_heading(heading: str) -> bool:
 
 def _is_heading_about_something_else(key: str, vocabulary: StatusVocabulary) -> bool:
     """Return whether a heading is about something other than the row itself, such as a spouse or a benefit."""
+    # The subject is 配偶 in 配偶状态 and in 配偶是否在世.
     match = re.fullmatch(r"(.+?)(?:状态|现状|状况|情况|类别|类型|是否.+)", key)
     if match is None:
         return False
@@ -287,6 +298,7 @@ def _is_heading_about_something_else(key: str, vocabulary: StatusVocabulary) -> 
 
 def _parse_status_heading(index: int, key: str, vocabulary: StatusVocabulary) -> StatusColumn | None:
     """Recognise a column whose heading itself contains the status word, such as 是否注销 or 注销日期."""
+    # Leaves 注销 of 是否已注销 and of 注销标志.
     status_word = re.sub(r"^.{0,4}?是否(?:已经?|仍然?|还)?|标[志记识]$", "", key)
     ending = vocabulary.match_status_word(status_word)
     if ending:
@@ -295,6 +307,7 @@ def _parse_status_heading(index: int, key: str, vocabulary: StatusVocabulary) ->
     if is_yes_no_heading and re.fullmatch(vocabulary.exists, status_word) and vocabulary.is_active_status(status_word):
         return StatusColumn(index, StatusColumnType.NEGATED_FLAG, vocabulary.endings[0])
 
+    # 注销日期 has the subject 注销 and the date word 日期; 注销原因 has no date word.
     match = re.fullmatch(r"(?:实际)?(.+?)的?(?:(日期|日子|时间|年月|年份)|原因|方式|地点?)", key)
     if not match or key in get_known_headings():
         return None
@@ -327,7 +340,10 @@ def _read_status_word(
 def _read_flag_column_cell(
     vocabulary: StatusVocabulary, column: StatusColumn, text: str
 ) -> tuple[str, EndedStatus | None] | None:
-    """Read a cell of a column whose heading names the status, such as 是否在世 or 注销日期."""
+    """Read a cell of a column whose heading names the status, such as 是否在世 or 注销日期.
+
+    All cells that confirm the heading's ending get the same word, 是 or 否, so that they share one question.
+    """
     key = build_name_key(text)
     if column.sort is StatusColumnType.NEGATED_FLAG:
         if key in YES or vocabulary.is_active_status(key):
@@ -348,15 +364,16 @@ def _read_flag_column_cell(
 
 
 def _read_status_column_cell(vocabulary: StatusVocabulary, text: str) -> tuple[str, EndedStatus | None] | None:
+    """Read a cell of a column such as 状态, where any word that is not known to be harmless is asked about."""
     key = build_name_key(text)
-    remark = None if vocabulary.is_active_status(key) else vocabulary.search_remark(text)
-    if remark is None:
+    word_and_ending = None if vocabulary.is_active_status(key) else vocabulary.search_remark(text)
+    if word_and_ending is None:
         key_without_brackets = build_name_key(BRACKETED_TEXT.sub("", text))
         return None if vocabulary.is_active_status(key_without_brackets) else (key, None)
 
-    _word, ending = remark
+    word, ending = word_and_ending
     is_single_word = len(key) <= LONGEST_WORD and key.isalpha()
-    return (key, ending) if is_single_word else remark
+    return (key, ending) if is_single_word else (word, ending)
 
 
 def _group_rows_by_status(
@@ -395,6 +412,7 @@ def _merge_rare_status_words(groups: list[StatusGroup], *, mixed: bool = False) 
         yield from groups
         return
 
+    # The groups are of one column, and either all or none of them have an ending.
     is_state_column = groups[0].column.sort is StatusColumnType.STATE
     are_known_endings = groups[0].ending is not None
     if are_known_endings and not is_state_column and not mixed:
@@ -410,16 +428,19 @@ def _merge_rare_status_words(groups: list[StatusGroup], *, mixed: bool = False) 
     for ending, rare_groups in rare_groups_by_ending.items():
         if len(rare_groups) == 1:
             yield rare_groups[0]
-            continue
+        else:
+            yield _combine_status_groups(rare_groups, ending, mixed=mixed)
 
-        # Named by all its words, so that the answer is not remembered for other ones.
-        all_words = "\0".join(sorted(group.word for group in rare_groups))
-        digest = hashlib.sha256(all_words.encode()).hexdigest()[:_DIGEST_LENGTH]
-        cells = dict(sorted(cell for group in rare_groups for cell in group.cells.items()))
-        shared_ending = ending
-        if ending and mixed:
-            shared_ending = replace(ending, label="", default=BACK, default_elsewhere=BACK)
-        yield StatusGroup(rare_groups[0].column, digest, shared_ending, cells)
+
+def _combine_status_groups(groups: list[StatusGroup], ending: EndedStatus | None, *, mixed: bool) -> StatusGroup:
+    # Named by all its words, so that the answer is not remembered for other ones.
+    all_words = "\0".join(sorted(group.word for group in groups))
+    digest = hashlib.sha256(all_words.encode()).hexdigest()[:_DIGEST_LENGTH]
+    cells = dict(sorted(cell for group in groups for cell in group.cells.items()))
+    if ending and mixed:
+        # Without a label, importing the rows as ended is not offered.
+        ending = replace(ending, label="", default=BACK, default_elsewhere=BACK)
+    return StatusGroup(column=groups[0].column, word=digest, ending=ending, cells=cells)
 
 
 def format_line_numbers(lines: Sequence[int]) -> str:
@@ -477,9 +498,11 @@ def _build_status_question(draft: ImportDraft, vocabulary: StatusVocabulary, gro
 def _apply_status_answer(
     draft: ImportDraft, vocabulary: StatusVocabulary, group: StatusGroup, answer: str, line: int
 ) -> None:
+    """Reject a row or mark it as ended, as answered; the caller drops the rows that are skipped."""
     column = group.column
     text = group.cells[line]
-    if draft.mapped.get(vocabulary.state_field) == column.position and answer in {KEEP, BACK, ""}:
+    is_state_field = draft.mapped.get(vocabulary.state_field) == column.position
+    if is_state_field and answer in {KEEP, BACK, ""}:
         draft.set_text(line, vocabulary.state_field, "")
 
     if answer == BACK:
@@ -490,7 +513,7 @@ def _apply_status_answer(
             quote = next((aside for aside in asides if vocabulary.search_remark(aside)), "")
         placeholders = {"text": quote[:MAX_QUOTE_LENGTH], "column": draft.sheet.head[column.position]}
         draft.reject_row(line, vocabulary.state_field or vocabulary.name_field, message % placeholders)
-    elif answer not in {KEEP, SKIP, ""}:
+    elif answer not in {KEEP, SKIP, ""}:  # the answer is the code of an ending
         draft.set_text(line, ENDED, answer)
         draft.set_text(line, ENDED_WORDS, text)
         if vocabulary.state_field:

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from itertools import accumulate
+from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
@@ -21,7 +22,7 @@ KEY = "total:"
 MAX_DIFFERENCES_SHOWN = 3
 _MAX_SKIPPED_LINES_SHOWN = 10
 _MAX_COUNT_DIGITS = 6
-_ROWS_COUNTED = re.compile(r"(?<![\d.,男女])(\d{1,6})\s*[人名条家项份处]")
+_ROWS_COUNTED = re.compile(r"(?<![\d.,男女])(\d{1,6})\s*[人名条家项份处]")  # 35 in 共35人, but not in 男35人
 
 
 def separate_total_rows(draft: ImportDraft) -> None:
@@ -37,29 +38,41 @@ def separate_total_rows(draft: ImportDraft) -> None:
 
 
 class CandidateSums:
-    """The sums that a total row may stand for: the whole list, or the rows up to or from another total."""
+    """The sums that a total row may stand for: the whole list, or the rows up to or from another total.
+
+    `values` holds each row's value by line number. A written total may be off by as much as `slack`.
+    """
 
     def __init__(self, values: Mapping[int, int], totals: Sequence[SheetRow], slack: int = 0) -> None:
-        numbers = list(values)
-        running_sums = [0, *accumulate(values.values())]
+        line_numbers = list(values)
+        running_sums = [0, *accumulate(values.values())]  # item n is the sum of the first n rows
         self.grand_total = running_sums[-1]
         self._slack = slack
-        # By total row: the sum of all rows above it.
-        self._above = {total.number: running_sums[bisect_left(numbers, total.number)] for total in totals}
-        self._marks = [0, *self._above.values(), self.grand_total]  # the running sums at which a section begins or ends
-        # By total row: the sum since the previous total.
-        self._part = {
-            number: sum_above - self._marks[index] for index, (number, sum_above) in enumerate(self._above.items())
-        }
+
+        # Both by the line number of a total row: the sum of all rows above it, and of those since the previous total.
+        self._sums_above: dict[int, int] = {}
+        self._section_sums: dict[int, int] = {}
+        for total in totals:
+            rows_above = bisect_left(line_numbers, total.number)
+            self._sums_above[total.number] = running_sums[rows_above]
+
+        previous_sum = 0
+        for line_number, sum_above in self._sums_above.items():
+            self._section_sums[line_number] = sum_above - previous_sum
+            previous_sum = sum_above
+
+        # The running sums at which a section begins or ends.
+        self._boundaries = [0, *self._sums_above.values(), self.grand_total]
 
     def matches_total(self, total: SheetRow, written: int) -> bool:
         """Return whether a written total equals one of the candidate sums."""
-        sum_above = self._above[total.number]
-        if not written:
-            return not self._part[total.number]
+        sum_above = self._sums_above[total.number]
+        if written == 0:
+            return self._section_sums[total.number] == 0
         if abs(written - self.grand_total) <= self._slack:
             return True
 
+        # Going back or forward from this row by the written amount must end at another total or an end of the list.
         sums_rows_above = self._is_section_boundary(sum_above - written)
         sums_rows_below = self._is_section_boundary(sum_above + written)
         return sums_rows_above or sums_rows_below
@@ -67,11 +80,11 @@ class CandidateSums:
     def get_expected_total(self, total: SheetRow) -> int:
         """Return the sum to quote against a total row: its section's for a subtotal, else the whole list's."""
         is_subtotal = any("小计" in cell.text for cell in total.cells)
-        return self._part[total.number] if is_subtotal else self.grand_total
+        return self._section_sums[total.number] if is_subtotal else self.grand_total
 
     def _is_section_boundary(self, value: int) -> bool:
-        index = bisect_left(self._marks, value - self._slack)
-        return index < len(self._marks) and self._marks[index] <= value + self._slack
+        index = bisect_left(self._boundaries, value - self._slack)
+        return index < len(self._boundaries) and self._boundaries[index] <= value + self._slack
 
 
 def ask_about_wrong_totals(draft: ImportDraft) -> None:
@@ -82,7 +95,7 @@ def ask_about_wrong_totals(draft: ImportDraft) -> None:
     for code, column, measure in list_quantity_columns(draft):
         head = draft.sheet.head[column]
         unit_question = draft.asked_questions.get(f"unit:{head}")
-        if unit_question is None or unit_question.answer:
+        if unit_question is None or unit_question.answer:  # the column cannot be added up while its unit is open
             _ask_to_confirm_mismatched_totals(draft, head, list(_compare_column_totals(draft, code, measure)))
     _ask_to_confirm_mismatched_totals(draft, "rows", list(_compare_row_counts(draft)))
 
@@ -96,10 +109,16 @@ def _ask_to_confirm_mismatched_totals(draft: ImportDraft, name: str, differences
         draft.ask_question(ImportQuestion(f"{KEY}{name}", text, choices, evidence=advice, remember=False))
 
 
-def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> Iterator[str]:
-    """Yield a message for each total of a column that differs from the sum of its rows."""
+class _ColumnQuantities(NamedTuple):
+    hundredths_by_line: dict[int, int]
+    rounded_count: int
+    unreadable_count: int
+
+
+def _read_column_quantities(draft: ImportDraft, code: str, measure: Measure) -> _ColumnQuantities | None:
+    """Read the figures of a column, counting a merged cell once; return None if they cannot be added up."""
     column = draft.mapped[code]
-    values = dict[int, int]()
+    hundredths_by_line: dict[int, int] = {}
     rounded_count = 0
     unreadable_count = 0
     seen_merged_groups = set()
@@ -111,7 +130,7 @@ def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> I
 
         seen_merged_groups.add(cell.group)
         if not text and cell.text[:1].isdecimal():  # a column of areas and numbers of things
-            return
+            return None
 
         empty_value = "1" if code == "count" else "0"
         unit = draft.get_row_text(line, format_measurement_unit_key(code))
@@ -122,15 +141,24 @@ def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> I
                 unreadable_count += 1
             continue
 
-        values[line.number] = quantity.hundredths
+        hundredths_by_line[line.number] = quantity.hundredths
         rounded_count += int(quantity.rounded)
 
-    if unreadable_count and not values:  # each of these rows goes back with its reason
+    if unreadable_count and not hundredths_by_line:  # each of these rows goes back with its reason
+        return None
+    return _ColumnQuantities(hundredths_by_line, rounded_count, unreadable_count)
+
+
+def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> Iterator[str]:
+    """Yield a message for each total of a column that differs from the sum of its rows."""
+    quantities = _read_column_quantities(draft, code, measure)
+    if quantities is None:
         return
 
+    column = draft.mapped[code]
     # Each rounded figure may be off by half a hundredth.
-    slack = rounded_count // 2 + 1 if rounded_count else 0
-    sums = CandidateSums(values, draft.sheet.totals, slack=slack)
+    slack = quantities.rounded_count // 2 + 1 if quantities.rounded_count else 0
+    sums = CandidateSums(quantities.hundredths_by_line, draft.sheet.totals, slack=slack)
     for total in draft.sheet.totals:
         readings = _parse_possible_total_values(draft, total, code, measure)
         if readings and not any(sums.matches_total(total, written_total) for written_total in readings):
@@ -144,8 +172,8 @@ def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> I
                 "added": measure.show(row_sum),
                 "gap": measure.show(abs(written_total - row_sum)),
             }
-            if unreadable_count:
-                message += _("有 %(n)s 个单元格无法识别，未计入。") % {"n": unreadable_count}
+            if quantities.unreadable_count:
+                message += _("有 %(n)s 个单元格无法识别，未计入。") % {"n": quantities.unreadable_count}
             yield message
 
 
@@ -173,14 +201,17 @@ def _parse_possible_total_values(draft: ImportDraft, total: SheetRow, code: str,
 def _list_column_sums(lines: Sequence[SheetRow], column: int, totals: Sequence[SheetRow]) -> list[CandidateSums]:
     """Return the two sums of a column that a count may stand for: of its numbers, and of its filled cells."""
     cells = [(line.number, line.cells[column]) for line in lines]
-    # A merged cell counts only in its first row.
-    own_texts = {number: cell.text for number, cell in cells if cell.group in {0, number}}
-    figures = {number: text.rstrip("人名条家项份处") for number, text in own_texts.items()}
-    numbers = {
-        number: int(text) for number, text in figures.items() if text.isdecimal() and len(text) <= _MAX_COUNT_DIGITS
-    }
-    filled_cells = {number: 1 for number, text in own_texts.items() if text}
-    return [CandidateSums(numbers, totals), CandidateSums(filled_cells, totals)]
+    # A merged cell counts only in its first row. `group` is that row's number, or 0 if the cell is not merged.
+    texts_by_line = {line_number: cell.text for line_number, cell in cells if cell.group in {0, line_number}}
+
+    counts_by_line = {}
+    for line_number, text in texts_by_line.items():
+        digits = text.rstrip("人名条家项份处")
+        if digits.isdecimal() and len(digits) <= _MAX_COUNT_DIGITS:
+            counts_by_line[line_number] = int(digits)
+
+    filled_cells = {line_number: 1 for line_number, text in texts_by_line.items() if text}
+    return [CandidateSums(counts_by_line, totals), CandidateSums(filled_cells, totals)]
 
 
 def _compare_row_counts(draft: ImportDraft) -> Iterator[str]:

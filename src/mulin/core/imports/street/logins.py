@@ -119,29 +119,20 @@ class LoginsImport:
         self._community = community
         self._atlas = PlaceIndex(doors=False)
         self._groups = list(Group.objects.filter(ended_on=None).select_related("place"))
-        self._people: dict[str, _Account] = {}
-        self._wanted: list[tuple[_Account, list[str], Place | Group]] = []
-        self._closing: dict[int, Login] = {}
+        self._accounts_by_username: dict[str, _Account] = {}
+        # What `check` plans and `write` carries out: (account, its new roles, their workplace), and logins by pk.
+        self._planned_accounts: list[tuple[_Account, list[str], Place | Group]] = []
+        self._logins_to_disable: dict[int, Login] = {}
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row, and add a note about roles that cover the whole sub-district."""
-        logins = Login.objects.exclude(kind=Login.Kind.RESIDENT).select_related("place", "group")
-        self._people = {
-            login.username: _Account(login.display_name, login.username, login.group or login.place, set(), login)
-            for login in logins
-        }
-
-        current_grants = RoleGrant.objects.current(to_local_date(self._now))
-        for username, role, path in current_grants.values_list("login__username", "role", "place__path"):
-            if username in self._people:
-                self._people[username].roles.add((role, path))
-
-        self._wanted = []
-        self._closing = {}
+        self._accounts_by_username = self._load_stored_accounts()
+        self._planned_accounts = []
+        self._logins_to_disable = {}
         plan = validate_import_rows(sheet, LOGINS, mapped, self._plan_account_row, progress)
 
         street_wide_counts = Counter[str]()
-        for _account, roles, workplace in self._wanted:
+        for _account, roles, workplace in self._planned_accounts:
             if isinstance(workplace, Place) and workplace.kind == Kind.STREET:
                 street_wide_counts.update(get_role_name(role) for role in roles)
         if street_wide_counts:
@@ -150,7 +141,29 @@ class LoginsImport:
 
         return plan
 
+    def _load_stored_accounts(self) -> dict[str, _Account]:
+        """Return the accounts of staff and units by username, each with the roles it holds today."""
+        logins = Login.objects.exclude(kind=Login.Kind.RESIDENT).select_related("place", "group")
+        accounts = {
+            login.username: _Account(
+                name=login.display_name,
+                username=login.username,
+                home=login.group or login.place,
+                roles=set(),
+                login=login,
+            )
+            for login in logins
+        }
+
+        current_grants = RoleGrant.objects.current(to_local_date(self._now))
+        for username, role, path in current_grants.values_list("login__username", "role", "place__path"):
+            if username in accounts:
+                accounts[username].roles.add((role, path))
+        return accounts
+
     def _plan_account_row(self, row: ImportRow) -> str:
+        """Plan what a row asks for and return "new", "changed" or "same"; or "" if the row has faults."""
+        # The second argument of `parse_field` is its result if the cell is refused.
         name = row.parse_field("name", "", clean_place_name, row.text("name"), _MAX_NAME_LENGTH)
         roles: list[str] = row.parse_field("role", [], _parse_roles, row.text("role"))
         username = row.parse_field("username", "", clean_username, row.text("username")) if row.text("username") else ""
@@ -160,40 +173,46 @@ class LoginsImport:
             return ""
 
         account = self._find_existing_account(name, username, workplace, ended=bool(row.text(ENDED)))
-        # The user needs the permission both at the new workplace and at the account's current one.
-        paths = [_get_place_path(workplace)]
-        if account and account.home:
-            paths.append(_get_place_path(account.home))
-        if self._by.ref != SYSTEM.ref and not all(self._by.can("access.manage", path) for path in paths):
-            raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": workplace.title})
+        self._require_manage_permission(workplace, account)
         if row.text(ENDED):
             return self._plan_account_disabling(row, account)
 
         outcome = "changed" if account and account.login else "new"
+        path = _get_place_path(workplace)
         current_roles = account.roles if account else set()
-        new_roles = [role for role in roles if role != UNIT and (role, _get_place_path(workplace)) not in current_roles]
+        new_roles = [role for role in roles if role != UNIT and (role, path) not in current_roles]
         if account is not None and not new_roles:
             return "same"
 
         if account is None:
-            account = _Account(name, username or _derive_username(name), workplace, roles=set())
-        username_holder = self._people.setdefault(account.username, account)
+            account = _Account(name=name, username=username or _derive_username(name), home=workplace, roles=set())
+        # Claim the username, so that later rows find this account.
+        username_holder = self._accounts_by_username.setdefault(account.username, account)
         if username_holder is not account:
             raise Wrong("username", _("已有同名人员%(name)s，请填写登录名以区分。") % {"name": name})
 
-        account.roles |= {(role, _get_place_path(workplace)) for role in new_roles}
-        self._wanted.append((account, new_roles, workplace))
+        account.roles |= {(role, path) for role in new_roles}
+        self._planned_accounts.append((account, new_roles, workplace))
+        # A unit's account has no roles, so its change shows the label of `UNIT`.
         role_labels = _("、").join(get_role_labels()[role] for role in new_roles or roles)
         row.note_change(
             name, _("角色"), "", _("%(role)s（%(place)s）") % {"role": role_labels, "place": workplace.title}
         )
         return outcome
 
+    def _require_manage_permission(self, workplace: Place | Group, account: _Account | None) -> None:
+        """Require the permission both at the new workplace and at the account's current one."""
+        paths = [_get_place_path(workplace)]
+        if account and account.home:
+            paths.append(_get_place_path(account.home))
+        if self._by.ref != SYSTEM.ref and not all(self._by.can("access.manage", path) for path in paths):
+            raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": workplace.title})
+
     def _plan_account_disabling(self, row: ImportRow, account: _Account | None) -> str:
         """Queue an account for disabling; refuse administrators and accounts outside the user's scope."""
         if account is None or account.login is None:
             return "same"
-        if not account.login.is_active or account.login.pk in self._closing:
+        if not account.login.is_active or account.login.pk in self._logins_to_disable:
             return "same"
 
         is_system = self._by.ref == SYSTEM.ref
@@ -202,7 +221,7 @@ class LoginsImport:
             raise Wrong("name", _("该账号不能通过导入停用，请在账号页面操作。"))
 
         row.note_change(account.name, _("登录名"), account.username, _("已停用"))
-        self._closing[account.login.pk] = account.login
+        self._logins_to_disable[account.login.pk] = account.login
         return "changed"
 
     def _find_existing_account(
@@ -222,7 +241,7 @@ class LoginsImport:
 
     def _find_account_by_username(self, username: str, name: str, workplace: Place | Group) -> _Account | None:
         """Return the account with a username; refuse if it is another person's or another unit's."""
-        account = self._people.get(username)
+        account = self._accounts_by_username.get(username)
         if account is None:
             return None
 
@@ -236,7 +255,7 @@ class LoginsImport:
         """Return the only account of this name at a workplace that is not disabled; refuse if there are several."""
         namesakes = [
             namesake
-            for namesake in self._people.values()
+            for namesake in self._accounts_by_username.values()
             if namesake.home == workplace and build_name_key(namesake.name) == build_name_key(name)
         ]
         namesakes = [namesake for namesake in namesakes if namesake.login is None or namesake.login.is_active]
@@ -275,12 +294,14 @@ class LoginsImport:
             return place
         if len(body_places) == 1:
             return body_places.pop()
-        return self._atlas.get_community(text, "community")
+        return self._atlas.get_community(text, field="community")
 
     def _resolve_unit(self, row: ImportRow, _roles: list[str]) -> Group:
-        units = [unit for unit in self._find_groups_by_name(row.text("group") or row.text("community")) if unit.answers]
+        """Resolve a row's unit, among those that handle matters (`answers`)."""
+        name = row.text("group") or row.text("community")
+        units = [unit for unit in self._find_groups_by_name(name) if unit.answers]
         if len(units) > 1 and row.text("group") and row.text("community"):
-            community = self._atlas.get_community(row.text("community"), "community")
+            community = self._atlas.get_community(row.text("community"), field="community")
             units = [unit for unit in units if unit.place_path.startswith(community.path)]
         if len(units) != 1:
             raise Wrong("group", _("请填写已登记且承接事项的单位；如有同名单位，请同时填写所属社区。"))
@@ -292,11 +313,11 @@ class LoginsImport:
         now = self._now
         grants = []
         with write_to_register(by=by, now=now):
-            journal.track_changes(Login, self._closing)
-            for login in self._closing.values():
+            journal.track_changes(Login, self._logins_to_disable)
+            for login in self._logins_to_disable.values():
                 actions.disable_login(login, by=by, now=now)
 
-            for account, roles, workplace in self._wanted:
+            for account, roles, workplace in self._planned_accounts:
                 if account.login is None:
                     account.login = self._create_account(account, workplace)
                     journal.track_created([account.login])

@@ -88,14 +88,14 @@ class PlacesImport:
         self._coordinates = coordinates
         self._atlas = PlaceIndex()
         self._new: list[Place] = []
-        self._changed: list[tuple[Place, Place]] = []
-        self._seen: set[str] = set()
+        self._changed: list[tuple[Place, Place]] = []  # the stored place, and the row's version of it
+        self._seen_paths: set[str] = set()
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         self._new = []
         self._changed = []
-        self._seen = set()
+        self._seen_paths = set()
         return validate_import_rows(sheet, PLACES, mapped, self._plan_place_row_import, progress)
 
     def _find_place_by_path_or_name(self, text: str) -> Place | None:
@@ -132,6 +132,8 @@ class PlacesImport:
         return parent
 
     def _plan_place_row_import(self, row: ImportRow) -> str:
+        """Plan what a row asks for and return "new", "changed" or "same"; or "" if the row has faults."""
+        # The second argument of `parse_field` is its result if the cell is refused.
         name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
         point = row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates)
         kind = row.parse_field("kind", None, _parse_place_kind, row.text("kind"))
@@ -186,7 +188,7 @@ class PlacesImport:
     def _validate_place_path(self, kind: Kind, code: str, parent_path: str, path: str) -> None:
         if len(path) > LONGEST_PATH:
             raise Wrong("parent", _("地点层级过多。"))
-        if path in self._seen:
+        if path in self._seen_paths:
             raise Wrong("code", _("与前面的行重复。"))
 
         stored_place = self._atlas.by_path.get(path)
@@ -207,7 +209,7 @@ class PlacesImport:
                 raise Wrong("code", _("代号 %(code)s 已被其他社区使用。") % {"code": code})
 
     def _queue_place(self, place: Place, stored_place: Place | None) -> str:
-        self._seen.add(place.path)
+        self._seen_paths.add(place.path)
         if stored_place is None:
             self._new.append(place)
             self._atlas.add_place(place)

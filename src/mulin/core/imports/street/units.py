@@ -62,8 +62,8 @@ class _PendingUnit:
     place: Place
     phone: str
     hours: str
-    answers: bool
-    known: Group | None  # the stored unit that the row updates
+    answers: bool  # whether the unit handles matters (承接事项)
+    stored_unit: Group | None  # the one that the row updates
     ended: bool = False
 
 
@@ -84,15 +84,23 @@ class UnitsImport:
         self._phones = {group.phone for group in groups}
         self._by_name = {(group.place_path, group.name_key): group for group in groups}
         self._rows: list[_PendingUnit] = []
-        self._ending: list[Group] = []
-        self._seen: set[str] = set()
+        self._units_to_dissolve: list[Group] = []
+        self._seen_keys: set[str] = set()
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         self._rows = []
-        self._ending = []
-        self._seen = set()
+        self._units_to_dissolve = []
+        self._seen_keys = set()
+        self._survey_listed_codes(sheet, mapped)
+        return validate_import_rows(sheet, UNITS, mapped, self._plan_unit_row_import, progress)
 
+    def _survey_listed_codes(self, sheet: Sheet, mapped: Mapped) -> None:
+        """Store what `_is_row_number_unit_code` needs to know about the list as a whole.
+
+        That is the names it gives codes to, the codes that may be mere row numbers, and whether the units stored
+        under those numbers came from another list.
+        """
         lines = reversed(sheet.lines) if "key" in mapped else ()  # of two rows with one code, the first has it
         names_by_code = {
             collapse_whitespace(line.cells[mapped["key"]].text): build_name_key(line.cells[mapped["name"]].text)
@@ -101,25 +109,21 @@ class UnitsImport:
         self._listed_names = set(names_by_code.values())
         self._row_numbers = find_row_numbers(names_by_code)
         stored_names = {key: group.name_key for key, group in self._by_key.items() if key in self._row_numbers}
-        self._another_list = compare_names_by_number(names_by_code, stored_names).is_another_list
-
-        return validate_import_rows(sheet, UNITS, mapped, self._plan_unit_row_import, progress)
+        self._is_another_list = compare_names_by_number(names_by_code, stored_names).is_another_list
 
     def _resolve_unit_place(self, text: str) -> Place:
         if text:
             named_place = self._atlas.find_place_by_name(text)
             if named_place is None or named_place.kind in {PlaceKind.BUILDING, PlaceKind.DOOR}:
                 raise Wrong("community", _("未找到社区、小区或街道“%(text)s”。") % {"text": text[:_MAX_QUOTE_LENGTH]})
-            place = named_place
-        elif self._community is not None:
-            place = self._community
-        else:
-            streets = [candidate for candidate in self._atlas.by_path.values() if candidate.kind == PlaceKind.STREET]
-            if len(streets) != 1:
-                raise Wrong("community", _("请填写所属社区。"))
-            place = streets[0]
+            return named_place
+        if self._community is not None:
+            return self._community
 
-        return place
+        streets = [candidate for candidate in self._atlas.by_path.values() if candidate.kind == PlaceKind.STREET]
+        if len(streets) != 1:
+            raise Wrong("community", _("请填写所属社区。"))
+        return streets[0]
 
     def _require_edit_permission(self, place: Place) -> None:
         """Require permission to edit a place; called only for changes, so an export may list others' units."""
@@ -135,28 +139,30 @@ class UnitsImport:
         else:
             key = f"{place.code}:{build_name_key(name)}"[:LONGEST_KEY]
 
-        if key in self._seen:
+        if key in self._seen_keys:
             raise Wrong("name", _("与前面的行重复。"))
         if stored_unit is None and key in self._by_key:
             raise Wrong("name", _("代号已存在，请更换。"))
 
-        self._seen.add(key)
+        self._seen_keys.add(key)
         return key
 
     def _plan_unit_row_import(self, row: ImportRow) -> str:
+        """Plan what a row asks for and return "new", "changed" or "same"; or "" if the row has faults."""
+        # The second argument of `parse_field` is its result if the cell is refused.
         kind = row.parse_field("kind", None, _parse_unit_kind, row.text("kind"))
         name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
         phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._phones)
         place = row.parse_field("community", None, self._resolve_unit_place, collapse_whitespace(row.text("community")))
-        key = row.parse_field("key", "", _parse_unit_code, row.text("key"))
+        typed_key = row.parse_field("key", "", _parse_unit_code, row.text("key"))
         answers = row.parse_field("answers", None, _parse_handles_matters_flag, row.text("answers"))
         if row.faults or kind is None or place is None:
             return ""
-        if key in self._row_numbers and not self._is_row_number_unit_code(key, name, phone, place):
-            key = ""
+        if typed_key in self._row_numbers and not self._is_row_number_unit_code(typed_key, name, phone, place):
+            typed_key = ""
 
-        stored_unit = self._find_existing_unit(key, name, kind, place)
-        key = self._claim_unit_key(key, name, place, stored_unit)
+        stored_unit = self._find_existing_unit(typed_key, name, kind, place)
+        key = self._claim_unit_key(typed_key, name, place, stored_unit)
         if answers is None:
             answers = stored_unit.answers if stored_unit else kind in RESPONSIBLE_KINDS
 
@@ -200,14 +206,14 @@ class UnitsImport:
             raise Wrong("name", _("%(name)s仍有成员或任职人员，请在“单位与组织”中撤销。") % {"name": unit.title})
 
         row.note_change(unit.title, _("单位"), "", _("已撤销"))
-        self._ending.append(unit)
+        self._units_to_dissolve.append(unit)
         return "changed"
 
     def _is_row_number_unit_code(self, key: str, name: str, phone: str, place: Place) -> bool:
         """Return whether a row number is really this unit's code; if not, the unit is matched by place and name."""
         holder = self._by_key.get(key)
         name_key = build_name_key(name, LONGEST_NAME)
-        if (place.path, name_key) in self._by_name or self._another_list:
+        if (place.path, name_key) in self._by_name or self._is_another_list:
             return False
         if holder is None:
             return True
@@ -229,15 +235,15 @@ class UnitsImport:
     def write(self, journal: ImportJournal) -> None:
         """Save the validated units, all or none."""
         with transaction.atomic():
-            updated_groups = [unit.known for unit in self._rows if unit.known]
-            journal.track_changes(Group, [group.pk for group in (*self._ending, *updated_groups)])
-            for group in self._ending:
+            updated_groups = [unit.stored_unit for unit in self._rows if unit.stored_unit]
+            journal.track_changes(Group, [group.pk for group in (*self._units_to_dissolve, *updated_groups)])
+            for group in self._units_to_dissolve:
                 dissolve_group(group=group, by=self._by, now=self._now)
 
             for unit in self._rows:
-                if unit.known is not None:
+                if unit.stored_unit is not None:
                     update_group(
-                        group=unit.known,
+                        group=unit.stored_unit,
                         name=unit.name,
                         name_en=unit.name_en,
                         phone=unit.phone,
