@@ -52,7 +52,12 @@ def format_cell_value(slot: Slot, value: Any) -> str:
 
 @dataclass
 class FillPreview:
-    """The parts of a filled form's preview page, each computed when the template asks for it."""
+    """The parts of a filled form's preview page, each computed when the template asks for it.
+
+    A slot is a field of the form: a column, a count table's row, or a blank outside the table. A line is a row of
+    the plan, and its `item` the person or record that it is about. The `layout` is the form's table, if it has one;
+    the `open` columns of a row there are those whose cells are empty and take a value.
+    """
 
     opened: OpenForm
     plan: FillPlan
@@ -63,8 +68,8 @@ class FillPreview:
         self.is_counts = self.opened.setup.mode == RowMode.COUNTS
         shown_count = SHOWN_COUNTS if self.is_counts else SHOWN_ROWS
         self.shown = self.plan.lines[:shown_count]
-        self.differences = self.plan.differences[:SHOWN_NAMES]
-        self.aged = self.plan.update.aged[:SHOWN_NAMES] if self.plan.update else []
+        self.differences = self.plan.differences[:SHOWN_NAMES]  # pre-filled cells that disagree with the roll
+        self.aged = self.plan.update.aged[:SHOWN_NAMES] if self.plan.update else []  # ages that an update changes
 
     @cached_property
     def _written(self) -> tuple[Filled | None, str]:
@@ -95,12 +100,13 @@ class FillPreview:
         difference_lines = [difference.line for difference in (*self.differences, *self.aged)]
         shown_items = [line.item for line in (*self.shown, *difference_lines)]
         people = list(dict.fromkeys(item.person for item in shown_items if item.person))
-        if source := opened.source:
+        if source := opened.source:  # the rows are an app's records, not residents
             subjects = {person_uuid for item in shown_items for person_uuid in item.people}
             log_person_access(
                 subjects, field=source.field, purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now
             )
         elif people:
+            # Here and below the rows are loaded only for the logging that goes with it.
             row_subjects.load_person_or_household_rows(opened, people, log=True, one_row_per_household=True)
 
         if opened.setup.mode == RowMode.ONE and self.shown:
@@ -179,7 +185,7 @@ class FillPreview:
     @property
     def rows(self) -> list[tuple[str, str, list[Cell]]]:
         """Return the label, whom it counts, and the cells, for the first rows of a list or those of a count table."""
-        # Only the rows of a count table have a reading; the others get "".
+        # A reading says whom a row counts. Only the rows of a count table have one; the others get "".
         row_readings = [self.plan.readings.get(slot.key, "") for slot in self.slots.values() if slot.row]
         readings = chain(row_readings, repeat(""))
 
@@ -218,22 +224,30 @@ class FillPreview:
     @property
     def missing(self) -> list[dict[str, Any]]:
         """Return, for each field of the form, the residents whose value is missing from the resident roll."""
-        return [
-            {
-                "slot": slot,
-                "count": len(subjects),
-                "items": subjects[:SHOWN_NAMES],
-                "required": _is_required_column(slot),
-            }
-            for slot in self.slots.values()
-            if (subjects := self.plan.missing.get(slot.key))
-        ]
+        gaps = []
+        for slot in self.slots.values():
+            subjects = self.plan.missing.get(slot.key)
+            if subjects:
+                gaps.append(
+                    {
+                        "slot": slot,
+                        "count": len(subjects),
+                        "items": subjects[:SHOWN_NAMES],
+                        "required": _is_required_column(slot),
+                    }
+                )
+        return gaps
+
+    def _is_unassigned(self, slot: Slot) -> bool:
+        """Return whether a field has neither a data source nor a typed text."""
+        assignment = self.opened.setup.get(slot)
+        return assignment.source in {EMPTY, TYPED} and not assignment.text
 
     def _is_answered(self, slot: Slot) -> bool:
         """Return whether a column that the roll does not fill has answers from the doors."""
-        assignment = self.opened.setup.get(slot)
-        is_unassigned = assignment.source in {EMPTY, TYPED} and not assignment.text
-        return bool(slot.column) and is_unassigned and any(line.is_filled(slot) for line in self.plan.lines)
+        if not slot.column or not self._is_unassigned(slot):
+            return False
+        return any(line.is_filled(slot) for line in self.plan.lines)
 
     def _keeps_typed_values(self, slot: Slot) -> bool:
         """Return whether the roll does not fill a column in which the uploaded file holds values."""
@@ -248,7 +262,8 @@ class FillPreview:
         layout = self.opened.layout
         if not (slot.writable and slot.heads):
             return False
-        if layout and not slot.column and slot.key not in setup.slots:
+        is_beside_table = layout and not slot.column
+        if is_beside_table and slot.key not in setup.slots:
             return False
 
         if setup.get(slot).source == TYPED or not slot.blank:
@@ -261,7 +276,6 @@ class FillPreview:
     @property
     def empty_slots(self) -> list[tuple[str, bool]]:
         """Return the label of each form field that nothing fills, with whether the form requires it."""
-        setup = self.opened.setup
         rows = self.opened.layout.rows if self.opened.layout else ()
         open_columns = {number for row in rows for number in row.open}
         adds_rows = self.plan.update is not None and bool(self.plan.update.added)
@@ -269,10 +283,8 @@ class FillPreview:
 
         labels = []
         for slot in filter(self._expects_value, self.slots.values()):
-            assignment = setup.get(slot)
-            is_unassigned = assignment.source in {EMPTY, TYPED} and not assignment.text
             came_complete = has_only_old_rows and slot.column and slot.column.number not in open_columns
-            if is_unassigned and not came_complete and not self._is_answered(slot):
+            if self._is_unassigned(slot) and not came_complete and not self._is_answered(slot):
                 labels.append((slot.label, _is_required_column(slot)))
         return labels
 
@@ -289,19 +301,20 @@ class FillPreview:
     @property
     def unknown_codes(self) -> list[tuple[str, str]]:
         """Return the resident data values that have no entry yet in their column's list of allowed codes."""
-        codes = self.plan.codes.items()
-        return [
-            (self.slots[key].label, word) for (key, word), spelling in codes if spelling.asks and spelling.value is None
-        ]
+        unknown_words = []
+        for (slot_key, word), code in self.plan.codes.items():
+            if code.asks and code.value is None:  # `asks`: the code awaits confirmation
+                unknown_words.append((self.slots[slot_key].label, word))
+        return unknown_words
 
     @property
     def new_codes(self) -> list[tuple[str, str, str]]:
         """Return (column, value, code) for each guessed code that needs confirmation."""
         codes = []
         for slot in self.slots.values():  # in the order of the columns
-            for (key, word), spelling in self.plan.new_codes.items():
-                if key == slot.key:
-                    codes.append((slot.label, word, format_cell_value(slot, spelling.value)))
+            for (slot_key, word), code in self.plan.new_codes.items():
+                if slot_key == slot.key:
+                    codes.append((slot.label, word, format_cell_value(slot, code.value)))
         return codes
 
     @property
@@ -340,25 +353,28 @@ class FillPreview:
         return [*self._explain_empty_counts(), *self._list_value_warnings(), *self._list_file_warnings()]
 
     def _explain_empty_counts(self) -> Iterator[str]:
-        cells_by_reason: dict[str, list[tuple[str, str]]] = {}
+        """Yield a sentence for each reason why cells of a count table have no figure."""
+        cells_by_reason: dict[str, list[tuple[str, str]]] = {}  # a cell is a row's label and a column's key
         for line in self.plan.lines:
             for key, figure in line.figures.items():
                 if figure.count is None:
                     cells_by_reason.setdefault(figure.why, []).append((line.item.label, key))
 
         for reason, cells in cells_by_reason.items():
-            empty_cells = set(cells)
-            # A wholly empty row is named by its own label, and any other empty cell by its column's.
-            row_labels = [
-                line.item.label
-                for line in self.plan.lines
-                if line.figures and all((line.item.label, key) in empty_cells for key in line.figures)
-            ]
-            column_labels = dict.fromkeys(self.slots[key].label for label, key in cells if label not in row_labels)
-            yield _("%(labels)s：%(why)s，已留空（不填 0）。") % {
-                "labels": _("、").join((*row_labels, *column_labels)),
-                "why": reason,
-            }
+            labels = _("、").join(self._name_empty_cells(cells))
+            yield _("%(labels)s：%(why)s，已留空（不填 0）。") % {"labels": labels, "why": reason}
+
+    def _name_empty_cells(self, cells: list[tuple[str, str]]) -> list[str]:
+        """Name a wholly empty row by its own label, and any other empty cell by its column's."""
+        empty_cells = set(cells)
+        empty_row_labels = []
+        for line in self.plan.lines:
+            cells_of_row = {(line.item.label, key) for key in line.figures}
+            if cells_of_row and cells_of_row <= empty_cells:
+                empty_row_labels.append(line.item.label)
+
+        column_labels = [self.slots[key].label for row_label, key in cells if row_label not in empty_row_labels]
+        return [*empty_row_labels, *dict.fromkeys(column_labels)]
 
     def _has_unreadable_id_numbers(self) -> bool:
         """Return whether the form asks for identity numbers and some at its place cannot be decrypted."""
@@ -378,7 +394,7 @@ class FillPreview:
                 yield message % {"column": self.slots[key].label, "n": row_count}
 
         if withheld_labels := [self.slots[key].label for key in self.slots if key in self.speller.withheld]:
-            if opened.setup.wall:
+            if opened.setup.wall:  # the list will be posted publicly
                 message = _("%(columns)s：公示名单不填写此类信息。")
             else:
                 message = _("%(columns)s：您没有权限或本地未设此项，已留空。")
@@ -425,6 +441,27 @@ class FillPreview:
                 "n": len(self.filled.uncomputed)
             }
 
+    def _describe_assignment(self, slot: Slot, fact_choices: sources.Choices) -> str:
+        """Return where a form field's data comes from."""
+        opened = self.opened
+        assignment = opened.setup.get(slot)
+        if not slot.writable:
+            description = _("不修改")
+        elif assignment.source.startswith((AS_LABELLED, COUNT)):
+            description = self.plan.readings.get(slot.key) or _("留空")
+        elif self._is_answered(slot):
+            description = _("上门采集的信息")
+        elif self._keeps_typed_values(slot):
+            description = _("保留表中内容")
+        elif self.is_counts and assignment.fact in opened.catalogue:
+            description = str(opened.catalogue[assignment.fact].label)
+        elif assignment.text:
+            description = f"“{assignment.text}”"
+        else:
+            source_labels = dict(sources.list_field_data_source_choices(opened, slot, fact_choices))
+            description = source_labels[assignment.source]
+        return description
+
     @property
     def assignments(self) -> list[tuple[str, str]]:
         """Return each form field's label with a description of where its data comes from."""
@@ -432,25 +469,9 @@ class FillPreview:
         fact_choices = [] if self.is_counts else sources.list_data_source_choices(self.opened)
         descriptions = []
         for slot in self.slots.values():
-            assignment = opened.setup.get(slot)
-            if not slot.writable:
-                description = _("不修改")
-            elif assignment.source.startswith((AS_LABELLED, COUNT)):
-                description = self.plan.readings.get(slot.key) or _("留空")
-            elif self._is_answered(slot):
-                description = _("上门采集的信息")
-            elif self._keeps_typed_values(slot):
-                description = _("保留表中内容")
-            elif self.is_counts and assignment.fact in opened.catalogue:
-                description = str(opened.catalogue[assignment.fact].label)
-            elif assignment.text:
-                description = f"“{assignment.text}”"
-            else:
-                source_labels = dict(sources.list_field_data_source_choices(opened, slot, fact_choices))
-                description = source_labels[assignment.source]
-
+            description = self._describe_assignment(slot, fact_choices)
             is_repeated_line = slot.blank and slot.blank.line > 1
-            is_unused_blank_beside_table = slot.blank and opened.layout and not assignment.source
+            is_unused_blank_beside_table = slot.blank and opened.layout and not opened.setup.get(slot).source
             if not is_repeated_line and not is_unused_blank_beside_table:
                 descriptions.append((format_form_field_label(slot), description))
 

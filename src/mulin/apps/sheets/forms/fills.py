@@ -139,8 +139,8 @@ class ResidentSelectionForm(forms.Form):
             "for_each": bool(opened.answers.get(FOR_EACH)),
         }
 
-        shown_fields = {"day"}
-        optional_fields = {
+        is_shown_by_field = {
+            "day": True,
             "first_day": setup.mode == RowMode.SOURCE,
             "wall": setup.mode not in {RowMode.COUNTS, RowMode.ONE},
             "replace_rows": opened.came_filled,
@@ -148,15 +148,16 @@ class ResidentSelectionForm(forms.Form):
             "for_each": setup.mode == RowMode.ONE,
             "title": opened.layout and find_title_month(opened.form.title, opened.day),
         }
-        shown_fields |= {name for name, is_shown in optional_fields.items() if is_shown}
-        if setup.mode != RowMode.SOURCE:
+        shown_fields = {name for name, is_shown in is_shown_by_field.items() if is_shown}
+        if setup.mode != RowMode.SOURCE:  # the rows are residents, not an app's records
             shown_fields |= self._set_up_condition_fields()
 
         self.fields = {name: field for name, field in self.fields.items() if name in shown_fields}
         if not fixed_place:
             _add_place_field(self, opened.viewer)
 
-    def _set_up_condition_fields(self) -> set[str]:
+    def _build_condition_choices(self) -> dict[str, Sequence[tuple[str, Any]]]:
+        """Return the choices of each condition field that is a choice; it may have none."""
         opened = self.opened
         no_limit = [("", _("不限"))]
         flags = {key: fact.label for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO}
@@ -166,7 +167,6 @@ class ResidentSelectionForm(forms.Form):
         saved_lists = [(query or EVERYBODY, name) for query, name in list_saved_resident_lists(opened.viewer)]
         sex_choices = [(choice.code, choice.label) for choice in opened.catalogue["sex"].choices]
 
-        # A field without choices is not shown.
         choices: dict[str, Sequence[tuple[str, Any]]] = {
             "saved": [],
             "sex": [*no_limit, *sex_choices],
@@ -177,24 +177,34 @@ class ResidentSelectionForm(forms.Form):
             choices["saved"] = [("", _("不使用")), *saved_lists]
         if local_grids:
             choices["grid"] = [*no_limit, *grids.build_grid_choices(local_grids)]
+        return choices
+
+    def _set_up_condition_fields(self) -> set[str]:
+        """Give the condition fields their choices and initial values; return the names of those to show.
+
+        The current conditions that no field can express are left in `extra_conditions`; the box "keep" keeps them.
+        """
+        opened = self.opened
+        choices = self._build_condition_choices()
         for name, field_choices in choices.items():
             self.fields[name].choices = field_choices  # type: ignore[attr-defined]
 
-        self.others: list[Condition] = []  # the conditions that no field can express
+        self.extra_conditions: list[Condition] = []
         for condition in Selection.from_query(opened.setup.query or "").conditions:
             was_prefilled = self._prefill_condition(condition, choices)
             if not was_prefilled:
-                self.others.append(condition)
+                self.extra_conditions.append(condition)
 
-        with catch_refusal():
-            description = Selection(tuple(self.others)).run(opened.viewer, opened.now).describe()
+        with catch_refusal():  # if the selection is refused, the box is not offered
+            description = Selection(tuple(self.extra_conditions)).run(opened.viewer, opened.now).describe()
             self.fields["keep"].label = _("保留条件：%(words)s") % {"words": description}
             self.initial["keep"] = True
 
         shown_fields = {"age_from", "age_to", "any_mark"}
-        if self.others and self.initial.get("keep"):
+        if self.extra_conditions and self.initial.get("keep"):
             shown_fields.add("keep")
-        return shown_fields | {name for name, field_choices in choices.items() if field_choices}
+        fields_with_choices = {name for name, field_choices in choices.items() if field_choices}
+        return shown_fields | fields_with_choices
 
     def _prefill_condition(self, condition: Condition, choices: dict[str, Sequence[tuple[str, Any]]]) -> bool:
         """Set initial field values from a condition; return False if the fields cannot express it."""
@@ -253,7 +263,7 @@ class ResidentSelectionForm(forms.Form):
         if values.get("saved"):
             return "" if values["saved"] == EVERYBODY else str(values["saved"])
 
-        conditions = list(self.others) if values.get("keep") else []
+        conditions = list(self.extra_conditions) if values.get("keep") else []
         if values["age_from"] is not None or values["age_to"] is not None:
             conditions.append(Condition.between("age", values["age_from"], values["age_to"]))
 
@@ -269,7 +279,8 @@ class ResidentSelectionForm(forms.Form):
     @property
     def has_new_conditions(self) -> bool:
         """Return whether the worker has changed whom the form is about."""
-        return bool(CONDITION_FIELDS & set(self.changed_data)) and "age_from" in self.fields
+        has_condition_fields = "age_from" in self.fields
+        return bool(CONDITION_FIELDS & set(self.changed_data)) and has_condition_fields
 
     @property
     def answers(self) -> dict[str, str]:
@@ -297,7 +308,8 @@ class ResidentSelectionForm(forms.Form):
             is_original_title = values["title"] == self.opened.form.title
             changes["title"] = "" if is_original_title else collapse_whitespace(values["title"])
 
-        if "age_from" in values:
+        has_condition_fields = "age_from" in values
+        if has_condition_fields:
             query = self._build_query()
             # A sheet that has rows needs no selection, and an untouched form must not make one of everybody.
             lists_anew = values.get("saved") or values.get("replace_rows") or values.get("update_rows")

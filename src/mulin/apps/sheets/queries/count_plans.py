@@ -1,8 +1,13 @@
-"""Building the plan of a count table's figures."""
+"""Building the plan of a count table's figures.
+
+A measure is whom a label counts, or None if the label is not understood. A cell combines the measures of the
+title, its row and its column.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from decimal import Decimal
 
 from django.utils.translation import gettext as _
@@ -28,8 +33,43 @@ from mulin.core.refusals import require
 from mulin.engines.workbook import Row
 
 
+@dataclass(frozen=True)
+class _RowCounter:
+    """What is needed to count the cells of any one row of a count table."""
+
+    speller: CellFormatter
+    counter: ResidentCounter
+    title_measure: Measure
+    columns: Sequence[Slot]
+    column_measures: Sequence[Measure | None]
+
+    def fill_counts(
+        self, line: PlannedRow, row_measure: Measure | None, *, row_label: str = "", sheet_row: Row | None = None
+    ) -> None:
+        """Write a row's figures into its planned line; a printed number that differs is noted in the plan instead."""
+        for slot, column_measure in zip(self.columns, self.column_measures, strict=True):
+            column_number = slot.column.number if slot.column else 0
+            printed_value = sheet_row.values.get(column_number) if sheet_row else None
+            is_empty = sheet_row is None or column_number in sheet_row.open
+            if not is_empty and not isinstance(printed_value, int | Decimal):  # a printed text is left alone
+                continue
+
+            # A cell labelled as the whole population is not narrowed by the title's conditions.
+            counts_everybody = count_tables.EVERYBODY.search(row_label + slot.label)
+            base_measure = Measure() if counts_everybody else self.title_measure
+            criteria = count_tables.build_cell_counting_criteria(base_measure, row_measure, column_measure)
+            figure = self.counter.count_cell(criteria)
+            if is_empty or self.speller.opened.setup.replace_rows:
+                line.figures[slot.key] = figure
+                line.cells[slot.key] = figure.count.number if figure.count else None
+            elif figure.count and figure.count.number != printed_value:
+                linked_row = PlannedRow(RowSubject(line.item.label, url=figure.count.url), row=line.row)
+                difference = CellDifference(linked_row, slot, sheet_value=printed_value, ours=figure.count.number)
+                self.speller.plan.differences.append(difference)
+
+
 def plan_count_table(speller: CellFormatter) -> None:
-    """Plan a figure for each row and column of a count table."""
+    """Plan a figure for each row and column of a count table, in `speller.plan`."""
     opened = speller.opened
     plan = speller.plan
     counter = count_tables.ResidentCounter(speller.opened)
@@ -42,59 +82,39 @@ def plan_count_table(speller: CellFormatter) -> None:
     row_measures = counter.parse_axis_measures(rows)
     _ask_about_title(speller, depends_on_title=counter.depends_on_title(column_measures, row_measures))
 
-    measures = dict(zip((slot.key for slot in columns + rows), column_measures + row_measures, strict=True))
+    slot_keys = [slot.key for slot in columns + rows]
+    measures = dict(zip(slot_keys, column_measures + row_measures, strict=True))
     plan.questions += _list_label_questions(counter, columns + rows, measures)
+    # The rows and columns about other communities or grids:
     plan.elsewhere = {key for key, measure in measures.items() if counter.is_elsewhere(measure)}
 
+    # Whom the title and each label were read as, in words:
     title_measure = counter.get_title_measure([*column_measures, *row_measures])
     plan.who = counter.describe_measure(title_measure)
     plan.readings = {key: counter.describe_measure(measure) for key, measure in measures.items()}
 
-    def fill_row_counts(line: PlannedRow, measure: Measure | None, label: str, row: Row | None = None) -> PlannedRow:
-        for slot, column_measure in zip(columns, column_measures, strict=True):
-            column_number = slot.column.number if slot.column else 0
-            printed_value = row.values.get(column_number) if row else None
-            is_open = row is None or column_number in row.open
-            if not is_open and not isinstance(printed_value, int | Decimal):  # a printed text is left alone
-                continue
-
-            # A cell labelled as the whole population is not narrowed by the title's conditions.
-            base_measure = Measure() if count_tables.EVERYBODY.search(label + slot.label) else title_measure
-            figure = counter.count_cell(
-                count_tables.build_cell_counting_criteria(base_measure, measure, column_measure)
-            )
-            if is_open or opened.setup.replace_rows:
-                line.figures[slot.key] = figure
-                line.cells[slot.key] = figure.count.number if figure.count else None
-            elif figure.count and figure.count.number != printed_value:
-                linked_row = PlannedRow(RowSubject(line.item.label, figure.count.url), row=line.row)
-                plan.differences.append(CellDifference(linked_row, slot, printed_value, figure.count.number))
-
-        return line
-
+    row_counter = _RowCounter(speller, counter, title_measure, columns, column_measures)
     if rows and opened.layout:
-        for slot, measure, row in zip(rows, row_measures, list_count_table_rows(opened.layout), strict=True):
-            line = fill_row_counts(PlannedRow(RowSubject(slot.label, ""), row=slot.row), measure, slot.label, row)
-            _add_manually_entered_counts(speller, line, slot, row)
+        for slot, measure, sheet_row in zip(rows, row_measures, list_count_table_rows(opened.layout), strict=True):
+            line = PlannedRow(RowSubject(slot.label, url=""), row=slot.row)
+            row_counter.fill_counts(line, measure, row_label=slot.label, sheet_row=sheet_row)
+            _add_manually_entered_counts(speller, line, slot, sheet_row)
             plan.lines.append(line)
-        return
-
-    if opened.layout and opened.layout.kind == "rows" and opened.setup.is_submission:
-        plan.lines = [PlannedRow(RowSubject("", ""), row=row.number) for row in opened.layout.rows]
-        return
-
-    _plan_area_rows(speller, counter, fill_row_counts)
+    elif opened.layout and opened.layout.kind == "rows" and opened.setup.is_submission:
+        # A community's completed file: its rows get no figures.
+        plan.lines = [PlannedRow(RowSubject(label="", url=""), row=row.number) for row in opened.layout.rows]
+    else:
+        _plan_area_rows(speller, row_counter)
 
 
-def _plan_area_rows(
-    speller: CellFormatter, counter: ResidentCounter, fill_row_counts: Callable[[PlannedRow, Measure, str], PlannedRow]
-) -> None:
+def _plan_area_rows(speller: CellFormatter, row_counter: _RowCounter) -> None:
     """Plan the figures of a form that names no rows."""
     opened = speller.opened
     plan = speller.plan
-    for measure, item in _list_areas(counter):
+    for measure, item in _list_areas(row_counter.counter):
         line = speller.build_planned_row(item, list_writable_columns(opened))
-        plan.lines.append(fill_row_counts(line, measure, ""))
+        row_counter.fill_counts(line, measure)
+        plan.lines.append(line)
 
     if not opened.layout:  # a form without a table has only blanks, which take the figures of its one row
         plan.blanks = plan.lines[0].cells
@@ -136,7 +156,10 @@ def _ask_about_title(speller: CellFormatter, *, depends_on_title: bool) -> None:
 def _list_label_questions(
     counter: ResidentCounter, slots: Sequence[Slot], measures: Mapping[str, Measure | None]
 ) -> list[str]:
-    """Ask about labels that name people whom the roll knows, and narrow them in a way that is not understood."""
+    """Ask about labels that name people whom the roll knows, and narrow them in a way that is not understood.
+
+    A slot's "whole" is the row or column of which it counts a part.
+    """
     unclear_slots = [slot for slot in slots if measures[slot.key] is None and counter.opened.setup.get(slot).guessed]
     unclear_keys = {slot.key for slot in unclear_slots}
     whole_keys = {whole.slot.key for whole in counter.wholes.values()}
@@ -146,7 +169,8 @@ def _list_label_questions(
         whole = counter.wholes.get(slot.key)
         if whole and whole.slot.key in unclear_keys:  # the answer about its whole may settle it
             continue
-        if whole or labels.mentions_known_group(slot.printed, counter.vocabulary) or slot.key in whole_keys:
+        is_part_or_whole = whole or slot.key in whole_keys
+        if is_part_or_whole or labels.mentions_known_group(slot.printed, counter.vocabulary):
             unclear_labels.append(slot.printed.strip())
 
     if not unclear_labels:
