@@ -45,6 +45,7 @@ def _verify_voices() -> Iterator[int | Finding]:
     """Check that every report received is waiting, linked, answered, referred, withdrawn or entered by mistake.
 
     This is promise 1. Each state needs its evidence: a link, or the entry that records it.
+    Besides its findings, the check yields 1 for each voice examined, to report progress.
     """
     heard_entries = Entry.objects.filter(verb="heard").count()
     count_by_state = dict(Voice.objects.values_list("state").annotate(n=Count("pk")).order_by())

@@ -50,13 +50,14 @@ def _list_threads_of_solved_matters(place: str, since: date, until: date) -> Que
 
 def register_figures() -> None:
     heard = Voice.objects.exclude(state__in=Voice.GONE)
-    delivered = Commitment.with_unpromised.all()
+    delivered = Commitment.with_unpromised.all()  # the default manager leaves out those that were never promised
     reopenings = exclude_undone_verdicts(Entry.objects.filter(thread__kind="matter", verb="reopened"))
     reopened = QuotableFigure(
         "reopened",
         _("未解决重办次数"),
         _build_row_counter(reopenings, "at", "thread__place_path"),
     )
+    # `against` names the figure to show beside one that would look too good alone.
     for figure in (
         QuotableFigure("heard", _("收到的反映"), _build_row_counter(heard, "heard_at", "place_path")),
         QuotableFigure(

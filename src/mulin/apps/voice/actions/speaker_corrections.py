@@ -81,10 +81,21 @@ def _move_voice_to_corrected_address(voice: Voice, person: Person) -> None:
     if get_community_path(person.place_path) != get_community_path(voice.place_path):
         home = find_community_of_path(voice.place_path) or voice.place  # the voice stays in its community
 
-    if voice.spot_id is not None and voice.spot_id == voice.place_id:
+    problem_is_at_wrong_home = voice.spot_id is not None and voice.spot_id == voice.place_id
+    if problem_is_at_wrong_home:
         voice.spot = person.place if person.place.kind == Kind.DOOR else None
     voice.place = home
     voice.place_path = home.path
+
+
+def _replace_speaker(voice: Voice, person: Person) -> None:
+    """Make a person the speaker, without saving, and clear what was recorded of the previous one."""
+    voice.speaker = person
+    voice.speaker_group = None
+    voice.speaker_name = ""
+    voice.confirmed_at = None
+    if voice.spoken_by_id == person.pk:  # nobody speaks on their own behalf
+        voice.spoken_by = None
 
 
 def reassign_voice_speaker(
@@ -111,14 +122,9 @@ def reassign_voice_speaker(
         _move_voice_to_corrected_address(voice, person)
         evaluation = _find_removable_evaluation(locked, voice, IN_PERSON_METHODS)
 
-        voice.speaker = person
-        voice.speaker_group = None
-        voice.speaker_name = ""
-        voice.confirmed_at = None
-        if voice.spoken_by_id == person.pk:
-            voice.spoken_by = None
+        _replace_speaker(voice, person)
         if slip_astray:
-            voice.slip_mac = ""
+            voice.slip_mac = ""  # without the hash of its secret, the receipt opens nothing
             voice.slip_printed_at = None
 
         writer.add_entry(
@@ -134,11 +140,11 @@ def reassign_voice_speaker(
 
         if evaluation is not None:
             _delete_evaluation(evaluation, voice, writer)
-        unjudged = [number] if evaluation else []
-        speakers.refresh_matter_evaluators([voice], writer, unjudged=unjudged)
-        notifications.readdress_pending_notifications(
-            Addressee(number, person, voice.place_path, phone=bool(voice.speaker_phone)), now=now
-        )
+        voices_to_ask_again = [number] if evaluation else []
+        speakers.refresh_matter_evaluators([voice], writer, unjudged=voices_to_ask_again)
+
+        addressee = Addressee(number, person, voice.place_path, phone=bool(voice.speaker_phone))
+        notifications.readdress_pending_notifications(addressee, now=now)
     return voice
 
 

@@ -15,6 +15,7 @@ from mulin.core.people.phone import extract_phone_digits, is_masked_phone
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.transaction import FoldedTransaction
 
+# The links that carry a flag: the voice repeats another's speaker (`same_as`), or may not evaluate (`judges`).
 LINKS = Prefetch(
     "links",
     VoiceLink.objects.filter(~Q(same_as=None) | Q(judges=False), undone_at=None).select_related(
@@ -40,28 +41,32 @@ def _load_speaker_identities(numbers: Iterable[str]) -> tuple[list[SpeakerIdenti
     """Return the identifying details of the voices' speakers, in the given order, and the withdrawn voices."""
     rows = _SPEAKERS.filter(thread__number__in=[*numbers])
     identities = {}
-    gone = set()
+    withdrawn_numbers = set()
 
-    for number, state, person, name_key, registered_phone, unit, typed_name, phone in rows:
+    for number, state, person_uuid, name_key, registered_phone, unit_uuid, typed_name, typed_phone in rows:
         name = name_key or build_name_key(typed_name)
-        phones = [phone, registered_phone or ""]
+        phones = [typed_phone, registered_phone or ""]
         if not name:  # a masked number counts only together with a name
-            phones = [candidate for candidate in phones if not is_masked_phone(candidate)]
+            phones = [phone for phone in phones if not is_masked_phone(phone)]
         distinct_digits = dict.fromkeys(map(extract_phone_digits, phones))
         identities[number] = SpeakerIdentity(
-            number, str(person or ""), str(unit or ""), name, tuple(filter(None, distinct_digits))
+            voice=number,
+            person=str(person_uuid or ""),
+            unit=str(unit_uuid or ""),
+            name=name,
+            phones=tuple(filter(None, distinct_digits)),
         )
         if state in Voice.GONE:
-            gone.add(number)
+            withdrawn_numbers.add(number)
 
-    return [identities[number] for number in numbers if number in identities], gone
+    return [identities[number] for number in numbers if number in identities], withdrawn_numbers
 
 
 def map_repeat_speakers(numbers: Sequence[str], *, before: Sequence[str] = ()) -> dict[str, str]:
     """Map each further report by the same person to their first one; `before` are the reports already linked."""
     if len(numbers) + len(before) <= 1:
         return {}
-    identities, _gone = _load_speaker_identities([*before, *numbers])
+    identities, _withdrawn_numbers = _load_speaker_identities([*before, *numbers])
     return speakers.map_repeat_voices_to_first(identities)
 
 
@@ -78,18 +83,22 @@ def update_matter_evaluator_flags(
     if state.phase not in LIVE | JUDGING:
         return False
 
-    identities, gone = _load_speaker_identities(state.heard)
+    identities, withdrawn_numbers = _load_speaker_identities(state.heard)
     registered_followers = {
         identity.voice for identity in identities if identity.person and identity.voice in state.following
     }
+    new_evaluators = {*judge, *registered_followers}
 
-    payload = speakers.build_evaluator_flags_payload(state, identities, gone, {*judge, *registered_followers})
-    if undone := sorted({*unjudged} & state.judged.keys()):
-        payload["unjudged"] = undone
-    if payload:
-        after = speakers.apply_evaluator_flag_changes(state, payload)
-        locked.apply_entry("speakers_marked", {**payload, "speakers": len(after.speakers)}, on_behalf_of="")
-    return bool(payload)
+    payload = speakers.build_evaluator_flags_payload(state, identities, withdrawn_numbers, new_evaluators)
+    misattributed_numbers = sorted(number for number in set(unjudged) if number in state.judged)
+    if misattributed_numbers:
+        payload["unjudged"] = misattributed_numbers
+    if not payload:
+        return False
+
+    new_state = speakers.apply_evaluator_flag_changes(state, payload)
+    locked.apply_entry("speakers_marked", {**payload, "speakers": len(new_state.speakers)}, on_behalf_of="")
+    return True
 
 
 def save_evaluator_flags_to_links(
@@ -100,11 +109,13 @@ def save_evaluator_flags_to_links(
     if not changed:
         return
 
-    numbers = {*changed, *(after[voice].first for voice in changed if voice in after)}
-    pks = dict(Voice.objects.filter(thread__number__in=numbers).values_list("thread__number", "pk"))
+    first_voices = {after[voice].first for voice in changed if voice in after}
+    voices = Voice.objects.filter(thread__number__in={*changed, *first_voices})
+    ids_by_number = dict(voices.values_list("thread__number", "pk"))
     for voice in changed:
-        first, judges = after.get(voice, SpeakerMark())
-        VoiceLink.objects.filter(matter=matter, voice=pks[voice]).update(same_as=pks.get(first), judges=judges)
+        flags = after.get(voice, SpeakerMark())
+        link = VoiceLink.objects.filter(matter=matter, voice=ids_by_number[voice])
+        link.update(same_as=ids_by_number.get(flags.first), judges=flags.judges)
 
 
 def find_evaluator_flag_mismatches(matter: Matter, state: rules.MatterState) -> Iterator[str]:

@@ -120,6 +120,15 @@ def _save_voice_with_hotline_deadline(
         locked.save_and_notify()
 
 
+def _make_voice_confidential(writer: RegisterWriter, voice: Voice) -> None:
+    """Withdraw the consent to publish the caller's words and unlink the caller; the voice is not saved here."""
+    if voice.words_public:
+        writer.add_entry(voice.thread, "consent_withdrawn", {})
+    unlink_confidential_caller(voice)
+    if voice.thread.kind == "voice":
+        writer.update_thread(voice.thread, place_path=voice.place_path)
+
+
 def correct_hotline_ticket(*, number: str, ticket: HotlineTicket, by: Viewer, now: datetime) -> Voice:
     """Set or correct a voice's hotline ticket details; a new deadline requires a new reply."""
     with write_to_register(by=by, now=now) as writer:
@@ -129,7 +138,8 @@ def correct_hotline_ticket(*, number: str, ticket: HotlineTicket, by: Viewer, no
         gate.require_permission(by, "matter.open", voice)
         require_active_voice(voice)
         ticket_number = _validate_hotline_ticket(ticket, now, voice)
-        if ticket == HotlineTicket(voice.ticket, voice.ticket_due_at, voice.handed_at, voice.confidential):
+        stored_ticket = HotlineTicket(voice.ticket, voice.ticket_due_at, voice.handed_at, voice.confidential)
+        if ticket == stored_ticket:
             return voice
 
         previous_limit = voice.hotline_limit
@@ -142,11 +152,7 @@ def correct_hotline_ticket(*, number: str, ticket: HotlineTicket, by: Viewer, no
         voice.confidential = ticket.confidential
 
         if becomes_confidential:
-            if voice.words_public:
-                writer.add_entry(voice.thread, "consent_withdrawn", {})
-            unlink_confidential_caller(voice)
-            if voice.thread.kind == "voice":
-                writer.update_thread(voice.thread, place_path=voice.place_path)
+            _make_voice_confidential(writer, voice)
 
         writer.add_entry(voice.thread, "ticket_noted", {})
         _save_voice_with_hotline_deadline(writer, voice, locked, previous_limit)
@@ -154,8 +160,8 @@ def correct_hotline_ticket(*, number: str, ticket: HotlineTicket, by: Viewer, no
         if becomes_confidential:
             speakers.refresh_matter_evaluators([voice], writer)
             search_index.refresh_search_index(search.VOICE, [voice.pk])
-            draft = notifications.Addressee(number, None, voice.place_path, phone=bool(voice.speaker_phone))
-            notifications.readdress_pending_notifications(draft, now=now)
+            addressee = notifications.Addressee(number, None, voice.place_path, phone=bool(voice.speaker_phone))
+            notifications.readdress_pending_notifications(addressee, now=now)
     return voice
 
 
@@ -171,7 +177,8 @@ def save_ticket_reply(*, number: str, text: str, by: Viewer, now: datetime, key:
     """Save the worker's reply to a hotline ticket as sealed text; an empty one restores the generated draft."""
     with write_to_register(by=by, now=now) as writer:
         voice = _lock_hotline_ticket_voice(number, by)
-        if idempotency.claim_form_token(key, now=now) is None:
+        is_first_submission = idempotency.claim_form_token(key, now=now) is None
+        if is_first_submission:
             payload: dict[str, object] = {}
             if text.strip():
                 _sealed, text_ref = store_sealed_text(intake.clean_voice_text(text))

@@ -70,7 +70,7 @@ def render_ticked_rows_pdf(
         day=to_local_date(timezone.now()),
         columns=[typeset.Column(name, share) for name, share in columns.items()],
         rows=lines,
-        lying=True,
+        lying=True,  # landscape
         english=is_english_active(),
     )
     return render_pdf_response("list", sheet, file="ticked", discloses=discloses)

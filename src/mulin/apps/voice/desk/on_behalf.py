@@ -45,17 +45,21 @@ def act_on_behalf_of_speaker(request: Request, number: str) -> HttpResponse:
             number=number, what=data["what"], text=data["text"], for_unit=True, by=viewer, now=now, key=data["key"]
         )
         message = _("已按本人意愿保存：%(what)s") % {"what": speaker_actions.SpeakerAction(data["what"]).label}
+        # The tag tells the browser to discard its draft of this form.
         messages.success(request, message, extra_tags=f"draft-hers-{number}")
         warn_of_new_danger(request, number)
         return request.path
 
     speaker_page = build_speaker_page(voice, now=now)
-    follows_up = False
+    may_follow_up = False
     if speaker_page.may_judge and speaker_page.matter:
-        follows_up = bool(list_voices_for_follow_up(viewer, speaker_page.matter, [voice]))
+        may_follow_up = bool(list_voices_for_follow_up(viewer, speaker_page.matter, [voice]))
 
+    # `SAY` is the form for a new report, which has no place on the page of an existing one.
     take_home_forms = [(value, label) for value, label in Sheet.Form.choices if value != Sheet.Form.SAY]
-    record = build_voice_detail_page(viewer, voice, now, own=speaker_page, follows_up=follows_up, forms=take_home_forms)
+    record = build_voice_detail_page(
+        viewer, voice, now, own=speaker_page, follows_up=may_follow_up, forms=take_home_forms
+    )
     action = Action(
         _("代反映人办理"),
         run_chosen_action,

@@ -43,7 +43,7 @@ KINDS = (Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE, Kind.COMPOUND, Kind.HAMLET)
 
 
 def _build_responsible_unit_cell(route: Route) -> Cell:
-    has_stopped = route.unit.ended_on or not route.unit.answers
+    has_stopped = route.unit.ended_on or not route.unit.answers  # `answers`: matters can be assigned to it
     tags = ((_("已停止承接"), "warm"),) if has_stopped else ()
     return Cell(route.unit.title, tags=tags)
 

@@ -49,7 +49,7 @@ class SavedReplyRow:
 
 
 def _read_saved_replies(request: Request) -> list[str]:
-    return str(getattr(request.user, "sentences", "")).splitlines()
+    return str(getattr(request.user, "sentences", "")).splitlines()  # stored one a line
 
 
 def add_saved_reply_fields(form: AnyForm, request: Request) -> AnyForm:
@@ -107,7 +107,7 @@ def manage_saved_replies(request: Request) -> HttpResponse:
         for row in rows:
             delete_saved_phrase(text=row.text, by=by)
 
-    if "drop" in request.POST:
+    if "drop" in request.POST:  # names one reply by its text, unlike the bulk action below
         delete_ticked_replies([SavedReplyRow(request.POST["drop"])])
         messages.success(request, _("已删除。"))
         return redirect("voice:sentences")

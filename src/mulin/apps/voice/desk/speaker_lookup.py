@@ -31,7 +31,10 @@ class Unclear(Exception):  # noqa: N818 - not a fault: a question back
 
 
 class _NameLookup(NamedTuple):
-    """A name field of the intake form, with the hidden field that asks which person is meant."""
+    """A name field of the intake form, with the hidden field that asks which person is meant.
+
+    `field` and `question` are the names of these two fields; `home` is where the person is said to live.
+    """
 
     form: IntakeForm
     field: str
@@ -73,11 +76,13 @@ def identify_speaker(form: IntakeForm, place: Place, viewer: Viewer, now: dateti
     if unit is not None:
         return Speaker(group=unit, phone=phone)
 
-    present_person = _resolve_or_add_person(_NameLookup(form, "name", "person", place), viewer, now, phone)
+    present_lookup = _NameLookup(form, field="name", question="person", home=place)
+    present_person = _resolve_or_add_person(present_lookup, viewer, now, phone)
     if not form.cleaned_data.get("for_whom"):
         return Speaker(person=present_person, phone=phone)
 
-    represented_person = _resolve_or_add_person(_NameLookup(form, "for_whom", "for_person", place), viewer, now)
+    represented_lookup = _NameLookup(form, field="for_whom", question="for_person", home=place)
+    represented_person = _resolve_or_add_person(represented_lookup, viewer, now)
     through = None if represented_person == present_person else present_person
     return Speaker(person=represented_person, phone=phone, through=through)
 
@@ -110,32 +115,32 @@ def _require_resident_within_reach(person: Person, viewer: Viewer) -> None:
         raise Refusal(_("%(name)s已登记为去世。如登记有误，请先在其档案中撤销。") % {"name": person.name})
 
 
-def _find_resident_by_name_and_door(lookup: _NameLookup, viewer: Viewer) -> tuple[list[Person], bool] | None:
+def _find_resident_by_name_and_door(lookup: _NameLookup, viewer: Viewer) -> Person | None:
     """Return the resident for a name and door typed in one field, as lists print them; None for a plain name."""
     if find_scanned_or_typed_card(lookup.name) or not any(find_door_numbers(lookup.name)):
         return None
     people, is_certain = find_people_by_typed_text(lookup.name, viewer)
     if not is_certain or len(people) != 1:
         raise Refusal(_("未找到居民“%(typed)s”。此处请只填姓名，门牌请填在“门牌”栏。") % {"typed": lookup.name})
-    return people, True
+    return people[0]
 
 
 def _find_picked_or_identified_person(lookup: _NameLookup, viewer: Viewer) -> Person | None:
     """Return the person whose card number or initials were typed, or who was picked; None for a full name."""
     try:
-        found = _find_resident_by_name_and_door(lookup, viewer)
-        if found is None:
-            found = find_people_by_card_or_initials(lookup.name, viewer, home=lookup.home)
+        resident = _find_resident_by_name_and_door(lookup, viewer)
+        if resident is not None:
+            return resident
+        people, is_certain = find_people_by_card_or_initials(lookup.name, viewer, home=lookup.home)
     except Refusal as refusal:
         lookup.form.add_error(lookup.field, str(refusal))
         raise Unclear from refusal
 
-    people, is_certain = found
     if is_certain:
         return people[0]
 
     candidates = [build_namesake_details(namesake) for namesake in people]
-    if lookup.answer and not candidates:
+    if lookup.answer and not candidates:  # a full name was typed, and the worker has picked among its namesakes
         candidates = list_visible_namesakes(lookup.name, lookup.form.cleaned_data["community"].path, viewer=viewer)
 
     person = disambiguation.find_chosen_person(lookup.answer, candidates)
