@@ -15,12 +15,14 @@ def _choose_options_by_most_votes(
     """Return the budget options chosen in order of votes, and any tied options at which choosing stopped."""
     chosen: list[str] = []
     ranked_keys = sorted((key for key in costs if ticks[key]), key=lambda key: -ticks[key])
+    money_left = money
     for _ticks, tied_keys in groupby(ranked_keys, key=ticks.__getitem__):
-        affordable_keys = [key for key in tied_keys if costs[key] <= money]
-        money -= sum(costs[key] for key in affordable_keys)
-        if money < 0:
+        affordable_keys = [key for key in tied_keys if costs[key] <= money_left]
+        total_cost = sum(costs[key] for key in affordable_keys)
+        if total_cost > money_left:  # each of them fits, but not all together
             return chosen, affordable_keys
         chosen += affordable_keys
+        money_left -= total_cost
 
     return chosen, []
 
@@ -35,9 +37,11 @@ def _count_votes_needed_to_win(key: str, costs: Mapping[str, int], ticks: Mappin
         chosen, _tied = _choose_options_by_most_votes(costs, {**ticks, key: votes}, money)
         return key in chosen
 
-    thresholds = {votes + lead for votes in (0, *ticks.values()) for lead in (0, 1)}
-    candidates = sorted(votes for votes in thresholds if votes > ticks[key])
-    first_win = bisect_left(candidates, x=True, key=wins_with)  # False sorts before True
+    level_counts = {0, *ticks.values()}
+    passing_counts = {votes + 1 for votes in level_counts}
+    candidates = sorted(votes for votes in level_counts | passing_counts if votes > ticks[key])
+    # A binary search for the first candidate that wins: `wins_with` is False up to it and True from it on.
+    first_win = bisect_left(candidates, x=True, key=wins_with)
     if first_win == len(candidates):
         return 0
     return candidates[first_win] - ticks[key]
@@ -67,7 +71,7 @@ def most_ticks(costs: Mapping[str, int], ballots: Iterable[Iterable[str]], money
     >>> lamp.money_missing, lamp.ticks_missing
     (3000, 2)
     """
-    groups, ticks = group_identical_ballots(costs, ballots, money)
+    ballot_counts, ticks = group_identical_ballots(costs, ballots, money)
     chosen, tied = _choose_options_by_most_votes(costs, ticks, money)
     money_left = money - sum(costs[key] for key in chosen)
 
@@ -85,4 +89,4 @@ def most_ticks(costs: Mapping[str, int], ballots: Iterable[Iterable[str]], money
         lines.append(Line(key, costs[key], ticks[key], state, money_missing, ticks_missing))
 
     ties = (tuple(tied),) if tied else ()
-    return Outcome(money, groups.total(), tuple(lines), ties)
+    return Outcome(money, ballot_counts.total(), tuple(lines), ties)

@@ -94,7 +94,7 @@ def draw_logo_mark(
 def _render_logo_mark(face: Face, at: Point, side: float, look: Look, *, ring: bool) -> str:
     drawing = Drawing(side, side, face.name)
     colours = face.palette
-    scale = side / 100
+    scale = side / 100  # the logo is designed on a square of 100 units
     tones: dict[str, Rgb]
     if look == "ink":
         tones = {"light": WHITE, "gold": WHITE, "soft": WHITE, "ground": BLACK}
@@ -110,7 +110,7 @@ def _render_logo_mark(face: Face, at: Point, side: float, look: Look, *, ring: b
         radius, pen = (49.0, 2.0) if look == "reversed" else (45.4, 1.4)
         drawing.stroke(build_circle(radius * scale, centre_x, centre_y), tones["gold"], pen * scale)
 
-    motif_scale = scale * (1 if ring else 1.16)
+    motif_scale = scale * (1 if ring else 1.16)  # without the ring, the motif is drawn larger
     for shape in _get_motif_shapes(face.motif):
         outline = shape.outline.scaled(motif_scale).moved(centre_x, centre_y)
         if shape.pen:

@@ -1,4 +1,8 @@
-"""A community's style guide on one A3 sheet, for the office wall and for print shops."""
+"""A community's style guide on one A3 sheet, for the office wall and for print shops.
+
+Lengths are millimetres. `words` takes a text, its (x, baseline), its size, a font and a colour, and shrinks the
+text to `most` wide. `place` takes a drawing and its upper left corner.
+"""
 
 from __future__ import annotations
 

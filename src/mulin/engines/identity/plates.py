@@ -1,4 +1,8 @@
-"""Plates for doors, houses and stairwells."""
+"""Plates for doors, houses and stairwells.
+
+Lengths are millimetres. `drawing.words` takes a text, its (x, baseline), its size, a font and a colour; it shrinks
+the text to `most` wide and returns the width drawn. A font's `wide` measures a text without drawing it.
+"""
 
 from __future__ import annotations
 
@@ -76,10 +80,10 @@ def door(face: Face, type_: Type, room: Room) -> Drawing:
     # The foot: a rule, the logo and the community's name.
     drawing.stroke(parse_svg_path("M131 101L306 101"), colours.gold, 0.8)
     draw_logo_mark(drawing, face, (131, 108), side=21, ring=False)
-    name_room = 115 if room.link else 149  # the QR code takes the rest
-    drawing.words(face.name, (157, 122.6), 11.5, type_.serif, colours.main, most=name_room, spacing=0.03)
+    max_name_width = 115 if room.link else 149  # the QR code takes the rest
+    drawing.words(face.name, (157, 122.6), 11.5, type_.serif, colours.main, most=max_name_width, spacing=0.03)
     if room.link:
-        drawing.code(room.link, (283, 107), 23, colours.ink)
+        drawing.code(room.link, (283, 107), side=23, colour=colours.ink)
 
     return drawing
 
@@ -91,13 +95,15 @@ def house(face: Face, type_: Type, plate: House) -> Drawing:
     drawing.ground(colours.main)
 
     # The number and its counting word, centred together; a long number is set smaller.
-    kind_width = 8 + type_.bold.wide(plate.kind, size=50)
-    size = min(196.0, (328 - kind_width) / type_.bold.wide(plate.number, size=1))
+    gap = 8
+    kind_width = gap + type_.bold.wide(plate.kind, size=50)
+    largest_fitting_size = (328 - kind_width) / type_.bold.wide(plate.number, size=1)
+    size = min(196.0, largest_fitting_size)
     number_width = type_.bold.wide(plate.number, size)
     left = (400 - number_width - kind_width) / 2
     baseline = 110 + 0.36 * size  # however long the number is, it stands in the middle
     drawing.words(plate.number, (left, baseline), size, type_.bold, PAPER)
-    drawing.words(plate.kind, (left + number_width + 8, baseline), 50, type_.bold, colours.gold)
+    drawing.words(plate.kind, (left + number_width + gap, baseline), 50, type_.bold, colours.gold)
 
     # The foot: the estate on the left and, if there is room, the community on the right; English below.
     drawing.stroke(parse_svg_path("M34 216L366 216"), colours.gold, 0.9)
@@ -130,10 +136,12 @@ def storey(face: Face, type_: Type, floor: Floor) -> Drawing:
 
     # The number and 层, centred together; a long number is set smaller.
     text = str(floor.number)
-    size = min(138.0, 126 / type_.bold.wide(text, size=1))
+    largest_fitting_size = 126 / type_.bold.wide(text, size=1)
+    size = min(138.0, largest_fitting_size)
     number_width = type_.bold.wide(text, size)
-    left = (200 - number_width - 36) / 2
-    baseline = 102 + 0.36 * size
+    suffix_width = 36  # a gap of 6, and 层 at size 30
+    left = (200 - number_width - suffix_width) / 2
+    baseline = 102 + 0.36 * size  # however long the number is, it stands in the middle
     drawing.words(text, (left, baseline), size, type_.bold, colours.main)
     drawing.words("层", (left + number_width + 6, baseline), 30, type_.bold, colours.main)
 

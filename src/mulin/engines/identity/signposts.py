@@ -1,4 +1,8 @@
-"""Signposts: destination, direction, minutes at an older person's pace, and wheelchair access."""
+"""Signposts: destination, direction, minutes at an older person's pace, and wheelchair access.
+
+The drawings are in millimetres. `drawing.words` takes a text, its (x, baseline), its size, a font and a colour; it
+shrinks the text to `most` wide and returns the width drawn.
+"""
 
 from __future__ import annotations
 
@@ -56,6 +60,7 @@ def bearing(metres: Sequence[tuple[float, float]], along: float = 25) -> int | N
 
     """
     start_east, start_north = metres[0]
+    # Move (east, north) along the walk until `along` metres are covered or the walk ends.
     east, north = metres[0]
     distance_walked = 0.0
     for next_east, next_north in metres[1:]:
@@ -145,7 +150,7 @@ def post(face: Face, type_: Type, pointers: Sequence[Pointer], note: str = "") -
     drawing = Drawing(PANEL_WIDTH, height, f"{face.name} 指路牌")
     drawing.ground(colours.main)
 
-    draw_logo_mark(drawing, face, (30, 17), 62, "reversed")
+    draw_logo_mark(drawing, face, (30, 17), side=62, look="reversed")
     drawing.words(face.name, (110, 59), 33, type_.serif, PAPER, most=320, spacing=0.04)
     drawing.words(face.name_en, (PANEL_WIDTH - 30, 57), 15, type_.plain, colours.soft, most=214, anchor="end")
 

@@ -1,4 +1,8 @@
-"""Account commands (open, limits, freeze, thaw, close), written as journal rows so that they can be replayed."""
+"""Account commands (open, limits, freeze, thaw, close), written as journal rows so that they can be replayed.
+
+`command.src` is the number of the account. An account's `posted` is its balance, `held_out` and `held_in` are minutes
+on hold that would leave or reach it, and `floor` and `ceiling` bound it, with None for no bound.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +45,7 @@ def _validate_account_opening(draft: LedgerDraft, command: Command) -> Refused |
         return Refused("malformed")
     if command.src in draft.accounts:
         return Refused("account_exists")
-    if settings.kind in draft.roles:
+    if settings.kind in draft.roles:  # the one `issue` and the one `debt` account, by kind
         return Refused("one_only")
     if settings.floor is not None and settings.floor > 0:
         return Refused("floor")

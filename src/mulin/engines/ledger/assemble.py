@@ -73,7 +73,7 @@ def build_state_from_rows(
         keys={row.key: number for number, row in rows_by_number.items()},
         reversed_by=reversed_by,
         settled_by=settled_by,
-        visits={visit: VisitUsage(turn, bool(live)) for visit, turn, live in uses},
+        visits={visit: VisitUsage(turn, in_effect=bool(in_effect)) for visit, turn, in_effect in uses},
         services=services_by_helper,
         number=head_number,
         head=head_hash,

@@ -80,6 +80,8 @@ def is_valid_inclusion_proof(text: str, place: int, size: int, proof: Sequence[s
 
     siblings = [bytes.fromhex(node) for node in proof]
     node = _hash_leaf(text)
+
+    # Walk down from the root to the leaf, noting at each node whether the way goes left.
     low = 0
     high = size
     left_turns: list[bool] = []
@@ -94,6 +96,7 @@ def is_valid_inclusion_proof(text: str, place: int, size: int, proof: Sequence[s
     if len(left_turns) != len(siblings):
         return False
 
+    # Walk back up, hashing the node with its sibling at each level.
     for is_left_child, sibling in zip(reversed(left_turns), siblings, strict=True):
         node = _hash_inner_node(node, sibling) if is_left_child else _hash_inner_node(sibling, node)
 
