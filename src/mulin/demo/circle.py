@@ -34,7 +34,7 @@ Act = Callable[..., object]  # takes `now`
 
 
 class FacilitySchedule:
-    """The demo year's facility events, as actions scheduled by day."""
+    """The demo year's facility events, as actions scheduled by day; `raw` is one event's table in `circle.toml`."""
 
     def __init__(self, stage: DemoContext, communities: set[str]) -> None:
         self.stage = stage
@@ -54,15 +54,14 @@ class FacilitySchedule:
 
         for raw in events["reported"]:
             self._schedule_action(raw["day"], raw["community"], partial(self._report_facility_problem, raw))
-            if "looked" in raw:
-                self._schedule_action(
-                    raw["looked"], raw["community"], partial(self._record_facility_problem_check, raw)
-                )
+            if "looked" in raw:  # the day on which a worker checks the report on site
+                check_report = partial(self._record_facility_problem_check, raw)
+                self._schedule_action(raw["looked"], raw["community"], check_report)
 
         for raw in events["closed"]:
             self._schedule_action(raw["day"], raw["community"], partial(self._close_facility, raw))
 
-        for raw in events["coming"]:
+        for raw in events["coming"]:  # services that come to the home
             office = self.stage.cast.get_office_member(0)
             street = self.stage.ground.street
             self.days.append((FIRST_WEEK, partial(_add_home_service, raw, by=office, place=street)))
@@ -128,9 +127,12 @@ class FacilitySchedule:
         wishes = []
         for index, code in enumerate(ROOMS):
             if code in MOST_WANTED_ROOMS:
-                wishes.append((code, FIRST))
+                priority = FIRST
+            elif index % 2:  # the other rooms take the two lower priorities in turn
+                priority = WANTED
             else:
-                wishes.append((code, WANTED if index % 2 else MAY))
+                priority = MAY
+            wishes.append((code, priority))
 
         spot = interpolate_point(self.town.get_community_layout(ESTATE).outline, across=50, up=50)
         question = RoomPlanQuestion(

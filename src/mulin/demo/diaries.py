@@ -46,13 +46,13 @@ def seed_diaries(stage: DemoContext, communities: set[str]) -> list[Iterator[dat
 
 
 class DiarySeeder:
-    """The seeder of one worker's diary for the demo year."""
+    """The seeder of one worker's diary for the demo year; `raw` is one entry's table in the diary's TOML file."""
 
     def __init__(self, stage: DemoContext, community: str) -> None:
         self.stage = stage
         self.community = community
         self.worker: Viewer = stage.cast.get_worker(community, 0)
-        self.agenda: list[tuple[datetime, int, Act]] = []
+        self.agenda: list[tuple[datetime, int, Act]] = []  # a heap; an action may add later ones while it runs
         self.count = 0
 
     def seed_entries(self) -> Iterator[datetime]:
@@ -97,17 +97,20 @@ class DiarySeeder:
         if person:
             diary.set_visit_result(uuid=entry.uuid, result=VisitResult.SEEN, by=self.worker, now=now)
 
-        if "done" in raw:
+        self._schedule_entry_follow_ups(raw, entry)
+        if "voice" in raw:
+            self._create_voice_from_diary_entry(raw, index, entry, person, now)
+
+    def _schedule_entry_follow_ups(self, raw: dict[str, Any], entry: DiaryEntry) -> None:
+        """Schedule what comes after an entry; "done", "looked" and "add" give the days after it was written."""
+        if "done" in raw:  # the issue that the entry tracks is settled
             item_uuid = entry.things.get(way=Way.WATCHED).uuid
-            self._schedule_follow_up(raw, raw["done"], lambda later: self._mark_follow_up_done(entry, item_uuid, later))
-        if "looked" in raw:
-            self._schedule_follow_up(raw, raw["looked"], lambda later: self._mark_follow_up_done(entry, None, later))
+            self._schedule_follow_up(raw, raw["done"], partial(self._mark_follow_up_done, entry, item_uuid))
+        if "looked" in raw:  # the worker has looked in again: without an item, the whole entry is followed up
+            self._schedule_follow_up(raw, raw["looked"], partial(self._mark_follow_up_done, entry, None))
 
         for days, text in raw.get("add", ()):
             self._schedule_follow_up(raw, days, partial(self._append_to_diary_entry, entry, text))
-
-        if "voice" in raw:
-            self._create_voice_from_diary_entry(raw, index, entry, person, now)
 
     def _schedule_follow_up(self, raw: dict[str, Any], days: int, action: Act) -> None:
         self._schedule_action(self._get_diary_entry_datetime(raw, days), action)
@@ -120,7 +123,7 @@ class DiarySeeder:
 
     def _tag_oldest_resident_in_diary(self, entry: DiaryEntry, now: datetime) -> Person | None:
         """Tag in a diary entry the oldest resident of the flat visited, and return that person, if any."""
-        _households, residents = list_residents_at_diary_address(entry, self.worker)
+        _households, residents = list_residents_at_diary_address(entry, self.worker)  # by year of birth
         if not residents:
             return None
 

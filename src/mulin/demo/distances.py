@@ -37,9 +37,12 @@ YES = (66, 52, 64, 60)  # the percentage of yes for each question
 
 
 def _compute_mood(code: str, turn: int, *, is_newcomer: bool) -> int:
-    """Return the percentage points by which a resident is more likely than `YES` to say yes in a survey."""
+    """Return the percentage points by which a resident is more likely than `YES` to say yes in a survey.
+
+    `turn` is 0 for the first survey and 1 for the second.
+    """
     if code == BETTER:
-        community_mood = 36 * turn - 24
+        community_mood = 36 * turn - 24  # from -24 to +12
     elif code == SAME:
         community_mood = -6
     else:
@@ -47,6 +50,22 @@ def _compute_mood(code: str, turn: int, *, is_newcomer: bool) -> int:
 
     newcomer_penalty = 16 if is_newcomer else 0
     return community_mood - newcomer_penalty + 3
+
+
+def _draw_answer_values(rng: random.Random, code: str, turn: int) -> dict[str, list[int]]:
+    """Draw one resident's answers: for each question, the number of the chosen option, counted from 1."""
+    is_newcomer = rng.randrange(100) < 22
+    landless_percent = 70 if code in RESETTLED else 8
+    is_landless = rng.randrange(100) < landless_percent
+    mood = _compute_mood(code, turn, is_newcomer=is_newcomer)
+
+    values = {}
+    for question, yes_percent in zip(OUTCOMES.values(), YES, strict=True):
+        says_yes = rng.randrange(100) < yes_percent + mood
+        values[question.key] = [1 if says_yes else rng.choice((2, 2, 3))]  # yes, no, or hard to say
+    values["q5"] = [1 if is_newcomer else 2]  # has lived here for under five years, or longer
+    values["q6"] = [1 if is_landless else 3]  # the land was requisitioned, or there never was any
+    return values
 
 
 def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: datetime) -> None:
@@ -61,18 +80,7 @@ def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: dat
             continue
 
         _street_code, code, *_rest = path.split("/")
-        is_newcomer = rng.randrange(100) < 22
-        landless_percent = 70 if code in RESETTLED else 8
-        is_landless = rng.randrange(100) < landless_percent
-        mood = _compute_mood(code, turn, is_newcomer=is_newcomer)
-
-        # An answer is the number of the chosen option, and the first is yes.
-        values = {}
-        for question, yes_percent in zip(OUTCOMES.values(), YES, strict=True):
-            says_yes = rng.randrange(100) < yes_percent + mood
-            values[question.key] = [1 if says_yes else rng.choice((2, 2, 3))]
-        values["q5"] = [1 if is_newcomer else 2]
-        values["q6"] = [1 if is_landless else 3]
+        values = _draw_answer_values(rng, code, turn)
 
         (door,) = rng.choices((Door.WEB, Door.PAPER, Door.PHONE), weights=(40, 46, 14))
         answered_at = now + timedelta(days=rng.randrange(12), minutes=rng.randrange(480))
@@ -81,7 +89,7 @@ def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: dat
             answered_at = now + timedelta(minutes=rushed_count)
             rushed_count -= 1
 
-        (age_group,) = rng.choices(list_age_groups(18, 120), weights=(22, 38, 26, 14))
+        (age_group,) = rng.choices(list_age_groups(18, 120), weights=(22, 38, 26, 14))  # from young to old
         answered_ids.append(invitation_id)
         answers.append(
             SurveyAnswer(
@@ -107,13 +115,14 @@ def seed_yearly_surveys(stage: DemoContext) -> Iterator[datetime]:
     by = stage.cast.get_office_member(0)
     for turn, day in enumerate(DAYS):
         yield (now := start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=9))
-        if (households := Household.objects.count()) < MIN_HOUSEHOLDS:
+        household_count = Household.objects.count()
+        if household_count < MIN_HOUSEHOLDS:
             return
 
         survey = yearly.prepare_yearly_survey(by=by, now=now)
         number = survey.thread.number
         sampling.announce_sampling_method(
-            number=number, seed="年年问一声", total=households * 2 // 5, fixed=False, by=by, now=now
+            number=number, seed="年年问一声", total=household_count * 2 // 5, fixed=False, by=by, now=now
         )
         yield (now := now + timedelta(days=1))
         sampling.draw_survey_sample(number=number, by=by, now=now)
@@ -125,10 +134,8 @@ def seed_yearly_surveys(stage: DemoContext) -> Iterator[datetime]:
         stage.done += 7
 
 
-def seed_monthly_indicators(stage: DemoContext) -> Iterator[datetime]:
-    """Classify the housing estates, then store each month's indicators as the nightly job would."""
-    first_day = get_demo_date(stage.today, 0)
-    yield (now := start_of_day(first_day) + timedelta(hours=9))
+def _classify_estates(stage: DemoContext, now: datetime) -> None:
+    """Mark the compounds that are resettlement estates or old estates."""
     for compound in Place.objects.filter(kind=Kind.COMPOUND).order_by("path"):
         _street_code, community_code, *_rest = compound.path.split("/")
         if community_code in RESETTLED:
@@ -140,6 +147,13 @@ def seed_monthly_indicators(stage: DemoContext) -> Iterator[datetime]:
         places.rename_place(
             place=compound, name=compound.name, estate=estate, by=stage.cast.get_office_member(0), now=now
         )
+
+
+def seed_monthly_indicators(stage: DemoContext) -> Iterator[datetime]:
+    """Classify the housing estates, then store each month's indicators as the nightly job would."""
+    first_day = get_demo_date(stage.today, 0)
+    yield (now := start_of_day(first_day) + timedelta(hours=9))
+    _classify_estates(stage, now)
 
     month = shift_month(first_day, 1)
     while month <= stage.today:

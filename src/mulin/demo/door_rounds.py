@@ -68,7 +68,8 @@ def seed_door_rounds(stage: DemoContext, code: str, now: datetime) -> None:
 
     for turn, stops in enumerate(doors):
         visited_at = yesterday + timedelta(minutes=MINUTES_PER_DOOR * (turn + 1))
-        visit = DoorVisit(time=VisitTime(visited_at, visited_at), stops=[_answer_stop(stop, turn) for stop in stops])
+        visit_time = VisitTime(at=visited_at, known_at=visited_at)
+        visit = DoorVisit(time=visit_time, stops=[_answer_stop(stop, turn) for stop in stops])
         record_door_visit(visit=visit, by=worker, now=visited_at)
 
 

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from typing import Any
 
 from django.utils.translation import gettext_noop
 
 from mulin.apps.governance.actions import demands, mandates
 from mulin.apps.mediation import actions as mediation
+from mulin.core.gate import Viewer
 from mulin.core.groups.actions import add_group_member, appoint_to_office, create_group
 from mulin.core.groups.models import GroupKind
 from mulin.core.meetings.queries.electorate import list_adult_residents
+from mulin.core.people.models import Person
+from mulin.core.places.models import Place
 from mulin.demo.context import DemoContext
 
 COMMITTEE = {"GH": ("闻秋实", "常守义", "宁小禾", "习长青", "晏如意", "居安"), "HT": ("莫知秋", "时有年")}
@@ -51,11 +54,7 @@ def seed_self_government(stage: DemoContext, now: datetime) -> None:
                     group=group, title=gettext_noop("委员"), holder_name=name, starts_on=starts_on, **action_kwargs
                 )
 
-        adults = (
-            list_adult_residents(place.path, stage.today).filter(birth_year__lt=stage.today.year - 30).order_by("-pk")
-        )
-        one_adult_by_home = {adult.place_id: adult for adult in adults}
-        people = list(one_adult_by_home.values())[:count]
+        people = _choose_representatives(place, stage.today, count)
         for person in people:
             add_group_member(group=delegates, person=person, on=starts_on, **action_kwargs)
 
@@ -68,17 +67,29 @@ def seed_self_government(stage: DemoContext, now: datetime) -> None:
             **action_kwargs,
         )
         if len(people) == count:  # a demo with few residents has too few for the rest
-            demand = demands.start_meeting_demand(
-                place=place, body="assembly", topic=TOPICS[code], person=people[0], **action_kwargs
-            )
-            demands.sign_meeting_demand(number=demand.thread.number, people=people[: count // 4], **action_kwargs)
+            _seed_demand_and_mediation(place, TOPICS[code], people, **action_kwargs)
 
-            case = mediation.open_mediation_case(
-                place=place,
-                first=people[-1],
-                second=people[-2],
-                text="倒车碰坏了对方的三轮车，两家对修车的钱该出多少说不拢。",
-                mediator=action_kwargs["by"].name,
-                **action_kwargs,
-            )
-            mediation.record_party_consent(number=case.thread.number, party=1, answer="private", **action_kwargs)
+
+def _choose_representatives(place: Place, today: date, count: int) -> list[Person]:
+    """Return up to `count` residents over thirty, no two from the same home."""
+    adults = list_adult_residents(place.path, today).filter(birth_year__lt=today.year - 30).order_by("-pk")
+    one_adult_by_home = {adult.place_id: adult for adult in adults}
+    return list(one_adult_by_home.values())[:count]
+
+
+def _seed_demand_and_mediation(place: Place, topic: str, people: list[Person], *, by: Viewer, now: datetime) -> None:
+    """Seed a demand for a meeting that a quarter of the people sign, and a mediation between the last two."""
+    demand = demands.start_meeting_demand(place=place, body="assembly", topic=topic, person=people[0], by=by, now=now)
+    signers = people[: len(people) // 4]
+    demands.sign_meeting_demand(number=demand.thread.number, people=signers, by=by, now=now)
+
+    case = mediation.open_mediation_case(
+        place=place,
+        first=people[-1],
+        second=people[-2],
+        text="倒车碰坏了对方的三轮车，两家对修车的钱该出多少说不拢。",
+        mediator=by.name,
+        by=by,
+        now=now,
+    )
+    mediation.record_party_consent(number=case.thread.number, party=1, answer="private", by=by, now=now)

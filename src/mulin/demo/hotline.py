@@ -20,7 +20,10 @@ DAY = timedelta(days=1)
 
 
 class TicketSpec(NamedTuple):
-    """A demo hotline ticket: how many days ago it came, the days allowed for a reply, and its outcome."""
+    """A demo hotline ticket: how many days ago it came, the days allowed for a reply, and its outcome.
+
+    With a `title` it becomes a matter, with a `result` the work is finished, and if `assessed` the caller has rated it.
+    """
 
     ago: int
     days: int
@@ -85,9 +88,14 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
     worker = stage.cast.get_worker(COMMUNITY, 0)
     unit = stage.cast.groups[UNIT]
     due = end_of_day(day + timedelta(days=call.days))
-    ticket_number = f"DH{day:%y%m%d}{417 + 38 * index:05}"
+    ticket = tickets.HotlineTicket(
+        number=f"DH{day:%y%m%d}{417 + 38 * index:05}",
+        due_at=due,
+        handed_at=now - HOUR,
+        confidential=call.confidential,
+    )
     number = tickets.record_hotline_ticket(
-        ticket=tickets.HotlineTicket(ticket_number, due, now - HOUR, call.confidential),
+        ticket=ticket,
         words=call.words,
         community=stage.ground.communities[COMMUNITY],
         where=call.where,
@@ -122,9 +130,9 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
 
     if call.assessed:
         yield (now := now + DAY)
-        caller = stage.cast.viewers[CALLBACK]
+        callback_worker = stage.cast.viewers[CALLBACK]
         evaluations.record_evaluation(
-            voice=number, heard=True, solved=True, satisfied=5, how="phone", by=caller, now=now
+            voice=number, heard=True, solved=True, satisfied=5, how="phone", by=callback_worker, now=now
         )
         tickets.mark_ticket_replied(number=number, by=worker, now=now)
         stage.done += 2

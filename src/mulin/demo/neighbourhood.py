@@ -81,11 +81,11 @@ def create_demo_places(town: Town) -> DemoPlaces:
     """Create the demo's places from the sub-district down to the buildings."""
     width, height = town.size
     street = _build_place(
-        None,
-        Kind.STREET,
-        STREET_CODE,
-        STREET_NAME,
-        (width // 2, height // 2),
+        parent=None,
+        kind=Kind.STREET,
+        code=STREET_CODE,
+        name=STREET_NAME,
+        at=(width // 2, height // 2),
         name_en=STREET_NAME_EN,
         shape=format_geojson_polygon(town.outline),
     )
@@ -95,18 +95,17 @@ def create_demo_places(town: Town) -> DemoPlaces:
     communities = {area.plan.code: _build_community_place(street, area, index) for index, area in enumerate(town.areas)}
     Place.objects.bulk_create(communities.values())
 
-    parts = [
-        (area, part, _build_compound_place(communities[area.plan.code], area, index))
-        for area in town.areas
-        for index, part in enumerate(area.parts)
-    ]
-    Place.objects.bulk_create(compound for _area, _part, compound in parts)
+    compounds = []
+    for area in town.areas:
+        for index, compound_layout in enumerate(area.parts):
+            compound = _build_compound_place(communities[area.plan.code], area, index)
+            compounds.append((area, compound_layout, compound))
+    Place.objects.bulk_create(compound for _area, _layout, compound in compounds)
 
-    buildings = {
-        (area.plan.code, building.number): _build_building_place(compound, area, building)
-        for area, part, compound in parts
-        for building in part.buildings
-    }
+    buildings = {}
+    for area, compound_layout, compound in compounds:
+        for building in compound_layout.buildings:
+            buildings[(area.plan.code, building.number)] = _build_building_place(compound, area, building)
     Place.objects.bulk_create(buildings.values())
     return DemoPlaces(town, street, communities, buildings)
 
@@ -142,20 +141,20 @@ def _build_compound_place(community: Place, area: CommunityLayout, index: int) -
     )
 
 
-def _build_building_place(part: Place, area: CommunityLayout, building: Building) -> Place:
+def _build_building_place(compound: Place, area: CommunityLayout, building: Building) -> Place:
     unit = "组" if area.plan.village else "幢"
     name = f"{building.number}{unit}"
-    return _build_place(part, Kind.BUILDING, str(building.number), name, building.at)
+    return _build_place(compound, Kind.BUILDING, str(building.number), name, building.at)
 
 
 def create_door_places(ground: DemoPlaces, doors: Iterable[tuple[str, str]]) -> None:
     """Bulk-create doors from (community code, `building-door`) pairs."""
     new_doors = {}
-    for community, text in dict.fromkeys(doors):
-        number, _, code = text.partition("-")
-        building = ground.buildings[(community, int(number))]
-        name = format_door_name(building.name, "", code)
-        new_doors[(community, text)] = _build_place(building, Kind.DOOR, code, name, at=None)
+    for community, address in dict.fromkeys(doors):
+        building_number, _, door_code = address.partition("-")
+        building = ground.buildings[(community, int(building_number))]
+        name = format_door_name(building.name, unit="", number=door_code)
+        new_doors[(community, address)] = _build_place(building, Kind.DOOR, door_code, name, at=None)
 
     Place.objects.bulk_create(new_doors.values(), batch_size=2000)
     ground.doors |= new_doors

@@ -23,7 +23,7 @@ REVOKED_KEY_NAME = "随手拍 · 试用"
 
 
 class Open311ReportSpec(NamedTuple):
-    """A demo Open311 report: its age in days, community, content and the answer it gets."""
+    """A demo Open311 report, `days` old; `answers` are its replies to the form's questions, `answer` the worker's."""
 
     days: int
     community: str

@@ -23,34 +23,36 @@ def render_portrait(name: str) -> bytes:
     middle = SIDE / 2
     has_long_hair = rng.random() < 0.5
     if has_long_hair:
-        brush.draw_box(middle - 235, 250, middle + 235, 690, hair, 190)
+        brush.draw_box(left=middle - 235, top=250, right=middle + 235, bottom=690, colour=hair, radius=190)
 
     # Shoulders, neck and collar.
-    brush.draw_disc(middle, 1060, 400, rng.choice((GREEN, MOSS, BLUE, WARM)), 0.85)
-    brush.draw_box(middle - 70, 600, middle + 70, 790, "#c99a76", 60)
+    shirt_colour = rng.choice((GREEN, MOSS, BLUE, WARM))
+    brush.draw_disc(middle, 1060, radius=400, colour=shirt_colour, flat=0.85)
+    brush.draw_box(left=middle - 70, top=600, right=middle + 70, bottom=790, colour="#c99a76", radius=60)
     brush.draw_polygon([(middle - 110, 735), (middle, 860), (middle + 110, 735)], PAPER)
 
     # The head, with a fringe that is parted on the left, in the middle or on the right.
-    brush.draw_disc(middle, 460, 195, hair, 1.12)
-    brush.draw_disc(middle, 490, 180, SKIN, 1.12)
+    brush.draw_disc(middle, 460, radius=195, colour=hair, flat=1.12)
+    brush.draw_disc(middle, 490, radius=180, colour=SKIN, flat=1.12)
     parting = rng.choice((-70, 0, 70))
-    brush.draw.pieslice((middle - 192, 250, middle + 192, 590), 180, 360, fill=hair)
-    brush.draw_disc(middle + parting, 440, 105, SKIN, 0.5)
+    brush.draw.pieslice((middle - 192, 250, middle + 192, 590), start=180, end=360, fill=hair)
+    brush.draw_disc(middle + parting, 440, radius=105, colour=SKIN, flat=0.5)
 
     # Eyes, eyebrows and cheeks.
     for side in (-1, 1):
-        brush.draw_disc(middle + side * 72, 500, 15, INK)
-        brush.draw_line([(middle + side * 45, 462), (middle + side * 100, 456)], hair, 11)
-        brush.draw_disc(middle + side * 108, 562, 27, "#e0a184", 0.8)
+        brush.draw_disc(middle + side * 72, 500, radius=15, colour=INK)
+        brush.draw_line([(middle + side * 45, 462), (middle + side * 100, 456)], hair, width=11)
+        brush.draw_disc(middle + side * 108, 562, radius=27, colour="#e0a184", flat=0.8)
 
     wears_glasses = rng.random() < 0.4
     if wears_glasses:
         for side in (-1, 1):
             lens = (middle + side * 72 - 52, 450, middle + side * 72 + 52, 550)
-            brush.draw.rounded_rectangle(lens, 40, outline=INK, width=9)
-        brush.draw_line([(middle - 20, 495), (middle + 20, 495)], INK, 9)
+            brush.draw.rounded_rectangle(lens, radius=40, outline=INK, width=9)
+        brush.draw_line([(middle - 20, 495), (middle + 20, 495)], INK, width=9)
 
-    brush.draw.arc((middle - 70, 520, middle + 70, 625), 25, 155, fill="#9a4a36", width=13)  # the smile
+    smile = (middle - 70, 520, middle + 70, 625)
+    brush.draw.arc(smile, start=25, end=155, fill="#9a4a36", width=13)
 
     output = io.BytesIO()
     image.reduce(3).save(output, "JPEG", quality=88)
