@@ -33,12 +33,13 @@ class Projections:
     def nearest(self) -> Projections:
         """Return each point's nearest projection, in point order; the first segment wins a tie."""
         order = np.lexsort((self.segment, self.metres, self.point))  # by point, then distance, then segment
-        is_first_of_point = np.diff(self.point[order], prepend=-1) != 0
+        sorted_points = self.point[order]
+        is_first_of_point = np.diff(sorted_points, prepend=-1) != 0  # no point is -1, so the first row counts too
         return self.select_rows(order[is_first_of_point])
 
 
-def project_onto_segments(net: Network, lon7: Ints, lat7: Ints, radius_m: float | None = None) -> Projections:
-    """Project each point onto every segment within the radius, or by default onto all that may be nearest."""
+def _pair_points_with_near_segments(net: Network, lon7: Ints, lat7: Ints, radius_m: float | None) -> tuple[Ints, Ints]:
+    """Return the point and the segment of every pair that may be within the radius, or by default may be nearest."""
     segment_of_piece, tree = net.pieces
     xy = net.project(lon7, lat7)
     if radius_m is None:
@@ -50,32 +51,40 @@ def project_onto_segments(net: Network, lon7: Ints, lat7: Ints, radius_m: float 
     midpoint_radius = np.atleast_1d(search_radius) + PIECE_M / 2
     # The local plane stretches east-west by up to a percent across a city: widen before measuring exactly.
     near_pieces = tree.query_ball_point(xy, midpoint_radius * 1.02 + 0.1, return_sorted=False)
-    count = np.array([len(pieces) for pieces in near_pieces], np.int64)
-    piece = np.fromiter((index for pieces in near_pieces for index in pieces), np.int64, count=int(count.sum()))
+    piece_counts = np.array([len(pieces) for pieces in near_pieces], np.int64)
+    # All points' pieces in one array, and beside it the point that each was found for
+    piece = np.fromiter((index for pieces in near_pieces for index in pieces), np.int64, count=int(piece_counts.sum()))
+    point_of_piece = np.repeat(np.arange(len(xy)), piece_counts)
 
     # One number for each pair of point and segment lets np.unique drop the repeats.
     segment_count = len(net.seg_a)
-    point_of_piece = np.repeat(np.arange(len(xy)), count)
     key = np.unique(point_of_piece * segment_count + segment_of_piece[piece])
-    point = key // segment_count
-    segment = key % segment_count
+    return key // segment_count, key % segment_count
 
+
+def project_onto_segments(net: Network, lon7: Ints, lat7: Ints, radius_m: float | None = None) -> Projections:
+    """Project each point onto every segment within the radius, or by default onto all that may be nearest."""
+    point, segment = _pair_points_with_near_segments(net, lon7, lat7, radius_m)
+
+    # Every array below has one value for each pair. Coordinates ending in 7 are in 1e-7 degree.
     raw = net.raw
-    a = net.seg_a[segment]
-    b = net.seg_b[segment]
-    x7 = lon7[point]
-    y7 = lat7[point]
-    # In the plane at each point's own latitude: (ax, ay) leads from the point to the segment, (dx, dy) along it.
-    east, north = metres_per_degree(y7 / 1e7)
-    ax = (raw.lon7[a] - x7) * east / 1e7
-    ay = (raw.lat7[a] - y7) * north / 1e7
-    dx = (raw.lon7[b] - raw.lon7[a]) * east / 1e7
-    dy = (raw.lat7[b] - raw.lat7[a]) * north / 1e7
+    start = net.seg_a[segment]
+    end = net.seg_b[segment]
+    point_lon7 = lon7[point]
+    point_lat7 = lat7[point]
 
-    squared_length = dx**2 + dy**2
+    # Two vectors in metres, in the plane at the point's latitude: from the point to the segment's start, and along it.
+    east, north = metres_per_degree(point_lat7 / 1e7)
+    to_start_x = (raw.lon7[start] - point_lon7) * east / 1e7
+    to_start_y = (raw.lat7[start] - point_lat7) * north / 1e7
+    along_x = (raw.lon7[end] - raw.lon7[start]) * east / 1e7
+    along_y = (raw.lat7[end] - raw.lat7[start]) * north / 1e7
+
+    # The nearest spot is the foot of the perpendicular, or the segment's end if the foot lies beyond it.
+    squared_length = along_x**2 + along_y**2
     divisor = np.where(squared_length > 0, squared_length, 1.0)  # a segment may have no length
-    share = np.clip(-(ax * dx + ay * dy) / divisor, 0.0, 1.0)
-    metres = np.hypot(ax + share * dx, ay + share * dy)
+    share = np.clip(-(to_start_x * along_x + to_start_y * along_y) / divisor, 0.0, 1.0)
+    metres = np.hypot(to_start_x + share * along_x, to_start_y + share * along_y)
     projections = Projections(point, segment, metres, share)
     return projections if radius_m is None else projections.select_rows(metres <= radius_m)
 
@@ -85,13 +94,13 @@ def find_crossed_barriers(net: Network, lon7: Ints, lat7: Ints, foot: Projection
     flags, tree = net.barriers
     crossed = np.zeros(len(foot.point), np.int64)
     if len(flags):
-        begin = net.project(lon7[foot.point], lat7[foot.point])
-        a = net.xy[net.seg_a[foot.segment]]
-        b = net.xy[net.seg_b[foot.segment]]
-        end = a + (b - a) * foot.share[:, None]
-        lines = shapely.linestrings(np.stack([begin, end], axis=1))
+        point_xy = net.project(lon7[foot.point], lat7[foot.point])
+        start_xy = net.xy[net.seg_a[foot.segment]]
+        end_xy = net.xy[net.seg_b[foot.segment]]
+        projection_xy = start_xy + (end_xy - start_xy) * foot.share[:, None]
+        lines = shapely.linestrings(np.stack([point_xy, projection_xy], axis=1))
         # "crosses": a door in a wall, or a path along a bank, touches it and is not stopped.
         line_index, barrier = tree.query(lines, predicate="crosses")
-        np.bitwise_or.at(crossed, line_index, flags[barrier])
+        np.bitwise_or.at(crossed, line_index, flags[barrier])  # a line gathers the flags of all that it crosses
 
     return crossed

@@ -141,23 +141,26 @@ class Network:
     @cached_property
     def edge_mm(self) -> Ints:
         """Return the length of every edge in millimetres, shape (E,)."""
-        return np.add.reduceat(self.length_mm, self.seg_start[:-1])
+        return np.add.reduceat(self.length_mm, self.seg_start[:-1])  # sums the segments from one start to the next
 
     @cached_property
     def topology(self) -> Topology:
         """Return the network's arcs in compressed sparse rows."""
+        # Each edge gives two arcs, one for either direction.
         rows = np.concatenate([self.v, self.u])
         columns = np.concatenate([self.u, self.v])
-        key = rows * self.size + columns
-        arcs = np.argsort(key, kind="stable")
-        arcs = arcs[rows[arcs] != columns[arcs]]  # without loops
+        key = rows * self.size + columns  # one number that sorts by row and then by column
+        sorted_arcs = np.argsort(key, kind="stable")
+        is_loop = rows[sorted_arcs] == columns[sorted_arcs]
+        arcs = sorted_arcs[~is_loop]
 
         # Parallel arcs have the same key; a slot begins wherever the key changes.
         first = np.flatnonzero(np.diff(key[arcs], prepend=-1))
-        slot_rows = rows[arcs[first]]
-        slot_columns = columns[arcs[first]]
-        counts = np.bincount(slot_rows, minlength=self.size)
-        indptr = np.concatenate([[0], np.cumsum(counts)]).astype(np.int32)
+        first_arc_of_slot = arcs[first]
+        slot_rows = rows[first_arc_of_slot]
+        slot_columns = columns[first_arc_of_slot]
+        slots_per_row = np.bincount(slot_rows, minlength=self.size)
+        indptr = np.concatenate([[0], np.cumsum(slots_per_row)]).astype(np.int32)
         return Topology(
             indptr=indptr,
             indices=slot_columns.astype(np.int32),
@@ -174,6 +177,7 @@ class Network:
         east, north = (b - a).T
         piece_counts = np.maximum(np.ceil(np.hypot(east, north) / PIECE_M), 1).astype(np.int64)
 
+        # From here on, one value for each piece: its segment, its number there, and how far along its middle lies.
         segment = np.repeat(np.arange(len(a)), piece_counts)
         first_piece = np.cumsum(piece_counts) - piece_counts
         index_in_segment = np.arange(len(segment)) - np.repeat(first_piece, piece_counts)
@@ -185,9 +189,9 @@ class Network:
     def barriers(self) -> tuple[Ints, shapely.STRtree]:
         """Return the flags and a spatial index of the wall and water segments that separate homes from ways."""
         raw = self.raw
-        steps = self.raw.steps(int(BARRIERS))
-        ends = np.stack([self.xy[raw.refs[steps]], self.xy[raw.refs[steps + 1]]], axis=1)
-        way = np.searchsorted(raw.start, steps, side="right") - 1
+        positions = raw.steps(int(BARRIERS))  # in `raw.refs`, of each segment's first point; the next is its second
+        ends = np.stack([self.xy[raw.refs[positions]], self.xy[raw.refs[positions + 1]]], axis=1)
+        way = np.searchsorted(raw.start, positions, side="right") - 1  # the last way that starts at or before it
         return raw.flags[way] & int(BARRIERS), shapely.STRtree(shapely.linestrings(ends))
 
     def footpath_share(self) -> tuple[int, int]:
@@ -224,28 +228,15 @@ def build(raw: RawWays, edits: Sequence[Edit] = ()) -> Network:
 
     """
     raw, outcomes = apply_map_edits(raw, edits)
-    steps = raw.steps()
-    a = raw.refs[steps]
-    b = raw.refs[steps + 1]
-    way = np.repeat(np.arange(len(raw.flags)), np.diff(raw.start))[steps]
-    length = raw.length_mm[steps]
-    has_length = length > 0
-    length = np.where(has_length, length, compute_distance_mm(raw.lon7[a], raw.lat7[a], raw.lon7[b], raw.lat7[b]))
-    has_two_points = a != b
-    if not has_two_points.any():
-        raise NoWays("路网里没有一段能走的路")
-
-    a = a[has_two_points]
-    b = b[has_two_points]
-    way = way[has_two_points]
-    length = length[has_two_points]
+    a, b, way, length = _list_segments(raw)
 
     chains = contract_segments(a, b, _find_required_junctions(raw, a, b, way))
+    # The points at the ends of the chains become the junctions, and `u` and `v` are their numbers.
     junctions, ends = np.unique(np.concatenate([chains.tail, chains.head]), return_inverse=True)
     u = ends[: len(chains.tail)]
     v = ends[len(chains.tail) :]
-    order = chains.order
-    forward = chains.forward
+    order = chains.order  # the segments, edge by edge
+    forward = chains.forward  # whether each of them runs in the direction of its edge
     return Network(
         raw=raw,
         node_point=junctions,
@@ -261,18 +252,38 @@ def build(raw: RawWays, edits: Sequence[Edit] = ()) -> Network:
     )
 
 
+def _list_segments(raw: RawWays) -> tuple[Ints, Ints, Ints, Ints]:
+    """Return the first point, second point, way and length in millimetres of every walkable segment."""
+    positions = raw.steps()  # in `raw.refs`, of each segment's first point; the next is its second
+    a = raw.refs[positions]
+    b = raw.refs[positions + 1]
+    way_at_position = np.repeat(np.arange(len(raw.flags)), np.diff(raw.start))
+    way = way_at_position[positions]
+
+    given_length = raw.length_mm[positions]
+    straight_length = compute_distance_mm(raw.lon7[a], raw.lat7[a], raw.lon7[b], raw.lat7[b])
+    length = np.where(given_length > 0, given_length, straight_length)
+
+    has_two_points = a != b
+    if not has_two_points.any():
+        raise NoWays("路网里没有一段能走的路")
+    return a[has_two_points], b[has_two_points], way[has_two_points], length[has_two_points]
+
+
 def _find_required_junctions(raw: RawWays, a: Ints, b: Ints, way: Ints) -> NDArray[np.bool_]:
     """Return the points that must stay junctions: gates, kerbs, and the ends of stairs."""
-    keep: NDArray[np.bool_] = (raw.spot & int(OBSTACLE_SPOTS)) > 0
-    kind = raw.flags[way] & int(EDGE_SPLITTING_FLAGS)
-    lowest_flags = np.full(len(keep), 2**31)
-    highest_flags = np.full(len(keep), -1)
+    is_obstacle: NDArray[np.bool_] = (raw.spot & int(OBSTACLE_SPOTS)) > 0
+    segment_flags = raw.flags[way] & int(EDGE_SPLITTING_FLAGS)
+
+    # For each point, the lowest and the highest flags among the segments that end at it
+    lowest_flags = np.full(len(is_obstacle), 2**31)
+    highest_flags = np.full(len(is_obstacle), -1)
     for ends in (a, b):
-        np.minimum.at(lowest_flags, ends, kind)
-        np.maximum.at(highest_flags, ends, kind)
+        np.minimum.at(lowest_flags, ends, segment_flags)
+        np.maximum.at(highest_flags, ends, segment_flags)
 
     # Where the lowest and highest flags differ, two kinds of way meet at the point.
-    return keep | (lowest_flags < highest_flags)
+    return is_obstacle | (lowest_flags < highest_flags)
 
 
 def label_connected_components(u: Ints, v: Ints, size: int) -> Ints:
@@ -280,10 +291,10 @@ def label_connected_components(u: Ints, v: Ints, size: int) -> Ints:
     graph = scipy.sparse.coo_array((np.ones(len(u), np.int8), (u, v)), shape=(size, size))
     _, label = scipy.sparse.csgraph.connected_components(graph, directed=False)
 
-    by_size = np.argsort(-np.bincount(label), kind="stable")
-    rank = np.empty(len(by_size), np.int64)
-    rank[by_size] = np.arange(len(by_size))
-    component: Ints = rank[label]
+    labels_by_size = np.argsort(-np.bincount(label), kind="stable")  # the largest component first
+    rank_of_label = np.empty(len(labels_by_size), np.int64)
+    rank_of_label[labels_by_size] = np.arange(len(labels_by_size))
+    component: Ints = rank_of_label[label]
     return component
 
 

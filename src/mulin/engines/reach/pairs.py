@@ -64,7 +64,8 @@ def many_to_many(
     limit_ms = convert_limit_to_ms(limit_s)
     starts_at_a = len(a) <= len(b)
     few, many = (a, b) if starts_at_a else (b, a)
-    many_index, node, ms = find_network_entry_junctions(
+    # One row for each way in which a point of the larger side joins the network: the point, the junction and the time.
+    entry_point, entry_node, entry_ms = find_network_entry_junctions(
         cost, many, compute_times_to_edge_ends(cost, many), towards=starts_at_a
     )
 
@@ -73,13 +74,13 @@ def many_to_many(
     many_indexes = []
     walk_times = []
     starts = list_search_start_junctions(cost, few, towards=not starts_at_a)
-    for number, reached_nodes, time in search_from_each_start(cost, starts, limit_ms, towards=not starts_at_a):
-        junction_ms[reached_nodes] = time
-        sums = junction_ms[node] + ms
-        within_limit = np.flatnonzero(sums <= limit_ms)
-        few_indexes.append(np.full(len(within_limit), number))
-        many_indexes.append(many_index[within_limit])
-        walk_times.append(sums[within_limit])
+    for few_index, reached_nodes, reached_ms in search_from_each_start(cost, starts, limit_ms, towards=not starts_at_a):
+        junction_ms[reached_nodes] = reached_ms
+        walk_ms = junction_ms[entry_node] + entry_ms
+        within_limit = np.flatnonzero(walk_ms <= limit_ms)
+        few_indexes.append(np.full(len(within_limit), few_index))
+        many_indexes.append(entry_point[within_limit])
+        walk_times.append(walk_ms[within_limit])
         # Reset only what this search touched, so that one array serves all searches.
         junction_ms[reached_nodes] = BLOCKED
 
@@ -96,10 +97,17 @@ def many_to_many(
     b_index = np.concatenate([empty, *b_indexes, direct_b])
     pair_ms = np.concatenate([empty, *walk_times, direct_ms])
 
+    fastest = _select_fastest_walks(a_index, b_index, pair_ms, limit_ms)
+    return Pairs((len(a), len(b)), a_index[fastest], b_index[fastest], round_up_to_seconds(pair_ms[fastest]))
+
+
+def _select_fastest_walks(a_index: Ints, b_index: Ints, pair_ms: Ints, limit_ms: int) -> Ints:
+    """Return the row of each pair's fastest walk, if that is within the limit, in the order of (a, b)."""
     # Sorted by a, then b, then time, a pair's fastest walk is the row at which a or b changes.
-    order = np.lexsort((pair_ms, b_index, a_index))
-    order = order[pair_ms[order] <= min(limit_ms, UNREACHED - 1)]
-    is_new_a = np.diff(a_index[order], prepend=-1) != 0
-    is_new_b = np.diff(b_index[order], prepend=-1) != 0
-    order = order[is_new_a | is_new_b]
-    return Pairs((len(a), len(b)), a_index[order], b_index[order], round_up_to_seconds(pair_ms[order]))
+    sorted_rows = np.lexsort((pair_ms, b_index, a_index))
+    is_within_limit = pair_ms[sorted_rows] <= min(limit_ms, UNREACHED - 1)
+    rows = sorted_rows[is_within_limit]
+    is_new_a = np.diff(a_index[rows], prepend=-1) != 0
+    is_new_b = np.diff(b_index[rows], prepend=-1) != 0
+    fastest_rows: Ints = rows[is_new_a | is_new_b]
+    return fastest_rows

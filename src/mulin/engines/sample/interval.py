@@ -27,6 +27,14 @@ class Share:
     sure: bool
 
 
+def _compute_wilson_interval(proportion: float, size: float) -> tuple[float, float]:
+    """Return the ends of Wilson's 95% interval for a proportion found in a sample of this size."""
+    spread = Z * Z / size
+    middle = (proportion + spread / 2) / (1 + spread)
+    half_width = Z / (1 + spread) * math.sqrt(proportion * (1 - proportion) / size + spread / (4 * size))
+    return max(0.0, middle - half_width), min(1.0, middle + half_width)
+
+
 def share(weights: Sequence[int], chosen: Sequence[bool], unseen: Sequence[int] = ()) -> Share:
     """Return an option's weighted share of survey answers, with a Wilson interval at effective sample size.
 
@@ -70,13 +78,7 @@ def share(weights: Sequence[int], chosen: Sequence[bool], unseen: Sequence[int] 
 
     effective_size = total * total / squared_weights
     proportion = chosen_weight / total
-    spread = Z * Z / effective_size
-    middle = (proportion + spread / 2) / (1 + spread)
-    half_width = (
-        Z / (1 + spread) * math.sqrt(proportion * (1 - proportion) / effective_size + spread / (4 * effective_size))
-    )
-    low = max(0.0, middle - half_width)
-    high = min(1.0, middle + half_width)
+    low, high = _compute_wilson_interval(proportion, effective_size)
 
     farther_distance = max(proportion - low, high - proportion)
     points = math.ceil(round(farther_distance * 100, 6))  # rounded first, so that float noise adds no point

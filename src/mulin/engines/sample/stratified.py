@@ -29,6 +29,7 @@ def proportional(counts: Mapping[str, int], total: int, *, least: int = 2) -> di
     sizes = {stratum: min(least, count) for stratum, count in counts.items()}
     unallocated = min(total, sum(counts.values())) - sum(sizes.values())
     while unallocated > 0:
+        # Each round shares out the rest among the strata that still have households left.
         room = {stratum: counts[stratum] - sizes[stratum] for stratum in counts if counts[stratum] > sizes[stratum]}
         population = sum(counts[stratum] for stratum in room)
 
@@ -37,7 +38,7 @@ def proportional(counts: Mapping[str, int], total: int, *, least: int = 2) -> di
         shortfall = {stratum: counts[stratum] * sample_size - sizes[stratum] * population for stratum in room}
         additions = {stratum: min(room[stratum], max(0, shortfall[stratum] // population)) for stratum in room}
         additions = _cap_stratum_sample_sizes(additions, unallocated)
-        if not any(additions.values()):
+        if not any(additions.values()):  # only fractions are left, so the largest remainder gets one
             neediest = max(room, key=lambda stratum: (shortfall[stratum], counts[stratum], stratum))
             additions = {neediest: 1}
 

@@ -51,7 +51,8 @@ def cover_table(table: Sequence[Sequence[int]], k: int) -> list[list[bool]] | No
         exposed = next(_iter_cells_revealed_by_totals(table, hidden, k), None)
         if exposed is None:
             break
-        next_cell = _choose_next_cell_to_hide(table, hidden, *exposed)
+        exposed_cell, direction = exposed
+        next_cell = _choose_next_cell_to_hide(table, hidden, exposed_cell, direction)
         if next_cell is None:
             return None
         hidden.add(next_cell)
@@ -63,29 +64,29 @@ def _iter_cells_revealed_by_totals(
     table: Sequence[Sequence[int]], hidden: set[Cell], k: int
 ) -> Iterator[tuple[Cell, str]]:
     """Yield each hidden table cell that the totals would reveal, with where a further cell must be hidden."""
-    for r, c in sorted(hidden):
-        if sum(table[r][other] for row, other in hidden if row == r) < k:
-            yield (r, c), "row"
-        elif sum(table[other][c] for other, column in hidden if column == c) < k:
-            yield (r, c), "column"
-        elif not _is_in_cycle_of_hidden_cells(hidden, (r, c)):
-            yield (r, c), "path"
+    for row, column in sorted(hidden):
+        if sum(table[r][c] for r, c in hidden if r == row) < k:  # too few people are hidden in its row
+            yield (row, column), "row"
+        elif sum(table[r][c] for r, c in hidden if c == column) < k:
+            yield (row, column), "column"
+        elif not _is_in_cycle_of_hidden_cells(hidden, (row, column)):
+            yield (row, column), "path"
 
 
 def _is_in_cycle_of_hidden_cells(hidden: set[Cell], cell: Cell) -> bool:
     """Return whether a chain of other hidden table cells connects a cell's row to its column."""
     cell_row, cell_column = cell
-    rows = {cell_row}
-    columns = set[int]()
+    reached_rows = {cell_row}
+    reached_columns = set[int]()
     has_grown = True
     other_cells = hidden - {cell}
     while has_grown:
-        previous_size = len(rows) + len(columns)
-        columns |= {c for r, c in other_cells if r in rows}
-        rows |= {r for r, c in other_cells if c in columns}
-        has_grown = len(rows) + len(columns) > previous_size
+        previous_size = len(reached_rows) + len(reached_columns)
+        reached_columns |= {c for r, c in other_cells if r in reached_rows}
+        reached_rows |= {r for r, c in other_cells if c in reached_columns}
+        has_grown = len(reached_rows) + len(reached_columns) > previous_size
 
-    return cell_column in columns
+    return cell_column in reached_columns
 
 
 def _choose_next_cell_to_hide(
@@ -101,9 +102,10 @@ def _choose_next_cell_to_hide(
     exposed_row, exposed_column = exposed_cell
     in_row = [(r, c) for r, c in candidates if r == exposed_row]
     in_column = [(r, c) for r, c in candidates if c == exposed_column]
-    rows = {r for r, c in hidden if c == exposed_column}
-    columns = {c for r, c in hidden if r == exposed_row}
-    closing_cells = [(r, c) for r, c in candidates if r in rows and c in columns]
+    # With a hidden cell in the exposed one's column and another in its row, these are a rectangle's fourth corner.
+    partner_rows = {r for r, c in hidden if c == exposed_column}
+    partner_columns = {c for r, c in hidden if r == exposed_row}
+    closing_cells = [(r, c) for r, c in candidates if r in partner_rows and c in partner_columns]
 
     if direction == "row":
         preferences = [in_row]

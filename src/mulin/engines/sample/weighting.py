@@ -65,15 +65,17 @@ def weigh(base: Sequence[int], margins: Sequence[tuple[Sequence[str], Mapping[st
         return Weights(weights=(), trimmed=0, effective_tenths=0, design_permille=1000, off_permille=0)
 
     weights = np.asarray(base, dtype=np.float64)
-    weights *= count / weights.sum()
+    weights *= count / weights.sum()  # to a mean of 1
     targets = [_compute_group_target_weights(groups, people) for groups, people in margins]
+
+    # Scale the weights to fit one characteristic after another, and repeat until they no longer change.
     for _round in range(ROUNDS):
         largest_change = 0.0
-        for members, target_totals in targets:
-            current_totals = np.bincount(members, weights, minlength=len(target_totals))
+        for group_of_answer, target_totals in targets:
+            current_totals = np.bincount(group_of_answer, weights, minlength=len(target_totals))
             # A group without any weight keeps the factor 1.
             factor = np.divide(target_totals, current_totals, out=np.ones_like(target_totals), where=current_totals > 0)
-            weights *= factor[members]
+            weights *= factor[group_of_answer]
             largest_change = max(largest_change, float(np.abs(factor - 1).max(initial=0)))
         if largest_change < TOLERANCE:
             break
@@ -84,8 +86,8 @@ def weigh(base: Sequence[int], margins: Sequence[tuple[Sequence[str], Mapping[st
     clipped *= count / clipped.sum()
 
     margin_errors = []
-    for members, target_totals in targets:
-        final_totals = np.bincount(members, clipped, minlength=len(target_totals))
+    for group_of_answer, target_totals in targets:
+        final_totals = np.bincount(group_of_answer, clipped, minlength=len(target_totals))
         margin_errors.append(np.abs(final_totals - target_totals).max(initial=0) / count)
     off_permille = round(float(max(margin_errors, default=0.0)) * 1000)
 
@@ -101,16 +103,17 @@ def _compute_group_target_weights(groups: Sequence[str], people: Mapping[str, in
     """
     names = sorted(set(groups))
     index = {name: number for number, name in enumerate(names)}
-    members = np.array([index[name] for name in groups], dtype=np.intp)
+    group_of_answer = np.array([index[name] for name in groups], dtype=np.intp)
 
-    answer_counts = np.bincount(members, minlength=len(names)).astype(np.float64)
+    answer_counts = np.bincount(group_of_answer, minlength=len(names)).astype(np.float64)
     population = np.array([people.get(name, 0) for name in names], dtype=np.float64)
-    covered_answers = answer_counts[population > 0].sum()
+    is_known = population > 0
+    answers_in_known_groups = answer_counts[is_known].sum()
     target_totals = answer_counts.copy()
     if population.sum():
-        target_totals[population > 0] = population[population > 0] / population.sum() * covered_answers
+        target_totals[is_known] = population[is_known] / population.sum() * answers_in_known_groups
 
-    return members, target_totals
+    return group_of_answer, target_totals
 
 
 def compute_effective_sample_size(weights: Sequence[int]) -> tuple[int, int]:
@@ -128,7 +131,7 @@ def compute_effective_sample_size(weights: Sequence[int]) -> tuple[int, int]:
     squares = sum(weight * weight for weight in weights)
     if not squares:
         return 0, 1000
-    # Both quotients are rounded to the nearest integer.
+    # Adding half the divisor before `//` rounds to the nearest integer; both are doubled to keep that half whole.
     effective_tenths = (20 * total * total + squares) // (2 * squares)
     design_permille = (2000 * len(weights) * squares + total * total) // (2 * total * total)
     return effective_tenths, design_permille

@@ -81,8 +81,9 @@ def max_cover(
 
     total = len(problem.cost) if weight is None else int(np.asarray(weight).sum())
     covered = total - siting.value
-    chosen = np.searchsorted(problem.sites, np.array(siting.sites))
-    alternatives = list_plans_with_one_site_swapped(problem, chosen, covered * within_permille // 1000)
+    chosen_columns = np.searchsorted(problem.sites, np.array(siting.sites))  # the problem has only the allowed sites
+    allowed_loss = covered * within_permille // 1000
+    alternatives = list_plans_with_one_site_swapped(problem, chosen_columns, allowed_loss)
     return Cover(replace(siting, alternatives=alternatives), covered, total)
 
 

@@ -26,7 +26,7 @@ def refine_dual_prices_by_lp(
     If the relaxation is too large to solve, return the given prices and None.
     """
     # Nobody pays much more than the price for being served; who needs dearer sites after all gets them next round.
-    pairs = problem.cost * scale <= price[:, None] * 5 // 4
+    pairs = problem.cost * scale <= price[:, None] * 5 // 4  # (n, m): whether a demand may be served by a site
     chosen = None
     for _ in range(ROUNDS):
         if int(pairs.sum()) > MAX_PAIRS:
@@ -55,16 +55,17 @@ def _solve_lp_relaxation(
     A demand that has no site among the candidate pairs pays its highest cost.
     """
     n, m = problem.cost.shape  # demands, sites
-    unit = float(max(problem.cost.max(), 1))
-    door, site = np.nonzero(pairs)
-    pair_count = len(door)
+    unit = float(max(problem.cost.max(), 1))  # the solver gets costs between 0 and 1
+    demand, site = np.nonzero(pairs)
+    pair_count = len(demand)
     ones = np.ones(pair_count)
     pair_indexes = np.arange(pair_count)
-    pairs_of_demand = scipy.sparse.coo_array((ones, (door, pair_indexes)), shape=(n, pair_count))
+    pairs_of_demand = scipy.sparse.coo_array((ones, (demand, pair_indexes)), shape=(n, pair_count))
     minus_site_of_pair = scipy.sparse.coo_array((-ones, (pair_indexes, site)), shape=(pair_count, m))
 
     # The variables are the pairs, then the site openings, then one fallback for each demand.
-    objective = np.concatenate([problem.cost[door, site], np.zeros(m), problem.cost.max(axis=1)]) / unit
+    objective = np.concatenate([problem.cost[demand, site], np.zeros(m), problem.cost.max(axis=1)]) / unit
+    # A pair less its site's opening is at most 0, so a site serves only as far as it is open.
     only_open_sites = scipy.sparse.block_array(
         [[scipy.sparse.eye_array(pair_count), minus_site_of_pair, scipy.sparse.coo_array((pair_count, n))]]
     )
@@ -90,6 +91,7 @@ def _solve_lp_relaxation(
     if solution.x is None:
         return None
 
-    price: Ints = np.rint(solution.eqlin.marginals[:n] * unit * scale).astype(np.int64)
+    demand_duals = solution.eqlin.marginals[:n]  # the last equation is that of the p sites
+    price: Ints = np.rint(demand_duals * unit * scale).astype(np.int64)
     site_openings = solution.x[pair_count : pair_count + m]
     return np.maximum(price, 0), site_openings

@@ -79,7 +79,7 @@ class Ballot:
         """Raise ValueError if the votes or write-in names read from a paper do not fit this ballot."""
         if reading.void:
             return
-        has_unknown_mark = bool(reading.marks.strip(MARKS))
+        has_unknown_mark = bool(reading.marks.strip(MARKS))  # stripping the known marks leaves something
         if len(reading.marks) != len(self.lines) or has_unknown_mark:
             message = f"{reading.marks!r} is not one mark of {MARKS!r} for each of {len(self.lines)} lines"
             raise ValueError(message)

@@ -11,6 +11,7 @@ from bisect import bisect_right
 from functools import lru_cache
 
 ANY = "?"
+# No everyday reading begins with i, u or v. The codes are those of each letter's first character in GB 2312.
 _LETTERS = "abcdefghjklmnopqrstwxyz"
 _LETTER_START_CODES = (
     *(0xB0A1, 0xB0C5, 0xB2C1, 0xB4EE, 0xB6EA, 0xB7A2, 0xB8C1, 0xB9FE, 0xBBF7, 0xBFA6, 0xC0AC, 0xC2E8),
