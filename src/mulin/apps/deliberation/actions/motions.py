@@ -1,4 +1,9 @@
-"""Actions on motions: propose, second, amend, withdraw, close the debate and record the vote count."""
+"""Actions on motions: propose, second, amend, withdraw, close the debate and record the vote count.
+
+`number` is the meeting's, and `item` the number of its agenda item. `act` is the uuid of the submission: sent twice, it
+changes nothing the second time, and a new motion takes it as its own uuid. `at` is when it happened in the room.
+A mover or a `seat` is given as the uuid of an `Attendance` row.
+"""
 
 from __future__ import annotations
 
@@ -58,7 +63,8 @@ def second_motion(
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             room.apply_entry("motion_seconded", {"motion": str(motion), "seat": str(seat)})
-            mover = Motion.objects.get(uuid=motion).mover  # in a later sitting the mover has another seat
+            # The rules compare seats, but in a later sitting the mover has another seat, so compare the persons too.
+            mover = Motion.objects.get(uuid=motion).mover
             if mover.person_id and Attendance.objects.filter(uuid=seat, person=mover.person_id).exists():
                 raise Refusal(_("动议人不能为自己的动议附议，请选择其他人员。"))
         return Motion.objects.get(uuid=motion)

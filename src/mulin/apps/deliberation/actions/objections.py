@@ -54,6 +54,7 @@ def object_to_resolution(
             # Online, the objector is whoever is signed in, whatever person the caller named.
             person = Person.objects.filter(uuid=by.person).first() if by.person else None
         elif not gate.has_permission(by, "keep", locked.row):
+            # Besides those who manage the resolution, whoever records residents' reports there may take one down.
             require_permission_at(by, "voice.record", locked.row.place_path)
 
         if locked.earlier_result is not None:
@@ -93,7 +94,8 @@ def _is_viewer_among_objectors(
     # A web objection need not name a person, so the entries' actor is compared as well.
     entries = locked.writer.list_thread_entries(locked.row.thread)
     own_payloads = [entry.payload for entry in entries if entry.actor == by.ref]
-    if any(payload.get("channel") == Channel.WEB and payload["order"] in orders for payload in own_payloads):
+    own_web_objections = (payload for payload in own_payloads if payload.get("channel") == Channel.WEB)
+    if any(payload["order"] in orders for payload in own_web_objections):
         return True
 
     if not by.person:
@@ -104,7 +106,10 @@ def _is_viewer_among_objectors(
 def answer_objections(
     *, number: str, orders: Sequence[int], upheld: bool, reason: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
-    """Answer objections publicly; upholding one revokes the resolution and sends its item back to a meeting."""
+    """Answer objections publicly; upholding one revokes the resolution and sends its item back to a meeting.
+
+    `orders` are the objections' numbers within the resolution.
+    """
     clean_reason = clean_long_text(reason, LONGEST_REASON)
     resolution = gate.get_visible_or_404(
         Resolution.objects.select_related("meeting__thread", "motion"), by, "read", thread__number=number
@@ -129,4 +134,5 @@ def answer_objections(
 
         if upheld:
             revoke_resolution(number=number, reason=f"异议成立，将重新开会审议。{clean_reason}", by=by, now=now)
-            carry_agenda_items_to_new_meeting(locked_meeting, [resolution.motion.order])
+            agenda_item_number = resolution.motion.order
+            carry_agenda_items_to_new_meeting(locked_meeting, [agenda_item_number])

@@ -41,83 +41,97 @@ class PaperVote:
     due: date | None = None
 
 
-def _read_meeting_state(arguments: dict[str, Any]) -> rules.MeetingState:
-    with meetings.batch_meeting_actions(**arguments) as locked:
+def _read_meeting_state(action_kwargs: dict[str, Any]) -> rules.MeetingState:
+    """Return the meeting's state after the steps so far; a batch itself yields only the state at its start."""
+    with meetings.batch_meeting_actions(**action_kwargs) as locked:
         return locked.state
 
 
-def _enter_paper_vote_steps(vote: PaperVote, text: str, at: datetime, arguments: dict[str, Any]) -> Motion:
-    """Sign the attendees in, then propose, second and count the motion as the paper records report it."""
+def _sign_in_attendees(vote: PaperVote, at: datetime, action_kwargs: dict[str, Any]) -> None:
     sign_in_lines = [meetings.SignInLine(listed=line, at=at) for line in vote.present]
-    for seat in meetings.record_sign_in_sheet(lines=sign_in_lines, **arguments):
-        if isinstance(seat, Refusal):
-            raise seat
+    for seat_or_refusal in meetings.record_sign_in_sheet(lines=sign_in_lines, **action_kwargs):
+        if isinstance(seat_or_refusal, Refusal):
+            raise seat_or_refusal
 
-    state = _read_meeting_state(arguments)
-    seats = {UUID(seat.listed): UUID(name) for name, seat in state.sitting_seats.items() if seat.listed}
-    named_people = {vote.mover, vote.seconder}
+
+def _enter_paper_vote_steps(vote: PaperVote, text: str, at: datetime, action_kwargs: dict[str, Any]) -> Motion:
+    """Sign the attendees in, then propose, second and count the motion as the paper records report it."""
+    _sign_in_attendees(vote, at, action_kwargs)
+
+    # The paper names people by their line on the meeting's list (`seat.listed`); the actions want their seats.
+    state = _read_meeting_state(action_kwargs)
+    seats_by_line = {UUID(seat.listed): UUID(seat_id) for seat_id, seat in state.sitting_seats.items() if seat.listed}
+    named_lines = {vote.mover, vote.seconder}
     if vote.aside:
-        named_people.add(vote.aside)
-    require(named_people <= seats.keys(), _("动议人、附议人和回避人员均须到会。"))
+        named_lines.add(vote.aside)
+    require(named_lines <= seats_by_line.keys(), _("动议人、附议人和回避人员均须到会。"))
 
     if state.phase is not rules.MeetingPhase.OPEN:
-        meetings.open_meeting_sitting(at=at, **arguments)
+        meetings.open_meeting_sitting(at=at, **action_kwargs)
     if vote.aside:
-        meetings.record_attendee_recusal(seat=seats[vote.aside], order=vote.item, at=at, **arguments)
+        meetings.record_attendee_recusal(seat=seats_by_line[vote.aside], order=vote.item, at=at, **action_kwargs)
 
-    motion_uuid = motions.propose_motion(item=vote.item, text=text, mover=seats[vote.mover], at=at, **arguments).uuid
-    motions.second_motion(motion=motion_uuid, seat=seats[vote.seconder], at=at, **arguments)
-    motions.close_debate(motion=motion_uuid, at=at, **arguments)
-    motion = motions.record_vote_count(motion=motion_uuid, counts=[vote.count], at=at, **arguments)
+    proposed = motions.propose_motion(
+        item=vote.item, text=text, mover=seats_by_line[vote.mover], at=at, **action_kwargs
+    )
+    motions.second_motion(motion=proposed.uuid, seat=seats_by_line[vote.seconder], at=at, **action_kwargs)
+    motions.close_debate(motion=proposed.uuid, at=at, **action_kwargs)
+    motion = motions.record_vote_count(motion=proposed.uuid, counts=[vote.count], at=at, **action_kwargs)
+
+    voters_present = motion.counted
+    votes_cast = vote.count.returned
     message = _("到会有表决权的 %(present)s 人，票数合计 %(votes)s 票，请核对。到会未表决的计为弃权。")
-    require(motion.counted == vote.count.returned, message % {"present": motion.counted, "votes": vote.count.returned})
+    require(voters_present == votes_cast, message % {"present": voters_present, "votes": votes_cast})
     return motion
 
 
-def _describe_duty(vote: PaperVote, draft: Any, about: str, posting_end: date) -> dict[str, Any]:
+def _describe_duty(vote: PaperVote, draft: Any, matter_number: str, posting_end: date) -> dict[str, Any]:
     """Return what a passed motion's owner has to do and by when, from the draft or else from the form."""
     if draft:
         return {"what": draft.duty, "due": max(draft.due, posting_end + DUTY_DAYS)}
 
     require(vote.due, _("请填写承办单位的办理时限。"))
-    return {"what": vote.text, "due": vote.due, "matter": about}
+    return {"what": vote.text, "due": vote.due, "matter": matter_number}
 
 
 def record_paper_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime, key: str = "") -> Resolution | None:
     """Record a paper vote on a motion, all steps or none, and return the resolution if it passed.
 
-    The meeting ends with its last item.
+    The meeting ends with its last item. `key` is the form's token: a form sent twice gets the first result again.
     """
-    arguments: dict[str, Any] = {"number": number, "by": by, "now": now}
-    with meetings.batch_meeting_actions(**arguments) as locked:
-        if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
+    action_kwargs: dict[str, Any] = {"number": number, "by": by, "now": now}
+    with meetings.batch_meeting_actions(**action_kwargs) as locked:
+        earlier_number = idempotency.claim_form_token(key, now=now)
+        if earlier_number is not None:
             return Resolution.objects.filter(thread__number=earlier_number).first()
 
+        # `item.about` is the number of the draft or matter that the agenda item is about.
         state = locked.state
         item = state.items.get(vote.item)
         draft = drafts.find_undecided_draft(state.kind, item.about) if item else None
+        text = draft.motion if draft else vote.text
         has_motion_text = draft or vote.text
         if item is None or state.procedure is None or not has_motion_text:
             raise Refusal(_("该议题没有待表决的草案，请填写表决内容。"))
-
-        text = draft.motion if draft else vote.text
         require(state.starts_at and state.starts_at <= now, _("会议尚未开始。"))
-        at = state.latest_known_time or now
 
-        resolution = None
-        motion = _enter_paper_vote_steps(vote, text, at, arguments)
+        # The vote is dated to the last recorded moment of the sitting, not to when the paper is typed in.
+        at = state.latest_known_time or now
+        motion = _enter_paper_vote_steps(vote, text, at, action_kwargs)
         passed = motion.state == Motion.State.PASSED
         verdict = "通过" if passed else "未通过"
-        meetings.record_agenda_item_result(order=vote.item, text=f"{verdict}：{text}", at=at, **arguments)
+        meetings.record_agenda_item_result(order=vote.item, text=f"{verdict}：{text}", at=at, **action_kwargs)
 
+        resolution = None
         if passed:
-            resolution = resolutions.create_resolution(motion=motion.uuid, **arguments)
+            resolution = resolutions.create_resolution(motion=motion.uuid, **action_kwargs)
         if resolution and vote.owner:
             posting_end = compute_resolution_posting_end(state.procedure, now)
             duty = _describe_duty(vote, draft, item.about, posting_end)
             resolutions.add_resolution_duty(number=resolution.thread.number, owner=vote.owner, by=by, now=now, **duty)
-        if not _read_meeting_state(arguments).unsettled:
-            meetings.close_meeting(at=at, **arguments)
+
+        if not _read_meeting_state(action_kwargs).unsettled:
+            meetings.close_meeting(at=at, **action_kwargs)
 
         resolution_number = resolution.thread.number if resolution else ""
         idempotency.store_form_token_result(key, resolution_number)

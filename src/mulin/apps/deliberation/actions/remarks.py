@@ -15,12 +15,13 @@ from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Attendance
 from mulin.core.refusals import Refusal
 
-_heard: ContextVar[dict[str, RemarkHeard] | None] = ContextVar("mulin_remarks_heard", default=None)
+# The replies that the current request is waiting for, by the uuid of the remark's submission (`act`).
+_replies: ContextVar[dict[str, RemarkHeard] | None] = ContextVar("mulin_remarks_heard", default=None)
 
 
 def on_remark_registered_as_voice(event: RemarkHeard) -> None:
     """Pass the number of the resident's report (voice) made from a meeting remark to the waiting request."""
-    replies = _heard.get()
+    replies = _replies.get()
     if replies is not None:
         replies[event.act] = event
 
@@ -29,11 +30,11 @@ def _create_voice_for_remark(event: RemarkNoted) -> RemarkHeard:
     """Have a meeting remark registered as a resident's report (voice) by event; refuse if no app replies."""
     replies: dict[str, RemarkHeard] = {}
     # Apps do not import each other: the voice app answers with an event while `publish_event` is still running.
-    token = _heard.set(replies)
+    token = _replies.set(replies)
     try:
         publish_event(event)
     finally:
-        _heard.reset(token)
+        _replies.reset(token)
 
     if event.act not in replies:
         raise Refusal(_("未开通诉求登记功能，无法保存。"))

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from uuid import UUID
 
+from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions.resolutions import revoke_resolution
@@ -29,7 +30,7 @@ VOID_VOTE_REASON = "表决时在场人数不符，本次表决作废，下次会
 def require_impartial_vote_counter(room: RoomTransaction, motion: state.Motion) -> None:
     """Refuse a vote count from the motion's mover, a person recused from its item, or a candidate it names."""
     locked = room.meeting_transaction
-    recused_seats = {name for name, seat in locked.state.seats.items() if motion.item in seat.conflicts}
+    recused_seats = {seat_id for seat_id, seat in locked.state.seats.items() if motion.item in seat.conflicts}
     own_seats = list_meeting_sign_ins_of_logins(locked.meeting, [locked.writer.by.ref])
     if own_seats & {motion.mover, *recused_seats}:
         raise Refusal(_("您是动议人或须回避，请由其他工作人员登录后登记票数。"))
@@ -38,6 +39,10 @@ def require_impartial_vote_counter(room: RoomTransaction, motion: state.Motion) 
     is_election = any(word in subject for word in ELECTION_KEYWORDS)
     if is_election and any(name in subject for name in list_viewer_names(locked.writer.by)):
         raise Refusal(_("您是本次表决的人选，请由其他工作人员登录后登记票数。"))
+
+
+def _list_unrevoked_resolutions(motion: UUID) -> QuerySet[Resolution]:
+    return Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED)
 
 
 def correct_vote_count(
@@ -63,36 +68,41 @@ def correct_vote_count(
     """
     clean_reason = clean_long_text(reason, LONGEST_REASON)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
-        if not room.is_replay:
-            motion_state = room.state.motions.get(str(motion))
-            if motion_state is None or motion_state.vote is None:
-                raise Refusal(_("该动议尚未登记票数。"))
-            if based_on is not None and based_on != len(motion_state.earlier):
-                raise Changed(_("票数已被他人修改，请对照上方最新票数后重新保存。"))
+        if room.is_replay:
+            return Motion.objects.get(uuid=motion)
 
-            require_impartial_vote_counter(room, motion_state)
-            # The corrected figures are judged against the attendance at the time of the original vote.
-            vote = vote_counts.compute_motion_vote_result(
-                room.meeting_transaction.state, motion_state.item, motion_state.vote.at, tuple(counts)
-            )
-            count_dicts = [vote_counts.serialize_vote_count(count) for count in counts]
-            room.apply_entry(
-                "count_corrected",
-                {
-                    "motion": str(motion),
-                    "counts": count_dicts,
-                    "reason": clean_reason,
-                    **vote_counts.serialize_vote_figures(vote),
-                },
-            )
+        motion_state = room.state.motions.get(str(motion))
+        if motion_state is None or motion_state.vote is None:
+            raise Refusal(_("该动议尚未登记票数。"))
+        if based_on is not None and based_on != len(motion_state.earlier):
+            raise Changed(_("票数已被他人修改，请对照上方最新票数后重新保存。"))
 
-            if vote.passed != motion_state.vote.passed and not motion_state.amends:
-                if Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED).exists():
-                    raise Refusal(_("按更正后的票数，动议未通过。该动议已形成决议，请先撤销决议再更正。"))
-                verdict = "通过" if vote.passed else "未通过"
-                correct_agenda_item_result(
-                    room.meeting_transaction, motion_state.item, f"票数更正后，动议{verdict}：{motion_state.text}"
-                )
+        require_impartial_vote_counter(room, motion_state)
+        # The corrected figures are judged against the attendance at the time of the original vote.
+        original_vote = motion_state.vote
+        corrected_vote = vote_counts.compute_motion_vote_result(
+            room.meeting_transaction.state, motion_state.item, original_vote.at, tuple(counts)
+        )
+        count_dicts = [vote_counts.serialize_vote_count(count) for count in counts]
+        room.apply_entry(
+            "count_corrected",
+            {
+                "motion": str(motion),
+                "counts": count_dicts,
+                "reason": clean_reason,
+                **vote_counts.serialize_vote_figures(corrected_vote),
+            },
+        )
+
+        has_verdict_changed = corrected_vote.passed != original_vote.passed
+        is_main_motion = not motion_state.amends
+        if has_verdict_changed and is_main_motion:
+            if _list_unrevoked_resolutions(motion).exists():
+                raise Refusal(_("按更正后的票数，动议未通过。该动议已形成决议，请先撤销决议再更正。"))
+            verdict = "通过" if corrected_vote.passed else "未通过"
+            correct_agenda_item_result(
+                room.meeting_transaction, motion_state.item, f"票数更正后，动议{verdict}：{motion_state.text}"
+            )
 
         return Motion.objects.get(uuid=motion)
 
@@ -103,7 +113,7 @@ def reopen_motion(*, number: str, motion: UUID, by: Viewer, now: datetime, act: 
         if not room.is_replay:
             room_state = room.apply_entry("motion_reopened", {"motion": str(motion)})
             motion_state = room_state.motions[str(motion)]
-            for resolution in Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED):
+            for resolution in _list_unrevoked_resolutions(motion):
                 revoke_resolution(number=resolution.thread.number, reason=VOID_VOTE_REASON, by=by, now=now)
             if not motion_state.amends:
                 correct_agenda_item_result(
@@ -121,6 +131,6 @@ def on_meeting_sitting_changed(event: SittingChanged) -> None:
 
     meeting_state = room.meeting_transaction.state
     for motion_id, motion_state in room.state.motions.items():
-        awaits_vote = motion_state.state == "closed"
+        awaits_vote = motion_state.state == "closed"  # the debate is closed
         if awaits_vote or vote_counts.find_reason_vote_is_invalid(meeting_state, motion_state):
             reopen_motion(number=event.meeting, motion=UUID(motion_id), by=SYSTEM, now=event.at)

@@ -17,6 +17,24 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.workbench import Action
 
 
+def _list_open_agenda_items(state: rules.MeetingState, now: datetime) -> dict[int, rules.AgendaItemState]:
+    """Return the agenda items that have no result yet, by number; none unless the meeting is under way."""
+    is_noticed_or_open = state.phase in {rules.MeetingPhase.NOTICED, rules.MeetingPhase.OPEN}
+    has_begun = is_noticed_or_open and state.starts_at and state.starts_at <= now
+    if not has_begun:
+        return {}
+    return {order: item for order, item in sorted(state.items.items()) if not item.disposition}
+
+
+def _list_roll_choices(meeting: Meeting) -> list[tuple[str, str]]:
+    """Return a choice for each line of the meeting's list, labelled with the name and the door."""
+    choices = []
+    for line in meeting.roll.select_related("person__place").order_by("person__place_path", "pk"):
+        door = line.person.place.title if line.person else ""
+        choices.append((str(line.uuid), f"{line.name} {door}"))
+    return choices
+
+
 def build_paper_vote_action(
     meeting: Meeting, state: rules.MeetingState, by: Viewer, now: datetime
 ) -> dict[str, Action]:
@@ -25,32 +43,23 @@ def build_paper_vote_action(
     if procedure is None or procedure.majority is None:
         return {}
 
-    is_noticed_or_open = state.phase in {rules.MeetingPhase.NOTICED, rules.MeetingPhase.OPEN}
-    has_begun = is_noticed_or_open and state.starts_at and state.starts_at <= now
-    open_items = {}
-    if has_begun:
-        open_items = {order: item.about for order, item in sorted(state.items.items()) if not item.disposition}
-
-    drafts_by_item = {order: drafts.find_undecided_draft(state.kind, about) for order, about in open_items.items()}
-    all_drafted = state.kind in drafts.DRAFT_MEETING_KINDS
-    if all_drafted:
-        motions = {order: draft.motion for order, draft in drafts_by_item.items() if draft}
+    open_items = _list_open_agenda_items(state, now)
+    # Some kinds of meeting vote only on prepared drafts; at the others, the form asks for the motion's text.
+    votes_on_drafts = state.kind in drafts.DRAFT_MEETING_KINDS
+    if votes_on_drafts:
+        item_drafts = {order: drafts.find_undecided_draft(state.kind, item.about) for order, item in open_items.items()}
+        motions = {order: draft.motion for order, draft in item_drafts.items() if draft}
     else:
-        motions = {order: state.items[order].title for order in open_items if state.items[order].purpose == "decide"}
+        motions = {order: item.title for order, item in open_items.items() if item.purpose == "decide"}
 
     def build_form(*form_args: Any) -> PaperVoteForm:
-        roll = []
-        for line in meeting.roll.select_related("person__place").order_by("person__place_path", "pk"):
-            door = line.person.place.title if line.person else ""
-            roll.append((str(line.uuid), f"{line.name} {door}"))
-
         return PaperVoteForm(
             *form_args,
             motions=motions,
-            roll=roll,
+            roll=_list_roll_choices(meeting),
             signed_in={seat.listed for seat in state.sitting_seats.values()},
             procedure=procedure,
-            all_drafted=all_drafted,
+            all_drafted=votes_on_drafts,
             units=list_units_for_place(meeting.place_path),
         )
 
@@ -63,7 +72,7 @@ def build_paper_vote_action(
         is_last_item = all(order == form.cleaned_data["item"] for order in open_items)
         if resolution and is_last_item:
             return reverse("deliberation:resolution_desk", args=[resolution.thread.number])
-        return ""
+        return ""  # back to the meeting's page
 
     action = Action(
         _("登记表决结果"),

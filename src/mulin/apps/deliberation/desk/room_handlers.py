@@ -65,14 +65,15 @@ def _handle_speech_opinion_or_remark(submission: RoomSubmission) -> RoomActionRe
     """Record an attendee's words as a speech, opinion or remark; without text, as a request to speak."""
     data = submission.data
     item = submission.item
-    if data["how"]:
-        kind = data["how"]
+    chosen_kind = data["how"]
+    meeting_default_kind = data["usual"]
+    if chosen_kind:
+        kind = chosen_kind
     elif data["words"]:
-        kind = data["usual"] or "speech"
+        kind = meeting_default_kind or "speech"
     else:
-        kind = "hand"
+        kind = "hand"  # a raised hand
 
-    side = data["side"] or Side.ASK
     if kind == "remark":
         speaker_seat = _resolve_optional_seat_id(submission)
         remark = actions.record_meeting_remark(
@@ -80,6 +81,7 @@ def _handle_speech_opinion_or_remark(submission: RoomSubmission) -> RoomActionRe
         )
         return RoomActionResult(_("已登记为诉求 %(number)s。") % {"number": remark.number})
 
+    side = data["side"] or Side.ASK
     seat = submission.resolve_seat_id()
     if kind == "hand":
         actions.request_floor(item=item, seat=seat, side=side, **submission.action_kwargs)
@@ -88,10 +90,16 @@ def _handle_speech_opinion_or_remark(submission: RoomSubmission) -> RoomActionRe
         actions.record_opinion(item=item, seat=seat, side=side, text=data["words"], **submission.action_kwargs)
         return RoomActionResult(_("意见已记录。"))
 
+    return _record_speech(submission, seat)
+
+
+def _record_speech(submission: RoomSubmission, seat: UUID) -> RoomActionResult:
+    """Record a speech; if its speaker asked for the floor, it answers that request and defaults to its side."""
+    data = submission.data
     speech, requested_side = _find_floor_request(submission, seat)
     speech_side = data["side"] or requested_side
     actions.record_speech(
-        item=item,
+        item=submission.item,
         seat=seat,
         side=speech_side or Side.ASK,
         seconds=data["seconds"] or 0,
@@ -105,7 +113,7 @@ def _handle_speech_opinion_or_remark(submission: RoomSubmission) -> RoomActionRe
 def _find_floor_request(submission: RoomSubmission, seat: UUID) -> tuple[UUID | None, str]:
     """Return an attendee's pending request to speak on the current agenda item, and the side it named."""
     for speech_id, speech in load_meeting_room_state(submission.meeting).speeches.items():
-        if (speech.item, speech.seat, speech.state) == (submission.item, str(seat), "asked"):
+        if speech.item == submission.item and speech.seat == str(seat) and speech.state == "asked":
             return UUID(speech_id), speech.side
     return None, ""
 
@@ -173,7 +181,7 @@ def _handle_vote_count(submission: RoomSubmission) -> RoomActionResult:
         motion = actions.record_vote_count(
             motion=_get_target_motion_id(submission), counts=submission.data["counts"], **submission.action_kwargs
         )
-        require_vote_shortfall_confirmed(motion, submission.data["pick"])
+        require_vote_shortfall_confirmed(motion, answer=submission.data["pick"])
     return RoomActionResult(_("表决：%(said)s") % {"said": motion.get_state_display()})
 
 
@@ -185,8 +193,8 @@ def _handle_set_spending_options(submission: RoomSubmission) -> RoomActionResult
         item=submission.item,
         money=money,
         options=options,
-        most=data["most"] or 0,
-        anew=data["anew"],
+        most=data["most"] or 0,  # how many options one ballot may tick; 0 is no limit
+        anew=data["anew"],  # discard the earlier ballots
         **submission.action_kwargs,
     )
     return RoomActionResult(_("选项已保存，请组织勾选。"))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import datetime
 from uuid import UUID
 
 from django.http import HttpResponse
@@ -20,6 +21,19 @@ from mulin.core.workbench import Action, Link, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
 
 
+def _serve_sign_in_removal(request: Request, attendee: Attendance, number: str, now: datetime) -> HttpResponse:
+    meeting_subject = build_meeting_subject(attendee.meeting, lambda: {"seat": attendee})
+    subject = replace(meeting_subject, url=reverse("deliberation:room", args=[number]))
+    action = Action(
+        _("删除签到"),
+        lambda _form: actions.remove_sign_in(number=number, seat=attendee.uuid, by=request.viewer, now=now),
+        note=_("到会人数减少 1 人，其他人的签到号不变。已完成的表决将重新核算，人数或票数不符的须重新表决。"),
+        success=_("已删除%(name)s的签到。") % {"name": attendee.name},
+        intro="deliberation/strike_seat_intro.html",
+    )
+    return serve_action(request, subject, action)
+
+
 @declare_page_access(verb="meeting.call", post=True)
 def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
     """Move a sign-in from a namesake to the right person, or delete the sign-in of somebody who never came."""
@@ -27,27 +41,18 @@ def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
     now = timezone.now()
     attendees = Attendance.objects.select_related("meeting", "person__place")
     attendee = gate.get_visible_or_404(attendees, viewer, "read", uuid=seat, meeting__thread__number=number)
-    if "strike" in request.POST or get_requested_action(request) == "strike":
-        subject = replace(
-            build_meeting_subject(attendee.meeting, lambda: {"seat": attendee}),
-            url=reverse("deliberation:room", args=[number]),
-        )
-        action = Action(
-            _("删除签到"),
-            lambda _form: actions.remove_sign_in(number=number, seat=seat, by=viewer, now=now),
-            note=_("到会人数减少 1 人，其他人的签到号不变。已完成的表决将重新核算，人数或票数不符的须重新表决。"),
-            success=_("已删除%(name)s的签到。") % {"name": attendee.name},
-            intro="deliberation/strike_seat_intro.html",
-        )
-        return serve_action(request, subject, action)
+    wants_removal = "strike" in request.POST or get_requested_action(request) == "strike"
+    if wants_removal:
+        return _serve_sign_in_removal(request, attendee, number, now)
 
     signed_in_as = attendee.name
     if attendee.person:
         signed_in_as = f"{attendee.name} · {attendee.person.place.title}"
 
+    subject = replace(build_meeting_subject(attendee.meeting), url=reverse("deliberation:meeting", args=[number]))
     return serve_record_reassignment_page(
         request,
-        replace(build_meeting_subject(attendee.meeting), url=reverse("deliberation:meeting", args=[number])),
+        subject,
         _("更正签到人"),
         what=attendee.meeting.title,
         was=signed_in_as,

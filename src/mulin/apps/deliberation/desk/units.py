@@ -67,6 +67,7 @@ def report_duty_done(request: Request, uuid: UUID) -> HttpResponse:
     """Report a duty that belongs to no matter as done; a duty that cannot be reported now is only shown."""
     by = request.viewer
     now = timezone.now()
+    # A duty's `number` is that of its matter, so `number=""` finds only duties without one.
     duty = gate.get_visible_or_404(
         Duty.objects.select_related("resolution__thread", "owner"), by, "report", uuid=uuid, number=""
     )

@@ -39,13 +39,15 @@ def require_vote_shortfall_confirmed(motion: Motion, answer: str) -> None:
     votes = sum(count.yes + count.no + count.abstain + count.invalid for count in motion.counts.all())
     missing_votes = motion.counted - votes
     params = {"present": motion.counted, "votes": votes, "n": missing_votes}
-    confirmation_key = f"missing:{missing_votes}"
+    confirmation_key = f"missing:{missing_votes}"  # it holds the number, so that another gap is asked about again
     if missing_votes and answer != confirmation_key:
         question = _(
             "在场有表决权的 %(present)s 人，票数合计 %(votes)s 票，相差 %(n)s 票。请重新清点；"
             "如有人离场，请先登记“离场”。"
         )
-        raise Choices(question % params, [(confirmation_key, _("已核对，%(n)s 人未表决") % params, "")])
+        label = _("已核对，%(n)s 人未表决") % params
+        note = ""
+        raise Choices(question % params, [(confirmation_key, label, note)])
 
 
 def _build_count_correction_action(request: Request, record: MeetingRecord, motion: UUID) -> Action:
@@ -58,7 +60,7 @@ def _build_count_correction_action(request: Request, record: MeetingRecord, moti
 
     initial["area"] = sum(count.area for count in counts)
     initial["area_yes"] = sum(count.area_yes for count in counts)
-    initial["based_on"] = len(motion_state.earlier)
+    initial["based_on"] = len(motion_state.earlier)  # lets the action notice a correction made meanwhile
 
     def save_correction(form: CountCorrectionForm) -> None:
         data = form.cleaned_data
@@ -71,9 +73,9 @@ def _build_count_correction_action(request: Request, record: MeetingRecord, moti
                 corrected = actions.correct_vote_count(
                     number=record.meeting.thread.number, motion=motion, by=by, now=now, **fields
                 )
-                require_vote_shortfall_confirmed(corrected, data["pick"])
+                require_vote_shortfall_confirmed(corrected, answer=data["pick"])
         except Choices as question:
-            form.choices = question.choices
+            form.choices = question.choices  # the page shows them with the refusal
             raise
 
     return Action(
@@ -96,7 +98,7 @@ def _build_count_correction_action(request: Request, record: MeetingRecord, moti
 def edit_vote_count(request: Request, number: str, motion: UUID) -> HttpResponse:
     """Correct a motion's vote figures or, with `?do=reopen`, reopen a motion whose vote was invalid."""
     meeting = get_managed_meeting_or_404(request, number)
-    gate.get_visible_or_404(meeting.motions.all(), request.viewer, "read", uuid=motion)
+    gate.get_visible_or_404(meeting.motions.all(), request.viewer, "read", uuid=motion)  # only to refuse with a 404
     record = load_meeting_record(meeting)
     motion_state = record.room_state.motions[str(motion)]
 

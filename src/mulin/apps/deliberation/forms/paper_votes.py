@@ -56,21 +56,27 @@ class PaperVoteForm(TokenForm):
         all_drafted: bool = True,
         **kwargs: Any,
     ) -> None:
+        """Offer the agenda items in `motions`, and the lines of the meeting's list (`roll`) as people.
+
+        `signed_in` holds the uuids of the lines already signed in. With `all_drafted`, each motion's text and
+        deadline come from a draft, so the form does not ask for them.
+        """
         super().__init__(*args, **kwargs)
-        self.fields["item"].initial = next(iter(motions), None)
         self.units = {str(unit.uuid): unit for unit in units}
-        self.expected = [line_uuid for line_uuid, _label in roll if line_uuid not in signed_in]
+        not_signed_in = [(line_uuid, label) for line_uuid, label in roll if line_uuid not in signed_in]
+        self.expected = [line_uuid for line_uuid, _label in not_signed_in]  # those who may yet be marked present
+
         set_field_choices(self, "item", [(str(order), text) for order, text in motions.items()])
+        self.fields["item"].initial = next(iter(motions), None)
 
         # A bound form accepts every line, since somebody may have been signed in after the form was shown.
-        people_choices = [
-            (line_uuid, label) for line_uuid, label in roll if self.is_bound or line_uuid not in signed_in
-        ]
+        people_choices = list(roll) if self.is_bound else not_signed_in
         set_field_choices(self, "people", people_choices)
 
         _empty_value, choose_label = CHOOSE
-        for field_name, empty_label in (("mover", choose_label), ("seconder", choose_label), ("aside", _("无"))):
-            set_field_choices(self, field_name, [("", str(empty_label)), *roll])
+        set_field_choices(self, "mover", [("", str(choose_label)), *roll])
+        set_field_choices(self, "seconder", [("", str(choose_label)), *roll])
+        set_field_choices(self, "aside", [("", str(_("无"))), *roll])
 
         set_field_choices(self, "channel", [(code, str(CHANNEL[code])) for code in procedure.channels])
         unit_choices = [(unit_uuid, unit.title) for unit_uuid, unit in self.units.items()]
