@@ -22,8 +22,10 @@ from mulin.core.refusals import Refusal
 
 
 def _describe_vote_record_mismatches(file: ElectionFile, vote: Vote) -> Iterator[str]:
-    custody = Custody.objects.filter(box__election=file.row, vote=vote.number).select_related("box")
-    if tuple(map(compute_ballot_box_custody_digest, custody)) != vote.custody:
+    """Yield where a vote's box handovers, counting tables and totals differ from what its entries recorded."""
+    handovers = Custody.objects.filter(box__election=file.row, vote=vote.number).select_related("box")
+    handover_digests = tuple(map(compute_ballot_box_custody_digest, handovers))
+    if handover_digests != vote.custody:
         yield f"第 {vote.number} 次投票的票箱交接记录和台账不一致"
 
     tables = {table.order: table for table in file.row.tables.filter(vote=vote.number)}
@@ -43,16 +45,9 @@ def _describe_vote_record_mismatches(file: ElectionFile, vote: Vote) -> Iterator
         yield f"第 {vote.number} 次投票重新合计，与公布的票数不一致"
 
 
-def _describe_election_faults(file: ElectionFile) -> Iterator[str]:
-    election = file.row
+def _have_candidates_changed(file: ElectionFile) -> bool:
+    """Return whether the candidates' rows differ from the entries, or one who was not seated holds an office."""
     state = file.state
-    if any(getattr(election, name) != value for name, value in build_election_column_values(state).items()):
-        yield "选举日期或进度与台账不一致"
-    if election.listed_on and not state.rules.by_meeting and election.voters.count() != state.listed:
-        yield "选民的人数和台账不一致"
-    if election.voters.exclude(holder=None).count() != state.proxies:
-        yield "委托的件数和台账不一致"
-
     seated_keys = set()
     if state.begun_on:
         seated_keys = {key for keys in state.seated.values() for key in keys}
@@ -62,8 +57,28 @@ def _describe_election_faults(file: ElectionFile) -> Iterator[str]:
         for key, candidate in file.candidates.items()
     }
     recorded_candidates = {key: (runner.digest, bool(runner.withdrawn)) for key, runner in state.runners.items()}
-    unseated_candidates = [candidate for key, candidate in file.candidates.items() if key not in seated_keys]
-    if stored_candidates != recorded_candidates or any(candidate.office for candidate in unseated_candidates):
+    if stored_candidates != recorded_candidates:
+        return True
+
+    return any(candidate.office for key, candidate in file.candidates.items() if key not in seated_keys)
+
+
+def _describe_election_faults(file: ElectionFile) -> Iterator[str]:
+    """Yield where an election's rows differ from `file.state`, which is computed from its entries."""
+    election = file.row
+    state = file.state
+    if any(getattr(election, name) != value for name, value in build_election_column_values(state).items()):
+        yield "选举日期或进度与台账不一致"
+
+    has_voter_register = election.listed_on and not state.rules.by_meeting
+    if has_voter_register and election.voters.count() != state.listed:
+        yield "选民的人数和台账不一致"
+
+    voters_with_proxy = election.voters.exclude(holder=None)
+    if voters_with_proxy.count() != state.proxies:
+        yield "委托的件数和台账不一致"
+
+    if _have_candidates_changed(file):
         yield "候选人、承诺或当选人员与台账不一致"
         return
 
@@ -80,7 +95,7 @@ def _verify_elections() -> Iterator[int | checks.Finding]:
         except (Refusal, LookupError, TypeError, ValueError) as error:  # a changed entry may be malformed in any way
             yield checks.Finding(thread.number, f"台账中有不符合规则的操作：{error}")
 
-        yield 1
+        yield 1  # one more election examined, for the progress display
 
 
 def register_checks() -> None:

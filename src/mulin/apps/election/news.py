@@ -8,9 +8,21 @@ from django.urls import reverse
 
 from mulin.apps.election.models import Election
 from mulin.apps.election.queries import count, schedule
-from mulin.apps.election.queries.election_file import list_visible_elections, load_election_with_state
+from mulin.apps.election.queries.election_file import ElectionFile, list_visible_elections, load_election_with_state
 from mulin.core.gate import ANONYMOUS
 from mulin.core.publications import news
+
+
+def _list_winner_descriptions(file: ElectionFile) -> list[str]:
+    """Return the post, name and votes of everyone who was elected and took office."""
+    winners = []
+    for report in count.list_vote_reports(file):
+        for post in report.posts:
+            for row in post.rows:
+                candidate_key = row.line.name
+                if row.elected and file.candidates[candidate_key].office:
+                    winners.append(f"{post.title}{row.name}（{row.line.yes}票）")
+    return winners
 
 
 def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
@@ -24,12 +36,7 @@ def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
     for file in map(load_election_with_state, finished_elections.distinct()):
         first_vote = file.state.decided[0]
         day = file.state.day
-        winners = []
-        for report in count.list_vote_reports(file):
-            for post in report.posts:
-                seated_rows = [row for row in post.rows if row.elected and file.candidates[row.line.name].office]
-                winners += [f"{post.title}{row.name}（{row.line.yes}票）" for row in seated_rows]
-
+        winners = _list_winner_descriptions(file)
         paragraphs = [
             f"{day.month}月{day.day}日，{file.row.group.name}换届，当众唱票计票。",
             f"有选举权的{first_vote.due}人，发出选票{first_vote.papers.issued}张，收回{first_vote.papers.returned}张。",

@@ -58,7 +58,9 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     ) -> PersonalDataRow:
         has_reason_lapsed = keep_reason is KEPT_WHILE_RUNNING and election.phase in ENDED_PHASES
         shown_reason = "" if has_reason_lapsed else str(keep_reason)
-        return PersonalDataRow(election.starts_at, str(label), text, election.thread.number, shown_reason)
+        return PersonalDataRow(
+            when=election.starts_at, what=str(label), text=text, where=election.thread.number, stays=shown_reason
+        )
 
     for voter in Voter.objects.filter(person=person):
         yield build_data_row(voter.election, _("选民登记"), voter.get_ground_display())
@@ -98,7 +100,8 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
             names = [
                 ERASED_NAME if name == person.name else name for name in ballot_marks.split_typed_names(custody.keepers)
             ]
-            erased_count += Custody.objects.filter(pk=custody.pk).update(keepers="、".join(names)[:400])
+            keepers = "、".join(names)[:400]  # the column's length
+            erased_count += Custody.objects.filter(pk=custody.pk).update(keepers=keepers)
 
     # Only rows of running elections are left: they keep the name and lose the link to the person.
     running_count = 0
@@ -111,13 +114,17 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
 
 
 def _require_not_registered_twice(work: merging.MergeContext) -> None:
+    """Refuse to merge two records that are both voters in running elections of the same kind of group."""
     group_kinds = Voter.objects.filter(~OVER, person=work.kept).values("election__group__kind")
     duplicate_voters = Voter.objects.filter(~OVER, person=work.other, election__group__kind__in=group_kinds)
     require(not duplicate_voters.exists(), _("两份档案都在选民名单中，请先从名单删除其中一份。"))
 
 
 def register_personal_data() -> None:
-    """Register the app's personal data and its part in merging person records."""
+    """Register the app's personal data and its part in merging person records.
+
+    `fates` previews an erasure, `rank` orders it among the apps, and `busy` gives the people with something still open.
+    """
     models_with_person = ("election.Voter", "election.Objection", "election.Seat", "election.Candidate")
     personal_data.register(
         "election",

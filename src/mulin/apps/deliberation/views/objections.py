@@ -72,7 +72,9 @@ def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
         message = _("已收到，这是第 %(n)s 条异议。我们将在%(day)s前在本页答复，答复前决议不会生效。")
         messages.success(request, message % {"n": objection.order, "day": format_short_date(objection.due_on)})
 
-    if is_worker and (resolution.state == Resolution.State.POSTED or request.method == "POST"):
+    # Once the resolution is no longer open to objections, a worker who opens the page gets the public one.
+    is_open_to_objections = resolution.state == Resolution.State.POSTED
+    if is_worker and (is_open_to_objections or request.method == "POST"):
         is_organiser = gate.has_permission(by, "keep", resolution)
         back_url_name = "deliberation:resolution_desk" if is_organiser else "deliberation:resolution"
         subject = ActionSubject(

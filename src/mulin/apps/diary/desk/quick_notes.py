@@ -70,15 +70,26 @@ def _describe_saved_visit(entry: DiaryEntry, *, was_inferred: bool) -> str:
 
 
 def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, str]:
-    """Save a valid note form; return the message to show and the URL of the entry or voice created."""
+    """Save a valid note form; return the message to show and the URL of the entry or voice created.
+
+    For a note about a visit, `data["visit"]` is the resident's uuid or "door", and `data["result"]` the result
+    that the worker chose, if any.
+    """
+    written_at = data["heard_at"] or now
     # A note that waited on the phone cannot be given another time, so a clock that runs fast must not refuse it.
-    heard_at = min(data["heard_at"] or now, now)
-    is_visit = bool(data["visit"] or data["result"])
-    visit_result = data["result"]
-    if not visit_result:
-        visit_result = infer_visit_result(data["text"]) if is_visit else ""
-    is_wordless = data["result"] and not data["text"].strip() and not data["recording"]
-    text = str(VisitResult(visit_result).label) if is_wordless else data["text"]
+    heard_at = min(written_at, now)
+
+    chosen_result = data["result"]
+    is_visit = bool(data["visit"] or chosen_result)
+    if chosen_result:
+        visit_result = chosen_result
+    elif is_visit:
+        visit_result = infer_visit_result(data["text"])
+    else:
+        visit_result = ""
+
+    has_only_result = chosen_result and not data["text"].strip() and not data["recording"]
+    text = str(VisitResult(chosen_result).label) if has_only_result else data["text"]
 
     note = DiaryInput(
         uuid=data["uuid"],
@@ -86,7 +97,7 @@ def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, st
         community=data["community"],
         door=data["door"],
         heard_at=heard_at,
-        written_at=data["heard_at"] or now,
+        written_at=written_at,
         photos=tuple(photo.read() for photo in data["photos"]),
         recording=data["recording"],
         is_visit=is_visit,
@@ -104,7 +115,7 @@ def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, st
 
     entry = actions.save_diary_entry(note=note, by=by, now=now)
     warning = describe_unreported_danger(entry.text, entry.place.path)
-    visit_message = _describe_saved_visit(entry, was_inferred=not data["result"]) if is_visit else ""
+    visit_message = _describe_saved_visit(entry, was_inferred=not chosen_result) if is_visit else ""
     return _("已存入日记，仅自己可见。") + visit_message + warning, reverse("diary:entry", args=[entry.uuid])
 
 

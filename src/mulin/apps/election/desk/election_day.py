@@ -19,12 +19,13 @@ from mulin.apps.election.rules import result_text
 from mulin.core.web.pages import Request, declare_page_access
 
 
-def _build_ballot_boxes_context(file: ElectionFile) -> dict[str, Any]:
+def _list_ballot_box_rows(file: ElectionFile) -> list[tuple[Any, ...]]:
+    """Return a row for each box still in use: the box, its ballot figures, its handovers and its ballot count."""
     state = file.state
-    vote = file.state.running
-    custody: list[Custody] = []
+    vote = state.running
+    all_handovers: list[Custody] = []
     if vote and vote.custody:
-        custody = list(Custody.objects.filter(box__election=file.row, vote=vote.number))
+        all_handovers = list(Custody.objects.filter(box__election=file.row, vote=vote.number))
 
     ballots_by_box = None
     if len(state.boxes) > 1:
@@ -32,14 +33,23 @@ def _build_ballot_boxes_context(file: ElectionFile) -> dict[str, Any]:
 
     box_rows = []
     for order, box in file.boxes.items():
-        if order in state.boxes:
-            figures = vote.boxes.get(order) if vote else None
-            handovers = [handover for handover in custody if handover.box_id == box.pk]
-            ballot_count = None if ballots_by_box is None else ballots_by_box[box]
-            box_rows.append((box, figures, handovers, ballot_count))
+        if order not in state.boxes:  # the box was removed
+            continue
 
-    context: dict[str, Any] = {"vote": vote, "boxes": box_rows}
+        figures = vote.boxes.get(order) if vote else None
+        handovers = [handover for handover in all_handovers if handover.box_id == box.pk]
+        ballot_count = None if ballots_by_box is None else ballots_by_box[box]
+        box_rows.append((box, figures, handovers, ballot_count))
+
+    return box_rows
+
+
+def _build_ballot_boxes_context(file: ElectionFile) -> dict[str, Any]:
+    state = file.state
+    vote = state.running
+    context: dict[str, Any] = {"vote": vote, "boxes": _list_ballot_box_rows(file)}
     if vote:
+        # Ballots are printed in several files; a run is the first and the last ballot of one.
         first_numbers = range(1, vote.printed + 1, BALLOTS_PER_FILE)
         context["runs"] = [(first, min(vote.printed, first + BALLOTS_PER_FILE - 1)) for first in first_numbers]
         context["vote_title"] = result_text.format_vote_title(state, vote)

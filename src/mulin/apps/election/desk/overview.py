@@ -56,8 +56,8 @@ def _build_election_phase_cell(election: Election | None) -> Cell:
 def _build_election_cell(election: Election, runnable_ids: set[int]) -> Cell:
     number = election.thread.number
     if election.pk in runnable_ids:
-        return Cell(str(election), reverse("election:keep", args=[number]), number)
-    return Cell(str(election), reverse("election:election", args=[number]), RECUSED)
+        return Cell(str(election), href=reverse("election:keep", args=[number]), note=number)
+    return Cell(str(election), href=reverse("election:election", args=[number]), note=RECUSED)
 
 
 def _build_committee_terms_listing(request: Request, runnable_ids: set[int], **common: Any) -> Listing:
@@ -73,7 +73,8 @@ def _build_committee_terms_listing(request: Request, runnable_ids: set[int], **c
         election = latest_by_group.get(group.pk)
         if not election:
             return Cell(_("暂无记录"))
-        return Cell(timezone.localdate(election.starts_at), _build_election_cell(election, runnable_ids).href)
+        election_url = _build_election_cell(election, runnable_ids).href
+        return Cell(timezone.localdate(election.starts_at), href=election_url)
 
     return Listing(
         rows=groups.annotate(until=Min("offices__ends_on", filter=is_current_office)).order_by("place_path", "pk"),

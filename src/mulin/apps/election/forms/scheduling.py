@@ -12,11 +12,12 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.election.forms.step_form import StepForm
 from mulin.apps.election.queries import count, schedule
 from mulin.apps.election.queries.election_file import WRITE_IN_PREFIX
-from mulin.apps.election.queries.write_ins import suggest_write_in_spelling_merges
+from mulin.apps.election.queries.write_ins import SpellingMerge, suggest_write_in_spelling_merges
 from mulin.apps.election.rules.defaults import TITLES
 from mulin.core.forms.fields import DayField, MomentField, TokenForm, WholeNumberField
 from mulin.core.groups.models import Group
 from mulin.core.i18n.language import format_short_date
+from mulin.engines import tally
 
 
 def _build_election_venue_field() -> forms.Field:
@@ -82,10 +83,10 @@ class NoticeForm(StepForm):
         ]
         self.set_choices("kind", kind_choices)
 
+        # `hung` is the day a notice was first posted; a `stale` one is out of date.
         still_to_post = [planned for planned in notice_dates if planned.stale or not planned.hung]
-        self.set_choices(
-            "also", [(planned.notice, planned.title) for planned in still_to_post if planned.notice != self.about]
-        )
+        also_choices = [(planned.notice, planned.title) for planned in still_to_post if planned.notice != self.about]
+        self.set_choices("also", also_choices)
 
         last_location = state.notices[-1].where if state.notices else ""
         self.initial.update(kind=self.about, where=last_location)
@@ -106,33 +107,33 @@ class AnnounceResultForm(StepForm):
     )
 
     def adapt_fields(self) -> None:
-        """Add fields for write-ins with a tenth of the ballots or similar spellings, and for tally sheet photos."""
+        """Offer the similar spellings and the write-ins that could matter; add a photo field for each tally sheet."""
         vote = self.file.state.running
-        names = set()
-        joins = []
+        merges: list[SpellingMerge] = []
+        write_in_names: list[str] = []
         if vote:
             sums = count.compute_vote_totals(self.file, vote)
-            frequent_write_ins = [
-                line.name
-                for line in sums.lines
-                if line.name.startswith(WRITE_IN_PREFIX) and line.yes * 10 >= sums.papers
-            ]
-            joins = suggest_write_in_spelling_merges(self.file, sums)
-            merge_targets = [join.target for join in joins if join.target.startswith(WRITE_IN_PREFIX)]
-            names = {self.file.get_candidate_name(key) for key in [*frequent_write_ins, *merge_targets]}
-
+            merges = suggest_write_in_spelling_merges(self.file, sums)
+            write_in_names = self._list_notable_write_in_names(sums, merges)
             for table in sorted(vote.on_paper):
                 self.fields[f"sheet{table}"] = forms.FileField(label=_("第 %(n)s 桌已签字的计票单照片") % {"n": table})
 
-        label = _("“%(written)s”的 %(votes)s 票计给%(name)s")
-        join_choices = []
-        for join in joins:
-            values = {"written": join.name, "votes": join.votes, "name": self.file.get_candidate_name(join.target)}
-            join_choices.append((f"{join.name} {join.target}", label % values))
-        self.set_choices("joins", join_choices)
-
+        self.set_choices("joins", [self._build_merge_choice(merge) for merge in merges])
         for field in ("women", "barred"):
-            self.set_choices(field, [(name, name) for name in sorted(names)])
+            self.set_choices(field, [(name, name) for name in write_in_names])
+
+    def _list_notable_write_in_names(self, sums: tally.Sums, merges: list[SpellingMerge]) -> list[str]:
+        """Return the write-in names on a tenth of the ballots or more, and those that a merge would add votes to."""
+        write_in_lines = [line for line in sums.lines if line.name.startswith(WRITE_IN_PREFIX)]
+        frequent_keys = [line.name for line in write_in_lines if line.yes * 10 >= sums.papers]
+        target_keys = [merge.target for merge in merges if merge.target.startswith(WRITE_IN_PREFIX)]
+        return sorted({self.file.get_candidate_name(key) for key in [*frequent_keys, *target_keys]})
+
+    def _build_merge_choice(self, merge: SpellingMerge) -> tuple[str, str]:
+        """Return the value and the label of the choice that counts a spelling's votes for another name."""
+        label = _("“%(written)s”的 %(votes)s 票计给%(name)s")
+        values = {"written": merge.name, "votes": merge.votes, "name": self.file.get_candidate_name(merge.target)}
+        return f"{merge.name} {merge.target}", label % values
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with merged spellings as pairs and the photos keyed by table."""

@@ -57,34 +57,46 @@ class ElectionFile:
             keys, key=lambda key: (get_stroke_sort_key(candidates[key].name), get_stroke_sort_key(candidates[key].note))
         )
 
-    def build_write_in_resolver(self, vote: Vote) -> Callable[[str], str]:
-        """Return a function from a name written in at a vote to a candidate key; a shared name matches nobody.
+    def _list_write_in_candidates(self, vote: Vote) -> dict[str, Candidate]:
+        """Return, by key, the candidates whom a name written in at this vote can mean.
 
         A nomination that never reached a ballot gives way to one of the same name that did, because a wrong
         post or note is corrected by withdrawing and nominating again.
         """
-        printed_keys = {key for earlier in self.state.votes[: vote.number] for _post, key in earlier.ballot.lines}
+        votes_so_far = self.state.votes[: vote.number]
+        printed_keys = {key for held_vote in votes_so_far for _post, key in held_vote.ballot.lines}
         printed_names = {build_name_key(self.candidates[key].name) for key in printed_keys}
 
-        known_candidates = list(self.candidates.items())
-        if vote.known:  # once the result is announced, later nominations no longer count for this vote
-            known_candidates = known_candidates[: vote.known]
+        nominations = list(self.candidates.items())
+        # Announcing the result sets `known` to the number of candidates; later nominations do not count for this vote.
+        if vote.known:
+            nominations = nominations[: vote.known]
 
         candidates = {}
-        for key, candidate in known_candidates:
-            reached_ballot = key in printed_keys or candidate.proposer == Candidate.Proposer.BALLOT
+        for key, candidate in nominations:
+            was_written_in = candidate.proposer == Candidate.Proposer.BALLOT
+            reached_ballot = key in printed_keys or was_written_in
             if reached_ballot or build_name_key(candidate.name) not in printed_names:
                 candidates[key] = candidate
+        return candidates
 
-        name_counts = Counter(build_name_key(candidate.name) for candidate in candidates.values())
+    def build_write_in_resolver(self, vote: Vote) -> Callable[[str], str]:
+        """Return a function from a name written in at a vote to a candidate key; a shared name matches nobody."""
+        candidates = self._list_write_in_candidates(vote)
+
+        # A candidate is found by the name followed by the note that tells namesakes apart.
         keys_by_name = {
             build_name_key(candidate.name + candidate.note): key
             for key, candidate in candidates.items()
             if candidate.note
         }
+
+        # The name alone finds a candidate who has no namesake, or who was written in under it.
+        name_counts = Counter(build_name_key(candidate.name) for candidate in candidates.values())
         for key, candidate in candidates.items():
             name_key = build_name_key(candidate.name)
-            if name_counts[name_key] == 1 or candidate.proposer == Candidate.Proposer.BALLOT:
+            was_written_in = candidate.proposer == Candidate.Proposer.BALLOT
+            if name_counts[name_key] == 1 or was_written_in:
                 keys_by_name[name_key] = key
 
         def find_candidate_key_for_write_in(name: str) -> str:

@@ -59,47 +59,50 @@ def flatten_tally_sheet_totals(ballot: tally.Ballot, sums: PaperSums) -> dict[tu
     return {key: figure for key, figure in figures.items() if figure}
 
 
+def _require_votes_fit_seats(*, seats: int, valid_count: int, votes: int) -> None:
+    """Refuse more votes for a post than its valid ballots can hold, at one vote a seat."""
+    message = _("该职务应选 %(seats)s 名，%(valid)s 张有效票不可能有 %(votes)s 票赞成。多选的票应计为无效，请核对。")
+    require(votes <= seats * valid_count, message % {"seats": seats, "valid": valid_count, "votes": votes})
+
+
 def convert_tally_sheet_to_sums(
     ballot: tally.Ballot, sums: PaperSums, key_of: Callable[[str], str], name_of: Callable[[str], str]
 ) -> tally.Sums:
-    """Convert paper totals to `tally.Sums`, refusing figures that no set of ballots could produce."""
-    yes = Counter(dict(zip(ballot.lines, sums.yes, strict=True)))
-    no = Counter(dict(zip(ballot.lines, sums.no, strict=True)))
+    """Convert paper totals to `tally.Sums`, refusing figures that no set of ballots could produce.
+
+    `key_of` turns a name written in into a candidate key, and `name_of` turns a key into the name to show.
+    """
+    # Both are counted by (post, candidate key).
+    votes_for = Counter(dict(zip(ballot.lines, sums.yes, strict=True)))
+    votes_against = Counter(dict(zip(ballot.lines, sums.no, strict=True)))
     for post, names in sums.written.items():
         for name, votes in names.items():
-            yes[post, key_of(name)] += votes
+            votes_for[post, key_of(name)] += votes
 
     void_by_post = {post.key: sums.void + sums.spoiled.get(post.key, 0) for post in ballot.posts}
     require(max(void_by_post.values()) <= sums.papers, _("无效票多于本桌选票总数，请核对。"))
 
     lines = []
     votes_by_post = Counter[str]()
-    votes_by_name = Counter[str]()
-    for (post, key), votes in yes.items():
+    votes_by_candidate = Counter[str]()
+    for (post, key), votes in votes_for.items():
         if key in ballot.struck:
             continue
 
         valid_count = sums.papers - void_by_post[post]
-        against = no[post, key]
+        against = votes_against[post, key]
         votes_by_post[post] += votes
-        votes_by_name[key] += votes
+        votes_by_candidate[key] += votes
         message = _("%(name)s的票数多于有效票 %(valid)s 张，请核对。") % {"name": name_of(key), "valid": valid_count}
         fits_post = votes + against <= valid_count
-        fits_all_posts = votes_by_name[key] <= sums.papers - sums.void
+        fits_all_posts = votes_by_candidate[key] <= sums.papers - sums.void
         require(fits_post and fits_all_posts, message)
 
         blank_count = valid_count - votes - against
         lines.append(tally.Line(post, key, yes=votes, no=against, blank=blank_count, void=void_by_post[post]))
 
     for ballot_post in ballot.posts:
-        counts = {
-            "seats": ballot_post.seats,
-            "valid": sums.papers - void_by_post[ballot_post.key],
-            "votes": votes_by_post[ballot_post.key],
-        }
-        message = _(
-            "该职务应选 %(seats)s 名，%(valid)s 张有效票不可能有 %(votes)s 票赞成。多选的票应计为无效，请核对。"
-        )
-        require(counts["votes"] <= ballot_post.seats * counts["valid"], message % counts)
+        valid_count = sums.papers - void_by_post[ballot_post.key]
+        _require_votes_fit_seats(seats=ballot_post.seats, valid_count=valid_count, votes=votes_by_post[ballot_post.key])
 
     return tally.total(ballot, [tally.Sums(sums.papers, sums.void, void_by_post, tuple(lines))])
