@@ -51,8 +51,9 @@ def _refuse_merging_different_people(work: MergeContext) -> None:
     spans = timed_visits.values_list("pair__helper", "began_at", "ended_at")
     for (helper_id, _began_at, ended_at), (next_helper_id, next_began_at, _ended_at) in pairwise(spans):
         overlaps = ended_at and next_began_at and next_began_at < ended_at
+        is_same_record = helper_id == next_helper_id
         require(
-            helper_id == next_helper_id or not overlaps,
+            is_same_record or not overlaps,
             _("两份档案在同一时间走访了不同住户，无法合并。请核对是否为两个人，或走访登记有误。"),
         )
 
@@ -75,26 +76,31 @@ def _merge_helpers(work: MergeContext, kept_helper: Helper, other_helper: Helper
     )
 
     kept_helper_row = Helper.objects.filter(pk=kept_helper.pk)
-    if kept_helper.left_at is not None and other_helper.left_at is None:
-        work.update_rows(kept_helper_row, left_at=None, **{name: getattr(other_helper, name) for name in HELPER_FIELDS})
-    if household_count > Helper.objects.get(pk=kept_helper.pk).capacity:
+    if kept_helper.left_at is not None and other_helper.left_at is None:  # only the other record still helps
+        other_values = {name: getattr(other_helper, name) for name in HELPER_FIELDS}
+        work.update_rows(kept_helper_row, left_at=None, **other_values)
+    capacity = Helper.objects.get(pk=kept_helper.pk).capacity  # read again: it may just have been replaced
+    if household_count > capacity:
         work.update_rows(kept_helper_row, capacity=household_count)
 
-    _end_duplicate_pairs(work, Pair.objects.filter(helper__in=(kept_helper, other_helper)), side="person")
+    _end_duplicate_pairs(work, Pair.objects.filter(helper__in=(kept_helper, other_helper)), partner_column="person_id")
     work.update_rows(Pair.objects.filter(helper=other_helper), helper=kept_helper)
     work.update_rows(Ban.objects.filter(helper=other_helper), helper=kept_helper)
     work.update_rows(Helper.objects.filter(pk=other_helper.pk, left_at=None), left_at=work.now)
 
 
 def _merge_recipient_pairs(work: MergeContext) -> None:
-    _end_duplicate_pairs(work, Pair.objects.filter(person__in=(work.kept, work.other)), side="helper")
+    _end_duplicate_pairs(work, Pair.objects.filter(person__in=(work.kept, work.other)), partner_column="helper_id")
 
 
-def _end_duplicate_pairs(work: MergeContext, pairs: QuerySet[Pair], side: str) -> None:
-    """End duplicate pairs of the same two people; the earliest continues and takes over the open visits."""
-    kept_pairs: dict[int, Pair] = {}
+def _end_duplicate_pairs(work: MergeContext, pairs: QuerySet[Pair], partner_column: str) -> None:
+    """End duplicate pairs of the same two people; the earliest continues and takes over the open visits.
+
+    `pairs` all have the merged person on one side; `partner_column` holds the other side.
+    """
+    kept_pair_by_partner: dict[int, Pair] = {}
     for pair in pairs.filter(state__in=OPEN).order_by("state", "made_at", "pk"):  # active before proposed
-        kept_pair = kept_pairs.setdefault(getattr(pair, f"{side}_id"), pair)
+        kept_pair = kept_pair_by_partner.setdefault(getattr(pair, partner_column), pair)
         if kept_pair is not pair:
             work.update_rows(pair.visits.filter(state__in=["planned", "begun"]), pair=kept_pair)
             duplicate_pair = Pair.objects.filter(pk=pair.pk)
@@ -113,7 +119,7 @@ def _list_merge_preview_counts(person: Person) -> Iterator[RecordFigure]:
 
 
 def register_merging() -> None:
-    moves = (
+    foreign_keys_to_move = (
         "care.Ask.person",
         "care.Emergency.person",
         "care.Assessment.person",
@@ -121,14 +127,14 @@ def register_merging() -> None:
         "care.Ban.person",
         "care.Pair.person",
     )
-    names = ("care.Visit.began_by", "care.Visit.recorder", "care.Visit.confirmer")
+    fields_with_person_uuid = ("care.Visit.began_by", "care.Visit.recorder", "care.Visit.confirmer")
     merging.register(
         "care",
         MergeRules(
-            moves=moves,
-            names=names,
-            settle=_merge_care_records,
+            moves=foreign_keys_to_move,
+            names=fields_with_person_uuid,
+            settle=_merge_care_records,  # runs before anything is moved
             figures=_list_merge_preview_counts,
-            parted=_update_contacts_after_unmerge,
+            parted=_update_contacts_after_unmerge,  # runs last after an unmerge
         ),
     )

@@ -114,21 +114,22 @@ def _erase_care_data(person: Person, by: Viewer, now: datetime) -> ErasureResult
     pairs = list(_select_pairs_of_person(person))
     visits = Visit.objects.filter(pair__in=pairs)
     # The notifications to the other side name this person.
-    private_notices.delete_notifications_about(
-        [*map(notices.build_notice_reference, pairs), *map(notices.build_notice_reference, visits)]
-    )
+    notice_references = [*map(notices.build_notice_reference, pairs), *map(notices.build_notice_reference, visits)]
+    private_notices.delete_notifications_about(notice_references)
     for pair in pairs:
         if pair.state == Pair.State.ACTIVE:
             notices.notify_partner_erased(pair, person.pk, now)
 
     deleted_count = 0
-    own_rows = [model._default_manager.filter(person=person) for model in (Ask, Emergency, Helper, Assessment)]
     for rows in (
         _select_bans_of_person(person),
         _select_pairs_of_person(person),
         _select_contacts_of_person(person),
         FollowUp.objects.filter(contact__person=person),
-        *own_rows,
+        Ask.objects.filter(person=person),
+        Emergency.objects.filter(person=person),
+        Helper.objects.filter(person=person),
+        Assessment.objects.filter(person=person),
     ):
         row_count, _by_model = rows.delete()
         deleted_count += row_count
@@ -149,7 +150,7 @@ def register_personal_data() -> None:
         "care",
         gettext_lazy("帮扶"),
         lines=_list_personal_data_rows,
-        fates=_list_rows_affected_by_erasure,
+        fates=_list_rows_affected_by_erasure,  # previews an erasure
         erase=_erase_care_data,
         covers=[
             "care.Assessment",
@@ -163,5 +164,5 @@ def register_personal_data() -> None:
             "care.Contact",
         ],
         rank=54,
-        busy=_select_people_with_care_records,
+        busy=_select_people_with_care_records,  # they are not erased merely because a retention period has passed
     )

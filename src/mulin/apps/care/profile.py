@@ -65,6 +65,7 @@ def _build_care_profile_section(person: Person, viewer: Viewer, now: datetime) -
 
 
 def _build_assessed_filter(person_column: str, since_column: str) -> Q:
+    """Match the rows whose person has had a current assessment at any time since the row's `since_column`."""
     was_current = Q(ended_at=None) | Q(ended_at__gte=OuterRef(since_column))
     return Q(Exists(Assessment.objects.filter(was_current, person=OuterRef(person_column))))
 

@@ -117,18 +117,18 @@ def list_grid_workers(community: Place, home: str) -> list[tuple[Contact, str, s
     if not grids:
         return []
 
-    links = GridPlace.objects.filter(grid__community=community).select_related("place__parent__parent")
     places_by_grid = defaultdict[int, list[Place]](list)
     home_grid = GridMap().find_grid(home)
-    for link in links:
+    for link in GridPlace.objects.filter(grid__community=community).select_related("place__parent__parent"):
         places_by_grid[link.grid_id].append(link.place)
 
-    workers = list_grid_workers_as_contacts(grids.values())
+    workers = list_grid_workers_as_contacts(grids.values())  # each of these contacts has its grid's uuid
     rows = []
     home_grid_first = sorted(workers, key=lambda worker: grids[worker.uuid] != home_grid)
     for worker in home_grid_first:
         grid = grids[worker.uuid]
-        rows.append((worker, get_grid_title(grid), describe_grid_area(places_by_grid[grid.pk]), grid == home_grid))
+        is_home_grid = grid == home_grid
+        rows.append((worker, get_grid_title(grid), describe_grid_area(places_by_grid[grid.pk]), is_home_grid))
     return rows
 
 
@@ -209,7 +209,12 @@ def compute_contact_coverage(places: Iterable[Place], now: datetime) -> list[Con
         named_count = sum(door.startswith(contact_paths) or has_grid_worker(door) for door in doors)
         prompt_count = sum(door.startswith(prompt_paths) for door in doors)
         coverages.append(
-            ContactCoverage(place, len(doors), _suppress_small_count(named_count), _suppress_small_count(prompt_count))
+            ContactCoverage(
+                place=place,
+                doors=len(doors),
+                named=_suppress_small_count(named_count),
+                prompt=_suppress_small_count(prompt_count),
+            )
         )
 
     return coverages

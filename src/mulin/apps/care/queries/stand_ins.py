@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from django.db.models import Count, F, Q, QuerySet
 
@@ -30,20 +30,21 @@ class StandInCandidate(NamedTuple):
 
 
 def filter_pairs_needing_stand_in(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
-    """Return the pairs with a visit due during their helper's absence and no agreed stand-in."""
+    """Return the pairs with a visit due during their helper's absence and no agreed stand-in.
+
+    A stand-in's own pair `covers` the absent helper's pair, and has a `last_on`.
+    """
     covered_ids = Pair.objects.filter(covers__isnull=False, state=Pair.State.ACTIVE).values("covers")
     absent_pairs = rows.filter(state=Pair.State.ACTIVE, last_on=None, helper__away_until__gte=today)
     return absent_pairs.filter(next_due__lte=F("helper__away_until")).exclude(pk__in=covered_ids)
 
 
-def list_stand_in_candidates(pair: Pair, now: datetime) -> list[StandInCandidate]:
-    """Return the community's helpers who could stand in for a pair, nearest first.
+def _list_available_helpers(pair: Pair, today: date) -> list[Any]:
+    """Return the community's helpers who may visit a pair's resident while its own helper is away.
 
-    Walks are in seconds. Helpers with spare capacity come before those who would have to take one household
-    more than usual (`full`).
+    Each has its number of open pairs as `load`; a helper who is just at capacity is included.
     """
     person = pair.person
-    today = to_local_date(now)
     first_on = pair.helper.away_from or today
     last_on = pair.helper.away_until or today
     helpers = (
@@ -57,15 +58,25 @@ def list_stand_in_candidates(pair: Pair, now: datetime) -> list[StandInCandidate
     )
     if person.household_id:
         helpers = helpers.exclude(person__household=person.household_id)
-    if sex := Assessment.objects.filter(person=person, ended_at=None).values_list("only_sex", flat=True).first():
-        helpers = helpers.filter(sex=sex)
+    required_sex = Assessment.objects.filter(person=person, ended_at=None).values_list("only_sex", flat=True).first()
+    if required_sex:
+        helpers = helpers.filter(sex=required_sex)
 
     barred_uuids = {helper_uuid for helper_uuid, _person in list_barred_pairings([person.pk])}
-    free_helpers = list(helpers.exclude(uuid__in=barred_uuids).select_related("person__place").order_by("pk"))
+    return list(helpers.exclude(uuid__in=barred_uuids).select_related("person__place").order_by("pk"))
+
+
+def list_stand_in_candidates(pair: Pair, now: datetime) -> list[StandInCandidate]:
+    """Return the community's helpers who could stand in for a pair, nearest first.
+
+    Walks are in seconds. Helpers with spare capacity come before those who would have to take one household
+    more than usual (`full`).
+    """
+    free_helpers = _list_available_helpers(pair, to_local_date(now))
     if not free_helpers:
         return []
 
-    resident_building = get_building_path(person.place)
+    resident_building = get_building_path(pair.person.place)
     helper_buildings = [get_building_path(helper.person.place) for helper in free_helpers]
     [walks] = compute_walk_seconds([resident_building], helper_buildings, now).tolist()
     unmapped_buildings = list_unmapped_buildings([resident_building, *helper_buildings], now)
@@ -77,6 +88,6 @@ def list_stand_in_candidates(pair: Pair, now: datetime) -> list[StandInCandidate
             guessed=resident_building in unmapped_buildings or building in unmapped_buildings,
         )
         for helper, building, walk in zip(free_helpers, helper_buildings, walks, strict=True)
-        if 0 <= walk < TOO_FAR_S
+        if 0 <= walk < TOO_FAR_S  # a walk of -1 means out of reach
     ]
     return sorted(candidates, key=lambda candidate: (candidate.full, candidate.walk))

@@ -13,7 +13,7 @@ from numpy.typing import NDArray
 
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path
-from mulin.core.places.walking_network import load_walking_map
+from mulin.core.places.walking_network import WalkingMap, load_walking_map
 from mulin.engines import reach
 
 FARTHEST_S = 1800
@@ -60,6 +60,17 @@ def list_unmapped_buildings(buildings: Iterable[str], now: datetime) -> frozense
     return frozenset(path for path in buildings if not walking_map.is_connected(path))
 
 
+def _compute_mapped_walk_seconds(
+    walking_map: WalkingMap, home_numbers: list[int], helper_numbers: list[int]
+) -> NDArray[np.int32]:
+    """Return the walking seconds along the roads, a row for each home; buildings are given by their map numbers."""
+    cost = walking_map.memoize("care", lambda: reach.costs(walking_map.net, reach.walkers()["adult"]))
+    home_doors = walking_map.doors.take(np.array(home_numbers, np.int64))
+    helper_doors = walking_map.doors.take(np.array(helper_numbers, np.int64))
+    seconds_by_helper = reach.many_to_many(cost, helper_doors, home_doors, FARTHEST_S).dense()
+    return seconds_by_helper.T
+
+
 def compute_walk_seconds(homes: Sequence[str], helpers: Sequence[str], now: datetime) -> NDArray[np.int64]:
     """Return the matrix of an adult's walking seconds to each home from each helper; -1 beyond half an hour."""
     walking_map = load_walking_map(now)
@@ -69,15 +80,15 @@ def compute_walk_seconds(homes: Sequence[str], helpers: Sequence[str], now: date
             path: number for path, number in walking_map.number.items() if walking_map.doors.edge[number] >= 0
         }
 
+    # A row for each home and a column for each helper. First the cells where both buildings are mapped:
     table = np.full((len(homes), len(helpers)), _OUT_OF_REACH, np.int64)
-    rows = [index for index, path in enumerate(homes) if path in door_numbers]
-    columns = [index for index, path in enumerate(helpers) if path in door_numbers]
-    if walking_map and rows and columns:
-        cost = walking_map.memoize("care", lambda: reach.costs(walking_map.net, reach.walkers()["adult"]))
-        home_doors = walking_map.doors.take(np.array([door_numbers[homes[row]] for row in rows], np.int64))
-        helper_doors = walking_map.doors.take(np.array([door_numbers[helpers[column]] for column in columns], np.int64))
-        seconds_by_helper = reach.many_to_many(cost, helper_doors, home_doors, FARTHEST_S).dense()
-        table[np.ix_(rows, columns)] = seconds_by_helper.T  # fills the cells where both buildings are mapped
+    mapped_rows = [index for index, path in enumerate(homes) if path in door_numbers]
+    mapped_columns = [index for index, path in enumerate(helpers) if path in door_numbers]
+    if walking_map and mapped_rows and mapped_columns:
+        home_numbers = [door_numbers[homes[row]] for row in mapped_rows]
+        helper_numbers = [door_numbers[helpers[column]] for column in mapped_columns]
+        mapped_cells = np.ix_(mapped_rows, mapped_columns)
+        table[mapped_cells] = _compute_mapped_walk_seconds(walking_map, home_numbers, helper_numbers)
 
     for row, home in enumerate(homes):
         for column, helper in enumerate(helpers):

@@ -122,6 +122,17 @@ def _list_suitable_slots(
     return slot_names
 
 
+def _prefer_timely_slots(
+    slot_names: list[str], pair: Pair, visit_times: dict[str, _VisitTime], today: date
+) -> frozenset[str]:
+    """Return the slots in which a pair's visit would be on time, or all of them if there are none."""
+    # A visit within the next two days counts as on time, however overdue the pair is.
+    due_on = pair.next_due or today
+    last_day = max(due_on, today + timedelta(days=2))
+    timely_slots = [name for name in slot_names if to_local_date(visit_times[name].starts_at) <= last_day]
+    return frozenset(timely_slots or slot_names)
+
+
 def suggest_visit_times(pairs: list[Pair], today: date) -> list[SuggestedVisit]:
     """Suggest an hour for each pair that suits both sides, on time if possible, without double-booking a helper."""
     assessments = load_current_assessments(pair.person_id for pair in pairs)
@@ -130,29 +141,25 @@ def suggest_visit_times(pairs: list[Pair], today: date) -> list[SuggestedVisit]:
     count_rows = Visit.objects.filter(pair__in=pairs).values_list("pair").annotate(n=Count("pk"))
     visit_counts: dict[int, int] = dict(count_rows.order_by())
 
-    hour = timedelta(minutes=MINUTES)
+    visit_length = timedelta(minutes=MINUTES)
     starts = [visit_time.starts_at for visit_time in visit_times.values()]
-    busy_periods = availability.list_busy_periods(
-        {pair.helper.person_id for pair in pairs}, min(starts), max(starts) + hour
-    )
+    helper_people = {pair.helper.person_id for pair in pairs}
+    busy_periods = availability.list_busy_periods(helper_people, min(starts), max(starts) + visit_length)
 
     pairs_by_uuid = {str(pair.uuid): pair for pair in pairs}
     wishes = []
     for pair_uuid, pair in pairs_by_uuid.items():
         assessment = assessments[pair.person_id]
         suitable_slots = _list_suitable_slots(pair, assessment, visit_times, busy_periods[pair.helper.person_id])
-
-        # A visit within the next two days counts as on time, however overdue the pair is.
-        due_on = pair.next_due or today
-        last_day = max(due_on, today + timedelta(days=2))
-        timely_slots = [name for name in suitable_slots if to_local_date(visit_times[name].starts_at) <= last_day]
-        slots = frozenset(timely_slots or suitable_slots)
+        slots = _prefer_timely_slots(suitable_slots, pair, visit_times, today)
         wishes.append(
             Wish(helper=str(pair.helper_id), household=pair_uuid, visits=1, slots=slots, risk=assessment.risk)
         )
 
+    # The rota engine gives each wish one of its slots, as a "duty".
+    all_slots = [visit_time.slot for visit_time in visit_times.values()]
     suggestions = []
-    for duty in rota(wishes, [visit_time.slot for visit_time in visit_times.values()]).duties:
+    for duty in rota(wishes, all_slots).duties:
         pair = pairs_by_uuid[duty.household]
         services = split_codes(assessments[pair.person_id].needs) or list(NEEDS)
         # Successive visits take the resident's needs in turn.

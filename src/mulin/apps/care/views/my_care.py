@@ -130,7 +130,7 @@ def check_in_at_door(request: Request, code: str) -> HttpResponse:
             )
             return redirect("care:mine")
 
-        return redirect("care:here", code)
+        return redirect("care:here", code)  # the scan was refused
 
     with log_access(subjects=[pair.person.uuid], field="care", purpose=ACCESS_PURPOSE, by=viewer, now=now):
         return render(request, "care/here.html", {"pair": pair, "visit": visit, "outcomes": OUTCOMES})

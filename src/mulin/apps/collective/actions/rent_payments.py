@@ -19,6 +19,29 @@ from mulin.core.records import money
 from mulin.core.refusals import Refusal, require
 
 
+def _spread_payment_over_instalments(
+    contract: Contract, due: date, fen: int, through: date | None
+) -> list[rent.Instalment]:
+    """Return the part of a payment that is booked on each due date, from `due` on."""
+    instalments = queries.list_contract_instalments(contract, since=due)
+    unpaid_instalments = list(rent.list_unpaid_instalments(instalments, queries.get_rent_paid(contract)))
+    last_due = through or date.max
+    chosen_instalments = [instalment for instalment in unpaid_instalments if instalment.day <= last_due]
+    parts = rent.allocate_to_instalments(chosen_instalments, fen)
+    max_fen = sum(instalment.fen for instalment in chosen_instalments)
+    if through:
+        require(through >= due, _("截止期次不能早于租金期次。"))
+        require(fen <= max_fen, _("所选期次的未收租金合计仅 %(left)s。") % {"left": format_yuan(max_fen)})
+
+    pays_whole_periods = fen <= max_fen and parts == chosen_instalments[: len(parts)]
+    starts_at_due_date = bool(parts) and parts[0].day == due
+    if starts_at_due_date and (through or pays_whole_periods):
+        return parts
+
+    # Book the whole sum on the chosen due date; an overpayment is then refused with the amount left.
+    return [rent.Instalment(day=due, until=due, fen=fen)]
+
+
 def record_rent_payment(
     *,
     contract: Contract,
@@ -41,23 +64,7 @@ def record_rent_payment(
         if locked.is_replay:
             return
 
-        instalments = queries.list_contract_instalments(contract, due)
-        unpaid_instalments = list(rent.list_unpaid_instalments(instalments, queries.get_rent_paid(contract)))
-        last_due = through or date.max
-        chosen_instalments = [instalment for instalment in unpaid_instalments if instalment.day <= last_due]
-        parts = rent.allocate_to_instalments(chosen_instalments, fen)
-        max_fen = sum(instalment.fen for instalment in chosen_instalments)
-        if through:
-            require(through >= due, _("截止期次不能早于租金期次。"))
-            require(fen <= max_fen, _("所选期次的未收租金合计仅 %(left)s。") % {"left": format_yuan(max_fen)})
-
-        pays_whole_periods = fen <= max_fen and parts == chosen_instalments[: len(parts)]
-        starts_at_due_date = bool(parts) and parts[0].day == due
-        may_spread = starts_at_due_date and (through or pays_whole_periods)
-        if not may_spread:
-            # Book the whole sum on the chosen due date; an overpayment is then refused with the amount left.
-            parts = [rent.Instalment(day=due, until=due, fen=fen)]
-
+        parts = _spread_payment_over_instalments(contract, due, fen, through)
         payments = [(contract, instalment.day, instalment.fen, on, payer, receipt) for instalment in parts]
         record_rent_payments(books=contract.books, payments=payments, by=by, now=now)
         contract.refresh_from_db(fields=["next_due"])
@@ -65,6 +72,15 @@ def record_rent_payment(
 
 # The contract, the due date, the amount in fen, the day of payment, the payer (or "") and the receipt.
 RentPayment = tuple[Contract, date, int, date, str, bytes | None]
+
+
+def _describe_rent_payment(contract: Contract, due: date, payer: str) -> str:
+    """Return the text of a payment's line in the books: what is let, the period, and who paid if not the tenant."""
+    is_paid_by_other = payer and build_name_key(payer) != build_name_key(contract.tenant)
+    payer_note = f"，由{payer}代交" if is_paid_by_other else ""
+    is_arrears = due == queries.get_arrears_due_date(contract)
+    period = "旧账转来的欠租" if is_arrears else f"{due.year}年{due.month}月{due.day}日起的租金"
+    return f"{truncate_text(contract.what, 50)}，{period}{payer_note}"
 
 
 def record_rent_payments(
@@ -87,13 +103,9 @@ def record_rent_payments(
             _require_within_amount_due(locked_contract, paid_by_due, due, fen)
             paid_by_due[due] = paid_by_due.get(due, 0) + fen
 
-            is_paid_by_other = payer and build_name_key(payer) != build_name_key(locked_contract.tenant)
-            payer_note = f"，由{payer}代交" if is_paid_by_other else ""
-            is_arrears = due == queries.get_arrears_due_date(locked_contract)
-            period = "旧账转来的欠租" if is_arrears else f"{due.year}年{due.month}月{due.day}日起的租金"
-            description = f"{truncate_text(locked_contract.what, 50)}，{period}{payer_note}"
+            description = _describe_rent_payment(locked_contract, due, payer)
             line = money.MoneyLineInput(
-                RENT, fen, on, incoming=True, what=description, about=due.isoformat(), receipt=receipt
+                kind=RENT, fen=fen, day=on, incoming=True, what=description, about=due.isoformat(), receipt=receipt
             )
             lines.append((locked_contract.thread, line))
 
