@@ -58,7 +58,7 @@ class GroupPostDraft:
         lines.append(line_format % {"label": _("电话"), "value": self.phone})
 
         if self.link:
-            link_label = line_format % {"label": post.call, "value": ""}
+            link_label = line_format % {"label": post.call, "value": ""}  # `call` invites readers to open the link
             lines += [link_label.strip(), self.link]
         else:
             lines.append(line_format % {"label": _("编号"), "value": self.thread.number})

@@ -50,7 +50,8 @@ def _build_solved_matter_story(matter: Matter, quote: str, photos: list[Attachme
         after = after_photos[-1]
         before = before_photos[0] if before_photos else None
 
-    days = (to_local_date(matter.closed_at or matter.opened_at) - to_local_date(matter.opened_at)).days
+    closed_on = to_local_date(matter.closed_at or matter.opened_at)
+    days = (closed_on - to_local_date(matter.opened_at)).days
     return SuccessStory(matter, max(1, days), quote, before, after)
 
 

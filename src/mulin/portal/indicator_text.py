@@ -48,7 +48,11 @@ def format_indicator_value(indicator: IndicatorDefinition, cell: IndicatorCell) 
 
 @dataclass
 class IndicatorText:
-    """The display texts of one indicator for one place."""
+    """The display texts of one indicator for one place.
+
+    A `count` holds the indicator's values at all places, and a `cell` those of one place: `good` of `n` answers,
+    `silent` people who gave none, `noted` answers that a worker wrote down and `rushed` ones that came in a burst.
+    """
 
     book: IndicatorHistory
     definition: IndicatorDefinition
@@ -92,6 +96,7 @@ class IndicatorText:
 
     def _explain_missing_figure(self) -> Text:
         if self.count:
+            # `nobody` is the indicator's wording for a place with nothing to count.
             return explain_why_figure_is_withheld() if self.withheld else self.definition.nobody
         if self._latest_count:
             return _("统计方法已调整，暂无新数据。")
@@ -110,7 +115,9 @@ class IndicatorText:
     @property
     def of(self) -> str:
         """Return the figure's numerator and denominator in words."""
-        return str(self.definition.of) % self.cell._asdict() if self.cell else ""
+        if not self.cell:
+            return ""
+        return str(self.definition.of) % self.cell._asdict()
 
     @property
     def silent(self) -> str:
@@ -151,7 +158,7 @@ class IndicatorText:
     @property
     def doubt(self) -> str:
         """Return a sentence on the figure's sampling error, or ""."""
-        if not (self.cell and self.definition.chance):
+        if not self.cell or not self.definition.chance:  # `chance`: the figure is subject to sampling error
             return ""
         interval = self.cell.interval
         if not interval:
@@ -163,7 +170,8 @@ class IndicatorText:
     @property
     def ground(self) -> str:
         """Return the notes always shown with a figure: sample size, non-responses, period, error and last year."""
-        return join_sentences([self.of, self.silent, self.days, self.doubt, self.before or self._no_earlier])
+        last_year = self.before or self._no_earlier
+        return join_sentences([self.of, self.silent, self.days, self.doubt, last_year])
 
     @property
     def _no_earlier(self) -> str:
@@ -210,9 +218,12 @@ class IndicatorText:
         """Return the data-quality warnings: staff-entered answers, their bias and any later recount."""
         if not self.count or not self.cell:
             return ""
-        return join_sentences([self.written, *self._list_bias_and_recount_notes(self.count, self.cell)])
+        bias_notes = self._list_bias_notes(self.cell)
+        recount_notes = self._list_recount_notes(self.count, self.cell)
+        return join_sentences([self.written, *bias_notes, *recount_notes])
 
-    def _list_bias_and_recount_notes(self, count: IndicatorCount, cell: IndicatorCell) -> Iterator[str]:
+    def _list_bias_notes(self, cell: IndicatorCell) -> Iterator[str]:
+        """Yield the sentence that compares the answers entered by staff with the others, if it may be shown."""
         staff_entered = Rate(cell.noted_good, cell.noted)
         self_entered = Rate(cell.good - cell.noted_good, cell.n - cell.noted)
 
@@ -225,6 +236,8 @@ class IndicatorText:
             percentages = {"noted": staff_entered.percent, "own": self_entered.percent}
             yield _("代填的回答中为 %(noted)s%%，其余回答中为 %(own)s%%。") % percentages
 
+    def _list_recount_notes(self, count: IndicatorCount, cell: IndicatorCell) -> Iterator[str]:
+        """Yield the sentences on a later recount that gave another figure for this place."""
         recount = count.again
         if not recount:
             return

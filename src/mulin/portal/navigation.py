@@ -87,7 +87,7 @@ def reverse_url_or_empty(url_name: str) -> str:
 
 @cache
 def _get_page_access_rule(href: str) -> PageAccess:
-    admission: PageAccess = vars(resolve(href).func)["admission"]
+    admission: PageAccess = vars(resolve(href).func)["admission"]  # set by `declare_page_access`
     return admission
 
 
@@ -111,7 +111,10 @@ def _list_visible_menu_entries(viewer: Viewer) -> list[MenuEntry]:
 
 
 def _find_current_menu_entry(entries: Iterable[MenuEntry], path: str) -> str:
-    """Return the URL name of the menu entry whose path is the longest prefix of the current path."""
+    """Return the URL name of the menu entry whose path is the longest prefix of the current path.
+
+    An entry also claims the prefixes in its `near`; between prefixes of one length, an entry's own URL wins.
+    """
     matches = []
     for entry in entries:
         for prefix in (reverse_url_or_empty(entry.url_name), *entry.near):
@@ -185,7 +188,9 @@ def count_tasks_by_menu_entry(sections: Iterable[MenuSection], kinds: Iterable[s
         if own_entry is not None:
             counting_entries.append(own_entry)
 
-        keys = {name for entry in counting_entries for name in (entry.url_name, f"group:{entry.group}")}
+        keys: set[str] = set()  # a group counts the task once, even if both entries are in it
+        for entry in counting_entries:
+            keys.update((entry.url_name, f"group:{entry.group}"))
         for key in keys:
             counts[key] += task_count
 

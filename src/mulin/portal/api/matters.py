@@ -97,7 +97,7 @@ def list_matters_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
 def _serialize_commitment(commitment: Commitment) -> dict[str, Any]:
     first_due_on = commitment.first_on or commitment.due_on
     asked_due_on = None
-    if commitment.wanted_on and commitment.asks:
+    if commitment.wanted_on and commitment.asks:  # a requested extension awaits approval
         asked_due_on = commitment.wanted_on.isoformat()
 
     return {
@@ -148,7 +148,10 @@ def get_matter_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
 
 @lru_cache(maxsize=2)
 def _build_matters_csv(_etag: str) -> tuple[bytes, ...]:
-    """Return the CSV of all matters in chunks, cached in memory so that no withdrawn text stays on disk."""
+    """Return the CSV of all matters in chunks, cached in memory so that no withdrawn text stays on disk.
+
+    `_etag` serves only as the cache key.
+    """
     matters = serialize_matters(_filter_public_matters({}, timezone.now()))
     content = b"".join(stream_csv(iter_matter_table_rows(matters)))
     return tuple(content[start : start + CHUNK] for start in range(0, len(content), CHUNK))

@@ -60,6 +60,6 @@ def list_register_entries_json(params: Mapping[str, Any], now: datetime) -> ApiR
         )
 
     next_url = None
-    if page_entries and page_entries[-1].seq > 1:
+    if page_entries and page_entries[-1].seq > 1:  # entry 1 is the oldest
         next_url = build_next_page_url(PATH, params, page_entries[-1].seq)
     return ApiResult({"items": items, "next": next_url})

@@ -38,8 +38,15 @@ class CommunityForm(forms.Form):
         limit_place_choices(self.fields["community"], communities)
 
 
+def _sort_places(places: QuerySet[Place]) -> list[Place]:
+    return sorted(places, key=lambda place: build_natural_sort_key(place.path))
+
+
 class GridForm(TokenForm):
-    """Form for a grid's name, worker, telephone and places."""
+    """Form for a grid's name, worker, telephone and places.
+
+    `offered` holds the places that can be ticked, by UUID; `linked_doors` the grid's single doors, by address.
+    """
 
     name = forms.CharField(label=_("名称"), max_length=LONGEST_NAME)
     worker = forms.ChoiceField(label=_("网格员"), required=False, help_text=_("只能选择已有账号的同事。"))
@@ -63,14 +70,7 @@ class GridForm(TokenForm):
         super().__init__(*args)
         self.community = community
 
-        places_above_doors = (
-            Place.objects.filter(path__below=community.path).exclude(kind=Kind.DOOR).exclude(pk=community.pk)
-        )
-        places = sorted(
-            places_above_doors.select_related("parent").defer("shape"),
-            key=lambda place: build_natural_sort_key(place.path),
-        )
-        self.offered = {str(place.uuid): place for place in places}
+        self.offered = {str(place.uuid): place for place in self._list_places_above_doors()}
         self.linked_doors: dict[str, Place] = {}
 
         workers = list_grid_worker_candidates([community.path], today)[community.path]
@@ -81,7 +81,18 @@ class GridForm(TokenForm):
             for uuid, place in self.offered.items()
         ]
 
-        self.initial = self._build_initial_values(grid) if grid else {"name": self._suggest_unused_grid_name()}
+        if grid:
+            linked_places = _sort_places(Place.objects.filter(grid_link__grid=grid))
+            formatter = HomeAddressFormatter()
+            doors = [place for place in linked_places if place.kind == Kind.DOOR]
+            self.linked_doors = {formatter.format_address(door): door for door in doors}
+            self.initial = self._build_initial_values(grid, linked_places)
+        else:
+            self.initial = {"name": self._suggest_unused_grid_name()}
+
+    def _list_places_above_doors(self) -> list[Place]:
+        places = Place.objects.filter(path__below=self.community.path).exclude(kind=Kind.DOOR)
+        return _sort_places(places.exclude(pk=self.community.pk).select_related("parent").defer("shape"))
 
     def _format_place_choice_label(self, place: Place, assigned_grid: Grid | None, grid: Grid | None) -> str:
         is_nested = place.parent and place.parent != self.community
@@ -98,12 +109,7 @@ class GridForm(TokenForm):
         free_number = next(number for number in range(1, len(taken_keys) + 2) if str(number) not in taken_keys)
         return f"第{free_number}网格"
 
-    def _build_initial_values(self, grid: Grid) -> dict[str, Any]:
-        places = sorted(
-            Place.objects.filter(grid_link__grid=grid), key=lambda place: build_natural_sort_key(place.path)
-        )
-        formatter = HomeAddressFormatter()
-        self.linked_doors = {formatter.format_address(place): place for place in places if place.kind == Kind.DOOR}
+    def _build_initial_values(self, grid: Grid, places: list[Place]) -> dict[str, Any]:
         return {
             "name": grid.name,
             "worker": grid.worker,

@@ -40,6 +40,7 @@ class AddMembersForm(PasteForm):
         self.members = {membership.person for membership in memberships}
 
         entries: list[ListedName] = []
+        # A list that cannot be parsed gives no entries here; the action parses it again and shows the refusal.
         with catch_refusal() as self.reading:
             within = get_community_path(group.place_path)
             entries = match_name_list(self.pasted, viewer, within=within, preferred=self.members)
@@ -105,6 +106,7 @@ class MembershipForm(forms.Form):
         super().__init__(*args)
         self.initial = initial
 
+        # By person UUID: the other members, one of whom may bring this member the lessons (送学).
         self.others: dict[str, Membership] = {}
         if membership.group.kind != GroupKind.BRANCH:
             for name in ("subgroup", "status_until", "lesson_bringer", "status"):

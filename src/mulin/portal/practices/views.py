@@ -47,17 +47,17 @@ def _count_open_work_of_features(practices: list[Practice], place: Place, by: Vi
     return {"pairs": pair_count, "tasks": task_rows, "loans": loan_count}
 
 
-def _serve_feature_switch_form(request: Request, place: Place, url: str, name: str) -> HttpResponse:
+def _serve_feature_switch_form(request: Request, place: Place, url: str, action_name: str) -> HttpResponse:
     practice = find_feature(request.GET.get("practice", ""))
-    on = name == "on"
+    is_switching_on = action_name == "on"
     now = timezone.now()
-    if practice is None or practice.always or name not in {"on", "off"}:
+    if practice is None or practice.always or action_name not in {"on", "off"}:
         raise Http404
 
-    affected_features = list_features_switched_together(practice, on=on)
-    switch = partial(switch_feature, code=practice.code, place=place, on=on, by=request.viewer, now=now)
+    affected_features = list_features_switched_together(practice, on=is_switching_on)
+    switch = partial(switch_feature, code=practice.code, place=place, on=is_switching_on, by=request.viewer, now=now)
 
-    title = _("启用“%(name)s”") if on else _("停用“%(name)s”")
+    title = _("启用“%(name)s”") if is_switching_on else _("停用“%(name)s”")
     action = Action(
         title % {"name": practice.title},
         lambda _form: switch(),
@@ -66,14 +66,16 @@ def _serve_feature_switch_form(request: Request, place: Place, url: str, name: s
     )
 
     def build_feature_switch_context() -> dict[str, Any]:
-        open_work = {} if on else _count_open_work_of_features(affected_features, place, request.viewer, now)
+        open_work: dict[str, Any] = {}
+        if not is_switching_on:
+            open_work = _count_open_work_of_features(affected_features, place, request.viewer, now)
         _practice, *other_features = affected_features
-        return {"practice": practice, "others": other_features, "on": on, "place": place, **open_work}
+        return {"practice": practice, "others": other_features, "on": is_switching_on, "place": place, **open_work}
 
     subject = ActionSubject(
         title=pgettext("menu", "功能开关"), url=url, number=place.title, context=build_feature_switch_context
     )
-    return serve_action(request, subject, action, name)
+    return serve_action(request, subject, action, action_name)
 
 
 @declare_page_access(verb=VERB, post=True)
