@@ -62,7 +62,7 @@ def describe_branding_entry(line: EntryData) -> tuple[str, str]:
 
 
 def _verify_logos() -> Iterator[int | Finding]:
-    """Compare each community's logo with its latest register entry."""
+    """Compare each community's logo with its latest register entry; yield the faults, and 1 for each logo checked."""
     latest_payloads = {}
     entries = Entry.objects.filter(thread__kind=KIND, verb="face_chosen").order_by("seq")
     for path, payload in entries.values_list("thread__place_path", "payload"):

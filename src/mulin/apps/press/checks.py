@@ -17,7 +17,7 @@ CONTENT_HASH_EVENTS = ("article_published", "article_corrected", "article_hung",
 
 
 def _verify_articles() -> Iterator[int | Finding]:
-    """Compare each article's state and text with its register entries."""
+    """Compare each article's state and text with its register entries; yield the faults, and 1 for each article."""
     verbs_by_thread: dict[int, list[str]] = defaultdict(list)
     digest_by_thread: dict[int, str] = {}
     entries = (
@@ -29,17 +29,18 @@ def _verify_articles() -> Iterator[int | Finding]:
             digest_by_thread[thread_id] = json.loads(payload)["content"]
 
     for article in Article.objects.select_related("thread").order_by("pk").iterator(chunk_size=500):
+        verbs = verbs_by_thread[article.thread_id]
         try:
-            state = article_states.replay_article_events(verbs_by_thread[article.thread_id])
+            state = article_states.replay_article_events(verbs)
         except (Refusal, KeyError):
-            state = ""
+            state = ""  # the entries lead to no state, which is reported as a mismatch
 
         if state != article.state:
             yield Finding(article.thread.number, "文章当前内容与台账不一致")
         if article.state == State.PUBLISHED and digest_by_thread.get(article.thread_id) != article.digest:
             yield Finding(article.thread.number, "文章发布后有改动，但没有更正说明")
 
-        verbs = verbs_by_thread[article.thread_id]
+        # "article_hung" is an urgent notice that was published before its review.
         is_unreviewed_notice = "article_hung" in verbs and "article_reviewed" not in verbs
         if is_unreviewed_notice and article.unreviewed_at is None:
             yield Finding(article.thread.number, "紧急公告未经审核，也未列入待补审")

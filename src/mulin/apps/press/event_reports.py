@@ -35,7 +35,10 @@ class EventReportForm(TokenForm):
 
     def __init__(self, *args: Any, event: Event) -> None:
         super().__init__(*args)
-        choices = [(str(photo.uuid), f"{_('照片')} {event.files.index(photo) + 1}") for photo in event.photos]
+        choices = []
+        for photo in event.photos:
+            file_number = event.files.index(photo) + 1  # counted among all the event's files
+            choices.append((str(photo.uuid), f"{_('照片')} {file_number}"))
         cast("forms.ChoiceField", self.fields["photos"]).choices = choices
         if not choices:
             del self.fields["photos"]

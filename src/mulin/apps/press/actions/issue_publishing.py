@@ -57,7 +57,8 @@ def _require_newspaper_ready_to_print(issue: Issue, by: Viewer, now: datetime) -
         issue.licence and issue.permit == queries.find_permit_for_issue(issue, now),
         _("排版后出版许可有变动，请重新排版。"),
     )
-    for slot in issue.slots.exclude(stands=None):
+    placed_slots = issue.slots.exclude(stands=None)  # `stands` is the page that a story is on
+    for slot in placed_slots:
         placeholders = {"title": slot.heading}
         require(not slot.stale, _("《%(title)s》改写后，相关情况已有变化。请打开核对并重新保存。") % placeholders)
         require(slot.written_by != by.ref, _("《%(title)s》的正文由您改写，须由其他同事审定出版。") % placeholders)
@@ -86,6 +87,7 @@ def publish_newspaper_issue(*, uuid: UUID, version: int, by: Viewer, now: dateti
         if issue.version != version:
             raise Changed(_("本期内容已被他人修改，请查看最新版面后再出版。"))
 
+        # `sheet` is the proof's PDF, and `fresh` says that it was laid out from the latest version.
         require(issue.fresh and bytes(issue.sheet), _("版面尚未排好。"))
         _require_newspaper_ready_to_print(issue, by, now)
 
@@ -131,7 +133,7 @@ def unpublish_newspaper_issue(*, uuid: UUID, by: Viewer, now: datetime) -> Issue
         issue.state = Issue.State.PROOF
         issue.printed_at = None
         issue.version += 1  # so that a form opened earlier cannot publish it again
-        issue.laid = issue.version
+        issue.laid = issue.version  # the pages stay as they were laid out, so the proof counts as fresh
         issue.save(update_fields=["state", "printed_at", "sheet", "version", "laid"])
         writer.add_entry("issue_taken_back", name=issue.name, issue=issue.number)
 

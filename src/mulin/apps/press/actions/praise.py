@@ -65,7 +65,8 @@ def create_praise_article(
         existing_praise = Praise.objects.filter(voice=voice, person=person).exclude(
             article__state=State.DROPPED, declined=False
         )
-        if earlier_praise := existing_praise.select_related("article__thread").first():
+        earlier_praise = existing_praise.select_related("article__thread").first()
+        if earlier_praise:
             placeholders = {"name": person.name, "number": earlier_praise.article.thread.number}
             require(not earlier_praise.declined, _("已征求%(name)s的意见，本人不同意刊登。") % placeholders)
             raise Refusal(_("已根据该表扬为%(name)s撰写过文章：%(number)s。") % placeholders)
@@ -122,7 +123,8 @@ def take_down_praise_articles(praise_records: QuerySet[Praise], *, now: datetime
             names = [praise.person.name]
             redact_article(uuid=uuid, photos=(), names=names, now=now)
             article = lock_article(uuid, SYSTEM)
-            # A scheduled article goes back to draft first and is dropped below.
+            # Each transition changes `article.state`: a scheduled article goes back to draft and is then dropped.
+            # The arguments after the payload name the fields to save with the state.
             if article.state == State.SCHEDULED:
                 article.publish_at = None
                 apply_article_transition(writer, article, "article_returned", {}, "publish_at")

@@ -1,4 +1,7 @@
-"""Writing, copying, publishing and importing working methods (工作法)."""
+"""Writing, copying, publishing and importing working methods (工作法).
+
+A method's `home` is empty if it was written in this installation; for an imported one it names where it belongs.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +35,7 @@ THREAD = "method"
 def _open_working_method_thread(writer: RegisterWriter, method: Method, verb: str, payload: dict[str, Any]) -> Method:
     """Open a new working method's thread, save the method and write its first register entry."""
     method.place_path = method.place.path
-    method.state = rules.compute_next_working_method_state("", verb)
+    method.state = rules.compute_next_working_method_state("", verb)  # a new method has no state yet
     method.thread = writer.open_thread(
         kind=THREAD,
         place_code=method.place.code,
@@ -209,6 +212,7 @@ def _store_imported_working_method(
     method.content = canon.to_canonical_json(exported.card.to_dict())
     method.revision = exported.revision
     method.home = exported.home
+    # `copied` is the source card as it was when it was copied; `brought` holds the figures that came with the method.
     method.copied = canon.to_canonical_json(exported.copied.to_dict()) if exported.copied else ""
     method.brought = canon.to_canonical_json([asdict(figure) for figure in exported.figures])
 

@@ -54,13 +54,17 @@ def _prepare_to_save_again(
 
 
 def _render_editor(
-    request: Request, article: Article | None, vocabulary: MarkupVocabulary, **context: Any
+    request: Request, article: Article | None, vocabulary: MarkupVocabulary, *, draft: str, **context: Any
 ) -> HttpResponse:
+    """Render the editor; `draft` is the name under which the browser keeps unsaved text.
+
+    After saving, a view clears that text with a message tagged "draft-" and this name.
+    """
     context |= {
         "examples": drafts.list_markup_examples(vocabulary, timezone.localdate()),
         "parent": build_article_list_link(),
+        "editor": {"draft": draft},
     }
-    context["editor"] = {"draft": context.pop("draft")}  # the name under which the browser keeps unsaved text
     if article is not None:
         context |= {
             "snapshot": get_form_snapshot(context["form"]),
@@ -124,6 +128,7 @@ def edit_article_draft(request: Request, article: Article) -> HttpResponse:
             messages.success(request, message, extra_tags=f"draft-article-{number}")
             return redirect("press:write", number=number)
 
+        # Reached only if the action refused.
         _prepare_to_save_again(form, article, vocabulary, caught)
 
     review = article.reviews.order_by("-pk").first()
@@ -159,6 +164,7 @@ def edit_published_article(request: Request, number: str) -> HttpResponse:
             messages.success(request, _("已更正，更正说明显示在文章下方。"), extra_tags=f"draft-correct-{number}")
             return redirect("press:write", number=number)
 
+        # Reached only if the action refused.
         _prepare_to_save_again(form, article, vocabulary, caught)
 
     return _render_editor(

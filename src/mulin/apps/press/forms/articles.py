@@ -24,7 +24,10 @@ SELECTABLE_KINDS = [(code, label) for code, label in Kind.choices if code != Kin
 
 
 class ArticleForm(forms.Form):
-    """The form for an article's text; `based_on` is the version that was edited."""
+    """The form for an article's text; `based_on` is the version that was edited.
+
+    `names` holds the figures and places that the markup may refer to. Cleaning leaves the parsed text in `blocks`.
+    """
 
     kind = forms.ChoiceField(label=_("类别"), choices=SELECTABLE_KINDS, widget=forms.RadioSelect, initial=Kind.STORY)
     title = forms.CharField(label=_("标题"), max_length=120)
@@ -57,8 +60,8 @@ class ArticleForm(forms.Form):
 
     def to_article_content(self) -> ArticleContent:
         """Return the cleaned data as an `ArticleContent`."""
-        names = ("title", "kind", "section", "title_en", "deck", "byline", "until")
-        return ArticleContent(blocks=self.blocks, **{name: self.cleaned_data[name] for name in names})
+        field_names = ("title", "kind", "section", "title_en", "deck", "byline", "until")
+        return ArticleContent(blocks=self.blocks, **{name: self.cleaned_data[name] for name in field_names})
 
     @staticmethod
     def build_initial_data(article: Article, names: MarkupVocabulary) -> dict[str, Any]:
@@ -219,10 +222,13 @@ class PhotoCropForm(PhotoDescriptionForm):
         photo_width = photo.file.width or 1
         photo_height = photo.file.height or 1
         for picker_width in FOCUS_PICKER_WIDTHS:
-            x, y = (self.data.get(f"at{picker_width}.{axis}", "")[:5] for axis in "xy")  # pixels, five digits at most
+            # A click on `<input type="image" name="at216">` sends pixels as at216.x and at216.y; five digits are read.
+            x = self.data.get(f"at{picker_width}.x", "")[:5]
+            y = self.data.get(f"at{picker_width}.y", "")[:5]
             is_click = x.isdecimal() and y.isdecimal() and (int(x), int(y)) != (0, 0)
             if is_click:
                 x_percent = 100 * int(x) // picker_width
+                # The picker's height is picker_width * photo_height / photo_width.
                 y_percent = 100 * int(y) * photo_width // (picker_width * photo_height)
                 return min(x_percent, 100), min(y_percent, 100)
 

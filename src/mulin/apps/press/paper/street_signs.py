@@ -33,20 +33,20 @@ def draw_sign_panel(sign: Sign, now: datetime) -> identity.Drawing:
     day = to_local_date(now)
     date_text = f"{day.year}年{day.month}月{day.day}日"
     if sign.kind == SignKind.MAP:
-        surroundings = build_sign_surroundings(
-            walking_map, SignPosition(sign.lon_e7, sign.lat_e7, sign.heading), arrows
-        )
-        return identity.heads_up(
-            face,
-            load_logo_fonts(),
-            surroundings,
-            sign.heading,
-            _format_walking_pace_note(f"{date_text}。浅色：步行五分钟可达", walking_map.credit),
-        )
+        position = SignPosition(sign.lon_e7, sign.lat_e7, sign.heading)
+        surroundings = build_sign_surroundings(walking_map, position, arrows)
+        note = _format_walking_pace_note(f"{date_text}。浅色：步行五分钟可达", walking_map.credit)
+        # `heads_up` draws a map that is turned the way its reader faces.
+        return identity.heads_up(face, load_logo_fonts(), surroundings, sign.heading, note)
 
     pointers = [
         identity.Pointer(
-            arrow.turn, arrow.need, arrow.name, arrow.name_en, arrow.minutes, STEP_FREE_VALUES[arrow.step_free]
+            turn=arrow.turn,
+            symbol=arrow.need,
+            name=arrow.name,
+            name_en=arrow.name_en,
+            minutes=arrow.minutes,
+            step_free=STEP_FREE_VALUES[arrow.step_free],
         )
         for arrow in arrows
     ]

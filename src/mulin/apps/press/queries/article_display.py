@@ -121,7 +121,7 @@ def list_largest_article_sections(articles: QuerySet[Article]) -> list[str]:
 
 
 def list_related_articles(article: Article, now: datetime) -> QuerySet[Article]:
-    """Return the latest other articles of the same place as an article."""
+    """Return the latest other articles of an article's place, and (`above`) those the street published for all."""
     articles = list_published_articles(
         article.place_path, now, kinds=[Kind.STORY, Kind.LETTER, Kind.PRAISE], above=True
     )
