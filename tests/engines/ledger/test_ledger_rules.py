@@ -41,11 +41,15 @@ from tests.engines.ledger.sample_ledger import (
 
 @pytest.fixture
 def store() -> MemoryStore:
+    """Open the sample accounts. A person's balance may range from -60 (her floor) to 900 minutes."""
     return sample_ledger.open_accounts(MemoryStore(sample_ledger.POLICIES))
 
 
 def post_and_expect(store: MemoryStore, *steps: tuple[Command, str]) -> None:
-    """Post the commands as one batch, compare each result's code with the one beside it, and audit the ledger."""
+    """Post the commands as one batch, compare each result's code with the one beside it, and audit the ledger.
+
+    A code is "Posted", "Exists" (the same command was posted before) or a refusal, which `REFUSALS` explains.
+    """
     results = post(store, [command for command, _code in steps])
 
     result_codes = [sample_ledger.get_result_code(result) for result in results]
@@ -67,12 +71,12 @@ def test_floor_and_pending_reservation(store: MemoryStore) -> None:
     # Anna's floor is -60, so with 40 minutes reserved she can give 20 more.
     post_and_expect(
         store,
-        (build_transfer("h", "donate", ANNA, POOL, 40, pending=NOW + HOUR), "Posted"),
-        (build_transfer("a", "donate", ANNA, POOL, 21), "floor"),
-        (build_transfer("b", "donate", ANNA, POOL, 20), "Posted"),
-        (build_follow_up("s", "settle", "h"), "Posted"),
-        (build_follow_up("t", "settle", "h"), "settled"),
-        (build_follow_up("s", "settle", "h"), "Exists"),
+        (build_transfer("reserved", "donate", ANNA, POOL, 40, pending=NOW + HOUR), "Posted"),
+        (build_transfer("too-much", "donate", ANNA, POOL, 21), "floor"),
+        (build_transfer("the-rest", "donate", ANNA, POOL, 20), "Posted"),
+        (build_follow_up("settlement", "settle", target="reserved"), "Posted"),
+        (build_follow_up("second-settlement", "settle", target="reserved"), "settled"),
+        (build_follow_up("settlement", "settle", target="reserved"), "Exists"),
     )
 
     assert get_balances(store) == {ANNA: -60, POOL: 60}
@@ -81,43 +85,44 @@ def test_floor_and_pending_reservation(store: MemoryStore) -> None:
 def test_a_reservation_lapses(store: MemoryStore) -> None:
     post_and_expect(
         store,
-        (build_transfer("h", "donate", ANNA, POOL, 60, pending=NOW + HOUR), "Posted"),
-        (build_follow_up("e", "expire", "h", at=NOW + HOUR - 1), "not_lapsed"),
-        (build_follow_up("s", "settle", "h", at=NOW + HOUR), "lapsed"),
-        (build_follow_up("e", "expire", "h", at=NOW + HOUR), "Posted"),
-        (build_transfer("a", "donate", ANNA, POOL, 60), "Posted"),
+        (build_transfer("reserved", "donate", ANNA, POOL, 60, pending=NOW + HOUR), "Posted"),
+        (build_follow_up("expiry", "expire", target="reserved", at=NOW + HOUR - 1), "not_lapsed"),
+        (build_follow_up("settlement", "settle", target="reserved", at=NOW + HOUR), "lapsed"),
+        (build_follow_up("expiry", "expire", target="reserved", at=NOW + HOUR), "Posted"),
+        (build_transfer("freed-minutes", "donate", ANNA, POOL, 60), "Posted"),
     )
 
 
 def test_surplus_above_the_store_cap_goes_to_the_pool_and_comes_back(store: MemoryStore) -> None:
     for day in range(3):
-        earning = build_earning(f"d{day}", ANNA, 240, begin=NOW - (day + 1) * 24 * HOUR)
+        earning = build_earning(f"day-{day}", ANNA, 240, begin=NOW - (day + 1) * 24 * HOUR)
         post_and_expect(store, (earning, "Posted"))
     assert get_balances(store) == {ISSUE: -720, ANNA: 600, POOL: 120}  # the policy lets her store 600
 
-    post_and_expect(store, (build_transfer("g", "gift", BOB, ANNA, 5, relation="child"), "store_cap"))
+    post_and_expect(store, (build_transfer("gift", "gift", BOB, ANNA, 5, relation="child"), "store_cap"))
 
-    post_and_expect(store, (build_follow_up("r", "reversal", "d2"), "Posted"))
+    post_and_expect(store, (build_follow_up("undo", "reversal", target="day-2"), "Posted"))
     assert get_balances(store) == {ISSUE: -480, ANNA: 480}
 
 
 def test_a_reversal_that_would_break_the_floor_becomes_a_debt(store: MemoryStore) -> None:
+    # Anna earns 60 and spends 120, down to her floor, so she cannot give the earning back.
     post_and_expect(
         store,
-        (build_earning("a", ANNA), "Posted"),
+        (build_earning("earned", ANNA, 60), "Posted"),
         (build_transfer("spent", "redeem", ANNA, ISSUE, 120, age=70), "Posted"),
-        (build_follow_up("r", "reversal", "a"), "Posted"),
+        (build_follow_up("undo", "reversal", target="earned"), "Posted"),
     )
     assert get_balances(store) == {ISSUE: 120, ANNA: -60, DEBT: -60}
 
     # Of the 60 minutes owed, 25 are repaid and 35 written off.
     post_and_expect(
         store,
-        (build_transfer("p", "repay", ANNA, DEBT, 61), "not_owed"),
-        (build_earning("b", ANNA, 90, begin=NOW - 20 * HOUR), "Posted"),
-        (build_transfer("q", "repay", ANNA, DEBT, 25), "Posted"),
-        (build_transfer("w", "writeoff", ISSUE, ANNA, 36), "not_owed"),
-        (build_transfer("w", "writeoff", ISSUE, ANNA, 35), "Posted"),
+        (build_transfer("overpayment", "repay", ANNA, DEBT, 61), "not_owed"),
+        (build_earning("earned-later", ANNA, 90, begin=NOW - 20 * HOUR), "Posted"),
+        (build_transfer("repayment", "repay", ANNA, DEBT, 25), "Posted"),
+        (build_transfer("waiver", "writeoff", ISSUE, ANNA, 36), "not_owed"),
+        (build_transfer("waiver", "writeoff", ISSUE, ANNA, 35), "Posted"),
     )
     assert get_balances(store)[ANNA] == 5  # -60 + 90 - 25
     assert DEBT not in get_balances(store)
@@ -126,22 +131,24 @@ def test_a_reversal_that_would_break_the_floor_becomes_a_debt(store: MemoryStore
 def test_invalid_reversals_are_refused(store: MemoryStore) -> None:
     post_and_expect(
         store,
-        (build_transfer("h", "donate", ANNA, POOL, 40, pending=NOW + HOUR), "Posted"),
-        (build_transfer("a", "donate", ANNA, POOL, 10), "Posted"),
-        (build_follow_up("r1", "reversal", "h"), "not_reversible"),
-        (build_follow_up("r2", "reversal", "a", approved_by="clerk"), "not_approved"),
-        (build_follow_up("r3", "reversal", "a", minutes=9), "differs"),
-        (build_follow_up("r4", "reversal", "nothing"), "no_transfer"),
-        (build_follow_up("r5", "reversal", "a", src=POOL, dst=ANNA, minutes=10), "Posted"),
-        (build_follow_up("r6", "reversal", "r5"), "not_reversible"),
-        (build_follow_up("r5", "reversal", "a"), "Exists"),
-        (build_follow_up("r5", "reversal", "h"), "key_reused"),
-        (build_follow_up("s1", "settle", "a"), "not_pending"),
+        (build_transfer("reserved", "donate", ANNA, POOL, 40, pending=NOW + HOUR), "Posted"),
+        (build_transfer("donated", "donate", ANNA, POOL, 10), "Posted"),
+        (build_follow_up("of-reservation", "reversal", target="reserved"), "not_reversible"),
+        (build_follow_up("self-approved", "reversal", target="donated", approved_by="clerk"), "not_approved"),
+        (build_follow_up("partial", "reversal", target="donated", minutes=9), "differs"),
+        (build_follow_up("of-nothing", "reversal", target="nothing"), "no_transfer"),
+        (build_follow_up("undo", "reversal", target="donated", src=POOL, dst=ANNA, minutes=10), "Posted"),
+        (build_follow_up("of-reversal", "reversal", target="undo"), "not_reversible"),
+        (build_follow_up("undo", "reversal", target="donated"), "Exists"),
+        (build_follow_up("undo", "reversal", target="reserved"), "key_reused"),
+        (build_follow_up("settlement", "settle", target="donated"), "not_pending"),
     )
 
 
 def test_each_kind_of_transfer_enforces_its_own_rule(store: MemoryStore) -> None:
-    # The ages, relations and caps are those of "city-2026" in `sample_ledger.POLICIES`.
+    # The policy in force, "city-2026", allows gifts to a parent or a child, redeeming from the age of 60, up to
+    # 300 minutes carried into a new account, and up to 6000 issued at once. The partner's floor is -600.
+    # "clerk" makes every command, and so cannot approve one.
     post_and_expect(
         store,
         (build_transfer("1", "gift", ANNA, BOB, 5, relation="friend"), "relation"),
@@ -176,62 +183,63 @@ def test_frozen_and_closed_accounts_limit_what_can_be_posted(store: MemoryStore)
         return Command(key, kind, ANNA, at=NOW, made_by="clerk", approved_by="head")
 
     # A frozen account earns but does not spend, and only an empty one closes.
-    post(store, [build_earning("a", ANNA)])
+    post(store, [build_earning("earned", ANNA, 60)])
     post_and_expect(
         store,
-        (build_status_change("f", "freeze"), "Posted"),
-        (build_status_change("f2", "freeze"), "status"),
-        (build_transfer("1", "donate", ANNA, POOL, 5), "account_frozen"),
-        (build_earning("b", ANNA, begin=NOW - 20 * HOUR), "Posted"),
-        (build_status_change("t", "thaw"), "Posted"),
-        (build_status_change("c", "close"), "not_empty"),
+        (build_status_change("freezing", "freeze"), "Posted"),
+        (build_status_change("second-freezing", "freeze"), "status"),
+        (build_transfer("while-frozen", "donate", ANNA, POOL, 5), "account_frozen"),
+        (build_earning("earned-while-frozen", ANNA, 60, begin=NOW - 20 * HOUR), "Posted"),
+        (build_status_change("thawing", "thaw"), "Posted"),
+        (build_status_change("closing", "close"), "not_empty"),
     )
 
-    emptying_and_closing = [build_transfer("last", "donate", ANNA, POOL, 120), build_status_change("c", "close")]
+    emptying_and_closing = [build_transfer("last", "donate", ANNA, POOL, 120), build_status_change("closing", "close")]
     codes = post_linked(store, emptying_and_closing, start=0, stop=2)
     assert codes == ["Posted", "Posted"]
 
     # A closed account earns nothing, but a reversal still reaches it.
     post_and_expect(
         store,
-        (build_earning("d", ANNA, begin=NOW - 30 * HOUR), "account_closed"),
-        (build_follow_up("r", "reversal", "a"), "Posted"),
+        (build_earning("while-closed", ANNA, begin=NOW - 30 * HOUR), "account_closed"),
+        (build_follow_up("undo", "reversal", target="earned"), "Posted"),
     )
     assert get_balances(store)[ANNA] == -60
 
+    # Thawing opens the account again, and the reversal has left it at its floor.
     post_and_expect(
         store,
-        (build_status_change("t2", "thaw"), "Posted"),
-        (build_transfer("2", "donate", ANNA, POOL, 1), "floor"),
+        (build_status_change("reopening", "thaw"), "Posted"),
+        (build_transfer("after-reopening", "donate", ANNA, POOL, 1), "floor"),
     )
 
 
 def test_invalid_openings_and_limit_changes_are_refused(store: MemoryStore) -> None:
-    limits = Command("l", "limits", ANNA, at=NOW, made_by="clerk", approved_by="head")
+    limits_without_settings = Command("no-settings", "limits", ANNA, at=NOW, made_by="clerk", approved_by="head")
 
     def build_limits(key: str, **changes: object) -> Command:
         annas_settings = {"floor": -60, "ceiling": 900, "pool": POOL, "owner": f"p{ANNA}"}
-        return limits._replace(key=key, settings=Settings(**annas_settings | changes))
+        return limits_without_settings._replace(key=key, settings=Settings(**annas_settings | changes))
 
-    post(store, [build_transfer("g", "gift", ANNA, BOB, 50, relation="child")])  # Anna now stands at -50
+    post(store, [build_transfer("gift", "gift", ANNA, BOB, 50, relation="child")])  # Anna now stands at -50
 
     post_and_expect(
         store,
-        (build_opening(ANNA)._replace(key="x1"), "account_exists"),
-        (build_opening(50, kind="issue", floor=None), "one_only"),
-        (build_opening(51, kind="palace"), "malformed"),
-        (build_opening(52, floor=5), "floor"),
-        (build_opening(53, ceiling=-1), "ceiling"),
-        (build_opening(54, pool=FUND), "no_account"),
-        (build_opening(55, floor=-10)._replace(approved_by=""), "not_approved"),
-        (build_opening(56), "Posted"),
-        (build_opening(0), "malformed"),
-        (build_limits("l1", floor=-49), "floor"),
-        (build_limits("l2", floor=-50)._replace(approved_by=""), "not_approved"),
-        (build_limits("l3", floor=-50), "Posted"),
-        (build_limits("l4", owner="else"), "differs"),
-        (limits._replace(key="l5"), "malformed"),  # no settings
-        (build_transfer("d", "donate", ANNA, POOL, 1), "floor"),
+        (build_opening(account=ANNA)._replace(key="open-again"), "account_exists"),
+        (build_opening(account=50, kind="issue", floor=None), "one_only"),
+        (build_opening(account=51, kind="palace"), "malformed"),
+        (build_opening(account=52, floor=5), "floor"),
+        (build_opening(account=53, ceiling=-1), "ceiling"),
+        (build_opening(account=54, pool=FUND), "no_account"),
+        (build_opening(account=55, floor=-10)._replace(approved_by=""), "not_approved"),
+        (build_opening(account=56), "Posted"),
+        (build_opening(account=0), "malformed"),
+        (build_limits("above-balance", floor=-49), "floor"),
+        (build_limits("unapproved", floor=-50)._replace(approved_by=""), "not_approved"),
+        (build_limits("at-balance", floor=-50), "Posted"),
+        (build_limits("other-owner", owner="else"), "differs"),
+        (limits_without_settings, "malformed"),
+        (build_transfer("below-new-floor", "donate", ANNA, POOL, 1), "floor"),
     )
 
 
@@ -284,6 +292,17 @@ def test_apply_leaves_the_old_state_alone(store: MemoryStore) -> None:
         Command(None, None, None, None, None),
         ("k", "donate"),
     ],
+    ids=[
+        "empty_key",
+        "hash_sign_in_key",
+        "huge_minutes",
+        "lone_surrogate",
+        "nul_in_key",
+        "negative_time",
+        "account_as_text",
+        "all_none",
+        "plain_tuple",
+    ],
 )
 def test_nonsense_is_refused_not_raised(store: MemoryStore, broken: Command) -> None:
     post_and_expect(store, (broken, "malformed"))
@@ -298,8 +317,10 @@ def test_a_gap_in_the_policies_is_told_and_stops_posting() -> None:
     (flaw,) = flaws(gap)
     assert (flaw.code, flaw.first, flaw.last) == ("gap", date(2026, 2, 1), date(2026, 6, 30))
 
-    reversed_dates = Policy("b", date(2026, 8, 1), date(2026, 7, 1), rates={"v": (1, 0)})
-    assert sorted(flaw.code for flaw in flaws([*gap, reversed_dates])) == ["empty", "gap", "overlap", "rate", "twice"]
+    # Besides its reversed dates ("empty"), this policy repeats an id ("twice") and divides by zero ("rate").
+    faulty_policy = Policy("b", date(2026, 8, 1), date(2026, 7, 1), rates={"v": (1, 0)})
+    flaw_codes = sorted(flaw.code for flaw in flaws([*gap, faulty_policy]))
+    assert flaw_codes == ["empty", "gap", "overlap", "rate", "twice"]
 
 
 def test_the_soft_floor_warns(store: MemoryStore) -> None:

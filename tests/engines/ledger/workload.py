@@ -18,8 +18,8 @@ class Workload:
         self.random = random.Random(seed)
         self.people = people
         self.sent: list[Command] = []
-        self.keys: list[str] = []
-        self.earned: list[str] = []
+        self.keys: list[str] = []  # the keys of `sent`
+        self.earned: list[str] = []  # the keys of all earnings
         self.clock = sample_ledger.NOW
         self.counter = 0
 

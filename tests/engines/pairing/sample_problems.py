@@ -9,7 +9,10 @@ from mulin.engines.pairing import Problem
 
 
 def generate_town(seed: int, helpers: int, households: int, near: int, *, wanted: int = 1, lowest: int = 0) -> Problem:
-    """A random town: each household (a row) knows up to `near` helpers (columns), at a cost from `lowest`."""
+    """A random town: each household (a row) knows up to `near` helpers (columns), at a cost from `lowest`.
+
+    With `wanted` above 1, each household wants from none up to that many helpers; otherwise it wants one.
+    """
     rng = np.random.default_rng(seed)
     rows = []
     cols = []
@@ -39,32 +42,40 @@ def generate_town(seed: int, helpers: int, households: int, near: int, *, wanted
     )
 
 
+def list_unmet_penalties(problem: Problem, row: int) -> list[int]:
+    """Return, for each helper that the household in `row` wants, the penalty for going without."""
+    anybody_wants_several = problem.wanted is not None and (problem.demand > 1).any()
+    wanted_count = int(problem.demand[row])
+    penalties = []
+    for unit in range(wanted_count):
+        leaves_nobody = anybody_wants_several and unit == wanted_count - 1
+        surcharge = 4 if leaves_nobody else 0  # being left with nobody outweighs all four classes of risk
+        penalties.append((int(problem.risk[row]) + surcharge) * problem.unmet)
+    return penalties
+
+
 def solve_with_networkx(problem: Problem, stability: int = 0) -> int:
     """Return the least objective, as found by networkx's network simplex.
 
-    Each wanted helper is a unit that flows from its household ("k") to the sink: through a helper ("h") and one of
-    her slots, or unmet through "out".
+    Each wanted helper is a unit that flows from its household to the sink: through a helper and one of her slots,
+    or through an "unmet" node at a penalty. A current pair costs `stability` seconds less.
     """
     net = nx.DiGraph()
     net.add_node("sink", demand=int(problem.demand.sum()))
-    cost = problem.cost - stability * problem.current.astype(np.int64)
-    wants_several = problem.wanted is not None and (problem.demand > 1).any()
     for row in range(len(problem.households)):
-        net.add_node(("k", row), demand=-int(problem.demand[row]))
-        for unit in range(int(problem.demand[row])):
-            is_last_of_several = wants_several and unit == problem.demand[row] - 1
-            surcharge = 4 if is_last_of_several else 0  # being left with nobody outweighs all four classes of risk
-            weight = (int(problem.risk[row]) + surcharge) * problem.unmet
-            net.add_edge(("k", row), ("out", row, unit), capacity=1, weight=weight)
-            net.add_edge(("out", row, unit), "sink", capacity=1, weight=0)
+        net.add_node(("household", row), demand=-int(problem.demand[row]))
+        for unit, penalty in enumerate(list_unmet_penalties(problem, row)):
+            net.add_edge(("household", row), ("unmet", row, unit), capacity=1, weight=penalty)
+            net.add_edge(("unmet", row, unit), "sink", capacity=1, weight=0)
 
     for col in range(len(problem.helpers)):
         for slot in range(int(problem.capacity[col])):
-            net.add_edge(("h", col), ("slot", col, slot), capacity=1, weight=problem.load_cost[slot])
+            net.add_edge(("helper", col), ("slot", col, slot), capacity=1, weight=problem.load_cost[slot])
             net.add_edge(("slot", col, slot), "sink", capacity=1, weight=0)
 
+    cost = problem.cost - stability * problem.current.astype(np.int64)
     for row, col, seconds in zip(problem.rows.tolist(), problem.cols.tolist(), cost.tolist(), strict=True):
-        net.add_edge(("k", row), ("h", col), capacity=1, weight=seconds)
+        net.add_edge(("household", row), ("helper", col), capacity=1, weight=seconds)
 
     objective, _flows = nx.network_simplex(net)
     return int(objective)

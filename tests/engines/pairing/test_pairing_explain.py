@@ -98,6 +98,7 @@ def test_only_the_nearest_helpers_and_the_current_one_are_kept() -> None:
 
 
 def test_each_pair_is_explained() -> None:
+    # Edge by edge: "a" is 60 seconds from "near" and 100 from "far"; "b" and "c" know only "near"; "d" knows nobody.
     problem = Problem(
         helpers=["near", "far"],
         households=["a", "b", "c", "d"],
@@ -111,10 +112,11 @@ def test_each_pair_is_explained() -> None:
 
     assert verify(problem, plan).optimal
 
+    # "a" takes the farther helper, so that "b", the next in risk, gets one too.
     paired = explain(problem, plan, "a")
     assert (paired.reason, paired.chosen[0].helper) == ("paired", "far")
     assert paired.others[0].helper == "near"
-    assert paired.others[0].more > 0
+    assert paired.others[0].more > 0  # the extra seconds that choosing "near" would cost
 
     left_out = explain(problem, plan, "c")
     assert (left_out.reason, left_out.blocked_by) == ("taken", ("b",))
@@ -150,12 +152,13 @@ def test_a_shadow_price_is_what_one_more_helper_really_saves(seed: int) -> None:
     problem = generate_town(seed, helpers=10, households=14, near=5)
     plan = solve(problem)
     prices = shadow_prices(problem, plan)
-    savings: dict[int, int] = {}
+    # Helpers may share a node; its price is the most that a twin of any of them saves.
+    savings_by_node: dict[int, int] = {}
     for col, node in enumerate(problem.nodes):
         saving = solve_with_networkx(problem) - solve_with_networkx(add_twin_of_helper(problem, col))
-        savings[node] = max(savings.get(node, 0), saving)
+        savings_by_node[node] = max(savings_by_node.get(node, 0), saving)
 
-    assert prices == savings
+    assert prices == savings_by_node
 
     with pytest.raises(ValueError, match="nodes"):
         shadow_prices(replace(problem, nodes=None), plan)

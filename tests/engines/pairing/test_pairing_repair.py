@@ -1,4 +1,7 @@
-"""Somebody leaves, joins or changes: exact at price 0, few broken pairs at a price, and told as chains."""
+"""Somebody leaves, joins or changes: exact at price 0, few broken pairs at a price, and told as chains.
+
+The price is the number of seconds that a repair must save for each existing pair that it breaks.
+"""
 
 from __future__ import annotations
 
@@ -53,6 +56,22 @@ def test_at_price_0_an_arrival_is_taken_in_exactly(seed: int) -> None:
         assert proof.optimal
 
 
+def change_costs_of_households(problem: Problem, rows: list[int], rng: np.random.Generator) -> Problem | None:
+    """Return the problem with other costs on the edges of these households.
+
+    `unmet`, the penalty for a missing helper, follows from the costs and has to stay as it is.
+    Two changes are tried; the result is None if both alter it.
+    """
+    is_changed_edge = np.isin(problem.rows, rows)
+    shuffled_costs = rng.permutation(problem.cost)
+    smaller_costs = problem.cost[::-1] // 2
+    for other_costs in (shuffled_costs, smaller_costs):
+        changed_problem = replace(problem, cost=np.where(is_changed_edge, other_costs, problem.cost))
+        if changed_problem.unmet == problem.unmet:
+            return changed_problem
+    return None
+
+
 @pytest.mark.parametrize("seed", range(6))
 def test_at_price_0_a_changed_household_is_paired_anew_exactly(seed: int) -> None:
     for size in TOWNS:
@@ -60,14 +79,8 @@ def test_at_price_0_a_changed_household_is_paired_anew_exactly(seed: int) -> Non
         plan = solve(problem)
         rng = np.random.default_rng(seed)
         changed_rows = rng.choice(len(problem.households), 3, replace=False).tolist()
-        changed_edges = np.isin(problem.rows, changed_rows)
-        cost = np.where(changed_edges, rng.permutation(problem.cost), problem.cost)
-        changed_problem = replace(problem, cost=cost)
-        # `unmet`, the penalty for a missing helper, follows from the costs. Only changes that keep it are tried.
-        if changed_problem.unmet != problem.unmet:
-            halved_cost = np.where(changed_edges, problem.cost[::-1] // 2, problem.cost)
-            changed_problem = replace(problem, cost=halved_cost)
-        if changed_problem.unmet != problem.unmet:
+        changed_problem = change_costs_of_households(problem, changed_rows, rng)
+        if changed_problem is None:
             continue
 
         plan = repair(changed_problem, plan, change=[problem.households[row] for row in changed_rows], price=0)
@@ -95,6 +108,7 @@ def test_at_a_price_few_pairs_are_broken_and_cover_is_kept(seed: int) -> None:
         assert exact_proof.objective <= proof.objective
         assert proof.gap >= proof.objective - exact_proof.objective
 
+        # For each household that lost its helper, at most two others are moved.
         orphans = {row for row, col in pairs_before if col == helper}
         broken_pairs = pairs_before - collect_pairs(problem, repaired_plan)
         other_moved_households = {row for row, _col in broken_pairs} - orphans
@@ -102,6 +116,7 @@ def test_at_a_price_few_pairs_are_broken_and_cover_is_kept(seed: int) -> None:
 
 
 def test_chains_tell_who_moves_where() -> None:
+    # In seconds, granny is 60 from Wang and 90 from Zhang; uncle is 50 from Zhang and 400 from Li.
     problem = Problem(
         helpers=["wang", "zhang", "li"],
         households=["granny", "uncle"],
@@ -126,7 +141,7 @@ def test_chains_tell_who_moves_where() -> None:
     assert collect_pairs(problem, plan_at_high_price) == collect_pairs(problem, plan)
 
     plan_at_low_price = repair(problem, plan, join=["wang"], price=150)
-    assert collect_pairs(problem, plan_at_low_price) == {(0, 0), (1, 1)}
+    assert collect_pairs(problem, plan_at_low_price) == {(0, 0), (1, 1)}  # granny with Wang, uncle with Zhang
     assert plan_at_low_price.left == ()
 
 
@@ -146,8 +161,8 @@ def test_a_price_keeps_pairs_that_would_save_little() -> None:
     plan_at_high_price = repair(problem, plan, join=["new"], price=300)
     plan_at_low_price = repair(problem, plan, join=["new"], price=200)
 
-    assert collect_pairs(problem, plan_at_high_price) == {(0, 1)}
-    assert collect_pairs(problem, plan_at_low_price) == {(0, 0)}
+    assert collect_pairs(problem, plan_at_high_price) == {(0, 1)}  # still with "old"
+    assert collect_pairs(problem, plan_at_low_price) == {(0, 0)}  # with "new"
 
 
 def test_household_is_unpaired_when_its_last_helper_leaves() -> None:

@@ -15,10 +15,11 @@ WEEK = [Slot(f"{day}{part}", day, begin, begin + 60) for day in (1, 2, 3) for pa
 
 def find_best_risk_by_brute_force(wishes: list[Wish]) -> int:
     """Largest sum of risks that can be placed for one helper."""
-    units = [wish for wish in wishes for _ in range(wish.visits)]
+    wish_of_each_visit = [wish for wish in wishes for _ in range(wish.visits)]
     best = 0
-    for slots in product([None, *WEEK], repeat=len(units)):
-        placements = [(wish, slot) for wish, slot in zip(units, slots, strict=True) if slot]
+    # Each visit takes one slot of the week, or None if it is left out.
+    for slots in product([None, *WEEK], repeat=len(wish_of_each_visit)):
+        placements = [(wish, slot) for wish, slot in zip(wish_of_each_visit, slots, strict=True) if slot]
         allowed = all(slot.id in wish.slots for wish, slot in placements)
         no_slot_twice = len({slot.id for _wish, slot in placements}) == len(placements)
         no_day_twice = len({(wish.household, slot.day) for wish, slot in placements}) == len(placements)
@@ -54,10 +55,10 @@ def test_the_rota_places_as_much_risk_as_can_be(seed: int) -> None:
 
 def test_no_helper_is_in_two_places_and_last_week_is_kept() -> None:
     slots_with_twin = [*WEEK, Slot("1a-again", day=1, begin=540, end=600)]
-    other_helpers_wish = Wish("other", "a", visits=1, slots=frozenset({"1a"}))
+    other_helpers_wish = Wish(helper="other", household="a", visits=1, slots=frozenset({"1a"}))
     wishes = [
-        Wish("h", "a", visits=1, slots=frozenset({"1a", "2a"}), usual=frozenset({"2a"})),
-        Wish("h", "b", visits=1, slots=frozenset({"1a-again", "2a"})),
+        Wish(helper="h", household="a", visits=1, slots=frozenset({"1a", "2a"}), usual=frozenset({"2a"})),
+        Wish(helper="h", household="b", visits=1, slots=frozenset({"1a-again", "2a"})),
         other_helpers_wish,
     ]
     week_rota = rota(wishes, slots_with_twin)
@@ -68,12 +69,12 @@ def test_no_helper_is_in_two_places_and_last_week_is_kept() -> None:
 
     # Two households want the helper at the same hour; the higher risk gets her.
     rival_wishes = [
-        Wish("h", "a", visits=1, slots=frozenset({"1a"}), risk=2),
-        Wish("h", "b", visits=1, slots=frozenset({"1a-again"}), risk=4),
+        Wish(helper="h", household="a", visits=1, slots=frozenset({"1a"}), risk=2),
+        Wish(helper="h", household="b", visits=1, slots=frozenset({"1a-again"}), risk=4),
     ]
     contested_rota = rota(rival_wishes, slots_with_twin)
     assert [duty.household for duty in contested_rota.duties] == ["b"]
-    assert contested_rota.missing == (("h", "a", 1),)
+    assert contested_rota.missing == (("h", "a", 1),)  # helper, household, visits left out
 
     rota_with_absence = rota([other_helpers_wish], slots_with_twin, away={("other", "1a")})
     assert rota_with_absence.missing == (("other", "a", 1),)
@@ -89,7 +90,10 @@ def test_slots_that_overlap_in_part_are_refused() -> None:
 def compute_round_end(
     order: tuple[int, ...], stops: list[int], walk: list[list[int]], windows: list[tuple[int, int]]
 ) -> int | None:
-    """Return when the helper is home again, or None if this order misses a window."""
+    """Return when the helper is home again, or None if this order misses a window.
+
+    All figures are seconds: `stops` has the length of each visit, `windows` its earliest and latest beginning.
+    """
     home = len(stops)  # the last row and column of `walk`
     clock = 0
     position = home
@@ -133,7 +137,7 @@ def test_impossible_rounds_give_none_and_bad_input_is_refused() -> None:
     assert route(stops=[60], walk=[[0, -1], [5, 0]]) is None
     assert route(stops=[60, 60], walk=[[0, 5, 5], [5, 0, 5], [5, 5, 0]], windows=[(0, 10), (0, 10)]) is None
 
-    with pytest.raises(ValueError, match="12"):
+    with pytest.raises(ValueError, match="12"):  # the most stops that a round may have
         route(stops=[1] * 13, walk=[[0] * 14] * 14)
 
     with pytest.raises(ValueError, match="walk"):

@@ -63,10 +63,13 @@ def test_several_helpers_each_are_solved_and_proven(seed: int) -> None:
 
 def find_best_cover_by_brute_force(problem: Problem) -> tuple[int, ...]:
     """Best cover by risk, highest risk first, over every choice there is."""
-    choices = [[None, *problem.cols[problem.rows == row].tolist()] for row in range(len(problem.households))]
-    best_cover = (-1,)
+    household_rows = range(len(problem.households))
+    known_helpers = [problem.cols[problem.rows == row].tolist() for row in household_rows]
+    choices = [[None, *helpers] for helpers in known_helpers]  # None leaves the household without a helper
+    best_cover = (-1,)  # less than any real cover
     for assignment in product(*choices):
-        load = np.bincount([helper for helper in assignment if helper is not None], minlength=len(problem.helpers))
+        assigned_helpers = [helper for helper in assignment if helper is not None]
+        load = np.bincount(assigned_helpers, minlength=len(problem.helpers))
         if (load <= problem.capacity).all():
             covered_risks = [problem.risk[row] for row, helper in enumerate(assignment) if helper is not None]
             cover = tuple(covered_risks.count(risk) for risk in RISKS)
@@ -150,7 +153,7 @@ def test_a_forged_plan_is_not_proven() -> None:
     problem = generate_town(seed=1, helpers=40, households=40, near=8)
     plan = solve(problem)
 
-    assert verify(problem, plan).gap == 0
+    assert verify(problem, plan).gap == 0  # the gap is the most by which another plan could be cheaper
 
     without_one = replace(plan, edges=plan.edges[1:])
     assert verify(problem, without_one).feasible
@@ -160,8 +163,13 @@ def test_a_forged_plan_is_not_proven() -> None:
     assert verify(problem, with_forged_prices).gap > 0
     assert verify(problem, replace(plan, household_price=plan.household_price * 3)).gap >= 0
 
-    all_edges = list(range(len(problem.rows)))
-    for edges in ([0, 0], [-1], [10**6], all_edges):
+    infeasible_edges = {
+        "one edge twice": [0, 0],
+        "negative index": [-1],
+        "index past the end": [10**6],
+        "every edge": list(range(len(problem.rows))),
+    }
+    for edges in infeasible_edges.values():
         proof = verify(problem, replace(plan, edges=np.array(edges, np.int64)))
         assert not proof.feasible
         assert proof.problems

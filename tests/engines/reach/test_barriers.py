@@ -13,7 +13,11 @@ OLD = reach.walkers()["old"]
 
 def build_ground(*, lane=True, kind=Way.WALL, edits=()):
     """A street, 20 m north of it a wall or a bank, and 60 m behind that a lane that reaches the street in the east."""
-    points = [(0, 0), (10_000, 0), (0, 7200), (10_000, 7200), (-2000, 1800), (9000, 1800)]
+    # Points are east and north of the corner (WEST, SOUTH), in ten-millionths of a degree: roughly centimetres.
+    street_ends = [(0, 0), (10_000, 0)]  # points 0 and 1
+    lane_ends = [(0, 7200), (10_000, 7200)]  # points 2 and 3
+    barrier_ends = [(-2000, 1800), (9000, 1800)]  # points 4 and 5
+    points = [*street_ends, *lane_ends, *barrier_ends]
     rows = [
         {"id": point_id, "lon7": WEST + east, "lat7": SOUTH + north} for point_id, (east, north) in enumerate(points)
     ]
@@ -46,7 +50,8 @@ def test_a_door_behind_a_wall_takes_the_lane_on_its_side():
 
     shop = {"药店": reach.snap(net, [WEST + 3000], [SOUTH])}
     nearest = reach.nearest(reach.costs(net, OLD), shop, limit_s=3600)
-    seconds_behind_wall, seconds_before_wall, _seconds_far_behind = nearest.seconds(doors)[:, 0]
+    seconds_to_shop = nearest.seconds(doors)[:, 0]  # the shop is the only column
+    seconds_behind_wall, seconds_before_wall, _seconds_far_behind = seconds_to_shop
     assert seconds_behind_wall > 10 * seconds_before_wall
 
 
@@ -61,7 +66,7 @@ def test_without_a_lane_a_wall_is_reported_and_water_is_not_crossed(kind, attach
 
     is_attached = door.edge[0] >= 0
     assert is_attached == attached
-    assert door.across.tolist() == [True]
+    assert door.across.tolist() == [True]  # a barrier lies between the door and the way
 
     _door_index, message = door.report()[0]
     assert words in message
@@ -109,16 +114,21 @@ def test_on_random_ground_each_point_takes_the_nearest_way_on_its_side(seed):
     snapped = reach.snap(net, lon7, lat7, max_m=60)
 
     # Shapely finds the answer anew: the shortest line from the point to every segment, and the barriers it crosses.
-    ways = shapely.linestrings(np.stack([net.xy[net.seg_a], net.xy[net.seg_b]], axis=1))
-    barrier_lines = shapely.linestrings(np.array([net.project(line[:, 0], line[:, 1]) for line in barrier_ends]))
+    segment_ends = np.stack([net.xy[net.seg_a], net.xy[net.seg_b]], axis=1)  # (segment, end, x and y)
+    segment_lines = shapely.linestrings(segment_ends)
+    projected_barrier_ends = [net.project(ends[:, 0], ends[:, 1]) for ends in barrier_ends]
+    barrier_lines = shapely.linestrings(np.array(projected_barrier_ends))
     is_water = np.array(kinds) == Way.WATER
     for number, place in enumerate(net.project(lon7, lat7)):
-        links = shapely.shortest_line(shapely.Point(place), ways)
+        links = shapely.shortest_line(shapely.Point(place), segment_lines)
         link_metres = shapely.length(links)
         crossed = shapely.crosses(links[:, None], barrier_lines[None, :])  # a row for each link, a column each barrier
+        crosses_water = crossed[:, is_water].any(axis=1)
+        crosses_barrier = crossed.any(axis=1)
         is_near = link_metres <= 60
-        avoids_water = is_near & ~crossed[:, is_water].any(axis=1)
-        avoids_barriers = is_near & ~crossed.any(axis=1)
+        avoids_water = is_near & ~crosses_water
+        avoids_barriers = is_near & ~crosses_barrier
+        # A wall is crossed only if no link avoids it; water never is.
         allowed = avoids_barriers if avoids_barriers.any() else avoids_water
 
         is_attached = snapped.edge[number] >= 0

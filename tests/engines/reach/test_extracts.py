@@ -55,17 +55,20 @@ def test_metres_agree_with_an_independent_engine_to_two_centimetres(file):
     net = reach.build(reach.read_osm(file)) if file else generate_town(7, size=30)
     cost = reach.costs(net, METRE)
     rng = np.random.default_rng(0)
-    source_nodes = rng.choice(np.flatnonzero(~cost.shut), 40, replace=False)
+    passable_nodes = np.flatnonzero(~cost.shut)
+    source_nodes = rng.choice(passable_nodes, 40, replace=False)
     source_points = net.node_point[source_nodes]
 
-    points = reach.snap(net, net.raw.lon7[source_points], net.raw.lat7[source_points])
-    nearest = reach.nearest(cost, {"a": points}, limit_s=2000)
+    # The distance from each node to its nearest source, first by the engine, for which a second is a metre here.
+    snapped_sources = reach.snap(net, net.raw.lon7[source_points], net.raw.lat7[source_points])
+    nearest = reach.nearest(cost, {"a": snapped_sources}, limit_s=2000)
     (time_ms,) = nearest.time_ms  # one row for each kind of source
     engine_metres = np.where(time_ms < UNREACHED, time_ms / 1000, np.inf)
 
-    metres_by_point = nx.multi_source_dijkstra_path_length(
-        build_independent_graph(net, cost), {int(point) for point in source_points}, cutoff=2000, weight="m"
-    )
+    # Then by networkx.
+    graph = build_independent_graph(net, cost)
+    graph_sources = {int(point) for point in source_points}
+    metres_by_point = nx.multi_source_dijkstra_path_length(graph, graph_sources, cutoff=2000, weight="m")
     expected_metres = np.array([metres_by_point.get(int(point), np.inf) for point in net.node_point])
 
     reached_by_both = np.isfinite(expected_metres) & np.isfinite(engine_metres)
