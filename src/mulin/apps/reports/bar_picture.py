@@ -10,16 +10,16 @@ from PIL import Image, ImageDraw, ImageFont
 from mulin.core.web.bar_charts import WIDTH, compute_bar_widths
 from mulin.engines.typeset import FontBook
 
-WIDE = 1840  # pixels: 156 mm at 300 an inch
-ROW = 76
-LETTER = 48  # pixels: 12 point
+WIDE = 1840  # the image's width in pixels: 156 mm at 300 an inch
+ROW = 76  # the height of a row
+LETTER = 48  # the type size in pixels, 12 point, which is also the height of a bar
 GAP = 24
-LINE = 4
+LINE = 4  # the thickness of lines
 
 
 def render_bar_chart_png(rows: Sequence[tuple[str, int, bool]]) -> bytes:
     """Draw (name, value, filled) rows as a PNG bar chart; comparison bars are only outlined."""
-    path, face = FontBook.of_machine().files("sans")[0]
+    path, face = FontBook.of_machine().files("sans")[0]  # the first choice among the fonts
     font = ImageFont.truetype(path, LETTER, index=face)
     longest_name = max(font.getlength(name) for name, _value, _filled in rows)
     longest_value = max(font.getlength(str(value)) for _name, value, _filled in rows)
@@ -30,13 +30,13 @@ def render_bar_chart_png(rows: Sequence[tuple[str, int, bool]]) -> bytes:
     name_font = font.font_variant(size=int(LETTER * name_scale))
     left = round(min(longest_name, max_name_width)) + 2 * GAP
     room_for_bars = WIDE - left - 2 * GAP - longest_value
-    widths = compute_bar_widths([value for _name, value, _filled in rows])
+    relative_widths = compute_bar_widths([value for _name, value, _filled in rows])  # out of `WIDTH`
 
     image = Image.new("L", (WIDE, ROW * len(rows)), "white")
     draw = ImageDraw.Draw(image)
-    for index, ((name, value, filled), width) in enumerate(zip(rows, widths, strict=True)):
+    for index, ((name, value, filled), relative_width) in enumerate(zip(rows, relative_widths, strict=True)):
         middle = index * ROW + ROW // 2
-        right = left + round(room_for_bars * width / WIDTH)
+        right = left + round(room_for_bars * relative_width / WIDTH)
         draw.text((left - GAP, middle), name, "black", name_font, anchor="rm")
         box = (left, middle - LETTER // 2, right, middle + LETTER // 2)
         fill = "black" if filled else "white"

@@ -17,6 +17,7 @@ CHECKED_ENTRY_TYPES = ("brief_published", "brief_answered")
 
 def _verify_briefs() -> Iterator[int | Finding]:
     """Compare every brief with its register entries."""
+    # A brief's `head` is the register's latest hash at the time of publication.
     heads = {*Brief.objects.values_list("head", flat=True)}
     known_heads = {canon.GENESIS, *Entry.objects.filter(hash__in=heads).values_list("hash", flat=True)}
 
@@ -32,9 +33,10 @@ def _verify_briefs() -> Iterator[int | Finding]:
 
 
 def _list_brief_mismatches(
-    brief: Brief, payload_by_verb: dict[str, dict[str, object]], heads: set[str]
+    brief: Brief, payload_by_verb: dict[str, dict[str, object]], known_heads: set[str]
 ) -> Iterator[str]:
-    published, answered = (payload_by_verb.get(verb) for verb in CHECKED_ENTRY_TYPES)
+    published = payload_by_verb.get("brief_published")
+    answered = payload_by_verb.get("brief_answered")
     if brief.state == Brief.State.DRAFT:
         if payload_by_verb:
             yield "台账显示已公布，但建议仍为草稿"
@@ -45,7 +47,7 @@ def _list_brief_mismatches(
         return
     if published["content"] != brief.digest:
         yield "公布后被修改：标题、主送单位、建议内容、数据或依据与台账的校验值不一致"
-    if brief.head not in heads:
+    if brief.head not in known_heads:
         yield "台账中找不到公布时记录的校验值"
 
     stored_answer = (brief.answer, str(brief.answered_on)) if brief.state == Brief.State.ANSWERED else None
@@ -57,6 +59,7 @@ def _list_brief_mismatches(
 
 
 def _list_citation_mismatches(brief: Brief) -> Iterator[str]:
+    """Compare a brief's matters, and the register entry cited for each, with what was frozen at publication."""
     try:
         frozen_figures = json.loads(brief.figures)
         cited = {number: (seq, entry_hash) for number, seq, entry_hash in frozen_figures["cited"]}

@@ -40,29 +40,27 @@ from mulin.core.places.queries import get_community_title
 from mulin.engines.typeset import NoFont
 
 
-def _add_numbered_heading(document: Document, title: str, index: int) -> None:
-    """Add the numbered heading of the Word report's part `index`, counted from zero."""
+def _add_numbered_heading(document: Document, title: str, number: int) -> None:
+    """Add the numbered heading of a part of the Word report."""
     # Leave a blank line after a table. The body's very last element holds the page settings.
     last_block = document.element.body[-2]
     if last_block.tag == qn("w:tbl"):
         document.add_paragraph(style=SMALL)
 
-    number = index + 1
     heading = f"{number}. {title}" if is_english_active() else f"{format_chinese_numeral(number)}、{title}"
     document.add_heading(heading, level=1)
 
 
 def _add_summary_section(document: Document, report: MonthReport, place_name: str) -> None:
     """Add the ten-line summary and the charts; the charts are skipped if no Chinese font is installed."""
-    _add_numbered_heading(document, _("本月概要"), index=0)
+    _add_numbered_heading(document, _("本月概要"), number=1)
     for number, line in enumerate(summary.build_summary_sentences(report, place_name), 1):
         add_body_paragraph(document, f"{number}. {line}")
 
     for number, chart in enumerate(summary.build_summary_charts(report), 1):
         try:
-            png = bar_picture.render_bar_chart_png(
-                [(bar.label, bar.n, bar.month == report.month) for bar in chart.bars]
-            )
+            bars = [(bar.label, bar.n, bar.month == report.month) for bar in chart.bars]  # this month's are filled
+            png = bar_picture.render_bar_chart_png(bars)
         except NoFont:
             return
 
@@ -94,23 +92,34 @@ def _format_report_title(report: MonthReport, place_name: str) -> str:
     }
 
 
-def add_month_report(document: Document, report: MonthReport, *, place_name: str, site: str) -> None:
-    """Add the monthly report, from its title on, to a document."""
-    month = report.month
-
-    def build_figure_cell(line: ReportLine, count: int | None, line_month: Month) -> DocxCell:
+def _build_comparison_cells(line: ReportLine, month: Month, site: str) -> list[DocxCell]:
+    """Return a figure's linked cells for this month, last month and a year ago; a dash where it is not known."""
+    cells = []
+    for count, line_month in zip((line.n, *line.compared), (month, *month.compared), strict=True):
         if count is None:
-            return DocxCell("—")
-        return DocxCell(str(count), site + line.build_rows_url(line_month))
+            cells.append(DocxCell("—"))
+        else:
+            cells.append(DocxCell(str(count), site + line.build_rows_url(line_month)))
+    return cells
 
-    def build_comparison_cells(line: ReportLine) -> list[DocxCell]:
-        counts_with_months = zip((line.n, *line.compared), (month, *month.compared), strict=True)
-        return [build_figure_cell(line, count, line_month) for count, line_month in counts_with_months]
+
+def _add_community_table(document: Document, report: MonthReport, site: str) -> None:
+    """Add a row for each community, with the earlier figures in small print below each of this month's."""
 
     def build_stacked_cell(line: ReportLine) -> DocxCell:
-        current, *earlier = build_comparison_cells(line)
-        return DocxCell(current.text, current.link, "/".join(cell.text for cell in earlier))
+        current, *earlier = _build_comparison_cells(line, report.month, site)
+        return DocxCell(current.text, current.link, below="/".join(cell.text for cell in earlier))
 
+    legend = document.add_paragraph(_("小字为上月 / 去年同月数据"), style=SMALL)
+    legend.paragraph_format.keep_with_next = True
+
+    community_rows = [(DocxCell(name), *map(build_stacked_cell, lines)) for name, lines in report.across]
+    figure_widths = [1.5] * len(report.heads)
+    add_table(document, [_("社区"), *report.heads], community_rows, widths=(3, *figure_widths))
+
+
+def add_month_report(document: Document, report: MonthReport, *, place_name: str, site: str) -> None:
+    """Add the monthly report, from its title on, to a document."""
     document.add_heading(_format_report_title(report, place_name), level=0)
     placeholders = {"day": _format_full_date(report.made_at)}
     source = document.add_paragraph(_("数据来源：公开台账（%(day)s统计）") % placeholders, style=IN_TABLES)
@@ -119,24 +128,21 @@ def add_month_report(document: Document, report: MonthReport, *, place_name: str
 
     _add_summary_section(document, report, place_name)
 
-    for index, section in enumerate(report.sections, 1):
-        _add_numbered_heading(document, section.title, index)
+    for number, section in enumerate(report.sections, start=2):  # the summary is part 1
+        _add_numbered_heading(document, section.title, number)
         if section.note and section.note.text:
             for note_line in section.note.text.splitlines():
                 add_body_paragraph(document, note_line)
         if section.lines:
-            lines = [(DocxCell(line.named), *build_comparison_cells(line)) for line in section.lines]
-            add_table(document, [_("指标"), *summary.get_comparison_headings()], lines, (7, 2, 2, 2))
+            rows = [
+                (DocxCell(line.named), *_build_comparison_cells(line, report.month, site)) for line in section.lines
+            ]
+            add_table(document, [_("指标"), *summary.get_comparison_headings()], rows, widths=(7, 2, 2, 2))
         _add_report_section_details(document, report, section.code, site)
 
-    if report.across:
-        _add_numbered_heading(document, _("各社区"), len(report.sections) + 1)
-        legend = document.add_paragraph(_("小字为上月 / 去年同月数据"), style=SMALL)
-        legend.paragraph_format.keep_with_next = True
-
-        community_rows = [(DocxCell(name), *map(build_stacked_cell, lines)) for name, lines in report.across]
-        figure_widths = [1.5] * len(report.heads)
-        add_table(document, [_("社区"), *report.heads], community_rows, (3, *figure_widths))
+    if report.across:  # the figures of each community
+        _add_numbered_heading(document, _("各社区"), number=len(report.sections) + 2)
+        _add_community_table(document, report, site)
 
 
 def _add_report_section_details(document: Document, report: MonthReport, code: str, site: str) -> None:
@@ -149,7 +155,8 @@ def _add_report_section_details(document: Document, report: MonthReport, code: s
         unit_rows = [
             (DocxCell(unit.name), DocxCell(str(unit.n)), DocxCell(unit.longest.title)) for unit in report.holders
         ]
-        add_table(document, [_("承办单位"), pgettext("report", "件数"), _("逾期最久的事项")], unit_rows, (6, 1.4, 7))
+        heads = [_("承办单位"), pgettext("report", "件数"), _("逾期最久的事项")]
+        add_table(document, heads, unit_rows, widths=(6, 1.4, 7))
         _add_overdue_table(document, report.late, site)
     elif code == "topics":
         _add_hot_topics(document, report, site)
@@ -169,6 +176,7 @@ def _add_rates_table(document: Document, report: MonthReport, site: str) -> None
         query = urlencode({"rate": kind, "part": part} | scope_query)
         return DocxCell(str(count), f"{site}{reverse('voice:rate_rows')}?{query}")
 
+    # `three` are the three rates: answered in time, solved and satisfied.
     comparisons = summary.build_rate_comparison_rows(report)
     shares = [
         (
@@ -181,7 +189,7 @@ def _add_rates_table(document: Document, report: MonthReport, site: str) -> None
         for kind, (name, formatted_rates), rate in zip(RateKind, comparisons, report.three, strict=True)
     ]
     heads = [_("比例"), *summary.get_comparison_headings(), _("达标数"), _("总数"), _("未答复或未评价")]
-    add_table(document, heads, shares, (2.2, 3.4, 3.4, 3.4, 1.7, 1.4, 2.2))
+    add_table(document, heads, shares, widths=(2.2, 3.4, 3.4, 3.4, 1.7, 1.4, 2.2))
 
 
 def _add_meeting_decisions(document: Document, report: MonthReport) -> None:
@@ -207,7 +215,7 @@ def _add_overdue_table(document: Document, late: Sequence[Matter], site: str) ->
         document,
         [_("编号"), pgettext("kind", "事项"), _("承办单位"), _("逾期起始日")],
         rows,
-        (4, 4.4, 3.7, 3.7),
+        widths=(4, 4.4, 3.7, 3.7),
         small=True,
     )
 
@@ -221,5 +229,5 @@ def _add_hot_topics(document: Document, report: MonthReport, site: str) -> None:
         add_linked_text(line, DocxCell(people, site + reverse("reports:topic", args=[topic.uuid])))
 
     if not report.topics:
-        note = _("本节为实时数据，仅列入当月月报。") if report.over else _("暂无。")
+        note = _("本节为实时数据，仅列入当月月报。") if report.over else _("暂无。")  # `over`: the month has ended
         add_body_paragraph(document, note)

@@ -44,10 +44,26 @@ def _find_hot_topic_coordinates(topic: Topic, places: dict[str, Place]) -> Point
     return None
 
 
+def _build_pins(named_buildings: Sequence[tuple[str, Building]]) -> list[Pin]:
+    pins = []
+    for name, building in named_buildings:
+        if point := convert_to_degrees(building.lon_e7, building.lat_e7):
+            label = _("%(name)s：在办 %(running)s，逾期 %(late)s") % {"name": name, **building._asdict()}
+            pins.append(Pin(point, label, building.running, building.late))
+    return pins
+
+
+def _build_regions(areas: Sequence[Place]) -> list[Region]:
+    return [
+        Region(area.title, area.shape, convert_to_degrees(area.lon_e7, area.lat_e7), rural=area.kind in RURAL)
+        for area in areas
+    ]
+
+
 def build_overview_map(
     buildings: Sequence[Building], topics: Sequence[Topic], *, communities: Sequence[Place], home: Place | None
 ) -> OverviewMap:
-    """Lay out a map of all communities, or of one community's compounds and buildings, never of flats."""
+    """Lay out a map of all communities, or of the compounds and buildings of the one in `home`, never of flats."""
     if home:
         is_on_map = Q(path__below=home.path)
     else:
@@ -58,27 +74,19 @@ def build_overview_map(
     named_buildings = [
         (format_building_name(building.path, places, with_community=home is None), building) for building in buildings
     ]
-    pins = []
-    for name, building in named_buildings:
-        if point := convert_to_degrees(building.lon_e7, building.lat_e7):
-            label = _("%(name)s：在办 %(running)s，逾期 %(late)s") % {"name": name, **building._asdict()}
-            pins.append(Pin(point, label, building.running, building.late))
+    pins = _build_pins(named_buildings)
 
-    areas = communities
-    houses: list[Point | None] = []
     if home:
-        areas = [place for place in places.values() if place.kind in {Kind.COMPOUND, Kind.HAMLET}]
-        houses = [
+        regions = _build_regions([place for place in places.values() if place.kind in {Kind.COMPOUND, Kind.HAMLET}])
+        if not any(region.shape for region in regions):  # no compound has an outline, so the community's is drawn
+            regions.insert(0, Region("", home.shape, rural=home.kind in RURAL))
+        house_points = [
             convert_to_degrees(place.lon_e7, place.lat_e7) for place in places.values() if place.kind == Kind.BUILDING
         ]
-
-    regions = [
-        Region(area.title, area.shape, convert_to_degrees(area.lon_e7, area.lat_e7), area.kind in RURAL)
-        for area in areas
-    ]
-    if home and not any(region.shape for region in regions):
-        regions.insert(0, Region("", home.shape, rural=home.kind in RURAL))
+    else:
+        regions = _build_regions(communities)
+        house_points = []
 
     topic_points = [point for topic in topics if (point := _find_hot_topic_coordinates(topic, places))]
-    drawing = lay_out_pin_map(regions, pins, houses=[house for house in houses if house], hot=topic_points)
-    return OverviewMap(drawing, named_buildings, sum(pin.running for pin in pins))
+    drawing = lay_out_pin_map(regions, pins, houses=[point for point in house_points if point], hot=topic_points)
+    return OverviewMap(drawing, named_buildings, pinned=sum(pin.running for pin in pins))

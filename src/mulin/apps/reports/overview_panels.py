@@ -91,7 +91,7 @@ class OverviewPanels:
         self.place = place
         self.now = now
         self.links = OverviewLinks(place)
-        self.month = Period(overview.year.months[-1:])
+        self.month = Period(overview.year.months[-1:])  # the current month, which is the last of the twelve
         self.heads = [
             _("本月受理"),
             str(STATE_NAMES["running"]),
@@ -138,12 +138,13 @@ class OverviewPanels:
         opened_url = self.links.build_figure_url("opened", overview.period)
         completion, solved = self._build_completion_and_solved_rates(TOTAL)
 
+        running = self._build_matter_count_for_state("running")
+        late = self._build_matter_count_for_state("late")
         return [
             LinkedFigure(_("受理事项"), overview.sum_period("opened"), opened_url, note=month_note),
-            self._build_matter_count_for_state("running")._replace(
-                note=_("本周到期 %(n)s") % {"n": overview.counts["week", TOTAL]}
-            ),
-            self._build_matter_count_for_state("late")._replace(note=self._describe_longest_delay(overview.late_units)),
+            running._replace(note=_("本周到期 %(n)s") % {"n": overview.counts["week", TOTAL]}),
+            late._replace(note=self._describe_longest_delay(overview.late_units)),
+            # `vars` gives a rate's `good` and `n` to the placeholders.
             completion._replace(note=_("单位报告 %(good)s/%(n)s") % vars(overview.get_completion_rate())),
             solved._replace(note=_("居民确认 %(good)s/%(n)s") % vars(overview.get_solved_rate())),
         ]

@@ -39,12 +39,12 @@ class BriefText:
     """The typed parts of a proposal to an authority (brief): its title, addressee and request."""
 
     title: str
-    asked: str
-    ask: str
+    asked: str  # the addressee
+    ask: str  # the request
 
 
 def _clean_brief_text(text: BriefText) -> BriefText:
-    text = BriefText(" ".join(text.title.split()), " ".join(text.asked.split()), text.ask.strip())
+    text = BriefText(title=" ".join(text.title.split()), asked=" ".join(text.asked.split()), ask=text.ask.strip())
     if not text.title or not text.asked or not text.ask:
         raise Refusal(_("请填写标题、主送单位和建议内容。"))
     if len(text.ask) > rules.LONGEST_ASK:
@@ -144,11 +144,12 @@ def publish_brief(*, number: str, by: Viewer, now: datetime) -> Brief:
         if not evidence.matters:
             raise Refusal(_("请至少选择一件依据事项。"))
 
+        # Each rate is stored as its good cases, all its cases, and those without an answer.
         rates = {str(kind): [rate.good, rate.n, rate.silent] for kind, rate in evidence.three.list_rates_with_kinds()}
         numbers = [matter.thread.number for matter in evidence.matters]
 
         chain = Chain.objects.filter(name=REGISTER).first()
-        brief.head = chain.head if chain else canon.GENESIS
+        brief.head = chain.head if chain else canon.GENESIS  # the register's latest hash
         brief.figures = canon.to_canonical_json(
             {
                 "figures": evidence.figures,

@@ -50,8 +50,8 @@ def compute_common_place_path(paths: Sequence[str]) -> str:
     """
     split_paths = [path.strip("/").split("/") for path in paths]
     common_codes = []
-    for codes in zip(*split_paths, strict=False):
-        if len({*codes}) > 1:
+    for codes in zip(*split_paths, strict=False):  # the codes of all paths at one level
+        if len(set(codes)) > 1:
             break
         common_codes.append(codes[0])
     return "".join(f"{code}/" for code in common_codes)

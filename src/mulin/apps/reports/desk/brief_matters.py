@@ -58,14 +58,15 @@ def select_brief_matters(request: Request, number: str) -> HttpResponse:
             brief_actions.add_matters_to_brief(
                 number=number, matters=[matter.thread.number for matter in ticked], by=viewer
             )
-            return None if "more" in request.POST else back_link.href
+            return None if "more" in request.POST else back_link.href  # "more": stay here to choose further matters
 
         return Action(_("加入建议"), add_ticked_matters, fields="reports/brief_more.html", note=_("公布前可随时增减。"))
 
     def build_matter_cell(matter: Matter) -> Cell:
         """Link to the matter's public page, because a deputy may not open its staff page."""
         tags = ((_("已加入"), "gold"),) if matter.pk in chosen_ids else ()
-        return Cell(matter.title, reverse("voice:thread", args=[matter.thread.number]), matter.thread.number, tags=tags)
+        url = reverse("voice:thread", args=[matter.thread.number])
+        return Cell(matter.title, href=url, note=matter.thread.number, tags=tags)
 
     def filter_by_words(rows: QuerySet[Matter], words: str) -> QuerySet[Matter]:
         return rows.filter(pk__in=list_visible_matters(viewer, MatterFilters(words=words), now=now).values("pk"))

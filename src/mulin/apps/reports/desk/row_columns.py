@@ -139,7 +139,7 @@ ROW_KINDS: dict[type[Model], RowListSpec] = {
             Column(
                 MATTER,
                 lambda row: Cell(
-                    row.thread.title, reverse("voice:thread", args=[row.thread.number]), row.thread.number
+                    row.thread.title, href=reverse("voice:thread", args=[row.thread.number]), note=row.thread.number
                 ),
             ),
             _build_number_column("thread__number"),

@@ -78,7 +78,7 @@ def show_work_summary(request: Request) -> HttpResponse:
     now = timezone.now()
     today = to_local_date(now)
 
-    period = get_period_of_day(today, MONTH)
+    period = get_period_of_day(today, MONTH)  # it stays if the requested one is refused
     with refusal_as_message(request):
         requested_period = parse_requested_period(request.GET, today)
         require(requested_period.first <= today, _("日期不能晚于今天。"))
