@@ -58,29 +58,38 @@ def claim_next_job(now: datetime) -> Job | None:
             if job is None:
                 return None
 
-            kind = find_job_type(job.kind)
-            # A claimable job that is still RUNNING has an expired lease: its worker died.
+            job_type = find_job_type(job.kind)
+            # A claimable job that is still RUNNING has an expired lease: its worker died. `lost` counts such deaths.
             if job.state == State.RUNNING:
                 job.lost += 1
-            if kind and job.lost >= kind.attempts:
-                job.state = State.FAILED
-                job.ended_at = now
-                job.failure = KILLED
-                job.holder = ""
-                job.save(update_fields=["state", "ended_at", "failure", "holder", "lost"])
-                log.error("job given up", extra={"event": "job.killed", "job": str(job.uuid), "kind": job.kind})
+            if job_type and job.lost >= job_type.attempts:
+                _give_up_killed_job(job, now)
                 continue
 
-            job.state = State.RUNNING
-            job.holder = secrets.token_hex(16)
-            job.taken += 1
-            job.began_at = job.began_at or now
-            lease = kind.lease if kind else UNKNOWN_TYPE_LEASE
-            job.lease_until = now + lease
-            job.save(update_fields=["state", "holder", "taken", "lost", "began_at", "lease_until"])
+            _lease_job(job, job_type, now)
             return job
 
     return None
+
+
+def _give_up_killed_job(job: Job, now: datetime) -> None:
+    job.state = State.FAILED
+    job.ended_at = now
+    job.failure = KILLED
+    job.holder = ""
+    job.save(update_fields=["state", "ended_at", "failure", "holder", "lost"])
+    log.error("job given up", extra={"event": "job.killed", "job": str(job.uuid), "kind": job.kind})
+
+
+def _lease_job(job: Job, job_type: JobType | None, now: datetime) -> None:
+    """Mark a job as running under a new random `holder` token, and count the claim in `taken`."""
+    job.state = State.RUNNING
+    job.holder = secrets.token_hex(16)
+    job.taken += 1
+    job.began_at = job.began_at or now
+    lease = job_type.lease if job_type else UNKNOWN_TYPE_LEASE
+    job.lease_until = now + lease
+    job.save(update_fields=["state", "holder", "taken", "lost", "began_at", "lease_until"])
 
 
 def run_next_job(
@@ -95,16 +104,16 @@ def run_next_job(
     if job is None:
         return None
 
-    kind = find_job_type(job.kind)
-    lease = kind.lease if kind else UNKNOWN_TYPE_LEASE
+    job_type = find_job_type(job.kind)
+    lease = job_type.lease if job_type else UNKNOWN_TYPE_LEASE
     work = JobRun(job, clock=clock, lease=lease, stopping=stopping)
     log_fields = {"job": str(job.uuid), "kind": job.kind}
     try:
-        if kind is None:
+        if job_type is None:
             _mark_job_failed(work, UNKNOWN)
         else:
             with translation.override(job.language or settings.LANGUAGE_CODE):
-                _run_job_and_record_outcome(kind, work, log_fields)
+                _run_job_and_record_outcome(job_type, work, log_fields)
     except LostLease:
         log.warning("lease lost", extra={"event": "job.lost", **log_fields})
 
@@ -112,9 +121,9 @@ def run_next_job(
     return job
 
 
-def _run_job_and_record_outcome(kind: JobType, work: JobRun, log_fields: dict[str, str]) -> None:
+def _run_job_and_record_outcome(job_type: JobType, work: JobRun, log_fields: dict[str, str]) -> None:
     try:
-        kind.run(work)
+        job_type.run(work)
     except Stopped:
         work.update_job_row(state=State.WAITING, holder="", lease_until=None)
     except ForAnotherServer:
@@ -129,23 +138,38 @@ def _run_job_and_record_outcome(kind: JobType, work: JobRun, log_fields: dict[st
         _mark_job_failed(work, Http404.__name__)
     except Exception as error:
         log.exception("job failed", extra={"event": "job.failed", **log_fields})
-        failures = work.job.failures + 1
-        if failures >= kind.attempts:
-            _mark_job_failed(work, type(error).__name__)
-            return
-
-        now = work.now()
-        work.update_job_row(
-            state=State.WAITING,
-            holder="",
-            lease_until=None,
-            due_at=now + compute_retry_delay(failures),
-            failures=F("failures") + 1,
-            failure=type(error).__name__,
-        )
+        _retry_or_fail_job(job_type, work, reason=type(error).__name__)
     else:
-        columns = {"told": payloads.serialize_job_data(work.told), "failure": "", "done": F("size")}
-        work.update_job_row(state=State.DONE, ended_at=work.now(), holder="", lease_until=None, **columns)
+        _mark_job_done(work)
+
+
+def _retry_or_fail_job(job_type: JobType, work: JobRun, *, reason: str) -> None:
+    failures = work.job.failures + 1
+    if failures >= job_type.attempts:
+        _mark_job_failed(work, reason)
+        return
+
+    work.update_job_row(
+        state=State.WAITING,
+        holder="",
+        lease_until=None,
+        due_at=work.now() + compute_retry_delay(failures),
+        failures=F("failures") + 1,
+        failure=reason,
+    )
+
+
+def _mark_job_done(work: JobRun) -> None:
+    result_counters = payloads.serialize_job_data(work.told)
+    work.update_job_row(
+        state=State.DONE,
+        ended_at=work.now(),
+        holder="",
+        lease_until=None,
+        told=result_counters,
+        failure="",
+        done=F("size"),  # the progress is `done` of `size`
+    )
 
 
 def _postpone_job(work: JobRun, delay: timedelta) -> None:

@@ -112,11 +112,13 @@ def _measure_webm_seconds(data: bytes) -> float:
 
     # Chrome writes no duration, so take the time at which the last cluster begins.
     offset = data.rindex(_WEBM_CLUSTER) + len(_WEBM_CLUSTER)
-    offset += 9 - data[offset].bit_length()  # skip the cluster's size, whose leading zeros give its length
+    # Skip the cluster's size, a number that is one byte long plus one for each leading zero bit.
+    leading_zeros = 8 - data[offset].bit_length()
+    offset += 1 + leading_zeros
     if data[offset] != 0xE7:  # the Timestamp element
         return 0
 
-    timestamp_size = data[offset + 1] & 0b111
+    timestamp_size = data[offset + 1] & 0b111  # the low bits of the byte after the element's id
     milliseconds = _read_big_endian_int(data, offset + 2, timestamp_size)
     return milliseconds / 1000
 
@@ -156,9 +158,16 @@ def _measure_mp3_seconds(data: bytes) -> float:
             break
 
         rate = _MP3_RATES[rate_index] // _MP3_RATE_DIVISORS[version]
-        samples, kbits = (1152, _MP3_KBITS) if version == _MPEG_1 else (576, _MP3_LOW_KBITS)
-        offset += samples * 125 * kbits[bit_rate_index] // rate + padding  # 125 bytes are one kilobit
-        seconds += samples / rate
+        if version == _MPEG_1:
+            frame_samples = 1152
+            kbits = _MP3_KBITS[bit_rate_index]
+        else:
+            frame_samples = 576
+            kbits = _MP3_LOW_KBITS[bit_rate_index]
+
+        bytes_per_second = 125 * kbits  # 125 bytes are one kilobit
+        offset += frame_samples * bytes_per_second // rate + padding
+        seconds += frame_samples / rate
 
     return seconds
 

@@ -44,16 +44,16 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
     """Yield each upcoming meeting that has a booked room, with any obstacle to using the room."""
     booked_meetings = Meeting.objects.filter(state=Meeting.State.NOTICED, starts_at__gt=now, facility__isnull=False)
     meetings = list(booked_meetings.select_related("facility", "thread").order_by("starts_at", "pk"))
-    history = HoursHistory(meeting.facility_id or 0 for meeting in meetings)
+    history = HoursHistory(meeting.facility_id or 0 for meeting in meetings)  # `or 0` is only for the type checker
 
     for meeting in meetings:
         room = meeting.facility
         starts_at = meeting.starts_at
-        obstacle = None
         assert room and starts_at  # noqa: S101, PT018 - by the filter
 
         ends_at = starts_at + timedelta(hours=meeting.hours)
         title = audience.shorten_title(meeting.title)
+        obstacle = None
         if is_permanently_closed(room, to_local_date(starts_at)):
             text = f"“{title}”原定的{room.name}已停用，请暂勿前往，新地点确定后另行通知。"
             short_message = ShortMessage(f"{room.name}已停用，请暂勿前往", title=title)

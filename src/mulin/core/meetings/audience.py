@@ -102,25 +102,32 @@ def list_meeting_date_recipients(meeting: Meeting, state: rules.MeetingState) ->
     return _list_agenda_recipients(meeting, state, orders=state.items, numbers=())
 
 
-def _list_agenda_recipients(
+def _build_agenda_topics(
     meeting: Meeting, state: rules.MeetingState, orders: Iterable[int], numbers: Iterable[str]
-) -> list[Recipient]:
+) -> AgendaTopics:
+    """Return the given items, also as they stood on earlier agendas, and all the threads concerned."""
     items = {order: state.items[order] for order in orders}
     listings: list[tuple[str, int]] = []
     for order, item in items.items():
         listings += [*item.earlier, (meeting.thread.number, order)]
+
     item_numbers = [item.about for item in items.values()]
     thread_numbers = {number for number in (*numbers, *item_numbers) if number}
-    topics = AgendaTopics(meeting.place_path, tuple(listings), tuple(sorted(thread_numbers)), meeting)
+    return AgendaTopics(meeting.place_path, tuple(listings), tuple(sorted(thread_numbers)), meeting)
 
+
+def _list_agenda_recipients(
+    meeting: Meeting, state: rules.MeetingState, orders: Iterable[int], numbers: Iterable[str]
+) -> list[Recipient]:
+    topics = _build_agenda_topics(meeting, state, orders, numbers)
     app_recipients = [recipient for source in _sources.values() for recipient in source(topics)]
-    follows = following.list_thread_subscriptions([meeting.thread.number, *topics.numbers], gone_too=True)
-    followers = [
-        Recipient(
-            direct_recipients.build_person_addressee(follow.person), follows_matter=follow.thread.kind == "matter"
-        )
-        for follow in follows
-    ]
+
+    followers = []
+    followed_numbers = [meeting.thread.number, *topics.numbers]
+    for follow in following.list_thread_subscriptions(followed_numbers, gone_too=True):  # departed people too
+        addressee = direct_recipients.build_person_addressee(follow.person)
+        followers.append(Recipient(addressee, follows_matter=follow.thread.kind == "matter"))
+
     participants = [Recipient(addressee) for addressee in _list_roll_and_invitee_addressees(meeting, state)]
     return deduplicate_recipients([*app_recipients, *participants, *followers])
 

@@ -28,24 +28,29 @@ LONGEST_REASON = 200
 def _get_editable_agenda_item(locked: MeetingTransaction, order: int, *, dropping: bool) -> AgendaItemState:
     """Return an agenda item unless its discussion has begun; refuse to drop one that must come before a meeting."""
     item = get_agenda_item(locked.state, order)
-    entries = locked.lines
     discussion_verbs = app_event_types.get_claimed_event_types()
-    is_taken_up = any(entry.verb in discussion_verbs and entry.payload.get("item") == order for entry in entries)
+    is_taken_up = any(entry.verb in discussion_verbs and entry.payload.get("item") == order for entry in locked.lines)
     require(not is_taken_up, _("该议题已开始审议，不能修改。请在议题结果中说明。"))
 
     if dropping:
-        adding_entry = next(
-            entry for entry in entries if entry.verb == "item_added" and entry.payload["order"] == order
-        )
-        waiting_threads = Thread.objects.filter(number=item.about, state="meeting")
-        # An item added together with the meeting's first entry is the reason why the meeting was requested.
-        was_added_first = adding_entry.at == entries[0].at
-        is_mandatory = bool(item.earlier)
-        if item.about and not is_mandatory:
-            is_mandatory = was_added_first or waiting_threads.exists()
+        is_mandatory = _is_agenda_item_mandatory(locked, item, order)
         require(not is_mandatory, _("该事项必须上会，不能删除或更换编号。本次无法审议的，请在会上登记为“留待下次”。"))
 
     return item
+
+
+def _is_agenda_item_mandatory(locked: MeetingTransaction, item: AgendaItemState, order: int) -> bool:
+    """Return whether an item was left over by an earlier meeting, or is about a thread that needs this meeting."""
+    entries = locked.lines
+    adding_entry = next(entry for entry in entries if entry.verb == "item_added" and entry.payload["order"] == order)
+    if item.earlier:
+        return True
+    if not item.about:
+        return False
+
+    # An item added together with the meeting's first entry is the reason why the meeting was requested.
+    was_added_first = adding_entry.at == entries[0].at
+    return was_added_first or Thread.objects.filter(number=item.about, state="meeting").exists()
 
 
 def correct_agenda_item(

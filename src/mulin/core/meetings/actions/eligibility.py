@@ -24,6 +24,7 @@ from mulin.core.registry import Registry
 if TYPE_CHECKING:
     from mulin.core.meetings.actions.transition import MeetingTransaction
 
+# By a procedure's `eligible`: the committee whose serving members belong to the meeting, and their capacity there.
 BY_OFFICE = {
     "delegates": (GroupKind.COMMITTEE, Capacity.COMMITTEE),
     "supervisors": (GroupKind.SUPERVISORS, Capacity.SUPERVISOR),
@@ -70,7 +71,7 @@ def require_eligible_voter(person: Person, *, path: str, age: int, day: date, of
 
     if person.birth_year is None:
         return
-    if has_reached_age(person, age, day) is False:
+    if has_reached_age(person, age, day) is False:  # None means that the birth data cannot tell
         raise NoVote(_("%(name)s 未满 %(age)s 周岁，不能参加投票。") % placeholders)
     comes_of_age_this_year = day.year - person.birth_year == age
     if comes_of_age_this_year and not person.birth_date and not of_age:
@@ -95,9 +96,8 @@ def require_voting_eligibility(
         return
 
     if capacity in ELIGIBLE[procedure.eligible] and capacity not in EX_OFFICIO:
-        require_eligible_voter(
-            person, path=state.part or state.place, age=procedure.least_age, day=_get_meeting_day(locked), of_age=of_age
-        )
+        path = state.part or state.place  # `part`: the village group, compound or building that meets
+        require_eligible_voter(person, path=path, age=procedure.least_age, day=_get_meeting_day(locked), of_age=of_age)
 
 
 def _list_ex_officio_members(locked: MeetingTransaction) -> tuple[list[ServingMember], str]:
@@ -120,12 +120,15 @@ def sync_ex_officio_roll(locked: MeetingTransaction) -> None:
     """Add a meeting's ex officio members to its roll, and strike those of a previously chosen procedure."""
     members, capacity = _list_ex_officio_members(locked)
     for line_uuid, line in locked.state.roll.items():
-        if line.capacity in EX_OFFICIO and line.capacity != capacity and not locked.state.sitting_seats:
+        is_from_other_procedure = line.capacity in EX_OFFICIO and line.capacity != capacity
+        if is_from_other_procedure and not locked.state.sitting_seats:  # only while nobody has signed in
             locked.apply_entry("struck_off", {"listed": line_uuid})
 
-    if not members:
-        return
+    if members:
+        _add_missing_members_to_roll(locked, members, capacity)
 
+
+def _add_missing_members_to_roll(locked: MeetingTransaction, members: list[ServingMember], capacity: str) -> None:
     roll = Listed.objects.filter(meeting=locked.meeting)
     listed_person_ids = {line.person_id for line in roll}
     new_lines: list[Listed] = []
@@ -190,7 +193,5 @@ def require_supervisor_in_chair(state: rules.MeetingState, day: date) -> None:
     """Refuse to appraise the committee unless a member of its supervisory committee chairs the meeting."""
     chair = Attendance.objects.filter(uuid=state.chair).first() if state.chair else None
     supervisors = list_serving_members(GroupKind.SUPERVISORS, state.place, day)
-    require(
-        chair and any(supervisor.is_same_person(chair.person_id, chair.name) for supervisor in supervisors),
-        _("民主评议须由居（村）务监督委员会成员主持。请先为其签到，再设为主持人。"),
-    )
+    is_supervisor = chair and any(supervisor.is_same_person(chair.person_id, chair.name) for supervisor in supervisors)
+    require(is_supervisor, _("民主评议须由居（村）务监督委员会成员主持。请先为其签到，再设为主持人。"))

@@ -61,6 +61,7 @@ def request_follow_up_meetings(locked: MeetingTransaction) -> None:
     was_called = locked.state.starts_at is not None
     postponed_orders = []
     for order, item in items.items():
+        # `earlier` lists the meetings that left the item over; `disposition` is its result.
         is_still_carried_over = item.earlier and not item.disposition
         if item.postponed or (was_called and is_still_carried_over):
             postponed_orders.append(order)
@@ -70,6 +71,7 @@ def request_follow_up_meetings(locked: MeetingTransaction) -> None:
         undecided_orders = [order for order, item in items.items() if item.about and not item.disposition]
         carry_agenda_items_to_new_meeting(locked, undecided_orders)
 
+    # Every thread (`about`) whose item has no result still needs a meeting.
     for item in locked.state.unsettled:
         if item.about:
             request_meeting(

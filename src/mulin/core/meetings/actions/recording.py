@@ -74,7 +74,10 @@ def _apply_recorded_facts(locked: MeetingTransaction, past_meeting: PastMeeting)
 
 
 def _build_sign_in_lines(meeting: Meeting, past: PastMeeting, attendees: Sequence[Person | str]) -> list[SignInLine]:
-    """Return each attendee's sign-in line, in the capacity on the roll, else as a branch member or a resident."""
+    """Return each attendee's sign-in line, in the capacity on the roll, else as a branch member or a resident.
+
+    Every line has `another=True`, so that nobody is taken for a namesake who is already signed in.
+    """
     listed_ids = set(meeting.roll.values_list("person", flat=True))
     member_ids = set()
     if past.convenor and past.convenor.kind == GroupKind.BRANCH:
@@ -86,8 +89,8 @@ def _build_sign_in_lines(meeting: Meeting, past: PastMeeting, attendees: Sequenc
         if isinstance(attendee, str):
             lines.append(SignInLine(name=attendee, another=True, at=past.starts_at))
         else:
-            is_member = attendee.pk in member_ids and attendee.pk not in listed_ids
-            capacity = Capacity.PARTY if is_member else ""
+            is_unlisted_member = attendee.pk in member_ids and attendee.pk not in listed_ids
+            capacity = Capacity.PARTY if is_unlisted_member else ""
             lines.append(SignInLine(person=attendee, capacity=capacity, another=True, at=past.starts_at))
     return lines
 

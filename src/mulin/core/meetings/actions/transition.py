@@ -157,7 +157,7 @@ def meeting_transaction(
         now=now,
         key=token,
         default_result=number,
-        savepoint=batch is None,
+        savepoint=batch is None,  # a batch is rolled back as a whole
     ) as locked:
         before = locked.state
         yield locked
