@@ -26,6 +26,7 @@ JOIN = "join"
 
 
 def _merge_timebank_cards(work: MergeContext) -> None:
+    """Refuse two records whose hours cannot be merged; otherwise move the other card's balance to the kept one."""
     both_people = (work.kept, work.other)
     mutual_help = Help.objects.filter(helper__in=both_people, served__in=both_people).exclude(state=Help.State.DROPPED)
     require(not mutual_help.exists(), _("两份档案之间有服务记录，无法合并。请核对是否为两个人，或服务登记有误。"))
@@ -38,10 +39,8 @@ def _merge_timebank_cards(work: MergeContext) -> None:
         return
 
     kept_account, other_account = cards
-    require(
-        not other_account.held_in and not other_account.held_out,
-        _("其中一张爱心储蓄卡有待复核的记录，请先复核再合并。"),
-    )
+    has_minutes_on_hold = other_account.held_in or other_account.held_out
+    require(not has_minutes_on_hold, _("其中一张爱心储蓄卡有待复核的记录，请先复核再合并。"))
     require(not other_account.owed, _("其中一张爱心储蓄卡尚有欠时，请先归还或核销再合并。"))
     if other_account.posted:
         _transfer_minutes_between_merged_cards(work, other_account, kept_account, other_account.posted)
@@ -62,11 +61,13 @@ def _transfer_minutes_between_merged_cards(work: MergeContext, source: Account, 
 
     # A closed card must be reopened before minutes can move to or from it.
     thaw_commands = [
-        Command(str(uuid.uuid4()), "thaw", card.id, at=timestamp, made_by=actor_id)
+        Command(key=str(uuid.uuid4()), kind="thaw", src=card.id, at=timestamp, made_by=actor_id)
         for card in (source, target)
         if card.status == "closed"
     ]
-    transfer = Command(str(uuid.uuid4()), JOIN, source.id, target.id, minutes, at=timestamp, made_by=actor_id)
+    transfer = Command(
+        key=str(uuid.uuid4()), kind=JOIN, src=source.id, dst=target.id, minutes=minutes, at=timestamp, made_by=actor_id
+    )
     post_ledger_commands([*thaw_commands, transfer], now=work.now)
 
 
@@ -116,10 +117,10 @@ def register_merging() -> None:
     merging.register(
         "timebank",
         MergeRules(
-            moves=moved_fields,
-            names=reference_fields,
-            settle=_merge_timebank_cards,
-            apart=_undo_timebank_card_merge,
+            moves=moved_fields,  # foreign keys that are pointed to the kept record
+            names=reference_fields,  # fields that hold a person's uuid as text
+            settle=_merge_timebank_cards,  # runs before anything is moved
+            apart=_undo_timebank_card_merge,  # runs when the merge is undone
             figures=_list_merge_preview_counts,
         ),
     )

@@ -65,9 +65,10 @@ def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
         credited_help.values_list("service").annotate(n=Count("pk")).order_by("-n", "service")[:MAX_SERVICES_LISTED]
     )
     top_services_text = "，".join(f"{Service(code).label}{count}次" for code, count in top_services)
+    wording_key = f"{span.path}{today}"  # the same place and day always get the same wording
     paragraphs = [
         choose_wording(
-            f"{span.path}{today}",
+            wording_key,
             f"自上期至{today}，{helpers}位邻居提供志愿服务{sums['times']}次，共{total}，均已记入爱心储蓄卡。",
             f"截至{today}，爱心储蓄卡本期新增{total}，来自{helpers}位邻居的{sums['times']}次志愿服务。",
         ),
@@ -92,7 +93,7 @@ def _describe_rejected_and_unmet_help(span: NewsPeriod) -> Iterator[str]:
     if refused_count := refused_help.count():
         yield f"另有{refused_count}次未通过审核，未计入。"
 
-    if span.past:
+    if span.past:  # what is still waiting is known only of the present
         return
     if waiting_count := local_help.filter(state=Help.State.ASKED).count():
         yield f"还有{waiting_count}件求助尚待认领。"
@@ -103,6 +104,7 @@ def _write_thanks_to_helpers(span: NewsPeriod) -> Iterator[str]:
     helps = Help.objects.filter(state=Help.State.CREDITED, place_path__below=span.path)
     helps = helps.filter(decided_at__gt=span.since, decided_at__lte=span.until)
 
+    # The query only narrows the candidates; `has_consented` decides.
     candidates = Person.objects.filter(
         consents__purpose=Purpose.NEWS, consents__withdrawn_at=None, pk__in=helps.values("helper")
     )

@@ -91,7 +91,10 @@ def sign_settlement(*, row: Clearing, path: str, by: Viewer, now: datetime, obje
 
 
 def _build_settlement_commands(settlement: Clearing, approver: str, now: datetime) -> list[Command]:
-    """Build a transfer for each community of a settlement, after opening its account if it has none."""
+    """Build a transfer for each community of a settlement, after opening its account if it has none.
+
+    A community's account is of the kind `partner`; its balance is what has been settled with the community so far.
+    """
     commands: list[Command] = []
     accounts_by_owner = dict(Account.objects.filter(kind="partner").values_list("owner", "id"))
     minutes_by_path = community_balances.parse_settlement_lines(settlement)
@@ -103,12 +106,16 @@ def _build_settlement_commands(settlement: Clearing, approver: str, now: datetim
         if owner not in accounts_by_owner:
             new_account = max([PARTNER_ACCOUNTS_ABOVE, *accounts_by_owner.values()]) + 1
             accounts_by_owner[owner] = new_account
-            account_settings = Settings(kind="partner", owner=owner, floor=None)
-            commands.append(build_command(f"open-{new_account}", "open", new_account, settings=account_settings))
+            account_settings = Settings(kind="partner", owner=owner, floor=None)  # no floor: it may go below zero
+            opening = build_command(key=f"open-{new_account}", kind="open", src=new_account, settings=account_settings)
+            commands.append(opening)
 
         account = accounts_by_owner[owner]
-        source, target = (ledger_store.ISSUE, account) if minutes > 0 else (account, ledger_store.ISSUE)
-        commands.append(build_command(f"{settlement.uuid}:{index}", "clear", source, target, abs(minutes)))
+        is_creditor = minutes > 0
+        source, target = (ledger_store.ISSUE, account) if is_creditor else (account, ledger_store.ISSUE)
+        commands.append(
+            build_command(key=f"{settlement.uuid}:{index}", kind="clear", src=source, dst=target, minutes=abs(minutes))
+        )
 
     return commands
 

@@ -24,13 +24,16 @@ from mulin.core.records import idempotency
 from mulin.core.refusals import require
 
 MAX_SKILLS = 5
-_TELEPHONE = re.compile(r"(\d[ -]?){7}")
+_TELEPHONE = re.compile(r"(\d[ -]?){7}")  # seven digits in a row, as in "6512 3456"
 
 
 def publish_skill(
     *, person: Person, called: str, service: str, words: str, agreed: bool, by: Viewer, now: datetime, key: str = ""
 ) -> None:
-    """Publish a resident's skill; `agreed` is the consent, given directly or to the worker who read it out."""
+    """Publish a resident's skill; `agreed` is the consent, given directly or to the worker who read it out.
+
+    `called` is the name under which the resident appears, and `words` describes the skill.
+    """
     if str(person.uuid) != by.person:
         require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
 
@@ -63,15 +66,24 @@ def withdraw_skill(*, skill: Skill, by: Viewer) -> None:
     skill.delete()
 
 
+def _notify_skill_wanted(helper: Person, help_request: Help, by: Viewer, now: datetime) -> None:
+    with override("zh-hans"):
+        service = help_request.get_service_display()
+        text = _("有邻居想请您帮忙（%(what)s），社区会和您约时间。") % {"what": service}
+    note = private_notices.PersonalNote(helper, notices.build_notice_reference(help_request), text)
+    private_notices.queue_personal_notes([note], by=by, now=now)
+
+
 def request_skill(*, skill: Skill, person: Person, words: str, by: Viewer, now: datetime, key: str = "") -> Help:
     """Request help from the neighbour who offers a skill; the requester's workers arrange it."""
     require(skill.person_id != person.pk, _("志愿者和服务对象是同一个人，不能计入时长。"))
     with transaction.atomic():
+        if str(person.uuid) != by.person:
+            require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
+
         open_requests = Help.objects.filter(
             state=Help.State.ASKED, served=person, helper=skill.person, service=skill.service
         )
-        if str(person.uuid) != by.person:
-            require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
         if earlier_request := open_requests.first():
             return earlier_request
 
@@ -79,15 +91,11 @@ def request_skill(*, skill: Skill, person: Person, words: str, by: Viewer, now: 
         help_request = helping.request_or_offer_help(
             person=person, service=skill.service, words=request_words, is_offer=False, by=by, now=now, key=key
         )
+        # A form sent twice gets its earlier request back, which may have moved on since.
         if help_request.helper_id is None and help_request.state == Help.State.ASKED:
             help_request.helper = skill.person
             help_request.save(update_fields=["helper"])
-            with override("zh-hans"):
-                text = _("有邻居想请您帮忙（%(what)s），社区会和您约时间。") % {
-                    "what": help_request.get_service_display()
-                }
-            note = private_notices.PersonalNote(skill.person, notices.build_notice_reference(help_request), text)
-            private_notices.queue_personal_notes([note], by=by, now=now)
+            _notify_skill_wanted(skill.person, help_request, by, now)
 
     return help_request
 
@@ -103,6 +111,7 @@ def volunteer_for_service(*, person: Person, service: str, path: str, by: Viewer
             return earlier_offer
 
         offer = helping.request_or_offer_help(person=person, service=service, words="", is_offer=True, by=by, now=now)
+        # An offer is filed where the helper lives; one for another community is moved there.
         if not offer.place_path.startswith(path):
             offer.place_path = path
             offer.save(update_fields=["place_path"])

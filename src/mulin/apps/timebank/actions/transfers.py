@@ -41,11 +41,11 @@ def donate_minutes_to_public_pool(*, holder: Holder, minutes: int, by: Viewer, n
     require(key, _("页面已失效，请刷新后重试。"))
 
     donation = Command(
-        key,
-        "donate",
-        holder.account,
-        ledger_store.POOL,
-        minutes,
+        key=key,
+        kind="donate",
+        src=holder.account,
+        dst=ledger_store.POOL,
+        minutes=minutes,
         at=ledger_store.to_ledger_timestamp(now),
         made_by=get_actor_ledger_id(by),
     )
@@ -69,8 +69,8 @@ def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: date
         raise Refusal(_("该记录由您登记，请交由其他同事更正。"))
 
     reversal = Command(
-        f"{posting.key}:back"[-64:],  # the longest key that the ledger takes
-        "reversal",
+        key=f"{posting.key}:back"[-64:],  # the longest key that the ledger takes
+        kind="reversal",
         reverses=posting.key,
         at=ledger_store.to_ledger_timestamp(now),
         made_by=responsible_id,
@@ -84,17 +84,18 @@ def repay_time_bank_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
     """Repay a card's debt from corrected hours, as far as its balance allows; return the minutes repaid."""
     _require_owner_or_worker(holder, by)
     with transaction.atomic():
-        Holder.objects.select_for_update().get(pk=holder.pk)
+        Holder.objects.select_for_update().get(pk=holder.pk)  # only to lock the row
         card = Account.objects.get(pk=holder.account)
-        minutes = min(card.owed, card.posted - card.held_out)
+        available_minutes = card.posted - card.held_out  # the balance, less what is on hold
+        minutes = min(card.owed, available_minutes)
         require(minutes > 0, _("没有欠时，或卡内没有可用余额。"))
 
         repayment = Command(
-            str(uuid.uuid4()),
-            "repay",
-            holder.account,
-            ledger_store.DEBT,
-            minutes,
+            key=str(uuid.uuid4()),
+            kind="repay",
+            src=holder.account,
+            dst=ledger_store.DEBT,
+            minutes=minutes,
             at=ledger_store.to_ledger_timestamp(now),
             made_by=get_actor_ledger_id(by),
         )

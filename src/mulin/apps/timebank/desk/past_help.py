@@ -46,20 +46,26 @@ class PastHelpForm(TokenForm):
     )
 
     def __init__(self, *args: Any, viewer: Viewer) -> None:
+        """Match the pasted names to residents, and add a question under the list for each doubtful name.
+
+        What is wrong with the list is kept in `name_matching` and `unknown_names`, for `clean_helpers` to report.
+        """
         super().__init__(*args)
         entries: list[ListedName] = []
-        with catch_refusal() as self.reading:
+        with catch_refusal() as self.name_matching:
             text = self.fields["helpers"].to_python(self["helpers"].value()) or ""
+            # `within=""` searches every place.
             entries = match_name_list(text, viewer, within="", on=read_sent_day(self["day"]))
 
         self.unknown_names = [entry.name for entry in entries if not entry.candidates]
-        self.questions = NameQuestions(self, [entry for entry in entries if entry.candidates], residents_only=True)
+        matched_entries = [entry for entry in entries if entry.candidates]
+        self.questions = NameQuestions(self, matched_entries, residents_only=True)  # adds its fields to this form
         self.order_fields(["helpers", *(question.name for question in self.questions.fields)])
 
     def clean_helpers(self) -> str:
         """Refuse names that have no record, because hours need a card to go to."""
-        if self.reading.refusal:
-            raise forms.ValidationError(self.reading.why)
+        if self.name_matching.refusal:
+            raise forms.ValidationError(self.name_matching.why)
         if self.unknown_names:
             message = _("居民档案中没有：%(names)s。请核对姓名，或先登记居民档案。")
             raise forms.ValidationError(message % {"names": _("、").join(self.unknown_names)})

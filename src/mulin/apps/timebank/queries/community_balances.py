@@ -37,6 +37,7 @@ def compute_community_balances() -> list[CommunityBalance]:
     minutes_given = defaultdict[str, int](int)
     minutes_received = defaultdict[str, int](int)
     credited_help = Help.objects.filter(state=Help.State.CREDITED).exclude(home_path="").order_by()
+    # `home_path` is the helper's community, and `place_path` where the help was given.
     minutes_by_places = credited_help.values_list("home_path", "place_path").annotate(all=Sum("minutes"))
     for helper_community, place_path, minutes in minutes_by_places:
         served_community = get_community_path(place_path)
@@ -46,6 +47,7 @@ def compute_community_balances() -> list[CommunityBalance]:
             minutes_given[helper_community] += minutes
             minutes_received[served_community] += minutes
 
+    # Each community that has settled has a `partner` account, whose owner is "place:" and its path.
     accounts = Account.objects.filter(kind="partner").values_list("owner", "posted")
     minutes_settled = {owner.removeprefix("place:"): posted for owner, posted in accounts}
     return [

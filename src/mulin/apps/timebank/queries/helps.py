@@ -48,7 +48,9 @@ def select_unreported_help(viewer: Viewer, before: datetime) -> QuerySet[Help]:
     help_sessions = help_sessions.filter(
         state__in=[State.CREDITED, State.REFUSED, State.DROPPED], decided_at__lt=before
     )
-    return help_sessions.exclude(helper=None).exclude(reported=CREDITED_MINUTES).order_by("ended", "pk")
+    help_sessions = help_sessions.exclude(helper=None)
+    # `reported` holds the minutes entered in that system; for help that is not credited they should be 0.
+    return help_sessions.exclude(reported=CREDITED_MINUTES).order_by("ended", "pk")
 
 
 def select_help_given_or_received(person_uuid: str) -> QuerySet[Help]:
@@ -65,7 +67,7 @@ def list_helper_busy_periods(people: Collection[int], first: datetime, last: dat
     return [
         BusyPeriod(helper_id, starts, ends, str(uuid))
         for helper_id, starts, ends, uuid in appointments
-        if helper_id and starts and ends
+        if helper_id and starts and ends  # always true after the filter; the columns are nullable
     ]
 
 

@@ -82,6 +82,7 @@ def compute_expired_minutes(account: int, now: datetime) -> int:
 
 
 def _describe_ledger_posting(posting: Posting, basis_by_number: dict[int, str], *, is_incoming: bool) -> str:
+    """Return a posting's label; for help, with the service named in its `basis`, the JSON of its evidence."""
     labels = INCOMING_LABELS if is_incoming else OUTGOING_LABELS
     label = str(labels.get(posting.kind, posting.kind))
 

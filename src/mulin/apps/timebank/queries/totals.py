@@ -66,10 +66,12 @@ class HoursTotal:
 
 def compute_yearly_help_totals(year: int) -> tuple[HoursTotal | None, list[tuple[str, HoursTotal]]]:
     """Return a year's publishable totals of help: overall, and by the helper's community."""
-    postings = select_credited_postings(date(year, 1, 1), date(year, 12, 31)).order_by().values_list("dst")
+    postings = select_credited_postings(date(year, 1, 1), date(year, 12, 31))
+    # One row for each helper: `dst` is the account that was credited.
+    sums_by_account = postings.order_by().values_list("dst").annotate(times=Count("number"), all=Sum("minutes"))
     home_paths = dict(Holder.objects.values_list("account", "place_path"))
     totals_by_community: dict[str, HoursTotal] = defaultdict(HoursTotal)
-    for account, times, minutes in postings.annotate(times=Count("number"), all=Sum("minutes")):
+    for account, times, minutes in sums_by_account:
         community_path = get_community_path(home_paths[account]) if account in home_paths else ""
         totals_by_community[community_path] += HoursTotal(times, minutes, helpers=1)
 
@@ -92,6 +94,8 @@ def filter_publishable_totals(totals: dict[str, HoursTotal]) -> dict[str, HoursT
     """
     publishable = {path: total for path, total in totals.items() if total.shown}
     hidden_helpers = sum(total.helpers for path, total in totals.items() if path not in publishable)
+
+    # A few hidden helpers could be worked out by subtraction, so hide the smallest totals too until they are enough.
     for path in sorted(publishable, key=lambda path: (publishable[path].helpers, path)):
         if hidden_helpers == 0 or hidden_helpers >= MIN_PUBLIC_HELPERS:
             break
@@ -147,10 +151,8 @@ class TeamTotal(NamedTuple):
     total: HoursTotal
 
 
-def compute_team_totals(year: int, groups: QuerySet[Group] | list[Group]) -> list[TeamTotal]:
-    """Return each volunteer team with its member count and a year's total; never individual hours."""
-    first_day = date(year, 1, 1)
-    last_day = date(year, 12, 31)
+def _compute_totals_by_helper(first_day: date, last_day: date) -> dict[str, HoursTotal]:
+    """Return each helper's total by the person's uuid, with the help of merged records included."""
     postings = select_credited_postings(first_day, last_day).order_by().values_list("helper")
     # The ledger still holds the uuids of records that were merged into others.
     merges = Person.records.exclude(merged_into=None).values_list("uuid", "merged_into__uuid")
@@ -160,8 +162,17 @@ def compute_team_totals(year: int, groups: QuerySet[Group] | list[Group]) -> lis
     for helper, times, minutes in postings.annotate(times=Count("number"), all=Sum("minutes")):
         recorded_uuid = helper or ""
         helper_uuid = kept_uuids.get(recorded_uuid, recorded_uuid)
+        # A person counts as one helper, however many records were merged.
         running_total = totals_by_helper.get(helper_uuid, HoursTotal(helpers=1))
-        totals_by_helper[helper_uuid] = running_total + HoursTotal(times, minutes)
+        totals_by_helper[helper_uuid] = running_total + HoursTotal(times, minutes, helpers=0)
+    return totals_by_helper
+
+
+def compute_team_totals(year: int, groups: QuerySet[Group] | list[Group]) -> list[TeamTotal]:
+    """Return each volunteer team with its member count and a year's total; never individual hours."""
+    first_day = date(year, 1, 1)
+    last_day = date(year, 12, 31)
+    totals_by_helper = _compute_totals_by_helper(first_day, last_day)
 
     memberships = Membership.objects.filter(group__in=groups, starts_on__lte=last_day)
     memberships = memberships.filter(Q(ends_on=None) | Q(ends_on__gte=first_day))

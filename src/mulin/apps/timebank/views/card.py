@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 from functools import partial
 from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
 from django.core.paginator import Paginator
-from django.db.models import F, Q
+from django.db.models import F, Q, QuerySet
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
 
@@ -59,18 +60,8 @@ def show_own_card(request: Request) -> HttpResponse:
     holder = Holder.objects.filter(person=person).first()
     card = build_card_statement(holder.account) if holder else None
 
-    is_finished = Q(state__in=[State.CREDITED, State.DROPPED], objected_at=None)
-    was_received_recently = Q(served=person, decided_at__gt=now - OBJECTION_DISPLAY_PERIOD)
-    shown_sessions = helps.select_help_given_or_received(viewer.person).filter(~is_finished | was_received_recently)
-    shown_sessions = shown_sessions.order_by(F("decided_at").desc(nulls_first=True), "-asked_at", "-pk")
-
-    offered_uses = []
-    for use in SELF_SERVICE_USES:
-        is_possible = holder or use == "grant"  # only a grant needs no card
-        if is_possible and not person.left_on:
-            title, _note, _fields = CARD_USES[use]
-            offered_uses.append((use, title))
-
+    shown_sessions = _select_help_shown_on_card(viewer, person, now)
+    offered_uses = _list_offered_uses(person, holder)
     statement_lines = card.lines if card else ()
     sessions_with_roles = [
         (help_session, _get_helper_or_recipient_role(help_session, person)) for help_session in shown_sessions[:ROWS]
@@ -86,6 +77,25 @@ def show_own_card(request: Request) -> HttpResponse:
         "moves": offered_uses,
     }
     return render(request, "timebank/mine.html", context, status=get_form_status_code(request))
+
+
+def _select_help_shown_on_card(viewer: Viewer, person: Person, now: datetime) -> QuerySet[Help]:
+    """Return the person's unfinished and recently received help, the undecided first."""
+    is_finished = Q(state__in=[State.CREDITED, State.DROPPED], objected_at=None)
+    was_received_recently = Q(served=person, decided_at__gt=now - OBJECTION_DISPLAY_PERIOD)
+    sessions = helps.select_help_given_or_received(viewer.person).filter(~is_finished | was_received_recently)
+    return sessions.order_by(F("decided_at").desc(nulls_first=True), "-asked_at", "-pk")
+
+
+def _list_offered_uses(person: Person, holder: Holder | None) -> list[tuple[str, str | Promise]]:
+    """Return the key and title of each use of the card that is open to the person."""
+    offered_uses: list[tuple[str, str | Promise]] = []
+    for use in SELF_SERVICE_USES:
+        is_possible = holder or use == "grant"  # only a grant needs no card
+        if is_possible and not person.left_on:
+            title, _note, _fields = CARD_USES[use]
+            offered_uses.append((use, title))
+    return offered_uses
 
 
 def _get_helper_or_recipient_role(help_session: Help, person: Person) -> str:

@@ -57,8 +57,22 @@ def download_yearly_hours_poster(request: Request) -> HttpResponse:
 
 
 def _normalise_certificate_number(typed: str) -> str:
+    """Return a typed certificate number in its stored form: groups of four characters joined by hyphens."""
     code = canon.normalize_typed_code(typed)
     return "-".join(code[start : start + 4] for start in range(0, len(code), 4))
+
+
+def _recount_certificate(proof: Proof) -> tuple[int | None, bool]:
+    """Return a certificate's minutes by today's records, and whether all its certified hours of help still stand."""
+    if proof.thread:  # a certificate of learning, which is only recounted
+        return certificates.recount_certificate_minutes(proof), False
+
+    postings = totals.select_credited_postings(proof.first_on, proof.last_on, str(proof.person.uuid))
+    current_minutes = sum(posting.minutes for posting in postings)
+    issued_at = ledger_store.to_ledger_timestamp(proof.issued_at)
+    # Hours credited after the issue must not hide that some of the certified ones were reversed.
+    minutes_at_issue = sum(posting.minutes for posting in postings if posting.at <= issued_at)
+    return current_minutes, minutes_at_issue >= proof.minutes
 
 
 @declare_page_access(everybody=True)
@@ -66,26 +80,18 @@ def check_printed_certificate(request: Request) -> HttpResponse:
     """Compare a printed certificate of hours or of learning with today's records."""
     form = CertificateNumberForm(request.GET or None)
     proof = None
-    is_still_valid = False
-    current_minutes: int | None = 0
     if request.GET and form.is_valid():
         number = _normalise_certificate_number(form.cleaned_data["number"])
         proof = Proof.objects.filter(number=number).select_related("person", "thread").first()
         if proof is None:
             form.add_error("number", CertificateNumberForm.UNKNOWN)
-        elif proof.thread:  # a certificate of learning
-            current_minutes = certificates.recount_certificate_minutes(proof)
-        else:
-            postings = totals.select_credited_postings(proof.first_on, proof.last_on, str(proof.person.uuid))
-            current_minutes = sum(posting.minutes for posting in postings)
-            issued_at = ledger_store.to_ledger_timestamp(proof.issued_at)
-            # Hours credited after the issue must not hide that some of the certified ones were reversed.
-            minutes_at_issue = sum(posting.minutes for posting in postings if posting.at <= issued_at)
-            is_still_valid = minutes_at_issue >= proof.minutes
 
+    current_minutes: int | None = 0
+    is_still_valid = False
     masked_name = ""
     recorder = ""
     if proof:
+        current_minutes, is_still_valid = _recount_certificate(proof)
         masked_name = proof.person.name[:1] + "*" * (len(proof.person.name) - 1)
         recorder = paper.build_letterhead(proof.place_path)["community"]
 

@@ -40,6 +40,7 @@ def _build_skill_form(request: Request, form_class: type[SkillOfferForm | SkillR
 
 
 def _get_person_acted_for(form: Form, viewer: Viewer) -> Person:
+    """Return the resident whom a worker named in the form; a resident's own form has no `who` field."""
     if "who" in form.fields:
         return resolve_person_field(form, "who", viewer)
     return Person.objects.get(uuid=viewer.person)
