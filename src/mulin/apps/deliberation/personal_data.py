@@ -119,6 +119,7 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
 
 
 def register_personal_data() -> None:
+    """Register the app's personal data: `lines` lists it, `fates` previews an erasure, and `rank` orders that."""
     personal_data.register(
         "deliberation",
         gettext_lazy("会议发言和评议"),

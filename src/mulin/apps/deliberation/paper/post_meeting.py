@@ -20,14 +20,15 @@ ON_THE_BOARD = ("talk", "council", "hearing")
 
 
 def _build_duty_table(duties: Sequence[DutyProgress]) -> typeset.Table:
-    columns = [typeset.Column(_("办理内容"), 5), typeset.Column(_("承办单位"), 5), typeset.Column(_("办理时限"), 4)]
-    return typeset.Table(
-        columns,
-        [
-            (progress.duty.what, progress.duty.owner.title, format_short_date(progress.duty.due_on))
-            for progress in duties
-        ],
-    )
+    columns = [
+        typeset.Column(_("办理内容"), share=5),
+        typeset.Column(_("承办单位"), share=5),
+        typeset.Column(_("办理时限"), share=4),
+    ]
+    rows = [
+        (progress.duty.what, progress.duty.owner.title, format_short_date(progress.duty.due_on)) for progress in duties
+    ]
+    return typeset.Table(columns, rows)
 
 
 def _build_objection_or_revocation_blocks(resolution: Resolution) -> Iterator[typeset.Block]:
@@ -43,7 +44,8 @@ def _build_objection_or_revocation_blocks(resolution: Resolution) -> Iterator[ty
             heading, _("如有异议，您可到服务窗口当面或书面提出，也可在网上提出。异议全部答复后，决议才生效。")
         )
         answered = resolution.objections.exclude(answer="").order_by("order")
-        for reason in dict.fromkeys(answered.values_list("reason", flat=True)):
+        distinct_reasons = dict.fromkeys(answered.values_list("reason", flat=True))
+        for reason in distinct_reasons:
             yield typeset.Paragraph(_("答复异议") + _("：") + truncate_for_poster(reason))
 
 
@@ -67,8 +69,9 @@ def build_objection_forms(page: MeetingPage, letterhead: MeetingLetterhead, *, c
     return [slip] * count
 
 
-def _build_agenda_item_result_blocks(topic: AgendaItemSummary, several: bool) -> Iterator[typeset.Block]:  # noqa: FBT001
-    if several:
+def _build_agenda_item_result_blocks(topic: AgendaItemSummary, *, with_heading: bool) -> Iterator[typeset.Block]:
+    """Yield the blocks on an agenda item's votes, option ballot, answered opinions, duties and resolutions."""
+    if with_heading:
         yield typeset.Heading(topic.item.title)
 
     main_votes = [vote for vote in topic.votes if not vote.amends]
@@ -84,8 +87,9 @@ def _build_agenda_item_result_blocks(topic: AgendaItemSummary, several: bool) ->
         disposition = truncate_for_poster(topic.item.disposition)
         yield typeset.Framed(disposition, tone="warm" if topic.item.postponed else "good")
 
-    if topic.ticked and topic.ticked.state.returned:
-        yield from topic.ticked.result.blocks()
+    option_ballot = topic.ticked
+    if option_ballot and option_ballot.state.returned:
+        yield from option_ballot.result.blocks()
 
     for opinion in topic.opinions:
         if opinion.answer and opinion.text:
@@ -105,7 +109,8 @@ def build_meeting_result_poster(page: MeetingPage, letterhead: MeetingLetterhead
     meeting = page.meeting
     when_and_count = _("%(when)s，到会 %(n)s 人") % {"when": format_meeting_time(meeting.starts_at), "n": page.total}
     facts = [(_("时间"), when_and_count)]
-    absent_names = [official.name for official in page.powers if official.asked and not official.came]
+    officials = page.powers  # units and office holders: `asked` were invited, `came` attended
+    absent_names = [official.name for official in officials if official.asked and not official.came]
     if absent_names:
         facts.append((_("受邀未到会"), "\n".join(absent_names)))
     if meeting.kind in ON_THE_BOARD and not any(topic.resolutions for topic in page.topics):
@@ -113,7 +118,7 @@ def build_meeting_result_poster(page: MeetingPage, letterhead: MeetingLetterhead
 
     blocks: list[typeset.Block] = [typeset.Facts(facts)]
     for topic in page.topics:
-        blocks += _build_agenda_item_result_blocks(topic, several=len(page.topics) > 1)
+        blocks += _build_agenda_item_result_blocks(topic, with_heading=len(page.topics) > 1)
 
     return _build_meeting_poster(page, letterhead, _("会议结果"), meeting.title, blocks)
 
@@ -121,9 +126,9 @@ def build_meeting_result_poster(page: MeetingPage, letterhead: MeetingLetterhead
 def build_commitments_poster(page: MeetingPage, letterhead: MeetingLetterhead) -> typeset.Poster:
     """Build the poster that lists a meeting's duties and whether each was carried out."""
     columns = [
-        typeset.Column(_("承诺事项"), 5),
-        typeset.Column(_("时限和单位"), 5),
-        typeset.Column(_("落实情况"), 4),
+        typeset.Column(_("承诺事项"), share=5),
+        typeset.Column(_("时限和单位"), share=5),
+        typeset.Column(_("落实情况"), share=4),
     ]
     rows = [
         (

@@ -83,19 +83,28 @@ def _matches_name_or_initials(attendee: RoomAttendee, key: str) -> bool:
     return key.isascii() and matches_pinyin_initials(attendee.name, key)
 
 
+def _find_attendee_by_number(people: Sequence[RoomAttendee], text: str) -> RoomAttendee | None:
+    """Return the attendee meant by "12" or "12 王桂芳"; a name after the number must be that attendee's."""
+    number, _blank, typed_name = text.partition(" ")
+    if not number.isdecimal():
+        return None
+
+    attendee = next((attendee for attendee in people if attendee.n == int(number)), None)
+    if attendee is None:
+        return None
+    if typed_name.strip() and build_name_key(typed_name) != build_name_key(attendee.name):
+        return None
+    return attendee
+
+
 def get_attendee_by_name(people: Sequence[RoomAttendee], typed: str) -> RoomAttendee:
     """Return the one attendee matching a number, a name, part of one or initials, preferring those present."""
     text = typed.strip()
     if not text:
         raise Refusal(_("请填写签到号或姓名。"))
 
-    number, _blank, typed_name = text.partition(" ")
-    if number.isdecimal():
-        numbered = next((attendee for attendee in people if attendee.n == int(number)), None)
-        if numbered and not typed_name.strip():
-            return numbered
-        if numbered and build_name_key(typed_name) == build_name_key(numbered.name):
-            return numbered
+    if numbered_attendee := _find_attendee_by_number(people, text):
+        return numbered_attendee
 
     key = build_name_key(text)
     matches = [attendee for attendee in people if _matches_name_or_initials(attendee, key)]

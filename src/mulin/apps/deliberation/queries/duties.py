@@ -72,7 +72,7 @@ def list_duties_with_appraisals(condition: Q) -> list[Duty]:
     """Return duties annotated with their matter's state and the counts of all appraisals and "solved" ones."""
     # A rating given before the duty was done is of its progress, not of its result.
     result_appraisals = Appraisal.objects.filter(duty=OuterRef("uuid"), at__gte=OuterRef("done_at") - REPORTING_DELAY)
-    appraisals = result_appraisals.order_by().values("duty")
+    appraisals = result_appraisals.order_by().values("duty")  # grouped by duty, so that a count is one row
     matter = ResolvedMatter.objects.filter(resolution=OuterRef("resolution"), number=OuterRef("number"))
     duties = Duty.objects.filter(condition).annotate(
         judged=Coalesce(Subquery(appraisals.annotate(n=Count("pk")).values("n")), 0),

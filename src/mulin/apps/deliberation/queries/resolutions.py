@@ -21,7 +21,7 @@ from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings.queries import get_visible_threads_by_number
 from mulin.core.records.models import Attachment, Thread
-from mulin.core.records.writing import load_thread_entries
+from mulin.core.records.writing import EntryData, load_thread_entries
 
 RESOLUTION_RELATIONS = ("thread", "meeting__thread", "meeting__place", "motion")
 LATE = "late"
@@ -140,27 +140,34 @@ def describe_resolution_vote(resolution: Resolution) -> str:
     ) % {"entitled": motion.entitled, "present": motion.counted, "needed": motion.needed, **totals}
 
 
-def build_resolution_page(resolution: Resolution, viewer: Viewer, *, now: datetime) -> ResolutionPage:
-    """Build the contents of a resolution's page for a viewer."""
-    entries = load_thread_entries(resolution.thread)
-    state = rules.compute_resolution_state(entries)
-    answer_labels = dict(ResolutionObjection.Answer.choices)
+def _list_history_rows(entries: Sequence[EntryData]) -> list[ResolutionHistoryRow]:
+    """Return a resolution's history, without the objections, which have their own section on the page."""
     actor_names = get_public_actor_names({entry.actor for entry in entries})
-    # Objections have their own section on the page, so they are left out of the history.
     history = []
     for entry in entries:
         if "objection" not in entry.verb:
             headline, text = describe_deliberation_entry(entry)
-            history.append(ResolutionHistoryRow(entry.at, actor_names.get(entry.actor, ""), headline, text))
+            who = actor_names.get(entry.actor, "")
+            history.append(ResolutionHistoryRow(at=entry.at, who=who, what=headline, text=text))
+    return history
+
+
+def build_resolution_page(resolution: Resolution, viewer: Viewer, *, now: datetime) -> ResolutionPage:
+    """Build the contents of a resolution's page for a viewer."""
+    entries = load_thread_entries(resolution.thread)
+    state = rules.compute_resolution_state(entries)
+    history = _list_history_rows(entries)
 
     attachments = Attachment.objects.filter(thread=resolution.thread)
     attachments = gate.filter_visible(attachments, viewer, "read").order_by("pk")
     matter_numbers = state.matters if state else ()
     matters = get_visible_threads_by_number(matter_numbers, viewer)
-    objections = state.objections if state else {}
 
+    # Everybody sees the objections as the entries record them; only their rows lead to the texts and names.
+    objections = state.objections if state else {}
     stored_objections = resolution.objections.all() if objections else resolution.objections.none()
     objectors = gate.filter_visible(stored_objections, viewer, "read")
+    answer_labels = dict(ResolutionObjection.Answer.choices)
     objection_rows = [
         (order, objection, str(answer_labels.get(objection.answer, ""))) for order, objection in objections.items()
     ]

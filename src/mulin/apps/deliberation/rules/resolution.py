@@ -44,7 +44,11 @@ class Objection:
 
 @dataclass(frozen=True)
 class Resolution:
-    """A resolution's state, computed from its entries; `matters` maps each matter's number to its progress."""
+    """A resolution's state, computed from its entries.
+
+    `matters` maps each matter's number to its progress: "" until there is any, then "delivered", "closed", "reopened"
+    or `EXPLAINED`.
+    """
 
     state: str
     text: str
@@ -96,7 +100,9 @@ def _apply_duty_added(state: Resolution, entry: MeetingEntry) -> Resolution:
     require(due >= to_local_date(state.passed_at), _("办理时限不能早于决议通过日期。"))
     require(payload["budget"] >= 0, _("预算不能为负数。"))
 
-    duty = Duty(payload["owner"], payload["number"], payload["what"], due, payload["budget"])
+    duty = Duty(
+        owner=payload["owner"], number=payload["number"], what=payload["what"], due=due, budget=payload["budget"]
+    )
     return replace(state, duties={**state.duties, payload["duty"]: duty})
 
 
@@ -113,9 +119,10 @@ def _apply_duty_postponed(state: Resolution, entry: MeetingEntry) -> Resolution:
     due = date.fromisoformat(entry.payload["due"])
     require(duty_id in state.duties, _("该分工已办结或不存在。"))
 
-    owed_from = to_local_date(state.in_force_at) if state.in_force_at else state.posted_until
-    require(owed_from and state.duties[duty_id].due < owed_from <= due, _("决议张贴后，不能修改分工和时限。"))
-    return replace(state, duties={**state.duties, duty_id: replace(state.duties[duty_id], due=due)})
+    duty = state.duties[duty_id]
+    takes_effect_on = to_local_date(state.in_force_at) if state.in_force_at else state.posted_until
+    require(takes_effect_on and duty.due < takes_effect_on <= due, _("决议张贴后，不能修改分工和时限。"))
+    return replace(state, duties={**state.duties, duty_id: replace(duty, due=due)})
 
 
 def _apply_resolution_posted(state: Resolution, entry: MeetingEntry) -> Resolution:
@@ -134,7 +141,12 @@ def _apply_objection_raised(state: Resolution, entry: MeetingEntry) -> Resolutio
     payload = entry.payload
     require(state.state != "revoked", _("该决议已撤销。"))
     require(state.state == "posted", _("该决议不在公示期。如有意见，您可以向社区反映，我们同样会答复。"))
-    objection = Objection(payload["text"]["sealed"], payload["channel"], entry.at, date.fromisoformat(payload["due"]))
+    objection = Objection(
+        text=payload["text"]["sealed"],
+        channel=payload["channel"],
+        at=entry.at,
+        due_on=date.fromisoformat(payload["due"]),
+    )
     return replace(state, objections={**state.objections, payload["order"]: objection})
 
 
@@ -229,7 +241,7 @@ def _apply_matter_verdict_undone(state: Resolution, entry: MeetingEntry) -> Reso
     """Give a matter the standing that it had before a mistaken evaluation, and recompute the resolution's."""
     payload = entry.payload
     require(payload["number"] in state.matters, _("该事项不在本决议范围内。"))
-    if payload["closed"]:
+    if payload["closed"]:  # the matter had been closed before the evaluation
         matter_state = EXPLAINED if payload["unfeasible"] else "closed"
     else:
         matter_state = "" if payload["unfeasible"] else "delivered"
@@ -246,7 +258,8 @@ def _apply_delivery_taken_back(state: Resolution, entry: MeetingEntry) -> Resolu
         duty_id: replace(duty, done=False) if duty_id in entry.payload["duties"] else duty
         for duty_id, duty in state.duties.items()
     }
-    matters = {**state.matters, number: entry.payload["stands"]}
+    matter_state = entry.payload["stands"]  # "reopened" if the matter ever was, else ""
+    matters = {**state.matters, number: matter_state}
     return _advance_resolution_if_complete(replace(state, state="in_force", duties=duties, matters=matters))
 
 

@@ -16,14 +16,21 @@ _TO_HALF_WIDTH = str.maketrans("０１２３４５６７８９：", "0123456789:
 _CHINESE_NUMBER = "[零一二两三四五六七八九十]{1,3}"
 _LEAVING_WORDS = "走了|走|离开|离场|退场|早退|签退"
 _FULL_DATE = re.compile(r"(?<!\S)\d{4}[-/.年]\d{1,2}[-/.月]\d{1,2}日?(?!\d)")
-_TIME = re.compile(  # finds a possible time and the words around it; `parsing` reads the time
-    rf"(?P<leaves>(?<!\S)(?:{_LEAVING_WORDS}):?(?=\S))?(?P<clock>(?:{parsing.DAY_PART_PATTERN})?"
-    r"(?:(?<!\d)\d{1,2}:\d\d(?::\d\d|分)?"
-    rf"|(?:(?<!\d)\d{{1,2}}|(?<![^\s,，、;；午上晚早]){_CHINESE_NUMBER})"
-    rf"[点时](?:半|[13一三]刻|(?:\d{{1,2}}|{_CHINESE_NUMBER})分?|钟|整)?"
-    # 18.55 and 1855 only behind a whole door; 1944 and 2005 may be years of birth
-    r"|(?:(?<=\d{3} )|(?<=[号室] ))(?:\d{1,2}\.|(?!19|20[0-2])[012]\d)\d\d(?![-/幢栋室号]))"
-    rf"(?: ?[ap]m)?)(?!\d) ?(?:(?P<left>{_LEAVING_WORDS})(?!:?\d)|签到|[来到至])?[-–—~～ ]*",
+_COLON_TIME = r"(?<!\d)\d{1,2}:\d\d(?::\d\d|分)?"  # 18:55, 18:55:30, 18:55分
+# 7 or 七; a Chinese number must begin a word or follow a part of the day, as in 晚上七
+_SPOKEN_HOUR = rf"(?:(?<!\d)\d{{1,2}}|(?<![^\s,，、;；午上晚早]){_CHINESE_NUMBER})"
+_SPOKEN_MINUTES = rf"(?:半|[13一三]刻|(?:\d{{1,2}}|{_CHINESE_NUMBER})分?|钟|整)"  # 半, 一刻, 20分, 整
+_SPOKEN_TIME = rf"{_SPOKEN_HOUR}[点时]{_SPOKEN_MINUTES}?"  # 7点, 七点半
+_AFTER_WHOLE_DOOR = r"(?:(?<=\d{3} )|(?<=[号室] ))"
+# 18.55 and 1855, only behind a whole door; 1944 and 2005 may be years of birth
+_BARE_TIME = rf"{_AFTER_WHOLE_DOOR}(?:\d{{1,2}}\.|(?!19|20[0-2])[012]\d)\d\d(?![-/幢栋室号])"
+_CLOCK = rf"(?:{parsing.DAY_PART_PATTERN})?(?:{_COLON_TIME}|{_SPOKEN_TIME}|{_BARE_TIME})(?: ?[ap]m)?"
+# Finds a possible time and the words around it, as in 离开20:30, 20:30走 or 18:55到; `parsing` reads the time.
+_TIME = re.compile(
+    rf"(?P<leaving_before>(?<!\S)(?:{_LEAVING_WORDS}):?(?=\S))?"
+    rf"(?P<clock>{_CLOCK})(?!\d) ?"
+    rf"(?:(?P<leaving_after>{_LEAVING_WORDS})(?!:?\d)|签到|[来到至])?"
+    r"[-–—~～ ]*",
     re.IGNORECASE,
 )
 _DIGIT = re.compile(r"\d")
@@ -68,18 +75,21 @@ def _extract_arrival_departure_times(line: str) -> tuple[str, list[tuple[time, b
         parsed_time = parsing.match_time_of_day(match["clock"].lower())
         if parsed_time is None:
             return match[0]
-        is_departure = bool(match["leaves"] or match["left"])
+        is_departure = bool(match["leaving_before"] or match["leaving_after"])
         times.append((parsed_time.time.replace(second=0), is_departure))
         return " "
 
-    return _TIME.sub(collect_matched_clock_time, _FULL_DATE.sub(" ", line)), times
+    line_without_dates = _FULL_DATE.sub(" ", line)
+    words = _TIME.sub(collect_matched_clock_time, line_without_dates)  # also fills `times`
+    return words, times
 
 
 def _is_line_fully_parsed(door: str, times: list[tuple[time, bool]]) -> bool:
     """Return whether a whole line was parsed: no time is left over and no text follows a complete door number."""
     first_word, _blank, _rest = door.partition(" ")
     leading_address = address.parse_address(first_word)
-    if leading_address and leading_address.door and address.parse_address(door) is None:
+    starts_with_whole_door = leading_address and leading_address.door
+    if starts_with_whole_door and address.parse_address(door) is None:
         return False
 
     has_leftover_time = re.search(r"[:点时]\d|\d[:点时]", door) is not None
@@ -101,7 +111,7 @@ def parse_sign_in_sheet(sheet: str) -> Iterator[ParsedSignInLine]:
             continue
         if len(line) > LONGEST_LINE or not _is_line_fully_parsed(door, times):
             # The whole line matches nobody's name, so it is returned for correction.
-            yield ParsedSignInLine(line, line[:LONGEST_LINE])
+            yield ParsedSignInLine(typed=line, who=line[:LONGEST_LINE])
             continue
 
         arrival = next((at for at, is_departure in times if not is_departure), None)
@@ -111,7 +121,7 @@ def parse_sign_in_sheet(sheet: str) -> Iterator[ParsedSignInLine]:
         if arrival is not None:
             latest_arrival = arrival
 
-        yield ParsedSignInLine(line, name, door, latest_arrival, departure)
+        yield ParsedSignInLine(typed=line, who=name, door=door, arrived=latest_arrival, went=departure)
 
 
 def resolve_clock_time_near_meeting(starts_at: datetime, at: time) -> datetime:
