@@ -12,6 +12,7 @@ from mulin.core.places.normalization import build_natural_sort_key
 
 WIDEST = 6  # doors side by side; a wider building gets several tables
 MOST_ON_A_FLOOR = 30  # 145 is rather house 145 than door 45 of the first floor
+# "1202" is door 02 of floor 12; in "3-501" the entrance is 3.
 _FLAT = re.compile(r"(?:(?P<unit>[0-9A-Za-z]{1,2})-)?(?P<floor>[1-9][0-9]?)(?P<position>[0-9]{2})")
 
 
@@ -30,6 +31,27 @@ class FloorPlanWing:
     floors: list[tuple[int, list[str]]]
 
 
+def _place_doors(codes: list[str]) -> dict[tuple[Column, int], str]:
+    """Return the doors whose numbers tell a floor, by their column and floor."""
+    placed = {}
+    for code in codes:
+        match = _FLAT.fullmatch(code)
+        if match and 0 < int(match["position"]) <= MOST_ON_A_FLOOR:
+            column = Column(unit=match["unit"] or "", position=int(match["position"]))
+            placed[column, int(match["floor"])] = code
+    return placed
+
+
+def _build_wing(columns: list[Column], placed: dict[tuple[Column, int], str]) -> FloorPlanWing:
+    """Return the table of some columns, top floor first."""
+    entrance_widths = [
+        (unit, len(list(unit_columns))) for unit, unit_columns in groupby(columns, key=lambda column: column.unit)
+    ]
+    floors = sorted({floor for column, floor in placed if column in columns}, reverse=True)
+    rows = [(floor, [placed.get((column, floor), "") for column in columns]) for floor in floors]
+    return FloorPlanWing(units=entrance_widths, floors=rows)
+
+
 def arrange_doors_by_floor(codes: Iterable[str], *, has_floors: bool) -> tuple[list[FloorPlanWing], list[str]]:
     """Return a building's wings, top floor first, and a sorted list of the doors whose floor is unknown.
 
@@ -42,28 +64,14 @@ def arrange_doors_by_floor(codes: Iterable[str], *, has_floors: bool) -> tuple[l
     ([], ['9', '10', '101'])
     """
     ordered = sorted(codes, key=build_natural_sort_key)
-    placed: dict[tuple[Column, int], str] = {}
-    if has_floors:
-        for code in ordered:
-            match = _FLAT.fullmatch(code)
-            if match and 0 < int(match["position"]) <= MOST_ON_A_FLOOR:
-                door_column = Column(unit=match["unit"] or "", position=int(match["position"]))
-                placed[door_column, int(match["floor"])] = code
+    placed = _place_doors(ordered) if has_floors else {}
     if 2 * len(placed) < len(ordered):
         return [], ordered
 
     columns = sorted(
         {column for column, _floor in placed}, key=lambda column: (build_natural_sort_key(column.unit), column.position)
     )
-    wings = []
-    for wing_columns in _split_floor_plan_into_tables(columns):
-        floors = sorted({floor for column, floor in placed if column in wing_columns}, reverse=True)
-        units = [
-            (unit, len(list(unit_columns)))
-            for unit, unit_columns in groupby(wing_columns, key=lambda column: column.unit)
-        ]
-        rows = [(floor, [placed.get((column, floor), "") for column in wing_columns]) for floor in floors]
-        wings.append(FloorPlanWing(units, rows))
+    wings = [_build_wing(wing_columns, placed) for wing_columns in _split_floor_plan_into_tables(columns)]
 
     placed_codes = set(placed.values())
     return wings, [code for code in ordered if code not in placed_codes]

@@ -158,7 +158,9 @@ def list_resident_namesakes(guest: Person) -> QuerySet[Person]:
 
 def build_namesake_subquery() -> Exists:
     """Return an `Exists` expression for a guest queryset: whether `list_resident_namesakes` would find anybody."""
+    # `marked_different` is two subqueries deep: there one OuterRef reaches the namesake, and two reach the guest.
+    namesake = OuterRef("pk")
     guest = OuterRef(OuterRef("pk"))
-    marked_different = Different.objects.filter(Q(one=guest, other=OuterRef("pk")) | Q(one=OuterRef("pk"), other=guest))
+    marked_different = Different.objects.filter(Q(one=guest, other=namesake) | Q(one=namesake, other=guest))
     namesakes = Person.objects.filter(name_key=OuterRef("name_key"), place_path__startswith=OuterRef("place_path"))
     return Exists(namesakes.filter(~Exists(marked_different), left_on=None))

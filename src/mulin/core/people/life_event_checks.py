@@ -25,6 +25,26 @@ def _get_departure_check_time() -> datetime:
     return max(now, last_noted_at or now)
 
 
+def _find_departed_people_with_active_rows(link: life_events.PersonLink, now: datetime) -> list[UUID]:
+    rows = departures.find_active_rows_of_departed_people(link, now)
+    if rows is None:
+        return []
+    return sorted(set(rows.values_list(f"{link.column}__uuid", flat=True)))
+
+
+def _find_merged_people_with_duplicate_rows(link: life_events.PersonLink, now: datetime) -> list[UUID]:
+    """Return the kept people with two active rows (`link.running`) that agree in the columns `link.once`."""
+    if not link.once or link.running is None:
+        return []
+
+    uuid_column = f"{link.column}__uuid"
+    kept_ids = Merge.objects.values("other__merged_into")
+    rows_of_kept_people = link.running(now).filter(**{f"{link.column}__in": kept_ids})
+    groups = rows_of_kept_people.order_by().values(uuid_column, *link.once)
+    duplicates = groups.annotate(rows=Count("pk", distinct=True)).filter(rows__gt=1)
+    return sorted({group[uuid_column] for group in duplicates})
+
+
 def _find_departure_and_merge_problems() -> Iterator[tuple[Finding, bool]]:
     """Yield each departure or merge problem, and whether this version should have prevented it."""
     if not (Person.objects.filter(left_on__isnull=False).exists() or Merge.objects.exists()):
@@ -32,28 +52,20 @@ def _find_departure_and_merge_problems() -> Iterator[tuple[Finding, bool]]:
 
     now = _get_departure_check_time()
     departed_uuids = set(Departure.objects.values_list("person__uuid", flat=True))
-    kept_ids = Merge.objects.values("other__merged_into")
     # People for whom every merge reduced duplicate rows to one.
     deduplicated_uuids = set(Merge.objects.values_list("other__merged_into__uuid", flat=True))
     deduplicated_uuids -= set(
         Merge.objects.filter(one_of_each=False).values_list("other__merged_into__uuid", flat=True)
     )
 
-    for link in life_events.list_person_links():
-        uuid_column = f"{link.column}__uuid"
-        rows = departures.find_active_rows_of_departed_people(link, now)
-        if rows is not None:
-            for uuid in sorted(set(rows.values_list(uuid_column, flat=True))):
-                finding = _build_person_integrity_finding(uuid, f"已迁出或去世，{link.key} 里还有没结束的记录")
-                yield finding, uuid in departed_uuids
+    for link in life_events.list_person_links():  # a link is a foreign key to a person
+        for uuid in _find_departed_people_with_active_rows(link, now):
+            finding = _build_person_integrity_finding(uuid, f"已迁出或去世，{link.key} 里还有没结束的记录")
+            yield finding, uuid in departed_uuids
 
-        if link.once and link.running is not None:
-            rows_of_kept_people = link.running(now).filter(**{f"{link.column}__in": kept_ids})
-            rows = rows_of_kept_people.order_by().values(uuid_column, *link.once)
-            duplicates = rows.annotate(rows=Count("pk", distinct=True)).filter(rows__gt=1)
-            for uuid in sorted({row[uuid_column] for row in duplicates}):
-                finding = _build_person_integrity_finding(uuid, f"档案合并以后，{link.key} 里还有两条重复的记录")
-                yield finding, uuid in deduplicated_uuids
+        for uuid in _find_merged_people_with_duplicate_rows(link, now):
+            finding = _build_person_integrity_finding(uuid, f"档案合并以后，{link.key} 里还有两条重复的记录")
+            yield finding, uuid in deduplicated_uuids
 
 
 def _build_person_integrity_finding(uuid: UUID, problem: str) -> Finding:

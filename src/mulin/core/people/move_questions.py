@@ -61,6 +61,16 @@ def _list_households_to_join(people: Sequence[Person], place: Place) -> dict[Hou
     return {household: members for household, members in households.items() if household.pk not in own_ids}
 
 
+def _note_question_asked(form: forms.Form, subject: str) -> bool:
+    """Add a hidden note of what a sent form now asks about; return whether it came back with the same note."""
+    data = form.data.copy()  # type: ignore[attr-defined]
+    was_asked: bool = data.get(ASKED) == subject
+    data[ASKED] = subject
+    form.fields[ASKED] = forms.CharField(required=False, max_length=50, widget=forms.HiddenInput)
+    form.data = data
+    return was_asked
+
+
 def ask_about_destination(form: forms.Form, people: Sequence[Person], place: Place) -> Destination:
     """Return a sent form's answers about a move, or add the questions to it and raise `Question`.
 
@@ -77,14 +87,9 @@ def ask_about_destination(form: forms.Form, people: Sequence[Person], place: Pla
         label = _("%(name)s与户主关系") % {"name": person.name}
         form.fields[relation_names[person.pk]] = build_relation_field(label)
 
-    # The form comes back with a hidden note of what was asked, so that answers about another door do not count.
-    data = form.data.copy()  # type: ignore[attr-defined]
-    subject = f"{place.uuid} {len(people)}"
-    was_asked = data.get(ASKED) == subject
-    data[ASKED] = subject
-    form.fields[ASKED] = forms.CharField(required=False, max_length=50, widget=forms.HiddenInput)
-    form.data = data
-
+    # Answers that were given about another door do not count.
+    was_asked = _note_question_asked(form, subject=f"{place.uuid} {len(people)}")
+    data = form.data
     chosen_household = find_chosen_household(data.get(HOUSEHOLD, ""), households)
     is_answered = not households or chosen_household is not None or data.get(HOUSEHOLD) == OWN_HOUSEHOLD
     if not (was_asked and is_answered):

@@ -74,6 +74,7 @@ def _preview_ending_delegations(person: Person, now: datetime) -> Iterator[str]:
 
 
 def register_life_events() -> None:
+    """Declare, for each foreign key to a person, what a departure and a merge do to its rows, and why."""
     bookkeeping_reason = "it is about the records, not about her life"
     links = (
         *(
@@ -103,7 +104,7 @@ def register_life_events() -> None:
             key="people.Delegation.principal",
             left=OnDeparture.STAYS,
             died=OnDeparture.ENDS,
-            back=OnUndo.RESTORED,
+            back=OnUndo.RESTORED,  # when the departure is undone
             merged=OnMerge.MOVES,
             why="whoever has moved away may still send her proxy to the counter",
             running=_list_active_delegations,
@@ -116,9 +117,10 @@ def register_life_events() -> None:
             merged=OnMerge.ONE,
             why="a printed certificate can always be checked",
             running=lambda _now: Proof.objects.filter(thread__isnull=False),
-            once=("thread", "times", "minutes"),
+            once=("thread", "times", "minutes"),  # two rows that agree in these columns are duplicates
         ),
     )
+    # `dated`: `end` writes the departure's date, so it runs again when that date is corrected.
     life_events.register(
         "people", LifeEventHandlers(links, end=_end_delegations, dated=True, preview=_preview_ending_delegations)
     )

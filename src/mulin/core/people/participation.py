@@ -39,7 +39,7 @@ def _map_residents_to_compounds(span: MonthRange, older_than: int) -> dict[int, 
 def count_residents_by_compound(
     span: MonthRange, among: Iterable[int | None] = (), *, older_than: int = 0
 ) -> Counter[Observation]:
-    """Count the residents at the end of a period by compound, and by whether they are in `among`."""
+    """Count the residents at the end of a period by compound; `good` is 1 for those in `among`, else 0."""
     compound_paths = span.memoize(f"residents {older_than}", lambda: _map_residents_to_compounds(span, older_than))
     among_counts = Counter(compound_paths[pk] for pk in set(among) if pk and pk in compound_paths)
     remaining_counts = Counter(compound_paths.values()) - among_counts
@@ -50,6 +50,11 @@ def count_residents_by_compound(
     for path, count in remaining_counts.items():
         observations[Observation(path, good=0)] = count
     return observations
+
+
+def _count_participants(span: MonthRange) -> Counter[Observation]:
+    participant_ids = (pk for source in _SOURCES.values() for pk in source(span))
+    return count_residents_by_compound(span, among=participant_ids)
 
 
 def register_participation_indicator() -> None:
@@ -65,9 +70,7 @@ def register_participation_indicator() -> None:
                 "按月底在住居民计算，每人计一次，含儿童。匿名和未建档的不计入；系统不记录选举投票人。"
                 "借用人信息在归还后不久即删除，因此只统计近期借用。"
             ),
-            count=lambda span: count_residents_by_compound(
-                span, (pk for source in _SOURCES.values() for pk in source(span))
-            ),
+            count=_count_participants,
             months=12,
             recounted=False,
             doors=(IndicatorLink(_("查看近期活动"), "calendar", query="place={path}"),),

@@ -42,16 +42,17 @@ def _get_local_year(moment: datetime) -> int:
 
 def build_registered_person(values: Sequence[Any]) -> RegisteredPerson:
     """Build a person for matching from the values of `COLUMNS`."""
-    pk, _name, name_key, path, year, phone, number, list_path, left_on, added_at, birth_date = values
+    pk, _name, name_key, path, birth_year, phone, source_key, source_list, left_on, added_at, birth_date = values
+    # The resident's number in an imported list, prefixed so that two lists' numbers stay apart.
     listed_number = ""
-    if number:
-        listed_number = f"{list_path or get_community_path(path)}#{number}"
+    if source_key:
+        listed_number = f"{source_list or get_community_path(path)}#{source_key}"
 
     phone_digits = phones.extract_phone_digits(phone)
     has_left = left_on is not None
     added_year = _get_local_year(added_at)
     return RegisteredPerson(
-        pk, name_key, intern(path), year, phone_digits, listed_number, has_left, added_year, birth_date
+        pk, name_key, intern(path), birth_year, phone_digits, listed_number, has_left, added_year, birth_date
     )
 
 
@@ -88,6 +89,7 @@ def list_former_entries(people: QuerySet[Person]) -> list[RegisteredPerson]:
         names = dict.fromkeys([person.name, *values[person.pk, former_values.NAME]])
         paths = dict.fromkeys([person.path, *values[person.pk, former_values.HOME]])
         years = dict.fromkeys([person.year, *(int(year) for year in values[person.pk, former_values.YEAR] if year)])
+        # The present values come first in each list, so the first combination is the present one.
         _present, *former = product(names, paths, years)
         entries += [person._replace(name=name, path=path, year=year, former=True) for name, path, year in former]
     return entries
@@ -99,32 +101,40 @@ def select_people_ever_named(name_keys: Collection[str]) -> QuerySet[Person]:
     return Person.objects.filter(Q(name_key__in=name_keys) | Q(pk__in=renamed.values("person")))
 
 
+def _load_entries_by_name(name_keys: Collection[str]) -> dict[str, list[RegisteredPerson]]:
+    """Return the present, merged and former entries of everybody ever so named; an unknown name gives []."""
+    namesakes = select_people_ever_named(name_keys)
+    entries_by_name = defaultdict(list)
+    for entry in (
+        *load_registered_people(namesakes).values(),
+        *list_merged_entries(Person.records.filter(name_key__in=name_keys)),
+        *list_former_entries(namesakes),
+    ):
+        entries_by_name[entry.name].append(entry)
+    return entries_by_name
+
+
 def match_typed_people(typed_people: Sequence[PersonInRow]) -> list[tuple[Person | None, list[Person]]]:
     """Return, for each typed or pasted person, the resident who is certainly meant, or else those who may be meant."""
     names = {typed.name for typed in typed_people}
     if not names:
         return []
 
-    namesakes = select_people_ever_named(names)
-    entries_by_name = defaultdict(list)
-    for entry in (
-        *load_registered_people(namesakes).values(),
-        *list_merged_entries(Person.records.filter(name_key__in=names)),
-        *list_former_entries(namesakes),
-    ):
-        entries_by_name[entry.name].append(entry)
+    entries_by_name = _load_entries_by_name(names)
     ids = {entry.pk for entries in entries_by_name.values() for entry in entries}
     people = Person.objects.select_related("place").in_bulk(ids)
 
     answers: list[tuple[Person | None, list[Person]]] = []
     for typed in typed_people:
+        # The result has either a matching `person`, or the candidates to `ask` about.
         result = match_row_to_person(typed, entries_by_name[typed.name], ImportedListIndex(single=True))
+        if result.person is not None and _is_certain_at_counter(typed, result.person):
+            answers.append((people[result.person.pk], []))
+            continue
+
         matches = [result.person] if result.person else result.ask[:MOST_CANDIDATES]
         candidates = sorted((people[match.pk] for match in matches), key=lambda person: (person.place_path, person.pk))
-        if result.person is not None and _is_certain_at_counter(typed, result.person):
-            answers.append((candidates[0], []))
-        else:
-            answers.append((None, candidates))
+        answers.append((None, candidates))
     return answers
 
 
@@ -163,7 +173,7 @@ def find_former_namesakes(typed_people: Sequence[PersonInRow], viewer: Viewer, w
         renamed = tuple(person for person in readable if not person.left_on and person.name_key != typed.name)
 
         absences = [person.departure_label for person in readable if person.left_on]
-        if len(local) < len(people):
+        if len(local) < len(people):  # one of them lives elsewhere
             absences.append(_("是其他社区的居民"))
         absence = absences[0] if absences else ""
         answers.append(FormerNamesakes(renamed, absence))

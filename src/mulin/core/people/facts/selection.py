@@ -93,26 +93,27 @@ class Selection:
     def from_query(cls, query: QueryDict | str) -> Selection:
         """Parse the residents' list query string into filter conditions, ignoring other parameters such as order."""
         parameters = QueryDict(query) if isinstance(query, str) else query
-        given = {}
+        values_by_key = {}
         for key, typed_values in parameters.lists():
             if filled_values := [value for value in typed_values if value]:
-                given[key] = tuple(dict.fromkeys(filled_values))
-        facts = get_facts(given)
+                values_by_key[key] = tuple(dict.fromkeys(filled_values))
+        facts = get_facts(values_by_key)
 
         # A key with a dot names a row, such as a mark. If that is gone, the list must not silently grow.
-        conditions = [Condition(key, values) for key, values in given.items() if key in facts or "." in key]
-        conditions += map(Condition.from_text, given.get(ALSO, ()))
+        conditions = [Condition(key, values) for key, values in values_by_key.items() if key in facts or "." in key]
+        conditions += map(Condition.from_text, values_by_key.get(ALSO, ()))
 
         # Of a repeated age or day, the last value counts.
-        low = parsing.parse_int(given[AGE_FROM][-1]) if AGE_FROM in given else None
-        high = parsing.parse_int(given[AGE_TO][-1]) if AGE_TO in given else None
-        if low is not None and high is not None and low > high:
+        last_values = {key: values[-1] for key, values in values_by_key.items()}
+        min_age = parsing.parse_int(last_values[AGE_FROM]) if AGE_FROM in last_values else None
+        max_age = parsing.parse_int(last_values[AGE_TO]) if AGE_TO in last_values else None
+        if min_age is not None and max_age is not None and min_age > max_age:
             raise Refusal(_("最小年龄不能大于最大年龄。"))
-        if low is not None or high is not None:
-            conditions.append(Condition.between("age", low, high))
+        if min_age is not None or max_age is not None:
+            conditions.append(Condition.between("age", min_age, max_age))
 
-        day = parse_resident_filter_date(given[DAY][-1]) if DAY in given else None
-        return cls(tuple(conditions), day, uncounted=UNCOUNTED in given)
+        day = parse_resident_filter_date(last_values[DAY]) if DAY in last_values else None
+        return cls(tuple(conditions), day, uncounted=UNCOUNTED in values_by_key)
 
     def to_query(self) -> QueryDict:
         """Return the resident filter as a query string; a second condition on one attribute goes under `also`."""
@@ -179,9 +180,10 @@ class CheckedCondition:
 
     def match(self, reading: FactContext) -> ConditionMatch:
         """Return the condition as `Q` objects; people whose attribute the viewer may not read count as unknown."""
-        parts = [self.criterion.match(value, reading) for value in self.criterion.join(list(self.values), reading)]
-        yes = reduce(or_, (part.yes for part in parts))
-        unknown = reduce(or_, (part.unknown for part in parts))
+        joined_values = self.criterion.join(list(self.values), reading)  # merges adjacent values
+        value_matches = [self.criterion.match(value, reading) for value in joined_values]
+        yes = reduce(or_, (match.yes for match in value_matches))
+        unknown = reduce(or_, (match.unknown for match in value_matches))
 
         permitted = reading.viewer.build_scope_filter(self.fact.verb) if self.fact.verb else Q()
         if not permitted:  # an empty `Q`, which restricts nothing
@@ -256,9 +258,9 @@ class SelectionResult:
     def _people_lacking_data(self) -> QuerySet[Person]:
         if not self.conditions:
             return self.among.none()
-        possible = reduce(and_, (match.yes | match.unknown for match in self._condition_filters), EVERYBODY)
-        doubtful = reduce(or_, (match.unknown for match in self._condition_filters))
-        return self.among.filter(doubtful, possible).exclude(pk__in=self._people_meeting_conditions.values("pk"))
+        fails_none = reduce(and_, (match.yes | match.unknown for match in self._condition_filters), EVERYBODY)
+        lacks_data = reduce(or_, (match.unknown for match in self._condition_filters))
+        return self.among.filter(lacks_data, fails_none).exclude(pk__in=self._people_meeting_conditions.values("pk"))
 
     def count(self, *, households: bool = False) -> SelectionCount:
         """Count the selected people, or their households; a person without a door is in no household."""
@@ -267,7 +269,7 @@ class SelectionResult:
         if households:
             keys = [build_household_key(*row) for row in self.people.values_list("household", "place", "place__kind")]
             number = len(set(keys) - {None})
-            uncounted = uncounted + keys.count(None)
+            uncounted += keys.count(None)  # the people who are in no household
         return SelectionCount(number, uncounted, self.selection.url, self.selection.uncounted_url)
 
     def describe(self) -> str:
